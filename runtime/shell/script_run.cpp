@@ -113,17 +113,17 @@ bool ScriptRun::keeps_temporary_checkpoints(const sql::ScriptSettings& settings)
 
 std::vector<std::string> ScriptRun::options_of_settings(const sql::ScriptSettings& settings) const {
   std::vector<std::string> words;
-  const auto unsaid = [&](const char* option) { return !given_.contains(option); };
-  if (settings.parallelism && unsaid("parallelism")) words.push_back("--parallelism=" + std::to_string(*settings.parallelism));
-  if (!settings.savepoint.empty() && unsaid("from-savepoint"))
+  const auto is_unset = [&](const char* option) { return !given_.contains(option); };
+  if (settings.parallelism && is_unset("parallelism")) words.push_back("--parallelism=" + std::to_string(*settings.parallelism));
+  if (!settings.savepoint.empty() && is_unset("from-savepoint"))
     words.push_back("--from-savepoint=" + local_path(settings.savepoint, "--from-savepoint"));
   if (keeps_temporary_checkpoints(settings)) {
     words.emplace_back("--state-dir=-");  // a placeholder, so that the interval is accepted
-  } else if (unsaid("state-dir")) {
+  } else if (is_unset("state-dir")) {
     if (settings.checkpoint_directory.empty()) return words;
     words.push_back("--state-dir=" + local_path(settings.checkpoint_directory, "--state-dir") + "/" + directory_name_);
   }
-  if (settings.checkpoint_interval && unsaid("checkpoint-interval")) {
+  if (settings.checkpoint_interval && is_unset("checkpoint-interval")) {
     words.push_back("--checkpoint-interval=" + std::to_string(settings.checkpoint_interval->count()) + "ms");
   }
   return words;
@@ -147,20 +147,20 @@ void ScriptRun::prepare_jobs(const std::string& name) {
       options.savepoint = options.from_savepoint = options.stats = "";
       options.admin.reset();
     } else if (keeps_temporary_checkpoints(settings)) {
-      planned_.notices.push_back({planned[i]->place,
+      planned_.notices.push_back({planned[i]->location,
                                   "checkpoints go to a temporary directory, so this job cannot be resumed; to keep them, set "
                                   "'execution.checkpointing.dir' or pass --state-dir"});
     }
     if (const auto& sinks = planned[i]->planned.needs_checkpoints; !sinks.empty() && !options.job.checkpoint.interval && !explains_) {
       planned_.notices.push_back(
-          {planned[i]->place, "the job is unbounded and takes no checkpoints, so no rows appear in " + joined(sinks, ", ") +
-                                  " until it is stopped; set 'execution.checkpointing.interval' or pass --state-dir"});
+          {planned[i]->location, "the job is unbounded and takes no checkpoints, so no rows appear in " + joined(sinks, ", ") +
+                                     " until it is stopped; set 'execution.checkpointing.interval' or pass --state-dir"});
     }
     JobGraph graph = planned[i]->planned.graph;
     graph.name = job_name(planned_, i, name);
     const auto is_view = [](const GraphNode& node) { return node.name.starts_with(kViewPrefix); };
     if (!options.admin && !options.dashboard && std::ranges::any_of(graph.nodes, is_view)) {
-      planned_.notices.push_back({planned[i]->place,
+      planned_.notices.push_back({planned[i]->location,
                                   "materialized views can be queried only on a cluster or with --dashboard; start the script with 'weir "
                                   "submit', or pass that option"});
     }
@@ -203,7 +203,7 @@ std::vector<std::string> ScriptRun::state_changes() const {
 
 // Flink starts every run from scratch, so a script that names its own checkpoint directory may run again once it has finished. The state of
 // all jobs is deleted before the first one starts, in reverse order, so that a crash in between leaves a valid prefix of a run.
-void ScriptRun::begin_anew_where_due() {
+void ScriptRun::start_over_if_needed() {
   const Job& last = jobs_.back();
   if (last.options.state_dir.empty()) return;
   const bool again = last.options.start == StartMode::Start && last.own_directory && state_directory_of(last.plan, last.options).finished();
@@ -223,23 +223,23 @@ int ScriptRun::run() && {
   std::cout << help_;
   print_notices(planned_);
   const std::size_t first_job = jobs_.empty() || jobs_.back().options.from_savepoint.empty() ? 0 : jobs_.size() - 1;
-  for (std::size_t i = first_job; i < jobs_.size(); ++i) tell_state_changes(state_changes(jobs_[i]), accepted_);
+  for (std::size_t i = first_job; i < jobs_.size(); ++i) report_state_changes(state_changes(jobs_[i]), accepted_);
   if (explains_) {
     explain();
     return kDone;
   }
-  if (!jobs_.empty()) begin_anew_where_due();
+  if (!jobs_.empty()) start_over_if_needed();
   std::size_t number = 0;
   for (const sql::ScriptStep& step : planned_.steps) {
     std::cout << cli::printable_lines(step.printed) << std::flush;
     if (!step.job) continue;
     Job& job = jobs_[number++];
     if (number <= first_job) continue;
-    if (!job.options.quiet) print_endless_state(*step.job, job.plan.graph.name);
+    if (!job.options.quiet) print_unbounded_state(*step.job, job.plan.graph.name);
     const JobOutcome::State end = run_to_end(std::move(job.plan), job.options);
     if (end == JobOutcome::State::Finished) continue;
     if (number < jobs_.size())
-      std::cerr << planned_.jobs()[number]->place.where() << ": warning: the statements from here on were not run\n";
+      std::cerr << planned_.jobs()[number]->location.where() << ": warning: the statements from here on were not run\n";
     return end == JobOutcome::State::Failed ? kFailed : kDone;
   }
   return kDone;

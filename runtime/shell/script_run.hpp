@@ -45,7 +45,7 @@ class ScriptRun {
   /// Returns the names of the stored joins if a job lacks one of them, and otherwise an empty set.
   std::set<std::string> stored_joins_if_edited() const;
   static std::vector<std::string> state_changes(const Job& job);
-  void begin_anew_where_due();
+  void start_over_if_needed();
   void explain() const;
 
   std::string python_file_;  // empty for a script in SQL

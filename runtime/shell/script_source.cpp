@@ -89,7 +89,7 @@ void print_notices(const sql::PlannedScript& planned) {
   for (const sql::Notice& notice : planned.notices) std::cerr << cli::printable(notice.text()) << '\n';
 }
 
-void print_endless_state(const sql::ScriptJob& job, const std::string& name) {
+void print_unbounded_state(const sql::ScriptJob& job, const std::string& name) {
   if (!job.planned.endless_state.empty()) std::cerr << cli::printable(name + ": " + job.planned.endless_state) << '\n';
 }
 

@@ -40,6 +40,6 @@ inline constexpr const char* kNoStoredSecrets =
 
 /// These print to standard error.
 void print_notices(const sql::PlannedScript& planned);
-void print_endless_state(const sql::ScriptJob& job, const std::string& name);
+void print_unbounded_state(const sql::ScriptJob& job, const std::string& name);
 
 }  // namespace weir::shell

@@ -33,7 +33,7 @@ ScriptBundle read_for_cluster(const std::filesystem::path& file, const std::opti
 
 void refuse_secrets(const sql::PlannedScript& planned) {
   if (planned.secrets.empty()) return;
-  throw sql::ScriptErrors({sql::SqlError(planned.secrets.front().place, kNoStoredSecrets)});
+  throw sql::ScriptErrors({sql::SqlError(planned.secrets.front().location, kNoStoredSecrets)});
 }
 
 cli::PackedJob packed_job(ScriptBundle bundle, const sql::PlannedScript& planned, std::size_t number) {
@@ -57,7 +57,7 @@ std::vector<cli::PackedJob> pack_for_cluster(const ScriptBundle& bundle, const s
       std::cerr << cli::printable_lines(step.printed);
       if (!step.job) continue;
       jobs.push_back(packed_job(bundle, planned, jobs.size()));
-      print_endless_state(*step.job, jobs.back().bundle.job);
+      print_unbounded_state(*step.job, jobs.back().bundle.job);
     }
     if (jobs.empty()) throw Failure(bundle.file + " has no INSERT and no SELECT, so there is no job");
     if (!planned.jobs().back()->settings.checkpoint_directory.empty()) {
@@ -98,7 +98,7 @@ void check_savepoint(const ScriptBundle& job, const api::SubmitRequest& request,
   std::map<std::string, std::string> given = request.options;
   given[kStoredJoinsOption] = joined(std::vector<std::string>(joins.begin(), joins.end()), "\n");
   const Plan plan = Plan::make(job_of_bundle(job).build(Options(given)), options);
-  tell_state_changes(changes_of_stored_state(*request.from_savepoint, plan), accepted);
+  report_state_changes(changes_of_stored_state(*request.from_savepoint, plan), accepted);
 }
 
 }  // namespace

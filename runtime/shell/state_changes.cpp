@@ -20,7 +20,7 @@ void require_accepted(const std::vector<std::string>& notes, const std::vector<s
   throw cli::ScriptRefused(text);
 }
 
-void tell_state_changes(const std::vector<std::string>& notes, const std::vector<std::string>& accepted) {
+void report_state_changes(const std::vector<std::string>& notes, const std::vector<std::string>& accepted) {
   require_accepted(notes, accepted);
   if (notes.empty()) return;
   std::cerr << "The script differs from the one that stored the state; all state that is not listed here is kept:\n";

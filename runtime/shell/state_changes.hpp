@@ -19,6 +19,6 @@ std::vector<std::string> changes_of_stored_state(const std::filesystem::path& di
 void require_accepted(const std::vector<std::string>& notes, const std::vector<std::string>& accepted);
 
 /// The same, and prints the notes on standard error.
-void tell_state_changes(const std::vector<std::string>& notes, const std::vector<std::string>& accepted);
+void report_state_changes(const std::vector<std::string>& notes, const std::vector<std::string>& accepted);
 
 }  // namespace weir::shell

@@ -36,8 +36,8 @@ std::vector<std::vector<Words>> samples() {
     ScriptText text("sample", {std::istreambuf_iterator<char>(in), {}});
     std::vector<Words>& statements = scripts.emplace_back(1);
     for (const Token& token : tokens_of(text, named)) {
-      if (token.place.begin == token.place.end) continue;
-      statements.back().push_back(text.text().substr(token.place.begin, token.place.end - token.place.begin));
+      if (token.location.begin == token.location.end) continue;
+      statements.back().push_back(text.text().substr(token.location.begin, token.location.end - token.location.begin));
       if (statements.back().back() == ";") statements.emplace_back();
     }
     std::erase(statements, Words());
@@ -76,7 +76,7 @@ std::string text_of_words(const Words& words) {
 std::optional<std::string> printed(const std::string& script) {
   ScriptText text("fuzzed", script);
   const ParsedScript parsed = parse_script(text, named);
-  for (const SqlError& error : parsed.errors) REQUIRE_MESSAGE(error.place().end <= script.size(), script);
+  for (const SqlError& error : parsed.errors) REQUIRE_MESSAGE(error.location().end <= script.size(), script);
   if (!parsed.errors.empty()) return std::nullopt;
   std::string all;
   for (const syntax::Statement& statement : parsed.statements) all += text_of(statement) + ";\n";

@@ -50,7 +50,7 @@ void Accumulators::add(Accumulator& group, const Vectors& columns, std::size_t r
   change(group, columns, row, count, 1);
 }
 
-void Accumulators::take_back(Accumulator& group, const Vectors& columns, std::size_t row, std::size_t count) {
+void Accumulators::retract(Accumulator& group, const Vectors& columns, std::size_t row, std::size_t count) {
   change(group, columns, row, count, -1);
 }
 

@@ -2,7 +2,7 @@
 //
 //   Accumulators sums(calls, input_fields, RowType::Signs::Some);
 //   Accumulator frame = sums.make();
-//   sums.add(frame, batch.columns, row);  sums.take_back(frame, older.columns, oldest);  sums.append_results(frame, out);
+//   sums.add(frame, batch.columns, row);  sums.retract(frame, older.columns, oldest);  sums.append_results(frame, out);
 //
 // Adding and retracting a row take constant or logarithmic time. Not thread-safe.
 #pragma once
@@ -51,7 +51,7 @@ class Accumulators {
   /// Adds `count` rows starting at `row`. Only the columns that the calls use are read; the others may be null.
   void add(Accumulator& group, const Vectors& columns, std::size_t row, std::size_t count = 1);
   /// Retracts rows. Among equal values, the oldest is removed.
-  void take_back(Accumulator& group, const Vectors& columns, std::size_t row, std::size_t count = 1);
+  void retract(Accumulator& group, const Vectors& columns, std::size_t row, std::size_t count = 1);
   /// Has the same effect as adding the rows of `from` after those of `to`.
   void merge(Accumulator& to, const Accumulator& from);
 

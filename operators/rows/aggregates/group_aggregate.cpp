@@ -98,7 +98,7 @@ class GroupAggregate final : public ContextOperator {
     Vectors key = rows.columns_at(spec_.key.key);
     in_batch_.assign(key, rows.size());
     key = in_batch_.of_firsts(key);
-    keys_.assign(key, spec_.key.dealt_by == spec_.key.key ? key : in_batch_.of_firsts(rows.columns_at(spec_.key.dealt_by)),
+    keys_.assign(key, spec_.key.partitioned_by == spec_.key.key ? key : in_batch_.of_firsts(rows.columns_at(spec_.key.partitioned_by)),
                  in_batch_.size());
     table_->prefetch(keys_.all());
     if (options_.time_to_live) expire(table_->size());

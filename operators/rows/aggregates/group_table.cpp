@@ -22,7 +22,7 @@ constexpr std::size_t kPieceBytes = std::size_t{256} * 1024;  // half a chunk of
 constexpr std::size_t kPieceCostBytes = 64;                   // the overhead of an entry besides its value
 constexpr std::size_t kHeadWords = sizeof(GroupHead) / sizeof(std::int64_t);
 
-std::size_t usual_key_bytes(const Fields& key) {
+std::size_t typical_key_bytes(const Fields& key) {
   constexpr std::size_t kNumberBytes = 7;  // the size of a packed time, or of an id below 2^47
   constexpr std::size_t kTextBytes = 16;
   std::size_t bytes = 0;
@@ -61,7 +61,7 @@ GroupTable::GroupTable(OperatorContext& context, Aggregates& aggregates, Options
       may_page_(context.state().scope().disk != nullptr),
       saves_bags_(has_bags_ && (context.state().scope().checkpointed || may_page_)),
       next_number_(static_cast<std::uint32_t>(aggregates.size())) {
-  const auto telling = [this](auto hook) {
+  const auto notifying = [this](auto hook) {
     return [this, hook = std::move(hook)](const RowTable& table, Slot slot) {
       if (!table.is_paging()) note(slot, restored_);
       if (may_page_ && has_bags_) {
@@ -76,9 +76,9 @@ GroupTable::GroupTable(OperatorContext& context, Aggregates& aggregates, Options
   stored_ = &state.list<StoredAggregates>("aggregates", ChunkKind::Union);
   values_ = &RowTable::declare(state, "values" + shape, {.on_disk = has_bags_ ? std::optional(RowTable::OnDisk()) : std::nullopt});
   groups_ = &RowTable::declare(state, "groups" + shape,
-                               {.usual_bytes = usual_key_bytes(options.key) + sizeof(GroupHead) + aggregates.cell_bytes(),
-                                .forgetting = telling(std::move(options.forgetting)),
-                                .restored = telling(std::move(options.restored)),
+                               {.inline_bytes = typical_key_bytes(options.key) + sizeof(GroupHead) + aggregates.cell_bytes(),
+                                .forgetting = notifying(std::move(options.forgetting)),
+                                .restored = notifying(std::move(options.restored)),
                                 .on_disk = on_disk(options)});
   std::vector<std::string> identities;
   for (const AggregatePart& part : aggregates.parts()) {

@@ -136,7 +136,7 @@ void WindowOperatorBase::process(BatchPtr batch, std::uint32_t /*input*/) {
 
 std::span<const RowKey> WindowOperatorBase::find_keys(const RowBatch& rows, const Vectors& key) {
   in_batch_.assign(key, rows.size());
-  keys_.assign(in_batch_.of_firsts(key), in_batch_.of_firsts(rows.columns_at(spec_.aggregate.key.dealt_by)), in_batch_.size());
+  keys_.assign(in_batch_.of_firsts(key), in_batch_.of_firsts(rows.columns_at(spec_.aggregate.key.partitioned_by)), in_batch_.size());
   return keys_.all();
 }
 

@@ -35,7 +35,7 @@ class KeyChains {
   void release(Id chain);
 
  private:
-  RowTable keys_{"keys", {}, {.usual_bytes = 24}};
+  RowTable keys_{"keys", {}, {.inline_bytes = 24}};
   std::vector<Chain> chains_;
   std::vector<Id> of_groups_;
 };

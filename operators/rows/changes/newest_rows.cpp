@@ -74,7 +74,7 @@ class KeyedRows : public ContextOperator {
     for (std::size_t row = 0; row < rows.size(); ++row) {
       time_ = rows.times[row];
       if (rows.sign(row) > 0) add(keys_[row], packed_[row]);
-      else take_back(keys_[row], packed_[row]);
+      else retract(keys_[row], packed_[row]);
     }
     if (time_to_live_) renew_keys(context().now());
     flush();
@@ -82,7 +82,7 @@ class KeyedRows : public ContextOperator {
 
  protected:
   virtual void add(const RowKey& key, std::string_view row) = 0;
-  virtual void take_back(const RowKey& key, std::string_view row) = 0;
+  virtual void retract(const RowKey& key, std::string_view row) = 0;
 
   virtual RowTable::OnDisk on_disk() const { return {}; }
 
@@ -126,7 +126,7 @@ class ChangesOfUpserts final : public KeyedRows {
     table().assign(slot, row);
     send(row, 1);
   }
-  void take_back(const RowKey& key, std::string_view) override {
+  void retract(const RowKey& key, std::string_view) override {
     const Slot slot = table().find(key);
     if (slot == kNoSlot) return;
     send(table().value(slot), -1);
@@ -159,7 +159,7 @@ class UpsertsOfChanges final : public KeyedRows {
     send(row, 1);
   }
   /// Among equal rows the oldest is removed, as in Flink.
-  void take_back(const RowKey& key, std::string_view row) override {
+  void retract(const RowKey& key, std::string_view row) override {
     const Slot slot = table().find(key);
     if (slot == kNoSlot) return;
     const std::string_view all = table().value(slot);
@@ -222,7 +222,7 @@ class RowsAsTheyCame final : public KeyedRows {
     set_newest(slot, earlier, row);
     send(row, 1);
   }
-  void take_back(const RowKey& key, std::string_view) override {
+  void retract(const RowKey& key, std::string_view) override {
     const Slot slot = table().find(key);
     if (slot == kNoSlot) return;
     send(newest(slot), -1);
@@ -294,7 +294,7 @@ class FinalRows final : public KeyedRows {
     else std::memcpy(table().edit(slot).data(), &sum, sizeof sum);
   }
   void add(const RowKey& key, std::string_view) override { count(table().find_or_add(key, sizeof(std::int64_t)).first, 1); }
-  void take_back(const RowKey& key, std::string_view) override { count(table().find_or_add(key, sizeof(std::int64_t)).first, -1); }
+  void retract(const RowKey& key, std::string_view) override { count(table().find_or_add(key, sizeof(std::int64_t)).first, -1); }
 
   Slot next_ = 0;  // the next slot to emit
   std::vector<PageId> woken_;
@@ -316,8 +316,8 @@ OperatorFactory rows_as_they_came(RowTypePtr type, KeyColumns key) {
   return [type = std::move(type), key = std::move(key)] { return std::make_unique<RowsAsTheyCame>(type, key); };
 }
 
-OperatorFactory final_rows(RowTypePtr type, ColumnList dealt_by) {
-  KeyColumns key{ColumnList(type->fields().size()), std::move(dealt_by)};
+OperatorFactory final_rows(RowTypePtr type, ColumnList partitioned_by) {
+  KeyColumns key{ColumnList(type->fields().size()), std::move(partitioned_by)};
   std::iota(key.key.begin(), key.key.end(), 0);
   return [type = std::move(type), key = std::move(key)] { return std::make_unique<FinalRows>(type, key); };
 }

@@ -3,7 +3,7 @@
 //   changes   +row and -row, where a retraction equals a row that was added before
 //   upserts   +row replaces the row of its key, if any; -row deletes it, and only its key is significant
 //
-// Each operator emits rows of the given type, which has the columns of its input. The input must be hash-partitioned by `key.dealt_by`.
+// Each operator emits rows of the given type, which has the columns of its input. The input must be hash-partitioned by `key.partitioned_by`.
 // With a TTL, a key is dropped that long after its last change.
 #pragma once
 
@@ -28,6 +28,6 @@ OperatorFactory rows_as_they_came(RowTypePtr type, KeyColumns key);
 
 /// Reduces changes to the rows that remain, and emits them as append-only rows when event time ends. The key is all columns. State: all
 /// current rows.
-OperatorFactory final_rows(RowTypePtr type, ColumnList dealt_by);
+OperatorFactory final_rows(RowTypePtr type, ColumnList partitioned_by);
 
 }  // namespace weir::rows

@@ -87,18 +87,18 @@ Routing key_routing(ColumnList columns) {
           }};
 }
 
-RowKey key_in(std::uint64_t dealt, std::string_view bytes) {
+RowKey key_in(std::uint64_t partitioning_hash, std::string_view bytes) {
   constexpr std::uint64_t kLowerHalf = 0xffffffff;
-  return {(dealt & ~kLowerHalf) | (hash_bytes(bytes) & kLowerHalf), bytes};
+  return {(partitioning_hash & ~kLowerHalf) | (hash_bytes(bytes) & kLowerHalf), bytes};
 }
 
 void RowKeys::assign(const RowBatch& batch, const KeyColumns& columns) {
-  assign(batch.columns_at(columns.key), batch.columns_at(columns.dealt_by), batch.size());
+  assign(batch.columns_at(columns.key), batch.columns_at(columns.partitioned_by), batch.size());
 }
 
-void RowKeys::assign(const Vectors& key, const Vectors& dealt_by, std::size_t size) {
+void RowKeys::assign(const Vectors& key, const Vectors& partitioned_by, std::size_t size) {
   packed_.assign(key, size);
-  hash_rows(dealt_by, size, hashes_);
+  hash_rows(partitioned_by, size, hashes_);
   keys_.resize(size);
   for (std::size_t row = 0; row < size; ++row) keys_[row] = key_in(hashes_[row], packed_[row]);
 }

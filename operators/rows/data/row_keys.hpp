@@ -29,19 +29,19 @@ struct RowKey {
   std::string_view bytes;
 };
 
-/// Returns a key in the key group of `dealt`, which is a hash from hash_rows() or that of another key.
-RowKey key_in(std::uint64_t dealt, std::string_view bytes);
+/// Returns a key in the key group of `partitioning_hash`, which is a hash from hash_rows() or that of another key.
+RowKey key_in(std::uint64_t partitioning_hash, std::string_view bytes);
 
 struct KeyColumns {
   ColumnList key;
-  ColumnList dealt_by;  // the columns given to key_routing(); rows with equal keys must be equal in these
+  ColumnList partitioned_by;  // the columns given to key_routing(); rows with equal keys must be equal in these
 };
 
 /// The keys of a batch's rows. Reuses its memory from one batch to the next. Not thread-safe.
 class RowKeys {
  public:
   void assign(const RowBatch& batch, const KeyColumns& columns);
-  void assign(const Vectors& key, const Vectors& dealt_by, std::size_t size);
+  void assign(const Vectors& key, const Vectors& partitioned_by, std::size_t size);
 
   /// Valid until the next assign().
   std::span<const RowKey> all() const { return keys_; }

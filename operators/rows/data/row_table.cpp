@@ -47,7 +47,7 @@ std::string RowTable::entry_schema() { return Stored::schema(); }
 
 RowTable::RowTable(std::string name, const StateScope& scope, Options options)
     : options_(std::move(options)),
-      entry_bytes_(sizeof(Head) + std::max(padded(options_.usual_bytes), sizeof(char*))),
+      entry_bytes_(sizeof(Head) + std::max(padded(options_.inline_bytes), sizeof(char*))),
       marks_(scope),
       ownership_(scope.ownership),
       stored_(std::make_unique<Stored>(std::move(name))) {

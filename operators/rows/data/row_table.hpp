@@ -51,7 +51,7 @@ class RowTable final : public HotTable, public UnpackedPages {
 
   struct Options {
     /// An entry whose key (rounded up to 8 bytes) and value fit in this size needs no allocation. Every entry takes another 24 bytes.
-    std::size_t usual_bytes = 40;
+    std::size_t inline_bytes = 40;
     /// Hooks for indexes and timers next to the table. A restore, including one after open(), calls the first before it replaces or erases
     /// an entry, and the second after it has inserted one. They must not modify the table.
     std::function<void(const RowTable&, Slot)> forgetting = {};

@@ -30,21 +30,21 @@ class EvaluationPlanner {
 
   void filter(const Expression& condition) {
     GuardId guard = 0;
-    for (const Expression& conjunct : conjuncts_of(condition)) guard = guard_of(guard, place(conjunct, guard), Test::True);
+    for (const Expression& conjunct : conjuncts_of(condition)) guard = guard_of(guard, plan_value(conjunct, guard), Test::True);
     find_rows(guard);
     plan_.steps.push_back({.kind = Step::Kind::Narrow, .guard = guard});
     // A value that was computed for all remaining rows needs no guard from here on.
     std::vector<bool> covers(plan_.guards.size());
     for (; guard != 0; guard = plan_.guards[guard].within) covers[guard] = true;
-    for (auto& [expression, places] : placed_) {
-      for (Placed& placed : places) placed.guard = covers[placed.guard] ? 0 : placed.guard;
+    for (auto& [expression, places] : planned_) {
+      for (Planned& placed : places) placed.guard = covers[placed.guard] ? 0 : placed.guard;
     }
     guard_ids_.clear();
   }
 
   EvaluationPlan finish(const Expressions& results) && {
     for (const Expression& result : results) note_unconditional(result);
-    for (const Expression& result : results) plan_.outputs.push_back({place(result, 0), result.type()});
+    for (const Expression& result : results) plan_.outputs.push_back({plan_value(result, 0), result.type()});
     plan_.steps.insert(plan_.steps.begin(), paths_.begin(), paths_.end());
     note_last_reads();
     return std::move(plan_);
@@ -52,9 +52,9 @@ class EvaluationPlanner {
 
  private:
   /// A subexpression of every branch of a long CASE is planned once per branch. Only its latest instances are likely to cover the next one.
-  static constexpr std::size_t kPlacesTried = 4;
+  static constexpr std::size_t kInstancesTried = 4;
 
-  struct Placed {
+  struct Planned {
     GuardId guard;
     Slot slot;
   };
@@ -67,33 +67,33 @@ class EvaluationPlanner {
     for (const Expression& argument : expression.arguments()) note_unconditional(argument);
   }
 
-  Slot place(const Expression& expression, GuardId guard) {
+  Slot plan_value(const Expression& expression, GuardId guard) {
     if (!expression.is_guarded() || unconditional_.contains(expression)) guard = 0;
     const bool reusable = expression.is_deterministic() || expression.function().varies == Function::Varies::ByTime;
     if (!reusable) return compute(expression, guard);
-    const std::span<const Placed> places = placed_[expression];
-    for (const Placed& placed : places.last(std::min(places.size(), kPlacesTried))) {
+    const std::span<const Planned> places = planned_[expression];
+    for (const Planned& placed : places.last(std::min(places.size(), kInstancesTried))) {
       if (lies_within(guard, placed.guard)) return placed.slot;
     }
     const Slot slot = compute(expression, guard);
-    placed_[expression].push_back({guard, slot});
+    planned_[expression].push_back({guard, slot});
     return slot;
   }
 
   Slot compute(const Expression& expression, GuardId guard) {
     if (expression.is_constant()) return new_slot(share(expression.value().repeated(expression.type(), 1)));
     if (expression.is_call("CAST") && keeps_entries(expression.argument(0).type(), expression.type())) {
-      return place(expression.argument(0), guard);
+      return plan_value(expression.argument(0), guard);
     }
     Step step{.kind = Step::Kind::Column, .call = expression};
     if (expression.is_call("FIELD")) {
       step.kind = Step::Kind::Field;
-      step.operands = {place(expression.argument(0), guard)};
+      step.operands = {plan_value(expression.argument(0), guard)};
       const auto index = static_cast<std::size_t>(expression.argument(1).value().integer());
       if (const VectorPtr constant = plan_.constants[step.operands[0]]) return new_slot(constant->children()[index]);
     } else if (expression.is_call()) {
       step.kind = Step::Kind::Call;
-      step.operands = place_arguments(expression, guard);
+      step.operands = plan_arguments(expression, guard);
       if (expression.function().cost == Function::Cost::Guarded) step.guard = guard;
       find_rows(step.guard);
     }
@@ -102,16 +102,17 @@ class EvaluationPlanner {
     return slot;
   }
 
-  std::vector<Slot> place_arguments(const Expression& call, GuardId guard) {
+  std::vector<Slot> plan_arguments(const Expression& call, GuardId guard) {
     const Expressions& arguments = call.arguments();
-    if (call.is_call("IN")) return {place(arguments.front(), guard)};  // its kernel keeps the list, which may have thousands of constants
+    if (call.is_call("IN"))
+      return {plan_value(arguments.front(), guard)};  // its kernel keeps the list, which may have thousands of constants
     const bool guards = is_lazy_call(call) && call.is_guarded();
     const Test goes_on = call.is_call("AND") ? Test::NotFalse : call.is_call("COALESCE") ? Test::Null : Test::NotTrue;
     std::vector<Slot> slots;
     for (std::size_t i = 0; i < arguments.size(); ++i) {
-      const Slot slot = slots.emplace_back(place(arguments[i], guard));
+      const Slot slot = slots.emplace_back(plan_value(arguments[i], guard));
       if (!guards || i + 1 == arguments.size()) continue;
-      if (call.is_call("CASE")) slots.push_back(place(arguments[++i], guard_of(guard, slot, Test::True)));
+      if (call.is_call("CASE")) slots.push_back(plan_value(arguments[++i], guard_of(guard, slot, Test::True)));
       guard = guard_of(guard, slot, goes_on);
     }
     return slots;
@@ -164,7 +165,7 @@ class EvaluationPlanner {
 
   EvaluationPlan plan_;
   std::vector<Step> paths_;  // columns and their fields come first, so that Narrow gathers a field and not its whole ROW
-  std::unordered_map<Expression, std::vector<Placed>, Expression::Hash> placed_;
+  std::unordered_map<Expression, std::vector<Planned>, Expression::Hash> planned_;
   std::unordered_set<Expression, Expression::Hash> unconditional_;
   std::map<std::tuple<GuardId, Slot, Test>, GuardId> guard_ids_;
   std::vector<bool> found_;

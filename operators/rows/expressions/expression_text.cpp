@@ -10,22 +10,22 @@ namespace weir::rows {
 namespace {
 
 /// Operator precedence, loosest first.
-enum class Grip : std::uint8_t { Loosest, Or, And, Not, Comparison, Concatenation, Sum, Product, Sign, Whole };
+enum class Precedence : std::uint8_t { Loosest, Or, And, Not, Comparison, Concatenation, Sum, Product, Sign, Whole };
 
-Grip grip_of(const Expression& expression) {
-  if (!expression.is_call()) return Grip::Whole;
+Precedence precedence_of(const Expression& expression) {
+  if (!expression.is_call()) return Precedence::Whole;
   const std::string_view name = expression.name();
-  if (name == "OR") return Grip::Or;
-  if (name == "AND") return Grip::And;
-  if (name == "NOT") return Grip::Not;
-  if (name == "NEGATE") return Grip::Sign;
-  if (name == "||") return Grip::Concatenation;
-  if (name == "+" || name == "-") return Grip::Sum;
-  if (name == "*" || name == "/" || name == "%") return Grip::Product;
+  if (name == "OR") return Precedence::Or;
+  if (name == "AND") return Precedence::And;
+  if (name == "NOT") return Precedence::Not;
+  if (name == "NEGATE") return Precedence::Sign;
+  if (name == "||") return Precedence::Concatenation;
+  if (name == "+" || name == "-") return Precedence::Sum;
+  if (name == "*" || name == "/" || name == "%") return Precedence::Product;
   constexpr std::array<std::string_view, 11> kComparisons = {
       "=", "<>", "<", "<=", ">", ">=", "IN", "IS NULL", "IS TRUE", "IS FALSE", "IS DISTINCT FROM"};
-  if (std::ranges::find(kComparisons, name) != kComparisons.end()) return Grip::Comparison;
-  return name == "LIKE" && expression.arguments().size() == 2 ? Grip::Comparison : Grip::Whole;
+  if (std::ranges::find(kComparisons, name) != kComparisons.end()) return Precedence::Comparison;
+  return name == "LIKE" && expression.arguments().size() == 2 ? Precedence::Comparison : Precedence::Whole;
 }
 
 /// Formats an interval in the largest unit that represents it exactly.
@@ -46,20 +46,20 @@ class ExpressionWriter {
   explicit ExpressionWriter(std::span<const std::string> names) : names_(names) {}
 
   std::string text(const Expression& expression) && {
-    write(expression, Grip::Loosest);
+    write(expression, Precedence::Loosest);
     return std::move(out_);
   }
 
  private:
   /// Writes the expression, in parentheses unless its precedence is at least `least`.
-  void write(const Expression& expression, Grip least) {
+  void write(const Expression& expression, Precedence least) {
     if (expression.is_column()) return write_column(expression);
     if (expression.is_constant()) return write_constant(expression);
-    const Grip grip = grip_of(expression);
-    if (grip < least) out_ += '(';
-    if (grip == Grip::Whole) write_whole(expression);
-    else write_operator(expression, grip);
-    if (grip < least) out_ += ')';
+    const Precedence precedence = precedence_of(expression);
+    if (precedence < least) out_ += '(';
+    if (precedence == Precedence::Whole) write_whole(expression);
+    else write_operator(expression, precedence);
+    if (precedence < least) out_ += ')';
   }
 
   void write_column(const Expression& column) {
@@ -78,36 +78,37 @@ class ExpressionWriter {
     out_ += brackets.front();
     for (const Expression& part : parts) {
       if (&part != parts.data()) out_ += ", ";
-      write(part, Grip::Loosest);
+      write(part, Precedence::Loosest);
     }
     out_ += brackets.back();
   }
 
-  void write_operator(const Expression& call, Grip grip) {
+  void write_operator(const Expression& call, Precedence precedence) {
     const Expression& first = call.argument(0);
-    if (grip == Grip::Comparison) return write_comparison(call, "");
-    if (grip == Grip::Not && (first.name().starts_with("IS ") || first.is_call("IN")) && grip_of(first) == Grip::Comparison) {
+    if (precedence == Precedence::Comparison) return write_comparison(call, "");
+    if (precedence == Precedence::Not && (first.name().starts_with("IS ") || first.is_call("IN")) &&
+        precedence_of(first) == Precedence::Comparison) {
       return write_comparison(first, "NOT ");
     }
-    if (grip == Grip::Not || grip == Grip::Sign) {
-      out_ += grip == Grip::Not ? "NOT " : "-";
-      return write(first, Grip::Whole);
+    if (precedence == Precedence::Not || precedence == Precedence::Sign) {
+      out_ += precedence == Precedence::Not ? "NOT " : "-";
+      return write(first, Precedence::Whole);
     }
-    write(first, grip);
+    write(first, precedence);
     for (const Expression& next : std::span(call.arguments()).subspan(1)) {
       out_.append(" ").append(call.name()).append(" ");
-      write(next, static_cast<Grip>(static_cast<int>(grip) + 1));
+      write(next, static_cast<Precedence>(static_cast<int>(precedence) + 1));
     }
   }
 
   void write_comparison(const Expression& call, std::string_view negation) {
-    write(call.argument(0), Grip::Concatenation);
+    write(call.argument(0), Precedence::Concatenation);
     if (call.name().starts_with("IS ")) out_.append(" IS ").append(negation).append(call.name().substr(3));
     else out_.append(" ").append(negation).append(call.name());
     if (call.arguments().size() == 1) return;
     out_ += ' ';
     if (call.is_call("IN")) write_list(std::span(call.arguments()).subspan(1), "()");
-    else write(call.argument(1), Grip::Concatenation);
+    else write(call.argument(1), Precedence::Concatenation);
   }
 
   void write_case(const Expressions& parts) {
@@ -116,7 +117,7 @@ class ExpressionWriter {
       const bool last = i + 1 == parts.size();
       if (last && parts[i].is_null()) break;
       out_ += last ? " ELSE " : i % 2 == 0 ? " WHEN " : " THEN ";
-      write(parts[i], Grip::Loosest);
+      write(parts[i], Precedence::Loosest);
     }
     out_ += " END";
   }
@@ -126,7 +127,7 @@ class ExpressionWriter {
     const Expressions& parts = call.arguments();
     if (name == "CASE") return write_case(parts);
     if (name == "FIELD" || name == "ITEM") {
-      write(parts[0], Grip::Whole);
+      write(parts[0], Precedence::Whole);
       if (name == "ITEM") return write_list(std::span(parts).subspan(1), "[]");
       out_ += '.' + parts[0].type().fields[static_cast<std::size_t>(parts[1].value().integer())].name;
       return;
@@ -134,7 +135,7 @@ class ExpressionWriter {
     out_ += name;
     if (name != "CAST" && name != "TRY_CAST") return write_list(parts, name == "ARRAY" || name == "MAP" ? "[]" : "()");
     out_ += '(';
-    write(parts[0], Grip::Loosest);
+    write(parts[0], Precedence::Loosest);
     out_ += " AS " + to_text(call.type().or_null()) + ')';
   }
 

@@ -25,9 +25,9 @@ bool propagates_nulls(const Expression& expression) {
 
 class Simplifier {
  public:
-  explicit Simplifier(std::span<const Expression> facts) {
-    for (const Expression& fact : facts) {
-      for (const Expression& conjunct : conjuncts_of(fact)) {
+  explicit Simplifier(std::span<const Expression> assumptions) {
+    for (const Expression& assumption : assumptions) {
+      for (const Expression& conjunct : conjuncts_of(assumption)) {
         if (conjunct.is_deterministic() && !conjunct.is_constant()) learn(conjunct);
       }
     }
@@ -53,13 +53,13 @@ class Simplifier {
     return decided(folded(expression.with_arguments(std::move(arguments))));
   }
 
-  void learn(const Expression& fact) {
-    known_.emplace(fact, boolean_of(true));
-    known_.emplace(negation_of(fact), boolean_of(false));
-    learn_not_null(fact);
-    for (std::size_t side = 0; side < 2 && fact.is_call("="); ++side) {
-      const Expression& value = fact.argument(side);
-      const Expression& constant = fact.argument(1 - side);
+  void learn(const Expression& assumption) {
+    known_.emplace(assumption, boolean_of(true));
+    known_.emplace(negation_of(assumption), boolean_of(false));
+    learn_not_null(assumption);
+    for (std::size_t side = 0; side < 2 && assumption.is_call("="); ++side) {
+      const Expression& value = assumption.argument(side);
+      const Expression& constant = assumption.argument(1 - side);
       if (constant.is_constant() && !value.type().is_real() && !value.type().is_nested()) {
         known_.emplace(value, Expression::constant(constant.value(), value.type()));
       }
@@ -126,7 +126,9 @@ Expression as_filter(const Expression& condition) {
 }  // namespace
 
 Expression simplify(const Expression& expression) { return simplify(expression, {}); }
-Expression simplify(const Expression& expression, std::span<const Expression> facts) { return Simplifier(facts).simplified(expression); }
+Expression simplify(const Expression& expression, std::span<const Expression> assumptions) {
+  return Simplifier(assumptions).simplified(expression);
+}
 Expression simplify_condition(const Expression& condition) { return as_filter(simplify(condition)); }
 
 bool rejects_nulls(const Expression& condition, std::uint32_t first, std::uint32_t end) {

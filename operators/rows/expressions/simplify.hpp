@@ -12,7 +12,7 @@ namespace weir::rows {
 Expression simplify(const Expression& expression);
 
 /// The same, assuming that all `facts` are TRUE: given `kind = 2`, CASE WHEN kind = 0 THEN a WHEN kind = 2 THEN b END becomes b.
-Expression simplify(const Expression& expression, std::span<const Expression> facts);
+Expression simplify(const Expression& expression, std::span<const Expression> assumptions);
 
 /// Simplifies a filter condition, for which NULL is equivalent to FALSE. Also factors out the conjuncts that all branches of an OR share.
 Expression simplify_condition(const Expression& condition);

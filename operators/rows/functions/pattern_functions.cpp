@@ -87,7 +87,7 @@ std::optional<std::int32_t> count_matches(Regex& regex, std::string_view text) {
 }
 
 /// Counts in UTF-16 code units, as Flink does.
-std::optional<std::int32_t> place_of_match(Regex& regex, std::string_view text) {
+std::optional<std::int32_t> position_of_match(Regex& regex, std::string_view text) {
   if (!regex.is_valid()) return std::nullopt;
   if (!regex.find(text)) return 0;
   const std::string_view before = text.substr(0, regex.begin());
@@ -190,10 +190,10 @@ class ToMapKernel final : public Kernel {
   void read_pairs(Regex& within) {
     const std::size_t buckets = std::bit_ceil(texts_.size() <= 2 ? texts_.size() + 1 : (texts_.size() * 4 + 2) / 3);
     pairs_.clear();
-    places_.clear();
+    indexes_.clear();
     for (const std::string_view text : texts_) {
       split_by(within, text, 2, halves_);
-      const auto [place, is_new] = places_.emplace(halves_[0], pairs_.size());
+      const auto [place, is_new] = indexes_.emplace(halves_[0], pairs_.size());
       const std::uint32_t hash = characters::java_hash(halves_[0]);
       if (is_new) pairs_.push_back({halves_[0], {}, (hash ^ hash >> 16) & (buckets - 1)});
       pairs_[place->second].value = halves_.size() == 2 ? std::optional(halves_[1]) : std::nullopt;
@@ -207,7 +207,7 @@ class ToMapKernel final : public Kernel {
   std::vector<std::string_view> texts_;
   std::vector<std::string_view> halves_;
   std::vector<Pair> pairs_;
-  std::map<std::string_view, std::size_t> places_;  // in pairs_
+  std::map<std::string_view, std::size_t> indexes_;  // in pairs_
 };
 
 constexpr std::array kFunctions{
@@ -221,7 +221,7 @@ constexpr std::array kFunctions{
     Function{"REGEXP_EXTRACT_ALL", &bind_extract_all, &by_class<ExtractAllKernel>},
     Function{"REGEXP_SUBSTR", &may_give<VarChar, VarChar, VarChar>, &by_regex<&first_match>},
     Function{"REGEXP_COUNT", &may_give<Int, VarChar, VarChar>, &by_regex<&count_matches>},
-    Function{"REGEXP_INSTR", &may_give<Int, VarChar, VarChar>, &by_regex<&place_of_match>},
+    Function{"REGEXP_INSTR", &may_give<Int, VarChar, VarChar>, &by_regex<&position_of_match>},
     Function{"REGEXP_REPLACE", &may_give<VarChar, VarChar, VarChar, VarChar>, &replace_kernel},
     Function{"STR_TO_MAP", &bind_to_map, &by_class<ToMapKernel>},
 };

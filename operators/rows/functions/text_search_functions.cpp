@@ -16,7 +16,7 @@ using enum TypeId;
 constexpr std::size_t kNowhere = std::string_view::npos;
 
 /// Returns the 1-based character position of a byte offset, or 0 if it was not found.
-std::int32_t place_of(std::string_view text, std::size_t at) {
+std::int32_t position_of(std::string_view text, std::size_t at) {
   return at == kNowhere ? 0 : static_cast<std::int32_t>(characters::count(text.substr(0, at))) + 1;
 }
 
@@ -27,7 +27,7 @@ std::size_t bytes_before(std::string_view text, std::int64_t place) {
 Expression bind_position(Call& call) { return default_integer(call.takes({VarChar, VarChar, BigInt}, 1), 2, 1).returns(Int); }
 
 std::int32_t position(std::string_view part, std::string_view text, std::int64_t from) {
-  return part.empty() ? 1 : place_of(text, characters::find(text, part, bytes_before(text, from)));
+  return part.empty() ? 1 : position_of(text, characters::find(text, part, bytes_before(text, from)));
 }
 
 Expression bind_instr(Call& call) {
@@ -38,16 +38,16 @@ Expression bind_instr(Call& call) {
 std::int32_t instr(std::string_view text, std::string_view part, std::int64_t from, std::int64_t nth) {
   if (nth <= 0) throw ValueError("the occurrence must be greater than 0");
   if (from == 0) return 0;
-  if (part.empty()) return from > 0 ? 1 : place_of(text, text.size());
+  if (part.empty()) return from > 0 ? 1 : position_of(text, text.size());
   if (from > 0) {
     std::size_t at = characters::find(text, part, bytes_before(text, from));
     while (--nth > 0 && at != kNowhere) at = characters::find(text, part, at + 1);
-    return place_of(text, at);
+    return position_of(text, at);
   }
   text.remove_suffix(characters::last(text, static_cast<std::size_t>(-(from + 1))).size());
   std::size_t at = text.rfind(part);
   while (--nth > 0 && at != kNowhere) at = at == 0 ? kNowhere : text.rfind(part, at - 1);
-  return place_of(text, at);
+  return position_of(text, at);
 }
 
 Expression bind_affix(Call& call) {

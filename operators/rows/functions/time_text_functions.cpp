@@ -19,7 +19,7 @@ using namespace family;
 using enum TypeId;
 using Dialect = DatePattern::Dialect;
 
-constexpr std::string_view kUsualPattern = "yyyy-MM-dd HH:mm:ss";
+constexpr std::string_view kDefaultPattern = "yyyy-MM-dd HH:mm:ss";
 
 /// TO_TIMESTAMP_LTZ gives NULL outside the years 0 to 9999.
 constexpr std::int64_t kFirstInstantMs = days_of({.year = 0}) * kMsPerDay;
@@ -52,9 +52,9 @@ class TimeWriter {
     pattern_.format(buffer_, local);
     text_ = buffer_;
     if (pattern_.grain_ms() == 0) return;
-    const bool is_usual = local.ms >= kFirstInstantMs && local.ms <= kLastInstantMs;
-    first_ms_ = is_usual ? local.ms - floor_mod(local.ms, pattern_.grain_ms()) : local.ms;
-    last_ms_ = is_usual ? first_ms_ + pattern_.grain_ms() - 1 : local.ms;
+    const bool is_in_range = local.ms >= kFirstInstantMs && local.ms <= kLastInstantMs;
+    first_ms_ = is_in_range ? local.ms - floor_mod(local.ms, pattern_.grain_ms()) : local.ms;
+    last_ms_ = is_in_range ? first_ms_ + pattern_.grain_ms() - 1 : local.ms;
   }
 
   DatePattern pattern_;
@@ -83,7 +83,7 @@ Expression bind_date_format(Call& call) {
 KernelPtr date_format_kernel(const Expression& call) {
   const Storage storage = call.argument(0).type().storage();
   if (storage == Storage::Text) {
-    return each_row<Text, Text, Text>([parser = DateParser(kUsualPattern, Dialect::Simple),
+    return each_row<Text, Text, Text>([parser = DateParser(kDefaultPattern, Dialect::Simple),
                                        writers = prepared<TimeWriter, Dialect::Simple>(call, 1),
                                        utc = ZoneClock()](const Text& text, const Text& pattern) mutable {
       const std::optional<ParsedDate> date = parser.parse(text);
@@ -100,7 +100,7 @@ KernelPtr date_format_kernel(const Expression& call) {
       [writers = std::move(prepared_writers)](std::int64_t ms, const Text& pattern) mutable { return writers[pattern].write({ms}); });
 }
 
-Expression bind_from_unixtime(Call& call) { return or_null(default_text(call.takes({BigInt, VarChar}, 1), 1, kUsualPattern), VarChar); }
+Expression bind_from_unixtime(Call& call) { return or_null(default_text(call.takes({BigInt, VarChar}, 1), 1, kDefaultPattern), VarChar); }
 
 KernelPtr from_unixtime_kernel(const Expression& call) {
   const auto tried_writer = [zone = call.session().zone](std::string_view pattern) {
@@ -120,7 +120,7 @@ std::int64_t instant_of(const ParsedDate& date, const TimeZone& zone) {
 }
 
 Expression bind_unix_timestamp(Call& call) {
-  if (call.takes({VarChar, VarChar}, 2).size() > 0) return default_text(call, 1, kUsualPattern).returns(BigInt);
+  if (call.takes({VarChar, VarChar}, 2).size() > 0) return default_text(call, 1, kDefaultPattern).returns(BigInt);
   return make_call("EXTRACT", {text_of("EPOCH"), make_call("NOW", {}, call.session())}, Session());
 }
 
@@ -135,7 +135,7 @@ KernelPtr unix_timestamp_kernel(const Expression& call) {
 KernelPtr convert_kernel(const Expression& call) {
   const auto clock_named = [](std::string_view name) { return ZoneClock(TimeZone::named_or_utc(name)); };
   return each_row<Text, Text, Text, Text>(
-      [parser = DateParser(kUsualPattern, Dialect::Simple), writer = TimeWriter(kUsualPattern, Dialect::Simple),
+      [parser = DateParser(kDefaultPattern, Dialect::Simple), writer = TimeWriter(kDefaultPattern, Dialect::Simple),
        sources = Prepared<ZoneClock>(call, 1, clock_named),
        targets = Prepared<ZoneClock>(call, 2, clock_named)](const Text& text, const Text& from, const Text& to) mutable {
         const std::optional<ParsedDate> date = parser.parse(text);

@@ -77,7 +77,7 @@ class BoundedLookup final : public ContextOperator {
     for (const std::uint32_t column : table.key.key) fields.push_back(table.type->fields()[column]);
     table_ = &state.declare(LookedUpRows::kName, std::make_unique<LookedUpRows>(state.scope(), layout_of(fields))).bucket();
     progress_ = &state.list<LookupProgress>("progress", ChunkKind::Union);
-    waiting_.open(state, spec_.join.sides[kLeftSide].type, spec_.stream_dealt_by);
+    waiting_.open(state, spec_.join.sides[kLeftSide].type, spec_.stream_partitioned_by);
     surplus_.open(context);
     read_progress();
   }
@@ -140,15 +140,15 @@ class BoundedLookup final : public ContextOperator {
     input.assign(in);
     output_.begin(kLeftSide, in.columns, in.size());
     auto row = static_cast<std::uint32_t>(first);
-    for (std::size_t seen = 0; row < in.size() && seen < kPartnersPerCall && (row == first || !context().output_full());) {
+    for (std::size_t seen = 0; row < in.size() && seen < kMatchesPerCall && (row == first || !context().output_full());) {
       const auto keys = input.keys_ahead(row);
       table_->prepare(keys);
-      partners_.clear();
+      matches_.clear();
       std::uint32_t end = row;
-      for (; end < row + keys.size() && partners_.size() < kPartnersPerStep; ++end) table_->find(input.key(end), {}, end, partners_);
-      seen += partners_.size();
-      output_.test(partners_);
-      for (std::span<const Partner> rest = partners_; row < end; ++row) output_.add_final(row, in.sign(row), take_partners(rest, row));
+      for (; end < row + keys.size() && matches_.size() < kMatchesPerStep; ++end) table_->find(input.key(end), {}, end, matches_);
+      seen += matches_.size();
+      output_.test(matches_);
+      for (std::span<const JoinMatch> rest = matches_; row < end; ++row) output_.add_final(row, in.sign(row), take_matches(rest, row));
     }
     output_.flush();
     return row;
@@ -161,7 +161,7 @@ class BoundedLookup final : public ContextOperator {
   std::vector<LookupProgress>* progress_ = nullptr;
   WaitingRows waiting_;
   SurplusRows surplus_;
-  Partners partners_;
+  JoinMatches matches_;
   bool loaded_ = false;
   bool stopped_ = false;  // the job was stopped before the table ended
   bool idle_ = false;

@@ -14,8 +14,8 @@
 namespace weir::rows {
 
 struct BoundedLookupSpec {
-  JoinSpec join;                    // Inner or Left; its keys have no partitioning columns
-  ColumnList stream_dealt_by = {};  // empty unless the stream is hash-partitioned
+  JoinSpec join;                          // Inner or Left; its keys have no partitioning columns
+  ColumnList stream_partitioned_by = {};  // empty unless the stream is hash-partitioned
 };
 
 OperatorFactory bounded_lookup(BoundedLookupSpec spec);

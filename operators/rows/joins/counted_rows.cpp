@@ -10,16 +10,16 @@ namespace weir::rows {
 
 CountedRows::CountedRows(OperatorState& state, const std::string& name) {
   static_assert(offsetof(Value, until) == kDeadlineOffset);
-  constexpr std::size_t kUsualRowBytes = 40;  // a typical row with its key: a few numbers and a short string
-  const auto end_of_life = [](std::string_view, std::string_view value) {
+  constexpr std::size_t kInlineRowBytes = 40;  // a typical row with its key: a few numbers and a short string
+  const auto expiry_time = [](std::string_view, std::string_view value) {
     const std::int64_t until = read(value).until;
     return is_endless(until) ? RowTable::Due() : until;
   };
   table_ = &RowTable::declare(state, name,
-                              {.usual_bytes = sizeof(Value) + kUsualRowBytes,
+                              {.inline_bytes = sizeof(Value) + kInlineRowBytes,
                                .forgetting = [this](const RowTable& table, Slot slot) { unlink(slot, read(table, slot)); },
                                .restored = [this](const RowTable& table, Slot slot) { link(slot, read(table, slot)); },
-                               .on_disk = RowTable::OnDisk{.by_partition = true, .due = end_of_life}});
+                               .on_disk = RowTable::OnDisk{.by_partition = true, .due = expiry_time}});
   ends_.follow(*table_);
 }
 
@@ -68,7 +68,7 @@ bool CountedRows::change(const RowKey& key, std::string_view row, const Change& 
   }
   const auto [slot, is_new] = table_->find_or_add(whole, sizeof(Value));
   const Value old = read(*table_, slot);
-  const Value value{old.count + 1, change.partners, change.until, static_cast<std::uint32_t>(key.hash)};
+  const Value value{old.count + 1, change.matches, change.until, static_cast<std::uint32_t>(key.hash)};
   write(slot, value);
   if (is_new) link(slot, value);
   else if (!is_endless(value.until)) ends_.set(slot, value.until);
@@ -80,7 +80,7 @@ void CountedRows::prepare(std::span<const RowKey> keys) const {
   for (const RowKey& key : keys) oldest_.prefetch(key.hash);
 }
 
-void CountedRows::find(const RowKey& key, std::uint32_t probe, Partners& found) const {
+void CountedRows::find(const RowKey& key, std::uint32_t probe, JoinMatches& found) const {
   const Slot oldest = oldest_.find(key.hash, [](Slot) { return true; });
   if (oldest == kNoSlot) return;
   Slot slot = oldest;
@@ -92,18 +92,18 @@ void CountedRows::find(const RowKey& key, std::uint32_t probe, Partners& found) 
   } while (slot != oldest);
 }
 
-std::optional<Partner> CountedRows::find_row(const RowKey& key, std::string_view row) {
+std::optional<JoinMatch> CountedRows::find_row(const RowKey& key, std::string_view row) {
   key_.assign(key.bytes).append(row);
   const Slot slot = table_->find(key_in(key.hash, key_));
   if (slot == kNoSlot) return std::nullopt;
-  return Partner{table_->key(slot).bytes.substr(key.bytes.size()), nullptr, slot};
+  return JoinMatch{table_->key(slot).bytes.substr(key.bytes.size()), nullptr, slot};
 }
 
-std::int64_t CountedRows::count_partner(const Partner& partner, Sign sign) {
-  Value value = read(*table_, partner.number);
-  const std::int64_t before = value.partners;
-  value.partners = std::max<std::int64_t>(0, before + sign);
-  write(partner.number, value);
+std::int64_t CountedRows::count_match(const JoinMatch& match, Sign sign) {
+  Value value = read(*table_, match.number);
+  const std::int64_t before = value.matches;
+  value.matches = std::max<std::int64_t>(0, before + sign);
+  write(match.number, value);
   return before;
 }
 

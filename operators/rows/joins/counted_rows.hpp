@@ -29,7 +29,7 @@ class CountedRows {
 
   struct Change {
     Sign sign = 1;
-    std::int64_t partners = 0;         // the number of matches that the row has now
+    std::int64_t matches = 0;          // the number of matches that the row has now
     std::int64_t until = kLatestTime;  // its expiry time; see stored_deadlines.hpp
   };
   /// Adds or retracts a row. Returns true if it is the first copy of that row, or was the last. Retracting an absent row has no effect.
@@ -37,12 +37,12 @@ class CountedRows {
 
   /// As in RowBucket. The results stay valid until change() or expire().
   void prepare(std::span<const RowKey> keys) const;
-  void find(const RowKey& key, std::uint32_t probe, Partners& found) const;
-  std::optional<Partner> find_row(const RowKey& key, std::string_view row);
+  void find(const RowKey& key, std::uint32_t probe, JoinMatches& found) const;
+  std::optional<JoinMatch> find_row(const RowKey& key, std::string_view row);
   /// Returns the number of copies of the row.
-  std::int64_t count_of(const Partner& partner) const { return read(*table_, partner.number).count; }
+  std::int64_t count_of(const JoinMatch& match) const { return read(*table_, match.number).count; }
   /// Adds a match to the row's count, or removes one. Returns the previous count.
-  std::int64_t count_partner(const Partner& partner, Sign sign);
+  std::int64_t count_match(const JoinMatch& match, Sign sign);
 
   const HotTable& table() const { return *table_; }
   /// Loads some expired rows from disk.
@@ -53,7 +53,7 @@ class CountedRows {
  private:
   struct Value {
     std::int64_t count = 0;
-    std::int64_t partners = 0;
+    std::int64_t matches = 0;
     std::int64_t until = kLatestTime;
     std::uint32_t key_hash = 0;
     std::uint32_t zeros = 0;

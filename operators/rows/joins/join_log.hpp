@@ -29,22 +29,22 @@ class JoinLog {
   virtual void fetch(std::span<const RowKey> keys) = 0;
 
   /// The time must be after gone_until().
-  virtual Partner add(const RowKey& key, std::int64_t time, std::string_view row) = 0;
+  virtual JoinMatch add(const RowKey& key, std::int64_t time, std::string_view row) = 0;
   /// As in RowBucket. The results stay valid until forget(); with state on disk, only during the operator's call.
   virtual void prepare(std::span<const RowKey> keys) = 0;
-  virtual void find(const RowKey& key, TimeRange range, std::uint32_t probe, Partners& found) = 0;
+  virtual void find(const RowKey& key, TimeRange range, std::uint32_t probe, JoinMatches& found) = 0;
 
-  struct Place {
+  struct KeyAndTime {
     RowKey key;
     std::int64_t time = 0;
   };
-  virtual Place place_of(const Partner& partner) const = 0;
+  virtual KeyAndTime key_and_time_of(const JoinMatch& match) const = 0;
   /// Returns false if the row was already marked.
-  virtual bool mark(const Partner& partner) = 0;
+  virtual bool mark(const JoinMatch& match) = 0;
 
   /// Returns the first unmarked row by time and then by arrival, if its time is at most `until`. Marked rows before it may be removed. The
   /// result is also empty if has_paused(); the operator's call should then return, and a later call should ask again.
-  virtual std::optional<Partner> first_unmarked(std::int64_t until) = 0;
+  virtual std::optional<JoinMatch> first_unmarked(std::int64_t until) = 0;
   bool has_paused() const { return has_paused_; }
   /// A lower bound on the times of unmarked rows.
   virtual std::int64_t unmarked_from() const = 0;

@@ -32,36 +32,36 @@ void JoinOutput::begin(std::uint32_t side, Vectors columns, std::size_t size) {
 
 void JoinOutput::begin_with_stored(std::uint32_t side) { begin(1 - side, {}, 0); }
 
-void JoinOutput::test(Partners& partners) {
+void JoinOutput::test(JoinMatches& matches) {
   if (!has_condition_) return;
   const Side& probe = sides_[probe_side_];
   const Side& stored = sides_[1 - probe_side_];
   std::size_t passed = 0;
-  for (std::size_t first = 0; first < partners.size(); first += kPartnersPerStep) {
-    const std::size_t count = std::min(kPartnersPerStep, partners.size() - first);
+  for (std::size_t first = 0; first < matches.size(); first += kMatchesPerStep) {
+    const std::size_t count = std::min(kMatchesPerStep, matches.size() - first);
     tested_probes_.resize(count);
     tested_stored_.resize(count);
     for (std::size_t i = 0; i < count; ++i) {
-      tested_probes_[i] = partners[first + i].probe;
-      tested_stored_[i] = partners[first + i].row;
+      tested_probes_[i] = matches[first + i].probe;
+      tested_stored_[i] = matches[first + i].row;
     }
     Vectors columns(probe.fields.size() + stored.fields.size());
     std::ranges::move(unpack(stored, stored.tested, tested_stored_), columns.begin() + stored.first);
     for (std::size_t i = 0; i < probe.tested; ++i) columns[probe.first + probe.kept[i]] = probe_column(probe.kept[i], tested_probes_);
-    for (const std::uint32_t row : condition_.filter(columns, count)) partners[passed++] = partners[first + row];
+    for (const std::uint32_t row : condition_.filter(columns, count)) matches[passed++] = matches[first + row];
   }
-  partners.resize(passed);
+  matches.resize(passed);
 }
 
-void JoinOutput::add_left(std::uint32_t probe, std::string_view stored, Sign sign, Partnered partnered) {
-  if (type_ == JoinType::Mark) marks_.push_back(partnered == Partnered::Yes ? 1 : 0);
-  else if ((type_ == JoinType::Semi) != (partnered == Partnered::Yes)) return;
+void JoinOutput::add_left(std::uint32_t probe, std::string_view stored, Sign sign, Matched matched) {
+  if (type_ == JoinType::Mark) marks_.push_back(matched == Matched::Yes ? 1 : 0);
+  else if ((type_ == JoinType::Semi) != (matched == Matched::Yes)) return;
   add(probe, stored, sign);
 }
 
-void JoinOutput::add_final(std::uint32_t probe, Sign sign, std::span<const Partner> partners) {
-  for (const Partner& partner : partners) add(probe, partner.row, sign);
-  if (partners.empty() && type_ == JoinType::Left) add(probe, {}, sign);
+void JoinOutput::add_final(std::uint32_t probe, Sign sign, std::span<const JoinMatch> matches) {
+  for (const JoinMatch& match : matches) add(probe, match.row, sign);
+  if (matches.empty() && type_ == JoinType::Left) add(probe, {}, sign);
 }
 
 void JoinOutput::flush() {

@@ -15,10 +15,10 @@
 namespace weir::rows {
 
 /// This many candidate matches are collected before the condition is evaluated, unless a single row has more.
-inline constexpr std::size_t kPartnersPerStep = 2048;
+inline constexpr std::size_t kMatchesPerStep = 2048;
 /// After a call has examined this many candidates (a few milliseconds), the rest of its batch is postponed so that barriers are not
 /// delayed.
-inline constexpr std::size_t kPartnersPerCall = 256 * 1024;
+inline constexpr std::size_t kMatchesPerCall = 256 * 1024;
 
 class JoinOutput {
  public:
@@ -32,7 +32,7 @@ class JoinOutput {
   void begin_with_stored(std::uint32_t side);
 
   /// Removes the candidates for which the join's condition is not TRUE.
-  void test(Partners& partners);
+  void test(JoinMatches& matches);
 
   /// Adds a result. kNoRow as the probe, or an empty stored row, gives NULLs for that side. The bytes must stay valid until flush().
   void add(std::uint32_t probe, std::string_view stored, Sign sign) {
@@ -41,11 +41,11 @@ class JoinOutput {
     signs_.push_back(sign);
     if (probes_.size() >= most_) flush();
   }
-  enum class Partnered : std::uint8_t { No, Yes };
+  enum class Matched : std::uint8_t { No, Yes };
   /// Adds a left row of a semi, anti or mark join, if the join type emits it.
-  void add_left(std::uint32_t probe, std::string_view stored, Sign sign, Partnered partnered);
+  void add_left(std::uint32_t probe, std::string_view stored, Sign sign, Matched matched);
   /// Adds all results of a left probe whose matches will never change.
-  void add_final(std::uint32_t probe, Sign sign, std::span<const Partner> partners);
+  void add_final(std::uint32_t probe, Sign sign, std::span<const JoinMatch> matches);
   void flush();
 
   /// Unpacks stored rows of a side into its columns; those that are not stored are null. Modifies the views in `rows`.
@@ -90,7 +90,7 @@ class JoinOutput {
 };
 
 /// Removes the matches of one probe from the front of `rest`, and returns them.
-inline std::span<const Partner> take_partners(std::span<const Partner>& rest, std::uint32_t probe) {
+inline std::span<const JoinMatch> take_matches(std::span<const JoinMatch>& rest, std::uint32_t probe) {
   std::size_t count = 0;
   while (count < rest.size() && rest[count].probe == probe) ++count;
   const auto taken = rest.first(count);

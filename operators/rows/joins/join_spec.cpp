@@ -53,7 +53,7 @@ std::string JoinSpec::state_of(std::uint32_t side) const {
   Fields fields = kept_fields(side);
   for (const std::uint32_t column : of.key.key) fields.push_back(of.type->fields()[column]);
   std::uint64_t hash = layout_of(fields);
-  for (const std::uint32_t column : of.key.dealt_by)
+  for (const std::uint32_t column : of.key.partitioned_by)
     hash = hash_join(hash, static_cast<std::uint64_t>(std::ranges::find(of.key.key, column) - of.key.key.begin()));
   return of.state + " #" + std::to_string(static_cast<std::uint32_t>(hash));
 }

@@ -32,7 +32,7 @@ constexpr bool preserves(JoinType type, std::uint32_t side) {
   return type == JoinType::Full || type == (side == kLeftSide ? JoinType::Left : JoinType::Right);
 }
 /// Returns true if the results depend on whether a row of this side has a match.
-constexpr bool counts_partners(JoinType type, std::uint32_t side) { return makes_pairs(type) ? preserves(type, side) : side == kLeftSide; }
+constexpr bool counts_matches(JoinType type, std::uint32_t side) { return makes_pairs(type) ? preserves(type, side) : side == kLeftSide; }
 
 struct JoinSide {
   RowTypePtr type;
@@ -48,7 +48,7 @@ struct JoinSpec {
   ColumnList results;              // the index after the columns of both sides is the mark
   RowTypePtr output;
   /// The location of a scalar subquery, for which a second match of a left row fails the job. Empty for any other join.
-  std::string single_partner_at = {};
+  std::string single_match_at = {};
 
   std::uint32_t width(std::uint32_t side) const { return static_cast<std::uint32_t>(sides[side].type->fields().size()); }
   /// Returns the index of a side's first column.

@@ -47,7 +47,9 @@ struct PagedRow {
 /// The keys of a row's entry and of the entry for its mark.
 class PagedKeys {
  public:
-  PagedKeys(std::uint64_t dealt, std::uint64_t number) : dealt_(dealt) { std::memcpy(bytes_.data(), &number, sizeof number); }
+  PagedKeys(std::uint64_t partitioning_hash, std::uint64_t number) : partitioning_hash_(partitioning_hash) {
+    std::memcpy(bytes_.data(), &number, sizeof number);
+  }
   explicit PagedKeys(const RowKey& entry) : PagedKeys(entry.hash, number_of(entry.bytes)) {}
 
   static bool is_mark(std::string_view key) { return key.size() != sizeof(std::uint64_t); }
@@ -63,12 +65,12 @@ class PagedKeys {
  private:
   /// Row numbers repeat across join keys, and a table locates entries by the lower half of the hash, so the upper half is mixed in.
   RowKey key_of(std::size_t size) const {
-    RowKey key = key_in(dealt_, {bytes_.data(), size});
-    key.hash ^= dealt_ >> 32;
+    RowKey key = key_in(partitioning_hash_, {bytes_.data(), size});
+    key.hash ^= partitioning_hash_ >> 32;
     return key;
   }
 
-  std::uint64_t dealt_;
+  std::uint64_t partitioning_hash_;
   std::array<char, sizeof(std::uint64_t) + 1> bytes_ = {0, 0, 0, 0, 0, 0, 0, 0, 'm'};
 };
 

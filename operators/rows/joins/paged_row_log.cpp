@@ -18,7 +18,7 @@ PagedRowLog::PagedRowLog(OperatorState& state, const std::string& name)
     : name_(name), ownership_(state.scope().ownership), gone_(name, ChunkKind::Union, state.scope().task, state.scope().parallelism) {}
 
 RowTable::Options PagedRowLog::table_options() {
-  constexpr std::size_t kUsualBytes = 72;  // a typical row: a few numbers and a short string
+  constexpr std::size_t kInlineBytes = 72;  // a typical row: a few numbers and a short string
   constexpr std::size_t kFewOutdated = 1024;
   RowTable::OnDisk disk{.by_partition = true};
   disk.due = [](std::string_view key, std::string_view value) {
@@ -34,7 +34,7 @@ RowTable::Options PagedRowLog::table_options() {
       if (table_->is_live(slot)) enqueue(*table_, slot);
     }
   };
-  return {.usual_bytes = kUsualBytes, .restored = [this](const RowTable& table, Slot slot) { enqueue(table, slot); }, .on_disk = disk};
+  return {.inline_bytes = kInlineBytes, .restored = [this](const RowTable& table, Slot slot) { enqueue(table, slot); }, .on_disk = disk};
 }
 
 /// Converts a RowLog's chunk. Its earlier checkpoints still contain removed rows, which are skipped.
@@ -92,7 +92,7 @@ bool PagedRowLog::holds(const Queued& queued) const {
          PagedRow::of(table_->value(queued.slot)).time == queued.time;
 }
 
-Partner PagedRowLog::add(const RowKey& key, std::int64_t time, std::string_view row) {
+JoinMatch PagedRowLog::add(const RowKey& key, std::int64_t time, std::string_view row) {
   table_->fetch(key.hash);  // loading the page reveals which numbers are taken
   PagedRow{time, key.bytes, row}.write(value_);
   const Slot slot = table_->find_or_add(PagedKeys(key.hash, next_number_).row(), value_.size()).first;
@@ -101,7 +101,7 @@ Partner PagedRowLog::add(const RowKey& key, std::int64_t time, std::string_view 
   return {PagedRow::of(table_->value(slot)).row, nullptr, slot};
 }
 
-void PagedRowLog::find(const RowKey& key, TimeRange range, std::uint32_t probe, Partners& found) {
+void PagedRowLog::find(const RowKey& key, TimeRange range, std::uint32_t probe, JoinMatches& found) {
   table_->fetch(key.hash);
   for (const Slot slot : table_->slots_in(key.hash >> 32)) {
     if (PagedKeys::is_mark(table_->key(slot).bytes)) continue;
@@ -111,9 +111,9 @@ void PagedRowLog::find(const RowKey& key, TimeRange range, std::uint32_t probe, 
   }
 }
 
-JoinLog::Place PagedRowLog::place_of(const Partner& partner) const {
-  const PagedRow row = PagedRow::of(table_->value(partner.number));
-  return {key_in(table_->key(partner.number).hash, row.key), row.time};
+JoinLog::KeyAndTime PagedRowLog::key_and_time_of(const JoinMatch& match) const {
+  const PagedRow row = PagedRow::of(table_->value(match.number));
+  return {key_in(table_->key(match.number).hash, row.key), row.time};
 }
 
 /// Returns the first row up to a time, in memory or on disk. It pauses periodically, so that pages can be evicted again.
@@ -144,10 +144,10 @@ void PagedRowLog::erase_passed() {
   }
 }
 
-std::optional<Partner> PagedRowLog::first_unmarked(std::int64_t until) {
+std::optional<JoinMatch> PagedRowLog::first_unmarked(std::int64_t until) {
   for (; const std::optional<Queued> row = first(until); pass_first()) {
     if (table_->find(PagedKeys(table_->key(row->slot)).mark()) == kNoSlot)
-      return Partner{PagedRow::of(table_->value(row->slot)).row, nullptr, row->slot};
+      return JoinMatch{PagedRow::of(table_->value(row->slot)).row, nullptr, row->slot};
   }
   return std::nullopt;
 }

@@ -19,12 +19,12 @@ class PagedRowLog final : public JoinLog, public Table {
   void catch_up() override;
   bool empty() const override { return table_->size() == 0 && !table_->next_on_disk(DueLane::First); }
   void fetch(std::span<const RowKey> keys) override { table_->fetch_all(keys); }
-  Partner add(const RowKey& key, std::int64_t time, std::string_view row) override;
+  JoinMatch add(const RowKey& key, std::int64_t time, std::string_view row) override;
   void prepare(std::span<const RowKey> keys) override { fetch(keys); }
-  void find(const RowKey& key, TimeRange range, std::uint32_t probe, Partners& found) override;
-  Place place_of(const Partner& partner) const override;
-  bool mark(const Partner& partner) override { return table_->find_or_add(PagedKeys(table_->key(partner.number)).mark()).second; }
-  std::optional<Partner> first_unmarked(std::int64_t until) override;
+  void find(const RowKey& key, TimeRange range, std::uint32_t probe, JoinMatches& found) override;
+  KeyAndTime key_and_time_of(const JoinMatch& match) const override;
+  bool mark(const JoinMatch& match) override { return table_->find_or_add(PagedKeys(table_->key(match.number)).mark()).second; }
+  std::optional<JoinMatch> first_unmarked(std::int64_t until) override;
   std::int64_t unmarked_from() const override;
   Progress forget(std::int64_t until) override;
 

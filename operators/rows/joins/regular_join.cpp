@@ -5,7 +5,7 @@
 
 #include <weir/operators/typed_operator.hpp>
 #include <weir/rows/counted_rows.hpp>
-#include <weir/rows/hot_partners.hpp>
+#include <weir/rows/hot_key_index.hpp>
 #include <weir/rows/join_input.hpp>
 #include <weir/rows/join_output.hpp>
 #include <weir/rows/row_log.hpp>
@@ -16,13 +16,13 @@ namespace weir::rows {
 namespace {
 
 /// The stored rows of one side: a JoinLog if neither they nor their matches are ever retracted, and CountedRows otherwise.
-class KeptSide {
+class SideState {
  public:
   void open(OperatorContext& context, const JoinSpec& spec, std::uint32_t side, const Retention& retention) {
-    const bool loses_partners = counts_partners(spec.type, side) && spec.sides[1 - side].type->has_signs();
+    const bool loses_matches = counts_matches(spec.type, side) && spec.sides[1 - side].type->has_signs();
     const bool each_once = !makes_pairs(spec.type) && side == kRightSide;
     const std::string name = spec.state_of(side);
-    if (spec.sides[side].type->has_signs() || loses_partners || each_once) {
+    if (spec.sides[side].type->has_signs() || loses_matches || each_once) {
       declare_entry_deadlines(context, name + ", counted", retention.time_to_live, CountedRows::kDeadlineOffset);
       counted_.emplace(context.state(), name + ", counted");
     } else if (retention.until && !retention.time_to_live) {
@@ -34,18 +34,18 @@ class KeptSide {
   }
   JoinLog* log() const { return log_; }
   CountedRows& counted() { return *counted_; }
-  HotPartners::Stored stored() { return {dynamic_cast<RowLog*>(log_), counted_ ? &*counted_ : nullptr}; }
+  HotKeyIndex::Stored stored() { return {dynamic_cast<RowLog*>(log_), counted_ ? &*counted_ : nullptr}; }
 
   void fetch(std::span<const RowKey> keys) { log_ != nullptr ? log_->fetch(keys) : counted_->table().fetch_all(keys); }
 
   void prepare(std::span<const RowKey> keys) { log_ != nullptr ? log_->prepare(keys) : counted_->prepare(keys); }
-  void find(const RowKey& key, std::uint32_t probe, Partners& found) {
+  void find(const RowKey& key, std::uint32_t probe, JoinMatches& found) {
     log_ != nullptr ? log_->find(key, {}, probe, found) : counted_->find(key, probe, found);
   }
-  std::int64_t count_of(const Partner& partner) const { return log_ != nullptr ? 1 : counted_->count_of(partner); }
+  std::int64_t count_of(const JoinMatch& match) const { return log_ != nullptr ? 1 : counted_->count_of(match); }
   /// Returns how many matches the row had before. A log only tells whether it had any.
-  std::int64_t count_partner(const Partner& partner, Sign sign) {
-    return log_ != nullptr ? (log_->mark(partner) ? 0 : 1) : counted_->count_partner(partner, sign);
+  std::int64_t count_match(const JoinMatch& match, Sign sign) {
+    return log_ != nullptr ? (log_->mark(match) ? 0 : 1) : counted_->count_match(match, sign);
   }
 
  private:
@@ -70,11 +70,11 @@ class RegularJoin final : public ContextOperator {
     for (const std::uint32_t side : {kLeftSide, kRightSide}) {
       kept_[side].open(context, spec_, side, retention_[side]);
       const bool rows_stay = context.state().scope().disk == nullptr;
-      if (rows_stay && HotPartners::helps(spec_)) hot_[side].emplace(spec_, side, kept_[side].stored(), output_);
-      if (at_end_ && counts_partners(spec_.type, side) && spec_.type != JoinType::Semi)
+      if (rows_stay && HotKeyIndex::helps(spec_)) hot_[side].emplace(spec_, side, kept_[side].stored(), output_);
+      if (at_end_ && counts_matches(spec_.type, side) && spec_.type != JoinType::Semi)
         unmatched_[side].emplace(context.state(), spec_.state_of(side) + ", without a partner");
     }
-    if (lives_end()) context.wake_at(context.now());  // restored rows must expire even without input
+    if (has_ttl()) context.wake_at(context.now());  // restored rows must expire even without input
   }
   bool opens_ahead() const override { return true; }
   void catch_up() override {
@@ -87,16 +87,16 @@ class RegularJoin final : public ContextOperator {
   void process(BatchPtr batch, std::uint32_t side) override {
     const RowBatch& in = rows_of(*batch);
     inputs_[side].assign(in);
-    for (KeptSide& kept : kept_) kept.fetch(inputs_[side].keys());
+    for (SideState& kept : kept_) kept.fetch(inputs_[side].keys());
     expire(context().now(), std::numeric_limits<std::size_t>::max());
     output_.begin(side, in.columns, in.size());
     std::size_t row = 0;
-    for (std::size_t seen = 0; row < in.size() && seen < kPartnersPerCall && (row == 0 || !context().output_full());) {
-      row = find_partners(in, side, row);
-      seen += partners_.size();
-      output_.test(partners_);
-      std::span<const Partner> rest = partners_;
-      for (const Probe& probe : probes_) join(in, side, probe, take_partners(rest, probe.row));
+    for (std::size_t seen = 0; row < in.size() && seen < kMatchesPerCall && (row == 0 || !context().output_full());) {
+      row = find_matches(in, side, row);
+      seen += matches_.size();
+      output_.test(matches_);
+      std::span<const JoinMatch> rest = matches_;
+      for (const Probe& probe : probes_) join(in, side, probe, take_matches(rest, probe.row));
     }
     output_.flush();
     if (row < in.size()) context().postpone(std::move(batch), row, side);
@@ -131,7 +131,7 @@ class RegularJoin final : public ContextOperator {
     bool found_key;
   };
 
-  bool lives_end() const { return retention_[kLeftSide].time_to_live || retention_[kRightSide].time_to_live; }
+  bool has_ttl() const { return retention_[kLeftSide].time_to_live || retention_[kRightSide].time_to_live; }
   bool goes_by_watermark(std::uint32_t side) const {
     return retention_[side].until && !retention_[side].time_to_live && kept_[side].log() != nullptr;
   }
@@ -139,7 +139,7 @@ class RegularJoin final : public ContextOperator {
   void expire(ProcessingTime now, std::size_t most) {
     for (const std::uint32_t side : {kLeftSide, kRightSide}) {
       const std::optional<Duration>& life = retention_[side].time_to_live;
-      end_of_life_[side] = std::max(end_of_life_[side], (now + life.value_or(kEndlessLife)).ms);
+      expiry_time_[side] = std::max(expiry_time_[side], (now + life.value_or(kEndlessLife)).ms);
       if (!life) continue;
       if (JoinLog* log = kept_[side].log()) {
         if (log->forget(now.ms) == Progress::More) context().wake_at(now);
@@ -150,59 +150,59 @@ class RegularJoin final : public ContextOperator {
     }
   }
 
-  /// Fills probes_ and partners_ for the rows from `first` on. Returns the index after the last of them.
-  std::size_t find_partners(const RowBatch& in, std::uint32_t side, std::size_t first) {
+  /// Fills probes_ and matches_ for the rows from `first` on. Returns the index after the last of them.
+  std::size_t find_matches(const RowBatch& in, std::uint32_t side, std::size_t first) {
     JoinInput& input = inputs_[side];
-    KeptSide& other = kept_[1 - side];
+    SideState& other = kept_[1 - side];
     const bool only_first_counts = !makes_pairs(spec_.type) && side == kRightSide;
     const auto keys = input.keys_ahead(first);
     other.prepare(keys);
     probes_.clear();
-    partners_.clear();
+    matches_.clear();
     auto row = static_cast<std::uint32_t>(first);
-    for (; row < first + keys.size() && partners_.size() < kPartnersPerStep; ++row) {
-      if (!in.signs.empty() && input.is_undone_by_next(in, row) && !lives_end()) {
+    for (; row < first + keys.size() && matches_.size() < kMatchesPerStep; ++row) {
+      if (!in.signs.empty() && input.is_undone_by_next(in, row) && !has_ttl()) {
         ++row;
         continue;
       }
-      const std::size_t before = partners_.size();
+      const std::size_t before = matches_.size();
       if (!input.matches_nothing(row)) {
         if (only_first_counts && !change_counted(in, side, row, 0)) continue;
-        if (hot_[1 - side]) hot_[1 - side]->find(in, row, input.key(row), partners_);
-        else other.find(input.key(row), row, partners_);
+        if (hot_[1 - side]) hot_[1 - side]->find(in, row, input.key(row), matches_);
+        else other.find(input.key(row), row, matches_);
       }
-      probes_.push_back({row, partners_.size() > before});
+      probes_.push_back({row, matches_.size() > before});
     }
     return row;
   }
 
-  void join(const RowBatch& in, std::uint32_t side, const Probe& probe, std::span<const Partner> partners) {
+  void join(const RowBatch& in, std::uint32_t side, const Probe& probe, std::span<const JoinMatch> matches) {
     const Sign sign = in.sign(probe.row);
-    if (makes_pairs(spec_.type)) return keep(in, side, probe, pair(side, probe.row, sign, partners));
-    if (side == kRightSide) return correct_left_rows(probe.row, sign, partners);
-    if (!partners.empty()) output_.add_left(probe.row, {}, sign, JoinOutput::Partnered::Yes);
-    else if (!withholds_probe(side, probe.row, sign)) output_.add_left(probe.row, {}, sign, JoinOutput::Partnered::No);
-    const bool is_settled = !partners.empty() && kept_[kLeftSide].log() != nullptr;
-    if (!is_settled) keep(in, side, probe, std::ssize(partners));
+    if (makes_pairs(spec_.type)) return keep(in, side, probe, pair(side, probe.row, sign, matches));
+    if (side == kRightSide) return correct_left_rows(probe.row, sign, matches);
+    if (!matches.empty()) output_.add_left(probe.row, {}, sign, JoinOutput::Matched::Yes);
+    else if (!withholds_probe(side, probe.row, sign)) output_.add_left(probe.row, {}, sign, JoinOutput::Matched::No);
+    const bool is_settled = !matches.empty() && kept_[kLeftSide].log() != nullptr;
+    if (!is_settled) keep(in, side, probe, std::ssize(matches));
   }
 
   /// Emits the pairs of one probe, and corrects NULL-padded results of the other side. Returns the number of matches.
-  std::int64_t pair(std::uint32_t side, std::uint32_t row, Sign sign, std::span<const Partner> partners) {
-    KeptSide& other = kept_[1 - side];
+  std::int64_t pair(std::uint32_t side, std::uint32_t row, Sign sign, std::span<const JoinMatch> matches) {
+    SideState& other = kept_[1 - side];
     const bool other_is_preserved = preserves(spec_.type, 1 - side);
-    std::int64_t matches = 0;
-    for (const Partner& partner : partners) {
-      const std::int64_t before = other_is_preserved ? other.count_partner(partner, sign) : -1;
-      if (side == kRightSide && before > 0 && sign > 0) refuse_second_partner();
-      for (std::int64_t copies = other.count_of(partner); copies > 0; --copies, ++matches) {
-        if (sign > 0 && before == 0 && !withholds_partner(side, row, partner, -1)) output_.add(kNoRow, partner.row, -1);
-        output_.add(row, partner.row, sign);
-        if (sign < 0 && before == 1 && !withholds_partner(side, row, partner, 1)) output_.add(kNoRow, partner.row, 1);
+    std::int64_t match_count = 0;
+    for (const JoinMatch& match : matches) {
+      const std::int64_t before = other_is_preserved ? other.count_match(match, sign) : -1;
+      if (side == kRightSide && before > 0 && sign > 0) refuse_second_match();
+      for (std::int64_t copies = other.count_of(match); copies > 0; --copies, ++match_count) {
+        if (sign > 0 && before == 0 && !withholds_match(side, row, match, -1)) output_.add(kNoRow, match.row, -1);
+        output_.add(row, match.row, sign);
+        if (sign < 0 && before == 1 && !withholds_match(side, row, match, 1)) output_.add(kNoRow, match.row, 1);
       }
     }
-    if (side == kLeftSide && matches > 1) refuse_second_partner();
-    if (matches == 0 && preserves(spec_.type, side) && !withholds_probe(side, row, sign)) output_.add(row, {}, sign);
-    return matches;
+    if (side == kLeftSide && match_count > 1) refuse_second_match();
+    if (match_count == 0 && preserves(spec_.type, side) && !withholds_probe(side, row, sign)) output_.add(row, {}, sign);
+    return match_count;
   }
 
   /// These two try to withhold the result of an unmatched row in unmatched_: that of the probe, or of a stored row with the probe's key.
@@ -210,8 +210,8 @@ class RegularJoin final : public ContextOperator {
   bool withholds_probe(std::uint32_t side, std::uint32_t probe, Sign sign) {
     return unmatched_[side] && unmatched_[side]->withhold(inputs_[side].key(probe), inputs_[side].packed(probe), sign);
   }
-  bool withholds_partner(std::uint32_t side, std::uint32_t probe, const Partner& partner, Sign sign) {
-    return unmatched_[1 - side] && unmatched_[1 - side]->withhold(inputs_[side].key(probe), partner.row, sign);
+  bool withholds_match(std::uint32_t side, std::uint32_t probe, const JoinMatch& match, Sign sign) {
+    return unmatched_[1 - side] && unmatched_[1 - side]->withhold(inputs_[side].key(probe), match.row, sign);
   }
 
   Progress release_unmatched() {
@@ -220,7 +220,7 @@ class RegularJoin final : public ContextOperator {
         output_.begin_with_stored(side);
         for (const std::string_view row : rows) {
           if (makes_pairs(spec_.type)) output_.add(kNoRow, row, 1);
-          else output_.add_left(kNoRow, row, 1, JoinOutput::Partnered::No);
+          else output_.add_left(kNoRow, row, 1, JoinOutput::Matched::No);
         }
         output_.flush();
       };
@@ -229,50 +229,50 @@ class RegularJoin final : public ContextOperator {
     return Progress::Done;
   }
 
-  void refuse_second_partner() const {
-    if (!spec_.single_partner_at.empty()) throw PermanentFailure(spec_.single_partner_at + ": a scalar subquery has more than one row");
+  void refuse_second_match() const {
+    if (!spec_.single_match_at.empty()) throw PermanentFailure(spec_.single_match_at + ": a scalar subquery has more than one row");
   }
 
   /// In a semi, anti or mark join, corrects the left rows after the first copy of a right row has arrived or its last copy was retracted.
-  void correct_left_rows(std::uint32_t probe, Sign sign, std::span<const Partner> partners) {
-    using enum JoinOutput::Partnered;
-    KeptSide& left = kept_[kLeftSide];
-    for (const Partner& partner : partners) {
-      if (left.count_partner(partner, sign) != (sign > 0 ? 0 : 1)) continue;
-      for (std::int64_t copies = left.count_of(partner); copies > 0; --copies) {
-        if (sign < 0 || !withholds_partner(kRightSide, probe, partner, -1)) output_.add_left(kNoRow, partner.row, -1, sign > 0 ? No : Yes);
-        if (sign > 0 || !withholds_partner(kRightSide, probe, partner, 1)) output_.add_left(kNoRow, partner.row, 1, sign > 0 ? Yes : No);
+  void correct_left_rows(std::uint32_t probe, Sign sign, std::span<const JoinMatch> matches) {
+    using enum JoinOutput::Matched;
+    SideState& left = kept_[kLeftSide];
+    for (const JoinMatch& match : matches) {
+      if (left.count_match(match, sign) != (sign > 0 ? 0 : 1)) continue;
+      for (std::int64_t copies = left.count_of(match); copies > 0; --copies) {
+        if (sign < 0 || !withholds_match(kRightSide, probe, match, -1)) output_.add_left(kNoRow, match.row, -1, sign > 0 ? No : Yes);
+        if (sign > 0 || !withholds_match(kRightSide, probe, match, 1)) output_.add_left(kNoRow, match.row, 1, sign > 0 ? Yes : No);
       }
     }
   }
 
-  void keep(const RowBatch& in, std::uint32_t side, const Probe& probe, std::int64_t matches) {
+  void keep(const RowBatch& in, std::uint32_t side, const Probe& probe, std::int64_t match_count) {
     JoinInput& input = inputs_[side];
     const Retention& retention = retention_[side];
     if (input.matches_nothing(probe.row) || (probe.found_key && retention.other_key_is_unique)) return;
-    if (!counts_partners(spec_.type, side)) matches = 0;
+    if (!counts_matches(spec_.type, side)) match_count = 0;
     JoinLog* const log = kept_[side].log();
     if (log == nullptr) {
-      change_counted(in, side, probe.row, matches);
+      change_counted(in, side, probe.row, match_count);
       return;
     }
-    std::int64_t until = end_of_life_[side];
+    std::int64_t until = expiry_time_[side];
     if (goes_by_watermark(side)) {
       const Vector& times = in.column(retention.until->column);
       if (times.is_null(probe.row)) return;
       until = (EventTime{milliseconds_at(times, probe.row)} + Duration(retention.until->offset_ms)).ms;
     }
     if (until <= log->gone_until()) return;
-    const Partner kept = log->add(input.key(probe.row), until, input.packed(probe.row));
-    if (matches > 0) log->mark(kept);
+    const JoinMatch kept = log->add(input.key(probe.row), until, input.packed(probe.row));
+    if (match_count > 0) log->mark(kept);
     if (hot_[side]) hot_[side]->added(in, probe.row, input.key(probe.row), kept);
   }
 
   /// Returns true if it is the first copy of the row, or was the last.
-  bool change_counted(const RowBatch& in, std::uint32_t side, std::uint32_t row, std::int64_t matches) {
+  bool change_counted(const RowBatch& in, std::uint32_t side, std::uint32_t row, std::int64_t match_count) {
     const RowKey& key = inputs_[side].key(row);
     const std::string_view packed = inputs_[side].packed(row);
-    const bool is_only = kept_[side].counted().change(key, packed, {in.sign(row), matches, end_of_life_[side]});
+    const bool is_only = kept_[side].counted().change(key, packed, {in.sign(row), match_count, expiry_time_[side]});
     if (hot_[side] && is_only && in.sign(row) > 0) hot_[side]->added(in, row, key, {packed});
     return is_only;
   }
@@ -281,14 +281,14 @@ class RegularJoin final : public ContextOperator {
   std::array<Retention, 2> retention_;
   bool at_end_;
   std::array<JoinInput, 2> inputs_;
-  std::array<KeptSide, 2> kept_;
+  std::array<SideState, 2> kept_;
   JoinOutput output_;
-  std::array<std::optional<HotPartners>, 2> hot_;
+  std::array<std::optional<HotKeyIndex>, 2> hot_;
   std::array<std::optional<WithheldRows>, 2> unmatched_;                      // in batch mode: the rows that are unmatched so far
-  std::array<std::int64_t, 2> end_of_life_ = {kEarliestTime, kEarliestTime};  // the expiry time of a row that arrives now
+  std::array<std::int64_t, 2> expiry_time_ = {kEarliestTime, kEarliestTime};  // the expiry time of a row that arrives now
 
   std::vector<Probe> probes_;
-  Partners partners_;
+  JoinMatches matches_;
 };
 
 }  // namespace

@@ -39,9 +39,9 @@ RowBucket::Row& RowBucket::add(const RowKey& key, std::int64_t time, std::string
 }
 
 void RowBucket::add_block(std::size_t at_least) {
-  const std::size_t usual =
+  const std::size_t typical =
       block_bytes_ >= kHugeFromBytes ? kHugeBlockBytes : std::clamp(block_bytes_, kSmallestBlockBytes, kLargeBlockBytes);
-  free_bytes_ = std::max(at_least, usual);
+  free_bytes_ = std::max(at_least, typical);
   const std::size_t words = free_bytes_ / sizeof(std::uint64_t);  // row sizes are multiples of a word
   std::unique_ptr<std::uint64_t, FreeBlock> block(PageAllocator<std::uint64_t>().allocate(words), {words});
   free_ = reinterpret_cast<char*>(blocks_.emplace_back(std::move(block)).get());
@@ -75,7 +75,7 @@ void RowBucket::prepare(std::span<const RowKey> keys) {
   }
 }
 
-void RowBucket::find(const RowKey& key, TimeRange range, std::uint32_t probe, Partners& found) {
+void RowBucket::find(const RowKey& key, TimeRange range, std::uint32_t probe, JoinMatches& found) {
   if (range.to < times_.from || range.from > times_.to) return;
   std::uint32_t newest = newest_.find(key.hash, [](std::uint32_t) { return true; });
   if (newest == kNone) return;

@@ -29,13 +29,13 @@ struct TimeRange {
 class RowBucket;
 
 /// A candidate match: a stored row that has the key of a probe row. It borrows its bytes.
-struct Partner {
+struct JoinMatch {
   std::string_view row;
   RowBucket* bucket = nullptr;  // null for a row of a RowTable
   std::uint32_t number = 0;     // the row's index in the bucket, or its slot in the table
   std::uint32_t probe = 0;      // the index of the probe row in its batch
 };
-using Partners = std::vector<Partner>;
+using JoinMatches = std::vector<JoinMatch>;
 
 class RowBucket {
  public:
@@ -64,7 +64,7 @@ class RowBucket {
   /// Call it before find(), with a few hundred keys that are about to be searched.
   void prepare(std::span<const RowKey> keys);
   /// Appends the key's rows within the range, as matches of row `probe`.
-  void find(const RowKey& key, TimeRange range, std::uint32_t probe, Partners& found);
+  void find(const RowKey& key, TimeRange range, std::uint32_t probe, JoinMatches& found);
 
   std::size_t memory_bytes() const;
 

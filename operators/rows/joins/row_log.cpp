@@ -79,7 +79,7 @@ void RowLog::add_bucket() {
   last_is_closed_ = false;
 }
 
-Partner RowLog::add(const RowKey& key, std::int64_t time, std::string_view row) {
+JoinMatch RowLog::add(const RowKey& key, std::int64_t time, std::string_view row) {
   if (last_is_closed_) [[unlikely]]
     add_bucket();
   Bucket& bucket = *buckets_.back();
@@ -93,17 +93,17 @@ void RowLog::prepare(std::span<const RowKey> keys) {
   for (const auto& bucket : buckets_) bucket->prepare(keys);
 }
 
-void RowLog::find(const RowKey& key, TimeRange range, std::uint32_t probe, Partners& found) {
+void RowLog::find(const RowKey& key, TimeRange range, std::uint32_t probe, JoinMatches& found) {
   if (range.to <= gone_until_) return;
   range.from = std::max(range.from, gone_until_ + 1);
   for (const auto& bucket : buckets_) bucket->find(key, range, probe, found);
 }
 
-bool RowLog::mark(const Partner& partner) {
-  auto& bucket = static_cast<Bucket&>(*partner.bucket);
-  if (bucket[partner.number].mark != 0) return false;
-  bucket[partner.number].mark = epoch_;
-  if (partner.number < bucket.frozen) bucket.new_marks.push_back(partner.number);
+bool RowLog::mark(const JoinMatch& match) {
+  auto& bucket = static_cast<Bucket&>(*match.bucket);
+  if (bucket[match.number].mark != 0) return false;
+  bucket[match.number].mark = epoch_;
+  if (match.number < bucket.frozen) bucket.new_marks.push_back(match.number);
   return true;
 }
 
@@ -118,14 +118,14 @@ void RowLog::list_unmarked(Bucket& bucket) {
   bucket.unlisted_from = kLatestTime;
 }
 
-std::optional<Partner> RowLog::first_unmarked(std::int64_t until) {
+std::optional<JoinMatch> RowLog::first_unmarked(std::int64_t until) {
   for (const auto& bucket : buckets_) {
     if (bucket->unlisted_from <= until) list_unmarked(*bucket);
   }
   while (!unmarked_.empty() && unmarked_.front().time <= until) {
     Bucket& bucket = *unmarked_.front().bucket;
     const auto number = static_cast<std::uint32_t>(unmarked_.front().arrival - bucket.first);
-    if (bucket[number].mark == 0) return Partner{bucket[number].row(), &bucket, number};
+    if (bucket[number].mark == 0) return JoinMatch{bucket[number].row(), &bucket, number};
     std::ranges::pop_heap(unmarked_, is_later);
     unmarked_.pop_back();
   }
@@ -223,7 +223,7 @@ void RowLog::restore(const StateChunk& chunk) {
   LogEntry::read_all(chunk, [this](const LogEntry& entry) {
     if (!stored_->ownership.owns(entry.key.hash)) return;
     if (entry.state == LogEntry::LaterMark) return restore_mark(entry.key.hash, entry.number);
-    const Partner added = add(entry.key, entry.time, entry.row);
+    const JoinMatch added = add(entry.key, entry.time, entry.row);
     stored_->numbers.push_back(entry.number);
     if (entry.state == LogEntry::MarkedRow) mark(added);
   });
@@ -242,7 +242,7 @@ void RowLog::take_paged_rows() {
   last_is_closed_ = true;
   for (const auto& [number, slot] : rows) {
     const PagedRow row = PagedRow::of(table.value(slot));
-    const Partner added = add(key_in(table.key(slot).hash, row.key), row.time, row.row);
+    const JoinMatch added = add(key_in(table.key(slot).hash, row.key), row.time, row.row);
     if (table.find(PagedKeys(table.key(slot)).mark()) != kNoSlot) mark(added);
   }
 }

@@ -32,15 +32,15 @@ class RowLog final : public JoinLog, public Table {
   void catch_up() override;
   bool empty() const override { return buckets_.empty(); }
   void fetch(std::span<const RowKey>) override {}
-  Partner add(const RowKey& key, std::int64_t time, std::string_view row) override;
+  JoinMatch add(const RowKey& key, std::int64_t time, std::string_view row) override;
   void prepare(std::span<const RowKey> keys) override;
-  void find(const RowKey& key, TimeRange range, std::uint32_t probe, Partners& found) override;
-  static const RowBucket::Row& row_of(const Partner& partner) { return (*partner.bucket)[partner.number]; }
-  Place place_of(const Partner& partner) const override {
-    return {{partner.bucket->hash_of(partner.number), row_of(partner).key()}, row_of(partner).time};
+  void find(const RowKey& key, TimeRange range, std::uint32_t probe, JoinMatches& found) override;
+  static const RowBucket::Row& row_of(const JoinMatch& match) { return (*match.bucket)[match.number]; }
+  KeyAndTime key_and_time_of(const JoinMatch& match) const override {
+    return {{match.bucket->hash_of(match.number), row_of(match).key()}, row_of(match).time};
   }
-  bool mark(const Partner& partner) override;
-  std::optional<Partner> first_unmarked(std::int64_t until) override;
+  bool mark(const JoinMatch& match) override;
+  std::optional<JoinMatch> first_unmarked(std::int64_t until) override;
   std::int64_t unmarked_from() const override;
   Progress forget(std::int64_t until) override;
 

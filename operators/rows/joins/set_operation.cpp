@@ -24,7 +24,7 @@ class SetOperator final : public ContextOperator {
     ContextOperator::open(context);
     declare_entry_deadlines(context, "counts", spec_.time_to_live, offsetof(Counts, until));
     table_ = &RowTable::declare(context.state(), "counts",
-                                {.usual_bytes = 2 * sizeof(Counts),
+                                {.inline_bytes = 2 * sizeof(Counts),
                                  .forgetting = [this](const RowTable&, Slot slot) { cancel_end(slot); },
                                  .restored = [this](const RowTable& table, Slot slot) { set_end(slot, read(table, slot).until); },
                                  .on_disk = on_disk()});

@@ -26,7 +26,7 @@ class TemporalJoin final : public ContextOperator {
     if (context.metrics() != nullptr) context.metrics()->show_need_of_watermark();
     for (const std::uint32_t side : {kLeftSide, kRightSide})
       waiting_[side] = &JoinLog::declare(context.state(), spec_.join.state_of(side) + ", waiting");
-    versions_ = &lives_.emplace(context, spec_.join.state_of(kRightSide), spec_.time_to_live).entries();
+    versions_ = &expiring_.emplace(context, spec_.join.state_of(kRightSide), spec_.time_to_live).entries();
     if (spec_.remembers_versions) {
       joined_.emplace(context, spec_.join.state_of(kLeftSide) + ", joined with " + spec_.join.state_of(kRightSide), spec_.time_to_live);
     }
@@ -44,7 +44,7 @@ class TemporalJoin final : public ContextOperator {
     JoinInput& input = inputs_[side];
     input.assign(in);
     waiting_[side]->fetch(input.keys());
-    lives_->fetch(input.keys());
+    expiring_->fetch(input.keys());
     for (std::size_t row = 0; row < in.size(); ++row) {
       if (side == kRightSide && input.matches_nothing(row)) continue;  // so a left row with such a key finds no version
       const std::int64_t time = event_time_at(in.column(spec_.times[side]), row);
@@ -60,15 +60,15 @@ class TemporalJoin final : public ContextOperator {
   Progress on_watermark(EventTime watermark) override {
     std::size_t room = context().batch_records();
     for (; room > 0; --room) {
-      const std::optional<Partner> left = waiting_[kLeftSide]->first_unmarked(watermark.ms);
+      const std::optional<JoinMatch> left = waiting_[kLeftSide]->first_unmarked(watermark.ms);
       if (waiting_[kLeftSide]->has_paused()) break;
-      const std::optional<Partner> version =
-          waiting_[kRightSide]->first_unmarked(left ? waiting_[kLeftSide]->place_of(*left).time : watermark.ms);
+      const std::optional<JoinMatch> version =
+          waiting_[kRightSide]->first_unmarked(left ? waiting_[kLeftSide]->key_and_time_of(*left).time : watermark.ms);
       if (waiting_[kRightSide]->has_paused() || (!left && !version)) break;
       const std::uint32_t side = version ? kRightSide : kLeftSide;
-      const Partner& next = version ? *version : *left;
+      const JoinMatch& next = version ? *version : *left;
       waiting_[side]->mark(next);
-      const JoinLog::Place place = waiting_[side]->place_of(next);
+      const JoinLog::KeyAndTime place = waiting_[side]->key_and_time_of(next);
       take(side, place.key, place.time, next.row);
     }
     emit_taken();
@@ -80,7 +80,7 @@ class TemporalJoin final : public ContextOperator {
   }
 
   Progress on_processing_time(ProcessingTime now) override {
-    lives_->expire(now);
+    expiring_->expire(now);
     if (joined_) joined_->expire(now);
     return Progress::Done;
   }
@@ -111,7 +111,7 @@ class TemporalJoin final : public ContextOperator {
   }
 
   void take(std::uint32_t side, const RowKey& key, std::int64_t time, std::string_view signed_row) {
-    lives_->fetch({&key, 1});
+    expiring_->fetch({&key, 1});
     if (side == kRightSide) return put_version(key, time, signed_row);
     Taken& taken = taken_.emplace_back(Taken{static_cast<Sign>(signed_row.front()), signed_row.size() - 1, {}});
     taken_bytes_.append(signed_row.substr(1));
@@ -126,10 +126,10 @@ class TemporalJoin final : public ContextOperator {
     const Slot slot = versions_->find(key);
     if (slot == kNoSlot || time_of(slot) > time) return std::nullopt;
     if (is_deletion(slot)) {
-      lives_->erase(slot);
+      expiring_->erase(slot);
       return std::nullopt;
     }
-    lives_->prolong(slot);
+    expiring_->prolong(slot);
     return versions_->value(slot).substr(kTimeBytes + 1);
   }
 
@@ -138,35 +138,35 @@ class TemporalJoin final : public ContextOperator {
   /// Stored deletions on disk are erased when their keys are next used.
   void erase_stored_deletions() {
     for (Slot slot = 0; slot < versions_->slots(); ++slot) {
-      if (versions_->is_live(slot) && is_deletion(slot)) lives_->erase(slot);
+      if (versions_->is_live(slot) && is_deletion(slot)) expiring_->erase(slot);
     }
   }
 
   void put_version(const RowKey& key, std::int64_t time, std::string_view signed_row) {
     const auto [slot, is_new] = versions_->find_or_add(key);
     if (!is_new && time_of(slot) > time) return;
-    if (static_cast<Sign>(signed_row.front()) < 0) return lives_->erase(slot);
+    if (static_cast<Sign>(signed_row.front()) < 0) return expiring_->erase(slot);
     const std::span<char> version = versions_->resize(slot, kTimeBytes + signed_row.size());
     std::memcpy(version.data(), &time, kTimeBytes);
     std::memcpy(version.data() + kTimeBytes, signed_row.data(), signed_row.size());
-    lives_->prolong(slot);
+    expiring_->prolong(slot);
   }
 
   void emit_taken() {
     if (taken_.empty()) return;
     left_rows_.clear();
-    partners_.clear();
+    matches_.clear();
     const char* next = taken_bytes_.data();
     for (const Taken& taken : taken_) {
       const auto probe = static_cast<std::uint32_t>(left_rows_.size());
       left_rows_.emplace_back(next, taken.left_bytes);
-      if (taken.version_bytes) partners_.push_back({.row = {next + taken.left_bytes, *taken.version_bytes}, .probe = probe});
+      if (taken.version_bytes) matches_.push_back({.row = {next + taken.left_bytes, *taken.version_bytes}, .probe = probe});
       next += taken.left_bytes + taken.version_bytes.value_or(0);
     }
     output_.begin(kLeftSide, output_.unpack(kLeftSide, left_rows_), taken_.size());
-    output_.test(partners_);
-    std::span<const Partner> rest = partners_;
-    for (std::uint32_t probe = 0; probe < taken_.size(); ++probe) output_.add_final(probe, taken_[probe].sign, take_partners(rest, probe));
+    output_.test(matches_);
+    std::span<const JoinMatch> rest = matches_;
+    for (std::uint32_t probe = 0; probe < taken_.size(); ++probe) output_.add_final(probe, taken_[probe].sign, take_matches(rest, probe));
     output_.flush();
     taken_.clear();
     taken_bytes_.clear();
@@ -176,8 +176,8 @@ class TemporalJoin final : public ContextOperator {
   std::array<JoinInput, 2> inputs_;
   JoinOutput output_;
   std::array<JoinLog*, 2> waiting_ = {};
-  std::optional<ExpiringTable> lives_;
-  RowTable* versions_ = nullptr;  // the entries of lives_
+  std::optional<ExpiringTable> expiring_;
+  RowTable* versions_ = nullptr;  // the entries of expiring_
   std::optional<JoinedVersions> joined_;
 
   // Scratch space for one call.
@@ -185,7 +185,7 @@ class TemporalJoin final : public ContextOperator {
   std::vector<Taken> taken_;
   std::string taken_bytes_;  // copies, since a version may be replaced before the results are built
   std::vector<std::string_view> left_rows_;
-  Partners partners_;
+  JoinMatches matches_;
 };
 
 }  // namespace

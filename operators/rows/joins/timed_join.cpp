@@ -44,12 +44,12 @@ class TimedJoin final : public ContextOperator {
     inputs_[side].assign(in);
     output_.begin(side, in.columns, in.size());
     std::size_t row = 0;
-    for (std::size_t seen = 0; row < in.size() && seen < kPartnersPerCall && (row == 0 || !context().output_full());) {
-      row = find_partners(in, side, row);
-      seen += partners_.size();
-      output_.test(partners_);
-      std::span<const Partner> rest = partners_;
-      for (const Probe& probe : probes_) join(side, probe, take_partners(rest, probe.row));
+    for (std::size_t seen = 0; row < in.size() && seen < kMatchesPerCall && (row == 0 || !context().output_full());) {
+      row = find_matches(in, side, row);
+      seen += matches_.size();
+      output_.test(matches_);
+      std::span<const JoinMatch> rest = matches_;
+      for (const Probe& probe : probes_) join(side, probe, take_matches(rest, probe.row));
     }
     output_.flush();
     if (!spec_.times) wake_for_next();
@@ -61,7 +61,7 @@ class TimedJoin final : public ContextOperator {
   /// A window join needs no horizon: whether it drops a row depends only on the watermark of the row's split.
   std::optional<Duration> lateness_horizon() const override {
     if (!spec_.times || window_zone_) return std::nullopt;
-    if (tells_of_lone_rows(kLeftSide) || tells_of_lone_rows(kRightSide)) return Duration::max();
+    if (emits_unmatched_rows(kLeftSide) || emits_unmatched_rows(kRightSide)) return Duration::max();
     const std::int64_t reach = moved_by(std::max<std::int64_t>(delay_ms(), 0), 1);
     return Duration(moved_by(reach, reach));  // a row this late has no match left, and is not stored
   }
@@ -90,22 +90,22 @@ class TimedJoin final : public ContextOperator {
   JoinType type() const { return spec_.join.type; }
   std::int64_t delay_ms() const { return spec_.times ? std::max(spec_.wait_ms(kLeftSide), spec_.wait_ms(kRightSide)) : 0; }
   /// Returns true if unmatched rows of a side produce a result when they expire.
-  bool tells_of_lone_rows(std::uint32_t side) const { return counts_partners(type(), side) && type() != JoinType::Semi; }
+  bool emits_unmatched_rows(std::uint32_t side) const { return counts_matches(type(), side) && type() != JoinType::Semi; }
 
-  /// Fills probes_ and partners_ for the rows from `first` on. Returns the index after the last of them.
-  std::size_t find_partners(const RowBatch& in, std::uint32_t side, std::size_t first) {
+  /// Fills probes_ and matches_ for the rows from `first` on. Returns the index after the last of them.
+  std::size_t find_matches(const RowBatch& in, std::uint32_t side, std::size_t first) {
     const JoinInput& input = inputs_[side];
     JoinLog& other = *logs_[1 - side];
     const auto keys = input.keys_ahead(first);
     logs_[side]->fetch(keys);
     other.prepare(keys);
     probes_.clear();
-    partners_.clear();
+    matches_.clear();
     const EventTime watermark = std::max(context().watermark(), in.origin.watermark);
     std::size_t late = 0;
     std::int64_t latest = EventTime::max().ms;
     auto row = static_cast<std::uint32_t>(first);
-    for (; row < first + keys.size() && partners_.size() < kPartnersPerStep; ++row) {
+    for (; row < first + keys.size() && matches_.size() < kMatchesPerStep; ++row) {
       const std::int64_t time = time_of(in, side, row);
       if (window_zone_ && time <= watermark.ms) {
         ++late;
@@ -114,7 +114,7 @@ class TimedJoin final : public ContextOperator {
       }
       if (!input.matches_nothing(row)) {
         if (side == kRightSide && !makes_pairs(type()) && !keep_unless_known(row, time)) continue;
-        other.find(input.key(row), {moved_by(time, -spec_.wait_ms(1 - side)), moved_by(time, spec_.wait_ms(side))}, row, partners_);
+        other.find(input.key(row), {moved_by(time, -spec_.wait_ms(1 - side)), moved_by(time, spec_.wait_ms(side))}, row, matches_);
       }
       probes_.push_back({row, time});
     }
@@ -147,36 +147,36 @@ class TimedJoin final : public ContextOperator {
     return true;
   }
 
-  void join(std::uint32_t side, const Probe& probe, std::span<const Partner> partners) {
-    using enum JoinOutput::Partnered;
+  void join(std::uint32_t side, const Probe& probe, std::span<const JoinMatch> matches) {
+    using enum JoinOutput::Matched;
     JoinLog& other = *logs_[1 - side];
     if (makes_pairs(type())) {
-      for (const Partner& partner : partners) {
-        if (preserves(type(), 1 - side)) other.mark(partner);
-        output_.add(probe.row, partner.row, 1);
+      for (const JoinMatch& match : matches) {
+        if (preserves(type(), 1 - side)) other.mark(match);
+        output_.add(probe.row, match.row, 1);
       }
     } else if (side == kRightSide) {
-      for (const Partner& partner : partners) {
-        if (other.mark(partner)) output_.add_left(kNoRow, partner.row, 1, Yes);
+      for (const JoinMatch& match : matches) {
+        if (other.mark(match)) output_.add_left(kNoRow, match.row, 1, Yes);
       }
       return;
-    } else if (!partners.empty()) {
+    } else if (!matches.empty()) {
       return output_.add_left(probe.row, {}, 1, Yes);
     }
 
     JoinInput& input = inputs_[side];
     JoinLog& log = *logs_[side];
     if (!input.matches_nothing(probe.row) && probe.time > log.gone_until()) {
-      const Partner kept = log.add(input.key(probe.row), probe.time, input.packed(probe.row));
-      if (!partners.empty() && preserves(type(), side)) log.mark(kept);
-    } else if (partners.empty() && tells_of_lone_rows(side)) {
-      add_lone(probe.row, {});
+      const JoinMatch kept = log.add(input.key(probe.row), probe.time, input.packed(probe.row));
+      if (!matches.empty() && preserves(type(), side)) log.mark(kept);
+    } else if (matches.empty() && emits_unmatched_rows(side)) {
+      add_unmatched(probe.row, {});
     }
   }
 
-  void add_lone(std::uint32_t probe, std::string_view stored) {
+  void add_unmatched(std::uint32_t probe, std::string_view stored) {
     if (makes_pairs(type())) output_.add(probe, stored, 1);
-    else output_.add_left(probe, stored, 1, JoinOutput::Partnered::No);
+    else output_.add_left(probe, stored, 1, JoinOutput::Matched::No);
   }
 
   /// Returns the latest time of rows that can no longer match at `now`. Like Flink's, an interval join waits one more millisecond.
@@ -187,20 +187,20 @@ class TimedJoin final : public ContextOperator {
   Progress expire(std::int64_t now) {
     for (const std::uint32_t side : {kLeftSide, kRightSide}) {
       const std::int64_t until = last_passed(side, now);
-      if (tells_of_lone_rows(side) && emit_lone_rows(side, until) == Progress::More) return Progress::More;
+      if (emits_unmatched_rows(side) && emit_unmatched_rows(side, until) == Progress::More) return Progress::More;
       if (logs_[side]->forget(until) == Progress::More) return Progress::More;
     }
     return Progress::Done;
   }
 
-  Progress emit_lone_rows(std::uint32_t side, std::int64_t until) {
+  Progress emit_unmatched_rows(std::uint32_t side, std::int64_t until) {
     output_.begin_with_stored(side);
     std::size_t room = context().batch_records();
     for (; room > 0; --room) {
-      const std::optional<Partner> lone = logs_[side]->first_unmarked(until);
+      const std::optional<JoinMatch> lone = logs_[side]->first_unmarked(until);
       if (!lone) break;
       logs_[side]->mark(*lone);
-      add_lone(kNoRow, lone->row);
+      add_unmatched(kNoRow, lone->row);
     }
     output_.flush();
     return room == 0 || logs_[side]->has_paused() ? Progress::More : Progress::Done;
@@ -212,7 +212,7 @@ class TimedJoin final : public ContextOperator {
       if (logs_[side]->empty()) continue;
       context().wake_at(context().now() + 1s);
       const std::int64_t first = std::max(logs_[side]->unmarked_from(), logs_[side]->gone_until() + 1);
-      if (tells_of_lone_rows(side) && first != kLatestTime) context().wake_at({moved_by(first, spec_.wait_ms(side) + 1)});
+      if (emits_unmatched_rows(side) && first != kLatestTime) context().wake_at({moved_by(first, spec_.wait_ms(side) + 1)});
     }
   }
 
@@ -225,8 +225,8 @@ class TimedJoin final : public ContextOperator {
   std::pair<std::int64_t, std::int64_t> last_window_ = {kEarliestTime, 0};  // a cache: the end of the last window, and its last instant
 
   std::vector<Probe> probes_;
-  Partners partners_;
-  Partners known_;
+  JoinMatches matches_;
+  JoinMatches known_;
 };
 
 }  // namespace

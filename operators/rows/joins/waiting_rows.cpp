@@ -5,9 +5,9 @@
 
 namespace weir::rows {
 
-void WaitingRows::open(OperatorState& state, RowTypePtr type, ColumnList dealt_by) {
+void WaitingRows::open(OperatorState& state, RowTypePtr type, ColumnList partitioned_by) {
   type_ = std::move(type);
-  dealt_by_ = std::move(dealt_by);
+  partitioned_by_ = std::move(partitioned_by);
   ownership_ = state.scope().ownership;
   items_ = &state.list<Item>("waiting", ChunkKind::Union);
   catch_up();
@@ -46,9 +46,9 @@ void WaitingRows::before_snapshot() {
   for (const BatchPtr& any : batches_) {
     const RowBatch& batch = rows_of(*any);
     packed.assign(batch.columns, batch.size());
-    hash_rows(batch.columns_at(dealt_by_), batch.size(), hashes);
+    hash_rows(batch.columns_at(partitioned_by_), batch.size(), hashes);
     for (std::size_t row = 0; row < batch.size(); ++row) {
-      const KeyGroup group = dealt_by_.empty() ? ownership_.range.first : key_group_of(hashes[row], ownership_.groups);
+      const KeyGroup group = partitioned_by_.empty() ? ownership_.range.first : key_group_of(hashes[row], ownership_.groups);
       items_->emplace_back(group, layout, batch.sign(row), packed[row]);
     }
   }

@@ -20,7 +20,7 @@ namespace weir::rows {
 class WaitingRows {
  public:
   /// Declares its state, and restores the rows from the checkpoint.
-  void open(OperatorState& state, RowTypePtr type, ColumnList dealt_by);
+  void open(OperatorState& state, RowTypePtr type, ColumnList partitioned_by);
   /// Call these from the Operator functions of the same names.
   void catch_up();
   void before_snapshot();
@@ -32,7 +32,7 @@ class WaitingRows {
   using Item = std::tuple<std::uint32_t, std::uint32_t, std::int8_t, std::string>;
 
   RowTypePtr type_;
-  ColumnList dealt_by_;
+  ColumnList partitioned_by_;
   KeyOwnership ownership_;
   std::vector<Item>* items_ = nullptr;
   std::deque<BatchPtr> batches_;

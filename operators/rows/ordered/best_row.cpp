@@ -19,7 +19,7 @@ class BestRow final : public PartitionedOperator {
     PartitionedOperator::open(context);
     table_ = &RowTable::declare(
         context.state(), partitioning().table_name("best"),
-        {.usual_bytes = upserts_ ? kWithoutRow : usual_entry_bytes(partitioning().input->fields(), kWithoutRow),
+        {.inline_bytes = upserts_ ? kWithoutRow : inline_entry_bytes(partitioning().input->fields(), kWithoutRow),
          .forgetting = [this](const RowTable&, Slot slot) { cancel_expiry(slot); },
          .restored = [this](const RowTable& table, Slot slot) { written(slot, head_in<Head>(table.value(slot)).written); },
          .on_disk = on_disk([](std::string_view value) { return head_in<Head>(value).written; })});

@@ -86,7 +86,7 @@ class FinalRanks final : public PartitionedOperator {
       return;
     }
     const std::size_t kept = partitioning().input->has_signs() ? RankRange::kAll : ranks_.last;
-    const std::size_t position = sorted_.place_for(partition, in, row, kept);
+    const std::size_t position = sorted_.position_for(partition, in, row, kept);
     if (position == kept) return;
     sorted_.insert(partition, position, in, row, {.time = due});
     if (sorted_.rows(partition).size() > kept) sorted_.take(partition, kept);

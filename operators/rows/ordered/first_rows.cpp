@@ -17,7 +17,7 @@ class FirstRows final : public TimeOrderedOperator {
     TimeOrderedOperator::open(context);
     counts_ = &RowTable::declare(
         context.state(), partitioning().key_table_name("counts"),
-        {.usual_bytes = 2 * sizeof(Count),
+        {.inline_bytes = 2 * sizeof(Count),
          .forgetting = [this](const RowTable&, Slot slot) { cancel_expiry(slot); },
          .restored = [this](const RowTable& table, Slot slot) { written(slot, head_in<Count>(table.value(slot)).written); },
          .on_disk = on_disk([](std::string_view value) { return head_in<Count>(value).written; })});

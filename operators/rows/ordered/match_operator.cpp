@@ -128,7 +128,7 @@ class MatchRows final : public TimeOrderedOperator {
     table_->find_or_add(rows.keys.all(), 0, slots_);
     packed_.assign(rows.batch.columns, rows.batch.size());
     try_eager_conditions(rows.batch);
-    for (const RowNumbers& round : deal_into_rounds()) {
+    for (const RowNumbers& round : split_into_rounds()) {
       for (const std::uint32_t row : round) ask(partitions_[slots_[row]].matches, matched_rows(rows, row));
       answer();
       for (const std::uint32_t row : round) advance(partitions_[slots_[row]].matches, matched_rows(rows, row));
@@ -144,7 +144,7 @@ class MatchRows final : public TimeOrderedOperator {
     return {recent_, rows.keys[row], rows.times[row], &rows.batch, row, partitions_[slots_[row]].matches.next};
   }
 
-  std::span<const RowNumbers> deal_into_rounds() {
+  std::span<const RowNumbers> split_into_rounds() {
     std::size_t count = 0;
     for (std::uint32_t row = 0; row < slots_.size(); ++row) {
       const std::size_t round = partition(slots_[row]).rows_in_batch++;

@@ -56,7 +56,7 @@ class OverByTime final : public TimeOrderedOperator {
     const auto restored = [this](const RowTable& table, Slot slot) { set_end(slot, head_in<Frame>(table.value(slot))); };
     frames_ = &RowTable::declare(
         context.state(), partitioning().table_name("frames"),
-        {.usual_bytes = 16 + sizeof(Frame), .forgetting = forgetting, .restored = restored, .on_disk = frames_on_disk()});
+        {.inline_bytes = 16 + sizeof(Frame), .forgetting = forgetting, .restored = restored, .on_disk = frames_on_disk()});
     if (ends_by_time()) follow_deadlines(*frames_);
     else follow(*frames_);
   }
@@ -199,7 +199,7 @@ class OverByTime final : public TimeOrderedOperator {
     for (std::size_t first = 0, end = 0; first < slots_.size(); first = end) {
       end = end_of_peers(rows, first);
       for (std::size_t row = first; row < end; ++row) {
-        if (leaving_[row] > 0) functions.take_back(sums_.of(slots_[row]), old, left, leaving_[row]);
+        if (leaving_[row] > 0) functions.retract(sums_.of(slots_[row]), old, left, leaving_[row]);
         left += leaving_[row];
         functions.add(sums_.of(slots_[row]), rows.batch.columns, row);
       }

@@ -87,7 +87,7 @@ std::size_t OverFrames::end_of_rank(OverCall::Kind kind, std::size_t last) const
   return end;
 }
 
-Positions OverFrames::reach_of(Slot row, const std::vector<OverCall>& calls) const {
+Positions OverFrames::affected_by(Slot row, const std::vector<OverCall>& calls) const {
   const std::size_t position = sorted_.position_of(partition_, row);
   Positions reach{position, moved(position, 1)};
   const auto extend = [&](std::size_t first, std::size_t end) { reach = {std::min(reach.first, first), std::max(reach.end, end)}; };

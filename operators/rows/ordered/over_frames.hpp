@@ -32,7 +32,7 @@ class OverFrames {
   /// Returns the peers of a row: the rows that are equal to it in the sort order. The row itself may have been removed.
   Positions peers_of(std::size_t position, Slot row) const;
   /// Returns the rows whose results may have changed because this row was inserted or removed.
-  Positions reach_of(Slot row, const std::vector<OverCall>& calls) const;
+  Positions affected_by(Slot row, const std::vector<OverCall>& calls) const;
   /// Returns the position after the last row whose ROW_NUMBER, RANK or DENSE_RANK is at most `last`.
   std::size_t end_of_rank(OverCall::Kind kind, std::size_t last) const;
   /// Returns position + distance, clamped to the partition.

@@ -76,7 +76,7 @@ class OverSorted final : public PartitionedOperator {
     std::size_t row = 0;
     do {
       for (; row < in.size() && reachable_ < kRowsPerStep; ++row) apply(in, row, now);
-      correct(at_end_ ? std::vector<Stretch>() : reached_stretches());
+      correct(at_end_ ? std::vector<RowRange>() : affected_ranges());
     } while (row < in.size() && !context().output_full());
     end_batch();
     if (row < in.size()) context().postpone(std::move(batch), row, input);
@@ -84,7 +84,7 @@ class OverSorted final : public PartitionedOperator {
 
   Progress on_watermark(EventTime time) override {
     if (time != EventTime::max()) return Progress::Done;
-    std::vector<Stretch> whole;
+    std::vector<RowRange> whole;
     waiting_.wake_some(0);
     for (std::size_t rows = 0, bytes = 0; rows < kRowsAtOnce && bytes < kStepBytes && waiting_.earliest();) {
       const Slot partition = waiting_.take_due(0);
@@ -95,7 +95,7 @@ class OverSorted final : public PartitionedOperator {
       bytes += all.empty() ? 0 : all.size() * sorted_.row(all.at(0)).size();
     }
     correct(whole);
-    for (const Stretch& stretch : whole) prefixes_.erase(stretch.partition);
+    for (const RowRange& range : whole) prefixes_.erase(range.partition);
     return waiting_.earliest() ? Progress::More : Progress::Done;
   }
 
@@ -103,7 +103,7 @@ class OverSorted final : public PartitionedOperator {
   static constexpr std::size_t kRowsAtOnce = 1 << 14;  // rows unpacked at a time, unless a single range has more
 
   /// A range of a partition's rows to recompute, and the wider range that must be unpacked for it.
-  struct Stretch {
+  struct RowRange {
     Slot partition = kNoSlot;
     Positions computed = {};
     Positions loaded = {};
@@ -127,7 +127,7 @@ class OverSorted final : public PartitionedOperator {
     if (at_end_) waiting_.set(partition, 0);
     else count_reachable(partition);
     if (in.sign(row) > 0) {
-      const std::size_t position = sorted_.place_for(partition, in, row, std::numeric_limits<std::size_t>::max());
+      const std::size_t position = sorted_.position_for(partition, in, row, std::numeric_limits<std::size_t>::max());
       const std::int64_t measure = measured_ ? measure_of(in.column(measured_->column), row, *measured_) : 0;
       changed_.emplace_back(partition, sorted_.insert(partition, position, in, row, {.time = now, .number = measure}));
     } else if (const auto position = sorted_.find(partition, in, row)) {
@@ -145,10 +145,10 @@ class OverSorted final : public PartitionedOperator {
     if (std::exchange(step_of_[partition], step_) != step_ && !changed_.empty()) reachable_ += sorted_.rows(partition).size();
   }
 
-  void correct(std::vector<Stretch> stretches) {
-    for (std::size_t first = 0, end = 0; first < stretches.size(); first = end) {
-      for (; end < stretches.size() && loaded_.size() < kRowsAtOnce; ++end) load(stretches[end]);
-      compute(std::span(stretches).subspan(first, end - first));
+  void correct(std::vector<RowRange> row_ranges) {
+    for (std::size_t first = 0, end = 0; first < row_ranges.size(); first = end) {
+      for (; end < row_ranges.size() && loaded_.size() < kRowsAtOnce; ++end) load(row_ranges[end]);
+      compute(std::span(row_ranges).subspan(first, end - first));
       loaded_.clear();
     }
     out_.flush();
@@ -159,22 +159,22 @@ class OverSorted final : public PartitionedOperator {
   }
 
   /// Returns the affected ranges, sorted and disjoint within each partition.
-  std::vector<Stretch> reached_stretches() {
-    std::vector<Stretch> reached;
+  std::vector<RowRange> affected_ranges() {
+    std::vector<RowRange> reached;
     reached.reserve(changed_.size());
     for (const auto& [partition, row] : changed_) {
-      reached.push_back({partition, OverFrames(sorted_, partition, frame_).reach_of(row, calls_)});
+      reached.push_back({partition, OverFrames(sorted_, partition, frame_).affected_by(row, calls_)});
       if (!frame_.from && !aggregates_.empty()) drop_prefixes_beyond(partition, sorted_.position_of(partition, row));
     }
-    std::sort(reached.begin(), reached.end(), [](const Stretch& a, const Stretch& b) {
+    std::sort(reached.begin(), reached.end(), [](const RowRange& a, const RowRange& b) {
       return std::pair(a.partition, a.computed.first) < std::pair(b.partition, b.computed.first);
     });
-    std::vector<Stretch> merged;
-    for (const Stretch& stretch : reached) {
-      if (!merged.empty() && merged.back().partition == stretch.partition && stretch.computed.first <= merged.back().computed.end) {
-        merged.back().computed.end = std::max(merged.back().computed.end, stretch.computed.end);
-      } else if (stretch.computed.first < stretch.computed.end) {
-        merged.push_back(stretch);
+    std::vector<RowRange> merged;
+    for (const RowRange& range : reached) {
+      if (!merged.empty() && merged.back().partition == range.partition && range.computed.first <= merged.back().computed.end) {
+        merged.back().computed.end = std::max(merged.back().computed.end, range.computed.end);
+      } else if (range.computed.first < range.computed.end) {
+        merged.push_back(range);
       }
     }
     if (std::ranges::any_of(calls_, is_rank_from_first)) fit_to_ranks(merged);
@@ -183,24 +183,24 @@ class OverSorted final : public PartitionedOperator {
 
   /// With a rank function, a partition has one range, which extends to its last row. This cuts it at the rank limit. It also extends it
   /// back over rows without results, which exist if the limit was lower before the query was edited.
-  void fit_to_ranks(std::vector<Stretch>& stretches) {
+  void fit_to_ranks(std::vector<RowRange>& row_ranges) {
     if (limit_) std::ranges::sort(changed_);
-    for (Stretch& stretch : stretches) {
-      const SlotSequence& rows = sorted_.rows(stretch.partition);
-      auto& [first, end] = stretch.computed;
+    for (RowRange& range : row_ranges) {
+      const SlotSequence& rows = sorted_.rows(range.partition);
+      auto& [first, end] = range.computed;
       if (limit_) {
-        end = OverFrames(sorted_, stretch.partition, frame_).end_of_rank(calls_[limit_->call].kind, limit_->last);
-        take_back_from(stretch.partition, end);
+        end = OverFrames(sorted_, range.partition, frame_).end_of_rank(calls_[limit_->call].kind, limit_->last);
+        retract_from(range.partition, end);
         first = std::min(first, end);
       }
       while (first > 0 && sorted_.note(rows.at(first - 1)).empty()) --first;
     }
-    std::erase_if(stretches, [](const Stretch& stretch) { return stretch.computed.first == stretch.computed.end; });
+    std::erase_if(row_ranges, [](const RowRange& range) { return range.computed.first == range.computed.end; });
   }
 
   /// Retracts the rows from `position` on. The emitted rows form a prefix of the partition, apart from rows that were just inserted among
   /// them.
-  void take_back_from(Slot partition, std::size_t position) {
+  void retract_from(Slot partition, std::size_t position) {
     const SlotSequence& rows = sorted_.rows(partition);
     std::size_t between = std::ranges::equal_range(changed_, partition, {}, &std::pair<Slot, Slot>::first).size();
     for (; position < rows.size(); ++position) {
@@ -219,14 +219,14 @@ class OverSorted final : public PartitionedOperator {
     while (found != prefixes_.end() && !found->second.empty() && found->second.back().end > end) found->second.pop_back();
   }
 
-  void load(Stretch& stretch) {
-    const SlotSequence& rows = sorted_.rows(stretch.partition);
-    const OverFrames frames(sorted_, stretch.partition, frame_);
-    const auto [first, end] = stretch.computed;
+  void load(RowRange& range) {
+    const SlotSequence& rows = sorted_.rows(range.partition);
+    const OverFrames frames(sorted_, range.partition, frame_);
+    const auto [first, end] = range.computed;
     const auto extend = [&](std::size_t from, std::size_t to) {
-      stretch.loaded = {std::min(stretch.loaded.first, from), std::max(stretch.loaded.end, to)};
+      range.loaded = {std::min(range.loaded.first, from), std::max(range.loaded.end, to)};
     };
-    stretch.loaded = stretch.computed;
+    range.loaded = range.computed;
     for (const OverCall& call : calls_) {
       if (call.offset) extend(0, rows.size());
       else if (call.kind == OverCall::Kind::Shift) extend(frames.moved(first, call.number), frames.moved(end, call.number));
@@ -234,29 +234,29 @@ class OverSorted final : public PartitionedOperator {
     if (!aggregates_.empty()) {
       Positions frame = frames.frame_of(first, rows.at(first));
       if (!frame_.from) {
-        drop_prefixes_beyond(stretch.partition, frame.end);
-        std::vector<Prefix>& prefixes = prefixes_[stretch.partition];
+        drop_prefixes_beyond(range.partition, frame.end);
+        std::vector<Prefix>& prefixes = prefixes_[range.partition];
         if (prefixes.empty()) prefixes.push_back({0, functions_.make()});
         frame.first = prefixes.back().end;
       }
       extend(frame.first, frames.frame_of(end - 1, rows.at(end - 1)).end);
     }
-    stretch.loaded_at = loaded_.size();
-    rows.copy(stretch.loaded.first, stretch.loaded.end, loaded_);
+    range.loaded_at = loaded_.size();
+    rows.copy(range.loaded.first, range.loaded.end, loaded_);
   }
 
-  void compute(std::span<const Stretch> stretches) {
+  void compute(std::span<const RowRange> row_ranges) {
     for (const Slot row : loaded_) rows_.push_back(sorted_.row(row));
     const Vectors columns = unpacked_columns(partitioning().input->fields(), rows_);
     std::vector<Vector> sums;
     sums.reserve(aggregates_.size());
     for (const AggregateCall& call : aggregates_) sums.emplace_back(call.type);
     std::vector<Vector> results = vectors_for(result_fields_);
-    for (const Stretch& stretch : stretches) {
-      if (!sums.empty()) aggregate(stretch, columns, sums);
+    for (const RowRange& range : row_ranges) {
+      if (!sums.empty()) aggregate(range, columns, sums);
       for (std::size_t index = 0; index < calls_.size(); ++index) {
-        if (calls_[index].kind == OverCall::Kind::Shift) shift(stretch, calls_[index], columns, results[index]);
-        else if (calls_[index].kind != OverCall::Kind::Aggregate) rank(stretch, index, results[index]);
+        if (calls_[index].kind == OverCall::Kind::Shift) shift(range, calls_[index], columns, results[index]);
+        else if (calls_[index].kind != OverCall::Kind::Aggregate) rank(range, index, results[index]);
       }
     }
     auto sum = sums.begin();
@@ -265,29 +265,29 @@ class OverSorted final : public PartitionedOperator {
     }
     const std::size_t count = results.front().size();
     packed_.assign(share(std::move(results)), count);
-    send_differences(stretches);
+    send_differences(row_ranges);
   }
 
-  void aggregate(const Stretch& stretch, const Vectors& columns, std::vector<Vector>& out) {
-    const OverFrames frames(sorted_, stretch.partition, frame_);
-    std::vector<Prefix>* const prefixes = frame_.from ? nullptr : &prefixes_[stretch.partition];
+  void aggregate(const RowRange& range, const Vectors& columns, std::vector<Vector>& out) {
+    const OverFrames frames(sorted_, range.partition, frame_);
+    std::vector<Prefix>* const prefixes = frame_.from ? nullptr : &prefixes_[range.partition];
     Positions held;
     functions_.clear(sliding_);
     magnitudes_.clear();
-    for (std::size_t position = stretch.computed.first; position < stretch.computed.end; ++position) {
-      const Positions frame = frames.frame_of(position, loaded_[stretch.row_of(position)]);
+    for (std::size_t position = range.computed.first; position < range.computed.end; ++position) {
+      const Positions frame = frames.frame_of(position, loaded_[range.row_of(position)]);
       if (prefixes != nullptr) {
-        functions_.append_results(extended_prefix(*prefixes, frame.end, stretch, columns), out);
+        functions_.append_results(extended_prefix(*prefixes, frame.end, range, columns), out);
         continue;
       }
-      if (magnitudes_.slide(columns, stretch.row_of(frame.first), stretch.row_of(std::max(frame.first, frame.end)))) {
+      if (magnitudes_.slide(columns, range.row_of(frame.first), range.row_of(std::max(frame.first, frame.end)))) {
         functions_.clear(sliding_);
         held = {};
       }
       const std::size_t leaving = std::min(frame.first, held.end) - held.first;
-      if (leaving > 0) functions_.take_back(sliding_, columns, stretch.row_of(held.first), leaving);
+      if (leaving > 0) functions_.retract(sliding_, columns, range.row_of(held.first), leaving);
       held = {frame.first, std::max(frame.first, held.end)};
-      if (frame.end > held.end) functions_.add(sliding_, columns, stretch.row_of(held.end), frame.end - held.end);
+      if (frame.end > held.end) functions_.add(sliding_, columns, range.row_of(held.end), frame.end - held.end);
       held.end = std::max(held.end, frame.end);
       functions_.append_results(sliding_, out);
     }
@@ -295,7 +295,7 @@ class OverSorted final : public PartitionedOperator {
 
   /// Extends the last prefix to `end`. Copies are kept at intervals, so that a change near the end of a long partition need not start from
   /// its first row.
-  const Accumulator& extended_prefix(std::vector<Prefix>& prefixes, std::size_t end, const Stretch& stretch, const Vectors& columns) {
+  const Accumulator& extended_prefix(std::vector<Prefix>& prefixes, std::size_t end, const RowRange& range, const Vectors& columns) {
     constexpr std::size_t kRowsBetweenCopies = 64;
     const std::size_t copied = prefixes.size() > 1 ? prefixes[prefixes.size() - 2].end : 0;
     if (small_sums_ && prefixes.back().end >= copied + kRowsBetweenCopies) {
@@ -304,34 +304,34 @@ class OverSorted final : public PartitionedOperator {
       prefixes.push_back(std::move(copy));
     }
     Prefix& last = prefixes.back();
-    if (end > last.end) functions_.add(last.sums, columns, stretch.row_of(last.end), end - last.end);
+    if (end > last.end) functions_.add(last.sums, columns, range.row_of(last.end), end - last.end);
     last.end = end;
     return last.sums;
   }
 
-  void shift(const Stretch& stretch, const OverCall& call, const Vectors& columns, Vector& out) const {
-    const std::size_t size = sorted_.rows(stretch.partition).size();
-    for (std::size_t position = stretch.computed.first; position < stretch.computed.end; ++position) {
-      const std::size_t row = stretch.row_of(position);
+  void shift(const RowRange& range, const OverCall& call, const Vectors& columns, Vector& out) const {
+    const std::size_t size = sorted_.rows(range.partition).size();
+    for (std::size_t position = range.computed.first; position < range.computed.end; ++position) {
+      const std::size_t row = range.row_of(position);
       if (call.offset && columns[*call.offset]->is_null(row)) {
         out.push_null();
         continue;
       }
       const Int128 other = Int128{position} + call.number * (call.offset ? columns[*call.offset]->integer(row) : 1);
-      if (other >= 0 && other < Int128{size}) out.append(*columns[call.value], stretch.row_of(static_cast<std::size_t>(other)), 1);
+      if (other >= 0 && other < Int128{size}) out.append(*columns[call.value], range.row_of(static_cast<std::size_t>(other)), 1);
       else if (call.fallback) out.append(*columns[*call.fallback], row, 1);
       else out.push_null();
     }
   }
 
-  void rank(const Stretch& stretch, std::size_t index, Vector& out) const {
+  void rank(const RowRange& range, std::size_t index, Vector& out) const {
     const OverCall& call = calls_[index];
-    const OverFrames frames(sorted_, stretch.partition, frame_);
-    const std::size_t size = sorted_.rows(stretch.partition).size();
-    Int128 dense = call.kind == OverCall::Kind::DenseRank ? dense_rank_before(stretch, index) : 0;
+    const OverFrames frames(sorted_, range.partition, frame_);
+    const std::size_t size = sorted_.rows(range.partition).size();
+    Int128 dense = call.kind == OverCall::Kind::DenseRank ? dense_rank_before(range, index) : 0;
     Positions peers;
-    for (std::size_t position = stretch.computed.first; position < stretch.computed.end; ++position) {
-      if (position >= peers.end) peers = frames.peers_of(position, loaded_[stretch.row_of(position)]);
+    for (std::size_t position = range.computed.first; position < range.computed.end; ++position) {
+      if (position >= peers.end) peers = frames.peers_of(position, loaded_[range.row_of(position)]);
       switch (call.kind) {
         case OverCall::Kind::RowNumber: out.push_integer(position + 1); break;
         case OverCall::Kind::Rank: out.push_integer(peers.first + 1); break;
@@ -345,18 +345,18 @@ class OverSorted final : public PartitionedOperator {
     }
   }
 
-  Int128 dense_rank_before(const Stretch& stretch, std::size_t index) const {
-    if (stretch.computed.first == 0) return 0;
-    std::string_view results = sorted_.note(sorted_.rows(stretch.partition).at(stretch.computed.first - 1));
+  Int128 dense_rank_before(const RowRange& range, std::size_t index) const {
+    if (range.computed.first == 0) return 0;
+    std::string_view results = sorted_.note(sorted_.rows(range.partition).at(range.computed.first - 1));
     for (std::size_t before = 0; before < index; ++before) take_value(results, result_fields_[before].type);
     return unpack_integer(results);
   }
 
-  void send_differences(std::span<const Stretch> stretches) {
+  void send_differences(std::span<const RowRange> row_ranges) {
     std::size_t result = 0;
-    for (const Stretch& stretch : stretches) {
-      for (std::size_t position = stretch.computed.first; position < stretch.computed.end; ++position, ++result) {
-        const Slot row = loaded_[stretch.row_of(position)];
+    for (const RowRange& range : row_ranges) {
+      for (std::size_t position = range.computed.first; position < range.computed.end; ++position, ++result) {
+        const Slot row = loaded_[range.row_of(position)];
         if (sorted_.note(row) == packed_[result]) continue;
         if (!sorted_.note(row).empty()) out_.add_copy(-1, sorted_.row_and_note(row));
         sorted_.set_note(row, packed_[result]);

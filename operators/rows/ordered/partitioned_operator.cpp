@@ -9,7 +9,7 @@ namespace {
 
 std::string name_with_layout(const std::string& table, const KeyColumns& key, const std::string& layout) {
   std::uint64_t hash = hash_bytes(layout);
-  for (const std::uint32_t column : key.dealt_by) {
+  for (const std::uint32_t column : key.partitioned_by) {
     hash = hash_join(hash, static_cast<std::uint64_t>(std::ranges::find(key.key, column) - key.key.begin()));
   }
   return table + " #" + std::to_string(static_cast<std::uint32_t>(hash));
@@ -65,7 +65,7 @@ void PartitionedOperator::expire_until(std::int64_t time) {
   expired();
 }
 
-std::size_t usual_entry_bytes(const Fields& fields, std::size_t more) {
+std::size_t inline_entry_bytes(const Fields& fields, std::size_t more) {
   constexpr std::size_t kOfNumber = 6;  // the typical size of a packed number, most of which are small
   constexpr std::size_t kOfPointer = 8;
   for (const Field& field : fields) {

@@ -80,7 +80,7 @@ std::string_view bytes_of_head(const Head& head) {
   return {reinterpret_cast<const char*>(&head), sizeof head};
 }
 
-/// Returns RowTable::Options::usual_bytes for entries that hold a row of these fields plus `more` bytes.
-std::size_t usual_entry_bytes(const Fields& fields, std::size_t more);
+/// Returns RowTable::Options::inline_bytes for entries that hold a row of these fields plus `more` bytes.
+std::size_t inline_entry_bytes(const Fields& fields, std::size_t more);
 
 }  // namespace weir::rows

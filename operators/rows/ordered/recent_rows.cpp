@@ -6,8 +6,8 @@ namespace weir::rows {
 
 void RecentRows::open(OperatorState& state, const std::string& name, const Fields& fields) {
   constexpr std::size_t kOfKeyAndTime = 32;  // bytes
-  table_ = &RowTable::declare(state, name,
-                              {.usual_bytes = usual_entry_bytes(fields, kOfKeyAndTime), .on_disk = RowTable::OnDisk{.by_partition = true}});
+  table_ = &RowTable::declare(
+      state, name, {.inline_bytes = inline_entry_bytes(fields, kOfKeyAndTime), .on_disk = RowTable::OnDisk{.by_partition = true}});
 }
 
 RowKey RecentRows::key_of(const RowKey& partition, std::int64_t number) {

@@ -14,7 +14,7 @@ void RowsByTime::open(OperatorState& state, const std::string& name, const Field
   RowTable::OnDisk disk{.due = [](std::string_view, std::string_view value) { return head_in<std::int64_t>(value); }};
   disk.evicted = [this] { restored_ = restored_ || heap_.size() > 2 * table_->size() + kFewOutdated; };
   table_ = &RowTable::declare(state, name,
-                              {.usual_bytes = usual_entry_bytes(fields, sizeof(Key) + sizeof(std::int64_t)),
+                              {.inline_bytes = inline_entry_bytes(fields, sizeof(Key) + sizeof(std::int64_t)),
                                .forgetting = [this](const RowTable& table, Slot) { restored_ = restored_ || !table.is_paging(); },
                                .restored = [this](const RowTable& table, Slot slot) { on_restored(table, slot); },
                                .on_disk = std::move(disk)});
@@ -30,14 +30,14 @@ void RowsByTime::before_snapshot() {
   if (stored_arrivals_ != nullptr) *stored_arrivals_ = {arrivals_};
 }
 
-RowsByTime::Place RowsByTime::place_of(const RowTable& table, Slot slot) {
+RowsByTime::HeapEntry RowsByTime::entry_of(const RowTable& table, Slot slot) {
   return {head_in<std::int64_t>(table.value(slot)), head_in<Key>(table.key(slot).bytes).arrival, slot};
 }
 
 void RowsByTime::on_restored(const RowTable& table, Slot slot) {
-  const Place place = place_of(table, slot);
-  arrivals_ = std::max(arrivals_, place.arrival + 1);
-  if (table.is_paging()) push(place);
+  const HeapEntry entry = entry_of(table, slot);
+  arrivals_ = std::max(arrivals_, entry.arrival + 1);
+  if (table.is_paging()) push(entry);
   else restored_ = true;
 }
 
@@ -45,7 +45,7 @@ void RowsByTime::read_restored() {
   restored_ = false;
   heap_.clear();
   for (Slot slot = 0; slot < table_->slots(); ++slot) {
-    if (table_->is_live(slot)) heap_.push_back(place_of(*table_, slot));
+    if (table_->is_live(slot)) heap_.push_back(entry_of(*table_, slot));
   }
   std::make_heap(heap_.begin(), heap_.end(), std::greater<>());
 }
@@ -60,14 +60,14 @@ void RowsByTime::add(std::int64_t time, std::uint64_t partition_hash, std::strin
   push({time, key.arrival, slot});
 }
 
-inline void RowsByTime::push(const Place& place) {
-  heap_.push_back(place);
+inline void RowsByTime::push(const HeapEntry& entry) {
+  heap_.push_back(entry);
   std::push_heap(heap_.begin(), heap_.end(), std::greater<>());
 }
 
 /// A row that has returned from disk to its old slot is in the heap twice.
-inline RowsByTime::Place RowsByTime::pop() {
-  const Place first = heap_.front();
+inline RowsByTime::HeapEntry RowsByTime::pop() {
+  const HeapEntry first = heap_.front();
   do {
     std::pop_heap(heap_.begin(), heap_.end(), std::greater<>());
     heap_.pop_back();
@@ -77,7 +77,7 @@ inline RowsByTime::Place RowsByTime::pop() {
 
 /// Loads rows from disk until the heap begins with the earliest row overall, if that is due at `time`.
 void RowsByTime::wake_first(std::int64_t time) {
-  const auto is_there = [this](const Place& place) { return table_->is_live(place.slot) && place_of(*table_, place.slot) == place; };
+  const auto is_there = [this](const HeapEntry& entry) { return table_->is_live(entry.slot) && entry_of(*table_, entry.slot) == entry; };
   while (true) {
     while (!heap_.empty() && !is_there(heap_.front())) pop();
     if (!table_->is_due_on_disk(DueLane::First, heap_.empty() ? time : std::min(time, heap_.front().time))) return;
@@ -95,7 +95,7 @@ RowsByTime::Due RowsByTime::take(std::int64_t time, std::size_t enough) {
   Due due;
   for (std::size_t bytes = 0; any_due(due.times.size() < enough && bytes < kStepBytes ? time : due.times.back());
        bytes += rows_.back().size()) {
-    const Place first = pop();
+    const HeapEntry first = pop();
     due.times.push_back(first.time);
     taken_.push_back(first.slot);
     rows_.push_back(table_->value(first.slot).substr(sizeof time));

@@ -39,25 +39,25 @@ class RowsByTime {
     std::uint64_t group = 0;
     std::uint64_t arrival = 0;
   };
-  struct Place {
+  struct HeapEntry {
     std::int64_t time = 0;
     std::uint64_t arrival = 0;
     Slot slot = kNoSlot;
 
-    friend auto operator<=>(const Place&, const Place&) = default;
+    friend auto operator<=>(const HeapEntry&, const HeapEntry&) = default;
   };
 
-  static Place place_of(const RowTable& table, Slot slot);
+  static HeapEntry entry_of(const RowTable& table, Slot slot);
   void on_restored(const RowTable& table, Slot slot);
   void read_restored();
-  void push(const Place& place);
-  Place pop();
+  void push(const HeapEntry& entry);
+  HeapEntry pop();
   void wake_first(std::int64_t time);
 
   Fields fields_;
   RowTable* table_ = nullptr;
-  std::vector<Place> heap_;  // earliest first; evicted rows stay in it, and are skipped
-  bool restored_ = false;    // the heap must be rebuilt
+  std::vector<HeapEntry> heap_;  // earliest first; evicted rows stay in it, and are skipped
+  bool restored_ = false;        // the heap must be rebuilt
   std::uint64_t arrivals_ = 0;
   std::vector<std::uint64_t>* stored_arrivals_ = nullptr;  // only with state on disk, where a restore may load none of the rows
   std::vector<Slot> taken_;

@@ -12,8 +12,8 @@
 namespace weir::rows {
 namespace {
 
-constexpr std::uint64_t kIndexPlacesInLine = 8;  // index entries per cache line
-constexpr std::uint64_t kIndexedRowsInLine = 4;  // the index is at most half full
+constexpr std::uint64_t kIndexEntriesInLine = 8;  // index entries per cache line
+constexpr std::uint64_t kIndexedRowsInLine = 4;   // the index is at most half full
 
 }  // namespace
 
@@ -23,12 +23,12 @@ void SortedPartitions::open(OperatorState& state, const Partitioning& partitioni
   const std::string name = partitioning.table_name("rows");
   listener_ = std::move(listener);
   task_ = state.scope().task;
-  partitions_ = std::make_unique<RowTable>("partitions", StateScope{}, RowTable::Options{.usual_bytes = kOfPartition});
+  partitions_ = std::make_unique<RowTable>("partitions", StateScope{}, RowTable::Options{.inline_bytes = kOfPartition});
   if (listener_.on_disk) listener_.on_disk->by_partition = true;
   if (listener_.due) listener_.on_disk->due_in_memory = [this](Slot row) { return listener_.due(partition_of_stored(row)); };
   auto table =
       std::make_unique<RowTable>(name, state.scope(),
-                                 RowTable::Options{.usual_bytes = usual_entry_bytes(partitioning.input->fields(), kOfKey + sizeof(Head)),
+                                 RowTable::Options{.inline_bytes = inline_entry_bytes(partitioning.input->fields(), kOfKey + sizeof(Head)),
                                                    .forgetting = [this](const RowTable&, Slot row) { forgetting(row); },
                                                    .restored = [this](const RowTable&, Slot row) { restored(row); },
                                                    .on_disk = listener_.on_disk});
@@ -37,9 +37,9 @@ void SortedPartitions::open(OperatorState& state, const Partitioning& partitioni
 }
 
 /// Returns the lower half of a row's hash, chosen so that consecutive rows share a cache line of the table's index.
-std::uint32_t SortedPartitions::place_in_index(std::uint64_t arrival) const {
+std::uint32_t SortedPartitions::index_hash(std::uint64_t arrival) const {
   const std::uint64_t line = hash_join(hash_integer(task_), arrival / kIndexedRowsInLine);
-  return static_cast<std::uint32_t>(line * kIndexPlacesInLine + arrival % kIndexedRowsInLine * (kIndexPlacesInLine / kIndexedRowsInLine));
+  return static_cast<std::uint32_t>(line * kIndexEntriesInLine + arrival % kIndexedRowsInLine * (kIndexEntriesInLine / kIndexedRowsInLine));
 }
 
 void SortedPartitions::prefetch(std::span<const RowKey> keys) {
@@ -65,7 +65,7 @@ void SortedPartitions::prefetch(std::span<const RowKey> keys) {
 
 void SortedPartitions::prefetch_index(std::size_t rows) {
   coming_keys_.clear();
-  for (std::size_t row = 0; row < rows; row += kIndexedRowsInLine) coming_keys_.push_back({place_in_index(arrivals_ + row), {}});
+  for (std::size_t row = 0; row < rows; row += kIndexedRowsInLine) coming_keys_.push_back({index_hash(arrivals_ + row), {}});
   table_->prefetch(coming_keys_);
 }
 
@@ -107,7 +107,7 @@ std::size_t SortedPartitions::count_before(Slot partition, std::string_view key)
   return sequences_[partition].count_while([&](Slot row) { return table_->key(row).bytes < key; });
 }
 
-std::size_t SortedPartitions::place_for(Slot partition, const RowBatch& batch, std::size_t row, std::size_t limit) {
+std::size_t SortedPartitions::position_for(Slot partition, const RowBatch& batch, std::size_t row, std::size_t limit) {
   begin_key(partition, batch, row);
   const std::uint64_t arrival = __builtin_bswap64(order_.ties == RowOrder::Ties::LaterFirst ? ~arrivals_ : arrivals_);
   key_ += bytes_of_head(arrival);
@@ -123,7 +123,7 @@ Slot SortedPartitions::insert(Slot partition, std::size_t position, const RowBat
   const RowKey of_partition = partitions_->key(partition);
   head.partition_bytes = static_cast<std::uint32_t>(of_partition.bytes.size());
   head.row_bytes = static_cast<std::uint32_t>(value_.size());
-  const std::uint64_t hash = of_partition.hash >> 32 << 32 | place_in_index(arrivals_++);
+  const std::uint64_t hash = of_partition.hash >> 32 << 32 | index_hash(arrivals_++);
   const Slot slot = table_->find_or_add({hash, key_}, sizeof head + value_.size()).first;
   const std::span<char> value = table_->edit(slot);
   head_in<Head>(value) = head;

@@ -52,8 +52,8 @@ class SortedPartitions {
   const SlotSequence& rows(Slot partition) const { return sequences_[partition]; }
 
   /// Returns the position at which a row would be inserted, or `limit` if that is less.
-  std::size_t place_for(Slot partition, const RowBatch& batch, std::size_t row, std::size_t limit);
-  /// Inserts the row of the last place_for() call.
+  std::size_t position_for(Slot partition, const RowBatch& batch, std::size_t row, std::size_t limit);
+  /// Inserts the row of the last position_for() call.
   Slot insert(Slot partition, std::size_t position, const RowBatch& batch, std::size_t row, Head head);
   /// Returns the position of the first equal row.
   std::optional<std::size_t> find(Slot partition, const RowBatch& batch, std::size_t row);
@@ -99,7 +99,7 @@ class SortedPartitions {
   using ContentIndex = std::set<Slot, ByContent>;
 
   static std::string_view without_arrival(std::string_view key) { return key.substr(0, key.size() - sizeof(std::uint64_t)); }
-  std::uint32_t place_in_index(std::uint64_t arrival) const;
+  std::uint32_t index_hash(std::uint64_t arrival) const;
   void prefetch_index(std::size_t rows);
   void prefetch_last_rows();
   void begin_key(Slot partition, const RowBatch& batch, std::size_t row);

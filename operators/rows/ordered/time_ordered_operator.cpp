@@ -176,9 +176,9 @@ void TimeOrderedOperator::fetch_and_expire(const RowTable& table, std::span<cons
 
 void TimeOrderedOperator::send(Vectors columns, std::size_t size) {
   RowBatchPtr all = make_batch(partitioning().output, std::move(columns), size);
-  const std::size_t usual = context().batch_records();
-  if (size <= 2 * usual) return context().emit(0, std::move(all));
-  for (std::size_t first = 0; first < size; first += usual) context().emit(0, all->slice(first, std::min(usual, size - first)));
+  const std::size_t batch_size = context().batch_records();
+  if (size <= 2 * batch_size) return context().emit(0, std::move(all));
+  for (std::size_t first = 0; first < size; first += batch_size) context().emit(0, all->slice(first, std::min(batch_size, size - first)));
 }
 
 OperatorFactory sort_by_time(Partitioning partitioning, TimeOrder order) {

@@ -37,7 +37,7 @@ class TopRows final : public PartitionedOperator {
       while (row < in.size() && unsent_ < kRowsPerStep) {
         const Slot partition = sorted_.partition_of(keys_[row]);
         if (in.sign(row) > 0) add(partition, in, row);
-        else take_back(partition, in, row);
+        else retract(partition, in, row);
         ++row;
       }
       send_changes();
@@ -57,7 +57,7 @@ class TopRows final : public PartitionedOperator {
 
   void add(Slot partition, const RowBatch& in, std::size_t row) {
     const std::size_t kept = partitioning().input->has_signs() ? RankRange::kAll : ranks_.last;
-    const std::size_t position = sorted_.place_for(partition, in, row, kept);
+    const std::size_t position = sorted_.position_for(partition, in, row, kept);
     if (position == kept) return;
     if (numbered_) remember_from(partition, position);
     sorted_.insert(partition, position, in, row, {.time = now_});
@@ -67,7 +67,7 @@ class TopRows final : public PartitionedOperator {
   }
 
   /// A row that is not found has expired.
-  void take_back(Slot partition, const RowBatch& in, std::size_t row) {
+  void retract(Slot partition, const RowBatch& in, std::size_t row) {
     const auto position = sorted_.find(partition, in, row);
     if (!position) return;
     if (numbered_) remember_from(partition, *position);

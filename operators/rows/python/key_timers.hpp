@@ -16,7 +16,7 @@ namespace weir::rows {
 class KeyTimers {
  public:
   struct Due {
-    std::uint64_t dealt = 0;  // for key_in()
+    std::uint64_t partitioning_hash = 0;  // for key_in()
     std::string key;
     std::int64_t time = 0;
   };

@@ -23,20 +23,20 @@ namespace {
 
 class KeyedPython final : public ContextOperator {
  public:
-  KeyedPython(Applying applying, const PythonCode& code, Fields values, TimerFiring firing)
-      : applying_(std::move(applying)),
+  KeyedPython(FunctionLayout layout, const PythonCode& code, Fields values, TimerFiring firing)
+      : layout_(std::move(layout)),
         values_(std::move(values)),
         firing_(firing),
-        key_fields_(output_fields(0, applying_.partitioning.key.key.size())),
-        time_fields_(output_fields(key_fields_.size(), applying_.kept.size())),
-        arguments_(applying_.argument_fields()),
-        added_(applying_.added_fields()),
+        key_fields_(output_fields(0, layout_.partitioning.key.key.size())),
+        time_fields_(output_fields(key_fields_.size(), layout_.kept.size())),
+        arguments_(layout_.argument_fields()),
+        added_(layout_.added_fields()),
         channel_(code, "process", {arguments_, added_, key_fields_, time_fields_, values_}) {}
 
   bool opens_ahead() const override { return true; }
   void open(OperatorContext& context) override {
     ContextOperator::open(context);
-    Partitioning names = applying_.partitioning;
+    Partitioning names = layout_.partitioning;
     for (const Field& value : values_) {
       names.stored_values = to_text(value.type);
       tables_.push_back(&RowTable::declare(context.state(), names.table_name("value " + value.name), {.on_disk = RowTable::OnDisk()}));
@@ -72,7 +72,7 @@ class KeyedPython final : public ContextOperator {
   static constexpr std::int64_t kNever = std::numeric_limits<std::int64_t>::min();
 
   /// The keys and times of rows or of timers.
-  struct Moments {
+  struct KeysAndTimes {
     RowNumbers keys;
     std::vector<std::int64_t> times;
 
@@ -87,12 +87,12 @@ class KeyedPython final : public ContextOperator {
     std::unordered_map<std::string_view, std::uint32_t> numbers;
     std::vector<RowKey> keys;  // without duplicates
     Vectors key_columns;
-    Moments timers;
-    Moments rows;
+    KeysAndTimes timers;
+    KeysAndTimes rows;
     bool by_clock = false;
     std::int64_t until = kNever;
 
-    void add(Moments& moments, const RowKey& key, std::int64_t time) {
+    void add(KeysAndTimes& moments, const RowKey& key, std::int64_t time) {
       const auto [found, is_new] = numbers.try_emplace(key.bytes, static_cast<std::uint32_t>(keys.size()));
       if (is_new) keys.push_back(key);
       moments.keys.push_back(found->second);
@@ -101,7 +101,7 @@ class KeyedPython final : public ContextOperator {
   };
 
   Fields output_fields(std::size_t first, std::size_t end) const {
-    const auto fields = std::span(applying_.partitioning.output->fields()).subspan(first, end - first);
+    const auto fields = std::span(layout_.partitioning.output->fields()).subspan(first, end - first);
     return {fields.begin(), fields.end()};
   }
 
@@ -116,14 +116,14 @@ class KeyedPython final : public ContextOperator {
       auto timer = timers.take_due(until);
       if (!timer) break;
       const KeyTimers::Due& due = call.due.emplace_back(std::move(*timer));
-      call.add(call.timers, key_in(due.dealt, due.key), due.time);
+      call.add(call.timers, key_in(due.partitioning_hash, due.key), due.time);
     }
     call.until = std::min(until, timers.earliest().value_or(until));
   }
 
   /// Returns how many leading rows were processed.
   std::size_t process_some(const RowBatch& in) {
-    const auto times = time_fields_.empty() ? std::span<const std::int64_t>() : in.column(applying_.kept.back()).values<std::int64_t>();
+    const auto times = time_fields_.empty() ? std::span<const std::int64_t>() : in.column(layout_.kept.back()).values<std::int64_t>();
     Call call;
     std::size_t size = in.size();
     if (firing_ == TimerFiring::BetweenRows) {
@@ -133,10 +133,10 @@ class KeyedPython final : public ContextOperator {
     }
     const RowBatchPtr part = size < in.size() ? in.slice(0, size) : nullptr;
     const RowBatch& taken = part ? *part : in;
-    row_keys_.assign(taken, applying_.partitioning.key);
+    row_keys_.assign(taken, layout_.partitioning.key);
     for (std::size_t row = 0; row < size; ++row) call.add(call.rows, row_keys_.all()[row], times.empty() ? 0 : times[row]);
     MessageWriter question = question_of(call);
-    write_columns(question, taken.columns_at(applying_.arguments), arguments_);
+    write_columns(question, taken.columns_at(layout_.arguments), arguments_);
     return ask(question, call);
   }
 
@@ -232,10 +232,10 @@ class KeyedPython final : public ContextOperator {
       columns.push_back(share(std::move(column)));
     }
     for (VectorPtr& column : read_columns(answer, added_, keys.size())) columns.push_back(std::move(column));
-    return make_batch(applying_.partitioning.output, std::move(columns), keys.size());
+    return make_batch(layout_.partitioning.output, std::move(columns), keys.size());
   }
 
-  Applying applying_;
+  FunctionLayout layout_;
   Fields values_;
   TimerFiring firing_;
   Fields key_fields_;
@@ -252,9 +252,9 @@ class KeyedPython final : public ContextOperator {
 
 }  // namespace
 
-OperatorFactory keyed_python(Applying applying, PythonCode code, Fields values, TimerFiring firing) {
-  return [applying = std::move(applying), code = std::move(code), values = std::move(values), firing] {
-    return std::make_unique<KeyedPython>(applying, code, values, firing);
+OperatorFactory keyed_python(FunctionLayout layout, PythonCode code, Fields values, TimerFiring firing) {
+  return [layout = std::move(layout), code = std::move(code), values = std::move(values), firing] {
+    return std::make_unique<KeyedPython>(layout, code, values, firing);
   };
 }
 

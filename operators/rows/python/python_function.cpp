@@ -12,11 +12,11 @@ namespace {
 
 class PythonFunction final : public GatheringOperator {
  public:
-  PythonFunction(Applying applying, const PythonCode& code, std::string kind)
-      : applying_(std::move(applying)),
+  PythonFunction(FunctionLayout layout, const PythonCode& code, std::string kind)
+      : layout_(std::move(layout)),
         kind_(std::move(kind)),
-        arguments_(applying_.argument_fields()),
-        added_(applying_.added_fields()),
+        arguments_(layout_.argument_fields()),
+        added_(layout_.added_fields()),
         channel_(code, kind_, {arguments_, added_}) {}
 
   bool opens_ahead() const override { return true; }
@@ -34,17 +34,17 @@ class PythonFunction final : public GatheringOperator {
  private:
   RowBatchPtr results_of(const RowBatch& in) override {
     MessageWriter question;
-    write_columns(question.add_number(static_cast<std::int64_t>(in.size())), in.columns_at(applying_.arguments), arguments_);
+    write_columns(question.add_number(static_cast<std::int64_t>(in.size())), in.columns_at(layout_.arguments), arguments_);
     MessageReader answer = channel_.ask(question, context());
     const std::size_t size = answer.take_count();
-    if (kind_ == "transform") return make_batch(applying_.partitioning.output, read_columns(answer, added_, size), size);
-    if (kind_ == "map") return applying_.extend(in, read_columns(answer, added_, in.size()));
+    if (kind_ == "transform") return make_batch(layout_.partitioning.output, read_columns(answer, added_, size), size);
+    if (kind_ == "map") return layout_.extend(in, read_columns(answer, added_, in.size()));
     const auto rows = answer.take_entries<std::uint32_t>(size);
     if (std::ranges::any_of(rows, [&](std::uint32_t row) { return row >= in.size(); })) fail_python_message();
-    return applying_.extend(in, rows, read_columns(answer, added_, size));
+    return layout_.extend(in, rows, read_columns(answer, added_, size));
   }
 
-  Applying applying_;
+  FunctionLayout layout_;
   std::string kind_;
   Fields arguments_;
   Fields added_;
@@ -53,9 +53,9 @@ class PythonFunction final : public GatheringOperator {
 
 }  // namespace
 
-OperatorFactory python_function(Applying applying, PythonCode code, std::string kind) {
-  return [applying = std::move(applying), code = std::move(code), kind = std::move(kind)] {
-    return std::make_unique<PythonFunction>(applying, code, kind);
+OperatorFactory python_function(FunctionLayout layout, PythonCode code, std::string kind) {
+  return [layout = std::move(layout), code = std::move(code), kind = std::move(kind)] {
+    return std::make_unique<PythonFunction>(layout, code, kind);
   };
 }
 

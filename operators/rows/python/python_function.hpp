@@ -1,20 +1,20 @@
 // The operators that call Python's functions; python_function.cpp and keyed_python.cpp have their questions and answers.
 #pragma once
 
-#include <weir/rows/applying.hpp>
+#include <weir/rows/function_layout.hpp>
 #include <weir/rows/python_channel.hpp>
 
 namespace weir::rows {
 
 /// A stateless function. `kind` is "map" for one row per input row, "flat map" for any number per input row, or "transform" for rows that
 /// are independent of the input rows.
-OperatorFactory python_function(Applying applying, PythonCode code, std::string kind);
+OperatorFactory python_function(FunctionLayout layout, PythonCode code, std::string kind);
 
 /// Event-time timers can fire between rows only if the rows arrive in time order.
 enum class TimerFiring : std::uint8_t { AtWatermarks, BetweenRows };
 
 /// A function with keyed state and timers. Its output keeps the key columns, and then the event time if there is one. Each of the `values`
 /// has its own table, so one can be added or dropped independently.
-OperatorFactory keyed_python(Applying applying, PythonCode code, Fields values, TimerFiring firing);
+OperatorFactory keyed_python(FunctionLayout layout, PythonCode code, Fields values, TimerFiring firing);
 
 }  // namespace weir::rows

@@ -18,7 +18,7 @@ void ViewHistory::add(const RowKey& key) {
   set_count(slot, count_of(slot) + 1);
 }
 
-void ViewHistory::take_back(const RowKey& key) {
+void ViewHistory::retract(const RowKey& key) {
   const Slot slot = table_.find(key);
   if (slot == kNoSlot || count_of(slot) == 0) return;
   entries_.resize(table_.slots());
@@ -61,16 +61,16 @@ std::uint32_t ViewHistory::epoch_of(CheckpointId checkpoint) const {
   return epoch == epochs_.end() ? 0 : epoch->number;
 }
 
-std::optional<ViewHistory::Moment> ViewHistory::moment(std::uint32_t epoch) const {
+std::optional<ViewHistory::Snapshot> ViewHistory::snapshot(std::uint32_t epoch) const {
   const auto found = std::ranges::find(epochs_, epoch, &Epoch::number);
   return found != epochs_.end() || epoch == kPresent ? std::optional(found) : std::nullopt;
 }
 
-std::int64_t ViewHistory::count_at(Moment moment, Slot slot) const {
+std::int64_t ViewHistory::count_at(Snapshot snapshot, Slot slot) const {
   const EntryHistory entry = slot < entries_.size() ? entries_[slot] : EntryHistory();
-  if (moment != epochs_.end() && entry.added >= moment->number) return 0;
-  for (; moment != epochs_.end() && moment->number <= entry.changed; ++moment) {
-    if (const auto found = moment->counts_before.find(slot); found != moment->counts_before.end()) return found->second;
+  if (snapshot != epochs_.end() && entry.added >= snapshot->number) return 0;
+  for (; snapshot != epochs_.end() && snapshot->number <= entry.changed; ++snapshot) {
+    if (const auto found = snapshot->counts_before.find(slot); found != snapshot->counts_before.end()) return found->second;
   }
   return count_of(slot);
 }

@@ -28,7 +28,7 @@ class ViewHistory {
 
  public:
   /// The beginning of an epoch, or the present. Valid until an epoch begins or a checkpoint completes.
-  using Moment = std::list<Epoch>::const_iterator;
+  using Snapshot = std::list<Epoch>::const_iterator;
   static constexpr std::uint32_t kPresent = ~std::uint32_t{0};
 
   /// Both arguments must outlive this object.
@@ -37,7 +37,7 @@ class ViewHistory {
   ViewHistory& operator=(const ViewHistory&) = delete;
 
   void add(const RowKey& key);
-  void take_back(const RowKey& key);
+  void retract(const RowKey& key);
 
   /// Returns the epoch's number, which is never 0. An epoch without a checkpoint is kept for as long as a query may take.
   std::uint32_t begin_epoch(CheckpointId checkpoint, ProcessingTime now);
@@ -48,8 +48,8 @@ class ViewHistory {
 
   /// Returns 0 if no epoch is kept for the checkpoint.
   std::uint32_t epoch_of(CheckpointId checkpoint) const;
-  std::optional<Moment> moment(std::uint32_t epoch) const;
-  std::int64_t count_at(Moment moment, Slot slot) const;
+  std::optional<Snapshot> snapshot(std::uint32_t epoch) const;
+  std::int64_t count_at(Snapshot snapshot, Slot slot) const;
 
  private:
   /// Epoch numbers; 0 is the time before the first epoch.

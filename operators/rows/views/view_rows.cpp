@@ -17,18 +17,18 @@ constexpr std::size_t kPageBytes = 512 << 10;
 constexpr Slot kPageSlots = 32'768;
 
 /// The position at which a page begins.
-struct PagePlace {
+struct PagePosition {
   std::uint32_t epoch = 0;
   Slot slot = 0;
 
-  static PagePlace of(std::uint64_t number) { return {static_cast<std::uint32_t>(number >> 32), static_cast<Slot>(number)}; }
+  static PagePosition of(std::uint64_t number) { return {static_cast<std::uint32_t>(number >> 32), static_cast<Slot>(number)}; }
   std::uint64_t number() const { return std::uint64_t{epoch} << 32 | slot; }
 };
 
 class ViewRows final : public ContextOperator, public KeptView {
  public:
   explicit ViewRows(ViewSpec spec) : spec_(std::move(spec)), columns_(packed_columns(spec_.fields)) {
-    key_ = {ColumnList(spec_.fields.size()), spec_.dealt_by};
+    key_ = {ColumnList(spec_.fields.size()), spec_.partitioned_by};
     std::iota(key_.key.begin(), key_.key.end(), 0U);
   }
 
@@ -47,7 +47,7 @@ class ViewRows final : public ContextOperator, public KeptView {
     table_->prefetch(keys_.all());
     for (std::size_t row = 0; row < rows.size(); ++row) {
       if (rows.sign(row) > 0) history_->add(keys_[row]);
-      else history_->take_back(keys_[row]);
+      else history_->retract(keys_[row]);
     }
   }
 
@@ -68,24 +68,24 @@ class ViewRows final : public ContextOperator, public KeptView {
 
   /// A live read that needs a second page begins an epoch, so that all its pages show the same snapshot.
   std::optional<ViewPage> read(const PageWanted& wanted) override {
-    PagePlace place = PagePlace::of(wanted.from);
-    if (wanted.from == 0) place.epoch = wanted.checkpoint == 0 ? ViewHistory::kPresent : history_->epoch_of(wanted.checkpoint);
-    const std::optional<ViewHistory::Moment> moment = history_->moment(place.epoch);
-    if (!moment) return std::nullopt;
+    PagePosition position = PagePosition::of(wanted.from);
+    if (wanted.from == 0) position.epoch = wanted.checkpoint == 0 ? ViewHistory::kPresent : history_->epoch_of(wanted.checkpoint);
+    const std::optional<ViewHistory::Snapshot> snapshot = history_->snapshot(position.epoch);
+    if (!snapshot) return std::nullopt;
     ViewPage page;
-    const std::optional<Slot> next = fill(page.rows, *moment, ViewFilter(wanted.filter, spec_.fields), place.slot);
+    const std::optional<Slot> next = fill(page.rows, *snapshot, ViewFilter(wanted.filter, spec_.fields), position.slot);
     if (!next) return page;
-    if (place.epoch == ViewHistory::kPresent) place.epoch = history_->begin_epoch(0, context().now());
-    page.next = PagePlace{place.epoch, *next}.number();
+    if (position.epoch == ViewHistory::kPresent) position.epoch = history_->begin_epoch(0, context().now());
+    page.next = PagePosition{position.epoch, *next}.number();
     return page;
   }
 
  private:
   /// Returns the slot at which the next page begins, or nullopt if this is the last page.
-  std::optional<Slot> fill(std::string& rows, const ViewHistory::Moment& moment, const ViewFilter& filter, Slot first) {
+  std::optional<Slot> fill(std::string& rows, const ViewHistory::Snapshot& snapshot, const ViewFilter& filter, Slot first) {
     const auto add = [&](Slot slot) {
       if (!table_->is_live(slot) || !filter.passes(table_->key(slot).bytes)) return;
-      const std::int64_t count = history_->count_at(moment, slot);
+      const std::int64_t count = history_->count_at(snapshot, slot);
       if (count == 0) return;
       pack_integer(count, rows);
       rows += table_->key(slot).bytes;

@@ -23,7 +23,7 @@ struct ViewSpec {
   std::string name;
   std::string table;  // the name of its state
   Fields fields;
-  ColumnList dealt_by;
+  ColumnList partitioned_by;
 };
 
 /// Accepts append-only or updating input. The retraction of a row that is not present is ignored.

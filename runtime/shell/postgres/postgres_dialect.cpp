@@ -57,7 +57,7 @@ std::string name_filter(const std::string& query) {
   return filter;
 }
 
-std::optional<std::string> question_of_psql(const std::string& query) {
+std::optional<std::string> query_of_psql(const std::string& query) {
   const auto has = [&](const char* words) { return query.find(words) != kNowhere; };
   const std::string views = " FROM information_schema.views" + name_filter(query);
   if (query.starts_with("SELECT n.nspname as \"Schema\",\n  c.relname as \"Name\"")) {
@@ -83,7 +83,7 @@ std::optional<std::string> question_of_psql(const std::string& query) {
          std::string(kViewId) + " = " + literal_after(query, "a.attrelid =") + " ORDER BY ordinal_position";
 }
 
-std::optional<std::string> question_of_jdbc(const std::string& query) {
+std::optional<std::string> query_of_jdbc(const std::string& query) {
   const auto has = [&](const char* words) { return query.find(words) != kNowhere; };
   const std::string none = kNoText;
   if (has("n.nspname AS TABLE_SCHEM, c.relname AS TABLE_NAME,") && has("AS TABLE_TYPE")) {
@@ -110,7 +110,7 @@ std::optional<std::string> question_of_jdbc(const std::string& query) {
 }
 
 /// Answers queries for keys and indexes with no rows, since a view has none that a client could use.
-std::optional<std::string> question_about_keys(const std::string& query) {
+std::optional<std::string> query_about_keys(const std::string& query) {
   const auto has = [&](const char* words) { return query.find(words) != kNowhere; };
   if (has("name='max_index_keys'")) return "SELECT 32 AS setting";  // clients ask this first; 32 is PostgreSQL's value
   if (has("AS PKTABLE_CAT")) {
@@ -126,7 +126,7 @@ std::optional<std::string> question_about_keys(const std::string& query) {
 }
 
 /// Answers the queries of Grafana's query editor.
-std::optional<std::string> question_of_grafana(const std::string& query) {
+std::optional<std::string> query_of_grafana(const std::string& query) {
   const auto has = [&](const char* words) { return query.find(words) != kNowhere; };
   if (has("current_setting('server_version_num')::int/100")) return "SELECT 1500 AS version";
   if (has("FROM pg_extension WHERE extname")) return without_rows("extversion");
@@ -139,7 +139,7 @@ std::optional<std::string> question_of_grafana(const std::string& query) {
          name + " IN (" + view + ", 'public.' || " + view + ") ORDER BY ordinal_position";
 }
 
-std::optional<std::string> question_of_session(const std::string& query, const SessionSettings& settings) {
+std::optional<std::string> query_of_session(const std::string& query, const SessionSettings& settings) {
   const std::map<std::vector<std::string>, std::string> answers = {
       {{"SELECT", "VERSION"}, std::string("PostgreSQL ") + kPostgresVersion + " protocol, Weir " + std::string(kVersion)},
       {{"SELECT", "CURRENT_SCHEMA"}, settings.current_schema()},
@@ -164,16 +164,16 @@ std::optional<std::string> question_of_session(const std::string& query, const S
 }  // namespace
 
 std::string in_weir_sql(const std::string& query, const SessionSettings& settings) {
-  if (auto known = question_of_session(query, settings)) return *known;
+  if (auto known = query_of_session(query, settings)) return *known;
   const std::vector<std::string_view> pieces = pieces_of(query);
   const auto names = [&](std::string_view word) { return std::ranges::count(pieces, word) > 0; };
   if (names("current_setting") || names("pg_extension")) {
-    if (auto known = question_of_grafana(query)) return *known;
+    if (auto known = query_of_grafana(query)) return *known;
   }
-  if (!names("pg_catalog")) return respelled(query);
-  if (auto known = question_about_keys(query)) return *known;
-  if (auto known = question_of_psql(query)) return *known;
-  if (auto known = question_of_jdbc(query)) return *known;
+  if (!names("pg_catalog")) return translated(query);
+  if (auto known = query_about_keys(query)) return *known;
+  if (auto known = query_of_psql(query)) return *known;
+  if (auto known = query_of_jdbc(query)) return *known;
   throw Failure("Weir does not support this query of pg_catalog; information_schema has schemata, tables, views and columns");
 }
 

@@ -21,9 +21,9 @@ namespace weir::shell {
 namespace {
 
 constexpr std::size_t kMostSessions = 64;
-constexpr std::ptrdiff_t kMostGreeting = 64;  // connections that have not authenticated yet; beyond this the oldest is closed
-constexpr std::chrono::seconds kGreetWithin{10};
-constexpr std::size_t kLongestGreeting = 10'000;  // bytes, as in PostgreSQL
+constexpr std::ptrdiff_t kMostStartups = 64;  // connections that have not authenticated yet; beyond this the oldest is closed
+constexpr std::chrono::seconds kStartupTimeout{10};
+constexpr std::size_t kLongestStartupMessage = 10'000;  // bytes, as in PostgreSQL
 constexpr int kReapEveryMs = 200;
 
 // The codes with which a startup message can begin.
@@ -32,7 +32,7 @@ constexpr std::int64_t kAsksToCancel = 80'877'102;
 constexpr std::int64_t kAsksForTls = 80'877'103;
 constexpr std::int64_t kAsksForGss = 80'877'104;
 
-bool turn_away(PostgresChannel& channel, const char* state, const std::string& why) {
+bool reject(PostgresChannel& channel, const char* state, const std::string& why) {
   send_error(channel, {"FATAL", state, why});
   channel.flush();
   return false;
@@ -86,7 +86,7 @@ void PostgresServer::accept_clients() {
   sigemptyset(&broken_pipe);
   sigaddset(&broken_pipe, SIGPIPE);
   ::pthread_sigmask(SIG_BLOCK, &broken_pipe, nullptr);  // OpenSSL would raise it; the client threads inherit the mask
-  const auto greets = [](const Client& client) { return client.stage == Stage::Greeting; };
+  const auto is_starting = [](const Client& client) { return client.stage == Stage::Startup; };
   while (!stopping_) {
     pollfd watched{listener_.get(), POLLIN, 0};
     const bool has_client = ::poll(&watched, 1, kReapEveryMs) > 0;
@@ -101,8 +101,8 @@ void PostgresServer::accept_clients() {
     const int on = 1;
     ::setsockopt(socket, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
     ::setsockopt(socket, SOL_SOCKET, SO_KEEPALIVE, &on, sizeof on);
-    const auto oldest = std::ranges::find_if(clients_, greets);
-    if (std::ranges::count_if(clients_, greets) >= kMostGreeting) ::shutdown(oldest->socket.get(), SHUT_RDWR);
+    const auto oldest = std::ranges::find_if(clients_, is_starting);
+    if (std::ranges::count_if(clients_, is_starting) >= kMostStartups) ::shutdown(oldest->socket.get(), SHUT_RDWR);
     Client& client = clients_.emplace_back();
     client.socket = Descriptor(socket);
     try {
@@ -117,7 +117,7 @@ void PostgresServer::accept_clients() {
 void PostgresServer::serve(Client& client) {
   PostgresChannel channel(client.socket.get());
   try {
-    channel.read_until(std::chrono::steady_clock::now() + kGreetWithin);
+    channel.read_until(std::chrono::steady_clock::now() + kStartupTimeout);
     const std::string startup = read_startup(channel);
     if (PostgresFields(startup).number(4) == kAsksToCancel) {
       cancel(std::string_view(startup).substr(4));
@@ -132,7 +132,7 @@ void PostgresServer::serve(Client& client) {
     }
   } catch (...) {
     try {
-      turn_away(channel, "08000", current_exception_text());
+      reject(channel, "08000", current_exception_text());
     } catch (const ConnectionOver&) {  // NOLINT(bugprone-empty-catch): nobody is left to tell
     }
   }
@@ -143,7 +143,7 @@ void PostgresServer::serve(Client& client) {
 
 /// A client may first ask for GSSAPI, and then for TLS.
 std::string PostgresServer::read_startup(PostgresChannel& channel) {
-  std::string body = channel.read_body(kLongestGreeting);
+  std::string body = channel.read_body(kLongestStartupMessage);
   for (const std::int64_t request : {kAsksForGss, kAsksForTls}) {
     if (PostgresFields(body).number(4) != request) continue;
     const bool agrees = request == kAsksForTls && tls_;
@@ -153,7 +153,7 @@ std::string PostgresServer::read_startup(PostgresChannel& channel) {
       const std::lock_guard lock(tls_mutex_);
       channel.begin_tls(tls_->now().get());
     }
-    body = channel.read_body(kLongestGreeting);
+    body = channel.read_body(kLongestStartupMessage);
   }
   return body;
 }
@@ -168,16 +168,16 @@ void PostgresServer::cancel(std::string_view key) {
 
 bool PostgresServer::admit(PostgresChannel& channel, const std::string& startup) {
   if (PostgresFields(startup).number(4) != kProtocolThree)
-    return turn_away(channel, "0A000", "Weir supports only version 3.0 of the PostgreSQL protocol");
-  if (tls_ && !channel.has_tls()) return turn_away(channel, "28000", "this node requires TLS; connect with sslmode=verify-full");
+    return reject(channel, "0A000", "Weir supports only version 3.0 of the PostgreSQL protocol");
+  if (tls_ && !channel.has_tls()) return reject(channel, "28000", "this node requires TLS; connect with sslmode=verify-full");
   if (!token_.empty()) {
     channel.send('R', big_endian(3, 4));  // requests a cleartext password
     channel.flush();
     if (channel.read(1) != "p") return false;
-    const std::string body = channel.read_body(kLongestGreeting);
+    const std::string body = channel.read_body(kLongestStartupMessage);
     if (!token_.accepts("Bearer " + PostgresFields(body).text())) {
       token_.log_refusal(channel.socket(), "a PostgreSQL login with a wrong password");
-      return turn_away(channel, "28P01", "password authentication failed: the password must be the node's token");
+      return reject(channel, "28P01", "password authentication failed: the password must be the node's token");
     }
   }
   channel.read_until(std::nullopt);

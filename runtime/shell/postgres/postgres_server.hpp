@@ -26,10 +26,10 @@ class PostgresServer {
   PostgresServer& operator=(const PostgresServer&) = delete;
 
  private:
-  enum class Stage : std::uint8_t { Greeting, Admitted, Over };
+  enum class Stage : std::uint8_t { Startup, Admitted, Over };
   struct Client {
     Descriptor socket;
-    std::atomic<Stage> stage = Stage::Greeting;
+    std::atomic<Stage> stage = Stage::Startup;
     std::string key = {};  // the cancellation key, set before the client is admitted
     std::atomic<bool> cancelled = false;
     std::jthread thread = {};

@@ -46,7 +46,7 @@ Duration statement_timeout_of(const std::string& value) {
 void set_time_zone(SessionSettings& settings, const std::string& name) {
   constexpr double kMostHours = 18;
   std::optional<rows::TimeZone> zone;
-  std::string spelled = name;
+  std::string postgres_name = name;
   const std::size_t offset = name.find_first_of("+-0123456789");
   if (name.find_first_not_of("+-.0123456789") == std::string::npos) {
     const double hours = rows::double_from(name).value_or(kMostHours + 1);
@@ -62,12 +62,12 @@ void set_time_zone(SessionSettings& settings, const std::string& name) {
       if (i == 0 || name[i - 1] == '/' || name[i - 1] == '_') capitalised[i] = sql::in_capitals(name.substr(i, 1))[0];
     }
     for (const std::string& candidate : {name, capitalised, sql::in_capitals(name)}) {
-      if (!zone) zone = rows::TimeZone::named(spelled = candidate);
+      if (!zone) zone = rows::TimeZone::named(postgres_name = candidate);
     }
   }
   if (!zone) throw Failure("there is no time zone '" + name + "'; use a name such as 'Europe/Berlin'");
   settings.zone = std::move(*zone);
-  settings.zone_name = std::move(spelled);
+  settings.zone_name = std::move(postgres_name);
 }
 
 bool may_be_schema(const std::string& name) { return name == kPublicSchema || name == sql::kInformationSchema || name.starts_with("job_"); }
@@ -135,7 +135,7 @@ void restore(SessionSettings& settings, const std::string& name, const SessionSe
 /// statement := SET [SESSION | LOCAL] name [TO | '='] (value | DEFAULT) | RESET name | DISCARD name
 Assignment assignment_in(const std::string& statement) {
   static const std::map<std::string, std::string> synonyms = {{"schema", "search_path"}, {"names", "client_encoding"}};
-  const std::vector<std::string_view> pieces = pieces_without_blanks(statement);
+  const std::vector<std::string_view> pieces = pieces_without_whitespace(statement);
   std::size_t at = 0;
   const auto skip = [&](std::string_view word) {
     const bool found = at < pieces.size() && sql::equal_but_for_case(pieces[at], word);

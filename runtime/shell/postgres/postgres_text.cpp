@@ -7,13 +7,15 @@
 #include <utility>
 
 #include <weir/base/result.hpp>
-#include <weir/sql/place.hpp>
+#include <weir/sql/location.hpp>
 
 namespace weir::shell {
 namespace {
 
 bool begins_comment(std::string_view text) { return text.starts_with("--") || text.starts_with("//") || text.starts_with("/*"); }
-bool is_blank_piece(std::string_view piece) { return begins_comment(piece) || std::isspace(static_cast<unsigned char>(piece[0])) != 0; }
+bool is_whitespace_piece(std::string_view piece) {
+  return begins_comment(piece) || std::isspace(static_cast<unsigned char>(piece[0])) != 0;
+}
 bool is_word_byte(unsigned char c) { return std::isalnum(c) != 0 || c == '_' || c == '$' || c >= 0x80; }
 
 /// Returns the length of a quoted token. A doubled quote does not end it, and in E'...' a backslash escapes.
@@ -45,7 +47,7 @@ std::size_t parameter_number(std::string_view piece) {
   return number;
 }
 
-std::string respelled_type(std::string_view name) {
+std::string translated_type(std::string_view name) {
   static const std::map<std::string, std::string> types = {{"TEXT", "STRING"},  {"INT2", "SMALLINT"}, {"INT4", "INT"},
                                                            {"INT8", "BIGINT"},  {"FLOAT4", "REAL"},   {"FLOAT8", "DOUBLE"},
                                                            {"BOOL", "BOOLEAN"}, {"BYTEA", "BYTES"},   {"TIMESTAMPTZ", "TIMESTAMP_LTZ"}};
@@ -54,7 +56,7 @@ std::string respelled_type(std::string_view name) {
 }
 
 /// Rewrites a quoted interval that consists of an integer and a unit.
-std::string respelled_interval(std::string_view literal) {
+std::string translated_interval(std::string_view literal) {
   static const std::set<std::string> units = {"SECOND", "MINUTE", "HOUR", "DAY", "WEEK", "MONTH", "YEAR"};
   const std::size_t digits_end = literal.find_first_not_of("0123456789", 1);
   const std::size_t unit_begin = literal.find_first_not_of(' ', digits_end);
@@ -73,9 +75,9 @@ std::vector<std::string_view> pieces_of(std::string_view text) {
   return pieces;
 }
 
-std::vector<std::string_view> pieces_without_blanks(std::string_view text) {
+std::vector<std::string_view> pieces_without_whitespace(std::string_view text) {
   std::vector<std::string_view> pieces = pieces_of(text);
-  std::erase_if(pieces, is_blank_piece);
+  std::erase_if(pieces, is_whitespace_piece);
   return pieces;
 }
 
@@ -83,7 +85,7 @@ std::vector<std::string> statements_in(std::string_view text) {
   std::vector<std::string> statements(1);
   for (const std::string_view piece : pieces_of(text)) {
     if (piece == ";") statements.emplace_back();
-    else if (!is_blank_piece(piece) || !statements.back().empty()) statements.back() += piece;
+    else if (!is_whitespace_piece(piece) || !statements.back().empty()) statements.back() += piece;
   }
   std::erase(statements, "");
   return statements;
@@ -118,7 +120,7 @@ std::string with_parameters(std::string_view statement, const std::vector<std::s
   return filled;
 }
 
-std::string respelled(std::string_view statement) {
+std::string translated(std::string_view statement) {
   std::string text;
   std::string_view last;  // the last token that is not whitespace
   std::string_view before_last;
@@ -126,12 +128,12 @@ std::string respelled(std::string_view statement) {
   for (const std::string_view piece : pieces_of(statement)) {
     if (piece == "(") of_cast.push_back(sql::equal_but_for_case(last, "CAST"));
     if (piece == ")" && of_cast.size() > 1) of_cast.pop_back();
-    if ((last == ":" && before_last == ":") || (of_cast.back() && sql::equal_but_for_case(last, "AS"))) text += respelled_type(piece);
+    if ((last == ":" && before_last == ":") || (of_cast.back() && sql::equal_but_for_case(last, "AS"))) text += translated_type(piece);
     else if (piece == "]" && text.ends_with('[') && !sql::equal_but_for_case(before_last, "ARRAY"))
       text.replace(text.size() - 1, 1, " ARRAY ");
-    else if (sql::equal_but_for_case(last, "INTERVAL")) text += respelled_interval(piece);
+    else if (sql::equal_but_for_case(last, "INTERVAL")) text += translated_interval(piece);
     else text += piece;
-    if (!is_blank_piece(piece)) before_last = std::exchange(last, piece);
+    if (!is_whitespace_piece(piece)) before_last = std::exchange(last, piece);
   }
   return text;
 }

@@ -12,7 +12,7 @@ namespace weir::shell {
 std::vector<std::string_view> pieces_of(std::string_view text);
 
 /// The same, without whitespace and comments.
-std::vector<std::string_view> pieces_without_blanks(std::string_view text);
+std::vector<std::string_view> pieces_without_whitespace(std::string_view text);
 
 /// Splits a text into statements, without semicolons and leading comments. Empty statements are omitted.
 std::vector<std::string> statements_in(std::string_view text);
@@ -26,6 +26,6 @@ std::size_t parameter_count(std::string_view statement);
 std::string with_parameters(std::string_view statement, const std::vector<std::string>& literals);
 
 /// Rewrites the type names in casts to Weir's, `text[]` to `STRING ARRAY`, and `INTERVAL '5 minutes'` to `INTERVAL '5' MINUTE`.
-std::string respelled(std::string_view statement);
+std::string translated(std::string_view statement);
 
 }  // namespace weir::shell

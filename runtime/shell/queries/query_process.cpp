@@ -46,7 +46,7 @@ QueryProcess::Outcome outcome_of(const QueryOrder& order, const AskTasks& ask) {
   } catch (const ViewUnavailable& unavailable) {
     return {{}, {.error = unavailable.what(), .may_succeed_later = true}};
   } catch (const sql::SqlError& error) {
-    const std::string_view whole = error.what();  // place() is dangling here, since the query's text is gone
+    const std::string_view whole = error.what();  // location() is dangling here, since the query's text is gone
     const std::string line(whole.substr(0, whole.find('\n')));
     const bool is_partial = std::ranges::any_of(order.survey, [](const wire::TaskViews& task) { return task.job == 0; });
     if (!is_partial || line.find("there is no table or view") == std::string::npos) return failed(line);

@@ -54,27 +54,28 @@ class NodeQueries final : public QueryService {
   NodeQueries(const NodeOptions& options, const AccessToken& token, AskTasks ask) : runner_(std::move(ask)) {
     if (options.postgres) postgres_.emplace(options, token, runner_);
   }
-  NodeQueries(AskTasks ask, sql::Reading usual) : runner_(std::move(ask)), usual_(usual) {}
+  NodeQueries(AskTasks ask, sql::Reading default_reading) : runner_(std::move(ask)), default_reading_(default_reading) {}
 
   ScriptService* scripts() override { return &scripts_; }
 
   QueryAnswer answer(const api::QueryRequest& request, int client_socket) override {
-    if (!http_places_.try_acquire()) {
+    if (!http_permits_.try_acquire()) {
       return QueryError{{"this node is already handling " + std::to_string(kMostHttpQueries) + " queries over HTTP; try again"},
                         QueryError::Fault::NotNow};
     }
-    QueryOrder order{.sql = request.sql, .live = request.live.value_or(false), .has_checkpoints = usual_ == sql::Reading::Checkpoint};
+    QueryOrder order{
+        .sql = request.sql, .live = request.live.value_or(false), .has_checkpoints = default_reading_ == sql::Reading::Checkpoint};
     auto found = runner_.answer(std::move(order), {.socket = client_socket, .waits_for_turn = kHttpWaitsForTurn});
-    http_places_.release();
+    http_permits_.release();
     if (!found) return found.error();
     return api_result(std::move(*found));
   }
 
  private:
   QueryRunner runner_;
-  sql::Reading usual_ = sql::Reading::Checkpoint;
+  sql::Reading default_reading_ = sql::Reading::Checkpoint;
   ScriptServer scripts_;
-  std::counting_semaphore<kMostHttpQueries> http_places_{kMostHttpQueries};
+  std::counting_semaphore<kMostHttpQueries> http_permits_{kMostHttpQueries};
   std::optional<PostgresServer> postgres_;
 };
 
@@ -86,14 +87,14 @@ Result<QueryRows, QueryError> QueryRunner::answer(QueryOrder order, const QueryC
   const Clock::time_point began = Clock::now();
   while (true) {
     const Clock::time_point turn_by = Clock::now() + client.waits_for_turn;
-    while (!places_.try_acquire_for(kLookAtClient)) {
+    while (!permits_.try_acquire_for(kLookAtClient)) {
       if (std::optional<QueryError> ended = why_unwanted(client)) return *ended;
       if (Clock::now() < turn_by) continue;
       return QueryError{{"this node is already running its limit of " + std::to_string(kQueriesAtOnce) + " concurrent queries; try again"},
                         QueryError::Fault::NotNow};
     }
     auto result = attempt(order, client);
-    places_.release();
+    permits_.release();
     const bool is_last = Clock::now() > began + std::min<Duration>(kLastAttempt, client.time_limit);
     if (result || result.error().fault != QueryError::Fault::NotNow || is_last) return result;
     std::this_thread::sleep_for(kBetweenAttempts);
@@ -170,8 +171,8 @@ std::unique_ptr<QueryService> start_queries(const NodeOptions& options, const Ac
   return std::make_unique<NodeQueries>(options, token, std::move(ask));
 }
 
-std::unique_ptr<QueryService> start_run_queries(AskTasks ask, sql::Reading usual) {
-  return std::make_unique<NodeQueries>(std::move(ask), usual);
+std::unique_ptr<QueryService> start_run_queries(AskTasks ask, sql::Reading default_reading) {
+  return std::make_unique<NodeQueries>(std::move(ask), default_reading);
 }
 
 }  // namespace weir::shell

@@ -56,7 +56,7 @@ class QueryRunner {
   std::shared_ptr<const std::string> counted(std::string rows);
 
   AskTasks ask_;
-  std::counting_semaphore<kQueriesAtOnce> places_{kQueriesAtOnce};
+  std::counting_semaphore<kQueriesAtOnce> permits_{kQueriesAtOnce};
   std::atomic<std::size_t> result_bytes_ = 0;
   std::mutex mutex_;  // guards idle_ and seen_
   std::vector<std::unique_ptr<QueryProcess>> idle_;
@@ -66,7 +66,7 @@ class QueryRunner {
 /// Has the signature of StartQueries.
 std::unique_ptr<QueryService> start_queries(const NodeOptions& options, const AccessToken& token, AskTasks ask);
 
-/// Serves queries for the single job of `weir sql`. `usual` is the default read mode, which is live if the job takes no checkpoints.
-std::unique_ptr<QueryService> start_run_queries(AskTasks ask, sql::Reading usual);
+/// Serves queries for the single job of `weir sql`. `default_reading` is the default read mode, which is live if the job takes no checkpoints.
+std::unique_ptr<QueryService> start_run_queries(AskTasks ask, sql::Reading default_reading);
 
 }  // namespace weir::shell

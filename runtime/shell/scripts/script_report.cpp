@@ -35,7 +35,7 @@ class ScriptReporter {
       find_placeholders();
       if (errors.empty()) add(plan_with_options(script_, Options(request_.options), connectors));
     } catch (const sql::ScriptErrors& refused) {
-      for (const sql::ScriptErrors::Entry& error : refused.entries()) errors.push_back(placed(error.message, error.begin, error.end));
+      for (const sql::ScriptErrors::Entry& error : refused.entries()) errors.push_back(located(error.message, error.begin, error.end));
     } catch (const std::bad_alloc&) {
       errors.push_back({"planning the script exceeded the memory limit of 1 GiB"});
     } catch (...) {
@@ -48,7 +48,7 @@ class ScriptReporter {
 
  private:
   /// `end` is 0 for a message without a location.
-  api::ScriptMessage placed(std::string message, std::size_t begin, std::size_t end) const {
+  api::ScriptMessage located(std::string message, std::size_t begin, std::size_t end) const {
     const std::string_view all = text_.text();
     if (end == 0 || begin > all.size()) return {std::move(message)};
     const std::size_t line = text_.line_of(static_cast<std::uint32_t>(begin));
@@ -56,8 +56,8 @@ class ScriptReporter {
     return {std::move(message), static_cast<std::uint32_t>(line + 1), code_points(all.substr(line_begin, begin - line_begin)) + 1,
             code_points(all.substr(begin, std::max(begin, end) - begin))};
   }
-  api::ScriptMessage placed(std::string message, const sql::Place& place) const {
-    return placed(std::move(message), place.begin, place.end);
+  api::ScriptMessage located(std::string message, const sql::Location& location) const {
+    return located(std::move(message), location.begin, location.end);
   }
 
   std::string masked_text() {
@@ -71,15 +71,16 @@ class ScriptReporter {
       if (request_.options.contains(name) || report_.info.errors.size() == kMostMissing) continue;
       const std::string written = "${" + name + "}";
       const std::size_t at = script_.text.find(written);
-      report_.info.errors.push_back(placed(written + " has no value; pass it as an option", at, at + written.size()));
+      report_.info.errors.push_back(located(written + " has no value; pass it as an option", at, at + written.size()));
     }
   }
 
   void add(const sql::PlannedScript& planned) {
     api::ScriptInfo& info = report_.info;
-    for (const sql::Notice& notice : planned.notices) info.notices.push_back(placed(notice.message, notice.place));
+    for (const sql::Notice& notice : planned.notices) info.notices.push_back(located(notice.message, notice.location));
     for (const sql::syntax::Name& key : planned.secrets) {
-      if (use_ != ScriptUse::Preview) (use_ == ScriptUse::Pack ? info.errors : info.notices).push_back(placed(kNoStoredSecrets, key.place));
+      if (use_ != ScriptUse::Preview)
+        (use_ == ScriptUse::Pack ? info.errors : info.notices).push_back(located(kNoStoredSecrets, key.location));
     }
     for (const sql::ScriptStep& step : planned.steps) {
       info.printed += step.printed;
@@ -113,7 +114,7 @@ class ScriptReporter {
       api::ScriptStateInfo& shown = info.states.emplace_back(api::ScriptStateInfo{state.step, state.grows_by});
       if (!state.until.empty()) shown.until = state.until;
       if (state.node) shown.vertex = vertex_with(plan, *state.node);
-      shown.line = placed("", state.place).line;
+      shown.line = located("", state.location).line;
     }
   }
 

@@ -15,7 +15,7 @@
 namespace weir::shell {
 namespace {
 
-constexpr std::uint32_t kUsualPreviewRows = 1000;
+constexpr std::uint32_t kDefaultPreviewRows = 1000;
 constexpr std::uint32_t kMostPreviewRows = 10'000;
 constexpr std::size_t kLongestScriptName = 200;  // bytes
 constexpr std::ptrdiff_t kPreviewsAtOnce = 4;
@@ -26,7 +26,7 @@ constexpr std::chrono::seconds kWaitsToPlan{2};  // most scripts take some milli
 Result<api::ScriptRequest, QueryError> completed(api::ScriptRequest request) {
   if (request.name.value_or("").empty()) request.name = "script";
   if (!request.time_zone) request.time_zone = machine_time_zone();
-  if (!request.rows) request.rows = kUsualPreviewRows;
+  if (!request.rows) request.rows = kDefaultPreviewRows;
   const auto is_beyond = [](std::uint32_t value, std::uint32_t most) { return value == 0 || value > most; };
   if (request.name->size() > kLongestScriptName) return QueryError{{"name: must be at most 200 bytes long"}};
   if (!rows::TimeZone::named(*request.time_zone)) return QueryError{{"time_zone: must be a name such as UTC or Europe/Dublin"}};
@@ -64,12 +64,12 @@ std::string new_preview_id() {
 }  // namespace
 
 Result<api::ScriptInfo, QueryError> ScriptServer::plan(const api::ScriptRequest& whole, ScriptUse use) {
-  if (!places_.try_acquire_for(kWaitsToPlan)) {
+  if (!permits_.try_acquire_for(kWaitsToPlan)) {
     return QueryError{{"this server is already planning its limit of " + std::to_string(kPlannedAtOnce) + " scripts; try again"},
                       QueryError::Fault::NotNow};
   }
   api::ScriptInfo info = planned_in_process(whole, use);
-  places_.release();
+  permits_.release();
   return info;
 }
 

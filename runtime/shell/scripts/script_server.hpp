@@ -29,7 +29,7 @@ class ScriptServer final : public ScriptService {
   /// The caller must hold the lock.
   std::optional<QueryError> make_room();
 
-  std::counting_semaphore<kPlannedAtOnce> places_{kPlannedAtOnce};
+  std::counting_semaphore<kPlannedAtOnce> permits_{kPlannedAtOnce};
   std::mutex mutex_;
   /// Shared with the request that waits for a preview's plan. Ids increase with time.
   std::map<std::string, std::shared_ptr<Preview>> previews_;

@@ -78,7 +78,7 @@ class AggregateBinder {
   }
 
   BoundAggregate bind(const ArgumentBinder& bind_argument) {
-    check_words();
+    check_arguments();
     const AggregateKind kind = function_.kind;
     Expressions arguments;
     for (const syntax::Expr& argument : written_) {
@@ -93,7 +93,7 @@ class AggregateBinder {
     const bool widens = context_.dialect != Dialect::Script && kind >= AggregateKind::Sum && kind <= AggregateKind::StddevSamp;
     if (widens) arguments.front() = widened(arguments.front());
 
-    BoundAggregate bound = aggregate_of(kind, std::move(arguments), call_.place);
+    BoundAggregate bound = aggregate_of(kind, std::move(arguments), call_.location);
     if (widens && kind == AggregateKind::Avg && bound.call.type.id == rows::TypeId::Decimal)
       bound.call.type.scale = std::max(bound.call.type.scale, kNumericScale);
     bound.call.distinct = is_distinct() && kind != AggregateKind::Min && kind != AggregateKind::Max;
@@ -109,7 +109,7 @@ class AggregateBinder {
 
  private:
   [[noreturn]] void fail(std::size_t argument, const std::string& message) const {
-    throw SqlError(argument < written_.size() ? written_[argument].place : call_.place, call_.text + " " + message);
+    throw SqlError(argument < written_.size() ? written_[argument].location : call_.location, call_.text + " " + message);
   }
 
   /// Widens an argument for a query over views, where a sum of integers must not wrap and their mean and variance have a fraction.
@@ -130,28 +130,28 @@ class AggregateBinder {
     return function_.kind == AggregateKind::Count && written_.size() == 1 && written_.front().path.empty() && !is_distinct();
   }
 
-  void check_words() const {
+  void check_arguments() const {
     const std::size_t least = function_.kind == AggregateKind::JsonObject || function_.kind == AggregateKind::Percentile ? 2 : 1;
     const std::size_t most = function_.most_arguments;
     if (written_.size() < least || written_.size() > most) {
       const std::string wanted = std::to_string(least) + (most == least ? "" : " to " + std::to_string(most));
-      throw SqlError(call_.place, call_.text + " takes " + wanted + (most == 1 ? " argument" : " arguments") + ", not " +
-                                      std::to_string(written_.size()));
+      throw SqlError(call_.location, call_.text + " takes " + wanted + (most == 1 ? " argument" : " arguments") + ", not " +
+                                         std::to_string(written_.size()));
     }
     for (const syntax::Expr& argument : written_) {
       if (!argument.label.text.empty())
-        throw SqlError(argument.label.place, "the arguments of " + call_.text + " cannot be passed by name");
+        throw SqlError(argument.label.location, "the arguments of " + call_.text + " cannot be passed by name");
     }
   }
 
   Expression as_filter(const Expression& condition) const {
     if (condition.type().id == rows::TypeId::Null) return rows::boolean_of(false);
     if (condition.type().id == rows::TypeId::Boolean) return condition;
-    throw SqlError(call_.filter->place, "FILTER needs a condition, not " + to_text(condition.type().or_null()));
+    throw SqlError(call_.filter->location, "FILTER needs a condition, not " + to_text(condition.type().or_null()));
   }
 
   Expression called(std::string_view name, Expressions arguments) const {
-    return bind_call(name, std::move(arguments), call_.place, context_);
+    return bind_call(name, std::move(arguments), call_.location, context_);
   }
 
   /// Returns the value as JSON text. The result is SQL NULL where the value is to be left out (ABSENT ON NULL).
@@ -247,11 +247,11 @@ BoundAggregate bind_aggregate(const syntax::Expr& call, const ArgumentBinder& bi
   return AggregateBinder(call, context).bind(bind_argument);
 }
 
-BoundAggregate aggregate_of(AggregateKind kind, Expressions arguments, const Place& place) {
+BoundAggregate aggregate_of(AggregateKind kind, Expressions arguments, const Location& location) {
   const std::optional<rows::DataType> type = rows::aggregate_type(kind, arguments.empty() ? rows::DataType() : arguments.front().type());
-  WEIR_CHECK(type.has_value(), "an aggregate is called with an argument of the wrong type:", place.where());
+  WEIR_CHECK(type.has_value(), "an aggregate is called with an argument of the wrong type:", location.where());
   const bool keeps_nulls = kind == AggregateKind::SingleValue || kind == AggregateKind::ArrayAgg;
-  return {{.kind = kind, .type = *type, .keeps_nulls = keeps_nulls, .where = place.where()}, std::move(arguments)};
+  return {{.kind = kind, .type = *type, .keeps_nulls = keeps_nulls, .where = location.where()}, std::move(arguments)};
 }
 
 }  // namespace weir::sql

@@ -42,6 +42,6 @@ using ArgumentBinder = std::function<Expression(const syntax::Expr&)>;
 BoundAggregate bind_aggregate(const syntax::Expr& call, const ArgumentBinder& bind_argument, const ExpressionContext& context);
 
 /// Creates a call that the planner needs itself, such as COUNT(*) or SINGLE_VALUE(x). Arguments of the wrong type are a Bug.
-BoundAggregate aggregate_of(rows::AggregateKind kind, Expressions arguments, const Place& place);
+BoundAggregate aggregate_of(rows::AggregateKind kind, Expressions arguments, const Location& location);
 
 }  // namespace weir::sql

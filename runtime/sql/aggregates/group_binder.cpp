@@ -39,7 +39,7 @@ bool asks_for_set(std::string_view name) { return name == "GROUPING" || name == 
 class GroupBinder {
  public:
   GroupBinder(QueryBinder& binder, const GroupClause& clause, Block rows) : binder_(binder), clause_(clause), rows_(std::move(rows)) {
-    request_.spec.place = clause.place;
+    request_.spec.location = clause.location;
   }
 
   Groups bind() {
@@ -90,17 +90,17 @@ class GroupBinder {
         items.push_back(&item);
         continue;
       }
-      if (window_) throw SqlError(item.place, "GROUP BY takes only one window");
+      if (window_) throw SqlError(item.location, "GROUP BY takes only one window");
       window_ = bind_window(item, item.text);
-      const Place& place = item.arguments.front().place;
+      const Location& location = item.arguments.front().location;
       WindowShape shape = window_->shape;
-      shape.time = present_or_former_time(window_->time, rows_.relation, place, *binder_.context().notices);
+      shape.time = present_or_former_time(window_->time, rows_.relation, location, *binder_.context().notices);
       if (shape.time == TimeKind::Event && is_late_by_chance(window_->time, rows_.relation)) shape.time = TimeKind::None;
-      request_.windowing = bind_windowing(shape, window_->time, rows_, binder_, place);
+      request_.windowing = bind_windowing(shape, window_->time, rows_, binder_, location);
     }
     request_.sets = grouping_sets_of(items, [&](const syntax::Expr& key) {
       if (key.kind == syntax::Expr::Kind::Call && is_group_window(key.text)) {
-        throw SqlError(key.place, "a group window cannot be part of a grouping set; list it directly in GROUP BY");
+        throw SqlError(key.location, "a group window cannot be part of a grouping set; list it directly in GROUP BY");
       }
       return number_of(binder_.bind(key, rows_, "GROUP BY"));
     });
@@ -109,7 +109,7 @@ class GroupBinder {
   WrittenWindow bind_window(const syntax::Expr& call, std::string_view function) {
     if (call.arguments.size() != (function == "HOP" ? 3 : 2)) {
       const std::string intervals = function == "HOP" ? "a slide and a size" : function == "SESSION" ? "a gap" : "a size";
-      throw SqlError(call.place, call.text + " takes a time and " + intervals + "; for an offset use the window table function");
+      throw SqlError(call.location, call.text + " takes a time and " + intervals + "; for an offset use the window table function");
     }
     return {binder_.bind(call.arguments.front(), rows_, call.text),
             bind_window_shape(function, std::span(call.arguments).subspan(1), binder_)};
@@ -125,7 +125,7 @@ class GroupBinder {
   }
 
   Expression bind_other_call(const syntax::Expr& call) {
-    if (call.filter || call.distinct) throw SqlError(call.place, call.text + " takes neither FILTER nor DISTINCT");
+    if (call.filter || call.distinct) throw SqlError(call.location, call.text + " takes neither FILTER nor DISTINCT");
     if (call.text == "GROUP_ID") return by_set(ordinals_of_sets(call));
     return asks_for_set(call.text) ? by_set(missing_keys_of_sets(call)) : bind_window_property(call);
   }
@@ -133,19 +133,19 @@ class GroupBinder {
   Expression bind_window_property(const syntax::Expr& call) {
     const std::string function = call.text.substr(0, call.text.find('_'));
     if (!window_ || bind_window(call, function) != *window_) {
-      throw SqlError(call.place, call.text + " needs " + function + " with the same arguments in GROUP BY");
+      throw SqlError(call.location, call.text + " needs " + function + " with the same arguments in GROUP BY");
     }
     const std::string_view property = window_property_of(call.text);
-    if (property == "PROCTIME") return bind_call("PROCTIME", {}, call.place, binder_.context());
+    if (property == "PROCTIME") return bind_call("PROCTIME", {}, call.location, binder_.context());
     if (property == "ROWTIME" && request_.windowing->shape.time == TimeKind::Processing) {
-      throw SqlError(call.place, "a processing-time window has no event time; use " + function + "_PROCTIME");
+      throw SqlError(call.location, "a processing-time window has no event time; use " + function + "_PROCTIME");
     }
     return plan_.bounds[property == "START" ? 0 : property == "END" ? 1 : 2];
   }
 
   /// Returns GROUP_ID for each grouping set: the number of equal sets before it.
   std::vector<std::int64_t> ordinals_of_sets(const syntax::Expr& call) const {
-    if (!call.arguments.empty()) throw SqlError(call.place, "GROUP_ID takes no arguments");
+    if (!call.arguments.empty()) throw SqlError(call.location, "GROUP_ID takes no arguments");
     std::map<ColumnList, std::int64_t> seen;
     std::vector<std::int64_t> ordinals;
     ordinals.reserve(request_.sets.size());
@@ -156,12 +156,12 @@ class GroupBinder {
   /// Returns GROUPING for each grouping set: one bit for each argument that the set lacks. The last argument has the lowest bit.
   std::vector<std::int64_t> missing_keys_of_sets(const syntax::Expr& call) {
     if (call.arguments.empty() || call.arguments.size() > kMostGroupingArguments) {
-      throw SqlError(call.place, call.text + " takes 1 to " + std::to_string(kMostGroupingArguments) + " keys of GROUP BY");
+      throw SqlError(call.location, call.text + " takes 1 to " + std::to_string(kMostGroupingArguments) + " keys of GROUP BY");
     }
     std::vector<std::int64_t> bits(request_.sets.size());
     for (const syntax::Expr& argument : call.arguments) {
       const auto key = key_numbers_.find(binder_.bind(argument, rows_, call.text));
-      if (key == key_numbers_.end()) throw SqlError(argument.place, call.text + " takes only expressions that are in GROUP BY");
+      if (key == key_numbers_.end()) throw SqlError(argument.location, call.text + " takes only expressions that are in GROUP BY");
       for (std::size_t set = 0; set < bits.size(); ++set) {
         bits[set] = 2 * bits[set] + (std::ranges::binary_search(request_.sets[set], key->second) ? 0 : 1);
       }
@@ -200,9 +200,9 @@ Groups bind_group_by(QueryBinder& binder, const GroupClause& clause, Block rows)
   return GroupBinder(binder, clause, std::move(rows)).bind();
 }
 
-RelationPtr bind_distinct(QueryBinder& binder, RelationPtr input, const Place& place) {
+RelationPtr bind_distinct(QueryBinder& binder, RelationPtr input, const Location& location) {
   Expressions keys = input->all_columns();
-  return grouped(binder, std::move(input), {.keys = std::move(keys), .place = place});
+  return grouped(binder, std::move(input), {.keys = std::move(keys), .location = location});
 }
 
 }  // namespace weir::sql

@@ -18,58 +18,58 @@ ColumnList input_columns_of(const BoundAggregate& call) {
 
 /// Adds the window columns and the unique keys that they form with the group key. The end always identifies a window. The start does so
 /// except for CUMULATE, and window_time does so in a time zone with a fixed offset.
-void add_window_facts(const Relation& input, const Windowing& windowing, const ColumnList& key, Facts& facts) {
+void add_window_properties(const Relation& input, const Windowing& windowing, const ColumnList& key, Properties& properties) {
   for (Attribute& bound : windowing.bounds(input, 0)) {
     const WindowBound::Which which = bound.window->which;
     if (which == WindowBound::Which::Start && windowing.given) continue;
     const bool is_shared = which == WindowBound::Which::Start ? windowing.shape.kind == WindowShape::Kind::Cumulate
                                                               : which == WindowBound::Which::Time && !windowing.zone.is_fixed();
-    if (!is_shared) facts.unique_keys.emplace_back(key).push_back(static_cast<std::uint32_t>(facts.columns.size()));
-    facts.columns.push_back(std::move(bound));
+    if (!is_shared) properties.unique_keys.emplace_back(key).push_back(static_cast<std::uint32_t>(properties.columns.size()));
+    properties.columns.push_back(std::move(bound));
   }
-  facts.punctual = windowing.shape.time == TimeKind::Event && !windowing.batch && windowing.zone.is_fixed();
+  properties.never_late = windowing.shape.time == TimeKind::Event && !windowing.batch && windowing.zone.is_fixed();
 }
 
-Facts group_facts(const Relation& input, const GroupBy::Spec& spec, const Place& place) {
-  Facts facts{.columns = {}, .bounded = input.facts().bounded};
+Properties group_properties(const Relation& input, const GroupBy::Spec& spec, const Location& location) {
+  Properties properties{.columns = {}, .bounded = input.properties().bounded};
   for (const std::uint32_t key : spec.keys) {
     const Attribute& column = input.columns()[key];
     const bool is_given_bound = spec.windowing && spec.windowing->given && column.window && column.window->shape == spec.windowing->shape;
-    facts.columns.push_back(column.without_time());
+    properties.columns.push_back(column.without_time());
     if (!is_given_bound) continue;
-    facts.columns.back().window = column.window;
-    facts.columns.back().time = column.time;
-    facts.columns.back().after_watermark_ms =
+    properties.columns.back().window = column.window;
+    properties.columns.back().time = column.time;
+    properties.columns.back().after_watermark_ms =
         spec.windowing->bounds(input, 0)[static_cast<std::size_t>(column.window->which)].after_watermark_ms;
   }
   for (const BoundAggregate& call : spec.calls) {
-    facts.columns.push_back({.name = shortened(call.text(input), 60), .type = call.call.type, .origin = call.text(input)});
+    properties.columns.push_back({.name = shortened(call.text(input), 60), .type = call.call.type, .origin = call.text(input)});
   }
   const ColumnList key = first_columns(spec.keys.size());
   if (spec.windowing) {
-    add_window_facts(input, *spec.windowing, key, facts);
-    return facts;
+    add_window_properties(input, *spec.windowing, key, properties);
+    return properties;
   }
-  facts.unique_keys = {key};
-  if (spec.calls.empty() && input.facts().appends() && !spec.upserts) {
-    if (spec.time_to_live) facts.unique_keys.clear();  // a key is emitted again after its state has expired
-    return facts;
+  properties.unique_keys = {key};
+  if (spec.calls.empty() && input.properties().append_only() && !spec.upserts) {
+    if (spec.time_to_live) properties.unique_keys.clear();  // a key is emitted again after its state has expired
+    return properties;
   }
-  facts.changes = spec.upserts ? Changes::Upserts : Changes::Retracts;
+  properties.changes = spec.upserts ? Changes::Upserts : Changes::Retracts;
   const std::string cause = spec.keys.empty() ? "a global aggregate" : "GROUP BY " + input.text_of(spec.keys);
-  facts.why_changes = spec.calls.empty() ? input.facts().why_changes : cause + ", " + place.where();
-  return facts;
+  properties.update_cause = spec.calls.empty() ? input.properties().update_cause : cause + ", " + location.where();
+  return properties;
 }
 
 /// Returns true if a call stores its input values, and not only a fixed-size accumulator.
-bool keeps_values(const rows::AggregateCall& call, const Facts& input) {
-  return call.distinct || call.kind >= (input.appends() ? rows::AggregateKind::ListAgg : rows::AggregateKind::Min);
+bool keeps_values(const rows::AggregateCall& call, const Properties& input) {
+  return call.distinct || call.kind >= (input.append_only() ? rows::AggregateKind::ListAgg : rows::AggregateKind::Min);
 }
 
 }  // namespace
 
-GroupBy::GroupBy(const RelationPtr& input, Spec spec, const Place& place)
-    : Relation({input}, group_facts(*input, spec, place), place), spec_(std::move(spec)) {}
+GroupBy::GroupBy(const RelationPtr& input, Spec spec, const Location& location)
+    : Relation({input}, group_properties(*input, spec, location), location), spec_(std::move(spec)) {}
 
 std::string GroupBy::identity() const {
   std::string text = "group by " + identity_of(spec_.keys);
@@ -112,7 +112,7 @@ Rebuilt GroupBy::rebuilt(const ColumnList& wanted, const std::vector<Rebuilt>& i
   }
   for (std::size_t bound = spec_.keys.size() + spec_.calls.size(); bound < width(); ++bound)
     kept.push_back(static_cast<std::uint32_t>(bound));
-  return {std::make_shared<GroupBy>(source, std::move(spec), place()), places_among(kept, width())};
+  return {std::make_shared<GroupBy>(source, std::move(spec), location()), inverse_mapping(kept, width())};
 }
 
 std::vector<InputFilter> GroupBy::filters_below(const Expression& conjunct) const {
@@ -121,10 +121,10 @@ std::vector<InputFilter> GroupBy::filters_below(const Expression& conjunct) cons
 }
 
 RelationPtr GroupBy::as_upserts(const ColumnList& /*key*/) const {
-  if (facts().appends()) return nullptr;
+  if (properties().append_only()) return nullptr;
   Spec spec = spec_;
   spec.upserts = true;
-  return std::make_shared<GroupBy>(inputs().front(), std::move(spec), place());
+  return std::make_shared<GroupBy>(inputs().front(), std::move(spec), location());
 }
 
 std::string GroupBy::grouping_text() const {
@@ -153,7 +153,7 @@ Description GroupBy::describe() const {
   }
   if (!per.empty()) description.states.push_back({"a row per " + per, until});
   for (const BoundAggregate& call : spec_.calls) {
-    if (!keeps_values(call.call, input().facts())) continue;
+    if (!keeps_values(call.call, input().properties())) continue;
     const std::string values = "the values of " + input().text_of(call.arguments.front());
     if (std::ranges::count(description.states, values, &StateNote::grows_by) == 0) description.states.push_back({values, until});
   }
@@ -162,22 +162,22 @@ Description GroupBy::describe() const {
 
 RowStream GroupBy::build(GraphBuilder& builder) const {
   RowInput in = grouped_by(builder.stream_of(input()), spec_.keys);
-  rows::AggregateSpec aggregate{.input = in.stream.type, .key = {spec_.keys, in.dealt_by}};
+  rows::AggregateSpec aggregate{.input = in.stream.type, .key = {spec_.keys, in.partitioned_by}};
   for (const BoundAggregate& call : spec_.calls) aggregate.calls.push_back(call.in_columns(input_columns_of(call), input()));
   merge_batches(builder, in, aggregate);
   aggregate.output = row_type();
   // State can be restored only under the same partitioning, so the partitioning is part of its name.
-  const std::string dealt = in.dealt_by == spec_.keys ? "" : ", dealt by " + input().text_of(in.dealt_by);
-  return builder.add({.name = builder.state_name("group" + grouping_text() + dealt),
+  const std::string partitioned = in.partitioned_by == spec_.keys ? "" : ", dealt by " + input().text_of(in.partitioned_by);
+  return builder.add({.name = builder.state_name("group" + grouping_text() + partitioned),
                       .make = make_operator(aggregate),
                       .inputs = {in},
                       .type = aggregate.output,
-                      .dealt_by = surviving_keys({in.dealt_by}, places_among(spec_.keys, input().width()))});
+                      .partitioned_by = surviving_keys({in.partitioned_by}, inverse_mapping(spec_.keys, input().width()))});
 }
 
 /// Adds local pre-aggregation (batch_merge) before the shuffle, if there is a shuffle and pre-aggregation cannot change the result.
 void GroupBy::merge_batches(GraphBuilder& builder, RowInput& in, rows::AggregateSpec& aggregate) const {
-  const bool stays = std::ranges::count(in.stream.dealt_by, in.dealt_by) > 0 || builder.node(in.stream).parallelism == 1;
+  const bool stays = std::ranges::count(in.stream.partitioned_by, in.partitioned_by) > 0 || builder.node(in.stream).parallelism == 1;
   const bool has_sessions = spec_.windowing && spec_.windowing->windows().kind == rows::Windows::Kind::Session;
   if (stays || has_sessions || !rows::can_merge_batches(aggregate)) return;
   aggregate.output = rows::merged_row_type(*aggregate.input);

@@ -27,7 +27,7 @@ class GroupBy final : public Relation {
     bool at_end = false;
   };
 
-  GroupBy(const RelationPtr& input, Spec spec, const Place& place);
+  GroupBy(const RelationPtr& input, Spec spec, const Location& location);
 
   const Spec& spec() const { return spec_; }
 

@@ -17,7 +17,7 @@ class GroupPlanner {
   GroupPlanner(const QueryBinder& binder, RelationPtr input, GroupRequest request)
       : binder_(binder),
         input_(std::move(input)),
-        place_(request.spec.place),
+        location_(request.spec.location),
         calls_(std::move(request.spec.calls)),
         sets_(std::move(request.sets)),
         windowing_(std::move(request.windowing)),
@@ -37,7 +37,7 @@ class GroupPlanner {
             return one.call.kind == rows::AggregateKind::FirstValue || one.call.kind == rows::AggregateKind::LastValue;
           });
     }
-    const Extended with_values = extended(input_, values_, place_);
+    const Extended with_values = extended(input_, values_, location_);
     input_ = with_values.relation;
     columns_ = with_values.columns;
     if (sets_.size() > 1) copy_for_sets();
@@ -47,7 +47,7 @@ class GroupPlanner {
     if (!windowing_ && !binder_.settings().batch) spec.time_to_live = binder_.settings().state_ttl;
     spec.has_row_for_no_rows = binder_.settings().batch && spec.keys.empty() && !windowing_;
     spec.at_end = binder_.settings().batch && !windowing_;
-    RelationPtr groups = std::make_shared<GroupBy>(input_, spec, place_);
+    RelationPtr groups = std::make_shared<GroupBy>(input_, spec, location_);
     if (binder_.settings().batch && sets_.size() > 1 && key_count() == 0 && !windowing_)
       groups = with_rows_for_no_rows(groups, with_values.relation);
     return values_over(groups, spec.keys);
@@ -114,7 +114,7 @@ class GroupPlanner {
     if (table->has_sessions() && (sets_.size() > 1 || as_set(partition) != as_set(table->partition()))) return false;
 
     RelationPtr rows = table->inputs().front();
-    for (; values.size() > values_.size(); values.pop_back()) rows = filtered(rows, values.back(), place_);
+    for (; values.size() > values_.size(); values.pop_back()) rows = filtered(rows, values.back(), location_);
     for (std::size_t key = 0; key < key_count(); ++key) {
       if (bounds[key]) values[key] = Expression();  // the aggregate produces this column itself
     }
@@ -132,29 +132,30 @@ class GroupPlanner {
     }
     GroupingSets sets;
     for (const ColumnList& set : sets_) {
-      sets.push_back(renumbered(set, places_among(varying, key_count())));
+      sets.push_back(renumbered(set, inverse_mapping(varying, key_count())));
       std::erase(sets.back(), kNoColumn);
     }
     auto next = static_cast<std::uint32_t>(input_->width());
-    input_ = copied_for_sets(input_, renumbered(varying, columns_), std::move(sets), place_);
+    input_ = copied_for_sets(input_, renumbered(varying, columns_), std::move(sets), location_);
     for (const std::uint32_t key : varying) columns_[key] = next++;
     set_column_ = next;
   }
 
   /// For grouping sets that are all empty, adds one result row per set for the case that the input is empty.
   RelationPtr with_rows_for_no_rows(const RelationPtr& groups, const RelationPtr& rows) const {
-    const GroupBy::Spec count{.calls = {aggregate_of(rows::AggregateKind::Count, {}, place_)}, .has_row_for_no_rows = true, .at_end = true};
-    const RelationPtr counted = std::make_shared<GroupBy>(rows, count, place_);
-    const RelationPtr none = filtered(counted, rows::equals(counted->column(0), rows::integer_of(0)), place_);
+    const GroupBy::Spec count{
+        .calls = {aggregate_of(rows::AggregateKind::Count, {}, location_)}, .has_row_for_no_rows = true, .at_end = true};
+    const RelationPtr counted = std::make_shared<GroupBy>(rows, count, location_);
+    const RelationPtr none = filtered(counted, rows::equals(counted->column(0), rows::integer_of(0)), location_);
     std::vector<std::string> names;
     for (const Attribute& column : groups->columns()) names.push_back(column.name);
     Relations parts = {groups};
     for (std::int64_t set = 1; set <= std::ssize(sets_); ++set) {
       Expressions values = {rows::integer_of(set)};
       for (const BoundAggregate& call : calls_) values.push_back(call.of_no_rows());
-      parts.push_back(projected(none, std::move(values), names, place_));
+      parts.push_back(projected(none, std::move(values), names, location_));
     }
-    return union_all(std::move(parts), place_);
+    return union_all(std::move(parts), location_);
   }
 
   /// Returns the key columns sorted by origin, so that reordering GROUP BY does not invalidate the state.
@@ -185,18 +186,18 @@ class GroupPlanner {
     const auto first_call = all.begin() + static_cast<std::ptrdiff_t>(keys.size());
     const auto first_bound = first_call + static_cast<std::ptrdiff_t>(calls_.size());
     GroupPlan plan{.relation = groups, .calls = {first_call, first_bound}, .bounds = {first_bound, all.end()}};
-    const ColumnList places = places_among(keys, input_->width());
+    const ColumnList mapping = inverse_mapping(keys, input_->width());
     for (std::size_t key = 0; key < key_count(); ++key) {
       plan.keys.push_back(
-          all[bounds_[key] ? all.size() - kWindowColumns + static_cast<std::size_t>(*bounds_[key]) : places[columns_[key]]]);
+          all[bounds_[key] ? all.size() - kWindowColumns + static_cast<std::size_t>(*bounds_[key]) : mapping[columns_[key]]]);
     }
-    if (set_column_ != kNoColumn) plan.set = all[places[set_column_]];
+    if (set_column_ != kNoColumn) plan.set = all[mapping[set_column_]];
     return plan;
   }
 
   const QueryBinder& binder_;
   RelationPtr input_;
-  Place place_;
+  Location location_;
   std::vector<BoundAggregate> calls_;
   GroupingSets sets_;
   std::optional<Windowing> windowing_;
@@ -214,12 +215,12 @@ GroupPlan plan_groups(const QueryBinder& binder, RelationPtr input, GroupRequest
 }
 
 RelationPtr grouped(QueryBinder& binder, RelationPtr input, GroupSpec spec) {
-  const Place place = spec.place;
+  const Location location = spec.location;
   std::vector<std::string> names;
   for (const Expression& key : spec.keys) names.push_back(key.is_column() ? input->columns()[key.index()].name : "");
   GroupPlan plan = plan_groups(binder, std::move(input), {std::move(spec)});
   plan.keys.insert(plan.keys.end(), plan.calls.begin(), plan.calls.end());
-  return projected(std::move(plan.relation), std::move(plan.keys), std::move(names), place);
+  return projected(std::move(plan.relation), std::move(plan.keys), std::move(names), location);
 }
 
 }  // namespace weir::sql

@@ -11,7 +11,7 @@ namespace weir::sql {
 struct GroupSpec {
   Expressions keys;  // over the input
   std::vector<BoundAggregate> calls = {};
-  Place place = {};
+  Location location = {};
 };
 
 /// Returns one row per group: its keys, then a column for each call. Without keys, empty input gives no row except in batch mode. If the

@@ -12,12 +12,12 @@ constexpr std::size_t kMostGroupingSets = 4096;  // a CUBE of 12 keys; each set 
 
 using KeyNumberer = std::function<std::uint32_t(const syntax::Expr&)>;
 
-void check_set_count(std::size_t count, const Place& place) {
-  if (count > kMostGroupingSets) throw SqlError(place, "GROUP BY has more than " + std::to_string(kMostGroupingSets) + " grouping sets");
+void check_set_count(std::size_t count, const Location& location) {
+  if (count > kMostGroupingSets) throw SqlError(location, "GROUP BY has more than " + std::to_string(kMostGroupingSets) + " grouping sets");
 }
 
-GroupingSets crossed(const GroupingSets& left, const GroupingSets& right, const Place& place) {
-  check_set_count(left.size() * right.size(), place);
+GroupingSets crossed(const GroupingSets& left, const GroupingSets& right, const Location& location) {
+  check_set_count(left.size() * right.size(), location);
   GroupingSets sets;
   for (const ColumnList& one : left) {
     for (const ColumnList& other : right) {
@@ -35,21 +35,21 @@ GroupingSets sets_of_item(const syntax::Expr& item, const KeyNumberer& number_of
   for (const syntax::Expr& part : item.arguments) {
     GroupingSets of_part = sets_of_item(part, number_of);
     if (is_list || item.is_call("ROLLUP")) {
-      if (!is_list) of_part = crossed({sets.back()}, of_part, item.place);
+      if (!is_list) of_part = crossed({sets.back()}, of_part, item.location);
       sets.insert(sets.end(), of_part.begin(), of_part.end());
-      check_set_count(sets.size(), item.place);
+      check_set_count(sets.size(), item.location);
       continue;
     }
     if (item.is_call("CUBE")) of_part.emplace_back();
-    sets = crossed(sets, of_part, item.place);
+    sets = crossed(sets, of_part, item.location);
   }
   return sets;
 }
 
 class SetCopies final : public Relation {
  public:
-  SetCopies(const RelationPtr& input, ColumnList keys, GroupingSets sets, const Place& place)
-      : Relation({input}, facts_of(*input, keys, sets), place), keys_(std::move(keys)), sets_(std::move(sets)) {}
+  SetCopies(const RelationPtr& input, ColumnList keys, GroupingSets sets, const Location& location)
+      : Relation({input}, properties_of(*input, keys, sets), location), keys_(std::move(keys)), sets_(std::move(sets)) {}
 
   std::string identity() const override {
     std::string text = "grouping sets of " + identity_of(keys_);
@@ -67,9 +67,9 @@ class SetCopies final : public Relation {
 
   Rebuilt rebuilt(const ColumnList& /*wanted*/, const std::vector<Rebuilt>& inputs) const override {
     const auto& [source, moved] = inputs.front();
-    ColumnList places = moved;
-    for (std::size_t added = 0; added <= keys_.size(); ++added) places.push_back(static_cast<std::uint32_t>(source->width() + added));
-    return {copied_for_sets(source, renumbered(keys_, moved), sets_, place()), std::move(places)};
+    ColumnList mapping = moved;
+    for (std::size_t added = 0; added <= keys_.size(); ++added) mapping.push_back(static_cast<std::uint32_t>(source->width() + added));
+    return {copied_for_sets(source, renumbered(keys_, moved), sets_, location()), std::move(mapping)};
   }
 
   std::vector<InputFilter> filters_below(const Expression& conjunct) const override {
@@ -90,18 +90,18 @@ class SetCopies final : public Relation {
                         .make = rows::grouping_sets(spec),
                         .inputs = {forwarded(stream)},
                         .type = spec.output,
-                        .dealt_by = stream.dealt_by});
+                        .partitioned_by = stream.partitioned_by});
   }
 
  private:
-  static Facts facts_of(const Relation& input, const ColumnList& keys, const GroupingSets& sets) {
-    Facts facts = input.facts();
-    for (const std::uint32_t key : keys) facts.columns.push_back(input.columns()[key].without_time().or_null());
+  static Properties properties_of(const Relation& input, const ColumnList& keys, const GroupingSets& sets) {
+    Properties properties = input.properties();
+    for (const std::uint32_t key : keys) properties.columns.push_back(input.columns()[key].without_time().or_null());
     std::string origin = "set of";
     for (const ColumnList& set : sets) origin += " (" + input.text_of(renumbered(set, keys)) + ")";
-    for (ColumnList& key : facts.unique_keys) key.push_back(static_cast<std::uint32_t>(facts.columns.size()));
-    facts.columns.push_back({.name = "$set", .type = rows::DataType::of(rows::TypeId::Int).not_null(), .origin = std::move(origin)});
-    return facts;
+    for (ColumnList& key : properties.unique_keys) key.push_back(static_cast<std::uint32_t>(properties.columns.size()));
+    properties.columns.push_back({.name = "$set", .type = rows::DataType::of(rows::TypeId::Int).not_null(), .origin = std::move(origin)});
+    return properties;
   }
 
   ColumnList keys_;
@@ -112,13 +112,13 @@ class SetCopies final : public Relation {
 
 GroupingSets grouping_sets_of(const std::vector<const syntax::Expr*>& items, const KeyNumberer& number_of) {
   GroupingSets sets(1);
-  for (const syntax::Expr* item : items) sets = crossed(sets, sets_of_item(*item, number_of), item->place);
+  for (const syntax::Expr* item : items) sets = crossed(sets, sets_of_item(*item, number_of), item->location);
   for (ColumnList& set : sets) set = as_set(std::move(set));
   return sets;
 }
 
-RelationPtr copied_for_sets(const RelationPtr& input, ColumnList keys, GroupingSets sets, const Place& place) {
-  return std::make_shared<SetCopies>(input, std::move(keys), std::move(sets), place);
+RelationPtr copied_for_sets(const RelationPtr& input, ColumnList keys, GroupingSets sets, const Location& location) {
+  return std::make_shared<SetCopies>(input, std::move(keys), std::move(sets), location);
 }
 
 }  // namespace weir::sql

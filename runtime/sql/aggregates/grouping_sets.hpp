@@ -20,6 +20,6 @@ GroupingSets grouping_sets_of(const std::vector<const syntax::Expr*>& items,
 
 /// Returns a copy of each row for each set: the input's columns, then `keys` (NULL where the set lacks one), then the set's number from 1.
 /// Here `sets` holds indexes into `keys`.
-RelationPtr copied_for_sets(const RelationPtr& input, ColumnList keys, GroupingSets sets, const Place& place);
+RelationPtr copied_for_sets(const RelationPtr& input, ColumnList keys, GroupingSets sets, const Location& location);
 
 }  // namespace weir::sql

@@ -14,26 +14,28 @@
 namespace weir::sql {
 namespace {
 
-Facts window_table_facts(const Relation& input, const Windowing& windowing) {
-  Facts facts = input.facts();
+Properties window_table_properties(const Relation& input, const Windowing& windowing) {
+  Properties properties = input.properties();
   std::optional<std::int64_t> after_watermark_ms;
-  if (windowing.time_column != kNoColumn) after_watermark_ms = facts.columns[windowing.time_column].after_watermark_ms;
-  for (Attribute& column : facts.columns) column.window.reset();
+  if (windowing.time_column != kNoColumn) after_watermark_ms = properties.columns[windowing.time_column].after_watermark_ms;
+  for (Attribute& column : properties.columns) column.window.reset();
   if (windowing.shape.kind == WindowShape::Kind::Session) {
-    for (Attribute& column : facts.columns) column.after_watermark_ms.reset();
+    for (Attribute& column : properties.columns) column.after_watermark_ms.reset();
     after_watermark_ms = 0;
-    facts = {.columns = std::move(facts.columns), .bounded = facts.bounded};
+    properties = {.columns = std::move(properties.columns), .bounded = properties.bounded};
   } else if (windowing.shape.kind != WindowShape::Kind::Tumble) {
-    for (ColumnList& key : facts.unique_keys) key.push_back(static_cast<std::uint32_t>(input.width()) + 1);
+    for (ColumnList& key : properties.unique_keys) key.push_back(static_cast<std::uint32_t>(input.width()) + 1);
   }
-  for (Attribute& bound : windowing.bounds(input, after_watermark_ms)) facts.columns.push_back(std::move(bound));
-  return facts;
+  for (Attribute& bound : windowing.bounds(input, after_watermark_ms)) properties.columns.push_back(std::move(bound));
+  return properties;
 }
 
 }  // namespace
 
-WindowTable::WindowTable(const RelationPtr& input, Windowing windowing, ColumnList partition, const Place& place)
-    : Relation({input}, window_table_facts(*input, windowing), place), windowing_(std::move(windowing)), partition_(std::move(partition)) {}
+WindowTable::WindowTable(const RelationPtr& input, Windowing windowing, ColumnList partition, const Location& location)
+    : Relation({input}, window_table_properties(*input, windowing), location),
+      windowing_(std::move(windowing)),
+      partition_(std::move(partition)) {}
 
 std::string WindowTable::identity() const { return "windows " + windowing_.identity() + " by " + identity_of(partition_); }
 
@@ -49,9 +51,10 @@ std::vector<ColumnList> WindowTable::needs(const ColumnList& wanted) const {
 
 Rebuilt WindowTable::rebuilt(const ColumnList& /*wanted*/, const std::vector<Rebuilt>& inputs) const {
   const auto& [source, moved] = inputs.front();
-  ColumnList places = moved;
-  for (std::uint32_t bound = 0; bound < kWindowColumns; ++bound) places.push_back(static_cast<std::uint32_t>(source->width()) + bound);
-  return {std::make_shared<WindowTable>(source, windowing_.renumbered(moved), renumbered(partition_, moved), place()), std::move(places)};
+  ColumnList mapping = moved;
+  for (std::uint32_t bound = 0; bound < kWindowColumns; ++bound) mapping.push_back(static_cast<std::uint32_t>(source->width()) + bound);
+  return {std::make_shared<WindowTable>(source, windowing_.renumbered(moved), renumbered(partition_, moved), location()),
+          std::move(mapping)};
 }
 
 std::vector<InputFilter> WindowTable::filters_below(const Expression& conjunct) const {
@@ -76,7 +79,7 @@ RowStream WindowTable::build(GraphBuilder& builder) const {
                       .make = rows::window_rows(windowing_.windows(), type),
                       .inputs = {forwarded(stream)},
                       .type = type,
-                      .dealt_by = stream.dealt_by});
+                      .partitioned_by = stream.partitioned_by});
 }
 
 /// Builds SESSION as a session aggregate that collects the rows in an array, and emits them when the session closes.
@@ -94,8 +97,8 @@ RowStream WindowTable::build_sessions(GraphBuilder& builder) const {
   const auto collected = rows::make_row_type(fields, stream.type->has_signs() ? rows::RowType::Signs::Some : rows::RowType::Signs::None);
 
   const ColumnList key = first_columns(partition_.size());
-  const RowInput in = dealt_by(builder.add_calc(stream, rows::boolean_of(true), values, collected), key);
-  const BoundAggregate rows_of_session = aggregate_of(rows::AggregateKind::ArrayAgg, {whole}, place());
+  const RowInput in = partitioned_by(builder.add_calc(stream, rows::boolean_of(true), values, collected), key);
+  const BoundAggregate rows_of_session = aggregate_of(rows::AggregateKind::ArrayAgg, {whole}, location());
   const rows::RowTypePtr type = row_type();
   const rows::AggregateSpec aggregate{.input = collected,
                                       .key = {key, key},
@@ -107,28 +110,28 @@ RowStream WindowTable::build_sessions(GraphBuilder& builder) const {
                       .make = rows::session_aggregate({.aggregate = aggregate, .windows = windows, .spreads_rows = true}),
                       .inputs = {in},
                       .type = type,
-                      .dealt_by = {partition_}});
+                      .partitioned_by = {partition_}});
 }
 
 RelationPtr bind_window_table(QueryBinder& binder, const syntax::From& from, Block input) {
   const auto width = static_cast<std::uint32_t>(input.relation->width());
   WindowShape shape = bind_window_shape(from.call.text, from.call.arguments, binder);
   if (!from.partition_by.empty() && shape.kind != WindowShape::Kind::Session) {
-    throw SqlError(from.partition_by.front().place, "only SESSION takes PARTITION BY; name the column in GROUP BY");
+    throw SqlError(from.partition_by.front().location, "only SESSION takes PARTITION BY; name the column in GROUP BY");
   }
   Expressions keys;
   for (const syntax::Expr& key : from.partition_by) keys.push_back(binder.bind(key, input, "PARTITION BY"));
-  const Extended keyed = extended(input.relation, keys, from.place);
+  const Extended keyed = extended(input.relation, keys, from.location);
   input.relation = keyed.relation;
-  const syntax::Expr time{.kind = syntax::Expr::Kind::Name, .place = from.time_column.place, .path = {from.time_column}};
+  const syntax::Expr time{.kind = syntax::Expr::Kind::Name, .location = from.time_column.location, .path = {from.time_column}};
   const Expression value = binder.bind(time, input, "DESCRIPTOR");
   shape.time = value.is_column() ? input.relation->columns()[value.index()].time : TimeKind::None;
-  const Windowing windowing = bind_windowing(shape, value, input, binder, time.place);
+  const Windowing windowing = bind_windowing(shape, value, input, binder, time.location);
 
   ColumnList shown = first_columns(width);
   for (std::uint32_t bound = 0; bound < kWindowColumns; ++bound)
     shown.push_back(static_cast<std::uint32_t>(input.relation->width()) + bound);
-  return with_columns(std::make_shared<WindowTable>(input.relation, windowing, keyed.columns, from.place), shown);
+  return with_columns(std::make_shared<WindowTable>(input.relation, windowing, keyed.columns, from.location), shown);
 }
 
 }  // namespace weir::sql

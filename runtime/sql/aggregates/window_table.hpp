@@ -9,7 +9,7 @@ namespace weir::sql {
 class WindowTable final : public Relation {
  public:
   /// `partition` is empty except for SESSION.
-  WindowTable(const RelationPtr& input, Windowing windowing, ColumnList partition, const Place& place);
+  WindowTable(const RelationPtr& input, Windowing windowing, ColumnList partition, const Location& location);
 
   const Windowing& windowing() const { return windowing_; }
   const ColumnList& partition() const { return partition_; }

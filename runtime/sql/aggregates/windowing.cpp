@@ -14,13 +14,13 @@ constexpr std::int64_t kLongestWindowMs = std::int64_t{1} << 50U;  // 35,000 yea
 std::int64_t bind_window_interval(const syntax::Expr& interval, const std::string& what, const QueryBinder& binder) {
   const Expression bound = bind_constant(interval, binder.context(), what);
   if (bound.type().id == rows::TypeId::IntervalMonths) {
-    throw SqlError(interval.place, what + " cannot be in months or years, whose lengths vary; specify it in days");
+    throw SqlError(interval.location, what + " cannot be in months or years, whose lengths vary; specify it in days");
   }
   if (bound.type().id != rows::TypeId::IntervalMillis || bound.is_null()) {
-    throw SqlError(interval.place, what + " must be an interval, such as INTERVAL '10' MINUTE");
+    throw SqlError(interval.location, what + " must be an interval, such as INTERVAL '10' MINUTE");
   }
   const Int128 ms = bound.value().integer();
-  if (ms > kLongestWindowMs || ms < -kLongestWindowMs) throw SqlError(interval.place, what + " is longer than 35,000 years");
+  if (ms > kLongestWindowMs || ms < -kLongestWindowMs) throw SqlError(interval.location, what + " is longer than 35,000 years");
   return static_cast<std::int64_t>(ms);
 }
 
@@ -47,9 +47,9 @@ rows::Windows Windowing::windows() const {
           .zone = zone};
 }
 
-Windowing Windowing::renumbered(const ColumnList& places) const {
+Windowing Windowing::renumbered(const ColumnList& mapping) const {
   Windowing moved = *this;
-  if (time_column != kNoColumn) moved.time_column = places[time_column];
+  if (time_column != kNoColumn) moved.time_column = mapping[time_column];
   return moved;
 }
 
@@ -81,7 +81,7 @@ std::string Windowing::text(const Relation& input) const {
 void Windowing::describe_dependencies(const Relation& input, Description& description) const {
   if (shape.time == TimeKind::Processing) description.depends_on(Dependency::Kind::ProcessingTime, "windows");
   if (shape.time != TimeKind::Event || batch || time_column == kNoColumn) return;
-  if (!input.facts().appends()) description.depends_on(Dependency::Kind::ArrivalOrder, "windows on a changelog");
+  if (!input.properties().append_only()) description.depends_on(Dependency::Kind::ArrivalOrder, "windows on a changelog");
   else if (!given && input.columns()[time_column].time == TimeKind::None)
     description.depends_on(Dependency::Kind::ArrivalOrder, "windows on a column that is no longer a time attribute");
 }
@@ -96,7 +96,7 @@ WindowShape bind_window_shape(std::string_view function, std::span<const syntax:
   const auto length = [&](const std::string& word) {
     const std::string what = "the " + word + " of " + std::string(function);
     const std::int64_t ms = bind_window_interval(intervals[next++], what, binder);
-    if (ms <= 0) throw SqlError(intervals[next - 1].place, what + " must be greater than 0");
+    if (ms <= 0) throw SqlError(intervals[next - 1].location, what + " must be greater than 0");
     return ms;
   };
   WindowShape shape;
@@ -105,36 +105,36 @@ WindowShape bind_window_shape(std::string_view function, std::span<const syntax:
   if (function == "SESSION") shape.kind = WindowShape::Kind::Session;
   shape.size_ms = length(function == "SESSION" ? "gap" : "size");
   if (shape.kind == WindowShape::Kind::Cumulate && shape.size_ms % shape.step_ms != 0) {
-    throw SqlError(intervals[1].place, "the size of CUMULATE must be a multiple of its step, but they are " + duration_text(shape.size_ms) +
-                                           " and " + duration_text(shape.step_ms));
+    throw SqlError(intervals[1].location, "the size of CUMULATE must be a multiple of its step, but they are " +
+                                              duration_text(shape.size_ms) + " and " + duration_text(shape.step_ms));
   }
   if (next < intervals.size()) shape.offset_ms = bind_window_interval(intervals[next], "the offset of " + std::string(function), binder);
   return shape;
 }
 
-Windowing bind_windowing(WindowShape shape, const Expression& time, Block& block, const QueryBinder& binder, const Place& place) {
+Windowing bind_windowing(WindowShape shape, const Expression& time, Block& block, const QueryBinder& binder, const Location& location) {
   const rows::DataType& type = time.type();
-  if (!type.is_timestamp()) throw SqlError(place, "a window needs a TIMESTAMP or a TIMESTAMP_LTZ, not " + to_text(type.or_null()));
+  if (!type.is_timestamp()) throw SqlError(location, "a window needs a TIMESTAMP or a TIMESTAMP_LTZ, not " + to_text(type.or_null()));
   const bool batch = binder.settings().batch;
   if (shape.time == TimeKind::None && !batch) {
     throw SqlError(
-        place,
+        location,
         "a window needs a time attribute, and " + block.relation->text_of(time) +
             " is not one: use a column that has a WATERMARK or is PROCTIME(), and has not passed through a regular join or GROUP BY");
   }
   shape.local = type.id == rows::TypeId::TimestampLtz;
   Windowing windowing{.shape = shape, .batch = batch, .zone = shape.local ? binder.session().zone : rows::TimeZone()};
   if (shape.time == TimeKind::Processing) {
-    const Facts& facts = block.relation->facts();
-    if (facts.appends()) return windowing;
+    const Properties& properties = block.relation->properties();
+    if (properties.append_only()) return windowing;
     throw SqlError(
-        place,
+        location,
         "a processing-time window needs append-only input, because it cannot find the window of a retracted row; this input is updating (" +
-            facts.why_changes + ")");
+            properties.update_cause + ")");
   }
   const bool is_fine = type.precision > rows::kMillisPrecision;
   const Expression in_ms = is_fine ? rows::cast_to(time, rows::DataType::of(type.id, rows::kMillisPrecision), binder.session()) : time;
-  const Extended with_time = extended(block.relation, {in_ms}, place);
+  const Extended with_time = extended(block.relation, {in_ms}, location);
   block.relation = with_time.relation;
   windowing.shape.time = TimeKind::Event;
   windowing.time_column = with_time.columns.front();

@@ -22,7 +22,7 @@ struct Windowing {
 
   /// Converts to the form that the operators take.
   rows::Windows windows() const;
-  Windowing renumbered(const ColumnList& places) const;
+  Windowing renumbered(const ColumnList& mapping) const;
 
   /// Returns the three window columns. `after_watermark_ms` is that of the time column; see Attribute.
   Attributes bounds(const Relation& input, std::optional<std::int64_t> after_watermark_ms) const;
@@ -36,9 +36,9 @@ struct Windowing {
 /// Binds the interval arguments of TUMBLE, HOP, CUMULATE or SESSION, given in the order of the call. Throws SqlError.
 WindowShape bind_window_shape(std::string_view function, std::span<const syntax::Expr> intervals, const QueryBinder& binder);
 
-/// Binds windows of `shape` over `time`, and adds a column to `block.relation` if the time is computed. Throws SqlError at `place` unless
+/// Binds windows of `shape` over `time`, and adds a column to `block.relation` if the time is computed. Throws SqlError at `location` unless
 /// `shape.time` names a time attribute; in batch mode any timestamp is accepted.
-Windowing bind_windowing(WindowShape shape, const Expression& time, Block& block, const QueryBinder& binder, const Place& place);
+Windowing bind_windowing(WindowShape shape, const Expression& time, Block& block, const QueryBinder& binder, const Location& location);
 
 /// Formats a duration, such as "90 s" or "2 h".
 std::string duration_text(std::int64_t ms);

@@ -47,12 +47,12 @@ bool Grouping::covers(const Expression& value) const {
   return covered;
 }
 
-Expression Grouping::of_groups(const Expression& value, const Place& place) const {
+Expression Grouping::of_groups(const Expression& value, const Location& location) const {
   return rows::rewrite(value, [&](const Expression& part) -> std::optional<Expression> {
     if (part.is_constant()) return part;
     if (const auto key = keys.find(part); key != keys.end()) return key->second;
     if (!part.is_column() || part.index() >= kOuterColumns) return std::nullopt;
-    throw SqlError(place, "'" + std::string(part.name()) + "' must appear in GROUP BY or be used in an aggregate function");
+    throw SqlError(location, "'" + std::string(part.name()) + "' must appear in GROUP BY or be used in an aggregate function");
   });
 }
 
@@ -77,16 +77,16 @@ ExpressionScope::Resolved BlockScope::resolve(const syntax::Path& path) {
   const bool own_table = path.size() > 1 && !block_.scope.star({path.front()}).empty();
   if (const std::optional<Scope::Found> found = find_in_block(block_, path)) {
     if (found->by_inner_table) {
-      binder_.notice(path.front().place, "'" + path.front().text + "' is a table inside a subquery; Flink would not resolve it here");
+      binder_.notice(path.front().location, "'" + path.front().text + "' is a table inside a subquery; Flink would not resolve it here");
     }
     if (!rules_.takes_outer && has_outer_columns(found->column->value)) {
-      throw SqlError(syntax::place_of(path), "Weir does not support a correlated column in " + std::string(rules_.clause));
+      throw SqlError(syntax::location_of(path), "Weir does not support a correlated column in " + std::string(rules_.clause));
     }
     return {found->column->value, found->names};
   }
   if (const std::optional<Resolved> outer = own_table ? std::nullopt : resolve_in(block_.outer, path)) {
     const bool waits = rules_.takes_outer && block_.imported.empty();
-    return {waits ? rows::shift_columns(outer->value, kOuterColumns) : imported_into(block_, outer->value, syntax::place_of(path)),
+    return {waits ? rows::shift_columns(outer->value, kOuterColumns) : imported_into(block_, outer->value, syntax::location_of(path)),
             outer->names};
   }
   if (!own_table && path.size() > 1 && block_.outer != nullptr && !block_.outer->scope.star({path.front()}).empty()) {
@@ -97,25 +97,25 @@ ExpressionScope::Resolved BlockScope::resolve(const syntax::Path& path) {
 
 std::optional<ExpressionScope::Resolved> BlockScope::resolve_in(const Block* block, const syntax::Path& path) const {
   if (block == nullptr) return std::nullopt;
-  const Place place = syntax::place_of(path);
+  const Location location = syntax::location_of(path);
   std::optional<Resolved> resolved;
   if (const std::optional<Scope::Found> found = find_in_block(*block, path)) {
     resolved = {found->column->value, found->names};
   } else {
     resolved = resolve_in(block->outer, path);
     if (!resolved) return std::nullopt;
-    resolved->value = imported_into(*block, resolved->value, place);
+    resolved->value = imported_into(*block, resolved->value, location);
   }
-  if (has_outer_columns(resolved->value)) throw SqlError(place, "Weir does not support this correlated value in a subquery");
-  if (block->grouping != nullptr) resolved->value = block->grouping->of_groups(resolved->value, place);
+  if (has_outer_columns(resolved->value)) throw SqlError(location, "Weir does not support this correlated value in a subquery");
+  if (block->grouping != nullptr) resolved->value = block->grouping->of_groups(resolved->value, location);
   return resolved;
 }
 
-Expression BlockScope::imported_into(const Block& block, const Expression& value, const Place& place) const {
+Expression BlockScope::imported_into(const Block& block, const Expression& value, const Location& location) const {
   return rows::rewrite(value, [&](const Expression& part) -> std::optional<Expression> {
     if (!part.is_column()) return std::nullopt;
     const auto found = block.imported.find(part.index());
-    if (found == block.imported.end()) throw OuterColumnsWanted(place, rules_.clause, block.outer, rows::columns_of(value));
+    if (found == block.imported.end()) throw OuterColumnsWanted(location, rules_.clause, block.outer, rows::columns_of(value));
     return Expression::column(found->second, part.type(), std::string(part.name()));
   });
 }
@@ -133,11 +133,11 @@ std::optional<Expression> BlockScope::intercept(const syntax::Expr& expression) 
   }
   if (expression.over != nullptr) {
     if (rules_.windows != nullptr && rules_.windows->contains(&expression)) return rules_.windows->at(&expression);
-    throw SqlError(expression.place, "OVER is not allowed in " + std::string(rules_.clause) + "; compute it in a subquery");
+    throw SqlError(expression.location, "OVER is not allowed in " + std::string(rules_.clause) + "; compute it in a subquery");
   }
   if (is_call_of_group(expression)) {
     if (block_.grouping != nullptr && block_.grouping->calls.contains(&expression)) return block_.grouping->calls.at(&expression);
-    throw SqlError(expression.place,
+    throw SqlError(expression.location,
                    expression.text + " is an aggregate or group function, which is not allowed in " + std::string(rules_.clause));
   }
   if (rules_.subqueries != nullptr && rules_.subqueries->contains(&expression)) return rules_.subqueries->at(&expression);
@@ -157,7 +157,7 @@ std::optional<Expression> BlockScope::bind_of_groups(const syntax::Expr& express
   // If a call is not computable from the keys as a whole, its arguments are tried next, since binding may restructure a key inside it, as
   // in `(a AND b) AND c`.
   if (!expression.arguments.empty() && !block_.grouping->covers(value)) return std::nullopt;
-  return block_.grouping->of_groups(value, expression.place);
+  return block_.grouping->of_groups(value, expression.location);
 }
 
 }  // namespace weir::sql

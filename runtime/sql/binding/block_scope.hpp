@@ -22,15 +22,17 @@ struct Grouping {
   /// Returns true if an expression over the input rows can be computed from the keys alone.
   bool covers(const Expression& value) const;
   /// Rewrites an expression over the input rows into one over the groups. Throws SqlError for a column that is not a key.
-  Expression of_groups(const Expression& value, const Place& place) const;
+  Expression of_groups(const Expression& value, const Location& location) const;
 };
 
 /// Thrown when a clause uses correlated columns in a position from which they cannot be deferred to the join with the enclosing query. The
 /// SELECT is then bound again with these columns joined in. If that does not help, this is the error that the user sees.
 class OuterColumnsWanted final : public SqlError {
  public:
-  OuterColumnsWanted(const Place& place, std::string_view clause, const Block* block, ColumnList wanted)
-      : SqlError(place, "Weir does not support a correlated column in " + std::string(clause)), outer(block), columns(std::move(wanted)) {}
+  OuterColumnsWanted(const Location& location, std::string_view clause, const Block* block, ColumnList wanted)
+      : SqlError(location, "Weir does not support a correlated column in " + std::string(clause)),
+        outer(block),
+        columns(std::move(wanted)) {}
 
   const Block* outer;
   ColumnList columns;  // columns of the outer block's relation, ascending
@@ -65,7 +67,7 @@ class BlockScope final : public ExpressionScope {
   /// Resolves a name in an enclosing block, which may in turn import it from a block further out.
   std::optional<Resolved> resolve_in(const Block* block, const syntax::Path& path) const;
   /// Rewrites an expression over the enclosing block into one over this block's rows.
-  Expression imported_into(const Block& block, const Expression& value, const Place& place) const;
+  Expression imported_into(const Block& block, const Expression& value, const Location& location) const;
   std::optional<Expression> bind_of_groups(const syntax::Expr& expression);
 
   QueryBinder& binder_;

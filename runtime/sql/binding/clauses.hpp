@@ -14,7 +14,7 @@ namespace weir::sql {
 bool is_group_call(const syntax::Expr& call);
 
 struct GroupClause {
-  Place place;                             // GROUP BY, or else the first call
+  Location location;                       // GROUP BY, or else the first call
   std::vector<syntax::Expr> keys;          // with aliases and positions replaced by items of the select list; may be empty
   std::vector<const syntax::Expr*> calls;  // every group call in the select list, HAVING, QUALIFY and ORDER BY; may have duplicates
 };
@@ -35,7 +35,7 @@ struct Groups {
 Groups bind_group_by(QueryBinder& binder, const GroupClause& clause, Block rows);
 
 /// SELECT DISTINCT and UNION: removes duplicate rows, and keeps the columns.
-RelationPtr bind_distinct(QueryBinder& binder, RelationPtr input, const Place& place);
+RelationPtr bind_distinct(QueryBinder& binder, RelationPtr input, const Location& location);
 
 /// Binds a From of the kind Window over its bound input. The result's columns have the names that the query refers to.
 RelationPtr bind_window_table(QueryBinder& binder, const syntax::From& from, Block input);
@@ -73,7 +73,7 @@ RelationPtr bind_order(QueryBinder& binder, const syntax::Query& query, OrderCla
 /// Binds a From of the kind Match over its bound input. The result's columns have the names that the query refers to.
 RelationPtr bind_match(QueryBinder& binder, const syntax::From& from, Block input);
 
-// Defined in applied/.
+// Defined in table_functions/.
 
 /// Binds a From of the kind Apply. The result's columns have the names that the query refers to.
 RelationPtr bind_table_function(QueryBinder& binder, const syntax::From& from, const Block* outer);

@@ -18,7 +18,7 @@ bool is_outer_only(const Expression& value) {
 
 }  // namespace
 
-void Correlation::settle(const Place& place) {
+void Correlation::settle(const Location& location) {
   Expressions inner_values;
   Expressions unequal;
   for (const Expression& conjunct : std::exchange(waiting_, {})) {
@@ -38,31 +38,31 @@ void Correlation::settle(const Place& place) {
       unequal.push_back(rows::equals(inner_values[i], ties_.back().outer_value, binder_.session()));
     }
     const Expression condition = rows::all_of(std::move(unequal));
-    return join_outer_values(outer_columns_of(condition), condition, place);
+    return join_outer_values(outer_columns_of(condition), condition, location);
   }
-  Extended keyed = extended(block_.relation, inner_values, place);
+  Extended keyed = extended(block_.relation, inner_values, location);
   block_.relation = std::move(keyed.relation);
   block_.correlation.insert(block_.correlation.end(), keyed.columns.begin(), keyed.columns.end());
 }
 
-void Correlation::import_columns(const ColumnList& columns, const Place& place) {
+void Correlation::import_columns(const ColumnList& columns, const Location& location) {
   if (columns.empty()) return;
   for (std::uint32_t i = 0; i < columns.size(); ++i) block_.imported[columns[i]] = static_cast<std::uint32_t>(block_.relation->width()) + i;
-  join_outer_values(columns, rows::boolean_of(true), place);
+  join_outer_values(columns, rows::boolean_of(true), location);
 }
 
-void Correlation::join_outer_values(const ColumnList& named, const Expression& condition, const Place& place) {
+void Correlation::join_outer_values(const ColumnList& named, const Expression& condition, const Location& location) {
   const auto width = static_cast<std::uint32_t>(block_.relation->width());
   for (std::uint32_t i = 0; i < named.size(); ++i) {
     block_.correlation.push_back(width + i);
     ties_.push_back({rows::shift_columns(block_.outer->relation->column(named[i]), kOuterColumns), true});
   }
-  const ColumnList places = places_among(named, block_.outer->relation->width());
+  const ColumnList mapping = inverse_mapping(named, block_.outer->relation->width());
   JoinClause clause =
-      cross_join_of(binder_, block_.relation, bind_distinct(binder_, with_columns(block_.outer->relation, named), place), place);
+      cross_join_of(binder_, block_.relation, bind_distinct(binder_, with_columns(block_.outer->relation, named), location), location);
   clause.condition = rows::rewrite(condition, [&](const Expression& part) -> std::optional<Expression> {
     if (!part.is_column() || part.index() < kOuterColumns) return std::nullopt;
-    return Expression::column(width + places[part.index() - kOuterColumns], part.type(), std::string(part.name()));
+    return Expression::column(width + mapping[part.index() - kOuterColumns], part.type(), std::string(part.name()));
   });
   block_.relation = joined(std::move(clause));
 }

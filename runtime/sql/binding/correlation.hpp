@@ -18,9 +18,9 @@ class Correlation {
   /// The deferred conjuncts, over the block's relation.
   Expressions& waiting() { return waiting_; }
   /// Turns the deferred conjuncts into the block's correlation columns.
-  void settle(const Place& place);
+  void settle(const Location& location);
   /// Joins in columns of the enclosing block: see OuterColumnsWanted.
-  void import_columns(const ColumnList& columns, const Place& place);
+  void import_columns(const ColumnList& columns, const Location& location);
   /// Whether settle() or import_columns() has found anything.
   bool has_settled() const { return !ties_.empty() || !outer_filters_.empty(); }
   /// Returns all conjuncts of the join with the enclosing block.
@@ -35,7 +35,7 @@ class Correlation {
 
   /// Joins the rows with the distinct values that the enclosing rows have in the `named` columns. `condition` may use no other outer
   /// columns.
-  void join_outer_values(const ColumnList& named, const Expression& condition, const Place& place);
+  void join_outer_values(const ColumnList& named, const Expression& condition, const Location& location);
 
   QueryBinder& binder_;
   Block& block_;

@@ -12,27 +12,28 @@ namespace {
 using rows::TypeId;
 
 /// Asks the connector which changes the table accepts.
-std::shared_ptr<WrittenTable> written_table(OpenTable table, const ScriptSettings& settings, const Place& place) {
+std::shared_ptr<WrittenTable> written_table(OpenTable table, const ScriptSettings& settings, const Location& location) {
   auto written = std::make_shared<WrittenTable>(WrittenTable{std::move(table), {}});
   try {
     written->writing = written->table.connected.writing();
   } catch (const rows::TableError& error) {
-    written->table.fail(error, place);
+    written->table.fail(error, location);
   }
   written->writing.only_final = written->writing.only_final || settings.batch;
   written->drops_nulls = settings.drop_nulls;
   written->time_to_live = settings.state_ttl;
   const rows::TableSpec& spec = written->table.connected.spec();
-  ColumnList places;
+  ColumnList mapping;
   for (const rows::TableColumn& column : spec.columns) {
-    places.push_back(column.is_virtual ? kNoColumn : static_cast<std::uint32_t>(written->fields.size()));
+    mapping.push_back(column.is_virtual ? kNoColumn : static_cast<std::uint32_t>(written->fields.size()));
     if (column.is_virtual) continue;
     const std::vector<rows::MetadataKey>& keys = written->writing.metadata;
     const auto key = column.metadata ? std::ranges::find(keys, *column.metadata, &rows::MetadataKey::key) : keys.end();
     written->fields.push_back({column.name, key == keys.end() ? column.type : key->type});
   }
-  written->key = renumbered(spec.primary_key, places);
-  if (std::ranges::count(written->key, kNoColumn) > 0) throw SqlError(place, "the primary key of " + spec.name + " has a VIRTUAL column");
+  written->key = renumbered(spec.primary_key, mapping);
+  if (std::ranges::count(written->key, kNoColumn) > 0)
+    throw SqlError(location, "the primary key of " + spec.name + " has a VIRTUAL column");
   return written;
 }
 
@@ -54,22 +55,22 @@ class InsertBinder {
     if (rows->width() != targets.size()) {
       std::string names;
       for (const std::uint32_t column : targets) names += (names.empty() ? "" : ", ") + declared_[column].name;
-      throw SqlError(insert_.query->place, "the query has " + std::to_string(rows->width()) +
-                                               (rows->width() == 1 ? " column" : " columns") + ", but " + name_ + " takes " +
-                                               std::to_string(targets.size()) + ": " + shortened(names, 300));
+      throw SqlError(insert_.query->location, "the query has " + std::to_string(rows->width()) +
+                                                  (rows->width() == 1 ? " column" : " columns") + ", but " + name_ + " takes " +
+                                                  std::to_string(targets.size()) + ": " + shortened(names, 300));
     }
     for (std::uint32_t i = 0; i < targets.size(); ++i) values_[targets[i]] = assigned(rows->column(i), targets[i], place_of_item(i));
     Expressions results;
     std::vector<std::string> names;
     for (std::size_t column = 0; column < values_.size(); ++column) {
       if (!values_[column] && !declared_[column].type.nullable) {
-        throw SqlError(syntax::place_of(insert_.columns),
+        throw SqlError(syntax::location_of(insert_.columns),
                        "column '" + declared_[column].name + "' of " + name_ + " is NOT NULL, and gets no value");
       }
       results.push_back(values_[column].value_or(rows::null_of(table_.fields[column].type)));
       names.push_back(declared_[column].name);
     }
-    return projected(rows, std::move(results), std::move(names), insert_.query->place);
+    return projected(rows, std::move(results), std::move(names), insert_.query->location);
   }
 
  private:
@@ -80,7 +81,7 @@ class InsertBinder {
     if (found != declared_.end()) return static_cast<std::uint32_t>(found - declared_.begin());
     std::vector<std::string> names;
     for (const rows::Field& field : declared_) names.push_back(field.name);
-    throw SqlError(name.place, name_ + " has no column '" + name.text + "' that can be written" + did_you_mean(name.text, names));
+    throw SqlError(name.location, name_ + " has no column '" + name.text + "' that can be written" + did_you_mean(name.text, names));
   }
 
   void bind_partition() {
@@ -88,11 +89,11 @@ class InsertBinder {
     for (const syntax::Item& item : insert_.partition) {
       const std::uint32_t column = column_called(item.alias);
       if (std::ranges::count(keys, declared_[column].name, &syntax::Name::text) == 0) {
-        throw SqlError(item.alias.place, name_ + " is not partitioned by '" + item.alias.text + "'");
+        throw SqlError(item.alias.location, name_ + " is not partitioned by '" + item.alias.text + "'");
       }
-      if (values_[column]) throw SqlError(item.alias.place, "'" + item.alias.text + "' is named twice");
+      if (values_[column]) throw SqlError(item.alias.location, "'" + item.alias.text + "' is named twice");
       const Expression value = bind_constant(item.value, binder_.context(), "the value of a partition");
-      values_[column] = bind_cast(value, declared_[column].type, item.value.place, binder_.context());
+      values_[column] = bind_cast(value, declared_[column].type, item.value.location, binder_.context());
     }
   }
 
@@ -101,7 +102,7 @@ class InsertBinder {
     std::vector<bool> named(values_.size());
     for (const syntax::Name& name : insert_.columns) {
       const std::uint32_t column = targets.emplace_back(column_called(name));
-      if (named[column] || values_[column]) throw SqlError(name.place, "'" + name.text + "' is named twice");
+      if (named[column] || values_[column]) throw SqlError(name.location, "'" + name.text + "' is named twice");
       named[column] = true;
     }
     for (std::uint32_t column = 0; insert_.columns.empty() && column < values_.size(); ++column) {
@@ -110,36 +111,36 @@ class InsertBinder {
     return targets;
   }
 
-  Place place_of_item(std::size_t position) const {
+  Location place_of_item(std::size_t position) const {
     const syntax::Query* query = insert_.query.get();
     while (!query->inputs.empty()) query = &query->inputs.front();
-    if (!query->rows.empty()) return query->rows.front()[position].place;
+    if (!query->rows.empty()) return query->rows.front()[position].location;
     const auto is_star = [](const syntax::Item& item) { return item.value.kind == syntax::Expr::Kind::Star; };
-    return std::ranges::any_of(query->items, is_star) ? query->place : query->items[position].value.place;
+    return std::ranges::any_of(query->items, is_star) ? query->location : query->items[position].value.location;
   }
 
-  Expression assigned(const Expression& value, std::uint32_t column, const Place& place) {
+  Expression assigned(const Expression& value, std::uint32_t column, const Location& location) {
     const rows::Field& target = declared_[column];
     const std::string what = "column '" + target.name + "' of " + name_;
     if (value.type().is_number() && target.type.is_text()) {
-      binder_.notice(place, "a number goes into " + what + " as a string, which Flink would reject");
+      binder_.notice(location, "a number goes into " + what + " as a string, which Flink would reject");
     } else if (!rows::casts_implicitly(value.type(), target.type)) {
-      throw SqlError(place, what + " is " + rows::to_text(target.type.or_null()) + ", but gets " + rows::to_text(value.type().or_null()) +
-                                "; INSERT matches columns by position" +
-                                (rows::casts_explicitly(value.type(), target.type) ? ", and needs a CAST here" : ""));
+      throw SqlError(location, what + " is " + rows::to_text(target.type.or_null()) + ", but gets " +
+                                   rows::to_text(value.type().or_null()) + "; INSERT matches columns by position" +
+                                   (rows::casts_explicitly(value.type(), target.type) ? ", and needs a CAST here" : ""));
     }
-    const Expression declared = converted(value, target.type, place);
-    return target.type == table_.fields[column].type ? declared : converted(declared, table_.fields[column].type, place);
+    const Expression declared = converted(value, target.type, location);
+    return target.type == table_.fields[column].type ? declared : converted(declared, table_.fields[column].type, location);
   }
 
-  Expression converted(const Expression& value, const rows::DataType& type, const Place& place) const {
+  Expression converted(const Expression& value, const rows::DataType& type, const Location& location) const {
     const bool has_length = (type.is_text() || type.id == TypeId::Bytes) && type.precision != rows::kAnyLength;
     if (has_length && binder_.settings().trim_and_pad && rows::keeps_entries(value.type(), type)) {
       // A source may produce a value that is longer than its type allows.
       const Expression any = value.with_type(rows::DataType::of(type.is_text() ? TypeId::VarChar : TypeId::Bytes));
-      return bind_cast(any, type, place, binder_.context());
+      return bind_cast(any, type, location, binder_.context());
     }
-    return rows::keeps_entries(value.type(), type) ? value : bind_cast(value, type, place, binder_.context());
+    return rows::keeps_entries(value.type(), type) ? value : bind_cast(value, type, location, binder_.context());
   }
 
   const syntax::Statement& insert_;
@@ -153,44 +154,44 @@ class InsertBinder {
 }  // namespace
 
 std::shared_ptr<const Sink> bind_insert(const syntax::Statement& insert, QueryBinder& binder, const NamedRelations& named) {
-  const Place place = syntax::place_of(insert.name);
+  const Location location = syntax::location_of(insert.name);
   const ExpressionContext& context = binder.context();
   const CatalogEntryPtr entry = context.catalog->table(insert.name, context.database);
-  if (entry->kind != CatalogEntry::Kind::Table) throw SqlError(place, entry->short_name() + " is a view, and cannot be written");
-  if (insert.overwrite) throw SqlError(insert.place, "Weir does not support INSERT OVERWRITE; a job only adds to a table");
-  const auto table = written_table(named.open({entry, insert.hints, place}, context), binder.settings(), place);
-  return std::make_shared<Sink>(InsertBinder(insert, binder, *table).bind(), table, place);
+  if (entry->kind != CatalogEntry::Kind::Table) throw SqlError(location, entry->short_name() + " is a view, and cannot be written");
+  if (insert.overwrite) throw SqlError(insert.location, "Weir does not support INSERT OVERWRITE; a job only adds to a table");
+  const auto table = written_table(named.open({entry, insert.hints, location}, context), binder.settings(), location);
+  return std::make_shared<Sink>(InsertBinder(insert, binder, *table).bind(), table, location);
 }
 
-std::shared_ptr<const Sink> bind_kept(const CatalogEntryPtr& view, QueryBinder& binder) {
+std::shared_ptr<const Sink> bind_materialized_view(const CatalogEntryPtr& view, QueryBinder& binder) {
   const RelationPtr rows = binder.bind_view(view);
   rows::TableSpec spec{.name = view->name.text, .columns = {}};
   for (const Attribute& column : rows->columns()) {
     if (column.time == TimeKind::Processing) {
       throw SqlError(
-          view->name.place,
+          view->name.location,
           "'" + column.name + "' is a processing-time attribute, which a materialized view cannot store; remove it from the query");
     }
     spec.columns.push_back({column.name, column.type});
   }
   spec.options.set("connector", "print");  // that connector accepts the same input: any changelog, without a key
-  const auto table = written_table({view, {}, rows::ConnectedTable(std::move(spec), rows::builtin_connectors())}, {}, view->name.place);
+  const auto table = written_table({view, {}, rows::ConnectedTable(std::move(spec), rows::builtin_connectors())}, {}, view->name.location);
   table->is_view = true;
-  return std::make_shared<Sink>(rows, table, view->name.place);
+  return std::make_shared<Sink>(rows, table, view->name.location);
 }
 
 std::shared_ptr<const Sink> bind_printed(const syntax::Query& query, QueryBinder& binder, const rows::TableConnectors& connectors) {
   const RelationPtr rows = binder.bind_query(query);
-  const auto entry = std::make_shared<const CatalogEntry>(CatalogEntry{.name = {"result", query.place}});
+  const auto entry = std::make_shared<const CatalogEntry>(CatalogEntry{.name = {"result", query.location}});
   rows::TableSpec spec{.name = entry->name.text, .columns = {}, .zone = binder.session().zone};
   for (const Attribute& column : rows->columns()) spec.columns.push_back({column.name, column.type.or_null()});
   spec.options.set("connector", "print");
   try {
-    const auto table = written_table({entry, {}, rows::ConnectedTable(std::move(spec), connectors)}, binder.settings(), query.place);
+    const auto table = written_table({entry, {}, rows::ConnectedTable(std::move(spec), connectors)}, binder.settings(), query.location);
     table->prints = true;
-    return std::make_shared<Sink>(rows, table, query.place);
+    return std::make_shared<Sink>(rows, table, query.location);
   } catch (const rows::TableError& error) {
-    fail_table(*entry, {}, error, query.place);
+    fail_table(*entry, {}, error, query.location);
   }
 }
 

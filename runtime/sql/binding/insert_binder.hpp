@@ -11,7 +11,7 @@ namespace weir::sql {
 std::shared_ptr<const Sink> bind_insert(const syntax::Statement& insert, QueryBinder& binder, const NamedRelations& named);
 
 /// Creates the sink that stores the rows of a materialized view.
-std::shared_ptr<const Sink> bind_kept(const CatalogEntryPtr& view, QueryBinder& binder);
+std::shared_ptr<const Sink> bind_materialized_view(const CatalogEntryPtr& view, QueryBinder& binder);
 
 /// Creates the sink of a bare SELECT, whose rows go to the connector 'print'.
 std::shared_ptr<const Sink> bind_printed(const syntax::Query& query, QueryBinder& binder, const rows::TableConnectors& connectors);

@@ -4,11 +4,11 @@
 #include <set>
 
 #include <weir/dataflow/premises.hpp>
-#include <weir/sql/changing_windows.hpp>
 #include <weir/sql/explain.hpp>
 #include <weir/sql/insert_binder.hpp>
 #include <weir/sql/scan.hpp>
-#include <weir/sql/state_premises.hpp>
+#include <weir/sql/signature_operator.hpp>
+#include <weir/sql/updating_windows.hpp>
 
 namespace weir::sql {
 namespace {
@@ -47,7 +47,7 @@ std::vector<PlannedState> planned_states(const Relations& sinks, GraphBuilder& b
     const Description description = relation->describe();
     const auto named = builder.states().find(relation.get());
     for (const StateNote& note : description.states) {
-      states.push_back({shortened(description.text, kLongestText), note.grows_by, note.until, relation->place()});
+      states.push_back({shortened(description.text, kLongestText), note.grows_by, note.until, relation->location()});
       if (named != builder.states().end() && !named->second.empty()) states.back().node = named->second.back();
       else if (dynamic_cast<const Sink*>(relation.get()) != nullptr) states.back().node = builder.stream_of(*relation).node;
     }
@@ -55,14 +55,14 @@ std::vector<PlannedState> planned_states(const Relations& sinks, GraphBuilder& b
   return states;
 }
 
-/// Locates a CallError at `place`. Planning creates calls that the script does not contain, so one that grows too large has no location of
+/// Locates a CallError at `location`. Planning creates calls that the script does not contain, so one that grows too large has no location of
 /// its own.
 template <class Work>
-auto at_place(const Place& place, const Work& work) {
+auto at_location(const Location& location, const Work& work) {
   try {
     return work();
   } catch (const rows::CallError& error) {
-    throw SqlError(place, error.what());
+    throw SqlError(location, error.what());
   }
 }
 
@@ -95,7 +95,7 @@ std::vector<DescribedColumn> JobPlanner::columns_of(const CatalogEntryPtr& entry
   NamedRelations named(parts_->connectors, owners);
   QueryBinder binder(catalog, settings, named, parts_->notices);
   if (entry->kind != CatalogEntry::Kind::Table)
-    return at_place(entry->name.place, [&] { return described_columns(*binder.bind_view(entry)); });
+    return at_location(entry->name.location, [&] { return described_columns(*binder.bind_view(entry)); });
   Expressions stored;
   for (const rows::TableColumn& column : describe_table(*entry, binder.session()).columns) {
     stored.push_back(Expression::column(static_cast<std::uint32_t>(stored.size()), column.type, column.name));
@@ -113,19 +113,19 @@ std::vector<DescribedColumn> JobPlanner::columns_of(const syntax::Query& query, 
   Owners owners;
   NamedRelations named(parts_->connectors, owners);
   QueryBinder binder(catalog, settings, named, parts_->notices);
-  return at_place(query.place, [&] { return described_columns(*binder.bind_query(query)); });
+  return at_location(query.location, [&] { return described_columns(*binder.bind_query(query)); });
 }
 
 void JobPlanner::add_insert(const syntax::Statement& insert, const Catalog& catalog, const ScriptSettings& settings) {
   NamedRelations named(parts_->connectors, parts_->plan.owners);
   QueryBinder binder(catalog, settings, named, parts_->notices);
-  parts_->add(at_place(insert.place, [&] { return bind_insert(insert, binder, named); }), settings);
+  parts_->add(at_location(insert.location, [&] { return bind_insert(insert, binder, named); }), settings);
 }
 
 void JobPlanner::add_select(const syntax::Query& query, const Catalog& catalog, const ScriptSettings& settings) {
   NamedRelations named(parts_->connectors, parts_->plan.owners);
   QueryBinder binder(catalog, settings, named, parts_->notices);
-  parts_->add(at_place(query.place, [&] { return bind_printed(query, binder, parts_->connectors); }), settings);
+  parts_->add(at_location(query.location, [&] { return bind_printed(query, binder, parts_->connectors); }), settings);
 }
 
 void JobPlanner::add_view(const CatalogEntryPtr& view, const Catalog& catalog, const ScriptSettings& settings) {
@@ -134,34 +134,34 @@ void JobPlanner::add_view(const CatalogEntryPtr& view, const Catalog& catalog, c
     return written.table().is_view && written.name() == view->name.text;
   };
   if (std::ranges::any_of(parts_->plan.sinks, has_its_name)) {
-    throw SqlError(view->name.place, "the job already has a materialized view '" + view->name.text + "'");
+    throw SqlError(view->name.location, "the job already has a materialized view '" + view->name.text + "'");
   }
   NamedRelations named(parts_->connectors, parts_->plan.owners);
   QueryBinder binder(catalog, settings, named, parts_->notices);
-  parts_->add(at_place(view->name.place, [&] { return bind_kept(view, binder); }), settings);
+  parts_->add(at_location(view->name.location, [&] { return bind_materialized_view(view, binder); }), settings);
 }
 
 bool JobPlanner::empty() const { return parts_->plan.sinks.empty(); }
 
 bool JobPlanner::bounded() const {
   return std::ranges::all_of(inputs_first(parts_->plan.sinks),
-                             [](const RelationPtr& relation) { return !relation->inputs().empty() || relation->facts().bounded; });
+                             [](const RelationPtr& relation) { return !relation->inputs().empty() || relation->properties().bounded; });
 }
 
 PlannedJob JobPlanner::plan(std::set<std::string> stored_states) {
-  const Place place = empty() ? Place() : parts_->plan.sinks.front()->place();
-  return at_place(place, [&] {
+  const Location location = empty() ? Location() : parts_->plan.sinks.front()->location();
+  return at_location(location, [&] {
     const LogicalPlan plan = optimise(parts_->plan);
     GraphBuilder builder;
     for (const auto& [planned, stored] : parts_->state_names) stored_states.insert(planned);
     builder.set_stored_states(std::move(stored_states));
     for (const auto& [relation, owner] : plan.owners) builder.set_owner(*relation, owner);
     if (std::ranges::any_of(plan.sinks, has_several_watermarks)) builder.set_watermarks_meet();
-    if (!parts_->sets_parallelism) builder.keep_in_one_task(racing_with_windows(plan.sinks));
+    if (!parts_->sets_parallelism) builder.keep_in_one_task(single_task_relations(plan.sinks));
     for (const RelationPtr& sink : plan.sinks) builder.stream_of(*sink);
     std::string text = explain(plan.sinks, builder);
     std::vector<PlannedState> states = planned_states(plan.sinks, builder);
-    return PlannedJob{finish_with_premises(std::move(builder), parts_->state_names, place), std::move(text), endless_state(plan.sinks),
+    return PlannedJob{finish_with_signatures(std::move(builder), parts_->state_names, location), std::move(text), endless_state(plan.sinks),
                       std::move(states), bounded() ? std::vector<std::string>() : file_sinks(plan.sinks)};
   });
 }

@@ -28,7 +28,7 @@ struct PlannedState {
   std::string step;
   std::string grows_by;
   std::string until;  // empty if it never expires
-  Place place;
+  Location location;
   std::optional<NodeId> node = {};  // the operator that holds it, or the last of several
 };
 

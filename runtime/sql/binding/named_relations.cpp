@@ -29,16 +29,16 @@ class DefinitionScope final : public ExpressionScope {
   Scope scope_;
 };
 
-void check_time_type(const rows::DataType& type, const std::string& what, const Place& place) {
+void check_time_type(const rows::DataType& type, const std::string& what, const Location& location) {
   if (type.is_timestamp() && type.precision <= rows::kMillisPrecision) return;
-  throw SqlError(place, what + " must be a TIMESTAMP(p) or TIMESTAMP_LTZ(p) with p from 0 to 3, not " + rows::to_text(type));
+  throw SqlError(location, what + " must be a TIMESTAMP(p) or TIMESTAMP_LTZ(p) with p from 0 to 3, not " + rows::to_text(type));
 }
 
 ColumnList stored_numbers(const rows::TableSpec& spec, const std::vector<syntax::Name>& names) {
   ColumnList numbers;
   for (const syntax::Name& name : names) {
     const auto found = std::ranges::find(spec.columns, name.text, &rows::TableColumn::name);
-    if (found == spec.columns.end()) throw SqlError(name.place, "'" + name.text + "' is a computed column, and cannot be part of a key");
+    if (found == spec.columns.end()) throw SqlError(name.location, "'" + name.text + "' is a computed column, and cannot be part of a key");
     numbers.push_back(static_cast<std::uint32_t>(found - spec.columns.begin()));
   }
   return numbers;
@@ -89,7 +89,7 @@ void set_watermark(ScannedTable& table, const ScannedTable::Watermark& declared,
   };
   table.watermark = {declared.name, of_paths(declared.time), of_paths(declared.value), declared.step};
   if (settings.batch) table.watermark->value = rows::null_of(declared.value.type());  // event time advances only at the end of the input
-  table.punctual = settings.batch || settings.no_late_rows || (ascends(table.watermark->time, table) && stays_behind(*table.watermark));
+  table.never_late = settings.batch || settings.no_late_rows || (ascends(table.watermark->time, table) && stays_behind(*table.watermark));
 }
 
 constexpr const char* kRepeatedChanges = "table.exec.source.cdc-events-duplicate";
@@ -110,11 +110,11 @@ std::string scanned_identity(const ScannedTable& table) {
   if (table.reading.idle_timeout) text += " idle " + std::to_string(table.reading.idle_timeout->count());
   if (table.reading.changes == rows::RowChanges::Upserts) text += " keyed";
   if (table.time_to_live) text += " for " + std::to_string(table.time_to_live->count());
-  return text + (table.punctual ? " punctual" : "");
+  return text + (table.never_late ? " punctual" : "");
 }
 
 /// Fills in the table's paths and fields, and returns each stored column with its declared type.
-Expressions add_stored_columns(ScannedTable& table, const Place& place, const ExpressionContext& context) {
+Expressions add_stored_columns(ScannedTable& table, const Location& location, const ExpressionContext& context) {
   Expressions stored;
   for (const rows::TableColumn& column : table.table.connected.spec().columns) {
     const auto number = static_cast<std::uint32_t>(stored.size());
@@ -126,7 +126,7 @@ Expressions add_stored_columns(ScannedTable& table, const Place& place, const Ex
     table.paths.push_back({number});
     table.fields.push_back({column.name, type});
     const Expression read = Expression::column(number, type, column.name);
-    stored.push_back(column.metadata ? bind_cast(read, column.type, place, context) : read);
+    stored.push_back(column.metadata ? bind_cast(read, column.type, location, context) : read);
   }
   add_nested_fields(table);
   return stored;
@@ -151,10 +151,10 @@ TableColumns bind_table_columns(const CatalogEntry& table, const Expressions& st
   const auto named = std::ranges::find_if(columns, [&](const syntax::Column& column) { return column.name.text == watermark.column.text; });
   bound.time = static_cast<std::size_t>(named - columns.begin());
   const Expression& time = bound.values.at(*bound.time);
-  if (time.is_call("PROCTIME")) throw SqlError(watermark.column.place, "a processing-time attribute cannot have a watermark");
-  check_time_type(time.type(), "the column of a watermark", watermark.column.place);
+  if (time.is_call("PROCTIME")) throw SqlError(watermark.column.location, "a processing-time attribute cannot have a watermark");
+  check_time_type(time.type(), "the column of a watermark", watermark.column.location);
   bound.watermark = bind_expression(watermark.value, scope, context);
-  check_time_type(bound.watermark.type(), "a watermark", watermark.value.place);
+  check_time_type(bound.watermark.type(), "a watermark", watermark.value.location);
   return bound;
 }
 
@@ -175,7 +175,8 @@ rows::TableSpec describe_table(const CatalogEntry& table, const rows::Session& s
 OpenTable NamedRelations::open(const Use& use, const ExpressionContext& context) const {
   std::vector<syntax::Option> options = use.table->table.options;
   for (const syntax::Hint& hint : use.hints) {
-    if (hint.name.text != "OPTIONS") throw SqlError(hint.name.place, "the only hint that a table takes is OPTIONS, not " + hint.name.text);
+    if (hint.name.text != "OPTIONS")
+      throw SqlError(hint.name.location, "the only hint that a table takes is OPTIONS, not " + hint.name.text);
     options.insert(options.end(), hint.options.begin(), hint.options.end());
   }
   rows::TableSpec spec = describe_table(*use.table, context.session);
@@ -183,13 +184,13 @@ OpenTable NamedRelations::open(const Use& use, const ExpressionContext& context)
   try {
     rows::ConnectedTable connected(std::move(spec), connectors_);
     for (const rows::OptionNotice& notice : connected.notices()) {
-      Place place = use.place;
-      for (const syntax::Option& option : options) place = option.key.text == notice.option ? option.key.place : place;
-      context.notices->push_back({place, notice.message});
+      Location location = use.location;
+      for (const syntax::Option& option : options) location = option.key.text == notice.option ? option.key.location : location;
+      context.notices->push_back({location, notice.message});
     }
     return {use.table, std::move(options), std::move(connected)};
   } catch (const rows::TableError& error) {
-    fail_table(*use.table, options, error, use.table->name.place);
+    fail_table(*use.table, options, error, use.table->name.location);
   }
 }
 
@@ -199,23 +200,23 @@ RelationPtr NamedRelations::table(const Use& use, const ScriptSettings& settings
   try {
     table->reading = table->table.connected.reading();
   } catch (const rows::TableError& error) {
-    table->table.fail(error, use.place);
+    table->table.fail(error, use.location);
   }
   if (settings.batch && !table->reading.bounded) {
-    throw SqlError(use.place, use.table->short_name() + " is unbounded, but 'execution.runtime-mode' = 'batch' needs bounded input");
+    throw SqlError(use.location, use.table->short_name() + " is unbounded, but 'execution.runtime-mode' = 'batch' needs bounded input");
   }
   table->batch = settings.batch;
   if (!table->reading.idle_timeout && settings.idle_timeout) table->reading.idle_timeout = *settings.idle_timeout;
   if (table->reading.changes == rows::RowChanges::Changes && changes_may_repeat(settings)) {
     if (table->table.connected.spec().primary_key.empty())
-      throw SqlError(use.place, use.table->short_name() + " needs a PRIMARY KEY, since '" + kRepeatedChanges + "' is set");
+      throw SqlError(use.location, use.table->short_name() + " needs a PRIMARY KEY, since '" + kRepeatedChanges + "' is set");
     table->reading.changes = rows::RowChanges::Upserts;  // upserts are idempotent
   }
   if (!settings.batch && table->reading.changes == rows::RowChanges::Upserts) table->time_to_live = settings.state_ttl;
   if (const auto pace = settings.given.find("weir.source.rows-per-second"); pace != settings.given.end()) {
     table->rows_per_second = std::strtod(pace->second.c_str(), nullptr);
   }
-  TableColumns columns = bind_table_columns(*use.table, add_stored_columns(*table, use.place, context), context);
+  TableColumns columns = bind_table_columns(*use.table, add_stored_columns(*table, use.location, context), context);
   std::vector<std::string> names;
   for (const syntax::Column& column : use.table->table.columns) names.push_back(column.name.text);
   ColumnList numbers = first_columns(table->paths.size());
@@ -223,7 +224,7 @@ RelationPtr NamedRelations::table(const Use& use, const ScriptSettings& settings
     Expression& time = columns.values[*columns.time];
     if (rows::DataType shown = time.type(); shown.precision < 3 && !settings.batch) {
       shown.precision = 3;  // as in Flink, whose queries see every event time in milliseconds
-      time = bind_cast(time, shown, use.place, context);
+      time = bind_cast(time, shown, use.location, context);
     }
     set_watermark(*table, {names[*columns.time], time, columns.watermark, settings.watermark_step}, settings);
     time = table->watermark->time;
@@ -233,8 +234,8 @@ RelationPtr NamedRelations::table(const Use& use, const ScriptSettings& settings
     }
   }
   table->identity = scanned_identity(*table);
-  const RelationPtr scan = std::make_shared<Scan>(Scan::Spec{table, std::move(numbers)}, use.place);
-  RelationPtr relation = projected(scan, std::move(columns.values), std::move(names), use.place);
+  const RelationPtr scan = std::make_shared<Scan>(Scan::Spec{table, std::move(numbers)}, use.location);
+  RelationPtr relation = projected(scan, std::move(columns.values), std::move(names), use.location);
   claim(owners_, relation, use.table->short_name());
   if (use.hints.empty()) known_[use.table] = relation;
   return relation;

@@ -34,7 +34,7 @@ class NamedRelations {
   struct Use {
     CatalogEntryPtr table;
     const std::vector<syntax::Hint>& hints;
-    Place place;
+    Location location;
   };
   OpenTable open(const Use& use, const ExpressionContext& context) const;
   /// Returns a Calc with the table's columns over a Scan.

@@ -22,12 +22,12 @@ constexpr int kMostRebindings = 200;  // per statement; rebindings of nested sub
 
 /// Gives a variable another value until the end of a scope.
 template <class T>
-class Meanwhile {
+class ScopedValue {
  public:
-  Meanwhile(T& variable, T value) : variable_(variable), before_(std::exchange(variable, std::move(value))) {}
-  Meanwhile(const Meanwhile&) = delete;
-  Meanwhile& operator=(const Meanwhile&) = delete;
-  ~Meanwhile() { variable_ = std::move(before_); }
+  ScopedValue(T& variable, T value) : variable_(variable), before_(std::exchange(variable, std::move(value))) {}
+  ScopedValue(const ScopedValue&) = delete;
+  ScopedValue& operator=(const ScopedValue&) = delete;
+  ~ScopedValue() { variable_ = std::move(before_); }
 
  private:
   T& variable_;
@@ -39,7 +39,7 @@ std::string count_of_columns(std::size_t count) { return std::to_string(count) +
 std::vector<std::string> renamed(std::vector<std::string> names, const std::vector<syntax::Name>& given) {
   if (given.empty()) return names;
   if (given.size() != names.size()) {
-    throw SqlError(syntax::place_of(given),
+    throw SqlError(syntax::location_of(given),
                    "this list names " + count_of_columns(given.size()) + ", but the table has " + std::to_string(names.size()));
   }
   for (std::size_t i = 0; i < given.size(); ++i) names[i] = given[i].text;
@@ -47,11 +47,11 @@ std::vector<std::string> renamed(std::vector<std::string> names, const std::vect
 }
 
 /// Returns a relation whose columns are exactly the query's values.
-RelationPtr as_relation(const BoundQuery& query, const std::vector<syntax::Name>& names, const Place& place) {
-  if (query.is_correlated()) throw SqlError(place, "Weir does not support a correlated column in this part of a subquery");
+RelationPtr as_relation(const BoundQuery& query, const std::vector<syntax::Name>& names, const Location& location) {
+  if (query.is_correlated()) throw SqlError(location, "Weir does not support a correlated column in this part of a subquery");
   const BoundQuery whole = BoundQuery::of(query.relation);
   if (names.empty() && whole.values == query.values && whole.names == query.names) return query.relation;
-  return projected(query.relation, query.values, renamed(query.names, names), place);
+  return projected(query.relation, query.values, renamed(query.names, names), location);
 }
 
 Block named_block(const syntax::From& from, const RelationPtr& relation, const Block* outer) {
@@ -60,17 +60,17 @@ Block named_block(const syntax::From& from, const RelationPtr& relation, const B
 }
 
 /// Widens `type` so that it holds a further value of a column of VALUES or of a UNION.
-void widen(rows::DataType& type, const rows::DataType& other, const std::string& column, const Place& place) {
+void widen(rows::DataType& type, const rows::DataType& other, const std::string& column, const Location& location) {
   const std::optional<rows::DataType> common = rows::common_type(type, other);
   if (!common) {
-    throw SqlError(place, column + " is " + rows::to_text(other.or_null()) + " here, and " + rows::to_text(type.or_null()) + " before");
+    throw SqlError(location, column + " is " + rows::to_text(other.or_null()) + " here, and " + rows::to_text(type.or_null()) + " before");
   }
   type = *common;
 }
 
 /// Casts a value unless only its nullability differs, so that a time attribute stays one.
-Expression in_type(const Expression& value, const rows::DataType& type, const Place& place, const ExpressionContext& context) {
-  return value.type().or_null() == type.or_null() ? value : bind_cast(value, type, place, context);
+Expression in_type(const Expression& value, const rows::DataType& type, const Location& location, const ExpressionContext& context) {
+  return value.type().or_null() == type.or_null() ? value : bind_cast(value, type, location, context);
 }
 
 }  // namespace
@@ -91,7 +91,7 @@ QueryBinder::~QueryBinder() = default;
 
 const rows::TableConnectors& QueryBinder::connectors() const { return named_.connectors(); }
 
-void QueryBinder::notice(const Place& place, std::string message) { context_.notices->push_back({place, std::move(message)}); }
+void QueryBinder::notice(const Location& location, std::string message) { context_.notices->push_back({location, std::move(message)}); }
 
 Expression QueryBinder::bind(const syntax::Expr& expression, Block& block, std::string_view clause) {
   BlockScope scope(*this, block, {clause});
@@ -104,8 +104,8 @@ Expression QueryBinder::bind_condition(const syntax::Expr& expression, Block& bl
 }
 
 RelationPtr QueryBinder::bind_query(const syntax::Query& query) {
-  const Meanwhile outermost(outermost_, &query);
-  return as_relation(bind_any(query, nullptr), {}, query.place);
+  const ScopedValue outermost(outermost_, &query);
+  return as_relation(bind_any(query, nullptr), {}, query.location);
 }
 
 Subquery QueryBinder::bind_subquery(const syntax::Query& query, const Block& outer) {
@@ -127,13 +127,13 @@ Subquery QueryBinder::bind_subquery(const syntax::Query& query, const Block& out
 
 BoundQuery QueryBinder::bind_any(const syntax::Query& query, const Block* outer) {
   With with{with_};
-  const Meanwhile in_with(with_, &with);
-  const Meanwhile without_hint(settings_.state_ttl, script_ttl_);
-  const Meanwhile without_hints(hints_, {});
+  const ScopedValue in_with(with_, &with);
+  const ScopedValue without_hint(settings_.state_ttl, script_ttl_);
+  const ScopedValue without_hints(hints_, {});
   for (const syntax::NamedQuery& named : query.with) {
-    RelationPtr relation = as_relation(bind_any(*named.query, outer), named.columns, named.name.place);
+    RelationPtr relation = as_relation(bind_any(*named.query, outer), named.columns, named.name.location);
     if (!with.queries.emplace(named.name.text, std::move(relation)).second) {
-      throw SqlError(named.name.place, "WITH defines " + named.name.text + " twice");
+      throw SqlError(named.name.location, "WITH defines " + named.name.text + " twice");
     }
   }
   hints_ = SelectHints::of(query, *context_.notices);
@@ -172,29 +172,30 @@ LookupRetry QueryBinder::retry_of(const std::string& table) const {
 bool QueryBinder::may_bind_again() { return ++rebindings_ <= kMostRebindings; }
 
 BoundQuery QueryBinder::bind_values(const syntax::Query& query) {
-  Block nothing{one_row(query.place)};
+  Block nothing{one_row(query.location)};
   std::vector<Expressions> listed;
   rows::Fields fields;
   for (const std::vector<syntax::Expr>& row : query.rows) {
     if (row.size() != query.rows.front().size()) {
-      throw SqlError(row.empty() ? query.place : spanning(row.front().place, row.back().place),
+      throw SqlError(row.empty() ? query.location : spanning(row.front().location, row.back().location),
                      "this row has " + count_of_columns(row.size()) + ", and the first has " + std::to_string(query.rows.front().size()));
     }
     Expressions& values = listed.emplace_back();
     for (const syntax::Expr& cell : row) {
-      if (any_part(cell, is_subquery)) throw SqlError(cell.place, "Weir does not support a subquery in VALUES; write SELECT ... UNION ALL");
+      if (any_part(cell, is_subquery))
+        throw SqlError(cell.location, "Weir does not support a subquery in VALUES; write SELECT ... UNION ALL");
       const std::size_t column = values.size();
       values.push_back(bind(cell, nothing, "VALUES"));
       if (column == fields.size()) fields.push_back({"EXPR$" + std::to_string(column), values.back().type()});
-      else widen(fields[column].type, values.back().type(), "column " + std::to_string(column + 1) + " of VALUES", cell.place);
+      else widen(fields[column].type, values.back().type(), "column " + std::to_string(column + 1) + " of VALUES", cell.location);
     }
   }
   for (std::size_t row = 0; row < listed.size(); ++row) {
     for (std::size_t column = 0; column < fields.size(); ++column) {
-      listed[row][column] = in_type(listed[row][column], fields[column].type, query.rows[row][column].place, context_);
+      listed[row][column] = in_type(listed[row][column], fields[column].type, query.rows[row][column].location, context_);
     }
   }
-  return BoundQuery::of(listed_values(fields, std::move(listed), query.place));
+  return BoundQuery::of(listed_values(fields, std::move(listed), query.location));
 }
 
 BoundQuery QueryBinder::bind_set(const syntax::Query& query, const Block* outer) {
@@ -202,14 +203,14 @@ BoundQuery QueryBinder::bind_set(const syntax::Query& query, const Block* outer)
   Relations inputs;
   rows::Fields fields;
   for (const syntax::Query& input : query.inputs) {
-    const Relation& bound = *inputs.emplace_back(as_relation(bind_any(input, outer), {}, input.place));
+    const Relation& bound = *inputs.emplace_back(as_relation(bind_any(input, outer), {}, input.location));
     if (inputs.size() == 1) fields = bound.fields();
     if (bound.width() != fields.size()) {
-      throw SqlError(input.place, "this input of " + verb + " has " + count_of_columns(bound.width()) + ", and the first has " +
-                                      std::to_string(fields.size()));
+      throw SqlError(input.location, "this input of " + verb + " has " + count_of_columns(bound.width()) + ", and the first has " +
+                                         std::to_string(fields.size()));
     }
     for (std::size_t i = 0; i < fields.size(); ++i) {
-      widen(fields[i].type, bound.columns()[i].type, "column '" + fields[i].name + "' of " + verb, input.place);
+      widen(fields[i].type, bound.columns()[i].type, "column '" + fields[i].name + "' of " + verb, input.location);
     }
   }
   std::vector<std::string> names;
@@ -217,13 +218,13 @@ BoundQuery QueryBinder::bind_set(const syntax::Query& query, const Block* outer)
   for (std::size_t i = 0; i < inputs.size(); ++i) {
     Expressions values = inputs[i]->all_columns();
     for (std::size_t column = 0; column < values.size(); ++column) {
-      values[column] = in_type(values[column], fields[column].type, query.inputs[i].place, context_);
+      values[column] = in_type(values[column], fields[column].type, query.inputs[i].location, context_);
     }
-    inputs[i] = projected(inputs[i], std::move(values), names, query.inputs[i].place);
+    inputs[i] = projected(inputs[i], std::move(values), names, query.inputs[i].location);
   }
   if (query.kind != QueryKind::Union) return BoundQuery::of(bind_except_or_intersect(*this, query, std::move(inputs)));
-  const RelationPtr all = union_all(std::move(inputs), query.place);
-  return BoundQuery::of(query.all ? all : bind_distinct(*this, all, query.place));
+  const RelationPtr all = union_all(std::move(inputs), query.location);
+  return BoundQuery::of(query.all ? all : bind_distinct(*this, all, query.location));
 }
 
 Scope QueryBinder::scope_of(const syntax::From& from, const Expressions& values, const std::vector<std::string>& names) {
@@ -240,9 +241,9 @@ Scope QueryBinder::scope_of(const syntax::From& from, const Expressions& values,
 Block QueryBinder::bind_from(const syntax::From& from, const Block* outer) {
   switch (from.kind) {
     case FromKind::Table:
-      if (from.as_of) throw SqlError(from.as_of->place, "FOR SYSTEM_TIME AS OF is allowed only on the right side of a join");
+      if (from.as_of) throw SqlError(from.as_of->location, "FOR SYSTEM_TIME AS OF is allowed only on the right side of a join");
       return bind_table(from, outer);
-    case FromKind::Subquery: return named_block(from, as_relation(bind_any(*from.query, outer), {}, from.query->place), outer);
+    case FromKind::Subquery: return named_block(from, as_relation(bind_any(*from.query, outer), {}, from.query->location), outer);
     case FromKind::Join: {
       const bool unnests = from.inputs[1].kind == FromKind::Unnest;
       Block joined = unnests ? bind_unnest(from.inputs[1], bind_from(from.inputs[0], outer), &from) : bind_join(*this, from, outer);
@@ -258,23 +259,23 @@ Block QueryBinder::bind_from(const syntax::From& from, const Block* outer) {
     case FromKind::Window: return named_block(from, bind_window_table(*this, from, bind_from(from.inputs.front(), outer)), outer);
     case FromKind::Match: return named_block(from, bind_match(*this, from, bind_from(from.inputs.front(), outer)), outer);
     case FromKind::Apply: return named_block(from, bind_table_function(*this, from, outer), outer);
-    case FromKind::Unnest: return bind_unnest(from, {one_row(from.place), {}, outer}, nullptr);
+    case FromKind::Unnest: return bind_unnest(from, {one_row(from.location), {}, outer}, nullptr);
     case FromKind::Function: break;
   }
-  throw SqlError(from.call.place, "Weir does not support the table function " + from.call.text +
-                                      " with scalar arguments; it supports UNNEST, and functions that take a table");
+  throw SqlError(from.call.location, "Weir does not support the table function " + from.call.text +
+                                         " with scalar arguments; it supports UNNEST, and functions that take a table");
 }
 
 Block QueryBinder::bind_table(const syntax::From& from, const Block* outer) {
-  const Place place = syntax::place_of(from.path);
+  const Location location = syntax::location_of(from.path);
   RelationPtr relation = find_with(from.path);
   const CatalogEntryPtr entry = relation == nullptr ? catalog_.table(from.path, context_.database) : nullptr;
   const bool is_table = entry != nullptr && entry->kind == CatalogEntry::Kind::Table;
   if (!is_table && !from.hints.empty()) {
-    throw SqlError(from.hints.front().name.place, syntax::text_of(from.path) + " is a view, and only a table can have a hint");
+    throw SqlError(from.hints.front().name.location, syntax::text_of(from.path) + " is a view, and only a table can have a hint");
   }
-  const Meanwhile without_hint(settings_.state_ttl, script_ttl_);
-  if (entry != nullptr) relation = is_table ? named_.table({entry, from.hints, place}, settings_, context_) : bind_view(entry);
+  const ScopedValue without_hint(settings_.state_ttl, script_ttl_);
+  if (entry != nullptr) relation = is_table ? named_.table({entry, from.hints, location}, settings_, context_) : bind_view(entry);
   Block block = named_block(from, relation, outer);
   if (!from.alias.text.empty()) return block;
   const std::vector<std::string> table =
@@ -299,9 +300,9 @@ RelationPtr QueryBinder::find_with(const syntax::Path& path) {
 
 RelationPtr QueryBinder::bind_view(const CatalogEntryPtr& view) {
   if (RelationPtr known = named_.view(view)) return known;
-  const Meanwhile<With*> without_with(with_, nullptr);
-  const Meanwhile in_its_database(context_.database, view->written_in);
-  RelationPtr relation = as_relation(bind_any(*view->query, nullptr), view->column_names, view->name.place);
+  const ScopedValue<With*> without_with(with_, nullptr);
+  const ScopedValue in_its_database(context_.database, view->written_in);
+  RelationPtr relation = as_relation(bind_any(*view->query, nullptr), view->column_names, view->name.location);
   named_.add_view(view, relation);
   return relation;
 }
@@ -309,21 +310,21 @@ RelationPtr QueryBinder::bind_view(const CatalogEntryPtr& view) {
 Block QueryBinder::bind_unnest(const syntax::From& from, Block left, const syntax::From* join) {
   const syntax::JoinKind kind = join == nullptr ? syntax::JoinKind::Cross : join->join;
   if (kind == syntax::JoinKind::Right || kind == syntax::JoinKind::Full) {
-    throw SqlError(join->place, "UNNEST depends on the left side's row, so it cannot be used in a RIGHT or FULL JOIN");
+    throw SqlError(join->location, "UNNEST depends on the left side's row, so it cannot be used in a RIGHT or FULL JOIN");
   }
   if (join != nullptr && (join->natural || !join->using_columns.empty()))
-    throw SqlError(join->place, "a join with UNNEST cannot have USING or NATURAL; write ON");
-  if (from.call.arguments.size() != 1) throw SqlError(from.call.place, "UNNEST takes one ARRAY, MAP or MULTISET");
+    throw SqlError(join->location, "a join with UNNEST cannot have USING or NATURAL; write ON");
+  if (from.call.arguments.size() != 1) throw SqlError(from.call.location, "UNNEST takes one ARRAY, MAP or MULTISET");
   const syntax::Expr& argument = from.call.arguments.front();
   const Expression list = bind(argument, left, "UNNEST");
   if (list.type().storage() != rows::Storage::List) {
-    throw SqlError(argument.place, "UNNEST takes an ARRAY, a MAP or a MULTISET, not " + rows::to_text(list.type()));
+    throw SqlError(argument.location, "UNNEST takes an ARRAY, a MAP or a MULTISET, not " + rows::to_text(list.type()));
   }
-  const Extended listed = extended(left.relation, {list}, from.place);
+  const Extended listed = extended(left.relation, {list}, from.location);
   const std::size_t width = listed.relation->width();
   Block block = left;
   UnnestClause clause{listed.columns.front(), from.with_ordinality, kind == syntax::JoinKind::Left};
-  block.relation = unnested(listed.relation, clause, from.place);
+  block.relation = unnested(listed.relation, clause, from.location);
   Expressions values;
   std::vector<std::string> names;
   for (std::size_t i = width; i < block.relation->width(); ++i) {
@@ -331,13 +332,13 @@ Block QueryBinder::bind_unnest(const syntax::From& from, Block left, const synta
     values.push_back(Expression::column(static_cast<std::uint32_t>(i - width), column.type));
     names.push_back(!column.name.empty() ? column.name : from.alias.text.empty() ? "EXPR$0" : from.alias.text);
   }
-  block.scope = Scope::joined(left.scope, scope_of(from, values, names), width, block.relation->columns(), from.place);
+  block.scope = Scope::joined(left.scope, scope_of(from, values, names), width, block.relation->columns(), from.location);
   if (join == nullptr || !join->on) return block;
   if (clause.keeps_empty && any_part(*join->on, is_subquery))
-    throw SqlError(join->on->place, "Weir does not support subqueries in the ON clause of a LEFT JOIN with UNNEST");
+    throw SqlError(join->on->location, "Weir does not support subqueries in the ON clause of a LEFT JOIN with UNNEST");
   clause.condition = bind_condition(*join->on, block, "ON");
-  block.relation =
-      clause.keeps_empty ? unnested(listed.relation, clause, from.place) : filtered(block.relation, *clause.condition, join->on->place);
+  block.relation = clause.keeps_empty ? unnested(listed.relation, clause, from.location)
+                                      : filtered(block.relation, *clause.condition, join->on->location);
   return block;
 }
 

@@ -72,7 +72,7 @@ class QueryBinder {
   const rows::TableConnectors& connectors() const;
   const ExpressionContext& context() const { return context_; }
   const rows::Session& session() const { return context_.session; }
-  void notice(const Place& place, std::string message);
+  void notice(const Location& location, std::string message);
   /// Returns the TTL of a join's state for the table with this alias or name: from the SELECT's STATE_TTL hint, or else from SET.
   StateTtl state_ttl_of(const std::string& table) const;
   /// Returns the retry policy that the SELECT's LOOKUP hint sets for the table with this alias or name.

@@ -28,8 +28,8 @@ const NamedColumn* only_column(const Scope& scope, const syntax::Name& name, con
     if (!matches(column)) continue;
     if (found != nullptr) {
       const auto full = [](const NamedColumn& one) { return (one.table.empty() ? "" : one.table.back() + ".") + one.name; };
-      throw SqlError(name.place, "'" + name.text + "' is ambiguous: it may mean " + full(*found) + " or " + full(column) +
-                                     "; qualify it with its table");
+      throw SqlError(name.location, "'" + name.text + "' is ambiguous: it may mean " + full(*found) + " or " + full(column) +
+                                        "; qualify it with its table");
     }
     found = &column;
   }
@@ -47,7 +47,7 @@ Scope Scope::of(const Relation& relation, const std::string& alias) {
   return scope;
 }
 
-Scope Scope::joined(const Scope& left, const Scope& right, std::size_t left_width, const Attributes& joined, const Place& place) {
+Scope Scope::joined(const Scope& left, const Scope& right, std::size_t left_width, const Attributes& joined, const Location& location) {
   Scope both;
   const auto add = [&](NamedColumn column, std::size_t first) {
     column.value = rows::rewrite(column.value, [&](const Expression& part) -> std::optional<Expression> {
@@ -63,7 +63,7 @@ Scope Scope::joined(const Scope& left, const Scope& right, std::size_t left_widt
     add(column, 0);
   }
   for (const NamedColumn& column : right.columns) {
-    if (tables.contains(column.table)) throw SqlError(place, "two tables are named " + column.table.back() + "; give one an alias");
+    if (tables.contains(column.table)) throw SqlError(location, "two tables are named " + column.table.back() + "; give one an alias");
     add(column, left_width);
   }
   return both;
@@ -92,7 +92,7 @@ void Scope::fail_unknown(const syntax::Path& path) const {
     for (const NamedColumn* column : star(table)) names.push_back(column->name);
     if (names.empty()) continue;
     const syntax::Name& name = path[tables];
-    throw SqlError(name.place, syntax::text_of(table) + " has no column '" + name.text + "'" + did_you_mean(name.text, names));
+    throw SqlError(name.location, syntax::text_of(table) + " has no column '" + name.text + "'" + did_you_mean(name.text, names));
   }
   std::set<std::string> tables;
   for (const NamedColumn& column : columns) {
@@ -105,7 +105,7 @@ void Scope::fail_unknown(const syntax::Path& path) const {
     message = "there is no table or column '";
     names.insert(names.begin(), tables.begin(), tables.end());
   }
-  throw SqlError(name.place, message + name.text + "'" + did_you_mean(name.text, names));
+  throw SqlError(name.location, message + name.text + "'" + did_you_mean(name.text, names));
 }
 
 std::vector<const NamedColumn*> Scope::star(const syntax::Path& table) const {

@@ -25,8 +25,8 @@ struct Scope {
   /// Returns a scope with each column of the relation under its name, in the table `alias`, which may be empty.
   static Scope of(const Relation& relation, const std::string& alias = {});
   /// Combines the scopes of both sides of a join. `joined` has the left side's columns and then, from `left_width` on, the right side's,
-  /// and supplies the types. Throws SqlError at `place` if both sides have a table of the same name.
-  static Scope joined(const Scope& left, const Scope& right, std::size_t left_width, const Attributes& joined, const Place& place);
+  /// and supplies the types. Throws SqlError at `location` if both sides have a table of the same name.
+  static Scope joined(const Scope& left, const Scope& right, std::size_t left_width, const Attributes& joined, const Location& location);
 
   struct Found {
     const NamedColumn* column = nullptr;

@@ -7,7 +7,7 @@
 #include <weir/rows/simplify.hpp>
 #include <weir/sql/calc.hpp>
 #include <weir/sql/clauses.hpp>
-#include <weir/sql/select_words.hpp>
+#include <weir/sql/select_syntax.hpp>
 #include <weir/sql/values.hpp>
 
 namespace weir::sql {
@@ -16,7 +16,8 @@ namespace {
 /// Returns true if a Top-N is to be followed by a sort of the rows that remain at the end of the input.
 bool sorts_final_rows(const Relation& top, const ScriptSettings& settings) {
   const auto given = settings.given.find("weir.sort-top-n");
-  return given != settings.given.end() && equal_but_for_case(given->second, "true") && top.facts().bounded && !top.facts().appends();
+  return given != settings.given.end() && equal_but_for_case(given->second, "true") && top.properties().bounded &&
+         !top.properties().append_only();
 }
 
 }  // namespace
@@ -32,12 +33,12 @@ bool BoundQuery::is_correlated() const { return !correlated.empty() || std::rang
 
 BoundQuery SelectBinder::bind(const ColumnList& imported) && {
   if (query_.from && query_.from->kind == syntax::From::Kind::Unnest) {
-    block_ = {one_row(query_.place), {}, outer_};
-    correlation_.import_columns(imported, query_.place);
+    block_ = {one_row(query_.location), {}, outer_};
+    correlation_.import_columns(imported, query_.location);
     block_ = binder_.bind_unnest(*query_.from, block_, nullptr);
   } else {
     bind_source();
-    correlation_.import_columns(imported, query_.place);
+    correlation_.import_columns(imported, query_.location);
   }
   bind_where();
   bind_groups();
@@ -51,7 +52,7 @@ BoundQuery SelectBinder::bind_order_of(BoundQuery rows) && {
   if (!has_order()) return rows;
   block_ = {rows.relation, QueryBinder::scope_of({}, rows.values, rows.names), outer_};
   if (rows.is_correlated() && !rows.of_no_rows.empty())
-    throw SqlError(query_.place, "Weir does not support ORDER BY or LIMIT on a correlated aggregate without GROUP BY");
+    throw SqlError(query_.location, "Weir does not support ORDER BY or LIMIT on a correlated aggregate without GROUP BY");
   result_ = std::move(rows);
   result_.of_no_rows.clear();
   correlation_.waiting() = std::exchange(result_.correlated, {});
@@ -61,7 +62,7 @@ BoundQuery SelectBinder::bind_order_of(BoundQuery rows) && {
 /// Binds FROM. A correlated subquery in FROM is not turned into a join here: its correlated conjuncts are deferred like this SELECT's own.
 void SelectBinder::bind_source() {
   if (!query_.from) {
-    block_ = {one_row(query_.place), {}, outer_};
+    block_ = {one_row(query_.location), {}, outer_};
     return;
   }
   const syntax::From& from = *query_.from;
@@ -71,7 +72,7 @@ void SelectBinder::bind_source() {
   }
   BoundQuery inner = binder_.bind_any(*from.query, outer_);
   if (inner.is_correlated() && !inner.of_no_rows.empty()) {
-    throw SqlError(from.query->place, "Weir does not support selecting from a correlated aggregate without GROUP BY");
+    throw SqlError(from.query->location, "Weir does not support selecting from a correlated aggregate without GROUP BY");
   }
   block_ = {inner.relation, QueryBinder::scope_of(from, inner.values, inner.names), outer_};
   for (std::size_t i = 0; from.alias.text.empty() && i < inner.tables.size(); ++i) block_.scope.columns[i].inner_table = inner.tables[i];
@@ -87,7 +88,7 @@ void SelectBinder::bind_where() {
   const auto names_window = [&](const syntax::Expr& part) {
     const syntax::Item* item = item_called(part, query_.items);
     if (item == nullptr || !has_window(item->value) || block_.scope.find(part.path)) return false;
-    binder_.notice(part.place, "'" + item->alias.text + "' is a window function of this SELECT, so the condition is applied as QUALIFY");
+    binder_.notice(part.location, "'" + item->alias.text + "' is a window function of this SELECT, so the condition is applied as QUALIFY");
     return true;
   };
   Conjuncts early;
@@ -105,20 +106,20 @@ void SelectBinder::filter(const Conjuncts& conjuncts, const ClauseRules& rules) 
     if (any_part(*conjunct, is_subquery)) with_subqueries.push_back(conjunct);
     else plain.push_back(bind_condition(*conjunct, scope, binder_.context(), rules.clause));
   }
-  if (!plain.empty()) apply(rows::all_of(std::move(plain)), spanning(conjuncts.front()->place, conjuncts.back()->place));
+  if (!plain.empty()) apply(rows::all_of(std::move(plain)), spanning(conjuncts.front()->location, conjuncts.back()->location));
   for (const syntax::Expr* conjunct : with_subqueries) {
     if (tests_subquery(*conjunct)) filter_by_subquery(binder_, *conjunct, block_);
-    else apply(bind_condition(*conjunct, scope, binder_.context(), rules.clause), conjunct->place);
+    else apply(bind_condition(*conjunct, scope, binder_.context(), rules.clause), conjunct->location);
   }
 }
 
 /// Filters the block by the uncorrelated conjuncts, and defers the others to the join with the enclosing query.
-void SelectBinder::apply(const Expression& condition, const Place& place) {
+void SelectBinder::apply(const Expression& condition, const Location& location) {
   Expressions own;
   for (const Expression& conjunct : rows::conjuncts_of(rows::simplify_condition(condition))) {
     (has_outer_columns(conjunct) ? correlation_.waiting() : own).push_back(conjunct);
   }
-  block_.relation = filtered(block_.relation, rows::all_of(std::move(own)), place);
+  block_.relation = filtered(block_.relation, rows::all_of(std::move(own)), location);
 }
 
 std::vector<const syntax::Expr*> SelectBinder::late_expressions() const {
@@ -133,12 +134,12 @@ std::vector<const syntax::Expr*> SelectBinder::late_expressions() const {
 /// Binds GROUP BY and HAVING. The aggregate calls of all later clauses are collected and bound at once. From then on the block has a
 /// Grouping, through which expressions can refer only to keys and to those calls.
 void SelectBinder::bind_groups() {
-  GroupClause clause{.place = query_.group_by_place, .keys = group_keys(query_, block_.scope), .calls = {}};
+  GroupClause clause{.location = query_.group_by_location, .keys = group_keys(query_, block_.scope), .calls = {}};
   for (const syntax::Expr* expression : late_expressions()) add_group_calls(*expression, clause.calls);
   if (query_.having) add_group_calls(*query_.having, clause.calls);
   if (clause.keys.empty() && clause.calls.empty() && !query_.having) return;
-  if (clause.keys.empty()) clause.place = clause.calls.empty() ? query_.having->place : clause.calls.front()->place;
-  correlation_.settle(clause.place);
+  if (clause.keys.empty()) clause.location = clause.calls.empty() ? query_.having->location : clause.calls.front()->location;
+  correlation_.settle(clause.location);
   Groups groups = bind_group_by(binder_, clause, block_);
   Grouping grouping;
   for (const Groups::Key& key : groups.keys) grouping.keys.emplace(key.of_rows, key.of_groups);
@@ -165,7 +166,7 @@ void SelectBinder::bind_windows() {
   std::vector<const syntax::Expr*> calls;
   for (const syntax::Expr* expression : late_expressions()) add_window_calls(*expression, calls);
   if (!calls.empty()) {
-    correlation_.settle(calls.front()->place);
+    correlation_.settle(calls.front()->location);
     const Expressions values = bind_over(binder_, calls, block_);
     for (std::size_t i = 0; i < calls.size(); ++i) windows_.emplace(calls[i], values[i]);
   }
@@ -186,13 +187,13 @@ void SelectBinder::bind_items() {
     result_.names.push_back(item.alias.text.empty() ? name : item.alias.text);
     result_.tables.push_back(value.kind == syntax::Expr::Kind::Name && value.path.size() == 2 ? value.path.front().text : "");
   }
-  number_twins(result_.names);
+  make_names_unique(result_.names);
 }
 
 /// Expands `*`, `table.*`, or `row.*` for a column of the type ROW.
 void SelectBinder::bind_star(const syntax::Expr& star) {
   const auto add = [&](const Expression& value, const std::string& name, const std::string& table) {
-    result_.values.push_back(block_.grouping == nullptr ? value : block_.grouping->of_groups(value, star.place));
+    result_.values.push_back(block_.grouping == nullptr ? value : block_.grouping->of_groups(value, star.location));
     result_.names.push_back(name);
     result_.tables.push_back(table);
   };
@@ -200,16 +201,16 @@ void SelectBinder::bind_star(const syntax::Expr& star) {
   for (const NamedColumn* column : columns)
     add(column->value, column->name, column->table.empty() ? column->inner_table : column->table.back());
   if (!columns.empty()) return;
-  if (star.path.empty()) throw SqlError(star.place, "'*' needs a FROM");
+  if (star.path.empty()) throw SqlError(star.location, "'*' needs a FROM");
   const std::optional<Scope::Found> found = block_.scope.find(star.path);
   if (!found) {
     syntax::Path whole = star.path;
-    whole.push_back({"*", star.place});
+    whole.push_back({"*", star.location});
     block_.scope.fail_unknown(whole);
   }
   Expression row = found->column->value;
   for (std::size_t i = found->names; i < star.path.size(); ++i) row = bind_field(row, star.path[i]);
-  if (row.type().id != rows::TypeId::Row) throw SqlError(star.place, "'.*' needs a table or a ROW, not " + rows::to_text(row.type()));
+  if (row.type().id != rows::TypeId::Row) throw SqlError(star.location, "'.*' needs a table or a ROW, not " + rows::to_text(row.type()));
   for (std::size_t i = 0; i < row.type().fields.size(); ++i) add(rows::field_of(row, i), row.type().fields[i].name, "");
 }
 
@@ -231,7 +232,7 @@ void SelectBinder::bind_values_of_no_rows() {
     return;
   }
   if (!correlated || (plain && rows::simplify_condition(bind_expression(*query_.having, scope, binder_.context())).is_false())) return;
-  throw SqlError(query_.place, "Weir cannot determine the result of this correlated aggregate for empty input; add a GROUP BY");
+  throw SqlError(query_.location, "Weir cannot determine the result of this correlated aggregate for empty input; add a GROUP BY");
 }
 
 /// A sort key is a position in the select list, the name of an output column, or an expression, tried in that order.
@@ -244,7 +245,7 @@ Expression SelectBinder::bind_sort_key(const syntax::Expr& key) {
   BlockScope scope(binder_, block_, {.clause = "ORDER BY", .windows = &windows_, .aliases = &query_.items, .aliases_first = true});
   Expression value = bind_expression(key, scope, binder_.context());
   if (query_.distinct && std::ranges::find(result_.values, value) == result_.values.end()) {
-    throw SqlError(key.place, "with SELECT DISTINCT, ORDER BY expressions must appear in the select list");
+    throw SqlError(key.location, "with SELECT DISTINCT, ORDER BY expressions must appear in the select list");
   }
   return value;
 }
@@ -252,19 +253,19 @@ Expression SelectBinder::bind_sort_key(const syntax::Expr& key) {
 ColumnList SelectBinder::project(const Expressions& extra) {
   Expressions results;
   std::vector<std::string> names;
-  std::unordered_map<Expression, std::uint32_t, Expression::Hash> places;
+  std::unordered_map<Expression, std::uint32_t, Expression::Hash> indexes;
   const auto add = [&](const Expression& value, const std::string& name) {
     const auto index = static_cast<std::uint32_t>(results.size());
     results.push_back(value);
     names.push_back(name);
-    places.try_emplace(value, index);
+    indexes.try_emplace(value, index);
     return index;
   };
-  const auto place_of = [&](const Expression& value) { return places.contains(value) ? places.at(value) : add(value, ""); };
+  const auto index_of = [&](const Expression& value) { return indexes.contains(value) ? indexes.at(value) : add(value, ""); };
   const auto carried = [&](const Expression& value) {
     return rows::rewrite(value, [&](const Expression& part) -> std::optional<Expression> {
       if (!part.has_columns()) return part;
-      return has_outer_columns(part) ? std::nullopt : std::optional(Expression::column(place_of(part), part.type(), rows::to_text(part)));
+      return has_outer_columns(part) ? std::nullopt : std::optional(Expression::column(index_of(part), part.type(), rows::to_text(part)));
     });
   };
   for (std::size_t i = 0; i < result_.values.size(); ++i) {
@@ -272,11 +273,11 @@ ColumnList SelectBinder::project(const Expressions& extra) {
     value = has_outer_columns(value) ? carried(value) : Expression::column(add(value, result_.names[i]), value.type(), result_.names[i]);
   }
   for (Expression& conjunct : correlation_.waiting()) conjunct = carried(conjunct);
-  for (std::uint32_t& column : block_.correlation) column = place_of(block_.relation->column(column));
-  ColumnList extra_places;
-  for (const Expression& value : extra) extra_places.push_back(place_of(value));
-  block_.relation = projected(block_.relation, std::move(results), std::move(names), query_.place);
-  return extra_places;
+  for (std::uint32_t& column : block_.correlation) column = index_of(block_.relation->column(column));
+  ColumnList extra_indexes;
+  for (const Expression& value : extra) extra_indexes.push_back(index_of(value));
+  block_.relation = projected(block_.relation, std::move(results), std::move(names), query_.location);
+  return extra_indexes;
 }
 
 /// Projects to the select list, and applies DISTINCT, ORDER BY and LIMIT.
@@ -284,14 +285,14 @@ BoundQuery SelectBinder::finish() {
   Expressions sort_keys;
   for (const syntax::SortKey& key : query_.order_by) sort_keys.push_back(bind_sort_key(key.value));
   for (const Expression& value : query_.distinct ? result_.values : sort_keys) {
-    if (has_outer_columns(value)) throw OuterColumnsWanted(query_.place, "DISTINCT or ORDER BY", outer_, outer_columns_of(value));
+    if (has_outer_columns(value)) throw OuterColumnsWanted(query_.location, "DISTINCT or ORDER BY", outer_, outer_columns_of(value));
   }
-  if (query_.distinct || has_order()) correlation_.settle(query_.place);
+  if (query_.distinct || has_order()) correlation_.settle(query_.location);
   const ColumnList keys = project(sort_keys);
-  if (query_.distinct) block_.relation = bind_distinct(binder_, block_.relation, query_.place);
+  if (query_.distinct) block_.relation = bind_distinct(binder_, block_.relation, query_.location);
   if (has_order()) block_.relation = bind_order(binder_, query_, {block_.relation, keys, block_.correlation});
   if (binder_.outermost_ == &query_ && !keys.empty() && sorts_final_rows(*block_.relation, binder_.settings())) {
-    const syntax::Query unlimited{.place = query_.place, .order_by = query_.order_by};
+    const syntax::Query unlimited{.location = query_.location, .order_by = query_.order_by};
     block_.relation = bind_order(binder_, unlimited, {block_.relation, keys, block_.correlation});
   }
   result_.correlated = correlation_.condition();

@@ -38,7 +38,7 @@ class SelectBinder {
   void bind_source();
   void bind_where();
   void filter(const Conjuncts& conjuncts, const ClauseRules& rules);
-  void apply(const Expression& condition, const Place& place);
+  void apply(const Expression& condition, const Location& location);
   /// As in Flink, ORDER BY without a limit has an effect only in the outermost query.
   bool has_order() const { return (!query_.order_by.empty() && binder_.outermost_ == &query_) || query_.limit || query_.offset; }
   /// Returns the expressions of the select list, QUALIFY and ORDER BY.

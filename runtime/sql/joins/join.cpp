@@ -19,10 +19,10 @@ Relations inputs_of_join(const JoinClause& clause) {
   return {clause.sides[kLeftSide], clause.sides[kRightSide]};
 }
 
-Facts facts_of_results(Facts all, const ColumnList& results) {
+Properties properties_of_results(Properties all, const ColumnList& results) {
   Attributes columns;
   for (const std::uint32_t column : results) columns.push_back(all.columns[column]);
-  all.unique_keys = surviving_keys(all.unique_keys, places_among(results, all.columns.size()));
+  all.unique_keys = surviving_keys(all.unique_keys, inverse_mapping(results, all.columns.size()));
   all.columns = std::move(columns);
   return all;
 }
@@ -34,7 +34,7 @@ RelationPtr make_join(JoinClause clause, ColumnList results) {
 
 /// Returns true if rows of `side` that fail a conjunct of the join condition can be filtered out before the join.
 bool may_filter_first(const JoinClause& clause, const JoinPlan& plan, std::uint32_t side) {
-  if (rows::counts_partners(clause.type, side) && clause.type != JoinType::Semi) return false;
+  if (rows::counts_matches(clause.type, side) && clause.type != JoinType::Semi) return false;
   if (side == kRightSide && clause.reading == Reading::Versions) return false;  // an older version would become current instead
   // Rows of the other side leave the state when they find their unique match on this side. If that match were filtered out, they would stay
   // forever.
@@ -56,14 +56,14 @@ JoinClause with_filters_first(JoinClause clause) {
   }
   clause.condition = rows::all_of(std::move(staying));
   for (const std::uint32_t side : {kLeftSide, kRightSide}) {
-    if (!filters[side].empty()) clause.sides[side] = filtered(clause.sides[side], rows::all_of(std::move(filters[side])), clause.place);
+    if (!filters[side].empty()) clause.sides[side] = filtered(clause.sides[side], rows::all_of(std::move(filters[side])), clause.location);
   }
   return clause;
 }
 
 /// Returns the simplest join type that gives the same rows under `filter`: a side stays outer only if the filter accepts its NULLs.
 JoinType type_below(const JoinClause& clause, const Expression& filter) {
-  if (!rows::makes_pairs(clause.type) || clause.single_partner) return clause.type;
+  if (!rows::makes_pairs(clause.type) || clause.single_match) return clause.type;
   const std::uint32_t first_right = clause.first_column(kRightSide);
   const bool left = rows::preserves(clause.type, kLeftSide) && !rows::rejects_nulls(filter, first_right, clause.width());
   const bool right = rows::preserves(clause.type, kRightSide) && !rows::rejects_nulls(filter, 0, first_right);
@@ -91,15 +91,15 @@ RelationPtr joined(JoinClause clause) {
 }
 
 Join::Join(JoinClause clause, JoinPlan plan, ColumnList results)
-    : Relation(inputs_of_join(clause), facts_of_results(join_facts(clause, plan), results), clause.place),
+    : Relation(inputs_of_join(clause), properties_of_results(join_properties(clause, plan), results), clause.location),
       clause_(std::move(clause)),
       plan_(std::move(plan)),
       results_(std::move(results)) {}
 
 std::string Join::identity() const {
   std::string text = "join " + std::to_string(static_cast<int>(clause_.type)) + " " + rows::identity_of(clause_.condition) + " " +
-                     identity_of(results_) + " " + clause_.zone.name() + (clause_.single_partner ? " single" : "");
-  for (const auto& life : clause_.time_to_live) text += " " + std::to_string(life.value_or(Duration(0)).count());
+                     identity_of(results_) + " " + clause_.zone.name() + (clause_.single_match ? " single" : "");
+  for (const auto& ttl : clause_.time_to_live) text += " " + std::to_string(ttl.value_or(Duration(0)).count());
   if (clause_.batch) text += " batch";
   if (clause_.reading == Reading::Versions) text += " as of " + identity_of({clause_.times[0], clause_.times[1]});
   if (clause_.reading == Reading::Lookup) text += " in " + identity_of_table(clause_.side(kRightSide));
@@ -135,19 +135,19 @@ Rebuilt Join::rebuilt(const ColumnList& wanted, const std::vector<Rebuilt>& inpu
   const Rebuilt right = looks_up ? pruned_table(clause_.side(kRightSide), as_set(needs_of_sides(wanted)[kRightSide])) : inputs.back();
   JoinClause clause = clause_;
   clause.sides = {left.relation, right.relation};
-  ColumnList places = left.places;
-  for (const std::uint32_t place : right.places) places.push_back(place == kNoColumn ? place : place + clause.first_column(kRightSide));
-  clause.condition = rows::renumber(clause.condition, places);
+  ColumnList mapping = left.mapping;
+  for (const std::uint32_t index : right.mapping) mapping.push_back(index == kNoColumn ? index : index + clause.first_column(kRightSide));
+  clause.condition = rows::renumber(clause.condition, mapping);
   if (clause.reading == Reading::Versions) {
-    clause.times = {left.places[clause.times[kLeftSide]], right.places[clause.times[kRightSide]]};
-    clause.version_key = renumbered(clause.version_key, right.places);
+    clause.times = {left.mapping[clause.times[kLeftSide]], right.mapping[clause.times[kRightSide]]};
+    clause.version_key = renumbered(clause.version_key, right.mapping);
   }
   if (clause.type == JoinType::Mark) {
-    places = left.places;
-    places.push_back(clause.first_column(kRightSide));
+    mapping = left.mapping;
+    mapping.push_back(clause.first_column(kRightSide));
   }
-  ColumnList results = renumbered(renumbered(wanted, results_), places);
-  return {make_join(std::move(clause), std::move(results)), places_among(wanted, width())};
+  ColumnList results = renumbered(renumbered(wanted, results_), mapping);
+  return {make_join(std::move(clause), std::move(results)), inverse_mapping(wanted, width())};
 }
 
 std::optional<Absorbed> Join::absorb(const Expressions& conjuncts) const {
@@ -169,7 +169,7 @@ std::optional<Absorbed> Join::absorb(const Expressions& conjuncts) const {
   if (rest.size() == conjuncts.size() && clause.type == clause_.type) return std::nullopt;
   clause.condition = rows::all_of(std::move(condition));
   for (const std::uint32_t side : {kLeftSide, kRightSide}) {
-    if (!filters[side].empty()) clause.sides[side] = filtered(clause.sides[side], rows::all_of(std::move(filters[side])), place());
+    if (!filters[side].empty()) clause.sides[side] = filtered(clause.sides[side], rows::all_of(std::move(filters[side])), location());
   }
   return Absorbed{make_join(with_filters_first(std::move(clause)), results_), std::move(rest)};
 }

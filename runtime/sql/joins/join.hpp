@@ -6,14 +6,14 @@
 
 namespace weir::sql {
 
-/// Creates a join with all columns that join_facts() lists.
+/// Creates a join with all columns that join_properties() lists.
 RelationPtr joined(JoinClause clause);
 
 /// The right side of a lookup join is not among inputs(), so that the optimiser does not share its source. With another reader, the source
 /// and the stream could each wait for the other.
 class Join final : public Relation {
  public:
-  /// `results` selects the output columns from those of join_facts(), in ascending order.
+  /// `results` selects the output columns from those of join_properties(), in ascending order.
   Join(JoinClause clause, JoinPlan plan, ColumnList results);
 
   const JoinClause& clause() const { return clause_; }

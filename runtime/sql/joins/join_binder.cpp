@@ -54,7 +54,7 @@ class JoinBinder {
       if (right_from_.as_of) refuse_subquery_in_outer_join();
       return bind_with_subqueries_first(right);
     } else {
-      block.relation = filtered(block.relation, clause.condition, from_.place);
+      block.relation = filtered(block.relation, clause.condition, from_.location);
     }
     merge_common_columns(block.scope, right.scope);
     return block;
@@ -65,20 +65,20 @@ class JoinBinder {
   using Common = std::array<std::size_t, 2>;
 
   JoinClause all_pairs_with(RelationPtr right) const {
-    JoinClause clause = cross_join_of(binder_, left_.relation, std::move(right), from_.place);
+    JoinClause clause = cross_join_of(binder_, left_.relation, std::move(right), from_.location);
     for (const std::uint32_t side : {kLeftSide, kRightSide})
       clause.time_to_live[side] = binder_.state_ttl_of(hinted_name_of(from_.inputs[side]));
     return clause;
   }
 
   Block block_of(RelationPtr relation, const Scope& right) const {
-    Scope scope = Scope::joined(left_.scope, right, left_.relation->width(), relation->columns(), from_.place);
+    Scope scope = Scope::joined(left_.scope, right, left_.relation->width(), relation->columns(), from_.location);
     return {std::move(relation), std::move(scope), outer_};
   }
 
   void refuse_subquery_in_outer_join() const {
     if (type_of_join(from_.join) != JoinType::Inner)
-      throw SqlError(from_.on->place,
+      throw SqlError(from_.on->location,
                      "Weir does not support subqueries in the ON clause of a LEFT JOIN with LATERAL or FOR SYSTEM_TIME AS OF");
   }
 
@@ -104,7 +104,7 @@ class JoinBinder {
     for (const syntax::Expr* subquery : subqueries) {
       if (const auto value = bind_within(left_, *subquery)) values.emplace(subquery, *value);
       else if (const auto other = bind_within(right, *subquery)) of_right.emplace(subquery, *other);
-      else throw SqlError(subquery->place, "a subquery in the ON clause of an outer join can refer to the columns of only one side");
+      else throw SqlError(subquery->location, "a subquery in the ON clause of an outer join can refer to the columns of only one side");
     }
     JoinClause clause = all_pairs_with(right.relation);
     for (const auto& [subquery, value] : of_right) values.emplace(subquery, rows::shift_columns(value, clause.first_column(kRightSide)));
@@ -116,14 +116,14 @@ class JoinBinder {
   }
 
   void require_inner_or_left(const std::string& what) const {
-    if (rows::preserves(type_of_join(from_.join), kRightSide)) throw SqlError(from_.place, what + " needs an inner or a left join");
+    if (rows::preserves(type_of_join(from_.join), kRightSide)) throw SqlError(from_.location, what + " needs an inner or a left join");
   }
 
   std::vector<Common> common_columns(const Scope& right) const {
     std::vector<syntax::Name> names = from_.using_columns;
     for (const NamedColumn* column : from_.natural ? left_.scope.star({}) : std::vector<const NamedColumn*>()) {
       const auto is_namesake = [&](const NamedColumn& other) { return !other.needs_table && other.name == column->name; };
-      if (std::ranges::any_of(right.columns, is_namesake)) names.push_back({column->name, from_.place});
+      if (std::ranges::any_of(right.columns, is_namesake)) names.push_back({column->name, from_.location});
     }
     std::vector<Common> common;
     for (const syntax::Name& name : names) {
@@ -133,7 +133,7 @@ class JoinBinder {
         return static_cast<std::size_t>(found->column - scope.columns.data());
       };
       const Common column{number_in(left_.scope), left_.scope.columns.size() + number_in(right)};
-      if (std::ranges::count(common, column) > 0) throw SqlError(name.place, "USING names '" + name.text + "' twice");
+      if (std::ranges::count(common, column) > 0) throw SqlError(name.location, "USING names '" + name.text + "' twice");
       common.push_back(column);
     }
     return common;
@@ -143,7 +143,7 @@ class JoinBinder {
     if (from_.on) return binder_.bind_condition(*from_.on, block, "ON");
     Expressions equalities;
     for (const auto& [a, b] : common_columns(right))
-      equalities.push_back(bind_call("=", {block.scope.columns[a].value, block.scope.columns[b].value}, from_.place, binder_.context()));
+      equalities.push_back(bind_call("=", {block.scope.columns[a].value, block.scope.columns[b].value}, from_.location, binder_.context()));
     return rows::all_of(std::move(equalities));
   }
 
@@ -153,7 +153,7 @@ class JoinBinder {
     for (const auto& [a, b] : common_columns(right)) {
       NamedColumn& of_left = scope.columns[a];
       NamedColumn& of_right = scope.columns[b];
-      Expression value = bind_call("COALESCE", {of_left.value, of_right.value}, from_.place, binder_.context());
+      Expression value = bind_call("COALESCE", {of_left.value, of_right.value}, from_.location, binder_.context());
       if (from_.join != syntax::JoinKind::Full)
         value = rows::cast_to(from_.join == syntax::JoinKind::Right ? of_right.value : of_left.value, value.type(), binder_.session());
       merged.push_back({{}, of_left.name, std::move(value)});
@@ -167,12 +167,13 @@ class JoinBinder {
     Block stream = left_;
     const Expression time = binder_.bind(*right_from_.as_of, stream, "FOR SYSTEM_TIME AS OF");
     const bool has_subquery = stream.relation != left_.relation;
-    const TimeKind kind =
-        has_subquery ? TimeKind::None : present_or_former_time(time, left_.relation, right_from_.as_of->place, *binder_.context().notices);
+    const TimeKind kind = has_subquery
+                              ? TimeKind::None
+                              : present_or_former_time(time, left_.relation, right_from_.as_of->location, *binder_.context().notices);
     if (kind == TimeKind::Processing) return bind_lookup(clause);
     if (kind == TimeKind::None) {
       throw SqlError(
-          right_from_.as_of->place,
+          right_from_.as_of->location,
           "FOR SYSTEM_TIME AS OF needs a time attribute of the left side: a column that has a WATERMARK, or one that is PROCTIME()");
     }
     bind_versions(clause, time);
@@ -182,7 +183,7 @@ class JoinBinder {
     const Scan* scan = scan_of_table(clause.side(kRightSide));
     const rows::ReadFacts* reading = scan == nullptr ? nullptr : &scan->table().reading;
     if (reading == nullptr || (!reading->has_lookup && (!reading->bounded || reading->changes != rows::RowChanges::Appends))) {
-      throw SqlError(right_from_.place,
+      throw SqlError(right_from_.location,
                      "a lookup join needs a table whose connector supports lookups, or a bounded append-only table, and '" +
                          syntax::text_of(right_from_.path) + "' is neither; join it as of an event time, or without FOR SYSTEM_TIME");
     }
@@ -196,26 +197,28 @@ class JoinBinder {
     const std::string name = "'" + syntax::text_of(right_from_.path) + "'";
     const auto version_time = std::ranges::find(table->columns(), TimeKind::Event, &Attribute::time);
     if (version_time == table->columns().end())
-      throw SqlError(right_from_.place, name + " is not a versioned table, since it has no event time: give it a WATERMARK");
-    if (table->facts().unique_keys.empty()) {
-      throw SqlError(right_from_.place, name +
-                                            " is not a versioned table, since it has no primary key: declare one, or deduplicate it in a "
-                                            "view with ROW_NUMBER() OVER (PARTITION BY key ORDER BY time DESC) = 1");
+      throw SqlError(right_from_.location, name + " is not a versioned table, since it has no event time: give it a WATERMARK");
+    if (table->properties().unique_keys.empty()) {
+      throw SqlError(right_from_.location,
+                     name +
+                         " is not a versioned table, since it has no primary key: declare one, or deduplicate it in a "
+                         "view with ROW_NUMBER() OVER (PARTITION BY key ORDER BY time DESC) = 1");
     }
     if (version_time->type.id != time.type().id) {
-      throw SqlError(right_from_.as_of->place, "this time is a " + rows::to_text(time.type().or_null()) + " and that of " + name + " a " +
-                                                   rows::to_text(version_time->type.or_null()) + "; a temporal join needs the same type");
+      throw SqlError(right_from_.as_of->location, "this time is a " + rows::to_text(time.type().or_null()) + " and that of " + name +
+                                                      " a " + rows::to_text(version_time->type.or_null()) +
+                                                      "; a temporal join needs the same type");
     }
     clause.reading = JoinClause::Reading::Versions;
     clause.times = {time.index(), static_cast<std::uint32_t>(version_time - table->columns().begin())};
-    clause.version_key = table->facts().unique_keys.front();
+    clause.version_key = table->properties().unique_keys.front();
     if (RelationPtr upserts = table->as_upserts(clause.version_key)) table = std::move(upserts);
   }
 
   Block bind_lateral() {
     require_inner_or_left("LATERAL");
     if (from_.natural || !from_.using_columns.empty())
-      throw SqlError(from_.place, "Weir does not support USING or NATURAL with LATERAL; write ON");
+      throw SqlError(from_.location, "Weir does not support USING or NATURAL with LATERAL; write ON");
     const Subquery subquery = binder_.bind_subquery(*right_from_.query, left_);
     JoinClause clause = all_pairs_with(subquery.relation);
     clause.condition = subquery.condition;
@@ -231,7 +234,7 @@ class JoinBinder {
     const Expression on = from_.on ? binder_.bind_condition(*from_.on, block, "ON") : rows::boolean_of(true);
     if (block.relation != all_pairs) refuse_subquery_in_outer_join();
     if (from_.join != syntax::JoinKind::Left) {
-      block.relation = filtered(block.relation, on, from_.place);
+      block.relation = filtered(block.relation, on, from_.location);
       return block;
     }
     if (has_one_row) {
@@ -246,7 +249,7 @@ class JoinBinder {
 
   /// `values` must already refer to the columns of the joined relation.
   Block lateral_block(RelationPtr relation, const Expressions& values, const std::vector<std::string>& names) const {
-    Scope scope = Scope::joined(left_.scope, QueryBinder::scope_of(right_from_, values, names), 0, relation->columns(), from_.place);
+    Scope scope = Scope::joined(left_.scope, QueryBinder::scope_of(right_from_, values, names), 0, relation->columns(), from_.location);
     return {std::move(relation), std::move(scope), outer_};
   }
 

@@ -18,7 +18,7 @@ namespace {
 /// One input of the join operator, after projection.
 struct BuiltSide {
   RowStream stream;
-  ColumnList places;  // for each column of the side's relation, its index in `stream`
+  ColumnList mapping;  // for each column of the side's relation, its index in `stream`
   rows::KeyColumns key;
 };
 
@@ -31,7 +31,7 @@ ColumnList read_by_join(const JoinToBuild& join, std::uint32_t side) {
     if (column - join.clause.first_column(side) < join.clause.side(side).width())
       columns.push_back(column - join.clause.first_column(side));
   }
-  const bool has_time = join.plan.way != JoinPlan::Way::Regular && join.plan.way != JoinPlan::Way::Lookup;
+  const bool has_time = join.plan.strategy != JoinPlan::Strategy::Regular && join.plan.strategy != JoinPlan::Strategy::Lookup;
   if (has_time) columns.push_back(join.plan.times[side]);
   if (const auto& until = join.plan.retention[side].until) columns.push_back(until->column);
   return columns;
@@ -39,9 +39,9 @@ ColumnList read_by_join(const JoinToBuild& join, std::uint32_t side) {
 
 /// Returns the columns by which the stream side of a lookup join is partitioned. Updating rows are partitioned by their first unique key,
 /// so that a retraction and its new row stay in order.
-ColumnList dealing_of_stream(const Relation& stream) {
-  if (stream.facts().appends()) return {};
-  const std::vector<ColumnList>& keys = stream.facts().unique_keys;
+ColumnList partitioning_of_stream(const Relation& stream) {
+  if (stream.properties().append_only()) return {};
+  const std::vector<ColumnList>& keys = stream.properties().unique_keys;
   return keys.empty() ? first_columns(stream.width()) : keys.front();
 }
 
@@ -49,12 +49,12 @@ BuiltSide build_side(GraphBuilder& builder, const JoinToBuild& join, std::uint32
   const Relation& relation = join.clause.side(side);
   ColumnList columns = read_by_join(join, side);
   for (const std::uint32_t column : join.plan.key_columns(side)) columns.push_back(column);
-  if (join.plan.way == JoinPlan::Way::Lookup) {
-    for (const std::uint32_t column : dealing_of_stream(relation)) columns.push_back(column);
+  if (join.plan.strategy == JoinPlan::Strategy::Lookup) {
+    for (const std::uint32_t column : partitioning_of_stream(relation)) columns.push_back(column);
   }
   columns = as_set(std::move(columns));
 
-  BuiltSide built{builder.stream_of(relation), places_among(columns, relation.width()), {}};
+  BuiltSide built{builder.stream_of(relation), inverse_mapping(columns, relation.width()), {}};
   if (const auto filter = extreme_filter_of(join.clause, join.plan, side)) {
     built.stream = builder.add(
         {.name = "extremes", .make = rows::extreme_filter(*filter), .inputs = {forwarded(built.stream)}, .type = built.stream.type});
@@ -67,14 +67,14 @@ BuiltSide build_side(GraphBuilder& builder, const JoinToBuild& join, std::uint32
   }
   for (const JoinKey& key : join.plan.keys) {
     const Expression& value = key.values[side];
-    built.key.key.push_back(value.is_column() ? built.places[value.index()] : static_cast<std::uint32_t>(values.size()));
-    if (!key.is_window_bound) built.key.dealt_by.push_back(built.key.key.back());
+    built.key.key.push_back(value.is_column() ? built.mapping[value.index()] : static_cast<std::uint32_t>(values.size()));
+    if (!key.is_window_bound) built.key.partitioned_by.push_back(built.key.key.back());
     if (value.is_column()) continue;
     values.push_back(value);
     fields.push_back({shortened(relation.text_of(value), 60), value.type()});
   }
-  if (join.plan.way == JoinPlan::Way::Lookup) built.key.dealt_by.clear();
-  else if (built.key.dealt_by.empty()) built.key.dealt_by = built.key.key;
+  if (join.plan.strategy == JoinPlan::Strategy::Lookup) built.key.partitioned_by.clear();
+  else if (built.key.partitioned_by.empty()) built.key.partitioned_by = built.key.key;
   if (values.size() != relation.width() || columns.size() != relation.width()) {
     const auto signs = built.stream.type->has_signs() ? rows::RowType::Signs::Some : rows::RowType::Signs::None;
     built.stream = builder.add_calc(built.stream, rows::boolean_of(true), values, rows::make_row_type(std::move(fields), signs));
@@ -85,70 +85,72 @@ BuiltSide build_side(GraphBuilder& builder, const JoinToBuild& join, std::uint32
 rows::JoinSpec spec_of_join(const JoinToBuild& join, const std::array<BuiltSide, 2>& sides) {
   rows::JoinSpec spec{.type = join.clause.type, .sides = {}, .null_matches = {}, .condition = {}, .results = {}, .output = join.output};
   for (const std::uint32_t side : {kLeftSide, kRightSide}) spec.sides[side] = {sides[side].stream.type, sides[side].key};
-  const bool temporal = join.plan.way == JoinPlan::Way::Temporal;  // in Flink a NULL key finds the version of the key NULL
+  const bool temporal = join.plan.strategy == JoinPlan::Strategy::Temporal;  // in Flink a NULL key finds the version of the key NULL
   for (const JoinKey& key : join.plan.keys) spec.null_matches.push_back(key.null_matches || temporal);
-  ColumnList places = sides[kLeftSide].places;
-  for (const std::uint32_t place : sides[kRightSide].places) places.push_back(place == kNoColumn ? place : place + spec.width(kLeftSide));
-  places.push_back(spec.width(kLeftSide) + spec.width(kRightSide));
-  spec.condition = rows::renumber(rows::all_of(join.plan.rest), places);
-  spec.results = renumbered(join.results, places);
-  if (join.clause.single_partner) spec.single_partner_at = join.clause.place.where();
+  ColumnList mapping = sides[kLeftSide].mapping;
+  for (const std::uint32_t index : sides[kRightSide].mapping) mapping.push_back(index == kNoColumn ? index : index + spec.width(kLeftSide));
+  mapping.push_back(spec.width(kLeftSide) + spec.width(kRightSide));
+  spec.condition = rows::renumber(rows::all_of(join.plan.rest), mapping);
+  spec.results = renumbered(join.results, mapping);
+  if (join.clause.single_match) spec.single_match_at = join.clause.location.where();
 
   for (const std::uint32_t side : {kLeftSide, kRightSide}) {
-    const ColumnList kept = renumbered(spec.kept_columns(side), places_among(sides[side].places, spec.width(side)));
+    const ColumnList kept = renumbered(spec.kept_columns(side), inverse_mapping(sides[side].mapping, spec.width(side)));
     spec.sides[side].state = shortened((side == kLeftSide ? "left (" : "right (") + join.clause.side(side).text_of(kept) + ")", 100);
   }
   return spec;
 }
 
 /// Returns the lists of output columns by which the result is already hash-partitioned.
-std::vector<ColumnList> dealing_of_results(const rows::JoinSpec& spec) {
-  std::vector<ColumnList> dealt;
+std::vector<ColumnList> partitioning_of_results(const rows::JoinSpec& spec) {
+  std::vector<ColumnList> partitioned;
   for (const std::uint32_t side : {kLeftSide, kRightSide}) {
     if (rows::preserves(spec.type, 1 - side)) continue;
-    ColumnList columns = spec.sides[side].key.dealt_by;
+    ColumnList columns = spec.sides[side].key.partitioned_by;
     for (std::uint32_t& column : columns) column += spec.first_column(side);
-    dealt.push_back(std::move(columns));
+    partitioned.push_back(std::move(columns));
   }
-  return surviving_keys(dealt, places_among(spec.results, spec.width(kLeftSide) + spec.width(kRightSide)));
+  return surviving_keys(partitioned, inverse_mapping(spec.results, spec.width(kLeftSide) + spec.width(kRightSide)));
 }
 
 OperatorFactory operator_of_streams(const JoinToBuild& join, const rows::JoinSpec& spec, const std::array<BuiltSide, 2>& sides) {
   const JoinPlan& plan = join.plan;
-  if (plan.way == JoinPlan::Way::Regular) {
+  if (plan.strategy == JoinPlan::Strategy::Regular) {
     std::array<rows::Retention, 2> retention = plan.retention;
     for (const std::uint32_t side : {kLeftSide, kRightSide}) {
-      if (auto& until = retention[side].until) until->column = sides[side].places[until->column];
+      if (auto& until = retention[side].until) until->column = sides[side].mapping[until->column];
     }
     return rows::regular_join({spec, retention, join.clause.batch});
   }
-  const std::array times{sides[kLeftSide].places[plan.times[kLeftSide]], sides[kRightSide].places[plan.times[kRightSide]]};
+  const std::array times{sides[kLeftSide].mapping[plan.times[kLeftSide]], sides[kRightSide].mapping[plan.times[kRightSide]]};
   const Attribute& left_time = join.clause.side(kLeftSide).columns()[plan.times[kLeftSide]];
-  if (plan.way == JoinPlan::Way::Temporal)
+  if (plan.strategy == JoinPlan::Strategy::Temporal)
     return rows::temporal_join({spec, times, join.clause.time_to_live[kRightSide], remembers_versions(join.clause)});
-  if (plan.way == JoinPlan::Way::Window)
+  if (plan.strategy == JoinPlan::Strategy::Window)
     return rows::window_join({spec, times, left_time.window->shape.local ? join.clause.zone : rows::TimeZone()});
   return rows::interval_join({spec, left_time.time == TimeKind::Event ? std::optional(times) : std::nullopt, plan.lower_ms, plan.upper_ms});
 }
 
 void check_join(const JoinClause& clause, const JoinPlan& plan) {
   if (tests_pairs_again(clause, plan) && !clause.condition.is_deterministic()) {
-    throw SqlError(clause.place,
+    throw SqlError(clause.location,
                    "the condition of this join is non-deterministic (it calls RAND, NOW or a similar function) and its input is updating, "
                    "so a retraction might not match the same rows");
   }
-  if (plan.way != JoinPlan::Way::Temporal) return;
+  if (plan.strategy != JoinPlan::Strategy::Temporal) return;
   if (std::ranges::includes(as_set(plan.key_columns(kRightSide)), as_set(clause.version_key))) return;
   Expressions compared;  // a cast that preserves uniqueness is also accepted
   for (const JoinKey& key : plan.keys) compared.push_back(key.values[kRightSide]);
-  if (projected(clause.sides[kRightSide], compared, {}, clause.place)->facts().is_unique(first_columns(compared.size()))) return;
-  throw SqlError(clause.place, "the condition of a temporal join needs an equality for each column of the versioned table's primary key (" +
-                                   clause.side(kRightSide).text_of(clause.version_key) + ")");
+  if (projected(clause.sides[kRightSide], compared, {}, clause.location)->properties().is_unique(first_columns(compared.size()))) return;
+  throw SqlError(clause.location,
+                 "the condition of a temporal join needs an equality for each column of the versioned table's primary key (" +
+                     clause.side(kRightSide).text_of(clause.version_key) + ")");
 }
 
 RowInput stream_of_lookup(const JoinClause& clause, const BuiltSide& left) {
   const Relation& stream = clause.side(kLeftSide);
-  return stream.facts().appends() ? forwarded(left.stream) : dealt_by(left.stream, renumbered(dealing_of_stream(stream), left.places));
+  return stream.properties().append_only() ? forwarded(left.stream)
+                                           : partitioned_by(left.stream, renumbered(partitioning_of_stream(stream), left.mapping));
 }
 
 /// Flattens the Calcs of a lookup table into one filter and projection over its Scan.
@@ -162,7 +164,7 @@ rows::CalcSpec calc_of_table(const Relation& table) {
 }
 
 /// Chooses the lookup key: each stored column that must equal a value of the stream's row, or a constant.
-void plan_questions(const JoinClause& clause, const JoinPlan& plan, ServerLookupSpec& spec, rows::LookupPlan& lookup) {
+void plan_lookup_key(const JoinClause& clause, const JoinPlan& plan, ServerLookupSpec& spec, rows::LookupPlan& lookup) {
   const Scan& scan = *scan_of_table(clause.side(kRightSide));
   const auto ask = [&](const Expression& of_table, const Expression& value) {
     const bool widened = of_table.is_call("CAST") && of_table.type().is_exact() && of_table.argument(0).type().is_exact() &&
@@ -172,7 +174,7 @@ void plan_questions(const JoinClause& clause, const JoinPlan& plan, ServerLookup
     if (path == nullptr || path->size() != 1 || std::ranges::count(lookup.key, path->front()) > 0) return;
     lookup.key.push_back(path->front());
     const rows::DataType& type = scan.table().fields[scan.spec().columns[column.index()]].type;
-    spec.questions.push_back(type.is_text() ? value : rows::cast_to(value, type, {clause.zone}));
+    spec.key_values.push_back(type.is_text() ? value : rows::cast_to(value, type, {clause.zone}));
   };
   for (const JoinKey& key : plan.keys) {
     if (!key.null_matches) ask(rows::substitute(key.values[kRightSide], spec.table.results), key.values[kLeftSide]);
@@ -191,8 +193,8 @@ void leave_texts_to_server(const JoinClause& clause, const rows::LookupPlan& loo
   const auto is_asked = [&](const Expression& of_table, const Expression& value) {
     const rows::FieldPath* path = of_table.is_column() && of_table.type().is_text() ? scan.path_of(of_table.index()) : nullptr;
     if (path == nullptr || path->size() != 1) return false;
-    const auto place = static_cast<std::size_t>(std::ranges::find(lookup.key, path->front()) - lookup.key.begin());
-    return place < lookup.key.size() && rows::identity_of(spec.questions[place]) == rows::identity_of(value);
+    const auto index = static_cast<std::size_t>(std::ranges::find(lookup.key, path->front()) - lookup.key.begin());
+    return index < lookup.key.size() && rows::identity_of(spec.key_values[index]) == rows::identity_of(value);
   };
   const auto is_asked_by_join = [&](const Expression& column, const Expression& value) {
     const std::uint32_t first = clause.first_column(kRightSide);
@@ -218,21 +220,21 @@ RowStream add_server_lookup(GraphBuilder& builder, const JoinToBuild& join) {
   const Relation& stream = clause.side(kLeftSide);
   const Scan& scan = *scan_of_table(clause.side(kRightSide));
   const RowInput in = stream_of_lookup(clause, {builder.stream_of(stream), first_columns(stream.width()), {}});
-  ServerLookupSpec spec{.table = calc_of_table(clause.side(kRightSide)), .stream_dealt_by = in.dealt_by, .retry = clause.retry};
+  ServerLookupSpec spec{.table = calc_of_table(clause.side(kRightSide)), .stream_partitioned_by = in.partitioned_by, .retry = clause.retry};
   spec.join = {clause.type, {{{in.stream.type, {}}, {spec.table.output, {}}}}, {}, clause.condition, join.results, join.output};
   rows::LookupPlan lookup;
-  plan_questions(clause, join.plan, spec, lookup);
+  plan_lookup_key(clause, join.plan, spec, lookup);
   if (lookup.key.empty())
-    throw SqlError(clause.place, "a lookup join needs an equality between a column of its table and a value of the stream");
+    throw SqlError(clause.location, "a lookup join needs an equality between a column of its table and a value of the stream");
   leave_texts_to_server(clause, lookup, spec);
   for (std::uint32_t column = 0; column < scan.width(); ++column) {
-    if (scan.path_of(column) == nullptr) throw SqlError(clause.place, "a lookup join cannot read the computed event time of its table");
+    if (scan.path_of(column) == nullptr) throw SqlError(clause.location, "a lookup join cannot read the computed event time of its table");
     lookup.columns.push_back(*scan.path_of(column));
   }
   try {
     spec.server = scan.table().table.connected.lookup(lookup);
   } catch (const rows::TableError& error) {
-    scan.table().table.fail(error, clause.place);
+    scan.table().table.fail(error, clause.location);
   }
   return builder.add({.name = join.name, .make = server_lookup(std::move(spec)), .inputs = {in}, .type = join.output, .starts_task = true});
 }
@@ -249,7 +251,7 @@ bool asks_server(const JoinClause& lookup) { return scan_of_table(lookup.side(kR
 
 RowStream add_join(GraphBuilder& builder, const JoinToBuild& join) {
   const JoinClause& clause = join.clause;
-  const bool looks_up = join.plan.way == JoinPlan::Way::Lookup;
+  const bool looks_up = join.plan.strategy == JoinPlan::Strategy::Lookup;
   check_join(clause, join.plan);
   if (looks_up && asks_server(clause)) return add_server_lookup(builder, join);
 
@@ -258,12 +260,12 @@ RowStream add_join(GraphBuilder& builder, const JoinToBuild& join) {
   NewOperator made{.name = join.name, .make = {}, .inputs = {}, .type = join.output};
   if (looks_up) {
     made.inputs = {stream_of_lookup(clause, sides[kLeftSide]), broadcast(sides[kRightSide].stream)};
-    made.make = rows::bounded_lookup({spec, made.inputs.front().dealt_by});
+    made.make = rows::bounded_lookup({spec, made.inputs.front().partitioned_by});
     made.starts_task = true;
   } else {
-    for (const BuiltSide& side : sides) made.inputs.push_back(dealt_by(side.stream, side.key.dealt_by));
+    for (const BuiltSide& side : sides) made.inputs.push_back(partitioned_by(side.stream, side.key.partitioned_by));
     made.make = operator_of_streams(join, spec, sides);
-    made.dealt_by = dealing_of_results(spec);
+    made.partitioned_by = partitioning_of_results(spec);
   }
   return builder.add(std::move(made));
 }

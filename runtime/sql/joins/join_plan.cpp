@@ -10,7 +10,7 @@
 namespace weir::sql {
 namespace {
 
-using Way = JoinPlan::Way;
+using Strategy = JoinPlan::Strategy;
 
 /// Strips casts to a wider integer, since integers of every width are packed and hashed identically.
 Expression without_widening(const Expression& value) {
@@ -61,7 +61,7 @@ bool plan_window_join(const JoinClause& clause, JoinPlan& plan) {
   };
   const auto end = key_of(WindowBound::Which::End);
   if (end == plan.keys.end() || key_of(WindowBound::Which::Start) == plan.keys.end()) return false;
-  plan.way = Way::Window;
+  plan.strategy = Strategy::Window;
   plan.times = {end->values[0].index(), end->values[1].index()};
   for (JoinKey& key : plan.keys) key.is_window_bound = window_bound_of(clause, key).has_value();
   return true;
@@ -114,7 +114,7 @@ bool plan_interval_join(const JoinClause& clause, Expressions& conjuncts, JoinPl
     return kind != TimeKind::None && kind == clause.side(kRightSide).columns()[pair.columns[1]].time;
   });
   if (bounded == pairs.end()) return false;
-  plan = {.way = Way::Interval, .times = bounded->columns, .lower_ms = *bounded->lower_ms, .upper_ms = *bounded->upper_ms};
+  plan = {.strategy = Strategy::Interval, .times = bounded->columns, .lower_ms = *bounded->lower_ms, .upper_ms = *bounded->upper_ms};
   std::erase_if(conjuncts, [&](const Expression& conjunct) {
     const std::optional<TimeDistance> distance = time_distance_of(clause, conjunct);
     return distance && distance->columns == plan.times;
@@ -140,8 +140,8 @@ bool may_be_idle(const RelationPtr& relation) {
 /// Derives when a row of `side` can leave the state of a regular join. That is possible if the condition bounds the time of its matches by
 /// one of its own columns, and the other side has no late rows.
 std::optional<rows::Retention::Until> until_of(const JoinClause& clause, std::uint32_t side) {
-  const Facts& other = clause.side(1 - side).facts();
-  if (!other.punctual) return std::nullopt;
+  const Properties& other = clause.side(1 - side).properties();
+  if (!other.never_late) return std::nullopt;
   for (const Expression& conjunct : rows::conjuncts_of(clause.condition)) {
     const std::optional<TimeDistance> distance = time_distance_of(clause, conjunct);
     if (!distance) continue;
@@ -155,7 +155,7 @@ std::optional<rows::Retention::Until> until_of(const JoinClause& clause, std::ui
 }
 
 bool has_unique_key(const JoinClause& clause, const JoinPlan& plan, std::uint32_t side) {
-  return clause.side(side).facts().is_unique(plan.key_columns(side)) || std::ranges::any_of(plan.keys, [&](const JoinKey& key) {
+  return clause.side(side).properties().is_unique(plan.key_columns(side)) || std::ranges::any_of(plan.keys, [&](const JoinKey& key) {
            return !key.null_matches && key.values[side].is_column() && is_unique_but_for_null(clause.side(side), key.values[side].index());
          });
 }
@@ -204,13 +204,14 @@ std::vector<TimeDistance> bounded_distances(const JoinClause& clause) {
 
 bool remembers_versions(const JoinClause& clause) {
   const auto takes_back = [](const RelationPtr& below) {
-    return dynamic_cast<const RankedRows*>(below.get()) != nullptr && !below->facts().appends();
+    return dynamic_cast<const RankedRows*>(below.get()) != nullptr && !below->properties().append_only();
   };
-  return !clause.side(kLeftSide).facts().appends() && std::ranges::any_of(inputs_first({clause.sides[kLeftSide]}), takes_back);
+  return !clause.side(kLeftSide).properties().append_only() && std::ranges::any_of(inputs_first({clause.sides[kLeftSide]}), takes_back);
 }
 
 bool tests_pairs_again(const JoinClause& clause, const JoinPlan& plan) {
-  return !clause.side(kLeftSide).facts().appends() || (plan.way == Way::Regular && !clause.side(kRightSide).facts().appends());
+  return !clause.side(kLeftSide).properties().append_only() ||
+         (plan.strategy == Strategy::Regular && !clause.side(kRightSide).properties().append_only());
 }
 
 JoinPlan plan_join(const JoinClause& clause) {
@@ -218,12 +219,12 @@ JoinPlan plan_join(const JoinClause& clause) {
   JoinPlan plan;
   plan_keys(clause, conjuncts, plan);
   if (clause.reading != JoinClause::Reading::Stream) {
-    plan.way = clause.reading == JoinClause::Reading::Lookup ? Way::Lookup : Way::Temporal;
+    plan.strategy = clause.reading == JoinClause::Reading::Lookup ? Strategy::Lookup : Strategy::Temporal;
     plan.times = clause.times;
     return plan;
   }
-  const bool both_append = clause.side(kLeftSide).facts().appends() && clause.side(kRightSide).facts().appends();
-  if (both_append && !clause.single_partner) {
+  const bool both_append_only = clause.side(kLeftSide).properties().append_only() && clause.side(kRightSide).properties().append_only();
+  if (both_append_only && !clause.single_match) {
     if (plan_window_join(clause, plan)) return plan;
     if (rows::makes_pairs(clause.type) && plan_interval_join(clause, conjuncts, plan)) {
       plan_keys(clause, conjuncts, plan);
@@ -233,7 +234,7 @@ JoinPlan plan_join(const JoinClause& clause) {
   for (const std::uint32_t side : {kLeftSide, kRightSide}) {
     rows::Retention& retention = plan.retention[side];
     if (!clause.batch) retention.time_to_live = clause.time_to_live[side];
-    if (!both_append || (side == kRightSide && !rows::makes_pairs(clause.type))) continue;
+    if (!both_append_only || (side == kRightSide && !rows::makes_pairs(clause.type))) continue;
     if (!clause.time_to_live[side]) retention.until = until_of(clause, side);
     retention.other_key_is_unique = has_unique_key(clause, plan, 1 - side);
   }

@@ -28,11 +28,11 @@ struct JoinClause {
   std::array<RelationPtr, 2> sides;
   JoinType type = JoinType::Inner;
   Expression condition;
-  Place place = {};
+  Location location = {};
   rows::TimeZone zone = {};
   std::array<std::optional<Duration>, 2> time_to_live = {};
-  bool single_partner = false;  // for a scalar subquery that is not known to be unique: a second match fails the job
-  bool batch = false;           // only final rows are emitted, and no row expires
+  bool single_match = false;  // for a scalar subquery that is not known to be unique: a second match fails the job
+  bool batch = false;         // only final rows are emitted, and no row expires
 
   Reading reading = Reading::Stream;
   std::array<std::uint32_t, 2> times = {};  // for Versions: the time column of each side
@@ -59,9 +59,9 @@ struct JoinKey {
 };
 
 struct JoinPlan {
-  enum class Way : std::uint8_t { Regular, Interval, Window, Temporal, Lookup };
+  enum class Strategy : std::uint8_t { Regular, Interval, Window, Temporal, Lookup };
 
-  Way way = Way::Regular;
+  Strategy strategy = Strategy::Regular;
   std::vector<JoinKey> keys = {};
   Expressions rest = {};  // the residual conjuncts, which are neither keys nor time bounds
 
@@ -91,6 +91,6 @@ bool remembers_versions(const JoinClause& clause);
 bool tests_pairs_again(const JoinClause& clause, const JoinPlan& plan);
 
 /// Derives the properties of the join's full output: the columns of both sides, of the left side only, or of the left side and the mark.
-Facts join_facts(const JoinClause& clause, const JoinPlan& plan);
+Properties join_properties(const JoinClause& clause, const JoinPlan& plan);
 
 }  // namespace weir::sql

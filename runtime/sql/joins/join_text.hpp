@@ -14,7 +14,7 @@ Description describe_join(const JoinClause& clause, const JoinPlan& plan);
 std::string name_of_join(const JoinClause& clause, const JoinPlan& plan);
 
 /// Returns a text such as "until 2 min after it arrived", or an empty one if there is no TTL.
-std::string text_of_life(const std::optional<Duration>& time_to_live);
+std::string text_of_ttl(const std::optional<Duration>& time_to_live);
 /// Formats one key as it appears in name_of_join().
 std::string text_of_join_key(const JoinClause& clause, const JoinKey& key);
 

@@ -19,16 +19,16 @@ class ServerLookup final : public ContextOperator {
   explicit ServerLookup(ServerLookupSpec spec)
       : spec_(std::move(spec)),
         kept_(spec_.join.kept_columns(rows::kRightSide)),
-        questions_(spec_.questions),
+        key_values_(spec_.key_values),
         table_(spec_.table.condition, spec_.table.results),
         output_(spec_.join) {}
 
   void open(OperatorContext& context) override {
     ContextOperator::open(context);
-    questions_.open(context);
+    key_values_.open(context);
     table_.open(context);
     output_.open(context);
-    waiting_.open(context.state(), spec_.join.sides[rows::kLeftSide].type, spec_.stream_dealt_by);
+    waiting_.open(context.state(), spec_.join.sides[rows::kLeftSide].type, spec_.stream_partitioned_by);
     ask_again_soon();
   }
   bool opens_ahead() const override { return true; }
@@ -37,12 +37,12 @@ class ServerLookup final : public ContextOperator {
     ask_again_soon();
   }
 
-  bool accepts(std::uint32_t) const override { return waiting_.batches().size() < kMostQuestions; }
-  double capacity_in_use() const override { return std::min(1.0, static_cast<double>(waiting_.batches().size()) / kMostQuestions); }
+  bool accepts(std::uint32_t) const override { return waiting_.batches().size() < kMostRequests; }
+  double capacity_in_use() const override { return std::min(1.0, static_cast<double>(waiting_.batches().size()) / kMostRequests); }
   void show_figures() override {
     if (context().metrics() == nullptr) return;
     const bool waits = !unanswered_.empty() && !context().output_full();  // under backpressure a pending response is not the server's delay
-    context().metrics()->show_calls(unanswered_.size(), kMostQuestions, waits ? unanswered_.front()->age_ns() : 0);
+    context().metrics()->show_calls(unanswered_.size(), kMostRequests, waits ? unanswered_.front()->age_ns() : 0);
   }
 
   void process(BatchPtr batch, std::uint32_t) override {
@@ -77,9 +77,9 @@ class ServerLookup final : public ContextOperator {
   void before_snapshot(CheckpointId) override { waiting_.before_snapshot(); }
 
  private:
-  static constexpr std::size_t kMostQuestions = 4;  // requests in flight, so that the server and the task work concurrently
+  static constexpr std::size_t kMostRequests = 4;  // requests in flight, so that the server and the task work concurrently
 
-  struct Question {
+  struct Request {
     rows::Vectors keys;
     std::size_t size = 0;
     std::int64_t retries = 0;                              // remaining
@@ -115,7 +115,7 @@ class ServerLookup final : public ContextOperator {
     }
     while (asked_.size() < batches.size()) {
       const rows::RowBatch& batch = rows::rows_of(*batches[asked_.size()]);
-      ask(asked_.emplace_back(Question{questions_.evaluate(batch.columns, batch.size()), batch.size(), spec_.retry.times}));
+      ask(asked_.emplace_back(Request{key_values_.evaluate(batch.columns, batch.size()), batch.size(), spec_.retry.times}));
     }
     do ask_again();
     while (take_answer());
@@ -127,18 +127,18 @@ class ServerLookup final : public ContextOperator {
     if (idle_ && batches.empty()) context().emit_idle();
   }
 
-  void ask(Question& question) {
-    question.due.reset();
-    question.asked = std::chrono::steady_clock::now();
-    server_->ask(question.keys, question.size);
-    unanswered_.push_back(&question);
+  void ask(Request& request) {
+    request.due.reset();
+    request.asked = std::chrono::steady_clock::now();
+    server_->ask(request.keys, request.size);
+    unanswered_.push_back(&request);
   }
 
   void ask_again() {
-    for (Question& question : asked_) {
-      if (!question.due) continue;
-      if (*question.due <= context().now()) ask(question);
-      else context().wake_at(*question.due);
+    for (Request& request : asked_) {
+      if (!request.due) continue;
+      if (*request.due <= context().now()) ask(request);
+      else context().wake_at(*request.due);
     }
   }
 
@@ -146,11 +146,11 @@ class ServerLookup final : public ContextOperator {
   bool take_answer() {
     std::optional<rows::TableLookup::Answer> answer = unanswered_.empty() ? std::nullopt : server_->answer();
     if (!answer) return false;
-    Question& question = *unanswered_.front();
+    Request& request = *unanswered_.front();
     unanswered_.pop_front();
-    if (context().metrics() != nullptr) context().metrics()->count_call(question.age_ns());
-    if (question.retries-- > 0 && question.is_missed_by(*answer)) question.due = context().now() + spec_.retry.delay;
-    else question.answer = std::move(answer);
+    if (context().metrics() != nullptr) context().metrics()->count_call(request.age_ns());
+    if (request.retries-- > 0 && request.is_missed_by(*answer)) request.due = context().now() + spec_.retry.delay;
+    else request.answer = std::move(answer);
     return true;
   }
 
@@ -162,31 +162,31 @@ class ServerLookup final : public ContextOperator {
     rows::Vectors kept;
     for (const std::uint32_t column : kept_) kept.push_back(found[column]);
     packed_.assign(kept, passed.size());
-    partners_.clear();
+    matches_.clear();
     for (std::uint32_t row = 0, probe = 0; row < passed.size(); ++row) {
       while (answer.ends[probe] <= passed[row]) ++probe;
-      partners_.push_back({.row = packed_[row], .probe = probe});
+      matches_.push_back({.row = packed_[row], .probe = probe});
     }
     output_.begin(rows::kLeftSide, batch.columns, batch.size());
-    output_.test(partners_);
-    std::span<const rows::Partner> rest = partners_;
-    for (std::uint32_t row = 0; row < batch.size(); ++row) output_.add_final(row, batch.sign(row), rows::take_partners(rest, row));
+    output_.test(matches_);
+    std::span<const rows::JoinMatch> rest = matches_;
+    for (std::uint32_t row = 0; row < batch.size(); ++row) output_.add_final(row, batch.sign(row), rows::take_matches(rest, row));
     output_.flush();
   }
 
   ServerLookupSpec spec_;
   rows::ColumnList kept_;  // the columns of the right side that the join reads
-  rows::Evaluator questions_;
+  rows::Evaluator key_values_;
   rows::Evaluator table_;
   rows::JoinOutput output_;
   rows::WaitingRows waiting_;
   std::unique_ptr<rows::TableLookup> server_;
-  std::deque<Question> asked_;        // one for each waiting batch that has been sent, in input order
-  std::deque<Question*> unanswered_;  // the requests in flight, in the order in which they were sent
+  std::deque<Request> asked_;        // one for each waiting batch that has been sent, in input order
+  std::deque<Request*> unanswered_;  // the requests in flight, in the order in which they were sent
   bool idle_ = false;
 
   rows::PackedRows packed_;
-  rows::Partners partners_;
+  rows::JoinMatches matches_;
 };
 
 }  // namespace

@@ -13,12 +13,12 @@
 namespace weir::sql {
 
 struct ServerLookupSpec {
-  rows::JoinSpec join = {};          // Inner or Left, without keys
-  rows::Expressions questions = {};  // over the stream's columns: one value for each column of the lookup key
+  rows::JoinSpec join = {};           // Inner or Left, without keys
+  rows::Expressions key_values = {};  // over the stream's columns: one value for each column of the lookup key
   rows::LookupFactory server = {};
-  rows::CalcSpec table;                   // filters and projects the rows of a response into those of the right side
-  rows::ColumnList stream_dealt_by = {};  // empty unless the stream is hash-partitioned
-  LookupRetry retry = {};                 // a whole batch is retried while any of its rows has no match
+  rows::CalcSpec table;                         // filters and projects the rows of a response into those of the right side
+  rows::ColumnList stream_partitioned_by = {};  // empty unless the stream is hash-partitioned
+  LookupRetry retry = {};                       // a whole batch is retried while any of its rows has no match
 };
 
 OperatorFactory server_lookup(ServerLookupSpec spec);

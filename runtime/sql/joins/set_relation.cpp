@@ -12,17 +12,18 @@ namespace {
 
 using rows::SetOperation;
 
-Facts set_facts(const Relations& inputs, SetOperation operation, const Place& place) {
-  const Facts& left = inputs[0]->facts();
-  const Facts& right = inputs[1]->facts();
-  Facts facts{
-      .columns = {}, .why_changes = left.appends() ? right.why_changes : left.why_changes, .bounded = left.bounded && right.bounded};
-  for (const Attribute& column : left.columns) facts.columns.push_back(column.without_time());
+Properties set_properties(const Relations& inputs, SetOperation operation, const Location& location) {
+  const Properties& left = inputs[0]->properties();
+  const Properties& right = inputs[1]->properties();
+  Properties properties{
+      .columns = {}, .update_cause = left.append_only() ? right.update_cause : left.update_cause, .bounded = left.bounded && right.bounded};
+  for (const Attribute& column : left.columns) properties.columns.push_back(column.without_time());
   const bool subtracts = operation == SetOperation::Except || operation == SetOperation::ExceptAll;
-  if (subtracts || !left.appends() || !right.appends()) facts.changes = Changes::Retracts;
-  if (subtracts && facts.why_changes.empty()) facts.why_changes = "EXCEPT, " + place.where();
-  if (operation == SetOperation::Except || operation == SetOperation::Intersect) facts.unique_keys = {first_columns(left.columns.size())};
-  return facts;
+  if (subtracts || !left.append_only() || !right.append_only()) properties.changes = Changes::Retracts;
+  if (subtracts && properties.update_cause.empty()) properties.update_cause = "EXCEPT, " + location.where();
+  if (operation == SetOperation::Except || operation == SetOperation::Intersect)
+    properties.unique_keys = {first_columns(left.columns.size())};
+  return properties;
 }
 
 class SetRelation final : public Relation {
@@ -33,15 +34,15 @@ class SetRelation final : public Relation {
     bool batch;
   };
 
-  SetRelation(const Relations& inputs, const Spec& spec, const Place& place)
-      : Relation(inputs, set_facts(inputs, spec.operation, place), place), spec_(spec) {}
+  SetRelation(const Relations& inputs, const Spec& spec, const Location& location)
+      : Relation(inputs, set_properties(inputs, spec.operation, location), location), spec_(spec) {}
 
-  std::string identity() const override { return verb() + " " + text_of_life(spec_.time_to_live) + (spec_.batch ? " batch" : ""); }
+  std::string identity() const override { return verb() + " " + text_of_ttl(spec_.time_to_live) + (spec_.batch ? " batch" : ""); }
   std::vector<ColumnList> needs(const ColumnList&) const override { return {first_columns(width()), first_columns(width())}; }
 
   Rebuilt rebuilt(const ColumnList&, const std::vector<Rebuilt>& inputs) const override {
-    const Relations relations{with_columns(inputs[0].relation, inputs[0].places), with_columns(inputs[1].relation, inputs[1].places)};
-    return {std::make_shared<SetRelation>(relations, spec_, place()), first_columns(width())};
+    const Relations relations{with_columns(inputs[0].relation, inputs[0].mapping), with_columns(inputs[1].relation, inputs[1].mapping)};
+    return {std::make_shared<SetRelation>(relations, spec_, location()), first_columns(width())};
   }
 
   std::vector<InputFilter> filters_below(const Expression& conjunct) const override {
@@ -51,7 +52,7 @@ class SetRelation final : public Relation {
   }
 
   Description describe() const override {
-    Description description{verb(), {{"each distinct row", text_of_life(spec_.time_to_live)}}};
+    Description description{verb(), {{"each distinct row", text_of_ttl(spec_.time_to_live)}}};
     description.expires_after(spec_.time_to_live);
     return description;
   }
@@ -61,9 +62,9 @@ class SetRelation final : public Relation {
     const rows::RowTypePtr type = row_type();
     return builder.add({.name = builder.state_name(verb() + " of " + text_of(all)),
                         .make = rows::set_operation({spec_.operation, {all, all}, type, spec_.time_to_live, spec_.batch}),
-                        .inputs = {dealt_by(builder.stream_of(input(0)), all), dealt_by(builder.stream_of(input(1)), all)},
+                        .inputs = {partitioned_by(builder.stream_of(input(0)), all), partitioned_by(builder.stream_of(input(1)), all)},
                         .type = type,
-                        .dealt_by = {all}});
+                        .partitioned_by = {all}});
   }
 
  private:
@@ -84,7 +85,7 @@ RelationPtr bind_except_or_intersect(QueryBinder& binder, const syntax::Query& q
   const SetRelation::Spec spec{query.all ? all : distinct, batch ? std::nullopt : binder.settings().state_ttl, batch};
   RelationPtr result = inputs.front();
   for (std::size_t i = 1; i < inputs.size(); ++i)
-    result = std::make_shared<SetRelation>(Relations{result, std::move(inputs[i])}, spec, query.place);
+    result = std::make_shared<SetRelation>(Relations{result, std::move(inputs[i])}, spec, query.location);
   return result;
 }
 

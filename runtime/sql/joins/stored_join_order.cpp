@@ -25,15 +25,15 @@ std::size_t position_in_name(const std::string& name, const std::string& text) {
 /// lacks are appended in every permutation.
 template <class Item, class TextOf>
 std::vector<std::vector<Item>> orders_in_name(const std::string& name, const std::vector<Item>& items, const TextOf& text_of) {
-  std::vector<std::pair<std::size_t, std::size_t>> places;  // the position in the name, and the index of the item
-  places.reserve(items.size());
-  for (const Item& item : items) places.emplace_back(position_in_name(name, text_of(item)), places.size());
-  std::ranges::sort(places);
-  const auto lacking = std::ranges::find_if(places, [](const auto& place) { return place.first == std::string::npos; });
+  std::vector<std::pair<std::size_t, std::size_t>> positions;  // the position in the name, and the index of the item
+  positions.reserve(items.size());
+  for (const Item& item : items) positions.emplace_back(position_in_name(name, text_of(item)), positions.size());
+  std::ranges::sort(positions);
+  const auto lacking = std::ranges::find_if(positions, [](const auto& entry) { return entry.first == std::string::npos; });
   std::vector<std::vector<Item>> orders;
-  for (bool has_next = true; has_next && orders.size() < kMostJoinOrders; has_next = std::next_permutation(lacking, places.end())) {
+  for (bool has_next = true; has_next && orders.size() < kMostJoinOrders; has_next = std::next_permutation(lacking, positions.end())) {
     orders.emplace_back();
-    for (const auto& [position, index] : places) orders.back().push_back(items[index]);
+    for (const auto& [position, index] : positions) orders.back().push_back(items[index]);
   }
   return orders;
 }

@@ -14,31 +14,31 @@ namespace {
 
 class SubqueryBinder {
  public:
-  SubqueryBinder(QueryBinder& binder, const syntax::Expr& words, Block& block)
+  SubqueryBinder(QueryBinder& binder, const syntax::Expr& syntax_node, Block& block)
       : binder_(binder),
-        words_(words),
+        node_(syntax_node),
         block_(block),
         operands_(bind_operands()),
-        subquery_(binder.bind_subquery(*words.query, block)),
+        subquery_(binder.bind_subquery(*syntax_node.query, block)),
         first_inner_(static_cast<std::uint32_t>(block.relation->width())) {
-    if (words.kind == syntax::Expr::Kind::Exists) return;
-    const std::size_t wanted = words.kind == syntax::Expr::Kind::Subquery ? 1 : operands_.size();
+    if (syntax_node.kind == syntax::Expr::Kind::Exists) return;
+    const std::size_t wanted = syntax_node.kind == syntax::Expr::Kind::Subquery ? 1 : operands_.size();
     if (subquery_.values.size() == wanted) return;
     if (wanted > 1 && subquery_.values.size() == 1 && subquery_.values.front().type().id == rows::TypeId::Row) {
-      operands_ = {bind_call("ROW", operands_, words.place, binder.context())};
+      operands_ = {bind_call("ROW", operands_, syntax_node.location, binder.context())};
       return;
     }
-    throw SqlError(words.place, "this subquery must have " + (wanted == 1 ? "one column" : std::to_string(wanted) + " columns") +
-                                    ", and has " + std::to_string(subquery_.values.size()));
+    throw SqlError(syntax_node.location, "this subquery must have " + (wanted == 1 ? "one column" : std::to_string(wanted) + " columns") +
+                                             ", and has " + std::to_string(subquery_.values.size()));
   }
 
   Expression value() {
-    if (words_.kind == syntax::Expr::Kind::Subquery) return scalar();
+    if (node_.kind == syntax::Expr::Kind::Subquery) return scalar();
     if (always_exists()) return rows::boolean_of(true);
     Expression found = mark(matching());
-    const Test doubt = doubting();
-    if (doubt.condition.is_false()) return found;
-    return rows::any_of({found, rows::all_of({mark(doubt), rows::null_of(found.type())})});
+    const Test nulls_test = null_test();
+    if (nulls_test.condition.is_false()) return found;
+    return rows::any_of({found, rows::all_of({mark(nulls_test), rows::null_of(found.type())})});
   }
 
   void keep_where_true() {
@@ -47,11 +47,11 @@ class SubqueryBinder {
 
   void keep_where_false() {
     if (always_exists()) {
-      block_.relation = filtered(block_.relation, rows::boolean_of(false), words_.place);
+      block_.relation = filtered(block_.relation, rows::boolean_of(false), node_.location);
       return;
     }
     join(JoinType::Anti, matching());
-    if (const Test doubt = doubting(); !doubt.condition.is_false()) join(JoinType::Anti, doubt);
+    if (const Test nulls_test = null_test(); !nulls_test.condition.is_false()) join(JoinType::Anti, nulls_test);
   }
 
  private:
@@ -62,8 +62,8 @@ class SubqueryBinder {
   };
 
   Expressions bind_operands() {
-    if (words_.arguments.empty()) return {};
-    const syntax::Expr& operand = words_.arguments.front();
+    if (node_.arguments.empty()) return {};
+    const syntax::Expr& operand = node_.arguments.front();
     Expressions operands;
     for (const syntax::Expr& part : operand.is_call("ROW") ? std::span(operand.arguments) : std::span(&operand, 1))
       operands.push_back(binder_.bind(part, block_, "the operand of a subquery"));
@@ -72,16 +72,16 @@ class SubqueryBinder {
 
   /// As in Flink, an aggregate of empty input produces a row for EXISTS and for a correlated scalar subquery, but not for IN or for an
   /// uncorrelated scalar subquery.
-  bool always_exists() const { return words_.kind == syntax::Expr::Kind::Exists && !subquery_.values_of_no_rows.empty(); }
-  std::string comparison() const { return words_.kind == syntax::Expr::Kind::SomeQuery ? words_.text : "="; }
+  bool always_exists() const { return node_.kind == syntax::Expr::Kind::Exists && !subquery_.values_of_no_rows.empty(); }
+  std::string comparison() const { return node_.kind == syntax::Expr::Kind::SomeQuery ? node_.text : "="; }
   bool is_inner(const Expression& value) const { return value.has_columns() && rows::columns_of(value).front() >= first_inner_; }
 
   Expression compared_with(const Expressions& values) const {
     Expressions comparisons;
     for (std::size_t i = 0; i < operands_.size(); ++i)
-      comparisons.push_back(bind_call(comparison(), {operands_[i], values[i]}, words_.place, binder_.context()));
+      comparisons.push_back(bind_call(comparison(), {operands_[i], values[i]}, node_.location, binder_.context()));
     if (operands_.size() > 1 && comparison() != "=")
-      throw SqlError(words_.place, "Weir supports SOME and ALL over several columns only with = and <>");
+      throw SqlError(node_.location, "Weir supports SOME and ALL over several columns only with = and <>");
     return rows::all_of(std::move(comparisons));
   }
 
@@ -93,13 +93,13 @@ class SubqueryBinder {
       return {subquery_.relation, rows::all_of({subquery_.condition, compared})};
     // Comparing with the minimum or the maximum is equivalent, and avoids comparing every pair.
     const auto kind = comparison().starts_with('>') ? rows::AggregateKind::Min : rows::AggregateKind::Max;
-    const BoundAggregate extreme = aggregate_of(kind, {rows::shift_columns(value, -std::int64_t{first_inner_})}, words_.place);
-    const RelationPtr relation = grouped(binder_, subquery_.relation, {{}, {extreme}, words_.place});
+    const BoundAggregate extreme = aggregate_of(kind, {rows::shift_columns(value, -std::int64_t{first_inner_})}, node_.location);
+    const RelationPtr relation = grouped(binder_, subquery_.relation, {{}, {extreme}, node_.location});
     return {relation, compared_with({rows::shift_columns(relation->column(0), first_inner_)})};
   }
 
   /// Returns the test for rows that make the comparison NULL.
-  Test doubting() const {
+  Test null_test() const {
     const Expression compared = compared_with(subquery_.values);
     if (!compared.type().nullable) return {subquery_.relation, rows::boolean_of(false)};
     const Expression& value = subquery_.values.front();
@@ -109,13 +109,13 @@ class SubqueryBinder {
     if (!value.type().nullable) return {subquery_.relation, rows::all_of({subquery_.condition, operand_is_null})};
     // IS NULL becomes a column of its own, so that the join stores at most two distinct rows per key instead of every value.
     const Extended nulls =
-        extended(subquery_.relation, {rows::is_null(rows::shift_columns(value, -std::int64_t{first_inner_}))}, words_.place);
+        extended(subquery_.relation, {rows::is_null(rows::shift_columns(value, -std::int64_t{first_inner_}))}, node_.location);
     const Expression value_is_null = rows::shift_columns(nulls.relation->column(nulls.columns.front()), first_inner_);
     return {nulls.relation, rows::all_of({subquery_.condition, rows::any_of({operand_is_null, value_is_null})})};
   }
 
   void join(JoinType type, const Test& test) {
-    JoinClause clause = cross_join_of(binder_, block_.relation, test.relation, words_.place);
+    JoinClause clause = cross_join_of(binder_, block_.relation, test.relation, node_.location);
     clause.type = type;
     const std::uint32_t added = clause.first_column(kRightSide) - first_inner_;
     clause.condition = rows::rewrite(test.condition, [&](const Expression& part) -> std::optional<Expression> {
@@ -131,12 +131,12 @@ class SubqueryBinder {
   }
 
   Expression scalar() {
-    JoinClause clause = cross_join_of(binder_, block_.relation, subquery_.relation, words_.place);
+    JoinClause clause = cross_join_of(binder_, block_.relation, subquery_.relation, node_.location);
     clause.type = JoinType::Left;
     clause.condition = subquery_.condition;
     const bool is_single =
-        !subquery_.values_of_no_rows.empty() || subquery_.relation->facts().is_unique(plan_join(clause).key_columns(kRightSide));
-    clause.single_partner = !is_single;
+        !subquery_.values_of_no_rows.empty() || subquery_.relation->properties().is_unique(plan_join(clause).key_columns(kRightSide));
+    clause.single_match = !is_single;
     const bool has_row_for_no_rows = !clause.condition.is_true() || binder_.settings().batch;
     const Expressions values =
         values_of_left_join(clause, subquery_.values, has_row_for_no_rows ? subquery_.values_of_no_rows : Expressions());
@@ -145,7 +145,7 @@ class SubqueryBinder {
   }
 
   QueryBinder& binder_;
-  const syntax::Expr& words_;
+  const syntax::Expr& node_;
   Block& block_;
   Expressions operands_;  // the left operands of IN and SOME
   Subquery subquery_;
@@ -159,10 +159,10 @@ Expression bind_subquery_value(QueryBinder& binder, const syntax::Expr& subquery
 }
 
 void filter_by_subquery(QueryBinder& binder, const syntax::Expr& conjunct, Block& block) {
-  const syntax::Expr* words = &conjunct;
+  const syntax::Expr* syntax_node = &conjunct;
   bool negated = false;
-  for (; words->is_call("NOT"); words = &words->arguments.front()) negated = !negated;
-  SubqueryBinder subquery(binder, *words, block);
+  for (; syntax_node->is_call("NOT"); syntax_node = &syntax_node->arguments.front()) negated = !negated;
+  SubqueryBinder subquery(binder, *syntax_node, block);
   if (negated) subquery.keep_where_false();
   else subquery.keep_where_true();
 }

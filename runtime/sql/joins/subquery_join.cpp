@@ -6,13 +6,13 @@
 
 namespace weir::sql {
 
-JoinClause cross_join_of(const QueryBinder& binder, RelationPtr left, RelationPtr right, const Place& place) {
-  const std::optional<Duration> life = binder.settings().state_ttl;
+JoinClause cross_join_of(const QueryBinder& binder, RelationPtr left, RelationPtr right, const Location& location) {
+  const std::optional<Duration> ttl = binder.settings().state_ttl;
   return {.sides = {std::move(left), std::move(right)},
           .condition = rows::boolean_of(true),
-          .place = place,
+          .location = location,
           .zone = binder.session().zone,
-          .time_to_live = {life, life},
+          .time_to_live = {ttl, ttl},
           .batch = binder.settings().batch};
 }
 
@@ -31,7 +31,7 @@ Expressions values_of_left_join(JoinClause& clause, const Expressions& values, c
       continue;
     }
     if (clause.width() == end)
-      clause.sides[kRightSide] = extended(clause.sides[kRightSide], {rows::boolean_of(true)}, clause.place).relation;
+      clause.sides[kRightSide] = extended(clause.sides[kRightSide], {rows::boolean_of(true)}, clause.location).relation;
     const Expression found = Expression::column(end, rows::DataType::of(rows::TypeId::Boolean).or_null(), "found");
     results.push_back(rows::if_else(rows::is_not_null(found), value, missing, {clause.zone}));
   }

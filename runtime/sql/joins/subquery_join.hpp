@@ -7,7 +7,7 @@
 namespace weir::sql {
 
 /// Returns a cross join that has the script's settings.
-JoinClause cross_join_of(const QueryBinder& binder, RelationPtr left, RelationPtr right, const Place& place);
+JoinClause cross_join_of(const QueryBinder& binder, RelationPtr left, RelationPtr right, const Location& location);
 
 /// Rewrites the values of a subquery for a left join with its rows. Returns expressions over the join's columns that give `otherwise` for a
 /// left row without a match, or NULLs if `otherwise` is empty. May append a column to the clause's right side.

@@ -81,8 +81,9 @@ std::optional<rows::ExtremeFilterSpec> filter_by(const JoinClause& clause, std::
 }  // namespace
 
 std::optional<rows::ExtremeFilterSpec> extreme_filter_of(const JoinClause& clause, const JoinPlan& plan, std::uint32_t side) {
-  const bool needs_only_partnered = clause.type == JoinType::Inner || (clause.type == JoinType::Semi && side == kLeftSide);
-  if (!needs_only_partnered || clause.reading != JoinClause::Reading::Stream || !clause.side(side).facts().appends()) return std::nullopt;
+  const bool needs_only_matched = clause.type == JoinType::Inner || (clause.type == JoinType::Semi && side == kLeftSide);
+  if (!needs_only_matched || clause.reading != JoinClause::Reading::Stream || !clause.side(side).properties().append_only())
+    return std::nullopt;
   const std::vector<TimeDistance> distances = bounded_distances(clause);
   for (const TimeDistance& distance : distances) {
     for (const JoinKey& key : plan.keys) {

@@ -21,13 +21,14 @@ ExpressionScope::Resolved MatchScope::resolve(const syntax::Path& path) {
     std::vector<std::string> names;
     names.reserve(shared_.variables.size());
     for (const rows::PatternVariable& one : shared_.variables) names.push_back(one.name);
-    throw SqlError(path.front().place, "the pattern has no variable '" + path.front().text + "'" + did_you_mean(path.front().text, names));
+    throw SqlError(path.front().location,
+                   "the pattern has no variable '" + path.front().text + "'" + did_you_mean(path.front().text, names));
   }
   if (!found) shared_.input.scope.fail_unknown(rest);
   const Expression& column = found->column->value;
   const std::size_t names = found->names + (variable ? 1 : 0);
   if (in_aggregate_) {
-    note_aggregated(variable, syntax::place_of(path));
+    note_aggregated(variable, syntax::location_of(path));
     return {column, names};
   }
   rows::MatchValue value{.type = column.type().or_null(), .variable = variable, .column = add_input(column)};
@@ -41,31 +42,33 @@ ExpressionScope::Resolved MatchScope::resolve(const syntax::Path& path) {
 
 std::optional<Expression> MatchScope::intercept(const syntax::Expr& expression) {
   if (expression.over != nullptr || expression.query != nullptr) {
-    throw SqlError(expression.place, "MATCH_RECOGNIZE cannot contain OVER or a subquery; compute the value in its input");
+    throw SqlError(expression.location, "MATCH_RECOGNIZE cannot contain OVER or a subquery; compute the value in its input");
   }
   if (expression.kind != syntax::Expr::Kind::Call) return std::nullopt;
   const std::string& name = expression.text;
-  if (name == "FINAL" && defined_) throw SqlError(expression.place, "FINAL is not allowed in DEFINE");
+  if (name == "FINAL" && defined_) throw SqlError(expression.location, "FINAL is not allowed in DEFINE");
   if (name == "FINAL" || name == "RUNNING") return bind_expression(expression.arguments.front(), *this, shared_.context);
-  if (name == "NEXT" || name == "MATCH_NUMBER") throw SqlError(expression.place, "Weir does not support " + name + " in MATCH_RECOGNIZE");
+  if (name == "NEXT" || name == "MATCH_NUMBER")
+    throw SqlError(expression.location, "Weir does not support " + name + " in MATCH_RECOGNIZE");
   const bool navigates = name == "FIRST" || name == "LAST" || name == "PREV";
   const bool of_match = name == "CLASSIFIER" || name == "MATCH_ROWTIME" || name == "MATCH_PROCTIME";
   if (!navigates && !of_match && !is_aggregate_function(name)) return std::nullopt;
-  if (in_aggregate_) throw SqlError(expression.place, name + " cannot be nested in an aggregate");
+  if (in_aggregate_) throw SqlError(expression.location, name + " cannot be nested in an aggregate");
   if (navigation_.logical || (navigation_.previous && name != "FIRST" && name != "LAST")) {
-    throw SqlError(expression.place, name + " cannot be nested in " + (navigation_.logical ? "FIRST or LAST" : "PREV"));
+    throw SqlError(expression.location, name + " cannot be nested in " + (navigation_.logical ? "FIRST or LAST" : "PREV"));
   }
   if (navigates) return navigate(expression);
   return of_match ? match_function(expression) : aggregate(expression);
 }
 
 Expression MatchScope::navigate(const syntax::Expr& call) {
-  if (call.arguments.empty() || call.arguments.size() > 2) throw SqlError(call.place, call.text + " takes a value and an optional offset");
+  if (call.arguments.empty() || call.arguments.size() > 2)
+    throw SqlError(call.location, call.text + " takes a value and an optional offset");
   const Navigation outer = navigation_;
   const bool previous = call.text == "PREV";
-  const std::int64_t unsaid = previous ? 1 : 0;
+  const std::int64_t unspecified = previous ? 1 : 0;
   const std::int64_t rows =
-      call.arguments.size() == 2 ? bind_row_count(call.arguments[1], shared_.context, "the offset of " + call.text) : unsaid;
+      call.arguments.size() == 2 ? bind_row_count(call.arguments[1], shared_.context, "the offset of " + call.text) : unspecified;
   if (previous) navigation_.previous = rows;
   else navigation_ = {.logical = true, .from_first = call.text == "FIRST", .offset = rows, .previous = outer.previous};
   Expression value = bind_expression(call.arguments[0], *this, shared_.context);
@@ -73,9 +76,9 @@ Expression MatchScope::navigate(const syntax::Expr& call) {
   return value;
 }
 
-void MatchScope::note_aggregated(std::optional<std::uint32_t> variable, const Place& place) {
+void MatchScope::note_aggregated(std::optional<std::uint32_t> variable, const Location& location) {
   if (!aggregated_.empty() && aggregated_.front() != variable)
-    throw SqlError(place, "an aggregate must be over the rows of one pattern variable");
+    throw SqlError(location, "an aggregate must be over the rows of one pattern variable");
   aggregated_ = {variable};
 }
 
@@ -85,8 +88,8 @@ Expression MatchScope::aggregate(const syntax::Expr& call) {
   for (syntax::Expr& argument : plain.arguments) {
     if (argument.kind != syntax::Expr::Kind::Star || argument.path.empty()) continue;
     const std::optional<std::uint32_t> variable = argument.path.size() == 1 ? variable_called(argument.path.front()) : std::nullopt;
-    if (!variable) throw SqlError(argument.place, "the pattern has no variable '" + syntax::text_of(argument.path) + "'");
-    note_aggregated(variable, argument.place);
+    if (!variable) throw SqlError(argument.location, "the pattern has no variable '" + syntax::text_of(argument.path) + "'");
+    note_aggregated(variable, argument.location);
     argument.path.clear();
   }
   in_aggregate_ = true;
@@ -112,11 +115,12 @@ Expression MatchScope::match_function(const syntax::Expr& call) {
   const std::string name = call.text + "()";
   const bool row_time = call.text == "MATCH_ROWTIME";
   if (call.arguments.size() > (row_time ? 1U : 0U))
-    throw SqlError(call.place, call.text + (row_time ? " takes at most one argument, a time attribute" : " takes no arguments"));
+    throw SqlError(call.location, call.text + (row_time ? " takes at most one argument, a time attribute" : " takes no arguments"));
   if (call.text == "CLASSIFIER")
     return add_value({.kind = Kind::Classifier, .type = rows::DataType::of(rows::TypeId::VarChar).not_null()}, name);
   if (!row_time) return add_value({.kind = Kind::Clock, .type = rows::DataType::of(rows::TypeId::TimestampLtz, 3).not_null()}, name);
-  if (!shared_.event_time) throw SqlError(call.place, "MATCH_ROWTIME needs ORDER BY event time; with processing time use MATCH_PROCTIME");
+  if (!shared_.event_time)
+    throw SqlError(call.location, "MATCH_ROWTIME needs ORDER BY event time; with processing time use MATCH_PROCTIME");
   const rows::TypeId type = call.arguments.empty() ? rows::TypeId::Timestamp : shared_.event_time->id;
   return add_value({.kind = Kind::Time, .type = rows::DataType::of(type, 3).not_null()}, name);
 }

@@ -42,7 +42,7 @@ class MatchScope final : public ExpressionScope {
   Expression navigate(const syntax::Expr& call);
   Expression aggregate(const syntax::Expr& call);
   Expression match_function(const syntax::Expr& call);
-  void note_aggregated(std::optional<std::uint32_t> variable, const Place& place);
+  void note_aggregated(std::optional<std::uint32_t> variable, const Location& location);
   std::uint32_t add_input(const Expression& value);
   Expression add_value(const rows::MatchValue& value, const std::string& name);
 

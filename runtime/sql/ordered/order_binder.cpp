@@ -21,25 +21,26 @@ rows::RankRange bind_limits(const syntax::Query& query, const ExpressionContext&
 }  // namespace
 
 RelationPtr bind_order(QueryBinder& binder, const syntax::Query& query, OrderClause clause) {
-  using Way = RankedRows::Way;
+  using Strategy = RankedRows::Strategy;
   RelationPtr input = std::move(clause.input);
-  const Facts& known = input->facts();
-  const Place place = query.order_by.empty() ? (query.limit ? *query.limit : *query.offset).place : query.order_by.front().value.place;
+  const Properties& known = input->properties();
+  const Location location =
+      query.order_by.empty() ? (query.limit ? *query.limit : *query.offset).location : query.order_by.front().value.location;
   RankedRows::Spec spec{.partitions = Partitions::of(*input, clause.correlation, query.order_by, clause.keys),
                         .ranks = bind_limits(query, binder.context()),
                         .settings = RankSettings::of(binder.settings(), binder.session())};
   const bool limited = query.limit || query.offset;
-  const bool in_arrival_order = known.appends() && spec.partitions.order == rows::RowOrder{};
+  const bool in_arrival_order = known.append_only() && spec.partitions.order == rows::RowOrder{};
   if (in_arrival_order && !limited) return input;
   if (in_arrival_order) {
-    spec.way = Way::First;
+    spec.strategy = Strategy::First;
     spec.settings.time_to_live.reset();
-  } else if (!limited && !spec.settings.batch && known.appends() && spec.partitions.ascends_in_time(*input)) {
-    return sorted_by_time(input, std::move(spec.partitions), place);
+  } else if (!limited && !spec.settings.batch && known.append_only() && spec.partitions.ascends_in_time(*input)) {
+    return sorted_by_time(input, std::move(spec.partitions), location);
   } else if (!limited || spec.settings.batch) {
-    spec.way = Way::AtEnd;
+    spec.strategy = Strategy::AtEnd;
   }
-  return std::make_shared<RankedRows>(input, std::move(spec), place);
+  return std::make_shared<RankedRows>(input, std::move(spec), location);
 }
 
 }  // namespace weir::sql

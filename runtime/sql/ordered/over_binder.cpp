@@ -21,23 +21,23 @@ class OverBinder {
 
   Expressions bind(const std::vector<const syntax::Expr*>& calls) {
     for (const syntax::Expr* call : calls) bound_.push_back(bind_call(*call));
-    const Extended input = extended(block_.relation, values_, calls.front()->place);
+    const Extended input = extended(block_.relation, values_, calls.front()->location);
     block_.relation = input.relation;
     columns_ = input.columns;
-    std::vector<std::pair<std::size_t, std::size_t>> places;  // for each call, the index of its window and its index within that window
-    places.reserve(bound_.size());
-    for (const Bound& call : bound_) places.push_back(add_to_window(call));
+    std::vector<std::pair<std::size_t, std::size_t>> indexes;  // for each call, the index of its window and its index within that window
+    indexes.reserve(bound_.size());
+    for (const Bound& call : bound_) indexes.push_back(add_to_window(call));
     // ROW_NUMBER windows go on top, because only there can a filter turn them into a Top-N.
     std::vector<std::size_t> first_column(windows_.size());
     for (const bool numbers : {false, true}) {
       for (std::size_t index = 0; index < windows_.size(); ++index) {
         if (is_number(windows_[index].spec.calls.front()) != numbers) continue;
         first_column[index] = block_.relation->width();
-        block_.relation = std::make_shared<OverWindow>(block_.relation, windows_[index].spec, windows_[index].place);
+        block_.relation = std::make_shared<OverWindow>(block_.relation, windows_[index].spec, windows_[index].location);
       }
     }
     Expressions results;
-    for (const auto& [window, call] : places)
+    for (const auto& [window, call] : indexes)
       results.push_back(block_.relation->column(static_cast<std::uint32_t>(first_column[window] + call)));
     return results;
   }
@@ -57,7 +57,7 @@ class OverBinder {
   };
   struct Window {
     OverWindow::Spec spec;
-    Place place;
+    Location location;
   };
 
   static bool is_number(const OverWindow::Call& call) { return call.call.kind == Kind::RowNumber; }
@@ -75,11 +75,11 @@ class OverBinder {
     if (is_aggregate_function(call.text)) {
       bind_aggregate_call(bound);
     } else {
-      if (call.distinct || call.filter != nullptr) throw SqlError(call.place, call.text + " takes neither DISTINCT nor FILTER");
+      if (call.distinct || call.filter != nullptr) throw SqlError(call.location, call.text + " takes neither DISTINCT nor FILTER");
       if (call.text == "LAG" || call.text == "LEAD") bind_shift(bound);
       else bind_rank(bound);
-      if (call.over->frame != syntax::Over::Frame::Unsaid && bound.call.call.kind != Kind::RowNumber) {
-        throw SqlError(call.over->place, call.text + " applies to the whole partition, so its OVER cannot have ROWS or RANGE");
+      if (call.over->frame != syntax::Over::Frame::Unspecified && bound.call.call.kind != Kind::RowNumber) {
+        throw SqlError(call.over->location, call.text + " applies to the whole partition, so its OVER cannot have ROWS or RANGE");
       }
     }
     bound.call.result.name = shortened(bound.call.result.origin, 60);
@@ -98,16 +98,16 @@ class OverBinder {
   void bind_shift(Bound& bound) {
     const syntax::Expr& call = *bound.syntax;
     if (call.arguments.empty() || call.arguments.size() > 3)
-      throw SqlError(call.place, call.text + " takes a value, an optional offset and an optional default");
+      throw SqlError(call.location, call.text + " takes a value, an optional offset and an optional default");
     if (call.ignore_nulls) {
       if (call.text == "LEAD" || binder_.settings().batch)
-        throw SqlError(call.place, "Weir does not support IGNORE NULLS for " + call.text);
-      binder_.notice(call.place, "IGNORE NULLS has no effect on LAG, as in Flink; LAST_VALUE skips NULLs");
+        throw SqlError(call.location, "Weir does not support IGNORE NULLS for " + call.text);
+      binder_.notice(call.location, "IGNORE NULLS has no effect on LAG, as in Flink; LAST_VALUE skips NULLs");
     }
     const Expression value = value_of(call.arguments[0]);
     const Expression offset = call.arguments.size() > 1 ? value_of(call.arguments[1]) : rows::integer_of(1);
     if (!offset.type().is_exact() || offset.type().scale != 0)
-      throw SqlError(call.arguments[1].place, "the offset of " + call.text + " must be an integer");
+      throw SqlError(call.arguments[1].location, "the offset of " + call.text + " must be an integer");
     std::int64_t rows = 1;
     if (offset.is_constant() && !offset.is_null())
       rows = static_cast<std::int64_t>(std::clamp<Int128>(offset.value().integer(), -kMostRowsCounted, kMostRowsCounted));
@@ -120,10 +120,10 @@ class OverBinder {
     if (call.arguments.size() == 3) {
       const Expression fallback = value_of(call.arguments[2]);
       if (!rows::common_type(value.type(), fallback.type())) {
-        throw SqlError(call.arguments[2].place, "the default must be a " + rows::to_text(value.type().or_null()) + " like the value, not " +
-                                                    rows::to_text(fallback.type()));
+        throw SqlError(call.arguments[2].location, "the default must be a " + rows::to_text(value.type().or_null()) +
+                                                       " like the value, not " + rows::to_text(fallback.type()));
       }
-      bound.arguments.push_back(add_value(bind_cast(fallback, value.type(), call.arguments[2].place, binder_.context())));
+      bound.arguments.push_back(add_value(bind_cast(fallback, value.type(), call.arguments[2].location, binder_.context())));
       bound.call.result.origin += ", " + block_.relation->text_of(fallback);
     }
     bound.call.result.origin += ")";
@@ -139,17 +139,17 @@ class OverBinder {
     const syntax::Expr& call = *bound.syntax;
     const auto* const found = std::ranges::find(kRanks, call.text, &std::pair<std::string_view, Kind>::first);
     if (found == kRanks.end()) {
-      throw SqlError(call.place, "Weir does not support the function " + call.text +
-                                     " with OVER; it supports the aggregates, LAG, LEAD, ROW_NUMBER, RANK, " +
-                                     "DENSE_RANK, PERCENT_RANK, CUME_DIST and NTILE");
+      throw SqlError(call.location, "Weir does not support the function " + call.text +
+                                        " with OVER; it supports the aggregates, LAG, LEAD, ROW_NUMBER, RANK, " +
+                                        "DENSE_RANK, PERCENT_RANK, CUME_DIST and NTILE");
     }
     rows::OverCall& made = bound.call.call;
     made.kind = found->second;
     const bool tiles = made.kind == Kind::Ntile;
     if (call.arguments.size() != (tiles ? 1U : 0U))
-      throw SqlError(call.place, call.text + (tiles ? " takes one argument" : " takes no arguments"));
+      throw SqlError(call.location, call.text + (tiles ? " takes one argument" : " takes no arguments"));
     if (tiles) made.number = bind_row_count(call.arguments[0], binder_.context(), "the number of tiles");
-    if (tiles && made.number == 0) throw SqlError(call.arguments[0].place, "NTILE needs at least one tile");
+    if (tiles && made.number == 0) throw SqlError(call.arguments[0].location, "NTILE needs at least one tile");
     const bool is_share = made.kind == Kind::PercentRank || made.kind == Kind::CumeDist;
     bound.call.result.type = rows::DataType::of(is_share ? rows::TypeId::Double : rows::TypeId::BigInt).not_null();
     bound.call.result.origin = call.text + "(" + (tiles ? std::to_string(made.number) : "") + ")";
@@ -157,31 +157,31 @@ class OverBinder {
 
   double real_range_distance(const syntax::Expr& distance) const {
     const Expression given = bind_constant(distance, binder_.context(), "the offset of a RANGE");
-    if (given.is_null() || !given.type().is_number()) throw SqlError(distance.place, "the offset of this RANGE must be a number");
+    if (given.is_null() || !given.type().is_number()) throw SqlError(distance.location, "the offset of this RANGE must be a number");
     const double real = rows::cast_to(given, rows::DataType::of(rows::TypeId::Double), binder_.session()).value().real();
-    if (!std::isfinite(real) || real < 0) throw SqlError(distance.place, "the offset of a RANGE must be finite and not negative");
+    if (!std::isfinite(real) || real < 0) throw SqlError(distance.location, "the offset of a RANGE must be finite and not negative");
     return real;
   }
 
   /// Returns the offset of a RANGE frame in the units of the ORDER BY column.
   std::int64_t range_distance(const syntax::Expr& distance, const Bound& bound) const {
-    if (bound.order.size() != 1) throw SqlError(distance.place, "a RANGE with an offset needs exactly one ORDER BY expression");
+    if (bound.order.size() != 1) throw SqlError(distance.location, "a RANGE with an offset needs exactly one ORDER BY expression");
     const rows::DataType& sorted = values_[bound.order.front()].type();
     if (sorted.is_real()) return rows::measure_of_real(real_range_distance(distance));
     const bool is_time = sorted.is_timestamp() || sorted.id == rows::TypeId::Date || sorted.id == rows::TypeId::Time;
     if ((!is_time && !sorted.is_exact()) || sorted.storage() == rows::Storage::Int128) {
       throw SqlError(
-          distance.place,
+          distance.location,
           "Weir does not support a RANGE with an offset over a " + rows::to_text(sorted.or_null()) +
               "; it supports integers, floating-point numbers, decimals of up to 18 digits, dates, and times with millisecond precision");
     }
     const Expression given = bind_constant(distance, binder_.context(), "the offset of a RANGE");
     if (given.is_null() || (is_time ? given.type().id != rows::TypeId::IntervalMillis : !given.type().is_exact())) {
-      throw SqlError(distance.place,
+      throw SqlError(distance.location,
                      std::string("the offset of this RANGE must be ") + (is_time ? "a day-time interval" : "an exact number"));
     }
     Int128 units = given.value().integer();
-    if (units < 0) throw SqlError(distance.place, "the offset of a RANGE cannot be negative");
+    if (units < 0) throw SqlError(distance.location, "the offset of a RANGE cannot be negative");
     constexpr std::int64_t kMsOfDay = 86'400'000;
     if (sorted.id == rows::TypeId::Date) return static_cast<std::int64_t>(units / kMsOfDay);
     for (int scale = given.type().scale; scale > sorted.scale; --scale) units /= 10;
@@ -208,7 +208,7 @@ class OverBinder {
     frame.is_real = has_distance && values_[bound.order.front()].type().is_real();
     if (over.from.kind == syntax::FrameBound::Kind::UnboundedFollowing || over.to.kind == syntax::FrameBound::Kind::UnboundedPreceding ||
         (frame.from && frame.to && *frame.from > *frame.to)) {
-      throw SqlError(over.place, "the frame ends before it begins");
+      throw SqlError(over.location, "the frame ends before it begins");
     }
     return frame;
   }
@@ -230,7 +230,7 @@ class OverBinder {
     });
     if (window == windows_.end()) {
       const RankSettings settings = RankSettings::of(binder_.settings(), binder_.session());
-      window = windows_.insert(window, {{partitions, frame, settings}, bound.syntax->place});
+      window = windows_.insert(window, {{partitions, frame, settings}, bound.syntax->location});
     }
     std::vector<OverWindow::Call>& calls = window->spec.calls;
     auto equal = std::ranges::find_if(calls, [&](OverWindow::Call other) {

@@ -19,28 +19,28 @@ bool goes_by_time(const Relation& input, const OverWindow::Spec& spec) {
   const auto looks_back_only = [](const OverWindow::Call& one) {
     return one.call.kind == OverKind::Shift ? one.call.number <= 0 && !one.call.offset : one.call.kind <= OverKind::DenseRank;
   };
-  return by_time_alone && input.facts().appends() && !spec.settings.batch && spec.frame.to == 0 && spec.frame.from.value_or(0) <= 0 &&
-         std::ranges::all_of(spec.calls, looks_back_only);
+  return by_time_alone && input.properties().append_only() && !spec.settings.batch && spec.frame.to == 0 &&
+         spec.frame.from.value_or(0) <= 0 && std::ranges::all_of(spec.calls, looks_back_only);
 }
 
-Facts facts_of_over(const Relation& input, const OverWindow::Spec& spec, const Place& place) {
-  Facts facts = input.facts();
+Properties properties_of_over(const Relation& input, const OverWindow::Spec& spec, const Location& location) {
+  Properties properties = input.properties();
   if (goes_by_time(input, spec)) {
     const std::optional<std::uint32_t> time = spec.partitions.time_column(input);
     for (std::uint32_t column = 0; time && column < input.width(); ++column) {
-      if (column != time) facts.columns[column].after_watermark_ms.reset();
+      if (column != time) properties.columns[column].after_watermark_ms.reset();
     }
   } else {
-    for (Attribute& column : facts.columns) column = column.without_time();
+    for (Attribute& column : properties.columns) column = column.without_time();
     const ColumnList partition = as_set(spec.partitions.keys);
     const auto stays = [&](const ColumnList& key) { return std::ranges::includes(key, partition); };
-    facts.keys_in_order = facts.appends() || (facts.keys_in_order && std::ranges::all_of(facts.unique_keys, stays));
-    if (facts.appends()) facts.why_changes = "OVER" + spec.partitions.text(input) + ", " + place.where();
-    facts.changes = Changes::Retracts;
-    facts.punctual = false;
+    properties.keys_in_order = properties.append_only() || (properties.keys_in_order && std::ranges::all_of(properties.unique_keys, stays));
+    if (properties.append_only()) properties.update_cause = "OVER" + spec.partitions.text(input) + ", " + location.where();
+    properties.changes = Changes::Retracts;
+    properties.never_late = false;
   }
-  for (const OverWindow::Call& call : spec.calls) facts.columns.push_back(call.result);
-  return facts;
+  for (const OverWindow::Call& call : spec.calls) properties.columns.push_back(call.result);
+  return properties;
 }
 
 ColumnList columns_of_call(const rows::OverCall& call) {
@@ -88,9 +88,9 @@ ColumnList columns_of(const rows::AggregateCall& call) {
   return columns;
 }
 
-rows::AggregateCall renumbered(rows::AggregateCall call, const ColumnList& places) {
-  call.arguments = renumbered(call.arguments, places);
-  if (call.filter) call.filter = places[*call.filter];
+rows::AggregateCall renumbered(rows::AggregateCall call, const ColumnList& mapping) {
+  call.arguments = renumbered(call.arguments, mapping);
+  if (call.filter) call.filter = mapping[*call.filter];
   return call;
 }
 
@@ -98,8 +98,8 @@ std::string identity_of(const rows::AggregateCall& call) {
   return call.identity + "(" + identity_of(columns_of(call)) + ")" + (call.overflow_fails ? " fails" : "");
 }
 
-OverWindow::OverWindow(const RelationPtr& input, Spec spec, const Place& place)
-    : Relation({input}, facts_of_over(*input, spec, place), place), spec_(std::move(spec)) {}
+OverWindow::OverWindow(const RelationPtr& input, Spec spec, const Location& location)
+    : Relation({input}, properties_of_over(*input, spec, location), location), spec_(std::move(spec)) {}
 
 RelationPtr OverWindow::limited_by(const Expression& condition) const {
   for (std::size_t call = 0; call < spec_.calls.size(); ++call) {
@@ -111,7 +111,7 @@ RelationPtr OverWindow::limited_by(const Expression& condition) const {
     if (ranks.last == rows::RankRange::kAll) continue;
     Spec spec = spec_;
     spec.limit = {call, ranks.last};
-    return std::make_shared<OverWindow>(inputs().front(), std::move(spec), place());
+    return std::make_shared<OverWindow>(inputs().front(), std::move(spec), location());
   }
   return nullptr;
 }
@@ -139,22 +139,22 @@ std::vector<ColumnList> OverWindow::needs(const ColumnList& wanted) const {
 
 Rebuilt OverWindow::rebuilt(const ColumnList& wanted, const std::vector<Rebuilt>& inputs) const {
   const Rebuilt& source = inputs.front();
-  ColumnList places = source.places;
-  places.resize(width(), kNoColumn);
+  ColumnList mapping = source.mapping;
+  mapping.resize(width(), kNoColumn);
   std::vector<Call> calls;
   for (const std::uint32_t column : wanted) {
     if (column < input().width()) continue;
-    places[column] = static_cast<std::uint32_t>(source.relation->width() + calls.size());
+    mapping[column] = static_cast<std::uint32_t>(source.relation->width() + calls.size());
     rows::OverCall& call = calls.emplace_back(spec_.calls[column - input().width()]).call;
-    call.aggregate = renumbered(call.aggregate, source.places);
-    if (call.kind == OverKind::Shift) call.value = source.places[call.value];
-    if (call.fallback) call.fallback = source.places[*call.fallback];
-    if (call.offset) call.offset = source.places[*call.offset];
+    call.aggregate = renumbered(call.aggregate, source.mapping);
+    if (call.kind == OverKind::Shift) call.value = source.mapping[call.value];
+    if (call.fallback) call.fallback = source.mapping[*call.fallback];
+    if (call.offset) call.offset = source.mapping[*call.offset];
   }
-  if (calls.empty()) return {source.relation, std::move(places)};
+  if (calls.empty()) return {source.relation, std::move(mapping)};
   const auto limit = calls.size() == spec_.calls.size() ? spec_.limit : std::nullopt;
-  Spec spec{spec_.partitions.renumbered(source.places), spec_.frame, spec_.settings, std::move(calls), limit};
-  return {std::make_shared<OverWindow>(source.relation, std::move(spec), place()), std::move(places)};
+  Spec spec{spec_.partitions.renumbered(source.mapping), spec_.frame, spec_.settings, std::move(calls), limit};
+  return {std::make_shared<OverWindow>(source.relation, std::move(spec), location()), std::move(mapping)};
 }
 
 std::optional<Absorbed> OverWindow::absorb(const Expressions& conjuncts) const {
@@ -167,7 +167,7 @@ std::optional<Absorbed> OverWindow::absorb(const Expressions& conjuncts) const {
   if (ranks.last == rows::RankRange::kAll) return std::nullopt;
   if (ranks.skipped >= ranks.last) ranks = {0, 0};
   RankedRows::Spec spec{.partitions = spec_.partitions, .ranks = ranks, .settings = spec_.settings, .number = spec_.calls.front().result};
-  return Absorbed{RankedRows::of_numbered(inputs().front(), std::move(spec), place()), std::move(rest)};
+  return Absorbed{RankedRows::of_numbered(inputs().front(), std::move(spec), location()), std::move(rest)};
 }
 
 std::vector<InputFilter> OverWindow::filters_below(const Expression& conjunct) const {
@@ -234,13 +234,13 @@ RowStream OverWindow::build(GraphBuilder& builder) const {
 RowStream OverWindow::build_sorted(GraphBuilder& builder, const PartitionedStep& step, rows::OverSpec spec) const {
   if (spec_.partitions.by_arrival) {  // in arrival order no two rows are peers
     if (spec.frame.unit == rows::OverFrame::Unit::Range && (spec.frame.from.value_or(0) != 0 || spec.frame.to.value_or(0) != 0)) {
-      throw SqlError(place(), "a RANGE over processing time must be ascending, end at CURRENT ROW, and have append-only input");
+      throw SqlError(location(), "a RANGE over processing time must be ascending, end at CURRENT ROW, and have append-only input");
     }
     spec.frame.unit = rows::OverFrame::Unit::Rows;
     for (rows::OverCall& call : spec.calls) {
       if (call.kind == OverKind::Rank || call.kind == OverKind::DenseRank) call.kind = OverKind::RowNumber;
       if (call.kind == OverKind::PercentRank || call.kind == OverKind::CumeDist) {
-        throw SqlError(place(), "Weir does not support PERCENT_RANK or CUME_DIST ordered by processing time");
+        throw SqlError(location(), "Weir does not support PERCENT_RANK or CUME_DIST ordered by processing time");
       }
     }
   }

@@ -23,7 +23,7 @@ class OverWindow final : public Relation {
     std::optional<rows::RankLimit> limit = {};  // set when its columns are final; see limited_by()
   };
 
-  OverWindow(const RelationPtr& input, Spec spec, const Place& place);
+  OverWindow(const RelationPtr& input, Spec spec, const Location& location);
 
   /// For a sole reader that filters by `condition`, returns the same relation without the rows whose rank the filter rejects. Returns null
   /// if the condition limits no rank.
@@ -47,9 +47,9 @@ class OverWindow final : public Relation {
   Spec spec_;
 };
 
-/// Return the columns that an aggregate reads, and the same aggregate with each column c replaced by places[c].
+/// Return the columns that an aggregate reads, and the same aggregate with each column c replaced by mapping[c].
 ColumnList columns_of(const rows::AggregateCall& call);
-rows::AggregateCall renumbered(rows::AggregateCall call, const ColumnList& places);
+rows::AggregateCall renumbered(rows::AggregateCall call, const ColumnList& mapping);
 /// For Relation::identity().
 std::string identity_of(const rows::AggregateCall& call);
 

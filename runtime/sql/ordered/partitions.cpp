@@ -32,11 +32,11 @@ Partitions Partitions::of(const Relation& input, const ColumnList& keys, const s
     const syntax::SortKey& key = sort_keys[index];
     const Attribute& column = input.columns()[columns[index]];
     if (column.type.id == rows::TypeId::Map || column.type.id == rows::TypeId::Multiset) {
-      throw SqlError(key.value.place, "rows cannot be sorted by a " + rows::to_text(column.type));
+      throw SqlError(key.value.location, "rows cannot be sorted by a " + rows::to_text(column.type));
     }
     made.by_arrival = column.time == TimeKind::Processing;
     if (made.by_arrival && key.descending) made.order.ties = rows::RowOrder::Ties::LaterFirst;
-    const bool nulls_last = key.nulls == syntax::SortKey::Nulls::Unsaid ? key.descending : key.nulls == syntax::SortKey::Nulls::Last;
+    const bool nulls_last = key.nulls == syntax::SortKey::Nulls::Unspecified ? key.descending : key.nulls == syntax::SortKey::Nulls::Last;
     if (!made.by_arrival) made.order.columns.push_back({columns[index], key.descending, nulls_last});
   }
   return made;
@@ -60,10 +60,10 @@ ColumnList Partitions::columns() const {
   return all;
 }
 
-Partitions Partitions::renumbered(const ColumnList& places) const {
+Partitions Partitions::renumbered(const ColumnList& mapping) const {
   Partitions moved = *this;
-  moved.keys = sql::renumbered(keys, places);
-  for (rows::SortColumn& sorted : moved.order.columns) sorted.column = places[sorted.column];
+  moved.keys = sql::renumbered(keys, mapping);
+  for (rows::SortColumn& sorted : moved.order.columns) sorted.column = mapping[sorted.column];
   return moved;
 }
 
@@ -105,7 +105,7 @@ PartitionedStep PartitionedStep::of(GraphBuilder& builder, const Relation& relat
   std::string stored = stored_columns(from, first_columns(from.width())) + partitions.stored_order(from);
   rows::Partitioning partitioning{.input = from.row_type(),
                                   .output = relation.row_type(),
-                                  .key = {partitions.keys, input.dealt_by},
+                                  .key = {partitions.keys, input.partitioned_by},
                                   .stored_key = stored_columns(from, partitions.keys),
                                   .stored_values = std::move(stored)};
   return {std::move(input), std::move(partitioning)};
@@ -116,7 +116,7 @@ RowStream PartitionedStep::add(GraphBuilder& builder, const std::string& name, O
                       .make = std::move(make),
                       .inputs = {input},
                       .type = partitioning.output,
-                      .dealt_by = {input.dealt_by}});
+                      .partitioned_by = {input.partitioned_by}});
 }
 
 std::string stored_columns(const Relation& relation, const ColumnList& columns) {
@@ -132,10 +132,10 @@ std::string until_unused_for(const std::optional<Duration>& time_to_live) {
   return time_to_live ? "until its key has not been updated for " + to_text(*time_to_live) : "";
 }
 
-ColumnList places_with_added(const Rebuilt& input, std::size_t added) {
-  ColumnList places = input.places;
-  for (std::size_t index = 0; index < added; ++index) places.push_back(static_cast<std::uint32_t>(input.relation->width() + index));
-  return places;
+ColumnList mapping_with_added(const Rebuilt& input, std::size_t added) {
+  ColumnList mapping = input.mapping;
+  for (std::size_t index = 0; index < added; ++index) mapping.push_back(static_cast<std::uint32_t>(input.relation->width() + index));
+  return mapping;
 }
 
 }  // namespace weir::sql

@@ -28,7 +28,7 @@ struct Partitions {
   bool ascends_in_time(const Relation& input) const;
 
   ColumnList columns() const;
-  Partitions renumbered(const ColumnList& places) const;
+  Partitions renumbered(const ColumnList& mapping) const;
   /// Returns true if the condition reads only partition keys, and so has the same value for all rows of a partition.
   bool decides(const Expression& condition) const;
 
@@ -61,6 +61,6 @@ std::string stored_columns(const Relation& relation, const ColumnList& columns);
 std::string until_unused_for(const std::optional<Duration>& time_to_live);
 
 /// Returns the column mapping of a rebuilt relation that has its input's columns followed by `added` more, none of which is pruned.
-ColumnList places_with_added(const Rebuilt& input, std::size_t added);
+ColumnList mapping_with_added(const Rebuilt& input, std::size_t added);
 
 }  // namespace weir::sql

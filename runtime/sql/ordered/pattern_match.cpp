@@ -9,12 +9,12 @@
 namespace weir::sql {
 namespace {
 
-Facts facts_of_matches(const Relation& input, const PatternMatch::Spec& spec) {
-  Facts facts;
-  for (const std::uint32_t key : spec.partitions.keys) facts.columns.push_back(input.columns()[key].without_time());
-  facts.columns.insert(facts.columns.end(), spec.measures.begin(), spec.measures.end());
-  facts.bounded = input.facts().bounded;
-  return facts;
+Properties properties_of_matches(const Relation& input, const PatternMatch::Spec& spec) {
+  Properties properties;
+  for (const std::uint32_t key : spec.partitions.keys) properties.columns.push_back(input.columns()[key].without_time());
+  properties.columns.insert(properties.columns.end(), spec.measures.begin(), spec.measures.end());
+  properties.bounded = input.properties().bounded;
+  return properties;
 }
 
 std::string identity_of_formula(const rows::MatchFormula& formula) {
@@ -38,8 +38,8 @@ std::string text_of_variable(const rows::PatternVariable& variable) {
 
 }  // namespace
 
-PatternMatch::PatternMatch(const RelationPtr& input, Spec spec, const Place& place)
-    : Relation({input}, facts_of_matches(*input, spec), place), spec_(std::move(spec)) {}
+PatternMatch::PatternMatch(const RelationPtr& input, Spec spec, const Location& location)
+    : Relation({input}, properties_of_matches(*input, spec), location), spec_(std::move(spec)) {}
 
 std::string PatternMatch::identity() const {
   const rows::RowPattern& pattern = spec_.pattern;
@@ -61,16 +61,16 @@ std::vector<ColumnList> PatternMatch::needs(const ColumnList&) const {
 }
 
 Rebuilt PatternMatch::rebuilt(const ColumnList&, const std::vector<Rebuilt>& inputs) const {
-  const ColumnList& places = inputs.front().places;
+  const ColumnList& mapping = inputs.front().mapping;
   Spec spec = spec_;
-  spec.partitions = spec.partitions.renumbered(places);
+  spec.partitions = spec.partitions.renumbered(mapping);
   spec.order.then_by = spec.partitions.order.columns;
-  if (spec.order.column) spec.order.column = places[*spec.order.column];
+  if (spec.order.column) spec.order.column = mapping[*spec.order.column];
   for_each_match_value(spec.pattern, [&](rows::MatchValue& value) {
-    if (value.kind == rows::MatchValue::Kind::Column) value.column = places[value.column];
-    value.aggregate = renumbered(value.aggregate, places);
+    if (value.kind == rows::MatchValue::Kind::Column) value.column = mapping[value.column];
+    value.aggregate = renumbered(value.aggregate, mapping);
   });
-  return {std::make_shared<PatternMatch>(inputs.front().relation, std::move(spec), place()), first_columns(width())};
+  return {std::make_shared<PatternMatch>(inputs.front().relation, std::move(spec), location()), first_columns(width())};
 }
 
 std::vector<InputFilter> PatternMatch::filters_below(const Expression& conjunct) const {
@@ -104,18 +104,20 @@ Description PatternMatch::describe() const {
 }
 
 RowStream PatternMatch::build(GraphBuilder& builder) const {
-  if (!input().facts().appends()) {
-    throw SqlError(place(), "MATCH_RECOGNIZE needs append-only input, but this input is updating (" + input().facts().why_changes + ")");
+  if (!input().properties().append_only()) {
+    throw SqlError(location(),
+                   "MATCH_RECOGNIZE needs append-only input, but this input is updating (" + input().properties().update_cause + ")");
   }
   PartitionedStep step = PartitionedStep::of(builder, *this, spec_.partitions);
   std::int64_t back = 0;
   for_each_match_value(spec_.pattern, [&](const rows::MatchValue& value) { back = std::max(back, value.back); });
   if (back > 0) step.partitioning.stored_values += ", " + std::to_string(back) + " of them for PREV";
-  return builder.add({.name = builder.state_name(text()),
-                      .make = rows::match_rows(step.partitioning, spec_.order, spec_.pattern),
-                      .inputs = {step.input},
-                      .type = step.partitioning.output,
-                      .dealt_by = surviving_keys({step.input.dealt_by}, places_among(spec_.partitions.keys, input().width()))});
+  return builder.add(
+      {.name = builder.state_name(text()),
+       .make = rows::match_rows(step.partitioning, spec_.order, spec_.pattern),
+       .inputs = {step.input},
+       .type = step.partitioning.output,
+       .partitioned_by = surviving_keys({step.input.partitioned_by}, inverse_mapping(spec_.partitions.keys, input().width()))});
 }
 
 }  // namespace weir::sql

@@ -17,7 +17,7 @@ class PatternMatch final : public Relation {
     Attributes measures;
   };
 
-  PatternMatch(const RelationPtr& input, Spec spec, const Place& place);
+  PatternMatch(const RelationPtr& input, Spec spec, const Location& location);
 
   const Spec& spec() const { return spec_; }
 

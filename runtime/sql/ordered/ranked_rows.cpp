@@ -22,7 +22,7 @@ std::string kind_of_ranks(const RankedRows::Spec& spec, const Relation& input) {
   const Partitions& partitions = spec.partitions;
   if (partitions.order.columns.empty() && !partitions.by_arrival && partitions.keys.empty()) return "limit";
   if (spec.ranks.last == rows::RankRange::kAll) return "sort";
-  if (spec.way == RankedRows::Way::Window) return "window top-n";
+  if (spec.strategy == RankedRows::Strategy::Window) return "window top-n";
   const bool by_time = partitions.order.columns.empty() ? partitions.by_arrival : partitions.time_column(input).has_value();
   return by_time && spec.ranks.last == 1 ? "deduplicate" : "top-n";
 }
@@ -34,34 +34,34 @@ std::optional<ColumnList> key_of_ranks(const RankedRows::Spec& spec, const Relat
   return spec.number || spec.ranks.is_single() ? std::optional(key) : std::nullopt;
 }
 
-Facts facts_of_ranks(const Relation& input, const RankedRows::Spec& spec, const Place& place) {
-  using Way = RankedRows::Way;
-  Facts facts = input.facts();
+Properties properties_of_ranks(const Relation& input, const RankedRows::Spec& spec, const Location& location) {
+  using Strategy = RankedRows::Strategy;
+  Properties properties = input.properties();
   const ColumnList partition = as_set(spec.partitions.keys);
-  for (Attribute& column : facts.columns) {
-    if (spec.way == Way::First || (spec.way == Way::Window && column.window)) continue;
+  for (Attribute& column : properties.columns) {
+    if (spec.strategy == Strategy::First || (spec.strategy == Strategy::Window && column.window)) continue;
     // In Flink, windows and temporal joins can still use the time attribute of a ranked row.
-    const TimeKind time = spec.way == Way::Changing || spec.way == Way::Earliest ? column.time : TimeKind::None;
+    const TimeKind time = spec.strategy == Strategy::Updating || spec.strategy == Strategy::Earliest ? column.time : TimeKind::None;
     column = column.without_time();
     column.time = time;
   }
-  if (spec.number) facts.columns.push_back(*spec.number);
-  if (spec.way == Way::Changing) {
+  if (spec.number) properties.columns.push_back(*spec.number);
+  if (spec.strategy == Strategy::Updating) {
     // The input's unique keys may not survive: when a row's number changes, its new version is emitted before the old one is retracted. The
     // same can happen when a row moves to another partition.
-    if (spec.number || !facts.keys_in_order) facts.unique_keys.clear();
-    for (ColumnList& key : facts.unique_keys) key.insert(key.end(), partition.begin(), partition.end());
-    if (facts.appends()) facts.why_changes = text_of_ranks(spec, input) + ", " + place.where();
-    facts.changes = spec.upserts ? Changes::Upserts : Changes::Retracts;
-    facts.punctual = false;
+    if (spec.number || !properties.keys_in_order) properties.unique_keys.clear();
+    for (ColumnList& key : properties.unique_keys) key.insert(key.end(), partition.begin(), partition.end());
+    if (properties.append_only()) properties.update_cause = text_of_ranks(spec, input) + ", " + location.where();
+    properties.changes = spec.upserts ? Changes::Upserts : Changes::Retracts;
+    properties.never_late = false;
   } else {
-    facts.changes = Changes::Appends;
-    facts.why_changes.clear();
+    properties.changes = Changes::Appends;
+    properties.update_cause.clear();
   }
-  facts.keys_in_order = true;
-  const bool comes_again = spec.settings.time_to_live && (spec.way == Way::First || spec.way == Way::Earliest);
-  if (const auto key = key_of_ranks(spec, input); key && !comes_again) facts.unique_keys.insert(facts.unique_keys.begin(), *key);
-  return facts;
+  properties.keys_in_order = true;
+  const bool comes_again = spec.settings.time_to_live && (spec.strategy == Strategy::First || spec.strategy == Strategy::Earliest);
+  if (const auto key = key_of_ranks(spec, input); key && !comes_again) properties.unique_keys.insert(properties.unique_keys.begin(), *key);
+  return properties;
 }
 
 /// Returns the window_end among the keys, if the start of the same window is also a key.
@@ -87,32 +87,32 @@ std::string RankSettings::identity() const {
   return std::to_string(time_to_live.value_or(Duration(0)).count()) + zone.name() + (batch ? " batch" : "") + (mini_batch ? " mini" : "");
 }
 
-RankedRows::RankedRows(const RelationPtr& input, Spec spec, const Place& place)
-    : Relation({input}, facts_of_ranks(*input, spec, place), place), spec_(std::move(spec)) {}
+RankedRows::RankedRows(const RelationPtr& input, Spec spec, const Location& location)
+    : Relation({input}, properties_of_ranks(*input, spec, location), location), spec_(std::move(spec)) {}
 
-RelationPtr RankedRows::of_numbered(const RelationPtr& input, Spec spec, const Place& place) {
+RelationPtr RankedRows::of_numbered(const RelationPtr& input, Spec spec, const Location& location) {
   rows::RowOrder& order = spec.partitions.order;
-  const bool appends = input->facts().appends();
-  const bool deduplicates =
-      appends && spec.ranks.last == 1 && order.columns.size() == 1 && !spec.partitions.by_arrival && spec.partitions.time_column(*input);
+  const bool append_only = input->properties().append_only();
+  const bool deduplicates = append_only && spec.ranks.last == 1 && order.columns.size() == 1 && !spec.partitions.by_arrival &&
+                            spec.partitions.time_column(*input);
   if (deduplicates && order.columns.front().descending) order.ties = rows::RowOrder::Ties::LaterFirst;
   const std::optional<std::uint32_t> window_end = window_end_among(*input, spec.partitions.keys);
   spec.window_end = window_end.value_or(0);
-  if (spec.settings.batch) spec.way = Way::AtEnd;
-  else if (appends && window_end) spec.way = Way::Window;
-  else if (appends && order == rows::RowOrder{}) spec.way = Way::First;
-  else if (deduplicates && !order.columns.front().descending && !spec.settings.mini_batch) spec.way = Way::Earliest;
-  if (!spec.ranks.is_single()) return std::make_shared<RankedRows>(input, std::move(spec), place);
+  if (spec.settings.batch) spec.strategy = Strategy::AtEnd;
+  else if (append_only && window_end) spec.strategy = Strategy::Window;
+  else if (append_only && order == rows::RowOrder{}) spec.strategy = Strategy::First;
+  else if (deduplicates && !order.columns.front().descending && !spec.settings.mini_batch) spec.strategy = Strategy::Earliest;
+  if (!spec.ranks.is_single()) return std::make_shared<RankedRows>(input, std::move(spec), location);
   Expressions results = input->all_columns();
   results.push_back(rows::integer_of(static_cast<std::int64_t>(spec.ranks.last), rows::TypeId::BigInt));
   std::vector<std::string> names(input->width());
   names.push_back(std::exchange(spec.number, std::nullopt)->name);
-  return projected(std::make_shared<RankedRows>(input, std::move(spec), place), std::move(results), std::move(names), place);
+  return projected(std::make_shared<RankedRows>(input, std::move(spec), location), std::move(results), std::move(names), location);
 }
 
 std::string RankedRows::identity() const {
   return "ranks " + std::to_string(spec_.ranks.skipped) + " " + std::to_string(spec_.ranks.last) + " " + spec_.partitions.identity() + " " +
-         std::to_string(static_cast<int>(spec_.way)) + (spec_.number ? " numbered " : " ") + (spec_.upserts ? "upserts " : "") +
+         std::to_string(static_cast<int>(spec_.strategy)) + (spec_.number ? " numbered " : " ") + (spec_.upserts ? "upserts " : "") +
          spec_.settings.identity();
 }
 
@@ -120,23 +120,24 @@ std::vector<ColumnList> RankedRows::needs(const ColumnList& wanted) const {
   ColumnList needed = spec_.partitions.columns();
   std::ranges::copy_if(wanted, std::back_inserter(needed), [&](std::uint32_t column) { return column < input().width(); });
   // The unique key is needed to retract the right one among rows that tie in ORDER BY.
-  const Facts& known = input().facts();
-  if (!known.appends() && !known.unique_keys.empty()) needed.insert(needed.end(), known.unique_keys[0].begin(), known.unique_keys[0].end());
+  const Properties& known = input().properties();
+  if (!known.append_only() && !known.unique_keys.empty())
+    needed.insert(needed.end(), known.unique_keys[0].begin(), known.unique_keys[0].end());
   return {needed};
 }
 
 Rebuilt RankedRows::rebuilt(const ColumnList& wanted, const std::vector<Rebuilt>& inputs) const {
   const Rebuilt& source = inputs.front();
   Spec spec = spec_;
-  spec.partitions = spec.partitions.renumbered(source.places);
-  if (spec.way == Way::Window) spec.window_end = source.places[spec.window_end];
+  spec.partitions = spec.partitions.renumbered(source.mapping);
+  if (spec.strategy == Strategy::Window) spec.window_end = source.mapping[spec.window_end];
   // Filter pushdown may have turned an append-only input into an updating Top-N.
-  const bool needs_appends = spec.way != Way::Changing && spec.way != Way::AtEnd;
-  if (needs_appends && !source.relation->facts().appends()) spec.way = Way::Changing;
+  const bool needs_append_only = spec.strategy != Strategy::Updating && spec.strategy != Strategy::AtEnd;
+  if (needs_append_only && !source.relation->properties().append_only()) spec.strategy = Strategy::Updating;
   if (!spec.upserts && (wanted.empty() || wanted.back() < input().width())) spec.number.reset();
-  ColumnList places = places_with_added(source, spec.number ? 1 : 0);
-  places.resize(width(), kNoColumn);
-  return {std::make_shared<RankedRows>(source.relation, std::move(spec), place()), std::move(places)};
+  ColumnList mapping = mapping_with_added(source, spec.number ? 1 : 0);
+  mapping.resize(width(), kNoColumn);
+  return {std::make_shared<RankedRows>(source.relation, std::move(spec), location()), std::move(mapping)};
 }
 
 std::vector<InputFilter> RankedRows::filters_below(const Expression& conjunct) const {
@@ -146,7 +147,7 @@ std::vector<InputFilter> RankedRows::filters_below(const Expression& conjunct) c
 
 RelationPtr RankedRows::as_upserts(const ColumnList& key) const {
   const std::optional<ColumnList> own = key_of_ranks(spec_, input());
-  if (spec_.way != Way::Changing || !own) return nullptr;
+  if (spec_.strategy != Strategy::Updating || !own) return nullptr;
   const auto varying = [&](ColumnList list) {
     std::erase_if(list, [&](std::uint32_t column) { return columns()[column].constant.has_value(); });
     return as_set(std::move(list));
@@ -154,52 +155,54 @@ RelationPtr RankedRows::as_upserts(const ColumnList& key) const {
   if (varying(*own) != varying(key)) return nullptr;
   Spec spec = spec_;
   spec.upserts = true;
-  return std::make_shared<RankedRows>(inputs().front(), std::move(spec), place());
+  return std::make_shared<RankedRows>(inputs().front(), std::move(spec), location());
 }
 
 bool RankedRows::keeps_best_row() const {
-  return spec_.way == Way::Changing && spec_.ranks == rows::RankRange{0, 1} && !spec_.number && input().facts().appends();
+  return spec_.strategy == Strategy::Updating && spec_.ranks == rows::RankRange{0, 1} && !spec_.number &&
+         input().properties().append_only();
 }
 
 StateNote RankedRows::state_note() const {
   const std::string per_key = spec_.partitions.per_key(input());
   const std::string unused = until_unused_for(spec_.settings.time_to_live);
-  if (spec_.way == Way::First || spec_.way == Way::Earliest) return {per_key.empty() ? "one row" : "a count" + per_key, unused};
+  if (spec_.strategy == Strategy::First || spec_.strategy == Strategy::Earliest)
+    return {per_key.empty() ? "one row" : "a count" + per_key, unused};
   std::string rows = std::to_string(spec_.ranks.last) + " rows" + per_key;
-  if (!input().facts().appends() || spec_.ranks.last == rows::RankRange::kAll) rows = "all rows";
+  if (!input().properties().append_only() || spec_.ranks.last == rows::RankRange::kAll) rows = "all rows";
   else if (spec_.ranks.last == 1) rows = per_key.empty() ? "one row" : (spec_.upserts ? "a sort key" : "a row") + per_key;
-  if (spec_.way == Way::Changing) return {rows, unused};
-  return {rows, spec_.way == Way::Window ? "until the watermark reaches the window's end" : "until the input ends"};
+  if (spec_.strategy == Strategy::Updating) return {rows, unused};
+  return {rows, spec_.strategy == Strategy::Window ? "until the watermark reaches the window's end" : "until the input ends"};
 }
 
 Description RankedRows::describe() const {
   Description description{kind_of_ranks(spec_, input()) + ": " + text_of_ranks(spec_, input()) + (spec_.number ? ", numbered" : ""),
                           {state_note()}};
-  if (spec_.way == Way::Earliest) description.states.push_back({"rows of new keys", "until the watermark reaches them"});
-  if (spec_.way != Way::Window && spec_.way != Way::AtEnd) description.expires_after(spec_.settings.time_to_live);
+  if (spec_.strategy == Strategy::Earliest) description.states.push_back({"rows of new keys", "until the watermark reaches them"});
+  if (spec_.strategy != Strategy::Window && spec_.strategy != Strategy::AtEnd) description.expires_after(spec_.settings.time_to_live);
   const bool is_sorted = !spec_.partitions.order.columns.empty();
   description.depends_on(Dependency::Kind::ArrivalOrder, is_sorted ? "ties in a ranking" : "the first or last rows to arrive");
   return description;
 }
 
 RowStream RankedRows::build(GraphBuilder& builder) const {
-  if (const Facts& known = input().facts(); spec_.way == Way::AtEnd && !known.bounded) {
-    throw SqlError(place(), known.appends()
-                                ? "an unbounded stream can be sorted only by a time attribute, ascending; or add a LIMIT"
-                                : "this input is unbounded and updating (" + known.why_changes + "), so ORDER BY needs a LIMIT");
+  if (const Properties& known = input().properties(); spec_.strategy == Strategy::AtEnd && !known.bounded) {
+    throw SqlError(location(), known.append_only()
+                                   ? "an unbounded stream can be sorted only by a time attribute, ascending; or add a LIMIT"
+                                   : "this input is unbounded and updating (" + known.update_cause + "), so ORDER BY needs a LIMIT");
   }
   PartitionedStep step = PartitionedStep::of(builder, *this, spec_.partitions);
-  if (spec_.way != Way::Window && spec_.way != Way::AtEnd) step.partitioning.time_to_live = spec_.settings.time_to_live;
+  if (spec_.strategy != Strategy::Window && spec_.strategy != Strategy::AtEnd) step.partitioning.time_to_live = spec_.settings.time_to_live;
   if (keeps_best_row() && spec_.upserts) step.partitioning.stored_values = spec_.partitions.stored_order(input());
-  if (spec_.way == Way::AtEnd || spec_.way == Way::Window) step.partitioning.stored_values += ", until they are due";
+  if (spec_.strategy == Strategy::AtEnd || spec_.strategy == Strategy::Window) step.partitioning.stored_values += ", until they are due";
   const rows::RankSpec spec{step.partitioning, spec_.partitions.order, spec_.ranks, spec_.number.has_value(), spec_.upserts};
   const std::string name = text_of_ranks(spec_, input());
-  switch (spec_.way) {
-    case Way::Changing: return step.add(builder, name, keeps_best_row() ? rows::best_row(spec) : rows::top_rows(spec));
-    case Way::First: return step.add(builder, name, rows::first_rows(spec, std::nullopt));
-    case Way::Earliest: return step.add(builder, name, rows::first_rows(spec, spec.order.columns.front().column));
-    case Way::AtEnd: return step.add(builder, name, rows::final_ranks(spec, std::nullopt));
-    case Way::Window: break;
+  switch (spec_.strategy) {
+    case Strategy::Updating: return step.add(builder, name, keeps_best_row() ? rows::best_row(spec) : rows::top_rows(spec));
+    case Strategy::First: return step.add(builder, name, rows::first_rows(spec, std::nullopt));
+    case Strategy::Earliest: return step.add(builder, name, rows::first_rows(spec, spec.order.columns.front().column));
+    case Strategy::AtEnd: return step.add(builder, name, rows::final_ranks(spec, std::nullopt));
+    case Strategy::Window: break;
   }
   const std::optional<WindowBound>& end = input().columns()[spec_.window_end].window;
   const rows::WindowEnd window{spec_.window_end, end && end->shape.local ? spec_.settings.zone : rows::TimeZone()};

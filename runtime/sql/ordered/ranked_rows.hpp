@@ -23,8 +23,8 @@ struct RankSettings {
 
 class RankedRows final : public Relation {
  public:
-  enum class Way : std::uint8_t {
-    Changing,  // results are updated as rows arrive
+  enum class Strategy : std::uint8_t {
+    Updating,  // results are updated as rows arrive
     First,     // the rows that arrive first
     Earliest,  // the first row by event time, once the watermark has reached it
     Window,    // emitted when the window closes
@@ -35,16 +35,16 @@ class RankedRows final : public Relation {
     Partitions partitions;
     rows::RankRange ranks;
     RankSettings settings;
-    Way way = Way::Changing;
+    Strategy strategy = Strategy::Updating;
     std::uint32_t window_end = 0;
     std::optional<Attribute> number = {};
     bool upserts = false;
   };
 
-  RankedRows(const RelationPtr& input, Spec spec, const Place& place);
+  RankedRows(const RelationPtr& input, Spec spec, const Location& location);
 
   /// Creates the relation for a filtered ROW_NUMBER, with the strategy that produces the same rows as Flink.
-  static RelationPtr of_numbered(const RelationPtr& input, Spec spec, const Place& place);
+  static RelationPtr of_numbered(const RelationPtr& input, Spec spec, const Location& location);
 
   std::string identity() const override;
   std::vector<ColumnList> needs(const ColumnList& wanted) const override;

@@ -7,7 +7,7 @@ namespace weir::sql {
 std::int64_t bind_row_count(const syntax::Expr& count, const ExpressionContext& context, const std::string& what) {
   const rows::Expression given = bind_constant(count, context, what);
   if (given.is_null() || !given.type().is_exact() || given.type().scale != 0 || given.value().integer() < 0) {
-    throw SqlError(count.place, what + " must be a non-negative integer");
+    throw SqlError(count.location, what + " must be a non-negative integer");
   }
   return static_cast<std::int64_t>(std::min<Int128>(given.value().integer(), kMostRowsCounted));
 }

@@ -9,8 +9,8 @@ namespace {
 
 class SortedByTime final : public Relation {
  public:
-  SortedByTime(const RelationPtr& input, Partitions order, const Place& place)
-      : Relation({input}, facts_of(*input, order), place), order_(std::move(order)) {}
+  SortedByTime(const RelationPtr& input, Partitions order, const Location& location)
+      : Relation({input}, properties_of(*input, order), location), order_(std::move(order)) {}
 
   std::string identity() const override { return "sort " + order_.identity(); }
 
@@ -21,16 +21,16 @@ class SortedByTime final : public Relation {
   }
 
   Rebuilt rebuilt(const ColumnList&, const std::vector<Rebuilt>& inputs) const override {
-    return {std::make_shared<SortedByTime>(inputs.front().relation, order_.renumbered(inputs.front().places), place()),
-            inputs.front().places};
+    return {std::make_shared<SortedByTime>(inputs.front().relation, order_.renumbered(inputs.front().mapping), location()),
+            inputs.front().mapping};
   }
 
   Description describe() const override { return {"sort" + order_.text(input()), {{"all rows", "until the watermark reaches them"}}}; }
 
   RowStream build(GraphBuilder& builder) const override {
-    if (!input().facts().appends())
-      throw SqlError(place(),
-                     "ORDER BY a time attribute needs append-only input, but this input is updating (" + input().facts().why_changes + ")");
+    if (!input().properties().append_only())
+      throw SqlError(location(), "ORDER BY a time attribute needs append-only input, but this input is updating (" +
+                                     input().properties().update_cause + ")");
     const PartitionedStep step = PartitionedStep::of(builder, *this, order_);
     const std::vector<rows::SortColumn>& sorted = order_.order.columns;
     return step.add(builder, describe().text,
@@ -38,12 +38,12 @@ class SortedByTime final : public Relation {
   }
 
  private:
-  static Facts facts_of(const Relation& input, const Partitions& order) {
-    Facts facts = input.facts();
+  static Properties properties_of(const Relation& input, const Partitions& order) {
+    Properties properties = input.properties();
     for (std::uint32_t column = 0; column < input.width(); ++column) {
-      if (column != order.order.columns.front().column) facts.columns[column].after_watermark_ms.reset();
+      if (column != order.order.columns.front().column) properties.columns[column].after_watermark_ms.reset();
     }
-    return facts;
+    return properties;
   }
 
   Partitions order_;
@@ -51,8 +51,8 @@ class SortedByTime final : public Relation {
 
 }  // namespace
 
-RelationPtr sorted_by_time(const RelationPtr& input, Partitions order, const Place& place) {
-  return std::make_shared<SortedByTime>(input, std::move(order), place);
+RelationPtr sorted_by_time(const RelationPtr& input, Partitions order, const Location& location) {
+  return std::make_shared<SortedByTime>(input, std::move(order), location);
 }
 
 }  // namespace weir::sql

@@ -6,6 +6,6 @@
 namespace weir::sql {
 
 /// The order must begin with an ascending event-time attribute.
-RelationPtr sorted_by_time(const RelationPtr& input, Partitions order, const Place& place);
+RelationPtr sorted_by_time(const RelationPtr& input, Partitions order, const Location& location);
 
 }  // namespace weir::sql

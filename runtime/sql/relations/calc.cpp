@@ -33,14 +33,14 @@ bool is_one_to_one(const rows::DataType& from, const rows::DataType& to) {
 }
 
 /// Returns, for each input column, the first result that is that column or an injective cast of it.
-ColumnList places_of_keys(const Expressions& results, std::size_t width) {
+ColumnList mapping_of_keys(const Expressions& results, std::size_t width) {
   ColumnList sources;
   for (const Expression& result : results) {
     const Expression* value = &result;
     while (value->is_call("CAST") && is_one_to_one(value->argument(0).type(), value->type())) value = &value->argument(0);
     sources.push_back(value->is_column() ? value->index() : kNoColumn);
   }
-  return places_among(sources, width);
+  return inverse_mapping(sources, width);
 }
 
 std::optional<std::int64_t> after_watermark(const Expression& value, const Attributes& columns) {
@@ -65,26 +65,27 @@ void add_constants(const Expression& condition, Attributes& columns) {
   }
 }
 
-Facts calc_facts(const Relation& input, const Calc::Spec& spec) {
-  Facts facts = input.facts();
-  add_constants(spec.condition, facts.columns);
-  for (ColumnList& key : facts.unique_keys) std::erase_if(key, [&](std::uint32_t column) { return facts.columns[column].constant; });
-  facts.unique_keys = surviving_keys(facts.unique_keys, places_of_keys(spec.results, input.width()));
+Properties calc_properties(const Relation& input, const Calc::Spec& spec) {
+  Properties properties = input.properties();
+  add_constants(spec.condition, properties.columns);
+  for (ColumnList& key : properties.unique_keys)
+    std::erase_if(key, [&](std::uint32_t column) { return properties.columns[column].constant; });
+  properties.unique_keys = surviving_keys(properties.unique_keys, mapping_of_keys(spec.results, input.width()));
   Attributes columns;
   for (std::size_t i = 0; i < spec.results.size(); ++i) {
     const Expression& result = spec.results[i];
     Attribute column =
-        result.is_column() ? facts.columns[result.index()] : Attribute{.name = {}, .type = {}, .origin = input.text_of(result)};
+        result.is_column() ? properties.columns[result.index()] : Attribute{.name = {}, .type = {}, .origin = input.text_of(result)};
     if (i < spec.names.size() && !spec.names[i].empty()) column.name = spec.names[i];
     if (column.name.empty()) column.name = shortened(column.origin, 60);
     column.type = result.type();
-    column.after_watermark_ms = after_watermark(result, facts.columns);
+    column.after_watermark_ms = after_watermark(result, properties.columns);
     if (result.is_constant()) column.constant = result;
     if (result.is_call("PROCTIME")) column.time = TimeKind::Processing;
     columns.push_back(std::move(column));
   }
-  facts.columns = std::move(columns);
-  return facts;
+  properties.columns = std::move(columns);
+  return properties;
 }
 
 Calc::Spec with_all_names(Calc::Spec spec) {
@@ -92,8 +93,8 @@ Calc::Spec with_all_names(Calc::Spec spec) {
   return spec;
 }
 
-RelationPtr make_calc(const RelationPtr& input, Calc::Spec spec, const Place& place) {
-  return std::make_shared<Calc>(input, std::move(spec), place);
+RelationPtr make_calc(const RelationPtr& input, Calc::Spec spec, const Location& location) {
+  return std::make_shared<Calc>(input, std::move(spec), location);
 }
 
 bool may_absorb(const Relation& relation) {
@@ -105,11 +106,11 @@ bool may_absorb(const Relation& relation) {
 }
 
 /// Returns true if there is a unique key whose old row is always retracted before its new row arrives.
-bool has_ordered_key(const Facts& facts) { return !facts.unique_keys.empty() && facts.keys_in_order; }
+bool has_ordered_key(const Properties& properties) { return !properties.unique_keys.empty() && properties.keys_in_order; }
 
 }  // namespace
 
-RelationPtr filtered(RelationPtr input, const Expression& condition, const Place& place) {
+RelationPtr filtered(RelationPtr input, const Expression& condition, const Location& location) {
   Expressions offered;
   Expressions staying;
   for (const Expression& conjunct : rows::conjuncts_of(rows::simplify_condition(condition))) {
@@ -123,23 +124,23 @@ RelationPtr filtered(RelationPtr input, const Expression& condition, const Place
     rest = rows::all_of(std::move(absorbed->rest));
   }
   rest = rows::simplify_condition(rest);
-  return rest.is_true() ? input : make_calc(input, {rest, input->all_columns(), {}}, place);
+  return rest.is_true() ? input : make_calc(input, {rest, input->all_columns(), {}}, location);
 }
 
-RelationPtr projected(RelationPtr input, Expressions results, std::vector<std::string> names, const Place& place) {
+RelationPtr projected(RelationPtr input, Expressions results, std::vector<std::string> names, const Location& location) {
   const RelationPtr owned = std::move(input);
-  return make_calc(owned, {rows::boolean_of(true), std::move(results), std::move(names)}, place);
+  return make_calc(owned, {rows::boolean_of(true), std::move(results), std::move(names)}, location);
 }
 
 RelationPtr with_columns(RelationPtr input, const ColumnList& columns) {
   if (columns == first_columns(input->width())) return input;
   Expressions results;
   for (const std::uint32_t column : columns) results.push_back(input->column(column));
-  const Place place = input->place();
-  return projected(std::move(input), std::move(results), {}, place);
+  const Location location = input->location();
+  return projected(std::move(input), std::move(results), {}, location);
 }
 
-Extended extended(RelationPtr input, const Expressions& values, const Place& place) {
+Extended extended(RelationPtr input, const Expressions& values, const Location& location) {
   Expressions results = input->all_columns();
   std::unordered_map<Expression, std::uint32_t, Expression::Hash> added;
   ColumnList columns;
@@ -152,11 +153,11 @@ Extended extended(RelationPtr input, const Expressions& values, const Place& pla
     if (is_new) results.push_back(value);
     columns.push_back(entry->second);
   }
-  return {added.empty() ? std::move(input) : projected(std::move(input), std::move(results), {}, place), std::move(columns)};
+  return {added.empty() ? std::move(input) : projected(std::move(input), std::move(results), {}, location), std::move(columns)};
 }
 
-Calc::Calc(const RelationPtr& input, Spec spec, const Place& place)
-    : Relation({input}, calc_facts(*input, spec), place), spec_(with_all_names(std::move(spec))) {}
+Calc::Calc(const RelationPtr& input, Spec spec, const Location& location)
+    : Relation({input}, calc_properties(*input, spec), location), spec_(with_all_names(std::move(spec))) {}
 
 std::optional<Expression> Calc::below(const Expression& expression) const {
   std::size_t added = 0;
@@ -194,7 +195,7 @@ std::vector<ColumnList> Calc::needs(const ColumnList& wanted) const {
     add_columns(needed, results()[column]);
     deterministic = deterministic && results()[column].is_deterministic();
   }
-  const Facts& known = input().facts();
+  const Properties& known = input().properties();
   if (!deterministic && known.changes == Changes::Retracts && !known.unique_keys.empty()) {
     needed.insert(needed.end(), known.unique_keys.front().begin(), known.unique_keys.front().end());
   }
@@ -203,12 +204,12 @@ std::vector<ColumnList> Calc::needs(const ColumnList& wanted) const {
 
 Rebuilt Calc::rebuilt(const ColumnList& wanted, const std::vector<Rebuilt>& inputs) const {
   const Rebuilt& source = inputs.front();
-  Spec spec{rows::renumber(condition(), source.places), {}, {}};
+  Spec spec{rows::renumber(condition(), source.mapping), {}, {}};
   for (const std::uint32_t column : wanted) {
-    spec.results.push_back(rows::renumber(results()[column], source.places));
+    spec.results.push_back(rows::renumber(results()[column], source.mapping));
     spec.names.push_back(columns()[column].name);
   }
-  return {make_calc(source.relation, std::move(spec), place()), places_among(wanted, width())};
+  return {make_calc(source.relation, std::move(spec), location()), inverse_mapping(wanted, width())};
 }
 
 std::optional<Absorbed> Calc::absorb(const Expressions& conjuncts) const {
@@ -223,7 +224,7 @@ std::optional<Absorbed> Calc::absorb(const Expressions& conjuncts) const {
   if (!absorbed) return std::nullopt;
   Expressions own = rows::conjuncts_of(condition());
   own.insert(own.end(), absorbed->rest.begin(), absorbed->rest.end());
-  return Absorbed{make_calc(absorbed->relation, {rows::all_of(std::move(own)), results(), spec_.names}, place()), std::move(rest)};
+  return Absorbed{make_calc(absorbed->relation, {rows::all_of(std::move(own)), results(), spec_.names}, location()), std::move(rest)};
 }
 
 std::vector<InputFilter> Calc::filters_below(const Expression& conjunct) const {
@@ -233,19 +234,19 @@ std::vector<InputFilter> Calc::filters_below(const Expression& conjunct) const {
 }
 
 RelationPtr Calc::as_upserts(const ColumnList& key) const {
-  const ColumnList places = places_of_keys(results(), input().width());
-  for (const ColumnList& inner : input().facts().unique_keys) {
+  const ColumnList mapping = mapping_of_keys(results(), input().width());
+  for (const ColumnList& inner : input().properties().unique_keys) {
     // A filter on non-key columns might pass a key's old row and drop its new one. Without a retraction the old row would then remain.
-    if (as_set(renumbered(inner, places)) != as_set(key) || !std::ranges::includes(inner, rows::columns_of(condition()))) continue;
+    if (as_set(renumbered(inner, mapping)) != as_set(key) || !std::ranges::includes(inner, rows::columns_of(condition()))) continue;
     if (!condition().is_deterministic()) continue;
-    if (const RelationPtr upserts = input().as_upserts(inner)) return make_calc(upserts, spec_, place());
+    if (const RelationPtr upserts = input().as_upserts(inner)) return make_calc(upserts, spec_, location());
   }
   return nullptr;
 }
 
-bool Calc::remembers() const {
+bool Calc::stores_results() const {
   const bool deterministic = condition().is_deterministic() && std::ranges::all_of(results(), &Expression::is_deterministic);
-  return input().facts().changes == Changes::Retracts && !deterministic;
+  return input().properties().changes == Changes::Retracts && !deterministic;
 }
 
 Description Calc::describe() const {
@@ -258,41 +259,41 @@ Description Calc::describe() const {
   Description description{text};
   describe_varying_calls(condition(), description);
   for (const Expression& result : results()) describe_varying_calls(result, description);
-  if (!remembers()) return description;
-  if (!has_ordered_key(input().facts())) {
+  if (!stores_results()) return description;
+  if (!has_ordered_key(input().properties())) {
     description.states.push_back({"all current rows"});
   } else {
-    const ColumnList& key = input().facts().unique_keys.front();
+    const ColumnList& key = input().properties().unique_keys.front();
     description.states.push_back({key.empty() ? "one row" : "a row per " + input().text_of(key)});
   }
   return description;
 }
 
 RowStream Calc::build(GraphBuilder& builder) const {
-  if (remembers()) return build_remembering(builder);
+  if (stores_results()) return build_stateful(builder);
   return builder.add_calc(builder.stream_of(input()), condition(), results(), row_type());
 }
 
-RowStream Calc::build_remembering(GraphBuilder& builder) const {
-  const Facts& known = input().facts();
+RowStream Calc::build_stateful(GraphBuilder& builder) const {
+  const Properties& known = input().properties();
   // Without a unique key, a row is identified by the columns that the Calc reads: rows that are equal in those are interchangeable.
   const bool keyed = has_ordered_key(known);
   const ColumnList key = keyed ? known.unique_keys.front() : as_set(needs(first_columns(width())).front());
   Expressions values = results();
   values.push_back(condition());
-  ColumnList key_places;
+  ColumnList key_indexes;
   for (const std::uint32_t column : key) {
-    key_places.push_back(static_cast<std::uint32_t>(values.size()));
+    key_indexes.push_back(static_cast<std::uint32_t>(values.size()));
     values.push_back(input().column(column));
   }
   rows::Fields kept;
   for (const Expression& value : values) kept.push_back({value.is_column() ? std::string(value.name()) : "value", value.type()});
   const rows::RowTypePtr type = rows::make_row_type(kept, rows::RowType::Signs::Some);
-  const RowInput in = grouped_by(builder.add_calc(builder.stream_of(input()), rows::boolean_of(true), values, type), key_places);
-  const rows::KeyColumns dealt{key_places, in.dealt_by};
+  const RowInput in = grouped_by(builder.add_calc(builder.stream_of(input()), rows::boolean_of(true), values, type), key_indexes);
+  const rows::KeyColumns partitioned{key_indexes, in.partitioned_by};
   const RowStream remembered =
       builder.add({.name = builder.state_name(keyed ? "computed values" : "computed " + text_of(first_columns(width())), input(), key),
-                   .make = keyed ? rows::changes_of_upserts(type, dealt) : rows::rows_as_they_came(type, dealt),
+                   .make = keyed ? rows::changes_of_upserts(type, partitioned) : rows::rows_as_they_came(type, partitioned),
                    .inputs = {in},
                    .type = type});
   Expressions stored = rows::all_columns(kept);

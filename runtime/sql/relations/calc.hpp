@@ -10,10 +10,10 @@
 namespace weir::sql {
 
 /// Returns the rows for which the condition is TRUE. First offers the conjuncts to the input's absorb(), also through Calcs in between.
-RelationPtr filtered(RelationPtr input, const Expression& condition, const Place& place);
+RelationPtr filtered(RelationPtr input, const Expression& condition, const Location& location);
 
 /// Returns one column per result. Where a name is missing or empty, a plain column keeps its name and an expression is named by its text.
-RelationPtr projected(RelationPtr input, Expressions results, std::vector<std::string> names, const Place& place);
+RelationPtr projected(RelationPtr input, Expressions results, std::vector<std::string> names, const Location& location);
 /// Returns these columns in this order, or the input itself if that changes nothing.
 RelationPtr with_columns(RelationPtr input, const ColumnList& columns);
 
@@ -22,7 +22,7 @@ struct Extended {
   RelationPtr relation;  // the input's columns, then each distinct value that was not a column yet
   ColumnList columns;    // the column of each value
 };
-Extended extended(RelationPtr input, const Expressions& values, const Place& place);
+Extended extended(RelationPtr input, const Expressions& values, const Location& location);
 
 class Calc final : public Relation {
  public:
@@ -32,7 +32,7 @@ class Calc final : public Relation {
     std::vector<std::string> names;
   };
 
-  Calc(const RelationPtr& input, Spec spec, const Place& place);
+  Calc(const RelationPtr& input, Spec spec, const Location& location);
 
   const Expression& condition() const { return spec_.condition; }
   const Expressions& results() const { return spec_.results; }
@@ -52,8 +52,8 @@ class Calc final : public Relation {
 
  private:
   /// Returns true if the results must be kept in state, because they are non-deterministic and a retraction must carry the original values.
-  bool remembers() const;
-  RowStream build_remembering(GraphBuilder& builder) const;
+  bool stores_results() const;
+  RowStream build_stateful(GraphBuilder& builder) const;
 
   Spec spec_;
 };

@@ -13,9 +13,9 @@ std::set<const Relation*> scans_to_compact(const Relations& roots) {
   Relations versioned;
   for (const RelationPtr& relation : inputs_first(roots)) {
     const auto* scan = dynamic_cast<const Scan*>(relation.get());
-    if (scan != nullptr && scan->table().batch && scan->facts().changes == Changes::Retracts) scans.insert(scan);
+    if (scan != nullptr && scan->table().batch && scan->properties().changes == Changes::Retracts) scans.insert(scan);
     const auto* join = dynamic_cast<const Join*>(relation.get());
-    if (join != nullptr && join->plan().way == JoinPlan::Way::Temporal) versioned.push_back(join->inputs().back());
+    if (join != nullptr && join->plan().strategy == JoinPlan::Strategy::Temporal) versioned.push_back(join->inputs().back());
   }
   for (const RelationPtr& relation : inputs_first(versioned)) scans.erase(relation.get());
   return scans;
@@ -23,12 +23,12 @@ std::set<const Relation*> scans_to_compact(const Relations& roots) {
 
 RowStream add_compaction(GraphBuilder& builder, const RowStream& changes, const std::string& table) {
   // Rows that are not partitioned yet go to a single task, which preserves their order for LAST_VALUE and similar aggregates.
-  const RowInput in = dealt_by(changes, changes.dealt_by.empty() ? ColumnList() : changes.dealt_by.front());
+  const RowInput in = partitioned_by(changes, changes.partitioned_by.empty() ? ColumnList() : changes.partitioned_by.front());
   return builder.add({.name = table + std::string(kCompactionSuffix),
-                      .make = rows::compacted_changes(changes.type, in.dealt_by),
+                      .make = rows::compacted_changes(changes.type, in.partitioned_by),
                       .inputs = {in},
                       .type = changes.type,
-                      .dealt_by = changes.dealt_by});
+                      .partitioned_by = changes.partitioned_by});
 }
 
 }  // namespace weir::sql

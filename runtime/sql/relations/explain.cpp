@@ -15,10 +15,10 @@ constexpr std::size_t kDeepestIndent = 40;  // levels
 constexpr std::size_t kMostNamedStates = 6;
 
 std::string text_of_changes(const Relation& relation) {
-  const Facts& facts = relation.facts();
-  if (facts.changes != Changes::Upserts) return facts.appends() ? "append-only" : "updating";
-  const bool keyed = !facts.unique_keys.empty() && !facts.unique_keys.front().empty();
-  return keyed ? "upsert by " + relation.text_of(facts.unique_keys.front()) : "upsert";
+  const Properties& properties = relation.properties();
+  if (properties.changes != Changes::Upserts) return properties.append_only() ? "append-only" : "updating";
+  const bool keyed = !properties.unique_keys.empty() && !properties.unique_keys.front().empty();
+  return keyed ? "upsert by " + relation.text_of(properties.unique_keys.front()) : "upsert";
 }
 
 class PlanWriter {
@@ -89,13 +89,13 @@ std::string endless_state(const Relations& sinks) {
   std::size_t count = 0;
   std::size_t of_sinks = 0;  // no time to live applies to these
   for (const RelationPtr& relation : inputs_first(sinks)) {
-    const auto ends = [](const RelationPtr& input) { return input->facts().bounded; };
-    if (relation->inputs().empty() ? relation->facts().bounded : std::ranges::all_of(relation->inputs(), ends)) continue;
+    const auto ends = [](const RelationPtr& input) { return input->properties().bounded; };
+    if (relation->inputs().empty() ? relation->properties().bounded : std::ranges::all_of(relation->inputs(), ends)) continue;
     for (const StateNote& state : relation->describe().states) {
       if (!state.until.empty() || state.grows_by == "one row") continue;
       if (dynamic_cast<const Sink*>(relation.get()) != nullptr) ++of_sinks;
       if (++count > kMostNamedStates) continue;
-      listed += (listed.empty() ? "" : "; ") + state.grows_by + " (" + relation->place().where() + ")";
+      listed += (listed.empty() ? "" : "; ") + state.grows_by + " (" + relation->location().where() + ")";
     }
   }
   if (count > kMostNamedStates) listed += "; and " + std::to_string(count - kMostNamedStates) + " more";

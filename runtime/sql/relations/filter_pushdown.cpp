@@ -23,9 +23,9 @@ Expressions flat_conjuncts(const Expressions& conditions) {
   return flat;
 }
 
-RelationPtr under_filter(const RelationPtr& input, Expressions conjuncts, const Place& place) {
+RelationPtr under_filter(const RelationPtr& input, Expressions conjuncts, const Location& location) {
   if (conjuncts.empty()) return input;
-  return std::make_shared<Calc>(input, Calc::Spec{rows::all_of(std::move(conjuncts)), input->all_columns(), {}}, place);
+  return std::make_shared<Calc>(input, Calc::Spec{rows::all_of(std::move(conjuncts)), input->all_columns(), {}}, location);
 }
 
 /// Rebuilds the plan from the sinks down, carrying the conjuncts that have not found their final position. Each relation absorbs them,
@@ -45,7 +45,7 @@ class FilterPusher {
     }
     auto done = done_.find(relation);
     if (done == done_.end()) done = done_.emplace(relation, push_into(relation, {})).first;
-    return under_filter(done->second, std::move(conjuncts), relation->place());
+    return under_filter(done->second, std::move(conjuncts), relation->location());
   }
 
  private:
@@ -67,7 +67,8 @@ class FilterPusher {
       else below.push_back(moved.front().condition);
     }
     const Calc::Spec spec{rows::all_of(std::move(within)), calc.results(), calc.spec().names};
-    return under_filter(std::make_shared<Calc>(filter(calc.inputs().front(), below), spec, calc.place()), std::move(above), calc.place());
+    return under_filter(std::make_shared<Calc>(filter(calc.inputs().front(), below), spec, calc.location()), std::move(above),
+                        calc.location());
   }
 
   RelationPtr push_into_other(RelationPtr relation, Expressions conjuncts) {
@@ -86,7 +87,7 @@ class FilterPusher {
     }
     Relations inputs;
     for (std::size_t i = 0; i < below.size(); ++i) inputs.push_back(filter(relation->inputs()[i], below[i]));
-    return under_filter(with_inputs(*relation, inputs), std::move(above), relation->place());
+    return under_filter(with_inputs(*relation, inputs), std::move(above), relation->location());
   }
 
   Readers readers_;  // in the plan before this pass

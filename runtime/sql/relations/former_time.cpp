@@ -6,7 +6,8 @@
 
 namespace weir::sql {
 
-TimeKind present_or_former_time(const Expression& value, const RelationPtr& relation, const Place& place, std::vector<Notice>& notices) {
+TimeKind present_or_former_time(const Expression& value, const RelationPtr& relation, const Location& location,
+                                std::vector<Notice>& notices) {
   if (!value.is_column()) return value.is_call("PROCTIME") ? TimeKind::Processing : TimeKind::None;
   const Attribute& column = relation->columns()[value.index()];
   if (column.time != TimeKind::None) return column.time;
@@ -15,7 +16,7 @@ TimeKind present_or_former_time(const Expression& value, const RelationPtr& rela
   const auto has_its_source = [&](const RelationPtr& below) { return std::ranges::any_of(below->columns(), is_its_source); };
   if (std::ranges::none_of(inputs_first({relation}), has_its_source)) return TimeKind::None;
   notices.push_back(
-      {place,
+      {location,
        column.origin +
            " has passed through an operator that does not wait for the watermark, so rows that were on time before may be late here"});
   return TimeKind::Event;

@@ -8,7 +8,8 @@
 
 namespace weir::sql {
 
-/// Returns the kind of time attribute that `value` is, or was further down in the plan. Adds a notice at `place` for a former event time.
-TimeKind present_or_former_time(const Expression& value, const RelationPtr& relation, const Place& place, std::vector<Notice>& notices);
+/// Returns the kind of time attribute that `value` is, or was further down in the plan. Adds a notice at `location` for a former event time.
+TimeKind present_or_former_time(const Expression& value, const RelationPtr& relation, const Location& location,
+                                std::vector<Notice>& notices);
 
 }  // namespace weir::sql

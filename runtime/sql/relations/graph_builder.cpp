@@ -29,19 +29,20 @@ RowInput forwarded(RowStream stream) { return {std::move(stream), RowInput::Kind
 RowInput to_one_task(RowStream stream) { return {std::move(stream), RowInput::Kind::OneTask}; }
 RowInput broadcast(RowStream stream) { return {std::move(stream), RowInput::Kind::Broadcast}; }
 
-RowInput dealt_by(RowStream stream, ColumnList columns) {
+RowInput partitioned_by(RowStream stream, ColumnList columns) {
   if (columns.empty()) return to_one_task(std::move(stream));
-  return {std::move(stream), RowInput::Kind::Dealt, std::move(columns)};
+  return {std::move(stream), RowInput::Kind::Hash, std::move(columns)};
 }
 
 RowInput grouped_by(RowStream stream, const ColumnList& keys) {
   const ColumnList wanted = as_set(keys);
-  const auto part = std::ranges::find_if(
-      stream.dealt_by, [&](const ColumnList& dealt) { return !dealt.empty() && std::ranges::includes(wanted, as_set(dealt)); });
-  if (part == stream.dealt_by.end() || *part == keys) return dealt_by(std::move(stream), keys);
+  const auto part = std::ranges::find_if(stream.partitioned_by, [&](const ColumnList& partitioned) {
+    return !partitioned.empty() && std::ranges::includes(wanted, as_set(partitioned));
+  });
+  if (part == stream.partitioned_by.end() || *part == keys) return partitioned_by(std::move(stream), keys);
   ColumnList columns = *part;  // before the stream is moved
-  ColumnList places = renumbered(columns, places_among(keys, wanted.back() + 1));
-  return {std::move(stream), RowInput::Kind::Dealt, std::move(columns), std::move(places)};
+  ColumnList mapping = renumbered(columns, inverse_mapping(keys, wanted.back() + 1));
+  return {std::move(stream), RowInput::Kind::Hash, std::move(columns), std::move(mapping)};
 }
 
 RowStream GraphBuilder::stream_of(const Relation& relation) {
@@ -63,7 +64,7 @@ RowStream GraphBuilder::add(NewOperator spec) {
   }
   node.make = std::move(spec.make);
   node.starts_task = spec.starts_task;
-  const bool keyed = std::ranges::count(spec.inputs, RowInput::Kind::Dealt, &RowInput::kind) > 0;
+  const bool keyed = std::ranges::count(spec.inputs, RowInput::Kind::Hash, &RowInput::kind) > 0;
   if (keyed && in_one_task_.contains(building_)) {
     node.parallelism = 1;
     exchanges_[building_].emplace_back("single task");
@@ -73,8 +74,8 @@ RowStream GraphBuilder::add(NewOperator spec) {
   // Each operator chain has its own key group assignment, and only a hash exchange follows it. So partitioning survives only inside a
   // chain.
   const bool fused = spec.inputs.size() == 1 && !spec.starts_task;
-  if (keyed || (fused && spec.inputs.front().kind == RowInput::Kind::Forward)) stream.dealt_by = std::move(spec.dealt_by);
-  std::erase(stream.dealt_by, ColumnList());
+  if (keyed || (fused && spec.inputs.front().kind == RowInput::Kind::Forward)) stream.partitioned_by = std::move(spec.partitioned_by);
+  std::erase(stream.partitioned_by, ColumnList());
   return stream;
 }
 
@@ -95,7 +96,7 @@ RowStream GraphBuilder::add(GraphNode node, const std::vector<RowInput>& inputs,
                                                                   : InputChannel::Kind::Ordinary;
     graph_.edges.push_back(
         {input.stream.node, 0, id, number, holding(routing_of(input, node, fusable), input.stream.type), input.stream.type.get(), channel});
-    if (input.kind == RowInput::Kind::Dealt) graph_.edges.back().key_routing = rows::key_routing(input.dealt_by);
+    if (input.kind == RowInput::Kind::Hash) graph_.edges.back().key_routing = rows::key_routing(input.partitioned_by);
   }
   const bool is_view = node.kind == GraphNode::Kind::Sink && node.name.starts_with(kViewPrefix);
   if (node.kind == GraphNode::Kind::Source || is_view) states_[building_].push_back(id);
@@ -110,7 +111,7 @@ RowStream GraphBuilder::add_calc(const RowStream& input, const Expression& condi
               .make = rows::calc_operator({condition, results, type}),
               .inputs = {forwarded(input)},
               .type = std::move(type),
-              .dealt_by = surviving_keys(input.dealt_by, places_among(sources, input.type->fields().size()))});
+              .partitioned_by = surviving_keys(input.partitioned_by, inverse_mapping(sources, input.type->fields().size()))});
 }
 
 RowInput GraphBuilder::versions_of(const RowStream& input) {
@@ -127,7 +128,7 @@ void GraphBuilder::set_parallelism(GraphNode& node, const std::vector<RowInput>&
     node.parallelism = node.most_parallelism = 1;
     return;
   }
-  if (node.parallelism || std::ranges::count(inputs, RowInput::Kind::Dealt, &RowInput::kind) > 0) return;
+  if (node.parallelism || std::ranges::count(inputs, RowInput::Kind::Hash, &RowInput::kind) > 0) return;
   const GraphNode* widest = nullptr;
   for (const RowInput& input : inputs) {
     if (input.kind != RowInput::Kind::Forward) continue;
@@ -150,11 +151,11 @@ Routing GraphBuilder::routing_of(const RowInput& input, const GraphNode& node, b
     case RowInput::Kind::OneTask:
       if (notes.empty()) notes.emplace_back("single task");
       return as_parallel && sender.most_parallelism == 1 ? forward_routing() : global_routing();
-    case RowInput::Kind::Dealt: {
-      const bool stays = fusable && as_parallel && std::ranges::count(input.stream.dealt_by, input.dealt_by) > 0;
+    case RowInput::Kind::Hash: {
+      const bool stays = fusable && as_parallel && std::ranges::count(input.stream.partitioned_by, input.partitioned_by) > 0;
       if (!stays || notes.empty())
-        notes.push_back("hash-partitioned by " + names_of_columns(input.stream, input.dealt_by) + (stays ? " (no shuffle)" : ""));
-      return stays ? forward_routing() : rows::key_routing(input.dealt_by);
+        notes.push_back("hash-partitioned by " + names_of_columns(input.stream, input.partitioned_by) + (stays ? " (no shuffle)" : ""));
+      return stays ? forward_routing() : rows::key_routing(input.partitioned_by);
     }
     case RowInput::Kind::Forward: break;
   }

@@ -3,8 +3,8 @@
 //
 //   const RowInput in = grouped_by(builder.stream_of(input()), keys);
 //   return builder.add({.name = builder.state_name("group", input(), keys),
-//                       .make = group_aggregate({.key = {keys, in.dealt_by}, ...}),
-//                       .inputs = {in}, .type = type, .dealt_by = surviving_keys({in.dealt_by}, places_in_the_output)});
+//                       .make = group_aggregate({.key = {keys, in.partitioned_by}, ...}),
+//                       .inputs = {in}, .type = type, .partitioned_by = surviving_keys({in.partitioned_by}, places_in_the_output)});
 //
 // Rows are not rebalanced between operators, so the rows of a split keep their order and a retraction follows the same path as the row that
 // it retracts. Not thread-safe.
@@ -27,16 +27,16 @@ struct RowStream {
   rows::RowTypePtr type = {};
   /// The column lists by which the stream is already hash-partitioned: rows::key_routing() by any of them would leave every row in its
   /// task.
-  std::vector<ColumnList> dealt_by = {};
+  std::vector<ColumnList> partitioned_by = {};
 };
 
 /// A stream, and how it reaches the tasks of an operator.
 struct RowInput {
-  enum class Kind : std::uint8_t { Forward, Dealt, OneTask, Broadcast, Versions };
+  enum class Kind : std::uint8_t { Forward, Hash, OneTask, Broadcast, Versions };
   RowStream stream;
   Kind kind = Kind::Forward;
-  ColumnList dealt_by = {};  // for rows::KeyColumns; empty unless Dealt
-  /// If `dealt_by` differs from the requested keys, the indexes of its columns among those keys. State cannot be restored under another
+  ColumnList partitioned_by = {};  // for rows::KeyColumns; empty unless Hash
+  /// If `partitioned_by` differs from the requested keys, the indexes of its columns among those keys. State cannot be restored under another
   /// partitioning, so they become part of its name.
   ColumnList part_of_keys = {};
 };
@@ -44,9 +44,9 @@ struct RowInput {
 /// Rows stay in their task. The operator has the parallelism of its input.
 RowInput forwarded(RowStream stream);
 /// Hash-partitions by exactly these columns in this order, as both sides of a join require. Without columns, all rows go to one task.
-RowInput dealt_by(RowStream stream, ColumnList columns);
+RowInput partitioned_by(RowStream stream, ColumnList columns);
 /// Sends rows with equal keys to the same task. A stream that is already partitioned by a subset of the keys is not shuffled again, so
-/// callers must use the result's `dealt_by`.
+/// callers must use the result's `partitioned_by`.
 RowInput grouped_by(RowStream stream, const ColumnList& keys);
 /// The operator runs in a single task, as do the operators that follow it without a shuffle.
 RowInput to_one_task(RowStream stream);
@@ -60,7 +60,7 @@ struct NewOperator {
   std::vector<RowInput> inputs;  // in the order of the input indexes of Operator::process
   rows::RowTypePtr type;         // the type of its output on port 0
   /// As in RowStream: the output columns that hold the values by which the input was partitioned.
-  std::vector<ColumnList> dealt_by = {};
+  std::vector<ColumnList> partitioned_by = {};
   bool starts_task = false;  // see GraphNode
 };
 

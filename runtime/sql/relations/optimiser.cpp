@@ -11,10 +11,10 @@
 #include <weir/rows/simplify.hpp>
 #include <weir/sql/calc.hpp>
 #include <weir/sql/changelog_compaction.hpp>
-#include <weir/sql/changing_windows.hpp>
 #include <weir/sql/filter_pushdown.hpp>
 #include <weir/sql/over_window.hpp>
 #include <weir/sql/sink.hpp>
+#include <weir/sql/updating_windows.hpp>
 
 namespace weir::sql {
 namespace {
@@ -81,10 +81,10 @@ std::optional<Calc::Spec> merged(const Calc& lower, const Calc::Spec& upper) {
 /// Simplifies the condition, and the results under that condition. A plain column is left alone, so that it keeps its properties.
 Calc::Spec simplified(Calc::Spec spec) {
   spec.condition = rows::simplify_condition(spec.condition);
-  Expressions facts = rows::conjuncts_of(spec.condition);
-  std::erase_if(facts, [](const Expression& fact) { return !fact.is_deterministic(); });
+  Expressions assumptions = rows::conjuncts_of(spec.condition);
+  std::erase_if(assumptions, [](const Expression& assumption) { return !assumption.is_deterministic(); });
   for (Expression& result : spec.results) {
-    if (!result.is_column()) result = rows::simplify(result, facts);
+    if (!result.is_column()) result = rows::simplify(result, assumptions);
   }
   return spec;
 }
@@ -128,8 +128,8 @@ void refuse_second_readers(const Relations& sinks) {
     if (is_first) continue;
     const std::string why =
         first->second->spec().as_upserts == scan->spec().as_upserts ? "" : ", since a temporal join reads its versions separately";
-    throw SqlError(scan->place(), first->first + " can have only one reader, and this job would have two" + why +
-                                      "; declare a separate table with a different one for each reader");
+    throw SqlError(scan->location(), first->first + " can have only one reader, and this job would have two" + why +
+                                         "; declare a separate table with a different one for each reader");
   }
 }
 
@@ -212,7 +212,7 @@ class Optimiser {
       spec.condition = scan->with_fields_as_columns(spec.condition);
       for (Expression& result : spec.results) result = scan->with_fields_as_columns(result);
     }
-    auto made = std::make_shared<Calc>(input, std::move(spec), calc.place());
+    auto made = std::make_shared<Calc>(input, std::move(spec), calc.location());
     return passes_all(*made) ? input : made;
   }
 
@@ -239,7 +239,8 @@ class Optimiser {
         const ColumnList& needed = needs.at(old.get()).at(i);
         if (dynamic_cast<const Calc*>(old.get()) != nullptr) inputs.push_back(input);
         else
-          inputs.push_back({with_columns(input.relation, renumbered(needed, input.places)), places_among(needed, old->input(i).width())});
+          inputs.push_back(
+              {with_columns(input.relation, renumbered(needed, input.mapping)), inverse_mapping(needed, old->input(i).width())});
       }
       const Rebuilt& now = made[old.get()] = old->rebuilt(wanted.at(old.get()), inputs);
       pass_owner(old, now.relation, owners);
@@ -282,9 +283,9 @@ class Optimiser {
       spec.timed = timed.contains(&old);
       spec.compacted = compacted.contains(&old);
       spec.watermark_grid = Duration(grids.at(&old));
-      const auto scan = std::make_shared<Scan>(std::move(spec), now->place());
-      const RelationPtr promised = scan->promising(common_conjuncts(readers.at(&old)));
-      return promised != nullptr ? promised : RelationPtr(scan);
+      const auto scan = std::make_shared<Scan>(std::move(spec), now->location());
+      const RelationPtr pushed_filters = scan->with_pushed_filters(common_conjuncts(readers.at(&old)));
+      return pushed_filters != nullptr ? pushed_filters : RelationPtr(scan);
     });
   }
 

@@ -12,30 +12,31 @@ constexpr std::size_t kDeepestPlan = 1500;   // in relations; it bounds the recu
 constexpr std::size_t kMostUniqueKeys = 8;   // joins multiply them
 constexpr std::size_t kLongestOrigin = 120;  // bytes; each level of views could double it
 
-void tidy_keys(Facts& facts) {
-  std::vector<ColumnList> keys = std::move(facts.unique_keys);
+void tidy_keys(Properties& properties) {
+  std::vector<ColumnList> keys = std::move(properties.unique_keys);
   for (ColumnList& key : keys) {
     key = as_set(std::move(key));
-    std::erase_if(key, [&](std::uint32_t column) { return facts.columns[column].constant.has_value(); });
+    std::erase_if(key, [&](std::uint32_t column) { return properties.columns[column].constant.has_value(); });
   }
   std::ranges::stable_sort(keys, {}, [](const ColumnList& key) { return key.size(); });
-  facts.unique_keys.clear();
+  properties.unique_keys.clear();
   for (ColumnList& key : keys) {
-    const bool implied = std::ranges::any_of(facts.unique_keys, [&](const ColumnList& less) { return std::ranges::includes(key, less); });
-    if (!implied && facts.unique_keys.size() < kMostUniqueKeys) facts.unique_keys.push_back(std::move(key));
+    const bool implied =
+        std::ranges::any_of(properties.unique_keys, [&](const ColumnList& less) { return std::ranges::includes(key, less); });
+    if (!implied && properties.unique_keys.size() < kMostUniqueKeys) properties.unique_keys.push_back(std::move(key));
   }
 }
 
 }  // namespace
 
-Relation::Relation(Relations inputs, Facts facts, const Place& place)
-    : inputs_(std::move(inputs)), facts_(std::move(facts)), place_(place) {
+Relation::Relation(Relations inputs, Properties properties, const Location& location)
+    : inputs_(std::move(inputs)), properties_(std::move(properties)), location_(location) {
   for (const RelationPtr& input : inputs_) depth_ = std::max(depth_, input->depth() + 1);
-  if (depth_ > kDeepestPlan) throw SqlError(place, "the query plan is more than " + std::to_string(kDeepestPlan) + " operators deep");
-  for (Attribute& column : facts_.columns) {
+  if (depth_ > kDeepestPlan) throw SqlError(location, "the query plan is more than " + std::to_string(kDeepestPlan) + " operators deep");
+  for (Attribute& column : properties_.columns) {
     column.origin = shortened(column.origin.empty() ? column.name : std::move(column.origin), kLongestOrigin);
   }
-  tidy_keys(facts_);
+  tidy_keys(properties_);
 }
 
 rows::Fields Relation::fields() const {
@@ -46,7 +47,7 @@ rows::Fields Relation::fields() const {
 }
 
 rows::RowTypePtr Relation::row_type() const {
-  return rows::make_row_type(fields(), facts_.appends() ? rows::RowType::Signs::None : rows::RowType::Signs::Some);
+  return rows::make_row_type(fields(), properties_.append_only() ? rows::RowType::Signs::None : rows::RowType::Signs::Some);
 }
 
 Expression Relation::column(std::uint32_t index) const { return Expression::column(index, columns()[index].type, columns()[index].name); }
@@ -55,7 +56,7 @@ Expressions Relation::all_columns() const { return rows::all_columns(fields()); 
 
 std::string Relation::text_of(const ColumnList& columns) const {
   std::string text;
-  for (const std::uint32_t column : columns) text += (text.empty() ? "" : ", ") + facts_.columns[column].origin;
+  for (const std::uint32_t column : columns) text += (text.empty() ? "" : ", ") + properties_.columns[column].origin;
   return text;
 }
 
@@ -72,7 +73,7 @@ RelationPtr with_inputs(const Relation& relation, const Relations& inputs) {
   for (const RelationPtr& input : inputs) unmoved.push_back({input, first_columns(input->width())});
   const ColumnList all = first_columns(relation.width());
   Rebuilt made = relation.rebuilt(all, unmoved);
-  WEIR_CHECK(made.places == all && made.relation->width() == all.size(),
+  WEIR_CHECK(made.mapping == all && made.relation->width() == all.size(),
              "a relation changed its column order when it was rebuilt:", relation.describe().text);
   return std::move(made.relation);
 }

@@ -15,8 +15,8 @@
 #include <vector>
 
 #include <weir/base/text.hpp>
-#include <weir/sql/place.hpp>
-#include <weir/sql/relation_facts.hpp>
+#include <weir/sql/location.hpp>
+#include <weir/sql/relation_properties.hpp>
 
 namespace weir::sql {
 
@@ -29,7 +29,7 @@ using Relations = std::vector<RelationPtr>;
 /// The replacement of a relation, with the mapping from the old columns to the new ones.
 struct Rebuilt {
   RelationPtr relation;
-  ColumnList places;  // for each old column, its new index or kNoColumn
+  ColumnList mapping;  // for each old column, its new index or kNoColumn
 };
 
 /// A relation that has incorporated some conjuncts of a filter.
@@ -77,11 +77,11 @@ class Relation : public std::enable_shared_from_this<Relation> {
 
   const Relations& inputs() const { return inputs_; }
   const Relation& input(std::size_t index = 0) const { return *inputs_[index]; }
-  const Facts& facts() const { return facts_; }
-  const Attributes& columns() const { return facts_.columns; }
-  std::size_t width() const { return facts_.columns.size(); }
+  const Properties& properties() const { return properties_; }
+  const Attributes& columns() const { return properties_.columns; }
+  std::size_t width() const { return properties_.columns.size(); }
   /// The location in the script of the clause that produced it.
-  const Place& place() const { return place_; }
+  const Location& location() const { return location_; }
   /// The number of relations on the longest path down from it.
   std::size_t depth() const { return depth_; }
 
@@ -124,12 +124,12 @@ class Relation : public std::enable_shared_from_this<Relation> {
 
  protected:
   /// A column without an origin gets its name as its origin. Throws SqlError if the plan becomes too deep.
-  Relation(Relations inputs, Facts facts, const Place& place);
+  Relation(Relations inputs, Properties properties, const Location& location);
 
  private:
   Relations inputs_;
-  Facts facts_;
-  Place place_;
+  Properties properties_;
+  Location location_;
   std::size_t depth_ = 1;
 };
 

@@ -27,24 +27,24 @@ rows::Field scanned_field(const ScannedTable& table, std::uint32_t number) {
   return number < table.fields.size() ? table.fields[number] : rows::Field{table.watermark->name, table.watermark->time.type()};
 }
 
-Facts scan_facts(const Scan::Spec& spec, const Place& place) {
+Properties scan_properties(const Scan::Spec& spec, const Location& location) {
   const ScannedTable& table = *spec.table;
   const std::string& name = table.table.connected.spec().name;
-  Facts facts{.columns = {}, .bounded = table.reading.bounded, .punctual = table.punctual};
+  Properties properties{.columns = {}, .bounded = table.reading.bounded, .never_late = table.never_late};
   for (const std::uint32_t number : spec.columns) {
     const rows::Field field = scanned_field(table, number);
-    Attribute& column = facts.columns.emplace_back(Attribute{field.name, field.type, name + "." + field.name});
+    Attribute& column = properties.columns.emplace_back(Attribute{field.name, field.type, name + "." + field.name});
     if (number != number_of_time(table)) continue;
     column.time = TimeKind::Event;
     if (table.reading.changes == RowChanges::Appends) column.after_watermark_ms = 0;
   }
   if (table.reading.changes != RowChanges::Appends) {
-    facts.changes = spec.as_upserts ? Changes::Upserts : Changes::Retracts;
-    facts.why_changes = "table " + name + ", " + place.where();
+    properties.changes = spec.as_upserts ? Changes::Upserts : Changes::Retracts;
+    properties.update_cause = "table " + name + ", " + location.where();
   }
   const ColumnList& key = table.table.connected.spec().primary_key;
-  if (!key.empty()) facts.unique_keys = surviving_keys({key}, places_among(spec.columns, table.paths.size()));
-  return facts;
+  if (!key.empty()) properties.unique_keys = surviving_keys({key}, inverse_mapping(spec.columns, table.paths.size()));
+  return properties;
 }
 
 /// Converts `column = constant`, `column IN (constants)`, or an OR of those on one column, to a filter for the connector.
@@ -75,8 +75,8 @@ std::optional<rows::Restriction> restriction_of(const Expression& conjunct, cons
 rows::RowTypePtr scanned_type(const ScannedTable& table, const ColumnList& numbers) {
   rows::Fields fields;
   for (const std::uint32_t number : numbers) fields.push_back(scanned_field(table, number));
-  const bool appends = table.reading.changes == RowChanges::Appends;
-  return rows::make_row_type(std::move(fields), appends ? rows::RowType::Signs::None : rows::RowType::Signs::Some);
+  const bool append_only = table.reading.changes == RowChanges::Appends;
+  return rows::make_row_type(std::move(fields), append_only ? rows::RowType::Signs::None : rows::RowType::Signs::Some);
 }
 
 /// A stream, and for each of its columns the index in the sense of Scan::Spec::columns.
@@ -87,12 +87,12 @@ struct ScannedStream {
 
 ScannedStream select_numbers(GraphBuilder& builder, const ScannedTable& table, const ScannedStream& from, const ColumnList& numbers) {
   if (numbers == from.numbers) return from;
-  const ColumnList places = places_among(from.numbers, table.paths.size() + 1);
+  const ColumnList mapping = inverse_mapping(from.numbers, table.paths.size() + 1);
   Expressions results;
   for (const std::uint32_t number : numbers) {
-    const bool computed = places[number] == kNoColumn;
-    results.push_back(computed ? rows::renumber(table.watermark->time, places)
-                               : Expression::column(places[number], scanned_field(table, number).type));
+    const bool computed = mapping[number] == kNoColumn;
+    results.push_back(computed ? rows::renumber(table.watermark->time, mapping)
+                               : Expression::column(mapping[number], scanned_field(table, number).type));
   }
   return {builder.add_calc(from.stream, rows::boolean_of(true), results, scanned_type(table, numbers)), numbers};
 }
@@ -115,14 +115,14 @@ ScannedStream add_event_time(GraphBuilder& builder, const Scan::Spec& spec, Scan
     add_columns(numbers, watermark);
     read = select_numbers(builder, table, read, as_set(std::move(numbers)));
   }
-  const ColumnList places = places_among(read.numbers, table.paths.size() + 1);
+  const ColumnList mapping = inverse_mapping(read.numbers, table.paths.size() + 1);
   GraphNode node;
   node.name = table.table.connected.spec().name + "/watermark";
   node.times = GraphNode::Times::Given;
   const std::optional<bool> per_split = table.reading.late_per_split;
   const Lateness lateness = !per_split ? Lateness::Automatic : *per_split ? Lateness::PerSplit : Lateness::Combined;
-  node.make = rows::row_event_time({.time = Expression::column(places[time], table.watermark->time.type(), table.watermark->name),
-                                    .watermark = rows::renumber(watermark, places),
+  node.make = rows::row_event_time({.time = Expression::column(mapping[time], table.watermark->time.type(), table.watermark->name),
+                                    .watermark = rows::renumber(watermark, mapping),
                                     .step = table.watermark->step,
                                     .idle_after = table.reading.idle_timeout,
                                     .max_drift = table.reading.max_drift,
@@ -145,7 +145,7 @@ bool must_hold_watermark(const ScannedTable& table) {
 /// Adds what, besides the data itself, decides which rows of a table are late.
 void describe_watermark(const ScannedTable& table, Description& description) {
   using enum Dependency::Kind;
-  if (table.punctual) return;
+  if (table.never_late) return;
   const rows::TableSpec& spec = table.table.connected.spec();
   const rows::ReadFacts& reading = table.reading;
   const std::string path = spec.options.text("path").value_or("");
@@ -180,21 +180,21 @@ bool reads_standard_input(const ScannedTable& table) {
   return connected.connector() == "filesystem" && connected.spec().options.text("path") == "-";
 }
 
-void OpenTable::fail(const rows::TableError& error, const Place& otherwise) const { fail_table(*entry, options, error, otherwise); }
+void OpenTable::fail(const rows::TableError& error, const Location& otherwise) const { fail_table(*entry, options, error, otherwise); }
 
 void fail_table(const CatalogEntry& table, const std::vector<syntax::Option>& options, const rows::TableError& error,
-                const Place& otherwise) {
-  Place place = otherwise;
+                const Location& otherwise) {
+  Location location = otherwise;
   for (const syntax::Column& column : table.table.columns) {
-    if (column.name.text == error.about.column) place = column.name.place;
+    if (column.name.text == error.about.column) location = column.name.location;
   }
   for (const syntax::Option& option : options) {
-    if (option.key.text == error.about.option) place = option.key.place;
+    if (option.key.text == error.about.option) location = option.key.location;
   }
-  throw SqlError(place.script == nullptr ? otherwise : place, table.short_name() + ": " + error.what());
+  throw SqlError(location.script == nullptr ? otherwise : location, table.short_name() + ": " + error.what());
 }
 
-Scan::Scan(Spec spec, const Place& place) : Relation({}, scan_facts(spec, place), place), spec_(std::move(spec)) {}
+Scan::Scan(Spec spec, const Location& location) : Relation({}, scan_properties(spec, location), location), spec_(std::move(spec)) {}
 
 const rows::FieldPath* Scan::path_of(std::uint32_t column) const {
   return spec_.columns[column] < table().paths.size() ? &table().paths[spec_.columns[column]] : nullptr;
@@ -224,37 +224,37 @@ std::uint32_t number_of_field(const ScannedTable& table, const Expression& value
   return found == table.paths.end() || *found != path ? kNoColumn : static_cast<std::uint32_t>(found - table.paths.begin());
 }
 
-RelationPtr Scan::promising(const Expressions& conjuncts) const {
+RelationPtr Scan::with_pushed_filters(const Expressions& conjuncts) const {
   // Rows that the connector skips would not advance the watermark, which would change which other rows are late.
-  const bool moves_watermark = table().watermark && spec_.timed && !table().punctual;
-  if (moves_watermark || !facts().appends()) return nullptr;
+  const bool moves_watermark = table().watermark && spec_.timed && !table().never_late;
+  if (moves_watermark || !properties().append_only()) return nullptr;
   Spec spec = spec_;
-  spec.promised.clear();
+  spec.pushed_filters.clear();
   for (const Expression& conjunct : conjuncts) {
-    Expression promise = rows::renumber(conjunct, spec_.columns);
-    if (restriction_of(promise, table())) spec.promised.push_back(std::move(promise));
+    Expression filter = rows::renumber(conjunct, spec_.columns);
+    if (restriction_of(filter, table())) spec.pushed_filters.push_back(std::move(filter));
   }
-  return spec.promised.empty() ? nullptr : std::make_shared<Scan>(std::move(spec), place());
+  return spec.pushed_filters.empty() ? nullptr : std::make_shared<Scan>(std::move(spec), location());
 }
 
 std::string Scan::identity() const {
   std::string text = "scan " + table().identity + " " + identity_of(spec_.columns) + (spec_.as_upserts ? " upserts" : "");
-  for (const Expression& promise : spec_.promised) text += ";" + rows::identity_of(promise);
+  for (const Expression& filter : spec_.pushed_filters) text += ";" + rows::identity_of(filter);
   return text + (spec_.timed ? "" : " untimed");
 }
 
 Rebuilt Scan::rebuilt(const ColumnList& wanted, const std::vector<Rebuilt>&) const {
   Spec spec = spec_;
   spec.columns = renumbered(wanted, spec_.columns);
-  return {std::make_shared<Scan>(std::move(spec), place()), places_among(wanted, width())};
+  return {std::make_shared<Scan>(std::move(spec), location()), inverse_mapping(wanted, width())};
 }
 
 RelationPtr Scan::as_upserts(const ColumnList& key) const {
   const ColumnList& own = table().table.connected.spec().primary_key;
-  if (facts().appends() || own.empty() || as_set(renumbered(key, spec_.columns)) != as_set(own)) return nullptr;
+  if (properties().append_only() || own.empty() || as_set(renumbered(key, spec_.columns)) != as_set(own)) return nullptr;
   Spec spec = spec_;
   spec.as_upserts = true;
-  return std::make_shared<Scan>(std::move(spec), place());
+  return std::make_shared<Scan>(std::move(spec), location());
 }
 
 bool Scan::normalises() const { return table().reading.changes == RowChanges::Upserts && !spec_.as_upserts; }
@@ -282,7 +282,7 @@ Description Scan::describe() const {
     return list;
   };
   Description description{"scan " + described.name + " (" + listed(paths_to_read()) + ")"};
-  if (!spec_.promised.empty()) description.text += " where " + rows::to_text(rows::all_of(spec_.promised), names);
+  if (!spec_.pushed_filters.empty()) description.text += " where " + rows::to_text(rows::all_of(spec_.pushed_filters), names);
   if (table().watermark && spec_.timed) description.text += ", watermark " + rows::to_text(watermark_of_time(table()), names);
   if (normalises()) description.states.push_back({"a row per " + listed(described.primary_key), until_unused_for(table().time_to_live)});
   if (spec_.compacted) description.states.push_back({"all current rows", "until the input ends"});
@@ -296,7 +296,7 @@ RowStream Scan::build(GraphBuilder& builder) const {
   ScannedStream read{{}, paths_to_read()};
   rows::ReadPlan plan{.columns = {}, .type = scanned_type(table(), read.numbers)};
   for (const std::uint32_t number : read.numbers) plan.columns.push_back(table().paths[number]);
-  for (const Expression& promise : spec_.promised) plan.restrictions.push_back(*restriction_of(promise, table()));
+  for (const Expression& filter : spec_.pushed_filters) plan.restrictions.push_back(*restriction_of(filter, table()));
   plan.as_upserts = (spec_.as_upserts || normalises()) && connected.reading().changes == RowChanges::Changes;
   plan.rows_per_second = table().rows_per_second;
   const bool holds_watermark = table().watermark && spec_.timed && builder.watermarks_meet() && must_hold_watermark(table());
@@ -306,7 +306,7 @@ RowStream Scan::build(GraphBuilder& builder) const {
     if (holds_watermark) source.parallelism = source.most_parallelism = 1;
     read.stream = builder.add(std::move(source), {}, plan.type);
   } catch (const rows::TableError& error) {
-    table().table.fail(error, place());
+    table().table.fail(error, location());
   }
   ColumnList needed = spec_.columns;
   const ColumnList& primary_key = connected.spec().primary_key;
@@ -320,12 +320,12 @@ RowStream Scan::build(GraphBuilder& builder) const {
   }
   if (normalises()) {
     read = select_numbers(builder, table(), read, as_set(std::move(needed)));
-    const ColumnList key = renumbered(primary_key, places_among(read.numbers, table().paths.size()));
+    const ColumnList key = renumbered(primary_key, inverse_mapping(read.numbers, table().paths.size()));
     read.stream = builder.add({.name = connected.spec().name + "/newest rows",
                                .make = rows::changes_of_upserts(read.stream.type, {key, key}, table().time_to_live),
-                               .inputs = {dealt_by(read.stream, key)},
+                               .inputs = {partitioned_by(read.stream, key)},
                                .type = read.stream.type,
-                               .dealt_by = {key}});
+                               .partitioned_by = {key}});
   }
   const RowStream stream = select_numbers(builder, table(), read, spec_.columns).stream;
   return spec_.compacted ? add_compaction(builder, stream, connected.spec().name) : stream;

@@ -21,12 +21,12 @@ struct OpenTable {
   rows::ConnectedTable connected;
 
   /// Throws the error as an SqlError located at the option or column that it concerns, or else at `otherwise`.
-  [[noreturn]] void fail(const rows::TableError& error, const Place& otherwise) const;
+  [[noreturn]] void fail(const rows::TableError& error, const Location& otherwise) const;
 };
 
 /// The same for a table that could not be opened.
 [[noreturn]] void fail_table(const CatalogEntry& table, const std::vector<syntax::Option>& options, const rows::TableError& error,
-                             const Place& otherwise);
+                             const Location& otherwise);
 
 /// What all scans of a table have in common.
 struct ScannedTable {
@@ -43,7 +43,7 @@ struct ScannedTable {
   std::vector<rows::FieldPath> paths = {};  // each stored column in order, then the fields within ROWs
   rows::Fields fields = {};                 // the name and type that each of `paths` is read as
   std::optional<Watermark> watermark = {};
-  bool punctual = false;
+  bool never_late = false;
   double rows_per_second = 0;  // as in a ReadPlan
   std::string identity = {};
   std::optional<Duration> time_to_live = {};  // for the state that normalizes an upsert table
@@ -63,14 +63,14 @@ class Scan final : public Relation {
     std::shared_ptr<const ScannedTable> table;  // shared by the scans of the table
     /// Indexes into `paths`, ascending. The index paths.size() stands for the event-time column if that is computed.
     ColumnList columns;
-    Expressions promised = {};  // filters over `paths` that every reader applies, so the connector may apply them too
+    Expressions pushed_filters = {};  // filters over `paths` that every reader applies, so the connector may apply them too
     bool as_upserts = false;
     bool timed = true;           // false if no reader uses the watermark
     Duration watermark_grid{0};  // see RowEventTimeSpec
     bool compacted = false;      // a changelog in batch mode: only the rows that remain are emitted, at its end
   };
 
-  Scan(Spec spec, const Place& place);
+  Scan(Spec spec, const Location& location);
 
   const ScannedTable& table() const { return *spec_.table; }
   const Spec& spec() const { return spec_; }
@@ -79,7 +79,7 @@ class Scan final : public Relation {
   /// Replaces each access to a nested field by the scan's own column for that field.
   Expression with_fields_as_columns(const Expression& expression) const;
   /// Returns the scan with these conjuncts pushed into the connector, or null if it can use none. All readers must apply the conjuncts.
-  RelationPtr promising(const Expressions& conjuncts) const;
+  RelationPtr with_pushed_filters(const Expressions& conjuncts) const;
 
   std::string identity() const override;
   std::vector<ColumnList> needs(const ColumnList&) const override { return {}; }

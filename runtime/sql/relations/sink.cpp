@@ -17,20 +17,20 @@ constexpr std::size_t kLongestViewState = 120;  // the length of a view's state 
 
 }  // namespace
 
-Sink::Sink(const RelationPtr& input, std::shared_ptr<const WrittenTable> table, const Place& place)
-    : Relation({input}, {}, place), table_(std::move(table)) {}
+Sink::Sink(const RelationPtr& input, std::shared_ptr<const WrittenTable> table, const Location& location)
+    : Relation({input}, {}, location), table_(std::move(table)) {}
 
-bool Sink::keeps_final_rows() const { return table_->writing.only_final && !input().facts().appends(); }
+bool Sink::keeps_final_rows() const { return table_->writing.only_final && !input().properties().append_only(); }
 
 bool Sink::keeps_rows_by_key() const {
-  const Facts& known = input().facts();
+  const Properties& known = input().properties();
   if (known.changes != Changes::Retracts || table_->key.empty() || keeps_final_rows() || table_->writing.takes_any) return false;
   if (table_->writing.takes != rows::RowChanges::Upserts && !table_->writing.by_key) return false;
   return !known.is_unique(table_->key) || !known.keys_in_order;
 }
 
 std::optional<ColumnList> Sink::upsert_key() const {
-  const Facts& known = input().facts();
+  const Properties& known = input().properties();
   if (known.changes != Changes::Retracts || !known.keys_in_order || keeps_final_rows() || table_->drops_nulls) return std::nullopt;
   if (table_->writing.takes_any) return known.unique_keys.empty() ? std::nullopt : std::optional(known.unique_keys.front());
   if (table_->writing.takes != rows::RowChanges::Upserts) return std::nullopt;
@@ -44,7 +44,7 @@ std::optional<ColumnList> Sink::upsert_key() const {
 std::string Sink::identity() const { return "sink " + std::to_string(reinterpret_cast<std::uintptr_t>(table_.get())); }
 
 Rebuilt Sink::rebuilt(const ColumnList&, const std::vector<Rebuilt>& inputs) const {
-  return {std::make_shared<Sink>(with_columns(inputs.front().relation, inputs.front().places), table_, place()), {}};
+  return {std::make_shared<Sink>(with_columns(inputs.front().relation, inputs.front().mapping), table_, location()), {}};
 }
 
 Description Sink::describe() const {
@@ -61,17 +61,17 @@ Description Sink::describe() const {
 }
 
 void Sink::check_changes() const {
-  const Facts& known = input().facts();
-  if (known.appends()) return;
+  const Properties& known = input().properties();
+  if (known.append_only()) return;
   if (table_->writing.only_final) {
     if (known.bounded) return;
-    throw SqlError(place(), name() + " takes only the final rows of bounded input, but the query is updating (" + known.why_changes +
-                                ") and its input is unbounded");
+    throw SqlError(location(), name() + " takes only the final rows of bounded input, but the query is updating (" + known.update_cause +
+                                   ") and its input is unbounded");
   }
   if (table_->writing.takes != rows::RowChanges::Appends || table_->writing.takes_any) return;
-  const std::string way = table_->table.connected.connector() == "jdbc" ? "declare a PRIMARY KEY" : "set 'format' = 'debezium-json'";
-  throw SqlError(place(), name() + " is append-only, but the query is updating (" + known.why_changes + "): group by a window, or " + way +
-                              ", or set 'changes' = 'final' to write the final rows of bounded input");
+  const std::string remedy = table_->table.connected.connector() == "jdbc" ? "declare a PRIMARY KEY" : "set 'format' = 'debezium-json'";
+  throw SqlError(location(), name() + " is append-only, but the query is updating (" + known.update_cause + "): group by a window, or " +
+                                 remedy + ", or set 'changes' = 'final' to write the final rows of bounded input");
 }
 
 RowStream Sink::in_its_type(GraphBuilder& builder, const RowStream& stream) const {
@@ -82,8 +82,11 @@ RowStream Sink::in_its_type(GraphBuilder& builder, const RowStream& stream) cons
   for (std::uint32_t column = 0; column < table_->fields.size(); ++column) {
     if (!table_->fields[column].type.nullable) spec.required.push_back(column);
   }
-  return builder.add(
-      {.name = "check", .make = rows::pass_rows(spec), .inputs = {forwarded(stream)}, .type = spec.output, .dealt_by = stream.dealt_by});
+  return builder.add({.name = "check",
+                      .make = rows::pass_rows(spec),
+                      .inputs = {forwarded(stream)},
+                      .type = spec.output,
+                      .partitioned_by = stream.partitioned_by});
 }
 
 /// The state's name records the columns and the partitioning, since retractions can only be applied to rows of the same form.
@@ -92,39 +95,42 @@ RowStream Sink::build_view(GraphBuilder& builder) const {
   const RowInput in = grouped_by(builder.stream_of(input()), all);
   std::string table = "rows of " + input().text_of(all) + " as";
   for (const rows::Field& field : table_->fields) table += " " + rows::to_text(field.type.or_null());
-  table = shortened(table + ", dealt by " + identity_of(in.dealt_by), kLongestViewState);
+  table = shortened(table + ", dealt by " + identity_of(in.partitioned_by), kLongestViewState);
   std::ranges::replace(table, '/', ':');
   GraphNode node;
   node.name = std::string(kViewPrefix) + name();
   node.kind = GraphNode::Kind::Sink;
-  node.make = rows::view_rows({name(), std::move(table), table_->fields, in.dealt_by});
+  node.make = rows::view_rows({name(), std::move(table), table_->fields, in.partitioned_by});
   return builder.add(std::move(node), {in}, nullptr);
 }
 
 RowStream Sink::build(GraphBuilder& builder) const {
   if (table_->is_view) return build_view(builder);
   check_changes();
-  const Facts& known = input().facts();
+  const Properties& known = input().properties();
   const ColumnList& key = table_->key;
   RowStream stream = in_its_type(builder, builder.stream_of(input()));
   rows::WritePlan plan{.name = builder.next_name(name()), .type = stream.type};
   const auto then = [&](const std::string& verb, const RowInput& in, OperatorFactory make) {
-    stream = builder.add(
-        {.name = builder.state_name(verb), .make = std::move(make), .inputs = {in}, .type = plan.type, .dealt_by = {in.dealt_by}});
+    stream = builder.add({.name = builder.state_name(verb),
+                          .make = std::move(make),
+                          .inputs = {in},
+                          .type = plan.type,
+                          .partitioned_by = {in.partitioned_by}});
   };
   const bool takes_upserts = table_->writing.takes == rows::RowChanges::Upserts;
   if (keeps_final_rows()) {
     const RowInput in = grouped_by(stream, first_columns(input().width()));
     plan.type = rows::make_row_type(table_->fields);
-    then("final rows", in, rows::final_rows(plan.type, in.dealt_by));
+    then("final rows", in, rows::final_rows(plan.type, in.partitioned_by));
   } else if (keeps_rows_by_key()) {
     const RowInput in = grouped_by(stream, key);
-    then("rows by key", in, rows::upserts_of_changes(plan.type, {key, in.dealt_by}, table_->time_to_live));
+    then("rows by key", in, rows::upserts_of_changes(plan.type, {key, in.partitioned_by}, table_->time_to_live));
     if (!takes_upserts)
-      then("newest rows", grouped_by(stream, key), rows::changes_of_upserts(plan.type, {key, in.dealt_by}, table_->time_to_live));
+      then("newest rows", grouped_by(stream, key), rows::changes_of_upserts(plan.type, {key, in.partitioned_by}, table_->time_to_live));
     plan.changes = takes_upserts ? rows::RowChanges::Upserts : rows::RowChanges::Changes;
     plan.key = key;
-  } else if (!known.appends()) {
+  } else if (!known.append_only()) {
     plan.changes = known.changes == Changes::Upserts ? rows::RowChanges::Upserts : rows::RowChanges::Changes;
     if (!key.empty() && known.is_unique(key)) plan.key = key;
     else if (!known.unique_keys.empty()) plan.key = known.unique_keys.front();
@@ -133,13 +139,13 @@ RowStream Sink::build(GraphBuilder& builder) const {
   try {
     node = table_->table.connected.sink(plan);
   } catch (const rows::TableError& error) {
-    table_->table.fail(error, place());
+    table_->table.fail(error, location());
   }
   node.name = plan.name;
   const bool changes = plan.changes != rows::RowChanges::Appends;
   RowInput in = forwarded(stream);
   if (node.parallelism != 1 && !key.empty() && !table_->writing.takes_any && (changes || takes_upserts)) in = grouped_by(stream, key);
-  else if (node.parallelism > 1 && changes && !plan.key.empty()) in = dealt_by(stream, plan.key);
+  else if (node.parallelism > 1 && changes && !plan.key.empty()) in = partitioned_by(stream, plan.key);
   return builder.add(std::move(node), {in}, nullptr);
 }
 

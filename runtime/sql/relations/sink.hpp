@@ -28,7 +28,7 @@ struct WrittenTable {
 class Sink final : public Relation {
  public:
   /// The input's columns must correspond to the table's `fields`.
-  Sink(const RelationPtr& input, std::shared_ptr<const WrittenTable> table, const Place& place);
+  Sink(const RelationPtr& input, std::shared_ptr<const WrittenTable> table, const Location& location);
 
   const std::string& name() const { return table_->table.connected.spec().name; }
   const WrittenTable& table() const { return *table_; }

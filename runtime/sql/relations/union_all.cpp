@@ -9,7 +9,7 @@
 namespace weir::sql {
 namespace {
 
-void keep_common_facts(Attribute& column, const Attribute& other) {
+void keep_common_properties(Attribute& column, const Attribute& other) {
   if (other.type.nullable) column.type = column.type.or_null();
   if (column.time != other.time) column.time = TimeKind::None;
   if (column.window != other.window) column.window.reset();
@@ -18,32 +18,33 @@ void keep_common_facts(Attribute& column, const Attribute& other) {
   if (column.after_watermark_ms) column.after_watermark_ms = std::min(column.after_watermark_ms, other.after_watermark_ms);
 }
 
-Facts union_facts(const Relations& inputs) {
-  Facts facts{.columns = inputs.front()->columns(), .bounded = true, .punctual = true};
+Properties union_properties(const Relations& inputs) {
+  Properties properties{.columns = inputs.front()->columns(), .bounded = true, .never_late = true};
   for (const RelationPtr& input : inputs) {
-    const Facts& known = input->facts();
-    for (std::size_t column = 0; column < facts.columns.size(); ++column) keep_common_facts(facts.columns[column], known.columns[column]);
-    if (facts.appends() && !known.appends()) {
-      facts.changes = Changes::Retracts;
-      facts.why_changes = known.why_changes;
+    const Properties& known = input->properties();
+    for (std::size_t column = 0; column < properties.columns.size(); ++column)
+      keep_common_properties(properties.columns[column], known.columns[column]);
+    if (properties.append_only() && !known.append_only()) {
+      properties.changes = Changes::Retracts;
+      properties.update_cause = known.update_cause;
     }
-    facts.bounded = facts.bounded && known.bounded;
-    facts.punctual = facts.punctual && known.punctual;
+    properties.bounded = properties.bounded && known.bounded;
+    properties.never_late = properties.never_late && known.never_late;
   }
-  return facts;
+  return properties;
 }
 
 class UnionAll final : public Relation {
  public:
-  UnionAll(const Relations& inputs, const Place& place) : Relation(inputs, union_facts(inputs), place) {}
+  UnionAll(const Relations& inputs, const Location& location) : Relation(inputs, union_properties(inputs), location) {}
 
   std::string identity() const override { return "union all"; }
   std::vector<ColumnList> needs(const ColumnList& wanted) const override { return {inputs().size(), wanted}; }
 
   Rebuilt rebuilt(const ColumnList& wanted, const std::vector<Rebuilt>& inputs) const override {
     Relations narrow;
-    for (const Rebuilt& input : inputs) narrow.push_back(with_columns(input.relation, renumbered(wanted, input.places)));
-    return {std::make_shared<UnionAll>(narrow, place()), places_among(wanted, width())};
+    for (const Rebuilt& input : inputs) narrow.push_back(with_columns(input.relation, renumbered(wanted, input.mapping)));
+    return {std::make_shared<UnionAll>(narrow, location()), inverse_mapping(wanted, width())};
   }
 
   std::vector<InputFilter> filters_below(const Expression& conjunct) const override {
@@ -65,8 +66,8 @@ class UnionAll final : public Relation {
 
 }  // namespace
 
-RelationPtr union_all(Relations inputs, const Place& place) {
-  return inputs.size() == 1 ? std::move(inputs.front()) : std::make_shared<UnionAll>(inputs, place);
+RelationPtr union_all(Relations inputs, const Location& location) {
+  return inputs.size() == 1 ? std::move(inputs.front()) : std::make_shared<UnionAll>(inputs, location);
 }
 
 }  // namespace weir::sql

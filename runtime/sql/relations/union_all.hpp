@@ -6,6 +6,6 @@
 namespace weir::sql {
 
 /// The inputs must have the same types, apart from nullability. The columns are named as in the first input.
-RelationPtr union_all(Relations inputs, const Place& place);
+RelationPtr union_all(Relations inputs, const Location& location);
 
 }  // namespace weir::sql

@@ -6,29 +6,30 @@
 namespace weir::sql {
 namespace {
 
-Facts unnest_facts(const Relation& input, const rows::UnnestSpec& spec) {
-  Facts facts = input.facts();
-  facts.columns.clear();
-  for (const std::uint32_t column : spec.kept) facts.columns.push_back(input.columns()[column]);
+Properties unnest_properties(const Relation& input, const rows::UnnestSpec& spec) {
+  Properties properties = input.properties();
+  properties.columns.clear();
+  for (const std::uint32_t column : spec.kept) properties.columns.push_back(input.columns()[column]);
   const std::string& origin = input.columns()[spec.list].origin;
   const rows::Fields fields = rows::element_fields(spec.list_type);
   for (const std::uint32_t part : spec.parts) {
     const rows::Field& field = fields[part];
-    facts.columns.push_back({field.name, field.type, origin + (field.name.empty() ? "[]" : "[]." + field.name)});
+    properties.columns.push_back({field.name, field.type, origin + (field.name.empty() ? "[]" : "[]." + field.name)});
   }
-  facts.unique_keys = spec.ordinal ? surviving_keys(facts.unique_keys, places_among(spec.kept, input.width())) : std::vector<ColumnList>();
-  for (ColumnList& key : facts.unique_keys) key.push_back(static_cast<std::uint32_t>(facts.columns.size()));
-  if (spec.ordinal) facts.columns.push_back({"ORDINALITY", rows::DataType::of(rows::TypeId::Int).not_null(), "place in " + origin});
-  for (std::size_t column = spec.kept.size(); spec.keeps_empty && column < facts.columns.size(); ++column) {
-    facts.columns[column] = facts.columns[column].or_null();
+  properties.unique_keys =
+      spec.ordinal ? surviving_keys(properties.unique_keys, inverse_mapping(spec.kept, input.width())) : std::vector<ColumnList>();
+  for (ColumnList& key : properties.unique_keys) key.push_back(static_cast<std::uint32_t>(properties.columns.size()));
+  if (spec.ordinal) properties.columns.push_back({"ORDINALITY", rows::DataType::of(rows::TypeId::Int).not_null(), "place in " + origin});
+  for (std::size_t column = spec.kept.size(); spec.keeps_empty && column < properties.columns.size(); ++column) {
+    properties.columns[column] = properties.columns[column].or_null();
   }
-  return facts;
+  return properties;
 }
 
 class Unnest final : public Relation {
  public:
-  Unnest(const RelationPtr& input, rows::UnnestSpec spec, const Place& place)
-      : Relation({input}, unnest_facts(*input, spec), place), spec_(std::move(spec)) {}
+  Unnest(const RelationPtr& input, rows::UnnestSpec spec, const Location& location)
+      : Relation({input}, unnest_properties(*input, spec), location), spec_(std::move(spec)) {}
 
   std::string identity() const override {
     return "unnest " + std::to_string(spec_.list) + ";" + identity_of(spec_.kept) + ";" + identity_of(spec_.parts) +
@@ -45,17 +46,17 @@ class Unnest final : public Relation {
   }
 
   Rebuilt rebuilt(const ColumnList& wanted, const std::vector<Rebuilt>& inputs) const override {
-    const ColumnList& places = inputs.front().places;
-    rows::UnnestSpec spec{.list = places[spec_.list], .list_type = spec_.list_type, .keeps_empty = spec_.keeps_empty};
+    const ColumnList& mapping = inputs.front().mapping;
+    rows::UnnestSpec spec{.list = mapping[spec_.list], .list_type = spec_.list_type, .keeps_empty = spec_.keeps_empty};
     const ColumnList given = with_tested(wanted);
-    const ColumnList moved = places_among(given, width());
+    const ColumnList moved = inverse_mapping(given, width());
     if (spec_.condition) spec.condition = rows::renumber(*spec_.condition, moved);
     for (const std::uint32_t column : given) {
-      if (column < spec_.kept.size()) spec.kept.push_back(places[spec_.kept[column]]);
+      if (column < spec_.kept.size()) spec.kept.push_back(mapping[spec_.kept[column]]);
       else if (column < spec_.kept.size() + spec_.parts.size()) spec.parts.push_back(spec_.parts[column - spec_.kept.size()]);
       else spec.ordinal = true;
     }
-    return {std::make_shared<Unnest>(inputs.front().relation, std::move(spec), place()), moved};
+    return {std::make_shared<Unnest>(inputs.front().relation, std::move(spec), location()), moved};
   }
 
   std::vector<InputFilter> filters_below(const Expression& conjunct) const override {
@@ -78,7 +79,7 @@ class Unnest final : public Relation {
                         .make = rows::unnest_rows(spec),
                         .inputs = {forwarded(in)},
                         .type = spec.output,
-                        .dealt_by = surviving_keys(in.dealt_by, places_among(spec_.kept, input().width()))});
+                        .partitioned_by = surviving_keys(in.partitioned_by, inverse_mapping(spec_.kept, input().width()))});
   }
 
  private:
@@ -93,7 +94,7 @@ class Unnest final : public Relation {
 
 }  // namespace
 
-RelationPtr unnested(const RelationPtr& input, const UnnestClause& clause, const Place& place) {
+RelationPtr unnested(const RelationPtr& input, const UnnestClause& clause, const Location& location) {
   const rows::DataType& type = input->columns()[clause.list].type;
   const rows::UnnestSpec spec{.list = clause.list,
                               .list_type = type,
@@ -102,11 +103,11 @@ RelationPtr unnested(const RelationPtr& input, const UnnestClause& clause, const
                               .ordinal = clause.ordinal,
                               .keeps_empty = clause.keeps_empty,
                               .condition = clause.condition && !clause.condition->is_true() ? clause.condition : std::nullopt};
-  if (spec.condition && !spec.condition->is_deterministic() && !input->facts().appends())
-    throw SqlError(place,
+  if (spec.condition && !spec.condition->is_deterministic() && !input->properties().append_only())
+    throw SqlError(location,
                    "the ON clause of this UNNEST is non-deterministic (it calls RAND, NOW or a similar function) and its input is "
                    "updating, so a retraction might not match the same rows");
-  return std::make_shared<Unnest>(input, spec, place);
+  return std::make_shared<Unnest>(input, spec, location);
 }
 
 }  // namespace weir::sql

@@ -13,6 +13,6 @@ struct UnnestClause {
 };
 
 /// The result has the input's columns, then rows::element_fields(), then the ordinal.
-RelationPtr unnested(const RelationPtr& input, const UnnestClause& clause, const Place& place);
+RelationPtr unnested(const RelationPtr& input, const UnnestClause& clause, const Location& location);
 
 }  // namespace weir::sql

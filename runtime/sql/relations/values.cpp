@@ -6,17 +6,17 @@
 namespace weir::sql {
 namespace {
 
-Facts values_facts(const rows::Fields& fields, std::size_t rows) {
-  Facts facts{.columns = {}, .bounded = true, .punctual = true};
-  for (const rows::Field& field : fields) facts.columns.push_back({field.name, field.type});
-  if (rows <= 1) facts.unique_keys.emplace_back();
-  return facts;
+Properties values_properties(const rows::Fields& fields, std::size_t rows) {
+  Properties properties{.columns = {}, .bounded = true, .never_late = true};
+  for (const rows::Field& field : fields) properties.columns.push_back({field.name, field.type});
+  if (rows <= 1) properties.unique_keys.emplace_back();
+  return properties;
 }
 
 class Values final : public Relation {
  public:
-  Values(const rows::Fields& fields, std::vector<Expressions> rows, const Place& place)
-      : Relation({}, values_facts(fields, rows.size()), place), rows_(std::move(rows)) {}
+  Values(const rows::Fields& fields, std::vector<Expressions> rows, const Location& location)
+      : Relation({}, values_properties(fields, rows.size()), location), rows_(std::move(rows)) {}
 
   std::string identity() const override {
     std::string text = "values";
@@ -37,7 +37,7 @@ class Values final : public Relation {
       kept.push_back({columns()[column].name, columns()[column].type});
       for (std::size_t row = 0; row < rows_.size(); ++row) narrow[row].push_back(rows_[row][column]);
     }
-    return {listed_values(kept, std::move(narrow), place()), places_among(wanted, width())};
+    return {listed_values(kept, std::move(narrow), location()), inverse_mapping(wanted, width())};
   }
 
   Description describe() const override {
@@ -57,10 +57,10 @@ class Values final : public Relation {
 
 }  // namespace
 
-RelationPtr listed_values(const rows::Fields& fields, std::vector<Expressions> rows, const Place& place) {
-  return std::make_shared<Values>(fields, std::move(rows), place);
+RelationPtr listed_values(const rows::Fields& fields, std::vector<Expressions> rows, const Location& location) {
+  return std::make_shared<Values>(fields, std::move(rows), location);
 }
 
-RelationPtr one_row(const Place& place) { return listed_values({}, std::vector<Expressions>(1), place); }
+RelationPtr one_row(const Location& location) { return listed_values({}, std::vector<Expressions>(1), location); }
 
 }  // namespace weir::sql

@@ -8,9 +8,9 @@
 namespace weir::sql {
 
 /// Each row must have one expression per field, of that field's type and without column references.
-RelationPtr listed_values(const rows::Fields& fields, std::vector<Expressions> rows, const Place& place);
+RelationPtr listed_values(const rows::Fields& fields, std::vector<Expressions> rows, const Location& location);
 
 /// Returns one row without columns, which is what a SELECT without FROM reads.
-RelationPtr one_row(const Place& place);
+RelationPtr one_row(const Location& location);
 
 }  // namespace weir::sql

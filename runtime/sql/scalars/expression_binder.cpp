@@ -18,7 +18,7 @@ namespace {
 class ConstantScope final : public ExpressionScope {
  public:
   explicit ConstantScope(std::string_view what) : what_(what) {}
-  Resolved resolve(const syntax::Path& path) override { throw SqlError(place_of(path), std::string(what_) + " must be a constant"); }
+  Resolved resolve(const syntax::Path& path) override { throw SqlError(location_of(path), std::string(what_) + " must be a constant"); }
 
  private:
   std::string_view what_;
@@ -38,7 +38,7 @@ class ParameterScope final : public ExpressionScope {
     if (found == names.end())
       found = std::ranges::find_if(names, [&](const std::string& other) { return equal_but_for_case(name, other); });
     if (found == names.end()) {
-      throw SqlError(path.front().place, function_.name.text + " has no parameter '" + name + "'" + did_you_mean(name, names));
+      throw SqlError(path.front().location, function_.name.text + " has no parameter '" + name + "'" + did_you_mean(name, names));
     }
     return {values_[static_cast<std::size_t>(found - names.begin())]};
   }
@@ -101,7 +101,7 @@ class ExpressionBinder {
 
   rows::Expression bind(const syntax::Expr& expression) {
     if (++work_.parts > rows::Expression::kLargest || work_.depth > rows::Expression::kDeepest) {
-      throw SqlError(expression.place, "the expression is too large after its functions are inlined");
+      throw SqlError(expression.location, "the expression is too large after its functions are inlined");
     }
     if (auto literal = bind_literal(expression, context_.session)) return std::move(*literal);
     if (auto special = scope_.intercept(expression)) return std::move(*special);
@@ -118,8 +118,8 @@ class ExpressionBinder {
       case Kind::Name: return bind_name(expression.path);
       case Kind::Field: return bind_field(bind(expression.arguments.front()), expression.path.front());
       case Kind::Call: return expression.is_quantified() ? bind_quantified(expression) : bind_function(expression);
-      case Kind::Star: throw SqlError(expression.place, "* is allowed only in the select list and in COUNT(*)");
-      default: throw SqlError(expression.place, "a subquery is not allowed here");
+      case Kind::Star: throw SqlError(expression.location, "* is allowed only in the select list and in COUNT(*)");
+      default: throw SqlError(expression.location, "a subquery is not allowed here");
     }
   }
 
@@ -151,8 +151,8 @@ class ExpressionBinder {
     arguments.reserve(call.arguments.size());
     for (const syntax::Expr& argument : call.arguments) arguments.push_back(bind(argument));
     try {
-      if (own && own->body) return inline_function(*own, std::move(arguments), call.place);
-      const std::string name = own ? function_of_class(*own, call.place) : call.text;
+      if (own && own->body) return inline_function(*own, std::move(arguments), call.location);
+      const std::string name = own ? function_of_class(*own, call.location) : call.text;
       if (!call.type) return call_in_dialect(name, std::move(arguments), context_);
       const rows::Expression value = is_postgres_cast(call)
                                          ? postgres_cast(arguments.front(), *call.type, context_.session)
@@ -161,8 +161,8 @@ class ExpressionBinder {
       return call.type->name == "BINARY" ? padded_with_zeros(value) : value;
     } catch (const rows::CallError& error) {
       const std::size_t argument = error.argument().value_or(call.arguments.size());
-      const bool written = argument < call.arguments.size() && call.arguments[argument].place.script != nullptr;
-      throw SqlError(written ? call.arguments[argument].place : call.place, error.what());
+      const bool written = argument < call.arguments.size() && call.arguments[argument].location.script != nullptr;
+      throw SqlError(written ? call.arguments[argument].location : call.location, error.what());
     }
   }
 
@@ -174,7 +174,8 @@ class ExpressionBinder {
   void note_lost_fraction(const syntax::Expr& cast, const rows::DataType& type) const {
     if (context_.dialect != Dialect::Script || context_.notices == nullptr) return;
     if (type.id != rows::TypeId::Decimal || !cast.type->numbers.empty()) return;
-    context_.notices->push_back({cast.type->place, "in a script this type is DECIMAL(10, 0), which has no fraction; write DECIMAL(p, s)"});
+    context_.notices->push_back(
+        {cast.type->location, "in a script this type is DECIMAL(10, 0), which has no fraction; write DECIMAL(p, s)"});
   }
 
   /// Binds `x = ANY (y)`. Unless y is an array, it is treated as a list of one value.
@@ -186,53 +187,55 @@ class ExpressionBinder {
       }
       return call_in_dialect(call.text.substr(0, call.text.find(' ')), sides, context_);
     } catch (const rows::CallError& error) {
-      throw SqlError(call.place, error.what());
+      throw SqlError(call.location, error.what());
     }
   }
 
   [[noreturn]] static void refuse_unknown(const syntax::Expr& call) {
-    if (call.over) throw SqlError(call.place, "OVER is not allowed here");
+    if (call.over) throw SqlError(call.location, "OVER is not allowed here");
     if (looks_at_many_rows(call.text))
-      throw SqlError(call.place, call.text + " is an aggregate or window function, which is not allowed here");
-    if (call.path.empty()) throw SqlError(call.place, call.text + " is not allowed here");
+      throw SqlError(call.location, call.text + " is an aggregate or window function, which is not allowed here");
+    if (call.path.empty()) throw SqlError(call.location, call.text + " is not allowed here");
     std::vector<std::string> names = rows::function_names();
     std::erase_if(names, is_inner_function);
     const std::string remark(remark_on_lacking(call.text));
-    throw SqlError(place_of(call.path),
+    throw SqlError(location_of(call.path),
                    "Weir has no function " + text_of(call.path) + (remark.empty() ? did_you_mean(call.text, names) : remark));
   }
 
   static void refuse_clauses(const syntax::Expr& call) {
     if (call.type && std::ranges::any_of(call.type->children, has_binary))
-      throw SqlError(call.type->place, "Weir does not pad bytes within nested values: cast to VARBINARY or BYTES");
+      throw SqlError(call.type->location, "Weir does not pad bytes within nested values: cast to VARBINARY or BYTES");
     const std::string_view clause = call.over           ? "OVER"
                                     : call.filter       ? "FILTER"
                                     : call.distinct     ? "DISTINCT"
                                     : call.ignore_nulls ? "IGNORE NULLS"
                                                         : "";
-    if (!clause.empty()) throw SqlError(call.place, call.text + " is not an aggregate function, so it cannot have " + std::string(clause));
+    if (!clause.empty())
+      throw SqlError(call.location, call.text + " is not an aggregate function, so it cannot have " + std::string(clause));
     for (const syntax::Expr& argument : call.arguments) {
-      if (!argument.label.text.empty()) throw SqlError(argument.label.place, call.text + " takes its arguments by position, not by name");
+      if (!argument.label.text.empty())
+        throw SqlError(argument.label.location, call.text + " takes its arguments by position, not by name");
     }
   }
 
-  static std::string function_of_class(const CatalogEntry& function, const Place& place) {
+  static std::string function_of_class(const CatalogEntry& function, const Location& location) {
     std::string name = in_capitals(function.foreign_class.text);
     if (name.find('.') != std::string::npos && rows::find_function(name) != nullptr) return name;
-    throw SqlError(place, function.name.text + " is the class '" + function.foreign_class.text +
-                              "', and Weir cannot run Java or Python classes: define it as CREATE FUNCTION " + function.name.text +
-                              "(x TYPE) AS expression");
+    throw SqlError(location, function.name.text + " is the class '" + function.foreign_class.text +
+                                 "', and Weir cannot run Java or Python classes: define it as CREATE FUNCTION " + function.name.text +
+                                 "(x TYPE) AS expression");
   }
 
-  rows::Expression inline_function(const CatalogEntry& function, rows::Expressions arguments, const Place& place) const {
+  rows::Expression inline_function(const CatalogEntry& function, rows::Expressions arguments, const Location& location) const {
     const std::string& name = function.name.text;
     for (const Inlining* outer = inlining_; outer != nullptr; outer = outer->caller) {
-      if (outer->function == &function) throw SqlError(place, name + " calls itself");
+      if (outer->function == &function) throw SqlError(location, name + " calls itself");
     }
     const auto& parameters = function.table.columns;
     if (arguments.size() != parameters.size()) {
-      throw SqlError(place, name + " takes " + std::to_string(parameters.size()) + (parameters.size() == 1 ? " argument" : " arguments") +
-                                ", not " + std::to_string(arguments.size()));
+      throw SqlError(location, name + " takes " + std::to_string(parameters.size()) +
+                                   (parameters.size() == 1 ? " argument" : " arguments") + ", not " + std::to_string(arguments.size()));
     }
     for (std::size_t i = 0; i < arguments.size(); ++i) {
       const rows::DataType type = type_of(parameters[i].type);
@@ -260,7 +263,7 @@ class ExpressionBinder {
 rows::Session session_of(const ScriptSettings& settings) {
   auto zone = rows::TimeZone::named(settings.time_zone);
   if (!zone) {
-    throw SqlError(settings.time_zone_place,
+    throw SqlError(settings.time_zone_location,
                    "there is no time zone '" + settings.time_zone + "'; use a name such as 'Europe/Berlin' or 'GMT+01:00'");
   }
   return {.zone = std::move(*zone), .overflow_fails = settings.overflow_fails};
@@ -276,36 +279,37 @@ rows::Expression bind_condition(const syntax::Expr& expression, ExpressionScope&
   const rows::Expression condition = bind_expression(expression, scope, context);
   const rows::DataType boolean = rows::DataType::of(rows::TypeId::Boolean);
   if (rows::casts_implicitly(condition.type(), boolean)) return rows::cast_to(condition, boolean, context.session);
-  throw SqlError(expression.place, std::string(clause) + " needs a BOOLEAN, not " + to_text(condition.type().or_null()));
+  throw SqlError(expression.location, std::string(clause) + " needs a BOOLEAN, not " + to_text(condition.type().or_null()));
 }
 
 rows::Expression bind_constant(const syntax::Expr& expression, const ExpressionContext& context, std::string_view what) {
   ConstantScope scope(what);
   rows::Expression value = bind_expression(expression, scope, context);
-  if (!value.is_constant()) throw SqlError(expression.place, std::string(what) + " must be a constant");
+  if (!value.is_constant()) throw SqlError(expression.location, std::string(what) + " must be a constant");
   return value;
 }
 
-rows::Expression bind_call(std::string_view name, rows::Expressions arguments, const Place& place, const ExpressionContext& context) {
+rows::Expression bind_call(std::string_view name, rows::Expressions arguments, const Location& location, const ExpressionContext& context) {
   try {
     return call_in_dialect(name, std::move(arguments), context);
   } catch (const rows::CallError& error) {
-    throw SqlError(place, error.what());
+    throw SqlError(location, error.what());
   }
 }
 
-rows::Expression bind_cast(const rows::Expression& value, const rows::DataType& type, const Place& place,
+rows::Expression bind_cast(const rows::Expression& value, const rows::DataType& type, const Location& location,
                            const ExpressionContext& context) {
   try {
     return rows::cast_to(value, type, context.session);
   } catch (const rows::CallError& error) {
-    throw SqlError(place, error.what());
+    throw SqlError(location, error.what());
   }
 }
 
 rows::Expression bind_field(const rows::Expression& row, const syntax::Name& name) {
   if (row.type().id != rows::TypeId::Row) {
-    throw SqlError(name.place, to_text(row) + " has no field '" + name.text + "': it is " + to_text(row.type().or_null()) + ", not a ROW");
+    throw SqlError(name.location,
+                   to_text(row) + " has no field '" + name.text + "': it is " + to_text(row.type().or_null()) + ", not a ROW");
   }
   const rows::Fields& fields = row.type().fields;
   const auto alike = [&](const rows::Field& other) { return equal_but_for_case(name.text, other.name); };
@@ -315,7 +319,7 @@ rows::Expression bind_field(const rows::Expression& row, const syntax::Name& nam
   std::vector<std::string> names;
   names.reserve(fields.size());
   for (const rows::Field& field : fields) names.push_back(field.name);
-  throw SqlError(name.place, to_text(row) + " has no field '" + name.text + "'" + did_you_mean(name.text, names));
+  throw SqlError(name.location, to_text(row) + " has no field '" + name.text + "'" + did_you_mean(name.text, names));
 }
 
 }  // namespace weir::sql

@@ -52,9 +52,10 @@ rows::Expression bind_condition(const syntax::Expr& expression, ExpressionScope&
 /// Binds an expression that must fold to a constant. `what` names it in messages, such as "the size of a window".
 rows::Expression bind_constant(const syntax::Expr& expression, const ExpressionContext& context, std::string_view what);
 
-/// Like make_call() and cast_to(), but errors are located at `place`.
-rows::Expression bind_call(std::string_view name, rows::Expressions arguments, const Place& place, const ExpressionContext& context);
-rows::Expression bind_cast(const rows::Expression& value, const rows::DataType& type, const Place& place, const ExpressionContext& context);
+/// Like make_call() and cast_to(), but errors are located at `location`.
+rows::Expression bind_call(std::string_view name, rows::Expressions arguments, const Location& location, const ExpressionContext& context);
+rows::Expression bind_cast(const rows::Expression& value, const rows::DataType& type, const Location& location,
+                           const ExpressionContext& context);
 
 /// Selects the field of a ROW by its name, or by a unique case-insensitive match.
 rows::Expression bind_field(const rows::Expression& row, const syntax::Name& name);

@@ -23,7 +23,7 @@ rows::Expression number_literal(const syntax::Expr& literal) {
   const std::string_view text = literal.text;
   if (text.find_first_of("eE") != std::string_view::npos) {
     const auto value = rows::double_from(text);
-    if (!value || !std::isfinite(*value)) throw SqlError(literal.place, literal.text + " is out of range for DOUBLE");
+    if (!value || !std::isfinite(*value)) throw SqlError(literal.location, literal.text + " is out of range for DOUBLE");
     return rows::Expression::constant(Datum::of_real(*value), DataType::of(TypeId::Double).not_null());
   }
   const std::size_t point = std::min(text.find('.'), text.size());
@@ -32,7 +32,8 @@ rows::Expression number_literal(const syntax::Expr& literal) {
     return rows::integer_of(*value, *value == static_cast<std::int32_t>(*value) ? TypeId::Int : TypeId::BigInt);
   }
   const auto whole = static_cast<int>(point - std::min(text.find_first_not_of("+-0"), point));
-  if (whole + scale > kMaxPrecision) throw SqlError(literal.place, "a number can have at most 38 digits; write a DOUBLE with an exponent");
+  if (whole + scale > kMaxPrecision)
+    throw SqlError(literal.location, "a number can have at most 38 digits; write a DOUBLE with an exponent");
   const auto written = std::min<std::ptrdiff_t>(std::ranges::count_if(text, rows::characters::is_digit), kMaxPrecision);
   const DataType type = DataType::of(TypeId::Decimal, static_cast<int>(written), scale).not_null();
   return rows::Expression::constant(Datum::of_integer(*parse_decimal(text, type.digits(), Rounding::Refuse)), type);
@@ -54,7 +55,7 @@ rows::Expression typed_literal(const syntax::Expr& literal, rows::Session sessio
                               : type.id == TypeId::Time ? "; write it as '08:00:26'"
                               : type.is_timestamp()     ? "; write it as '2025-05-06 08:00:26.5'"
                                                         : "";
-  throw SqlError(literal.place, "'" + literal.text + "' is not a valid " + literal.type->name + example);
+  throw SqlError(literal.location, "'" + literal.text + "' is not a valid " + literal.type->name + example);
 }
 
 struct IntervalUnit {
@@ -78,7 +79,7 @@ constexpr std::array<IntervalUnit, 9> kIntervalUnits = {{
 
 const IntervalUnit& interval_unit(const syntax::Expr& symbol) {
   const auto* const unit = std::ranges::find(kIntervalUnits, symbol.text, &IntervalUnit::name);
-  if (unit == kIntervalUnits.end()) throw SqlError(symbol.place, "Weir does not support the interval unit " + symbol.text);
+  if (unit == kIntervalUnits.end()) throw SqlError(symbol.location, "Weir does not support the interval unit " + symbol.text);
   return *unit;
 }
 
@@ -115,13 +116,13 @@ rows::Expression interval_literal(const syntax::Expr& literal) {
   const IntervalUnit* const last = &interval_unit(literal.arguments.back());
   const std::string name = std::string(first->name) + (first == last ? "" : " TO " + std::string(last->name));
   if (last < first || std::any_of(first + 1, last + 1, [](const IntervalUnit& unit) { return unit.before == 0; })) {
-    throw SqlError(literal.place, "there is no INTERVAL " + name);
+    throw SqlError(literal.location, "there is no INTERVAL " + name);
   }
   const auto length = interval_length(rows::characters::trimmed(literal.text), {first, last + 1});
   if (length) return rows::integer_of(*length, first->type);
   std::string example = "1";
   for (const IntervalUnit* unit = first + 1; unit <= last; ++unit) example.append(1, unit->before).append("02");
-  throw SqlError(literal.place, "'" + literal.text + "' is not a valid INTERVAL " + name + "; write it as '" + example + "'");
+  throw SqlError(literal.location, "'" + literal.text + "' is not a valid INTERVAL " + name + "; write it as '" + example + "'");
 }
 
 }  // namespace

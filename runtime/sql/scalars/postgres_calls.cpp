@@ -59,10 +59,11 @@ Expression decimal_arithmetic(std::string_view name, Expressions operands, const
   const DataType a = operands[0].type();
   const DataType b = operands[1].type();
   const int scale = std::min(kNumericScale, name == "/" ? kNumericScale : name == "*" ? a.scale + b.scale : std::max(a.scale, b.scale));
-  const Expression usual = rows::make_call(name, {Expression::column(0, a), Expression::column(1, b)}, session);
-  if (!usual.is_call(name) || usual.type().scale >= scale) return rows::make_call(name, std::move(operands), session);
-  const int precision = std::min(kMaxPrecision, usual.type().precision - usual.type().scale + scale);
-  return Expression::call(usual.function(), std::move(operands), DataType::of(TypeId::Decimal, precision, scale), usual.session());
+  const Expression by_flink_rules = rows::make_call(name, {Expression::column(0, a), Expression::column(1, b)}, session);
+  if (!by_flink_rules.is_call(name) || by_flink_rules.type().scale >= scale) return rows::make_call(name, std::move(operands), session);
+  const int precision = std::min(kMaxPrecision, by_flink_rules.type().precision - by_flink_rules.type().scale + scale);
+  return Expression::call(by_flink_rules.function(), std::move(operands), DataType::of(TypeId::Decimal, precision, scale),
+                          by_flink_rules.session());
 }
 
 bool orders_rows(std::string_view name, const Expressions& operands) {
@@ -141,7 +142,7 @@ Expression postgres_cast(const Expression& value, const syntax::TypeName& name, 
   DataType type = type_of(name);
   const std::optional<std::string_view> text = constant_text(value);
   if (text && type.id == TypeId::Array) return array_from_text(*text, name, session);
-  if (type.id == TypeId::Float && equal_but_for_case(name.place.words().substr(0, 5), "FLOAT")) type = DataType::of(TypeId::Double);
+  if (type.id == TypeId::Float && equal_but_for_case(name.location.words().substr(0, 5), "FLOAT")) type = DataType::of(TypeId::Double);
   if (type.id == TypeId::Time && name.numbers.empty()) type.precision = rows::kMillisPrecision;
   const Expression input = postgres_input(value, type, session);
   if (type.id == TypeId::Decimal && name.numbers.empty()) return as_numeric(input, session);

@@ -76,8 +76,8 @@ rows::Expression row_input(const rows::Expression& row, const rows::DataType& ty
 
 /// Removes one element from the front of `rest`. Empty if it is malformed.
 std::optional<rows::Expression> take_array_element(std::string_view& rest) {
-  constexpr std::string_view kBlanks = " \t\r\n";
-  take_while_in(rest, kBlanks);
+  constexpr std::string_view kWhitespace = " \t\r\n";
+  take_while_in(rest, kWhitespace);
   const bool is_quoted = rest.starts_with('"');
   const std::string_view ends = is_quoted ? "\"" : ",{}\"";
   std::string element;
@@ -92,10 +92,10 @@ std::optional<rows::Expression> take_array_element(std::string_view& rest) {
   if (is_quoted) {
     if (rest.empty()) return std::nullopt;
     rest.remove_prefix(1);
-    take_while_in(rest, kBlanks);
+    take_while_in(rest, kWhitespace);
     return rows::text_of(element);
   }
-  element.resize(std::max(escaped_size, element.find_last_not_of(kBlanks) + 1));
+  element.resize(std::max(escaped_size, element.find_last_not_of(kWhitespace) + 1));
   if (element.empty()) return std::nullopt;
   return escaped_size == 0 && equal_but_for_case(element, "NULL") ? rows::Expression() : rows::text_of(element);
 }

@@ -19,7 +19,7 @@ std::string CatalogEntry::full_name() const { return database.catalog + "." + da
 Catalog::Catalog() { add(current_); }
 
 Database Catalog::database_of(const syntax::Path& path, const Database& from) const {
-  if (path.size() > 3) throw SqlError(place_of(path), "a name can have at most three parts: catalog.database.name");
+  if (path.size() > 3) throw SqlError(location_of(path), "a name can have at most three parts: catalog.database.name");
   if (path.size() == 1 && has(from)) return from;
   Database database{path.size() == 3 ? path[0].text : from.catalog, path.size() == 1 ? from.name : path[path.size() - 2].text};
   if (has(database)) return database;
@@ -30,8 +30,9 @@ Database Catalog::database_of(const syntax::Path& path, const Database& from) co
     if (known.catalog == database.catalog) names.push_back(known.name);
   }
   if (names.empty())
-    throw SqlError(path[0].place, "there is no catalog '" + database.catalog + "'" + did_you_mean(database.catalog, catalogs));
-  throw SqlError(path[path.size() == 3 ? 1 : 0].place, "there is no database '" + database.name + "'" + did_you_mean(database.name, names));
+    throw SqlError(path[0].location, "there is no catalog '" + database.catalog + "'" + did_you_mean(database.catalog, catalogs));
+  throw SqlError(path[path.size() == 3 ? 1 : 0].location,
+                 "there is no database '" + database.name + "'" + did_you_mean(database.name, names));
 }
 
 std::vector<CatalogEntryPtr> Catalog::entries_named(const Database& database, const std::string& name) const {
@@ -69,7 +70,7 @@ CatalogEntryPtr Catalog::table(const syntax::Path& path, const Database& from) c
   for (const CatalogEntryPtr& entry : entries(database_of(path, from))) {
     if (entry->is_relation()) names.push_back(entry->name.text);
   }
-  throw SqlError(path.back().place, "there is no table or view '" + path.back().text + "'" + did_you_mean(path.back().text, names));
+  throw SqlError(path.back().location, "there is no table or view '" + path.back().text + "'" + did_you_mean(path.back().text, names));
 }
 
 CatalogEntryPtr Catalog::find_function(const syntax::Path& path, const Database& from) const {
@@ -103,7 +104,7 @@ CatalogEntryPtr Catalog::model(const syntax::Path& path, const Database& from) c
   for (const CatalogEntryPtr& entry : entries(database_of(path, from))) {
     if (entry->kind == CatalogEntry::Kind::Model) names.push_back(entry->name.text);
   }
-  throw SqlError(path.back().place, "there is no model '" + path.back().text + "'" + did_you_mean(path.back().text, names));
+  throw SqlError(path.back().location, "there is no model '" + path.back().text + "'" + did_you_mean(path.back().text, names));
 }
 
 void Catalog::add(CatalogEntryPtr entry) {

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include <weir/sql/model_definition.hpp>
-#include <weir/sql/query_reach.hpp>
+#include <weir/sql/query_expansion.hpp>
 #include <weir/sql/table_definition.hpp>
 #include <weir/sql/type_names.hpp>
 
@@ -37,7 +37,7 @@ CatalogEntryPtr entry_named_by(const syntax::Statement& statement, const Catalog
 void require_kind(const CatalogEntry& entry, const syntax::Statement& statement) {
   const std::string wanted = noun_of(entry_kind_of(statement));
   if (noun_of(entry.kind) == wanted) return;
-  throw SqlError(statement.name.back().place, "'" + entry.name.text + "' is a " + noun_of(entry.kind) + ", not a " + wanted);
+  throw SqlError(statement.name.back().location, "'" + entry.name.text + "' is a " + noun_of(entry.kind) + ", not a " + wanted);
 }
 
 void check_function(const CatalogEntry& function) {
@@ -45,13 +45,13 @@ void check_function(const CatalogEntry& function) {
   for (const syntax::Column& parameter : function.table.columns) {
     type_of(parameter.type);
     if (!names.insert(parameter.name.text).second)
-      throw SqlError(parameter.name.place, "the function already has a parameter of this name");
+      throw SqlError(parameter.name.location, "the function already has a parameter of this name");
   }
 }
 
 /// Wraps all expressions of a definition in one query, so that their size can be checked together.
 syntax::Query query_of_expressions(const CatalogEntry& entry) {
-  syntax::Query query{.place = entry.name.place};
+  syntax::Query query{.location = entry.name.location};
   for (const syntax::Column& column : entry.table.columns) query.items.push_back({column.value});
   if (entry.table.watermark) query.items.push_back({entry.table.watermark->value});
   if (entry.body) query.items.push_back({*entry.body});
@@ -66,8 +66,8 @@ void refuse_moves_below_views(const syntax::Statement& alter, const CatalogEntry
     for (const CatalogEntryPtr& view : catalog.entries(database)) {
       if (!view->query) continue;
       const syntax::Query reading{.from = syntax::From{.path = {{database.catalog}, {database.name}, view->name}}};
-      if (std::ranges::count(reach_of(reading, catalog), table) == 0) continue;
-      throw SqlError(moved->after->place,
+      if (std::ranges::count(check_expansion(reading, catalog), table) == 0) continue;
+      throw SqlError(moved->after->location,
                      "Weir cannot reorder the columns of a table that a view reads; create the view '" + view->name.text + "' afterwards");
     }
   }
@@ -88,14 +88,14 @@ CatalogEntryPtr CatalogEditor::apply(const syntax::Statement& statement, JobPlan
     case Kind::Drop: of_entry ? drop(statement) : drop_databases(statement); break;
     case Kind::Use: {
       const Database database = database_named(statement);
-      const Place place = place_of(statement.name);
-      catalog_.use(catalog_.database_of({{database.catalog, place}, {database.name, place}, {}}, {}));
+      const Location location = location_of(statement.name);
+      catalog_.use(catalog_.database_of({{database.catalog, location}, {database.name, location}, {}}, {}));
       break;
     }
     default:
       if (of_entry) alter(statement, {planner, settings});
       else if (!catalog_.has(database_named(statement)))  // its options have no effect in an in-memory catalog
-        throw SqlError(place_of(statement.name), "there is no database '" + statement.name.back().text + "'");
+        throw SqlError(location_of(statement.name), "there is no database '" + statement.name.back().text + "'");
   }
   return nullptr;
 }
@@ -128,7 +128,7 @@ CatalogEntryPtr CatalogEditor::put(CatalogEntry entry, const CatalogEntryPtr& re
   if (replaced) catalog_.remove(*replaced);
   catalog_.add(made);
   try {
-    reach_of(made->query ? *made->query : query_of_expressions(*made), catalog_);
+    check_expansion(made->query ? *made->query : query_of_expressions(*made), catalog_);
     if (made->is_relation()) checker.planner.columns_of(made, catalog_, checker.settings);
   } catch (const SqlError&) {
     catalog_.remove(*made);
@@ -150,25 +150,25 @@ CatalogEntryPtr CatalogEditor::create(const syntax::Statement& create, const Che
                      .model_inputs = create.model_inputs};
   const CatalogEntryPtr existing = same_as(entry);
   if (existing && create.if_exists) return nullptr;
-  if (!existing && create.must_replace) throw SqlError(entry.name.place, "there is no table '" + entry.name.text + "' to replace");
+  if (!existing && create.must_replace) throw SqlError(entry.name.location, "there is no table '" + entry.name.text + "' to replace");
   if (existing && !create.or_replace) {
-    throw SqlError(entry.name.place, "there is already a " + noun_of(existing->kind) + " '" + existing->name.text + "' (" +
-                                         existing->name.place.where() + ")");
+    throw SqlError(entry.name.location, "there is already a " + noun_of(existing->kind) + " '" + existing->name.text + "' (" +
+                                            existing->name.location.where() + ")");
   }
   if (existing) require_kind(*existing, create);
   if (create.object == DefinedObject::View) {
     entry.query = create.query;
     entry.column_names = create.columns;
   } else if (create.query) {
-    reach_of(*create.query, catalog_);
+    check_expansion(*create.query, catalog_);
     entry.table = definition_of_query(create, checker.planner.columns_of(*create.query, catalog_, checker.settings));
   } else if (!create.like.empty()) {
     const CatalogEntryPtr source = catalog_.table(create.like, catalog_.current());
     if (source->kind != EntryKind::Table)
-      throw SqlError(place_of(create.like), "LIKE takes a table, and '" + source->name.text + "' is a view");
+      throw SqlError(location_of(create.like), "LIKE takes a table, and '" + source->name.text + "' is a view");
     entry.table = definition_like(create, source->table);
   }
-  if (entry.kind == EntryKind::Table && entry.table.columns.empty()) throw SqlError(entry.name.place, "the table has no columns");
+  if (entry.kind == EntryKind::Table && entry.table.columns.empty()) throw SqlError(entry.name.location, "the table has no columns");
   return put(std::move(entry), existing, checker);
 }
 
@@ -182,7 +182,7 @@ void CatalogEditor::alter(const syntax::Statement& alter, const Checker& checker
     entry.name = alter.like.back();
     if (alter.like.size() > 1) entry.database = catalog_.database_of(alter.like, catalog_.current());
     const std::string noun = model ? "model" : "table or view";
-    if (same_as(entry)) throw SqlError(entry.name.place, "there is already a " + noun + " '" + entry.name.text + "'");
+    if (same_as(entry)) throw SqlError(entry.name.location, "there is already a " + noun + " '" + entry.name.text + "'");
   } else if (alter.kind == syntax::Statement::Kind::AlterView) {
     entry.query = alter.query;
     entry.column_names.clear();
@@ -207,11 +207,12 @@ void CatalogEditor::drop(const syntax::Statement& drop) {
   const CatalogEntryPtr other = same_as(wanted);
   const std::string noun = noun_of(wanted.kind);
   if (other && other->temporary && !function) {
-    throw SqlError(wanted.name.place, "'" + wanted.name.text + "' is temporary; write DROP TEMPORARY " + in_capitals(noun_of(other->kind)));
+    throw SqlError(wanted.name.location,
+                   "'" + wanted.name.text + "' is temporary; write DROP TEMPORARY " + in_capitals(noun_of(other->kind)));
   }
   if (drop.if_exists && (!entry || noun_of(entry->kind) != noun)) return;
   if (!entry)
-    throw SqlError(wanted.name.place,
+    throw SqlError(wanted.name.location,
                    "there is no " + std::string(drop.temporary ? "temporary " : "") + noun + " '" + wanted.name.text + "'");
   require_kind(*entry, drop);
   catalog_.remove(*entry);
@@ -220,7 +221,7 @@ void CatalogEditor::drop(const syntax::Statement& drop) {
 Database CatalogEditor::database_named(const syntax::Statement& statement) const {
   const syntax::Path& name = statement.name;
   const bool of_catalog = statement.object == DefinedObject::Catalog;
-  if (name.size() > (of_catalog ? 1U : 2U)) throw SqlError(place_of(name), "this name has too many parts");
+  if (name.size() > (of_catalog ? 1U : 2U)) throw SqlError(location_of(name), "this name has too many parts");
   if (!of_catalog) return {name.size() == 2 ? name[0].text : catalog_.current().catalog, name.back().text};
   const auto known = default_databases_.find(name[0].text);
   return {name[0].text, known == default_databases_.end() ? "default" : known->second};
@@ -229,9 +230,9 @@ Database CatalogEditor::database_named(const syntax::Statement& statement) const
 void CatalogEditor::create_database(const syntax::Statement& create) {
   const Database database = database_named(create);
   if (!default_databases_.contains(database.catalog))
-    throw SqlError(create.name[0].place, "there is no catalog '" + database.catalog + "'");
+    throw SqlError(create.name[0].location, "there is no catalog '" + database.catalog + "'");
   if (catalog_.has(database) && !create.if_exists)
-    throw SqlError(place_of(create.name), "there is already a database '" + database.name + "'");
+    throw SqlError(location_of(create.name), "there is already a database '" + database.name + "'");
   catalog_.add(database);
 }
 
@@ -239,19 +240,19 @@ void CatalogEditor::create_catalog(const syntax::Statement& create) {
   Database database = database_named(create);
   if (default_databases_.contains(database.catalog)) {
     if (create.if_exists) return;
-    throw SqlError(create.name[0].place, "there is already a catalog '" + database.catalog + "'");
+    throw SqlError(create.name[0].location, "there is already a catalog '" + database.catalog + "'");
   }
   const auto& options = create.table.options;
   const auto type = std::ranges::find_if(options, [](const syntax::Option& option) { return option.key.text == "type"; });
-  if (type == options.end()) throw SqlError(create.name[0].place, "the catalog needs the option 'type' = 'generic_in_memory'");
+  if (type == options.end()) throw SqlError(create.name[0].location, "the catalog needs the option 'type' = 'generic_in_memory'");
   if (type->value.text != "generic_in_memory") {
-    throw SqlError(type->value.place,
+    throw SqlError(type->value.location,
                    "Weir does not support catalogs of the type '" + type->value.text + "'; define their tables with CREATE TABLE");
   }
   for (const auto& [key, value] : options) {
     if (key.text == "default-database") database.name = value.text;
     else if (key.text != "type")
-      throw SqlError(key.place, "the catalog has no option '" + key.text + "'" + did_you_mean(key.text, {"default-database"}));
+      throw SqlError(key.location, "the catalog has no option '" + key.text + "'" + did_you_mean(key.text, {"default-database"}));
   }
   default_databases_[database.catalog] = database.name;
   catalog_.add(database);
@@ -261,15 +262,15 @@ void CatalogEditor::drop_databases(const syntax::Statement& drop) {
   const Database named = database_named(drop);
   const bool whole_catalog = drop.object == DefinedObject::Catalog;
   const std::string what = whole_catalog ? "catalog '" + named.catalog + "'" : "database '" + named.name + "'";
-  const Place place = place_of(drop.name);
+  const Location location = location_of(drop.name);
   const auto is_dropped = [&](const Database& database) { return whole_catalog ? database.catalog == named.catalog : database == named; };
   if (whole_catalog ? !default_databases_.contains(named.catalog) : !catalog_.has(named)) {
     if (drop.if_exists) return;
-    throw SqlError(place, "there is no " + what);
+    throw SqlError(location, "there is no " + what);
   }
-  if (is_dropped(catalog_.current())) throw SqlError(place, "the " + what + " is in use; USE another one first");
+  if (is_dropped(catalog_.current())) throw SqlError(location, "the " + what + " is in use; USE another one first");
   if (!whole_catalog && !drop.cascade && !catalog_.entries(named).empty())
-    throw SqlError(place, "the " + what + " is not empty; write CASCADE");
+    throw SqlError(location, "the " + what + " is not empty; write CASCADE");
   for (const Database& database : catalog_.databases()) {
     if (is_dropped(database)) catalog_.remove(database);
   }

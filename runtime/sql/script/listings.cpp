@@ -42,16 +42,16 @@ std::string boxed(const ListedRow& heading, const std::vector<ListedRow>& rows) 
 
 /// `%` matches any run of bytes, and `_` matches one byte.
 bool name_is_like(std::string_view name, std::string_view pattern) {
-  std::size_t at = 0, in_pattern = 0, behind_percent = 0, percent_ends = 0;
+  std::size_t at = 0, in_pattern = 0, after_percent = 0, percent_ends = 0;
   while (at < name.size()) {
     if (in_pattern < pattern.size() && pattern[in_pattern] == '%') {
-      behind_percent = ++in_pattern;
+      after_percent = ++in_pattern;
       percent_ends = at;
     } else if (in_pattern < pattern.size() && (pattern[in_pattern] == '_' || pattern[in_pattern] == name[at])) {
       ++in_pattern;
       ++at;
-    } else if (behind_percent > 0) {
-      in_pattern = behind_percent;
+    } else if (after_percent > 0) {
+      in_pattern = after_percent;
       at = ++percent_ends;
     } else {
       return false;
@@ -120,7 +120,7 @@ std::string create_statement_of(const CatalogEntry& entry) {
 std::string show_entries(const Catalog& catalog, const syntax::Statement& show) {
   const std::string& what = show.argument.text;
   syntax::Path path = show.name;
-  path.push_back({"", show.argument.place});
+  path.push_back({"", show.argument.location});
   std::set<std::string> names;
   for (const CatalogEntryPtr& entry : catalog.entries(catalog.database_of(path, catalog.current()))) {
     const bool of_kind = entry->kind == (what == "MODELS" ? CatalogEntry::Kind::Model : CatalogEntry::Kind::Function);
@@ -183,7 +183,7 @@ std::string show_catalog(const Catalog& catalog, const syntax::Statement& show) 
     if (what == "CATALOGS") names.insert(database.catalog);
     else if (database.catalog == chosen) names.insert(database.name);
   }
-  if (names.empty()) throw SqlError(place_of(show.name), "there is no catalog '" + chosen + "'");
+  if (names.empty()) throw SqlError(location_of(show.name), "there is no catalog '" + chosen + "'");
   return boxed_names(what == "CATALOGS" ? "catalog name" : "database name", names, show);
 }
 

@@ -8,7 +8,7 @@
 #include <weir/sql/deep_stack.hpp>
 #include <weir/sql/listings.hpp>
 #include <weir/sql/parser.hpp>
-#include <weir/sql/query_reach.hpp>
+#include <weir/sql/query_expansion.hpp>
 
 namespace weir::sql {
 namespace {
@@ -44,8 +44,8 @@ bool overlap(const Stores& some, const Stores& others) {
 
 /// Returns the INSERT that fills the table of CREATE TABLE ... AS. Columns are matched by name.
 syntax::Statement insert_of_create(const syntax::Statement& create, const std::vector<DescribedColumn>& results) {
-  syntax::Statement insert{.kind = StatementKind::Insert, .place = create.place, .name = create.name, .query = create.query};
-  for (const DescribedColumn& result : results) insert.columns.push_back({result.name, place_of(create.name)});
+  syntax::Statement insert{.kind = StatementKind::Insert, .location = create.location, .name = create.name, .query = create.query};
+  for (const DescribedColumn& result : results) insert.columns.push_back({result.name, location_of(create.name)});
   return insert;
 }
 
@@ -80,7 +80,7 @@ class ScriptPlanner {
       take_notices(*job_);
       return true;
     } catch (const SqlError& error) {
-      std::string word = in_capitals(error.place().words());
+      std::string word = in_capitals(error.location().words());
       std::erase_if(word, [](char c) { return c == '`' || c == '"'; });
       const auto same = [&](const SqlError& told) { return std::string_view(told.what()) == error.what(); };
       if (!undefined_.contains(word.substr(0, word.find('('))) && std::ranges::none_of(errors_, same)) errors_.push_back(error);
@@ -99,7 +99,7 @@ class ScriptPlanner {
       case StatementKind::Show:
       case StatementKind::Describe: return show(statement);
       case StatementKind::Ignored:
-        return note({statement.argument.place, statement.argument.text + " applies only to a JVM, and is ignored"});
+        return note({statement.argument.location, statement.argument.text + " applies only to a JVM, and is ignored"});
       default: return define(statement);
     }
   }
@@ -107,21 +107,21 @@ class ScriptPlanner {
   void define(const syntax::Statement& statement) {
     const bool fills = statement.kind == StatementKind::CreateTable && statement.query;
     const CatalogEntryPtr made = editor_.apply(statement, *job_, settings_);
-    if (made && made->kind == CatalogEntry::Kind::MaterializedView) keep(made, statement.place);
+    if (made && made->kind == CatalogEntry::Kind::MaterializedView) keep(made, statement.location);
     if (!made || !fills) return;
     add_to_job(insert_of_create(statement, job_->columns_of(*statement.query, catalog(), settings_)));
   }
 
   /// A materialized view lives only as long as its job, so a view over bounded input is not materialized.
-  void keep(const CatalogEntryPtr& view, const Place& place) {
+  void keep(const CatalogEntryPtr& view, const Location& location) {
     JobPlanner alone(connectors_);
     alone.add_view(view, catalog(), settings_);
     if (alone.bounded())
-      return note({place, "the view's input is bounded, so the view is not materialized; each statement that reads it computes it"});
+      return note({location, "the view's input is bounded, so the view is not materialized; each statement that reads it computes it"});
     Stores read;
-    for (const CatalogEntryPtr& table : reach_of(*view->query, catalog())) add_store(read, *table);
+    for (const CatalogEntryPtr& table : check_expansion(*view->query, catalog())) add_store(read, *table);
     if (overlap(read, written_) && job_->bounded()) end_job();
-    if (job_->empty()) job_place_ = place;
+    if (job_->empty()) job_location_ = location;
     job_->add_view(view, catalog(), settings_);
     read_.merge(read);
     job_settings_ = settings_;
@@ -146,7 +146,7 @@ class ScriptPlanner {
     if (statement.object == syntax::Statement::Object::Model)
       return print(describe_model(*catalog().model(statement.name, catalog().current())));
     const CatalogEntryPtr entry = catalog().table(statement.name, catalog().current());
-    if (entry->query) reach_of(*entry->query, catalog());
+    if (entry->query) check_expansion(*entry->query, catalog());
     const std::vector<DescribedColumn> columns = job_->columns_of(entry, catalog(), settings_);
     planned_.steps.push_back({.printed = describe_columns(*entry, columns, statement), .described = columns});
   }
@@ -155,7 +155,7 @@ class ScriptPlanner {
     JobPlanner planner(connectors_);
     if (statement.kind == StatementKind::CreateTable) return explain_filling(statement, planner);
     for (const syntax::Statement* part : parts_of(statement)) {
-      reach_of(*part->query, catalog());
+      check_expansion(*part->query, catalog());
       add_part(planner, *part);
     }
     print(planner.plan().text);
@@ -176,11 +176,11 @@ class ScriptPlanner {
     Stores read;
     Stores written;
     for (const syntax::Statement* part : parts) {
-      for (const CatalogEntryPtr& table : reach_of(*part->query, catalog())) add_store(read, *table);
+      for (const CatalogEntryPtr& table : check_expansion(*part->query, catalog())) add_store(read, *table);
       if (part->kind == StatementKind::Insert) add_store(written, *catalog().table(part->name, catalog().current()));
     }
     if ((overlap(read, written_) || overlap(written, read_)) && job_->bounded()) end_job();
-    if (job_->empty()) job_place_ = statement.place;
+    if (job_->empty()) job_location_ = statement.location;
     for (const syntax::Statement* part : parts) add_part(*job_, *part);
     read_.merge(read);
     written_.merge(written);
@@ -206,14 +206,14 @@ class ScriptPlanner {
     read_.clear();
     written_.clear();
     if (!ended->empty() && errors_.empty())
-      planned_.steps.push_back({.job = ScriptJob{ended->plan(script_.stored_states), job_settings_, job_place_}});
+      planned_.steps.push_back({.job = ScriptJob{ended->plan(script_.stored_states), job_settings_, job_location_}});
     take_notices(*ended);
   }
 
   void print(std::string text) { planned_.steps.push_back({.printed = std::move(text)}); }
 
   void note(const Notice& notice) {
-    if (noted_.emplace(notice.place.begin, notice.message).second) planned_.notices.push_back(notice);
+    if (noted_.emplace(notice.location.begin, notice.message).second) planned_.notices.push_back(notice);
   }
 
   void take_notices(JobPlanner& planner) {
@@ -231,7 +231,7 @@ class ScriptPlanner {
 
   std::unique_ptr<JobPlanner> job_;  // the job to which statements are being added
   ScriptSettings job_settings_;
-  Place job_place_;
+  Location job_location_;
   Stores read_;  // the locations that this job reads
   Stores written_;
 
@@ -248,8 +248,8 @@ void refuse_long_script(const Script& script) {
 }  // namespace
 
 ScriptErrors::ScriptErrors(const std::vector<SqlError>& errors)
-    : PermanentFailure(lines_of_errors(errors)), first_(errors[0].place().where() + ": " + errors[0].message()) {
-  for (const SqlError& error : errors) entries_.push_back({error.message(), error.place().begin, error.place().end});
+    : PermanentFailure(lines_of_errors(errors)), first_(errors[0].location().where() + ": " + errors[0].message()) {
+  for (const SqlError& error : errors) entries_.push_back({error.message(), error.location().begin, error.location().end});
 }
 
 std::vector<const ScriptJob*> PlannedScript::jobs() const {

@@ -33,7 +33,7 @@ struct Script {
 struct ScriptJob {
   PlannedJob planned;
   ScriptSettings settings;  // as of its last statement
-  Place place;              // the location of its first statement
+  Location location;        // the location of its first statement
 };
 
 struct ScriptStep {
@@ -54,7 +54,7 @@ struct PlannedScript {
 /// Up to ten errors, each with its location and its marked source line.
 class ScriptErrors final : public PermanentFailure {
  public:
-  /// An error with byte offsets instead of a Place, which would not outlive planning. `end` is 0 if there is no location.
+  /// An error with byte offsets instead of a Location, which would not outlive planning. `end` is 0 if there is no location.
   struct Entry {
     std::string message;
     std::uint32_t begin = 0;

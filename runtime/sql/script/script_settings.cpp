@@ -19,7 +19,7 @@ class SettingValue {
       : option_(option), read_(rows::TableOptions::Values{{option.key.text, option.value.text}}) {}
 
   const std::string& text() const { return option_.value.text; }
-  const Place& place() const { return option_.value.place; }
+  const Location& location() const { return option_.value.location; }
   bool flag() const { return *read_.flag(key()); }
   std::int64_t integer(std::int64_t least, std::int64_t most) const { return *read_.integer(key(), least, most); }
   std::size_t choice(const std::vector<std::string>& words) const { return *read_.choice(key(), words); }
@@ -39,10 +39,11 @@ class SettingValue {
 void set_time_zone(ScriptSettings& settings, const SettingValue& value) {
   if (value.text() == "default") return;
   if (!rows::TimeZone::named(value.text())) {
-    throw SqlError(value.place(), "there is no time zone '" + value.text() + "'; use a name such as 'Europe/Berlin', 'UTC' or 'GMT+08:00'");
+    throw SqlError(value.location(),
+                   "there is no time zone '" + value.text() + "'; use a name such as 'Europe/Berlin', 'UTC' or 'GMT+08:00'");
   }
   settings.time_zone = value.text();
-  settings.time_zone_place = value.place();
+  settings.time_zone_location = value.location();
 }
 
 void set_parallelism(ScriptSettings& settings, const SettingValue& value) {
@@ -143,14 +144,14 @@ Notice ignored_setting(const syntax::Name& key) {
   const auto covers = [&](std::string_view listed) {
     return listed.ends_with('*') ? key.text.starts_with(listed.substr(0, listed.size() - 1)) : key.text == listed;
   };
-  if (std::ranges::any_of(known, covers)) return {key.place, "'" + key.text + "' only tunes Flink, and is ignored"};
+  if (std::ranges::any_of(known, covers)) return {key.location, "'" + key.text + "' only tunes Flink, and is ignored"};
   std::erase_if(known, [](const std::string& listed) { return listed.ends_with('*'); });
   for (const Setting& setting : kSettings) known.emplace_back(setting.key);
   for (const FixedSetting& setting : kFixedSettings) known.emplace_back(setting.key);
   const std::string guess = did_you_mean(key.text, known);
   // Flink accepts any key, but an unknown key of its planner may affect results.
-  if (!guess.empty() || key.text.starts_with("table.")) throw SqlError(key.place, "there is no setting '" + key.text + "'" + guess);
-  return {key.place, "'" + key.text + "' is not a setting of Weir, and is ignored"};
+  if (!guess.empty() || key.text.starts_with("table.")) throw SqlError(key.location, "there is no setting '" + key.text + "'" + guess);
+  return {key.location, "'" + key.text + "' is not a setting of Weir, and is ignored"};
 }
 
 }  // namespace
@@ -162,15 +163,15 @@ std::optional<Notice> apply_setting(ScriptSettings& settings, const syntax::Opti
     try {
       setting->apply(settings, SettingValue(option));
     } catch (const rows::TableError& error) {
-      throw SqlError(option.value.place, error.what());
+      throw SqlError(option.value.location, error.what());
     }
   } else if (const auto* fixed = std::ranges::find(kFixedSettings, key, &FixedSetting::key); fixed != kFixedSettings.end()) {
     if (!equal_but_for_case(option.value.text, fixed->value)) {
-      throw SqlError(option.value.place, "Weir supports '" + key + "' only as '" + std::string(fixed->value) + "'");
+      throw SqlError(option.value.location, "Weir supports '" + key + "' only as '" + std::string(fixed->value) + "'");
     }
   } else if (key.starts_with(premises::kNameSetting)) {
     if (key.find('/') == std::string::npos || option.value.text.find('/') == std::string::npos) {
-      throw SqlError(option.key.place, "write SET 'state-name.NEW' = 'OLD' with two state names, such as 'totals/group by sales.shop'");
+      throw SqlError(option.key.location, "write SET 'state-name.NEW' = 'OLD' with two state names, such as 'totals/group by sales.shop'");
     }
   } else {
     notice = ignored_setting(option.key);

@@ -23,7 +23,7 @@ struct ScriptSettings {
   using Milliseconds = std::chrono::milliseconds;
 
   std::string time_zone = "UTC";  // table.local-time-zone; `weir sql` begins with the machine's
-  Place time_zone_place = {};
+  Location time_zone_location = {};
   std::optional<Milliseconds> state_ttl = {};     // table.exec.state.ttl; empty if state never expires
   std::optional<Milliseconds> idle_timeout = {};  // table.exec.source.idle-timeout
   Milliseconds watermark_step{200};               // pipeline.auto-watermark-interval

@@ -29,7 +29,7 @@ syntax::Column& defined_column(TableDefinition& table, const syntax::Name& name)
   std::vector<std::string> names;
   names.reserve(table.columns.size());
   for (const syntax::Column& column : table.columns) names.push_back(column.name.text);
-  throw SqlError(name.place, "the table has no column '" + name.text + "'" + did_you_mean(name.text, names));
+  throw SqlError(name.location, "the table has no column '" + name.text + "'" + did_you_mean(name.text, names));
 }
 
 void resolve_physical_columns(TableDefinition& table, std::vector<syntax::Name>& names, const std::string& clause) {
@@ -37,26 +37,27 @@ void resolve_physical_columns(TableDefinition& table, std::vector<syntax::Name>&
   for (syntax::Name& name : names) {
     const syntax::Column& column = defined_column(table, name);
     name.text = column.name.text;
-    if (column.kind != ColumnKind::Physical) throw SqlError(name.place, clause + " cannot contain a computed or metadata column");
-    if (!seen.insert(name.text).second) throw SqlError(name.place, clause + " names the column '" + name.text + "' twice");
+    if (column.kind != ColumnKind::Physical) throw SqlError(name.location, clause + " cannot contain a computed or metadata column");
+    if (!seen.insert(name.text).second) throw SqlError(name.location, clause + " names the column '" + name.text + "' twice");
   }
 }
 
 /// If a key is repeated, its last value wins.
 std::vector<syntax::Option> without_repeated_options(const std::vector<syntax::Option>& options) {
   std::vector<syntax::Option> kept;
-  std::map<std::string, std::size_t> places;
+  std::map<std::string, std::size_t> indexes;
   for (const syntax::Option& option : options) {
-    const auto [place, is_new] = places.emplace(option.key.text, kept.size());
+    const auto [entry, is_new] = indexes.emplace(option.key.text, kept.size());
     if (is_new) kept.push_back(option);
-    else kept[place->second] = option;
+    else kept[entry->second] = option;
   }
   return kept;
 }
 
 void refuse_too_many_columns(const TableDefinition& table) {
   if (table.columns.size() <= kMostTableColumns) return;
-  throw SqlError(table.columns[kMostTableColumns].name.place, "a table can have at most " + std::to_string(kMostTableColumns) + " columns");
+  throw SqlError(table.columns[kMostTableColumns].name.location,
+                 "a table can have at most " + std::to_string(kMostTableColumns) + " columns");
 }
 
 /// Returns INCLUDING, EXCLUDING or OVERWRITING. A rule for the part itself overrides one for ALL.
@@ -70,8 +71,8 @@ std::string like_rule_for(const syntax::Statement& create, std::string_view part
   return how;
 }
 
-[[noreturn]] void refuse_like_conflict(const Place& place, const std::string& what, const std::string& remedy) {
-  throw SqlError(place, "the table in LIKE already has " + what + (remedy.empty() ? "" : "; write (" + remedy + ") after its name"));
+[[noreturn]] void refuse_like_conflict(const Location& location, const std::string& what, const std::string& remedy) {
+  throw SqlError(location, "the table in LIKE already has " + what + (remedy.empty() ? "" : "; write (" + remedy + ") after its name"));
 }
 
 std::string like_part_of(const syntax::Column& column) { return column.kind == ColumnKind::Computed ? "GENERATED" : "METADATA"; }
@@ -86,7 +87,7 @@ void merge_like_columns(const syntax::Statement& create, TableDefinition& table)
     const bool replaceable = inherited != nullptr && own.kind != ColumnKind::Physical && own.kind == inherited->kind;
     if (inherited == nullptr) added.push_back(own);
     else if (replaceable && like_rule_for(create, like_part_of(own)) == "OVERWRITING") *inherited = own;
-    else refuse_like_conflict(own.name.place, "a column '" + own.name.text + "'", replaceable ? "OVERWRITING " + like_part_of(own) : "");
+    else refuse_like_conflict(own.name.location, "a column '" + own.name.text + "'", replaceable ? "OVERWRITING " + like_part_of(own) : "");
   }
   table.columns.insert(table.columns.end(), added.begin(), added.end());
 }
@@ -98,7 +99,7 @@ void merge_like_options(const syntax::Statement& create, TableDefinition& table)
   for (const syntax::Option& option : table.options) inherited.insert(option.key.text);
   for (const syntax::Option& own : create.table.options) {
     if (how == "INCLUDING" && inherited.contains(own.key.text)) {
-      refuse_like_conflict(own.key.place, "the option '" + own.key.text + "'", "OVERWRITING OPTIONS");
+      refuse_like_conflict(own.key.location, "the option '" + own.key.text + "'", "OVERWRITING OPTIONS");
     }
     table.options.push_back(own);
   }
@@ -133,20 +134,20 @@ void erase_column(TableDefinition& table, const syntax::Name& name) {
 
 void drop_from_definition(const syntax::Statement& alter, TableDefinition& table) {
   if (alter.argument.text == "WATERMARK" && !std::exchange(table.watermark, {}))
-    throw SqlError(alter.argument.place, "the table has no watermark");
+    throw SqlError(alter.argument.location, "the table has no watermark");
   const syntax::Name& key = alter.table.key_name;
-  if (!key.text.empty() && key.text != name_of_key(table)) throw SqlError(key.place, "the table has no constraint '" + key.text + "'");
+  if (!key.text.empty() && key.text != name_of_key(table)) throw SqlError(key.location, "the table has no constraint '" + key.text + "'");
   if (alter.argument.text == "PRIMARY KEY" && std::exchange(table.primary_key, {}).empty()) {
-    throw SqlError(alter.argument.place, "the table has no primary key");
+    throw SqlError(alter.argument.location, "the table has no primary key");
   }
   for (const syntax::Name& name : alter.columns) erase_column(table, name);
 }
 
 void add_or_modify(const syntax::Statement& alter, TableDefinition& table) {
   const bool adds = alter.kind == syntax::Statement::Kind::AddToTable;
-  const auto require = [&](bool has, const Place& place, const std::string& what) {
+  const auto require = [&](bool has, const Location& location, const std::string& what) {
     if (has == adds)
-      throw SqlError(place, adds ? "the table already has a " + what + "; use MODIFY to change it" : "the table has no " + what);
+      throw SqlError(location, adds ? "the table already has a " + what + "; use MODIFY to change it" : "the table has no " + what);
   };
   refuse_too_many_columns(alter.table);
   for (const syntax::Column& column : alter.table.columns) {
@@ -156,11 +157,11 @@ void add_or_modify(const syntax::Statement& alter, TableDefinition& table) {
     else defined_column(table, column.name) = column;
   }
   if (alter.table.watermark) {
-    require(table.watermark.has_value(), alter.table.watermark->column.place, "watermark");
+    require(table.watermark.has_value(), alter.table.watermark->column.location, "watermark");
     table.watermark = alter.table.watermark;
   }
   if (!alter.table.primary_key.empty()) {
-    require(!table.primary_key.empty(), alter.table.primary_key[0].place, "primary key");
+    require(!table.primary_key.empty(), alter.table.primary_key[0].location, "primary key");
     table.primary_key = alter.table.primary_key;
     table.key_name = alter.table.key_name;
   }
@@ -173,7 +174,7 @@ TableDefinition checked_definition(TableDefinition table) {
   std::set<std::string> names;
   for (const syntax::Column& column : table.columns) {
     if (!names.insert(column.name.text).second)
-      throw SqlError(column.name.place, "the table already has a column '" + column.name.text + "'");
+      throw SqlError(column.name.location, "the table already has a column '" + column.name.text + "'");
   }
   resolve_physical_columns(table, table.primary_key, "PRIMARY KEY");
   resolve_physical_columns(table, table.partitioned_by, "PARTITIONED BY");
@@ -193,14 +194,14 @@ TableDefinition definition_like(const syntax::Statement& create, const TableDefi
 
   if (like_rule_for(create, "WATERMARKS") == "EXCLUDING") table.watermark.reset();
   if (own.watermark && table.watermark && like_rule_for(create, "WATERMARKS") != "OVERWRITING") {
-    refuse_like_conflict(own.watermark->column.place, "a watermark", "OVERWRITING WATERMARKS");
+    refuse_like_conflict(own.watermark->column.location, "a watermark", "OVERWRITING WATERMARKS");
   }
   if (own.watermark) table.watermark = own.watermark;
 
   const auto merge_names = [&](std::vector<syntax::Name>& names, const std::vector<syntax::Name>& given, const char* part,
                                const char* what) {
     if (like_rule_for(create, part) == "EXCLUDING") names.clear();
-    if (!given.empty() && !names.empty()) refuse_like_conflict(given[0].place, what, "EXCLUDING " + std::string(part));
+    if (!given.empty() && !names.empty()) refuse_like_conflict(given[0].location, what, "EXCLUDING " + std::string(part));
     if (!given.empty()) names = given;
   };
   merge_names(table.primary_key, own.primary_key, "CONSTRAINTS", "a primary key");
@@ -213,11 +214,11 @@ TableDefinition definition_like(const syntax::Statement& create, const TableDefi
 TableDefinition definition_of_query(const syntax::Statement& create, const std::vector<DescribedColumn>& results) {
   refuse_too_many_columns(create.table);
   TableDefinition of_query;
-  const Place place = place_of(create.name);
+  const Location location = location_of(create.name);
   for (const DescribedColumn& result : results) {
     if (result.type.id == rows::TypeId::Null)
-      throw SqlError(place, "the column '" + result.name + "' has no type; write CAST(NULL AS type)");
-    of_query.columns.push_back({.name = {result.name, place}, .type = name_of_type(result.type, place)});
+      throw SqlError(location, "the column '" + result.name + "' has no type; write CAST(NULL AS type)");
+    of_query.columns.push_back({.name = {result.name, location}, .type = name_of_type(result.type, location)});
   }
   refuse_too_many_columns(of_query);
   TableDefinition table = create.table;
@@ -227,7 +228,7 @@ TableDefinition definition_of_query(const syntax::Statement& create, const std::
     else table.columns.push_back(own);
   }
   if (!create.columns.empty() && create.columns.size() != results.size()) {
-    throw SqlError(create.columns[0].place, "this list must name all " + std::to_string(results.size()) + " columns of the query");
+    throw SqlError(create.columns[0].location, "this list must name all " + std::to_string(results.size()) + " columns of the query");
   }
   for (const syntax::Name& name : create.columns) table.columns.push_back(defined_column(of_query, name));
   if (create.columns.empty()) table.columns.insert(table.columns.end(), of_query.columns.begin(), of_query.columns.end());

@@ -31,8 +31,8 @@ void parse_partitions(TokenCursor& cursor, From& apply) {
   } while (at_another_column(cursor) && cursor.skip(","));
 }
 
-Expr parse_applied_argument(TokenCursor& cursor, From& apply) {
-  const Place first = cursor.place();
+Expr parse_table_function_argument(TokenCursor& cursor, From& apply) {
+  const Location first = cursor.location();
   if (cursor.at("TABLE")) {
     apply.inputs.push_back(parse_table_argument(cursor));
     return symbol("TABLE", cursor.since(first));
@@ -40,23 +40,23 @@ Expr parse_applied_argument(TokenCursor& cursor, From& apply) {
   if (cursor.at("MODEL") && cursor.at_name(1)) {
     cursor.take();
     Path model = cursor.path("a model");
-    return {.kind = Expr::Kind::Call, .place = cursor.since(first), .text = "MODEL", .path = std::move(model)};
+    return {.kind = Expr::Kind::Call, .location = cursor.since(first), .text = "MODEL", .path = std::move(model)};
   }
   if (!cursor.skip("DESCRIPTOR (")) return parse_expression(cursor);
   Expr columns = operation("DESCRIPTOR", first);
   if (!cursor.at(")")) columns.arguments = parse_expressions(cursor);
   cursor.expect(")");
-  columns.place = cursor.since(first);
+  columns.location = cursor.since(first);
   return columns;
 }
 
 }  // namespace
 
-bool at_applied_function(const TokenCursor& cursor) { return cursor.at("( TABLE", 1) || (cursor.at("(", 1) && cursor.at("=> TABLE", 3)); }
+bool at_table_function(const TokenCursor& cursor) { return cursor.at("( TABLE", 1) || (cursor.at("(", 1) && cursor.at("=> TABLE", 3)); }
 
-From parse_applied_function(TokenCursor& cursor) {
+From parse_table_function_call(TokenCursor& cursor) {
   const Name name = cursor.any_name("a function");
-  From apply{.kind = From::Kind::Apply, .place = name.place, .call = operation(in_capitals(name.text), name.place)};
+  From apply{.kind = From::Kind::Apply, .location = name.location, .call = operation(in_capitals(name.text), name.location)};
   apply.call.path = {name};
   cursor.expect("(");
   if (cursor.at("=>", 1)) cursor.go_to(cursor.position() + 2);  // the parameter name of the first table is ignored
@@ -68,7 +68,7 @@ From parse_applied_function(TokenCursor& cursor) {
       label = cursor.any_name("a parameter name");
       cursor.take();
     }
-    Expr argument = parse_applied_argument(cursor, apply);
+    Expr argument = parse_table_function_argument(cursor, apply);
     argument.label = std::move(label);
     apply.call.arguments.push_back(std::move(argument));
   }

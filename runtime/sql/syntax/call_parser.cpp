@@ -7,7 +7,7 @@ namespace weir::sql::syntax {
 namespace {
 
 Expr parse_argument(TokenCursor& cursor) {
-  if (cursor.at("*")) return {.kind = Expr::Kind::Star, .place = cursor.take().place};
+  if (cursor.at("*")) return {.kind = Expr::Kind::Star, .location = cursor.take().location};
   if (cursor.at("TABLE") || cursor.at("=> TABLE", 1))
     cursor.refuse("tables as arguments, except as the first argument of a function in FROM");
   Name label;
@@ -15,10 +15,10 @@ Expr parse_argument(TokenCursor& cursor) {
     label = cursor.any_name("an argument name");
     cursor.take();
   }
-  const Place first = cursor.place();
+  const Location first = cursor.location();
   Expr argument = cursor.at_query() ? Expr{.kind = Expr::Kind::Subquery, .query = parse_query(cursor)} : parse_expression(cursor);
   if (argument.kind == Expr::Kind::Name && cursor.skip(". *")) argument.kind = Expr::Kind::Star;
-  argument.place = cursor.since(first);
+  argument.location = cursor.since(first);
   argument.label = std::move(label);
   return argument;
 }
@@ -38,21 +38,21 @@ void parse_arguments(TokenCursor& cursor, Expr& call) {
 
 FrameBound parse_frame_bound(TokenCursor& cursor) {
   using Kind = FrameBound::Kind;
-  FrameBound bound{.place = cursor.place()};
+  FrameBound bound{.location = cursor.location()};
   if (!cursor.accept("CURRENT ROW")) {
     const bool unbounded = cursor.accept("UNBOUNDED");
     if (!unbounded) bound.distance = parse_expression(cursor, Binding::Sum);
     if (cursor.one_of({"PRECEDING", "FOLLOWING"}) == "PRECEDING") bound.kind = unbounded ? Kind::UnboundedPreceding : Kind::Preceding;
     else bound.kind = unbounded ? Kind::UnboundedFollowing : Kind::Following;
   }
-  bound.place = cursor.since(bound.place);
+  bound.location = cursor.since(bound.location);
   return bound;
 }
 
 void parse_frame(TokenCursor& cursor, Over& over) {
   const bool between = cursor.accept("BETWEEN");
   over.from = parse_frame_bound(cursor);
-  over.to = {.place = over.from.place};
+  over.to = {.location = over.from.location};
   if (between) {
     cursor.expect("AND");
     over.to = parse_frame_bound(cursor);
@@ -65,7 +65,7 @@ std::shared_ptr<const Over> parse_window_name(TokenCursor& cursor) {
   std::vector<std::string> defined;
   if (const auto found = cursor.windows().find(name.text); found != cursor.windows().end()) return found->second;
   for (const auto& [known, window] : cursor.windows()) defined.push_back(known);
-  throw SqlError(name.place, "no WINDOW clause defines '" + name.text + "'" + did_you_mean(name.text, defined));
+  throw SqlError(name.location, "no WINDOW clause defines '" + name.text + "'" + did_you_mean(name.text, defined));
 }
 
 }  // namespace
@@ -87,23 +87,23 @@ std::vector<Expr> parse_partition_keys(TokenCursor& cursor) {
 }
 
 Over parse_window(TokenCursor& cursor) {
-  const Place first = cursor.place();
+  const Location first = cursor.location();
   cursor.expect("(");
   Over over;
   if (cursor.at_name() && cursor.windows().contains(cursor.peek().text)) over = *parse_window_name(cursor);
   if (over.partition_by.empty() && cursor.begin("PARTITION BY")) over.partition_by = parse_partition_keys(cursor);
   if (over.order_by.empty() && cursor.begin("ORDER BY")) over.order_by = parse_sort_keys(cursor);
-  if (over.frame == Over::Frame::Unsaid) {
-    over.frame = cursor.accept("ROWS") ? Over::Frame::Rows : cursor.accept("RANGE") ? Over::Frame::Range : Over::Frame::Unsaid;
-    if (over.frame != Over::Frame::Unsaid) parse_frame(cursor, over);
+  if (over.frame == Over::Frame::Unspecified) {
+    over.frame = cursor.accept("ROWS") ? Over::Frame::Rows : cursor.accept("RANGE") ? Over::Frame::Range : Over::Frame::Unspecified;
+    if (over.frame != Over::Frame::Unspecified) parse_frame(cursor, over);
   }
   cursor.expect(")");
-  over.place = cursor.since(first);
+  over.location = cursor.since(first);
   return over;
 }
 
 Expr parse_call(TokenCursor& cursor, Path name) {
-  Expr call{.kind = Expr::Kind::Call, .place = place_of(name), .text = in_capitals(name.back().text), .path = std::move(name)};
+  Expr call{.kind = Expr::Kind::Call, .location = location_of(name), .text = in_capitals(name.back().text), .path = std::move(name)};
   cursor.expect("(");
   if (call.path.size() > 1 || !parse_special_arguments(cursor, call)) parse_arguments(cursor, call);
   cursor.expect(")");
@@ -117,7 +117,7 @@ Expr parse_call(TokenCursor& cursor, Path name) {
     cursor.expect(")");
   }
   if (cursor.skip("OVER")) call.over = cursor.at("(") ? std::make_shared<const Over>(parse_window(cursor)) : parse_window_name(cursor);
-  call.place = cursor.since(call.place);
+  call.location = cursor.since(call.location);
   return call;
 }
 

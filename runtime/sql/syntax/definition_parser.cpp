@@ -13,7 +13,7 @@ bool parse_key_words(TokenCursor& cursor, TableDefinition& table) {
   if ((cursor.at("PRIMARY", 2) || cursor.at("UNIQUE", 2)) && cursor.skip("CONSTRAINT"))
     table.key_name = cursor.any_name("a constraint name");
   if (cursor.at("UNIQUE (") || cursor.at("UNIQUE NOT ENFORCED")) cursor.refuse("UNIQUE constraints");
-  const Place first = cursor.place();
+  const Location first = cursor.location();
   if (!cursor.skip("PRIMARY KEY")) return false;
   if (!table.primary_key.empty()) throw SqlError(cursor.since(first), "the table already has a primary key");
   return true;
@@ -55,8 +55,8 @@ void parse_like(TokenCursor& cursor, Statement& statement) {
   statement.like = cursor.path("a table");
   if (!cursor.skip("(")) return;
   const auto word = [&](std::initializer_list<std::string_view> choices) {
-    const Place place = cursor.place();
-    return Name{std::string(cursor.one_of(choices)), place};
+    const Location location = cursor.location();
+    return Name{std::string(cursor.one_of(choices)), location};
   };
   while (!cursor.accept(")")) {
     Name how = word({"INCLUDING", "EXCLUDING", "OVERWRITING"});
@@ -75,7 +75,7 @@ void parse_create_table(TokenCursor& cursor, Statement& statement) {
   if (cursor.accept("WITH")) table.options = parse_options(cursor);
   if (cursor.accept("LIKE")) parse_like(cursor, statement);
   else if (cursor.accept("AS")) statement.query = parse_query(cursor);
-  if (!statement.query && !statement.columns.empty()) throw SqlError(statement.columns[0].place, "this column needs a type");
+  if (!statement.query && !statement.columns.empty()) throw SqlError(statement.columns[0].location, "this column needs a type");
 }
 
 void parse_create_view(TokenCursor& cursor, Statement& statement) {
@@ -89,7 +89,8 @@ void parse_create_function(TokenCursor& cursor, Statement& statement) {
   if (!cursor.accept("(")) {
     cursor.expect("AS");
     statement.argument = cursor.text("a class");
-    if (cursor.accept("LANGUAGE")) statement.language = {std::string(cursor.one_of({"JAVA", "SCALA", "PYTHON"})), statement.argument.place};
+    if (cursor.accept("LANGUAGE"))
+      statement.language = {std::string(cursor.one_of({"JAVA", "SCALA", "PYTHON"})), statement.argument.location};
     for (bool more = cursor.skip("USING"); more; more = cursor.accept(",")) {
       cursor.one_of({"JAR", "ARTIFACT"});
       cursor.text("a path");
@@ -112,7 +113,7 @@ std::vector<Column> parse_model_columns(TokenCursor& cursor) {
   do parse_column(cursor, columns);
   while (cursor.accept(","));
   cursor.expect(")");
-  if (!columns.primary_key.empty()) throw SqlError(columns.primary_key[0].place, "a model cannot have a primary key");
+  if (!columns.primary_key.empty()) throw SqlError(columns.primary_key[0].location, "a model cannot have a primary key");
   return std::move(columns.columns);
 }
 
@@ -139,11 +140,11 @@ Statement::Object parse_object(TokenCursor& cursor, Statement& statement) {
 }
 
 void parse_dropped_part(TokenCursor& cursor, Statement& statement) {
-  const Place place = cursor.place();
+  const Location location = cursor.location();
   const bool named_key = cursor.at_name(1) && cursor.skip("CONSTRAINT");
   if (named_key) statement.table.key_name = cursor.name("a constraint name");
-  if (named_key || cursor.accept("PRIMARY KEY")) statement.argument = {"PRIMARY KEY", place};
-  else if (cursor.accept("WATERMARK")) statement.argument = {"WATERMARK", place};
+  if (named_key || cursor.accept("PRIMARY KEY")) statement.argument = {"PRIMARY KEY", location};
+  else if (cursor.accept("WATERMARK")) statement.argument = {"WATERMARK", location};
   else statement.columns = cursor.at("(") ? cursor.names("a column name") : std::vector{cursor.name("a column name")};
 }
 
@@ -151,7 +152,7 @@ void parse_placed_element(TokenCursor& cursor, TableDefinition& table) {
   const std::size_t columns = table.columns.size();
   parse_table_element(cursor, table);
   if (table.columns.size() == columns) return;
-  if (cursor.at("FIRST")) table.columns.back().after = Name{"", cursor.take().place};
+  if (cursor.at("FIRST")) table.columns.back().after = Name{"", cursor.take().location};
   else if (cursor.skip("AFTER")) table.columns.back().after = cursor.any_name("a column name");
 }
 
@@ -197,7 +198,7 @@ std::vector<Option> parse_options(TokenCursor& cursor) {
 }
 
 void parse_table_element(TokenCursor& cursor, TableDefinition& table) {
-  if (const Place first = cursor.place(); cursor.skip("WATERMARK FOR")) {
+  if (const Location first = cursor.location(); cursor.skip("WATERMARK FOR")) {
     if (table.watermark) throw SqlError(cursor.since(first), "the table already has a watermark");
     Name column = cursor.any_name("the time column");
     if (cursor.at(".")) cursor.refuse("a watermark on a field of a ROW; define a computed column for the field");
@@ -217,7 +218,7 @@ void parse_create(TokenCursor& cursor, Statement& statement) {
   statement.or_replace = statement.must_replace || cursor.skip("OR REPLACE");
   if (cursor.at("MATERIALIZED TABLE", 2)) cursor.skip("OR ALTER");
   statement.object = parse_object(cursor, statement);
-  statement.place = cursor.since(statement.place);
+  statement.location = cursor.since(statement.location);
   statement.if_exists = cursor.at("IF NOT") && cursor.begin("IF NOT EXISTS");
   statement.name = cursor.path("a name");
   switch (statement.object) {
@@ -237,7 +238,7 @@ void parse_alter(TokenCursor& cursor, Statement& statement) {
     cursor.refuse("ALTER of catalogs, functions and materialized views; DROP and CREATE them");
   }
   statement.object = parse_object(cursor, statement);
-  statement.place = cursor.since(statement.place);
+  statement.location = cursor.since(statement.location);
   statement.if_exists = cursor.skip("IF EXISTS");
   statement.name = cursor.path("a name");
   if (statement.object == Statement::Object::Database) {
@@ -264,7 +265,7 @@ void parse_alter(TokenCursor& cursor, Statement& statement) {
 void parse_drop(TokenCursor& cursor, Statement& statement) {
   statement.kind = Statement::Kind::Drop;
   statement.object = parse_object(cursor, statement);
-  statement.place = cursor.since(statement.place);
+  statement.location = cursor.since(statement.location);
   statement.if_exists = cursor.skip("IF EXISTS");
   statement.name = cursor.path("a name");
   statement.cascade = !cursor.skip("RESTRICT") && cursor.skip("CASCADE");

@@ -43,8 +43,8 @@ constexpr std::array<InfixWord, 24> kInfixWords = {{
 Binding tighter(Binding binding) { return static_cast<Binding>(static_cast<int>(binding) + 1); }
 
 Expr negated(Expr inner) {
-  const Place place = inner.place;
-  return operation("NOT", place, std::move(inner));
+  const Location location = inner.location;
+  return operation("NOT", location, std::move(inner));
 }
 
 const InfixWord* infix_at(const TokenCursor& cursor) {
@@ -56,11 +56,11 @@ const InfixWord* infix_at(const TokenCursor& cursor) {
 }
 
 Expr parse_prefixed(TokenCursor& cursor) {
-  const Place first = cursor.place();
+  const Location first = cursor.location();
   if (cursor.at("-") && cursor.at(Token::Kind::Number, 1)) {
     cursor.take();
     std::string number = "-" + cursor.take().text;
-    return {.kind = Expr::Kind::Number, .place = cursor.since(first), .text = std::move(number)};
+    return {.kind = Expr::Kind::Number, .location = cursor.since(first), .text = std::move(number)};
   }
   if (!cursor.at("NOT") && !cursor.at("-") && !cursor.at("+")) return parse_primary(cursor);
   const std::string name = in_capitals(cursor.take().text);
@@ -69,7 +69,7 @@ Expr parse_prefixed(TokenCursor& cursor) {
 }
 
 Expr parse_is(TokenCursor& cursor, Expr left) {
-  const Place first = left.place;
+  const Location first = left.location;
   const bool is_not = cursor.accept("NOT");
   const std::string_view what = cursor.one_of({"NULL", "TRUE", "FALSE", "UNKNOWN", "DISTINCT FROM", "JSON"});
   Expr test = operation("IS " + std::string(what == "UNKNOWN" ? "NULL" : what), {}, std::move(left));
@@ -78,7 +78,7 @@ Expr parse_is(TokenCursor& cursor, Expr left) {
     const bool said = cursor.at("VALUE") || cursor.at("SCALAR") || cursor.at("ARRAY") || cursor.at("OBJECT");
     test.arguments.push_back(symbol(said ? in_capitals(cursor.take().text) : "VALUE", first));
   }
-  test.place = cursor.since(first);
+  test.location = cursor.since(first);
   return is_not ? negated(std::move(test)) : std::move(test);
 }
 
@@ -95,11 +95,11 @@ Expr parse_compared_list(TokenCursor& cursor, const Expr& left, std::string_view
   cursor.expect(")");
   if (values.size() == 1) {
     const std::string name = std::string(comparison) + (connective == "AND" ? " ALL" : " ANY");
-    return operation(name, cursor.since(left.place), left, std::move(values[0]));
+    return operation(name, cursor.since(left.location), left, std::move(values[0]));
   }
   cursor.count_copies(left, values.size() - 1);
-  Expr list = operation(connective, cursor.since(left.place));
-  for (Expr& value : values) list.arguments.push_back(operation(comparison, list.place, left, std::move(value)));
+  Expr list = operation(connective, cursor.since(left.location));
+  for (Expr& value : values) list.arguments.push_back(operation(comparison, list.location, left, std::move(value)));
   return list;
 }
 
@@ -110,7 +110,7 @@ Expr parse_quantified(TokenCursor& cursor, Expr left, std::string_view compariso
   if (all) comparison = opposite_comparison(comparison);
   Expr test{.kind = comparison == "=" ? Expr::Kind::InQuery : Expr::Kind::SomeQuery, .query = parse_subquery(cursor)};
   if (comparison != "=") test.text = comparison;
-  test.place = cursor.since(left.place);
+  test.location = cursor.since(left.location);
   test.arguments.push_back(std::move(left));
   return all ? negated(std::move(test)) : std::move(test);
 }
@@ -130,13 +130,13 @@ void parse_in(TokenCursor& cursor, Expr& test) {
 void parse_overlaps(TokenCursor& cursor, Expr& test) {
   test.arguments.push_back(parse_expression(cursor, Binding::Concatenation));
   for (Expr& period : std::exchange(test.arguments, {})) {
-    if (!period.is_call("ROW") || period.arguments.size() != 2) throw SqlError(period.place, "OVERLAPS takes (begin, end) on each side");
+    if (!period.is_call("ROW") || period.arguments.size() != 2) throw SqlError(period.location, "OVERLAPS takes (begin, end) on each side");
     for (Expr& time : period.arguments) test.arguments.push_back(std::move(time));
   }
 }
 
 Expr parse_predicate(TokenCursor& cursor, Expr left, std::string_view word) {
-  const Place first = left.place;
+  const Location first = left.location;
   Expr test = operation(word, {}, std::move(left));
   if (word == "IN") {
     parse_in(cursor, test);
@@ -151,12 +151,12 @@ Expr parse_predicate(TokenCursor& cursor, Expr left, std::string_view word) {
     test.arguments.push_back(parse_expression(cursor, Binding::Concatenation));
     if (cursor.skip("ESCAPE")) test.arguments.push_back(parse_expression(cursor, Binding::Concatenation));
   }
-  test.place = cursor.since(first);
+  test.location = cursor.since(first);
   return test;
 }
 
 Expr parse_suffix(TokenCursor& cursor, Expr left, std::string_view word) {
-  const Place first = left.place;
+  const Location first = left.location;
   Expr whole = operation(word == "::" ? "CAST" : word == "[" ? "ITEM" : "", {}, std::move(left));
   if (word == "::") {
     whole.type = std::make_shared<const TypeName>(parse_type(cursor));
@@ -167,7 +167,7 @@ Expr parse_suffix(TokenCursor& cursor, Expr left, std::string_view word) {
     whole.kind = Expr::Kind::Field;
     whole.path.push_back(cursor.any_name("a field name"));
   }
-  whole.place = cursor.since(first);
+  whole.location = cursor.since(first);
   return whole;
 }
 
@@ -184,11 +184,11 @@ Expr parse_infix(TokenCursor& cursor, Expr left, const InfixWord& infix) {
   if (infix.binding == Binding::Comparison && (cursor.at("ALL (") || cursor.at("ANY (") || cursor.at("SOME ("))) {
     return parse_quantified(cursor, std::move(left), word);
   }
-  const Place first = left.place;
+  const Location first = left.location;
   Expr whole = operation(word, {}, std::move(left));
   do whole.arguments.push_back(parse_expression(cursor, tighter(infix.binding)));
   while (infix.binding <= Binding::And && cursor.skip(word));
-  whole.place = cursor.since(first);
+  whole.location = cursor.since(first);
   return whole;
 }
 

@@ -188,7 +188,7 @@ std::string text_of(const Path& path) {
   return text;
 }
 
-Place place_of(const Path& path) { return path.empty() ? Place{} : spanning(path.front().place, path.back().place); }
+Location location_of(const Path& path) { return path.empty() ? Location{} : spanning(path.front().location, path.back().location); }
 
 std::string text_of(const TypeName& type) {
   std::string inner;
@@ -215,7 +215,7 @@ std::string text_of(const SortKey& key) {
 
 std::string text_of(const Over& over) {
   std::string text = clause_of(" PARTITION BY ", over.partition_by) + clause_of(" ORDER BY ", over.order_by);
-  if (over.frame != Over::Frame::Unsaid) {
+  if (over.frame != Over::Frame::Unspecified) {
     text +=
         (over.frame == Over::Frame::Rows ? " ROWS BETWEEN " : " RANGE BETWEEN ") + bound_text(over.from) + " AND " + bound_text(over.to);
   }

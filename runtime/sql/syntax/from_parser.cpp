@@ -39,13 +39,13 @@ std::size_t parse_parameter(TokenCursor& cursor, const std::vector<std::string>&
   cursor.take();
   const auto found = std::ranges::find(parameters, in_capitals(name.text));
   if (found == parameters.end()) {
-    throw SqlError(name.place, "this window has no parameter '" + name.text + "'" + did_you_mean(in_capitals(name.text), parameters));
+    throw SqlError(name.location, "this window has no parameter '" + name.text + "'" + did_you_mean(in_capitals(name.text), parameters));
   }
   return static_cast<std::size_t>(found - parameters.begin());
 }
 
 From parse_window_function(TokenCursor& cursor, const WindowFunction& function) {
-  From window{.kind = From::Kind::Window, .place = cursor.take().place};
+  From window{.kind = From::Kind::Window, .location = cursor.take().location};
   const std::string name(function.name);
   std::vector<std::string> parameters = {"DATA", "TIMECOL"};
   parameters.insert(parameters.end(), function.intervals.begin(), function.intervals.end());
@@ -53,7 +53,7 @@ From parse_window_function(TokenCursor& cursor, const WindowFunction& function) 
   cursor.expect("(");
   std::size_t position = 0;
   do {
-    const Place first = cursor.place();
+    const Location first = cursor.location();
     const std::size_t parameter = parse_parameter(cursor, parameters, position++);
     if (parameter >= given.size()) throw SqlError(first, name + " takes at most " + std::to_string(given.size()) + " arguments");
     if (given[parameter]) throw SqlError(first, name + " is given its argument " + parameters[parameter] + " twice");
@@ -65,9 +65,9 @@ From parse_window_function(TokenCursor& cursor, const WindowFunction& function) 
     cursor.expect(")");
   } while (cursor.accept(","));
   cursor.expect(")");
-  window.call = operation(name, cursor.since(window.place));
+  window.call = operation(name, cursor.since(window.location));
   for (std::size_t i = 0; i < given.size(); ++i) {
-    if (!given[i] && i < 2 + function.required) throw SqlError(window.place, name + " is missing its argument " + parameters[i]);
+    if (!given[i] && i < 2 + function.required) throw SqlError(window.location, name + " is missing its argument " + parameters[i]);
     if (given[i] && i >= 2) window.call.arguments.push_back(std::move(*given[i]));
   }
   return window;
@@ -75,9 +75,9 @@ From parse_window_function(TokenCursor& cursor, const WindowFunction& function) 
 
 From parse_table_function(TokenCursor& cursor) {
   if (const auto window = window_function_at(cursor)) return parse_window_function(cursor, *window);
-  if (at_applied_function(cursor)) return parse_applied_function(cursor);
+  if (at_table_function(cursor)) return parse_table_function_call(cursor);
   From function{.kind = From::Kind::Function, .call = parse_call(cursor, cursor.path("a function"))};
-  function.place = place_of(function.call.path);
+  function.location = location_of(function.call.path);
   if (function.call.is_call("UNNEST")) function.kind = From::Kind::Unnest;
   function.with_ordinality = function.kind == From::Kind::Unnest && cursor.skip("WITH ORDINALITY");
   return function;
@@ -85,14 +85,14 @@ From parse_table_function(TokenCursor& cursor) {
 
 From parse_named_table(TokenCursor& cursor) {
   From table{.path = cursor.path("a table")};
-  table.place = place_of(table.path);
+  table.location = location_of(table.path);
   table.hints = parse_hints(cursor);
   return table;
 }
 
 From parse_table_primary(TokenCursor& cursor) {
   const bool lateral = cursor.skip("LATERAL");
-  From from{.place = cursor.place()};
+  From from{.location = cursor.location()};
   if (cursor.at_subquery()) {
     from.kind = From::Kind::Subquery;
     from.query = parse_subquery(cursor);
@@ -140,7 +140,7 @@ From parse_table_factor(TokenCursor& cursor) {
   refuse_table_operators(cursor);
   if (!cursor.at("MATCH_RECOGNIZE")) return from;
   cursor.add_link();
-  From matched{.kind = From::Kind::Match, .place = cursor.place(), .match = std::make_shared<const Match>(parse_match(cursor))};
+  From matched{.kind = From::Kind::Match, .location = cursor.location(), .match = std::make_shared<const Match>(parse_match(cursor))};
   matched.inputs.push_back(std::move(from));
   parse_table_alias(cursor, matched);
   return matched;
@@ -164,7 +164,7 @@ std::optional<JoinKind> parse_join_kind(TokenCursor& cursor) {
 }  // namespace
 
 From parse_table_argument(TokenCursor& cursor) {
-  From input{.place = cursor.place()};
+  From input{.location = cursor.location()};
   if (!cursor.at_subquery() && !cursor.at_query()) cursor.expect("TABLE");
   cursor.skip("TABLE");
   const bool name_in_parentheses = cursor.at_name(1) && cursor.skip("(");
@@ -173,7 +173,7 @@ From parse_table_argument(TokenCursor& cursor) {
     input.query = cursor.at("(") ? parse_subquery(cursor) : parse_query(cursor);
   } else {
     input.path = cursor.path("a table");
-    input.place = place_of(input.path);
+    input.location = location_of(input.path);
     input.hints = parse_hints(cursor);
     if (name_in_parentheses) cursor.expect(")");
   }
@@ -185,13 +185,13 @@ From parse_from(TokenCursor& cursor) {
   const TokenCursor::Level level(cursor);
   From left = parse_table_factor(cursor);
   for (;;) {
-    const Place first = cursor.place();
+    const Location first = cursor.location();
     const bool natural = cursor.skip("NATURAL");
     const auto kind = !natural && cursor.accept(",") ? JoinKind::Cross : parse_join_kind(cursor);
     if (!kind && natural) cursor.fail();
     if (!kind) return left;
     cursor.add_link();
-    From join{.kind = From::Kind::Join, .place = cursor.since(first), .join = *kind, .natural = natural};
+    From join{.kind = From::Kind::Join, .location = cursor.since(first), .join = *kind, .natural = natural};
     join.inputs.push_back(std::move(left));
     join.inputs.push_back(parse_table_factor(cursor));
     if (kind != JoinKind::Cross && !natural) {

@@ -40,8 +40,8 @@ From parse_from(TokenCursor& cursor);
 /// `TABLE t` or `TABLE (query)` among the arguments of a function.
 From parse_table_argument(TokenCursor& cursor);
 /// Returns true at the name of a function whose first argument is a table.
-bool at_applied_function(const TokenCursor& cursor);
-From parse_applied_function(TokenCursor& cursor);
+bool at_table_function(const TokenCursor& cursor);
+From parse_table_function_call(TokenCursor& cursor);
 Match parse_match(TokenCursor& cursor);
 /// Returns no hints if the cursor is not at one.
 std::vector<Hint> parse_hints(TokenCursor& cursor);
@@ -55,14 +55,14 @@ void parse_create(TokenCursor& cursor, Statement& statement);
 void parse_alter(TokenCursor& cursor, Statement& statement);
 void parse_drop(TokenCursor& cursor, Statement& statement);
 
-inline Expr symbol(std::string_view word, const Place& place) {
-  return {.kind = Expr::Kind::Symbol, .place = place, .text = std::string(word)};
+inline Expr symbol(std::string_view word, const Location& location) {
+  return {.kind = Expr::Kind::Symbol, .location = location, .text = std::string(word)};
 }
 
 /// Moves its arguments, whereas an initializer list would copy whole trees.
 template <class... Arguments>
-Expr operation(std::string_view name, const Place& place, Arguments... arguments) {
-  Expr call{.kind = Expr::Kind::Call, .place = place, .text = std::string(name)};
+Expr operation(std::string_view name, const Location& location, Arguments... arguments) {
+  Expr call{.kind = Expr::Kind::Call, .location = location, .text = std::string(name)};
   (call.arguments.push_back(std::move(arguments)), ...);
   return call;
 }

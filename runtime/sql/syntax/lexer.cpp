@@ -19,13 +19,13 @@ bool continues_word(char c) { return is_letter(c) || is_digit(c) || c == '$' || 
 
 /// Returns the length of the number at the beginning of `text`, or 0.
 std::size_t number_size(std::string_view text) {
-  const auto behind_digits = [&](std::size_t at) { return std::min(text.find_first_not_of("0123456789", at), text.size()); };
-  const std::size_t whole = behind_digits(0);
-  const std::size_t size = text.substr(whole).starts_with('.') ? behind_digits(whole + 1) : whole;
+  const auto after_digits = [&](std::size_t at) { return std::min(text.find_first_not_of("0123456789", at), text.size()); };
+  const std::size_t whole = after_digits(0);
+  const std::size_t size = text.substr(whole).starts_with('.') ? after_digits(whole + 1) : whole;
   if (whole == 0 && size <= 1) return 0;
   if (size + 1 >= text.size() || (text[size] != 'e' && text[size] != 'E')) return size;
   const std::size_t exponent = size + (text[size + 1] == '+' || text[size + 1] == '-' ? 2 : 1);
-  return behind_digits(exponent) > exponent ? behind_digits(exponent) : size;
+  return after_digits(exponent) > exponent ? after_digits(exponent) : size;
 }
 
 std::optional<std::uint32_t> hex_number(std::string_view text, std::size_t digits) {
@@ -119,9 +119,9 @@ class Lexer {
 
   std::vector<Token> run() && {
     if (text_.starts_with("\xEF\xBB\xBF")) at_ = 3;  // a byte order mark
-    while (skip_blanks_and_comments()) read_token();
+    while (skip_whitespace_and_comments()) read_token();
     // An error at the end of the script points after the last token, not at trailing empty lines.
-    const std::uint32_t end = tokens_.empty() ? 0 : tokens_.back().place.end;
+    const std::uint32_t end = tokens_.empty() ? 0 : tokens_.back().location.end;
     tokens_.push_back({Token::Kind::End, "", {&script_, end, end}});
     return std::move(tokens_);
   }
@@ -134,7 +134,7 @@ class Lexer {
   }
 
   /// Returns false at the end of the script.
-  bool skip_blanks_and_comments() {
+  bool skip_whitespace_and_comments() {
     while (at_ < text_.size()) {
       if (is_blank(text_[at_])) {
         ++at_;
@@ -163,7 +163,7 @@ class Lexer {
   void read_token() {
     begin_ = at_;
     const char c = text_[at_];
-    const bool behind_name = !tokens_.empty() && tokens_.back().place.end == at_ && tokens_.back().kind == Token::Kind::QuotedName;
+    const bool behind_name = !tokens_.empty() && tokens_.back().location.end == at_ && tokens_.back().kind == Token::Kind::QuotedName;
     if (c == '\'') return read_text("");
     if (c == '`' || c == '"') return read_quoted_name();
     if (equal_but_for_case(rest().substr(0, 3), "U&\"")) return read_unicode_name();
@@ -215,7 +215,7 @@ class Lexer {
 
   /// `SET key=value;` of older scripts has no quotes, and its value may be `file:///tmp`.
   void read_bare_setting() {
-    if (!skip_blanks_and_comments() || !is_letter(text_[at_])) return;
+    if (!skip_whitespace_and_comments() || !is_letter(text_[at_])) return;
     read_bare_text("=;\n");
     if (!rest().starts_with('=')) return;
     begin_ = at_++;

@@ -16,7 +16,7 @@
 #include <string>
 #include <vector>
 
-#include <weir/sql/place.hpp>
+#include <weir/sql/location.hpp>
 
 namespace weir::sql {
 
@@ -36,7 +36,7 @@ struct Token {
   };
   Kind kind = Kind::End;
   std::string text = {};
-  Place place = {};
+  Location location = {};
 };
 
 /// Returns the value of `${name}`. With an empty function, placeholders and their escapes are not recognized.

@@ -25,7 +25,7 @@ void parse_quantifier(TokenCursor& cursor, Pattern& pattern) {
 }
 
 Pattern parse_pattern_factor(TokenCursor& cursor) {
-  const Place first = cursor.place();
+  const Location first = cursor.location();
   if (cursor.at("PERMUTE (")) cursor.refuse("PERMUTE in a pattern");
   if (cursor.at("^") || cursor.at("$")) cursor.refuse("the anchors ^ and $ in a pattern");
   Pattern pattern;
@@ -36,22 +36,22 @@ Pattern parse_pattern_factor(TokenCursor& cursor) {
     pattern.variable = cursor.any_name("a pattern variable");
   }
   parse_quantifier(cursor, pattern);
-  pattern.place = cursor.since(first);
+  pattern.location = cursor.since(first);
   return pattern;
 }
 
 /// A Sequence, or Alternatives of sequences.
 Pattern parse_pattern_alternatives(TokenCursor& cursor) {
   const TokenCursor::Level level(cursor);
-  Pattern alternatives{.kind = Pattern::Kind::Alternatives, .place = cursor.place()};
+  Pattern alternatives{.kind = Pattern::Kind::Alternatives, .location = cursor.location()};
   do {
-    Pattern sequence{.kind = Pattern::Kind::Sequence, .place = cursor.place()};
+    Pattern sequence{.kind = Pattern::Kind::Sequence, .location = cursor.location()};
     do sequence.parts.push_back(parse_pattern_factor(cursor));
     while (cursor.at(Token::Kind::Word) || cursor.at(Token::Kind::QuotedName) || cursor.at("("));
-    sequence.place = cursor.since(sequence.place);
+    sequence.location = cursor.since(sequence.location);
     alternatives.parts.push_back(std::move(sequence));
   } while (cursor.skip("|"));
-  alternatives.place = cursor.since(alternatives.place);
+  alternatives.location = cursor.since(alternatives.location);
   return std::move(alternatives.parts.size() == 1 ? alternatives.parts.front() : alternatives);
 }
 
@@ -61,7 +61,7 @@ Pattern parse_pattern(TokenCursor& cursor) {
   Pattern pattern = parse_pattern_alternatives(cursor);
   cursor.expect(")");
   if (pattern.kind == Pattern::Kind::Sequence) return pattern;
-  Pattern sequence{.kind = Pattern::Kind::Sequence, .place = pattern.place};
+  Pattern sequence{.kind = Pattern::Kind::Sequence, .location = pattern.location};
   sequence.parts.push_back(std::move(pattern));
   return sequence;
 }
@@ -79,7 +79,7 @@ void parse_skip(TokenCursor& cursor, Match& match) {
 }  // namespace
 
 Match parse_match(TokenCursor& cursor) {
-  Match match{.place = cursor.take().place};
+  Match match{.location = cursor.take().location};
   cursor.expect("(");
   if (cursor.begin("PARTITION BY")) match.partition_by = parse_partition_keys(cursor);
   if (cursor.begin("ORDER BY")) match.order_by = parse_sort_keys(cursor);

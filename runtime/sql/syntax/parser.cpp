@@ -19,10 +19,10 @@ void parse_static_partition(TokenCursor& cursor, Statement& insert) {
 }
 
 Statement parse_insert(TokenCursor& cursor) {
-  Statement insert{.kind = Statement::Kind::Insert, .place = cursor.place()};
+  Statement insert{.kind = Statement::Kind::Insert, .location = cursor.location()};
   cursor.expect("INSERT");
   insert.overwrite = cursor.one_of({"INTO", "OVERWRITE"}) == "OVERWRITE";
-  insert.place = cursor.since(insert.place);
+  insert.location = cursor.since(insert.location);
   cursor.skip("TABLE");
   insert.name = cursor.path("a table");
   insert.hints = parse_hints(cursor);
@@ -34,8 +34,8 @@ Statement parse_insert(TokenCursor& cursor) {
   return insert;
 }
 
-Statement parse_statement_set(TokenCursor& cursor, const Place& first) {
-  Statement set{.kind = Statement::Kind::StatementSet, .place = cursor.since(first)};
+Statement parse_statement_set(TokenCursor& cursor, const Location& first) {
+  Statement set{.kind = Statement::Kind::StatementSet, .location = cursor.since(first)};
   do {
     set.statements.push_back(parse_insert(cursor));
     if (!cursor.at("END")) cursor.expect(";");
@@ -46,7 +46,7 @@ Statement parse_statement_set(TokenCursor& cursor, const Place& first) {
 
 /// Parses a statement that can run or be explained: a query, an INSERT or a statement set. Returns nullopt at any other statement.
 std::optional<Statement> parse_job_statement(TokenCursor& cursor) {
-  const Place first = cursor.place();
+  const Location first = cursor.location();
   if (cursor.at("EXECUTE PLAN")) cursor.refuse("EXECUTE PLAN");
   const bool execute = cursor.skip("EXECUTE");
   if (cursor.skip("STATEMENT") || cursor.skip("BEGIN")) {
@@ -55,17 +55,18 @@ std::optional<Statement> parse_job_statement(TokenCursor& cursor) {
     return parse_statement_set(cursor, first);
   }
   if (cursor.at("INSERT")) return parse_insert(cursor);
-  if (cursor.at_query() || cursor.at("(")) return Statement{.place = first, .query = parse_query(cursor)};
+  if (cursor.at_query() || cursor.at("(")) return Statement{.location = first, .query = parse_query(cursor)};
   if (execute) cursor.one_of({"STATEMENT SET", "INSERT", "SELECT"});
   return std::nullopt;
 }
 
 /// CREATE TABLE ... AS, or REPLACE TABLE ... AS.
 Statement parse_filled_table(TokenCursor& cursor) {
-  Statement create{.place = cursor.place()};
+  Statement create{.location = cursor.location()};
   create.must_replace = cursor.one_of({"CREATE", "REPLACE"}) == "REPLACE";
   parse_create(cursor, create);
-  if (create.kind != Statement::Kind::CreateTable || !create.query) throw SqlError(create.place, "expected TABLE ... AS and a query here");
+  if (create.kind != Statement::Kind::CreateTable || !create.query)
+    throw SqlError(create.location, "expected TABLE ... AS and a query here");
   return create;
 }
 
@@ -83,7 +84,7 @@ void parse_explain(TokenCursor& cursor, Statement& explain) {
 
 void parse_show(TokenCursor& cursor, Statement& show) {
   show.kind = Statement::Kind::Show;
-  show.argument.place = cursor.place();
+  show.argument.location = cursor.location();
   for (const char* lacking : {"JOBS", "PARTITIONS", "PROCEDURES", "MODULES", "FULL MODULES", "JARS", "MATERIALIZED TABLES", "CONNECTIONS",
                               "CREATE CATALOG", "CREATE MATERIALIZED TABLE", "CREATE OR ALTER MATERIALIZED TABLE", "CREATE CONNECTION"}) {
     if (cursor.at(lacking)) cursor.refuse("SHOW " + std::string(lacking));
@@ -96,8 +97,8 @@ void parse_show(TokenCursor& cursor, Statement& show) {
   if (!is_not && !cursor.at("LIKE") && !cursor.at("ILIKE")) return;
   const std::string_view like = cursor.one_of({"LIKE", "ILIKE"});
   const Name pattern = cursor.text("a pattern");
-  show.body = operation(like, pattern.place, Expr{.kind = Expr::Kind::Text, .place = pattern.place, .text = pattern.text});
-  if (is_not) show.body = operation("NOT", pattern.place, std::move(*show.body));
+  show.body = operation(like, pattern.location, Expr{.kind = Expr::Kind::Text, .location = pattern.location, .text = pattern.text});
+  if (is_not) show.body = operation("NOT", pattern.location, std::move(*show.body));
 }
 
 void parse_set(TokenCursor& cursor, Statement& set) {
@@ -113,7 +114,7 @@ bool parse_jvm_statement(TokenCursor& cursor, Statement& statement) {
   for (const char* phrase : {"ADD JAR", "REMOVE JAR", "LOAD MODULE", "UNLOAD MODULE", "USE MODULES"}) {
     if (!cursor.skip(phrase)) continue;
     statement.kind = Statement::Kind::Ignored;
-    statement.argument = {phrase, cursor.since(statement.place)};
+    statement.argument = {phrase, cursor.since(statement.location)};
     while (!cursor.at(";") && !cursor.at(Token::Kind::End)) cursor.take();
     return true;
   }
@@ -123,7 +124,7 @@ bool parse_jvm_statement(TokenCursor& cursor, Statement& statement) {
 Statement parse_statement(TokenCursor& cursor) {
   if (std::optional<Statement> job = parse_job_statement(cursor)) return std::move(*job);
   if (cursor.at("REPLACE")) return parse_filled_table(cursor);
-  Statement statement{.place = cursor.place()};
+  Statement statement{.location = cursor.location()};
   if (parse_jvm_statement(cursor, statement)) return statement;
   for (const char* lacking : {"UPDATE", "DELETE", "MERGE", "TRUNCATE", "ANALYZE", "CALL", "COMPILE", "STOP", "HELP", "CLEAR"}) {
     if (cursor.at(lacking)) cursor.refuse("the statement " + std::string(lacking));
@@ -163,7 +164,7 @@ std::vector<Name> secrets_ahead(const TokenCursor& cursor) {
     if (!cursor.at(Token::Kind::Text, i) || !cursor.at("=", i + 1) || !cursor.at(Token::Kind::Text, i + 2)) continue;
     const Token& key = cursor.peek(i);
     if (!cursor.peek(i + 2).text.empty() && rows::is_secret_option(key.text, cursor.peek(i + 2).text))
-      keys.push_back({key.text, key.place});
+      keys.push_back({key.text, key.location});
   }
   return keys;
 }

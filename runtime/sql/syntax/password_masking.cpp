@@ -11,7 +11,7 @@ namespace weir::sql {
 namespace {
 
 constexpr std::string_view kQuoteCharacters = "'\"`";
-constexpr std::string_view kBlankCharacters = " \t\r\n";
+constexpr std::string_view kWhitespaceCharacters = " \t\r\n";
 
 bool is_any_of(char c, std::string_view characters) { return characters.find(c) != std::string_view::npos; }
 bool is_key_character(char c) { return std::isalnum(static_cast<unsigned char>(c)) != 0 || is_any_of(c, "_.-"); }
@@ -47,14 +47,14 @@ class PasswordMasker {
     Other,
   };
 
-  char at(std::size_t place) const { return place < text_.size() ? text_[place] : '\n'; }
-  std::size_t end_of_line(std::size_t place) const { return std::min(text_.find('\n', place), text_.size()); }
-  std::size_t behind(std::size_t place, std::string_view characters) const {
-    return std::min(text_.find_first_not_of(characters, place), text_.size());
+  char at(std::size_t offset) const { return offset < text_.size() ? text_[offset] : '\n'; }
+  std::size_t end_of_line(std::size_t offset) const { return std::min(text_.find('\n', offset), text_.size()); }
+  std::size_t after(std::size_t offset, std::string_view characters) const {
+    return std::min(text_.find_first_not_of(characters, offset), text_.size());
   }
-  std::size_t behind_key(std::size_t place) const {
-    while (is_key_character(at(place))) ++place;
-    return place;
+  std::size_t behind_key(std::size_t offset) const {
+    while (is_key_character(at(offset))) ++offset;
+    return offset;
   }
   void hide(std::size_t begin, std::size_t end) {
     if (begin < end) script_.hide(static_cast<std::uint32_t>(begin), static_cast<std::uint32_t>(end));
@@ -69,7 +69,7 @@ class PasswordMasker {
       };
       if (is("SELECT") || is(";") || is("CREATE") || is("ALTER")) in_query = is("SELECT");
       if (is("/*+") || is("*/")) in_hint = is("/*+");
-      std::ranges::fill(regions_.begin() + token.place.begin, regions_.begin() + token.place.end,
+      std::ranges::fill(regions_.begin() + token.location.begin, regions_.begin() + token.location.end,
                         in_query && !in_hint ? Region::Query : Region::Other);
     }
   }
@@ -80,7 +80,7 @@ class PasswordMasker {
     if (index > 0 && tokens_[index - 1].kind == Token::Kind::Symbol && is_between(tokens_[index - 1])) --index;
     if (index == 0) return false;
     const Token& key = tokens_[index - 1];
-    const bool is_quoted_key = key.kind == Token::Kind::QuotedName && regions_[key.place.begin] != Region::Query;
+    const bool is_quoted_key = key.kind == Token::Kind::QuotedName && regions_[key.location.begin] != Region::Query;
     return (key.kind == Token::Kind::Text || is_quoted_key) && names_secret(key.text);
   }
 
@@ -95,77 +95,77 @@ class PasswordMasker {
       }
       const bool is_key = tokens_[index + 1].kind == Token::Kind::Symbol && tokens_[index + 1].text.starts_with('=');
       continues = (continues && !is_key) || follows_secret_key(index) || rows::is_secret_option("url", token.text);
-      const std::size_t quote = is_any_of(at(token.place.begin), kQuoteCharacters) ? 1 : 0;
-      if (continues) hide(token.place.begin + quote, token.place.end - quote);
+      const std::size_t quote = is_any_of(at(token.location.begin), kQuoteCharacters) ? 1 : 0;
+      if (continues) hide(token.location.begin + quote, token.location.end - quote);
     }
   }
 
   /// A URL that ends after `user:` may be continued by ||.
   void mask_urls() {
-    for (std::size_t place = text_.find("://"); place != std::string_view::npos; place = text_.find("://", place)) {
-      const std::size_t end = std::min(text_.find_first_of("'\" \t\r\n", place), text_.size());
-      const bool is_cut = at(end - 1) == ':' && at(behind(end + 1, kBlankCharacters)) == '|';
-      if (rows::is_secret_option("url", text_.substr(place, end - place))) hide(place + 3, end);
-      place = is_cut ? mask_value(end + 1) : end;
+    for (std::size_t offset = text_.find("://"); offset != std::string_view::npos; offset = text_.find("://", offset)) {
+      const std::size_t end = std::min(text_.find_first_of("'\" \t\r\n", offset), text_.size());
+      const bool is_cut = at(end - 1) == ':' && at(after(end + 1, kWhitespaceCharacters)) == '|';
+      if (rows::is_secret_option("url", text_.substr(offset, end - offset))) hide(offset + 3, end);
+      offset = is_cut ? mask_value(end + 1) : end;
     }
   }
 
   void mask_text() {
-    for (std::size_t place = 0; place < text_.size();) {
-      const std::size_t end = behind_key(place);
-      const std::optional<std::size_t> value = end > place ? value_behind(place, end) : std::nullopt;
-      const bool in_comment = regions_[place] == Region::Comment;
-      if ((!value && !in_comment) || end == place || !names_secret(text_.substr(place, end - place))) place = std::max(end, place + 1);
-      else if (in_comment) place = mask_comment_from(value.value_or(behind(end, " \t")));
-      else place = mask_value(*value);
+    for (std::size_t offset = 0; offset < text_.size();) {
+      const std::size_t end = behind_key(offset);
+      const std::optional<std::size_t> value = end > offset ? value_after(offset, end) : std::nullopt;
+      const bool in_comment = regions_[offset] == Region::Comment;
+      if ((!value && !in_comment) || end == offset || !names_secret(text_.substr(offset, end - offset))) offset = std::max(end, offset + 1);
+      else if (in_comment) offset = mask_comment_from(value.value_or(after(end, " \t")));
+      else offset = mask_value(*value);
     }
   }
 
   /// If the given range is in the position of an option's key, returns where its value begins.
-  std::optional<std::size_t> value_behind(std::size_t key, std::size_t key_end) const {
+  std::optional<std::size_t> value_after(std::size_t key, std::size_t key_end) const {
     if (regions_[key] == Region::Query && at(key_end) != '\'') return std::nullopt;
     const bool quoted = is_any_of(at(key_end), kQuoteCharacters);
     const std::size_t end = key_end + (quoted ? 1 : 0);
-    const std::size_t next = behind(end, kBlankCharacters);
+    const std::size_t next = after(end, kWhitespaceCharacters);
     const bool is_port = !quoted && is_key_character(at(next + 1));  // the port of a host that happens to have such a name
-    if (at(next) == '=' || (at(next) == ':' && !is_port)) return behind(behind(next, "=:>"), kBlankCharacters);
+    if (at(next) == '=' || (at(next) == ':' && !is_port)) return after(after(next, "=:>"), kWhitespaceCharacters);
     return next > end && at(next) == '\'' ? std::optional(next) : std::nullopt;
   }
 
-  bool begins_option(std::size_t place) const {
-    const std::size_t key = place + (is_any_of(at(place), kQuoteCharacters) ? 1 : 0);
+  bool begins_option(std::size_t offset) const {
+    const std::size_t key = offset + (is_any_of(at(offset), kQuoteCharacters) ? 1 : 0);
     const std::size_t end = behind_key(key);
-    return end > key && is_any_of(at(behind(end + key - place, kBlankCharacters)), "=:");
+    return end > key && is_any_of(at(after(end + key - offset, kWhitespaceCharacters)), "=:");
   }
 
   /// Returns true if a character outside quotes ends a value. An unquoted value may itself contain any of these characters.
-  bool ends_value(std::size_t place) const {
-    const char next = at(place + 1);
-    if (at(place) == ',') return is_any_of(next, kBlankCharacters) || begins_option(place + 1);
-    return is_any_of(at(place), ");") && (is_any_of(next, kBlankCharacters) || is_any_of(next, ");,*"));
+  bool ends_value(std::size_t offset) const {
+    const char next = at(offset + 1);
+    if (at(offset) == ',') return is_any_of(next, kWhitespaceCharacters) || begins_option(offset + 1);
+    return is_any_of(at(offset), ");") && (is_any_of(next, kWhitespaceCharacters) || is_any_of(next, ");,*"));
   }
 
   /// Masks a value except for its quotes, whitespace and ||. Returns the end of the value.
-  std::size_t mask_value(std::size_t place) {
-    for (int depth = 0; place < text_.size() && (depth > 0 || !ends_value(place));) {
-      const char c = text_[place];
-      if (is_any_of(c, kBlankCharacters)) {
-        const std::size_t next = behind(place, kBlankCharacters);
-        const bool is_joined = at(place - 1) == '|' || at(next) == '|';
-        const bool leaves_line = text_.substr(place, next - place).find('\n') != std::string_view::npos;
+  std::size_t mask_value(std::size_t offset) {
+    for (int depth = 0; offset < text_.size() && (depth > 0 || !ends_value(offset));) {
+      const char c = text_[offset];
+      if (is_any_of(c, kWhitespaceCharacters)) {
+        const std::size_t next = after(offset, kWhitespaceCharacters);
+        const bool is_joined = at(offset - 1) == '|' || at(next) == '|';
+        const bool leaves_line = text_.substr(offset, next - offset).find('\n') != std::string_view::npos;
         if (!is_joined && (leaves_line || (depth == 0 && is_any_of(at(next), kQuoteCharacters) && begins_option(next)))) break;
-        place = next;
+        offset = next;
       } else if (is_any_of(c, kQuoteCharacters)) {
-        const std::size_t end = std::min(text_.find_first_of(std::string{c, '\n'}, place + 1), text_.size());
-        hide(place + 1, end);
-        place = end + (at(end) == c ? 1 : 0);
+        const std::size_t end = std::min(text_.find_first_of(std::string{c, '\n'}, offset + 1), text_.size());
+        hide(offset + 1, end);
+        offset = end + (at(end) == c ? 1 : 0);
       } else {
         depth = std::max(0, depth + (c == '(' ? 1 : 0) - (c == ')' ? 1 : 0));
-        if (c != '|') hide(place, place + 1);
-        ++place;
+        if (c != '|') hide(offset, offset + 1);
+        ++offset;
       }
     }
-    return place;
+    return offset;
   }
 
   /// Masks up to the end of the line or of the comment, and returns that position.
@@ -181,10 +181,10 @@ class PasswordMasker {
     const std::string_view shown = script_.shown();
     for (std::size_t line = 0; line < text_.size(); line = end_of_line(line) + 1) {
       const std::size_t end = end_of_line(line);
-      std::size_t place = line;
-      while (place < end && shown[place] == text_[place]) ++place;
-      for (; place < end; ++place) {
-        if (regions_[place] == Region::Comment && !is_any_of(text_[place], " \t\r-/")) hide(place, place + 1);
+      std::size_t offset = line;
+      while (offset < end && shown[offset] == text_[offset]) ++offset;
+      for (; offset < end; ++offset) {
+        if (regions_[offset] == Region::Comment && !is_any_of(text_[offset], " \t\r-/")) hide(offset, offset + 1);
       }
     }
   }

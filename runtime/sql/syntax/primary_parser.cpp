@@ -37,7 +37,7 @@ bool at_interval(const TokenCursor& cursor) {
   if (!cursor.at("INTERVAL")) return false;
   const std::size_t value = cursor.at("-", 1) || cursor.at("+", 1) ? 2 : 1;
   if (cursor.at(Token::Kind::Text, value)) return true;
-  return (cursor.at(Token::Kind::Number, value) || cursor.at_name(value) || cursor.at("(", value)) && at_unit(cursor, cursor.behind(value));
+  return (cursor.at(Token::Kind::Number, value) || cursor.at_name(value) || cursor.at("(", value)) && at_unit(cursor, cursor.after(value));
 }
 
 /// In `FLOOR(t - INTERVAL '1' HOUR TO DAY)` the TO belongs to FLOOR.
@@ -50,7 +50,7 @@ bool at_end_of_range(const TokenCursor& cursor, std::string_view first) {
 
 /// `INTERVAL n DAY` is `n * INTERVAL '1' DAY`.
 Expr parse_interval(TokenCursor& cursor) {
-  const Place first = cursor.take().place;
+  const Location first = cursor.take().location;
   const bool negative = cursor.skip("-");
   if (!negative) cursor.skip("+");
   Expr interval{.kind = Expr::Kind::Interval, .text = "1"};
@@ -61,7 +61,7 @@ Expr parse_interval(TokenCursor& cursor) {
   if (negative) interval.text = interval.text.starts_with('-') ? interval.text.substr(1) : "-" + interval.text;
   interval.arguments.push_back(parse_interval_unit(cursor));
   if (at_end_of_range(cursor, interval.arguments[0].text) && cursor.skip("TO")) interval.arguments.push_back(parse_interval_unit(cursor));
-  interval.place = cursor.since(first);
+  interval.location = cursor.since(first);
   return factor ? operation("*", {}, std::move(*factor), std::move(interval)) : std::move(interval);
 }
 
@@ -86,7 +86,7 @@ Expr parse_case(TokenCursor& cursor) {
     choice.arguments.push_back(std::move(values.back()));
     choice.arguments.push_back(std::move(result));
   } while (cursor.accept("WHEN"));
-  choice.arguments.push_back(cursor.accept("ELSE") ? parse_expression(cursor) : Expr{.place = cursor.place()});
+  choice.arguments.push_back(cursor.accept("ELSE") ? parse_expression(cursor) : Expr{.location = cursor.location()});
   cursor.expect("END");
   return choice;
 }
@@ -109,11 +109,11 @@ Expr parse_parenthesized(TokenCursor& cursor) {
 
 /// `{d '2025-05-06'}`, `{fn ABS(x)}`
 Expr parse_jdbc_escape(TokenCursor& cursor) {
-  const Place place = cursor.place();
+  const Location location = cursor.location();
   const std::string_view word = cursor.one_of({"D", "T", "TS", "FN"});
   Expr inner = word == "FN" ? parse_expression(cursor) : Expr{.kind = Expr::Kind::Typed, .text = cursor.text("a time").text};
   if (word != "FN")
-    inner.type = std::make_shared<const TypeName>(TypeName{place, word == "D" ? "DATE" : word == "T" ? "TIME" : "TIMESTAMP"});
+    inner.type = std::make_shared<const TypeName>(TypeName{location, word == "D" ? "DATE" : word == "T" ? "TIME" : "TIMESTAMP"});
   cursor.expect("}");
   return inner;
 }
@@ -125,7 +125,7 @@ Expr parse_decimal_text(TokenCursor& cursor) {
   if (digits.text.find('.') == std::string::npos) digits.text += '.';
   const std::string_view number = std::string_view(digits.text).substr(digits.text.starts_with('-') ? 1 : 0);
   if (number.size() < 2 || number.find_first_not_of("0123456789.") != std::string::npos || number.find('.') != number.rfind('.')) {
-    throw SqlError(digits.place, "this is not a valid decimal number");
+    throw SqlError(digits.location, "this is not a valid decimal number");
   }
   return {.kind = Expr::Kind::Number, .text = std::move(digits.text)};
 }
@@ -164,8 +164,8 @@ Expr parse_primary_words(TokenCursor& cursor) {
   if (cursor.at("(")) return parse_parenthesized(cursor);
   if (cursor.skip("NULL")) return {};
   if (cursor.skip("UNKNOWN")) {
-    Expr unknown = operation("CAST", {}, Expr{.place = cursor.place()});
-    unknown.type = std::make_shared<const TypeName>(TypeName{.place = cursor.place(), .name = "BOOLEAN"});
+    Expr unknown = operation("CAST", {}, Expr{.location = cursor.location()});
+    unknown.type = std::make_shared<const TypeName>(TypeName{.location = cursor.location(), .name = "BOOLEAN"});
     return unknown;
   }
   if (cursor.at("TRUE") || cursor.at("FALSE")) return {.kind = Kind::Boolean, .text = in_capitals(cursor.take().text)};
@@ -200,13 +200,13 @@ bool at_unit(const TokenCursor& cursor, std::size_t ahead) { return !unit_named(
 Expr parse_unit(TokenCursor& cursor) {
   const std::string_view unit = unit_named(cursor.peek());
   if (unit.empty()) cursor.fail("a unit of time such as SECOND, MINUTE, HOUR or DAY");
-  return symbol(unit, cursor.take().place);
+  return symbol(unit, cursor.take().location);
 }
 
 Expr parse_primary(TokenCursor& cursor) {
-  const Place first = cursor.place();
+  const Location first = cursor.location();
   Expr primary = parse_primary_words(cursor);
-  primary.place = cursor.since(first);
+  primary.location = cursor.since(first);
   return primary;
 }
 

@@ -9,13 +9,13 @@ namespace {
 Query parse_whole_query(TokenCursor& cursor);
 
 Item parse_item(TokenCursor& cursor) {
-  if (cursor.at("*")) return {{.kind = Expr::Kind::Star, .place = cursor.take().place}};
+  if (cursor.at("*")) return {{.kind = Expr::Kind::Star, .location = cursor.take().location}};
   std::size_t ahead = 0;
   while ((cursor.at(Token::Kind::Word, ahead) || cursor.at(Token::Kind::QuotedName, ahead)) && cursor.at(".", ahead + 1)) ahead += 2;
   if (ahead > 0 && cursor.at("*", ahead)) {
     Expr star{.kind = Expr::Kind::Star, .path = cursor.path("a table")};
     cursor.expect(". *");
-    star.place = cursor.since(star.path[0].place);
+    star.location = cursor.since(star.path[0].location);
     return {std::move(star)};
   }
   Item item{parse_expression(cursor)};
@@ -25,7 +25,7 @@ Item parse_item(TokenCursor& cursor) {
 
 Expr parse_grouping(TokenCursor& cursor) {
   const TokenCursor::Level level(cursor);
-  const Place first = cursor.place();
+  const Location first = cursor.location();
   if (cursor.skip("( )")) return operation("ROW", cursor.since(first));
   const std::string_view name = cursor.at("GROUPING SETS") ? "GROUPING SETS"
                                 : cursor.at("ROLLUP (")    ? "ROLLUP"
@@ -38,7 +38,7 @@ Expr parse_grouping(TokenCursor& cursor) {
   do sets.arguments.push_back(parse_grouping(cursor));
   while (cursor.accept(","));
   cursor.expect(")");
-  sets.place = cursor.since(first);
+  sets.location = cursor.since(first);
   return sets;
 }
 
@@ -47,7 +47,7 @@ bool at_window_clause(const TokenCursor& cursor, std::size_t ahead) { return cur
 /// The WINDOW clause of a SELECT follows the calls that use it, so it is parsed first. Returns the position of its end.
 std::size_t parse_windows_ahead(TokenCursor& cursor) {
   std::size_t ahead = 0;
-  for (; !at_window_clause(cursor, ahead); ahead = cursor.behind(ahead)) {
+  for (; !at_window_clause(cursor, ahead); ahead = cursor.after(ahead)) {
     if (cursor.at(Token::Kind::End, ahead) || cursor.at(")", ahead) || cursor.at(";", ahead) || cursor.at("SELECT", ahead)) return 0;
   }
   const std::size_t begin = cursor.position();
@@ -57,7 +57,7 @@ std::size_t parse_windows_ahead(TokenCursor& cursor) {
     cursor.expect("AS");
     auto window = std::make_shared<const Over>(parse_window(cursor));
     if (!cursor.windows().emplace(name.text, std::move(window)).second)
-      throw SqlError(name.place, "window '" + name.text + "' is defined twice");
+      throw SqlError(name.location, "window '" + name.text + "' is defined twice");
   } while (cursor.accept(","));
   const std::size_t end = cursor.position();
   cursor.go_to(begin);
@@ -73,8 +73,8 @@ void parse_select(TokenCursor& cursor, Query& select) {
   while (cursor.accept(","));
   if (cursor.accept("FROM")) select.from = parse_from(cursor);
   if (cursor.accept("WHERE")) select.where = parse_expression(cursor);
-  if (const Place first = cursor.place(); cursor.begin("GROUP BY")) {
-    select.group_by_place = cursor.since(first);
+  if (const Location first = cursor.location(); cursor.begin("GROUP BY")) {
+    select.group_by_location = cursor.since(first);
     if (cursor.at("DISTINCT")) cursor.refuse("GROUP BY DISTINCT");
     if (cursor.at("ALL ;") || cursor.at("ALL )")) cursor.refuse("GROUP BY ALL without keys");
     cursor.skip("ALL");
@@ -102,11 +102,11 @@ Query parse_query_core(TokenCursor& cursor) {
     cursor.expect(")");
     return inner;
   }
-  Query query{.place = cursor.place()};
+  Query query{.location = cursor.location()};
   if (cursor.skip("TABLE")) {
-    query.items.push_back({{.kind = Expr::Kind::Star, .place = query.place}});
+    query.items.push_back({{.kind = Expr::Kind::Star, .location = query.location}});
     query.from = From{.path = cursor.path("a table")};
-    query.from->place = place_of(query.from->path);
+    query.from->location = location_of(query.from->path);
   } else if (!cursor.skip("VALUE") && cursor.one_of({"SELECT", "VALUES"}) == "SELECT") {
     parse_select(cursor, query);
   } else {
@@ -117,8 +117,8 @@ Query parse_query_core(TokenCursor& cursor) {
   return query;
 }
 
-Query parent_of(Query child, Query::Kind kind, const Place& place) {
-  Query parent{.kind = kind, .place = place};
+Query parent_of(Query child, Query::Kind kind, const Location& location) {
+  Query parent{.kind = kind, .location = location};
   parent.inputs.push_back(std::move(child));
   return parent;
 }
@@ -136,7 +136,7 @@ Query parse_set_operations(TokenCursor& cursor, std::optional<Query::Kind> only)
   Query left = parse_query_core(cursor);
   bool is_own_list = false;
   for (auto kind = set_operation_at(cursor); kind && (!only || kind == only); kind = set_operation_at(cursor)) {
-    const Place first = cursor.take().place;
+    const Location first = cursor.take().location;
     const bool all = !cursor.skip("DISTINCT") && cursor.accept("ALL");
     if (!std::exchange(is_own_list, true) || left.kind != *kind || left.all != all) {
       cursor.add_link();
@@ -170,7 +170,8 @@ void parse_order_and_limit(TokenCursor& cursor, Query& query) {
   }
   if (query.limit || !cursor.skip("FETCH")) return;
   cursor.one_of({"FIRST", "NEXT"});
-  query.limit = cursor.at("ROW ONLY") ? Expr{.kind = Expr::Kind::Number, .place = cursor.place(), .text = "1"} : parse_expression(cursor);
+  query.limit =
+      cursor.at("ROW ONLY") ? Expr{.kind = Expr::Kind::Number, .location = cursor.location(), .text = "1"} : parse_expression(cursor);
   cursor.one_of({"ROWS ONLY", "ROW ONLY"});
 }
 
@@ -182,7 +183,7 @@ Query parse_whole_query(TokenCursor& cursor) {
   Query body = parse_set_operations(cursor, std::nullopt);
   parse_order_and_limit(cursor, clauses);
   if (!has_outer_clauses(clauses)) return body;
-  if (const Place place = body.place; has_outer_clauses(body)) body = parent_of(std::move(body), Query::Kind::Nested, place);
+  if (const Location location = body.location; has_outer_clauses(body)) body = parent_of(std::move(body), Query::Kind::Nested, location);
   body.with = std::move(clauses.with);
   body.order_by = std::move(clauses.order_by);
   body.limit = std::move(clauses.limit);
@@ -193,10 +194,10 @@ Query parse_whole_query(TokenCursor& cursor) {
 Name parse_hint_word(TokenCursor& cursor) {
   if (cursor.at(Token::Kind::Text) || cursor.at(Token::Kind::Number)) {
     const Token& token = cursor.take();
-    return {token.text, token.place};
+    return {token.text, token.location};
   }
   const Path path = cursor.path("a name or a string");
-  Name word{path[0].text, place_of(path)};
+  Name word{path[0].text, location_of(path)};
   for (std::size_t i = 1; i < path.size(); ++i) word.text += "." + path[i].text;
   return word;
 }

@@ -13,7 +13,7 @@ void add_argument(TokenCursor& cursor, Expr& call, Binding loosest = Binding::Or
 }
 
 /// Parses an argument after `keyword`, or after a comma as in ordinary functions.
-bool add_argument_behind(TokenCursor& cursor, Expr& call, std::string_view keyword) {
+bool add_argument_after(TokenCursor& cursor, Expr& call, std::string_view keyword) {
   if (!cursor.accept(keyword) && !cursor.accept(",")) return false;
   add_argument(cursor, call);
   return true;
@@ -27,34 +27,34 @@ void parse_cast_arguments(TokenCursor& cursor, Expr& call) {
 
 void parse_trim_arguments(TokenCursor& cursor, Expr& call) {
   const bool side = (cursor.at("BOTH") || cursor.at("LEADING") || cursor.at("TRAILING")) && !cursor.at(")", 1);
-  call.arguments.push_back(symbol(side ? in_capitals(cursor.take().text) : "BOTH", call.place));
+  call.arguments.push_back(symbol(side ? in_capitals(cursor.take().text) : "BOTH", call.location));
   if (!cursor.at("FROM")) add_argument(cursor, call);
   if (cursor.accept("FROM")) add_argument(cursor, call);
   if (call.arguments.size() == 2)
-    call.arguments.insert(call.arguments.begin() + 1, {.kind = Expr::Kind::Text, .place = call.place, .text = " "});
+    call.arguments.insert(call.arguments.begin() + 1, {.kind = Expr::Kind::Text, .location = call.location, .text = " "});
 }
 
 void parse_substring_arguments(TokenCursor& cursor, Expr& call) {
   add_argument(cursor, call);
-  if (!add_argument_behind(cursor, call, "FROM")) cursor.fail();
-  add_argument_behind(cursor, call, "FOR");
+  if (!add_argument_after(cursor, call, "FROM")) cursor.fail();
+  add_argument_after(cursor, call, "FOR");
 }
 
 void parse_position_arguments(TokenCursor& cursor, Expr& call) {
   add_argument(cursor, call, Binding::Concatenation);
-  if (!add_argument_behind(cursor, call, "IN")) cursor.fail();
-  add_argument_behind(cursor, call, "FROM");
+  if (!add_argument_after(cursor, call, "IN")) cursor.fail();
+  add_argument_after(cursor, call, "FROM");
 }
 
 void parse_overlay_arguments(TokenCursor& cursor, Expr& call) {
   add_argument(cursor, call);
-  if (!add_argument_behind(cursor, call, "PLACING") || !add_argument_behind(cursor, call, "FROM")) cursor.fail();
-  add_argument_behind(cursor, call, "FOR");
+  if (!add_argument_after(cursor, call, "PLACING") || !add_argument_after(cursor, call, "FROM")) cursor.fail();
+  add_argument_after(cursor, call, "FOR");
 }
 
 void parse_extract_arguments(TokenCursor& cursor, Expr& call) {
   call.arguments.push_back(parse_unit(cursor));
-  if (!add_argument_behind(cursor, call, "FROM")) cursor.fail();
+  if (!add_argument_after(cursor, call, "FROM")) cursor.fail();
 }
 
 void parse_rounding_arguments(TokenCursor& cursor, Expr& call) {
@@ -80,7 +80,7 @@ void parse_json_and_path(TokenCursor& cursor, Expr& call) {
 
 void parse_json_exists_arguments(TokenCursor& cursor, Expr& call) {
   parse_json_and_path(cursor, call);
-  call.arguments.push_back(symbol("FALSE", call.place));
+  call.arguments.push_back(symbol("FALSE", call.location));
   if (cursor.at(")")) return;
   call.arguments.back().text = cursor.one_of({"TRUE", "FALSE", "UNKNOWN", "ERROR", ")"});
   cursor.expect("ON ERROR");
@@ -88,10 +88,10 @@ void parse_json_exists_arguments(TokenCursor& cursor, Expr& call) {
 
 void parse_json_value_arguments(TokenCursor& cursor, Expr& call) {
   parse_json_and_path(cursor, call);
-  for (int i = 0; i < 2; ++i) call.arguments.insert(call.arguments.end(), {symbol("NULL", call.place), Expr{.place = call.place}});
+  for (int i = 0; i < 2; ++i) call.arguments.insert(call.arguments.end(), {symbol("NULL", call.location), Expr{.location = call.location}});
   while (!cursor.at(")")) {
     const std::string_view behaviour = cursor.one_of({"NULL", "ERROR", "DEFAULT", ")"});
-    Expr fallback = behaviour == "DEFAULT" ? parse_expression(cursor) : Expr{.place = call.place};
+    Expr fallback = behaviour == "DEFAULT" ? parse_expression(cursor) : Expr{.location = call.location};
     const std::size_t at = cursor.one_of({"ON EMPTY", "ON ERROR"}) == "ON EMPTY" ? 2 : 4;
     call.arguments[at].text = behaviour;
     call.arguments[at + 1] = std::move(fallback);
@@ -100,7 +100,7 @@ void parse_json_value_arguments(TokenCursor& cursor, Expr& call) {
 
 void parse_json_query_arguments(TokenCursor& cursor, Expr& call) {
   parse_json_and_path(cursor, call);
-  for (const char* unsaid : {"WITHOUT", "NULL", "NULL"}) call.arguments.push_back(symbol(unsaid, call.place));
+  for (const char* unspecified : {"WITHOUT", "NULL", "NULL"}) call.arguments.push_back(symbol(unspecified, call.location));
   const bool with = cursor.accept("WITH");
   if (with) call.arguments[2].text = !cursor.accept("UNCONDITIONAL") && cursor.accept("CONDITIONAL") ? "CONDITIONAL" : "UNCONDITIONAL";
   if (with || cursor.accept("WITHOUT")) cursor.one_of({"ARRAY WRAPPER", "WRAPPER"});
@@ -120,7 +120,7 @@ void parse_json_member(TokenCursor& cursor, Expr& call) {
 
 void parse_json_constructor_arguments(TokenCursor& cursor, Expr& call) {
   const bool object = call.text.starts_with("JSON_OBJECT");
-  call.arguments.push_back(symbol(object ? "NULL" : "ABSENT", call.place));
+  call.arguments.push_back(symbol(object ? "NULL" : "ABSENT", call.location));
   if (!cursor.at(")") && !cursor.at("ABSENT ON NULL") && !cursor.at("NULL ON NULL")) {
     do {
       if (object) parse_json_member(cursor, call);

@@ -77,7 +77,7 @@ struct Statement {
   enum class Object : std::uint8_t { Table, View, Function, Database, Catalog, Model };
 
   Kind kind = Kind::Select;
-  Place place = {};  // the location of its first keywords
+  Location location = {};  // the location of its first keywords
   Object object = Object::Table;
   Path name = {};
   bool temporary = false;

@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include <weir/sql/place.hpp>
+#include <weir/sql/location.hpp>
 
 namespace weir::sql::syntax {
 
@@ -21,13 +21,13 @@ inline constexpr int kDeepestNesting = 300;
 /// An identifier without its quotes, in the case in which it was written.
 struct Name {
   std::string text;
-  Place place = {};
+  Location location = {};
 };
 
 /// `a.b.c`
 using Path = std::vector<Name>;
 std::string text_of(const Path& path);
-Place place_of(const Path& path);
+Location location_of(const Path& path);
 
 /// `'key' = 'value'`
 struct Option {
@@ -44,7 +44,7 @@ struct Hint {
 
 /// A type as written; type_names.hpp converts it to a DataType.
 struct TypeName {
-  Place place = {};
+  Location location = {};
   /// One spelling for each type: BOOLEAN TINYINT SMALLINT INT BIGINT FLOAT DOUBLE DECIMAL CHAR VARCHAR STRING BINARY VARBINARY BYTES
   /// DATE TIME TIMESTAMP TIMESTAMP_LTZ ROW ARRAY MAP MULTISET NULL, `INTERVAL MONTH` and `INTERVAL SECOND`.
   std::string name = {};
@@ -99,7 +99,7 @@ struct Expr {
   };
 
   Kind kind = Kind::Null;
-  Place place = {};  // covers the whole expression
+  Location location = {};  // covers the whole expression
   std::string text = {};
   Path path = {};
   std::vector<Expr> arguments = {};
@@ -117,26 +117,26 @@ struct Expr {
 };
 
 struct SortKey {
-  enum class Nulls : std::uint8_t { Unsaid, First, Last };
+  enum class Nulls : std::uint8_t { Unspecified, First, Last };
   Expr value;
   bool descending = false;
-  Nulls nulls = Nulls::Unsaid;
+  Nulls nulls = Nulls::Unspecified;
 };
 
 struct FrameBound {
   enum class Kind : std::uint8_t { UnboundedPreceding, Preceding, CurrentRow, Following, UnboundedFollowing };
   Kind kind = Kind::CurrentRow;
   Expr distance = {};  // of Preceding and Following
-  Place place = {};
+  Location location = {};
 };
 
 /// The parser has put the definitions of a WINDOW clause in place of their names.
 struct Over {
-  enum class Frame : std::uint8_t { Unsaid, Rows, Range };
-  Place place = {};
+  enum class Frame : std::uint8_t { Unspecified, Rows, Range };
+  Location location = {};
   std::vector<Expr> partition_by = {};
   std::vector<SortKey> order_by = {};
-  Frame frame = Frame::Unsaid;
+  Frame frame = Frame::Unspecified;
   FrameBound from = {.kind = FrameBound::Kind::UnboundedPreceding};
   FrameBound to = {};
 };
@@ -151,7 +151,7 @@ struct Item {
 struct Pattern {
   enum class Kind : std::uint8_t { Variable, Sequence, Alternatives };
   Kind kind = Kind::Variable;
-  Place place = {};
+  Location location = {};
   Name variable = {};
   std::vector<Pattern> parts = {};
   std::int64_t least = 1;
@@ -162,7 +162,7 @@ struct Pattern {
 /// MATCH_RECOGNIZE. `FINAL x` and `RUNNING x` are calls of those names.
 struct Match {
   enum class Skip : std::uint8_t { ToNextRow, PastLastRow, ToFirst, ToLast };
-  Place place = {};  // the word MATCH_RECOGNIZE
+  Location location = {};  // the word MATCH_RECOGNIZE
   std::vector<Expr> partition_by = {};
   std::vector<SortKey> order_by = {};
   std::vector<Item> measures = {};
@@ -192,8 +192,8 @@ struct From {
   };
 
   Kind kind = Kind::Table;
-  Place place = {};  // for a join, its keywords, such as LEFT JOIN
-  Name alias = {};   // empty: none
+  Location location = {};  // for a join, its keywords, such as LEFT JOIN
+  Name alias = {};         // empty: none
   std::vector<Name> column_aliases = {};
 
   Path path = {};
@@ -234,7 +234,7 @@ struct Query {
   };
 
   Kind kind = Kind::Select;
-  Place place = {};  // the word SELECT, VALUES, UNION, ...
+  Location location = {};  // the word SELECT, VALUES, UNION, ...
   std::vector<NamedQuery> with = {};
 
   std::vector<Hint> hints = {};
@@ -243,7 +243,7 @@ struct Query {
   std::optional<From> from = {};
   std::optional<Expr> where = {};
   std::vector<Expr> group_by = {};
-  Place group_by_place = {};  // the words GROUP BY
+  Location group_by_location = {};  // the words GROUP BY
   std::optional<Expr> having = {};
   std::optional<Expr> qualify = {};
 

@@ -33,8 +33,8 @@ std::string list_of(const std::vector<Part>& parts) {
 
 /// Returns an empty string if there are no parts.
 template <class Part>
-std::string clause_of(std::string_view before, const std::vector<Part>& parts, std::string_view behind = "") {
-  return parts.empty() ? "" : std::string(before) + list_of(parts) + std::string(behind);
+std::string clause_of(std::string_view before, const std::vector<Part>& parts, std::string_view after = "") {
+  return parts.empty() ? "" : std::string(before) + list_of(parts) + std::string(after);
 }
 
 }  // namespace weir::sql::syntax

@@ -32,7 +32,7 @@ std::size_t nodes_in(const syntax::Expr& tree) {
 std::string found_text(const Token& token) {
   if (token.kind == Token::Kind::End) return "the end of the script";
   if (token.kind == Token::Kind::Text) return "a string";
-  const std::string words = token.place.words();
+  const std::string words = token.location.words();
   return words.size() > kLongestQuotedBytes ? "a long word" : "'" + words + "'";
 }
 
@@ -67,7 +67,7 @@ bool TokenCursor::at_name(std::size_t ahead) const {
   return at(Token::Kind::QuotedName, ahead) || (at(Token::Kind::Word, ahead) && !is_reserved(peek(ahead).text));
 }
 
-std::size_t TokenCursor::behind(std::size_t ahead) const { return at("(", ahead) ? closing_[at_ + ahead] - at_ + 1 : ahead + 1; }
+std::size_t TokenCursor::after(std::size_t ahead) const { return at("(", ahead) ? closing_[at_ + ahead] - at_ + 1 : ahead + 1; }
 
 bool TokenCursor::at_query(std::size_t ahead) const {
   return at("SELECT", ahead) || at("WITH", ahead) || at("VALUES", ahead) || (at("TABLE", ahead) && at_name(ahead + 1));
@@ -77,7 +77,7 @@ bool TokenCursor::at_subquery() const {
   if (!at("(")) return false;
   std::size_t ahead = 1;
   for (; at("(", ahead) && std::cmp_less(ahead, syntax::kDeepestNesting); ++ahead) {
-    const auto follows = [&](std::string_view word) { return at(word, behind(ahead)); };
+    const auto follows = [&](std::string_view word) { return at(word, after(ahead)); };
     if (std::ranges::none_of(
             std::initializer_list<std::string_view>{")", "UNION", "EXCEPT", "INTERSECT", "ORDER", "LIMIT", "OFFSET", "FETCH"}, follows)) {
       return false;
@@ -133,8 +133,8 @@ std::string_view TokenCursor::one_of(std::initializer_list<std::string_view> phr
 
 syntax::Name TokenCursor::name(std::string_view what) {
   if (at(Token::Kind::Word) && !at_name()) {
-    throw SqlError(place(), "expected " + std::string(what) + ", found the reserved word " + in_capitals(peek().text) +
-                                "; to use it as a name, write `" + peek().text + "`");
+    throw SqlError(location(), "expected " + std::string(what) + ", found the reserved word " + in_capitals(peek().text) +
+                                   "; to use it as a name, write `" + peek().text + "`");
   }
   return any_name(what);
 }
@@ -142,7 +142,7 @@ syntax::Name TokenCursor::name(std::string_view what) {
 syntax::Name TokenCursor::any_name(std::string_view what) {
   if (!at(Token::Kind::Word) && !at(Token::Kind::QuotedName)) fail(what);
   const Token& token = take();
-  return {token.text, token.place};
+  return {token.text, token.location};
 }
 
 syntax::Path TokenCursor::path(std::string_view what) {
@@ -173,11 +173,11 @@ std::vector<syntax::Name> TokenCursor::names(std::string_view what) {
 
 syntax::Name TokenCursor::text(std::string_view what) {
   if (!at(Token::Kind::Text)) fail(std::string(what) + " in single quotes");
-  syntax::Name text{.text = peek().text, .place = take().place};
-  const ScriptText& script = *text.place.script;
-  while (at(Token::Kind::Text) && script.line_of(text.place.end) < script.line_of(place().begin)) {
+  syntax::Name text{.text = peek().text, .location = take().location};
+  const ScriptText& script = *text.location.script;
+  while (at(Token::Kind::Text) && script.line_of(text.location.end) < script.line_of(location().begin)) {
     text.text += peek().text;
-    text.place.end = take().place.end;
+    text.location.end = take().location.end;
   }
   return text;
 }
@@ -187,7 +187,7 @@ std::int64_t TokenCursor::whole_number(std::string_view what) {
   std::int64_t number = 0;
   const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), number);
   if (!at(Token::Kind::Number) || end != digits.data() + digits.size()) fail(what);
-  if (error != std::errc{}) throw SqlError(place(), "this number is too large");
+  if (error != std::errc{}) throw SqlError(location(), "this number is too large");
   take();
   return number;
 }
@@ -208,7 +208,7 @@ std::string TokenCursor::guess_at_typo() const {
 }
 
 void TokenCursor::fail(std::string_view what) const {
-  if (at(Token::Kind::Fault)) throw SqlError(place(), peek().text);
+  if (at(Token::Kind::Fault)) throw SqlError(location(), peek().text);
   std::vector<std::string> wanted;
   if (!what.empty()) wanted.emplace_back(what);
   for (const std::string_view phrase : expected_) {
@@ -217,15 +217,15 @@ void TokenCursor::fail(std::string_view what) const {
   }
   std::string list;
   for (std::size_t i = 0; i < wanted.size(); ++i) list += (i == 0 ? "" : i + 1 == wanted.size() ? " or " : ", ") + wanted[i];
-  throw SqlError(place(), "expected " + list + ", found " + found_text(peek()) + guess_at_typo());
+  throw SqlError(location(), "expected " + list + ", found " + found_text(peek()) + guess_at_typo());
 }
 
-void TokenCursor::refuse(const std::string& what) const { throw SqlError(place(), "Weir does not support " + what); }
+void TokenCursor::refuse(const std::string& what) const { throw SqlError(location(), "Weir does not support " + what); }
 
 void TokenCursor::check_depth(int depth) const {
   if (depth <= syntax::kDeepestNesting) return;
-  throw SqlError(place(), "the statement is nested more than " + std::to_string(syntax::kDeepestNesting) +
-                              " levels deep here; each operator in a chain such as a + b + c, and each join, counts as a level");
+  throw SqlError(location(), "the statement is nested more than " + std::to_string(syntax::kDeepestNesting) +
+                                 " levels deep here; each operator in a chain such as a + b + c, and each join, counts as a level");
 }
 
 TokenCursor::Level::Level(TokenCursor& cursor) : cursor_(cursor), deepest_outside_(cursor.deepest_) {
@@ -244,7 +244,7 @@ void TokenCursor::count_copies(const syntax::Expr& tree, std::size_t copies) {
   if (copies == 0) return;
   copied_nodes_ += nodes_in(tree) * copies;
   if (copied_nodes_ > kMostCopiedNodes)
-    throw SqlError(tree.place, "this expression would be copied for too many values of the list; write IN (...)");
+    throw SqlError(tree.location, "this expression would be copied for too many values of the list; write IN (...)");
 }
 
 }  // namespace weir::sql

@@ -32,7 +32,7 @@ class TokenCursor {
   bool at_subquery() const;
   bool at_query(std::size_t ahead = 0) const;
   /// Returns the offset of the token after the one at `ahead`. An opening parenthesis is skipped with its contents.
-  std::size_t behind(std::size_t ahead) const;
+  std::size_t after(std::size_t ahead) const;
 
   const Token& take();
   /// Consumes the phrase if all of it is present. Otherwise an error at this position lists the phrase as expected.
@@ -63,9 +63,9 @@ class TokenCursor {
   /// Throws an error at the next token, saying that Weir does not support `what`.
   [[noreturn]] void refuse(const std::string& what) const;
 
-  const Place& place() const { return peek().place; }
+  const Location& location() const { return peek().location; }
   /// Returns the range from `first` to the last consumed token.
-  Place since(const Place& first) const { return spanning(first, tokens_[at_ == 0 ? 0 : at_ - 1].place); }
+  Location since(const Location& first) const { return spanning(first, tokens_[at_ == 0 ? 0 : at_ - 1].location); }
   std::size_t position() const { return at_; }
   void go_to(std::size_t position);
 

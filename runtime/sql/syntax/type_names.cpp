@@ -15,7 +15,7 @@ using rows::TypeId;
 struct PlainType {
   std::string_view name;
   TypeId id;
-  int unsaid = 0;
+  int unspecified = 0;
   int least = 0;
   int most = 0;  // 0: it takes no number
 };
@@ -51,8 +51,8 @@ int number_in_range(const syntax::TypeName& name, std::size_t index, int least, 
   const std::int64_t number = name.numbers[index];
   if (number >= least && number <= most) return static_cast<int>(number);
   const std::string what = index == 1 ? "scale" : most == rows::kAnyLength ? "length" : "precision";
-  throw SqlError(name.place, "the " + what + " of " + name.name + " must be from " + std::to_string(least) + " to " + std::to_string(most) +
-                                 ", not " + std::to_string(number));
+  throw SqlError(name.location, "the " + what + " of " + name.name + " must be from " + std::to_string(least) + " to " +
+                                    std::to_string(most) + ", not " + std::to_string(number));
 }
 
 DataType plain_type_of(const syntax::TypeName& name) {
@@ -60,10 +60,10 @@ DataType plain_type_of(const syntax::TypeName& name) {
   const std::size_t most_numbers = plain.id == TypeId::Decimal ? 2 : plain.most > 0 ? 1 : 0;
   if (name.numbers.size() > most_numbers) {
     constexpr std::array<const char*, 3> kCounts = {"no number", "one number", "two numbers"};
-    throw SqlError(name.place, name.name + " takes " + kCounts[most_numbers] + " in parentheses");
+    throw SqlError(name.location, name.name + " takes " + kCounts[most_numbers] + " in parentheses");
   }
   if (most_numbers == 0) return DataType::of(plain.id);
-  const int precision = name.numbers.empty() ? plain.unsaid : number_in_range(name, 0, plain.least, plain.most);
+  const int precision = name.numbers.empty() ? plain.unspecified : number_in_range(name, 0, plain.least, plain.most);
   if (plain.id == TypeId::Time) return DataType::of(plain.id, std::min(precision, rows::kMillisPrecision));
   return DataType::of(plain.id, precision, name.numbers.size() < 2 ? 0 : number_in_range(name, 1, 0, precision));
 }
@@ -75,12 +75,12 @@ DataType nullable_type_of(const syntax::TypeName& name) {
   if (name.name != "ROW") return plain_type_of(name);
   constexpr std::size_t kMostRowFields = 10'000;  // each use of a field searches them by name
   if (name.fields.size() > kMostRowFields)
-    throw SqlError(name.fields[kMostRowFields].place, "a ROW can have at most " + std::to_string(kMostRowFields) + " fields");
+    throw SqlError(name.fields[kMostRowFields].location, "a ROW can have at most " + std::to_string(kMostRowFields) + " fields");
   rows::Fields fields;
   std::set<std::string_view> taken;
   for (std::size_t i = 0; i < name.fields.size(); ++i) {
     const syntax::Name& field = name.fields[i];
-    if (!taken.insert(field.text).second) throw SqlError(field.place, "the ROW already has a field '" + field.text + "'");
+    if (!taken.insert(field.text).second) throw SqlError(field.location, "the ROW already has a field '" + field.text + "'");
     fields.push_back({field.text, type_of(name.children[i])});
   }
   return DataType::row(std::move(fields));
@@ -94,21 +94,21 @@ DataType type_of(const syntax::TypeName& name) {
   return type;
 }
 
-syntax::TypeName name_of_type(const DataType& type, const Place& place) {
-  syntax::TypeName name{.place = place, .not_null = !type.nullable};
+syntax::TypeName name_of_type(const DataType& type, const Location& location) {
+  syntax::TypeName name{.location = location, .not_null = !type.nullable};
   if (type.id == TypeId::Row) {
     name.name = "ROW";
     for (const rows::Field& field : type.fields) {
-      name.fields.push_back({field.name, place});
-      name.children.push_back(name_of_type(field.type, place));
+      name.fields.push_back({field.name, location});
+      name.children.push_back(name_of_type(field.type, location));
     }
   } else if (type.is_nested()) {
     name.name = type.id == TypeId::Array ? "ARRAY" : type.id == TypeId::Map ? "MAP" : "MULTISET";
-    name.children.push_back(name_of_type(type.id == TypeId::Array ? type.element() : type.key(), place));
-    if (type.id == TypeId::Map) name.children.push_back(name_of_type(type.value(), place));
+    name.children.push_back(name_of_type(type.id == TypeId::Array ? type.element() : type.key(), location));
+    if (type.id == TypeId::Map) name.children.push_back(name_of_type(type.value(), location));
   } else {
     const auto fits = [&](const PlainType& plain) {
-      return plain.id == type.id && (plain.most > 0 || plain.unsaid == 0 || plain.unsaid == type.precision);
+      return plain.id == type.id && (plain.most > 0 || plain.unspecified == 0 || plain.unspecified == type.precision);
     };
     const PlainType& plain = *std::ranges::find_if(kPlainTypes, fits);
     name.name = plain.name;

@@ -9,7 +9,7 @@ namespace weir::sql {
 /// With Flink's defaults for lengths and precisions. Throws SqlError for a number out of range.
 rows::DataType type_of(const syntax::TypeName& name);
 
-/// Every node of the result gets the location `place`.
-syntax::TypeName name_of_type(const rows::DataType& type, const Place& place);
+/// Every node of the result gets the location `location`.
+syntax::TypeName name_of_type(const rows::DataType& type, const Location& location);
 
 }  // namespace weir::sql

@@ -7,13 +7,13 @@
 namespace weir::sql::syntax {
 namespace {
 
-struct TypeSpelling {
+struct TypeSynonym {
   std::string_view phrase;
   std::string_view name = phrase;
 };
 
 // A phrase must come before any shorter phrase that is its prefix.
-constexpr std::array<TypeSpelling, 32> kTypeSpellings = {{
+constexpr std::array<TypeSynonym, 32> kTypeSynonyms = {{
     {"STRING"},
     {"VARCHAR"},
     {"BIGINT"},
@@ -49,7 +49,7 @@ constexpr std::array<TypeSpelling, 32> kTypeSpellings = {{
 }};
 
 std::string parse_type_word(TokenCursor& cursor) {
-  for (const TypeSpelling& spelling : kTypeSpellings) {
+  for (const TypeSynonym& spelling : kTypeSynonyms) {
     if (cursor.skip(spelling.phrase)) return std::string(spelling.name);
   }
   for (const char* lacking : {"RAW", "VARIANT", "STRUCTURED", "DESCRIPTOR", "BITMAP"}) {
@@ -57,9 +57,9 @@ std::string parse_type_word(TokenCursor& cursor) {
   }
   if (!cursor.at(Token::Kind::Word) || is_reserved(cursor.peek().text)) cursor.fail("a type");
   std::vector<std::string> known;
-  known.reserve(kTypeSpellings.size());
-  for (const TypeSpelling& spelling : kTypeSpellings) known.emplace_back(spelling.phrase);
-  throw SqlError(cursor.place(), "there is no type '" + cursor.peek().text + "'" + did_you_mean(in_capitals(cursor.peek().text), known));
+  known.reserve(kTypeSynonyms.size());
+  for (const TypeSynonym& spelling : kTypeSynonyms) known.emplace_back(spelling.phrase);
+  throw SqlError(cursor.location(), "there is no type '" + cursor.peek().text + "'" + did_you_mean(in_capitals(cursor.peek().text), known));
 }
 
 void parse_type_numbers(TokenCursor& cursor, TypeName& type) {
@@ -117,13 +117,13 @@ TypeName parse_plain_type(TokenCursor& cursor) {
 
 TypeName parse_type(TokenCursor& cursor) {
   const TokenCursor::Level level(cursor);
-  const Place first = cursor.place();
+  const Location first = cursor.location();
   TypeName type = parse_plain_type(cursor);
   for (;;) {
     // In JSON_VALUE's `RETURNING INT NULL ON EMPTY`, the NULL is not part of the type.
     if (cursor.skip("NOT NULL")) type.not_null = true;
     else if (!cursor.at("ON", 1)) cursor.skip("NULL");
-    type.place = cursor.since(first);
+    type.location = cursor.since(first);
     if (!cursor.at("ARRAY") && !cursor.at("MULTISET")) return type;
     cursor.add_link();
     TypeName collection{.name = in_capitals(cursor.take().text)};

@@ -8,7 +8,7 @@
 #include <weir/sql/deep_stack.hpp>
 #include <weir/sql/job_planner.hpp>
 #include <weir/sql/parser.hpp>
-#include <weir/sql/query_reach.hpp>
+#include <weir/sql/query_expansion.hpp>
 #include <weir/sql/type_names.hpp>
 #include <weir/testing/plan_runner.hpp>
 
@@ -26,9 +26,9 @@ std::optional<std::size_t> written_limit(const syntax::Query& query) {
 }
 
 Reading reading_set_by(const syntax::Option& option) {
-  if (option.key.text != "read") throw SqlError(option.key.place, "a query can set only 'read'");
+  if (option.key.text != "read") throw SqlError(option.key.location, "a query can set only 'read'");
   const std::optional<Reading> reading = reading_named(option.value.text);
-  if (!reading) throw SqlError(option.value.place, "'read' must be 'checkpoint' or 'live'");
+  if (!reading) throw SqlError(option.value.location, "'read' must be 'checkpoint' or 'live'");
   return *reading;
 }
 
@@ -63,7 +63,7 @@ syntax::Statement ViewQuery::statement_in(ScriptText& text) {
     reading_ = reading_set_by(first->table.options.front());
   }
   if (first == parsed.statements.end()) throw Failure("expected a statement: SELECT, SHOW VIEWS or DESCRIBE");
-  if (first + 1 != parsed.statements.end()) throw SqlError(first[1].place, "a query must be a single statement");
+  if (first + 1 != parsed.statements.end()) throw SqlError(first[1].location, "a query must be a single statement");
   return std::move(*first);
 }
 
@@ -75,10 +75,10 @@ void ViewQuery::plan(const QuerySettings& settings) {
   if (statement.kind == Kind::Describe || shown == "COLUMNS") return describe(*catalog_.table(statement.name, catalog_.current()));
   if ((shown == "VIEWS" || shown == "TABLES") && statement.name.empty()) statement = statement_in(listing);
   if (statement.kind != Kind::Select) {
-    throw SqlError(statement.place,
+    throw SqlError(statement.location,
                    "a query can only read materialized views, with SELECT, SHOW VIEWS or DESCRIBE; run scripts with 'weir submit'");
   }
-  reach_of(*statement.query, catalog_);
+  check_expansion(*statement.query, catalog_);
   JobPlanner planner(query_connectors(tables_));
   planner.add_select(*statement.query, catalog_,
                      {.time_zone = settings.time_zone, .batch = true, .overflow_fails = true, .dialect = settings.dialect});

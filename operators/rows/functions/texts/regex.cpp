@@ -104,10 +104,10 @@ bool Regex::find_from(std::string_view text, std::size_t from) {
   Compiled& compiled = *compiled_;
   const bool is_new_text = from == 0;  // find_next() always advances
   text_ = text.data() == nullptr ? "" : text;
-  if (const TranslatedRegex& hints = compiled.translated; !hints.landmark.empty()) {
-    std::size_t at = characters::find(text_, hints.landmark, from);
+  if (const TranslatedRegex& hints = compiled.translated; !hints.required_literal.empty()) {
+    std::size_t at = characters::find(text_, hints.required_literal, from);
     if (at == std::string_view::npos) return false;
-    if (hints.most_before_landmark) from = at - characters::last(text_.substr(from, at - from), *hints.most_before_landmark).size();
+    if (hints.most_before_literal) from = at - characters::last(text_.substr(from, at - from), *hints.most_before_literal).size();
   }
   if (is_new_text) compiled.subject = as_valid_utf8(text_, compiled.repaired);
   const auto search = [&] {

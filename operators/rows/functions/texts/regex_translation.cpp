@@ -60,7 +60,7 @@ class RegexTranslator {
   std::optional<TranslatedRegex> run() {
     while (!rest_.empty() && valid_) translate_next();
     end_run();
-    if (!has_landmarks_) result_.landmark.clear();
+    if (!has_required_literals_) result_.required_literal.clear();
     return valid_ ? std::optional(std::move(result_)) : std::nullopt;
   }
 
@@ -101,7 +101,7 @@ class RegexTranslator {
       out += c;
       if (c == '(') open_group();
       if (c == ')') --depth_;
-      if (c == '|' && depth_ == 0) has_landmarks_ = false;
+      if (c == '|' && depth_ == 0) has_required_literals_ = false;
       if (c == '*' || c == '+' || c == '{') is_bounded_ = false;
       if (c == '{') valid_ = !rest_.empty() && characters::is_digit(rest_[0]) && rest_.find('}') != std::string_view::npos;
       if (c == '{') out.append(take_until("}")) += '}';
@@ -119,9 +119,9 @@ class RegexTranslator {
   }
 
   void end_run() {
-    if (run_.size() > result_.landmark.size()) {
-      result_.landmark = run_;
-      result_.most_before_landmark = most_before_run_;
+    if (run_.size() > result_.required_literal.size()) {
+      result_.required_literal = run_;
+      result_.most_before_literal = most_before_run_;
     }
     run_.clear();
   }
@@ -132,7 +132,7 @@ class RegexTranslator {
     if (!take("?")) return;
     result_.pattern += '?';
     if (!rest_.empty() && std::string_view(":=!<>").find(rest_[0]) != std::string_view::npos) return;
-    has_landmarks_ = false;
+    has_required_literals_ = false;
     for (const char flag : take_bytes(rest_.find_first_not_of("idmsuxU-"))) {
       if (flag == 'U') result_.unicode_classes = true;
       else if (flag != 'u' && flag != 'd') result_.pattern += flag;
@@ -161,7 +161,7 @@ class RegexTranslator {
     if (take("p")) return '[' + property() + ']';
     if (take("P")) return "[^" + property() + ']';
     if (rest_.empty() || std::string_view("123456789kAGZzRX").find(rest_[0]) == std::string_view::npos) return plain_escape();
-    has_landmarks_ = false;
+    has_required_literals_ = false;
     return take("X") ? kGrapheme : '\\' + std::string(take_bytes(1));
   }
 
@@ -266,7 +266,7 @@ class RegexTranslator {
   bool valid_ = true;
   int depth_ = 0;  // of parentheses
   bool after_atom_ = false;
-  bool has_landmarks_ = true;
+  bool has_required_literals_ = true;
   bool is_bounded_ = true;  // nothing so far may repeat
   std::string run_;         // the latest run of literal characters that a match must contain
   std::optional<std::size_t> most_before_run_;

@@ -14,8 +14,8 @@ struct TranslatedRegex {
   bool unicode_classes = false;  ///< (?U)
 
   /// A literal that every match contains, if one is known, and the maximum number of characters of a match before it, if that is known.
-  std::string landmark;
-  std::optional<std::size_t> most_before_landmark;
+  std::string required_literal;
+  std::optional<std::size_t> most_before_literal;
 };
 
 /// Returns nullopt for a pattern that Java rejects and PCRE2 would accept. Other errors are left for PCRE2 to find.

@@ -1,0 +1,37 @@
+// The signature of a state: what its contents depend on beyond what its name says, such as the filters below it. The texts do not depend on
+// aliases or on the order of conditions.
+//
+// Checkpoints store these texts, and any difference counts as an edit of the query, so a release must not reword them. A release may add an
+// entry, since only the entries that both sides have are compared.
+#pragma once
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include <weir/sql/graph_builder.hpp>
+
+namespace weir::sql {
+
+/// Maps the name that the planner gives a state to the name that the script sets for it.
+using StateNames = std::map<std::string, std::string>;
+
+struct StateSignature {
+  /// The entries by name. If one changes, the state can be kept with --accept.
+  std::map<std::string, std::string> texts = {};
+  /// The columns of a state that stores whole rows in a table whose name does not describe them; otherwise empty. If they change, the state
+  /// cannot be kept.
+  std::string columns = {};
+  /// The updating inputs of a join or a set operation; otherwise empty. The state must have seen every row that they retract, so it cannot
+  /// be kept if they change.
+  std::string updating_input = {};
+  /// The states and sources that may send retractions to this state. Empty if it ignores the retraction of a row that it never saw.
+  std::vector<std::string> retracted_by = {};
+};
+
+std::string name_of_state(const std::string& planned, const StateNames& names);
+
+/// The relation must have state.
+StateSignature signature_of(const Relation& relation, const GraphBuilder& builder, const StateNames& names);
+
+}  // namespace weir::sql

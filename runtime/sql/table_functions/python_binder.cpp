@@ -1,0 +1,60 @@
+// PYTHON, by which the package `weir` calls the functions of a job:
+//
+//   PYTHON(TABLE t [PARTITION BY k [ORDER BY time]], name => 'score', code => '3', kind => 'map', reads => DESCRIPTOR(a, b)
+//          [, adds => CAST(NULL AS ROW<...>)] [, state => CAST(NULL AS ROW<...>)] [, deterministic => TRUE])
+#include <weir/sql/table_functions.hpp>
+
+#include <map>
+
+#include <weir/rows/python_function.hpp>
+#include <weir/tables/python_table.hpp>
+
+namespace weir::sql {
+namespace {
+
+rows::Fields python_fields(const FunctionCall& call, const std::string& parameter) {
+  const std::optional<Expression> given = call.constant(parameter);
+  if (!given) return {};
+  if (given->type().id != rows::TypeId::Row) throw SqlError(call.required(parameter).location, "'" + parameter + "' takes a ROW");
+  return given->type().fields;
+}
+
+std::shared_ptr<rows::PythonHost> python_host_of(FunctionCall& call) {
+  const auto& connectors = call.binder().connectors().by_name;
+  const auto found = connectors.find("python");
+  const auto* connector = found == connectors.end() ? nullptr : dynamic_cast<const rows::PythonConnector*>(found->second.get());
+  if (connector == nullptr) throw SqlError(call.location(), "PYTHON is available only in a job that is written in Python");
+  return connector->functions();
+}
+
+}  // namespace
+
+RelationPtr bind_python(FunctionCall& call) {
+  using Gives = TableFunction::Gives;
+  const std::map<std::string, Gives> kinds = {
+      {"map", Gives::OneForEach}, {"flat map", Gives::AnyForEach}, {"transform", Gives::OwnRows}, {"process", Gives::OfKeys}};
+  const auto host = python_host_of(call);
+  call.takes({"name", "code", "kind", "reads", "adds", "state", "deterministic"});
+  const rows::PythonCode code{host, call.text("code").value_or("")};
+  const std::string kind = call.text("kind").value_or("");
+  if (!kinds.contains(kind)) throw SqlError(call.location(), "PYTHON has no kind '" + kind + "'");
+  TableFunction function{.name = call.text("name").value_or(kind),
+                         .identity = code.name,
+                         .arguments = call.columns("reads"),
+                         .adds = python_fields(call, "adds"),
+                         .gives = kinds.at(kind),
+                         .deterministic = call.flag("deterministic").value_or(false)};
+  function.make = [code, kind](const rows::FunctionLayout& layout) { return rows::python_function(layout, code, kind); };
+  if (function.gives == Gives::OfKeys) {
+    function.by_key = true;
+    function.state = StateNote{"the values and timers of each key", "until the function clears them"};
+    const auto firing =
+        call.is_ordered() && event_time_column(call.input()) ? rows::TimerFiring::BetweenRows : rows::TimerFiring::AtWatermarks;
+    function.make = [code, firing, values = python_fields(call, "state")](const rows::FunctionLayout& layout) {
+      return rows::keyed_python(layout, code, values, firing);
+    };
+  }
+  return call.apply(std::move(function));
+}
+
+}  // namespace weir::sql
