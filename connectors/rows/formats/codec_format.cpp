@@ -4,7 +4,6 @@
 #include <array>
 #include <utility>
 
-#include <weir/connectors/message_format.hpp>
 #include <weir/tables/picked_columns.hpp>
 #include <weir/tables/row_layout.hpp>
 
@@ -81,10 +80,10 @@ class CodecChangeDecoder final : public CodecDecoder {
       : CodecDecoder(std::move(shared), place, topic), place_(place), envelope_(envelope) {}
 
   std::optional<FormatError> decode(const Row& row) override {
-    const std::shared_ptr<void> record = reading().layout->make_record();
-    if (auto error = parse_into(row, slot_, record.get())) return error;
+    reading().layout->list().clear(newest_.list());
+    if (auto error = parse_into(row, reading().layout->list(), newest_.list())) return error;
     const std::size_t message = messages_[OperationWord].size();
-    reading().layout->append(record.get(), messages_);
+    reading().layout->append(newest_.at(0), messages_);
 
     const auto count = [&](EnvelopeField side) { return messages_[side].is_null(message) ? std::nullopt : std::optional<std::size_t>(1); };
     const auto operation = count(OperationWord) ? std::optional(messages_[OperationWord].values<Text>()[message].view()) : std::nullopt;
@@ -114,7 +113,7 @@ class CodecChangeDecoder final : public CodecDecoder {
 
   const std::string place_;
   const ChangelogEnvelope& envelope_;
-  const ValueType slot_ = slot_of(reading().layout->record());
+  RowRecords newest_{reading().layout};
   std::vector<Vector> messages_ = vectors_for(reading().layout->fields());
   Vector rows_{reading().layout->fields()[NewRow].type};
   std::vector<Sign> signs_;
