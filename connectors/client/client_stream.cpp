@@ -104,7 +104,8 @@ void ClientStream::write_plain(std::string_view bytes, Duration timeout) {
 }
 
 std::size_t ClientStream::read_some(std::span<char> bytes, Duration timeout) {
-  if (std::size_t got = 0; tls_) return complete([&] { return SSL_read_ex(tls_.get(), bytes.data(), bytes.size(), &got); }, timeout) ? got : 0;
+  if (std::size_t got = 0; tls_)
+    return complete([&] { return SSL_read_ex(tls_.get(), bytes.data(), bytes.size(), &got); }, timeout) ? got : 0;
   do {
     const ssize_t got = ::recv(socket_.descriptor(), bytes.data(), bytes.size(), 0);
     if (got > 0) return static_cast<std::size_t>(got);

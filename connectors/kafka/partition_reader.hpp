@@ -46,12 +46,12 @@ struct PartitionOptions {
   BadRowOptions errors;
   bool starts_now = false;  // the position depends on the moment at which the job began, and no checkpoint has it
   KafkaReset reset = KafkaReset::Fail;
-  bool may_be_deleted = false;                      // once it is read to its end
-  std::shared_ptr<kafka::PartitionView> view;       // owned with the watch
-  LastKafkaMessage& last;                           // kept up to date by the reader
-  std::set<std::string>& warned;                    // what the task's decoders have warned of, since all would say the same
-  bool ends_with_log = false;                       // `end` is where the partition ended when the task began
-  std::function<void()> renew_fetcher;              // replaces the task's fetcher
+  bool may_be_deleted = false;                 // once it is read to its end
+  std::shared_ptr<kafka::PartitionView> view;  // owned with the watch
+  LastKafkaMessage& last;                      // kept up to date by the reader
+  std::set<std::string>& warned;               // what the task's decoders have warned of, since all would say the same
+  bool ends_with_log = false;                  // `end` is where the partition ended when the task began
+  std::function<void()> renew_fetcher;         // replaces the task's fetcher
 };
 
 class PartitionReader final : public AnySplitReader {

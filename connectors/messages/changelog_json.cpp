@@ -94,7 +94,8 @@ class ChangeParser final : public CodecParser {
   Result<bool> is_included(Node members) const {
     const Node source = member(members, "source");  // where Debezium has the names
     const Node names = source != 0 ? source : members;
-    for (const auto& [name, wanted] : {std::pair(source != 0 ? "db" : "database", &options_.database), std::pair("table", &options_.table)}) {
+    for (const auto& [name, wanted] :
+         {std::pair(source != 0 ? "db" : "database", &options_.database), std::pair("table", &options_.table)}) {
       if (wanted->empty()) continue;
       const auto found = text_member(names, name);
       if (!found) return Error{"the message has no \"" + std::string(name) + "\" to compare with " + quoted_excerpt(*wanted)};
@@ -230,7 +231,9 @@ class ChangelogCodec final : public MessageCodec {
 
 }  // namespace
 
-SharedCodec debezium_json(ChangelogJsonOptions options) { return std::make_shared<ChangelogCodec>(debezium_envelope(), std::move(options)); }
+SharedCodec debezium_json(ChangelogJsonOptions options) {
+  return std::make_shared<ChangelogCodec>(debezium_envelope(), std::move(options));
+}
 SharedCodec canal_json(ChangelogJsonOptions options) { return std::make_shared<ChangelogCodec>(canal_envelope(), std::move(options)); }
 SharedCodec maxwell_json(ChangelogJsonOptions options) { return std::make_shared<ChangelogCodec>(maxwell_envelope(), std::move(options)); }
 

@@ -14,7 +14,8 @@ inline constexpr TimeDialect kSqlStandard{.years = TimeDialect::Years::Java,
 /// The same with 'ISO-8601'.
 inline constexpr TimeDialect kIsoStandard{.years = TimeDialect::Years::Java, .separators = "Tt", .needs_clock = true};
 /// The same with 'ANY', which is Weir's extension.
-inline constexpr TimeDialect kAnyStandard{.years = TimeDialect::Years::Java, .separators = " Tt", .offset = TimeDialect::Offset::AfterClock};
+inline constexpr TimeDialect kAnyStandard{
+    .years = TimeDialect::Years::Java, .separators = " Tt", .offset = TimeDialect::Offset::AfterClock};
 /// CAST of a STRING to a TIMESTAMP.
 inline constexpr TimeDialect kCastDialect{
     .least_digits = 1, .missing_day = TimeDialect::MissingDay::Clamp, .needs_seconds = true, .clock = TimeDialect::Clock::EndOfDay};

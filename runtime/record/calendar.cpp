@@ -13,7 +13,8 @@ namespace {
 constexpr std::int64_t kNanosOfMs = 1'000'000;
 constexpr std::int64_t kNanosOfSecond = 1'000'000'000;
 
-constexpr civil::TimeDialect kTimeOfDayDialect{.clock = civil::TimeDialect::Clock::EndOfDay, .fraction = civil::TimeDialect::Fraction::Exact};
+constexpr civil::TimeDialect kTimeOfDayDialect{.clock = civil::TimeDialect::Clock::EndOfDay,
+                                               .fraction = civil::TimeDialect::Fraction::Exact};
 constexpr civil::TimeDialect kTimestampDialect{.years = civil::TimeDialect::Years::Expanded,
                                                .separators = "T ",
                                                .clock = civil::TimeDialect::Clock::LeapSecond,

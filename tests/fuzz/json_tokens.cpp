@@ -18,7 +18,7 @@ std::string damaged_document(std::mt19937_64& random) {
   constexpr std::array kDocuments = {R"({"a":[1,-2,3.5e+2,true,false,null],"b":{"c":"d\n\u00e9\ud83d\ude00"}, "e" : [ ] })",
                                      R"([18446744073709551615,18446744073709551616,-9223372036854775809,-0,1e-999,4.9e-324,{}])",
                                      "\xEF\xBB\xBF \"\xC3\xA9\xE2\x82\xAC\xF0\x9F\x98\x80 and more than sixteen bytes\"", "-12.5"};
-  constexpr std::array kPieces = {"\"", "\\", "\\u", "\\ud800", "\\udc00", ",",    ":",    "[",    "]",    "{",    "}",    " ", "\t",
+  constexpr std::array kPieces = {"\"", "\\", "\\u", "\\ud800", "\\udc00", ",",    ":",    "[",    "]",    "{",    "}",    " ",   "\t",
                                   "-",  "0",  ".",   "e",       "tru",     "null", "\x80", "\xC0", "\xE0", "\xED", "\xF4", "\xA0"};
   std::string text = kDocuments[random() % kDocuments.size()];
   for (auto left = random() % 3; left > 0; --left) {

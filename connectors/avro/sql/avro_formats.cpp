@@ -23,7 +23,8 @@ std::string avro_record_of(const Fields& fields, const std::string& name, const 
   text += R"(,"namespace":"org.apache.flink.avro.generated","fields":[)";
   for (const Field& field : fields) {
     append_json_text(text.append(&field == fields.data() ? "" : ",").append(R"({"name":)"), field.name);
-    text.append(R"(,"type":)").append(avro_type_of(field.type, name + "_" + field.name, column.name.empty() ? AvroColumn{column.format, field.name} : column));
+    text.append(R"(,"type":)")
+        .append(avro_type_of(field.type, name + "_" + field.name, column.name.empty() ? AvroColumn{column.format, field.name} : column));
     text += field.type.nullable ? R"(,"default":null})" : "}";
   }
   return text + "]}";

@@ -378,8 +378,7 @@ std::optional<FormatError> JsonColumns::read_with_care(const Row& row, std::stri
   columns_.drop_rows(rules_.ignores_errors ? columns_.size() : before);
   if (fault && !rules_.ignores_errors) return error_at(fault->at, fault->message);
   const auto malformed = JsonDocument().parse(text);
-  if (!malformed)
-    return error_at(reading.at(), "a row must be a JSON object, nested " + std::to_string(kFlinkJsonDepth) + " deep at most");
+  if (!malformed) return error_at(reading.at(), "a row must be a JSON object, nested " + std::to_string(kFlinkJsonDepth) + " deep at most");
   const std::string advice = malformed->at >= text.size() ? "; each line must hold one whole object" : "";
   return format_error(place_, row, malformed->at, malformed->reason + advice);
 }

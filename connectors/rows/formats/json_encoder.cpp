@@ -31,7 +31,8 @@ void append_beyond_ascii(RowBytes& out, std::string_view text) {
     const Utf8Prefix prefix = utf8_prefix(text);
     const std::size_t size = prefix.is_character ? prefix.size : 0;
     if (size == 4) {
-      for (const char16_t unit : characters::to_utf16(text.substr(0, size))) out.end_at(write_json_escape(out.room(kJsonEscapeBytes), unit));
+      for (const char16_t unit : characters::to_utf16(text.substr(0, size)))
+        out.end_at(write_json_escape(out.room(kJsonEscapeBytes), unit));
     } else {
       append_escaped(out, size == 0 ? "\xEF\xBF\xBD" : text.substr(0, size));
     }

@@ -16,9 +16,7 @@ class JsonDecoder final : public RowDecoder {
   std::optional<FormatError> decode(const Row& row) override {
     return read_json_row(json_.place(), row, [&](const Row& json) { return json_.read(json); });
   }
-  ParsedRows decode_lines(std::string_view text, std::size_t most) override {
-    return json_.read_lines(text, most);
-  }
+  ParsedRows decode_lines(std::string_view text, std::size_t most) override { return json_.read_lines(text, most); }
   std::size_t size() const override { return json_.columns().size(); }
   DecodedRows take() override {
     DecodedRows rows{.columns = {}, .signs = {}, .size = size()};

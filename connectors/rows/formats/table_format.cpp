@@ -27,7 +27,8 @@ const NamedFormat& format_named_by(const TableOptions& options, const std::strin
   if (found != kFormats.end()) return *found;
   std::string names;
   for (const NamedFormat& format : kFormats) names.append(format.name).append(", ");
-  throw TableError({.option = key}, "the format '" + name + "' is supported only for messages; the formats of files are " + names + "parquet");
+  throw TableError({.option = key},
+                   "the format '" + name + "' is supported only for messages; the formats of files are " + names + "parquet");
 }
 
 std::string prefix_of(const std::string& key, const NamedFormat& format) {

@@ -57,7 +57,8 @@ HttpAnswer manual_file(std::string_view path) {
   std::ostringstream bytes;
   if (type.empty() || !stays_in_folder(name) || !(bytes << std::ifstream(folder / name, std::ios::binary).rdbuf()))
     return missing_from_manual("The manual has no such page. Its contents are at /docs/.");
-  return {.status = http::kOk, .body = std::move(bytes).str(), .type = std::string(type), .caching = "max-age=300", .policy = kManualPolicy};
+  return {
+      .status = http::kOk, .body = std::move(bytes).str(), .type = std::string(type), .caching = "max-age=300", .policy = kManualPolicy};
 }
 
 }  // namespace weir

@@ -22,8 +22,9 @@ sql::Script script_for_stored_state(const PythonScript& given, const std::vector
                      "ORDER BY does not sort these results, because the job resumes from state that was stored without sorting");
   }
   if (const std::string zone = machine_time_zone(); zone != best.time_zone) {
-    prefer_if_closer({best.name, best.text, zone}, "the job keeps this machine's time zone, with which its state was stored; set time_zone=\"" +
-                                                       zone + "\" to make that explicit");
+    prefer_if_closer(
+        {best.name, best.text, zone},
+        "the job keeps this machine's time zone, with which its state was stored; set time_zone=\"" + zone + "\" to make that explicit");
   }
   return best;
 }

@@ -53,7 +53,8 @@ constexpr const char* kSale = R"({"type":"record","name":"Sale","namespace":"sho
 
 std::string reference(const std::string& schema, const std::string& value) {
   const testing::TemporaryDirectory directory;
-  testing::Process python("/usr/bin/python3", {testing::source_dir() + "/tests/connectors/avro/reference.py", schema, value}, directory / "out");
+  testing::Process python("/usr/bin/python3", {testing::source_dir() + "/tests/connectors/avro/reference.py", schema, value},
+                          directory / "out");
   REQUIRE_MESSAGE(python.wait_for(std::chrono::minutes(2)) == 0, testing::content_of(directory / "out"));
   return testing::content_of(directory / "out");
 }

@@ -46,8 +46,8 @@ class Database {
   /// Tries again while the processes of a killed server are still there.
   void start() {
     const std::string password = kPassword;
-    const std::vector<std::string> words{"PGPASSWORD=" + password, "bash", source_dir() + "/tests/connectors/postgres/server.sh", directory_.path(),
-                                         std::to_string(port_)};
+    const std::vector<std::string> words{"PGPASSWORD=" + password, "bash", source_dir() + "/tests/connectors/postgres/server.sh",
+                                         directory_.path(), std::to_string(port_)};
     const auto until = std::chrono::steady_clock::now() + kPatience;
     do {
       if (std::chrono::steady_clock::now() > until)

@@ -42,7 +42,11 @@ TestRabbit::TestRabbit()
 }
 
 std::vector<std::string> TestRabbit::command(const std::string& program) const {
-  return {"bash", source_dir() + "/tests/connectors/rabbitmq/server.sh", folder_ / "", std::to_string(mapper_port_), std::to_string(erlang_port_),
+  return {"bash",
+          source_dir() + "/tests/connectors/rabbitmq/server.sh",
+          folder_ / "",
+          std::to_string(mapper_port_),
+          std::to_string(erlang_port_),
           program};
 }
 

@@ -46,13 +46,14 @@ TEST_CASE("Debezium's messages are read as changes, with or without a payload ar
 
 TEST_CASE("the old rows of Canal and Maxwell are completed, and a new key moves the row") {
   const StockChanges wanted{StockChange::update({1, {}}, {1, "a"}), StockChange::remove({2, "b"}), StockChange::insert({3, "b"})};
-  const auto canal = stream_with({R"({"type":"ALTER","data":null})",
-                                  R"({"type":"UPDATE","data":[{"id":"1","name":"a"},{"id":"3","name":"b"}],"old":[{"name":null},{"id":"2"}]})"},
-                                 canal_json({.key = {"id"}}));
+  const auto canal =
+      stream_with({R"({"type":"ALTER","data":null})",
+                   R"({"type":"UPDATE","data":[{"id":"1","name":"a"},{"id":"3","name":"b"}],"old":[{"name":null},{"id":"2"}]})"},
+                  canal_json({.key = {"id"}}));
   CHECK(DrivenSource(canal).read(3) == wanted);
-  const auto maxwell = stream_with(
-      {R"({"type":"update","data":{"id":1,"name":"a"},"old":{"name":null}})", R"({"type":"update","data":{"id":3,"name":"b"},"old":{"id":2}})"},
-      maxwell_json({.key = {"id"}}));
+  const auto maxwell = stream_with({R"({"type":"update","data":{"id":1,"name":"a"},"old":{"name":null}})",
+                                    R"({"type":"update","data":{"id":3,"name":"b"},"old":{"id":2}})"},
+                                   maxwell_json({.key = {"id"}}));
   CHECK(DrivenSource(maxwell).read(3) == wanted);
 }
 

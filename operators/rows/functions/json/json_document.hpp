@@ -39,7 +39,7 @@ class JsonDocument {
   std::string_view rest_;
   std::vector<Value> values_;
   std::vector<std::size_t> open_;  // indexes of the arrays and objects that are being parsed
-  std::string unescaped_;  // has room for the whole text, so that views of it stay valid
+  std::string unescaped_;          // has room for the whole text, so that views of it stay valid
 };
 
 /// Without blanks, and with members sorted by name.

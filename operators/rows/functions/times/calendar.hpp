@@ -9,7 +9,8 @@
 namespace weir::rows {
 
 using civil::CivilDate, civil::date_of, civil::day_of_year, civil::days_in_month, civil::days_of, civil::is_valid, civil::iso_weekday;
-using civil::floor_div, civil::floor_mod, civil::is_leap_year, civil::kMsPerDay, civil::kMsPerHour, civil::kMsPerMinute, civil::kMsPerSecond;
+using civil::floor_div, civil::floor_mod, civil::is_leap_year, civil::kMsPerDay, civil::kMsPerHour, civil::kMsPerMinute,
+    civil::kMsPerSecond;
 
 /// A week of ISO 8601 begins on Monday and belongs to the year of its Thursday.
 constexpr std::int32_t iso_week_year(std::int64_t days) { return date_of(days + 4 - iso_weekday(days)).year; }
