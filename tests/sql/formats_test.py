@@ -129,7 +129,9 @@ class FormatTest(QueueTest):
         self.send(*damaged, last)
         job = self.follow(table + "SELECT * FROM t;")
         self.wait_for(job, lambda: last_row in rows_printed_by(job), "the last row")
-        self.assertIn("warning", printed_by(job))
+        job.terminate()  # or the warning would come only after a second
+        job.wait(SECONDS)
+        self.assertIn("skipped; the first:", printed_by(job))
 
 
 class Canal(FormatTest):
@@ -267,6 +269,8 @@ class Avro(FormatTest):
         self.assert_fails(self.table(columns, {"encoding": "json"}), b'{"id":1,"name":"a"}', "is not Avro's union")
         self.assert_fails(self.table(columns, {"encoding": "json"}), b'{"id":1}', "the field 'name' is missing")
         self.refused(self.table("m MAP<INT, INT>") + "SELECT * FROM t;", "the format 'avro' does not support the type MAP<INT, INT>")
+        files = "CREATE TABLE f (id INT) WITH ('connector' = 'filesystem', 'path' = 'f', 'format' = 'avro'); SELECT * FROM f;"
+        self.refused(files, "the format 'avro' is supported only for messages")
 
     def test_damaged_messages(self):
         for encoding, (good, last) in {"binary": self.BINARY, "json": self.JSON}.items():
