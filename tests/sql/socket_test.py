@@ -6,13 +6,13 @@ import socket
 import unittest
 from concurrent.futures import ThreadPoolExecutor
 
-from harness import WeirTest
 from run import SECONDS
+from servers import ScriptTest, rows_among
 
 NAMED = "id INT, name STRING"
 
 
-class SocketTest(WeirTest):
+class SocketTest(ScriptTest):
     def server(self, *connections):
         """Serves one connection with each function in turn. Returns the options of a table, and the future of the functions' results."""
         listener = self.enterContext(socket.create_server(("127.0.0.1", 0)))
@@ -26,12 +26,9 @@ class SocketTest(WeirTest):
         results = self.enterContext(ThreadPoolExecutor(1)).submit(lambda: [serve(function) for function in connections])
         return f"'connector' = 'socket', 'hostname' = '127.0.0.1', 'port' = '{listener.getsockname()[1]}'", results
 
-    def sql(self, script, status=0):
-        return self.weir("sql", "--quiet", "--parallelism", "2", "--max-failures", "1", stdin=script, status=status)
-
     def read(self, sent, columns, options, status=0):
         server, _ = self.server(sending(sent))
-        return self.sql(f"CREATE TABLE t ({columns}) WITH ({server}, {options}); SELECT * FROM t;", status)
+        return self.sql(f"CREATE TABLE t ({columns}) WITH ({server}, {options}); SELECT * FROM t;", status=status)
 
 
 def sending(data):
@@ -42,18 +39,14 @@ def receive_all(connection):
     return b"".join(iter(lambda: connection.recv(1 << 16), b""))
 
 
-def rows_in(printed):
-    return [line for line in printed.splitlines() if line.startswith(("+I[", "-U[", "+U[", "-D["))]
-
-
 class Reading(SocketTest):
     def test_lines_end_in_lf_or_crlf_or_with_the_connection(self):
         printed = self.read(b"1,a\r\n\n2,b\n3,c", NAMED, "'format' = 'csv'")
-        self.assertEqual(rows_in(printed), ["+I[1, a]", "+I[2, b]", "+I[3, c]"])
+        self.assertEqual(rows_among(printed), ["+I[1, a]", "+I[2, b]", "+I[3, c]"])
 
     def test_raw_keeps_empty_messages(self):
         printed = self.read(b"a||b|", "line STRING", "'format' = 'raw', 'byte-delimiter' = '124'")
-        self.assertEqual(rows_in(printed), ["+I[a]", "+I[]", "+I[b]"])
+        self.assertEqual(rows_among(printed), ["+I[a]", "+I[]", "+I[b]"])
 
     def test_json_keeps_its_order_between_the_fast_path_and_other_messages(self):
         messages, expected = [], []
@@ -64,7 +57,7 @@ class Reading(SocketTest):
             messages.append("{broken" if kind == "broken" else text)
             expected += [f"+I[{number}, {row['name']}]"] * {"array": 2, "broken": 0}.get(kind, 1)
         options = "'format' = 'json', 'json.ignore-parse-errors' = 'true', 'byte-delimiter' = '0'"
-        self.assertEqual(rows_in(self.read("\0".join(messages).encode(), NAMED, options)), expected)
+        self.assertEqual(rows_among(self.read("\0".join(messages).encode(), NAMED, options)), expected)
 
     def test_a_bad_message_fails_with_its_number_and_byte(self):
         printed = self.read(b'{"id": 1}\n' * 99 + b'{"id": ?}\n', NAMED, "'format' = 'json'", status=1)
@@ -72,12 +65,12 @@ class Reading(SocketTest):
 
     def test_a_changelog_is_read_as_changes(self):
         sent = b'{"after": {"id": 1, "name": "a"}, "op": "c"}\n{"before": {"id": 1, "name": "a"}, "op": "d"}\n'
-        self.assertEqual(rows_in(self.read(sent, NAMED, "'format' = 'debezium-json'")), ["+I[1, a]", "-D[1, a]"])
+        self.assertEqual(rows_among(self.read(sent, NAMED, "'format' = 'debezium-json'")), ["+I[1, a]", "-D[1, a]"])
 
     def test_a_source_can_reconnect(self):
         server, _ = self.server(sending(b"1\n"), sending(b"2\n"))
-        script = f"CREATE TABLE t (id INT) WITH ({server}, 'format' = 'csv', 'reconnect' = 'true'); SELECT * FROM t LIMIT 2;"
-        self.assertEqual(rows_in(self.sql(script)), ["+I[1]", "+I[2]"])
+        script = f"CREATE TABLE t (id INT) WITH ({server}, 'format' = 'csv', 'reconnect' = 'true'); SELECT * FROM t;"
+        self.assertEqual(self.first_rows(self.follow(script), 2), ["+I[1]", "+I[2]"])
 
 
 class Writing(SocketTest):
@@ -85,7 +78,7 @@ class Writing(SocketTest):
         server, received = self.server(receive_all)
         self.sql(f"""CREATE TABLE t (n INT) WITH ({server}, 'format' = 'csv', 'byte-delimiter' = '59');
             CREATE TABLE made (n INT)
-              WITH ('connector' = 'datagen', 'rows-per-second' = '100000000',
+              WITH ('connector' = 'datagen', 'rows-per-second' = '100000000', 'scan.parallelism' = '2',
                     'fields.n.kind' = 'sequence', 'fields.n.start' = '1', 'fields.n.end' = '300000');
             INSERT INTO t SELECT n FROM made;""")
         self.assertEqual(sorted(map(int, received.result()[0].removesuffix(b";").split(b";"))), list(range(1, 300_001)))
