@@ -157,6 +157,21 @@ class Reading(ScriptTest):
         for expected in ["+I[1]", *(f"'properties.{name}' only tunes Flink" for name in names)]:
             self.assertIn(expected, said)
 
+    def test_json_that_is_parsed_in_batches_keeps_its_keys_and_offsets(self):
+        messages, expected = [], []
+        for n in range(5000):
+            key, value = {"k": n}, {"n": n}
+            odd = [("{broken", value), (None, value), (key, None), (key, "{broken"), (key, f'[{{"n": {n}}}, {{broken')]
+            rows = self.chance.choices([1, 2, 0], [94, 1, 5])[0]
+            messages.append(self.chance.choice(odd) if rows == 0 else (key, value if rows == 1 else json.dumps([value, value])))
+            expected += [f"+I[{n}, {n}, {n}]"] * rows
+        broker.create("batched")
+        broker.send("batched", messages)
+        formats = [f"'{side}.format' = 'json', '{side}.json.ignore-parse-errors' = 'true'" for side in ("key", "value")]
+        fields = "'key.fields' = 'k', 'value.fields-include' = 'EXCEPT_KEY'"
+        batched = table("batched", "k INT, n INT, `offset` BIGINT METADATA VIRTUAL", ALL, fields, *formats)
+        self.assertEqual(self.rows(batched + "SELECT * FROM batched;"), expected)
+
     def test_a_bad_message_fails_with_its_place_or_is_skipped(self):
         broker.create("mixed")
         broker.send("mixed", [{"n": 1}, "{broken", {"n": 3}], partition=1)
