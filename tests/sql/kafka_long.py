@@ -197,7 +197,7 @@ class Reading(ScriptTest):
     def test_what_cannot_run_is_named(self):
         for columns, options, message in [
             ("n INT", "'format' = 'json'", "set that or 'properties.group.id'"),
-            ("n INT", f"'format' = 'protobuf', {ALL}", "the format 'protobuf' is not supported"),
+            ("n INT", f"'format' = 'thrift', {ALL}", "the format 'thrift' is not supported"),
             ("n INT PRIMARY KEY NOT ENFORCED", f"'format' = 'json', {ALL}", "use 'upsert-kafka'"),
             ("n INT, e INT METADATA FROM 'leader-epoch'", f"'format' = 'json', {ALL}", "no metadata 'leader-epoch'"),
             ("n INT", f"'format' = 'json', 'key.format' = 'json', 'key.fields' = 'm', {ALL}", "names no physical column: 'm'"),
