@@ -9,14 +9,17 @@ from manual_site.program import weir
 
 
 def option_row(option: Any, prefix: str) -> list[str]:
-    default = "required" if option["required"] else "" if option["default"] is None else code(f"'{option['default']}'")
-    older = [f"Formerly `{prefix}{key}`." for key in option["older_keys"]]
-    type_ = ", ".join(map(code, option["values"])) or option["type"]
-    return [code(prefix + option["key"]), type_, default, " ".join([escaped(option["description"]), *older])]
+    notes = [f"Values: {', '.join(map(code, option['values']))}." if option["values"] else f"Type: {option['type']}."]
+    if option["required"]:
+        notes.append("**Required.**")
+    if option["default"] is not None:
+        notes.append(f"Default: `'{option['default']}'`.")
+    notes += [f"Formerly `{prefix}{key}`." for key in option["older_keys"]]
+    return [code(prefix + option["key"]), f"{escaped(option['description'])}<br>{' '.join(notes)}"]
 
 
 def options_table(options: list[Any], prefix: str = "") -> str:
-    return table(["Option", "Type", "Default", "Description"], [option_row(option, prefix) for option in options if not option["ignored"]])
+    return table(["Option", "Description"], sorted(option_row(option, prefix) for option in options if not option["ignored"]))
 
 
 def described(entry: Any, kind: str, prefix: str) -> Iterator[str]:
