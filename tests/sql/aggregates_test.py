@@ -267,7 +267,11 @@ class Aggregates(ClusterTest):
     def test_what_has_no_result_fails_the_job_and_says_where(self):
         self.write_rows(self.rows)
         for prelude, call, message in [
-            ("", "CHAR_LENGTH(JSON_OBJECTAGG('same' VALUE v))", "JSON_OBJECTAGG needs unique keys, but a group has this duplicate key: same"),
+            (
+                "",
+                "CHAR_LENGTH(JSON_OBJECTAGG('same' VALUE v))",
+                "JSON_OBJECTAGG needs unique keys, but a group has this duplicate key: same",
+            ),
             ("SET 'overflow' = 'fail'; ", "SUM(CAST(v AS SMALLINT))", "the sum overflows SMALLINT"),
         ]:
             status, said = self.queries([([call], "t")], call[:3], prelude).weir(WEIR, 2)

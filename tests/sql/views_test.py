@@ -197,7 +197,10 @@ class Limits(ViewTest):
             ("SELECT 1" + " " * 65_536, "exceeds the limit of 64 KiB"),
             ("SELECT " + "(" * 30_000, "query:1:"),
             ("SELECT REPEAT(shop, 100000) FROM sold", "64 MiB"),
-            ("SELECT " + ", ".join(f"MAX(REPEAT(REPEAT(shop, 1000), {1000 + i}))" for i in range(4)) + " FROM sold", "memory limit of 1 GiB"),
+            (
+                "SELECT " + ", ".join(f"MAX(REPEAT(REPEAT(shop, 1000), {1000 + i}))" for i in range(4)) + " FROM sold",
+                "memory limit of 1 GiB",
+            ),
         ]:
             status, answer = self.post({"sql": sql})
             self.assertEqual(status, 400)
