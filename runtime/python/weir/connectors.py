@@ -12,7 +12,9 @@ Path = str | os.PathLike[str]
 
 
 class Table:
-    """A table of any SQL connector, defined by the options of its WITH clause:
+    """A table of any SQL connector, defined by the options of its WITH clause.
+
+    The keyword arguments declare the columns:
 
         weir.Table({"connector": "mqtt", "host": "localhost", "topic": "sensors/#", "client-id": "weir", "format": "json"}, degrees=float)
     """

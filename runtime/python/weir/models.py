@@ -24,6 +24,8 @@ def _listed(columns: Mapping[str, Any]) -> list[str]:
 class Model:
     """An ONNX or XGBoost model file, which is loaded when the job starts. `{version}` in its path stands for the name of a version.
 
+    Its keyword arguments are:
+
         outputs           # the columns that the model adds
         inputs            # the names and types under which the model sees the features; by default their own
         version           # the version with which the job starts
