@@ -7,8 +7,8 @@
 #include <set>
 
 #include <weir/coordination/deal_rows.hpp>
-#include <weir/coordination/inserted_operators.hpp>
 #include <weir/dataflow/in_flight.hpp>
+#include <weir/graph/inserted_operators.hpp>
 
 namespace weir {
 namespace {

@@ -6,10 +6,10 @@
 
 #include <weir/base/text.hpp>
 #include <weir/base/version.hpp>
-#include <weir/coordination/inserted_operators.hpp>
 #include <weir/dataflow/kept_view.hpp>
 #include <weir/dataflow/premises.hpp>
 #include <weir/dataflow/task_parts.hpp>
+#include <weir/graph/inserted_operators.hpp>
 #include <weir/state/checkpoint_store.hpp>
 #include <weir/state/snapshot_rows.hpp>
 

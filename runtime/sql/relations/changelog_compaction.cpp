@@ -1,6 +1,6 @@
 #include <weir/sql/changelog_compaction.hpp>
 
-#include <weir/coordination/inserted_operators.hpp>
+#include <weir/graph/inserted_operators.hpp>
 #include <weir/rows/compacted_changes.hpp>
 #include <weir/sql/join.hpp>
 #include <weir/sql/optimiser.hpp>

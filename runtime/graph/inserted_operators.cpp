@@ -1,4 +1,4 @@
-#include <weir/coordination/inserted_operators.hpp>
+#include <weir/graph/inserted_operators.hpp>
 
 #include <algorithm>
 
