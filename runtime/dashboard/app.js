@@ -11,9 +11,9 @@ import { results_page } from './results/results.js';
 import { sql_page } from './sql/sql.js';
 
 const root = document.documentElement;
-const KEYS = [['↑ ↓', 'previous or next job'], ['Enter', 'open it'], ['1 … 6', "a job's tasks, operators, checkpoints and so on"],
-  ['← →', 'move along a chart that has the focus'], ['/', 'search'], ['Esc', 'close, or back to all jobs'], ['t', 'light or dark'],
-  ['?', 'this help']];
+const KEYS = [['↑ ↓', 'previous or next job'], ['Enter', 'open the job'], ['1 … 6', 'tabs of the job page'],
+  ['← →', 'move the cursor of the focused chart'], ['/', 'search'], ['Esc', 'close, or back to all jobs'],
+  ['t', 'light or dark theme'], ['?', 'this help']];
 const OTHER_NODES = 3;  // that are offered when this one does not answer
 let shown_page = link(place().path);
 /** @type {string | undefined} */
@@ -66,7 +66,7 @@ const head = (current) => h('header.head', null,
     h('a', { key: name, href: link([name]), 'aria-current': name === current ? 'page' : undefined }, title))),
   h('small.roomy', null, [server()?.node, server()?.version].filter(Boolean).join(' · ')),
   h('a.button.plain.roomy', { href: 'docs/', target: '_blank' }, 'Manual'),
-  h('button.plain', { onclick: switch_theme, title: 'Light or dark' }, h('svg', { viewBox: '0 0 16 16', 'aria-hidden': true },
+  h('button.plain', { onclick: switch_theme, title: 'Switch theme' }, h('svg', { viewBox: '0 0 16 16', 'aria-hidden': true },
     h('path', { d: 'M8 1a7 7 0 1 0 .01 0ZM8 2.4v11.2a5.6 5.6 0 0 1 0-11.2Z', 'fill-rule': 'evenodd' }))),
   h('button.plain.roomy', { onclick: show_keys, 'aria-label': 'Keyboard help' }, '?'));
 
@@ -77,13 +77,13 @@ function token_form() {
     event.preventDefault();
     set_token(String(new FormData(event.target).get('token')).trim());
   };
-  return h('main', null, h('form.empty.card.stack', { onsubmit }, h('h1', null, 'This server asks for its token'),
+  return h('main', null, h('form.empty.card.stack', { onsubmit }, h('h1', null, 'This server requires a token'),
     token.text && h('p.note.wrong', { role: 'alert' }, 'The token was not accepted.'),
     labelled('Token', h('input', {
       type: 'password', name: 'token', required: true, pattern: '[ -~]+', autocomplete: 'off',
       appeared: (/** @type {HTMLElement} */ field) => { close_dialog(); field.focus(); },
     })),
-    quiet('It is the content of the server’s ', h('code', null, '--token-file'), ', and is kept until you close this tab.'),
+    quiet('Enter the content of the server’s ', h('code', null, '--token-file'), '. It is kept until you close this tab.'),
     h('p', null, h('button.primary', null, 'Open the dashboard'))));
 }
 
@@ -99,9 +99,9 @@ function content(name) {
 /** @param {Watched<unknown>} stale @param {Api.Node[]} nodes */
 function no_answer({ error, at_ms }, nodes) {
   const others = nodes.filter(({ name, status, http }) => name !== server()?.node && status === 'up' && http).slice(0, OTHER_NODES);
-  return h('p', null, level('bad', 'No answer'), capital(error?.message ?? 'still waiting for the server'),
-    error?.status === 0 && server()?.kind === 'program' && '; the run may have ended', '. ',
-    at_ms > 0 && h('span', { 'aria-live': 'off' }, `The figures below are ${age(at_ms, Date.now())} old. `),
+  return h('p', null, level('bad', 'No response'), capital(error?.message ?? 'still waiting for the server'),
+    error?.status === 0 && server()?.kind === 'program' && '; the job may have ended', '. ',
+    at_ms > 0 && h('span', { 'aria-live': 'off' }, `The metrics below are ${age(at_ms, Date.now())} old. `),
     others.map(({ name, http }, i) => [i ? ', ' : 'Open this page on ', h('a', { href: `//${http}/${location.hash}` }, name)]));
 }
 
@@ -109,11 +109,11 @@ function frame() {
   const nodes = known_nodes();  // before the page's own view, which may poll them more often
   const { path } = place(), [name = 'jobs'] = path, page = content(name), stale = token.wanted ? undefined : stalest();
   first_page ??= server()?.page;
-  if (stale) set_title('No answer');
+  if (stale) set_title('No response');
   return [
     h('button.skip', { onclick: () => all('main')[0].focus() }, 'Skip to the content'), head(name),
     h('div.alarm', { role: 'status' }, stale && no_answer(stale, nodes),
-      first_page !== server()?.page && h('p', null, 'The server has another version of this page. ',
+      first_page !== server()?.page && h('p', null, 'The dashboard version has changed. ',
         h('button.small', { onclick: () => location.reload() }, 'Reload'))),
     token.wanted && token_form(),
     h('main', { key: path.join('/'), tabindex: -1, hidden: token.wanted, class: stale?.data !== undefined && 'stale', drawn: settle_polls },

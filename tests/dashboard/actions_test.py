@@ -161,12 +161,12 @@ class Actions(SignedInTest):
         self.confirm("Upgrade")
         self.browser.find("dialog .busy", "shadowing")
         self.browser.press(ESCAPE)
-        self.browser.find(".unseen-action", "under way")
+        self.browser.find(".unseen-action", "in progress")
         self.begin("Withdraw")
         self.confirm("Withdraw")
         self.outcome("Change 1 is withdrawn")
         self.browser.click(".unseen-action", "failed")
-        self.browser.find("dialog [role=alert]", "was undone")
+        self.browser.find("dialog [role=alert]", "was rolled back")
         self.assertEqual(self.job(job)["options"]["rate"], "100")
 
     def test_the_jobs_of_a_script_file_are_submitted_one_after_the_other(self):

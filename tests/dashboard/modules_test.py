@@ -96,7 +96,7 @@ class Modules(DashboardTest):
 
     def test_a_view_that_throws_does_not_stop_the_others(self):
         script = "start(box, () => [mount(() => () => { throw new Error('broken'); }, {}), ', and the rest']); return box.textContent"
-        self.assertEqual(self.js(script), "This part cannot be drawn: Error: broken, and the rest")
+        self.assertEqual(self.js(script), "Cannot render this section: Error: broken, and the rest")
         self.assertIn("broken", "".join(self.browser.errors()))
 
     def test_markup_and_control_characters_are_drawn_as_text(self):

@@ -194,7 +194,7 @@ class OfACluster(PageTest):
         self.browser.find(".trouble")
         self.cluster.hang(hung)
         try:
-            self.browser.find(".alarm", "No answer")
+            self.browser.find(".alarm", "No response")
             self.browser.find("main.stale .trouble", "enrich")
             self.browser.type("input[type=search]", "too-wide")
             self.browser.until(lambda: self.browser.texts(".trouble .who b") == ["too-wide"], "a search in the stale figures")
@@ -204,7 +204,7 @@ class OfACluster(PageTest):
             self.browser.driver.switch_to.new_window("tab")
             self.browser.open(elsewhere)
             self.browser.click("nav a", "Logs")
-            self.browser.find(".note", f"No answer from n{hung}")
+            self.browser.find(".note", f"No response from n{hung}")
             self.browser.driver.close()
             self.browser.driver.switch_to.window(first)
         finally:

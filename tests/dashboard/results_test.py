@@ -53,7 +53,7 @@ class Results(SignedInTest):
     def test_records_are_exact_stay_text_and_can_be_filtered_paused_and_opened(self):
         self.open(f"#/jobs/{self.id}")
         self.browser.click("button.operator", "ticks")
-        self.browser.find(".records", "A sample of up to 20 records a second")
+        self.browser.find(".records", "A sample of up to 20 records per second")
         self.browser.find(".records th", "side")
         self.open(f"#/jobs/{self.id}?records=odd")
         first = self.browser.until(self.rows, "records")[0]
@@ -98,7 +98,7 @@ class Results(SignedInTest):
         self.show(view="levels")
         self.browser.find(".series-key", "2026-01-01 00:08:19 UTC")
         self.browser.wait_for_text("The view has more rows; these have the highest ts.")
-        self.browser.wait_for_text("Of 12 series, the 8 with the largest values")
+        self.browser.wait_for_text("Showing the 8 largest series out of 12.")
         self.assertEqual(self.browser.texts(".series-key li")[1:], [f"river {i}{i * 249}" for i in range(4, 12)])
         paths = [path.get_attribute("d") for path in self.browser.all(".line-chart .series")]
         self.assertEqual([path.count("M") for path in paths], [2] * 8, "a NULL leaves a gap")
@@ -113,7 +113,7 @@ class Results(SignedInTest):
         self.show(view="levels", x="ts", **{"as": "bar"})
         newest = [f"2026-01-01 00:{second // 60:02}:{second % 60:02}" for second in range(499, 469, -1)]
         self.browser.until(lambda: [bar[0] for bar in self.browser.run(BARS)] == newest, "the last 30 seconds")
-        self.browser.wait_for_text("bars, the newest 30")
+        self.browser.wait_for_text("Showing the newest 30 bars out of")
         self.show(query="SELECT * FROM (VALUES ('', 3), ('null', 2), (NULL, 1)) AS t (name, n)")
         self.browser.until(lambda: [bar[0] for bar in self.browser.run(BARS)] == ["''", "null", "null"], "three labels")
         self.assertEqual(self.browser.texts(".bar-chart .quiet"), ["null"])
@@ -194,7 +194,7 @@ class Results(SignedInTest):
         self.show(stream="ticks", job="again", id=first)
         self.browser.find("h1", f"stream of again (job {second})")
         self.browser.until(lambda: [text[:6] for text in self.browser.texts(".series-key li")[1:]] == ["side=1", "side=2"], "two lines")
-        self.browser.wait_for_text("A sample of up to 20 records a second")
+        self.browser.wait_for_text("A sample of up to 20 records per second")
 
 
 if __name__ == "__main__":

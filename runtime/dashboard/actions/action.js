@@ -40,11 +40,11 @@ export class Action {
   async start(work = this.props.run) {
     if (this.busy || this.outcome) return;
     unseen.set(this.props.title, Object.assign(this, { busy: true, error: '' }));
-    this.say('Asking the server…');
+    this.say('Sending the request…');
     try {
       this.outcome = await work(this) ?? undefined;
     } catch (error) {
-      this.error = message_of(error) + (is_lost(error) ? '. It may have been done; asking again does not do it twice.' : '');
+      this.error = message_of(error) + (is_lost(error) ? '. The request may have succeeded; it is safe to retry.' : '');
     }
     this.busy = false;
     this.say(undefined);
@@ -69,7 +69,7 @@ export class Action {
       } catch (error) {
         this.#lost_an_answer ||= is_lost(error);
         if (!(is_lost(error) || (error instanceof ApiError && error.body?.retry)) || performance.now() > until) throw error;
-        this.say(`Trying again: ${message_of(error)}`);
+        this.say(`Retrying: ${message_of(error)}`);
       }
     }
   }
@@ -104,7 +104,7 @@ export class Action {
       /** @type {{ changes: Api.Change[] }} */
       const { changes } = await this.ask(`jobs/${job.id}/changes`);
       const found = changes.find((one) => one.id === id);
-      if (!found && changes[0]?.id > id) throw new Error(`The server no longer remembers change ${id}.`);
+      if (!found && changes[0]?.id > id) throw new Error(`Change ${id} is no longer in the job’s history.`);
       change = found ?? change;
     }
     return change;
@@ -114,7 +114,7 @@ export class Action {
   async change(job, body) {
     const { id, what, status, message, pause_ms, notes } =
       await this.once(`jobs/${job.id}/changes`, body, (change) => this.follow_change(job, change));
-    if (status !== 'done') throw new Error(`Change ${id}, ${what}, was undone: ${message}`);
-    return [`Change ${id} is done: ${what}.`, pause_ms ? ` The job stood still for ${span(pause_ms)}.` : '', bullets(notes)];
+    if (status !== 'done') throw new Error(`Change ${id}, ${what}, was rolled back: ${message}`);
+    return [`Change ${id} is done: ${what}.`, pause_ms ? ` The job was paused for ${span(pause_ms)}.` : '', bullets(notes)];
   }
 }

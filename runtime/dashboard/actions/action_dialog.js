@@ -62,4 +62,4 @@ export function open_action(props, prepare) {
 /** A button for each action whose dialog was closed before its outcome. */
 export const unseen_actions = () => [...unseen.values()].filter(({ shown }) => !shown).map((action) =>
   h('button.unseen-action', { class: action.error && 'wrong', onclick: () => show(action) },
-    `${action.props.title}: ${action.busy ? 'under way' : action.error ? 'failed' : action.outcome ? 'done' : 'waits for you'}`));
+    `${action.props.title}: ${action.busy ? 'in progress' : action.error ? 'failed' : action.outcome ? 'done' : 'needs input'}`));

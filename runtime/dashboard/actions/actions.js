@@ -4,7 +4,7 @@ import { open_action, unseen_actions } from './action_dialog.js';
 import { open_submit } from './submit.js';
 import { can_upgrade, open_upgrade } from './upgrade.js';
 
-const DIRECTORY_HELP = 'A new directory, by an absolute path that every node can write.';
+const DIRECTORY_HELP = 'The absolute path of a new directory that every node can write to.';
 
 /** @param {string} label @param {() => void} onclick */
 const button = (label, onclick) => h('button', { key: label, onclick }, `${label}…`);
@@ -19,9 +19,9 @@ function rescale(job, plan) {
     title: `Rescale ${job_label(job)}`, verb: 'Rescale',
     form: () => [
       field('Operator', values, 'operator', { choices: [...tasks].map(([name, now]) => [name, `${name || 'The whole job'} (now ${now})`]),
-        help: 'Operators that are chained to it change with it.', changed: (name) => values.set('tasks', String(tasks.get(name))) }),
+        help: 'Chained operators are rescaled together.', changed: (name) => values.set('tasks', String(tasks.get(name))) }),
       field('Parallelism', values, 'tasks', { type: 'number', min: 1, max: job.key_groups, required: true,
-        help: 'The job keeps its state, and stands still only for the switch.' }),
+        help: 'The job keeps its state, and pauses only during the switchover.' }),
     ],
     run(action) {
       const operator = values.get('operator'), parallelism = Number(values.get('tasks'));
@@ -36,8 +36,8 @@ function pause(job, verb, sources) {
   open_action({
     title: `${verb} ${job_label(job)}`, verb,
     form: () => [
-      h('p', null, verb === 'Pause' ? 'These sources stop reading. Checkpoints go on, and lag builds up.'
-        : 'These sources read on from where they were paused.'),
+      h('p', null, verb === 'Pause' ? 'These sources stop reading. Checkpoints continue, and lag grows.'
+        : 'These sources resume from where they were paused.'),
       sources.map((name) => checkbox(name, chosen.has(name), (on) => (on ? chosen.add(name) : chosen.delete(name)))),
     ],
     async run(action) {
@@ -53,7 +53,7 @@ function set_options(job) {
   open_action({
     title: `Set options of ${job_label(job)}`, verb: 'Set',
     form: () => [option_fields(live, values),
-      quiet('These options are live: the next record sees the new value.', can('submit') && ' The others change with an upgrade.')],
+      quiet('These options are live: the next record sees the new value.', can('submit') && ' Other options require an upgrade.')],
     async run(action) {
       const changed = [...values].filter(([name, value]) => value !== before.get(name));
       if (changed.length === 0) throw new Error('No value has changed.');
@@ -73,16 +73,16 @@ function savepoint(job) {
   const values = new Map();
   open_action({
     title: `Savepoint of ${job_label(job)}`, verb: 'Take savepoint',
-    form: () => [h('p', null, job.ended_ms ? 'Its newest checkpoint is written as a savepoint.' : 'The job runs on.'),
+    form: () => [h('p', null, job.ended_ms ? 'The latest checkpoint is exported as a savepoint.' : 'The job keeps running.'),
       field('Directory', values, 'directory', { required: true, help: DIRECTORY_HELP })],
     async run(action) {
-      const directory = values.get('directory').trim(), written = `The savepoint is written to ${directory}.`;
+      const directory = values.get('directory').trim(), written = `The savepoint was written to ${directory}.`;
       const mine = (/** @type {Api.Job} */ { live_savepoint: last }) => (last?.directory === directory ? last : undefined);
       const asked = await action.ask(`jobs/${job.id}/savepoint`, { directory, keep_running: true }, job_if(job, mine));
       if (asked.ended_ms && asked.savepoint === directory) return written;
       const last = mine(await action.follow_job(asked, (now) =>
         ({ taking: 'The savepoint is being taken…', writing: 'The savepoint is being written…' })[mine(now)?.status ?? '']));
-      if (!last) throw new Error('Another savepoint has followed, so the outcome of this one is not known.');
+      if (!last) throw new Error('Another savepoint was started later, so the result of this one is unknown.');
       if (last.status !== 'written') throw new Error(`The savepoint failed: ${last.message}`);
       return written;
     },
@@ -95,9 +95,9 @@ function end(job, verb) {
   open_action({
     title: `${verb} ${job_label(job)}`, verb: `${verb} the job`, danger: true,
     form: () => (verb === 'Stop' ? [
-      h('p', null, 'The job ends with a last checkpoint, and its sinks publish what that covers. A new job can go on from a savepoint.'),
+      h('p', null, 'The job takes a final checkpoint and commits its output. A new job can resume from a savepoint.'),
       field('Savepoint (optional)', values, 'directory', { help: DIRECTORY_HELP }),
-    ] : h('p', null, 'The job ends at once, without a last checkpoint. What it has done since its newest checkpoint is not published.')),
+    ] : h('p', null, 'The job ends immediately, without a final checkpoint. Output since the latest checkpoint is not committed.')),
     async run(action) {
       const directory = values.get('directory')?.trim();
       const asked = await (directory
@@ -115,24 +115,24 @@ function end(job, verb) {
 /** @param {Api.Job} job */
 const forget = (job) => open_action({
   title: `Forget ${job_label(job)}`, verb: 'Forget the job', danger: true,
-  form: () => h('p', null, 'The cluster deletes the job’s checkpoints and no longer lists it. Savepoints and output stay.'),
+  form: () => h('p', null, 'The cluster deletes the job’s checkpoints and no longer lists it. Savepoints and output are kept.'),
   async run() {
     await request('DELETE', `jobs/${job.id}`);
     if (place().path[1] === String(job.id)) {
       go(link(['jobs']));
       await new Promise((resolve) => { addEventListener('hashchange', resolve, { once: true }); });
     }
-    return 'The job is forgotten.';
+    return 'The job was deleted.';
   },
 });
 
 /** @param {Api.Job} job @param {Api.Change} change */
 const withdraw = (job, change) => open_action({
   title: `Withdraw change ${change.id} of ${job_label(job)}`, verb: 'Withdraw',
-  form: () => h('p', null, `The job goes on without this change: ${change.what}.`),
+  form: () => h('p', null, `The job continues without this change: ${change.what}.`),
   async run(action) {
     const { status } = await action.follow_change(job, await action.ask(`jobs/${job.id}/withdraw`, { change: change.id }));
-    if (status !== 'undone') throw new Error('The job had switched to the change already.');
+    if (status !== 'undone') throw new Error('The change has already been applied.');
     return `Change ${change.id} is withdrawn.`;
   },
 });

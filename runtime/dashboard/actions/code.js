@@ -49,7 +49,7 @@ export class Code {
   fields(now, more) {
     return [option_fields(this.#all_options(now), this.options),
       h('details', null, h('summary', null, 'More settings'), h('div.stack', null, more,
-        field('Further options', this.values, 'more', { tag: 'textarea', rows: 2, help: 'NAME=VALUE, one a line.' })))];
+        field('Additional options', this.values, 'more', { tag: 'textarea', rows: 2, help: 'NAME=VALUE, one per line.' })))];
   }
 
   /** An empty field gives no option, unless the job has that option so. @param {Record<string, string>} now */
@@ -58,7 +58,7 @@ export class Code {
     const given = [...this.options].filter(([name, value]) => (value || now[name] === '') && names.includes(name));
     for (const line of (this.values.get('more') ?? '').split('\n').filter((one) => one.trim())) {
       const at = line.indexOf('=');
-      if (at < 1) throw new Error('Each line of further options must be NAME=VALUE.');
+      if (at < 1) throw new Error('Each line of the additional options must be NAME=VALUE.');
       given.push([line.slice(0, at).trim(), line.slice(at + 1)]);
     }
     return Object.fromEntries(given);
@@ -76,7 +76,7 @@ export class Code {
     const { errors, jobs } = await action.ask('sql/bundles', { script: this.script, name: this.name, options });
     const lines = errors.map(({ line, column, message }) => (line ? `Line ${line}, column ${column}: ` : '') + message);
     if (lines.length > 0) throw new Error(lines.join('\n'));
-    if (jobs.length === 0) throw new Error('The script has no INSERT and no materialized view, so it makes no job.');
+    if (jobs.length === 0) throw new Error('The script has no INSERT and no materialized view, so it defines no job.');
     return jobs;
   }
 }

@@ -13,7 +13,7 @@ export class Consents {
     }
     return [...this.#all.values()].map((consent) => {
       const drops = consent.flag === 'drop-state';
-      const label = drops ? 'Drop this state: ' : 'Accept that this state goes on with another meaning: ';
+      const label = drops ? 'Drop this state: ' : 'Keep this state although its meaning changes: ';
       return checkbox(h('span', null, label, h('b', null, consent.state)), consent.given, (given) => {
         consent.given = given;
         if (drops) drops_changed?.();

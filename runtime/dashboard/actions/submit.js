@@ -26,14 +26,14 @@ async function submit(action, code) {
   };
   for (const [i, one] of from_savepoint ? [] : jobs.slice(0, -1).entries()) {
     const job = await run(one, `-${i + 1}`,
-      (now) => `${job_label(now)} is ${now.status}… Keep this tab open: the next job follows when it has finished.`);
+      (now) => `${job_label(now)} is ${now.status}… Keep this tab open: the next job is submitted when this one finishes.`);
     if (job.status !== 'finished') throw new Error(`${job_label(job)} did not finish, so the later statements were not submitted.`);
   }
   const until = performance.now() + START_MS;
   const job = await run(last, '',
     (now) => now.status !== 'running' && performance.now() < until && `${job_label(now)} is ${now.status}… ${now.message}`);
   return [h('a', { href: link(['jobs', job.id]), onclick: close_dialog }, job_label(job)),
-    ` is submitted, and ${job.status}. ${job.warning ?? job.message}`];
+    ` is submitted. Status: ${job.status}. ${job.warning ?? job.message}`];
 }
 
 /** @param {import('./code.js').Edited} [edited] absent: the user chooses a file */

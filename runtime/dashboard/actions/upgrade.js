@@ -64,16 +64,16 @@ class Upgrade {
     return [
       this.edited
         ? field('Job', values, 'job', { choices: this.jobs.map((one) => [one.id, job_label(one)]), changed: (id) => this.#choose(id) })
-        : code.file_field(action, 'New bundle or script', 'Without one, the job’s own code restarts from its state with these options.'),
+        : code.file_field(action, 'New bundle or script', 'Leave empty to restart the current code from its state with new options.'),
       this.#is_script && h('a', { href: link(['sql'], { job: job.id }), onclick: close_dialog }, 'Edit the job’s script'),
       code.fields(job.options, [
         field('Shadow run in seconds', values, 'shadow',
-          { type: 'number', min: 1, help: 'The new code first runs beside the old, and must give the same rows.' }),
+          { type: 'number', min: 1, help: 'The new code first runs alongside the old code and must produce the same rows.' }),
         field('Probation in seconds', values, 'probation',
-          { type: 'number', min: 0, placeholder: '300', help: 'If the job fails within this time, the old code takes over again.' }),
+          { type: 'number', min: 0, placeholder: '300', help: 'If the job fails within this time, the upgrade is rolled back.' }),
       ]),
       notes && h('div.note.dry-run', { role: 'status', appeared: reveal }, h('b', null, 'Dry run: nothing has changed yet.'),
-        bullets(notes), !notes.some((note) => note.includes('is not known')) && 'State that is not named here is kept.'),
+        bullets(notes), !notes.some((note) => note.includes('is not known')) && 'All other state is kept.'),
       code.consents.fields([...notes ?? [], action.error], () => action.start(() => this.dry_run(action))),
     ];
   }

@@ -91,7 +91,7 @@ export async function request(method, path, body, { timeout_ms = TIMEOUT_MS, sig
   try {
     json = text ? parse(text) : undefined;
   } catch {
-    throw new ApiError(`the answer is not JSON (HTTP status ${response.status})`, response.ok ? 0 : response.status);
+    throw new ApiError(`the response is not JSON (HTTP status ${response.status})`, response.ok ? 0 : response.status);
   }
   if (!response.ok) throw new ApiError(json?.error ?? `HTTP status ${response.status}`, response.status, json);
   return json;

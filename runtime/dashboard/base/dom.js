@@ -50,7 +50,7 @@ export function guarded(view) {
     return view();
   } catch (error) {
     console.error(error);
-    return h('p.note.wrong', null, `This part cannot be drawn: ${error}`);
+    return h('p.note.wrong', null, `Cannot render this section: ${error}`);
   }
 }
 

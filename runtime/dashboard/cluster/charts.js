@@ -80,7 +80,7 @@ function time_row(plan, vertex, { history: { series }, first, box, plots }, at) 
   const largest = SHARES.map(([key, name]) => ({ key, name, share: series[key]?.[at] ?? 0 })).filter(({ share }) => share >= 0.005)
     .sort((a, b) => b.share - a.share).slice(0, 2)
     .map(({ key, name, share }) => h('b', null, swatch(key), h('small', null, name), ' ', percent(share)));
-  return row(['Time of', choice], largest, h('svg', box, plots.get('time')), percent(1));
+  return row(['Time in', choice], largest, h('svg', box, plots.get('time')), percent(1));
 }
 
 /** @param {Shown} shown @param {number} ms_per_pixel */
@@ -134,7 +134,7 @@ function slider({ history: { step_ms }, from, to, end }, time, pick) {
     snap(wanted);
   };
   return {
-    tabindex: 0, role: 'slider', 'aria-label': 'Time of the stated values', 'aria-valuemin': from, 'aria-valuemax': end,
+    tabindex: 0, role: 'slider', 'aria-label': 'Time cursor', 'aria-valuemin': from, 'aria-valuemax': end,
     'aria-valuenow': time, 'aria-valuetext': clock(time), onpointermove: point, onpointerdown: point, onmouseleave: leave, onblur: leave,
     onkeydown,
   };

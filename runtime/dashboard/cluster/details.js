@@ -41,7 +41,7 @@ function tasks({ job, plan, now }) {
       { title: 'State', value: (task) => task.state_bytes || undefined, format: bytes },
       { title: 'Watermark', class: 'n', cell: (task) => clock(task.watermark_ms, now),
         value: (task) => (task.watermark_ms === undefined ? undefined : 1e16 - task.watermark_ms) },
-      { title: 'Held by', class: 'quiet', cell: ({ flow }) => task_name(flow?.watermark_holder?.replace(/^\d+$/, 'split $&')) },
+      { title: 'Held back by', class: 'quiet', cell: ({ flow }) => task_name(flow?.watermark_holder?.replace(/^\d+$/, 'split $&')) },
     ] }),
   ];
 }
@@ -54,16 +54,16 @@ function operators({ job, plan }) {
   return table({ name: 'operators', rows, per_page: 30, columns: [
     { title: 'Operator', class: 'wrap', cell: ({ name }) =>
       (can('tap') && !job.ended_ms ? h('a', { href: here({ records: name }) }, name) : name) },
-    { title: 'Kind', class: 'quiet', cell: ({ kind }) => kind },
+    { title: 'Type', class: 'quiet', cell: ({ kind }) => kind },
     { title: 'Tasks', class: 'n', cell: ({ vertex }) => vertex.parallelism },
-    { title: 'Share of time', cell: ({ time }) => (time === undefined ? NONE : meter(time, percent(time))), value: ({ time }) => time },
+    { title: 'Time share', cell: ({ time }) => (time === undefined ? NONE : meter(time, percent(time))), value: ({ time }) => time },
     { title: 'In', value: (one) => one.in_per_s, format: rate },
     { title: 'Out', value: (one) => one.out_per_s, format: rate },
     { title: 'State', value: (one) => one.state_bytes || undefined, format: bytes },
     { title: 'Late', value: (one) => one.late_per_s, format: rate },
     { title: 'Calls', class: 'n', cell: ({ calls }) =>
       calls && [span(calls.mean_ms), h('small', null, `${exact(calls.under_way)} of ${exact(calls.capacity)} in flight`)] },
-    { title: 'Hottest key', class: 'wrap', cell: ({ hot }) => hot && [h('code', null, hot.key), ` ${percent(hot.share)}`] },
+    { title: 'Hot key', class: 'wrap', cell: ({ hot }) => hot && [h('code', null, hot.key), ` ${percent(hot.share)}`] },
   ] });
 }
 
@@ -82,21 +82,21 @@ function checkpoints({ job, now }) {
   return [
     h('p.note', { class: open && now - open.since_ms > Math.max(5000, interval_ms ?? 0) && 'wrong' }, open
       ? [h('b', null, `Checkpoint ${open.id}`),
-        ` has been in progress for ${age(open.since_ms, now)}; ${open.tasks_stored} of ${count(open.tasks, 'task')} stored. `,
+        ` has been in progress for ${age(open.since_ms, now)}; ${open.tasks_stored} of ${count(open.tasks, 'task')} acknowledged. `,
         open.waits_for && said(open.waits_for)]
       : `${interval_ms && !job.ended_ms ? `A checkpoint every ${span(interval_ms)}; ` : ''}${exact(retained.length)} retained.`),
     rows.length > 0 && table({ name: 'checkpoints', rows, key: ({ id }) => id, per_page: 10, columns: [
-      { title: 'Number', cell: ({ id }) => exact(id) },
+      { title: 'ID', cell: ({ id }) => exact(id) },
       { title: 'Status', class: 'wrap', cell: ({ status, kind, message }) => (status === 'failed'
         ? [level('bad', 'Failed'), h('small', null, message)] : kind === 'savepoint' ? kind : kind ? 'retained' : status) },
       { title: 'Ended', class: 'n', cell: (one) => ago(one.completed_ms, now) },
       { title: 'Duration', cell: ({ duration_ms }) =>
         (duration_ms === undefined ? NONE : meter(duration_ms / longest, span(duration_ms))), value: (one) => one.duration_ms },
-      { title: 'Align', value: (one) => one.align_ms, format: span },
+      { title: 'Alignment', value: (one) => one.align_ms, format: span },
       { title: 'Write', value: (one) => one.write_ms, format: span },
       { title: 'Commit', value: (one) => one.commit_ms, format: span },
       { title: 'Size', value: (one) => one.bytes, format: bytes },
-      { title: 'New', value: (one) => one.new_bytes, format: bytes },
+      { title: 'New data', value: (one) => one.new_bytes, format: bytes },
       { title: 'Slowest task', class: 'quiet', cell: (one) => task_name(one.last_task) },
     ] }),
   ];
@@ -110,12 +110,12 @@ function changes({ job, now }) {
   const rows = watched.data.changes;
   if (rows.length === 0) return quiet('The job has not been changed since it was submitted.');
   return table({ name: 'changes', rows, key: ({ id }) => id, per_page: 12, columns: [
-    { title: 'Number', cell: ({ id }) => id },
+    { title: 'ID', cell: ({ id }) => id },
     { title: 'Change', class: 'wrap', cell: ({ what, message, notes }) =>
       [sentence(what), [message, ...notes].map((note) => note && h('small', null, note))] },
     { title: 'Status', cell: ({ status }) => level(status === 'done' ? 'well' : status === 'undone' ? 'slow' : 'idle', capital(status)) },
     { title: 'Requested', class: 'n', cell: (one) => ago(one.asked_ms, now) },
-    { title: 'Took', value: (one) => one.ended_ms && one.ended_ms - one.asked_ms, format: span },
+    { title: 'Duration', value: (one) => one.ended_ms && one.ended_ms - one.asked_ms, format: span },
     { title: 'Pause', value: (one) => one.pause_ms, format: span },
     { title: 'State moved', value: (one) => one.moved_bytes || undefined, format: bytes },
     { title: '', class: 'n', cell: (one) => change_actions(job, one) },
@@ -128,7 +128,7 @@ function options({ job }) {
   const rows = [...new Set([...Object.keys(job.options), ...live.keys()])].sort().map((name) =>
     ({ name, value: live.get(name) ?? Object.entries(job.options).find(([key]) => key === name)?.[1] }));
   const about = [['Submitted', `${date_time(job.submitted_ms)} UTC`], ['Parallelism', job.parallelism], ['Key groups', job.key_groups],
-    ['Attempt', job.attempt], ['Paused sources', job.paused?.join(', ')], ['Started from', job.from_savepoint],
+    ['Attempt', job.attempt], ['Paused sources', job.paused?.join(', ')], ['Restored from', job.from_savepoint],
     ['Bundle', job.bundle && h('code', null, job.bundle)]];
   return [
     rows.length === 0 ? quiet('No option is set.') : table({ name: 'options', rows, key: ({ name }) => name, columns: [
@@ -160,7 +160,7 @@ function metrics({ job }) {
   return table({ name: 'metrics', rows, per_page: 30, columns: [
     { title: 'Metric', class: 'wrap', cell: ({ name }) => name },
     { title: 'Operator', class: 'wrap', cell: ({ operator, task }) => [operator, task !== undefined && h('small', null, `task ${task}`)] },
-    { title: 'Kind', class: 'quiet roomy', cell: ({ kind }) => kind },
+    { title: 'Type', class: 'quiet roomy', cell: ({ kind }) => kind },
     { title: 'Value', cell: metric_value },
   ] });
 }

@@ -18,13 +18,13 @@ function key_figures(job, now) {
     dropped = late > 0 && `${count(late, 'late record')} dropped`;
   const bad = job.operators.flatMap(({ metrics }) => metrics).filter(({ name }) => name === 'bad_rows')
     .reduce((sum, metric) => sum + Number(metric.count ?? 0), 0);
-  const since = job.attempt > 1 && 'since its last start';  // the counts begin anew with a restart or a change
+  const since = job.attempt > 1 && 'since the last start';  // the counts begin anew with a restart or a change
   const figures = ended_ms ? [
     ['Ran for', age(job.submitted_ms, ended_ms), `until ${clock(ended_ms, now)} UTC`],
     ['Read', count(job.records_read, 'record'), since], ['Written', count(job.records_written, 'record'), dropped],
   ] : [
     ['Lag', lag_text(lag), lag?.records && Number(lag.seconds) >= 1 && count(lag.records, 'record'),
-      lag?.catch_up_s && `caught up in ${span(lag.catch_up_s * 1000)}`],
+      lag?.catch_up_s && `catches up in ${span(lag.catch_up_s * 1000)}`],
     ['In', rate(rates?.read_per_s), `${number(job.records_read)} read`, since, bad && count(bad, 'bad row')],
     ['Out', rate(rates?.written_per_s), `${number(job.records_written)} written`, dropped],
     ['Latency, p50', span(latency?.p50), latency && `p99 ${span(latency.p99)}`],
@@ -53,7 +53,7 @@ function header(job, plan, now) {
     h('h1', { class: health.sentence.length > 180 && 'long' }, said(health.sentence)),
     (health.advice || facts.length > 0) && h('div.because', null,
       bullets(facts.map(said)),
-      health.advice && h('p', null, h('small', null, 'What to do'), sentence(health.advice))));
+      health.advice && h('p', null, h('small', null, 'Advice'), sentence(health.advice))));
 }
 
 const legend = () => h('footer.legend', null,

@@ -44,7 +44,7 @@ function no_jobs() {
   return h('div.empty.stack', null, h('h1', null, 'No jobs yet'),
     can('submit') && [h('p', null, 'Submit a SQL script or a compiled bundle, here or from a terminal:'),
       h('pre', null, 'weir submit job.sql\nweir submit build/lib/jobs/my_job.so')],
-    quiet('Each job then appears here with its health, and with the cause if it is slow or stuck.'),
+    quiet('Each job then appears here with its health, and with a diagnosis if it is slow or stuck.'),
     h('p.buttons', null, submit_button(), can('sql') && h('a.button', { href: link(['sql']) }, 'Write SQL')));
 }
 

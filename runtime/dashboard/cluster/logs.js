@@ -21,7 +21,7 @@ function listing({ lines, repeated, silent, now_ms: now }) {
     fits(`${job} ${node} ${level} ${text}`) && (!serious || level === 'warning' || level === 'error');
   const often = repeated.filter(wanted).sort((a, b) => b.count - a.count).slice(0, 10), shown = lines.filter(wanted);
   return [
-    silent.length > 0 && warning(`No answer from ${silent.join(', ')}: lines written there are missing.`),
+    silent.length > 0 && warning(`No response from ${silent.join(', ')}: their log lines are missing.`),
     often.length > 0 && h('section', null, h('h2', null, 'Most repeated'), h('ul.lines', null, often.map((line) => h('li', null,
       h('b', null, `${exact(line.count)}×`), h('small', { title: `first at ${clock(line.first_ms, now)}` }, ago(line.last_ms, now)),
       severity_and_text(line))))),

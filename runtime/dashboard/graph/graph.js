@@ -67,7 +67,7 @@ function vertex_box(vertex, { health, chosen, choose }, style) {
   }, operator_name(name), shown.length > 1 && share !== undefined && share >= 0.05 && h('small', null, percent(share))));
   const more = h('small.operator', { title: hidden.map(({ name }) => name).join(', ') }, `${hidden.length} more`);
   if (hidden.length > 0) rows.splice(-1, 0, more);
-  const caption = time ? `${vertex.worst ? 'one task ' : ''}${mostly(time, wrong || Boolean(vertex.worst))}`
+  const caption = time ? `${vertex.worst ? 'worst task ' : ''}${mostly(time, wrong || Boolean(vertex.worst))}`
     : count(vertex.parallelism, 'task');
   return h('div.vertex', { key: vertex.id, class: wrong ? 'cause' : marked && 'paces', style, role: 'group', 'aria-label': vertex.name },
     marked && health.mark && h('span.mark', null, health.mark),

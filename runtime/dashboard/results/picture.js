@@ -18,14 +18,14 @@ function draw({ table: all, settings: { find, sort }, set, page = 25, hold }, ch
   if (choice.as === 'table') {
     return { body: row_table({ table: { ...table, rows: sorted(table, sort) }, page, sort, hold, set_sort: (by) => set({ sort: by }) }) };
   }
-  if (choice.y.length === 0) return { body: nothing('A chart needs a column of numbers.') };
+  if (choice.y.length === 0) return { body: nothing('A chart needs a numeric column.') };
   if (choice.as === 'bar') {
     const { bars, ...rest } = bars_of(table, choice);
     return { body: bar_chart(bars, choice.y.map((i) => columns[i].name)), ...rest };
   }
-  if (choice.x < 0) return { body: nothing('Choose a column of times or numbers for the lines to go along.') };
+  if (choice.x < 0) return { body: nothing('Choose a time or numeric column for the x axis.') };
   const { series, notes } = lines_of(table, choice);
-  return { notes, body: series.length > 0 ? line_chart(series, columns[choice.x]) : nothing('No row has a place in the chart.') };
+  return { notes, body: series.length > 0 ? line_chart(series, columns[choice.x]) : nothing('No row can be plotted.') };
 }
 
 /** @param {Props} props @param {Rows.Choice} choice @param {Drawing} drawing */
@@ -35,8 +35,8 @@ function axes({ table, set }, { as, x, y, by, fold }, { folded }) {
   const list = (label, key, value, choices) => labelled(label, dropdown(choices, (chosen) => set({ [key]: chosen }), { name: key, value }));
   const among = (/** @type {RegExp} */ kinds) => [['-', 'none'], ...columns_of(table, kinds).map(name)], groups = among(GROUPING);
   return h('div.axes', null,
-    as === 'line' ? [list('Along', 'x', name(x), among(/number|time/)), list('A line for each', 'by', name(by), groups)]
-      : [list('A bar for each', 'x', name(x), groups), folded && list('Of its rows', 'fold', fold, FOLDS)],
+    as === 'line' ? [list('X axis', 'x', name(x), among(/number|time/)), list('Group by', 'by', name(by), groups)]
+      : [list('Group by', 'x', name(x), groups), folded && list('Aggregate', 'fold', fold, FOLDS)],
     h('div.buttons', { role: 'group', 'aria-label': 'Values' }, h('small', null, 'Values'), columns_of(table, /number/).map((i) =>
       checkbox(name(i), y.includes(i), (on) => set({ y: (on ? [...y, i] : y.filter((one) => one !== i)).map(name).join('\n') })))));
 }

@@ -61,7 +61,7 @@ function grouped({ rows, order }, at) {
 const largest = (values) => values.reduce((most, { y }) => Math.max(most, Math.abs(y ?? 0)), 0);
 
 /** @param {unknown[]} shown @param {unknown[]} all @param {string} what */
-const left_out = (shown, all, what) => all.length > shown.length && `Of ${number(all.length)} ${what}; the filter finds the others.`;
+const left_out = (shown, all, what) => all.length > shown.length && `Showing ${what} out of ${number(all.length)}. Filter to see others.`;
 
 /** @param {Rows.Table} table @param {Rows.Choice} choice */
 export function lines_of(table, { x, y, by }) {
@@ -75,8 +75,8 @@ export function lines_of(table, { x, y, by }) {
     });
   });
   const series = all.sort((a, b) => b.size - a.size).slice(0, MOST_SERIES).sort((a, b) => by_name(a.name, b.name));
-  return { series, notes: [left_out(series, all, `series, the ${MOST_SERIES} with the largest values`),
-    rows.length < table.rows.length && `Rows without ${columns[x].name} are left out: ${number(table.rows.length - rows.length)}.`] };
+  return { series, notes: [left_out(series, all, `the ${MOST_SERIES} largest series`),
+    rows.length < table.rows.length && `Rows without ${columns[x].name} are omitted: ${number(table.rows.length - rows.length)}.`] };
 }
 
 /** @param {Rows.Cell[]} cells of a bar's rows @param {Rows.Column} column @param {string} fold */
@@ -103,5 +103,5 @@ export function bars_of(table, { x, y, fold }) {
   const bars = all.slice(0, MOST_BARS);
   if (which === 'largest') bars.sort((a, b) => value(b) - value(a) || by_name(a.label ?? '', b.label ?? ''));
   return { bars, folded: groups.some(([, members]) => members.length > 1),
-    notes: [left_out(bars, all, `bars, the ${which} ${MOST_BARS}`)] };
+    notes: [left_out(bars, all, `the ${which} ${MOST_BARS} bars`)] };
 }

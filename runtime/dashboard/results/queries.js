@@ -36,8 +36,8 @@ export async function read_view(from, previous, signal) {
   const settings = place().query, sample = previous?.table ?? table_of(first, 'none'), { as, x, y } = choose_columns(sample, settings);
   const [at, way] = as === 'table' ? sort_order(sample, settings.sort) : [as === 'line' || is_time(sample, x) ? x : y[0], -1];
   const name = first.columns[at]?.name, answer = await select(name && `ORDER BY ${quoted(name)} ${way < 0 ? 'DESC' : 'ASC'} NULLS LAST`);
-  const which = name ? `have the ${way < 0 ? 'highest' : 'lowest'} ${name}` : 'are any of them';
-  const rest = as === 'bar' ? 'Sums and means count only these; a query with GROUP BY counts all.' : 'A query can choose others.';
+  const which = name ? `have the ${way < 0 ? 'highest' : 'lowest'} ${name}` : 'are an arbitrary subset';
+  const rest = as === 'bar' ? 'Sums and means cover only these rows; use GROUP BY to cover all.' : 'Use a query to see others.';
   const cut = answer.rows.length > MOST_ROWS ? `The view has more rows; these ${which}. ${rest}` : undefined;
   return { answer, cut, table: table_of(answer, 'none', MOST_ROWS) };
 }
@@ -55,7 +55,7 @@ function QueryBox(first) {
   };
   const onkeydown = (/** @type {KeyboardEvent} */ event) => event.key === 'Enter' && (event.ctrlKey || event.metaKey) && onsubmit(event);
   return () => h('form.stack.query', { onsubmit },
-    field('A SELECT over the views', values, 'query', { tag: 'textarea', rows: 3, required: true, onkeydown }),
+    field('Query the views with SELECT', values, 'query', { tag: 'textarea', rows: 3, required: true, onkeydown }),
     error && h('pre.note.wrong', { role: 'alert' }, error), h('div', null, h('button.primary', null, 'Run query')));
 }
 

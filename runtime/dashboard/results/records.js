@@ -29,7 +29,7 @@ function Records() {
         filter && ` ${count(rows.length, 'match', 'matches')}.`),
       error && warning(error.message),
       rows.length > 0 ? row_table({ table: { ...table, rows }, page: 10, hold: () => { paused = true; } })
-        : table.rows.length === 0 && runs && !error && nothing('No record has passed here since this was opened.'));
+        : table.rows.length === 0 && runs && !error && nothing('No records since this panel was opened.'));
   };
 }
 

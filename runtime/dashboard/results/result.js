@@ -54,7 +54,7 @@ class Feed {
     // A slow query leaves the node time for others.
     const { data, error, stale } = watch(`${key} ${this.name}`, { quiet: true, every_ms: Math.max(1000, 4 * this.#took_ms), load });
     this.read = data ?? this.read;
-    return error?.message ?? (stale ? 'The server is slow to answer.' : undefined);
+    return error?.message ?? (stale ? 'The server is slow to respond.' : undefined);
   }
 
   notes() {
@@ -81,10 +81,10 @@ function Result([kind, name]) {
       h('div.top', null,
         h('h1', null, title, ' ', job && h('a.quiet', { href: link(['jobs', job.id]) }, `${kind} of ${job_label(job)}`)),
         h('div.buttons', null,
-          kind !== 'stream' && checkbox('Ahead of checkpoints', settings.live, (on) => set({ live: on ? '1' : undefined })),
+          kind !== 'stream' && checkbox('Read uncommitted', settings.live, (on) => set({ live: on ? '1' : undefined })),
           pause_button(paused, () => { paused = !paused; }))),
       h('div.stack', null, kind === 'query' && query_box(name),
-        trouble && h('p.note.wrong', { role: 'status' }, trouble, Boolean(table?.rows.length) && '\nThese are the last rows that came.'),
+        trouble && h('p.note.wrong', { role: 'status' }, trouble, Boolean(table?.rows.length) && '\nShowing the last rows received.'),
         !table ? !trouble && pending(watch('jobs')) : h('div.card.stack', null,
           picture({ table, settings, set, hold: feed.sample && (() => { paused = true; }) }), quiet(feed.notes()))),
     ];

@@ -17,7 +17,7 @@ function view_list(jobs) {
   if (!watched.data) return pending(watched);
   const { rows } = watched.data;
   const views = jobs.flatMap((job) => rows.filter(([, id]) => Number(id) === job.id).map(([name]) => ({ name: name ?? '', job })));
-  if (views.length === 0) return quiet('No running job has one. CREATE MATERIALIZED VIEW in a SQL script makes one.');
+  if (views.length === 0) return quiet('No running job has a view. Define one with CREATE MATERIALIZED VIEW.');
   return [h('ul.tiles', null, views.map(({ name, job }) => tile('view', name, job, job_label(job)))),
     query_box(`SELECT * FROM ${quoted(views[0].name)} LIMIT 100`)];
 }
@@ -30,7 +30,7 @@ function stream_list(jobs, job) {
     h('div.axes', null,
       labelled('Job', dropdown(jobs.map((one) => [one.id, job_label(one)]), (id) => set_query({ id }), { value: job.id }))),
     h('ul.tiles', null, plan?.vertices.flatMap(({ operators }) => operators)
-      .map(({ name, kind }) => tile('stream', name, job, kind === 'sink' ? 'what this sink gets' : kind))),
+      .map(({ name, kind }) => tile('stream', name, job, kind === 'sink' ? 'sink input' : kind))),
   ];
 }
 

@@ -79,7 +79,7 @@ export class Sample {
   /** What the table has, and what it leaves out. */
   notes() {
     const { length } = this.#records, columns = this.#records[0]?.fields.size;
-    return [`A sample of up to ${this.#rate} records a second`, length > 0 ? `: the last ${exact(length)}.` : '.',
-      columns > MOST_COLUMNS && ` Of ${exact(columns)} columns, the first ${MOST_COLUMNS}; a row opens with all.`];
+    return [`A sample of up to ${this.#rate} records per second`, length > 0 ? `: the last ${exact(length)}.` : '.',
+      columns > MOST_COLUMNS && ` Showing ${MOST_COLUMNS} of ${exact(columns)} columns; open a row to see all.`];
   }
 }

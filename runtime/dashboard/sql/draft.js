@@ -1,7 +1,7 @@
 // The script in the editor, and the server's check of it. It may hold passwords, so it is never in the address or the browser's storage.
 import { job_label, message_of, redraw, request, sleep } from '../base/base.js';
 
-const STARTER = `-- Made-up orders, 20 a second. Preview runs this as it is.
+const STARTER = `-- Generates 20 random orders per second. Click Preview to run it.
 CREATE TABLE orders (
   shop_id INT,
   amount DECIMAL(5, 2),
@@ -64,7 +64,7 @@ export function watch_check(gone) {
 /** @param {string} script @param {string} name @param {Api.Job} [job] */
 function replace(script, name, job) {
   const text = script.replace(/\r\n?/g, '\n');
-  if (draft.script !== draft.kept && !confirm('Replace the script in the editor? Its changes are not saved.')) return;
+  if (draft.script !== draft.kept && !confirm('Replace the script in the editor? Unsaved changes will be lost.')) return;
   Object.assign(draft, { script: text, kept: text, name, options: new Map(Object.entries(job?.options ?? {})), job: job?.id ?? 0 });
 }
 
@@ -80,7 +80,7 @@ export async function open_job(id, gone) {
   const job = await request('GET', `jobs/${id}`), { script, masked } = await request('GET', `bundles/${job.bundle}/description`);
   if (script === undefined) return `${job_label(job)} is not a SQL script.`;
   if (!gone.aborted) replace(script, job.name, job);
-  return masked ? 'Stars stand for what looked like a password. Type it again, or use password.from-environment.' : '';
+  return masked ? 'Passwords are masked with asterisks. Enter them again, or use password.from-environment.' : '';
 }
 
 export function save_file() {

@@ -6,7 +6,7 @@ import { sql_table } from '../results/rows.js';
 const MOST_CHANGES = 10_000;  // of each output, which is the server's limit
 const LOOK_MS = 400;
 /** @type {Record<string, string>} */
-const STATUS = { running: 'Running.', finished: 'Finished.', stopped: 'Stopped.', limit: 'Ended at a limit:', failed: 'Failed:' };
+const STATUS = { running: 'Running.', finished: 'Finished.', stopped: 'Stopped.', limit: 'Limit reached:', failed: 'Failed:' };
 
 /** The result that a changelog leaves. An update keeps the place of the row that it replaces. */
 class Changelog {

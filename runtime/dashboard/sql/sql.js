@@ -36,7 +36,7 @@ function problems({ info, error, current }) {
   ' ', one.message);
   const verdict = !jobs ? 'Checking…' : jobs.length > 0 ? 'No errors.' : 'No errors, and no job to submit.';
   return h('ul.problems', { id: 'problems', 'aria-live': 'polite', 'aria-busy': !current },
-    error ? h('li.note.wrong', null, `The script is not checked: ${error}`) : errors.length === 0 && h('li.quiet', null, verdict),
+    error ? h('li.note.wrong', null, `Cannot check the script: ${error}`) : errors.length === 0 && h('li.quiet', null, verdict),
     [...errors, ...notices].map(line));
 }
 
@@ -45,9 +45,9 @@ const plans = ({ planned, info }) => planned && [
   planned.printed && h('section', null, h('pre', null, planned.printed)),
   planned.jobs.map(({ name, plan, explain, states }) => h('section.plan', null,
     h('header', null, h('h2', null, planned.jobs.length > 1 ? `Plan of ${name}` : 'Plan'),
-      planned !== info && h('small', null, 'of the last version without errors')),
+      planned !== info && h('small', null, 'of the last valid version')),
     h('div.stack', null, graph({ plan }),
-      bullets(states.map(({ step, grows_by, until }) => [h('b', null, step), ` keeps ${grows_by}, ${until ?? 'for ever'}`])),
+      bullets(states.map(({ step, grows_by, until }) => [h('b', null, step), ` keeps ${grows_by}, ${until ?? 'indefinitely'}`])),
       h('details', null, h('summary', null, 'EXPLAIN'), h('pre', null, explain))))),
 ];
 
