@@ -1,4 +1,4 @@
-// The frame: navigation, theme, keyboard, the prompt for the token, and the notice that figures are stale.
+// The application shell: navigation, theme, keyboard shortcuts, the token prompt and the warning about stale metrics.
 import {
   age, can, capital, close_dialog, dialog, draw_now, go, guarded, h, known_nodes, labelled, level, link, not_found, open_dialog, pairs,
   pending, place, quiet, redraw, server, set_query, set_title, set_token, settle_polls, stalest, start, stored, token,
@@ -14,12 +14,12 @@ const root = document.documentElement;
 const KEYS = [['↑ ↓', 'previous or next job'], ['Enter', 'open the job'], ['1 … 6', 'tabs of the job page'],
   ['← →', 'move the cursor of the focused chart'], ['/', 'search'], ['Esc', 'close, or back to all jobs'],
   ['t', 'light or dark theme'], ['?', 'this help']];
-const OTHER_NODES = 3;  // that are offered when this one does not answer
+const OTHER_NODES = 3;  // nodes to link to when this one does not respond
 let shown_page = link(place().path);
 /** @type {string | undefined} */
 let first_page;  // the hash of the page's files when it was loaded
 
-/** Those that this server has. The first letter of a page's name is its key. */
+/** The pages that this server supports. The first letter of a page's name is its shortcut. */
 const pages = () => [
   { name: 'jobs', title: 'Jobs', view: () => (place().path[1] ? job_page(place().path[1]) : jobs_page()), has: true },
   { name: 'nodes', title: server()?.kind === 'program' ? 'Machine' : 'Nodes', view: nodes_page, has: true },
@@ -122,7 +122,7 @@ function frame() {
   ];
 }
 
-/** Another page opens at its top; the list of jobs opens at the job from which the user comes. */
+/** Scrolls a newly opened page to the top. The job list instead focuses the job that the user came from. */
 function navigated() {
   const left = shown_page;
   shown_page = link(place().path);

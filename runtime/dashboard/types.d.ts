@@ -50,7 +50,7 @@ declare namespace Api {
   }
   interface Edge { from: number; to: number; routing: string; stream?: string; records_per_s?: number; bytes_per_s?: number;
     backpressure?: number }
-  /** A plan is a flow without figures. */
+  /** A plan is a flow without metrics. */
   interface Flow { vertices: Vertex[]; edges: Edge[] }
 
   interface Task {

@@ -1,21 +1,21 @@
-// An action on the server, from its request to its outcome. Requests are repeated while no server answers, and take effect once.
+// An action on the server, from request to outcome. Requests are retried while no server responds, and take effect once.
 import { ApiError, bullets, message_of, redraw, refresh, request, sleep, span } from '../base/base.js';
 
 const PATIENCE_MS = 30_000;  // an election takes seconds
 const ANSWER_MS = 120_000;  // the server may have to load code first
-const LOOK_MS = 300;  // between looks at what is under way
-const DONE_SHOWN_MS = 20_000;  // of an action whose dialog is closed; a failure stays until it is seen
+const LOOK_MS = 300;  // the interval at which progress is polled
+const DONE_SHOWN_MS = 20_000;  // how long a closed action's success is shown; a failure stays until it is seen
 
-/** The actions that are under way, or whose outcome nobody has seen, by title. @type {Map<string, Action>} */
+/** The actions that are in progress or whose outcome the user has not seen, by title. @type {Map<string, Action>} */
 export const unseen = new Map();
 /** A request keeps its idempotency key until its outcome is known, also from one dialog to the next. @type {Map<string, string>} */
 const keys = new Map();
 
-/** Whether a request may have had its effect all the same. @param {unknown} error */
+/** True if the failed request may still have taken effect. @param {unknown} error */
 const is_lost = (error) => error instanceof ApiError && [0, 502, 503, 504].includes(error.status);
 
 /**
- * @typedef {(action: Action) => Promise<Child | void>} Work gives the outcome, or nothing to stay at the form; throws a refusal
+ * @typedef {(action: Action) => Promise<Child | void>} Work returns the outcome, or nothing to stay on the form; throws on failure
  * @typedef {{ title: string, verb: string | (() => string), form: (action: Action) => Child, run: Work, danger?: boolean }} ActionProps
  */
 
@@ -57,9 +57,9 @@ export class Action {
   }
 
   /**
-   * A request that is repeated while no server answers, or while it says to try again.
+   * Sends a request, and retries while no server responds or the server asks for a retry.
    * @param {string} path @param {unknown} [body] absent: a GET
-   * @param {() => Promise<unknown>} [earlier] what a lost request has done, if anything @returns {Promise<any>}
+   * @param {() => Promise<unknown>} [earlier] looks up the result of a request whose response was lost @returns {Promise<any>}
    */
   async ask(path, body, earlier) {
     const timeout_ms = body instanceof Blob ? 10 * ANSWER_MS : body ? ANSWER_MS : undefined;
@@ -86,7 +86,7 @@ export class Action {
     return outcome;
   }
 
-  /** Looks at a job for as long as `progress` has something to say. @param {Api.Job} job @param {(job: Api.Job) => Child} progress */
+  /** Polls a job until `progress` returns nothing. @param {Api.Job} job @param {(job: Api.Job) => Child} progress */
   async follow_job(job, progress) {
     for (let text; (text = progress(job)); job = await this.ask(`jobs/${job.id}`)) {
       this.say(text);
@@ -110,7 +110,7 @@ export class Action {
     return change;
   }
 
-  /** Makes a change, and words its outcome. @param {Api.Job} job @param {object} body */
+  /** Applies a change and returns a description of the outcome. @param {Api.Job} job @param {object} body */
   async change(job, body) {
     const { id, what, status, message, pause_ms, notes } =
       await this.once(`jobs/${job.id}/changes`, body, (change) => this.follow_change(job, change));

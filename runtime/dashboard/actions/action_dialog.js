@@ -1,8 +1,8 @@
-// The dialog of an action: a form, then progress, then the outcome or the server's refusal. Closing it does not end the action.
+// The dialog of an action: a form, then progress, then the outcome or the error. Closing it does not cancel the action.
 import { close_dialog, h, mount, open_dialog } from '../base/base.js';
 import { Action, unseen } from './action.js';
 
-/** On a small screen an answer would be below the dialog's edge. @param {Element} answer */
+/** Scrolls a response into view, because on a small screen it is below the dialog's edge. @param {Element} answer */
 export const reveal = (answer) => answer.closest('dialog')?.scrollBy(0, answer.getBoundingClientRect().top - 40);
 
 /**
@@ -16,7 +16,7 @@ function ignore_repeat(event) {
 /** @type {Component<Action>} */
 function ActionForm(action, gone) {
   const { verb, form, danger } = action.props;
-  /** @type {Element | null} what had the focus when the work began */
+  /** @type {Element | null} the element that had the focus when the work began */
   let focused = null;
   action.shown = true;
   gone.addEventListener('abort', () => { action.shown = false; });
@@ -50,7 +50,7 @@ function ActionForm(action, gone) {
 const show = (action) => open_dialog(action.props.title, () => mount(ActionForm, action));
 
 /**
- * Shows the action of that title if it is still under way.
+ * Opens a new action, or reopens the action with the same title if it is still in progress.
  * @param {import('./action.js').ActionProps} props @param {import('./action.js').Work} [prepare] runs before the form takes input
  */
 export function open_action(props, prepare) {

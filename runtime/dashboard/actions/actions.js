@@ -1,4 +1,4 @@
-// The buttons that change a job, and their dialogs. Only what the server and the job's status allow is offered.
+// The buttons that change a job, and their dialogs. Only actions that the server and the job's status allow are offered.
 import { can, checkbox, field, go, h, job_label, link, option_fields, place, quiet, request } from '../base/base.js';
 import { open_action, unseen_actions } from './action_dialog.js';
 import { open_submit } from './submit.js';
@@ -63,7 +63,7 @@ function set_options(job) {
 }
 
 /**
- * For a request that has no idempotency key: the job tells whether a lost one has arrived.
+ * For requests without an idempotency key: checks in the job's state whether a lost request has arrived.
  * @param {Api.Job} job @param {(job: Api.Job) => unknown} arrived
  */
 const job_if = (job, arrived) => () => request('GET', `jobs/${job.id}`).then((now) => arrived(now) && now);

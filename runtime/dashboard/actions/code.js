@@ -1,4 +1,4 @@
-// What the dialogs of submit and upgrade both ask for: the code, which is a bundle or a SQL script, and its options.
+// The form that the submit and upgrade dialogs share: the job's code (a bundle or a SQL script) and its options.
 import { bytes, field, h, labelled, option_fields } from '../base/base.js';
 import { Consents } from './consents.js';
 
@@ -45,14 +45,20 @@ export class Code {
       .map((name) => ({ name }))];
   }
 
-  /** The options' fields, and folded away `more`. @param {Record<string, string>} now the job's options @param {Child[]} more */
+  /**
+   * Renders the option fields, and `more` in a collapsed section.
+   * @param {Record<string, string>} now the job's options @param {Child[]} more
+   */
   fields(now, more) {
     return [option_fields(this.#all_options(now), this.options),
       h('details', null, h('summary', null, 'More settings'), h('div.stack', null, more,
         field('Additional options', this.values, 'more', { tag: 'textarea', rows: 2, help: 'NAME=VALUE, one per line.' })))];
   }
 
-  /** An empty field gives no option, unless the job has that option so. @param {Record<string, string>} now */
+  /**
+   * Returns the entered options. An empty field is omitted, unless the job's current value is empty too.
+   * @param {Record<string, string>} now
+   */
   given(now) {
     const names = this.#all_options(now).map(({ name }) => name);
     const given = [...this.options].filter(([name, value]) => (value || now[name] === '') && names.includes(name));
@@ -69,7 +75,10 @@ export class Code {
     return this.values.get(name) ? Math.round(Number(this.values.get(name)) * unit) : undefined;
   }
 
-  /** The jobs that the code makes. @param {Action} action @param {Record<string, string>} options @returns {Promise<Api.ScriptJob[]>} */
+  /**
+   * Returns the jobs that the code defines.
+   * @param {Action} action @param {Record<string, string>} options @returns {Promise<Api.ScriptJob[]>}
+   */
   async jobs(action, options) {
     if (this.script === undefined) return [{ name: this.name, bundle: this.bundle || undefined }];
     /** @type {Api.Script} */

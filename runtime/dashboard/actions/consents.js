@@ -1,4 +1,4 @@
-// Consent to the loss of state, or to a change of its meaning. The server's notes ask for it by the flags of the command line.
+// Confirmations for dropping state or changing its meaning. They are parsed from the command-line flags in the server's notes.
 import { checkbox, h } from '../base/base.js';
 
 const ASKED = /--(accept|drop-state) '(.+?)'(?=$|\. | has it read)/g;
@@ -21,7 +21,7 @@ export class Consents {
     });
   }
 
-  /** The states for which it is given. @param {'accept' | 'drop-state'} flag */
+  /** Returns the states for which the user has confirmed this flag. @param {'accept' | 'drop-state'} flag */
   given(flag) {
     const states = [...this.#all.values()].filter((one) => one.given && one.flag === flag).map(({ state }) => state);
     return states.length > 0 ? states : undefined;

@@ -6,7 +6,7 @@ import { Code } from './code.js';
 const START_MS = 10_000;  // a job that waits for slots is left to the jobs page after this
 
 /**
- * As `weir submit`: each job of a script but the last must finish first, and a savepoint is that of the last.
+ * Works like `weir submit`: each job of a script must finish before the next starts, and a savepoint applies to the last job.
  * @param {Action} action @param {Code} code
  */
 async function submit(action, code) {

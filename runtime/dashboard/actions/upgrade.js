@@ -1,4 +1,4 @@
-// The dialog that upgrades a job. The upgrade is made only with the very request whose dry run is on the screen.
+// The dialog that upgrades a job. It submits exactly the request whose dry run is on screen.
 import { bullets, can, close_dialog, field, h, job_label, link, request } from '../base/base.js';
 import { open_action, reveal } from './action_dialog.js';
 import { Code } from './code.js';
@@ -27,7 +27,7 @@ class Upgrade {
     this.code.values.set('job', id);
   }
 
-  /** All that a dry run depends on. */
+  /** Serializes every input that a dry run depends on. */
   #form() {
     const { bundle, script, options, values, consents } = this.code;
     return JSON.stringify([bundle, script, [...options], [...values], consents.given('drop-state')]);
@@ -79,7 +79,7 @@ class Upgrade {
   }
 }
 
-/** An upgrade also revives a job that has failed. @param {Api.Job} job */
+/** An upgrade also restarts a job that has failed. @param {Api.Job} job */
 export const can_upgrade = (job) => can('submit') && (job.ended_ms ? job.status === 'failed' : job.status !== 'stopping');
 
 /** @param {Api.Job[]} jobs to choose from @param {Edited} [edited] absent: the user may choose a file */

@@ -2,12 +2,12 @@
 import { redraw } from './dom.js';
 
 const TIMEOUT_MS = 13_000;  // a node waits 10 s for a leader, and then says which nodes are missing
-const EVERY_MS = 2000;  // between polls, unless a view asks for another pause
-const LATE_MS = 4000;  // a poll that takes longer marks its figures as stale
+const EVERY_MS = 2000;  // the default poll interval
+const LATE_MS = 4000;  // a poll that takes longer marks its data as stale
 const TOKENS = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
 
 export class ApiError extends Error {
-  /** @param {string} message @param {number} status 0: no answer @param {any} [body] the JSON of the answer */
+  /** @param {string} message @param {number} status 0 if there was no response @param {any} [body] the JSON response */
   constructor(message, status, body) {
     super(message);
     this.status = status;
@@ -21,7 +21,7 @@ export const message_of = (error) => (error instanceof Error ? error.message : S
 /** @param {number} ms */
 export const sleep = (ms) => new Promise((resolve) => { setTimeout(resolve, ms); });
 
-/** A JSON number that a JavaScript number would change. It prints all its digits and computes as the nearest number. */
+/** A JSON number that would lose digits as a JavaScript number. It prints exactly, and converts to the nearest double. */
 export class Digits {
   /** @param {string} text */
   constructor(text) { this.text = text; }
@@ -30,7 +30,7 @@ export class Digits {
 }
 
 /**
- * JSON in which numbers that would not print as they were written are `Digits`.
+ * Parses JSON. Numbers that would not round-trip become `Digits`.
  * @param {string} text @param {(number: string) => boolean} [keep] @returns {any}
  */
 export function parse_exact(text, keep = (number) => String(Number(number)) !== number) {
@@ -44,7 +44,7 @@ const parse = (text) => (/[:,[]\s*-?\d{16}/.test(text)
   ? parse_exact(text, (number) => /^-?\d+$/.test(number) && !Number.isSafeInteger(Number(number))) : JSON.parse(text));
 
 /**
- * Browser storage, which a browser may refuse.
+ * Reads and optionally writes browser storage. Tolerates a browser that denies access.
  * @param {'localStorage' | 'sessionStorage'} where @param {string} key @param {string} [value]
  */
 export function stored(where, key, value) {
@@ -56,7 +56,7 @@ export function stored(where, key, value) {
   }
 }
 
-/** The token lasts as long as the tab. While `wanted`, the frame asks for it and nothing is polled. */
+/** The token lasts as long as the tab. While `wanted` is set, the shell prompts for it and nothing is polled. */
 export const token = { text: stored('sessionStorage', 'token'), wanted: false };
 
 /** @param {string} text */
@@ -66,7 +66,7 @@ export function set_token(text) {
 }
 
 /**
- * Resolves to the answer's JSON, or `undefined` if it has no body; rejects with an `ApiError`.
+ * Resolves to the parsed response, or `undefined` if it has no body; rejects with an `ApiError`.
  * @param {string} method @param {string} path such as `jobs/3/stop` @param {unknown} [body] a Blob is sent as bytes, the rest as JSON
  * @param {{ timeout_ms?: number, signal?: AbortSignal }} [options] @returns {Promise<any>}
  */
@@ -98,24 +98,24 @@ export async function request(method, path, body, { timeout_ms = TIMEOUT_MS, sig
 }
 
 /**
- * `data` is the newest answer, received at `at_ms`. It is kept, as `stale`, while the server fails or is late.
+ * `data` is the latest response, received at `at_ms`. It is kept and marked `stale` while requests fail or are slow.
  * @template T @typedef {{ data?: T, error?: ApiError, stale: boolean, at_ms: number }} Watched
  */
 /**
  * @template T @typedef {object} WatchOptions
- * @property {number} [every_ms] pause between an answer and the next request
- * @property {(previous: T | undefined, signal: AbortSignal) => Promise<T | undefined>} [load] in place of a GET of the path
- * @property {boolean} [quiet] the view shows failures itself, and the frame does not
+ * @property {number} [every_ms] the delay between a response and the next request
+ * @property {(previous: T | undefined, signal: AbortSignal) => Promise<T | undefined>} [load] replaces the GET request
+ * @property {boolean} [quiet] the view shows failures itself, so the shell does not
  */
 /**
  * @typedef {{ used: boolean, due: boolean, asked_ms: number, answered_ms: number, life: AbortController }} Schedule
- * @typedef {Watched<any> & WatchOptions<any> & Schedule} Poll `asked_ms` is 0 while no request is under way
+ * @typedef {Watched<any> & WatchOptions<any> & Schedule} Poll `asked_ms` is 0 while no request is in flight
  */
 /** @type {Map<string, Poll>} */
 const polls = new Map();
 
 /**
- * For views: the newest answer to a GET. It is polled for as long as each draw asks for it and the tab is visible.
+ * Returns the latest response to a GET. The path is polled as long as every render calls this and the tab is visible.
  * @template [T=any] @param {string} path @param {WatchOptions<T>} [options] @returns {Watched<T>}
  */
 export function watch(path, options) {
@@ -125,7 +125,7 @@ export function watch(path, options) {
   return poll;
 }
 
-/** Asks for everything on the screen again, as after an action. */
+/** Reloads all visible data, for example after an action. */
 export function refresh() {
   for (const poll of polls.values()) poll.due = true;
   tick();
@@ -159,7 +159,7 @@ function tick() {
   }
 }
 
-/** For the frame, after each draw: ends the polls that no view asked for, and starts the new ones. */
+/** Called after each render: cancels the polls that no view used, and starts the new ones. */
 export function settle_polls() {
   for (const [path, poll] of polls) {
     if (!poll.used) {
@@ -171,7 +171,7 @@ export function settle_polls() {
   tick();
 }
 
-/** The stale answer on the screen that is oldest. @returns {Watched<unknown> | undefined} */
+/** Returns the oldest stale response that is on screen. @returns {Watched<unknown> | undefined} */
 export const stalest = () => [...polls.values()].filter((poll) => poll.stale && !poll.quiet)
   .sort((a, b) => (a.at_ms || Infinity) - (b.at_ms || Infinity))[0];
 

@@ -6,7 +6,7 @@ let shown;
 let opened = 0;
 
 /**
- * Shows `view` below the title, in place of any other dialog.
+ * Shows `view` below the title, replacing any open dialog.
  * @param {string} title @param {() => Child} view @param {{ wide?: boolean }} [options]
  */
 export function open_dialog(title, view, options) {
@@ -20,7 +20,7 @@ export function close_dialog() {
   redraw();
 }
 
-/** For the frame. */
+/** Renders the open dialog, if any. Called by the shell. */
 export function dialog() {
   const mine = shown;
   const appeared = (/** @type {HTMLDialogElement} */ element) => mine && (mine.element = element).showModal();

@@ -1,4 +1,4 @@
-// Draws the page. A view is a function that describes elements with h(); each redraw calls the views again and changes only what
+// Renders the page. A view is a function that describes elements with h(); each redraw calls the views again and changes only what
 // differs, so focus, selection, scroll position and typed input survive. Text becomes text nodes and is never parsed as HTML.
 
 /**
@@ -26,7 +26,7 @@ const NO_ATTRIBUTES = new Set(['key', 'drawn', 'appeared', 'checked']);
 /** @type {Props} */
 const NO_PROPS = {};
 
-/** Control characters and bidi marks as escapes. All text that is drawn passes through this. @param {string} text */
+/** Escapes control characters and bidi marks. All rendered text passes through this. @param {string} text */
 export const printable = (text) => text.replace(UNPRINTABLE, (sign) => {
   const code = sign.charCodeAt(0).toString(16);
   return code.length > 2 ? `\\u${code.padStart(4, '0')}` : `\\x${code.padStart(2, '0')}`;
@@ -39,12 +39,12 @@ export const printable = (text) => text.replace(UNPRINTABLE, (sign) => {
 export const h = (tag, props, ...children) => ({ kind: tag, props: props ?? NO_PROPS, key: props?.key, children });
 
 /**
- * A component. Another `key` starts it anew.
+ * Describes a component. Changing `key` resets its state.
  * @template P @param {Component<P>} component @param {P} props @param {unknown} [key] @returns {Description}
  */
 export const mount = (component, props, key) => ({ kind: component, props, key, children: [] });
 
-/** A fault in one view must not stop the others. @param {() => Child} view */
+/** Renders a view and shows its exception, if any, so that the other views still render. @param {() => Child} view */
 export function guarded(view) {
   try {
     return view();
@@ -59,7 +59,7 @@ let after_draw = [];
 let draw_all = () => {};
 let requested = false;
 
-/** Draws before the next frame. */
+/** Schedules a render before the next animation frame. */
 export function redraw() {
   if (requested) return;
   requested = true;
@@ -134,7 +134,7 @@ function forget(live) {
   live.kids?.forEach(forget);
 }
 
-/** Children are matched by their place among the arguments of h(), or by their key. @param {Live} parent @param {Child[]} children */
+/** Children are matched by their position among the arguments of h(), or by their key. @param {Live} parent @param {Child[]} children */
 function patch_children(parent, children) {
   /** @type {Map<string, Live>} */
   const before = parent.kids ?? new Map(), kids = new Map();
@@ -166,7 +166,7 @@ function patch_children(parent, children) {
     live.node?.remove();
   }
   parent.kids = kids;
-  // Moving an element takes its focus away, so the others move around it.
+  // A moved element loses the focus, so the focused element stays and the others move around it.
   let next = parent.node.firstChild;
   for (const node of nodes) {
     if (node === next || node.contains(document.activeElement)) next = node.nextSibling;

@@ -1,4 +1,4 @@
-// Controls of forms. What the user has typed into fields is in a Map, by the fields' names.
+// Form controls. The values that the user has entered are kept in a Map, keyed by field name.
 import { h } from './dom.js';
 
 /** @typedef {(string | number | (string | number)[])[]} Choices values, or pairs of a value and its label */

@@ -1,4 +1,4 @@
-// Where the user is. It is all in the address's fragment, as in #/jobs/12?tab=tasks, so any view can be bookmarked.
+// Client-side routing. The route is in the URL fragment, as in #/jobs/12?tab=tasks, so any view can be bookmarked.
 import { printable, redraw } from './dom.js';
 
 /** @typedef {Record<string, string | number | undefined>} Query a value that is empty or undefined is left out */
@@ -18,14 +18,14 @@ export function place() {
   return { path: path.split('/').filter(Boolean).map(decode), query: Object.fromEntries(new URLSearchParams(query.join('?'))) };
 }
 
-/** An address for `href`: `link(['jobs', 12], { tab: 'tasks' })`. @param {(string | number)[]} path @param {Query} [query] */
+/** Builds a URL for `href`: `link(['jobs', 12], { tab: 'tasks' })`. @param {(string | number)[]} path @param {Query} [query] */
 export function link(path, query = {}) {
   const text = String(new URLSearchParams(Object.entries(query).flatMap(([name, value]) =>
     (value === undefined || value === '' ? [] : [[name, String(value)]]))));
   return `#/${path.map(encodeURIComponent).join('/')}${text && '?'}${text}`;
 }
 
-/** The present address with these parameters changed. @param {Query} query */
+/** Returns the current URL with these parameters changed. @param {Query} query */
 export const here = (query) => link(place().path, { ...place().query, ...query });
 
 /** @param {string} address from link() */
@@ -39,7 +39,7 @@ export function set_query(query) {
   redraw();
 }
 
-/** Names the browser's tab. @param {string} title */
+/** Sets the title of the browser tab. @param {string} title */
 export function set_title(title) {
   const text = printable(title ? `${title} – Weir` : 'Weir');
   if (document.title !== text) document.title = text;

@@ -1,4 +1,4 @@
-// What the server of this page is and can do.
+// The identity and the features of the server that serves this page.
 import { request, token, watch } from './api.js';
 
 /** @param {Api.Server | undefined} previous @param {AbortSignal} signal @returns {Promise<Api.Server | undefined>} */
@@ -9,14 +9,14 @@ async function load(previous, signal) {
   return previous;
 }
 
-/** For views. It is `undefined` until the server has answered and accepted the token. */
+/** Returns the server's description, or `undefined` until the server has responded and accepted the token. */
 export const server = () => watch('server', { every_ms: 30_000, load }).data;
 
 /** @param {string} feature */
 export const can = (feature) => server()?.features?.includes(feature) ?? false;
 
-/** For views: the nodes of a cluster as they were last known. @returns {Api.Node[]} */
+/** Returns the last known nodes of the cluster. @returns {Api.Node[]} */
 export const known_nodes = () => (server()?.kind === 'cluster' && watch('nodes', { every_ms: 5000, quiet: true }).data?.nodes) || [];
 
-/** For views: the jobs that have not ended, newest first. @returns {Api.Job[] | undefined} */
+/** Returns the jobs that have not ended, newest first. @returns {Api.Job[] | undefined} */
 export const live_jobs = () => watch('jobs').data?.jobs.filter((/** @type {Api.Job} */ job) => !job.ended_ms).reverse();

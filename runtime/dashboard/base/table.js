@@ -1,14 +1,14 @@
-// A table of jobs, tasks or nodes, with pages and sortable columns.
+// A table of jobs, tasks or nodes, with pagination and sortable columns.
 import { h, mount } from './dom.js';
 import { NONE, exact } from './units.js';
 
 /**
  * @template R @typedef {object} Column
  * @property {string} title
- * @property {(row: R) => Child} [cell] a column in which no row has anything is left out
+ * @property {(row: R) => Child} [cell] a column that is empty in every row is hidden
  * @property {(row: R) => number | undefined} [value] makes it sortable, largest first
- * @property {(value: number | undefined) => string} [format] in place of `cell`: the column shows its values, as numbers
- * @property {string} [class] `n` for numbers, `wrap` for prose; `roomy` leaves it out on a phone, and `ample` on a tablet too
+ * @property {(value: number | undefined) => string} [format] replaces `cell`: formats `value` as a number
+ * @property {string} [class] `n` for numbers, `wrap` for prose; `roomy` hides it on phones, and `ample` also on tablets
  */
 /** @template R @typedef {{ columns: Column<R>[], rows: R[], key?: (row: R) => unknown, per_page?: number, name?: string }} TableProps */
 
@@ -43,5 +43,5 @@ function Table() {
   };
 }
 
-/** A table in pages, whose first column names its rows. @template R @param {TableProps<R>} props */
+/** A paginated table. The first column holds the row headers. @template R @param {TableProps<R>} props */
 export const table = (props) => mount(Table, props, props.name);

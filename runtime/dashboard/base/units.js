@@ -1,4 +1,4 @@
-// Numbers for people: three significant digits and a unit. What is unknown is a dash, never 0. Times of day are in UTC.
+// Formats numbers with three significant digits and a unit. An unknown value is a dash, never 0. Times are in UTC.
 /** @typedef {number | null | undefined} Maybe */
 
 export const NONE = '–';
@@ -24,14 +24,14 @@ export const number = known((value) => {
   return GROUPED.format(size >= 100 ? Math.round(value) : Number(value.toPrecision(3)));
 });
 
-/** All digits, also of `Digits`. @param {Maybe | { text: string }} value */
+/** Formats a number or a `Digits` with all its digits. @param {Maybe | { text: string }} value */
 export const exact = (value) => (value === undefined || value === null ? NONE
   : GROUPED.format(typeof value === 'object' ? BigInt(value.text) : value));
 
 /** @param {Maybe} value @param {string} one @param {string} [many] */
 export const count = (value, one, many = `${one}s`) => known((n) => `${number(n)}${NBSP}${n === 1 ? one : many}`)(value);
 
-/** Records a second, without the unit. */
+/** Formats records per second, without the unit. */
 export const per_second = known((value) =>
   (value > 0 && value < 0.05 ? '<0.1' : number(value < 10 ? Number(value.toFixed(1)) : Math.round(value))));
 export const rate = known((value) => `${per_second(value)}${NBSP}rec/s`);

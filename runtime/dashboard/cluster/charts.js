@@ -1,4 +1,4 @@
-// A job's history: one quantity a row over a common time axis, with its events marked through all rows.
+// A job's history: one metric per row on a common time axis, with its events marked through all rows.
 import { bytes, clock, count, dropdown, h, mount, percent, place, quiet, rate, set_query, sized, span } from '../base/base.js';
 import { SHARES, own_share, swatch } from '../graph/shares.js';
 import { time_axis } from '../results/axis.js';
@@ -11,9 +11,9 @@ import { end_of, length_of, watch_history } from './history.js';
  * @typedef {{ at_ms: number, wrong: boolean, events: Api.Event[] }} Mark
  * @typedef {object} Row
  * @property {string} title
- * @property {Record<string, string>} series their labels by their names
+ * @property {Record<string, string>} series labels by series name
  * @property {(value?: number | null) => string} format
- * @property {number} least the lowest top of the axis, so that noise near zero stays small
+ * @property {number} least the minimum height of the axis, so that noise near zero stays small
  * @property {number} [noise] the row is left out while no value is above this
  */
 
@@ -33,7 +33,7 @@ const ROWS = [
 ];
 
 /**
- * The last `minutes`; of a younger job its whole life, but a minute at least. `plots` keeps the paths while the cursor moves.
+ * Returns the time window: the last `minutes`, or a younger job's lifetime but at least a minute. `plots` caches the paths.
  * @param {Api.History} history @param {number} minutes @param {number} end
  */
 function window_of(history, minutes, end) {
@@ -49,7 +49,7 @@ function window_of(history, minutes, end) {
 const row = (title, values, plot, top) => h('div.row', null,
   h('div.says', null, h('span', null, title), values), h('div.plot', null, plot), h('small', null, top));
 
-/** @param {Row} one @param {Shown} shown @param {number} at index of the step whose values are stated */
+/** @param {Row} one @param {Shown} shown @param {number} at index of the step whose values are displayed */
 function line_row({ title, series: labels, format, least, noise = -1 }, { history: { series }, first, box, plots }, at) {
   const names = Object.keys(labels).filter((name) => series[name]);
   if (!plots.has(title)) {
@@ -65,7 +65,7 @@ function line_row({ title, series: labels, format, least, noise = -1 }, { histor
   return plot && row(title, values, plot[0], plot[1]);
 }
 
-/** How one vertex has spent its time. @param {Api.Flow} plan @param {Api.Vertex} vertex @param {Shown} shown @param {number} at */
+/** The time breakdown of one vertex. @param {Api.Flow} plan @param {Api.Vertex} vertex @param {Shown} shown @param {number} at */
 function time_row(plan, vertex, { history: { series }, first, box, plots }, at) {
   if (!plots.has('time')) {
     /** @type {(number | null)[]} */
@@ -116,7 +116,10 @@ function Events() {
   };
 }
 
-/** What makes an element pick a time by pointer and keys. @param {Shown} shown @param {number} time @param {(ms?: number) => void} pick */
+/**
+ * Returns the props that let the user pick a time with the pointer or the keyboard.
+ * @param {Shown} shown @param {number} time @param {(ms?: number) => void} pick
+ */
 function slider({ history: { step_ms }, from, to, end }, time, pick) {
   const stride = Math.max(step_ms, (to - from) / 60), leave = () => pick();
   /** @param {number} ms */
@@ -161,7 +164,7 @@ function Charts() {
       const marks = marks_of(history, 0, 0);
       return marks.length > 0 && h('section', null, h('h2', null, 'History'), mount(Events, { marks, now }));
     }
-    // The axis ends with the newest step, unless steps have stopped coming: that is a gap.
+    // The axis ends at the newest sample. If samples have stopped arriving, it continues and shows a gap.
     const latest = job.ended_ms ?? now, newest = latest - end_of(history) > 3 * history.step_ms ? latest : end_of(history);
     const end = Math.max(newest, history.events.at(-1)?.at_ms ?? 0), old = state.shown;
     const shown = old?.history === history && old.minutes === minutes && old.end === end ? old : window_of(history, minutes, end);

@@ -1,6 +1,6 @@
 // A series of a job's history as SVG paths.
 
-/** A round number that is not below `value`, for the top of an axis. @param {number} value */
+/** Returns a round number of at least `value`, for the top of an axis. @param {number} value */
 export function nice_top(value) {
   const unit = 10 ** Math.floor(Math.log10(value > 0 ? value : 1));
   return unit * ([1, 1.5, 2, 3, 4, 5, 6, 8].find((step) => step * unit >= value) ?? 10);

@@ -1,4 +1,4 @@
-// The tabs at the foot of a job's page. Only the open one is polled.
+// The tabs at the bottom of a job's page. Only the open one is polled.
 import { change_actions, option_actions } from '../actions/actions.js';
 import {
   NONE, age, ago, byte_rate, bytes, can, capital, clock, count, date_time, exact, find_box, finder, h, here, level, meter, number, pairs,
@@ -9,7 +9,7 @@ import { lag_text, said } from './health.js';
 
 /** @typedef {{ job: Api.Job, plan: Api.Flow, now: number }} Props */
 
-/** A chain's name can be very long: it is cut, and the task's number stays. @param {string | undefined} name */
+/** Truncates a long chain name, but keeps the task number visible. @param {string | undefined} name */
 function task_name(name) {
   const [, chain = name, index] = name?.match(/^(.*) (\(\d+\/\d+\))$/s) ?? [];
   return name && h('span.task', { title: name }, h('span', null, chain), index && ` ${index}`);

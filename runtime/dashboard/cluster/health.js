@@ -1,4 +1,4 @@
-// How the health of a job or node is ranked and worded. The sentence itself always comes from the API.
+// Ranks and labels the health of jobs and nodes. The diagnosis text itself always comes from the API.
 import { NONE, age, capital, count, h, level, sentence, span } from '../base/base.js';
 
 /** @type {Record<string, ['bad' | 'slow' | 'well', string]>} */
@@ -13,10 +13,10 @@ export const health_of = (job) => job.health ?? { level: job.status === 'failed'
 export const attention = (wrong, all, noun) =>
   `${all > 1 ? `${wrong} of ${count(all, noun)}` : `The ${noun}`} ${wrong === 1 ? 'needs' : 'need'} attention`;
 
-/** 0 is worst; what has no cause ranks 4. @param {Api.Health} health */
+/** Returns the severity: 0 is worst, and 4 means no problem. @param {Api.Health} health */
 export const rank = ({ level: name }) => (name in LEVELS ? Object.keys(LEVELS).indexOf(name) : 4);
 
-/** Worst first. @param {Api.Node[]} nodes */
+/** Returns the nodes that have a problem, worst first. @param {Api.Node[]} nodes */
 export const with_problems = (nodes) => nodes.flatMap((node) => (node.problem ? [{ ...node, problem: node.problem }] : []))
   .sort((a, b) => rank(a.problem) - rank(b.problem));
 
@@ -35,7 +35,7 @@ export function badge(health, status, now, ended_ms) {
   return level(shape, ended_ms ? `${word} ${age(ended_ms, now)} ago` : since ? `${word} for ${age(since, now)}` : word);
 }
 
-/** The API's sentence; a style capitalizes it unless it begins with a name. @param {string} text */
+/** Renders a diagnosis from the API. CSS capitalizes it unless it begins with a name. @param {string} text */
 export const said = (text) => h('span.said', { class: /^[a-z]+[ :,]|^[a-z]+$/.test(text) && 'capital' }, sentence(text));
 
 /** @param {Api.Lag | undefined} lag */

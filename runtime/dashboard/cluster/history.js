@@ -3,7 +3,7 @@ import { request, watch } from '../base/base.js';
 
 const HOUR_MS = 3600e3;
 const OVERLAP_MS = 30e3;  // steps and events can be recorded late, so the newest are fetched again
-const EXTENSIONS = 24;  // before all is fetched anew: a new leader may know other steps
+const EXTENSIONS = 24;  // incremental fetches between full ones; a new leader may have different samples
 
 /** @param {Api.History} history */
 export const length_of = ({ series }) => Object.values(series)[0]?.length ?? 0;
@@ -11,7 +11,7 @@ export const length_of = ({ series }) => Object.values(series)[0]?.length ?? 0;
 /** @param {Api.History} history */
 export const end_of = (history) => history.from_ms + (length_of(history) - 1) * history.step_ms;
 
-/** @param {Api.History} old @param {Api.History} fresh @param {number} from what `fresh` was asked for @returns {Api.History} */
+/** @param {Api.History} old @param {Api.History} fresh @param {number} from the requested start of `fresh` @returns {Api.History} */
 export function extend(old, fresh, from) {
   const events = [...old.events.filter(({ at_ms }) => at_ms < from), ...fresh.events.filter(({ at_ms }) => at_ms >= from)];
   if (length_of(fresh) === 0) return { ...old, events };
@@ -25,8 +25,8 @@ export function extend(old, fresh, from) {
 }
 
 /**
- * For views.
- * @param {number} job @param {Api.Vertex | undefined} vertex whose series come with the job's @returns {Api.History | undefined}
+ * Polls the history of a job.
+ * @param {number} job @param {Api.Vertex | undefined} vertex its series are fetched too @returns {Api.History | undefined}
  */
 export function watch_history(job, vertex) {
   /** @param {{ history: Api.History, turn: number } | undefined} last @param {AbortSignal} signal */

@@ -1,4 +1,4 @@
-// One job: the sentence, the graph that shows it, its history, then the details.
+// The job page: the diagnosis, the graph, the history and the detail tabs.
 import { job_actions } from '../actions/actions.js';
 import {
   NONE, age, ago, bullets, bytes, can, clock, count, exact, h, link, not_found, number, pending, place, rate, sentence, set_query,
@@ -18,7 +18,7 @@ function key_figures(job, now) {
     dropped = late > 0 && `${count(late, 'late record')} dropped`;
   const bad = job.operators.flatMap(({ metrics }) => metrics).filter(({ name }) => name === 'bad_rows')
     .reduce((sum, metric) => sum + Number(metric.count ?? 0), 0);
-  const since = job.attempt > 1 && 'since the last start';  // the counts begin anew with a restart or a change
+  const since = job.attempt > 1 && 'since the last start';  // a restart or a change resets the counters
   const figures = ended_ms ? [
     ['Ran for', age(job.submitted_ms, ended_ms), `until ${clock(ended_ms, now)} UTC`],
     ['Read', count(job.records_read, 'record'), since], ['Written', count(job.records_written, 'record'), dropped],
@@ -70,9 +70,9 @@ function records(job, { vertices, edges }) {
   return stream && streams && records_panel({ job, stream, streams, choose: (name) => set_query({ records: name }) });
 }
 
-/** @param {string} id from the address */
+/** @param {string} id from the URL */
 export function job_page(id) {
-  // The list says that a job is unknown without a failed request, and brings the leader's clock.
+  // The job list reveals an unknown job without a failed request, and includes the leader's clock.
   /** @type {Watched<Api.JobList>} */
   const watched = watch('jobs');
   if (!watched.data) return pending(watched);

@@ -1,4 +1,4 @@
-// All jobs. Those with a problem come first, the worst on top, each with the sentence that names its cause.
+// The job list. Jobs with a problem come first, worst on top, each with its diagnosis.
 import { submit_button } from '../actions/actions.js';
 import {
   ago, by_name, can, count, exact, find_box, finder, h, job_label, known_nodes, level, link, pending, quiet, rate, server, set_title, table,
@@ -48,7 +48,7 @@ function no_jobs() {
     h('p.buttons', null, submit_button(), can('sql') && h('a.button', { href: link(['sql']) }, 'Write SQL')));
 }
 
-/** The worst one; the page of nodes has all. */
+/** Shows the worst node problem. The nodes page lists all of them. */
 function node_problems() {
   const [worst, ...others] = with_problems(known_nodes());
   return worst && h('a.note.wrong.node-problem', { href: link(['nodes']) },
@@ -74,7 +74,7 @@ export function jobs_page() {
   const { jobs, now_ms: now = Date.now() } = watched.data, fits = finder();
   if (server()?.kind === 'program' && jobs.length === 1) return job_page(String(jobs[0].id));
   const newest = new Map(jobs.map(({ name, id }) => [name, id]));
-  /** A failure is history once a job of the same name has been submitted. @param {Api.Job} job */
+  /** A failure stops counting as a problem once a job with the same name is submitted. @param {Api.Job} job */
   const troubled = (job) => rank(health_of(job)) < 4 && !(job.ended_ms && newest.get(job.name) !== job.id);
   /** @param {Api.Job} job */
   const order = (job) => (now - (job.ended_ms ?? now) > FRESH_MS ? 4 : rank(health_of(job)));

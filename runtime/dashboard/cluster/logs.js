@@ -1,4 +1,4 @@
-// What nodes and jobs have logged of late, newest first. Lines that repeat are counted.
+// The recent log lines of nodes and jobs, newest first. Repeated lines are counted.
 import {
   ago, checkbox, clock, dropdown, exact, find_box, finder, h, job_label, link, mount, pause_button, pending, place, quiet, set_query,
   set_title, warning, watch,
@@ -34,7 +34,7 @@ function listing({ lines, repeated, silent, now_ms: now }) {
 
 /** @type {Component<{}>} */
 function Logs() {
-  /** @type {Api.Log | undefined} what stays on the screen while the user has paused */
+  /** @type {Api.Log | undefined} the log that stays on screen while paused */
   let held;
   return () => {
     const { query } = place(), job = /^\d{1,15}$/.test(query.job ?? '') ? query.job : '';

@@ -1,12 +1,12 @@
-// A job's plan as a graph. A channel is drawn as full as it is, so full channels lead the eye to the bottleneck. The flow runs to the
-// right, and down on a narrow screen.
+// A job's plan as a graph. Each edge is filled in proportion to its backpressure, so full edges lead to the bottleneck. Data flows
+// to the right, or down on a narrow screen.
 import { byte_rate, count, h, mount, per_second, percent, rate, sized } from '../base/base.js';
 import { layout } from './layout.js';
 import { mostly, time_bar } from './shares.js';
 
 /**
  * @typedef {object} GraphProps
- * @property {Api.Flow} plan with or without figures
+ * @property {Api.Flow} plan with or without metrics
  * @property {Api.Health} [health] marks its vertex
  * @property {string} [chosen] an operator
  * @property {(operator: string) => void} [choose] without it nothing can be clicked
@@ -15,10 +15,13 @@ import { mostly, time_bar } from './shares.js';
 const MOST_ROWS = 5;  // of operators in a box
 const ROW = 22;
 const MARGIN = { top: 24, side: 3 };  // room for the mark and for focus rings
-const SMALLEST_SCALE = 0.78;  // that is still easy to read
-const FULL = 0.05;  // backpressure from which an edge states it
+const SMALLEST_SCALE = 0.78;  // the smallest scale that is still readable
+const FULL = 0.05;  // an edge's label shows its backpressure from this ratio on
 
-/** The operators that a box lists: the first ones, the last one and the culprit. @param {Api.Vertex} vertex @param {string} [culprit] */
+/**
+ * The operators that a box lists: the first ones, the last one and the diagnosed one.
+ * @param {Api.Vertex} vertex @param {string} [culprit]
+ */
 function listed({ operators, name }, culprit) {
   if (operators.length <= MOST_ROWS) return operators.length > 0 ? operators : [{ name, kind: 'operator' }];
   const middle = operators.slice(2, -1);
@@ -51,7 +54,7 @@ function path(points, down) {
   }).join('');
 }
 
-/** SQL names a step OUTPUT/STEP. Where room is short the output is cut first, since it repeats. @param {string} name */
+/** SQL names a step OUTPUT/STEP. If space is short, the repeated OUTPUT is truncated first. @param {string} name */
 function operator_name(name) {
   const at = name.indexOf('/') + 1;
   return h('b', null, at > 0 && h('span.scope', null, name.slice(0, at)), h('span', null, name.slice(at)));

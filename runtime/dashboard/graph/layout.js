@@ -33,7 +33,7 @@ function layers_of(count, links) {
   const inputs = all.map((box) => near[box].filter((other) => finished.indexOf(other) > finished.indexOf(box)));
   const layer = all.map(() => 0);
   for (const box of [...finished].reverse()) layer[box] = Math.max(0, ...inputs[box].map((input) => layer[input] + 2));
-  // A source, and the line of boxes behind it, moves up to the box that it feeds.
+  // A source, and the chain of boxes after it, moves up to the box that it feeds.
   for (const box of finished) {
     const outputs = near[box].filter((other) => !inputs[box].includes(other));
     if (outputs.length >= Math.max(1, inputs[box].length)) layer[box] = Math.min(...outputs.map((output) => layer[output])) - 2;
@@ -42,7 +42,7 @@ function layers_of(count, links) {
 }
 
 /**
- * Puts slots as near to their wishes as their order and sizes allow, by pooling adjacent violators.
+ * Puts slots as near to their preferred positions as their order and sizes allow, by pooling adjacent violators.
  * @param {Slot[]} row @param {number[]} wishes @param {number} gap
  */
 function pack(row, wishes, gap) {

@@ -1,4 +1,4 @@
-// The shares in which a task's time is accounted for, in words and as a bar.
+// The breakdown of a task's time (busy, backpressured, idle and so on), as text and as a bar.
 import { h, percent } from '../base/base.js';
 
 /** @type {[keyof Api.TimeShares, string][]} */

@@ -18,7 +18,7 @@ function round_step(least) {
 }
 
 /**
- * `share` is a value's place from 0 to 1. Halves keep the largest numbers from overflowing.
+ * `share` is a value's position from 0 to 1. Values are halved first so that the largest numbers do not overflow.
  * @param {number[]} range @param {number} step @param {(value: number) => string} text
  */
 function with_ticks([low, high], step, text) {
@@ -28,7 +28,7 @@ function with_ticks([low, high], step, text) {
   return { ticks, share: (/** @type {number} */ value) => (value / 2 - low / 2) / (high / 2 - low / 2) };
 }
 
-/** It ends at ticks. @param {number[]} range @param {number} wanted about so many ticks */
+/** A numeric axis that starts and ends at a tick. @param {number[]} range @param {number} wanted approximate tick count */
 export function number_axis([low, high], wanted) {
   const least = Math.abs(high) > 1e-280 ? Math.abs(high) * 1e-3 : 1;
   if (high - low <= Math.abs(high) * 1e-14 + 1e-300) [low, high] = [finite(low - least), finite(high + least)];
@@ -38,7 +38,7 @@ export function number_axis([low, high], wanted) {
   return with_ticks(ends, step, (value) => (short ? number(value) : exact(Number(value.toPrecision(15)))));
 }
 
-/** @param {number[]} range in milliseconds @param {number} wanted about so many ticks */
+/** @param {number[]} range in milliseconds @param {number} wanted approximate tick count */
 export function time_axis([low, high], wanted) {
   if (low === high) [low, high] = [low - 1000, high + 1000];
   const rough = (high - low) / wanted, step = TIME_STEPS.find((one) => one >= rough) ?? DAY_MS * round_step(rough / DAY_MS);

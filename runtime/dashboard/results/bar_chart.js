@@ -1,4 +1,4 @@
-// Bars lie flat, so that long labels fit. Negative ones go left of the zero line.
+// The bar chart. Bars are horizontal so that long labels fit; negative values extend left of the zero line.
 import { h } from '../base/base.js';
 import { range } from './axis.js';
 import { cell_text } from './row_table.js';

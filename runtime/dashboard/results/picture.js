@@ -41,7 +41,7 @@ function axes({ table, set }, { as, x, y, by, fold }, { folded }) {
       checkbox(name(i), y.includes(i), (on) => set({ y: (on ? [...y, i] : y.filter((one) => one !== i)).map(name).join('\n') })))));
 }
 
-/** It works the rows out anew only when they or the settings have changed. @type {Component<Props>} */
+/** Recomputes the chart only when the rows or the settings have changed. @type {Component<Props>} */
 function Picture() {
   /** @type {{ table: Rows.Table, key: string, choice: Rows.Choice } & Drawing | undefined} */
   let last;

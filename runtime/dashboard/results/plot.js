@@ -1,4 +1,4 @@
-// What a chart shows of a table: default columns, series and bars. Nothing here draws.
+// Computes a chart's data from a table: default columns, series and bars. This module renders nothing.
 import { by_name, number } from '../base/base.js';
 import { RECEIVED, measure } from './rows.js';
 
@@ -9,14 +9,15 @@ const MOST_SERIES = 8;  // as many as colours and dashes tell apart
 const MOST_BARS = 30;
 const IDENTIFIER = /(?:^|_)(?:id|key)$/i;
 
-/** The numbers of the columns of some kinds. @param {Rows.Table} table @param {RegExp} kinds */
+/** Returns the indexes of the columns of these kinds. @param {Rows.Table} table @param {RegExp} kinds */
 export const columns_of = ({ columns }, kinds) => [...columns.keys()].filter((i) => kinds.test(columns[i].kind));
 
 /** @param {Rows.Table} table @param {number} at */
 export const is_time = ({ columns }, at) => columns[at]?.kind === 'time';
 
 /**
- * The columns of numbers that name a group: by their name, or the first of several if it has a few whole numbers and no text does that.
+ * Returns the numeric columns that act as keys: those named like an id, and, in a table without text columns, the first
+ * of several numeric columns if it has only a few distinct integers.
  * @param {Rows.Table} table
  */
 function key_columns(table) {
@@ -28,7 +29,7 @@ function key_columns(table) {
 }
 
 /**
- * Fills in what the settings leave open, or name and the table lacks.
+ * Fills in defaults for settings that are missing or refer to columns that the table lacks.
  * @param {Rows.Table} table @param {Rows.Settings} settings @returns {Rows.Choice}
  */
 export function choose_columns(table, settings) {
@@ -47,7 +48,7 @@ export function choose_columns(table, settings) {
   return { as, x, y: y.slice(0, MOST_SERIES), by, fold };
 }
 
-/** The rows by the text of one column, oldest first; -1 gives one group without a label. @param {Rows.Table} table @param {number} at */
+/** Groups the rows by one column, oldest first; -1 gives one group without a label. @param {Rows.Table} table @param {number} at */
 function grouped({ rows, order }, at) {
   /** @type {Map<Rows.Cell | undefined, Rows.Cell[][]>} */
   const groups = new Map();
@@ -92,7 +93,7 @@ function folded(cells, column, fold) {
  * @param {Rows.Table} table @param {Rows.Choice} choice
  */
 export function bars_of(table, { x, y, fold }) {
-  // A retraction has a value that held until then. It may be all that a sample has of an update.
+  // A retraction carries the value that was valid until then. It may be the only part of an update that was sampled.
   const groups = grouped(fold === 'last' ? table : { ...table, rows: table.rows.filter(({ retracts }) => !retracts) }, x);
   const all = groups.map(([label, members]) =>
     ({ label, values: y.map((i) => folded(members.map((cells) => cells[i]), table.columns[i], fold)) }));

@@ -1,9 +1,9 @@
-// Reads materialized views, and takes the user's queries over them.
+// Reads materialized views, and runs the user's queries over them.
 import { field, go, h, link, message_of, mount, place, request, watch } from '../base/base.js';
 import { choose_columns, is_time } from './plot.js';
 import { sort_order, sql_table } from './rows.js';
 
-const MOST_ROWS = 5000;  // of a view, in one answer
+const MOST_ROWS = 5000;  // of a view, per response
 
 /** @typedef {{ table: Rows.Table, answer: Api.Query, cut?: string }} Read `cut` says which rows of a large view these are */
 
@@ -13,7 +13,7 @@ export const quoted = (name) => `\`${name.replaceAll('`', '``')}\``;
 /** @param {string} sql @param {AbortSignal} [signal] @returns {Promise<Api.Query>} */
 const query = (sql, signal) => request('POST', 'query', { sql, live: Boolean(place().query.live) }, { signal, timeout_ms: 20_000 });
 
-/** For views. Each row is a view's name and its job's id. @returns {Watched<Api.Query>} */
+/** Polls the list of materialized views. Each row holds a view's name and its job's id. @returns {Watched<Api.Query>} */
 export const watch_views = () => watch('views', { every_ms: 3000, quiet: true, load: (_, signal) => query('SHOW VIEWS', signal) });
 
 /** @param {Api.Query} answer @param {Rows.Table['order']} order @param {number} [most] rows */
@@ -26,7 +26,7 @@ export async function read_query(sql, signal) {
 }
 
 /**
- * Of a large view, the rows that come first in the picture.
+ * Reads a view. If it has too many rows, reads those that come first in the current chart or table.
  * @param {string} from @param {Read | undefined} previous @param {AbortSignal} signal @returns {Promise<Read>}
  */
 export async function read_view(from, previous, signal) {
@@ -42,7 +42,7 @@ export async function read_view(from, previous, signal) {
   return { answer, cut, table: table_of(answer, 'none', MOST_ROWS) };
 }
 
-/** A query enters the address only once the server has answered it, so a script that was pasted never does. @type {Component<string>} */
+/** A query is put in the URL only after it has succeeded, so an accidentally pasted script never is. @type {Component<string>} */
 function QueryBox(first) {
   const values = new Map([['query', first]]);
   let error = '';

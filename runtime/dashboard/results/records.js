@@ -4,7 +4,7 @@ import { filter_box, row_table } from './row_table.js';
 import { filtered } from './rows.js';
 import { Sample } from './sample.js';
 
-const FILTER_RATE = 200;  // records a second; a filter shows few of what it looks at
+const FILTER_RATE = 200;  // records per second; higher, because a filter discards most of them
 
 /** @typedef {{ job: Api.Job, stream: string, streams: string[], choose: (stream?: string) => void }} RecordsProps */
 

@@ -1,4 +1,4 @@
-// The live picture of one view, stream or query. The address names its job, so that it also works for a later job of that name.
+// The live chart or table of one view, stream or query. The URL refers to the job by name, so it also works for a later job.
 import {
   can, checkbox, exact, h, job_label, link, live_jobs, mount, pause_button, pending, place, quiet, refresh, set_query, set_title, span,
   watch,
@@ -9,13 +9,16 @@ import { Sample } from './sample.js';
 
 /** @typedef {'view' | 'stream' | 'query'} Kind */
 
-/** The job that the address means: that of its id while it runs, then the newest of its name. @param {Api.Job[]} jobs newest first */
+/**
+ * Returns the job that the URL refers to: by id while it runs, otherwise the newest with that name.
+ * @param {Api.Job[]} jobs newest first
+ */
 function meant(jobs) {
   const { job: name, id } = place().query, named = jobs.filter((job) => !name || job.name === name);
   return named.find((job) => String(job.id) === id) ?? named[0];
 }
 
-/** The rows of a result. It keeps the last ones while their job is away. */
+/** The rows of a result. The last rows are kept while their job is not running. */
 class Feed {
   /** @type {Api.Job | undefined} */ job;
   /** @type {import('./queries.js').Read | undefined} */ read;
@@ -30,7 +33,7 @@ class Feed {
 
   get table() { return (this.sample ?? this.read)?.table; }
 
-  /** Polls for as long as each draw calls it. @param {Api.Job[]} jobs @returns {string | undefined} what is in the way */
+  /** Polls as long as every render calls it. @param {Api.Job[]} jobs @returns {string | undefined} an error message */
   follow(jobs) {
     const { kind, name, sample } = this, views = kind === 'view' ? watch_views() : undefined;
     if (kind === 'query') return this.#poll('query', (_, signal) => read_query(name, signal));
@@ -51,7 +54,7 @@ class Feed {
       const began = performance.now();
       return read(previous, signal).finally(() => { this.#took_ms = performance.now() - began; });
     };
-    // A slow query leaves the node time for others.
+    // A slow query is polled less often, to limit the load on the node.
     const { data, error, stale } = watch(`${key} ${this.name}`, { quiet: true, every_ms: Math.max(1000, 4 * this.#took_ms), load });
     this.read = data ?? this.read;
     return error?.message ?? (stale ? 'The server is slow to respond.' : undefined);
@@ -91,7 +94,7 @@ function Result([kind, name]) {
   };
 }
 
-/** The picture that the address names, if it names one that this server has. */
+/** Renders the result that the URL selects, if there is one and this server supports it. */
 export function result() {
   const { query } = place(), kind = /** @type {Kind[]} */ (['view', 'stream', 'query']).find((one) => query[one]);
   return kind && can(kind === 'stream' ? 'tap' : 'query')

@@ -1,4 +1,4 @@
-// The results page: the views and streams that there are, or the picture of the one that the address names. It only ever reads.
+// The read-only results page: lists the views and streams, or shows the one that the URL selects.
 import { unseen_actions } from '../actions/action_dialog.js';
 import {
   can, dropdown, h, job_label, labelled, link, live_jobs, pending, place, quiet, set_query, set_title, watch,

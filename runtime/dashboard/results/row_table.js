@@ -18,7 +18,7 @@ const data = (cell, { name, kind }) => (name === RECEIVED ? h('td.quiet', null, 
   : h('td', { class: kind === 'number' && 'n' }, cell && cell.length > LONGEST_CELL ? `${cell.slice(0, LONGEST_CELL)}…` : cell_text(cell)));
 
 /**
- * `table` is sorted already; with `set_sort` its heads ask for another order. `hold` is called when the user reaches for a row.
+ * `table` is already sorted; with `set_sort`, headers are clickable. `hold` is called when the user presses or focuses a row.
  * @typedef {{ table: Rows.Table, page: number, sort?: string, set_sort?: (sort: string) => void, hold?: () => void }} RowTableProps
  * @type {Component<RowTableProps>}
  */

@@ -1,4 +1,4 @@
-// Rows of views, previews and streams in one form, and how they are filtered and sorted. No value is rounded on the way.
+// A common representation for rows of views, previews and streams, with filtering and sorting. No value is rounded.
 import { Digits } from '../base/base.js';
 
 export const RECEIVED = 'received (UTC)';
@@ -16,7 +16,7 @@ export const sql_table = (columns, rows, order) => ({ rows, order, columns: colu
   ({ name: columns.findIndex((one) => one.name === name) < i ? `${name} (${i + 1})` : name, kind: kind_of(type) })) });
 
 /**
- * JSON of what parse_exact() gave, on one line unless it has an `indent`.
+ * Serializes a result of parse_exact(), on one line unless it has an `indent`.
  * @param {unknown} value @param {string} [indent] @returns {string}
  */
 export function json_text(value, indent) {
@@ -30,7 +30,7 @@ export function json_text(value, indent) {
 }
 
 /**
- * A cell's place on an axis, or null if it has none. A time without a zone is UTC.
+ * Returns a cell's position on an axis, or null if it has none. A time without a zone is UTC.
  * @param {Rows.Cell} cell @param {Rows.Column} column
  */
 export function measure(cell, { kind }) {
@@ -39,7 +39,7 @@ export function measure(cell, { kind }) {
   return Number.isFinite(value) ? value : null;
 }
 
-/** Exact also where the nearest doubles are equal. @param {string} a @param {string} b @param {Rows.Column} column */
+/** Compares exactly, even if the nearest doubles are equal. @param {string} a @param {string} b @param {Rows.Column} column */
 function compare(a, b, column) {
   const near = column.kind === 'number' ? Number(a) - Number(b)
     : column.kind === 'time' ? (measure(a, column) ?? NaN) - (measure(b, column) ?? NaN) : NaN;
@@ -50,7 +50,7 @@ function compare(a, b, column) {
 }
 
 /**
- * The rows that hold a text, or meet a condition such as `shop=Cork`, `amount>=100` or `note=null`.
+ * Returns the rows that contain a text, or meet a condition such as `shop=Cork`, `amount>=100` or `note=null`.
  * @param {Rows.Table} table @param {string} [filter]
  */
 export function filtered({ columns, rows }, filter = '') {

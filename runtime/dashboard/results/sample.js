@@ -1,11 +1,11 @@
-// The newest records of a stream, as a tap samples them, in a table whose columns follow from the records.
+// The newest records that a tap has sampled from a stream, as a table whose columns are inferred from the records.
 import { Digits, exact, parse_exact, request, watch } from '../base/base.js';
 import { RECEIVED, json_text } from './rows.js';
 
 const KEPT = 2000;  // records
-const RATE = 20;  // records a second
+const RATE = 20;  // records per second
 const LOOK_MS = 500;
-const MOST_COLUMNS = 100;  // the record in full has the others
+const MOST_COLUMNS = 100;  // the record dialog shows the rest
 const TIME = /^\d{4}-\d\d-\d\d(?:[T ]\d\d:\d\d[\d:.]*Z?)?$/;
 
 /**
@@ -58,14 +58,14 @@ export class Sample {
   /** @param {string} stream */
   constructor(stream) { this.stream = stream; }
 
-  /** The tap is open for as long as each draw calls this. @param {number} job @param {number} [rate] records a second */
+  /** Keeps the tap open as long as every render calls this. @param {number} job @param {number} [rate] records per second */
   follow(job, rate = RATE) {
     this.#rate = rate;
     /** @param {number | undefined} from @param {AbortSignal} signal @returns {Promise<number>} */
     const load = async (from, signal) => {
       /** @type {{ rows: string[], next: number }} */
       const { rows, next } = await request('POST', `jobs/${job}/tap`, { stream: this.stream, rate, from }, { signal });
-      // The records have come one by one since the last look. At one time they would be a vertical stroke in a chart.
+      // Spread the arrival times over the poll interval. Identical times would plot as a vertical line.
       const now = Date.now(), fresh = rows.slice(-KEPT).map((line, i, { length }) =>
         sampled(line, ++this.#seen, new Date(now - LOOK_MS * (1 - (i + 1) / length)).toISOString()));
       if (fresh.length === 0) return next;
@@ -76,7 +76,7 @@ export class Sample {
     return watch(`tap ${job} ${this.stream}`, { every_ms: LOOK_MS, quiet: true, load });
   }
 
-  /** What the table has, and what it leaves out. */
+  /** Describes the sample and what it omits. */
   notes() {
     const { length } = this.#records, columns = this.#records[0]?.fields.size;
     return [`A sample of up to ${this.#rate} records per second`, length > 0 ? `: the last ${exact(length)}.` : '.',

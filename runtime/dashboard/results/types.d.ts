@@ -1,4 +1,4 @@
-// Rows, and what pictures make of them. This file is not served.
+// Types for rows and charts. This file is not served.
 declare namespace Rows {
   /** Every value is kept as the text that the server sent, so that none is rounded. */
   type Cell = string | null;
@@ -6,19 +6,19 @@ declare namespace Rows {
   interface Row {
     cells: Cell[];
     key?: number;
-    /** Of a stream: the whole record, and whether it takes an earlier one back. */
+    /** For streams: the whole record, and whether it retracts an earlier one. */
     record?: unknown;
     retracts?: boolean;
   }
   interface Table {
     columns: Column[];
     rows: Row[];
-    /** The rows' order means nothing, is the query's, or is newest first. */
+    /** The rows are unordered, in the query's order, or newest first. */
     order: 'none' | 'given' | 'newest';
   }
-  /** How a table is shown: as, x, y, by, fold, sort and find. They are parameters of an address. */
+  /** How a table is shown: as, x, y, by, fold, sort and find. They are URL parameters. */
   type Settings = Record<string, string | undefined>;
-  /** The same with the defaults filled in. Numbers are those of columns; -1: none. */
+  /** The settings with defaults filled in. Numbers are column indexes; -1 means none. */
   interface Choice { as: string; x: number; y: number[]; by: number; fold: string }
   interface Point { x: number; y: number | null; text: Cell }
   interface Series { name: string; points: Point[] }

@@ -1,4 +1,4 @@
-// The script in the editor, and the server's check of it. It may hold passwords, so it is never in the address or the browser's storage.
+// The script in the editor, and the server's check of it. It may hold passwords, so it is never in the URL or the browser's storage.
 import { job_label, message_of, redraw, request, sleep } from '../base/base.js';
 
 const STARTER = `-- Generates 20 random orders per second. Click Preview to run it.
@@ -23,9 +23,9 @@ FROM TABLE(TUMBLE(TABLE orders, DESCRIPTOR(ts), INTERVAL '5' SECOND))
 GROUP BY window_start, window_end, shop_id;
 `;
 const TYPING_MS = 300;  // a pause after which the script is checked
-const RETRY_MS = 3000;  // after a check that the server did not answer
+const RETRY_MS = 3000;  // after a check that the server did not respond to
 
-/** `kept` is the text that exists elsewhere too; `job` is the id of the job that it came from. */
+/** `kept` is the text as last loaded or saved; `job` is the id of the job that it was loaded from. */
 export const draft = { script: STARTER, kept: STARTER, name: 'sql', options: new Map(), job: 0 };
 
 /** @type {{ request: string, script: string, info?: Api.Script, error?: string } | undefined} */
@@ -37,7 +37,7 @@ let checking = false;
 export const script_request = () => ({ script: draft.script, name: draft.name,
   options: Object.fromEntries([...draft.options].filter(([name, value]) => value && draft.script.includes(`\${${name}}`))) });
 
-/** @param {string} wanted the request, unless the user types on @param {AbortSignal} gone */
+/** @param {string} wanted the request, unless the user keeps typing @param {AbortSignal} gone */
 async function check(wanted, gone) {
   checking = true;
   await sleep(checked?.error ? RETRY_MS : TYPING_MS);
@@ -52,7 +52,7 @@ async function check(wanted, gone) {
 }
 
 /**
- * For views: the last check, which is repeated until it is `current`. `planned` is the last one without errors.
+ * Returns the last check, which is repeated until it is `current`. `planned` is the last one without errors.
  * @param {AbortSignal} gone
  */
 export function watch_check(gone) {
@@ -75,7 +75,7 @@ export async function open_file({ target }) {
   target.value = '';
 }
 
-/** Resolves to what the user has to be told. @param {string} id @param {AbortSignal} gone */
+/** Loads a job's script. Resolves to a notice for the user. @param {string} id @param {AbortSignal} gone */
 export async function open_job(id, gone) {
   const job = await request('GET', `jobs/${id}`), { script, masked } = await request('GET', `bundles/${job.bundle}/description`);
   if (script === undefined) return `${job_label(job)} is not a SQL script.`;

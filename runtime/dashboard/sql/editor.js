@@ -11,7 +11,10 @@ const STYLES = ['', 'comment', 'string', 'literal', 'keyword'];
 const WRONG = 8;
 const LONGEST_COLOURED = 50_000;  // characters; a longer script keeps line numbers and marks
 
-/** Where a message points, in UTF-16 units. The server counts code points. @param {string} text @param {Api.Message} message */
+/**
+ * Returns the range that a message refers to, in UTF-16 units. The server counts code points.
+ * @param {string} text @param {Api.Message} message
+ */
 function span_of(text, { line = 1, column = 1, length = 1 }) {
   let at = 0;
   for (let i = 1; i < line && text.includes('\n', at); ++i) at = text.indexOf('\n', at) + 1;
@@ -77,7 +80,7 @@ function Editor() {
 /** @param {EditorProps} props */
 export const editor = (props) => mount(Editor, props);
 
-/** Selects the words that a message is about. @param {Api.Message} message */
+/** Selects the text that a message refers to. @param {Api.Message} message */
 export function select_message(message) {
   const area = document.querySelector('.editor textarea');
   if (!(area instanceof HTMLTextAreaElement)) return;

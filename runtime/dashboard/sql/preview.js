@@ -8,7 +8,7 @@ const LOOK_MS = 400;
 /** @type {Record<string, string>} */
 const STATUS = { running: 'Running.', finished: 'Finished.', stopped: 'Stopped.', limit: 'Limit reached:', failed: 'Failed:' };
 
-/** The result that a changelog leaves. An update keeps the place of the row that it replaces. */
+/** Materializes a changelog. An update keeps the position of the row that it replaces. */
 class Changelog {
   /** @type {Map<number, Rows.Row | undefined>} */ #rows = new Map();
   /** @type {Map<string, number[]>} */ #keys = new Map();
@@ -70,7 +70,7 @@ export class Preview {
       if (this.status === 'running') await sleep(LOOK_MS);
       if (this.status === 'running') answer = await request('POST', path, { from: answer.next });
     }
-    if (path) await request('DELETE', path).catch(() => {});  // the server also ends one that is not asked for
+    if (path) await request('DELETE', path).catch(() => {});  // the server also ends a preview that is not polled
   }
 
   /** @param {Api.Preview} answer */
@@ -82,7 +82,7 @@ export class Preview {
       this.#outputs.set(id, output);
       for (const { kind, values } of own) log.apply(kind, values);
       if (output.table && own.length === 0 && status !== 'finished') continue;
-      // Rows that only append are shown newest first until they are all there.
+      // Append-only results are shown newest first until the preview has finished.
       output.table = log.appends_only && status !== 'finished' ? sql_table(columns, log.rows().reverse(), 'newest')
         : sql_table(columns, log.rows(), 'given');
     }

@@ -12,7 +12,7 @@ import { Preview } from './preview.js';
 
 /** @typedef {ReturnType<typeof watch_check>} Check */
 
-/** @type {Api.Message[]} the same list in each draw, so that the editor does not colour its text anew */
+/** @type {Api.Message[]} the same list in every render, so that the editor does not highlight its text again */
 const NO_ERRORS = [];
 
 function heading() {
