@@ -97,7 +97,7 @@ function content(name) {
 }
 
 /** @param {Watched<unknown>} stale @param {Api.Node[]} nodes */
-function no_answer({ error, at_ms }, nodes) {
+function no_response({ error, at_ms }, nodes) {
   const others = nodes.filter(({ name, status, http }) => name !== server()?.node && status === 'up' && http).slice(0, OTHER_NODES);
   return h('p', null, level('bad', 'No response'), capital(error?.message ?? 'still waiting for the server'),
     error?.status === 0 && server()?.kind === 'program' && '; the job may have ended', '. ',
@@ -105,14 +105,14 @@ function no_answer({ error, at_ms }, nodes) {
     others.map(({ name, http }, i) => [i ? ', ' : 'Open this page on ', h('a', { href: `//${http}/${location.hash}` }, name)]));
 }
 
-function frame() {
+function shell() {
   const nodes = known_nodes();  // before the page's own view, which may poll them more often
   const { path } = place(), [name = 'jobs'] = path, page = content(name), stale = token.wanted ? undefined : stalest();
   first_page ??= server()?.page;
   if (stale) set_title('No response');
   return [
     h('button.skip', { onclick: () => all('main')[0].focus() }, 'Skip to the content'), head(name),
-    h('div.alarm', { role: 'status' }, stale && no_answer(stale, nodes),
+    h('div.alarm', { role: 'status' }, stale && no_response(stale, nodes),
       first_page !== server()?.page && h('p', null, 'The dashboard version has changed. ',
         h('button.small', { onclick: () => location.reload() }, 'Reload'))),
     token.wanted && token_form(),
@@ -139,4 +139,4 @@ addEventListener('hashchange', navigated);
 addEventListener('keydown', pressed);
 setInterval(() => stalest() && redraw(), 1000);
 root.dataset.theme = stored('localStorage', 'theme');
-start(all('#page')[0], frame);
+start(all('#page')[0], shell);

@@ -27,7 +27,7 @@ declare namespace Api {
   interface Metric {
     name: string; kind: string; task?: number; count?: Count; value?: number; sum?: number; buckets?: { up_to?: number; count: number }[];
   }
-  interface OperatorFigures { name: string; records_late?: number; metrics: Metric[] }
+  interface OperatorMetrics { name: string; records_late?: number; metrics: Metric[] }
   interface Checkpoint { id: number; kind: string; attempt: number; completed_ms: number; bytes: number; duration_ms?: number }
   interface Option { name: string; kind?: string; help?: string; value?: string; default_value?: string; choices?: string[] }
   interface Job {
@@ -35,7 +35,7 @@ declare namespace Api {
     parallelism: number; key_groups: number; attempt: number; restarts: number; submitted_ms: number; ended_ms?: number;
     newest_checkpoint?: Checkpoint; from_savepoint?: string; savepoint?: string;
     live_savepoint?: { directory: string; status: string; message: string };
-    records_read: number; records_written: number; last_lines: string[]; operators: OperatorFigures[];
+    records_read: number; records_written: number; last_lines: string[]; operators: OperatorMetrics[];
     health?: Health; rates?: Rates; trend?: (number | null)[]; paused?: string[]; live_options?: Option[]; warning?: string;
   }
   interface JobList { jobs: Job[]; now_ms?: number }

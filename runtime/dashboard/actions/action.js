@@ -1,9 +1,9 @@
 // An action on the server, from request to outcome. Requests are retried while no server responds, and take effect once.
 import { ApiError, bullets, message_of, redraw, refresh, request, sleep, span } from '../base/base.js';
 
-const PATIENCE_MS = 30_000;  // an election takes seconds
-const ANSWER_MS = 120_000;  // the server may have to load code first
-const LOOK_MS = 300;  // the interval at which progress is polled
+const RETRY_TIMEOUT_MS = 30_000;  // an election takes seconds
+const REQUEST_TIMEOUT_MS = 120_000;  // the server may have to load code first
+const POLL_MS = 300;  // the interval at which progress is polled
 const DONE_SHOWN_MS = 20_000;  // how long a closed action's success is shown; a failure stays until it is seen
 
 /** The actions that are in progress or whose outcome the user has not seen, by title. @type {Map<string, Action>} */
@@ -25,7 +25,7 @@ export class Action {
   error = '';
   /** @type {Child} */ progress;
   /** @type {Child} */ outcome;
-  #lost_an_answer = false;
+  #lost_response = false;
 
   /** @param {ActionProps} props */
   constructor(props) { this.props = props; }
@@ -62,12 +62,12 @@ export class Action {
    * @param {() => Promise<unknown>} [earlier] looks up the result of a request whose response was lost @returns {Promise<any>}
    */
   async ask(path, body, earlier) {
-    const timeout_ms = body instanceof Blob ? 10 * ANSWER_MS : body ? ANSWER_MS : undefined;
-    for (const until = performance.now() + PATIENCE_MS; ; await sleep(1000)) {
+    const timeout_ms = body instanceof Blob ? 10 * REQUEST_TIMEOUT_MS : body ? REQUEST_TIMEOUT_MS : undefined;
+    for (const until = performance.now() + RETRY_TIMEOUT_MS; ; await sleep(1000)) {
       try {
-        return (this.#lost_an_answer && await earlier?.()) || await request(body ? 'POST' : 'GET', path, body, { timeout_ms });
+        return (this.#lost_response && await earlier?.()) || await request(body ? 'POST' : 'GET', path, body, { timeout_ms });
       } catch (error) {
-        this.#lost_an_answer ||= is_lost(error);
+        this.#lost_response ||= is_lost(error);
         if (!(is_lost(error) || (error instanceof ApiError && error.body?.retry)) || performance.now() > until) throw error;
         this.say(`Retrying: ${message_of(error)}`);
       }
@@ -90,7 +90,7 @@ export class Action {
   async follow_job(job, progress) {
     for (let text; (text = progress(job)); job = await this.ask(`jobs/${job.id}`)) {
       this.say(text);
-      await sleep(LOOK_MS);
+      await sleep(POLL_MS);
     }
     return job;
   }
@@ -100,7 +100,7 @@ export class Action {
     const { id } = change;
     while (!change.ended_ms) {
       this.say(`Change ${id}, ${change.what}: ${change.states.join(' → ')}…`);
-      await sleep(LOOK_MS);
+      await sleep(POLL_MS);
       /** @type {{ changes: Api.Change[] }} */
       const { changes } = await this.ask(`jobs/${job.id}/changes`);
       const found = changes.find((one) => one.id === id);

@@ -108,7 +108,7 @@ export async function request(method, path, body, { timeout_ms = TIMEOUT_MS, sig
  * @property {boolean} [quiet] the view shows failures itself, so the shell does not
  */
 /**
- * @typedef {{ used: boolean, due: boolean, asked_ms: number, answered_ms: number, life: AbortController }} Schedule
+ * @typedef {{ used: boolean, due: boolean, asked_ms: number, replied_ms: number, life: AbortController }} Schedule
  * @typedef {Watched<any> & WatchOptions<any> & Schedule} Poll `asked_ms` is 0 while no request is in flight
  */
 /** @type {Map<string, Poll>} */
@@ -120,7 +120,7 @@ const polls = new Map();
  */
 export function watch(path, options) {
   const poll = polls.get(path)
-    ?? { stale: false, at_ms: 0, used: true, due: true, asked_ms: 0, answered_ms: 0, life: new AbortController() };
+    ?? { stale: false, at_ms: 0, used: true, due: true, asked_ms: 0, replied_ms: 0, life: new AbortController() };
   polls.set(path, Object.assign(poll, { every_ms: EVERY_MS, quiet: false }, options, { used: true }));
   return poll;
 }
@@ -142,7 +142,7 @@ async function ask(path, poll) {
     const refused = error.status >= 400 && error.status < 500;
     Object.assign(poll, { error, stale: !refused, data: refused && error.status !== 401 ? undefined : poll.data });
   }
-  Object.assign(poll, { asked_ms: 0, answered_ms: performance.now() });
+  Object.assign(poll, { asked_ms: 0, replied_ms: performance.now() });
   redraw();
 }
 
@@ -151,7 +151,7 @@ function tick() {
   const now = performance.now();
   for (const [path, poll] of polls) {
     const pause_ms = Math.min(poll.every_ms ?? EVERY_MS, poll.error ? EVERY_MS : Infinity);
-    if (!poll.asked_ms && (poll.due || now - poll.answered_ms >= pause_ms)) ask(path, poll);
+    if (!poll.asked_ms && (poll.due || now - poll.replied_ms >= pause_ms)) ask(path, poll);
     else if (poll.asked_ms && now - poll.asked_ms > LATE_MS && !poll.stale) {
       poll.stale = true;
       redraw();

@@ -2,7 +2,7 @@
 import { h } from './dom.js';
 import { link, place, set_query } from './router.js';
 
-const NAME_OR_FIGURE = /((?<![\p{L}\p{N}])'[^']{1,90}'(?![\p{L}\p{N}])|(?<![\d.,])\d[\d.,]{0,15} (?:%|ms|s|min|h|[kMG]i?B)(?!\p{L}))/u;
+const NAME_OR_NUMBER = /((?<![\p{L}\p{N}])'[^']{1,90}'(?![\p{L}\p{N}])|(?<![\d.,])\d[\d.,]{0,15} (?:%|ms|s|min|h|[kMG]i?B)(?!\p{L}))/u;
 const SHAPES = { bad: 'M8 2.5 14.2 13.5H1.8Z', slow: 'M8 2l6 6-6 6-6-6Z', well: 'M8 3a5 5 0 1 0 .01 0Z', idle: 'M3 8h10' };
 
 /**
@@ -16,7 +16,7 @@ export const level = (shape, word) => h('span.level', { class: shape },
  * Renders a message from the API with quoted names in bold, and no line break between a number and its unit.
  * @param {string} text
  */
-export const sentence = (text) => text.split(NAME_OR_FIGURE)
+export const sentence = (text) => text.split(NAME_OR_NUMBER)
   .map((part, i) => (i % 2 ? h(part[0] === "'" ? 'span.name' : 'span.figure', null, part) : part));
 
 /** @param {string} word */

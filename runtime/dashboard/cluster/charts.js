@@ -3,7 +3,7 @@ import { bytes, clock, count, dropdown, h, mount, percent, place, quiet, rate, s
 import { SHARES, own_share, swatch } from '../graph/shares.js';
 import { time_axis } from '../results/axis.js';
 import { curve, nice_top } from './curve.js';
-import { said } from './health.js';
+import { diagnosis } from './health.js';
 import { end_of, length_of, watch_history } from './history.js';
 
 /**
@@ -110,7 +110,7 @@ function Events() {
   let all = false;
   return ({ marks, now }) => {
     const lines = marks.flatMap((mark, i) => mark.events.map(({ at_ms, text }) => h('li', null,
-      pin(mark, i), h('time', null, clock(at_ms, now)), said(text)))).reverse();
+      pin(mark, i), h('time', null, clock(at_ms, now)), diagnosis(text)))).reverse();
     const toggle = h('button.small.more', { onclick: () => { all = !all; } }, all ? 'Show fewer' : `Show all ${lines.length} events`);
     return [h('ol.events', null, lines.slice(0, all ? undefined : FEW_EVENTS)), lines.length > FEW_EVENTS && toggle];
   };

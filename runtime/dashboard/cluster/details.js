@@ -5,7 +5,7 @@ import {
   pending, percent, place, quiet, rate, sentence, set_query, span, table, watch,
 } from '../base/base.js';
 import { mostly, own_share, time_bar } from '../graph/shares.js';
-import { lag_text, said } from './health.js';
+import { diagnosis, lag_text } from './health.js';
 
 /** @typedef {{ job: Api.Job, plan: Api.Flow, now: number }} Props */
 
@@ -83,7 +83,7 @@ function checkpoints({ job, now }) {
     h('p.note', { class: open && now - open.since_ms > Math.max(5000, interval_ms ?? 0) && 'wrong' }, open
       ? [h('b', null, `Checkpoint ${open.id}`),
         ` has been in progress for ${age(open.since_ms, now)}; ${open.tasks_stored} of ${count(open.tasks, 'task')} acknowledged. `,
-        open.waits_for && said(open.waits_for)]
+        open.waits_for && diagnosis(open.waits_for)]
       : `${interval_ms && !job.ended_ms ? `A checkpoint every ${span(interval_ms)}; ` : ''}${exact(retained.length)} retained.`),
     rows.length > 0 && table({ name: 'checkpoints', rows, key: ({ id }) => id, per_page: 10, columns: [
       { title: 'ID', cell: ({ id }) => exact(id) },

@@ -36,7 +36,7 @@ export function badge(health, status, now, ended_ms) {
 }
 
 /** Renders a diagnosis from the API. CSS capitalizes it unless it begins with a name. @param {string} text */
-export const said = (text) => h('span.said', { class: /^[a-z]+[ :,]|^[a-z]+$/.test(text) && 'capital' }, sentence(text));
+export const diagnosis = (text) => h('span.said', { class: /^[a-z]+[ :,]|^[a-z]+$/.test(text) && 'capital' }, sentence(text));
 
 /** @param {Api.Lag | undefined} lag */
 export function lag_text(lag) {

@@ -9,17 +9,17 @@ import { SHARES, swatch } from '../graph/shares.js';
 import { records_panel } from '../results/records.js';
 import { charts } from './charts.js';
 import { details } from './details.js';
-import { badge, health_of, lag_text, said, shape_and_word } from './health.js';
+import { badge, diagnosis, health_of, lag_text, shape_and_word } from './health.js';
 
 /** @param {Api.Job} job @param {number} now */
-function key_figures(job, now) {
+function key_metrics(job, now) {
   const { rates, newest_checkpoint: newest, ended_ms } = job, lag = rates?.lag, latency = rates?.latency_ms;
   const late = job.operators.reduce((sum, { records_late = 0 }) => sum + records_late, 0),
     dropped = late > 0 && `${count(late, 'late record')} dropped`;
   const bad = job.operators.flatMap(({ metrics }) => metrics).filter(({ name }) => name === 'bad_rows')
     .reduce((sum, metric) => sum + Number(metric.count ?? 0), 0);
   const since = job.attempt > 1 && 'since the last start';  // a restart or a change resets the counters
-  const figures = ended_ms ? [
+  const entries = ended_ms ? [
     ['Ran for', age(job.submitted_ms, ended_ms), `until ${clock(ended_ms, now)} UTC`],
     ['Read', count(job.records_read, 'record'), since], ['Written', count(job.records_written, 'record'), dropped],
   ] : [
@@ -30,10 +30,10 @@ function key_figures(job, now) {
     ['Latency, p50', span(latency?.p50), latency && `p99 ${span(latency.p99)}`],
     ['State', bytes(rates?.state_bytes)],
   ];
-  figures.push(['Last checkpoint', ago(newest?.completed_ms, now),
+  entries.push(['Last checkpoint', ago(newest?.completed_ms, now),
     newest && `${bytes(newest.bytes)}${newest.duration_ms === undefined ? '' : ` in ${span(newest.duration_ms)}`}`],
     ['Restarts', exact(job.restarts), !ended_ms && `in ${age(job.submitted_ms, now)}`]);
-  return h('dl.figures', null, figures.map(([name, value, ...more]) => h('div', null, h('dt', null, name),
+  return h('dl.figures', null, entries.map(([name, value, ...more]) => h('div', null, h('dt', null, name),
     h('dd', { class: value === NONE && 'quiet' }, value, more.map((text) => Boolean(text) && h('small', null, text))))));
 }
 
@@ -50,9 +50,9 @@ function header(job, plan, now) {
         health.cause && health.since_ms && !job.ended_ms && ` · since ${clock(health.since_ms, now)} UTC`)),
     h('div.buttons', null, has_views && h('a.button', { href: link(['results'], { id: job.id }) }, 'Results'),
       h('a.button', { href: link(['logs'], { job: job.id }) }, 'Logs'), job_actions(job, plan)),
-    h('h1', { class: health.sentence.length > 180 && 'long' }, said(health.sentence)),
+    h('h1', { class: health.sentence.length > 180 && 'long' }, diagnosis(health.sentence)),
     (health.advice || facts.length > 0) && h('div.because', null,
-      bullets(facts.map(said)),
+      bullets(facts.map(diagnosis)),
       health.advice && h('p', null, h('small', null, 'Advice'), sentence(health.advice))));
 }
 
@@ -85,7 +85,7 @@ export function job_page(id) {
   const choose = tappable ? (/** @type {string} */ name) => set_query({ records: name === chosen ? undefined : name }) : undefined;
   return [
     header(job, plan, now),
-    job.attempt > 0 && key_figures(job, now),
+    job.attempt > 0 && key_metrics(job, now),
     job.last_lines.length > 0 && h('details.last-lines', { open: job.status === 'failed' },
       h('summary', null, 'Output of the last worker that ended unexpectedly'), h('pre', null, job.last_lines.join('\n'))),
     flow && [

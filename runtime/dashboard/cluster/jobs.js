@@ -5,7 +5,7 @@ import {
   watch,
 } from '../base/base.js';
 import { curve } from './curve.js';
-import { attention, badge, health_of, lag_text, rank, said, shape_and_word, with_problems } from './health.js';
+import { attention, badge, diagnosis, health_of, lag_text, rank, shape_and_word, with_problems } from './health.js';
 import { job_page } from './job.js';
 
 const FRESH_MS = 3600e3;  // an older failure ranks below the problems of running jobs
@@ -21,12 +21,12 @@ function trend({ trend: values }) {
 /** @param {Api.Job} job @param {number} now */
 function trouble(job, now) {
   const health = health_of(job), { rates } = job;
-  const figures = [['Lag', lag_text(rates?.lag)], ['In', rate(rates?.read_per_s)], ['Out', rate(rates?.written_per_s)]];
+  const metrics = [['Lag', lag_text(rates?.lag)], ['In', rate(rates?.read_per_s)], ['Out', rate(rates?.written_per_s)]];
   return h('li', { key: job.id }, h('a.trouble.entry', { href: link(['jobs', job.id]) },
     h('span.who', null, h('b.clamp', { title: job_label(job) }, job.name), badge(health, job.status, now, job.ended_ms)),
-    h('p.why', null, said(health.sentence)),
+    h('p.why', null, diagnosis(health.sentence)),
     rates?.read_per_s !== undefined && h('dl', null,
-      figures.map(([name, value]) => h('div', null, h('dt', null, name), h('dd', null, value))))));
+      metrics.map(([name, value]) => h('div', null, h('dt', null, name), h('dd', null, value))))));
 }
 
 /** @param {Api.Job} job */
@@ -37,7 +37,7 @@ const job_link = (job) => h('a.entry.clamp', { href: link(['jobs', job.id]), tit
 const listing = (title, rows, per_page, more) => rows.length > 0 && h('section', null, table({
   name: 'jobs', rows, per_page, key: ({ id }) => id,
   columns: [{ title, cell: job_link, class: 'wrap' },
-    { title: 'Status', cell: (job) => said(health_of(job).sentence), class: 'wrap quiet roomy' }, ...more],
+    { title: 'Status', cell: (job) => diagnosis(health_of(job).sentence), class: 'wrap quiet roomy' }, ...more],
 }));
 
 function no_jobs() {
@@ -53,7 +53,7 @@ function node_problems() {
   const [worst, ...others] = with_problems(known_nodes());
   return worst && h('a.note.wrong.node-problem', { href: link(['nodes']) },
     level(rank(worst.problem) < 2 ? 'bad' : 'slow', others.length > 0 ? `${others.length + 1} nodes` : `Node ${worst.name}`),
-    said(worst.problem.sentence + (others.length > 0 ? `; and ${count(others.length, 'more problem')}` : '')));
+    diagnosis(worst.problem.sentence + (others.length > 0 ? `; and ${count(others.length, 'more problem')}` : '')));
 }
 
 /** @param {Api.Job[]} live @param {number} wrong how many of them have a problem */

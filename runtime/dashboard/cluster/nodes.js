@@ -1,6 +1,6 @@
 // The nodes of the cluster, or the machine of an embedded run.
 import { NONE, age, byte_rate, bytes, count, h, meter, pending, percent, server, set_title, table, watch } from '../base/base.js';
-import { attention, badge, said, with_problems } from './health.js';
+import { attention, badge, diagnosis, with_problems } from './health.js';
 
 const NEARLY_FULL = 0.95;
 
@@ -23,7 +23,7 @@ export function nodes_page() {
     h('header.top', null, h('h1', null, cluster ? headline : 'This machine')),
     wrong.length > 0 && h('ul.troubles', null, wrong.map(({ id, name, status, problem }) => h('li', { key: id }, h('div.trouble', null,
       h('span.who', null, h('b', null, name), badge(problem, status === 'up' ? 'problem' : status, now)),
-      h('p.why', null, said(problem.sentence), problem.advice && h('small', null, problem.advice)))))),
+      h('p.why', null, diagnosis(problem.sentence), problem.advice && h('small', null, problem.advice)))))),
     table({ name: 'nodes', rows: nodes, key: ({ id }) => id, columns: [
       { title: 'Node', class: 'wrap', cell: ({ name, http }) => [name, h('small', null, http)] },
       { title: 'Status', cell: ({ status, leader, machine }) =>

@@ -12,10 +12,10 @@ import { mostly, time_bar } from './shares.js';
  * @property {(operator: string) => void} [choose] without it nothing can be clicked
  */
 
-const MOST_ROWS = 5;  // of operators in a box
+const MAX_ROWS = 5;  // of operators in a box
 const ROW = 22;
 const MARGIN = { top: 24, side: 3 };  // room for the mark and for focus rings
-const SMALLEST_SCALE = 0.78;  // the smallest scale that is still readable
+const MIN_SCALE = 0.78;  // the smallest scale that is still readable
 const FULL = 0.05;  // an edge's label shows its backpressure from this ratio on
 
 /**
@@ -23,7 +23,7 @@ const FULL = 0.05;  // an edge's label shows its backpressure from this ratio on
  * @param {Api.Vertex} vertex @param {string} [culprit]
  */
 function listed({ operators, name }, culprit) {
-  if (operators.length <= MOST_ROWS) return operators.length > 0 ? operators : [{ name, kind: 'operator' }];
+  if (operators.length <= MAX_ROWS) return operators.length > 0 ? operators : [{ name, kind: 'operator' }];
   const middle = operators.slice(2, -1);
   return [operators[0], operators[1], middle.find((one) => one.name === culprit) ?? middle[0], operators[operators.length - 1]];
 }
@@ -32,7 +32,7 @@ function listed({ operators, name }, culprit) {
 function measure({ vertices, edges }, width, timed) {
   const index = new Map(vertices.map(({ id }, i) => [id, i]));
   const links = edges.map(({ from, to }) => ({ from: index.get(from) ?? 0, to: index.get(to) ?? 0 }));
-  const heights = vertices.map(({ operators }) => Math.min(MOST_ROWS, operators.length || 1) * ROW + (timed ? 50 : 36));
+  const heights = vertices.map(({ operators }) => Math.min(MAX_ROWS, operators.length || 1) * ROW + (timed ? 50 : 36));
   const room = width - 2 * MARGIN.side;
   const right = layout(heights.map((across) => ({ along: 156, across })), links,
     { label: { along: 54, before: 26, after: 26 }, gap: 30, room, stretch: 160 });
@@ -82,8 +82,8 @@ function vertex_box(vertex, { health, chosen, choose }, style) {
 /** @param {Api.Edge} edge @param {boolean} back @param {GraphProps} props @param {Record<string, string>} style */
 function edge_label({ from, stream, routing, records_per_s, bytes_per_s, backpressure = 0 }, back, { plan, chosen, choose }, style) {
   const name = stream ?? plan.vertices.find(({ id }) => id === from)?.operators.at(-1)?.name ?? '', known = records_per_s !== undefined;
-  const figures = known ? `, ${rate(records_per_s)}, ${byte_rate(bytes_per_s)}, backpressure ${percent(backpressure)}` : '';
-  const title = `${name}: ${routing}${figures}`;
+  const metrics = known ? `, ${rate(records_per_s)}, ${byte_rate(bytes_per_s)}, backpressure ${percent(backpressure)}` : '';
+  const title = `${name}: ${routing}${metrics}`;
   return h(choose ? 'button.rate' : 'span.rate',
     { style, title, 'aria-label': choose && title, 'aria-pressed': choose && chosen === name, onclick: choose && (() => choose(name)) },
     h('b', null, known && `${per_second(records_per_s)}/s`),
@@ -111,7 +111,7 @@ function Graph() {
     const { down, places, routes } = placed,
       size = { width: placed.width + 2 * MARGIN.side, height: placed.height + MARGIN.top + MARGIN.side };
     const tallest = down ? Infinity : 720, fits = Math.min(1, width / size.width, tallest / size.height);
-    const scale = whole || fits >= SMALLEST_SCALE ? fits : 0.9;
+    const scale = whole || fits >= MIN_SCALE ? fits : 0.9;
     /** @param {number} u @param {number} v */
     const at = (u, v) => ({ left: `${(down ? v : u) + MARGIN.side}px`, top: `${(down ? u : v) + MARGIN.top}px` });
     const channels = plan.edges.map(({ stream, backpressure = 0, records_per_s }, i) => {
@@ -129,7 +129,7 @@ function Graph() {
               return [vertex_box(vertex, props, { ...at(u, v), width: `${down ? across : along}px`, height: `${down ? along : across}px` }),
                 plan.edges.map((edge, e) => edge.from === vertex.id && edge_label(edge, routes[e].back, props, at(...routes[e].label)))];
             })))),
-      fits < SMALLEST_SCALE && h('button.small.zoom', { onclick: () => { whole = !whole; } }, whole ? 'Zoom in' : 'Show the whole graph'),
+      fits < MIN_SCALE && h('button.small.zoom', { onclick: () => { whole = !whole; } }, whole ? 'Zoom in' : 'Show the whole graph'),
     ];
   });
 }

@@ -5,8 +5,8 @@ import { RECEIVED, measure } from './rows.js';
 export const PICTURES = ['table', 'line', 'bar'];
 export const FOLDS = ['sum', 'mean', 'last'];
 export const GROUPING = /number|time|text/;  // the kinds of column by which rows can be grouped
-const MOST_SERIES = 8;  // as many as colours and dashes tell apart
-const MOST_BARS = 30;
+const MAX_SERIES = 8;  // as many as colours and dashes tell apart
+const MAX_BARS = 30;
 const IDENTIFIER = /(?:^|_)(?:id|key)$/i;
 
 /** Returns the indexes of the columns of these kinds. @param {Rows.Table} table @param {RegExp} kinds */
@@ -23,7 +23,7 @@ export const is_time = ({ columns }, at) => columns[at]?.kind === 'time';
 function key_columns(table) {
   const { columns, rows } = table, numbers = columns_of(table, /number/);
   const values = [...new Set(rows.slice(0, 500).map(({ cells }) => cells[numbers[0]]))];
-  const first = numbers.length > 1 && columns_of(table, /text/).length === 0 && values.length <= Math.min(MOST_BARS, rows.length / 2)
+  const first = numbers.length > 1 && columns_of(table, /text/).length === 0 && values.length <= Math.min(MAX_BARS, rows.length / 2)
     && !values.some((value) => value?.includes('.'));
   return numbers.filter((at, i) => IDENTIFIER.test(columns[at].name) || (i === 0 && first));
 }
@@ -45,7 +45,7 @@ export function choose_columns(table, settings) {
   const free = [...numbers.filter((i) => !keys.includes(i)), ...keys].filter((i) => i !== x && i !== by);
   const y = asked.length > 0 ? asked : (free.length > 0 ? free : numbers).slice(0, x < 0 ? undefined : 1);
   const fold = FOLDS.find((one) => one === settings.fold) ?? (table.order === 'newest' ? 'last' : 'sum');
-  return { as, x, y: y.slice(0, MOST_SERIES), by, fold };
+  return { as, x, y: y.slice(0, MAX_SERIES), by, fold };
 }
 
 /** Groups the rows by one column, oldest first; -1 gives one group without a label. @param {Rows.Table} table @param {number} at */
@@ -75,8 +75,8 @@ export function lines_of(table, { x, y, by }) {
       return { name: [group, (by < 0 || y.length > 1) && columns[i].name].filter(Boolean).join(' · '), points, size: largest(points) };
     });
   });
-  const series = all.sort((a, b) => b.size - a.size).slice(0, MOST_SERIES).sort((a, b) => by_name(a.name, b.name));
-  return { series, notes: [left_out(series, all, `the ${MOST_SERIES} largest series`),
+  const series = all.sort((a, b) => b.size - a.size).slice(0, MAX_SERIES).sort((a, b) => by_name(a.name, b.name));
+  return { series, notes: [left_out(series, all, `the ${MAX_SERIES} largest series`),
     rows.length < table.rows.length && `Rows without ${columns[x].name} are omitted: ${number(table.rows.length - rows.length)}.`] };
 }
 
@@ -101,8 +101,8 @@ export function bars_of(table, { x, y, fold }) {
   const time = (/** @type {Rows.Bar} */ { label }) => measure(label ?? null, table.columns[x]) ?? -Number.MAX_VALUE;
   const value = (/** @type {Rows.Bar} */ { values }) => values[0].y ?? -Number.MAX_VALUE;
   if (which !== 'first') all.sort(which === 'newest' ? (a, b) => time(b) - time(a) : (a, b) => largest(b.values) - largest(a.values));
-  const bars = all.slice(0, MOST_BARS);
+  const bars = all.slice(0, MAX_BARS);
   if (which === 'largest') bars.sort((a, b) => value(b) - value(a) || by_name(a.label ?? '', b.label ?? ''));
   return { bars, folded: groups.some(([, members]) => members.length > 1),
-    notes: [left_out(bars, all, `the ${which} ${MOST_BARS} bars`)] };
+    notes: [left_out(bars, all, `the ${which} ${MAX_BARS} bars`)] };
 }

@@ -3,7 +3,7 @@ import { field, go, h, link, message_of, mount, place, request, watch } from '..
 import { choose_columns, is_time } from './plot.js';
 import { sort_order, sql_table } from './rows.js';
 
-const MOST_ROWS = 5000;  // of a view, per response
+const MAX_ROWS = 5000;  // of a view, per response
 
 /** @typedef {{ table: Rows.Table, answer: Api.Query, cut?: string }} Read `cut` says which rows of a large view these are */
 
@@ -30,16 +30,16 @@ export async function read_query(sql, signal) {
  * @param {string} from @param {Read | undefined} previous @param {AbortSignal} signal @returns {Promise<Read>}
  */
 export async function read_view(from, previous, signal) {
-  const select = (order = '') => query(`SELECT * FROM ${from} ${order} LIMIT ${MOST_ROWS + 1}`, signal);
+  const select = (order = '') => query(`SELECT * FROM ${from} ${order} LIMIT ${MAX_ROWS + 1}`, signal);
   const first = previous?.cut ? previous.answer : await select();
-  if (first.rows.length <= MOST_ROWS) return { answer: first, table: table_of(first, 'none') };
+  if (first.rows.length <= MAX_ROWS) return { answer: first, table: table_of(first, 'none') };
   const settings = place().query, sample = previous?.table ?? table_of(first, 'none'), { as, x, y } = choose_columns(sample, settings);
   const [at, way] = as === 'table' ? sort_order(sample, settings.sort) : [as === 'line' || is_time(sample, x) ? x : y[0], -1];
   const name = first.columns[at]?.name, answer = await select(name && `ORDER BY ${quoted(name)} ${way < 0 ? 'DESC' : 'ASC'} NULLS LAST`);
   const which = name ? `have the ${way < 0 ? 'highest' : 'lowest'} ${name}` : 'are an arbitrary subset';
   const rest = as === 'bar' ? 'Sums and means cover only these rows; use GROUP BY to cover all.' : 'Use a query to see others.';
-  const cut = answer.rows.length > MOST_ROWS ? `The view has more rows; these ${which}. ${rest}` : undefined;
-  return { answer, cut, table: table_of(answer, 'none', MOST_ROWS) };
+  const cut = answer.rows.length > MAX_ROWS ? `The view has more rows; these ${which}. ${rest}` : undefined;
+  return { answer, cut, table: table_of(answer, 'none', MAX_ROWS) };
 }
 
 /** A query is put in the URL only after it has succeeded, so an accidentally pasted script never is. @type {Component<string>} */

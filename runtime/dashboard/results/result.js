@@ -13,7 +13,7 @@ import { Sample } from './sample.js';
  * Returns the job that the URL refers to: by id while it runs, otherwise the newest with that name.
  * @param {Api.Job[]} jobs newest first
  */
-function meant(jobs) {
+function selected_job(jobs) {
   const { job: name, id } = place().query, named = jobs.filter((job) => !name || job.name === name);
   return named.find((job) => String(job.id) === id) ?? named[0];
 }
@@ -39,7 +39,7 @@ class Feed {
     if (kind === 'query') return this.#poll('query', (_, signal) => read_query(name, signal));
     if (views && !views.data) return views.error?.message;
     const owners = views?.data?.rows.filter(([view]) => view === name).map(([, id]) => Number(id));
-    const job = this.job = meant(jobs.filter(({ id }) => owners?.includes(id) ?? true));
+    const job = this.job = selected_job(jobs.filter(({ id }) => owners?.includes(id) ?? true));
     const wanted = [place().query.job && `is named ${place().query.job}`, views && 'has this view'].filter(Boolean).join(' and ');
     if (!job) return wanted ? `No running job ${wanted}.` : 'No job is running.';
     if (job.status !== 'running') return `${job_label(job)} is ${job.status}.`;

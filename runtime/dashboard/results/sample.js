@@ -4,8 +4,8 @@ import { RECEIVED, json_text } from './rows.js';
 
 const KEPT = 2000;  // records
 const RATE = 20;  // records per second
-const LOOK_MS = 500;
-const MOST_COLUMNS = 100;  // the record dialog shows the rest
+const POLL_MS = 500;
+const MAX_COLUMNS = 100;  // the record dialog shows the rest
 const TIME = /^\d{4}-\d\d-\d\d(?:[T ]\d\d:\d\d[\d:.]*Z?)?$/;
 
 /**
@@ -37,7 +37,7 @@ function table_of(records) {
   for (const { fields } of records) {
     for (const [name, { kind }] of fields) {
       const known = kinds.get(name);
-      if (kinds.has(name) || kinds.size < MOST_COLUMNS) kinds.set(name, known && kind && known !== kind ? 'text' : known ?? kind);
+      if (kinds.has(name) || kinds.size < MAX_COLUMNS) kinds.set(name, known && kind && known !== kind ? 'text' : known ?? kind);
     }
   }
   const names = [...kinds.keys()];
@@ -67,19 +67,19 @@ export class Sample {
       const { rows, next } = await request('POST', `jobs/${job}/tap`, { stream: this.stream, rate, from }, { signal });
       // Spread the arrival times over the poll interval. Identical times would plot as a vertical line.
       const now = Date.now(), fresh = rows.slice(-KEPT).map((line, i, { length }) =>
-        sampled(line, ++this.#seen, new Date(now - LOOK_MS * (1 - (i + 1) / length)).toISOString()));
+        sampled(line, ++this.#seen, new Date(now - POLL_MS * (1 - (i + 1) / length)).toISOString()));
       if (fresh.length === 0) return next;
       this.#records = [...fresh.reverse(), ...this.#records].slice(0, KEPT);
       this.table = table_of(this.#records);
       return next;
     };
-    return watch(`tap ${job} ${this.stream}`, { every_ms: LOOK_MS, quiet: true, load });
+    return watch(`tap ${job} ${this.stream}`, { every_ms: POLL_MS, quiet: true, load });
   }
 
   /** Describes the sample and what it omits. */
   notes() {
     const { length } = this.#records, columns = this.#records[0]?.fields.size;
     return [`A sample of up to ${this.#rate} records per second`, length > 0 ? `: the last ${exact(length)}.` : '.',
-      columns > MOST_COLUMNS && ` Showing ${MOST_COLUMNS} of ${exact(columns)} columns; open a row to see all.`];
+      columns > MAX_COLUMNS && ` Showing ${MAX_COLUMNS} of ${exact(columns)} columns; open a row to see all.`];
   }
 }

@@ -3,8 +3,8 @@ import { bullets, count, h, message_of, redraw, request, sleep } from '../base/b
 import { picture } from '../results/picture.js';
 import { sql_table } from '../results/rows.js';
 
-const MOST_CHANGES = 10_000;  // of each output, which is the server's limit
-const LOOK_MS = 400;
+const MAX_CHANGES = 10_000;  // of each output, which is the server's limit
+const POLL_MS = 400;
 /** @type {Record<string, string>} */
 const STATUS = { running: 'Running.', finished: 'Finished.', stopped: 'Stopped.', limit: 'Limit reached:', failed: 'Failed:' };
 
@@ -15,12 +15,12 @@ class Changelog {
   /** @type {number | undefined} */ #updated;
   #next = 0;
   changes = 0;
-  appends_only = true;
+  append_only = true;
 
   /** @param {string} kind +I, -U, +U or -D @param {Rows.Cell[]} cells */
   apply(kind, cells) {
     ++this.changes;
-    this.appends_only &&= kind === '+I';
+    this.append_only &&= kind === '+I';
     const text = JSON.stringify(cells), keys = this.#keys.get(text) ?? [];
     const key = kind[0] === '-' ? keys.pop() : (kind === '+U' ? this.#updated : undefined) ?? this.#next++;
     if (key === undefined) return;
@@ -37,11 +37,11 @@ class Changelog {
 
 /** @param {Output} output */
 function output_card(output) {
-  const { name, table, settings, log: { changes, appends_only } } = output;
+  const { name, table, settings, log: { changes, append_only } } = output;
   return table && h('div.card.stack.output', null,
     h('h3', null, name, ' ', h('small', null, count(table.rows.length, 'row'),
-      appends_only ? table.order === 'newest' && ', newest first' : ` after ${count(changes, 'change')}`,
-      changes >= MOST_CHANGES && ', which is the limit')),
+      append_only ? table.order === 'newest' && ', newest first' : ` after ${count(changes, 'change')}`,
+      changes >= MAX_CHANGES && ', which is the limit')),
     picture({ table, settings, page: 10, set: (changed) => { output.settings = { ...settings, ...changed }; } }));
 }
 
@@ -63,11 +63,11 @@ export class Preview {
 
   /** @param {object} body */
   async #run(body) {
-    let answer = await request('POST', 'sql/previews', { ...body, rows: MOST_CHANGES }, { timeout_ms: 60_000 });
+    let answer = await request('POST', 'sql/previews', { ...body, rows: MAX_CHANGES }, { timeout_ms: 60_000 });
     const path = answer.id && `sql/previews/${answer.id}`;
     while (this.status === 'running') {
       this.#take(answer);
-      if (this.status === 'running') await sleep(LOOK_MS);
+      if (this.status === 'running') await sleep(POLL_MS);
       if (this.status === 'running') answer = await request('POST', path, { from: answer.next });
     }
     if (path) await request('DELETE', path).catch(() => {});  // the server also ends a preview that is not polled
@@ -83,7 +83,7 @@ export class Preview {
       for (const { kind, values } of own) log.apply(kind, values);
       if (output.table && own.length === 0 && status !== 'finished') continue;
       // Append-only results are shown newest first until the preview has finished.
-      output.table = log.appends_only && status !== 'finished' ? sql_table(columns, log.rows().reverse(), 'newest')
+      output.table = log.append_only && status !== 'finished' ? sql_table(columns, log.rows().reverse(), 'newest')
         : sql_table(columns, log.rows(), 'given');
     }
     redraw();
