@@ -53,7 +53,7 @@ def test_an_exception_shows_the_traceback_and_the_row():
     ("function", "message"),
     [
         (lambda row: 1.5, "'y' is BIGINT"),
-        (lambda row: "5", "a text is no number"),
+        (lambda row: "5", "a string is not a number"),
         (lambda row: {"z": 1}, "must have the columns y"),
         (weir.batch()(lambda batch: []), r"must have \d values, but has 0"),
         (lambda row: os._exit(1), "Python process ended"),
@@ -272,7 +272,7 @@ def test_what_would_be_taken_for_something_else_is_refused():
         numbers(1).filter(later)
     with pytest.raises(weir.PipelineError, match="async"):
         numbers(1).map(later, y=bool)
-    with pytest.raises(weir.JobFailed, match="a text is no list"):
+    with pytest.raises(weir.JobFailed, match="a string is not a list"):
         numbers(1).map(lambda row: "abc", y=list[str]).collect()
 
 
@@ -302,8 +302,8 @@ def test_state_comes_back_as_what_it_was():
 @pytest.mark.parametrize(
     ("type_", "value", "message"),
     [
-        (list[int], [1.5], "1.5 is no integer"),
-        (dict[str, int], {"a": 1.5}, "1.5 is no integer"),
+        (list[int], [1.5], "1.5 is not an integer"),
+        (dict[str, int], {"a": 1.5}, "1.5 is not an integer"),
         (list[typing.TypedDict("Point", {"x": int})], [{"y": 1}], "there is no field 'y'"),
     ],
 )

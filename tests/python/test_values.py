@@ -119,14 +119,14 @@ def test_pandas_and_numpy_get_large_integers_exactly():
 )
 def test_a_number_in_the_wrong_unit_is_no_time(type_, values):
     rows = [{"at": each} for each in values] if isinstance(values, list) else {"at": values}
-    with pytest.raises(weir.PipelineError, match="a number is no time"):
+    with pytest.raises(weir.PipelineError, match="a number is not a timestamp"):
         weir.from_rows(rows, at=type_)
 
 
 def test_a_function_that_gives_seconds_for_a_time_fails_and_milliseconds_give_a_warning():
-    with pytest.raises(weir.JobFailed, match="'at' is TIMESTAMP.*a number is no time"):
+    with pytest.raises(weir.JobFailed, match="'at' is TIMESTAMP.*a number is not a timestamp"):
         weir.from_rows([{"seconds": 1_700_000_000}]).map(lambda row: row.seconds, at=weir.Time).collect()
-    with pytest.warns(UserWarning, match="counts as milliseconds"):
+    with pytest.warns(UserWarning, match="is read as milliseconds"):
         assert weir.from_rows([(1_709_294_400_000,)], at=weir.Time).collect() == [{"at": NOON}]
 
 

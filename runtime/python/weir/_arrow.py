@@ -74,7 +74,7 @@ def column_type(name: str, given: Any) -> ColumnType:
     for kind, plain in _PLAIN.items():
         if given == plain and kind != "INTERVAL":
             return ColumnType(kind)
-    raise PipelineError(f"Weir has no type for the column '{name}', which is {given}")
+    raise PipelineError(f"the column '{name}' has the unsupported type {given}")
 
 
 def array_from(type_: ColumnType, size: int, nulls: memoryview, buffers: list[memoryview], children: list[Any]) -> Any:
@@ -130,9 +130,9 @@ def _check_numbers_as_times(numbers: Any, wanted: Any) -> None:
     for per_second, other in (1, "seconds"), (1e3, "milliseconds"), (1e6, "microseconds"), (1e9, "nanoseconds"):
         present = numbers[(numbers >= _PRESENT_SECONDS[0] * per_second) & (numbers < _PRESENT_SECONDS[1] * per_second)]
         if other != unit and len(present):
-            raise TypeError(f"a number is no time, and {present[0]:.0f} would count as {unit}; convert it, as by datetime.fromtimestamp()")
+            raise TypeError(f"a number is not a timestamp: {present[0]:.0f} would be read as {unit}; use datetime.fromtimestamp()")
     if len(numbers):
-        warnings.warn(f"a number in a column of times or dates counts as {unit}; give a datetime, a date or a time instead", stacklevel=1)
+        warnings.warn(f"a number in a time or date column is read as {unit}; use a datetime, a date or a time instead", stacklevel=1)
 
 
 def _is_time(wanted: Any) -> bool:
@@ -153,7 +153,7 @@ def _as_plain(value: Any, type_: ColumnType) -> Any:
         return None
     if type_.kind == "ARRAY":
         if isinstance(value, str | bytes | dict):
-            raise TypeError(f"a {'dict' if isinstance(value, dict) else 'text'} is no list")
+            raise TypeError(f"a {'dict' if isinstance(value, dict) else 'string'} is not a list")
         return [_as_plain(each, type_.element) for each in value]
     if type_.kind == "MAP":
         keys, values = type_.element.fields.values()
@@ -163,7 +163,7 @@ def _as_plain(value: Any, type_: ColumnType) -> Any:
     if type_.kind in _TIMES and isinstance(value, _NUMBERS):
         _check_numbers_as_times([value], arrow_type(type_))
     if type_.kind.endswith("INT") and isinstance(value, float | np.floating) and not value.is_integer():
-        raise ValueError(f"{value} is no integer")
+        raise ValueError(f"{value} is not an integer")
     return value
 
 
@@ -216,7 +216,7 @@ def _check_units(array: Any, wanted: Any) -> None:
     elif _is_time(wanted) and (pa.types.is_integer(array.type) or pa.types.is_floating(array.type)):
         _check_numbers_as_times(array.drop_null().to_numpy(), wanted)
     elif pa.types.is_temporal(array.type) and pa.types.is_integer(wanted):
-        warnings.warn(f"a time in a column of integers becomes a count of the unit of {array.type}; convert it first", stacklevel=1)
+        warnings.warn(f"a time in an integer column is converted to the unit of {array.type}; convert it explicitly", stacklevel=1)
 
 
 def _cast(array: Any, wanted: Any) -> Any:
@@ -224,7 +224,7 @@ def _cast(array: Any, wanted: Any) -> Any:
         return array
     _check_units(array, wanted)
     if pa.types.is_string(array.type) and (pa.types.is_integer(wanted) or pa.types.is_floating(wanted)):
-        raise TypeError("a text is no number")
+        raise TypeError("a string is not a number")
     rounds = pa.types.is_floating(wanted) or (pa.types.is_temporal(wanted) and pa.types.is_temporal(array.type))
     return array.cast(wanted, safe=not rounds)
 

@@ -70,7 +70,7 @@ def pack(codes: dict[str, Any], *, here: bool) -> bytes:
         pickler.dump(codes)
         pickler.dump(list(classes))
     except (TypeError, pickle.PicklingError) as error:
-        raise PipelineError(f"a function uses what cannot go to another process; make it in the open() of a class: {error}") from None
+        raise PipelineError(f"a function uses an unpicklable object; create it in the open() of a class: {error}") from None
     pickler.dump(_logging.describe())
     own = _own_modules()
     packages = {name.partition(".")[0] for name in modules - own.keys() if name in sys.modules} - {"__main__", "weir"}
@@ -115,7 +115,7 @@ def unpack(bundle: bytes) -> dict[str, Any]:
     head, _, pickled = bundle.partition(b"\n")
     mark = json.loads(head)
     if mark["format"] > _FORMAT:
-        raise PipelineError(f"a newer Weir has packed the job; upgrade the package weir of {sys.executable}")
+        raise PipelineError(f"the job was packed by a newer Weir; upgrade the package weir for {sys.executable}")
     if mark["python"] != _PYTHON:
         raise PipelineError(f"the job was packed by Python {mark['python']}, but {sys.executable} is Python {_PYTHON}")
     sys.path[:0] = mark["path"]

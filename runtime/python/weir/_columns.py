@@ -68,5 +68,5 @@ def write_column(parts: list[Part], name: str, type_: ColumnType, values: Any, s
     try:
         array = _arrow.array_of(values, type_)
     except _arrow.MISFITS as error:
-        raise Misfit(f"the column '{name}' is {type_}, and a value does not fit: {error}") from None
+        raise Misfit(f"the column '{name}' is {type_}, and a value cannot be converted: {error}") from None
     _arrow.write_array(parts, array, type_)

@@ -61,7 +61,7 @@ class EmbeddedRun:
             self._engine.send_signal(signal.SIGINT)
             self._engine.wait(_SILENT_SECONDS)
         except subprocess.TimeoutExpired:
-            print("The job is stopping, and waits for its functions and sinks. Ctrl-C ends it at once.", file=sys.stderr, flush=True)
+            print("The job is stopping and is waiting for its functions and sinks. Press Ctrl-C to cancel it.", file=sys.stderr, flush=True)
             self._engine.wait()
         finally:
             self._engine.kill()
@@ -77,7 +77,7 @@ class EmbeddedRun:
             self.stop()
         if status != 0:
             messages = self._error_begins.split(self._said)
-            message = messages[-1].strip() if len(messages) > 1 else f"the engine has ended with status {status}"
+            message = messages[-1].strip() if len(messages) > 1 else f"the engine exited with status {status}"
             raise (PipelineError if status == 2 else JobFailed)(message)
 
     def _relay(self, source: IO[bytes], target: TextIO) -> None:

@@ -23,7 +23,7 @@ def binary() -> str:
     places = [f"{here}/engine/bin/weir", f"{here}/../../../build/bin/weir"]
     found = os.environ.get("WEIR_ENGINE") or next(filter(os.path.isfile, places), None)
     if not found or not shutil.which(found):
-        raise PipelineError("the package has no engine; install it by `pip install ./runtime/python`, or name the binary by WEIR_ENGINE")
+        raise PipelineError("cannot find the engine; run `pip install ./runtime/python`, or set WEIR_ENGINE to the weir binary")
     return found
 
 

@@ -25,7 +25,7 @@ def _named_columns(result: Any, adds: Columns) -> Any:
         raise Misfit(f"the result must be a dict of columns, a table or a data frame, not {type(result).__name__}")
     for name in adds:
         if name not in names:
-            raise Misfit(f"the result lacks the column '{name}'")
+            raise Misfit(f"the result is missing the column '{name}'")
     return result
 
 
@@ -71,7 +71,7 @@ def serve_rows(kind: str, function: Any, reads: Columns, adds: Columns) -> Answe
                     results.extend(map(as_it_is_now, (given,) if is_one_result(given) else given))
                     sources.extend([number] * (len(results) - len(sources)))
             except Exception as error:
-                error.add_note(f"The row is {row!r:.500}")
+                error.add_note(f"Input row: {row!r:.500}")
                 raise
         parts: list[Part] = ["ok", len(results)] if kind == "map" else ["ok", len(results), sources]
         write_results(parts, results, adds)

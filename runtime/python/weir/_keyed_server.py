@@ -141,7 +141,7 @@ class KeyedServer:
                 elif (given := process(row, context)) is not None:
                     self._take(given, number)
             except Exception as error:
-                error.add_note(f"The row is {row!r:.500}")
+                error.add_note(f"Input row: {row!r:.500}")
                 raise
         return number + 1
 
@@ -167,5 +167,5 @@ class KeyedServer:
             if (given := self._function.on_timer(context._epoch + time * _MILLISECOND, context)) is not None:
                 self._take(given, len(self._times) - 1)
         except Exception as error:
-            error.add_note(f"The timer is one of the key {context.key!r:.500}")
+            error.add_note(f"Timer key: {context.key!r:.500}")
             raise

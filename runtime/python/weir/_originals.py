@@ -76,6 +76,6 @@ def pickled(name: str, value: Any) -> bytes | None:
             return bytes(cloudpickle.dumps(value))
     except (pickle.PicklingError, TypeError):
         warnings.warn(
-            f"self.{name} holds a {type(value).__name__}, which cannot be pickled; it comes back as its declared type", stacklevel=1
+            f"self.{name} holds a {type(value).__name__}, which cannot be pickled; it is restored as its declared type", stacklevel=1
         )
         return None

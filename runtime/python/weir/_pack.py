@@ -19,7 +19,7 @@ def _packed(file: str, *, describes: bool) -> list[Part]:
         if describes and running._asked:  # it may have stumbled over an option's stand-in
             return ["ok", "", running._python_part(b"")]
         return ["refused", users_traceback(error) if os.path.isfile(file) else "there is no such file"]
-    return ["refused", "the file does not call weir.main(), so there is no job"]
+    return ["refused", "the file does not call weir.main(), so it defines no job"]
 
 
 def main() -> None:

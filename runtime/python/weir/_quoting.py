@@ -27,7 +27,7 @@ def milliseconds(duration: Duration) -> int:
         return duration // datetime.timedelta(milliseconds=1)
     found = re.fullmatch(r"(\d+(?:\.\d+)?) ?(ms|s|min|m|h|d)", duration) if isinstance(duration, str) else None
     if not found:
-        raise PipelineError(f"a duration is a timedelta, or a text such as '500ms', '5s', '10min', '2h' or '1d', not {duration!r}")
+        raise PipelineError(f"a duration must be a timedelta or a string such as '500ms', '5s', '10min', '2h' or '1d', not {duration!r}")
     return round(float(found[1]) * _UNITS_MS[found[2]])
 
 

@@ -116,7 +116,7 @@ class Results:
             if not self._at_end:
                 self._changed.wait_for(lambda: self._closed or not self._undelivered(sink))
             if self._closed and self._undelivered(sink):
-                raise RuntimeError("the program has stopped reading the results, so the job must not count as finished")
+                raise RuntimeError("the program stopped reading the results, so the job cannot finish")
             self._checkpointed.remove(sink)
 
     def _undelivered(self, sink: "_SinkTask") -> list[_Entry]:

@@ -48,7 +48,7 @@ def _row_class(names: tuple[str, ...]) -> Any:
         if not isinstance(key, str):
             return tuple.__contains__(self, key)
         if key not in places and any(isinstance(value, str) and value == key for value in self):
-            warnings.warn("`text in row` looks for a column's name; write `text in tuple(row)` to look for a value", stacklevel=2)
+            warnings.warn("`text in row` tests for a column name; write `text in tuple(row)` to test for a value", stacklevel=2)
         return key in places
 
     def replace(self: Any, /, **values: Any) -> Any:

@@ -40,7 +40,7 @@ def merged(*lists: Iterable[Definition]) -> Needs:
         if known.sql == each.replaces and each.replaces:
             found[each.name] = each
         elif each.sql not in (known.sql, known.replaces):
-            raise PipelineError(f"two steps of the job are called '{each.name}'; give one of them another name")
+            raise PipelineError(f"two steps of the job are named '{each.name}'; rename one of them")
     return tuple(found.values())
 
 

@@ -110,7 +110,7 @@ class Connection(threading.Thread):
             if server:
                 server.close()
         except Exception as error:  # no operator is left to fail
-            print(f"weir: warning: close() has raised an exception:\n{users_traceback(error)}", file=sys.stderr)
+            print(f"weir: warning: close() raised an exception:\n{users_traceback(error)}", file=sys.stderr)
 
     def _guarded_answer(self, question: Reader) -> list[Part]:
         from weir._columns import Misfit
@@ -121,7 +121,7 @@ class Connection(threading.Thread):
         except Misfit as error:
             return ["refused", str(error)]
         except BaseException as error:  # also SystemExit, which would only end this thread
-            return ["raised", "Python has raised an exception:\n" + users_traceback(error) + "\n"]
+            return ["raised", "Python raised an exception:\n" + users_traceback(error) + "\n"]
         finally:
             self.is_answering = False
 

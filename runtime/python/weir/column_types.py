@@ -94,7 +94,7 @@ def type_of(given: Any) -> ColumnType:
         return _PLAIN[given]
     if isinstance(given, type) and (fields := typing.get_type_hints(given)):
         return row_of(columns_of(fields), given if dataclasses.is_dataclass(given) or issubclass(given, tuple) else None)
-    raise PipelineError(f"{given!r} is no type of a column; see help(weir.column_types)")
+    raise PipelineError(f"{given!r} is not a column type; see help(weir.column_types)")
 
 
 def columns_of(given: Mapping[str, Any]) -> Columns:

@@ -60,7 +60,7 @@ class Expression:
         return call("ABS", self)
 
     def __bool__(self) -> bool:
-        raise PipelineError("write (a > 1) & (b < 2) for and, | for or, and ~ for not")
+        raise PipelineError("an expression has no truth value; use &, | and ~ instead of and, or and not, as in (a > 1) & (b < 2)")
 
     def __repr__(self) -> str:
         return self.sql
@@ -117,7 +117,7 @@ def sql_of(value: Any) -> str:
             return f"ARRAY[{', '.join(map(sql_of, value))}]"
     if hasattr(value, "tolist"):  # of NumPy
         return sql_of(value.tolist())
-    raise PipelineError(f"{value!r} cannot be a constant of an expression")
+    raise PipelineError(f"{value!r} cannot be used as a constant in an expression")
 
 
 class _Columns:
@@ -149,5 +149,5 @@ def expr(sql: str) -> Expression:
 def call(function: str, *arguments: Any) -> Expression:
     """Calls any SQL function, including aggregate functions."""
     if not function.isidentifier():
-        raise PipelineError(f"{function!r} is no name of a function")
+        raise PipelineError(f"{function!r} is not a valid function name")
     return Expression(f"{function}({', '.join(map(sql_of, arguments))})")

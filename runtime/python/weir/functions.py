@@ -41,7 +41,7 @@ def batch(form: Form = "numpy", /, **adds: Any) -> Callable[[F], F]:
     the index of a pandas result.
     """
     if form not in ("numpy", "arrow", "pandas", "polars"):
-        raise PipelineError("weir.batch takes 'numpy', 'arrow', 'pandas' or 'polars', and the columns that the function gives")
+        raise PipelineError("weir.batch takes 'numpy', 'arrow', 'pandas' or 'polars', and the columns that the function returns")
     return _declaring(form, adds)
 
 

@@ -54,7 +54,7 @@ def option(name: str, default: Any = None, help: str = "", type: Callable[[str],
         return default
     if type is bool or (type is None and isinstance(default, bool)):
         if text.lower() not in _TRUTH:
-            raise SystemExit(f"the option --{name} is true or false, not '{text}'")
+            raise SystemExit(f"the option --{name} must be true or false, not '{text}'")
         return _TRUTH[text.lower()]
     if type is None and isinstance(default, int | float):
         for number in (int, float) if isinstance(default, int) else (float,):
@@ -70,7 +70,7 @@ def _python_part(code: bytes) -> bytes:
 
 def _job_of(outputs: Sequence[Output], time_zone: str | None, *, unsorted: bool = False) -> tuple[str, dict[str, Any]]:
     if not outputs or not all(isinstance(each, Output) for each in outputs):
-        raise PipelineError("a job needs one or more results of stream.sink(name, table)")
+        raise PipelineError("a job needs at least one sink; pass the results of stream.sink(name, table)")
     needs = merged(*(each._needs for each in outputs))
     statements = (each._unsorted_insert if unsorted else each._insert for each in outputs)
     inserts = "EXECUTE STATEMENT SET BEGIN\n" + "".join(f"{statement};\n" for statement in statements) + "END"
@@ -106,7 +106,7 @@ def run(*outputs: Output, **options: Any) -> None:
     dashboard=True, as well as the job's `name` and `time_zone`; see weir.main().
     """
     if _packing:
-        raise PipelineError("a file that is submitted gives its job to weir.main(), not to weir.run()")
+        raise PipelineError("a submitted file must pass its job to weir.main(), not to weir.run()")
     _embedded(outputs, options).wait()
 
 

@@ -38,7 +38,7 @@ def from_rows(rows: Any, name: str | None = None, /, **columns: Any) -> Source:
         if hasattr(rows, "columns") and hasattr(rows, "index"):
             is_named = any(each is not None for each in rows.index.names)
             if not is_named and not types and len(rows) and rows.index.dtype.kind not in "iu":
-                warnings.warn("the frame's index has no name, so it is left out; frame.rename_axis('name') makes it a column", stacklevel=2)
+                warnings.warn("the frame's index has no name and is dropped; frame.rename_axis('name') makes it a column", stacklevel=2)
             data = pa.Table.from_pandas(rows, preserve_index=is_named)
         elif isinstance(rows, dict) or hasattr(rows, "__arrow_c_stream__") or hasattr(rows, "__arrow_c_array__"):
             data = pa.table(rows)
@@ -50,10 +50,10 @@ def from_rows(rows: Any, name: str | None = None, /, **columns: Any) -> Source:
         types = types or {field.name: _arrow.column_type(field.name, field.type) for field in data.schema}
         data = pa.table({column: _arrow.array_of(data[column], type_) for column, type_ in types.items()})
     except (*_arrow.MISFITS, Misfit, KeyError) as error:
-        advice = "" if columns else "; give their columns, as in from_rows(rows, host=str)"
-        raise PipelineError(f"these rows make no table{advice}: {error}") from None
+        advice = "" if columns else "; declare their columns, as in from_rows(rows, host=str)"
+        raise PipelineError(f"cannot convert the rows to a table{advice}: {error}") from None
     if not types:
-        raise PipelineError("without rows the columns must be given, as in from_rows([], host=str)")
+        raise PipelineError("the columns of an empty input must be declared, as in from_rows([], host=str)")
     code = code_of(data)
     return Source(name or f"rows-{next(_numbers)}", Table({"connector": "python", "code": code.name}, **types), (code,))
 

@@ -88,7 +88,7 @@ class Stream:
         if not callable(condition):
             raise PipelineError("filter takes an expression such as weir.col.cpu > 0.9, or a function")
         if inspect.isgeneratorfunction(condition) or inspect.iscoroutinefunction(condition):
-            raise PipelineError("the function of a filter returns True or False; it cannot yield, or be async")
+            raise PipelineError("a filter function must return True or False; it cannot be a generator or async")
         form = "predicate" if getattr(condition, "weir_form", "row") == "row" else None
         tested = self._call(Step("map", None, condition, {_HIDDEN + "keep": bool}, reads, form=form))
         return tested._selected({name: column(name) for name in self.columns}, f" WHERE `{_HIDDEN}keep`")
@@ -241,7 +241,7 @@ class Stream:
         try:
             query = self._sorted if list(columns) == list(self.columns) else f"({names(self.columns)}) {self._sorted}"
             if columns.keys() != self.columns.keys():
-                raise PipelineError(f"the sink '{name}' has other columns than the query")
+                raise PipelineError(f"the sink '{name}' has different columns from the query")
             return running.Output(name, table, columns, query, needs, unsorted)
         except PipelineError as error:
             output = running.Output(name, table, columns, unsorted, needs)
@@ -260,7 +260,7 @@ class Stream:
 
     def _require_free(self, added: Sequence[str]) -> None:
         for name in self.columns.keys() & added:
-            raise PipelineError(f"this step adds a column '{name}', and the stream has one already; rename or drop that before")
+            raise PipelineError(f"this step adds a column '{name}', which the stream already has; rename or drop it first")
 
     def _require(self, columns: Sequence[str]) -> None:
         if not columns or not self.columns.keys() >= set(columns):
@@ -293,17 +293,17 @@ class Stream:
             return f"DESCRIPTOR({', '.join(column(each).sql for each in value)})" if lists_columns else sql_of(value)
 
         if not function.isidentifier():
-            raise PipelineError(f"{function!r} is no name of a function")
+            raise PipelineError(f"{function!r} is not a valid function name")
         listed = "".join(f", {_quoting.name(key)} => {argument(value)}" for key, value in arguments.items())
         return Stream(f"SELECT * FROM {function}(TABLE ({self._query}){partitions}{listed})", self._needs, name)
 
     def _call(self, step: Step, partitions: str = "") -> "Stream":
         called = getattr(step.function, "process", step.function)
         if inspect.iscoroutinefunction(called) or inspect.isasyncgenfunction(called):
-            raise PipelineError("a function cannot be async; a function of batches can await many calls at once by asyncio.run()")
+            raise PipelineError("a function cannot be async; a batch function can await concurrent calls with asyncio.run()")
         adds = columns_of(step.adds or getattr(step.function, "weir_adds", {}))
         if not adds:
-            raise PipelineError("declare the columns that the function gives, as in @weir.row(risk=float) or map(function, risk=float)")
+            raise PipelineError("declare the columns that the function returns, as in @weir.row(risk=float) or map(function, risk=float)")
         reads = list(dict.fromkeys(self.columns if step.reads is None else step.reads))
         code = code_of(Function(step.function, reads, step.form or getattr(step.function, "weir_form", "row")))
         name = step.name or getattr(step.function, "__name__", type(step.function).__name__).strip("<>")
@@ -337,11 +337,11 @@ class Source(Stream):
             clicks.event_time("at", "5s", value=weir.call("TO_TIMESTAMP_LTZ", weir.col.epoch_ms, 3))
         """
         if value is not None and column in self.columns:
-            raise PipelineError(f"the source has a column '{column}' already; give the computed event time another name")
+            raise PipelineError(f"the source already has a column '{column}'; choose another name for the computed event time")
         type_ = (self.select(column) if value is None else self.select(**{column: value})).columns[column]
         if not type_.kind.startswith("TIMESTAMP"):
             raise PipelineError(
-                f"event time is a column of weir.Time, weir.Instant or datetime, but '{column}' is {type_}; compute one by value=..."
+                f"event time must be weir.Time, weir.Instant or datetime, but '{column}' is {type_}; compute it with value=..."
             )
         name, in_ms = _quoting.name(column), ColumnType(f"{type_.kind}(3)", 3)
         columns = self._table.columns | ({column: in_ms} if value is None else {})
