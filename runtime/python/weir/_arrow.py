@@ -1,4 +1,4 @@
-"""Between Weir's types and Arrow's. Importing pyarrow takes a tenth of a second, so this module is imported only where it is needed."""
+"""Converts between Weir's types and Arrow's. Importing pyarrow takes 0.1 s, so this module is imported lazily."""
 
 import dataclasses
 import warnings
@@ -78,10 +78,10 @@ def column_type(name: str, given: Any) -> ColumnType:
 
 
 def array_from(type_: ColumnType, size: int, nulls: memoryview, buffers: list[memoryview], children: list[Any]) -> Any:
-    """Shares the numbers of a message."""
+    """Builds an Arrow array that shares the buffers of a message."""
     wanted = arrow_type(type_)
     valid = pa.py_buffer(np.packbits(np.frombuffer(nulls, np.uint8) == 0, bitorder="little")) if nulls else None
-    if type_.kind == "MAP":  # its entries are never NULL, and Arrow wants them declared so
+    if type_.kind == "MAP":  # its entries are never NULL, and Arrow requires them to be declared non-nullable
         children = [pa.StructArray.from_arrays(children[0].flatten(), fields=[wanted.key_field, wanted.item_field])]
     stored = _STORED_AS.get(type_.kind, wanted)
     array = pa.Array.from_buffers(stored, size, [valid, *map(pa.py_buffer, buffers)], children=children or None)
@@ -100,7 +100,7 @@ def batch_from_bytes(stored: memoryview) -> Any:
 
 
 def loses_digits(array: Any) -> bool:
-    """Whether integers would, also nested ones, if they became floats for the sake of a NULL."""
+    """True if integers, including nested ones, would lose digits when converted to floats to represent NULL."""
     if isinstance(array, pa.ChunkedArray):
         return (pa.types.is_nested(array.type) or array.null_count > 0) and loses_digits(array.combine_chunks())
     if pa.types.is_struct(array.type):
@@ -114,7 +114,7 @@ def loses_digits(array: Any) -> bool:
 
 
 def to_pandas(data: Any) -> Any:
-    """Of a table or a batch. A column with NULLs has objects where floats would not hold its integers."""
+    """Converts a table or a batch. A nullable integer column holds objects if floats would lose digits."""
     frame = data.to_pandas()
     for name, column in zip(data.column_names, data.columns, strict=True):
         if loses_digits(column):
@@ -123,7 +123,7 @@ def to_pandas(data: Any) -> Any:
 
 
 def _check_numbers_as_times(numbers: Any, wanted: Any) -> None:
-    """Arrow takes a number for a count of the type's unit. A program may know that, unless the number is a present time in another unit."""
+    """Arrow reads a number in the unit of the type. Warns about that, or raises if it looks like a current time in another unit."""
     unit = {"ms": "milliseconds", "us": "microseconds"}.get(getattr(wanted, "unit", ""), "days")
     numbers = np.asarray(numbers, float)
     numbers = numbers[~np.isnan(numbers)]
@@ -140,14 +140,14 @@ def _is_time(wanted: Any) -> bool:
 
 
 def _plain_scalar(value: Any) -> Any:
-    """In place of those of NumPy and pandas that pyarrow does not take."""
+    """Replaces the NumPy and pandas scalars that pyarrow does not accept."""
     if isinstance(value, np.datetime64):
         return value.astype("datetime64[us]").item()
     return None if type(value).__name__ in ("NAType", "NaTType") else value
 
 
 def _as_plain(value: Any, type_: ColumnType) -> Any:
-    """Within lists and rows pyarrow takes no dataclass, splits a text, cuts 1.5 to 1, and passes over a field that it does not know."""
+    """Validates a nested value, where pyarrow would reject dataclasses, split strings, truncate floats and ignore unknown fields."""
     value = value.tolist() if isinstance(value, np.ndarray) else _plain_scalar(value)
     if value is None:
         return None
@@ -179,7 +179,7 @@ def _plain_row(value: Any, type_: ColumnType) -> dict[str, Any]:
 
 
 def _array_of_list(values: Any, wanted: Any) -> Any:
-    if pa.types.is_integer(wanted):  # told the type, pyarrow would cut 1.5 to 1
+    if pa.types.is_integer(wanted):  # given the type, pyarrow would truncate 1.5 to 1
         return _cast(pa.array(values), wanted)
     if _is_time(wanted) and any(issubclass(each, _NUMBERS) for each in set(map(type, values))):
         _check_numbers_as_times([each for each in values if isinstance(each, _NUMBERS)], wanted)
@@ -187,7 +187,7 @@ def _array_of_list(values: Any, wanted: Any) -> Any:
 
 
 def array_of(values: Any, type_: ColumnType) -> Any:
-    """Raises one of MISFITS unless the type holds the values. Only times lose digits."""
+    """Converts values to an Arrow array, or raises one of MISFITS if they do not fit the type. Only times may be truncated."""
     wanted = arrow_type(type_)
     if isinstance(values, list | tuple):
         if type_.fields:
@@ -206,7 +206,7 @@ def array_of(values: Any, type_: ColumnType) -> Any:
 
 
 def _check_units(array: Any, wanted: Any) -> None:
-    """Of a cast between numbers and times, also nested ones."""
+    """Checks a cast between numbers and times, including nested ones."""
     if pa.types.is_struct(array.type) and pa.types.is_struct(wanted):
         for field, child in zip(array.type, array.flatten(), strict=True):
             if field.name in wanted.names:

@@ -1,9 +1,9 @@
-"""A job's functions on their way to the processes that run them.
+"""Serializes a job's functions for the processes that run them.
 
-    bundle := JSON, a line end, three pickles: the functions, the classes of __main__, the configuration of logging
+    bundle := JSON, a newline, three pickles: the functions, the classes of __main__, the configuration of logging
 
-The JSON has what must fit before anything is unpickled, the sources of the user's own modules, and the lines for tracebacks. What the
-job's file or notebook defines is pickled by value.
+The JSON holds the versions to check before unpickling, the sources of the user's own modules, and the source lines for tracebacks.
+Everything that the job's file or notebook defines is pickled by value.
 """
 
 import contextlib
@@ -30,7 +30,7 @@ _PYTHON = f"{sys.version_info.major}.{sys.version_info.minor}"
 
 
 def _own_modules() -> dict[str, str]:
-    """The files of the imported modules that are not installed, by their names."""
+    """The files of the imported modules that are not installed, by module name."""
     folders = [sysconfig.get_path("stdlib"), *site.getsitepackages(), site.getusersitepackages(), os.path.dirname(__file__)]
     installed = tuple(folder + os.sep for folder in folders)
     files = {name: getattr(module, "__dict__", {}).get("__file__") for name, module in list(sys.modules.items()) if name != "__main__"}
@@ -44,7 +44,7 @@ def _major(package: str) -> str:
 
 
 def pack(codes: dict[str, Any], *, here: bool) -> bytes:
-    """Processes `here`, on this machine, import modules from where this one does."""
+    """With `here`, the functions run on this machine and import modules from this process's search path."""
     import cloudpickle
 
     modules: set[str] = set()

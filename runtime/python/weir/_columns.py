@@ -1,4 +1,4 @@
-"""Columns in messages. operators/rows/python/python_columns.hpp has the grammar."""
+"""Encodes and decodes columns in messages. The grammar is in operators/rows/python/python_columns.hpp."""
 
 from typing import Any
 
@@ -11,11 +11,11 @@ _NUMBERS = {"BOOLEAN": np.bool_, "INT": np.int32, "BIGINT": np.int64, "FLOAT": n
 
 
 class Misfit(Exception):
-    """A function has given what it has not declared. Trying again is of no use."""
+    """A function's result does not match its declared columns. The failure is permanent, so the job does not restart."""
 
 
 class Column:
-    """Nothing is converted until it is asked for."""
+    """A column of a message, converted on demand."""
 
     __slots__ = ("_buffers", "_children", "_nulls", "_size", "_type")
 
@@ -44,7 +44,7 @@ class Column:
 
     def values(self) -> list[Any]:
         kind = self._type.kind
-        by_numpy = kind in ("STRING", "BYTES") or (not self._nulls and (kind in _NUMBERS or kind == "TIMESTAMP"))  # which is faster
+        by_numpy = kind in ("STRING", "BYTES") or (not self._nulls and (kind in _NUMBERS or kind == "TIMESTAMP"))  # NumPy is faster
         found: list[Any] = self.numpy().tolist() if by_numpy else self.arrow().to_pylist(maps_as_pydicts="strict")
         return found
 

@@ -1,4 +1,4 @@
-"""A job that runs in a process beside this one."""
+"""Runs a job in a child process."""
 
 import codecs
 import os
@@ -15,8 +15,8 @@ from weir._serving import serve_all
 from weir._wire import encode
 from weir.errors import JobFailed, PipelineError
 
-_KEPT_CHARACTERS = 1 << 16  # of what the engine has said last, for the message of a failure
-_SILENT_SECONDS = 2  # of a stop
+_KEPT_CHARACTERS = 1 << 16  # the tail of the engine's stderr that is kept for the failure message
+_SILENT_SECONDS = 2  # how long a stop may take before a notice is printed
 
 
 class Job(NamedTuple):
@@ -41,7 +41,7 @@ class Job(NamedTuple):
 
 
 class EmbeddedRun:
-    """What the job prints goes through sys.stdout and sys.stderr, so that a notebook shows it."""
+    """A running job. Its output is relayed to sys.stdout and sys.stderr, so that a notebook shows it."""
 
     def __init__(self, job: Job, words: list[str]) -> None:
         self._error_begins = re.compile(rf"^(?:{re.escape(job.name)}|weir): error: ", re.MULTILINE)
@@ -56,7 +56,7 @@ class EmbeddedRun:
         return self._engine.poll() is not None
 
     def stop(self) -> None:
-        """With a last checkpoint; after Ctrl-C at once."""
+        """Stops the job with a final checkpoint. Ctrl-C kills it immediately."""
         try:
             self._engine.send_signal(signal.SIGINT)
             self._engine.wait(_SILENT_SECONDS)
@@ -70,7 +70,7 @@ class EmbeddedRun:
                 relay.join()
 
     def wait(self) -> None:
-        """Raises JobFailed, or PipelineError for a wrong option."""
+        """Raises JobFailed, or PipelineError for an invalid option."""
         try:
             status = self._engine.wait()
         finally:

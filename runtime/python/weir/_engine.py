@@ -1,4 +1,4 @@
-"""Finds the binary `weir`, and asks it to plan."""
+"""Finds the binary `weir`, and uses it to plan scripts."""
 
 import functools
 import os
@@ -13,7 +13,7 @@ from weir._wire import encode, receive
 from weir.column_types import Columns, read_fields
 from weir.errors import PipelineError
 
-# The engine finds the interpreter for functions, and the libraries for models, also where the environment was not activated.
+# Lets the engine find this interpreter and the model libraries even if the virtual environment is not activated.
 _OF_THIS_PYTHON = {"WEIR_PYTHON": sys.executable} | ({"VIRTUAL_ENV": sys.prefix} if sys.prefix != sys.base_prefix else {})
 
 
@@ -51,12 +51,12 @@ def plan(script: str) -> Planned:
         planner = _planners.pop(os.getpid(), None) or start("python-plan", [], stdin=subprocess.DEVNULL, start_new_session=True)
         planner[1].sendall(encode([script]))
         answer = receive(planner[1])
-        _planners[os.getpid()] = planner  # not after Ctrl-C, when an answer may be on its way
+        _planners[os.getpid()] = planner  # skipped after Ctrl-C, when a response may still be in flight
     if answer.text() != "ok":
         raise PipelineError(answer.text())
     return Planned(answer.text(), dict(read_fields(answer)), answer.text())
 
 
 def command() -> None:
-    """The command `weir`, with this interpreter for Python's functions."""
+    """The entry point of the `weir` command. Python functions run in this interpreter."""
     os.execve(binary(), [binary(), *sys.argv[1:]], _OF_THIS_PYTHON | os.environ)

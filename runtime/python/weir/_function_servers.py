@@ -1,4 +1,4 @@
-"""Answers to the operators without state. operators/rows/python/python_function.cpp has the questions."""
+"""Serves the stateless Python operators. The requests are described in operators/rows/python/python_function.cpp."""
 
 import array
 from collections.abc import Callable
@@ -30,7 +30,7 @@ def _named_columns(result: Any, adds: Columns) -> Any:
 
 
 def _by_index(values: Any) -> Any:
-    """After a sort or a groupby of pandas, the index still has the number of each value's row."""
+    """Restores the input order after a pandas sort or groupby, using the row numbers that remain in the index."""
     if not hasattr(values, "iloc"):
         return values
     numbers = values.index.get_level_values(-1).to_numpy()

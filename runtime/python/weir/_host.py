@@ -14,7 +14,7 @@ _LOOK_SECONDS = 0.01
 
 
 def _await_closing(connections: list[Connection]) -> None:
-    """A function that is in the middle of a call has lost its engine, and is not waited for."""
+    """Waits for idle connections to close their functions. A call in progress has lost its engine and is abandoned."""
     signal.signal(signal.SIGALRM, signal.SIG_DFL)
     signal.alarm(_EXIT_SECONDS)
     for connection in connections:
@@ -23,7 +23,7 @@ def _await_closing(connections: list[Connection]) -> None:
 
 
 def main() -> None:
-    for number in (signal.SIGINT, signal.SIGTERM):  # a job that stops needs its functions to the last
+    for number in (signal.SIGINT, signal.SIGTERM):  # a stopping job needs its functions until it has ended
         signal.signal(number, lambda *_: None)
     with open(os.devnull) as nothing:  # standard input belongs to the job's sources
         os.dup2(nothing.fileno(), 0)
@@ -36,5 +36,5 @@ def main() -> None:
         return
     control.sendall(encode(["ok"]))
     connections = serve_all(control, codes)
-    control.detach()  # the engine waits until the socket is closed, which must be when the process has ended
+    control.detach()  # the engine waits until the socket is closed, which must happen only when the process exits
     _await_closing(connections)

@@ -1,6 +1,6 @@
-"""Answers to the operator with state and timers. operators/rows/python/keyed_python.cpp has the questions.
+"""Serves the keyed operator with state and timers. The requests are described in operators/rows/python/keyed_python.cpp.
 
-The function's `__dict__` is swapped for that of each row's key, so declared attributes are as fast as any.
+The function's `__dict__` is swapped for that of each row's key, so declared attributes are as fast as ordinary attributes.
 """
 
 import array
@@ -18,7 +18,7 @@ from weir.column_types import Columns
 from weir.state import _MILLISECOND, Context, declared_in
 
 _NO_WATERMARK = -(2**63)
-_MOST_NEW_TIMERS = 4096  # that fire in one call, so that a timer which sets itself again cannot keep a barrier waiting
+_MOST_NEW_TIMERS = 4096  # fired per call, so that a timer that keeps setting itself cannot delay a checkpoint barrier
 
 
 def _read_moments(question: Reader) -> tuple[list[int], list[int]]:
@@ -46,10 +46,10 @@ class KeyedServer:
         self._keys_of: list[int] = []  # of the rows, and then of the timers that have fired
         self._times: list[int] = []
         self._may_fire = 0
-        self._time_of_clock_ms = 0  # the event time of what the clock's timers give
+        self._time_of_clock_ms = 0  # the event time of the results of processing-time timers
 
     def share_attributes(self) -> None:
-        """What all keys share becomes attributes of a class."""
+        """Makes the attributes that all keys share class attributes, so that swapping `__dict__` keeps them."""
         for name, value in vars(self._shared).items():
             setattr(type(self._function), name, staticmethod(value) if callable(value) else value)
 
@@ -124,7 +124,7 @@ class KeyedServer:
             self._sources.append(number)
 
     def _process(self, rows: Any) -> int:
-        """Returns how many are done."""
+        """Processes rows, interleaved with due timers. Returns the number of rows processed."""
         function, context, states, due = self._function, self._context, self._states, self._context._due
         process, add_result, add_source = function.process, self._results.append, self._sources.append
         yields = inspect.isgeneratorfunction(process)
@@ -146,7 +146,7 @@ class KeyedServer:
         return number + 1
 
     def _fire_before(self, end_ms: int) -> bool:
-        """Whether all have fired."""
+        """Fires the timers before `end_ms`. Returns False if the limit per call was reached first."""
         context = self._context
         while context._due and context._due[0][0] < end_ms:
             if self._may_fire == 0:

@@ -13,7 +13,7 @@ _HOOKS = ("open", "on_checkpoint", "close")
 
 
 def _hook(function: Any, name: str) -> Callable[[], Any] | None:
-    """A method of that name which takes arguments, yields or uses a key's state serves another purpose."""
+    """Returns the hook, or None if the method takes arguments, yields or uses keyed state, and so serves another purpose."""
     method = getattr(function, name, None)
     if not inspect.ismethod(method) or inspect.isgeneratorfunction(method):
         return None
@@ -47,7 +47,7 @@ class Lifecycle:
             self._call(self._close)
 
     def _call(self, hook: Callable[[], Any] | None) -> None:
-        """Also flushes the files that are attributes of the object."""
+        """Calls the hook, then flushes the files that are attributes of the object."""
         if hook:
             hook()
         for value in list(getattr(self.function, "__dict__", {}).values()):

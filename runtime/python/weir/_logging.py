@@ -25,7 +25,7 @@ class LoggerSetup(NamedTuple):
 
 
 def _pickled(value: Any) -> bytes:
-    """Empty if the value cannot go to another process."""
+    """Returns the pickled value, or empty bytes if it cannot be pickled."""
     import cloudpickle
 
     try:
@@ -85,7 +85,7 @@ def describe() -> list[LoggerSetup]:
 
 
 class _Deferred(logging.Handler):
-    """Makes the handler when the first record comes. One that cannot be made in this process is replaced by standard error."""
+    """Creates the real handler for the first record. Falls back to stderr if it cannot be created in this process."""
 
     def __init__(self, setup: HandlerSetup) -> None:
         super().__init__(setup.level)
@@ -103,7 +103,7 @@ class _Deferred(logging.Handler):
 
 
 def configure(setups: list[LoggerSetup]) -> None:
-    """A logger that an imported module has already given handlers keeps those."""
+    """Applies the setups. A logger keeps the handlers that an imported module has already given it."""
     for setup in setups:
         logger = logging.getLogger(setup.name)
         logger.setLevel(setup.level)

@@ -8,7 +8,7 @@ _TOKEN = re.compile(r"""'[^']*'|"[^"]*"|`[^`]*`|--[^\n]*|/\*.*?\*/|[\w$]+|\S""",
 
 
 def _outer_tokens(query: str) -> Iterator[re.Match[str]]:
-    """Without comments, and without what is within parentheses."""
+    """Yields the tokens outside parentheses and comments."""
     depth = 0
     for token in _TOKEN.finditer(query):
         depth -= token[0] == ")"

@@ -1,7 +1,7 @@
 """Values of keyed state that their declared type does not preserve: a deque in a List, a Counter in a Map, a datetime with a zone.
 
 The engine keeps state between two batches, and results must not depend on where a batch ends. So such a value is also pickled, into one
-further value of its key, and comes back from there.
+additional value of its key, and is restored from there.
 
     originals := a pickled dict: (the attribute's name, its type in SQL) -> the pickled value
 """
@@ -22,7 +22,7 @@ _CLASSES |= dict.fromkeys(("TINYINT", "SMALLINT", "INT", "BIGINT"), int)
 
 
 def are_preserved(values: Collection[Any], type_: ColumnType) -> bool:
-    """Whether all these values come back from a column of the type as they are."""
+    """True if all these values round-trip unchanged through a column of the type."""
     classes = set(map(type, values))
     if type(None) in classes:
         classes.remove(type(None))
@@ -66,7 +66,7 @@ def _are_fields_preserved(rows: Collection[Any], type_: ColumnType) -> bool:
 
 
 def pickled(name: str, value: Any) -> bytes | None:
-    """None, with a warning, if that is impossible."""
+    """Pickles a value. Warns and returns None if that is impossible."""
     import cloudpickle
 
     try:

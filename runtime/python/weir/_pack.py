@@ -16,7 +16,7 @@ def _packed(file: str, *, describes: bool) -> list[Part]:
     except running._Packed as packed:
         return ["ok", *packed.args]
     except BaseException as error:
-        if describes and running._asked:  # it may have stumbled over an option's stand-in
+        if describes and running._asked:  # the placeholder value of an option may have caused the error
             return ["ok", "", running._python_part(b"")]
         return ["refused", users_traceback(error) if os.path.isfile(file) else "there is no such file"]
     return ["refused", "the file does not call weir.main(), so it defines no job"]

@@ -1,4 +1,4 @@
-"""The only place where users' names and texts become SQL."""
+"""The only place where users' names and strings are quoted for SQL."""
 
 import datetime
 import re
@@ -10,7 +10,7 @@ _UNITS_MS = {"ms": 1, "s": 1000, "min": 60_000, "m": 60_000, "h": 3_600_000, "d"
 
 
 def literally(sql: str) -> str:
-    """So that ${NAME} in it is not taken for an option."""
+    """Escapes ${NAME}, so that it is not substituted as an option."""
     return re.sub(r"\$\{[A-Za-z_][A-Za-z0-9_-]*\}", r"$\g<0>", sql)
 
 

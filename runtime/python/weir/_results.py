@@ -1,7 +1,7 @@
-"""Batches on their way from a job's sink to the program.
+"""Passes result batches from a job's sink to the program.
 
 A row counts as delivered when the loop asks for the next one. A checkpoint stores the rows that are not yet delivered, and a resumed job
-delivers them first. connectors/rows/builtin/python_table.cpp has the sink's questions.
+delivers them first. The sink's requests are described in connectors/rows/builtin/python_table.cpp.
 """
 
 import collections
@@ -19,7 +19,7 @@ from weir._wire import Part, Reader
 from weir.column_types import Columns
 from weir.errors import JobFailed
 
-_MOST_BATCHES = 16  # then the sink waits
+_MOST_BATCHES = 16  # a full queue blocks the sink
 _LOOK_SECONDS = 0.01  # how often the loop asks whether the job has ended
 
 
@@ -37,16 +37,16 @@ class Results:
         self._at_end = at_end
         self._changed = threading.Condition()
         self._waiting: collections.deque[_Entry] = collections.deque()
-        self._taken: list[_Entry] = []  # by the loop, and not yet delivered
-        self._items: Iterator[Any] | None = None  # the rows that the loop has yet to get of the batch that it took last
-        self._checkpointed: set[_SinkTask] = set()  # those that have not finished
+        self._taken: list[_Entry] = []  # entries that the loop has taken, but that are not yet delivered
+        self._items: Iterator[Any] | None = None  # the remaining rows of the batch that the loop took last
+        self._checkpointed: set[_SinkTask] = set()  # the unfinished sink tasks that take part in checkpoints
         self._closed = False
 
     def server(self, fields: Columns) -> Server:
         return _SinkTask(self, fields)
 
     def of(self, start: Callable[[], EmbeddedRun], *, as_rows: bool = False) -> Iterator[Any]:
-        """The job must not restart, which would give rows twice."""
+        """Starts the job and yields its results. The job must not restart, since that would deliver rows twice."""
         run = start()
         try:
             while not run.has_ended() or self._waiting:
@@ -55,7 +55,7 @@ class Results:
                     yield from self._items or [entry.batch]
                     self._acknowledge()
             run.wait()
-        except JobFailed as failure:  # only a second attempt would go row by row, and find the one at fault
+        except JobFailed as failure:  # only a second attempt would go row by row, and find the exact row
             raise JobFailed(re.sub(r" failed at (or after )?", " failed near ", str(failure), count=1)) from None
         finally:
             if not sys.is_finalizing():  # then no thread serves the sink any more, and the engine ends with the program
@@ -82,7 +82,7 @@ class Results:
             self._closed = True
             self._changed.notify_all()
 
-    # The threads that serve the sink's tasks call the rest.
+    # The threads that serve the sink's tasks call the methods below.
 
     def put(self, sink: "_SinkTask", batch: Any) -> None:
         with self._changed:

@@ -1,4 +1,4 @@
-"""Between columns and the rows that users' functions take and give."""
+"""Converts between columns and the rows that user functions take and return."""
 
 import collections
 import copy
@@ -19,7 +19,7 @@ _UNCHANGING = frozenset({int, float, str, bytes, bool, type(None), datetime.date
 
 
 class _ByName:
-    """What a row has of a dict. It is a tuple otherwise, so a loop over it gives its values. A column hides a method of the same name."""
+    """The dict-like methods of a row. A row is a tuple, so iteration yields its values. A column hides a method of the same name."""
 
     __slots__ = ()
     _fields: tuple[str, ...]
@@ -66,7 +66,7 @@ def _row_class(names: tuple[str, ...]) -> Any:
         "_fields": names,
         "_replace": replace,
     }
-    # namedtuple has renamed the columns that are no identifiers, or begin with an underscore.
+    # namedtuple has renamed the columns that are not identifiers, or begin with an underscore.
     fields: tuple[str, ...] = base._fields
     renamed = {name: vars(base)[field] for name, field in zip(names, fields, strict=True) if name != field}
     attributes = {name: getter for name, getter in renamed.items() if not name.endswith("__") and name not in ("_asdict", "_make")}
@@ -83,7 +83,7 @@ def rows_of(columns: dict[str, Column], size: int) -> Iterator[Any]:
 
 
 def as_it_is_now(result: Any) -> Any:
-    """A copy, unless it cannot change. Results are converted when the batch is done, and a function may go on to change what it gave."""
+    """Copies a mutable result, because results are converted at the end of the batch and the function may modify them before that."""
     kind = type(result)
     if kind in _UNCHANGING or (kind is tuple and _UNCHANGING.issuperset(map(type, result))):
         return result
@@ -95,7 +95,7 @@ def as_it_is_now(result: Any) -> Any:
 
 
 def is_one_result(given: Any) -> bool:
-    """Of what a function returns that may give several."""
+    """True if a function's return value is a single result, not an iterable of results."""
     return isinstance(given, str | bytes | Mapping) or not isinstance(given, Iterable)
 
 

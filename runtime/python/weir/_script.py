@@ -1,4 +1,4 @@
-"""Puts the definitions that steps need together to a script."""
+"""Assembles a SQL script from the definitions that a pipeline's steps need."""
 
 import itertools
 from collections.abc import Iterable
@@ -10,7 +10,7 @@ _numbers = itertools.count(1)
 
 
 class Definition(NamedTuple):
-    """A statement that makes a table, a view or a model; or code, whose name no user sees."""
+    """A statement that creates a table, a view or a model; or a Python object under an internal name."""
 
     name: str
     sql: str = ""
@@ -19,7 +19,7 @@ class Definition(NamedTuple):
 
 
 class Function(NamedTuple):
-    """Code that goes to the processes which run functions. All other code is a table that stays in the program."""
+    """A user function that is sent to the function processes. Other objects, such as in-memory tables, stay in the program."""
 
     call: Any
     reads: list[str]

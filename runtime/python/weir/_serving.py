@@ -1,4 +1,4 @@
-"""Serves the engine's operators, each in a thread. operators/rows/python/python_channel.hpp has the first question and the answers."""
+"""Serves the engine's operators, one thread each. The protocol is described in operators/rows/python/python_channel.hpp."""
 
 import contextlib
 import os
@@ -18,7 +18,7 @@ _EVENT = -1  # the first part of a question that is an event
 
 
 def users_traceback(error: BaseException) -> str:
-    """Without the frames that lead to the user's code."""
+    """Formats a traceback without Weir's frames above the user's code."""
     frames = error.__traceback__
     while frames and frames.tb_frame.f_code.co_filename.startswith((os.path.dirname(__file__) + os.sep, "<frozen")):
         frames = frames.tb_next
@@ -26,7 +26,7 @@ def users_traceback(error: BaseException) -> str:
 
 
 class Server:
-    """Answers one operator of one task."""
+    """Serves one operator of one task."""
 
     wants_events = False
 
@@ -37,7 +37,7 @@ class Server:
         return ["ok"]
 
     def close(self) -> None:
-        """The operator is gone, whether or not it has finished."""
+        """Called when the operator has disconnected, whether or not it has finished."""
 
 
 class _TableServer(Server):
@@ -62,7 +62,7 @@ class _FunctionServer(Server):
         from weir._keyed_server import KeyedServer
 
         fields = [dict(each) for each in listed]
-        # The planner has looked through aliases, so its names for the input's columns are others, and may come twice.
+        # The planner has resolved aliases, so its input column names differ from the user's and may repeat.
         fields[0] = {name: type_ for name, (_, type_) in zip(code.reads, listed[0], strict=True)}
         self._lifecycle = Lifecycle(code.call)
         function = self._lifecycle.function
@@ -145,7 +145,7 @@ class Connection(threading.Thread):
 
 
 def serve_all(control: socket.socket, codes: Mapping[str, Any]) -> list[Connection]:
-    """Until the engine has ended. Returns the connections that may still be open."""
+    """Accepts connections until the engine exits. Returns those that may still be open."""
     connections: list[Connection] = []
     with contextlib.suppress(OSError):
         while numbers := socket.recv_fds(control, 1, 1)[1]:

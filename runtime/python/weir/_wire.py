@@ -1,4 +1,4 @@
-"""Messages between Python and the engine. operators/rows/python/python_message.hpp has the grammar."""
+"""Messages between Python and the engine. The grammar is in operators/rows/python/python_message.hpp."""
 
 import socket
 import struct
@@ -40,7 +40,7 @@ class Reader:
         return self._body[at : at + size]
 
     def take_if(self, number: int) -> bool:
-        """Takes the next part, which is a number, only if it is this one."""
+        """Consumes the next part, which is a number, only if it equals `number`."""
         if struct.unpack_from("<q", self._body, self._at)[0] != number:
             return False
         self.take()

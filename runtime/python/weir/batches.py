@@ -25,7 +25,7 @@ class Batch(Mapping[str, Any]):
         return iter(self._columns)
 
     def __len__(self) -> int:
-        """The number of columns, as of any mapping. `size` counts the rows."""
+        """The number of columns, as for any mapping. `size` counts the rows."""
         return len(self._columns)
 
     def __arrow_c_array__(self, requested_schema: object = None) -> Any:

@@ -28,7 +28,7 @@ class ColumnType:
         if word == "INTERVAL":
             word = "INTERVAL" if re.search("DAY|HOUR|MINUTE|SECOND", sql) else "INT"  # months are a number
         self.kind = _SAME.get(word, word)
-        self.made_by: Any = None  # of a ROW: its dataclass or NamedTuple
+        self.made_by: Any = None  # for a ROW: its dataclass or NamedTuple
 
     def __repr__(self) -> str:
         return self.sql
@@ -42,9 +42,9 @@ class ColumnType:
 Columns = dict[str, ColumnType]
 
 Time = ColumnType("TIMESTAMP(3)", 3)
-"""A datetime in milliseconds, without a zone. Weir takes it for UTC, unless the job has another time_zone."""
+"""A datetime in milliseconds, without a time zone. Weir interprets it as UTC, unless the job sets another time_zone."""
 Instant = ColumnType("TIMESTAMP_LTZ(3)", 3)
-"""A datetime in milliseconds that has the zone UTC."""
+"""A datetime in milliseconds with the time zone UTC."""
 Int32 = ColumnType("INT")
 Float32 = ColumnType("FLOAT")
 

@@ -23,7 +23,7 @@ def _operator(form: str) -> Callable[["Expression", Any], "Expression"]:
 
 
 def _arithmetic(form: str) -> Callable[["Expression", Any], "Expression"]:
-    """An int has 64 bits. In SQL a small one has 32, and so would the result of `%` by it."""
+    """Casts an int to BIGINT. A small SQL literal has 32 bits, and so would the result of `%` with it."""
     return lambda self, other: Expression(form.format(self.sql, f"CAST({other} AS BIGINT)" if type(other) is int else sql_of(other)))
 
 
@@ -115,7 +115,7 @@ def sql_of(value: Any) -> str:
             return _quoting.interval(value)
         case list() | tuple():
             return f"ARRAY[{', '.join(map(sql_of, value))}]"
-    if hasattr(value, "tolist"):  # of NumPy
+    if hasattr(value, "tolist"):  # a NumPy value
         return sql_of(value.tolist())
     raise PipelineError(f"{value!r} cannot be used as a constant in an expression")
 

@@ -17,11 +17,11 @@ from weir.errors import PipelineError
 
 _TRUTH = dict.fromkeys(("true", "yes", "on", "1"), True) | dict.fromkeys(("false", "no", "off", "0", ""), False)
 _asked: dict[str, tuple[str, str, int]] = {}  # the options' help and values, and whether they are required
-_packing = False  # for a cluster; see _pack.py
+_packing = False  # True while the job is packed for a cluster; see _pack.py
 
 
 class _Packed(BaseException):
-    """Leaves the job's file, with its script and what goes beside it."""
+    """Aborts the execution of the job's file, carrying its script and its Python part."""
 
 
 class Output:

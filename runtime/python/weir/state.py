@@ -28,7 +28,7 @@ from weir.column_types import ColumnType, array_of, map_of, row_of, type_of
 
 
 def _in_microseconds(type_: ColumnType) -> ColumnType:
-    """So that a datetime is the same before and after the engine has kept it."""
+    """Widens timestamps to microseconds, so that a datetime round-trips through state."""
     if type_.kind.startswith("TIMESTAMP"):
         return ColumnType(f"{type_.kind}(6)", 6)
     if type_.kind == "ARRAY":
@@ -41,7 +41,7 @@ def _in_microseconds(type_: ColumnType) -> ColumnType:
 
 
 def _revived(value: Any, type_: ColumnType) -> Any:
-    """With an object of its class for each nested row, as pickle would make it."""
+    """Rebuilds each nested row as an object of its class, as pickle would."""
     if value is None or not type_.fields:
         return value
     if type_.kind == "ARRAY":
@@ -60,7 +60,7 @@ def _revived(value: Any, type_: ColumnType) -> Any:
 
 
 def _is_like(value: Any, original: bytes, default: Any) -> bool:
-    """Of a value that is equal to the default: whether it also has the same class, zone, maxlen and so on."""
+    """True if a value that equals the default also has the same class, time zone, maxlen and so on."""
     if type(value) is not type(default):
         return False
     return type(value) in (list, dict, set, tuple) or original == pickled("", default) or repr(value) == repr(default)
@@ -80,15 +80,15 @@ class Value:
         return [value if has else copy.deepcopy(self.default) for has, value in zip(present, stored, strict=True)]
 
     def _store(self, values: list[Any]) -> tuple[bytes, list[Any]]:
-        """For each value whether it differs from the default, and the values for the column."""
+        """Returns a flag for each value that differs from the default, and the values for the column."""
         default = self.default
         if self.type.fields:
-            values = [value.tolist() if hasattr(value, "tolist") else value for value in values]  # of NumPy
+            values = [value.tolist() if hasattr(value, "tolist") else value for value in values]  # NumPy arrays
             default = default.tolist() if hasattr(default, "tolist") else default
         return bytes([bool(value != default) for value in values]), values
 
     def _originals(self, name: str, values: list[Any], present: bytes) -> dict[int, bytes]:
-        """The values that would not come back as they are, pickled, by their places."""
+        """Pickles the values that would not round-trip. Returns them by index."""
         default = self.default
         is_plain_default = are_preserved([default], self.type) or isinstance(default, int | float)
         if is_plain_default and are_preserved(values, self.type):
@@ -158,7 +158,7 @@ class Context:
         self._due: list[tuple[int, int]] = []  # a heap of the times and keys of the timers that fire in this call, unless cancelled
         self._until_ms = self._clock = 0
         self.by_clock = False
-        """In on_timer: whether the timer is one of the clock."""
+        """In on_timer: whether the timer is a processing-time timer."""
 
     @property
     def key(self) -> Any:
@@ -204,19 +204,19 @@ class Context:
             heapq.heappush(self._due, (ms, self._key))
 
     def _begin(self, keys: list[int], times: list[int], until_ms: int, *, by_clock: bool) -> None:
-        """The engine has handed these timers over. Those that do not fire go back as changes."""
+        """Takes over the due timers from the engine. Those that do not fire are returned to it as changes."""
         self.by_clock, self._clock, self._until_ms = by_clock, _OF_CLOCK if by_clock else 0, until_ms
         self._due = sorted(zip(times, keys, strict=True))
         self._changes = {(key, ms, self._clock): _SETS | self._clock for ms, key in self._due}
 
     def _take_timer(self, key: int, ms: int) -> bool:
-        """Whether it is still set."""
+        """Removes a timer that is about to fire. Returns False if it was cancelled."""
         timer = key, ms, self._clock
         if not self._changes.get(timer, 0) & _SETS:
             return False
         if ms < self._until_ms:
             del self._changes[timer]
-        else:  # of this time the engine may have kept some
+        else:  # the engine may still hold timers with this timestamp
             self._changes[timer] = self._clock
         return True
 

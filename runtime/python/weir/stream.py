@@ -22,10 +22,10 @@ from weir.windows import Window
 if TYPE_CHECKING:
     from weir.keyed import KeyedStream, WindowedStream
 
-_HIDDEN = "weir$"  # begins the names of columns that users do not see
+_HIDDEN = "weir$"  # the prefix of hidden columns
 TIME = _HIDDEN + "time"
 _SORTED_TOP_N = Definition("weir$sort", "SET 'weir.sort-top-n' = 'true'")
-Order = bool | Sequence[str]  # whether rows go by event time; or the columns that break its ties
+Order = bool | Sequence[str]  # whether rows are sorted by event time, or the columns that break ties
 
 
 def names(columns: Sequence[str] | Columns) -> str:
@@ -48,7 +48,7 @@ class Step:
     adds: dict[str, Any]
     reads: Sequence[str] | None
     more: str = ""  # further arguments of PYTHON
-    form: str | None = None  # in the place of the one that the function declares
+    form: str | None = None  # overrides the form that the function declares
 
 
 class Stream:
@@ -62,7 +62,7 @@ class Stream:
         self._query, self._needs, self._time = query, needs, planned.time
         self._sorted: str | None = None  # the same query with ORDER BY as its outermost clause
         self.columns = {name: type_ for name, type_ in planned.columns.items() if not name.startswith(_HIDDEN)}
-        """Their types, by name."""
+        """The column types, by name."""
 
     def __repr__(self) -> str:
         return f"Stream({', '.join(f'{name}: {type_}' for name, type_ in self.columns.items())})"
@@ -278,7 +278,7 @@ class Stream:
         return f"SELECT {names(self.columns)} FROM ({self._query})"
 
     def _selected(self, values: dict[str, Expression], where: str = "") -> "Stream":
-        """Event time stays, if need be out of sight."""
+        """Projects the stream. The event time is kept, in a hidden column if necessary."""
         if not values:
             raise PipelineError("a stream needs at least one column")
         self._warn_of_lost_order()
@@ -308,7 +308,7 @@ class Stream:
         code = code_of(Function(step.function, reads, step.form or getattr(step.function, "weir_form", "row")))
         name = step.name or getattr(step.function, "__name__", type(step.function).__name__).strip("<>")
         if step.form == "predicate":
-            name = "lambda"  # stored state knows what feeds it by this name
+            name = "lambda"  # the signature of stored state contains this name
         if not partitions:
             self._warn_of_lost_order()
         call = (
