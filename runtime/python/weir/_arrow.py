@@ -31,7 +31,7 @@ _NUMBERS = (int, float, np.integer, np.floating)
 _TIMES = ("TIMESTAMP", "TIMESTAMP_LTZ", "DATE", "TIME")
 _EXACT_IN_FLOATS = 2**53
 _PRESENT_SECONDS = (1e9, 4e9)  # since the epoch: the years 2001 to 2096
-MISFITS = (pa.ArrowException, TypeError, ValueError, OverflowError)
+CONVERSION_ERRORS = (pa.ArrowException, TypeError, ValueError, OverflowError)
 
 
 def arrow_type(type_: ColumnType) -> Any:
@@ -187,14 +187,14 @@ def _array_of_list(values: Any, wanted: Any) -> Any:
 
 
 def array_of(values: Any, type_: ColumnType) -> Any:
-    """Converts values to an Arrow array, or raises one of MISFITS if they do not fit the type. Only times may be truncated."""
+    """Converts values to an Arrow array, or raises one of CONVERSION_ERRORS if they do not fit the type. Only times may be truncated."""
     wanted = arrow_type(type_)
     if isinstance(values, list | tuple):
         if type_.fields:
             return pa.array([_as_plain(each, type_) for each in values], wanted)
         try:
             return _array_of_list(values, wanted)
-        except MISFITS:
+        except CONVERSION_ERRORS:
             return _array_of_list([_plain_scalar(each) for each in values], wanted)
     if isinstance(values, np.ndarray) and values.shape[1:] == (1,) and not type_.fields:
         values = values.ravel()

@@ -10,7 +10,7 @@ from weir.column_types import Columns, ColumnType
 _NUMBERS = {"BOOLEAN": np.bool_, "INT": np.int32, "BIGINT": np.int64, "FLOAT": np.float32, "DOUBLE": np.float64}
 
 
-class Misfit(Exception):
+class InvalidResult(Exception):
     """A function's result does not match its declared columns. The failure is permanent, so the job does not restart."""
 
 
@@ -54,11 +54,11 @@ def read_columns(message: Reader, fields: Columns, size: int) -> dict[str, Colum
 
 
 def write_column(parts: list[Part], name: str, type_: ColumnType, values: Any, size: int) -> None:
-    """Raises Misfit."""
+    """Raises InvalidResult."""
     if isinstance(values, str | bytes | dict) or not hasattr(values, "__len__"):
-        raise Misfit(f"the column '{name}' must be an array or a list, not {type(values).__name__}")
+        raise InvalidResult(f"the column '{name}' must be an array or a list, not {type(values).__name__}")
     if len(values) != size:
-        raise Misfit(f"the column '{name}' must have {size} values, but has {len(values)}")
+        raise InvalidResult(f"the column '{name}' must have {size} values, but has {len(values)}")
     if type(values) is np.ndarray and values.ndim == 1 and type_.kind in _NUMBERS and values.dtype == _NUMBERS[type_.kind]:
         nulls = np.isnan(values) if values.dtype.kind == "f" else None
         parts += (nulls if nulls is not None and nulls.any() else b"", np.ascontiguousarray(values))
@@ -67,6 +67,6 @@ def write_column(parts: list[Part], name: str, type_: ColumnType, values: Any, s
 
     try:
         array = _arrow.array_of(values, type_)
-    except _arrow.MISFITS as error:
-        raise Misfit(f"the column '{name}' is {type_}, and a value cannot be converted: {error}") from None
+    except _arrow.CONVERSION_ERRORS as error:
+        raise InvalidResult(f"the column '{name}' is {type_}, and a value cannot be converted: {error}") from None
     _arrow.write_array(parts, array, type_)

@@ -45,7 +45,7 @@ class EmbeddedRun:
 
     def __init__(self, job: Job, words: list[str]) -> None:
         self._error_begins = re.compile(rf"^(?:{re.escape(job.name)}|weir): error: ", re.MULTILINE)
-        self._said = ""
+        self._stderr_tail = ""
         self._engine = job.start(words, stdout=subprocess.PIPE, stderr=subprocess.PIPE, start_new_session=True)
         pipes = (self._engine.stdout, sys.stdout), (self._engine.stderr, sys.stderr)
         self._relays = [threading.Thread(target=self._relay, args=each, daemon=True) for each in pipes]
@@ -76,7 +76,7 @@ class EmbeddedRun:
         finally:
             self.stop()
         if status != 0:
-            messages = self._error_begins.split(self._said)
+            messages = self._error_begins.split(self._stderr_tail)
             message = messages[-1].strip() if len(messages) > 1 else f"the engine exited with status {status}"
             raise (PipelineError if status == 2 else JobFailed)(message)
 
@@ -86,7 +86,7 @@ class EmbeddedRun:
             while piece := os.read(source.fileno(), 1 << 16):
                 text = decoder.decode(piece)
                 if source is self._engine.stderr:
-                    self._said = (self._said + text)[-_KEPT_CHARACTERS:]
+                    self._stderr_tail = (self._stderr_tail + text)[-_KEPT_CHARACTERS:]
                     text = self._error_begins.split(text)[0]  # wait() raises the rest
                 target.write(text)
                 target.flush()

@@ -14,7 +14,7 @@ from weir.column_types import Columns, read_fields
 from weir.errors import PipelineError
 
 # Lets the engine find this interpreter and the model libraries even if the virtual environment is not activated.
-_OF_THIS_PYTHON = {"WEIR_PYTHON": sys.executable} | ({"VIRTUAL_ENV": sys.prefix} if sys.prefix != sys.base_prefix else {})
+_PYTHON_ENVIRONMENT = {"WEIR_PYTHON": sys.executable} | ({"VIRTUAL_ENV": sys.prefix} if sys.prefix != sys.base_prefix else {})
 
 
 @functools.cache
@@ -31,7 +31,7 @@ def start(word: str, options: list[str], **how: Any) -> tuple[subprocess.Popen[b
     ours, theirs = socket.socketpair()
     with theirs:
         words = [binary(), word, str(theirs.fileno()), *options]
-        environment = os.environ | _OF_THIS_PYTHON
+        environment = os.environ | _PYTHON_ENVIRONMENT
         return subprocess.Popen(words, pass_fds=[theirs.fileno()], env=environment, **how), ours
 
 
@@ -59,4 +59,4 @@ def plan(script: str) -> Planned:
 
 def command() -> None:
     """The entry point of the `weir` command. Python functions run in this interpreter."""
-    os.execve(binary(), [binary(), *sys.argv[1:]], _OF_THIS_PYTHON | os.environ)
+    os.execve(binary(), [binary(), *sys.argv[1:]], _PYTHON_ENVIRONMENT | os.environ)

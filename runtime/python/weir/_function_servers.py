@@ -6,8 +6,8 @@ from typing import Any
 
 import numpy as np
 
-from weir._columns import Misfit, read_columns, write_column
-from weir._rows import as_it_is_now, is_one_result, rows_of, write_results
+from weir._columns import InvalidResult, read_columns, write_column
+from weir._rows import defensive_copy, is_one_result, rows_of, write_results
 from weir._wire import Part, Reader
 from weir.batches import Batch
 from weir.column_types import Columns
@@ -22,10 +22,10 @@ def _named_columns(result: Any, adds: Columns) -> Any:
     if names is None and len(adds) == 1:
         return dict.fromkeys(adds, result)
     if names is None:
-        raise Misfit(f"the result must be a dict of columns, a table or a data frame, not {type(result).__name__}")
+        raise InvalidResult(f"the result must be a dict of columns, a table or a data frame, not {type(result).__name__}")
     for name in adds:
         if name not in names:
-            raise Misfit(f"the result is missing the column '{name}'")
+            raise InvalidResult(f"the result is missing the column '{name}'")
     return result
 
 
@@ -43,9 +43,9 @@ def _by_index(values: Any) -> Any:
 def serve_batches(kind: str, function: Any, form: str, reads: Columns, adds: Columns) -> Answer:
     convert = None if form == "numpy" else getattr(Batch, f"to_{form}")
 
-    def answer(question: Reader) -> list[Part]:
-        size = question.number()
-        batch = Batch(read_columns(question, reads, size), size)
+    def answer(request: Reader) -> list[Part]:
+        size = request.number()
+        batch = Batch(read_columns(request, reads, size), size)
         result = _named_columns(function(convert(batch) if convert else batch), adds)
         if kind == "transform":
             size = len(result[next(iter(adds))])
@@ -58,17 +58,17 @@ def serve_batches(kind: str, function: Any, form: str, reads: Columns, adds: Col
 
 
 def serve_rows(kind: str, function: Any, reads: Columns, adds: Columns) -> Answer:
-    def answer(question: Reader) -> list[Part]:
-        size = question.number()
-        rows = rows_of(read_columns(question, reads, size), size)
+    def answer(request: Reader) -> list[Part]:
+        size = request.number()
+        rows = rows_of(read_columns(request, reads, size), size)
         results: list[Any] = []
         sources = array.array("I")
         for number, row in enumerate(rows):
             try:
                 if kind == "map":
-                    results.append(as_it_is_now(function(row)))
+                    results.append(defensive_copy(function(row)))
                 elif (given := function(row)) is not None:
-                    results.extend(map(as_it_is_now, (given,) if is_one_result(given) else given))
+                    results.extend(map(defensive_copy, (given,) if is_one_result(given) else given))
                     sources.extend([number] * (len(results) - len(sources)))
             except Exception as error:
                 error.add_note(f"Input row: {row!r:.500}")

@@ -10,7 +10,7 @@ from weir._wire import encode, receive
 from weir.errors import PipelineError
 
 _EXIT_SECONDS = 10  # for close() and the handlers of atexit; the engine may be gone, and cannot kill the process then
-_LOOK_SECONDS = 0.01
+_POLL_SECONDS = 0.01
 
 
 def _await_closing(connections: list[Connection]) -> None:
@@ -19,7 +19,7 @@ def _await_closing(connections: list[Connection]) -> None:
     signal.alarm(_EXIT_SECONDS)
     for connection in connections:
         while connection.is_alive() and not connection.is_answering:
-            connection.join(_LOOK_SECONDS)
+            connection.join(_POLL_SECONDS)
 
 
 def main() -> None:

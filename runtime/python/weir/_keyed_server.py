@@ -10,23 +10,23 @@ import inspect
 import pickle
 from typing import Any
 
-from weir._columns import Column, Misfit, read_columns, write_column
+from weir._columns import Column, InvalidResult, read_columns, write_column
 from weir._originals import ORIGINALS
-from weir._rows import as_it_is_now, rows_of, write_results
+from weir._rows import defensive_copy, rows_of, write_results
 from weir._wire import Part, Reader
 from weir.column_types import Columns
 from weir.state import _MILLISECOND, Context, declared_in
 
 _NO_WATERMARK = -(2**63)
-_MOST_NEW_TIMERS = 4096  # fired per call, so that a timer that keeps setting itself cannot delay a checkpoint barrier
+_MAX_NEW_TIMERS = 4096  # fired per call, so that a timer that keeps setting itself cannot delay a checkpoint barrier
 
 
-def _read_moments(question: Reader) -> tuple[list[int], list[int]]:
-    question.number()
-    return question.take().cast("I").tolist(), question.take().cast("q").tolist()
+def _read_timestamps(request: Reader) -> tuple[list[int], list[int]]:
+    request.number()
+    return request.take().cast("I").tolist(), request.take().cast("q").tolist()
 
 
-def _moments(keys: list[int], times: list[int]) -> list[Part]:
+def _timestamps(keys: list[int], times: list[int]) -> list[Part]:
     return [len(keys), array.array("I", keys), array.array("q", times)]
 
 
@@ -46,46 +46,46 @@ class KeyedServer:
         self._keys_of: list[int] = []  # of the rows, and then of the timers that have fired
         self._times: list[int] = []
         self._may_fire = 0
-        self._time_of_clock_ms = 0  # the event time of the results of processing-time timers
+        self._clock_output_ms = 0  # the event time of the results of processing-time timers
 
     def share_attributes(self) -> None:
         """Makes the attributes that all keys share class attributes, so that swapping `__dict__` keeps them."""
         for name, value in vars(self._shared).items():
             setattr(type(self._function), name, staticmethod(value) if callable(value) else value)
 
-    def __call__(self, question: Reader) -> list[Part]:
+    def __call__(self, request: Reader) -> list[Part]:
         context = self._context
-        by_clock, until_ms, watermark_ms, context._clock_ms = (question.number() for _ in range(4))
-        self._load(question)
-        context._begin(*_read_moments(question), until_ms, by_clock=bool(by_clock))
-        self._may_fire = len(context._due) + _MOST_NEW_TIMERS
-        self._keys_of, self._times = _read_moments(question)
+        by_clock, until_ms, watermark_ms, context._clock_ms = (request.number() for _ in range(4))
+        self._load(request)
+        context._begin(*_read_timestamps(request), until_ms, by_clock=bool(by_clock))
+        self._may_fire = len(context._due) + _MAX_NEW_TIMERS
+        self._keys_of, self._times = _read_timestamps(request)
         self._results, self._sources = [], []
         if watermark_ms != _NO_WATERMARK:
-            self._time_of_clock_ms = watermark_ms + 1
+            self._clock_output_ms = watermark_ms + 1
         elif self._times:
-            self._time_of_clock_ms = self._times[-1]
+            self._clock_output_ms = self._times[-1]
         size = len(self._times)
-        done = self._process(rows_of(read_columns(question, self._reads, size), size)) if size else 0
+        done = self._process(rows_of(read_columns(request, self._reads, size), size)) if size else 0
         self._fire_before(2**63)
         parts: list[Part] = ["ok", done]
         self._store(parts)
-        parts += _moments([self._keys_of[i] for i in self._sources], [self._times[i] for i in self._sources])
+        parts += _timestamps([self._keys_of[i] for i in self._sources], [self._times[i] for i in self._sources])
         write_results(parts, self._results, self._adds)
         changes = context._changes
-        return [*parts, *_moments([each[0] for each in changes], [each[1] for each in changes]), bytes(changes.values())]
+        return [*parts, *_timestamps([each[0] for each in changes], [each[1] for each in changes]), bytes(changes.values())]
 
-    def _load(self, question: Reader) -> None:
-        count = question.number()
-        columns = [column.values() for column in read_columns(question, self._keys, count).values()]
+    def _load(self, request: Reader) -> None:
+        count = request.number()
+        columns = [column.values() for column in read_columns(request, self._keys, count).values()]
         self._context._keys = columns[0] if len(columns) == 1 else list(zip(*columns, strict=True))
         self._states = [{} for _ in range(count)]
         for name, type_ in self._values.items():
-            values = self._declared[name]._load(question.take(), Column(question, type_, count).values())
+            values = self._declared[name]._load(request.take(), Column(request, type_, count).values())
             for state, value in zip(self._states, values, strict=True):
                 state[name] = value
         if self._originals_type:
-            present, column = question.take(), Column(question, self._originals_type, count)
+            present, column = request.take(), Column(request, self._originals_type, count)
             if any(present):
                 self._load_originals(column.values())
 
@@ -98,7 +98,9 @@ class KeyedServer:
 
     def _store(self, parts: list[Part]) -> None:
         for name in set().union(*self._states) - self._values.keys():
-            raise Misfit(f"self.{name} would be lost: declare it in the class, as in `{name} = weir.Value(int)`, or set it in open()")
+            raise InvalidResult(
+                f"self.{name} would be lost: declare it in the class, as in `{name} = weir.Value(int)`, or set it in open()"
+            )
         originals: dict[int, dict[tuple[str, str], bytes]] = {}  # by the key's number
         for name, type_ in self._values.items():
             declared, held = self._declared[name], [state[name] for state in self._states]
@@ -120,7 +122,7 @@ class KeyedServer:
 
     def _take(self, given: Any, number: int) -> None:
         for result in given if inspect.isgenerator(given) else (given,):
-            self._results.append(as_it_is_now(result))
+            self._results.append(defensive_copy(result))
             self._sources.append(number)
 
     def _process(self, rows: Any) -> int:
@@ -136,7 +138,7 @@ class KeyedServer:
             try:
                 if yields:
                     for result in process(row, context):
-                        add_result(as_it_is_now(result))
+                        add_result(defensive_copy(result))
                         add_source(number)
                 elif (given := process(row, context)) is not None:
                     self._take(given, number)
@@ -160,7 +162,7 @@ class KeyedServer:
     def _fire(self, key: int, time: int) -> None:
         context = self._context
         self._function.__dict__ = self._states[key]
-        context._key, context._time_ms = key, self._time_of_clock_ms if context.by_clock else time
+        context._key, context._time_ms = key, self._clock_output_ms if context.by_clock else time
         self._keys_of.append(key)
         self._times.append(context._time_ms)
         try:

@@ -24,11 +24,11 @@ def _packed(file: str, *, describes: bool) -> list[Part]:
 
 def main() -> None:
     control = socket.socket(fileno=3)
-    question = receive(control)
-    file, describes = question.text(), question.text() == "describe"
+    request = receive(control)
+    file, describes = request.text(), request.text() == "describe"
     sys.argv = [file, "--help"] if describes else [file]
-    while not question.at_end():
-        sys.argv.append(f"--{question.text()}={question.text()}")
+    while not request.at_end():
+        sys.argv.append(f"--{request.text()}={request.text()}")
     sys.path.insert(0, os.path.dirname(os.path.abspath(file)))
     sys.stdout = sys.stderr
     running._packing = True

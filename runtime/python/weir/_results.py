@@ -19,8 +19,8 @@ from weir._wire import Part, Reader
 from weir.column_types import Columns
 from weir.errors import JobFailed
 
-_MOST_BATCHES = 16  # a full queue blocks the sink
-_LOOK_SECONDS = 0.01  # how often the loop asks whether the job has ended
+_MAX_BATCHES = 16  # a full queue blocks the sink
+_POLL_SECONDS = 0.01  # how often the loop asks whether the job has ended
 
 
 @dataclasses.dataclass(eq=False)
@@ -64,7 +64,7 @@ class Results:
 
     def _take(self) -> _Entry | None:
         with self._changed:
-            if not self._changed.wait_for(lambda: self._waiting, _LOOK_SECONDS):
+            if not self._changed.wait_for(lambda: self._waiting, _POLL_SECONDS):
                 return None
             self._taken.append(self._waiting.popleft())
             self._changed.notify_all()
@@ -86,7 +86,7 @@ class Results:
 
     def put(self, sink: "_SinkTask", batch: Any) -> None:
         with self._changed:
-            self._changed.wait_for(lambda: self._closed or len(self._waiting) < _MOST_BATCHES)
+            self._changed.wait_for(lambda: self._closed or len(self._waiting) < _MAX_BATCHES)
             if not self._closed or sink in self._checkpointed:
                 self._waiting.append(_Entry(sink, batch))
                 self._changed.notify_all()
@@ -129,23 +129,23 @@ class _SinkTask(Server):
     def __init__(self, results: Results, fields: Columns) -> None:
         self._results, self._fields = results, fields
 
-    def answer(self, question: Reader) -> list[Part]:
+    def answer(self, request: Reader) -> list[Part]:
         import pyarrow
 
         from weir._columns import read_columns
 
-        columns = read_columns(question, self._fields, question.number())
+        columns = read_columns(request, self._fields, request.number())
         self._results.put(self, pyarrow.record_batch({name: each.arrow() for name, each in columns.items()}))
         return ["ok"]
 
-    def on_event(self, event: str, question: Reader) -> list[Part]:
+    def on_event(self, event: str, request: Reader) -> list[Part]:
         from weir import _arrow
 
         if event == "checkpoint":
             kept, batches = self._results.snapshot(self)
             return ["ok", kept, *map(_arrow.batch_to_bytes, batches)]
         if event == "restore":
-            self._results.restore(self, [_arrow.batch_from_bytes(chunk) for chunk in question.rest()])
+            self._results.restore(self, [_arrow.batch_from_bytes(chunk) for chunk in request.rest()])
         elif event == "finish":
             self._results.finish(self)
         return ["ok"]

@@ -11,11 +11,11 @@ import warnings
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
-from weir._columns import Column, Misfit, write_column
+from weir._columns import Column, InvalidResult, write_column
 from weir._wire import Part
 from weir.column_types import Columns
 
-_UNCHANGING = frozenset({int, float, str, bytes, bool, type(None), datetime.datetime, datetime.date, datetime.time, decimal.Decimal})
+_IMMUTABLE = frozenset({int, float, str, bytes, bool, type(None), datetime.datetime, datetime.date, datetime.time, decimal.Decimal})
 
 
 class _ByName:
@@ -39,20 +39,20 @@ class _ByName:
 
 @functools.cache
 def _row_class(names: tuple[str, ...]) -> Any:
-    places = {name: place for place, name in enumerate(names)}
+    indexes = {name: index for index, name in enumerate(names)}
 
     def item(self: Any, key: Any) -> Any:
-        return tuple.__getitem__(self, places[key] if isinstance(key, str) else key)
+        return tuple.__getitem__(self, indexes[key] if isinstance(key, str) else key)
 
     def contains(self: Any, key: Any) -> bool:
         if not isinstance(key, str):
             return tuple.__contains__(self, key)
-        if key not in places and any(isinstance(value, str) and value == key for value in self):
+        if key not in indexes and any(isinstance(value, str) and value == key for value in self):
             warnings.warn("`text in row` tests for a column name; write `text in tuple(row)` to test for a value", stacklevel=2)
-        return key in places
+        return key in indexes
 
     def replace(self: Any, /, **values: Any) -> Any:
-        if unknown := values.keys() - places.keys():
+        if unknown := values.keys() - indexes.keys():
             raise ValueError(f"the row has no column {min(unknown)!r}")
         return _row(names, tuple((self._asdict() | values).values()))
 
@@ -82,15 +82,15 @@ def rows_of(columns: dict[str, Column], size: int) -> Iterator[Any]:
     return map(tuple.__new__, itertools.repeat(_row_class(tuple(columns))), values)
 
 
-def as_it_is_now(result: Any) -> Any:
+def defensive_copy(result: Any) -> Any:
     """Copies a mutable result, because results are converted at the end of the batch and the function may modify them before that."""
     kind = type(result)
-    if kind in _UNCHANGING or (kind is tuple and _UNCHANGING.issuperset(map(type, result))):
+    if kind in _IMMUTABLE or (kind is tuple and _IMMUTABLE.issuperset(map(type, result))):
         return result
     if kind is dict:
-        return {key: each if type(each) in _UNCHANGING else as_it_is_now(each) for key, each in result.items()}
+        return {key: each if type(each) in _IMMUTABLE else defensive_copy(each) for key, each in result.items()}
     if kind is list or kind is tuple:
-        return kind([each if type(each) in _UNCHANGING else as_it_is_now(each) for each in result])
+        return kind([each if type(each) in _IMMUTABLE else defensive_copy(each) for each in result])
     return copy.deepcopy(result)
 
 
@@ -117,11 +117,11 @@ def _values_of(result: Any, fields: Columns) -> Iterable[Any]:
         return result
     if result is None:
         return [None] * len(fields)
-    raise Misfit(f"a result must have the columns {', '.join(fields)}, but is {result!r:.200}")
+    raise InvalidResult(f"a result must have the columns {', '.join(fields)}, but is {result!r:.200}")
 
 
 def columns_from(results: list[Any], fields: Columns) -> list[Any]:
-    """Raises Misfit."""
+    """Raises InvalidResult."""
     if not results:
         return [[] for _ in fields]
     kinds = set(map(type, results))

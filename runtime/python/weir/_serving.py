@@ -14,7 +14,7 @@ from weir._script import Function
 from weir._wire import Part, Reader, encode, receive
 from weir.column_types import Columns, ColumnType, read_fields
 
-_EVENT = -1  # the first part of a question that is an event
+_EVENT = -1  # the first part of a request that is an event
 
 
 def users_traceback(error: BaseException) -> str:
@@ -30,10 +30,10 @@ class Server:
 
     wants_events = False
 
-    def answer(self, question: Reader) -> list[Part]:
+    def answer(self, request: Reader) -> list[Part]:
         raise NotImplementedError
 
-    def on_event(self, event: str, question: Reader) -> list[Part]:
+    def on_event(self, event: str, request: Reader) -> list[Part]:
         return ["ok"]
 
     def close(self) -> None:
@@ -44,10 +44,10 @@ class _TableServer(Server):
     def __init__(self, table: Any, fields: Columns) -> None:
         self._table, self._fields = table, fields
 
-    def answer(self, question: Reader) -> list[Part]:
+    def answer(self, request: Reader) -> list[Part]:
         from weir._columns import write_column
 
-        rows = self._table.slice(question.number(), question.number())
+        rows = self._table.slice(request.number(), request.number())
         parts: list[Part] = ["ok", len(rows)]
         for name, type_ in self._fields.items():
             write_column(parts, name, type_, rows[name], len(rows))
@@ -77,11 +77,11 @@ class _FunctionServer(Server):
         else:
             self._answer = _function_servers.serve_batches(kind, function, code.form, *fields)
 
-    def answer(self, question: Reader) -> list[Part]:
-        parts: list[Part] = self._answer(question)
+    def answer(self, request: Reader) -> list[Part]:
+        parts: list[Part] = self._answer(request)
         return parts
 
-    def on_event(self, event: str, question: Reader) -> list[Part]:
+    def on_event(self, event: str, request: Reader) -> list[Part]:
         if event == "checkpoint":
             self._lifecycle.checkpoint()
             if hasattr(self._answer, "share_attributes"):
@@ -112,26 +112,26 @@ class Connection(threading.Thread):
         except Exception as error:  # no operator is left to fail
             print(f"weir: warning: close() raised an exception:\n{users_traceback(error)}", file=sys.stderr)
 
-    def _guarded_answer(self, question: Reader) -> list[Part]:
-        from weir._columns import Misfit
+    def _guarded_answer(self, request: Reader) -> list[Part]:
+        from weir._columns import InvalidResult
 
         self.is_answering = True
         try:
-            return self._answer(question)
-        except Misfit as error:
+            return self._answer(request)
+        except InvalidResult as error:
             return ["refused", str(error)]
         except BaseException as error:  # also SystemExit, which would only end this thread
             return ["raised", "Python raised an exception:\n" + users_traceback(error) + "\n"]
         finally:
             self.is_answering = False
 
-    def _answer(self, question: Reader) -> list[Part]:
+    def _answer(self, request: Reader) -> list[Part]:
         if self._server is None:
-            self._server = self._server_for(question)
+            self._server = self._server_for(request)
             return ["ok", "events"] if self._server.wants_events else ["ok"]
-        if question.take_if(_EVENT):
-            return self._server.on_event(question.text(), question)
-        return self._server.answer(question)
+        if request.take_if(_EVENT):
+            return self._server.on_event(request.text(), request)
+        return self._server.answer(request)
 
     def _server_for(self, first: Reader) -> Server:
         kind, code = first.text(), self._codes[first.text()]

@@ -30,7 +30,7 @@ def from_rows(rows: Any, name: str | None = None, /, **columns: Any) -> Source:
     import pyarrow as pa
 
     from weir import _arrow, _rows
-    from weir._columns import Misfit
+    from weir._columns import InvalidResult
     from weir.column_types import columns_of
 
     types = columns_of(columns)
@@ -49,7 +49,7 @@ def from_rows(rows: Any, name: str | None = None, /, **columns: Any) -> Source:
             data = pa.Table.from_struct_array(pa.array(named)) if named else pa.table({})
         types = types or {field.name: _arrow.column_type(field.name, field.type) for field in data.schema}
         data = pa.table({column: _arrow.array_of(data[column], type_) for column, type_ in types.items()})
-    except (*_arrow.MISFITS, Misfit, KeyError) as error:
+    except (*_arrow.CONVERSION_ERRORS, InvalidResult, KeyError) as error:
         advice = "" if columns else "; declare their columns, as in from_rows(rows, host=str)"
         raise PipelineError(f"cannot convert the rows to a table{advice}: {error}") from None
     if not types:

@@ -94,14 +94,14 @@ class Value:
         if is_plain_default and are_preserved(values, self.type):
             return {}
         found = {}
-        for place, value in enumerate(values):
-            if present[place] and are_preserved([value], self.type):
+        for index, value in enumerate(values):
+            if present[index] and are_preserved([value], self.type):
                 continue
-            if not present[place] and (value is default or isinstance(value, numbers.Number)):
+            if not present[index] and (value is default or isinstance(value, numbers.Number)):
                 continue
             original = pickled(name, value)
-            if original and (present[place] or not _is_like(value, original, default)):
-                found[place] = original
+            if original and (present[index] or not _is_like(value, original, default)):
+                found[index] = original
         return found
 
 
@@ -140,7 +140,7 @@ def declared_in(function: object) -> dict[str, Value]:
     return {name: value for name, value in found.items() if isinstance(value, Value)}
 
 
-_SETS, _OF_CLOCK = 1, 2  # bits of a change; see operators/rows/python/keyed_python.cpp
+_SETS, _CLOCK_TIMER = 1, 2  # bits of a change; see operators/rows/python/keyed_python.cpp
 _MILLISECOND = datetime.timedelta(milliseconds=1)
 _EPOCH = datetime.datetime(1970, 1, 1)
 _ZONED_EPOCH = _EPOCH.replace(tzinfo=datetime.UTC)
@@ -191,21 +191,21 @@ class Context:
 
     def clock_timer_at(self, time: datetime.datetime) -> None:
         """Sets a processing-time timer. It fires when the clock reaches the time, unless the input has ended."""
-        self._change(time, _SETS | _OF_CLOCK)
+        self._change(time, _SETS | _CLOCK_TIMER)
 
     def cancel_clock_timer(self, time: datetime.datetime) -> None:
         """Cancels the processing-time timer for this time."""
-        self._change(time, _OF_CLOCK)
+        self._change(time, _CLOCK_TIMER)
 
     def _change(self, time: datetime.datetime, change: int) -> None:
         ms = (time - (_ZONED_EPOCH if time.tzinfo else _EPOCH)) // _MILLISECOND
-        self._changes[self._key, ms, change & _OF_CLOCK] = change
+        self._changes[self._key, ms, change & _CLOCK_TIMER] = change
         if ms <= self._until_ms and change == _SETS | self._clock:
             heapq.heappush(self._due, (ms, self._key))
 
     def _begin(self, keys: list[int], times: list[int], until_ms: int, *, by_clock: bool) -> None:
         """Takes over the due timers from the engine. Those that do not fire are returned to it as changes."""
-        self.by_clock, self._clock, self._until_ms = by_clock, _OF_CLOCK if by_clock else 0, until_ms
+        self.by_clock, self._clock, self._until_ms = by_clock, _CLOCK_TIMER if by_clock else 0, until_ms
         self._due = sorted(zip(times, keys, strict=True))
         self._changes = {(key, ms, self._clock): _SETS | self._clock for ms, key in self._due}
 

@@ -346,8 +346,8 @@ class Source(Stream):
         name, in_ms = _quoting.name(column), ColumnType(f"{type_.kind}(3)", 3)
         columns = self._table.columns | ({column: in_ms} if value is None else {})
         computed = [] if value is None else [f"{name} AS {value.cast(in_ms).sql}"]
-        behind = _quoting.interval(f"{_quoting.milliseconds(out_of_orderness) + 1}ms")  # rows of equal times are not late
-        timed = self._table._definition(self._name, columns, *computed, f"WATERMARK FOR {name} AS {name} - {behind}")
+        delay = _quoting.interval(f"{_quoting.milliseconds(out_of_orderness) + 1}ms")  # rows of equal times are not late
+        timed = self._table._definition(self._name, columns, *computed, f"WATERMARK FOR {name} AS {name} - {delay}")
         listed = names([*self.columns, *([column] if computed else [])])
         return Stream(
             f"SELECT {listed} FROM {_quoting.name(self._name)}", (*self._codes, Definition(self._name, timed, replaces=self._plain))
