@@ -1,5 +1,5 @@
 # Alert rules for Prometheus. Every node serves the whole cluster's metrics, so each rule drops the label `instance` and fires once.
-# The label `cause` is that of the diagnosis; `weir job NAME` and `weir nodes` give its sentence.
+# The label `cause` comes from the diagnosis; `weir job NAME` and `weir nodes` print the full message.
 groups:
   - name: weir
     rules:
@@ -8,7 +8,7 @@ groups:
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: No Weir node gives metrics. The cluster is down, has no leader, or refuses the token.
+          summary: No Weir node serves metrics. The cluster is down, has no leader, or rejects the token.
 
       - alert: WeirJobFailed
         expr: max without (instance) (weir_job_health{level="failed"})
@@ -16,7 +16,7 @@ groups:
         annotations:
           summary: "Job {{ $labels.job_name }} has failed ({{ $labels.cause }})."
 
-      # Without `cause`, so that a job which goes from one cause to another does not start the wait anew.
+      # Drops `cause`, so that a change of cause does not restart the waiting period.
       - alert: WeirJobStuck
         expr: max without (instance, cause) (weir_job_health{level="stuck"})
         for: 2m
@@ -29,7 +29,7 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "Job {{ $labels.job_name }} does not keep up ({{ $labels.cause }})."
+          summary: "Job {{ $labels.job_name }} cannot keep up with its input ({{ $labels.cause }})."
 
       - alert: WeirJobAtRisk
         expr: max without (instance) (weir_job_health{level="warning"})
@@ -50,9 +50,9 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "The newest checkpoint of job {{ $labels.job_name }} is {{ $value | humanizeDuration }} old."
+          summary: "The latest checkpoint of job {{ $labels.job_name }} is {{ $value | humanizeDuration }} old."
 
-      # Busy cores are no fault; a job that suffers from them has an alert of its own.
+      # Full CPU usage is not a failure. A job that it slows down raises its own alert.
       - alert: WeirNodeProblem
         expr: max without (instance) (weir_node_problem{cause!="no_free_cores"})
         for: 5m

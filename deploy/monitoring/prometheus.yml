@@ -1,4 +1,4 @@
-# A Prometheus for a cluster of three nodes on this machine. Name every node, so that metrics go on when one is lost.
+# Prometheus configuration for a local three-node cluster. List every node, so that metrics continue when one is lost.
 global:
   scrape_interval: 15s
   evaluation_interval: 15s
