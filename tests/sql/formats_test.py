@@ -316,7 +316,9 @@ class Protobuf(ProtocTest):
         (self.folder / "shop.proto").write_text(self.SCHEMA)
 
     def orders(self, options=None, columns=COLUMNS):
-        return self.table(columns, {"message-class-name": "shop.Order", "schema-file": "shop.proto", "import-paths": "lib"} | (options or {}))
+        return self.table(
+            columns, {"message-class-name": "shop.Order", "schema-file": "shop.proto", "import-paths": "lib"} | (options or {})
+        )
 
     def test_rows_are_written_as_protoc_reads_them(self):
         insert = """INSERT INTO t VALUES (-1, 'Oslo', 0, 'PAID', x'ff', 0.5, ARRAY['a', CAST(NULL AS STRING)], MAP['k', CAST(NULL AS INT)],
@@ -329,7 +331,9 @@ class Protobuf(ProtocTest):
         self.send(self.encode("shop.Order", self.FULL), b"")
         full = "+I[-1, Oslo, 0, PAID, [-1], 0.5, [a, n/a], {k=0}, +I[Bern], 1970-01-01T00:00:01.500, [+I[]]]"
         self.assert_reads(self.orders(), [full, "+I[0, , 0, OPEN, [], 0.0, null, null, null, null, null]"])
-        self.assert_reads(self.orders({"read-default-values": "true"}), [full, "+I[0, , 0, OPEN, [], 0.0, [], {}, +I[], 1970-01-01T00:00, []]"])
+        self.assert_reads(
+            self.orders({"read-default-values": "true"}), [full, "+I[0, , 0, OPEN, [], 0.0, [], {}, +I[], 1970-01-01T00:00, []]"]
+        )
         self.assert_reads(self.orders({"exact-values": "true"}), [full, "+I[0, , null, OPEN, [], 0.0, [], {}, null, null, []]"])
 
     def test_unset_fields_of_proto2(self):
@@ -373,7 +377,9 @@ class ConfluentProtobuf(ProtocTest):
     format = "protobuf-confluent"
 
     def test_a_sink_registers_a_schema_of_its_columns(self):
-        table = self.table("id INT NOT NULL, name STRING, tags ARRAY<STRING>, ts TIMESTAMP(3)", {"url": registry.url, "message-name": "a.B"})
+        table = self.table(
+            "id INT NOT NULL, name STRING, tags ARRAY<STRING>, ts TIMESTAMP(3)", {"url": registry.url, "message-name": "a.B"}
+        )
         self.sql(table + "INSERT INTO t VALUES (1, CAST(NULL AS STRING), ARRAY['x'], TIMESTAMP '1970-01-01 00:00:02');")
         entry = registry.latest(subject=f"{self.stream}-value")
         (self.folder / "shop.proto").write_text(entry["schema"])
@@ -399,7 +405,9 @@ class ConfluentJson(FormatTest):
     def test_a_sink_registers_a_schema_of_its_columns(self):
         columns = "id INT NOT NULL, price DECIMAL(5, 2), ts TIMESTAMP(3), tags ARRAY<STRING>, geo ROW<city STRING>, m MAP<STRING, INT>"
         table = self.table(columns, {"url": registry.url})
-        insert = "INSERT INTO t VALUES (1, 4.9, TIMESTAMP '2025-05-06 08:00:26.5', ARRAY['x', CAST(NULL AS STRING)], ROW('Bern'), MAP['k', 7]);"
+        insert = (
+            "INSERT INTO t VALUES (1, 4.9, TIMESTAMP '2025-05-06 08:00:26.5', ARRAY['x', CAST(NULL AS STRING)], ROW('Bern'), MAP['k', 7]);"
+        )
         self.sql(table + insert)
         entry = registry.latest(subject=f"{self.stream}-value")
         self.assertEqual((entry["schemaType"], json.loads(entry["schema"])["required"]), ("JSON", ["id"]))

@@ -125,7 +125,9 @@ class Avro(Format):
         return f"{super().options(prefix)}, '{prefix}avro.schema' = '{self.schema(KEY if prefix == 'key.' else COLUMNS)}'"
 
     def schema(self, names):
-        return json.dumps({"type": "record", "name": "Sale", "fields": [{"name": n, "type": ["null", self.TYPES[COLUMNS[n]]]} for n in names]})
+        return json.dumps(
+            {"type": "record", "name": "Sale", "fields": [{"name": n, "type": ["null", self.TYPES[COLUMNS[n]]]} for n in names]}
+        )
 
     def binary(self, value):
         if isinstance(value, bool):
