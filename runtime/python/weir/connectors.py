@@ -95,7 +95,7 @@ def Kafka(servers: str, topic: str, /, **columns: Any) -> Table:
 
 def Socket(host: str, port: int, /, **columns: Any) -> Table:
     """JSON lines from or to a TCP server. A source reads each line at most once, and ends when the server closes the connection."""
-    return Table({"connector": "socket", "hostname": host, "port": port, "format": "json"} | _JSON, **columns)
+    return Table({"connector": "socket", "hostname": host, "port": str(port), "format": "json"} | _JSON, **columns)
 
 
 def Console() -> Table:
