@@ -28,7 +28,9 @@ class Connectors(WeirTest):
 
     def test_one_table_is_listed_with_types_defaults_and_older_keys(self):
         kafka = self.weir("connectors", "kafka")
-        self.assertIn("sink.delivery-guarantee (exactly-once | at-least-once | none, default 'at-least-once', formerly sink.semantic)\n", kafka)
+        self.assertIn(
+            "sink.delivery-guarantee (exactly-once | at-least-once | none, default 'at-least-once', formerly sink.semantic)\n", kafka
+        )
         self.assertIn("\nscan.parallelism (integer)\n", kafka)
         self.assertRegex(kafka, r"(?s)only tune Flink:.*properties\.acks.*Not supported:.*properties\.interceptor\.classes")
         self.assertIn("csv.field-delimiter (string, default ',')\n", self.weir("connectors", "csv"))
