@@ -55,7 +55,7 @@ std::optional<JsonFault> JsonDocument::parse(std::string_view text, const JsonDi
   room_.resize(std::max(room_.size(), text.size() + kTextRoom));
   if (const auto zero = text.find('\0'); zero != std::string_view::npos) return JsonFault{zero, "a zero byte is not JSON"};
   const auto mark = static_cast<std::size_t>(std::ranges::mismatch(text, kJsonMark).in1 - text.begin());
-  if (mark % kJsonMark.size() != 0) return syntax_fault(text, text.data(), text.data() + mark);
+  if (mark % kJsonMark.size() != 0) return syntax_fault(text, std::to_address(text.begin()), text.data() + mark);
 
   JsonTokens in(text.substr(mark), room_.data(), dialect);
   const char* shown_from = text.data();
@@ -81,7 +81,7 @@ std::optional<JsonFault> JsonDocument::parse(std::string_view text, const JsonDi
   };
   const bool is_read = in.read_tree(add, add, [&] {
     nodes_[open_.back()].next = static_cast<std::uint32_t>(nodes_.size());
-    sources_[open_.back()] = {sources_[open_.back()].data(), in.at()};
+    sources_[open_.back()] = {std::to_address(sources_[open_.back()].begin()), in.at()};
     open_.pop_back();
   });
   in.skip_whitespace();

@@ -103,7 +103,7 @@ class SchemaFiles {
   const pb::Descriptor* first_ = nullptr;
 };
 
-const ValueType& without_optional(const ValueType& type) { return type.kind == Kind::Optional ? *type.element : type; }
+const ValueType& without_optional(const ValueType* type) { return type->kind == Kind::Optional ? *type->element : *type; }
 
 /// With one schema for all messages, a field that it lacks is a mistake and not an older version.
 void require_fields(const pb::Descriptor& message, const ValueType& type) {
@@ -117,8 +117,8 @@ void require_fields(const pb::Descriptor& message, const ValueType& type) {
     in_field(field.name(), [&] {
       if (const std::string undefined = undefined_type_of(field); !undefined.empty())
         throw PermanentFailure("its type " + undefined + " is in no file that was found; add its folder to the import paths");
-      const ValueType& value = without_optional(*part->type);
-      require_fields(*field.message_type(), field.is_repeated() && value.element != nullptr ? without_optional(*value.element) : value);
+      const ValueType& value = without_optional(part->type);
+      require_fields(*field.message_type(), field.is_repeated() && value.element != nullptr ? without_optional(value.element) : value);
     });
   }
 }

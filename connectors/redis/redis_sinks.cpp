@@ -102,8 +102,8 @@ auto keyed_stager(const redis::RowAccess& access, KeyMaker keys, auto stage) {
   };
 }
 
-StagingOptions staging_with(const messaging::SharedEncoder& encoder, redis::Writing writing, StageMessage encode) {
-  StagingOptions options = redis::scripted_staging(std::move(writing), std::move(encode));
+StagingOptions staging_with(const messaging::SharedEncoder& encoder, const redis::Writing& writing, StageMessage encode) {
+  StagingOptions options = redis::scripted_staging(writing, std::move(encode));
   await_encoder(options, encoder);
   return options;
 }

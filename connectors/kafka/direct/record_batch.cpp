@@ -198,7 +198,7 @@ messaging::Message BatchReader::next() {
           .value = value,
           .offset = first_offset_ + offset_delta,
           .time = {time_ms, time_.clock},
-          .headers = {record.data(), record.size(), read_headers},
+          .headers = {std::to_address(record.begin()), record.size(), read_headers},
           .padding = value ? record.size() + records_.size() : 0};
 }
 
