@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstddef>
+#include <memory>
 #include <optional>
 #include <string_view>
 
@@ -25,7 +26,7 @@ struct TextInput {
 
   /// Consumes all digits that come next, up to `most`.
   std::string_view digits(std::size_t most = std::string_view::npos) {
-    const std::string_view found(rest.data(), digits_ahead(most));
+    const std::string_view found(std::to_address(rest.begin()), digits_ahead(most));
     skip(found.size());
     return found;
   }

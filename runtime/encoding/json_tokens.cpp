@@ -1,6 +1,7 @@
 #include <weir/encoding/json_tokens.hpp>
 
 #include <algorithm>
+#include <memory>
 
 namespace weir {
 namespace {
@@ -27,16 +28,18 @@ const char* find_invalid_utf8(std::string_view text) {
 }  // namespace
 
 bool read_json_escape(const char*& at, const char* end, char*& to, const JsonDialect& dialect) {
-  if (++at != end && json_unescaped(*at) != '\0') {
+  ++at;
+  if (at != end && json_unescaped(*at) != '\0') {
     *to++ = json_unescaped(*at++);
     return true;
   }
   char32_t code = 0;
   if (!read_code_unit(at, end, code)) return false;
   if (is_high_surrogate(code) || is_low_surrogate(code)) {
-    const char* next = at;
+    const bool may_pair = is_high_surrogate(code) && at != end && *at == '\\';
+    const char* next = may_pair ? at + 1 : at;
     char32_t low = 0;
-    const bool has_second = is_high_surrogate(code) && next != end && *next == '\\' && read_code_unit(++next, end, low);
+    const bool has_second = may_pair && read_code_unit(next, end, low);
     if (has_second && is_low_surrogate(low)) {
       code = code_point_of_pair(code, low);
       at = next;
@@ -63,7 +66,7 @@ bool JsonTokens::unescape(std::string_view& text, bool ascii) {
     if (!is_valid) break;
     to = copy_to_text_end(at, end, to, ascii);
   }
-  if (const std::string_view raw(text.data(), at); !ascii && !dialect_.allows_invalid_utf8 && !is_utf8(raw))
+  if (const std::string_view raw(std::to_address(text.begin()), at); !ascii && !dialect_.allows_invalid_utf8 && !is_utf8(raw))
     return fail(find_invalid_utf8(raw));
   if (!is_valid || at == end) return fail(at);
   text = {room_, to};

@@ -117,7 +117,7 @@ class JsonColumns::Reading : public JsonScan {
   }
 
   /// The first value that did not fit its type.
-  const std::optional<Fault>& fault() const { return fault_; }
+  const std::optional<Fault>& first_fault() const { return fault_; }
   /// Whether another row of this shape may be read by following it.
   bool is_usual() const { return is_usual_ && at_ == end_; }
   /// Goes behind the blanks that follow the row's value. Flink passes over whatever else follows.
@@ -289,7 +289,7 @@ class JsonColumns::Target {
     owner_->columns_.root().clear(first_ + row);
     Reading reading(*owner_, text);
     reading.skip_whitespace();
-    if (!reading.look(first_ + row, &found) || !reading.ends() || (reading.fault() && !owner_->has_warned_)) return JsonLook::Refused;
+    if (!reading.look(first_ + row, &found) || !reading.ends() || (reading.first_fault() && !owner_->has_warned_)) return JsonLook::Refused;
     return reading.is_usual() ? JsonLook::Usual : JsonLook::Read;
   }
 
@@ -367,7 +367,7 @@ std::optional<FormatError> JsonColumns::read_with_care(const Row& row, std::stri
   const auto error_at = [&](const char* at, const std::string& message) {
     return format_error(place_, row, static_cast<std::size_t>(at - text.data()), message);
   };
-  const auto& fault = reading.fault();
+  const auto& fault = reading.first_fault();
   bad_fields_.keep_rows(columns_.size());
   if (is_read) {
     if (fault && !std::exchange(has_warned_, true))

@@ -165,7 +165,7 @@ class Restorer {
     }
   }
 
-  const std::string& current_label(const std::string& stored) const {
+  std::string current_label(const std::string& stored) const {
     if (std::ranges::count(plan_.labels, stored) > 0) return stored;
     for (std::size_t edge = 0; edge < plan_.labels.size(); ++edge) {
       if (label_before_insertion(plan_, edge) == stored) return plan_.labels[edge];

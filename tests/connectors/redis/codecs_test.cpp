@@ -104,7 +104,7 @@ TEST_CASE("each record of a message gets the message's channel") {
   DrivenSink<TopicMessage<std::string>> sink(RedisChannel{.server = redis.by_tls(), .channel = "words/", .codec = codec});
   sink.publish({{"x", "a"}, {"y", "b"}});
   Texts read;
-  for (const auto& [channel, word] : source.read(4)) read.push_back(channel + ": " + word);
+  for (const auto& [channel, word] : source.read(4)) read.push_back(std::string(channel).append(": ").append(word));
   CHECK(read == Texts{"words/x: words/", "words/x: a", "words/y: words/", "words/y: b"});
 }
 

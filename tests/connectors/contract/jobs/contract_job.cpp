@@ -59,10 +59,11 @@ Stream<ContractRow> ContractJob::beside_ticks(const Stream<ContractRow>& rows) c
   const auto time_of = [](const ContractRow& row) { return EventTime{row.n}; };
   const auto ticks =
       pipeline_.source("ticks", JsonLines<ContractRow>{.path = file_ + ".ticks", .follow = Follow::NewFiles, .look_every = Duration(10)});
-  return rows.event_time(time_of, {.out_of_orderness = kDisorder, .idle_after = Duration(200)})
-      .merge(ticks.event_time(time_of, {}))
-      .key_by(&ContractRow::key)
-      .process("tell time", TellTime{});
+  const Stream<ContractRow>& timed = rows.event_time(time_of, {.out_of_orderness = kDisorder, .idle_after = Duration(200)})
+                                         .merge(ticks.event_time(time_of, {}))
+                                         .key_by(&ContractRow::key)
+                                         .process("tell time", TellTime{});
+  return timed;
 }
 
 Stream<ContractRow> ContractJob::rows() const {
