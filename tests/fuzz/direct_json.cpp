@@ -233,9 +233,13 @@ TEST_CASE("the same holds for other spellings of names, for values of other kind
     std::string text;
     detail::append_json(text, *record, TimeStyle::Iso);
     REQUIRE(text == expected);
-    // A JsonText keeps a number such as 1e999 as it is written. That is valid JSON, although no double holds it.
-    const std::optional<JsonFault> fault = JsonDocument().parse(text);
-    REQUIRE((!fault || fault->reason.ends_with("is beyond the range of a double")));
+    // Both readers keep a JsonText as it is written. The grammar of JSON allows 1e999 and half a surrogate pair; the strict parser does not.
+    if (const std::optional<JsonFault> fault = JsonDocument().parse(text)) {
+      CAPTURE(fault->reason);
+      const bool is_in_surrogate = text.substr(0, fault->at + 1).find("\\ud") != std::string::npos;
+      REQUIRE((is_in_surrogate || fault->reason.ends_with("is beyond the range of a double")));
+      REQUIRE_FALSE(JsonDocument().parse_leniently(text).has_value());
+    }
   }
   CHECK(taken > 10'000);
 }
