@@ -44,6 +44,10 @@ if(weir_sanitizers)
   add_compile_definitions(_GLIBCXX_ASSERTIONS)
   add_link_options(${weir_sanitizers})
 endif()
+if(WEIR_SANITIZE STREQUAL "address" AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+  # -Og and out-of-line checks reduce the compile time by more than a third.
+  add_compile_options(-Og --param=asan-instrumentation-with-call-threshold=0)
+endif()
 
 # weir_check_bounds(<target>...): the standard library checks indexes and other preconditions, and aborts the process if one is violated.
 function(weir_check_bounds)
@@ -58,6 +62,9 @@ endfunction()
 # At -O1 g++ takes the unused alternatives of a std::variant or std::optional for uninitialised variables.
 function(weir_optimize_less target level)
   cmake_parse_arguments(PARSE_ARGV 2 less "" "GROUP" "")
+  if(WEIR_SANITIZE STREQUAL "address" AND level STREQUAL "-O1")
+    set(level -Og)
+  endif()
   set(options $<$<CONFIG:Release>:${level}> $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
   if(less_GROUP)
     set_property(SOURCE "${CMAKE_CURRENT_BINARY_DIR}/groups/${target}/${less_GROUP}.cpp" APPEND PROPERTY COMPILE_OPTIONS ${options})
