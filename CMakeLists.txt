@@ -34,6 +34,7 @@ find_package(CLI11 REQUIRED)
 find_package(nlohmann_json REQUIRED)
 
 if(WEIR_SANITIZE STREQUAL "address")
+  target_compile_definitions(xxHash::xxhash INTERFACE XXH_NO_INLINE_HINTS=1)  # g++ cannot honour them at -Og
   # CAF's headers bind a reference to a null shared_ptr<tuple<>> when an actor is spawned without arguments.
   target_compile_options(CAF::core INTERFACE -fno-sanitize=null)
   # Its mailbox casts the head of its list to a message, which it never uses as one.
