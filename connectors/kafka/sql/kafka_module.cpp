@@ -25,9 +25,9 @@ class KafkaConnector final : public TableConnector {
  public:
   explicit KafkaConnector(KafkaTable kind) : kind_(kind) {}
 
-  ReadFacts reading(const TableSpec& table) const override {
+  SourceProperties reading(const TableSpec& table) const override {
     check_cluster(table.options);
-    ReadFacts facts = topic_scan_of(kind_, table).facts();
+    SourceProperties facts = topic_scan_of(kind_, table).facts();
     facts.bounded = kafka_reading_of(kind_, table.options).bounded();
     return facts;
   }
@@ -43,7 +43,7 @@ class KafkaConnector final : public TableConnector {
     return node;
   }
 
-  WriteFacts writing(const TableSpec& table) const override {
+  SinkProperties writing(const TableSpec& table) const override {
     check_cluster(table.options);
     return message_sink_facts(topic_sink_of(table, message_shape_of(kind_, table)));
   }

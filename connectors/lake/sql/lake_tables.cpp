@@ -21,7 +21,7 @@ class LakeConnector final : public TableConnector {
     return path.starts_with("s3://") || path.starts_with("s3a://") ? option_group("s3") : OptionRules();
   }
 
-  WriteFacts writing(const TableSpec& /*table*/) const override { return {}; }
+  SinkProperties writing(const TableSpec& /*table*/) const override { return {}; }
 
   GraphNode sink(const TableSpec& table, const WritePlan& plan) const override {
     ParquetParts::Options parts{parquet_schema(fields_of(table, physical_columns(table))), parquet_encoding(table),

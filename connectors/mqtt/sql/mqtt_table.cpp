@@ -49,9 +49,9 @@ MessageSink mqtt_sink_of(const TableSpec& table) {
 
 class MqttConnector final : public TableConnector {
  public:
-  ReadFacts reading(const TableSpec& table) const override { return queue_facts(mqtt_scan_of(table)); }
+  SourceProperties reading(const TableSpec& table) const override { return queue_facts(mqtt_scan_of(table)); }
   GraphNode source(const TableSpec& table, const ReadPlan& plan) const override { return queue_source(table, mqtt_scan_of(table), plan); }
-  WriteFacts writing(const TableSpec& table) const override { return message_sink_facts(mqtt_sink_of(table)); }
+  SinkProperties writing(const TableSpec& table) const override { return message_sink_facts(mqtt_sink_of(table)); }
   GraphNode sink(const TableSpec& table, const WritePlan& plan) const override { return message_sink(table, mqtt_sink_of(table), plan); }
 };
 

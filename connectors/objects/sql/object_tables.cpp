@@ -77,7 +77,7 @@ class ObjectConnector final : public TableConnector {
  public:
   OptionRules options(const TableSpec& table) const override { return store_options(table.options); }
 
-  ReadFacts reading(const TableSpec& table) const override {
+  SourceProperties reading(const TableSpec& table) const override {
     const FileTable files(table);
     return {.changes = files.format().facts().changes, .bounded = !files.monitor_interval(), .metadata = object_metadata()};
   }
@@ -87,7 +87,7 @@ class ObjectConnector final : public TableConnector {
     return node;
   }
 
-  WriteFacts writing(const TableSpec& table) const override {
+  SinkProperties writing(const TableSpec& table) const override {
     if (table.options.enabled("csv.header")) table.options.refuse("csv.header", "is not supported for writing to this store");
     return {.takes = FileLines(FileTable(table)).table().format().facts().changes};
   }

@@ -143,7 +143,7 @@ class ParquetConnector final : public TableConnector {
     return is_elsewhere(table.options) ? store_options(table.options) : option_group("local-files");
   }
 
-  ReadFacts reading(const TableSpec& table) const override {
+  SourceProperties reading(const TableSpec& table) const override {
     return {.bounded = !FileTable(table, nullptr).monitor_interval(),
             .metadata = is_elsewhere(table.options) ? object_metadata() : FileScan::metadata()};
   }
@@ -168,7 +168,7 @@ class ParquetConnector final : public TableConnector {
     return node;
   }
 
-  WriteFacts writing(const TableSpec& /*table*/) const override { return {}; }
+  SinkProperties writing(const TableSpec& /*table*/) const override { return {}; }
 
   GraphNode sink(const TableSpec& spec, const WritePlan& plan) const override {
     const FileTable table(spec, nullptr);

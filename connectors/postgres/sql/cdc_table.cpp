@@ -176,7 +176,7 @@ class CdcSource final : public AnySource, public LogSplits, public CheckpointLis
 
 class CdcConnector final : public TableConnector {
  public:
-  ReadFacts reading(const TableSpec& table) const override {
+  SourceProperties reading(const TableSpec& table) const override {
     const DataType text = DataType::of(TypeId::VarChar).not_null();
     return {.changes = capture_of(table).tables.front().identity == PostgresIdentity::Key ? RowChanges::Upserts : RowChanges::Changes,
             .metadata = {{"table_name", text},

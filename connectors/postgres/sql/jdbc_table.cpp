@@ -49,7 +49,7 @@ class JdbcConnector final : public TableConnector {
     return {};
   }
 
-  ReadFacts reading(const TableSpec& table) const override {
+  SourceProperties reading(const TableSpec& table) const override {
     jdbc_address(table.options);
     return {.bounded = true, .has_lookup = true};
   }
@@ -62,7 +62,7 @@ class JdbcConnector final : public TableConnector {
                        table.options);
   }
 
-  WriteFacts writing(const TableSpec& table) const override {
+  SinkProperties writing(const TableSpec& table) const override {
     address_of_table(table.options, "to write to");
     return {.takes = table.primary_key.empty() ? RowChanges::Appends : RowChanges::Upserts};
   }

@@ -13,11 +13,11 @@ struct QueueScan {
   MessageSide payload;
   std::vector<MessageMetadata> metadata;
   Acknowledging acknowledging = Acknowledging::No;
-  std::string consumes = {};  // see ReadFacts
+  std::string consumes = {};  // see SourceProperties
 };
 
-inline ReadFacts queue_facts(const QueueScan& scan) {
-  ReadFacts facts = MessageScan{{scan.payload}, scan.metadata}.facts();
+inline SourceProperties queue_facts(const QueueScan& scan) {
+  SourceProperties facts = MessageScan{{scan.payload}, scan.metadata}.facts();
   facts.consumes = scan.consumes;
   return facts;
 }

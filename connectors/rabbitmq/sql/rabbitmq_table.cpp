@@ -45,13 +45,13 @@ MessageSink rabbit_sink_of(const TableSpec& table) {
 
 class RabbitConnector final : public TableConnector {
  public:
-  ReadFacts reading(const TableSpec& table) const override { return queue_facts(rabbit_scan_of(table)); }
+  SourceProperties reading(const TableSpec& table) const override { return queue_facts(rabbit_scan_of(table)); }
   GraphNode source(const TableSpec& table, const ReadPlan& plan) const override {
     GraphNode node = queue_source(table, rabbit_scan_of(table), plan);
     node.rereadable = table.options.has("stream");
     return node;
   }
-  WriteFacts writing(const TableSpec& table) const override { return message_sink_facts(rabbit_sink_of(table)); }
+  SinkProperties writing(const TableSpec& table) const override { return message_sink_facts(rabbit_sink_of(table)); }
   GraphNode sink(const TableSpec& table, const WritePlan& plan) const override { return message_sink(table, rabbit_sink_of(table), plan); }
 };
 

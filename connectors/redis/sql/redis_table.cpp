@@ -115,7 +115,7 @@ RedisKeyTable redis_keys_of(const TableSpec& table) {
 
 class RedisConnector final : public TableConnector {
  public:
-  ReadFacts reading(const TableSpec& table) const override {
+  SourceProperties reading(const TableSpec& table) const override {
     if (redis_table_of(table.options) != RedisTable::Keys) return queue_facts(redis_scan_of(table));
     redis_keys_of(table);
     return {.bounded = true, .has_lookup = true};
@@ -130,7 +130,7 @@ class RedisConnector final : public TableConnector {
   }
   LookupFactory lookup(const TableSpec& table, const LookupPlan& plan) const override { return redis_lookup(redis_keys_of(table), plan); }
 
-  WriteFacts writing(const TableSpec& table) const override {
+  SinkProperties writing(const TableSpec& table) const override {
     if (redis_table_of(table.options) != RedisTable::Keys) return message_sink_facts(redis_sink_of(table));
     const RedisKeyTable keys = redis_keys_of(table);
     keys.value.format->check_writing(keys.value.fields, keys.prefix);

@@ -99,7 +99,7 @@ class DatagenConnector final : public TableConnector {
     return rules;
   }
 
-  ReadFacts reading(const TableSpec& table) const override { return {.bounded = Generating(table).rows.has_value()}; }
+  SourceProperties reading(const TableSpec& table) const override { return {.bounded = Generating(table).rows.has_value()}; }
 
   GraphNode source(const TableSpec& table, const ReadPlan& plan) const override {
     const Generating generating(table);

@@ -186,13 +186,13 @@ EventReading event_reading(const TableSpec& table, ReadPlan plan) {
 
 class NexmarkConnector final : public TableConnector {
  public:
-  ReadFacts reading(const TableSpec& table) const override {
+  SourceProperties reading(const TableSpec& table) const override {
     event_reading(table, {});
     const auto is_row = [](const TableColumn& column) { return column.type.id == TypeId::Row; };
     if (table.columns.size() != kEventKinds + 1 || table.columns[0].type.id != TypeId::Int ||
         std::ranges::count_if(table.columns, is_row) != kEventKinds)
       throw TableError("the connector 'nexmark' needs the columns event_type INT, person ROW<...>, auction ROW<...> and bid ROW<...>");
-    ReadFacts facts{.bounded = table.options.integer("events.num") != 0};
+    SourceProperties facts{.bounded = table.options.integer("events.num") != 0};
     for (std::uint32_t kind = 0; kind < kEventKinds; ++kind) {
       for (std::uint32_t index = 0; index < table.columns[kind + 1].type.fields.size(); ++index) {
         const std::string_view name = event_part(table, kind, index).name;

@@ -82,7 +82,7 @@ class PrintWriter final : public RowWriter {
 
 class PrintConnector final : public TableConnector {
  public:
-  WriteFacts writing(const TableSpec& /*table*/) const override { return {.takes = RowChanges::Changes, .by_key = true}; }
+  SinkProperties writing(const TableSpec& /*table*/) const override { return {.takes = RowChanges::Changes, .by_key = true}; }
   GraphNode sink(const TableSpec& table, const WritePlan& plan) const override {
     const PrintOptions options{table.options.enabled("standard-error") ? error_ : output_,
                                table.options.text("print-identifier").value_or(""), plan.key};
@@ -101,7 +101,7 @@ class DroppingWriter final : public RowWriter {
 
 class BlackholeConnector final : public TableConnector {
  public:
-  WriteFacts writing(const TableSpec& /*table*/) const override { return {.takes = RowChanges::Changes, .takes_any = true}; }
+  SinkProperties writing(const TableSpec& /*table*/) const override { return {.takes = RowChanges::Changes, .takes_any = true}; }
   GraphNode sink(const TableSpec& /*table*/, const WritePlan& plan) const override {
     return sink_node(plan.name, [] { return std::make_unique<DroppingWriter>(); });
   }

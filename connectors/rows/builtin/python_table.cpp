@@ -110,8 +110,8 @@ PythonConnector::PythonConnector(std::shared_ptr<PythonHost> functions, std::sha
     : functions_(std::move(functions)), program_(std::move(program)) {}
 
 OptionRules PythonConnector::options(const TableSpec& /*table*/) const { return option_group("python"); }
-ReadFacts PythonConnector::reading(const TableSpec& /*table*/) const { return {.bounded = true}; }
-WriteFacts PythonConnector::writing(const TableSpec& /*table*/) const { return {}; }
+SourceProperties PythonConnector::reading(const TableSpec& /*table*/) const { return {.bounded = true}; }
+SinkProperties PythonConnector::writing(const TableSpec& /*table*/) const { return {}; }
 
 GraphNode PythonConnector::source(const TableSpec& table, const ReadPlan& plan) const {
   const PythonReader::Spec spec{{program_, table.options.required("code")}, fields_of(table, physical_columns(table)), plan.columns};

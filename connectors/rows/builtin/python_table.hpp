@@ -15,9 +15,9 @@ class PythonConnector final : public TableConnector {
   const std::shared_ptr<PythonHost>& functions() const { return functions_; }
 
   OptionRules options(const TableSpec& table) const override;
-  ReadFacts reading(const TableSpec& table) const override;
+  SourceProperties reading(const TableSpec& table) const override;
   GraphNode source(const TableSpec& table, const ReadPlan& plan) const override;
-  WriteFacts writing(const TableSpec& table) const override;
+  SinkProperties writing(const TableSpec& table) const override;
   GraphNode sink(const TableSpec& table, const WritePlan& plan) const override;
 
  private:

@@ -64,7 +64,7 @@ class SocketRowWriter final : public RowWriter {
 
 class SocketConnector final : public TableConnector {
  public:
-  ReadFacts reading(const TableSpec& table) const override { return MessageScan{{socket_table_of(table).payload}}.facts(); }
+  SourceProperties reading(const TableSpec& table) const override { return MessageScan{{socket_table_of(table).payload}}.facts(); }
   GraphNode source(const TableSpec& table, const ReadPlan& plan) const override {
     const SocketTable socket = socket_table_of(table);
     const auto on_close = table.options.enabled("reconnect") ? SocketLines::OnClose::Reconnect : SocketLines::OnClose::End;
@@ -74,7 +74,7 @@ class SocketConnector final : public TableConnector {
     });
   }
 
-  WriteFacts writing(const TableSpec& table) const override {
+  SinkProperties writing(const TableSpec& table) const override {
     const MessageSide payload = socket_table_of(table).payload;
     payload.format->check_writing(payload.fields, {});
     return {.takes = payload.facts.changes};

@@ -92,7 +92,7 @@ class FilesystemConnector final : public TableConnector {
  public:
   OptionRules options(const TableSpec& /*table*/) const override { return option_group("local-files"); }
 
-  ReadFacts reading(const TableSpec& table) const override {
+  SourceProperties reading(const TableSpec& table) const override {
     local_path(table.options);
     path_pattern(table.options);
     const FileTable files(table);
@@ -105,7 +105,7 @@ class FilesystemConnector final : public TableConnector {
     return node;
   }
 
-  WriteFacts writing(const TableSpec& table) const override {
+  SinkProperties writing(const TableSpec& table) const override {
     local_path(table.options);
     return {.takes = FileLines(FileTable(table)).table().format().facts().changes};
   }

@@ -50,14 +50,14 @@ class FieldReader {
     }
   }
   [[gnu::always_inline]] const char* usual_millis(const char* at, std::size_t row) {
-    Moment moment;
+    TimestampValue moment;
     at = timestamps_.read_usual(at, moment);
     column_->entry<std::int64_t>(row) = moment.ms;
     return at;
   }
   const char* usual_date(const char* at, std::size_t row);
   const char* usual_nanos(const char* at, std::size_t row) {
-    Moment moment;
+    TimestampValue moment;
     at = timestamps_.read_usual(at, moment);
     column_->entry<Int128>(row) = moment.all_nanos();
     return at;

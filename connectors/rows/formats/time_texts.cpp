@@ -63,12 +63,12 @@ char* write_time_of_day(char* to, std::int32_t ms) {
   return write_second(write_minute(to, of_day / kMsPerMinute), static_cast<std::uint32_t>(of_day % kMsPerMinute), 0);
 }
 
-std::optional<Moment> TimestampTexts::read(std::string_view text) const {
+std::optional<TimestampValue> TimestampTexts::read(std::string_view text) const {
   if (standard_ != TimeStandard::Any) {
     if (has_zone_ && !text.ends_with('Z')) return std::nullopt;
     if ((has_zone_ || may_have_zone_) && text.ends_with('Z')) text.remove_suffix(1);
   }
-  return Moment::of(civil::parse_date_time(text, dialect_of(standard_)));
+  return TimestampValue::of(civil::parse_date_time(text, dialect_of(standard_)));
 }
 
 bool TimestampTexts::learn_minute(const char* at) {
@@ -82,7 +82,7 @@ bool TimestampTexts::learn_minute(const char* at) {
   return true;
 }
 
-char* TimestampTexts::write(char* to, Moment moment) {
+char* TimestampTexts::write(char* to, TimestampValue moment) {
   auto of_minute = static_cast<std::uint64_t>(moment.ms) - static_cast<std::uint64_t>(minute_ms_);
   if (of_minute < kMsPerMinute) {
     to = std::copy(minute_.begin(), minute_.end(), to);

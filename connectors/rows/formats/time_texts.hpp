@@ -45,10 +45,10 @@ class TimestampTexts {
   /// In ISO 8601, also a TIMESTAMP may have a Z when it is read.
   void allow_zone() { may_have_zone_ = standard_ != TimeStandard::Sql; }
 
-  std::optional<Moment> read(std::string_view text) const;
+  std::optional<TimestampValue> read(std::string_view text) const;
 
   /// Reads a timestamp with seconds and a year of four digits, and returns its end; otherwise null. 48 bytes must be readable.
-  [[gnu::always_inline]] const char* read_usual(const char* at, Moment& moment) {
+  [[gnu::always_inline]] const char* read_usual(const char* at, TimestampValue& moment) {
     if (std::memcmp(at, minute_.data(), minute_.size()) != 0 && !learn_minute(at)) return nullptr;
     const auto tens = static_cast<unsigned char>(at[17] - '0');
     const auto ones = static_cast<unsigned char>(at[18] - '0');
@@ -66,7 +66,7 @@ class TimestampTexts {
     return has_zone_ && standard_ != TimeStandard::Any ? nullptr : at;
   }
 
-  char* write(char* to, Moment moment);
+  char* write(char* to, TimestampValue moment);
 
   /// For messages.
   std::string example() const;
@@ -85,8 +85,8 @@ class TimestampTexts {
 };
 
 /// The entry of a vector of timestamps.
-inline Moment moment_at(const Vector& vector, std::size_t row) {
-  return vector.storage() == Storage::Int64 ? Moment{vector.values<std::int64_t>()[row]} : Moment::of_nanos(vector.values<Int128>()[row]);
+inline TimestampValue moment_at(const Vector& vector, std::size_t row) {
+  return vector.storage() == Storage::Int64 ? TimestampValue{vector.values<std::int64_t>()[row]} : TimestampValue::of_nanos(vector.values<Int128>()[row]);
 }
 
 }  // namespace weir::rows

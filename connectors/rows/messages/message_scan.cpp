@@ -189,8 +189,8 @@ class ColumnDecoders::ColumnDecoder final : public messaging::Decoder {
   std::string warning_;
 };
 
-ReadFacts MessageScan::facts() const {
-  ReadFacts facts{.changes = shape.changes()};
+SourceProperties MessageScan::facts() const {
+  SourceProperties facts{.changes = shape.changes()};
   for (const MessageMetadata& own : metadata) facts.metadata.push_back({own.key, metadata_type(own.field)});
   for (const MetadataKey& key : shape.value.facts.metadata) facts.metadata.push_back({"value." + key.key, key.type});
   return facts;

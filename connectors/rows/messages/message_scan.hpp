@@ -2,7 +2,7 @@
 // the options of its transport:
 //
 //   const MessageScan scan{{payload}, {{"topic", MessageField::Topic}}};
-//   ReadFacts facts = scan.facts();
+//   SourceProperties facts = scan.facts();
 //   GraphNode node = message_source<QueueSplit>(table, scan, plan, [](BadRows bad_rows) { return QueueReading{…}; });
 #pragma once
 
@@ -21,7 +21,7 @@ struct MessageScan {
   bool keeps_rows_of_bad_messages = true;
 
   /// The metadata are the message's own, and then those of the value's format with the prefix "value.".
-  ReadFacts facts() const;
+  SourceProperties facts() const;
   BadRows bad_rows() const { return shape.key && shape.key->facts.bad_rows == BadRows::Skip ? BadRows::Skip : shape.value.facts.bad_rows; }
 };
 

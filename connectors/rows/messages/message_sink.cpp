@@ -59,10 +59,10 @@ std::optional<std::uint32_t> written_metadata(const TableSpec& table, const std:
   return std::nullopt;
 }
 
-WriteFacts message_sink_facts(const MessageSink& sink) {
+SinkProperties message_sink_facts(const MessageSink& sink) {
   sink.shape.value.format->check_writing(sink.shape.value.fields, sink.topic);
   if (sink.shape.key) sink.shape.key->format->check_writing(sink.shape.key->fields, sink.topic);
-  WriteFacts facts{.takes = sink.shape.changes()};
+  SinkProperties facts{.takes = sink.shape.changes()};
   for (const MessageMetadata& metadata : sink.metadata) facts.metadata.push_back({metadata.key, metadata_type(metadata.field).or_null()});
   return facts;
 }

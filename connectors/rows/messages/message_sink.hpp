@@ -43,7 +43,7 @@ struct MessageSink {
 std::optional<std::uint32_t> written_metadata(const TableSpec& table, const std::string& key);
 
 /// Throws TableError for what a format cannot write.
-WriteFacts message_sink_facts(const MessageSink& sink);
+SinkProperties message_sink_facts(const MessageSink& sink);
 GraphNode message_sink(const TableSpec& table, const MessageSink& sink, const WritePlan& plan);
 
 }  // namespace weir::rows

@@ -48,7 +48,7 @@ const DataType& type_at(const TableSpec& table, const FieldPath& path) {
   return *type;
 }
 
-ReadFacts TableConnector::reading(const TableSpec& table) const {
+SourceProperties TableConnector::reading(const TableSpec& table) const {
   throw TableError({.option = "connector"}, connector_of(table) + " can only be written to");
 }
 
@@ -60,7 +60,7 @@ LookupFactory TableConnector::lookup(const TableSpec& table, const LookupPlan& /
   throw TableError({.option = "connector"}, connector_of(table) + " cannot look up rows by a key");
 }
 
-WriteFacts TableConnector::writing(const TableSpec& table) const {
+SinkProperties TableConnector::writing(const TableSpec& table) const {
   throw TableError({.option = "connector"}, connector_of(table) + " can only be read");
 }
 
@@ -81,8 +81,8 @@ ConnectedTable::ConnectedTable(TableSpec table, const TableConnectors& connector
   notices_ = table_.options.apply(std::move(rules), name_);
 }
 
-ReadFacts ConnectedTable::reading() const {
-  ReadFacts facts = connector_->reading(table_);
+SourceProperties ConnectedTable::reading() const {
+  SourceProperties facts = connector_->reading(table_);
   for (const TableColumn& column : table_.columns) {
     if (column.metadata) require_metadata(column, facts.metadata, name_, "read");
   }
@@ -103,8 +103,8 @@ GraphNode ConnectedTable::source(const ReadPlan& plan) const {
 
 LookupFactory ConnectedTable::lookup(const LookupPlan& plan) const { return connector_->lookup(table_, plan); }
 
-WriteFacts ConnectedTable::writing() const {
-  WriteFacts facts = connector_->writing(table_);
+SinkProperties ConnectedTable::writing() const {
+  SinkProperties facts = connector_->writing(table_);
   for (const TableColumn& column : table_.columns) {
     if (column.metadata && !column.is_virtual) require_metadata(column, facts.metadata, name_, "write");
   }

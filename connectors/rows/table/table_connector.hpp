@@ -1,7 +1,7 @@
 // What a table is read from and written to. A planner describes the table, learns facts about it, and gets nodes for its graph:
 //
 //   const ConnectedTable table(spec, connectors);            checks the options
-//   const ReadFacts facts = table.reading();
+//   const SourceProperties facts = table.reading();
 //   GraphNode node = table.source({.columns = {{0}, {3, 2}}, .type = type});     the planner names it
 //
 // All functions throw TableError for what cannot run. None looks at a file or a server: that begins when the job does. Connectors have
@@ -53,7 +53,7 @@ struct MetadataKey {
   DataType type;
 };
 
-struct ReadFacts {
+struct SourceProperties {
   RowChanges changes = RowChanges::Appends;
   bool bounded = false;
   bool has_lookup = false;  // otherwise a lookup join must read the whole table
@@ -88,7 +88,7 @@ struct ReadPlan {
   double rows_per_second = 0;  // of each split; 0: as many as it can
 };
 
-struct WriteFacts {
+struct SinkProperties {
   /// Every sink takes rows that append. Where it takes Upserts, or has a primary key, changing rows must be dealt by that key.
   RowChanges takes = RowChanges::Appends;
   bool takes_any = false;   // upserts will do for changes, by whatever key
@@ -134,10 +134,10 @@ class TableConnector {
   /// The rules that depend on the table, in addition to the connector's options table (option_tables.hpp) and those of its formats.
   /// The other functions get tables whose options have all these rules and their defaults.
   virtual OptionRules options(const TableSpec& /*table*/) const { return {}; }
-  virtual ReadFacts reading(const TableSpec& table) const;
+  virtual SourceProperties reading(const TableSpec& table) const;
   virtual GraphNode source(const TableSpec& table, const ReadPlan& plan) const;
   virtual LookupFactory lookup(const TableSpec& table, const LookupPlan& plan) const;
-  virtual WriteFacts writing(const TableSpec& table) const;
+  virtual SinkProperties writing(const TableSpec& table) const;
   virtual GraphNode sink(const TableSpec& table, const WritePlan& plan) const;
 };
 using TableConnectorPtr = std::shared_ptr<const TableConnector>;  // owned by lists and by tables
@@ -165,12 +165,12 @@ class ConnectedTable {
   const std::string& connector() const { return name_; }
   const std::vector<OptionNotice>& notices() const { return notices_; }
 
-  ReadFacts reading() const;
+  SourceProperties reading() const;
   /// Without a name. Its operator is a ReadSplits, whose batches have no event times.
   GraphNode source(const ReadPlan& plan) const;
   LookupFactory lookup(const LookupPlan& plan) const;
 
-  WriteFacts writing() const;
+  SinkProperties writing() const;
   GraphNode sink(const WritePlan& plan) const;
 
  private:

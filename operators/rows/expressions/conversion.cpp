@@ -35,7 +35,7 @@ std::int32_t cut_time(std::int32_t ms, int precision) {
   return precision >= kMillisPrecision ? ms : ms - ms % static_cast<std::int32_t>(units_of_one(kMillisPrecision - precision));
 }
 
-Moment cut_moment(Moment moment, int precision) {
+TimestampValue cut_moment(TimestampValue moment, int precision) {
   constexpr int kNanosPrecision = 9;
   if (precision > kMillisPrecision) {
     return {moment.ms, moment.nanos - moment.nanos % static_cast<std::int32_t>(units_of_one(kNanosPrecision - precision))};
@@ -46,7 +46,7 @@ Moment cut_moment(Moment moment, int precision) {
 
 /// The entry of a date, a time or a timestamp.
 template <class T>
-T entry_of_moment(Moment moment, const DataType& type) {
+T entry_of_moment(TimestampValue moment, const DataType& type) {
   if constexpr (std::is_same_v<T, std::int32_t>) {
     if (type.id == TypeId::Date) return static_cast<T>(floor_div(moment.ms, kMsPerDay));
     return cut_time(static_cast<T>(floor_mod(moment.ms, kMsPerDay)), type.precision);
@@ -225,7 +225,7 @@ Vector Conversion::to_times(const Vector& in) {
   return with_exact_entries(in.storage(), [&]<class In>(std::type_identity<In>) {
     return with_exact_entries(to_.storage(), [&]<class Out>(std::type_identity<Out>) {
       return each<Out, In>(in, [&](In value) {
-        Moment moment = std::is_same_v<In, Int128> ? Moment::of_nanos(value) : Moment{static_cast<std::int64_t>(value) * unit_ms};
+        TimestampValue moment = std::is_same_v<In, Int128> ? TimestampValue::of_nanos(value) : TimestampValue{static_cast<std::int64_t>(value) * unit_ms};
         if (to_local) moment.ms = clock_.to_local(moment.ms);
         if (to_instant) moment.ms = clock_.to_instant(moment.ms);
         return std::optional(entry_of_moment<Out>(moment, to_));

@@ -105,8 +105,8 @@ std::optional<std::int32_t> time_from(std::string_view text) {
   return static_cast<std::int32_t>((hours * kMsPerHour + minutes * kMsPerMinute + seconds * kMsPerSecond + ms) % kMsPerDay);
 }
 
-std::optional<Moment> timestamp_from(std::string_view text) {
-  return text.starts_with("0000") ? std::nullopt : Moment::of(civil::parse_date_time(text, civil::kCastDialect));
+std::optional<TimestampValue> timestamp_from(std::string_view text) {
+  return text.starts_with("0000") ? std::nullopt : TimestampValue::of(civil::parse_date_time(text, civil::kCastDialect));
 }
 
 }  // namespace weir::rows

@@ -118,7 +118,7 @@ void append_nested(std::string& out, const Vector& vector, std::size_t row, cons
 
 }  // namespace
 
-Moment Moment::of_nanos(Int128 nanos) {
+TimestampValue TimestampValue::of_nanos(Int128 nanos) {
   constexpr std::int64_t kNanosPerMs = 1'000'000;
   if (const auto small = static_cast<std::int64_t>(nanos); small == nanos) {
     return {floor_div(small, kNanosPerMs), static_cast<std::int32_t>(floor_mod(small, kNanosPerMs))};
@@ -145,7 +145,7 @@ void append_time(std::string& out, std::int32_t ms_of_day, int precision) {
   for (; precision > 1 && out.back() == '0'; --precision) out.pop_back();
 }
 
-void append_timestamp(std::string& out, Moment moment, int precision) {
+void append_timestamp(std::string& out, TimestampValue moment, int precision) {
   const std::int64_t ms = floor_mod(moment.ms, kMsPerDay);
   append_date(out, floor_div(moment.ms, kMsPerDay));
   out += ' ';
@@ -179,8 +179,8 @@ void append_value(std::string& out, const Vector& vector, std::size_t row, const
     case TypeId::Time: return append_time(out, vector.values<std::int32_t>()[row], type.precision);
     case TypeId::Timestamp:
     case TypeId::TimestampLtz: {
-      Moment moment =
-          vector.storage() == Storage::Int64 ? Moment{vector.values<std::int64_t>()[row]} : Moment::of_nanos(vector.integer(row));
+      TimestampValue moment =
+          vector.storage() == Storage::Int64 ? TimestampValue{vector.values<std::int64_t>()[row]} : TimestampValue::of_nanos(vector.integer(row));
       if (type.id == TypeId::TimestampLtz) moment.ms = clock.to_local(moment.ms);
       return append_timestamp(out, moment, type.precision);
     }

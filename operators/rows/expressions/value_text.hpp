@@ -37,17 +37,17 @@ void append_date(std::string& out, std::int64_t days);
 void append_time(std::string& out, std::int32_t ms_of_day, int precision);
 
 /// A timestamp of either storage type.
-struct Moment {
+struct TimestampValue {
   std::int64_t ms = 0;
   std::int32_t nanos = 0;  // within the millisecond
 
-  static Moment of_nanos(Int128 nanos);
-  static std::optional<Moment> of(std::optional<civil::ParsedTime> time) {
-    return time ? std::optional(Moment{time->ms(), time->nanos % 1'000'000}) : std::nullopt;
+  static TimestampValue of_nanos(Int128 nanos);
+  static std::optional<TimestampValue> of(std::optional<civil::ParsedTime> time) {
+    return time ? std::optional(TimestampValue{time->ms(), time->nanos % 1'000'000}) : std::nullopt;
   }
   Int128 all_nanos() const { return Int128{ms} * 1'000'000 + nanos; }
 };
-void append_timestamp(std::string& out, Moment moment, int precision);
+void append_timestamp(std::string& out, TimestampValue moment, int precision);
 
 // Each returns nullopt for a string that CAST rejects.
 std::optional<bool> boolean_from(std::string_view text);
@@ -57,6 +57,6 @@ std::optional<double> double_from(std::string_view text);
 std::optional<float> float_from(std::string_view text);
 std::optional<std::int32_t> date_from(std::string_view text);
 std::optional<std::int32_t> time_from(std::string_view text);
-std::optional<Moment> timestamp_from(std::string_view text);
+std::optional<TimestampValue> timestamp_from(std::string_view text);
 
 }  // namespace weir::rows

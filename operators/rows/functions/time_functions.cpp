@@ -82,7 +82,7 @@ KernelPtr extract_kernel(const Expression& call) {
   const std::int64_t nanos_per_unit = name == "MICROSECOND" ? 1000 : 1;
   if (type.storage() == Storage::Int128) {
     return each_row<std::int64_t, Text, Int128>([nanos_per_unit](const Text&, Int128 nanos) {
-      const Moment moment = Moment::of_nanos(nanos);
+      const TimestampValue moment = TimestampValue::of_nanos(nanos);
       return (moment.ms % kMsPerSecond * 1'000'000 + moment.nanos) / nanos_per_unit;
     });
   }

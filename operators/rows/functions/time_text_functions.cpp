@@ -29,11 +29,11 @@ constexpr std::int64_t kLastInstantMs = days_of({.year = 10000}) * kMsPerDay - 1
 class TimeWriter {
  public:
   TimeWriter(std::string_view pattern, Dialect dialect) : pattern_(pattern, dialect) {
-    if (dialect == Dialect::Formatter && !pattern_.format(buffer_, Moment()))
+    if (dialect == Dialect::Formatter && !pattern_.format(buffer_, TimestampValue()))
       throw ValueError("DATE_FORMAT cannot format a time zone, but the pattern '" + pattern_.text() + "' contains one");
   }
 
-  Text write(Moment local) {
+  Text write(TimestampValue local) {
     if (local.ms < first_ms_ || local.ms > last_ms_) [[unlikely]]
       renew(local);
     return text_;
@@ -47,7 +47,7 @@ class TimeWriter {
   }
 
  private:
-  void renew(Moment local) {
+  void renew(TimestampValue local) {
     buffer_.clear();
     pattern_.format(buffer_, local);
     text_ = buffer_;
@@ -93,7 +93,7 @@ KernelPtr date_format_kernel(const Expression& call) {
   auto prepared_writers = prepared<TimeWriter, Dialect::Formatter>(call, 1);
   if (storage == Storage::Int128) {
     return each_row<Text, Int128, Text>([writers = std::move(prepared_writers)](Int128 nanos, const Text& pattern) mutable {
-      return writers[pattern].write(Moment::of_nanos(nanos));
+      return writers[pattern].write(TimestampValue::of_nanos(nanos));
     });
   }
   return each_row<Text, std::int64_t, Text>(
@@ -155,12 +155,12 @@ KernelPtr to_date_kernel(const Expression& call) {
 }
 
 /// A zone in the text is read and ignored.
-std::optional<Moment> local_time_of(std::string_view text, const DateParser& parser) {
+std::optional<TimestampValue> local_time_of(std::string_view text, const DateParser& parser) {
   const std::optional<ParsedDate> date = parser.parse(text);
   return date ? date->local : parse_as_jdbc(text);
 }
 
-std::optional<std::int64_t> ms_of(const std::optional<Moment>& moment) { return moment ? std::optional(moment->ms) : std::nullopt; }
+std::optional<std::int64_t> ms_of(const std::optional<TimestampValue>& moment) { return moment ? std::optional(moment->ms) : std::nullopt; }
 std::optional<std::int64_t> timestamp_of_text(std::string_view text) { return ms_of(timestamp_from(text)); }
 
 Expression bind_to_timestamp(Call& call) {
@@ -191,7 +191,7 @@ Expression bind_to_instant(Call& call) {
   return call.returns_exactly(DataType::of(TimestampLtz, std::max(static_cast<int>(precision), kMillisPrecision)).or_null());
 }
 
-void push_instant(Vector& out, Moment instant, int precision) {
+void push_instant(Vector& out, TimestampValue instant, int precision) {
   if (precision <= kMillisPrecision) return out.push(instant.ms);
   out.push(instant.all_nanos() - instant.nanos % static_cast<std::int32_t>(units_of_one(9 - precision)));
 }
@@ -211,8 +211,8 @@ Vector instants_of_numbers(const Operands& in) {
     } else {
       nanos = Int128{in.entries<std::int64_t>(0)[row]} * unit;
     }
-    if (nanos < Moment{kFirstInstantMs}.all_nanos() || nanos >= Moment{kLastInstantMs + 1}.all_nanos()) return out.push_null();
-    push_instant(out, Moment::of_nanos(nanos), result_precision);
+    if (nanos < TimestampValue{kFirstInstantMs}.all_nanos() || nanos >= TimestampValue{kLastInstantMs + 1}.all_nanos()) return out.push_null();
+    push_instant(out, TimestampValue::of_nanos(nanos), result_precision);
   });
 }
 
@@ -229,7 +229,7 @@ class InstantsOfTexts final : public Kernel {
   Vector run(const Operands& in) override {
     return built_by_row(in, [&](Vector& out, std::size_t row) {
       const Text& text = in.entries<Text>(0)[row];
-      std::optional<Moment> time = in.count() == 1 ? timestamp_from(text) : local_time_of(text, parsers_[in.entries<Text>(1)[row]]);
+      std::optional<TimestampValue> time = in.count() == 1 ? timestamp_from(text) : local_time_of(text, parsers_[in.entries<Text>(1)[row]]);
       if (!time && in.count() == 1) throw ValueError("the string is not a valid timestamp");
       if (!time) return out.push_null();
       if (in.count() > 1) time->ms = clocks_[in.entries<Text>(2)[row]].to_instant(time->ms);

@@ -94,7 +94,7 @@ std::string real_text(Real value) {
 
 /// Formats an instant as local time with its offset from UTC.
 std::string zoned_text(const std::string& utc, int precision, const rows::TimeZone& zone) {
-  const std::optional<rows::Moment> moment = rows::timestamp_from(utc);
+  const std::optional<rows::TimestampValue> moment = rows::timestamp_from(utc);
   if (!moment) return utc + "+00";  // its year has more than four digits
   const std::int64_t offset_ms = zone.offset_ms(moment->ms);
   std::string text;
@@ -131,7 +131,7 @@ std::string text_of_binary(const std::string& bytes, std::uint32_t type) {
     case kDate: rows::append_date(text, number(4) + kEpochDays); return text;
     case kTimestampTz:
     case kTimestamp:
-      rows::append_timestamp(text, rows::Moment::of_nanos((Int128{number(8)} + kEpochMicros) * 1000), 6);
+      rows::append_timestamp(text, rows::TimestampValue::of_nanos((Int128{number(8)} + kEpochMicros) * 1000), 6);
       return type == kTimestampTz ? text + "+00" : text;
     case kTime:
       rows::append_time(text, static_cast<std::int32_t>(static_cast<std::uint64_t>(number(8)) / 1000 % 86'400'000), 3);
@@ -185,7 +185,7 @@ std::string binary_value(const std::string& text, const rows::DataType& type) {
   using enum rows::TypeId;
   if (type.is_integer()) return big_endian(std::stoll(text), static_cast<std::size_t>(postgres_type(type).bytes));
   if (type.is_timestamp()) {
-    const rows::Moment moment = required(rows::timestamp_from(text));
+    const rows::TimestampValue moment = required(rows::timestamp_from(text));
     return big_endian(moment.ms * 1000 + moment.nanos / 1000 - kEpochMicros, 8);
   }
   std::string bytes;

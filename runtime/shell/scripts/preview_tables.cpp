@@ -104,7 +104,7 @@ class PreviewConnector final : public rows::TableConnector {
   PreviewConnector(rows::TableConnectorPtr real, PreviewRows& shown) : real_(std::move(real)), shown_(shown) {}
 
   rows::OptionRules options(const rows::TableSpec& table) const override { return real_->options(table); }
-  rows::ReadFacts reading(const rows::TableSpec& table) const override { return real_->reading(table); }
+  rows::SourceProperties reading(const rows::TableSpec& table) const override { return real_->reading(table); }
   rows::LookupFactory lookup(const rows::TableSpec& table, const rows::LookupPlan& plan) const override {
     return real_->lookup(table, plan);
   }
@@ -122,8 +122,8 @@ class PreviewConnector final : public rows::TableConnector {
 
   /// The preview rejects the same queries as the real table. Upserts become a retracting changelog, which can be read without knowing the
   /// key.
-  rows::WriteFacts writing(const rows::TableSpec& table) const override {
-    rows::WriteFacts facts = real_->writing(table);
+  rows::SinkProperties writing(const rows::TableSpec& table) const override {
+    rows::SinkProperties facts = real_->writing(table);
     if (facts.takes == rows::RowChanges::Appends) return facts;
     facts.by_key = facts.by_key || facts.takes == rows::RowChanges::Upserts;
     facts.takes = rows::RowChanges::Changes;

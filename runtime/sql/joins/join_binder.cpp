@@ -181,7 +181,7 @@ class JoinBinder {
 
   void bind_lookup(JoinClause& clause) const {
     const Scan* scan = scan_of_table(clause.side(kRightSide));
-    const rows::ReadFacts* reading = scan == nullptr ? nullptr : &scan->table().reading;
+    const rows::SourceProperties* reading = scan == nullptr ? nullptr : &scan->table().reading;
     if (reading == nullptr || (!reading->has_lookup && (!reading->bounded || reading->changes != rows::RowChanges::Appends))) {
       throw SqlError(right_from_.location,
                      "a lookup join needs a table whose connector supports lookups, or a bounded append-only table, and '" +

@@ -147,7 +147,7 @@ void describe_watermark(const ScannedTable& table, Description& description) {
   using enum Dependency::Kind;
   if (table.never_late) return;
   const rows::TableSpec& spec = table.table.connected.spec();
-  const rows::ReadFacts& reading = table.reading;
+  const rows::SourceProperties& reading = table.reading;
   const std::string path = spec.options.text("path").value_or("");
   const bool is_remote = path.find("://") != std::string::npos && !path.starts_with("file://");
   const bool ends_by_itself = reading.bounded && !reads_standard_input(table);

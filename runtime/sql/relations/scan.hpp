@@ -39,7 +39,7 @@ struct ScannedTable {
   };
 
   OpenTable table;
-  rows::ReadFacts reading;
+  rows::SourceProperties reading;
   std::vector<rows::FieldPath> paths = {};  // each stored column in order, then the fields within ROWs
   rows::Fields fields = {};                 // the name and type that each of `paths` is read as
   std::optional<Watermark> watermark = {};

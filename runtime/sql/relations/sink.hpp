@@ -16,7 +16,7 @@ namespace weir::sql {
 
 struct WrittenTable {
   OpenTable table;
-  rows::WriteFacts writing;
+  rows::SinkProperties writing;
   rows::Fields fields = {};  // the columns that are not virtual
   ColumnList key = {};       // the primary key, as indexes into `fields`
   bool drops_nulls = false;

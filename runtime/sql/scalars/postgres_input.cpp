@@ -42,7 +42,7 @@ rows::Expression timestamp_input(std::string_view text, rows::TypeId id, const r
   // In PostgreSQL 'UTC+3' is west of Greenwich, and in Java east.
   const bool is_ambiguous = rest.find_first_of("+-", 1) != std::string_view::npos;
   const std::optional<rows::TimeZone> zone = rest.empty() ? session.zone : rows::TimeZone::named(rest);
-  std::optional<rows::Moment> moment = rows::timestamp_from(day + " " + clock);
+  std::optional<rows::TimestampValue> moment = rows::timestamp_from(day + " " + clock);
   if (!moment || !rows::date_from(day) || !zone || is_ambiguous) refuse_input(text, "timestamp");
   if (id == rows::TypeId::TimestampLtz) moment->ms = zone->to_later_instant(moment->ms);
   constexpr int kNanosecondDigits = 9;

@@ -95,7 +95,7 @@ class PageConnector final : public rows::TableConnector {
  public:
   explicit PageConnector(QueryTables& tables) : tables_(tables) {}
 
-  rows::ReadFacts reading(const rows::TableSpec& table) const override {
+  rows::SourceProperties reading(const rows::TableSpec& table) const override {
     const std::string& refusal = tables_.views.at(table.name).refusal;
     if (!refusal.empty()) throw rows::TableError({}, refusal);
     return {.bounded = true};
@@ -139,7 +139,7 @@ class ResultConnector final : public rows::TableConnector {
  public:
   explicit ResultConnector(QueryTables& tables) : tables_(tables) {}
 
-  rows::WriteFacts writing(const rows::TableSpec& /*table*/) const override { return {.only_final = true}; }
+  rows::SinkProperties writing(const rows::TableSpec& /*table*/) const override { return {.only_final = true}; }
   GraphNode sink(const rows::TableSpec& /*table*/, const rows::WritePlan& plan) const override {
     tables_.result_fields = plan.type->fields();
     return rows::sink_node(plan.name, [&tables = tables_] { return std::make_unique<ResultWriter>(tables); });

@@ -62,7 +62,7 @@ class ResultConnector final : public rows::TableConnector {
  public:
   explicit ResultConnector(ResultTable& table) : table_(table) {}
 
-  rows::WriteFacts writing(const rows::TableSpec& /*table*/) const override { return {.takes = rows::RowChanges::Changes}; }
+  rows::SinkProperties writing(const rows::TableSpec& /*table*/) const override { return {.takes = rows::RowChanges::Changes}; }
   GraphNode sink(const rows::TableSpec& /*table*/, const rows::WritePlan& plan) const override {
     return rows::sink_node(plan.name, [&table = table_] { return std::make_unique<ResultWriter>(table); });
   }

@@ -27,7 +27,7 @@ constexpr auto kZoneLetters = std::to_array<std::pair<std::string_view, int>>({
 /// A zone has the letters of its winter at one of these instants, and those of its summer at the other.
 constexpr std::array kJanuaryAndJulyMs{days_of({.year = 2025}) * kMsPerDay, days_of({.year = 2025, .month = 7}) * kMsPerDay};
 
-Moment moment_of_day(std::int64_t days, std::int64_t seconds, std::int64_t nanos) {
+TimestampValue moment_of_day(std::int64_t days, std::int64_t seconds, std::int64_t nanos) {
   return {days * kMsPerDay + seconds * kMsPerSecond + floor_div(nanos, 1'000'000), static_cast<std::int32_t>(floor_mod(nanos, 1'000'000))};
 }
 
@@ -57,7 +57,7 @@ class DateParser::Reading {
   }
 
   std::optional<ParsedDate> result() const {
-    const std::optional<Moment> local = is_strict_ ? strict_result() : lenient_result();
+    const std::optional<TimestampValue> local = is_strict_ ? strict_result() : lenient_result();
     if (!local) return std::nullopt;
     return ParsedDate{*local, region_ ? local->ms - region_->to_instant(local->ms) : offset_ms_};
   }
@@ -145,7 +145,7 @@ class DateParser::Reading {
     return region_.has_value();
   }
 
-  std::optional<Moment> strict_result() const {
+  std::optional<TimestampValue> strict_result() const {
     CivilDate date{static_cast<std::int32_t>(year_.value_or(1970)), static_cast<std::int32_t>(month_.value_or(1)),
                    static_cast<std::int32_t>(day_.value_or(1))};
     if (!text_.rest.empty() || date.month < 1 || date.month > 12 || date.day < 1 || date.day > 31 || date.year > 999'999)
@@ -170,7 +170,7 @@ class DateParser::Reading {
   }
 
   // Inlined, g++ 14 takes the absent fields for uninitialised.
-  [[gnu::noinline]] Moment lenient_result() const {
+  [[gnu::noinline]] TimestampValue lenient_result() const {
     const CivilDate new_year{.year = static_cast<std::int32_t>(week_year_.value_or(year_.value_or(1970)) % 100'000'000)};
     std::int64_t days = days_of(new_year);
     if (week_year_) days -= iso_weekday(days) % 7;  // of its first week: months and days do not count then
@@ -235,8 +235,8 @@ std::optional<ParsedDate> DateParser::parse(std::string_view text, const TimeZon
   return reading.result();
 }
 
-std::optional<Moment> parse_as_jdbc(std::string_view text) {
-  return Moment::of(civil::parse_date_time(characters::trimmed(text), civil::kJdbcDialect));
+std::optional<TimestampValue> parse_as_jdbc(std::string_view text) {
+  return TimestampValue::of(civil::parse_date_time(characters::trimmed(text), civil::kJdbcDialect));
 }
 
 }  // namespace weir::rows

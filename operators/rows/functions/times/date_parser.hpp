@@ -13,7 +13,7 @@
 namespace weir::rows {
 
 struct ParsedDate {
-  Moment local;
+  TimestampValue local;
   std::optional<std::int64_t> offset_ms;  // if the text has a zone
 };
 
@@ -42,6 +42,6 @@ class DateParser {
 };
 
 /// As java.sql.Timestamp.valueOf and java.sql.Date.valueOf, which TO_TIMESTAMP tries where its pattern does not fit.
-std::optional<Moment> parse_as_jdbc(std::string_view text);
+std::optional<TimestampValue> parse_as_jdbc(std::string_view text);
 
 }  // namespace weir::rows

@@ -11,7 +11,7 @@
 namespace weir::rows {
 
 struct DatePattern::Shown {
-  Moment local;
+  TimestampValue local;
   const TimeZone* zone = nullptr;
   std::int64_t instant_ms = 0;  // with a zone
   std::int64_t days = floor_div(local.ms, kMsPerDay);
@@ -88,9 +88,9 @@ bool DatePattern::is_number(const Part& part) const {
   return is_among(part.letter, "MLQqec") ? part.count <= 2 : is_among(part.letter, "yuYwWDdFHkKhmsSAnN");
 }
 
-bool DatePattern::format(std::string& out, Moment local) const { return format(out, Shown{.local = local}); }
+bool DatePattern::format(std::string& out, TimestampValue local) const { return format(out, Shown{.local = local}); }
 
-void DatePattern::format(std::string& out, Moment instant, const TimeZone& zone) const {
+void DatePattern::format(std::string& out, TimestampValue instant, const TimeZone& zone) const {
   format(out, Shown{.local = {zone.to_local(instant.ms), instant.nanos}, .zone = &zone, .instant_ms = instant.ms});
 }
 

@@ -43,9 +43,9 @@ class DatePattern {
   std::int64_t grain_ms() const { return grain_ms_; }
 
   /// Writes a time without a zone. Returns false where the pattern asks for one outside of brackets.
-  bool format(std::string& out, Moment local) const;
+  bool format(std::string& out, TimestampValue local) const;
   /// Writes an instant as the clocks of a zone read it. For the dialect Simple.
-  void format(std::string& out, Moment instant, const TimeZone& zone) const;
+  void format(std::string& out, TimestampValue instant, const TimeZone& zone) const;
 
  private:
   struct Shown;
