@@ -1,6 +1,6 @@
-// An annotation is a table that describes other state, such as the time to live with which its entries were written. It is not part of an
-// operator's outline, and it is dropped without a message when nothing declares it. Its name begins with kOnlyOnDisk, because earlier
-// releases ignore such tables too, and so can restore a checkpoint that has annotations.
+// An annotation is a table that describes other state, such as the time to live with which its entries were written. It is not part of the
+// operator's state schema, and is dropped silently if nothing declares it. Its name begins with kOnlyOnDisk, because earlier releases
+// ignore such tables too, and so can restore a checkpoint that has annotations.
 #pragma once
 
 #include <string>

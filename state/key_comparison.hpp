@@ -64,7 +64,7 @@ std::string key_bytes(const K& key) {
 
 }  // namespace detail
 
-/// The key's own ==, and also true of keys that are alike but for the sign or the payload of a NaN.
+/// Like ==, but also true for keys that differ only in the sign or payload of a NaN.
 template <class K>
 bool keys_equal(const K& a, const K& b) {
   if constexpr (std::is_same_v<K, std::string>) return strings_equal(a, b);
@@ -73,7 +73,7 @@ bool keys_equal(const K& a, const K& b) {
   else return a == b || (detail::holds_nan(a) && detail::key_bytes(a) == detail::key_bytes(b));
 }
 
-/// The key's own <, with keys that hold a NaN behind all others.
+/// Like <, but keys that contain a NaN sort after all others.
 template <class K>
 bool key_before(const K& a, const K& b) {
   if constexpr (detail::has_reals<K>()) {
@@ -94,7 +94,7 @@ struct KeyBefore {
 
 template <class K, class V>
 struct RealKeyMap : std::map<K, V, KeyBefore> {
-  /// Without the keys that hold a NaN, which such a map cannot order.
+  /// Omits the keys that contain a NaN, which a plain std::map cannot order.
   operator std::map<K, V>() const {
     std::map<K, V> plain;
     for (const auto& entry : *this) {
@@ -111,7 +111,7 @@ struct RealKeyMap : std::map<K, V, KeyBefore> {
 template <class K, class V>
 using KeyMap = std::conditional_t<detail::has_reals<K>(), detail::RealKeyMap<K, V>, std::map<K, V>>;
 
-/// Whether a join finds no partner for a key, as for SQL's NULL: the key, or a part of a key of several, is an absent optional or NaN.
+/// True if the key never matches in a join, like SQL's NULL: the key, or a part of a composite key, is an empty optional or NaN.
 template <class K>
 bool joins_nothing(const K& key) {
   if constexpr (detail::IsOptional<K>::value) {

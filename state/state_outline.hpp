@@ -1,5 +1,5 @@
-// What state an operator declares, without its contents. Fields are matched by name, so one that is renamed begins anew; comparing the
-// outlines of old and new code lets a change say so before it starts. Values.
+// The state schema of an operator: the state that it declares, without the contents. Fields are matched by name, so a renamed field loses
+// its values. Comparing the schemas of old and new code lets an upgrade report this before it starts.
 #pragma once
 
 #include <map>
@@ -8,25 +8,25 @@
 
 namespace weir {
 
-/// Something that decides what is kept, and may change.
+/// A setting that affects what state is kept, and that may change between runs.
 struct StateSetting {
   std::string value;
-  std::string effect;  // of another value, for people
+  std::string effect;  // describes to the user what a change does
 };
 
 struct StateOutline {
-  std::map<std::string, std::string> tables;  // by name: the schema of its rows
-  std::map<std::string, std::string> labels;  // by name: a text that must stay the same
+  std::map<std::string, std::string> tables;  // the row schema of each table
+  std::map<std::string, std::string> labels;  // named strings that must not change
   std::map<std::string, StateSetting> settings;
 };
 
-/// Named as "Totals.count": the record's type, and the field.
+/// Fields are named by record type and field, as in "Totals.count".
 struct FieldChanges {
   std::vector<std::string> dropped;
   std::vector<std::string> added;
 };
 
-/// Of two schemas as text. Nothing where one is no schema.
+/// Compares two schemas in text form. Returns no changes if either text is not a schema.
 FieldChanges changed_fields(const std::string& before, const std::string& now);
 
 }  // namespace weir

@@ -11,7 +11,7 @@
 namespace weir {
 namespace {
 
-/// Of rows that end in a Kept. Other rows stay as they are, for the table to refuse.
+/// Converts rows that end in a Kept. Other rows pass unchanged, and the table rejects them.
 void convert_kept_rows(const StateChunk& chunk, const TimeToLiveChange& change, const ChunkSink& sink) {
   StateChunk converted{chunk.table, chunk.kind, chunk.schema, chunk.block.copy()};
   const bool has_deadlines = chunk.kind == ChunkKind::Entries && !chunk.block.columns.empty() &&

@@ -4,7 +4,7 @@
 //
 //   annotation "time to live of TABLE" := (time to live in ms, number of tasks)     one row per task; none without a time to live
 //
-// Releases up to 0.11 store no such annotation. One thread.
+// Releases up to 0.11 store no such annotation. Single-threaded.
 #pragma once
 
 #include <cstdint>
@@ -24,11 +24,11 @@ constexpr bool is_endless(std::int64_t deadline_ms) { return deadline_ms >= kEnd
 
 /// A time to live that differs from that of the checkpoint. A value.
 struct TimeToLiveChange {
-  std::optional<Duration> stored;  // empty: there was none, or an earlier release has not stored it
+  std::optional<Duration> stored;  // empty if there was none, or if an earlier release did not store it
   std::optional<Duration> wanted;
   ProcessingTime now;
 
-  /// The new deadline of an entry. An entry that does not tell when it was written counts as written now, unless it is due earlier.
+  /// Returns an entry's new deadline. An entry with an unknown write time counts as written now, unless it expires earlier.
   std::int64_t moved(std::int64_t deadline_ms) const;
 };
 
@@ -50,7 +50,7 @@ class StoredTimeToLive final : public Table {
   bool has_changed() const { return stored_ != options_.time_to_live; }
   /// For HotTable::Paging::form, so that a local copy of the table is used only with the same time to live.
   std::string form() const;
-  /// Returns false if the chunk is to be restored as it is, as are those that it sends to the sink.
+  /// Returns false if the chunk needs no conversion. The chunks that it sends to the sink are not converted again.
   bool convert(const StateChunk& chunk, const ChunkSink& sink);
 
   void freeze(SnapshotMode mode) override;

@@ -1,4 +1,4 @@
-// A change of a store as bytes, in buffers and files.
+// The encoding of a key-value store's changes in buffers and files.
 //
 //   change := kind length key length value        the kind and the key's length have a byte each
 #pragma once
@@ -16,7 +16,7 @@ namespace weir {
 
 inline constexpr std::size_t kLongestStoreKeyBytes = 254;
 
-/// At the most.
+/// Returns an upper bound on the encoded size.
 inline std::size_t stored_bytes_of(const ColdStore::Changed& changed) {
   constexpr std::size_t kFrameBytes = 12;
   return kFrameBytes + changed.key.size() + changed.value.size();
@@ -31,7 +31,7 @@ inline void append_change(std::string& bytes, const ColdStore::Changed& changed)
   bytes += changed.value;
 }
 
-/// These two read what append_change() has made, and nothing else.
+/// These two functions do not validate their input, which must come from append_change().
 inline std::string_view key_of_change(std::string_view bytes) { return bytes.substr(2, static_cast<unsigned char>(bytes[1])); }
 
 inline ColdStore::Changed take_change(std::string_view& bytes) {
@@ -41,7 +41,7 @@ inline ColdStore::Changed take_change(std::string_view& bytes) {
   return changed;
 }
 
-/// The first bytes of a key, which mostly decide its order.
+/// Returns the first eight bytes of a key as an integer, which decides most comparisons.
 inline std::uint64_t head_of_key(std::string_view key) {
   std::array<char, sizeof(std::uint64_t)> padded{};
   if (key.size() >= padded.size()) return take_big_endian<std::uint64_t>(key);

@@ -1,5 +1,5 @@
-// What a table has flushed since the last complete checkpoint, in order: the next checkpoint's changes. It is cut at each barrier, and a part
-// goes once a complete checkpoint covers it; so a checkpoint that fails costs only that its changes are written again. One thread.
+// Logs the changes that a table has flushed since the last complete checkpoint; the next checkpoint writes them. The log is split at each
+// barrier, and a segment is deleted once a complete checkpoint covers it, so a failed checkpoint loses nothing. Single-threaded.
 #pragma once
 
 #include <deque>
@@ -13,14 +13,14 @@ namespace weir {
 
 class ChangeLog {
  public:
-  /// Borrows both.
+  /// Borrows both arguments.
   ChangeLog(ColdDisk& disk, const PageCodec& codec) : disk_(disk), codec_(codec) {}
 
   void add(const StateChunk& chunk);
-  /// All so far lies before this checkpoint's barrier. next() begins anew, and ends here.
+  /// Ends the current segment at this checkpoint's barrier. next() then reads from the start of the log up to here.
   void cut(std::uint64_t checkpoint);
   std::optional<StateChunk> next();
-  /// Drops what lies before that checkpoint's barrier.
+  /// Deletes the segments before that checkpoint's barrier.
   void drop_until(std::uint64_t checkpoint);
   void clear();
   std::uint64_t bytes() const;
@@ -30,13 +30,13 @@ class ChangeLog {
     std::unique_ptr<ColdLog> blocks;
     std::vector<ChunkKind> kinds = {};
     std::uint64_t bytes = 0;
-    std::uint64_t checkpoint = 0;  // at which it was cut; 0: it is open
+    std::uint64_t checkpoint = 0;  // the checkpoint that ended the segment; 0 while it is open
   };
 
   ColdDisk& disk_;
   const PageCodec& codec_;
   std::deque<Part> parts_;
-  std::size_t part_ = 0;  // this and the next: where next() goes on
+  std::size_t part_ = 0;  // with block_, the read position of next()
   std::size_t block_ = 0;
 };
 

@@ -16,12 +16,12 @@ namespace {
 using Change = ColdStore::Change;
 using Changed = ColdStore::Changed;
 
-constexpr std::size_t kRunBlockBytes = 16 << 10;      // read at a time: a disk gives hundreds of megabytes a second so
-constexpr std::size_t kLongestRunBytes = 32 << 20;    // a longer one would be sorted outside of the processor's caches
+constexpr std::size_t kRunBlockBytes = 16 << 10;      // the read size; large enough for hundreds of megabytes per second
+constexpr std::size_t kLongestRunBytes = 32 << 20;    // a longer run would not fit the processor's caches during the sort
 constexpr std::size_t kMostMergeBytes = 4 << 20;      // 256 runs, unless rows are wide
-constexpr std::uint64_t kMostSortedBytes = 2U << 30;  // on disk, beside the store
+constexpr std::uint64_t kMostSortedBytes = 2U << 30;  // disk space, in addition to the store
 
-/// Reads the blocks `first` up to `end` of a log, after the changes in `block`.
+/// Yields the changes in `block`, and then those in the log's blocks from `first` up to `end`.
 class SpilledRunCursor final : public lsm::ChangeCursor {
  public:
   SpilledRunCursor(ColdLog* log, std::size_t first, std::size_t end, std::vector<std::byte> block = {})
@@ -62,7 +62,7 @@ class ChangeSorter::Merge {
   }
 };
 
-/// Each table has one, and it takes up to three times the bytes of a run.
+/// Each table has a sorter, which uses up to three times the size of a run.
 ChangeSorter::ChangeSorter(ColdDisk& disk) : disk_(disk), longest_run_bytes_(within_memory_limit(4 * kLongestRunBytes) / 4) {}
 
 void ChangeSorter::add(const Changed& changed) {
@@ -115,7 +115,7 @@ ColdStore::SortedChanges ChangeSorter::merge(Into into) {
   runs.push_back(std::make_unique<SpilledRunCursor>(nullptr, 0, 0, std::move(newest)));
   for (; !run_ends_.empty(); run_ends_.pop_back())
     runs.push_back(std::make_unique<SpilledRunCursor>(log_.get(), run_ends_.size() > 1 ? run_ends_.end()[-2] : 0, run_ends_.back()));
-  // Owned by the copies of the function.
+  // Shared by the copies of the returned function.
   const auto merge = std::make_shared<Merge>(Merge{std::move(log_), lsm::MergedCursor(std::move(runs)), into});
   return [merge] { return merge->next(); };
 }

@@ -1,10 +1,10 @@
-// Sorts more changes of a store than fit into memory, and makes one of all those of a key: an external merge sort. What memory cannot keep
-// is sorted and set aside as a run, and the runs are merged in one pass.
+// An external merge sort for a store's changes, which also combines all changes of a key into one. Changes that do not fit in memory are
+// spilled as sorted runs, and the runs are merged in one pass.
 //
-//   run    := block+                         in a log that goes with the merge
+//   run    := block+                         in a temporary log that the merge deletes
 //   block  := change+                        see change_bytes.hpp
 //
-// Borrows the disk. One thread; functions throw Failure.
+// Borrows the disk. Single-threaded; functions throw Failure.
 #pragma once
 
 #include <memory>
@@ -20,27 +20,27 @@ class ChangeSorter {
   explicit ChangeSorter(ColdDisk& disk);
 
   void add(const ColdStore::Changed& changed);
-  /// Frees held_bytes().
+  /// Writes the buffered changes to disk as a sorted run, which frees held_bytes().
   void set_aside();
   std::size_t held_bytes() const { return added_.capacity() + places_.capacity() * sizeof(Place); }
-  /// Of all changes since the last merge.
+  /// Returns the size of all changes added since the last merge.
   std::uint64_t bytes() const { return bytes_; }
-  /// Whether more would take too much of the disk, or of memory while it is merged.
+  /// True if more changes would take too much disk space, or too much memory during the merge.
   bool is_full() const;
 
-  /// Into an empty store every change is a Put.
+  /// When the target store is empty, every resulting change is a Put.
   enum class Into : std::uint8_t { EmptyStore, AnyStore };
-  /// Hands all changes over, and forgets them.
+  /// Returns all changes in key order, and empties the sorter.
   ColdStore::SortedChanges merge(Into into);
 
  private:
   class Merge;
   struct Place {
-    std::uint64_t head = 0;  // the first bytes of the key, which mostly decide
-    std::size_t at = 0;      // in added_
+    std::uint64_t head = 0;  // the key's prefix, which decides most comparisons
+    std::size_t at = 0;      // offset in added_
   };
 
-  /// Calls take(block) for the blocks of the run of what is in memory.
+  /// Sorts the buffered changes, and calls take(block) for each block of the resulting run.
   void sort(const std::function<void(std::string_view)>& take);
 
   ColdDisk& disk_;
@@ -48,8 +48,8 @@ class ChangeSorter {
   std::string added_;
   std::vector<Place> places_;
   std::unique_ptr<ColdLog> log_;
-  std::vector<std::size_t> run_ends_;  // numbers of blocks
-  std::size_t merge_bytes_ = 0;        // of the largest block of each run
+  std::vector<std::size_t> run_ends_;  // block numbers
+  std::size_t merge_bytes_ = 0;        // the sum of each run's largest block
   std::uint64_t bytes_ = 0;
 };
 

@@ -12,10 +12,10 @@ namespace {
 
 constexpr char kPagePrefix = 'p';
 constexpr std::size_t kPageKeyBytes = 1 + sizeof(PageId);
-constexpr std::size_t kPassedPerStep = 8192;  // slots that the clock's hand passes
-constexpr std::size_t kWokenTogether = 256;   // pages: as many as a batch reads together,
-constexpr std::size_t kWokenBytes = 1 << 20;  // unless they are large
-constexpr std::size_t kPagesAhead = 16;       // as many misses as a core can have
+constexpr std::size_t kPassedPerStep = 8192;  // slots that the clock hand visits
+constexpr std::size_t kWokenTogether = 256;   // pages; as many as a batch reads at once
+constexpr std::size_t kWokenBytes = 1 << 20;  // the limit for large pages
+constexpr std::size_t kPagesAhead = 16;       // the prefetch distance: the cache misses that a core can have outstanding
 
 std::string key_of_page(PageId page) {
   std::string key(1, kPagePrefix);
@@ -197,7 +197,7 @@ void ColdPages::erase_record(std::uint32_t slot, const PageCodec::Record& record
 
 ColdPages::Evicted ColdPages::evict_some(std::size_t wanted, std::size_t spared_bytes) {
   WEIR_CHECK(!flushing_, "pages were evicted during a flush:", loaded_.table);
-  // The table has nothing of an erased row, but the store still has.
+  // An erased row is gone from the table but still in the store, so its page must stay resident until the next flush.
   const std::vector<std::uint64_t> erased = table_.erased_hashes(erased_seen_);
   erased_seen_ += erased.size();
   for (const std::uint64_t hash : erased) {
@@ -254,7 +254,7 @@ PageId ColdPages::page_at(const ColdScan::Entry& entry) {
 }
 
 std::size_t ColdPages::held_bytes() const {
-  constexpr std::size_t kIndexBytes = 32;  // for a page or an entry that was taken, at the most
+  constexpr std::size_t kIndexBytes = 32;  // an upper bound per page, or per taken index entry
   const std::size_t page_bytes = sizeof(Page) + kIndexBytes + (table_.paging.has_dues ? sizeof(Dues) : 0);
   return resident_.size() * page_bytes + dues_.taken() * kIndexBytes;
 }

@@ -1,13 +1,13 @@
-// The pager of a table that has outgrown its memory. The table is a cache of the store's pages:
+// Moves the pages of a spilled table between memory and a key-value store. The table acts as a cache of the store:
 //
-//   fetch    store -> table       a page that is in memory is there whole
-//   flush    table -> store       the table is frozen as for a checkpoint, and what has changed is written in steps
-//   evict    table -> nowhere     only pages without changes, and not during a flush
+//   fetch    store -> table       a resident page is always complete
+//   flush    table -> store       the table is frozen as for a checkpoint, and its changes are written in steps
+//   evict    table -> nowhere     only clean pages, and not during a flush
 //
-//   'p' page -> its records       the page's id has 8 bytes, the highest first; see page_codec.hpp
+//   'p' page -> its records       the page id has 8 bytes, big-endian; see page_codec.hpp
 //
-// A page of one row is replaced when that changes, so reading it stops at the newest version. Changes of a larger page are merged into it, so
-// that they cost their own size. Borrows the table. One thread.
+// A page with one row is replaced on each change, so a read stops at the newest version. Changes to a larger page are written as merge
+// operands, so their cost does not depend on the size of the page. Borrows the table. Single-threaded.
 #pragma once
 
 #include <memory>
@@ -22,9 +22,9 @@ namespace weir {
 
 class ColdPages final : public Pager {
  public:
-  static constexpr std::size_t kFlushedPerStep = 8192;  // rows: many more than a batch changes, so that a flush ends
+  static constexpr std::size_t kFlushedPerStep = 8192;  // rows; far more than one batch changes, so that a flush terminates
 
-  /// The table pages through it from now on. Either the store is empty, and the first flush must be full, or the table is.
+  /// Becomes the table's pager. Either the table must be empty, or the store, in which case the first flush must be a full one.
   ColdPages(HotTable& table, const PageCodec& codec, std::unique_ptr<ColdStore> store);
 
   void fetch(PageHashes hashes) override;
@@ -33,30 +33,30 @@ class ColdPages final : public Pager {
 
   void begin_flush(SnapshotMode mode);
   bool is_flushing() const { return flushing_; }
-  /// Takes a step. `written` gets the chunks that went to the store.
+  /// Runs one step of the flush, and passes the chunks that it stored to `written`.
   void flush_some(const ChunkSink& written);
 
   struct Evicted {
     std::size_t pages = 0;
-    std::size_t changed = 0;        // that would have gone after a flush
-    std::size_t dearest_bytes = 0;  // of the pages that were worth keeping, whether they stayed or not
+    std::size_t changed = 0;        // dirty pages, which can be evicted after a flush
+    std::size_t dearest_bytes = 0;  // the size of the largest page that was worth keeping, evicted or not
   };
-  /// Takes a step, and stops once so many pages have gone. Those that are worth keeping stay, if they have at least `spared_bytes`.
+  /// Runs one eviction step for up to `wanted` pages. Skips pages that are worth keeping and have at least `spared_bytes`.
   Evicted evict_some(std::size_t wanted, std::size_t spared_bytes = 0);
-  /// Right after a flush.
+  /// Must be called directly after a flush.
   void evict_all();
 
-  /// Rows of a checkpoint go through the table without their pages being read. No page may be in memory, and none is afterwards.
+  /// Passes restored rows through the table to the store without reading their pages. No page is resident before or after the call.
   void restore(const StateChunk& chunk, const std::function<void()>& into_table);
 
-  /// From this page on, in order of their ids.
+  /// Scans the pages in id order, starting at `first`.
   std::unique_ptr<ColdScan> scan(PageId first);
   static PageId page_at(const ColdScan::Entry& entry);
 
   ColdStore& store() const { return *store_; }
   std::size_t resident() const { return resident_.size(); }
   std::size_t held_bytes() const;
-  /// Counts the commits that have changed the store.
+  /// Returns the number of commits that have changed the store.
   std::uint64_t version() const { return version_; }
 
  private:
@@ -72,22 +72,22 @@ class ColdPages final : public Pager {
   void commit();
 
   HotTable& table_;
-  UnpackedPages* unpacked_;  // the table, if it is such
+  UnpackedPages* unpacked_;  // the table, if it implements this interface
   const PageCodec& codec_;
   std::unique_ptr<ColdStore> store_;
   DueIndex dues_;
   ResidentPages resident_;
-  std::vector<Dues> indexed_;  // by slot, if the table has dues: the page has entries in the index at these times or before
+  std::vector<Dues> indexed_;  // by slot, if the table has deadlines: the page has index entries at or before these times
 
   bool flushing_ = false;
   bool restoring_ = false;
   std::uint32_t next_flush_ = 1;
-  std::size_t erased_seen_ = 0;  // of the keys that the table has erased since the last flush began
+  std::size_t erased_seen_ = 0;  // how many of the keys erased since the last flush began have been processed
   std::uint64_t version_ = 0;
   bool uncommitted_ = false;
-  std::size_t page_bytes_ = 64 << 10;  // on average, of those that were read of late
+  std::size_t page_bytes_ = 64 << 10;  // the moving average size of recently read pages
 
-  /// Records of one page that follow each other in a chunk.
+  /// Consecutive records of one page in a chunk.
   struct Run {
     PageId page = 0;
     ColdStore::Change change = ColdStore::Change::Put;
@@ -95,7 +95,7 @@ class ColdPages final : public Pager {
   };
   Run run_;
 
-  // Of one fetch.
+  // Buffers that each fetch reuses.
   std::vector<PageId> wanted_;
   std::vector<PageId> woken_;
   std::vector<std::uint32_t> missing_;

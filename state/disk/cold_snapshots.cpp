@@ -6,8 +6,8 @@
 namespace weir {
 namespace {
 
-constexpr std::uint64_t kSweptChunkBytes = 2 << 20;  // larger than others, since a manifest names each chunk
-constexpr std::uint64_t kLongestRound = 4096;        // checkpoints with changes: each adds to the manifest until the sweep has gone round
+constexpr std::uint64_t kSweptChunkBytes = 2 << 20;  // larger than other chunks, because the manifest lists every chunk
+constexpr std::uint64_t kLongestRound = 4096;        // checkpoints with changes; each adds to the manifest until the sweep completes
 constexpr std::uint64_t kLogSlackBytes = 64 << 20;
 constexpr Duration kCopyPatience{2};
 
@@ -32,7 +32,7 @@ void ColdSnapshots::log(const StateChunk& chunk) {
   if (!first_base_) return;
   log_.add(chunk);
   if (snapshot_ && snapshot_->is_cut) snapshot_->later_bytes += chunk.block.size_bytes();
-  // Where checkpoints are rare or keep failing, writing all rows is less than writing all changes.
+  // If checkpoints are rare or keep failing, a full snapshot becomes smaller than the log.
   if (!snapshot_ && log_.bytes() > kLogSlackBytes && log_.bytes() > 4 * pages_.store().bytes()) break_chain();
 }
 
@@ -40,7 +40,7 @@ void ColdSnapshots::begin(const SnapshotTerms& terms) {
   snapshot_ = Snapshot{terms, terms.base != 0 && first_base_ && terms.base >= *first_base_};
   if (const auto base = taken_.find(terms.base); snapshot_->continues && base != taken_.end()) snapshot_->sweep = base->second.sweep;
   log_.drop_until(terms.base);
-  // Only the newest complete checkpoint can be restored from, or else this one.
+  // Only the newest complete checkpoint or this one can be restored, so other copies are not needed.
   const auto after = taken_.upper_bound(terms.complete);
   const auto newest = after == taken_.begin() ? taken_.end() : std::prev(after);
   std::map<std::uint64_t, Taken> kept;
@@ -59,7 +59,7 @@ void ColdSnapshots::at_barrier() {
   if (!snapshot.continues) snapshot.sweep_bytes = std::numeric_limits<std::uint64_t>::max();
   else if (snapshot.terms.sweeps && log_.bytes() > 0) snapshot.sweep_bytes = std::max(log_.bytes(), pages_.store().bytes() / kLongestRound);
   if (snapshot.sweep_bytes > 0) snapshot.scan = pages_.scan(snapshot.sweep.next);
-  // A copy from before a compaction has the same rows, but holds on to the space that this has freed.
+  // A copy from before a compaction has the same rows, but pins the space that the compaction freed, so it is replaced too.
   const std::uint64_t bytes = pages_.store().bytes();
   const bool is_compacted = std::exchange(copied_bytes_, bytes) != bytes;
   if (std::exchange(copied_version_, pages_.version()) == pages_.version() && !is_compacted) return;
@@ -67,7 +67,7 @@ void ColdSnapshots::at_barrier() {
   copying_ = true;
 }
 
-/// The next one writes twice the later bytes, so it has at most half of this one's.
+/// The next snapshot writes twice later_bytes (changes plus sweep), so this limit keeps it to half the size of the current one.
 bool ColdSnapshots::is_behind() const { return snapshot_ && snapshot_->later_bytes > snapshot_->written_bytes / 4 + kLogSlackBytes; }
 
 bool ColdSnapshots::await_copy() {

@@ -1,11 +1,11 @@
-// The snapshots of a table on disk. Writing one whole would keep sinks from publishing for minutes. So each has what has changed, and the next
-// stretch of all rows: the sweep. Once the sweep has gone round, what lies before the round is no longer needed (part_chains.hpp).
+// Writes incremental snapshots of a table on disk. A full snapshot would delay the sinks' commits for minutes, so each snapshot holds the
+// changes plus the next key range of a sweep over all rows. When a sweep completes, older parts can be deleted (see part_chains.hpp).
 //
-//   snapshot := Continues [RoundBegins] changes swept* [RoundEnds] copy     on a complete checkpoint that has the table as the log began
+//   snapshot := Continues [RoundBegins] changes swept* [RoundEnds] copy     if the log reaches back to a complete checkpoint
 //             | RoundBegins all rows RoundEnds copy                         otherwise
-//   copy     := a Union chunk that names a copy of the store, from which a task on this machine may go on
+//   copy     := a Union chunk that names a copy of the store, for local recovery
 //
-// Borrows the pages and the codec. One thread.
+// Borrows the pages and the codec. Single-threaded.
 #pragma once
 
 #include <map>
@@ -20,37 +20,37 @@ namespace weir {
 
 class ColdSnapshots {
  public:
-  /// `copy` lacks only its id.
+  /// `copy` must be filled in except for its id.
   ColdSnapshots(ColdPages& pages, const PageCodec& codec, ColdDisk& disk, StoreCopy copy);
 
-  /// The store is what the checkpoint holds that the task was restored from; if it was opened from a copy, that one.
+  /// Declares that the store matches the restored checkpoint. `copy` is the local copy that the store was opened from, if any.
   void continue_chain(std::optional<CopyId> copy);
-  /// The log will have all changes since the table was written for this checkpoint, when it was in memory.
+  /// Declares that the log will hold all changes since this checkpoint, which was written while the table was still in memory.
   void continue_after(std::uint64_t checkpoint) { first_base_ = checkpoint; }
-  /// Gets those changes, before the store has any rows.
+  /// Logs those changes while the store is still empty.
   void log_before_store(const StateChunk& chunk) { log_.add(chunk); }
   void break_chain();
-  /// Gets all that is flushed while the job runs.
+  /// Logs a chunk that was flushed while the job runs.
   void log(const StateChunk& chunk);
 
-  /// begin at_barrier write_some* | discard. The store is what the table was at the barrier when at_barrier() is called.
+  /// Call order: begin at_barrier write_some* | discard. At at_barrier(), the store must hold the table's contents as of the barrier.
   void begin(const SnapshotTerms& terms);
   void at_barrier();
   bool write_some(const ChunkSink& sink);
   void discard() { snapshot_.reset(); }
   bool awaits_barrier() const { return snapshot_ && !snapshot_->is_cut; }
-  /// Whether rows change too fast for this snapshot. The next one would be longer still, and so on until none completes.
+  /// True if rows change faster than this snapshot is written. Each later snapshot would then take longer, until none completes.
   bool is_behind() const;
-  /// Waits a moment for the copy, until which the store must not change. True when it is made.
+  /// Waits briefly for the local copy, and returns true if it is complete. The store must not change until then.
   bool await_copy();
 
  private:
-  /// Where the sweep stands in a checkpoint.
+  /// The progress of the sweep at a checkpoint.
   struct SweepPlace {
     bool has_begun = false;
     PageId next = 0;
   };
-  /// What is remembered of a checkpoint until a later one is complete.
+  /// Kept for each checkpoint until a later one completes.
   struct Taken {
     SweepPlace sweep;
     std::optional<CopyId> copy;
@@ -61,7 +61,7 @@ class ColdSnapshots {
     SweepPlace sweep = {};
     bool is_cut = false;
     bool is_announced = false;
-    std::uint64_t sweep_bytes = 0;  // that are left to write
+    std::uint64_t sweep_bytes = 0;  // still to be written
     std::unique_ptr<ColdScan> scan = {};
     std::uint64_t written_bytes = 0;
     std::uint64_t later_bytes = 0;  // flushed since its barrier
@@ -73,11 +73,11 @@ class ColdSnapshots {
   ColdPages& pages_;
   const PageCodec& codec_;
   ChangeLog log_;
-  StoreCopy copy_;                               // the newest
-  std::optional<std::uint64_t> copied_version_;  // of the pages
-  std::uint64_t copied_bytes_ = 0;               // of the store, at the last barrier
+  StoreCopy copy_;                               // the newest copy
+  std::optional<std::uint64_t> copied_version_;  // the version of the pages in that copy
+  std::uint64_t copied_bytes_ = 0;               // the store's size at the last barrier
   bool copying_ = false;
-  std::optional<std::uint64_t> first_base_;  // the log goes on from every complete checkpoint from this one on; empty: from none
+  std::optional<std::uint64_t> first_base_;  // the oldest checkpoint that a delta can be based on; empty if there is none
   std::map<std::uint64_t, Taken> taken_;     // by checkpoint
   std::optional<Snapshot> snapshot_;
 };

@@ -1,7 +1,7 @@
-// What state that leaves memory is kept in: an ordered map of bytes for each table, on the task's own disk. Nothing here is durable, since
-// checkpoints are; losing it costs only time. lsm/ has the implementation, and tests have one in memory.
+// The interfaces behind state on disk: each spilled table has an ordered key-value store on the task's local disk. A store need not be
+// durable, because it can be rebuilt from a checkpoint. lsm/ holds the implementation, and tests use one in memory.
 //
-// All functions throw Failure. A disk may be used by any thread; everything else by one at a time.
+// All functions throw Failure. ColdDisk is thread-safe; the other classes must be used by one thread at a time.
 #pragma once
 
 #include <cstdint>
@@ -17,7 +17,7 @@
 
 namespace weir {
 
-/// A range of a store as it was when the scan began.
+/// Iterates over a key range of a store, as of the time when the scan began.
 class ColdScan {
  public:
   struct Entry {
@@ -26,11 +26,11 @@ class ColdScan {
   };
 
   virtual ~ColdScan() = default;
-  /// Valid until the next call. Empty at the end.
+  /// Returns the next entry, which is valid until the next call, or nothing at the end.
   virtual std::optional<Entry> next() = 0;
 };
 
-/// Blocks of bytes, numbered from 0, that go with this object.
+/// A temporary append-only sequence of blocks, numbered from 0. The destructor deletes the data.
 class ColdLog {
  public:
   virtual ~ColdLog() = default;
@@ -38,45 +38,45 @@ class ColdLog {
   virtual std::vector<std::byte> read(std::size_t number) = 0;
 };
 
-/// Names a copy of a store, among all on any machine.
+/// Identifies a copy of a store. Ids are unique across machines.
 using CopyId = std::uint64_t;
 
 class ColdStore {
  public:
-  /// Values are pages, and a Merge goes into its key's page by merge_pages(). A value that is empty counts as none.
+  /// Values are pages. A Merge is applied to its key's page with merge_pages(). An empty value is the same as an absent one.
   enum class Change : std::uint8_t { Put, Merge, Erase };
   struct Changed {
     Change change = Change::Put;
     std::string_view key;
     std::string_view value;
   };
-  /// Gives changes in the order of their keys, one for each. A change is valid until the next call.
+  /// Yields one change per key, in key order. Each change is valid until the next call.
   using SortedChanges = std::function<std::optional<Changed>()>;
 
   virtual ~ColdStore() = default;
 
-  /// Gives one value for each key, in order; an empty one where there is none.
+  /// Reads one value per key, in the order of `keys`. The value of an absent key is empty.
   virtual void read(std::span<const std::string_view> keys, std::vector<std::string>& values) = 0;
   /// From `first` up to but not including `end`.
   virtual std::unique_ptr<ColdScan> scan(std::string first, std::string end) = 0;
-  /// Is not seen before commit().
+  /// The change becomes visible at commit().
   virtual void change(Change change, std::string_view key, std::string_view value) = 0;
   virtual void commit() = 0;
-  /// Commits very many changes, for less than one by one.
+  /// Bulk-loads and commits sorted changes, which is cheaper than writing them one by one.
   virtual void load(const SortedChanges& next) {
     while (const auto changed = next()) change(changed->change, changed->key, changed->value);
     commit();
   }
 
-  /// Begins a copy that outlives the process. Nothing may be committed until await_copy() is true. A copy that fails is missed later.
+  /// Starts a copy that outlives the process. Do not commit until await_copy() returns true. If the copy fails, open_copy() returns null.
   virtual CopyId begin_copy() = 0;
   virtual bool await_copy(Duration limit) = 0;
-  /// Deletes the copies that it has made or was opened from, but for these.
+  /// Deletes the copies that this store made or was opened from, except for `wanted`.
   virtual void keep_copies(std::span<const CopyId> wanted) = 0;
 
-  /// About what it takes on disk.
+  /// Returns the approximate size on disk.
   virtual std::uint64_t bytes() const = 0;
-  /// Whether commits should wait, since compaction is behind.
+  /// True if commits should wait for compaction to catch up.
   virtual bool is_stalled() const = 0;
 };
 
@@ -85,12 +85,12 @@ class ColdDisk {
   virtual ~ColdDisk() = default;
 
   virtual std::unique_ptr<ColdStore> open_store() = 0;
-  /// Null when the copy is not here, or is damaged.
+  /// Returns null if the copy is missing or corrupt.
   virtual std::unique_ptr<ColdStore> open_copy(CopyId copy) = 0;
   virtual std::unique_ptr<ColdLog> open_log() = 0;
-  /// Deletes the copies that no store of any process holds. For when a newer checkpoint is complete.
+  /// Deletes the copies that no process has open. Call it when a newer checkpoint has completed.
   virtual void drop_abandoned_copies() = 0;
-  /// Why nothing more should be written; empty while there is room. Cheap.
+  /// Returns the reason why writes should pause, or an empty string if there is enough space. The call is cheap.
   virtual std::string why_full() = 0;
 };
 

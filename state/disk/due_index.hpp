@@ -1,9 +1,9 @@
-// When the pages of a table are due: timers, the ends of windows, times to live. It lies in the table's store.
+// Indexes a table's pages by their next deadline: a timer, a window end or an expiry. The index is kept in the table's store.
 //
-//   'd' lane time order page -> one byte        numbers of 8 bytes, the highest first; the time's sign bit is flipped
+//   'd' lane time order page -> one byte        8-byte big-endian numbers; the time's sign bit is flipped
 //
-// Every page that is due has an entry at that time or before. An entry stays when its page becomes due later, and is put off when its own
-// time comes, so a time to live that each record renews costs no write. One thread.
+// Every page with a deadline has an entry at or before it. When a deadline moves later, the entry is updated only once its old time is
+// reached, so a time to live that every record renews costs no writes. Single-threaded.
 #pragma once
 
 #include <array>
@@ -17,17 +17,17 @@ namespace weir {
 
 class DueIndex {
  public:
-  /// Borrows the store, which may have entries.
+  /// Borrows the store, which may already contain entries.
   explicit DueIndex(ColdStore& store);
 
-  /// These two change the store, for the caller to commit.
+  /// These two functions write to the store, and the caller must commit.
   void add(DueLane lane, DueAt at, PageId page);
   void erase(DueLane lane, DueAt at, PageId page);
 
   std::optional<DueAt> next(DueLane lane) const;
-  /// The pages of the next entries up to a time. The entries stay in the store, so that a copy of it has them, until erase_taken().
+  /// Returns the pages of the next entries up to `until`. The entries remain in the store, and so in its copies, until erase_taken().
   std::vector<PageId> take(DueLane lane, std::int64_t until, std::size_t most = 256);
-  /// Returns their pages, which have no entries in these lanes now.
+  /// Returns the pages of the erased entries, which are now unindexed in those lanes.
   std::vector<std::pair<DueLane, PageId>> erase_taken();
   std::size_t taken() const { return taken_.size(); }
 
@@ -45,7 +45,7 @@ class DueIndex {
   static std::optional<Entry> next_of(ColdScan& scan);
 
   ColdStore& store_;
-  std::array<std::optional<Entry>, 2> next_;  // by lane: none before it is left to be taken
+  std::array<std::optional<Entry>, 2> next_;  // by lane: the earliest entry that may not have been taken yet
   std::vector<Entry> taken_;
 };
 

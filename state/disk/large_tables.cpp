@@ -8,7 +8,7 @@
 namespace weir {
 
 void LargeTables::note_copies(const StateChunk& chunk) {
-  if (!paged_.empty()) return;  // of a later round
+  if (!paged_.empty()) return;  // the chunk belongs to a later restore round
   for (StoreCopy& copy : copies_in(chunk)) copies_.push_back(std::move(copy));
 }
 

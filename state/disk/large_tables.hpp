@@ -1,5 +1,5 @@
-// The tables of an operator whose state may go to disk, as its task sees them. Tables that cannot leave memory count against the budget too,
-// so that the others make room. Borrows the tables. One thread.
+// Manages the tables of one operator whose state may spill to disk. Tables that cannot spill also count against the memory budget, so that
+// the other tables make room for them. Borrows the tables. Single-threaded.
 #pragma once
 
 #include <map>
@@ -15,22 +15,22 @@ class LargeTables {
  public:
   explicit LargeTables(StateScope scope) : scope_(std::move(scope)), fixed_(scope_.disk->memory) {}
 
-  /// Those of the checkpoint that the task begins with, before its tables are declared.
+  /// Records the local copies that the restored checkpoint names. Call it before the tables are declared.
   void note_copies(const StateChunk& chunk);
-  /// For the operator's state to own.
+  /// The operator's state owns the result.
   std::unique_ptr<PagedTable> add(const std::string& name, std::unique_ptr<HotTable> table);
-  /// Of every table that is declared.
+  /// Must be called for every declared table.
   void watch(const std::string& name, const Table& table);
-  /// The names of those that go on from a local copy, and need no chunks of that checkpoint.
+  /// Returns the names of the tables that were opened from a local copy, and so need no chunks of the restored checkpoint.
   const std::vector<std::string>& recovered() const { return recovered_; }
   void end_first_round();
   void end_round();
 
   void set_terms(const SnapshotTerms& terms);
-  /// Between two calls of the operator.
+  /// Spills, flushes or evicts if memory is short. Call it only between two calls of the operator.
   Relief relieve();
   bool is_flushing() const;
-  /// The task should wait while the disk is full, or behind with compacting.
+  /// The task should pause while the disk is full or compaction is behind.
   std::string why_full() const;
   bool is_stalled() const;
   std::uint64_t disk_bytes() const;

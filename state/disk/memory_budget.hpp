@@ -1,5 +1,5 @@
-// How much memory the state of a process's tasks may take together. Each table says what it holds, and hears whether it should give some up.
-// Those with more than an equal share do so first. Any thread may use the budget; a holder belongs to one.
+// The memory limit for the state of all tasks in a process. Each table reports its usage and learns whether it should release memory;
+// tables with more than an equal share release first. The budget is thread-safe, but each Holder belongs to one thread.
 #pragma once
 
 #include <atomic>
@@ -9,8 +9,8 @@ namespace weir {
 
 enum class Pressure : std::uint8_t {
   None,
-  Some,    // rows should leave while the task goes on
-  Urgent,  // before it does
+  Some,    // evict rows while the task continues
+  Urgent,  // evict rows before the task continues
 };
 
 class MemoryBudget {
@@ -18,9 +18,9 @@ class MemoryBudget {
   explicit MemoryBudget(std::uint64_t limit_bytes) : chosen_(limit_bytes), limit_(limit_bytes) {}
 
   std::uint64_t limit_bytes() const { return chosen_; }
-  /// The process can spare so much more, or lacks so much. Rows give way to whatever else has grown, down to an eighth of their limit.
+  /// Adjusts the limit by the process's spare memory, which is negative in a shortage. The limit can shrink to an eighth.
   void adapt(std::int64_t spare_bytes);
-  /// Whether it lacks some, so that rows may not exceed their limit.
+  /// True if the process is short of memory, so that rows must not exceed their limit.
   bool is_short() const { return is_short_; }
 
   class Holder {
@@ -34,14 +34,14 @@ class MemoryBudget {
 
    private:
     MemoryBudget& budget_;
-    std::uint64_t bytes_ = 0;  // that the budget knows of
+    std::uint64_t bytes_ = 0;  // as last reported to the budget
   };
 
  private:
   bool is_large(std::uint64_t bytes) const { return bytes > chosen_ / 32; }
 
   std::uint64_t chosen_;
-  std::atomic<std::uint64_t> limit_;  // for now
+  std::atomic<std::uint64_t> limit_;  // the current limit, after adapt()
   std::atomic<bool> is_short_ = false;
   std::atomic<std::uint64_t> held_ = 0;
   std::atomic<std::uint32_t> holders_ = 0;

@@ -22,7 +22,7 @@ StoredRecord take_record(std::string_view& page) {
   return record;
 }
 
-/// Most pages have one row.
+/// The fast path for pages with one row. Returns nothing if the records have different keys.
 std::optional<StoredRecord> last_of_only_key(std::span<const std::string_view> oldest_first) {
   std::optional<StoredRecord> last;
   for (std::string_view page : oldest_first) {

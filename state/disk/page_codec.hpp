@@ -1,9 +1,9 @@
-// Between the chunks that tables write and read, and pages as a store keeps them. It goes by the schema, so jobs compile none of it.
+// Converts between the chunks of a table and the pages of a store. It interprets the schema at run time, so jobs instantiate no templates.
 //
 //   page   := record*
-//   record := length key (length + 1) value | length key 0        the second erases; key and value as SchemaRows packs them
+//   record := length key (length + 1) value | length key 0        the second form is a tombstone; key and value as SchemaRows packs them
 //
-// What is merged into a page is a page too. Of records with one key the last counts. One thread; functions throw Failure.
+// A merge operand is a page too. If several records have the same key, the last one wins. Single-threaded; functions throw Failure.
 #pragma once
 
 #include <functional>
@@ -17,22 +17,22 @@ namespace weir {
 
 class PageCodec {
  public:
-  /// Valid during the call that it is given to.
+  /// Valid only during the callback that receives it.
   struct Record {
     PageId page = 0;
     std::string_view key;
-    std::string_view bytes;  // all of it
+    std::string_view bytes;  // the whole record
   };
 
-  /// `schema` is that of the table's entries: a pair of key and value.
+  /// `schema` describes the table's entries, which are pairs of key and value.
   PageCodec(std::string table, std::string schema, PageBy by);
 
   PageId page_of(std::uint64_t hash) const { return by_ == PageBy::GroupHalf ? hash >> 32 : hash; }
-  /// Of entries in the table's own schema, or of tombstones in any that it can read.
+  /// The chunk must hold entries in the table's own schema, or tombstones in any compatible schema.
   void for_each(const StateChunk& chunk, const std::function<void(const Record&)>& visit) const;
 
   StateChunk empty_chunk(ChunkKind kind) const;
-  /// Adds the rows of a page that was read from a store. Returns the key of its row if it has just one.
+  /// Appends the rows of a stored page to `rows`. Returns the row's key if the page has exactly one row.
   std::optional<std::string_view> add_rows(std::string_view page, Columns& rows) const;
 
  private:
@@ -43,7 +43,7 @@ class PageCodec {
   PageBy by_;
 };
 
-/// A page after merges into it. The result has each key once, in the order in which they came, and no record that erases. Any thread.
+/// Applies merge operands to a page. The result has each key once, in insertion order, and no tombstones. Thread-safe.
 std::string merge_pages(std::span<const std::string_view> oldest_first);
 
 }  // namespace weir

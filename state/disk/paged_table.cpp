@@ -8,7 +8,7 @@ namespace weir {
 namespace {
 
 std::uint64_t form_of(const HotTable& table, const KeyOwnership& ownership) {
-  constexpr std::uint64_t kLayout = 1;  // of a store's keys and pages
+  constexpr std::uint64_t kLayout = 1;  // the format version of a store's keys and pages
   std::uint64_t form = hash_join(hash_bytes(table.stored_schema()), hash_bytes(table.paging.form));
   for (const std::uint64_t number :
        std::initializer_list<std::uint64_t>{kLayout, static_cast<std::uint64_t>(table.paging.by), table.paging.has_dues,
@@ -18,10 +18,10 @@ std::uint64_t form_of(const HotTable& table, const KeyOwnership& ownership) {
   return form;
 }
 
-constexpr std::size_t kHarmlessBytes = 8 << 20;  // beyond a tiny budget
+constexpr std::size_t kHarmlessBytes = 8 << 20;  // tolerated even if the budget is smaller
 
-/// Beyond the budget only the largest pages stay, which every batch would have to load again: about a hundred, or a few if the process is
-/// short of memory too.
+/// Returns the size from which a page is exempt from eviction. Over budget, only the largest pages stay, because every batch would reload
+/// them: about a hundred, or a few if the process is short of memory too.
 std::size_t spared_bytes(Pressure pressure, std::size_t held_bytes, const MemoryBudget& budget) {
   if (pressure != Pressure::Urgent || held_bytes <= kHarmlessBytes) return 0;
   return held_bytes / (budget.is_short() ? 4 : 128);
@@ -56,8 +56,8 @@ bool PagedTable::open_copy(const std::vector<StoreCopy>& copies) {
   return false;
 }
 
-/// Spilling first takes more memory: for each row a place among the resident pages, and one for its dues. Each is about as large as a
-/// small row, so room for them is kept.
+/// Spilling needs extra memory at first: a resident-page entry and a deadline entry per row. Each is about as large as a small row, so a
+/// table that has not spilled yet reserves memory for them.
 Pressure PagedTable::pressure() {
   const std::size_t held = table_->held_bytes();
   if (pages_) return holder_.hold(held + paging_bytes());
@@ -85,7 +85,7 @@ void PagedTable::finish_flush() {
   while (is_flushing()) flush_some();
 }
 
-/// Its next checkpoint builds on its last one, so the log needs what has changed since.
+/// The next checkpoint is incremental, so the changes since the last checkpoint are logged before the first flush.
 void PagedTable::spill() {
   use_store(disk_.stores->open_store());
   if (written_for_ == 0) return begin_flush(SnapshotMode::Full);
@@ -94,8 +94,8 @@ void PagedTable::spill() {
   is_logging_ = true;
 }
 
-/// No row may change between the last that is logged and the flush of all. So what changes during these steps, which is much less, is
-/// logged at once.
+/// No row may change between the end of logging and the full flush. The few rows that changed during the logging steps are therefore logged
+/// in one final step.
 void PagedTable::log_some() {
   const ChunkSink log = [this](const StateChunk& chunk) { snapshots_->log_before_store(chunk); };
   if (!table_->write_some(ColdPages::kFlushedPerStep, log)) return;
@@ -176,7 +176,7 @@ void PagedTable::restore(const StateChunk& chunk) {
     settle();
   };
   if (pages_) {
-    if (pages_->resident() > 0) {  // its operator has looked at some after the last round
+    if (pages_->resident() > 0) {  // the operator has read pages since the previous restore round
       begin_flush(SnapshotMode::Delta);
       finish_flush();
       pages_->evict_all();

@@ -1,5 +1,5 @@
-// A table that may outgrow its memory, as the runtime sees it. Until then it passes every call on, and costs nothing. Then it spills: it gets a
-// store, all rows are flushed, and from there on ColdPages moves its rows and ColdSnapshots writes its snapshots. One thread.
+// Wraps a table that may exceed its memory budget. While the table fits, every call is forwarded. Otherwise it spills: a store is opened,
+// all rows are flushed, and from then on ColdPages moves the rows and ColdSnapshots writes the snapshots. Single-threaded.
 #pragma once
 
 #include <memory>
@@ -16,22 +16,22 @@ class PagedTable final : public Table {
  public:
   PagedTable(std::string name, std::unique_ptr<HotTable> table, const StateScope& scope);
 
-  /// Before anything is restored: goes on from one of these copies if it can, and passes over chunks until end_first_round().
+  /// Call it before the restore. If one of these local copies is usable, opens it and ignores chunks until end_first_round().
   bool open_copy(const std::vector<StoreCopy>& copies);
   void end_first_round() { is_from_copy_ = false; }
-  /// Puts what was restored into its store now, and not at its first use.
+  /// Loads the restored rows into the store now, instead of at its first use.
   void end_round();
-  /// Before this it takes all that is restored into memory, since its operator is not open yet.
+  /// Until this call, restored rows stay in memory, because the operator is not open yet.
   void allow_spilling() { may_spill_ = true; }
 
-  /// Takes a step towards less memory, if there is too much or a flush is under way.
+  /// Runs one step of spilling, flushing or eviction, if memory is short or a flush is in progress.
   Relief relieve();
   bool is_flushing() const { return is_logging_ || (pages_ && pages_->is_flushing()); }
   bool is_on_disk() const { return pages_.has_value(); }
   bool is_stalled() const { return pages_ && pages_->store().is_stalled(); }
   std::uint64_t disk_bytes() const { return pages_ ? pages_->store().bytes() : 0; }
 
-  /// For the next freeze.
+  /// Applies to the next freeze().
   void set_terms(const SnapshotTerms& terms) { terms_ = terms; }
 
   void freeze(SnapshotMode mode) override;
@@ -61,15 +61,15 @@ class PagedTable final : public Table {
   PageCodec codec_;
   StoreCopy copy_;  // without an id
   std::optional<ColdPages> pages_;
-  RestoringStore* store_ = nullptr;  // of the pages
+  RestoringStore* store_ = nullptr;  // owned by pages_
   std::optional<ColdSnapshots> snapshots_;
   SnapshotTerms terms_;
-  std::uint64_t written_for_ = 0;  // the checkpoint that it was last written for before it spilled; 0: none
+  std::uint64_t written_for_ = 0;  // the last checkpoint written before the table spilled; 0 if none
   SnapshotMode flush_mode_ = SnapshotMode::Delta;
   bool is_checkpointed_;
-  bool is_frozen_ = false;    // before it has spilled
-  bool is_logging_ = false;   // it spills, and its first flush has not begun
-  bool is_as_stored_ = true;  // all its rows are those of the checkpoint that it is restored from
+  bool is_frozen_ = false;    // used only before the table spills
+  bool is_logging_ = false;   // spilling has started, but the first flush has not
+  bool is_as_stored_ = true;  // the rows are exactly those of the restored checkpoint
   bool is_from_copy_ = false;
   bool may_spill_ = false;
   bool has_warned_ = false;

@@ -5,7 +5,7 @@
 namespace weir {
 namespace {
 
-// A large page stays until others were used once for each few of its bytes. So loading it again and again costs each use little.
+// A large page stays resident for one access to other pages per kBytesPerUse of its size, which amortizes the cost of reloading it.
 constexpr std::uint32_t kLargePageBytes = 64 * 1024;
 constexpr std::uint32_t kBytesPerUse = 16;
 

@@ -1,5 +1,5 @@
-// Which pages of a table are in memory, empty ones too, and which of them should leave next: a clock whose hand passes over all, and gives a
-// page that was used since its last visit another round (Corbató, 1968). A value; one thread.
+// Tracks which pages of a table are in memory, including empty ones, and selects pages to evict with the clock algorithm (Corbató, 1968): a
+// hand visits all pages in turn, and skips a page that was used since the last visit. A value; single-threaded.
 #pragma once
 
 #include <cstdint>
@@ -16,15 +16,15 @@ class ResidentPages {
   static constexpr std::uint32_t kNone = SlotIndex::kNone;
 
   struct Page {
-    // What the store has: nothing, what may be several rows, or else one row whose key has this fingerprint.
+    // The page's contents in the store: kEmpty, kSeveral if it may have several rows, or the key fingerprint of its only row.
     static constexpr std::uint64_t kEmpty = 0;
     static constexpr std::uint64_t kSeveral = 1;
 
     PageId id = 0;
     std::uint64_t stored = kEmpty;
-    std::uint32_t stored_bytes = 0;  // at the most, of several rows
-    std::uint32_t used_at = 0;       // a count of uses of any page
-    std::uint32_t pinned_in = 0;     // it stays until the flush with this number has begun
+    std::uint32_t stored_bytes = 0;  // an upper bound, if the page has several rows
+    std::uint32_t used_at = 0;       // the value of uses_ at the last access
+    std::uint32_t pinned_in = 0;     // not evictable until the flush with this number has begun
     bool is_used = false;
     bool is_live = false;
   };
@@ -36,13 +36,13 @@ class ResidentPages {
   std::uint32_t find(PageId id) const {
     return index_.find(id, [&](std::uint32_t slot) { return pages_[slot].id == id; });
   }
-  /// Start to load what find() will read: first the one, later the other.
+  /// Prefetch the memory that find() reads. Call prefetch_index() first, and prefetch_page() some time later.
   [[gnu::always_inline]] void prefetch_index(PageId id) const { index_.prefetch(id); }
   [[gnu::always_inline]] void prefetch_page(PageId id) const {
     if (const std::uint32_t slot = index_.guess(id); slot != kNone) __builtin_prefetch(&pages_[slot], 1);
   }
 
-  /// Of a page that is not there.
+  /// The page must not be resident yet.
   std::uint32_t add(PageId id);
   void remove(std::uint32_t slot);
   void use(std::uint32_t slot) {
@@ -50,9 +50,9 @@ class ResidentPages {
     pages_[slot].used_at = ++uses_;
   }
 
-  /// Moves the hand by one. Returns the slot there if its page may leave, and otherwise kNone. There must be slots.
+  /// Advances the hand by one slot. Returns that slot if its page can be evicted, and kNone otherwise. Requires slots() > 0.
   std::uint32_t advance();
-  /// Whether a page of so many bytes was used too lately for what it costs to load again.
+  /// True if the page was used too recently to evict, given the cost of reloading `bytes`.
   bool is_worth_keeping(std::uint32_t slot, std::size_t bytes) const;
 
  private:

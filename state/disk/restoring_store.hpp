@@ -1,6 +1,6 @@
-// A restore gives a store all its rows, most of them several times and in no order. Taken one by one, each would be indexed in a write
-// buffer and then be compacted several times. So what is restored waits in a ChangeSorter and is loaded in order, at the latest when the
-// store is used in any other way. One thread.
+// Speeds up the restore of a store. A restore delivers rows unordered and often repeatedly, and each ordinary write would be indexed and
+// compacted several times. This wrapper collects the rows in a ChangeSorter instead, and bulk-loads them in key order before the store is
+// used in any other way. Single-threaded.
 #pragma once
 
 #include <memory>
@@ -14,12 +14,12 @@ class RestoringStore final : public ColdStore {
   /// Borrows the disk.
   RestoringStore(std::unique_ptr<ColdStore> store, ColdDisk& disk);
 
-  /// Changes that `restore` makes are held back.
+  /// Runs `restore`, and buffers the changes that it makes.
   void gather(const std::function<void()>& restore);
-  /// Frees held_bytes().
+  /// Spills the buffered changes to disk, which frees held_bytes().
   void set_aside() { sorter_.set_aside(); }
   std::size_t held_bytes() const { return sorter_.bytes() == 0 ? 0 : sorter_.held_bytes(); }
-  /// Loads them, which takes about a second for a million.
+  /// Loads the buffered changes into the store, which takes about a second per million.
   void finish();
 
   void read(std::span<const std::string_view> keys, std::vector<std::string>& values) override { finished().read(keys, values); }

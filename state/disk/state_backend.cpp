@@ -6,7 +6,7 @@
 
 namespace weir {
 
-/// A name may have commas itself, and is then several of `operators`. One that stands before a slash means all that are named below it.
+/// A name that contains commas spans several elements of `operators`. A prefix that ends before a slash matches all names below it.
 bool StateBackend::covers(const std::string& operator_name) const {
   if (!uses_disk || operators.empty()) return uses_disk;
   const std::string all = "," + joined(operators, ",") + ",";

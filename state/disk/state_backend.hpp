@@ -1,4 +1,4 @@
-// Where a job keeps its keyed state, as its user has chosen. A value.
+// The user's choice of where a job keeps its keyed state. A value.
 //
 //   backend := "memory" | "disk" | "disk:" operator ("," operator)*
 #pragma once
@@ -14,8 +14,8 @@ namespace weir {
 
 struct StateBackend {
   bool uses_disk = false;
-  std::vector<std::string> operators = {};  // whose state may go there; empty: all
-  std::uint64_t memory_bytes = 0;           // for the state of one process; 0: not chosen
+  std::vector<std::string> operators = {};  // the operators whose state may spill; empty means all
+  std::uint64_t memory_bytes = 0;           // the state memory per process; 0 if not set
 
   bool covers(const std::string& operator_name) const;
 };
@@ -23,10 +23,10 @@ struct StateBackend {
 /// Either text may be empty. Errors name the options --state and --state-memory.
 Result<StateBackend> parse_state_backend(std::string_view backend, std::string_view memory);
 
-/// Beside a job's checkpoints: where its state on disk lies.
+/// The directory for state on disk, next to a job's checkpoints.
 inline constexpr const char* kScratchDirectory = "scratch";
 
-/// Among the options of a job on a cluster, these two say the same.
+/// The equivalent job options on a cluster.
 inline constexpr const char* kStateBackendOption = "state.backend";
 inline constexpr const char* kStateMemoryOption = "state.memory";
 

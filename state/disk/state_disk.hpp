@@ -1,4 +1,4 @@
-// What the tasks of a process share when their state may leave memory: the disk, and the memory that is left to them. Any thread.
+// The resources that all tasks of a process share for state on disk: the stores' directory and the memory budget. Thread-safe.
 #pragma once
 
 #include <filesystem>
@@ -19,11 +19,11 @@ struct StateDisk {
   MemoryBudget memory;
 };
 
-/// What the user has chosen, up to three quarters of what the process may take; otherwise up to half of that, or 1 GiB without a limit.
+/// Returns the configured size, capped at 3/4 of the process's memory limit. The default is at most half the limit, or 1 GiB without one.
 std::uint64_t state_memory_bytes(const StateBackend& backend);
 
-/// Stores in a directory, which is made if need be. Of the memory, four fifths are for rows and one is for the stores' write buffers. An Error
-/// when the directory cannot be used.
+/// Opens the directory for the stores, creating it if necessary. Rows get four fifths of the memory, and write buffers get the rest.
+/// Returns an Error if the directory cannot be used.
 Result<std::shared_ptr<StateDisk>> open_state_disk(const std::filesystem::path& directory, std::uint64_t memory_bytes);
 
 }  // namespace weir

@@ -1,5 +1,5 @@
-// Local recovery. At each checkpoint a table on disk has its store copied, by hard links, and notes the copy's id in the checkpoint. A task
-// that is restored with the same keys and the same rows, on a machine that has that copy, opens it and reads nothing else of the table.
+// Local recovery. At each checkpoint, a table on disk copies its store with hard links and records the copy's id in the checkpoint. A task
+// that is restored on the same machine, with the same key groups and row format, opens that copy instead of reading the table's chunks.
 #pragma once
 
 #include <cstdint>
@@ -13,11 +13,11 @@ namespace weir {
 
 struct StoreCopy {
   std::string table;
-  std::uint64_t form = 0;  // a hash of the key groups and of what the store's bytes mean
+  std::uint64_t form = 0;  // a hash of the key groups and the row format
   std::uint64_t id = 0;
 };
 
-/// Their name among an operator's tables.
+/// The name of the table in which an operator records its copies.
 inline constexpr const char* kStoreCopies = "~disk copies";
 
 StateChunk chunk_of(const StoreCopy& copy);

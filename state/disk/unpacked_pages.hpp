@@ -1,5 +1,5 @@
-// A page that is small in the store may be large in memory, and dear to load: its operator builds sets or queues from it. A table of such
-// pages implements this beside HotTable.
+// A page that is small in the store can be large in memory and expensive to load, because its operator builds sets or queues from it. A
+// table with such pages implements this interface in addition to HotTable.
 #pragma once
 
 #include <weir/state/hot_table.hpp>
@@ -9,7 +9,7 @@ namespace weir {
 class UnpackedPages {
  public:
   virtual ~UnpackedPages() = default;
-  /// What the operator keeps for a page that is in memory.
+  /// Returns the memory that the operator uses for a resident page, outside the table.
   virtual std::size_t bytes_beside(PageId page) = 0;
 };
 

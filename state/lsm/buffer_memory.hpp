@@ -1,5 +1,5 @@
-// The memory that the write buffers of a disk's stores share. Each store may have one buffer that it writes to and one that is being
-// flushed. Any thread may use it; a share belongs to one.
+// The memory budget that the write buffers of all stores share. Each store can have one active buffer and one that is being flushed. The
+// budget is thread-safe, but each Share belongs to one thread.
 #pragma once
 
 #include <algorithm>
@@ -22,16 +22,16 @@ class BufferMemory {
     Share(const Share&) = delete;
     Share& operator=(const Share&) = delete;
 
-    /// Of the buffer that the store writes to.
+    /// Reports the size of the store's active buffer.
     void hold(std::uint64_t bytes) {
       memory_.open_ += bytes - bytes_;
       bytes_ = bytes;
     }
 
-    /// A store that rests keeps what it holds until its next checkpoint, also if there are more stores by then.
+    /// True if the buffer should be flushed. An idle store keeps its buffer until its next checkpoint, even if more stores open.
     bool is_used_up() const {
-      constexpr std::uint64_t kLeastBytes = 64 << 10;     // with less, every commit would make a file
-      constexpr std::uint64_t kLargestBytes = 256 << 20;  // a commit may wait for so much to be written
+      constexpr std::uint64_t kLeastBytes = 64 << 10;     // with less, every commit would create a file
+      constexpr std::uint64_t kLargestBytes = 256 << 20;  // a commit may have to wait for a flush of this size
       const bool is_short = bytes_ * memory_.shares_ >= memory_.open_limit_ || memory_.open_ >= memory_.open_limit_;
       return bytes_ >= (is_short ? kLeastBytes : kLargestBytes);
     }

@@ -39,7 +39,7 @@ bool MergedCursor::comes_before(const Front& one, const Front& other) const {
   return order != 0 ? order < 0 : one.cursor < other.cursor;
 }
 
-/// The oldest run has most changes, so the top of the heap often stays where it is.
+/// Sifts down in place: the oldest run has most of the changes, so the top of the heap often does not move.
 void MergedCursor::advance() {
   Front front = heap_.front();
   if (const std::optional<Changed> changed = cursors_[front.cursor]->next()) {

@@ -1,4 +1,4 @@
-// Changes in the order of their keys, and how those of several buffers and runs become one for each key. One thread; functions throw Failure.
+// Iterators over changes in key order, and the merge of several into one change per key. Single-threaded; functions throw Failure.
 #pragma once
 
 #include <memory>
@@ -16,16 +16,16 @@ using Changed = ColdStore::Changed;
 class ChangeCursor {
  public:
   virtual ~ChangeCursor() = default;
-  /// Of the changes of one key the newest comes first. Valid until the next call. Empty at the end.
+  /// Returns the next change, valid until the next call, or nothing at the end. Changes of the same key come newest first.
   virtual std::optional<Changed> next() = 0;
 };
 
-/// The merges of one key, which wait for the value that they go into.
+/// Collects the merge operands of one key until its base value is found.
 class PendingMerges {
  public:
   bool empty() const { return newest_first_.empty(); }
   void add_older(std::string_view merge) { newest_first_.emplace_back(merge); }
-  /// These two forget the merges. An empty value is none.
+  /// Both functions clear the operands. An empty value means that the key is absent.
   std::string applied_to(std::string_view value);
   std::string as_one_merge();
 
@@ -33,10 +33,10 @@ class PendingMerges {
   std::vector<std::string> newest_first_;
 };
 
-/// Gives one change for each key. It is a Merge only if none of the cursors has a Put or an Erase of that key.
+/// A k-way merge that yields one change per key. The change is a Merge only if no cursor has a Put or an Erase for that key.
 class MergedCursor final : public ChangeCursor {
  public:
-  /// It stops before `end`, if there is one.
+  /// Stops before the key `end`, if given.
   explicit MergedCursor(std::vector<std::unique_ptr<ChangeCursor>> newest_first, std::optional<std::string> end = {});
   std::optional<Changed> next() override;
 
@@ -54,9 +54,9 @@ class MergedCursor final : public ChangeCursor {
 
   std::vector<std::unique_ptr<ChangeCursor>> cursors_;
   std::optional<std::string> end_;
-  std::vector<Changed> changes_;  // by cursor: where it stands
+  std::vector<Changed> changes_;  // the current change of each cursor
   std::vector<Front> heap_;
-  std::optional<std::string> key_;  // that was given last
+  std::optional<std::string> key_;  // the key that was returned last
   std::string value_;
 };
 

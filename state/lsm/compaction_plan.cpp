@@ -6,8 +6,8 @@ namespace weir::lsm {
 namespace {
 
 constexpr std::size_t kRunsInTier = 8;
-constexpr std::size_t kMostRunsTaken = 32;           // each has a buffer
-constexpr std::uint64_t kTierWidth = 4;              // a tier's largest run has less than so many times the bytes of its newest
+constexpr std::size_t kMostRunsTaken = 32;           // each input run needs a read buffer
+constexpr std::uint64_t kTierWidth = 4;              // the maximum size ratio of a tier's largest run to its newest
 constexpr std::uint64_t kLowestTierBytes = 1 << 20;  // smaller runs count as this large
 
 }  // namespace

@@ -1,6 +1,6 @@
-// Which runs to compact into one. Keys are hashes, so a compaction rewrites all that it takes. Runs are therefore kept in tiers of similar
-// size (as by Lucene's LogMergePolicy), and a row is written once for each tier: about four times in all, where levels would write it
-// twenty times. All runs are compacted once the newer ones are as large as the oldest, or may have erased half of the rows.
+// Selects the runs to compact. Keys are hashes, so a compaction rewrites all of its input. Runs are therefore grouped in tiers of similar
+// size (as in Lucene's LogMergePolicy), and a row is written once per tier: about four times, compared to twenty with leveled compaction. A
+// full compaction starts when the newer runs are as large as the oldest, or may have deleted half of the rows.
 #pragma once
 
 #include <cstddef>
@@ -18,10 +18,10 @@ struct RunRange {
   bool operator==(const RunRange&) const = default;
 };
 
-/// Whether a merge may have erased rows is seen only by compacting it, which is worth a try after a long rest.
+/// How long the store has been idle. Only a compaction reveals whether merge operands deleted rows, so one is tried after a long time.
 enum class Rest : std::uint8_t { Short, Long };
 
-/// These two take the oldest run first.
+/// Both functions take the runs oldest first.
 bool wants_full_compaction(std::span<const ChangeCounts> runs, Rest rest);
 std::optional<RunRange> full_tier(std::span<const ChangeCounts> runs);
 

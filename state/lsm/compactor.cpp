@@ -7,9 +7,9 @@
 namespace weir::lsm {
 namespace {
 
-constexpr std::uint64_t kFilesOfCompaction = 16;  // so that the files at its edge take little space
+constexpr std::uint64_t kFilesOfCompaction = 16;  // keeps the files small, so that partly compacted ones waste little space
 
-/// A compaction takes some hundredths of this.
+/// Returns the idle time that counts as long. A full compaction takes a few percent of it.
 std::chrono::seconds long_rest_of(std::uint64_t bytes) {
   constexpr std::uint64_t kBytesPerSecond = 4 << 20;
   return std::chrono::seconds(10 + bytes / kBytesPerSecond);

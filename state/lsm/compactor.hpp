@@ -1,10 +1,10 @@
-// Compacts a store's runs, a file at a time. After each file the store has it, and its inputs count only from the next key on and lose the
-// files below that. So a compaction needs little space, a copy can be made in its middle, and short ones of newer runs go on beside it.
+// Compacts a store's runs one file at a time. Each output file is installed at once, and the input files that it replaces are deleted. A
+// compaction therefore needs little extra space, and can be interleaved with copies and with short compactions of newer runs.
 //
 //   before     [ a a a a ] [ b b ]
 //   meanwhile  [ n n     ] [ . . a a ] [ . b ]
 //
-// Borrows the folder and the versions, of whose runs it is the only one to remove any. One thread; step() throws Failure.
+// Borrows the folder and the versions; nothing else may remove runs. Single-threaded; step() throws Failure.
 #pragma once
 
 #include <chrono>
@@ -20,14 +20,14 @@ class Compactor {
   Compactor(StoreFolder& folder, TreeVersions& versions, std::uint64_t least_file_bytes)
       : folder_(folder), versions_(versions), least_file_bytes_(least_file_bytes) {}
 
-  /// Begins a compaction if one is due, and says whether any is under way.
+  /// Starts a compaction if one is needed. Returns true if any compaction is in progress.
   bool plan(std::chrono::steady_clock::time_point now);
-  /// Writes one file. After NoSpace it may be called again.
+  /// Writes one output file. It can be retried after NoSpace.
   void step();
 
  private:
   struct Compaction {
-    std::uint64_t output = 0;  // the id of its run, which the inputs follow
+    std::uint64_t output = 0;  // the id of the output run, which precedes the inputs
     std::size_t inputs = 0;
     std::uint64_t file_bytes = 0;
   };
@@ -37,7 +37,7 @@ class Compactor {
   StoreFolder& folder_;
   TreeVersions& versions_;
   std::uint64_t least_file_bytes_;
-  std::vector<Compaction> under_way_;  // those of older runs first
+  std::vector<Compaction> under_way_;  // compactions of older runs come first
   std::size_t turn_ = 0;
   std::optional<std::chrono::steady_clock::time_point> rests_since_;
 };

@@ -1,5 +1,5 @@
-// One cache line of a blocked Bloom filter (Putze, Sanders and Singler, 2007): a key sets one bit in each of its words. Filters are read
-// from mapped files, where a damaged one would hide rows, so each line has a check of its own. A value.
+// One cache line of a blocked Bloom filter (Putze, Sanders and Singler, 2007): a key sets one bit in each word. Filters are read from
+// memory-mapped files, and a corrupt filter would hide rows, so each line has its own checksum. A value.
 #pragma once
 
 #include <array>
@@ -12,9 +12,9 @@ namespace weir::lsm {
 
 class alignas(64) FilterLine {
  public:
-  static constexpr std::size_t kKeys = 32;  // on average: two bytes a key, for about one false yes in 300
+  static constexpr std::size_t kKeys = 32;  // on average: two bytes per key, for about one false positive in 300
 
-  /// Which of so many lines, below 2^32, has the key of this hash.
+  /// Returns the index of the line for this hash. `lines` must be below 2^32.
   static std::size_t line_of(std::uint64_t hash, std::uint64_t lines) { return (hash >> 32) * lines >> 32; }
 
   void add(std::uint64_t hash) {
@@ -35,7 +35,7 @@ class alignas(64) FilterLine {
     return has_all != 0;
   }
 
-  /// `place` tells the line from those elsewhere.
+  /// `place` seeds the checksum, so that a valid line at the wrong position is detected.
   void seal(std::uint64_t place) { check_ = check_at(place); }
   bool is_intact(std::uint64_t place) const { return check_ == check_at(place); }
 

@@ -1,4 +1,4 @@
-// A directory that a living process uses. The lock goes with the process, so others can tell what a killed one has left. A resource.
+// A directory that is locked while in use. The lock ends with the process, so other processes can detect abandoned directories.
 #pragma once
 
 #include <filesystem>
@@ -15,7 +15,7 @@ class HeldDirectory {
  public:
   explicit HeldDirectory(std::filesystem::path path) : path_(std::move(path)), lock_(locked(path_, LOCK_SH)) {}
 
-  /// False when it is not there, or is being deleted.
+  /// False if the directory does not exist or is being deleted.
   bool is_held() const { return lock_.valid(); }
   const std::filesystem::path& path() const { return path_; }
 
@@ -26,17 +26,17 @@ class HeldDirectory {
     return !error;
   }
 
-  /// Deletes it, unless another holds it too.
+  /// Deletes the directory, unless it has another holder.
   void drop() {
     lock_.reset();
     drop_unless_held(path_);
   }
 
-  /// It gets another name first, so that nobody opens a part of it.
+  /// Renames the directory first, so that nobody opens a partly deleted one.
   static void drop_unless_held(const std::filesystem::path& path) {
     const Descriptor lock = locked(path, LOCK_EX);
     if (!lock.valid()) return;
-    std::error_code error;  // what is left is dropped next time
+    std::error_code error;  // any remainder is deleted next time
     const std::filesystem::path gone = std::filesystem::path(path).replace_extension(kGone);
     std::filesystem::rename(path, gone, error);
     std::filesystem::remove_all(error ? path : gone, error);

@@ -1,4 +1,4 @@
-// The search for one key's value, from its newest change back to the first that is no merge. Borrows the key and the value.
+// The lookup of one key, from its newest change back to the first Put or Erase. Borrows the key and the value.
 #pragma once
 
 #include <string>
@@ -24,7 +24,7 @@ class KeyRead {
     is_done_ = true;
   }
 
-  /// There is nothing older.
+  /// Completes the lookup when no older changes exist.
   void finish() {
     if (!is_done_) take_older({Change::Erase, key_, {}});
   }

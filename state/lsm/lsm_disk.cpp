@@ -13,7 +13,7 @@
 namespace weir::lsm {
 namespace {
 
-/// A file without a name.
+/// A log in an unlinked temporary file.
 class FileLog final : public ColdLog {
  public:
   explicit FileLog(ScratchDirectory& directory) : directory_(directory) {
@@ -48,7 +48,7 @@ class Disk final : public ColdDisk {
       : directory_(options.directory), memory_(options.memory_bytes), least_file_bytes_(options.least_file_bytes) {
     raise_descriptor_limit();  // a store keeps its files open
     start_threads();
-    threads_.front().compactions.run([this] { directory_.drop_abandoned_stores(); });  // gigabytes, for which no restart should wait
+    threads_.front().compactions.run([this] { directory_.drop_abandoned_stores(); });  // in the background: it can be gigabytes
   }
 
   std::unique_ptr<ColdStore> open_store() override { return std::make_unique<Store>(make_tree(), memory_); }
@@ -60,7 +60,7 @@ class Disk final : public ColdDisk {
 
   std::unique_ptr<ColdLog> open_log() override { return std::make_unique<FileLog>(directory_); }
 
-  /// Every task asks at every checkpoint, and looking costs as much as there are copies of all tasks.
+  /// Rate-limited, because every task calls it at every checkpoint, and each call lists the copies of all tasks.
   void drop_abandoned_copies() override {
     const auto now = std::chrono::steady_clock::now();
     auto before = dropped_at_.load();
@@ -70,10 +70,10 @@ class Disk final : public ColdDisk {
   std::string why_full() override { return directory_.why_full(); }
 
  private:
-  /// Now, since near a limit on memory there would be no room for their stacks.
+  /// The threads start early, because near the memory limit there would be no room for their stacks.
   void start_threads() {
-    constexpr unsigned kCoresPerPair = 4;  // a task causes about a third of its own work here
-    constexpr unsigned kMostPairs = 8;     // which write more than a disk takes
+    constexpr unsigned kCoresPerPair = 4;  // the background work is about a third of a task's own work
+    constexpr unsigned kMostPairs = 8;     // enough to saturate a disk
     const unsigned pairs = std::clamp(std::thread::hardware_concurrency() / kCoresPerPair, 1U, kMostPairs);
     make_room_for_stacks(2 * pairs);
     while (threads_.size() < pairs) threads_.emplace_back();

@@ -1,4 +1,4 @@
-// Stores, copies and logs in one directory, which other processes may use too.
+// Creates LSM stores, their copies and logs in one directory, which other processes may share.
 #pragma once
 
 #include <cstdint>
@@ -12,10 +12,10 @@ namespace weir::lsm {
 struct DiskOptions {
   std::filesystem::path directory;
   std::uint64_t memory_bytes = 0;            // for the write buffers of all stores together
-  std::uint64_t least_file_bytes = 4 << 20;  // that a compaction writes before it begins another file
+  std::uint64_t least_file_bytes = 4 << 20;  // the minimum size of a compaction's output files
 };
 
-/// Makes the directory if need be, and deletes the stores that killed processes have left there. Throws Failure.
+/// Creates the directory if necessary, and deletes the stores that killed processes left there. Throws Failure.
 std::unique_ptr<ColdDisk> open_disk(const DiskOptions& options);
 
 }  // namespace weir::lsm

@@ -43,7 +43,7 @@ class Scan final : public ColdScan {
 }  // namespace
 
 Store::~Store() {
-  buffer_.reset();  // its task may have failed for lack of memory, and closing takes some
+  buffer_.reset();  // the task may have run out of memory, and close() allocates
   tree_->close();
 }
 

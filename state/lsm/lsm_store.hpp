@@ -1,5 +1,5 @@
-// A ColdStore as a log-structured merge tree (O'Neil, Cheng, Gawlick and O'Neil, 1996). Changes go to a buffer, full buffers to the tree, and
-// reads look from the newest to the oldest. Its scans end before it does.
+// A ColdStore implemented as a log-structured merge tree (O'Neil, Cheng, Gawlick and O'Neil, 1996). Changes go to a write buffer, full
+// buffers are flushed to the tree, and reads search from newest to oldest. Scans must not outlive the store.
 #pragma once
 
 #include <future>

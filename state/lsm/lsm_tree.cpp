@@ -31,7 +31,7 @@ void Tree::close() {
 }
 
 bool Tree::is_behind() const {
-  constexpr std::size_t kMostRuns = 48;  // twice what a large store has: a read asks the filter of each
+  constexpr std::size_t kMostRuns = 48;  // twice the number in a large store; a read probes every run's filter
   return is_compacting_ && versions_.runs() > kMostRuns;
 }
 
@@ -40,9 +40,9 @@ void Tree::throw_if_failed() const {
   if (failure_) std::rethrow_exception(failure_);
 }
 
-/// The result has NoSpace too.
+/// The future receives every exception. All except NoSpace also fail the tree permanently.
 std::future<void> Tree::post(SerialThread& thread, std::function<void()> work) {
-  // Owned by the copies of the function that the thread is given.
+  // Shared by the copies of the function that is posted to the thread.
   const auto task = std::make_shared<std::packaged_task<void()>>([this, work = std::move(work)] {
     const std::shared_lock lock(working_);
     if (is_closed_) return;
@@ -100,7 +100,7 @@ void Tree::ask_for_compaction() {
   if (!is_compaction_asked_for_.exchange(true)) post(threads_.compactions, [this] { compact(); });
 }
 
-/// One step, so that the stores of a thread take turns.
+/// Runs a single step, so that the stores that share a thread take turns.
 void Tree::compact() {
   constexpr std::chrono::milliseconds kWaitForRoom{10};
   is_compaction_asked_for_ = false;
@@ -115,8 +115,8 @@ void Tree::compact() {
   }
 }
 
-/// Copies hold the files that a compaction replaces, until the next checkpoints. It waits for those rather than take the rest of the disk.
-/// But copies only save time, so they go before the task has to stop.
+/// Copies pin the files that a compaction replaces until later checkpoints complete, so compaction waits instead of filling the disk.
+/// Copies are only an optimization, so they are deleted before the task would have to pause.
 bool Tree::has_room_to_compact() {
   const std::uint64_t spare_bytes = directory_.spare_bytes();
   if (folder_.bytes_only_in_copies() <= spare_bytes) return true;
@@ -136,7 +136,7 @@ void Tree::keep_copies(std::span<const CopyId> wanted) {
   std::vector<CopyId> unwanted = folder_.copies();
   std::erase_if(unwanted, [&](CopyId copy) { return std::ranges::find(wanted, copy) != wanted.end(); });
   if (!unwanted.empty()) post(threads_.compactions, [this, unwanted] { folder_.drop_copies(unwanted); });
-  ask_for_compaction();  // of a store that rests, too
+  ask_for_compaction();  // so that idle stores are compacted too
 }
 
 }  // namespace weir::lsm

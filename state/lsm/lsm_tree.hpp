@@ -1,8 +1,8 @@
-// The work that a store has done in the background: sealed buffers become runs, runs are compacted, and copies are made and deleted. It is
-// owned by its store and by the work that waits for a thread. A full disk puts work off until the store next asks for some. Any other
-// failure ends the work, and is thrown to the store.
+// The background work of a store: flushing sealed buffers to runs, compacting runs, and creating and deleting copies. The store and the
+// queued work share ownership. A full disk postpones the work until the store's next request. Any other failure stops the work, and is
+// rethrown on the store's thread.
 //
-// One thread calls it, the store's; functions throw Failure.
+// Only the store's thread may call it; functions throw Failure.
 #pragma once
 
 #include <exception>
@@ -16,7 +16,7 @@
 
 namespace weir::lsm {
 
-/// Some stores share one. A flush never waits for a compaction.
+/// Shared by several stores. Flushes have their own thread, so that they never wait for a compaction.
 struct TreeThreads {
   SerialThread flushes;
   SerialThread compactions;
@@ -24,7 +24,7 @@ struct TreeThreads {
 
 class Tree : public std::enable_shared_from_this<Tree> {
  public:
-  /// What it borrows outlives close().
+  /// The referenced objects must stay alive until close() returns.
   struct Surroundings {
     ScratchDirectory& directory;
     TreeThreads& threads;
@@ -32,9 +32,9 @@ class Tree : public std::enable_shared_from_this<Tree> {
   };
 
   explicit Tree(const Surroundings& surroundings);
-  /// Takes the runs of a copy. False when it is not here, or is damaged.
+  /// Opens the runs of a copy. Returns false if the copy is missing or corrupt.
   bool open_copy(CopyId copy);
-  /// Waits for the work at hand, and deletes the store's directory.
+  /// Waits for running work, and deletes the store's directory.
   void close();
 
   const TreeVersions& versions() const { return versions_; }
@@ -42,12 +42,12 @@ class Tree : public std::enable_shared_from_this<Tree> {
   void throw_if_failed() const;
 
   void seal(std::shared_ptr<const WriteBuffer> buffer);
-  /// Until no buffer is sealed.
+  /// Waits until all sealed buffers have been flushed.
   void await_flushes();
-  /// As the newest run, on this thread. No buffer may be sealed.
+  /// Writes the changes as the newest run, on the calling thread. There must be no sealed buffers.
   void load(const ColdStore::SortedChanges& changes);
 
-  /// Of the runs and the sealed buffers.
+  /// The copy includes the runs and the sealed buffers.
   std::future<void> begin_copy(CopyId copy);
   void keep_copies(std::span<const CopyId> wanted);
 
@@ -65,7 +65,7 @@ class Tree : public std::enable_shared_from_this<Tree> {
   TreeVersions versions_;
   Compactor compactor_;
 
-  std::shared_mutex working_;  // shared by the work at hand
+  std::shared_mutex working_;  // running work holds it in shared mode
   std::atomic<bool> is_closed_ = false;
   std::atomic<bool> is_compaction_asked_for_ = false;
   std::atomic<bool> is_compacting_ = false;

@@ -10,7 +10,7 @@ void RunReader::read(std::span<const SortedRun> runs, std::span<KeyRead> reads) 
   for (KeyRead& read : reads) {
     if (!read.is_done()) searches_.push_back({&read, runs.size()});
   }
-  // A second round is for keys with merges, and for a filter's false yes.
+  // Further rounds are needed for keys with merge operands, and after a false positive of a filter.
   while (!searches_.empty()) {
     find_files(runs);
     std::erase_if(searches_, [](const Search& search) { return search.file == nullptr; });
@@ -21,7 +21,7 @@ void RunReader::read(std::span<const SortedRun> runs, std::span<KeyRead> reads) 
   if (room_.size() > kKeptRoomBytes) room_ = std::vector<char>();
 }
 
-/// Run by run, so that the filters' lines for all keys come from memory together.
+/// Probes one run at a time, so that the filter lines of all keys are prefetched together.
 void RunReader::find_files(std::span<const SortedRun> runs) {
   for (Search& search : searches_) search.file = nullptr;
   for (std::size_t run = runs.size(); run-- > 0;) {
@@ -53,7 +53,7 @@ void RunReader::read_blocks() {
     if (in_room != nullptr) look_into_room(search);
     else asked_for_.push_back(&search);
   }
-  // Once the last block is there, most others are: the thread sleeps once.
+  // In reverse order: when the last block has arrived, most others have too, so the thread blocks only once.
   for (auto search = asked_for_.rbegin(); search != asked_for_.rend(); ++search) {
     (*search)->file->read((*search)->block, room_for(**search));
     look_into_room(**search);

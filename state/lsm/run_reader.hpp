@@ -1,7 +1,7 @@
-// Reads many keys from runs. A disk gives several times as much when it is asked for many blocks at once. So the reader asks for a block of
-// each key before it waits for the first, and needs no threads for that. It keeps its buffers between calls.
+// Looks up a batch of keys in sorted runs. Disks are several times faster with many outstanding requests, so the reader prefetches a block
+// for every key before it waits for the first. It needs no extra threads, and reuses its buffers between calls.
 //
-// One thread; read() throws Failure.
+// Single-threaded; read() throws Failure.
 #pragma once
 
 #include <span>
@@ -14,14 +14,14 @@ namespace weir::lsm {
 
 class RunReader {
  public:
-  /// Finishes the reads that are not done.
+  /// Completes the reads that are not done yet.
   void read(std::span<const SortedRun> runs, std::span<KeyRead> reads);
 
  private:
   struct Search {
     KeyRead* read = nullptr;
     std::size_t runs_left = 0;
-    const SortedFile* file = nullptr;  // this and the next: where it looks now
+    const SortedFile* file = nullptr;  // with block, the current search position
     std::size_t block = 0;
   };
 
@@ -35,7 +35,7 @@ class RunReader {
   std::vector<Search*> probed_;
   std::vector<Search*> asked_for_;
   std::vector<char> room_;
-  std::string_view changes_;  // of the block that was read last
+  std::string_view changes_;  // the contents of the block that was read last
 };
 
 }  // namespace weir::lsm

@@ -29,7 +29,7 @@ std::optional<Changed> RunWriter::settled(const Changed& changed) {
   return older == 0 ? std::nullopt : std::optional(Changed{Change::Erase, changed.key, {}});
 }
 
-/// Of the largest block that may have the key; 0 if there is none.
+/// Returns the size of the largest older block that may contain the key, or 0 if there is none.
 std::uint64_t RunWriter::older_bytes(const KeyRead& read) const {
   std::uint64_t bytes = 0;
   for (const SortedRun& run : older_) {

@@ -1,8 +1,8 @@
-// Writes sorted changes as the files of a run that lies above older ones, and leaves out what those make needless. An erasure of a key that
-// none of them has is dropped, so short-lived rows never reach the oldest run. Merges that have grown as large as what they go into become a
-// Put, so a key's changes take at most a few times its value.
+// Writes sorted changes as the files of a new run, and simplifies them against the older runs. A tombstone is dropped if no older run has
+// its key, so short-lived rows never reach the oldest run. Merge operands that have grown as large as their base value become a Put, so the
+// changes of a key take at most a few times the size of its value.
 //
-// Borrows all. One thread; functions throw Failure.
+// Borrows the folder and the older runs. Single-threaded; functions throw Failure.
 #pragma once
 
 #include <memory>
@@ -13,16 +13,16 @@
 
 namespace weir::lsm {
 
-inline constexpr std::uint64_t kLargestFileBytes = 64 << 20;  // a tenth of a second's work
+inline constexpr std::uint64_t kLargestFileBytes = 64 << 20;  // takes about a tenth of a second to write
 
 class RunWriter {
  public:
   RunWriter(StoreFolder& folder, std::span<const SortedRun> older, ColdStore::SortedChanges changes)
       : folder_(folder), older_(older), changes_(std::move(changes)) {}
 
-  /// Writes a file of about so many bytes. Null when no change was left.
+  /// Writes a file of about `bytes` bytes. Returns null if no changes were left.
   std::shared_ptr<const SortedFile> write_file(std::uint64_t bytes);
-  /// Whether it has seen the end. Otherwise it has taken the changes up to the last key of its last file.
+  /// True if the input is exhausted. Otherwise the input has been consumed up to the last key of the last file.
   bool is_done() const { return is_done_; }
 
  private:

@@ -25,7 +25,7 @@ void ScratchDirectory::drop_abandoned_stores() const {
 
 void ScratchDirectory::drop_abandoned_copies() const { drop_abandoned(kCopy); }
 
-/// Only what has a name as stores give it: the directory may be the user's.
+/// Deletes only entries that are named like stores, because the directory may also hold the user's files.
 void ScratchDirectory::drop_abandoned(const char* kind) const {
   const std::lock_guard lock(dropping_);
   std::error_code error;
@@ -38,7 +38,7 @@ void ScratchDirectory::drop_abandoned(const char* kind) const {
 }
 
 void ScratchDirectory::look() {
-  constexpr std::uint64_t kLargestReserveBytes = 1 << 30;  // of a small disk a tenth
+  constexpr std::uint64_t kLargestReserveBytes = 1 << 30;  // or a tenth of a small disk
   struct statvfs disk{};
   const bool is_known = ::statvfs(path_.c_str(), &disk) == 0 && disk.f_blocks > 0;
   const std::uint64_t free = is_known ? disk.f_bavail * disk.f_frsize : UINT64_MAX;

@@ -1,5 +1,5 @@
-// The directory that a process's stores lie in, and how full its disk is. Other processes may use it too, and killed ones leave their stores
-// and copies there. Any thread.
+// The directory that holds a process's stores, and the free space on its disk. Other processes may share the directory, and killed
+// processes leave their stores and copies in it. Thread-safe.
 #pragma once
 
 #include <atomic>
@@ -16,7 +16,7 @@ namespace weir::lsm {
 inline constexpr const char* kLive = ".live";
 inline constexpr const char* kCopy = ".copy";
 
-/// The disk is full. What failed may be tried again.
+/// Thrown when the disk is full. The operation can be retried.
 class NoSpace : public Failure {
  public:
   using Failure::Failure;
@@ -24,21 +24,21 @@ class NoSpace : public Failure {
 
 class ScratchDirectory {
  public:
-  /// Makes it if need be. Throws Failure.
+  /// Creates the directory if necessary. Throws Failure.
   explicit ScratchDirectory(std::filesystem::path path);
 
   const std::filesystem::path& path() const { return path_; }
-  /// These two delete what no process holds.
+  /// These two functions delete the stores or copies that no process has locked.
   void drop_abandoned_stores() const;
   void drop_abandoned_copies() const;
 
-  /// To a file that lies here. Throws Failure.
+  /// Writes to a file in this directory. Throws Failure.
   void write(const Descriptor& file, std::string_view bytes, std::uint64_t offset);
-  /// What is free beyond a reserve for flushes and compactions, as of a moment ago. The disk counts as full when that is 0. Abandoned copies
-  /// go then, since a store that is rebuilt may need their space.
+  /// Returns the recently measured free space, less a reserve for flushes and compactions. At 0 the disk counts as full, and abandoned
+  /// copies are deleted, because a store that is being rebuilt may need their space.
   std::uint64_t spare_bytes();
   std::string why_full();
-  /// For a value of errno.
+  /// Throws the Failure for an errno value.
   [[noreturn]] void fail(int code) const;
 
  private:
@@ -46,7 +46,7 @@ class ScratchDirectory {
   void drop_abandoned(const char* kind) const;
 
   std::filesystem::path path_;
-  mutable std::mutex dropping_;  // whoever needs the space waits until it is free
+  mutable std::mutex dropping_;  // a thread that needs the space waits until the deletion is complete
   std::atomic<std::chrono::steady_clock::time_point> looked_at_;
   std::atomic<std::uint64_t> reserve_bytes_ = 0;
   std::atomic<std::uint64_t> spare_bytes_ = UINT64_MAX;

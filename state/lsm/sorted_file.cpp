@@ -84,7 +84,7 @@ bool SortedFile::read_or_ask_for(std::size_t block, std::span<char> bytes) const
   const iovec into{bytes.data(), bytes.size()};
   const auto offset = static_cast<off_t>(fence(block).offset);
   if (::preadv2(file_.get(), &into, 1, offset, RWF_NOWAIT) == std::ssize(bytes)) return true;
-  ::posix_fadvise(file_.get(), offset, std::ssize(bytes), POSIX_FADV_WILLNEED);  // not every kernel and file system has begun by itself
+  ::posix_fadvise(file_.get(), offset, std::ssize(bytes), POSIX_FADV_WILLNEED);  // RWF_NOWAIT does not always start the read
   return false;
 }
 

@@ -1,7 +1,7 @@
-// A sorted file that is open for reading. Its filter and fences are mapped, so they take the page cache and none of the process's memory, and
-// a key costs one read of one block. The store's link to the file goes with this object.
+// Reads a sorted file (an SSTable). The Bloom filter and the fence keys are memory-mapped, so they use the page cache instead of the heap,
+// and a lookup reads one block. The destructor removes the store's link to the file.
 //
-// Borrows the folder. Any thread; functions throw Failure.
+// Borrows the folder. Thread-safe; functions throw Failure.
 #pragma once
 
 #include <memory>
@@ -33,18 +33,18 @@ class SortedFile {
   bool may_have(std::uint64_t hash) const;
 
   std::size_t blocks() const { return trailer_.blocks; }
-  /// The one that would have the key.
+  /// Returns the only block that can contain the key.
   std::size_t block_of(std::string_view key) const;
-  /// Of the blocks from `first` up to but not including `end`.
+  /// Returns the size of the blocks from `first` up to but not including `end`.
   std::size_t bytes_of(std::size_t first, std::size_t end) const;
 
-  /// Reads a block if the page cache has it, and otherwise has the disk begin to read it. `bytes` has its size.
+  /// Reads a block and returns true if it is in the page cache; otherwise starts to prefetch it. `bytes` must have the block's size.
   bool read_or_ask_for(std::size_t block, std::span<char> bytes) const;
-  /// Reads from this block on. `ahead` is what open_for_long_reading() gave, or not valid.
+  /// Fills `bytes` starting at this block. `ahead` is optional, and comes from open_for_long_reading().
   void read(std::size_t block, std::span<char> bytes, const Descriptor& ahead = Descriptor()) const;
-  /// The system reads ahead for it.
+  /// Opens a descriptor with read-ahead enabled.
   Descriptor open_for_long_reading() const;
-  /// Takes a block from the front of what was read, checks it, and returns its changes.
+  /// Removes one block from the front of `bytes`, verifies its checksum, and returns its changes.
   std::string_view take_block(std::size_t block, std::string_view& bytes) const;
 
  private:

@@ -1,9 +1,9 @@
-// A file of changes in the order of their keys, one for each key. It never leaves its machine, so numbers are as the processor has them.
+// The format of a sorted file: one change per key, in key order. The file never leaves its machine, so numbers use the native byte order.
 //
 //   file    := block+ padding line+ fence+ trailer
 //   block   := change+ checksum                     see change_bytes.hpp
 //   line    := 64 bytes of a Bloom filter           see filter_line.hpp
-//   fence   := offset length key padding            of each block with its first key; then of their end, with the last key
+//   fence   := offset length key padding            one per block with its first key, then one with the last key
 //
 // A block's checksum covers the fences on both sides of it. A search ends between two fences that it has compared its key with, so
 // damaged fences never lead to an intact block that lacks the key.
@@ -16,13 +16,13 @@
 
 namespace weir::lsm {
 
-/// Random, and the file's name.
+/// A random number, which is also the file's name.
 using FileId = std::uint64_t;
 
 struct ChangeCounts {
   std::uint64_t bytes = 0;
   std::uint64_t changes = 0;
-  std::uint64_t erasures = 0;  // this and the next: among the changes
+  std::uint64_t erasures = 0;  // erasures and merges are included in changes
   std::uint64_t merges = 0;
 
   ChangeCounts& operator+=(const ChangeCounts& more) {
@@ -42,7 +42,7 @@ struct Fence {
 };
 
 struct FileTrailer {
-  ChangeCounts counts;  // its bytes are the file's
+  ChangeCounts counts;  // counts.bytes is the file's size
   std::uint64_t filter_offset = 0;
   std::uint64_t lines = 0;
   std::uint64_t blocks = 0;

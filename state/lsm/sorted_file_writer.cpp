@@ -10,9 +10,9 @@
 namespace weir::lsm {
 namespace {
 
-constexpr std::size_t kBlockBytes = 3 << 10;        // unless one change has more: mostly one or two pages of the disk
-constexpr std::size_t kWrittenAtOnce = 256 << 10;   // bytes that stay in the processor's cache
-constexpr std::size_t kMostKeysInFile = 512 << 10;  // whose hashes and filter take 5 MiB
+constexpr std::size_t kBlockBytes = 3 << 10;        // unless one change is larger; usually spans one or two disk pages
+constexpr std::size_t kWrittenAtOnce = 256 << 10;   // bytes; fits the processor's cache
+constexpr std::size_t kMostKeysInFile = 512 << 10;  // their hashes and filter take 5 MiB
 
 template <class Value>
 void append_as_in_memory(std::string& bytes, const Value& value) {
@@ -42,7 +42,7 @@ void SortedFileWriter::add(const Changed& changed) {
 
 bool SortedFileWriter::has_reached(std::uint64_t bytes) const { return offset() >= bytes || hashes_.size() >= kMostKeysInFile; }
 
-/// Ends the block before it.
+/// Ends the current block, and starts the next one.
 void SortedFileWriter::add_fence(std::string_view key) {
   if (!fences_.empty()) {
     const Fence before{fences_.back().first, fences_.back().second};

@@ -1,7 +1,7 @@
-// Writes a sorted file. Nothing is synced: after a power loss the file's length or checksums say what is missing, and the store is rebuilt.
-// A file that is not finished goes with its writer.
+// Writes a sorted file. Nothing is synced: after a power loss, the file's length or checksums reveal the damage, and the store is rebuilt.
+// The destructor deletes an unfinished file.
 //
-// Borrows the folder. One thread; functions throw Failure.
+// Borrows the folder. Single-threaded; functions throw Failure.
 #pragma once
 
 #include <memory>
@@ -20,11 +20,11 @@ class SortedFileWriter {
   SortedFileWriter(const SortedFileWriter&) = delete;
   SortedFileWriter& operator=(const SortedFileWriter&) = delete;
 
-  /// Its key is greater than those before.
+  /// Keys must be added in ascending order.
   void add(const Changed& changed);
-  /// Whether it has so many bytes, or as many keys as a writer should remember.
+  /// True if the file has reached this size, or the maximum number of keys.
   bool has_reached(std::uint64_t bytes) const;
-  /// After at least one change.
+  /// Requires at least one change.
   std::shared_ptr<const SortedFile> finish();
 
  private:
@@ -35,9 +35,9 @@ class SortedFileWriter {
 
   StoreFolder& folder_;
   FileId id_;
-  Descriptor file_;  // until it is finished
+  Descriptor file_;  // valid until finish()
   std::uint64_t written_bytes_ = 0;
-  std::string unwritten_;  // has all of the last block
+  std::string unwritten_;  // always includes the whole last block
   FileTrailer trailer_;
   std::vector<std::uint64_t> hashes_;
   std::vector<std::pair<std::uint64_t, std::string>> fences_;

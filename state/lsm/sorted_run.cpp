@@ -12,7 +12,7 @@ auto file_from(const SortedRun& run, std::string_view key) {
   return std::ranges::partition_point(run.files, [key](const auto& file) { return file->last_key() < key; });
 }
 
-/// Most scans want a few keys, and some want all. So it reads one block at first, and then ever more at a time.
+/// Most scans read a few keys and some read all, so the cursor starts with one block and doubles its read size.
 class RunCursor final : public ChangeCursor {
  public:
   RunCursor(const SortedRun& run, std::string_view first)
@@ -30,7 +30,7 @@ class RunCursor final : public ChangeCursor {
   }
 
  private:
-  static constexpr std::size_t kLongestReadBytes = 64 << 10;  // a compaction has some dozen cursors
+  static constexpr std::size_t kLongestReadBytes = 64 << 10;  // a compaction has dozens of cursors
 
   bool take_block() {
     if (file_ != end_ && block_ == (*file_)->blocks()) {
@@ -63,8 +63,8 @@ class RunCursor final : public ChangeCursor {
   std::size_t read_bytes_ = 0;
   Descriptor ahead_;
   std::vector<char> buffer_;
-  std::string_view blocks_;   // what is left of the buffer
-  std::string_view changes_;  // and of the block before that
+  std::string_view blocks_;   // the unread part of the buffer
+  std::string_view changes_;  // the unread part of the current block
 };
 
 }  // namespace

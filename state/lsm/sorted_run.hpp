@@ -1,5 +1,5 @@
-// A run: files whose keys follow each other. A store is a list of runs, in which a newer one's change of a key counts before an older one's.
-// A value, whose files are shared with other versions of the store and with cursors.
+// A sorted run is a sequence of files with disjoint, ascending key ranges. A store is a list of runs, in which newer changes override older
+// ones. A value; its files are shared with cursors and with other versions of the store.
 #pragma once
 
 #include <memory>
@@ -13,19 +13,19 @@ namespace weir::lsm {
 
 struct SortedRun {
   std::uint64_t id = random_id();
-  std::string floor = {};  // the keys below it have been compacted into another run, and no longer count here
+  std::string floor = {};  // keys below the floor have been compacted into another run, and are ignored here
   std::vector<std::shared_ptr<const SortedFile>> files = {};
 
   ChangeCounts counts() const;
-  /// The one whose range has the key, or null.
+  /// Returns the file whose range contains the key, or null.
   const SortedFile* file_of(std::string_view key) const;
-  /// Raises the floor, and lets go of the files below it.
+  /// Raises the floor, and releases the files below it.
   void drop_below(const std::string& key);
 };
 
 using Runs = std::vector<SortedRun>;  // the oldest first
 
-/// Adds cursors, the newest first, that begin at a key. They borrow the runs.
+/// Appends one cursor per run, newest first, positioned at `first`. The cursors borrow the runs.
 void add_cursors(std::span<const SortedRun> runs, std::string_view first, std::vector<std::unique_ptr<ChangeCursor>>& cursors);
 
 ///   manifest := (length floor count file-id*)*

@@ -18,7 +18,7 @@ constexpr const char* kManifest = "MANIFEST";
 
 fs::path named(const fs::path& directory, std::uint64_t id, const char* kind) { return directory / (std::to_string(id) + kind); }
 
-/// Another process may take a directory for abandoned before it is held.
+/// Retries, because another process may delete the directory as abandoned before it is locked.
 HeldDirectory make_live(const fs::path& directory) {
   constexpr int kTries = 5;
   for (int tries = 0; tries < kTries; ++tries) {
@@ -52,7 +52,7 @@ fs::path StoreFolder::path_of(FileId file) const { return named(live_.path(), fi
 void StoreFolder::remove(FileId file, std::uint64_t bytes) noexcept try {
   removed_bytes_ += bytes;
   ::unlink(path_of(file).c_str());
-} catch (const std::bad_alloc&) {  // NOLINT(bugprone-empty-catch): it goes with the directory
+} catch (const std::bad_alloc&) {  // NOLINT(bugprone-empty-catch): the file is deleted with the directory
 }
 
 void StoreFolder::close() {

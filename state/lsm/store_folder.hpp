@@ -1,10 +1,10 @@
-// The files of one store, and its copies: hard links to the files that it had at a checkpoint. The store's directory goes with it, and its
-// copies stay.
+// Manages the files of one store, and its copies, which are hard links to the files that it had at a checkpoint. The store's directory is
+// deleted when the store closes, but the copies remain.
 //
 //   DIR/<id>.live/<id>.rows     a file of a store that is open
-//   DIR/<id>.copy/              complete, or not there under this name: links to such files, and a MANIFEST that says how they form runs
+//   DIR/<id>.copy/              created atomically: links to such files, and a MANIFEST that groups them into runs
 //
-// Borrows the directory. Any thread; functions throw Failure.
+// Borrows the directory. Thread-safe; functions throw Failure.
 #pragma once
 
 #include <atomic>
@@ -37,24 +37,24 @@ class StoreFolder {
   void remove(FileId file, std::uint64_t bytes) noexcept;
   void close();
 
-  /// Links the copy's files into this folder, and returns its manifest. Empty when the copy is not here, or is damaged.
+  /// Links the copy's files into this folder, and returns its manifest. Returns nothing if the copy is missing or corrupt.
   std::optional<std::string> take_files_of(CopyId copy);
-  /// A copy that cannot be made is missed later.
+  /// A failure is not reported here; the copy is then missing at recovery.
   void make_copy(CopyId copy, std::span<const FileId> files, std::string_view manifest);
-  /// Those that it has made or taken files from.
+  /// Returns the copies that this folder made or took files from.
   std::vector<CopyId> copies() const;
   void drop_copies(std::span<const CopyId> unwanted);
-  /// At the most: those of the files that were removed since the oldest copy was made.
+  /// Returns an upper bound: the size of the files that were removed since the oldest copy was made.
   std::uint64_t bytes_only_in_copies() const;
 
-  /// Copies have the same files, so after damage these two give them up, and the next attempt reads the checkpoint.
+  /// Copies share the store's files, so after corruption these two functions delete them, and the next attempt reads the checkpoint.
   [[noreturn]] void fail(int code);
   [[noreturn]] void fail_damaged(FileId file, const char* part);
 
  private:
   struct Copy {
     HeldDirectory directory;
-    std::uint64_t removed_before = 0;  // bytes
+    std::uint64_t removed_before = 0;  // removed_bytes_ when the copy was made
   };
 
   void give_up_copies();

@@ -1,5 +1,5 @@
-// What a store has besides the buffer that it writes to. A version never changes, so reads, scans and compactions hold one and need no lock.
-// Any thread.
+// A version lists a store's runs and sealed buffers. Versions are immutable, so reads, scans and compactions can hold one without a lock.
+// Thread-safe.
 #pragma once
 
 #include <atomic>
@@ -15,19 +15,19 @@ namespace weir::lsm {
 
 struct TreeVersion {
   Runs runs;
-  std::vector<std::shared_ptr<const WriteBuffer>> sealed;  // which wait to become runs, the oldest first; shared with other versions
+  std::vector<std::shared_ptr<const WriteBuffer>> sealed;  // waiting to be flushed, oldest first; shared with other versions
 };
 
 class TreeVersions {
  public:
-  /// Shared with all that use it.
+  /// The version is shared by all of its readers.
   std::shared_ptr<const TreeVersion> newest() const {
     const std::lock_guard lock(mutex_);
     return newest_;
   }
 
   void change(const std::function<void(TreeVersion&)>& edit) {
-    std::shared_ptr<const TreeVersion> before;  // may delete files, which it does after the lock
+    std::shared_ptr<const TreeVersion> before;  // its destructor may delete files, so it must run after the unlock
     const std::lock_guard lock(mutex_);
     auto next = std::make_shared<TreeVersion>(*newest_);
     edit(*next);
@@ -39,7 +39,7 @@ class TreeVersions {
     before = std::exchange(newest_, std::move(next));
   }
 
-  /// These two are of the newest, and cheap.
+  /// These two functions describe the newest version, and take no lock.
   std::uint64_t bytes() const { return bytes_; }
   std::size_t runs() const { return runs_; }
 

@@ -16,7 +16,7 @@ class WriteBuffer::Cursor final : public ChangeCursor {
         at_(std::ranges::lower_bound(*places_, first, {}, [](const Place& place) { return key_of_change(place.bytes); })) {}
 
   std::optional<Changed> next() override {
-    constexpr std::ptrdiff_t kAhead = 8;  // places whose bytes are on their way from memory
+    constexpr std::ptrdiff_t kAhead = 8;  // the prefetch distance
     if (at_ == places_->end()) return std::nullopt;
     if (places_->end() - at_ > kAhead) __builtin_prefetch(at_[kAhead].bytes.data());
     std::string_view bytes = at_++->bytes;
@@ -45,7 +45,7 @@ void WriteBuffer::add(const Changed& changed) {
 }
 
 void WriteBuffer::commit() {
-  std::array<std::uint64_t, 32> hashes{};  // whose places in the index are fetched together
+  std::array<std::uint64_t, 32> hashes{};  // their index entries are prefetched together
   while (committed_ < slots_.size()) {
     const std::size_t count = std::min(hashes.size(), slots_.size() - committed_);
     for (std::size_t i = 0; i < count; ++i) newest_.prefetch(hashes[i] = hash_bytes(key_of_change(slots_[committed_ + i].bytes)));

@@ -1,7 +1,7 @@
-// The newest changes of a store, in memory until they are written as a run. Reads find them by hash. They are sorted only when a cursor
-// asks, and then only those that came since the last one did.
+// The memtable: holds a store's newest changes until they are flushed as a run. Reads use a hash index. Changes are sorted only when a
+// cursor is requested, and then only those that were added since the previous request.
 //
-// One thread changes it. Once nothing is added any more, any thread may read it.
+// One thread writes. Once the buffer is sealed, any thread may read it.
 #pragma once
 
 #include <memory>
@@ -17,40 +17,40 @@ namespace weir::lsm {
 
 class WriteBuffer {
  public:
-  /// Is not seen before commit().
+  /// The change becomes visible at commit().
   void add(const Changed& changed);
   void commit();
   bool is_committed() const { return committed_ == slots_.size(); }
-  /// With what finding and sorting take.
+  /// Includes the memory for the index and for sorting.
   std::uint64_t memory_bytes() const { return memory_bytes_; }
 
   void read(std::span<KeyRead> reads) const;
-  /// Adds cursors, the newest first, over what is committed now. They borrow the buffer.
+  /// Appends cursors over the committed changes, newest first. The cursors borrow the buffer.
   void add_cursors(std::string_view first, std::vector<std::unique_ptr<ChangeCursor>>& cursors) const;
 
  private:
   class Cursor;
   struct Slot {
     std::string_view bytes;
-    std::uint32_t older = SlotIndex::kNone;  // of the same half of a hash
+    std::uint32_t older = SlotIndex::kNone;  // the previous slot with the same 32-bit hash
   };
   struct Place {
     std::uint64_t head = 0;
     std::string_view bytes;
   };
-  using Sorted = std::shared_ptr<const std::vector<Place>>;  // by the buffer and by cursors
+  using Sorted = std::shared_ptr<const std::vector<Place>>;  // shared by the buffer and its cursors
 
   static bool comes_before(const Place& one, const Place& other);
   void sort_newest() const;
 
-  std::vector<std::string> blocks_;  // which never move their bytes
+  std::vector<std::string> blocks_;  // never reallocated, so views into them stay valid
   std::vector<Slot> slots_;
   std::size_t committed_ = 0;  // slots
   SlotIndex newest_;
   std::uint64_t memory_bytes_ = 0;
 
   mutable std::mutex sorting_;
-  mutable std::vector<Sorted> parts_;  // the oldest first; each has less than half the places of the one before
+  mutable std::vector<Sorted> parts_;  // oldest first; each is less than half as long as the previous one
   mutable std::size_t sorted_ = 0;     // slots
 };
 

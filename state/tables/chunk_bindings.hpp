@@ -1,5 +1,5 @@
-// How a table reads the keyed chunks that it is given. It remembers the last answer, since a table on disk gets many small chunks of one
-// schema. A value; one thread.
+// Maps the columns of restored keyed chunks to a table's fields. The last mapping is cached, because a table on disk loads many small
+// chunks with the same schema. A value; single-threaded.
 #pragma once
 
 #include <string>
@@ -11,11 +11,11 @@ namespace weir {
 
 class ChunkBindings {
  public:
-  /// `own` makes the schema of such a chunk as the table writes it. Throws Failure when the rows are those of another type.
+  /// `own` returns the schema that the table itself writes for such a chunk. Throws Failure if the rows have an incompatible type.
   const std::vector<Binding>& of(const std::string& table, const StateChunk& chunk, Schema (*own)());
 
  private:
-  ChunkKind kind_ = ChunkKind::Own;  // none yet
+  ChunkKind kind_ = ChunkKind::Own;  // Own means that nothing is cached
   std::string schema_;
   std::vector<Binding> bindings_;
 };

@@ -1,5 +1,5 @@
-// A table knows the size of its entries, but not of the texts and lists that they own, and that is often most of its memory. These
-// estimate it from a few entries at a time. Values; one thread.
+// Estimates the heap memory that a table's entries own, such as strings and lists, by sampling a few entries at a time. This is often most
+// of a table's memory. Single-threaded.
 #pragma once
 
 #include <algorithm>
@@ -10,17 +10,17 @@
 
 namespace weir {
 
-/// About what a value owns outside itself. Of a collection it looks at one element.
+/// Estimates the heap memory that a value owns. For a collection, it extrapolates from one element.
 template <class T>
 std::size_t heap_bytes(const T& value) {
-  if constexpr (std::is_trivially_copyable_v<T>) {  // NOLINT(bugprone-branch-clone): it spares the others a walk
+  if constexpr (std::is_trivially_copyable_v<T>) {  // NOLINT(bugprone-branch-clone): skips the traversal below
     return 0;
-  } else if constexpr (requires { weir_heap_bytes(value); }) {  // of the library's records with a codec of their own
+  } else if constexpr (requires { weir_heap_bytes(value); }) {  // built-in records with their own codec
     return weir_heap_bytes(value);
   } else if constexpr (TextType<T>) {
-    constexpr std::size_t kInside = 15;  // characters
+    constexpr std::size_t kInside = 15;  // the capacity of the small-string buffer
     std::size_t room = value.size();
-    if constexpr (requires { value.capacity(); }) room = value.capacity();  // up to twice as much, if it was appended to
+    if constexpr (requires { value.capacity(); }) room = value.capacity();  // up to twice the size, after appends
     return room <= kInside ? 0 : room + sizeof(std::uint64_t);
   } else if constexpr (detail::IsOptional<T>::value) {
     return value ? heap_bytes(*value) : 0;
@@ -44,15 +44,15 @@ std::size_t heap_bytes(const T& value) {
   }
 }
 
-/// The mean of what entries own, over the last thousand or so that were looked at.
+/// The moving average of heap bytes per entry, over about the last thousand samples.
 class HeapSample {
  public:
-  /// Calls look(slot) for a few of the slots below `slots`; it calls add() if there is an entry.
+  /// Calls look(slot) for a few slots below `slots`. `look` must call add() if the slot holds an entry.
   template <class Look>
   void take(std::uint32_t slots, Look&& look) {
     for (std::uint32_t i = 0; i < kAtOnce && i < slots; ++i) look(static_cast<std::uint32_t>(((turn_ += kStride) >> 32) * slots >> 32));
   }
-  /// `entries`: of the table. A small one is soon looked through, and its mean follows the sooner.
+  /// `entries` is the table's size. A small table averages over fewer samples, so its mean adapts faster.
   void add(std::size_t bytes, std::size_t entries) {
     looks_ = std::min({looks_ + 1, entries + 1, kRemembered});
     mean_ += (static_cast<double>(bytes) - mean_) / static_cast<double>(looks_);

@@ -1,5 +1,5 @@
-// The slots of each page's rows, oldest first, for tables whose pages have many rows with different hashes. Pages whose ids have the same
-// lower half share a ring. A value; one thread.
+// Maps each page to the slots of its rows, oldest first, for tables whose pages have many rows with different hashes. The slots form a
+// circular list, which pages with the same lower 32 bits of their ids share. A value; single-threaded.
 #pragma once
 
 #include <cstdint>
@@ -11,7 +11,7 @@ namespace weir {
 
 class PageSlots {
  public:
-  static constexpr std::size_t kBytesPerSlot = 2 * sizeof(std::uint32_t) + SlotIndex::kBytesPerSlot;  // at the most
+  static constexpr std::size_t kBytesPerSlot = 2 * sizeof(std::uint32_t) + SlotIndex::kBytesPerSlot;  // an upper bound
 
   void add(std::uint64_t page, std::uint32_t slot);
   void remove(std::uint64_t page, std::uint32_t slot);

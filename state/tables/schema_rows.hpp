@@ -1,5 +1,5 @@
-// Reads the rows of a chunk by their schema, for code that does not know their type. Each function takes the next value whose columns begin
-// at `at`. Borrows the block, and throws Failure when that ends early. One thread.
+// Reads the rows of a chunk by interpreting their schema, for code that does not know their type. Each function consumes the next value
+// whose columns start at index `at`. Borrows the block, and throws Failure if the block is truncated. Single-threaded.
 #pragma once
 
 #include <cstdint>
@@ -13,15 +13,15 @@ namespace weir {
 class SchemaRows {
  public:
   SchemaRows(const Columns& block, const Schema& schema) : SchemaRows(block, schema, schema) {}
-  /// Of rows that were stored with narrower numbers. Only hash(), group_hash() and pack() widen them.
+  /// For rows that were stored with narrower numeric types. Only hash(), group_hash() and pack() widen them.
   SchemaRows(const Columns& block, const Schema& schema, const Schema& stored) : in_(block, bind(schema, stored).or_throw()) {}
 
-  /// What group_hash() gives for the next key. StateKey and Scoped are the library's own records around users' keys.
+  /// Computes group_hash() of the next key. StateKey and Scoped are Weir's wrappers around user keys.
   std::uint64_t group_hash(const Schema& key);
-  /// What hash_of() gives.
+  /// Computes hash_of() of the next value.
   std::uint64_t hash(const Schema& schema, std::size_t at);
   void copy(const Schema& schema, std::size_t at, Columns& to);
-  /// Appends it as bytes: numbers as they lie in columns, texts behind their length.
+  /// Appends the next value to `bytes`: numbers in their column representation, and strings with a length prefix.
   void pack(const Schema& schema, std::size_t at, std::string& bytes);
   /// Takes what pack() wrote from the front of `bytes`.
   static void unpack(const Schema& schema, std::size_t at, std::string_view& bytes, Columns& to);
@@ -39,9 +39,9 @@ class SchemaRows {
   Cursors in_;
 };
 
-/// Seven bits to a byte, the lowest first.
+/// Appends the length as a varint.
 void append_length(std::string& bytes, std::size_t length);
-/// These two throw Failure when the bytes end first.
+/// These two functions throw Failure if the input is truncated.
 std::size_t take_length(std::string_view& bytes);
 std::string_view take_bytes(std::string_view& bytes, std::size_t count);
 

@@ -26,7 +26,7 @@ class SlotMarks {
 
   SnapshotMarks& rules() { return rules_; }
 
-  /// A new slot, without an entry.
+  /// Appends an empty slot.
   std::uint32_t append() {
     marks_.push_back(0);
     return size() - 1;
@@ -47,7 +47,7 @@ class SlotMarks {
     rules_.discard([this](std::uint32_t slot) -> Mark& { return marks_[slot]; });
   }
 
-  /// Back to no slots and no snapshot.
+  /// Removes all slots and any snapshot in progress.
   void clear() {
     marks_.clear();
     rules_.clear();
@@ -55,7 +55,7 @@ class SlotMarks {
   std::size_t memory_bytes() const { return marks_.capacity() + rules_.memory_bytes(); }
 
  private:
-  std::vector<Mark> marks_;  // first, so that it lies beside the bytes of rules_ that every change reads
+  std::vector<Mark> marks_;  // declared first, to be adjacent to the bytes of rules_ that every change reads
   SnapshotMarks rules_;
 };
 
