@@ -1,6 +1,6 @@
 #include <weir/connectors/file_source.hpp>
 
-#include <weir/connectors/usual_lines.hpp>
+#include <weir/connectors/fast_lines.hpp>
 
 namespace weir {
 namespace {
@@ -21,7 +21,7 @@ class PlainLineParser final : public RowParser {
     return std::nullopt;
   }
   ParsedRows parse_usual_rows(std::string_view text, std::size_t most, const ValueType& type, void* records) override {
-    return for_usual_lines(text.substr(0, options_.max_row_bytes), most, [&](const Row& row) { return !parse(row, type, records); });
+    return for_fast_lines(text.substr(0, options_.max_row_bytes), most, [&](const Row& row) { return !parse(row, type, records); });
   }
   bool checks_utf8() const override { return true; }  // any bytes will do
 

@@ -53,7 +53,7 @@ class NumberedParser final : public RowParser {
     }
     return error;
   }
-  ParsedRows parse_usual_lines(std::string_view text, std::size_t most, const ValueType& type, void* records) {
+  ParsedRows parse_fast_lines(std::string_view text, std::size_t most, const ValueType& type, void* records) {
     return parser_.parse_usual_rows(text, most, type, records);
   }
   std::string take_warning() override { return parser_.take_warning(); }
@@ -84,7 +84,7 @@ class JsonMessageParser final : public RowParser {
   }
   /// Each line is a message.
   ParsedRows parse_usual_rows(std::string_view text, std::size_t most, const ValueType& type, void* records) override {
-    return looked_ ? parser_.parse_usual_lines(text, most, type, records) : ParsedRows{};
+    return looked_ ? parser_.parse_fast_lines(text, most, type, records) : ParsedRows{};
   }
   std::string take_warning() override { return warning_.empty() ? parser_.take_warning() : std::exchange(warning_, {}); }
   RowContent content() const override { return parser_.content(); }

@@ -7,7 +7,7 @@
 #include <weir/connectors/json_reading.hpp>
 #include <weir/connectors/json_values.hpp>
 #include <weir/connectors/put_texts.hpp>
-#include <weir/connectors/usual_json_rows.hpp>
+#include <weir/connectors/fast_json_rows.hpp>
 
 namespace weir {
 
@@ -288,7 +288,7 @@ class DirectJson::Reading : private JsonValues {
   std::byte* const record_;                          // the whole
 };
 
-/// The values of usual_json_rows.hpp, for records that lie side by side.
+/// The values of fast_json_rows.hpp, for records that lie side by side.
 class DirectJson::Following {
  public:
   Following(DirectJson& owner, ValuesByRow records, TimeNumbers& times) : owner_(&owner), records_(records), times_(&times) {}
@@ -378,7 +378,7 @@ class DirectJson::Following {
   TimeNumbers* times_;
 };
 
-/// The rows of usual_json_rows.hpp.
+/// The rows of fast_json_rows.hpp.
 class DirectJson::Target {
  public:
   Target(DirectJson& owner, const ValueType& type, void* records, TimeNumbers& times)
@@ -405,7 +405,7 @@ class DirectJson::Target {
 
 DirectJson::DirectJson(const ValueType& type, InstructionSet set)
     : root_(std::make_unique<Place>(ValuePart{{}, 0, &type})),
-      rows_(std::make_unique<UsualJsonRows>([root = root_.get()](auto path) { return root->interest_in(path); }, set)) {}
+      rows_(std::make_unique<FastJsonRows>([root = root_.get()](auto path) { return root->interest_in(path); }, set)) {}
 DirectJson::~DirectJson() = default;
 DirectJson::DirectJson(DirectJson&&) noexcept = default;
 DirectJson& DirectJson::operator=(DirectJson&&) noexcept = default;

@@ -1,7 +1,7 @@
 // Nearly all JSON rows are plain: numbers and texts without surprises, in objects like those of the rows before. DirectJson reads such
 // rows straight into a record. The general reader in json_reading.hpp parses a row into nodes first, which takes several times as long.
 //
-// A row of a shape that was seen before is read by following that (usual_json_rows.hpp), any other member by member. Members mostly come in
+// A row of a shape that was seen before is read by following that (fast_json_rows.hpp), any other member by member. Members mostly come in
 // the order of the row before, so each is then found by one comparison.
 //
 // It gives up where the general reader would refuse a row, and at whatever is rare: repeated members, numbers of more than 19
@@ -18,7 +18,7 @@
 
 namespace weir {
 
-class UsualJsonRows;
+class FastJsonRows;
 
 class DirectJson {
  public:
@@ -39,7 +39,7 @@ class DirectJson {
   class Target;
 
   std::unique_ptr<Place> root_;
-  std::unique_ptr<UsualJsonRows> rows_;
+  std::unique_ptr<FastJsonRows> rows_;
 };
 
 }  // namespace weir

@@ -1,4 +1,4 @@
-// The JSON parsers read many lines together faster than one by one (usual_json_rows.hpp). JoinedValues gives messages that fast path: it
+// The JSON parsers read many lines together faster than one by one (fast_json_rows.hpp). JoinedValues gives messages that fast path: it
 // copies their values into one text, a line for each. One thread.
 #pragma once
 

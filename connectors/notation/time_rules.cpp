@@ -7,7 +7,7 @@
 
 #include <weir/base/result.hpp>
 #include <weir/connectors/format.hpp>
-#include <weir/connectors/usual_times.hpp>
+#include <weir/connectors/common_times.hpp>
 #include <weir/encoding/ascii.hpp>
 
 namespace weir {
@@ -71,7 +71,7 @@ TimeRules::TimeRules(std::string_view format, std::string_view zone, int year) :
   if (!zone.empty()) zone_ = zone_of_option(zone);
 }
 
-std::optional<TimeScan> TimeRules::scan(std::string_view text) const { return pattern_ ? pattern_->scan(text) : scan_usual_time(text); }
+std::optional<TimeScan> TimeRules::scan(std::string_view text) const { return pattern_ ? pattern_->scan(text) : scan_common_time(text); }
 
 std::optional<ReadTime> TimeRules::read(std::string_view text) const {
   if (!pattern_ && text.starts_with('[') && text.ends_with(']')) text = text.substr(1, text.size() - 2);  // as in a web server's log

@@ -6,7 +6,7 @@
 
 #include <weir/base/text.hpp>
 #include <weir/connectors/field_names.hpp>
-#include <weir/connectors/usual_times.hpp>
+#include <weir/connectors/common_times.hpp>
 #include <weir/encoding/ascii.hpp>
 #include <weir/record/logical_value.hpp>
 
@@ -96,7 +96,7 @@ std::optional<Timestamp> usual_instant(std::string_view text, const ValueType& t
 std::optional<Timestamp> usual_date(std::string_view text) {
   constexpr std::size_t kDigits = 8;
   const std::string with_clock = std::string(text) + (text.size() == kDigits && is_plain_number(text) ? "T0000" : "");
-  const auto scan = scan_usual_time(with_clock);
+  const auto scan = scan_common_time(with_clock);
   if (!scan || !scan->rest.empty() || !scan->time.year) return std::nullopt;
   WrittenTime local = scan->time;
   local.offset_seconds = 0;
@@ -108,7 +108,7 @@ std::optional<Timestamp> usual_date(std::string_view text) {
 /// Also 9:30 and 9:30 PM.
 std::optional<Timestamp> usual_time_of_day(std::string_view text) {
   const std::string with_date = "1970-01-01T" + std::string(text);
-  const auto scan = scan_usual_time(with_date);
+  const auto scan = scan_common_time(with_date);
   if (!scan || !scan->rest.empty() || scan->time.offset_seconds || !scan->time.abbreviation.empty() || !scan->time.region.empty())
     return std::nullopt;
   const auto time = TimeRules().resolve(scan->time);
@@ -207,7 +207,7 @@ std::string time_advice(std::string_view text) {
     std::from_chars(text.data(), text.data() + text.size(), whole);
     return likely_unit(whole) == TimeUnit::Seconds ? std::string(kFractionAdvice) : "";
   }
-  const auto scan = scan_usual_time(text);
+  const auto scan = scan_common_time(text);
   if (scan && scan->rest.empty() && !scan->time.offset_seconds) {
     if (!scan->time.region.empty() && !ZoneRules::named(scan->time.region))
       return "; " + ZoneRules::directory() + " has no zone " + quoted_excerpt(scan->time.region);

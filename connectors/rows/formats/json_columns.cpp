@@ -249,7 +249,7 @@ class JsonColumns::Reading : public JsonScan {
   bool is_usual_ = true;
 };
 
-/// The rows of usual_json_rows.hpp, and their values.
+/// The rows of fast_json_rows.hpp, and their values.
 class JsonColumns::Target {
  public:
   explicit Target(JsonColumns& owner) : owner_(&owner) {}

@@ -1,5 +1,5 @@
 // Reads JSON objects straight into columns, with Flink's conversions. It goes about it as DirectJson does, with the same parts: a row of a
-// shape that was seen before is read by following that (usual_json_rows.hpp), any other member by member.
+// shape that was seen before is read by following that (fast_json_rows.hpp), any other member by member.
 //
 // A value of null is a step's value like any other, so that sparse rows have one shape; only a ROW that is null makes another. Members
 // that nobody wants are checked for being JSON, not for their types. One thread.
@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include <weir/connectors/usual_json_rows.hpp>
+#include <weir/connectors/fast_json_rows.hpp>
 #include <weir/tables/bad_fields.hpp>
 #include <weir/tables/json_rules.hpp>
 #include <weir/tables/json_scan.hpp>
@@ -50,7 +50,7 @@ class JsonColumns {
   const JsonScan::Fractions fractions_;
   ReadColumns columns_;
   std::unique_ptr<Place> root_;
-  UsualJsonRows usual_;
+  FastJsonRows usual_;
   BadFields bad_fields_;
   std::string warning_;
   bool has_warned_ = false;

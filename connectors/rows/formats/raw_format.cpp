@@ -4,7 +4,7 @@
 #include <utility>
 
 #include <weir/connectors/text_lines.hpp>
-#include <weir/connectors/usual_lines.hpp>
+#include <weir/connectors/fast_lines.hpp>
 #include <weir/encoding/utf8.hpp>
 #include <weir/tables/builtin_formats.hpp>
 #include <weir/tables/read_columns.hpp>
@@ -68,7 +68,7 @@ class RawDecoder final : public RowDecoder {
     return std::nullopt;
   }
   ParsedRows decode_lines(std::string_view text, std::size_t most) override {
-    return for_usual_lines(text, most, [this](const Row& row) { return !decode(row); });
+    return for_fast_lines(text, most, [this](const Row& row) { return !decode(row); });
   }
   std::size_t size() const override { return columns_.size(); }
   DecodedRows take() override {

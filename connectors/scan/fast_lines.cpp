@@ -1,4 +1,4 @@
-#include <weir/connectors/usual_lines.hpp>
+#include <weir/connectors/fast_lines.hpp>
 
 #include <utility>
 

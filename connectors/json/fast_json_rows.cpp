@@ -1,20 +1,20 @@
-#include <weir/connectors/usual_json_rows.hpp>
+#include <weir/connectors/fast_json_rows.hpp>
 
 #include <algorithm>
 
 namespace weir {
 
-std::string_view UsualJsonRows::padded(const Row& row) {
+std::string_view FastJsonRows::padded(const Row& row) {
   if (row.behind >= usual_json::kPadding) return row.text;
   if (padded_.size() < row.text.size() + usual_json::kPadding) padded_.resize(2 * row.text.size() + usual_json::kPadding);
   return {padded_.data(), row.text.copy(padded_.data(), row.text.size())};
 }
 
-void UsualJsonRows::make_room(std::size_t bytes) {
+void FastJsonRows::make_room(std::size_t bytes) {
   if (room_.size() < bytes) room_.resize(bytes);
 }
 
-std::span<const std::uint32_t> UsualJsonRows::find_lines(std::string_view text, std::size_t most, Block& block) {
+std::span<const std::uint32_t> FastJsonRows::find_lines(std::string_view text, std::size_t most, Block& block) {
   text.remove_suffix(std::min(text.size(), usual_json::kPadding));
   const std::span<const std::uint32_t> feeds = feeds_.find(text, std::min(most, block_rows_));
   std::size_t bytes = 0;

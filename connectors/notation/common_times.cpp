@@ -1,4 +1,4 @@
-#include <weir/connectors/usual_times.hpp>
+#include <weir/connectors/common_times.hpp>
 
 #include <weir/encoding/ascii.hpp>
 
@@ -6,22 +6,22 @@ namespace weir {
 namespace {
 
 /// Every function takes its part whole, or returns false.
-class UsualTime {
+class CommonTimeParser {
  public:
-  explicit UsualTime(std::string_view text) : scan_{text} {}
+  explicit CommonTimeParser(std::string_view text) : scan_{text} {}
 
   std::optional<TimeScan> scan() {
-    if (attempt(&UsualTime::year_first) || attempt(&UsualTime::named_month_and_year)) {
+    if (attempt(&CommonTimeParser::year_first) || attempt(&CommonTimeParser::named_month_and_year)) {
       // What begins like a clock and is none must not leave the date to be taken for midnight.
-      if (!attempt(&UsualTime::clock_behind_date) && scan_.rest.size() > 1 && ascii::is_digit(scan_.rest[1])) return std::nullopt;
+      if (!attempt(&CommonTimeParser::clock_behind_date) && scan_.rest.size() > 1 && ascii::is_digit(scan_.rest[1])) return std::nullopt;
       zone();
       return scan_;
     }
-    return attempt(&UsualTime::digits_alone) || attempt(&UsualTime::year_last) ? std::optional(scan_) : std::nullopt;
+    return attempt(&CommonTimeParser::digits_alone) || attempt(&CommonTimeParser::year_last) ? std::optional(scan_) : std::nullopt;
   }
 
  private:
-  bool attempt(bool (UsualTime::*part)()) {
+  bool attempt(bool (CommonTimeParser::*part)()) {
     const TimeScan before = scan_;
     if ((this->*part)()) return true;
     scan_ = before;
@@ -52,15 +52,15 @@ class UsualTime {
   bool weekday() { return scan_.weekday_name() && comma_and_blanks(); }
 
   bool named_month_and_year() {
-    attempt(&UsualTime::weekday);
+    attempt(&CommonTimeParser::weekday);
     if (day()) return scan_.take_one_of(" /-") && scan_.month_name() && scan_.take_one_of(" /-") && year();
     return scan_.month_name() && scan_.blanks() && day() && comma_and_blanks() && year();
   }
 
   bool year_last() {
-    attempt(&UsualTime::weekday);
+    attempt(&CommonTimeParser::weekday);
     if (!scan_.month_name() || !scan_.blanks() || !day() || !scan_.blanks() || !clock()) return false;
-    attempt(&UsualTime::zone_and_year);
+    attempt(&CommonTimeParser::zone_and_year);
     return true;
   }
   bool zone_and_year() {
@@ -71,8 +71,8 @@ class UsualTime {
   bool clock_behind_date() { return (scan_.take_one_of("Tt:") || comma_and_blanks()) && clock(); }
   bool clock() {
     if (!number(&WrittenTime::hour, 1, 2) || !scan_.take(':') || !number(&WrittenTime::minute, 2, 2)) return false;
-    attempt(&UsualTime::seconds);
-    attempt(&UsualTime::half_of_day);
+    attempt(&CommonTimeParser::seconds);
+    attempt(&CommonTimeParser::half_of_day);
     return true;
   }
   bool seconds() {
@@ -86,9 +86,9 @@ class UsualTime {
   }
 
   void zone() {
-    if (scan_.offset() || attempt(&UsualTime::offset_behind_blank)) attempt(&UsualTime::remark);
-    else attempt(&UsualTime::name_behind_blank);
-    attempt(&UsualTime::region_in_brackets);
+    if (scan_.offset() || attempt(&CommonTimeParser::offset_behind_blank)) attempt(&CommonTimeParser::remark);
+    else attempt(&CommonTimeParser::name_behind_blank);
+    attempt(&CommonTimeParser::region_in_brackets);
   }
   bool offset_behind_blank() {
     constexpr std::size_t kHoursAlone = 3;  // characters: in a line of a log, -12 is rather a number
@@ -131,6 +131,6 @@ class UsualTime {
 
 }  // namespace
 
-std::optional<TimeScan> scan_usual_time(std::string_view text) { return UsualTime(text).scan(); }
+std::optional<TimeScan> scan_common_time(std::string_view text) { return CommonTimeParser(text).scan(); }
 
 }  // namespace weir
