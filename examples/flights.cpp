@@ -79,11 +79,11 @@ bool is_worse(const AirportDelay& a, const AirportDelay& b) {
 WEIR_JOB(flights) {
   const auto input = options.get("input", {.help = "CSV files of flights", .fallback = "examples/data/flights.csv"});
   const auto airports_path = options.get("airports", {.help = "CSV file of airports", .fallback = "examples/data/airports.csv"});
-  const auto output = options.get("output", {.help = "CSV file to write too; empty: none", .fallback = ""});
+  const auto output = options.get("output", {.help = "CSV file that also receives the results; empty: none", .fallback = ""});
   const auto window = options.duration("window", {.help = "length of the sliding window", .fallback = "1d"});
   const auto slide = options.duration("slide", {.help = "time between two windows", .fallback = "1d"});
-  const auto least = options.number("least-departures", {.help = "airports with fewer in a window are left out", .fallback = "3"});
-  const auto rate = options.real("rate", {.help = "rows of flights per second; 0: as many as it can", .fallback = "0"});
+  const auto least = options.number("least-departures", {.help = "minimum departures of an airport in a window", .fallback = "3"});
+  const auto rate = options.real("rate", {.help = "flights read per second; 0: no limit", .fallback = "0"});
   const auto worst_count = options.number("worst", {.help = "airports per window", .fallback = "10"});
   if (!(rate >= 0)) throw weir::Failure("option --rate must be 0 or more");
   if (worst_count < 1) throw weir::Failure("option --worst must be at least 1");

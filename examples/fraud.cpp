@@ -83,9 +83,9 @@ Payment make_payment(std::int64_t n, std::int64_t cards) {
 }
 
 weir::Stream<Payment> payments(weir::Pipeline& pipeline, const weir::Options& options) {
-  const auto input = options.get("input", {.help = "CSV of payments: card,amount,at; empty: generated ones", .fallback = ""});
+  const auto input = options.get("input", {.help = "CSV of payments: card,amount,at; empty: generate them", .fallback = ""});
   const auto events = options.number("events", {.help = "payments to generate", .fallback = "100000"});
-  const auto cards = options.number("cards", {.help = "cards to generate payments of", .fallback = "200"});
+  const auto cards = options.number("cards", {.help = "number of cards in generated payments", .fallback = "200"});
   if (events < 0) throw weir::Failure("option --events must not be negative");
   if (cards < 1) throw weir::Failure("option --cards must be at least 1");
   if (!input.empty()) return pipeline.source("payments", weir::Csv<Payment>{.path = input});
@@ -97,11 +97,11 @@ weir::Stream<Payment> payments(weir::Pipeline& pipeline, const weir::Options& op
 
 WEIR_JOB(fraud) {
   const auto output = options.get("output", {.help = "CSV file for alerts; empty: print", .fallback = ""});
-  const auto suspicions = options.get("suspicions", {.help = "CSV file for tests without a payment; empty: not written", .fallback = ""});
+  const auto suspicions = options.get("suspicions", {.help = "CSV file for card tests that no large payment follows; empty: not written", .fallback = ""});
   if (!output.empty() && output == suspicions) throw weir::Failure("--output and --suspicions must be different files");
-  const Limits limits{options.real("small", {.help = "a payment below tests a card", .fallback = "1"}),
-                      options.real("large", {.help = "a payment above empties it", .fallback = "500"}),
-                      options.duration("within", {.help = "time between the two", .fallback = "1min"})};
+  const Limits limits{options.real("small", {.help = "amount below which a payment is a card test", .fallback = "1"}),
+                      options.real("large", {.help = "amount above which a payment is large", .fallback = "500"}),
+                      options.duration("within", {.help = "maximum time between the test and the large payment", .fallback = "1min"})};
 
   auto detected = payments(pipeline, options)
                       .event_time(&Payment::at, {.out_of_orderness = 5s})

@@ -26,7 +26,7 @@ weir::Stream<weir::SystemSample> samples(weir::Pipeline& pipeline, const std::st
 WEIR_JOB(monitoring) {
   const auto input = options.get("input", {.help = "CSV of samples: host,cpu,memory_used_bytes,memory_total_bytes,at; empty: this machine", .fallback = ""});
   const auto output = options.get("output", {.help = "CSV file to write; empty: print", .fallback = ""});
-  const auto interval = options.duration("interval", {.help = "between two samples of this machine", .fallback = "1s"});
+  const auto interval = options.duration("interval", {.help = "time between two samples of this machine", .fallback = "1s"});
   const auto cpu_window = options.duration("cpu-window", {.help = "length of the CPU windows", .fallback = "5min"});
   const auto memory_window = options.duration("memory-window", {.help = "length of the memory windows", .fallback = "60min"});
   const auto memory_slide = options.duration("memory-slide", {.help = "time between two memory windows", .fallback = "1min"});

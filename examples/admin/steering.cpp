@@ -42,7 +42,7 @@ caf::behavior rescaler(caf::event_based_actor* self, const weir::AdminActor& adm
       [](const weir::admin::StateEntered& news) {
         std::cout << "change " << news.change.id << " (" << news.change.what << "): " << news.change.status << '\n' << std::flush;
       },
-      [](const weir::admin::SubscriptionEnded& ended) { std::cerr << "no more states: " << ended.why << '\n'; },
+      [](const weir::admin::SubscriptionEnded& ended) { std::cerr << "subscription ended: " << ended.why << '\n'; },
   };
 }
 

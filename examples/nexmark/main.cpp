@@ -42,7 +42,7 @@ std::uint64_t count_option(const weir::Options& options, const std::string& name
 Events events_of(const weir::Options& options) {
   Events events;
   GeneratorOptions& generator = events.generator;
-  generator.events = count_option(options, "events", "how many to generate", "100000");
+  generator.events = count_option(options, "events", "number of events to generate", "100000");
   generator.rate = count_option(options, "rate", "events per second of event time", "10000");
   generator.out_of_order =
       count_option(options, "out-of-order", "events in a shuffled group; 1: in order", "1");
@@ -50,11 +50,11 @@ Events events_of(const weir::Options& options) {
       count_option(options, "generators", "timelines, each with its own range of ids", "1");
   events.per_second = static_cast<double>(
       count_option(options, "throttle", "events per second of real time; 0: no limit", "0"));
-  events.in_memory = options.flag("in-memory", "make all events before the job begins");
+  events.in_memory = options.flag("in-memory", "generate all events before the job starts");
   events.files = options.get("input", {.help = "events to read instead, JSON lines as --dump writes them", .fallback = ""});
   if (generator.rate > 2'000'000)
     throw weir::Failure(
-        "option --rate must be at most 2000000: a time step is a microsecond at least");
+        "option --rate must be at most 2000000, because the time step is at least one microsecond");
   if (generator.generators > 10'000)
     throw weir::Failure("option --generators must be at most 10000: each is kept in memory");
   return events;
@@ -67,7 +67,7 @@ WEIR_JOB(nexmark) {
       "dump", {.help = "file to write the events to, as lines of JSON", .fallback = ""});
   const bool dumps = !dump_file.empty();
   const std::string name =
-      options.get("query", {.help = "which query",
+      options.get("query", {.help = "query to run",
                             .fallback = dumps ? std::optional<std::string>("") : std::nullopt,
                             .choices = query_names()});
   const Events events = events_of(options);

@@ -17,10 +17,10 @@ class Output {
   explicit Output(const weir::Options& options)
       : path_(options.get("output", {.help = "file to write the result to; otherwise it is printed",
                                      .fallback = ""})),
-        format_(options.get("format", {.help = "of the result, none: count and drop",
+        format_(options.get("format", {.help = "result format; none: count the rows and discard them",
                                        .fallback = "csv",
                                        .choices = {"csv", "json", "none"}})),
-        final_(options.flag("final", "of rows that replace each other, write the last only")) {}
+        final_(options.flag("final", "write only the final version of each updated row")) {}
 
   /// Rows that stay.
   template <class Row>
@@ -46,7 +46,7 @@ class Output {
   void files(const weir::Stream<Row>& rows, BucketOf bucket_of) const {
     if (format_ == "none") return rows.sink("result", weir::Blackhole{});
     if (path_.empty())
-      throw weir::Failure("this query writes files: give a directory with --output");
+      throw weir::Failure("this query writes files: pass a directory with --output");
     rows.sink("result",
               weir::Files{.directory = path_, .format = weir::row_format(format_)}.partitioned_by(
                   bucket_of));

@@ -37,12 +37,12 @@ nexmark::Bid in_euros(nexmark::Bid bid) {
 }
 
 WEIR_JOB(auction_bids) {
-  const auto brokers = options.get("brokers", {.help = "of Kafka, as host:port"});
-  const auto topic = options.get("topic", {.help = "that has the bids", .fallback = "bids"});
-  const auto generate = options.number("generate", {.help = "write so many bids to the topic instead", .fallback = "0"});
-  const auto throttle = options.real("throttle", {.help = "generated bids per second; 0: as fast as it can", .fallback = "0"});
-  const auto end = options.flag("until-now", "end with the bids that are there now") ? weir::KafkaEnd::Now : weir::KafkaEnd::Never;
-  const auto database = options.get("database", {.help = "that has the table auction_bids; password in PGPASSWORD", .fallback = ""});
+  const auto brokers = options.get("brokers", {.help = "Kafka brokers, as host:port"});
+  const auto topic = options.get("topic", {.help = "topic with the bids", .fallback = "bids"});
+  const auto generate = options.number("generate", {.help = "write this many bids to the topic instead", .fallback = "0"});
+  const auto throttle = options.real("throttle", {.help = "generated bids per second; 0: no limit", .fallback = "0"});
+  const auto end = options.flag("until-now", "stop after the bids that are in the topic now") ? weir::KafkaEnd::Now : weir::KafkaEnd::Never;
+  const auto database = options.get("database", {.help = "database with the table auction_bids; password in PGPASSWORD", .fallback = ""});
   const auto results = options.get("results", {.help = "topic for the counts", .fallback = ""});
   const auto euros = options.get("in-euros", {.help = "copy the bids to this topic instead, with prices in euros", .fallback = ""});
 

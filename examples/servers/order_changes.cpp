@@ -14,8 +14,8 @@ struct Order {
 WEIR_RECORD(Order, id, item, status);
 
 WEIR_JOB(order_changes) {
-  const auto database = options.get("database", {.help = "that has the table orders; password in PGPASSWORD"});
-  const auto brokers = options.get("brokers", {.help = "of Kafka, as host:port"});
+  const auto database = options.get("database", {.help = "database with the table orders; password in PGPASSWORD"});
+  const auto brokers = options.get("brokers", {.help = "Kafka brokers, as host:port"});
   const auto password = weir::Secret::environment("PGPASSWORD");
 
   pipeline

@@ -20,7 +20,7 @@ class ClusterAdmin final : public AdminClient {
 
   std::string upload(const Code& code) override {
     const auto* bundle = std::get_if<std::filesystem::path>(&code);
-    if (bundle == nullptr) throw Failure("a job on a cluster takes its new code as a bundle; give the path of one");
+    if (bundle == nullptr) throw Failure("upgrading a job on a cluster requires a bundle; pass the path of one");
     return link_.upload(*bundle);
   }
 

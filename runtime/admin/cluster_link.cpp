@@ -69,7 +69,7 @@ void ClusterLink::list(const admin::List& list, AdminReply<api::ChangeList> repl
 }
 
 void ClusterLink::propose(const command::ChangeJob& /*change*/, AdminReply<api::ChangeInfo> reply) {
-  reply(admin::Refusal{{"only a cluster's leader proposes changes of its own"}});
+  reply(admin::Refusal{{"only the leader of a cluster can propose automatic changes"}});
 }
 
 JobId ClusterLink::find_job(const std::string& job) {

@@ -66,7 +66,7 @@ class LocalAdmin final : public AdminClient {
 
   std::string upload(const Code& code) override {
     const auto* build = std::get_if<BuildPipeline>(&code);
-    if (build == nullptr) throw Failure("a job in this process takes its new code as a function, not as a bundle");
+    if (build == nullptr) throw Failure("upgrading a job in this process requires a function, not a bundle");
     return admin_->changes().keep_code(define_job(name_, *build));
   }
 

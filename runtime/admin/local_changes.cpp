@@ -60,7 +60,7 @@ Result<void> LocalChanges::supports(const api::ChangeRequest& request) const {
     return Error{"moves, rebalancing, bundles, autoscaling and shadows need a cluster; one node is enough: weir node"};
   }
   if (request.restart && !built_.code)
-    return Error{"a program is not upgraded while it runs; stop it, and start the new one with --resume"};
+    return Error{"a standalone program cannot be upgraded while it runs; stop it, and start the new one with --resume"};
   return {};
 }
 
@@ -81,7 +81,7 @@ void LocalChanges::plan(const PlanStep& step, OnPlanned then) {
                      key_groups = record_.spec.key_groups]() mutable -> Result<Planned> {
     try {
       const PlanOptions options{wanted.parallelism, key_groups, wanted.drop_state, wanted.operators};
-      if (!built.first && !built.code) return Error{"the new code is not there any more"};
+      if (!built.first && !built.code) return Error{"the new code is no longer available"};
       if (!built.first) built.first = std::make_shared<const Plan>(plan_job(*built.code, wanted.options, options));
       return Planned{built, replanned(*built.first, options, wanted.branches), way_back(old.get(), options, added, wanted.branches)};
     } catch (...) {  // the job's own code runs here
@@ -220,7 +220,7 @@ void LocalChanges::withdraw(JobId /*job*/, std::uint64_t change, AdminReply<api:
     post([this, change, reply] {
       if (!is_first(change)) return reply(recorded(change));
       reply(admin::Refusal{{"the job has switched to change " + std::to_string(change) + " (" + record_.pending.front().what +
-                            "); change it back when that is done"}});
+                            "); make a new change to revert it once it is done"}});
     });
   });
 }
@@ -256,7 +256,7 @@ void LocalChanges::steer(const JobPlan& plan, std::function<void()> then) {
 
 AdminResult<api::ChangeInfo> LocalChanges::recorded(std::uint64_t change) const {
   if (auto found = find_change(record_, change)) return std::move(*found);
-  return admin::Refusal{{"change " + std::to_string(change) + " is not remembered any more"}, admin::Refusal::Kind::Unknown};
+  return admin::Refusal{{"change " + std::to_string(change) + " is no longer in the change history"}, admin::Refusal::Kind::Unknown};
 }
 
 std::string LocalChanges::keep_code(JobDefinition code) {

@@ -81,7 +81,7 @@ void ProgramJobs::look() {
     if (std::erase_if(live_.taps, [&](const auto& tap) { return tap.second.until < now.steady; }) > 0) steer_taps();
     watched_.observe(record_, &live_, {&node_monitor_, [](ClusterNodeId) { return std::string(); }}, now);
   } catch (...) {
-    inbox_->log.add({now_ms(), 0, "", "error", "the job's figures cannot be read: " + current_exception_text()});
+    inbox_->log.add({now_ms(), 0, "", "error", "cannot read the job's metrics: " + current_exception_text()});
   }
 }
 
@@ -119,7 +119,7 @@ void ProgramJobs::answer(const std::shared_ptr<AdminCall>& call) {
   const RouteMatch found = find_route(call->method, call->path);
   if (found.route == nullptr || found.route->handlers.jobs == nullptr) {
     return refuse_call(call, http::kNotFound,
-                       "this is the program of job 1, not a node: it takes jobs, job, top, tap, logs, changes, rescale, set, pause, "
+                       "this is a standalone program that runs job 1, not a node: it supports jobs, job, top, tap, logs, changes, rescale, set, pause, "
                        "resume, limit, tune, attach, detach and withdraw, and stops on Ctrl-C");
   }
   const std::lock_guard lock(mutex_);

@@ -32,7 +32,7 @@ std::string job_path(ApiClient& client, const std::string& job, Meant meant) {
   }
   const auto is_running_namesake = [&](const api::JobInfo& one) { return one.name == job && !ended(one); };
   if (found != nullptr && !ended(*found) && std::ranges::count_if(list.jobs, is_running_namesake) > 1) {
-    client.warn_once("several jobs that have not ended have the name '" + job + "'; this command applies only to the newest, job " +
+    client.warn_once("several active jobs have the name '" + job + "'; this command applies only to the newest, job " +
                      std::to_string(found->id));
   }
   if (found != nullptr) return job_path(found->id);

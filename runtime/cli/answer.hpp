@@ -14,7 +14,7 @@ namespace weir::cli {
 template <class T>
 T answer(const std::string& json) {
   Result<T> value = api::from_json<T>(json);
-  if (!value) throw Failure("the node's answer is not understood: " + value.error().message + "; is it another version of Weir?");
+  if (!value) throw Failure("cannot parse the node's response: " + value.error().message + "; is it another version of Weir?");
   return std::move(*value);
 }
 

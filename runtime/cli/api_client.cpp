@@ -31,7 +31,7 @@ const std::string kApi = "/api/v1";
 /// A port alone is one of this machine.
 Address parse_node(const std::string& text) {
   if (text.find("://") != std::string::npos) {
-    throw Misuse("--node: HOST:PORT is wanted, without http:// or https://; with --ca it is https");
+    throw Misuse("--node expects HOST:PORT, without http:// or https://; pass --ca to use HTTPS");
   }
   const bool port = !text.empty() && text.find_first_not_of("0123456789") == std::string::npos;
   const auto address = parse_address(port ? "127.0.0.1:" + text : text, kHttpPort);
@@ -63,21 +63,21 @@ enum class Speaking : std::uint8_t { Plain, Tls };
 
 /// What is most likely wrong where somebody listens who does not answer.
 std::string other_port() {
-  return "; is it the node's --http, " + std::to_string(kHttpPort) +
-         " unless told otherwise, not its --listen? Where it takes TLS only, give --ca";
+  return "; is this the node's --http port (by default " + std::to_string(kHttpPort) +
+         ") and not its --listen port? If the node requires TLS, pass --ca";
 }
 
 std::string why(httplib::Error error, Speaking speaking) {
   switch (error) {
-    case httplib::Error::Connection: return "nobody listens there, or it cannot be reached";
-    case httplib::Error::ConnectionTimeout: return "no answer to the attempt to connect";
-    case httplib::Error::SSLConnection: return "it does not speak TLS, or not with this --ca";
-    case httplib::Error::SSLServerVerification: return "its certificate is not one of --ca, or not for this host";
+    case httplib::Error::Connection: return "the connection was refused, or the host is unreachable";
+    case httplib::Error::ConnectionTimeout: return "the connection attempt timed out";
+    case httplib::Error::SSLConnection: return "the TLS handshake failed; the node does not use TLS, or uses a different CA than --ca";
+    case httplib::Error::SSLServerVerification: return "its certificate is not signed by --ca, or is not valid for this host";
     case httplib::Error::SSLLoadingCerts: return "the certificate given by --ca cannot be used";
     case httplib::Error::Read:
-      return "the connection broke, or the answer took too long" + (speaking == Speaking::Plain ? other_port() : "");
-    case httplib::Error::Write: return "it hung up before it had the whole request, which may be too large for it";
-    default: return "it failed: " + httplib::to_string(error);
+      return "the connection was lost, or the response timed out" + (speaking == Speaking::Plain ? other_port() : "");
+    case httplib::Error::Write: return "it closed the connection before it had received the whole request, which may be too large";
+    default: return "the request failed: " + httplib::to_string(error);
   }
 }
 
@@ -108,10 +108,10 @@ enum class Token : std::uint8_t { None, Given };
   const auto said = api::from_json<api::ErrorInfo>(response.body);
   const std::string at = "node " + to_text(node);
   if (response.status == http::kUnauthorized) {
-    throw Failure(at + (token == Token::None ? " wants a token" : " wants another token") + "; give it by --token-file or WEIR_TOKEN");
+    throw Failure(at + (token == Token::None ? " requires a token" : " rejected the token") + "; pass the cluster's token with --token-file or WEIR_TOKEN");
   }
   if (!said || said->error.empty()) {
-    throw Failure(at + " answers with status " + std::to_string(response.status) + ", but not as a Weir node does; is --node its HTTP address?");
+    throw Failure(at + " responded with status " + std::to_string(response.status) + ", but is not a Weir node; is --node its HTTP address?");
   }
   const std::string message = said->error.substr(0, kLongestMessage);
   if (response.status == http::kBadRequest) throw Misuse(message);
@@ -143,7 +143,7 @@ std::string new_token() {
 ApiClient::ApiClient(const Connection& connection) : nodes_(parse_nodes(connection.node)), token_(cli::read_token(connection)), ca_(connection.ca) {
   if (!ca_.empty() && !std::ifstream(ca_)) throw Misuse("cannot read the certificate " + ca_ + " given by --ca");
   for (const char c : token_) {
-    if (c <= ' ' || c > '~') throw Misuse("the token has characters that HTTP does not carry");
+    if (c <= ' ' || c > '~') throw Misuse("the token contains characters that are not allowed in an HTTP header");
   }
 }
 
@@ -198,7 +198,7 @@ std::string ApiClient::send(const Request& request) {
     if (result->status / 100 != 2) refuse(node, *result, token);
     return result->body;
   }
-  throw Unreachable(unreachable + "; --node or WEIR_NODE names another");
+  throw Unreachable(unreachable + "; use --node or WEIR_NODE to select another node");
 }
 
 }  // namespace weir::cli

@@ -106,14 +106,14 @@ api::ChangeInfo ChangeClient::change(std::uint64_t job, api::ChangeRequest reque
     const bool runs_code = request.bundle || request.restart;  // the node plans the job first, which may take long
     return answer<api::ChangeInfo>(runs_code ? client_.post(path, json) : client_.post_idempotent(path, json));
   };
-  return persist(ask, request.dry_run ? "" : "; to make the change at most once, ask again with the token " + *request.token);
+  return persist(ask, request.dry_run ? "" : "; to make the change at most once, retry with the token " + *request.token);
 }
 
 api::ChangeInfo ChangeClient::withdraw(std::uint64_t job, std::uint64_t change) {
   if (change == 0) {  // once for all tries: later the next change may be under way
     const auto all = changes(job).changes;
     const auto oldest = std::find_if(all.rbegin(), all.rend(), [](const api::ChangeInfo& one) { return !one.ended_ms; });
-    if (oldest == all.rend()) throw Failure("no change of job " + std::to_string(job) + " is under way");
+    if (oldest == all.rend()) throw Failure("no change of job " + std::to_string(job) + " is in progress");
     change = oldest->id;
   }
   const std::string json = api::to_json(api::WithdrawRequest{change});
@@ -131,7 +131,7 @@ api::ChangeInfo ChangeClient::outcome(std::uint64_t job, api::ChangeInfo change)
     const auto all = answer<api::ChangeList>(client_.get(job_path(job) + "/changes")).changes;
     const auto found = std::ranges::find(all, id, &api::ChangeInfo::id);
     if (found != all.end()) return *found;
-    if (!all.empty() && all.front().id > id) throw Failure("the cluster does not remember change " + std::to_string(id) + " any more");
+    if (!all.empty() && all.front().id > id) throw Failure("change " + std::to_string(id) + " is no longer in the change history");
     throw NoAnswer("the node does not know the change");  // its leader may have been deposed
   };
   while (!change.ended_ms) {

@@ -47,7 +47,7 @@ std::string milliseconds(std::int64_t ms) { return to_text(Duration(ms)); }
 std::string outcome(const api::ChangeInfo& change) {
   if (!change.message.empty()) return change.status + ": " + change.message;
   const bool stood_still = change.pause_ms && *change.pause_ms > 0;
-  return change.status + (stood_still ? ", the job stood still for " + milliseconds(*change.pause_ms) : "");
+  return change.status + (stood_still ? ", processing paused for " + milliseconds(*change.pause_ms) : "");
 }
 
 std::string report(const api::ChangeInfo& change) {
@@ -91,7 +91,7 @@ void list_changes(const Invocation& invocation, const ChangeLine& line) {
     return;
   }
   TextTable table(
-      {{"CHANGE", kRight}, {"ASKED"}, {"WHAT"}, {"STATUS"}, {"TOOK", kRight}, {"PAUSE", kRight}, {"MOVED", kRight}, {"MESSAGE"}});
+      {{"CHANGE", kRight}, {"REQUESTED"}, {"DESCRIPTION"}, {"STATUS"}, {"DURATION", kRight}, {"PAUSE", kRight}, {"MOVED", kRight}, {"MESSAGE"}});
   for (const api::ChangeInfo& one : answer<api::ChangeList>(json).changes) {
     table.add({std::to_string(one.id), time_text(one.asked_ms), one.what, one.status,
                one.ended_ms ? milliseconds(*one.ended_ms - one.asked_ms) : "-", one.pause_ms ? milliseconds(*one.pause_ms) : "-",
@@ -104,7 +104,7 @@ std::uint32_t tasks_of(const std::string& text) {
   std::uint32_t tasks = 0;
   const auto read = std::from_chars(text.data(), text.data() + text.size(), tasks);
   if (read.ec == std::errc() && read.ptr == text.data() + text.size() && tasks >= 1 && tasks <= kMaxKeyGroups) return tasks;
-  throw Misuse("the number of tasks is from 1 to " + std::to_string(kMaxKeyGroups) + ", not '" + text + "'");
+  throw Misuse("the parallelism must be from 1 to " + std::to_string(kMaxKeyGroups) + ", not '" + text + "'");
 }
 
 /// Those that were named, or all of the job.
@@ -122,14 +122,14 @@ void set_limit(api::ChangeRequest& request, const std::string& source, const std
   double number = 0;
   const auto read = std::from_chars(rate.data(), rate.data() + rate.size(), number);
   if (read.ec != std::errc() || read.ptr != rate.data() + rate.size() || !std::isfinite(number))
-    throw Misuse("RATE is records a second, or none, not '" + rate + "'");
+    throw Misuse("RATE must be a number of records per second or 'none', not '" + rate + "'");
   request.limits[source] = number;
 }
 
 std::uint32_t time_of(const std::string& name, const std::string& text) {
   const auto duration = parse_duration(text);
   if (!duration) throw Misuse(name + ": " + duration.error().message);
-  if (duration->count() < 0 || !std::in_range<std::uint32_t>(duration->count())) throw Misuse(name + " is from 0 to 49 days");
+  if (duration->count() < 0 || !std::in_range<std::uint32_t>(duration->count())) throw Misuse(name + " must be from 0 to 49 days");
   return static_cast<std::uint32_t>(duration->count());
 }
 
@@ -137,7 +137,7 @@ void tune(api::ChangeRequest& request, const std::vector<std::string>& words) {
   for (const auto& [name, value] : parse_settings(words)) {
     if (name == "checkpoint-interval") request.checkpoint_interval_ms = time_of(name, value);
     else if (name == "alignment-limit") request.alignment_limit_ms = time_of(name, value);
-    else throw Misuse("there is checkpoint-interval and alignment-limit to tune, not '" + name + "'");
+    else throw Misuse("only checkpoint-interval and alignment-limit can be tuned, not '" + name + "'");
   }
 }
 
@@ -161,7 +161,7 @@ void check_script_state(api::ChangeRequest request, const ChangeLine& line, Chan
 /// Without new code the job's own, which reads its options anew.
 void upgrade(api::ChangeRequest& request, ChangeLine& line, ChangeClient& client) {
   if (line.bundle.empty() && line.settings.empty() && line.unset.empty())
-    throw Misuse("BUNDLE or --set is wanted: what is to be otherwise");
+    throw Misuse("nothing to upgrade: pass BUNDLE or --set");
   request.options = parse_settings(line.settings);
   request.unset = line.unset;
   if (!line.shadow.empty()) request.shadow_ms = time_of("--shadow", line.shadow);
@@ -186,7 +186,7 @@ std::string sink_of(const std::string& word) {
 
 void autoscale(api::ChangeRequest& request, ChangeLine& line, ChangeClient&) {
   const std::string word = !line.words.empty() ? line.words.front() : request.dry_run ? "on" : "";
-  if (word != "on" && word != "off") throw Misuse("on, off or --dry-run is wanted");
+  if (word != "on" && word != "off") throw Misuse("expected on, off or --dry-run");
   request.autoscale = word == "on" ? line.most_tasks : 0;
 }
 
@@ -202,7 +202,7 @@ class Commands {
     command->add_flag("--dry-run", line_->request.dry_run, "check the change and print what it would do, without making it");
     command->add_flag("--alone", line_->request.alone, "fail if another change is in progress, instead of waiting for it");
     command->add_flag("--detach", line_->detach, "do not wait for the change to finish");
-    command->add_option("--change-token", line_->request.token, "idempotency key: the same one never makes a second change")
+    command->add_option("--change-token", line_->request.token, "idempotency key: repeating a request with the same key makes no second change")
         ->option_text("TEXT [random]");
     command->callback([&invocation = invocation_, line = line_, fill] {
       ChangeClient client(invocation.connection);
@@ -248,10 +248,10 @@ void add_upgrade(Commands& commands) {
       ->take_all();
   command->add_option("--shadow", line->shadow, "run old and new code side by side this long; switch only if their output matches")
       ->option_text("TIME");
-  command->add_option("--probation", line->probation, "go back to the old code if the job fails within this time; 0s: never")
+  command->add_option("--probation", line->probation, "roll back to the old code if the job fails within this time; 0s: never")
       ->option_text("TIME [5min]");
   command->add_option("--unset", line->unset, "remove a job option; may be repeated")->option_text("NAME")->expected(1)->take_all();
-  command->add_option("--accept", line->accepted, "let a script's state go on under another filter or aggregate; may be repeated")
+  command->add_option("--accept", line->accepted, "keep a script's state although its filter or aggregate has changed; may be repeated")
       ->option_text("NAME")
       ->expected(1)
       ->take_all();

@@ -108,9 +108,9 @@ std::string unknown_option(const CLI::App& app, const std::string& word, const s
   const std::vector<std::string> names = option_names(command);
   const std::string typed = word.substr(0, word.find('='));
   if (std::find(names.begin(), names.end(), typed) != names.end()) {
-    return typed + " stands behind the command: '" + typed_name(command) + " " + typed + " ...'";
+    return typed + " must follow the command: '" + typed_name(command) + " " + typed + " ...'";
   }
-  const std::string job = command.get_name() == "submit" ? "; one of the job is given by " + as_setting(word, words) : "";
+  const std::string job = command.get_name() == "submit" ? "; set a job option with " + as_setting(word, words) : "";
   return "there is no option " + typed + did_you_mean(typed, names) + "; '" + typed_name(command) + " --help' lists them" + job;
 }
 
@@ -122,7 +122,7 @@ std::string unknown(const CLI::App& app, const std::string& word, const std::vec
   for (const CLI::App* sub : command.get_subcommands({})) {
     if (!sub->get_group().empty()) names.push_back(sub->get_name());
   }
-  const std::string what = names.empty() ? "'" + word + "' is one word too many" : "there is no command '" + word + "'";
+  const std::string what = names.empty() ? "unexpected argument '" + word + "'" : "there is no command '" + word + "'";
   return what + did_you_mean(word, names) + "; '" + typed_name(command) + " --help' lists them";
 }
 
@@ -189,7 +189,7 @@ int run_weir(int argc, char** argv, const NodeProgram& node, const ScriptSupport
   add_worker_command(app, invocation);
   const std::vector<std::string> words(argv + 1, argv + argc);
   if (const auto missing = missing_value(app, words)) {
-    return ended(kMisused, missing->option + " wants a value; '" + typed_name(*missing->command) + " --help' says more");
+    return ended(kMisused, missing->option + " requires a value; '" + typed_name(*missing->command) + " --help' lists the options");
   }
   try {
     app.parse(argc, argv);
@@ -204,7 +204,7 @@ int run_weir(int argc, char** argv, const NodeProgram& node, const ScriptSupport
     const auto unread = app.remaining(true);
     // What is missing is most likely what was mistyped.
     if (!unread.empty()) return ended(kMisused, unknown(app, unread.front(), words));
-    return ended(kMisused, told(error) + "; '" + typed_name(command) + " --help' says more");
+    return ended(kMisused, told(error) + "; '" + typed_name(command) + " --help' lists the options");
   } catch (const ScriptRefused& refused) {
     std::cerr << printable_lines(refused.what()) << '\n';
     return kMisused;

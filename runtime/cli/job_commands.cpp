@@ -62,7 +62,7 @@ void print_health(const api::HealthInfo& health) {
 }
 
 void print_rates(const api::JobRates& rates) {
-  if (rates.read_per_s) print_field("rate", amount_text(rates.read_per_s) + " in, " + amount_text(rates.written_per_s) + " out a second");
+  if (rates.read_per_s) print_field("rate", amount_text(rates.read_per_s) + " in, " + amount_text(rates.written_per_s) + " out per second");
   if (const auto& lag = rates.lag) {
     std::vector<std::string> parts;
     if (lag->seconds) parts.push_back(phrase::time(*lag->seconds));
@@ -124,7 +124,7 @@ void print_tasks(const api::TaskList& list) {
                    {"STATE", kRight},
                    {"WATERMARK"},
                    {"BUSY", kRight},
-                   {"HELD BACK", kRight},
+                   {"BACKPRESSURED", kRight},
                    {"IDLE", kRight},
                    {"COMPUTING", kRight},
                    {"CPU WAIT", kRight},
@@ -193,7 +193,7 @@ void print_logs(const Invocation& invocation, const JobLine& line) {
   }
   std::cout << std::flush;
   for (const std::string& node : list.silent) {
-    std::cerr << printable("weir: node " + node + " does not answer: what the job may have printed there is missing") << '\n';
+    std::cerr << printable("weir: node " + node + " does not answer, so its log lines for this job are missing") << '\n';
   }
 }
 
@@ -205,7 +205,7 @@ void forget(const Invocation& invocation, const JobLine& line) {
   client.remove(path);
   if (invocation.json) return print_json(json);
   const auto job = answer<api::JobInfo>(json);
-  std::cout << printable("job " + std::to_string(job.id) + " " + job.name + " is forgotten, with its checkpoints") << '\n';
+  std::cout << printable("job " + std::to_string(job.id) + " " + job.name + " was deleted, with its checkpoints") << '\n';
 }
 
 /// What was asked of a job, and with --wait how it ended.
@@ -224,8 +224,8 @@ void ask(Invocation& invocation, const JobLine& line, const std::string& what, c
     const std::string name = "job " + std::to_string(job.id) + " " + job.name;
     const bool made = job.ended_ms && job.savepoint && job.newest_checkpoint;  // of an ended job's checkpoint
     const std::string from = made ? "checkpoint " + std::to_string(job.newest_checkpoint->id) + " of " : "";
-    const std::string what = made ? " (" + job.status + ") is now a savepoint, too: " + *job.savepoint
-                                  : " " + will + "; now it is " + job.status;
+    const std::string what = made ? " (" + job.status + ") was exported as a savepoint: " + *job.savepoint
+                                  : " " + will + "; current status: " + job.status;
     std::cout << printable(from + name + what) << '\n';
   }
 }
@@ -254,9 +254,9 @@ void add_asking(CLI::App& app, Invocation& invocation) {
     command->add_flag("--wait", line->wait, "wait until " + until);
   }
   cancel->callback([line, &invocation] { ask(invocation, *line, "cancel", "{}", "will be cancelled"); });
-  stop->callback([line, &invocation] { ask(invocation, *line, "stop", "{}", "will end with a last checkpoint"); });
+  stop->callback([line, &invocation] { ask(invocation, *line, "stop", "{}", "will stop with a final checkpoint"); });
   savepoint->callback([line, &invocation] {
-    const std::string will = line->keep_running ? "runs on after a savepoint in " : "will end with a savepoint in ";
+    const std::string will = line->keep_running ? "will keep running after a savepoint in " : "will stop with a savepoint in ";
     ask(invocation, *line, "savepoint",
         api::to_json(api::SavepointRequest{line->directory, line->keep_running ? std::optional(true) : std::nullopt}),
         will + line->directory);
@@ -272,7 +272,7 @@ void add_job_commands(CLI::App& app, Invocation& invocation) {
   jobs->callback([&invocation] { list_jobs(invocation); });
 
   CLI::App* job = add(app, invocation, "job", "Show a job's status and diagnosis, its tasks or its plan", line);
-  CLI::Option* tasks = job->add_flag("--tasks", line->tasks, "list its tasks, their nodes, and where each one's time goes");
+  CLI::Option* tasks = job->add_flag("--tasks", line->tasks, "list its tasks with their nodes and time breakdown");
   job->add_flag("--plan", line->plan, "show its execution plan")->excludes(tasks);
   job->callback([line, &invocation] { show_job(invocation, *line); });
 

@@ -51,7 +51,7 @@ class ProgressLine {
 
 /// A job that waits may do so for ever, so its user is to know, also one who reads a file of it later.
 std::string news_of(const api::JobInfo& job) {
-  return job.status == "waiting" && !job.message.empty() ? "job " + std::to_string(job.id) + " " + job.name + " waits: " + job.message : "";
+  return job.status == "waiting" && !job.message.empty() ? "job " + std::to_string(job.id) + " " + job.name + " is waiting: " + job.message : "";
 }
 
 /// The job, once a node answers.
@@ -97,7 +97,7 @@ int watch_savepoint(ApiClient& client, const std::string& path, const std::strin
     const auto job = answer<api::JobInfo>(json);
     const auto& savepoint = job.live_savepoint;
     if (!savepoint || savepoint->directory != directory)
-      throw Failure("another savepoint was wanted meanwhile; look whether " + directory + " is there");
+      throw Failure("another savepoint was requested in the meantime; check whether " + directory + " exists");
     if (savepoint->status == "taking" || savepoint->status == "writing") {
       line.show(progress(job) + ", " + savepoint->status + " the savepoint");
       std::this_thread::sleep_for(pause);
@@ -107,7 +107,7 @@ int watch_savepoint(ApiClient& client, const std::string& path, const std::strin
     const bool written = savepoint->status == "written";
     if (output == Output::Json) std::cout << json << '\n';
     else
-      std::cerr << printable(written ? "the savepoint is written to " + directory : "no savepoint was written: " + savepoint->message)
+      std::cerr << printable(written ? "the savepoint was written to " + directory : "no savepoint was written: " + savepoint->message)
                 << '\n';
     return written ? kDone : kFailed;
   }

@@ -51,7 +51,7 @@ api::NodeInfo find_node(ApiClient& client, const std::string& which) {
   }
   if (meant.empty()) throw Failure("there is no node '" + which + "'; 'weir nodes' lists them");
   if (meant.size() > 1) {
-    throw Failure(std::to_string(meant.size()) + " nodes are called '" + which + "'; name one by its id, which 'weir nodes' shows");
+    throw Failure(std::to_string(meant.size()) + " nodes are called '" + which + "'; select one by its id, which 'weir nodes' shows");
   }
   return std::move(meant.front());
 }
@@ -60,7 +60,7 @@ void forget(const Invocation& invocation, const std::string& which) {
   ApiClient client(invocation.connection);
   const api::NodeInfo node = find_node(client, which);
   client.remove("/nodes/" + node.id);
-  const std::string what = "node " + node.name + " at " + node.address + " is forgotten; should it come back, it is a node of the cluster again";
+  const std::string what = "node " + node.name + " at " + node.address + " was removed; it rejoins the cluster if it is restarted";
   std::cout << (invocation.json ? api::to_json(node) : printable(what)) << '\n';
 }
 
@@ -79,7 +79,7 @@ void tell_of_restarts(ApiClient& client, const std::vector<api::JobInfo>& before
     const auto was = std::ranges::find(before, job.id, &api::JobInfo::id);
     if (was == before.end() || was->status != "running" || (job.status != "restarting" && job.status != "starting")) continue;
     std::cerr << printable("weir: job " + job.name +
-                           " was not handed over, and restarts from its checkpoint; nodes with much state need a " +
+                           " was not handed over, and restarts from its checkpoint; nodes with large state need a " +
                            "longer --drain-timeout")
               << '\n';
   }
@@ -91,15 +91,15 @@ void drain(const Invocation& invocation, const std::string& which, bool detach) 
   const api::NodeInfo node = find_node(client, which);
   const std::vector<api::JobInfo> before = detach ? std::vector<api::JobInfo>() : jobs_of(client);
   client.post("/nodes/" + node.id + "/drain");
-  std::string what = "node " + node.name + " hands over what it runs, and ends";
+  std::string what = "node " + node.name + " is handing over its work and will then shut down";
   try {
     while (!detach && !has_ended(client, node)) std::this_thread::sleep_for(kLook);
     if (!detach) {
       tell_of_restarts(client, before);
-      what = "node " + node.name + " has ended";
+      what = "node " + node.name + " has shut down";
     }
   } catch (const Unreachable&) {  // it was the one that answers, or the last of the cluster
-    what += "; no other node was named to ask how far it is";
+    what += "; no other node was given that could report its progress";
   }
   std::cout << (invocation.json ? api::to_json(node) : printable(what)) << '\n';
 }
@@ -111,7 +111,7 @@ void add_node_list_command(CLI::App& app, Invocation& invocation) {
   add_connection_options(*command, invocation);
   const auto which = std::make_shared<std::string>();  // owned by the command
   const CLI::Option* forgets =
-      command->add_option("--forget", *which, "remove a node that is down for good, by name, address or id")->option_text("NODE");
+      command->add_option("--forget", *which, "remove a node that is permanently down, by name, address or id")->option_text("NODE");
   command->callback([which, forgets, &invocation] { forgets->count() == 0 ? list(invocation) : forget(invocation, *which); });
 
   CLI::App* drains = app.add_subcommand("drain", "Move a node's work to other nodes and shut it down");

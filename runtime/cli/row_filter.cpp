@@ -22,7 +22,7 @@ nlohmann::json json_or_discarded(const std::string& text) { return nlohmann::jso
 RowFilter::RowFilter(const std::vector<std::string>& conditions) {
   for (const std::string& condition : conditions) {
     const std::size_t equals = condition.find('=');
-    if (equals == 0 || equals == std::string::npos) throw Misuse("--where wants FIELD=VALUE, not '" + condition + "'");
+    if (equals == 0 || equals == std::string::npos) throw Misuse("--where expects FIELD=VALUE, not '" + condition + "'");
     conditions_.emplace_back(condition.substr(0, equals), condition.substr(equals + 1));
   }
 }

@@ -12,9 +12,9 @@ std::map<std::string, std::string> parse_settings(const std::vector<std::string>
   for (const std::string& setting : settings) {
     const std::size_t equals = setting.find('=');
     const std::string name = setting.substr(0, equals);
-    if (name.empty() || name.starts_with('-')) throw Failure("--set wants NAME=VALUE, not '" + setting + "'");
+    if (name.empty() || name.starts_with('-')) throw Failure("--set expects NAME=VALUE, not '" + setting + "'");
     if (equals == std::string::npos) {
-      throw Failure("--set wants NAME=VALUE, not '" + setting + "'; a flag is set by " + name + "=true");
+      throw Failure("--set expects NAME=VALUE, not '" + setting + "'; set a flag with " + name + "=true");
     }
     if (!parsed.emplace(name, setting.substr(equals + 1)).second) throw Failure("--set " + name + " was given twice");
   }
@@ -25,7 +25,7 @@ std::string absolute_path(const std::string& text) {
   if (std::filesystem::path(text).is_absolute()) return "";
   std::error_code unknown;
   const auto meant = std::filesystem::current_path(unknown) / (text.empty() ? "savepoint" : text);
-  return "wants an absolute path, such as " + meant.lexically_normal().string() + ", not '" + text + "'";
+  return "expects an absolute path, such as " + meant.lexically_normal().string() + ", not '" + text + "'";
 }
 
 }  // namespace weir::cli

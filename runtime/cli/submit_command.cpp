@@ -80,7 +80,7 @@ api::SubmitRequest request_of(const SubmitLine& line) {
   if (!line.moved.empty()) {
     auto moved = parse_moved(line.moved);
     if (!moved) throw Misuse("--moved: " + moved.error().message);
-    if (!request.from_savepoint) throw Misuse("--moved needs --from-savepoint: a state that names files");
+    if (!request.from_savepoint) throw Misuse("--moved needs --from-savepoint, because it applies to the file paths in restored state");
     for (const auto& [old, now] : *moved) {
       for (const std::string& path : {old, now}) {
         const std::string wrong = path.empty() ? "" : absolute_path(path);  // "" is the root
@@ -145,7 +145,7 @@ void submit_script(Invocation& invocation, const SubmitLine& line, Waiting waiti
 
 void submit(Invocation& invocation, const SubmitLine& line) {
   if (line.options) return print_options(invocation, line);
-  if (line.wait && line.detach) throw Misuse("--wait waits for the job's end and --detach does not; give one of them");
+  if (line.wait && line.detach) throw Misuse("--wait and --detach cannot be used together");
   const Waiting waiting = line.wait ? Waiting::UntilEnded : Waiting::UntilSubmitted;
   if (is_script(line.bundle)) return submit_script(invocation, line, waiting);
   // What is no bundle is told before it is sent; whether it fits is the node's to say, which may be another Weir than this.
@@ -194,7 +194,7 @@ void add_submit_command(CLI::App& app, Invocation& invocation) {
       ->option_text("NAME")
       ->expected(1)
       ->take_all();
-  command->add_option("--accept", line->accepted, "let a script's saved state go on under another filter or aggregate; may be repeated")
+  command->add_option("--accept", line->accepted, "keep a script's saved state although its filter or aggregate has changed; may be repeated")
       ->option_text("NAME")
       ->expected(1)
       ->take_all();
@@ -202,7 +202,7 @@ void add_submit_command(CLI::App& app, Invocation& invocation) {
       ->option_text("OLD=NEW")
       ->expected(1)
       ->take_all();
-  command->add_flag("--wait", line->wait, "wait until the job has ended; the exit status tells how");
+  command->add_flag("--wait", line->wait, "wait until the job has ended; the exit status reports the outcome");
   command->add_flag("--detach", line->detach, "do not wait for the job (the default)");
   add_connection_options(*command, invocation);
   command->callback([line, &invocation] { submit(invocation, *line); });

@@ -43,7 +43,7 @@ class RowSearch {
     if (now - reported_at_ >= kReportEvery) {
       reported_at_ = now;
       const std::string hint = seen_ > 0 && lacking_ == seen_ ? "; none has the field '" + missing_field_ + "'" : "";
-      std::cerr << "weir: looked at " << seen_ << " sampled rows; " << fitting_ << " fit" << printable(hint) << '\n';
+      std::cerr << "weir: checked " << seen_ << " sampled rows; " << fitting_ << " matched" << printable(hint) << '\n';
     }
     return rows;
   }
@@ -101,7 +101,7 @@ void add_tap_command(CLI::App& app, Invocation& invocation) {
   command->add_option("STREAM", line->request.stream, "operator name: shows its output, or the input of a sink")->required();
   command->add_option("--rate", line->request.rate, "maximum rows per second")->option_text("N [20]");
   command->add_option("--rows", line->rows, "exit after this many rows")->option_text("N");
-  command->add_option("--where", line->where, "only rows with this value, among 1000 sampled rows a second; may be repeated")
+  command->add_option("--where", line->where, "only rows with this value, among 1000 sampled rows per second; may be repeated")
       ->option_text("FIELD=VALUE")
       ->allow_extra_args(false);
   add_connection_options(*command, invocation);

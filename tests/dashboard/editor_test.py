@@ -86,7 +86,7 @@ class Editor(SignedInTest):
         self.browser.click("main button", "Upgrade a job…")
         self.confirm("Dry run")
         self.confirm("Upgrade")
-        self.refusal("the edited script changes what state means", 409)
+        self.refusal("the edited script changes the meaning of its state", 409)
         self.assertEqual(self.changes(job), [])
         for consent in self.browser.all("dialog .check"):
             consent.click()

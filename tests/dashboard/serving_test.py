@@ -223,7 +223,7 @@ class Runs(unittest.TestCase):
         self.assertIn("dashboard at https://", printed_by(process))
         reach = ("--node", self.here.addresses[0], "--ca", "ca/ca.pem")
         for command in ("jobs",), ("pause", "1", "numbers"), ("query", "SELECT 1"):
-            self.assertIn("wants a token", self.here.weir(*command, *reach, status=1))
+            self.assertIn("requires a token", self.here.weir(*command, *reach, status=1))
             self.here.weir(*command, *reach, "--token-file", "token")
         self.here.weir("sql", "numbers.sql", "--explain", "--dashboard", "0.0.0.0:1", "--token-file", "token", *tls)
 
@@ -259,7 +259,7 @@ class Runs(unittest.TestCase):
         self.assertIn("needs a token", self.here.weir("sql", "numbers.sql", "--dashboard", "0.0.0.0:1", status=2))
         with socket.create_server(("127.0.0.1", 0)) as taken:
             said = self.here.weir("sql", "numbers.sql", "--dashboard", str(taken.getsockname()[1]), status=1)
-        self.assertIn("name another address by --dashboard", said)
+        self.assertIn("specify another address with --dashboard", said)
 
     def test_a_script_keeps_its_own_options_of_these_names(self):
         said = self.here.weir("sql", "-e", "SELECT '${dashboard}', '${admin}'", "--dashboard", "a", "--admin", "b", "--quiet")

@@ -125,7 +125,7 @@ class Top(unittest.TestCase):
         terminal = self.start_top(NO_COLOR="1")
         self.cluster.hang(0)
         self.addCleanup(self.cluster.wake, 0)
-        terminal.shows("^! no answer for")
+        terminal.shows("^! no response for")
         terminal.type("/none")
         terminal.shows("No job has that name")
         terminal.type("\rq")

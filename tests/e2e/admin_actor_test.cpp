@@ -224,7 +224,7 @@ TEST_CASE("a cluster's admin actor wants the token, and knows a request again un
   const std::string wrong = cluster.directory / "wrong";
   std::ofstream(wrong) << "another-token-of-this-test-0123456789\n";
   CHECK_THROWS_WITH(AdministeredJob::connect(user.system(), cluster.id, {cluster.from(leader), wrong, cluster.ca}),
-                    doctest::Contains("wants another token"));
+                    doctest::Contains("rejected the token"));
   const auto job = AdministeredJob::connect(user.system(), cluster.id, {cluster.from(leader), cluster.token, cluster.ca});
   const admin::Change attach{{.attach = {{cluster.directory / "branch.jsonl", "count"}}, .token = "once"}};
   const api::ChangeInfo first = user.outcome(job->admin_actor(), attach);
@@ -262,7 +262,7 @@ TEST_CASE("a change whose answer is lost with the leader is asked for again, and
   lock.unlock();
   const auto hasty = Admin::connect(std::to_string(id), {.node = node, .patience = Duration(0)});
   CHECK_THROWS_WITH(hasty->change({.resume = {"lines"}, .token = "mine"}),
-                    "the leader was lost; to make the change at most once, ask again with the token mine");
+                    "the leader was lost; to make the change at most once, retry with the token mine");
   CHECK(hasty->change({.resume = {"lines"}, .token = "mine"}).id == 2);
   CHECK(job->changes().size() == 2);
 }
@@ -320,7 +320,7 @@ TEST_CASE("changes of a job in this process wait for each other, and can be with
   CHECK(first.message == "it was withdrawn");
   ticks.open();
   for (std::string told; told != "3 done";) REQUIRE(!(told = user.news()).empty());
-  CHECK(user.ask<api::ChangeInfo>(actor, admin::Withdraw{}).error().message == "no change of job 'ticks' is under way");
+  CHECK(user.ask<api::ChangeInfo>(actor, admin::Withdraw{}).error().message == "no change of job 'ticks' is in progress");
   job->stop();
 }
 

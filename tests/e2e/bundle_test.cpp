@@ -83,14 +83,14 @@ TEST_CASE("what is wrong with a bundle or its options is told in one line") {
     CHECK(ended.status == 2);
     CHECK(ended.printed == "weir: error: " + message + "\n");
   };
-  refused({bundle}, "a required option is missing: --input (text files to read, such as 'books/*.txt'); options are given by --set NAME=VALUE");
-  refused({bundle, "--set", "inptu=x"}, "there is no option --inptu (did you mean --input?); the job's are --input, --output");
+  refused({bundle}, "a required option is missing: --input (text files to read, such as 'books/*.txt'); pass options with --set NAME=VALUE");
+  refused({bundle, "--set", "inptu=x"}, "there is no option --inptu (did you mean --input?); the job's options are --input, --output");
   refused({bundle, "--set", "input=/nosuch/a", "--set", "output=/nosuch/b/../a"},
           "sink 'file' would write into the input of source 'lines': /nosuch/b/../a is read as /nosuch/a; name another file");
-  refused({bundle, "--set", "=x"}, "--set wants NAME=VALUE, not '=x'");
+  refused({bundle, "--set", "=x"}, "--set expects NAME=VALUE, not '=x'");
   refused({(directory / "none.so").string()}, "bundle " + (directory / "none.so").string() + " does not exist");
   const std::string program = (kPrograms / "word_count").string();
-  refused({program}, program + " is a program, not a bundle; bundles lie in lib/jobs of the build directory and end in .so");
+  refused({program}, program + " is a program, not a bundle; bundles are in lib/jobs of the build directory and end in .so");
 }
 
 TEST_CASE("a bundle for another Weir is refused before it is loaded") {

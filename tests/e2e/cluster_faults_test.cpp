@@ -138,7 +138,7 @@ TEST_CASE("code that crashes or loops ends its own worker, which is told with it
       line = "backtrace";
     }
   }
-  SUBCASE("an endless loop") { harm = "loop"; told = "signal 6 (Aborted): numbers -> harm ("; line = "has not come back for 500 ms"; }
+  SUBCASE("an endless loop") { harm = "loop"; told = "signal 6 (Aborted): numbers -> harm ("; line = "has not returned for 500 ms"; }
   const std::uint64_t job = nodes.submit("slow_count", count_job(directory / "out.csv", 100'000, {"--set", "harm=" + harm, "--max-failures", "2"}));
   const JobStatus end = nodes.await_end(job);
   CHECK(end.status == "failed");
@@ -275,7 +275,7 @@ TEST_CASE("a node that is asked to end hands its work over after a checkpoint, t
     const auto runs_it = nodes.nodes_of(job);
     const std::size_t victim = leads ? leader : *std::find_if(runs_it.begin(), runs_it.end(), [&](std::size_t node) { return node != leader; });
     CHECK(nodes.terminate(victim) == 0);
-    CHECK(nodes.log(victim).find("ending as asked") != std::string::npos);
+    CHECK(nodes.log(victim).find("shutting down as requested") != std::string::npos);
     now = nodes.await_checkpoint(job, now.checkpoint);
     nodes.start(victim);
     nodes.await_up(3);
@@ -339,7 +339,7 @@ TEST_CASE("what a job that failed for good had done is a savepoint, from which i
   nodes.await_up(nodes.size());
   nodes.ask({"savepoint", std::to_string(job), (directory / "savepoint").string()});
   const std::string again = nodes.refusal({"savepoint", std::to_string(job), (directory / "savepoint").string()});
-  CHECK_MESSAGE(again.find("exists already") != std::string::npos, again);
+  CHECK_MESSAGE(again.find("already exists") != std::string::npos, again);
   nodes.ask({"forget", std::to_string(job)});
   const std::uint64_t next = nodes.submit("slow_count", count_job(output, 200'000, {"--from-savepoint", (directory / "savepoint").string()}));
   CHECK(nodes.await_checkpoint(next, 0).checkpoint > failed.checkpoint);

@@ -39,8 +39,8 @@ void check_finished(Daemons& nodes, std::uint64_t job, const std::filesystem::pa
 /// Within the time that it has.
 void check_all_handed_over(const Daemons& nodes, std::size_t node) {
   const std::string log = nodes.log(node);
-  CHECK_MESSAGE(log.find("ending as asked") != std::string::npos, log);
-  CHECK_MESSAGE(log.find("not all is handed over") == std::string::npos, log);
+  CHECK_MESSAGE(log.find("shutting down as requested") != std::string::npos, log);
+  CHECK_MESSAGE(log.find("the handover") == std::string::npos, log);
 }
 
 void end_well(Daemons& nodes, std::size_t node) {

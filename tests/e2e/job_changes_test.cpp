@@ -179,7 +179,7 @@ TEST_CASE("new code that fails on probation gives way to the old, and a job that
 
   upgrade_and_fail("0s");
   CHECK(run.nodes.await_end(run.job).status == "failed");
-  CHECK(has(run.nodes.refusal({"rescale", run.id, "3"}), "only an upgrade makes it go on"));
+  CHECK(has(run.nodes.refusal({"rescale", run.id, "3"}), "only an upgrade can restart it"));
   CHECK(change(run.nodes, run.job, "upgrade", {"--set", "harm=none", "--dry-run"}).status == "possible");
   CHECK(change(run.nodes, run.job, "upgrade", {"--set", "harm=none"}).status == "done");
   run.run_on(1);
@@ -200,7 +200,7 @@ TEST_CASE("an upgrade gives a lookup the table that the job names then, and a re
       REQUIRE_FALSE(run.nodes.await_checkpoint(run.job, run.nodes.status(run.job).checkpoint).ended());
   };
   const std::string june = write("june.csv", 2);
-  CHECK(change(run.nodes, run.job, "upgrade", {"--set", june}).notes.front() == "lookup 'become' reads its table anew");
+  CHECK(change(run.nodes, run.job, "upgrade", {"--set", june}).notes.front() == "lookup 'become' reloads its table");
   await_key(2);
   write("june.csv", 3);
   CHECK(change(run.nodes, run.job, "rescale", {"3"}).status == "done");
@@ -260,7 +260,7 @@ TEST_CASE("what a job cannot be changed to is refused in one line that says what
   says(refusal({"rescale", id, "cuont", "4"}), "job 'slow_count' has no operator 'cuont'; did you mean 'count'?");
   says(refusal({"rescale", id, "file", "2"}), "operator 'file' cannot have parallelism 2; at most 1");
   says(refusal({"rescale", id, "5"}), "needs 5 slots and the cluster has 4 free");
-  says(refusal({"rescale", id, "0"}), "the number of tasks is from 1 to 32768, not '0'");
+  says(refusal({"rescale", id, "0"}), "the parallelism must be from 1 to 32768, not '0'");
   says(refusal({"rescale", id, "129"}), "must be 1 to 128, the number of the job's key groups");
   says(refusal({"move", id, "77", "nowhere"}), "has no task '77'");
   says(refusal({"move", id, "0", "nowhere"}), "there is no node 'nowhere'; there are ");
@@ -268,11 +268,11 @@ TEST_CASE("what a job cannot be changed to is refused in one line that says what
   says(refusal({"set", id, "say-each=often"}), "option --say-each: 'often' is not a whole number");
   says(refusal({"set", id, "rate=3"}), "option 'rate' is read when the job starts; weir upgrade");
   says(refusal({"pause", id, "letters"}), "has no source 'letters'; it has numbers");
-  says(refusal({"limit", id, "numbers", "-1"}), "must be above 0 records a second; to stop it, pause it");
+  says(refusal({"limit", id, "numbers", "-1"}), "must be above 0 records per second; to stop it, pause it");
   says(refusal({"upgrade", id, Daemons::bundle("visits")}), "there is no option");
   says(refusal({"drain", "nowhere"}), "there is no node 'nowhere'");
-  says(refusal({"limit", id, "numbers", "nan"}), "RATE is records a second, or none, not 'nan'");
-  says(refusal({"withdraw", id}), "no change of job " + id + " is under way");
+  says(refusal({"limit", id, "numbers", "nan"}), "RATE must be a number of records per second or 'none', not 'nan'");
+  says(refusal({"withdraw", id}), "no change of job " + id + " is in progress");
 
   const api::ChangeInfo tried = change(nodes, job, "rescale", {"4", "--dry-run"});
   CHECK(tried.status == "possible");
@@ -289,7 +289,7 @@ TEST_CASE("a tap shows rows of a stream, and an attached sink gets all of them u
   CHECK(has(run.nodes.refusal({"tap", run.id, "cuont"}), "did you mean 'count'?"));
 
   const std::string file = run.directory / "branch.jsonl";
-  CHECK(has(run.nodes.refusal({"attach", run.id, "count", run.directory / "out.csv"}), "exists already"));
+  CHECK(has(run.nodes.refusal({"attach", run.id, "count", run.directory / "out.csv"}), "already exists"));
   CHECK(has(run.nodes.refusal({"attach", run.id, "file", file}), "is a sink"));
   CHECK(has(run.nodes.refusal({"detach", run.id, file}), "has no attached sink"));
   const api::ChangeInfo attached = change(run.nodes, run.job, "attach", {"count", file});
@@ -376,7 +376,7 @@ TEST_CASE("hot ranges of keys are moved apart") {
   const api::ChangeInfo spread = change(run.nodes, run.job, "rebalance", {"--keys"});
   CHECK_MESSAGE(has(spread.what, "instead of 100%"), spread.what);
   CHECK(least_share() > 0.4);
-  CHECK(has(run.nodes.refusal({"rebalance", run.id, "--keys"}), "no other ranges of keys"));
+  CHECK(has(run.nodes.refusal({"rebalance", run.id, "--keys"}), "no other assignment of key ranges"));
   run.stop_and_check();
 }
 

@@ -151,8 +151,8 @@ TEST_CASE("new code that fails on probation gives way to the old in this process
   };
   const auto job = Admin::start("counts", counts.code("second"), {.parallelism = 2, .threads = 1});
   const api::ChangeInfo upgraded = job->upgrade(buggy, {.probation_ms = 3'600'000});
-  CHECK(upgraded.notes == std::vector<std::string>{"operator 'new' is new, and begins without state",
-                                                   "on probation for 1h: if the job fails by then, the old code takes over again"});
+  CHECK(upgraded.notes == std::vector<std::string>{"operator 'new' is new and starts without state",
+                                                   "on probation for 1h: if the job fails within that time, it rolls back to the old code"});
   CHECK(job->change({.parallelism = 3}).status == "done");
   fails = true;
   while (job->changes().size() < 3 || !job->changes().front().ended_ms) counts.run_on();
@@ -172,7 +172,7 @@ TEST_CASE("a program with --admin takes the commands of weir") {
       testing::bin_dir() + "/slow_count",
       {"--count", "1000000000", "--output", directory / "out.csv", "--state-dir", directory / "state", "--admin", address},
       directory / "said");
-  while (testing::content_of(directory / "said").find("takes commands") == std::string::npos) REQUIRE_FALSE(program.wait_for(10ms));
+  while (testing::content_of(directory / "said").find("accepting commands") == std::string::npos) REQUIRE_FALSE(program.wait_for(10ms));
   const auto says = [&](std::vector<std::string> words, const std::string& expected) {
     words.insert(words.end(), {"--node", address});
     REQUIRE(testing::Process(testing::bin_dir() + "/weir", words, directory / "answer").wait_for(60s));
@@ -187,7 +187,7 @@ TEST_CASE("a program with --admin takes the commands of weir") {
   says({"job", "1"}, "'numbers' is paused");
   says({"rescale", "slow_count", "cuont", "2"}, "did you mean 'count'?");
   says({"job", "1", "--tasks"}, "count");
-  says({"job", "1", "--tasks"}, "HELD BACK");
+  says({"job", "1", "--tasks"}, "BACKPRESSURED");
   says({"job", "1", "--json"}, R"("newest_checkpoint":{)");
   says({"nodes", "--json"}, R"("machine":{)");
   says({"job", "1", "--json"}, R"("health":{)");

@@ -60,7 +60,7 @@ TEST_CASE("a run that would not end fails when its time is up") {
   Pipeline pipeline("endless");
   collect(pipeline.source("numbers", Generate<std::int64_t>{.record = [](std::int64_t n) { return n; }, .records_per_second = 1}));
   CHECK(failure_of([&] { pipeline.run({.limit = 1ms}); }) ==
-        "job 'endless' has not ended within 1ms; give it sources that end, or a longer limit: pipeline.run({.limit = 10min})");
+        "job 'endless' has not ended within 1ms; give it bounded sources, or a longer limit: pipeline.run({.limit = 10min})");
 }
 
 TEST_CASE("a run may have all the time there is") {

@@ -105,12 +105,12 @@ TEST_CASE("a start that would drop checkpoints is refused, and says how to conti
   CHECK(again.status != 0);
   CHECK(again.lines() == 1);
   CHECK_MESSAGE(again.says("has finished (checkpoint 1, taken "), again.printed);
-  CHECK(again.says("--start-over drops that state and begins anew"));
+  CHECK(again.says("--start-over deletes that state and starts from the beginning"));
   CHECK(place.counts() == counts);
 
   const Ended resumed = place.count({"--resume"});
   CHECK(resumed.status == 0);
-  CHECK_MESSAGE(resumed.says("the job has finished already (checkpoint 1, taken "), resumed.printed);
+  CHECK_MESSAGE(resumed.says("the job has already finished (checkpoint 1, taken "), resumed.printed);
   CHECK(place.counts() == counts);
 
   std::ofstream(place / "words.txt") << "d\n";
@@ -130,7 +130,7 @@ TEST_CASE("a stopped job is continued only when that is asked for, from the chec
   const Ended refused = place.run("monitoring", stored);
   CHECK(refused.status != 0);
   CHECK_MESSAGE(refused.says("holds state of this job (checkpoint 1, taken "), refused.printed);
-  CHECK(refused.says("--resume continues from it, --start-over drops it and begins anew"));
+  CHECK(refused.says("--resume continues from it, --start-over deletes it and starts from the beginning"));
 
   Endless job(place, {"--state-dir", place / "state", "--resume"});
   wait_until([&] { return !job.printed().empty(); });
@@ -157,7 +157,7 @@ TEST_CASE("a savepoint that is missing, or is to be the state directory too, is 
   for (const std::string option : {"--from-savepoint", "--savepoint"}) {
     const Ended same = place.count({option, place / "./state"});
     CHECK(same.status == 2);
-    CHECK(same.printed == "word_count: error: " + option + " and --state-dir are the same directory, " + (place / "./state") + "; name another one\n");
+    CHECK(same.printed == "word_count: error: " + option + " and --state-dir are the same directory, " + (place / "./state") + "; specify another one\n");
   }
   CHECK(!std::filesystem::exists(place / "state"));
 }
@@ -196,7 +196,7 @@ TEST_CASE("an unknown option is refused with the one that may be meant") {
   const Ended ended = place.run("word_count", {"--inptu", "x", "--nonsense=1"});
   CHECK(ended.printed == "word_count: error: there is no option --inptu (did you mean --input?), --nonsense; --help lists the options\n");
   CHECK(ended.status == 2);
-  CHECK(place.run("word_count", {"words.txt"}).printed == "word_count: error: 'words.txt' belongs to no option; --help lists the options\n");
+  CHECK(place.run("word_count", {"words.txt"}).printed == "word_count: error: unexpected argument 'words.txt'; --help lists the options\n");
   CHECK(place.run("word_count", {}).printed ==
         "word_count: error: a required option is missing: --input (text files to read, such as 'books/*.txt'); --help lists the options\n");
 }
@@ -222,24 +222,24 @@ TEST_CASE("a value that an option cannot have is refused with those that it can 
     CHECK(ended.status == 2);
     CHECK(ended.printed == "word_count: error: " + message + "; --help lists the options\n");
   };
-  refused({"--input", "x", "--parallelism", "x"}, "--parallelism wants a number from 1 to 32768, not 'x'");
-  refused({"--input", "x", "--parallelism", "0"}, "--parallelism wants a number from 1 to 32768, not '0'");
-  refused({"--input", "x", "--key-groups", "-1"}, "--key-groups wants a number from 1 to 32768, not '-1'");
-  refused({"--input", "x", "--threads", "1025"}, "--threads wants a number from 0 to 1024, not '1025'");
-  refused({"--input", "x", "--retain", "0"}, "--retain wants a number from 1 to 1000, not '0'");
-  refused({"--input", "x", "--parallelism"}, "--parallelism wants a value");
-  refused({"--input"}, "--input wants a value");
-  refused({"--input", "--parallelism", "2"}, "--input wants a value");
-  refused({"--parallelism", "--input", "x"}, "--parallelism wants a value");
+  refused({"--input", "x", "--parallelism", "x"}, "--parallelism expects a number from 1 to 32768, not 'x'");
+  refused({"--input", "x", "--parallelism", "0"}, "--parallelism expects a number from 1 to 32768, not '0'");
+  refused({"--input", "x", "--key-groups", "-1"}, "--key-groups expects a number from 1 to 32768, not '-1'");
+  refused({"--input", "x", "--threads", "1025"}, "--threads expects a number from 0 to 1024, not '1025'");
+  refused({"--input", "x", "--retain", "0"}, "--retain expects a number from 1 to 1000, not '0'");
+  refused({"--input", "x", "--parallelism"}, "--parallelism requires a value");
+  refused({"--input"}, "--input requires a value");
+  refused({"--input", "--parallelism", "2"}, "--input requires a value");
+  refused({"--parallelism", "--input", "x"}, "--parallelism requires a value");
   refused({"--input", "x", "--input", "y"}, "--input was given more than once");
-  refused({"--input", "x", "--quiet=x"}, "'x' is no value for --quiet");
+  refused({"--input", "x", "--quiet=x"}, "'x' is not a valid value for --quiet");
 }
 
-TEST_CASE("an option of the job's own that wants a number says what it wants") {
+TEST_CASE("an option of the job's own that expects a number says what it wants") {
   const Place place;
   const auto refused = [&](const Arguments& arguments) { return place.run("slow_count", arguments).printed; };
-  CHECK(refused({"--count"}) == "slow_count: error: --count wants a value; --help lists the options\n");
-  CHECK(refused({"--count", "--output", place / "out.csv"}) == "slow_count: error: --count wants a value; --help lists the options\n");
+  CHECK(refused({"--count"}) == "slow_count: error: --count requires a value; --help lists the options\n");
+  CHECK(refused({"--count", "--output", place / "out.csv"}) == "slow_count: error: --count requires a value; --help lists the options\n");
   for (const std::string rate : {"inf", "nan"}) {
     CHECK(refused({"--count", "1", "--output", place / "out.csv", "--rate", rate}) == "slow_count: error: option --rate: '" + rate + "' is not a finite number\n");
   }
@@ -359,7 +359,7 @@ TEST_CASE("a second interrupt ends a job at once that cannot stop") {
                                           "--output", place / "worst.csv", "--alignment-limit", "1h"}, place / "printed");
   wait_until([&] { return std::filesystem::exists(place / ".worst.csv.uncommitted-0.1.0"); });
   process.signal(SIGTERM);
-  wait_until([&] { return content_of(place / "printed").find("a second interrupt ends it at once") != std::string::npos; });
+  wait_until([&] { return content_of(place / "printed").find("a second interrupt exits immediately") != std::string::npos; });
   std::optional<int> status;
   while (!status) {  // what comes right after the first is the same one
     process.signal(SIGTERM);

@@ -128,7 +128,7 @@ TEST_CASE("a savepoint of another job is refused with both named, before anythin
       counting.place("refused"));
   CHECK(other.wait_for(kPatience) == 1);
   CHECK(content_of(counting.place("refused")) ==
-        "monitoring: error: the savepoint in " + counting.place("savepoint") + " is of job 'word_count', not of 'monitoring'\n");
+        "monitoring: error: the savepoint in " + counting.place("savepoint") + " belongs to job 'word_count', not to 'monitoring'\n");
   CHECK_FALSE(std::filesystem::exists(counting.place("other")));
 }
 
@@ -137,6 +137,6 @@ TEST_CASE("a savepoint is not written over another, which is found out before th
   counting.write("a.txt", "a b\n");
   counting.write("taken", "a file");
   CHECK(counting.run({"--state-dir", counting.place("state"), "--savepoint", counting.place("taken")}) == 1);
-  CHECK(counting.printed().find("taken: it exists already") != std::string::npos);
+  CHECK(counting.printed().find("taken: it already exists") != std::string::npos);
   CHECK(counting.counts().empty());
 }

@@ -93,7 +93,7 @@ TEST_CASE("every command explains itself") {
   }
   CHECK_FALSE(all.says("\n  worker"));
   const Ended submit = weir_with({"submit", "--help"});
-  CHECK_MESSAGE(submit.says("\n  --wait                                    wait until the job has ended; the exit status tells how\n"),
+  CHECK_MESSAGE(submit.says("\n  --wait                                    wait until the job has ended; the exit status reports the outcome\n"),
                 submit.printed);
   CHECK_MESSAGE(submit.says("\n  --detach                                  do not wait for the job (the default)\n"), submit.printed);
 }
@@ -116,36 +116,36 @@ TEST_CASE("a mistyped command or option is told in one line, with the one that w
   refused({"job5"}, "there is no command 'job5' (did you mean jobs?); 'weir --help' lists them");
   refused({"jbos"}, "there is no command 'jbos' (did you mean jobs?); 'weir --help' lists them");
   refused({"submit", "--parallelsm", "4"},
-          "there is no option --parallelsm (did you mean --parallelism?); 'weir submit --help' lists them; one of the job is given by --set parallelsm=4");
-  const std::string no_input = "there is no option --input; 'weir submit --help' lists them; one of the job is given by --set input=";
+          "there is no option --parallelsm (did you mean --parallelism?); 'weir submit --help' lists them; set a job option with --set parallelsm=4");
+  const std::string no_input = "there is no option --input; 'weir submit --help' lists them; set a job option with --set input=";
   refused({"submit", kBundle, "--input", "X"}, no_input + "X");
   refused({"submit", kBundle, "--input=X"}, no_input + "X");
   refused({"submit", "--input", kBundle}, no_input + "VALUE");
-  refused({"--node", "a:1", "jobs"}, "--node stands behind the command: 'weir jobs --node ...'");
-  refused({"jobs", "all"}, "'all' is one word too many; 'weir jobs --help' lists them");
+  refused({"--node", "a:1", "jobs"}, "--node must follow the command: 'weir jobs --node ...'");
+  refused({"jobs", "all"}, "unexpected argument 'all'; 'weir jobs --help' lists them");
   refused({"jobs", "--nod", "a:1"}, "there is no option --nod (did you mean --node?); 'weir jobs --help' lists them");
   refused({"nodes", "--node", "a"}, "--node: 'a' is no address: it has no port; write HOST:PORT, as in 127.0.0.1:7071, [::1]:7071 or node-a:7071");
   refused({"submit", "/none.so"}, "bundle /none.so does not exist");
-  refused({"submit", kBundle, "--set", "=1"}, "--set wants NAME=VALUE, not '=1'");
-  refused({"submit", kBundle, "--set", "input"}, "--set wants NAME=VALUE, not 'input'; a flag is set by input=true");
+  refused({"submit", kBundle, "--set", "=1"}, "--set expects NAME=VALUE, not '=1'");
+  refused({"submit", kBundle, "--set", "input"}, "--set expects NAME=VALUE, not 'input'; set a flag with input=true");
   refused({"submit", kBundle, "--checkpoint-interval", "soon"}, "--checkpoint-interval: 'soon' is not a duration; write 250ms, 10s, 5min, 2h or 7d");
-  refused({"submit", kBundle, "--parallelism", "x"}, "--parallelism wants a number from 1 to 32768, not 'x'; 'weir submit --help' says more");
-  refused({"submit", kBundle, "--name"}, "--name wants a value; 'weir submit --help' says more");
-  refused({"submit", kBundle, "--name", "--node", "a:1"}, "--name wants a value; 'weir submit --help' says more");
-  refused({"cert", "node", "--name", "--out=a"}, "--name wants a value; 'weir cert node --help' says more");
-  refused({"submit", kBundle, "--wait", "--detach"}, "--wait waits for the job's end and --detach does not; give one of them");
-  refused({"submit", kBundle, "--name", "a", "--name", "b"}, "--name was given more than once; 'weir submit --help' says more");
-  refused({"submit", kBundle, "--wait=x"}, "'x' is no value for --wait; 'weir submit --help' says more");
-  refused({"logs", "1", "--lines", "0"}, "--lines wants a number from 1 to 10000, not '0'; 'weir logs --help' says more");
-  refused({"completion", "fish"}, "SHELL wants bash or zsh, not 'fish'; 'weir completion --help' says more");
-  refused({"job", "1", "--tasks", "--plan"}, "--tasks does not go with --plan; 'weir job --help' says more");
-  refused({"job"}, "JOB is required; 'weir job --help' says more");
-  refused({}, "a command is required; 'weir --help' says more");
+  refused({"submit", kBundle, "--parallelism", "x"}, "--parallelism expects a number from 1 to 32768, not 'x'; 'weir submit --help' lists the options");
+  refused({"submit", kBundle, "--name"}, "--name requires a value; 'weir submit --help' lists the options");
+  refused({"submit", kBundle, "--name", "--node", "a:1"}, "--name requires a value; 'weir submit --help' lists the options");
+  refused({"cert", "node", "--name", "--out=a"}, "--name requires a value; 'weir cert node --help' lists the options");
+  refused({"submit", kBundle, "--wait", "--detach"}, "--wait and --detach cannot be used together");
+  refused({"submit", kBundle, "--name", "a", "--name", "b"}, "--name was given more than once; 'weir submit --help' lists the options");
+  refused({"submit", kBundle, "--wait=x"}, "'x' is not a valid value for --wait; 'weir submit --help' lists the options");
+  refused({"logs", "1", "--lines", "0"}, "--lines expects a number from 1 to 10000, not '0'; 'weir logs --help' lists the options");
+  refused({"completion", "fish"}, "SHELL expects bash or zsh, not 'fish'; 'weir completion --help' lists the options");
+  refused({"job", "1", "--tasks", "--plan"}, "--tasks cannot be used with --plan; 'weir job --help' lists the options");
+  refused({"job"}, "JOB is required; 'weir job --help' lists the options");
+  refused({}, "a command is required; 'weir --help' lists the options");
   const std::string here = (std::filesystem::current_path() / "sp").string();
-  refused({"savepoint", "7", "sp"}, "DIRECTORY wants an absolute path, such as " + here + ", not 'sp'; 'weir savepoint --help' says more");
+  refused({"savepoint", "7", "sp"}, "DIRECTORY expects an absolute path, such as " + here + ", not 'sp'; 'weir savepoint --help' lists the options");
   refused({"submit", kBundle, "--from-savepoint", "./sp"},
-          "--from-savepoint wants an absolute path, such as " + here + ", not './sp'; 'weir submit --help' says more");
-  refused({"cert", "ca"}, "--out is required; 'weir cert ca --help' says more");
+          "--from-savepoint expects an absolute path, such as " + here + ", not './sp'; 'weir submit --help' lists the options");
+  refused({"cert", "ca"}, "--out is required; 'weir cert ca --help' lists the options");
   refused({"cert", "node", "--nam", "a"}, "there is no option --nam (did you mean --name?); 'weir cert node --help' lists them");
 }
 
@@ -202,7 +202,7 @@ TEST_CASE("a job is meant by its number, or by its name for the newest of that n
   CHECK(weir_with(node, {"logs", "q5", "--lines", "5"}).printed ==
         "==> node a, attempt 1, its worker ended: killed by signal 11 (Segmentation fault) <==\none\nj.so(weir::Task::run()+0x1)[0x2]\n"
         "==> node b, attempt 2 <==\ntwo?[0m\n"
-        "weir: node c does not answer: what the job may have printed there is missing\n");
+        "weir: node c does not answer, so its log lines for this job are missing\n");
 
   const Ended unknown = weir_with(node, {"job", "q4"});
   CHECK(unknown.status == 1);
@@ -298,7 +298,7 @@ TEST_CASE("submit --wait says that the job waits, and for what, once") {
     return {api::to_json(job(7, "counts", "finished"))};
   });
   CHECK(weir_with(node, {"submit", kBundle, "--wait"}).printed ==
-        "submitted job 7 counts\njob 7 counts waits: job 'counts' needs 9 slots\ncounts: finished, attempt 1, 0 records in, 0 out, no checkpoint\n");
+        "submitted job 7 counts\njob 7 counts is waiting: job 'counts' needs 9 slots\ncounts: finished, attempt 1, 0 records in, 0 out, no checkpoint\n");
 }
 
 TEST_CASE("of several jobs of one name the one that runs is meant, and to be forgotten one that has ended") {
@@ -318,9 +318,9 @@ TEST_CASE("of several jobs of one name the one that runs is meant, and to be for
 TEST_CASE("cancel, stop and savepoint say what they want") {
   const ApiServer node(answers({{"/api/v1/jobs/7/cancel", api::to_json(job(7, "q5", "stopping"))}, {"/api/v1/jobs/7/stop", api::to_json(job(7, "q5", "stopping"))},
                                 {"/api/v1/jobs/7/savepoint", api::to_json(job(7, "q5", "stopping"))}}));
-  CHECK(weir_with(node, {"cancel", "7"}).printed == "job 7 q5 will be cancelled; now it is stopping\n");
-  CHECK(weir_with(node, {"stop", "7"}).printed == "job 7 q5 will end with a last checkpoint; now it is stopping\n");
-  CHECK(weir_with(node, {"savepoint", "7", "/save/here"}).printed == "job 7 q5 will end with a savepoint in /save/here; now it is stopping\n");
+  CHECK(weir_with(node, {"cancel", "7"}).printed == "job 7 q5 will be cancelled; current status: stopping\n");
+  CHECK(weir_with(node, {"stop", "7"}).printed == "job 7 q5 will stop with a final checkpoint; current status: stopping\n");
+  CHECK(weir_with(node, {"savepoint", "7", "/save/here"}).printed == "job 7 q5 will stop with a savepoint in /save/here; current status: stopping\n");
   CHECK(node.requests().back().body == "{\"directory\":\"/save/here\"}");
 }
 
@@ -336,7 +336,7 @@ TEST_CASE("savepoint --keep-running --wait returns when the savepoint is written
   const std::vector<std::string> words{"savepoint", "7", "/save/here", "--keep-running", "--wait"};
   const Ended written = weir_with(node, words);
   CHECK(written.status == 0);
-  CHECK(written.printed == "the savepoint is written to /save/here\n");
+  CHECK(written.printed == "the savepoint was written to /save/here\n");
   CHECK(node.requests().front().body == "{\"directory\":\"/save/here\",\"keep_running\":true}");
   looks = 5;
   const Ended failed = weir_with(node, words);
@@ -354,7 +354,7 @@ TEST_CASE("a savepoint of a job that has ended is there when savepoint returns, 
     if (wait) words.push_back("--wait");
     const Ended ended = weir_with(node, words);
     CHECK(ended.status == 0);
-    CHECK(ended.printed == "checkpoint 12 of job 7 q5 (failed) is now a savepoint, too: /save/here\n");
+    CHECK(ended.printed == "checkpoint 12 of job 7 q5 (failed) was exported as a savepoint: /save/here\n");
   }
 }
 
@@ -364,7 +364,7 @@ TEST_CASE("a job that has ended is forgotten, and told what it was") {
     if (request.path == "/api/v1/jobs/8") return {request.method == "GET" ? json : api::to_json(api::ErrorInfo{"job 8 has not ended"}), request.method == "GET" ? 200 : 409};
     return request.method == "DELETE" ? ApiReply{"", 204} : ApiReply{json};
   });
-  CHECK(weir_with(node, {"forget", "7"}).printed == "job 7 q5 is forgotten, with its checkpoints\n");
+  CHECK(weir_with(node, {"forget", "7"}).printed == "job 7 q5 was deleted, with its checkpoints\n");
   CHECK(node.requests().back().method == "DELETE");
   CHECK(node.requests().back().path == "/api/v1/jobs/7");
   CHECK(weir_with(node, {"forget", "7", "--json"}).printed == json + "\n");
@@ -385,14 +385,14 @@ TEST_CASE("a node is forgotten by its name, its address or its id") {
     return request.method == "DELETE" ? ApiReply{"", 204} : ApiReply{api::to_json(nodes)};
   });
   CHECK(weir_with(node, {"nodes", "--forget", "one"}).printed ==
-        "node one at 10.0.0.1:7070 is forgotten; should it come back, it is a node of the cluster again\n");
+        "node one at 10.0.0.1:7070 was removed; it rejoins the cluster if it is restarted\n");
   CHECK(node.requests().back().path == "/api/v1/nodes/000000000000000a");
   for (const std::string which : {"10.0.0.3:7070", "000000000000000c"}) {
     CHECK(weir_with(node, {"nodes", "--forget", which}).status == 0);
     CHECK(node.requests().back().path == "/api/v1/nodes/000000000000000c");
   }
   CHECK(weir_with(node, {"nodes", "--forget", "two"}).printed ==
-        "weir: error: 2 nodes are called 'two'; name one by its id, which 'weir nodes' shows\n");
+        "weir: error: 2 nodes are called 'two'; select one by its id, which 'weir nodes' shows\n");
   CHECK(weir_with(node, {"nodes", "--forget", ""}).printed == "weir: error: there is no node ''; 'weir nodes' lists them\n");
   CHECK(weir_with(node, {"nodes", "--forget", "three"}).printed == "weir: error: there is no node 'three'; 'weir nodes' lists them\n");
 }
@@ -406,10 +406,10 @@ TEST_CASE("what a node refuses is told in its own words") {
   CHECK(failed.printed == "weir: error: no leader\n");
   const Ended other = weir_with(ApiServer([](const ApiRequest&) -> ApiReply { return {"<html>", 404}; }), {"jobs"});
   CHECK(other.status == 1);
-  CHECK(other.says("answers with status 404, but not as a Weir node does; is --node its HTTP address?"));
+  CHECK(other.says("responded with status 404, but is not a Weir node; is --node its HTTP address?"));
   const Ended garbled = weir_with(ApiServer([](const ApiRequest&) -> ApiReply { return {"{\"jobs\": 3}", 200}; }), {"jobs"});
   CHECK(garbled.status == 1);
-  CHECK(garbled.says("the node's answer is not understood: jobs: a list is wanted"));
+  CHECK(garbled.says("cannot parse the node's response: jobs: a list is wanted"));
 }
 
 TEST_CASE("an option counts more than the variable of the same meaning") {
@@ -428,7 +428,7 @@ TEST_CASE("a node that is not there is another exit status; of several the first
   }
   const Ended ended = weir_with({"jobs", "--node", nowhere});
   CHECK(ended.status == 3);
-  CHECK(ended.printed == "weir: error: node " + nowhere + " does not answer: nobody listens there, or it cannot be reached; --node or WEIR_NODE names another\n");
+  CHECK(ended.printed == "weir: error: node " + nowhere + " does not answer: the connection was refused, or the host is unreachable; use --node or WEIR_NODE to select another node\n");
 
   const ApiServer node(answers({{"/api/v1/jobs", "{\"jobs\":[]}"}}));
   CHECK(weir_with({"jobs", "--node", nowhere + "," + node.address()}).status == 0);
@@ -458,7 +458,7 @@ TEST_CASE("the token comes from a file or the environment") {
   unsetenv("WEIR_TOKEN");
   const Ended refused = weir_with(node, {"jobs"});
   CHECK(refused.status == 1);
-  CHECK(refused.says(" wants a token; give it by --token-file or WEIR_TOKEN"));
+  CHECK(refused.says(" requires a token; pass the cluster's token with --token-file or WEIR_TOKEN"));
   CHECK(weir_with(node, {"jobs", "--token-file", directory / "none"}).status == 2);
 }
 
@@ -468,7 +468,7 @@ TEST_CASE("weir cert makes what TLS needs, and a node with another authority's c
   CHECK(weir_with({"cert", "ca", "--out", ca}).printed == ca + "/ca.pem\n" + ca + "/ca.key\n");
   const Ended again = weir_with({"cert", "ca", "--out", ca});
   CHECK(again.status == 1);
-  CHECK(again.printed == "weir: error: " + ca + "/ca.pem exists already; it is not overwritten\n");
+  CHECK(again.printed == "weir: error: " + ca + "/ca.pem already exists; it is not overwritten\n");
   REQUIRE(weir_with({"cert", "node", "--ca", ca, "--name", "n", "--host", "node-a.example", "--out", directory / "n"}).status == 0);
   REQUIRE(weir_with({"cert", "ca", "--out", directory / "other"}).status == 0);
 
@@ -476,7 +476,7 @@ TEST_CASE("weir cert makes what TLS needs, and a node with another authority's c
   CHECK(weir_with(node, {"jobs", "--ca", ca + "/ca.pem"}).status == 0);
   const Ended stranger = weir_with(node, {"jobs", "--ca", directory / "other/ca.pem"});
   CHECK(stranger.status == 3);
-  CHECK(stranger.says("its certificate is not one of --ca, or not for this host"));
+  CHECK(stranger.says("its certificate is not signed by --ca, or is not valid for this host"));
   CHECK(weir_with(node, {"jobs"}).status == 3);
   CHECK(weir_with(node, {"jobs", "--ca", directory / "none"}).status == 2);
 }
@@ -506,8 +506,8 @@ TEST_CASE("a node's mistakes are told before anything starts") {
     CHECK(ended.lines() == 1);
     return ended.printed;
   };
-  CHECK(refused({"--listen", "0.0.0.0:7070"}).find("needs certificates; make them with 'weir cert ca'") != std::string::npos);
-  CHECK(refused({"--slots", "x"}) == "weir: error: --slots: 'x' is no number from 0 to 100000\n");
+  CHECK(refused({"--listen", "0.0.0.0:7070"}).find("needs certificates; create them with 'weir cert ca'") != std::string::npos);
+  CHECK(refused({"--slots", "x"}) == "weir: error: --slots: 'x' is not a number from 0 to 100000\n");
   std::ofstream(directory / "node.toml") << "\nslotz = 3\n";
   CHECK(refused({"--config", directory / "node.toml"}).find("node.toml:2: there is no setting 'slotz' (did you mean slots?)") != std::string::npos);
   CHECK(weir_with({"node", "--check-config"}).status == 0);

@@ -158,7 +158,7 @@ class Edits(WeirTest):
             with contextlib.suppress(subprocess.TimeoutExpired):
                 process.wait(self.chance.uniform(0.3, 0.8))
             self.kill(process)
-            return "rows in flight" in self.weir("sql", "-e", script.replace("CAST(v", "CAST(w"), *resume, "--explain", status=None)
+            return "in-flight rows" in self.weir("sql", "-e", script.replace("CAST(v", "CAST(w"), *resume, "--explain", status=None)
 
         self.wait_until(is_refused, "an unaligned checkpoint")
         self.assertNotIn("differs", self.weir("sql", "-e", script, *resume, "--explain"))

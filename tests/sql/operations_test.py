@@ -122,7 +122,7 @@ class Operations(ClusterTest):
         self.assertFalse(logs_in(TOKEN))
         self.assertIn("refused a PostgreSQL login with a wrong password from 127.0.0.1", printed_by(self.nodes[0]))
         for _ in range(10):
-            self.assertIn("wants another token", self.weir("jobs", status=1))
+            self.assertIn("rejected the token", self.weir("jobs", status=1))
         self.assertLess(printed_by(self.nodes[0]).count("refused"), 10)
         self.assertNotIn(TOKEN, printed_by(self.nodes[0]))
 

@@ -38,7 +38,7 @@ bool FullScreen::possible() { return is_terminal(stdin) && is_terminal(stdout) &
 FullScreen::FullScreen() : colours_(variable_text("NO_COLOR").empty() ? Colours::On : Colours::Off) {
   const sigset_t read = signal_set({SIGHUP, SIGINT, SIGQUIT, SIGTERM, SIGUSR1, SIGUSR2, SIGALRM, SIGTSTP, SIGCONT, SIGWINCH});
   signals_ = Descriptor(::signalfd(-1, &read, SFD_CLOEXEC));
-  if (!signals_.valid() || ::tcgetattr(STDIN_FILENO, &mode_before_) != 0) throw Failure("cannot take over the terminal");
+  if (!signals_.valid() || ::tcgetattr(STDIN_FILENO, &mode_before_) != 0) throw Failure("cannot switch the terminal to full-screen mode");
   ::pthread_sigmask(SIG_BLOCK, &read, &mask_before_);
   enter();
 }

@@ -60,7 +60,7 @@ void add_top_command(CLI::App& app, Invocation& invocation) {
   CLI::App* command = app.add_subcommand("top", "Watch all jobs' health, rates and bottlenecks live");
   command->footer(
       "Keys: up and down select a job, enter shows its tasks, r its records, l its logs, / finds a job, esc goes back, q quits.\n"
-      "Shares of time: BUSY computing, CPU waiting for a core, EXT waiting for a server or in blocking code, DISK waiting for a write,\n"
+      "Time breakdown: BUSY computing, CPU waiting for a core, EXT waiting for a server or in blocking code, DISK waiting for a write,\n"
       "BACKPR under backpressure, IDLE waiting for input. Without a terminal the list is printed once. NO_COLOR turns colours off.\n" +
       app.get_footer());
   add_connection_options(*command, invocation);

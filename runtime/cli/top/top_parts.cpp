@@ -129,7 +129,7 @@ ScreenLines summary_lines(const TopData& data, std::int64_t now_ms, std::size_t 
   const auto over = std::ranges::count_if(jobs, [](const api::JobInfo& job) { return ended(job); });
   const auto troubled = std::ranges::count_if(jobs, [](const api::JobInfo& job) { return !ended(job) && has_cause(job.health); });
   std::string counts = "  " + phrase::count(static_cast<double>(std::ssize(jobs) - over), "job");
-  if (troubled > 0) counts += ", " + std::to_string(troubled) + " in trouble";
+  if (troubled > 0) counts += ", " + std::to_string(troubled) + " unhealthy";
   if (over > 0) counts += "; " + std::to_string(over) + " ended";
   if (const auto& nodes = data.nodes.nodes; !nodes.empty()) {
     const auto up = std::ranges::count(nodes, "up", &api::NodeInfo::status);
@@ -140,7 +140,7 @@ ScreenLines summary_lines(const TopData& data, std::int64_t now_ms, std::size_t 
   ScreenLines lines{ScreenLine("weir top", TextStyle::Title)};
   lines.back().add(left_aligned(counts, columns_less(columns, 8 + clock.size()))).add(clock);
   if (!data.failure.empty() || now_ms - data.answered_ms >= kOldMs) {
-    lines.emplace_back("! no answer for " + age_text(data.answered_ms, now_ms), TextStyle::Alarm);
+    lines.emplace_back("! no response for " + age_text(data.answered_ms, now_ms), TextStyle::Alarm);
     if (!data.failure.empty()) lines.back().add(": " + data.failure);
   }
   return lines;

@@ -26,7 +26,7 @@ void fetch_lists(ApiClient& client, TopData& data) {
 
 TopPoller::TopPoller(ApiClient client, TopData data, Duration interval)
     : client_(std::move(client)), data_(std::move(data)), interval_(interval), ready_(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)) {
-  if (!ready_.valid()) throw Failure("cannot make an eventfd: too many files are open");
+  if (!ready_.valid()) throw Failure("cannot create an eventfd: too many files are open");
   thread_ = std::thread([this] { run(); });
 }
 

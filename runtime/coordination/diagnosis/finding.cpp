@@ -62,7 +62,7 @@ bool tells_of_full_memory(std::string_view failure) {
   return holds_any(failure, {"bad_alloc", "Cannot allocate memory", "--worker-memory)", kAtMemoryLimit});
 }
 
-bool tells_of_hang(std::string_view failure) { return holds_any(failure, {" has not come back for "}); }
+bool tells_of_hang(std::string_view failure) { return holds_any(failure, {" has not returned for "}); }
 
 std::string blocked_text(const std::string& operator_name) { return " (operator '" + operator_name + "' was blocked)"; }
 

@@ -37,12 +37,12 @@ bool is_line(const std::string& text, std::size_t longest) {
 
 Result<void> check_path(const std::string& field, const std::string& path) {
   if (is_line(path, kLongestPath) && std::filesystem::path(path).is_absolute()) return {};
-  return Error{field + ": an absolute path of at most " + std::to_string(kLongestPath) + " bytes is wanted; every node is to reach it"};
+  return Error{field + ": expected an absolute path of at most " + std::to_string(kLongestPath) + " bytes that every node can access"};
 }
 
 Result<void> check_line(const std::string& field, const std::string& text) {
   if (!text.empty() && is_line(text, kLongestName)) return {};
-  return Error{field + ": 1 to " + std::to_string(kLongestName) + " bytes without control characters are wanted"};
+  return Error{field + ": expected 1 to " + std::to_string(kLongestName) + " bytes without control characters"};
 }
 
 std::optional<Duration> milliseconds(const std::optional<std::uint32_t>& number) {
@@ -61,14 +61,14 @@ RestartOptions restart_options(const api::RestartRequest& request) {
 
 void refuse_command(const std::shared_ptr<AdminCall>& call, const NotApplied& why) {
   if (why.fate == NotApplied::Fate::Refused) return refuse_call(call, http::kConflict, why.message);
-  refuse_call(call, http::kNoAnswer, "it may have been done or not; look, and try again: " + why.message);
+  refuse_call(call, http::kNoAnswer, "the outcome is unknown; check whether the request took effect before you retry: " + why.message);
 }
 
 /// A deployment that is repeated submits its job twice.
 std::optional<std::string> name_in_use_warning(const ClusterState& state, const JobRecord& job) {
   for (const auto& [id, other] : state.jobs()) {
     if (id == job.id || other.ended() || other.spec.name != job.spec.name) continue;
-    return "job " + std::to_string(id) + " has the name '" + job.spec.name + "' too and has not ended, so results may be written twice; " +
+    return "job " + std::to_string(id) + " has the name '" + job.spec.name + "' too and is still active, so results may be written twice; " +
            "'weir upgrade' replaces a job's code, and 'weir cancel " + std::to_string(job.id) + "' ends the new job";
   }
   return std::nullopt;
@@ -96,7 +96,7 @@ void wish(const LeaderCall& asked, JobWish wish, std::string savepoint = {}) {
 /// A body where none is wanted is a request that was meant for something else.
 void wish_without_body(const LeaderCall& asked, JobWish wanted) {
   const std::string& body = asked.call->body;
-  if (!body.empty() && body != "{}") return refuse_call(asked.call, http::kBadRequest, "no body is wanted, or {}");
+  if (!body.empty() && body != "{}") return refuse_call(asked.call, http::kBadRequest, "the body must be empty or {}");
   if (find_job(asked)) wish(asked, wanted);
 }
 
@@ -113,9 +113,9 @@ Result<void> check_can_be_made(const std::filesystem::path& directory) {
   if (directory.filename().string().size() > kLongestDirectory)
     return Error{"the name of the directory is longer than " + std::to_string(kLongestDirectory) + " bytes"};
   if (std::filesystem::is_symlink(directory, error))
-    return Error{directory.string() + " is a link; name a directory that does not exist yet"};
+    return Error{directory.string() + " is a symbolic link; specify a directory that does not exist yet"};
   const bool there = std::filesystem::exists(directory, error);  // empty; it is replaced, which something mounted cannot be
-  if (there && is_mount_point(directory)) return Error{directory.string() + " is a mount point; name a directory in it"};
+  if (there && is_mount_point(directory)) return Error{directory.string() + " is a mount point; specify a directory inside it"};
   const bool made = std::filesystem::create_directories(directory, error);
   const bool usable = !error && ::access(directory.c_str(), W_OK | X_OK) == 0;
   const std::string why = error ? error.message() : std::strerror(errno);
@@ -235,7 +235,7 @@ void savepoint(const LeaderCall& asked) {
     return refuse_call(asked.call, http::kBadRequest, right.error().message);
   std::error_code error;
   const bool taken = std::filesystem::exists(request->directory, error) && !std::filesystem::is_empty(request->directory, error);
-  if (taken) return refuse_call(asked.call, http::kConflict, request->directory + " exists already; name one that does not");
+  if (taken) return refuse_call(asked.call, http::kConflict, request->directory + " already exists; specify a directory that does not exist yet");
   const JobRecord* job = find_job(asked);
   if (job == nullptr) return;
   if (const auto can = check_can_be_made(request->directory); !can) return refuse_call(asked.call, http::kConflict, can.error().message);
@@ -256,7 +256,7 @@ void forget_node(const LeaderCall& asked) {
   const auto node = std::find_if(nodes.begin(), nodes.end(), [&](const api::NodeInfo& one) { return one.id == text_of_node(asked.id); });
   if (node == nodes.end()) return refuse_call(asked.call, http::kNotFound, "there is no node " + text_of_node(asked.id));
   const bool gone = node->status == "away" || node->status == "left";
-  if (!gone) return refuse_call(asked.call, http::kConflict, "node '" + node->name + "' is " + node->status + "; end it first");
+  if (!gone) return refuse_call(asked.call, http::kConflict, "node '" + node->name + "' is " + node->status + "; shut it down first");
   propose(asked, command::ForgetNode{asked.id}, http::kNoContent, http::kNoContent);
 }
 
@@ -275,7 +275,7 @@ void set_log_level(const LeaderCall& asked) {
   if (!request) return refuse_call(asked.call, http::kBadRequest, request.error().message);
   constexpr std::array<std::string_view, 4> kLevels = {"debug", "info", "warning", "error"};
   if (std::ranges::find(kLevels, request->level) == kLevels.end()) {
-    return refuse_call(asked.call, http::kBadRequest, "level: debug, info, warning or error is wanted");
+    return refuse_call(asked.call, http::kBadRequest, "level: expected debug, info, warning or error");
   }
   asked.control.set_log_level(request->level);
   asked.call->answer(http::kNoContent, "");
@@ -310,12 +310,12 @@ void tap(const JobsCall& asked) {
   const auto request = api::from_json<api::TapRequest>(asked.call->body, api::UnknownFields::Refuse);
   if (!request) return refuse_call(asked.call, http::kBadRequest, request.error().message);
   if (!(request->rate > 0 && request->rate <= kHighestRate)) {
-    return refuse_call(asked.call, http::kBadRequest, "rate: above 0 and up to 1000 rows a second; attach a sink for all of them");
+    return refuse_call(asked.call, http::kBadRequest, "rate: must be above 0 and at most 1000 rows per second; attach a sink to get all rows");
   }
   const JobRecord* job = find_job(asked);
   if (job == nullptr) return;
   const LiveJob* live = asked.host.live(job->id);
-  if (job->ended() || live == nullptr) return refuse_call(asked.call, http::kConflict, "job " + std::to_string(job->id) + " does not run");
+  if (job->ended() || live == nullptr) return refuse_call(asked.call, http::kConflict, "job " + std::to_string(job->id) + " is not running");
   if (!live->shape) return answer_call(asked, api::TapRows{});
   if (const auto known = check_operator(request->stream, *job, *live); !known && !has_edge_of(asked, request->stream))
     return refuse_call(asked.call, http::kConflict, known.error().message);
@@ -368,7 +368,7 @@ Result<JobSpec> job_spec(const api::SubmitRequest& request) {
   if (request.retained && (*request.retained == 0 || *request.retained > kMostRetained)) {
     return Error{"retained: 1 to " + std::to_string(kMostRetained) + " checkpoints can be kept, not " + std::to_string(*request.retained)};
   }
-  if (request.restart.attempts && *request.restart.attempts == 0) return Error{"restart.attempts: 1 is the least: the first try counts"};
+  if (request.restart.attempts && *request.restart.attempts == 0) return Error{"restart.attempts: must be at least 1, because the first attempt counts"};
   JobSpec spec;
   spec.name = *request.name;
   spec.bundle = request.bundle;

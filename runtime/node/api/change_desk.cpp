@@ -12,10 +12,10 @@ namespace {
 /// The change that a withdrawal means. One that is undone already is no error, so that the request can be repeated.
 Result<api::ChangeInfo> change_to_withdraw(const JobSight& job, std::uint64_t change) {
   const auto& pending = job.record.pending;
-  if (change == 0 && pending.empty()) return Error{"no change of " + job.name + " is under way"};
+  if (change == 0 && pending.empty()) return Error{"no change of " + job.name + " is in progress"};
   auto found = find_change(job.record, change == 0 ? pending.front().id : change);
   if (!found) return Error{job.name + " has no change " + std::to_string(change)};
-  if (found->status == "done") return Error{"change " + std::to_string(change) + " (" + found->what + ") is done; change it back"};
+  if (found->status == "done") return Error{"change " + std::to_string(change) + " (" + found->what + ") is already done; make a new change to revert it"};
   return std::move(*found);
 }
 
@@ -90,7 +90,7 @@ void ChangeDesk::decide(const admin::Change& asked, const JobSight& job, const A
 AdminResult<command::ChangeJob> ChangeDesk::command_for(const api::ChangeRequest& request, const JobSight& job) const {
   const bool revivable = job.record.failed() && host_->revives();
   if (job.record.ended() && !(revivable && (request.bundle || request.restart))) {
-    return admin::Refusal{{job.name + " has ended" + (revivable ? "; it has failed, and only an upgrade makes it go on" : "")}};
+    return admin::Refusal{{job.name + " has ended" + (revivable ? "; it has failed, and only an upgrade can restart it" : "")}};
   }
   if (const auto supported = host_->supports(request); !supported) return admin::Refusal{supported.error()};
   try {
@@ -103,7 +103,7 @@ AdminResult<command::ChangeJob> ChangeDesk::command_for(const api::ChangeRequest
 void ChangeDesk::try_out(const command::ChangeJob& change, const JobSight& job, const AdminReply<api::ChangeInfo>& reply) {
   api::ChangeInfo info{.what = change.what, .status = "possible", .asked_ms = job.now_ms, .notes = change.step.notes};
   if (job.live && change.step.autoscale.value_or(0) > 0) {
-    info.message = job.live->advice.empty() ? "the job has not run long enough to tell; ask again in ten seconds" : job.live->advice;
+    info.message = job.live->advice.empty() ? "the job has not run long enough for a recommendation; try again in ten seconds" : job.live->advice;
   }
   host_->try_out(change, [info, reply](const AdminResult<std::vector<std::string>>& nodes) mutable {
     if (!nodes) return reply(nodes.error());

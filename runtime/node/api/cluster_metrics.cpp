@@ -54,7 +54,7 @@ std::vector<TaskView> tasks_of(const std::vector<RunningJob>& jobs) {
 }
 
 void write_nodes(MetricsText& text, const std::vector<api::NodeInfo>& nodes) {
-  text.family("weir_nodes", Type::Gauge, "Nodes of the cluster by status.");
+  text.family("weir_nodes", Type::Gauge, "Number of nodes in the cluster, by status.");
   for (const std::string_view status : {"up", "suspect", "draining", "left", "away"}) {
     double count = 0;
     for (const api::NodeInfo& node : nodes) count += node.status == status ? 1 : 0;
@@ -64,16 +64,16 @@ void write_nodes(MetricsText& text, const std::vector<api::NodeInfo>& nodes) {
     text.family(name, Type::Gauge, help);
     for (const api::NodeInfo& node : nodes) text.sample({{"node", node.id}, {"node_name", node.name}}, value(node));
   };
-  each("weir_node_up", "Whether the node is a member that answers.", [](const api::NodeInfo& node) { return node.status == "up" || node.status == "draining"; });
-  each("weir_node_leader", "Whether the node leads the cluster.", [](const api::NodeInfo& node) { return node.leader; });
-  each("weir_node_slots", "Slots that the node offers, 0 while it is away.", [](const api::NodeInfo& node) { return node.slots; });
+  each("weir_node_up", "Whether the node is a reachable member of the cluster.", [](const api::NodeInfo& node) { return node.status == "up" || node.status == "draining"; });
+  each("weir_node_leader", "Whether the node is the leader of the cluster.", [](const api::NodeInfo& node) { return node.leader; });
+  each("weir_node_slots", "Slots that the node offers; 0 while it is unreachable.", [](const api::NodeInfo& node) { return node.slots; });
   each("weir_node_slots_used", "Slots of the node that jobs use.", [](const api::NodeInfo& node) { return node.slots_used; });
 }
 
 void write_job_counts(MetricsText& text, const JobHost& host) {
   std::map<std::string, double> counts;
   for (const JobRecord* record : host.records()) ++counts[status_of(*record, host.live(record->id))];
-  text.family("weir_jobs", Type::Gauge, "Jobs that the cluster remembers, by status.");
+  text.family("weir_jobs", Type::Gauge, "Number of jobs that the cluster knows, by status.");
   for (const char* status : {"waiting", "starting", "running", "restarting", "stopping", "finished", "stopped", "cancelled", "failed"}) {
     text.sample({{"status", status}}, counts[status]);
   }
@@ -94,16 +94,16 @@ void write_jobs(MetricsText& text, const std::vector<RunningJob>& jobs) {
       return value(list.checkpoints.front());
     };
   };
-  each("weir_job_attempt", Type::Gauge, "Number of the job's attempt.", [](const RunningJob& job) { return static_cast<double>(job.record.attempt); });
+  each("weir_job_attempt", Type::Gauge, "Number of the job's current attempt.", [](const RunningJob& job) { return static_cast<double>(job.record.attempt); });
   each("weir_job_restarts_total", Type::Counter, "Attempts of the job after its first.",
        [](const RunningJob& job) { return static_cast<double>(job.record.restarts()); });
-  each("weir_job_checkpoints_retained", Type::Gauge, "Complete checkpoints of the job that are kept.",
+  each("weir_job_checkpoints_retained", Type::Gauge, "Number of retained completed checkpoints of the job.",
        [](const RunningJob& job) { return static_cast<double>(job.record.manifests.size()); });
   each("weir_job_checkpoint_number", Type::Gauge, "Number of the newest complete checkpoint.",
        of_newest([](const api::CheckpointInfo& newest) { return static_cast<double>(newest.id); }));
-  each("weir_job_checkpoint_bytes", Type::Gauge, "Size of the newest complete checkpoint, with what older ones wrote of it.",
+  each("weir_job_checkpoint_bytes", Type::Gauge, "Size of the newest completed checkpoint, including the parts that it shares with older ones.",
        of_newest([](const api::CheckpointInfo& newest) { return static_cast<double>(newest.bytes); }));
-  each("weir_job_checkpoint_timestamp_seconds", Type::Gauge, "When the newest checkpoint was complete, in seconds since 1970.",
+  each("weir_job_checkpoint_timestamp_seconds", Type::Gauge, "Completion time of the newest checkpoint, in seconds since 1970.",
        of_newest([](const api::CheckpointInfo& newest) { return static_cast<double>(newest.completed_ms) / kPerSecond; }));
   each("weir_job_checkpoint_duration_seconds", Type::Gauge, "How long the newest checkpoint took.",
        of_newest([](const api::CheckpointInfo& newest) -> std::optional<double> {
@@ -125,26 +125,26 @@ void write_tasks(MetricsText& text, const std::vector<TaskView>& tasks, Processi
   const auto counter = [&](std::string_view name, std::string_view help, std::uint64_t Figures::* member) {
     each(name, Type::Counter, help, [member](const Figures& figures) { return static_cast<double>(figures.*member); });
   };
-  counter("weir_task_records_in_total", "Records that the task received from others.", &Figures::records_in);
-  counter("weir_task_records_out_total", "Records that the task sent to others.", &Figures::records_out);
+  counter("weir_task_records_in_total", "Records that the task received from other tasks.", &Figures::records_in);
+  counter("weir_task_records_out_total", "Records that the task sent to other tasks.", &Figures::records_out);
   counter("weir_task_records_read_total", "Records that the task's source read.", &Figures::records_read);
   counter("weir_task_records_written_total", "Records that the task's sinks wrote.", &Figures::records_written);
-  counter("weir_task_records_dropped_total", "Records on outputs of the task that nobody reads, other than late ones.",
+  counter("weir_task_records_dropped_total", "Records that were dropped on unconsumed outputs of the task, excluding late records.",
           &Figures::records_dropped);
-  each("weir_task_busy_seconds_total", Type::Counter, "Time that the task spent at work.",
+  each("weir_task_busy_seconds_total", Type::Counter, "Time that the task was busy.",
        [](const Figures& figures) { return static_cast<double>(figures.busy_ns) / kNanosPerSecond; });
   const auto seconds = [&](const char* name, const char* help, std::uint64_t Figures::* ns) {
     each(name, Type::Counter, help, [ns](const Figures& figures) { return static_cast<double>(figures.*ns) / kNanosPerSecond; });
   };
-  seconds("weir_task_held_back_seconds_total", "Time that the task waited for a slower one.", &Figures::held_back_ns);
+  seconds("weir_task_held_back_seconds_total", "Time that the task was backpressured.", &Figures::held_back_ns);
   seconds("weir_task_idle_seconds_total", "Time that the task waited for input.", &Figures::idle_ns);
-  seconds("weir_task_full_seconds_total", "Time that the task took no input, since its asynchronous step or its sink was full.",
+  seconds("weir_task_full_seconds_total", "Time that the task accepted no input because its asynchronous operator or its sink was full.",
           &Figures::refusing_ns);
-  seconds("weir_task_async_used_seconds_total", "Time, weighted by the share of its capacity that the task's asynchronous step used.",
+  seconds("weir_task_async_used_seconds_total", "Time weighted by the fraction of capacity that the task's asynchronous operator used.",
           &Figures::capacity_used_ns);
   each("weir_task_longest_pause_seconds", Type::Gauge, "The longest single step of a snapshot, in this attempt.",
        [](const Figures& figures) { return static_cast<double>(figures.longest_pause_ns) / kNanosPerSecond; });
-  each("weir_task_blocked", Type::Gauge, "Whether the task waits for a slower one.", [](const Figures& figures) { return figures.blocked ? 1.0 : 0.0; });
+  each("weir_task_blocked", Type::Gauge, "Whether the task is currently backpressured.", [](const Figures& figures) { return figures.blocked ? 1.0 : 0.0; });
   each("weir_task_state_bytes", Type::Gauge, "Size of the task's state.", [](const Figures& figures) { return static_cast<double>(figures.state_bytes); });
   each("weir_task_watermark_lag_seconds", Type::Gauge, "How far the task's watermark is behind the clock; absent while it has none and after the end.",
        [now](const Figures& figures) -> std::optional<double> {
@@ -160,7 +160,7 @@ MetricsText::Labels labels_of(const TaskView& task, const OperatorFigures& one) 
 }
 
 void write_late(MetricsText& text, const std::vector<TaskView>& tasks) {
-  text.family("weir_operator_records_late_total", Type::Counter, "Records that came too late for the operator and that nobody reads.");
+  text.family("weir_operator_records_late_total", Type::Counter, "Late records that the operator dropped because no side output consumes them.");
   for (const TaskView& task : tasks) {
     for (const OperatorFigures& one : task.figures.operators) {
       if (one.late) text.sample(labels_of(task, one), static_cast<double>(*one.late));
@@ -184,7 +184,7 @@ void write_own_metrics(MetricsText& text, const std::vector<TaskView>& tasks) {
   }
   for (const auto& [family, samples] : families) {
     const auto& [kind, name] = family;
-    const std::string help = "The " + std::string(name_of(kind)) + " '" + name + "' of jobs' functions.";
+    const std::string help = "The " + std::string(name_of(kind)) + " '" + name + "', which is defined by job code.";
     switch (kind) {
       case MetricKind::Counter: text.family("weir_counter_" + name + "_total", Type::Counter, help); break;
       case MetricKind::Gauge: text.family("weir_gauge_" + name, Type::Gauge, help); break;

@@ -33,11 +33,11 @@ class ChangeBuilder {
     for (const auto& [task, node] : request.moves) move(task, node);
     if (request.rebalance) {
       step().spread = PlanStep::Spread::Anew;
-      say("spread anew");
+      say("rebalance");
     }
     if (request.bundle || request.restart) upgrade(request);
     else if (request.drop_state || !request.unset.empty()) throw Failure("drop_state and unset need a bundle or a restart");
-    else if (request.probation_ms) throw Failure("a probation needs a bundle or a restart");
+    else if (request.probation_ms) throw Failure("probation needs a bundle or a restart");
     for (const auto& [name, value] : request.options)
       set(name, value, request.bundle || request.restart ? PlanStep::Read::Anew : PlanStep::Read::Live);
     for (const auto& [name, rate] : request.limits) limit(name, rate);
@@ -53,7 +53,7 @@ class ChangeBuilder {
     for (const std::string& sink : request.detach) detach(sink);
     if (request.autoscale) autoscale(*request.autoscale);
     if (request.shadow_ms) shadow(Duration(*request.shadow_ms));
-    if (command_.what.empty()) throw Failure("nothing is to change: the request says neither parallelism nor anything else");
+    if (command_.what.empty()) throw Failure("nothing to change: the request sets neither the parallelism nor any other field");
     if (request.token) identify(*request.token);
     command_.behind = request.alone ? command::ChangeJob::Behind::Nobody : command::ChangeJob::Behind::Others;
     return std::move(command_);
@@ -87,7 +87,7 @@ class ChangeBuilder {
 
   void identify(const std::string& token) {
     constexpr std::size_t kLongest = 200;  // bytes; every node keeps the tokens of a job's last changes
-    if (token.empty() || token.size() > kLongest) throw Failure("token: 1 to " + std::to_string(kLongest) + " bytes are wanted");
+    if (token.empty() || token.size() > kLongest) throw Failure("token: expected 1 to " + std::to_string(kLongest) + " bytes");
     command_.token = token;
   }
 
@@ -117,7 +117,7 @@ class ChangeBuilder {
   void spread_hot_keys() {
     const JobShape& planned = shape();
     auto spread = spread_keys(planned, job_.plan, live_->key_loads());
-    if (!spread) throw Failure("no other ranges of keys would relieve the busiest task, by the records of the last seconds");
+    if (!spread) throw Failure("no other assignment of key ranges would relieve the busiest task, based on the records of the last few seconds");
     step().cuts = std::move(spread->step.cuts);
     say(spread->what);
   }
@@ -125,11 +125,11 @@ class ChangeBuilder {
   void attach(const std::string& sink, const std::string& stream) {
     const auto& operators = shape().vertices[vertex_of(stream)].operators;
     if (std::ranges::find(operators, stream, &ShapeOperator::name)->kind == GraphNode::Kind::Sink) {
-      throw Failure("'" + stream + "' is a sink and has no stream; name the operator before it");
+      throw Failure("'" + stream + "' is a sink and has no stream; specify the operator upstream of it");
     }
     const auto has_it = [&](const PendingChange& change) { return change.step.branches.contains(sink); };
     if (job_.plan.branches.contains(sink) || std::ranges::any_of(job_.pending, has_it))
-      throw Failure(sink + " is attached already; detach it first");
+      throw Failure(sink + " is already attached; detach it first");
     check_new_branch(sink).or_throw();
     step().branches[sink] = stream;
     say("attach " + sink + " to '" + stream + "'");
@@ -152,10 +152,10 @@ class ChangeBuilder {
   }
 
   void shadow(Duration length) {
-    if (!step().is_upgrade() || length <= Duration(0)) throw Failure("a shadow needs a bundle or a restart, and a time longer than 0");
-    if (job_.failed()) throw Failure("a job that has failed gives no rows to compare a shadow's with");
+    if (!step().is_upgrade() || length <= Duration(0)) throw Failure("a shadow run needs a bundle or a restart, and a duration greater than 0");
+    if (job_.failed()) throw Failure("a failed job produces no rows to compare with a shadow run");
     step().shadow = length;
-    say("after a shadow of " + to_text(length));
+    say("after a shadow run of " + to_text(length));
   }
 
   void move(const std::string& task, const std::string& node) {
@@ -184,7 +184,7 @@ class ChangeBuilder {
         known.push_back(one.name);
         continue;
       }
-      if (one.status != "up") throw Failure("node '" + name + "' is " + one.status + " and takes no tasks");
+      if (one.status != "up") throw Failure("node '" + name + "' is " + one.status + " and cannot accept tasks");
       return std::stoull(one.id, nullptr, 16);
     }
     throw Failure("there is no node '" + name + "'; there are " + joined(known, ", "));
@@ -209,10 +209,10 @@ class ChangeBuilder {
     constexpr Duration kUsualProbation = 5min;  // long enough for a job to use up its restarts
     const Duration time = request.probation_ms ? Duration(*request.probation_ms) : kUsualProbation;
     if (time > Duration(0) && !job_.failed()) step().probation = time;
-    if (job_.failed()) step().notes.emplace_back("the job has failed, and goes on from its newest checkpoint");
+    if (job_.failed()) step().notes.emplace_back("the job has failed and will restart from its newest checkpoint");
     if (std::ranges::any_of(job_.pending, [](const PendingChange& change) { return change.step.is_upgrade(); })) {
       step().probation.reset();
-      step().notes.emplace_back("another upgrade comes first, so this one has no probation, and is compared with the code that runs now");
+      step().notes.emplace_back("another upgrade is queued first, so this one has no probation and is compared with the code that is running now");
     }
     if (request.effects) add_effects(step(), *request.effects).or_throw();
   }
@@ -248,7 +248,7 @@ class ChangeBuilder {
 
   void limit(const std::string& name, double rate) {
     if (!std::isfinite(rate) || rate <= 0)
-      throw Failure("the rate of source '" + name + "' must be above 0 records a second; to stop it, pause it");
+      throw Failure("the rate of source '" + name + "' must be above 0 records per second; to stop it, pause it");
     step().limits[source(name)] = rate;
     std::string text = std::to_string(rate);
     text.erase(text.find_last_not_of('0') + 1);
@@ -273,7 +273,7 @@ class ChangeBuilder {
 
   void tune(const api::ChangeRequest& request) {
     if (request.checkpoint_interval_ms) {
-      if (*request.checkpoint_interval_ms == 0) throw Failure("the time between two checkpoints must be longer than 0");
+      if (*request.checkpoint_interval_ms == 0) throw Failure("the checkpoint interval must be longer than 0");
       step().checkpoint_interval = Duration(*request.checkpoint_interval_ms);
       say("checkpoint-interval=" + to_text(*step().checkpoint_interval));
     }
@@ -335,10 +335,10 @@ Result<void> add_effects(PlanStep& step, const api::StateEffects& effects) {
   if (!step.probation) return {};
   if (effects.one_way.empty()) {
     step.added = effects.added;
-    step.notes.push_back("on probation for " + to_text(*step.probation) + ": if the job fails by then, the old code takes over again");
+    step.notes.push_back("on probation for " + to_text(*step.probation) + ": if the job fails within that time, it rolls back to the old code");
   } else {
     step.probation.reset();
-    step.notes.push_back("no probation: the old code could not take over again, since " + effects.one_way);
+    step.notes.push_back("no probation: the job could not roll back to the old code, because " + effects.one_way);
   }
   return {};
 }

@@ -14,7 +14,7 @@ using RefusalKind = admin::Refusal::Kind;
 
 admin::Refusal refusal_by_log(const NotApplied& why) {
   if (why.fate == NotApplied::Fate::Unknown)
-    return {{"it may have been done or not; look, and try again: " + why.message}, RefusalKind::Unknown};
+    return {{"the outcome is unknown; check whether the request took effect before you retry: " + why.message}, RefusalKind::Unknown};
   return {{why.message}, why.by == NotApplied::By::Log ? RefusalKind::Unavailable : RefusalKind::Refused};
 }
 
@@ -39,7 +39,7 @@ JobSight sight_of(const JobRecord& job, const ChangeControl& control) {
 AdminResult<api::ChangeInfo> logged_change(const ChangeControl& control, JobId job, std::uint64_t change) {
   const JobRecord* record = control.state().job(job);
   auto found = record != nullptr ? find_change(*record, change) : std::nullopt;
-  if (!found) return admin::Refusal{{"the job was forgotten meanwhile"}, RefusalKind::NoSuchJob};
+  if (!found) return admin::Refusal{{"the job was deleted in the meantime"}, RefusalKind::NoSuchJob};
   return std::move(*found);
 }
 
@@ -104,7 +104,7 @@ class LeaderChanges final : public ChangeHost {
       post([reply, result = std::move(result)]() mutable { reply(std::move(result)); });
     };
     visit_([job, done, act](ChangeControl& control) {
-      if (!control.leads()) return done(admin::Refusal{{"this node leads no more; try again"}, RefusalKind::Unavailable});
+      if (!control.leads()) return done(admin::Refusal{{"this node is no longer the leader; try again"}, RefusalKind::Unavailable});
       const JobRecord* record = control.state().job(job);
       if (record == nullptr) return done(admin::Refusal{{"there is no job " + std::to_string(job)}, RefusalKind::NoSuchJob});
       try {

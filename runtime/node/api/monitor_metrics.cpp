@@ -78,16 +78,16 @@ void write_job_health(MetricsText& text, const Measured<JobReadings>& jobs) {
   using Job = const JobReadings&;
   jobs.each("weir_job_health", "The job's diagnosis; always 1.",
             [&](const Labels& labels, Job job) { write_cause(text, labels, job.health); });
-  jobs.one("weir_job_health_since_timestamp_seconds", "When the cause began, in seconds since 1970.",
+  jobs.one("weir_job_health_since_timestamp_seconds", "Start time of the diagnosed problem, in seconds since 1970.",
            [](Job job) { return sampled(job.health.since_ms, kMillisecond); });
-  jobs.one("weir_job_headroom_ratio", "How many times its load a healthy job could take.", [](Job job) { return job.health.headroom; });
+  jobs.one("weir_job_headroom_ratio", "Multiple of its current load that a healthy job could sustain.", [](Job job) { return job.health.headroom; });
   jobs.one("weir_job_lag_records", "Records that the job's sources have yet to read.",
            [](Job job) { return sampled(job.rates.lag.value_or(api::LagInfo{}).records); });
   jobs.one("weir_job_lag_seconds", "How long the oldest unread record has been waiting.",
            [](Job job) { return job.rates.lag.value_or(api::LagInfo{}).seconds; });
-  jobs.each("weir_job_latency_seconds", "From the reading of a record to a sink, of late.",
+  jobs.each("weir_job_latency_seconds", "Recent latency from the reading of a record to its arrival at a sink.",
             [&](const Labels& labels, Job job) { write_latency(text, labels, job.rates.latency_ms); });
-  jobs.each("weir_vertex_hot_key_ratio", "The share of a vertex's records that have its most frequent key.",
+  jobs.each("weir_vertex_hot_key_ratio", "Fraction of a vertex's records that have its most frequent key.",
             [&](const Labels& labels, Job job) {
               for (const api::VertexFlow& vertex : job.flow.vertices) {
                 if (vertex.hot_key) text.sample(with_label(labels, "vertex", vertex.name), vertex.hot_key->share);
@@ -98,7 +98,7 @@ void write_job_health(MetricsText& text, const Measured<JobReadings>& jobs) {
 void write_job_checkpoints(const Measured<JobReadings>& jobs, std::int64_t now_ms) {
   using Job = const JobReadings&;
   const auto journal = [](Job job) { return job.live != nullptr && job.watched != nullptr ? job.live->journal.get() : nullptr; };
-  jobs.one("weir_job_checkpoint_failures_total", "Checkpoints that were given up under this leader.",
+  jobs.one("weir_job_checkpoint_failures_total", "Checkpoints that failed under the current leader.",
            [&](Job job) { return journal(job) ? Sampled(journal(job)->failed_checkpoints()) : std::nullopt; });
   jobs.one("weir_job_checkpoint_in_progress_seconds", "The age of the checkpoint that is in progress.", [&](Job job) -> Sampled {
     if (journal(job) == nullptr || !journal(job)->open()) return {};
@@ -113,7 +113,7 @@ void write_job_checkpoints(const Measured<JobReadings>& jobs, std::int64_t now_m
 void write_workers(const Measured<WorkerSight>& workers) {
   workers.one("weir_worker_memory_bytes", "Memory that the job's process on a node has allocated.",
               [](const WorkerSight& worker) { return Sampled(worker.memory_bytes); });
-  workers.one("weir_worker_memory_limit_bytes", "At which an allocation of that process fails.",
+  workers.one("weir_worker_memory_limit_bytes", "Memory limit of the job's process on a node; allocations beyond it fail.",
               [](const WorkerSight& worker) { return worker.memory_limit_bytes != 0 ? Sampled(worker.memory_limit_bytes) : std::nullopt; });
 }
 
@@ -128,7 +128,7 @@ Sampled bytes_of_edges(const std::vector<Edge>& edges) {
 
 void write_task_flow(MetricsText& text, const Measured<wire::TaskFigures>& tasks) {
   using Task = const wire::TaskFigures&;
-  tasks.each("weir_task_time_seconds_total", "The task's time, by what it went into.", [&](const Labels& labels, Task task) {
+  tasks.each("weir_task_time_seconds_total", "The task's time, broken down by activity.", [&](const Labels& labels, Task task) {
     const StateTimes& time = task.time;
     if (time.total_ns() == 0) return;
     const auto write = [&](std::string_view state, std::uint64_t ns) {
@@ -145,7 +145,7 @@ void write_task_flow(MetricsText& text, const Measured<wire::TaskFigures>& tasks
             [](Task task) { return bytes_of_edges(task.inputs); });
   tasks.one("weir_task_bytes_out_total", "An estimate of the bytes that the task sent.",
             [](Task task) { return bytes_of_edges(task.outputs); });
-  tasks.one("weir_task_queued_batches", "Batches that wait for the task.", [](Task task) {
+  tasks.one("weir_task_queued_batches", "Batches that are queued for the task.", [](Task task) {
     Sampled sum;
     for (const wire::InputFigures& input : task.inputs) sum = sum.value_or(0) + input.queued_batches;
     return sum;
@@ -154,30 +154,30 @@ void write_task_flow(MetricsText& text, const Measured<wire::TaskFigures>& tasks
 
 void write_task_rates(MetricsText& text, const Measured<api::TaskFlow>& tasks) {
   using Task = const api::TaskFlow&;
-  tasks.each("weir_task_latency_seconds", "From the reading of a record to a sink of the task, of late.",
+  tasks.each("weir_task_latency_seconds", "Recent latency from the reading of a record to its arrival at a sink of the task.",
              [&](const Labels& labels, Task task) { write_latency(text, labels, task.latency_ms); });
-  tasks.each("weir_task_watermark_holder", "The split or the task upstream that holds the task's watermark back; always 1.",
+  tasks.each("weir_task_watermark_holder", "The split or upstream task that holds back the task's watermark; always 1.",
              [&](const Labels& labels, Task task) {
                if (task.watermark_holder) text.sample(with_label(labels, "holder", *task.watermark_holder), 1);
              });
-  tasks.one("weir_task_hot_key_ratio", "The share of the records that the task sends that have its most frequent key.",
+  tasks.one("weir_task_hot_key_ratio", "Fraction of the task's output records that have its most frequent key.",
             [](Task task) { return task.hot_key ? Sampled(task.hot_key->share) : std::nullopt; });
-  tasks.each("weir_task_checkpoint_seconds", "The phases of the last checkpoint that the task has stored.",
+  tasks.each("weir_task_checkpoint_seconds", "Duration of each phase of the last checkpoint that the task stored.",
              [&](const Labels& labels, Task task) {
                if (!task.checkpoint) return;
                text.sample(with_label(labels, "phase", "align"), task.checkpoint->align_ms * kMillisecond);
                text.sample(with_label(labels, "phase", "write"), task.checkpoint->write_ms * kMillisecond);
                text.sample(with_label(labels, "phase", "store"), task.checkpoint->store_ms * kMillisecond);
              });
-  tasks.one("weir_task_checkpoint_bytes", "What the task has written for that checkpoint.",
+  tasks.one("weir_task_checkpoint_bytes", "Bytes that the task wrote for its last checkpoint.",
             [](Task task) { return task.checkpoint ? Sampled(task.checkpoint->bytes) : std::nullopt; });
 }
 
 void write_operator_flow(const Measured<OperatorProfile>& operators) {
   using One = const OperatorProfile&;
-  operators.one("weir_operator_records_in_total", "Records that the operator got.", [](One one) { return Sampled(one.records_in); });
-  operators.one("weir_operator_records_out_total", "Records that the operator gave.", [](One one) { return Sampled(one.records_out); });
-  operators.one("weir_operator_time_seconds_total", "The operator's part of its task's time, found by sampling.",
+  operators.one("weir_operator_records_in_total", "Records that the operator received.", [](One one) { return Sampled(one.records_in); });
+  operators.one("weir_operator_records_out_total", "Records that the operator emitted.", [](One one) { return Sampled(one.records_out); });
+  operators.one("weir_operator_time_seconds_total", "The operator's share of its task's time, estimated by sampling.",
                 [](One one) { return Sampled(seconds_of_ns(one.time.total_ns())); });
   operators.one("weir_operator_state_bytes", "Size of the operator's state.", [](One one) { return Sampled(one.state_bytes); });
   operators.one("weir_operator_lag_records", "Records that the source has yet to read in this task.",
@@ -191,11 +191,11 @@ void write_operator_flow(const Measured<OperatorProfile>& operators) {
                   if (one.unwritten) return Sampled(one.unwritten->seconds);
                   return one.lag ? one.lag->seconds : std::nullopt;
                 });
-  operators.one("weir_operator_calls_total", "Asynchronous calls that have ended.",
+  operators.one("weir_operator_calls_total", "Asynchronous calls that have completed.",
                 [](One one) { return one.calls ? Sampled(one.calls->times.count) : std::nullopt; });
-  operators.one("weir_operator_call_seconds_total", "Time that these calls took.",
+  operators.one("weir_operator_call_seconds_total", "Total duration of the completed asynchronous calls.",
                 [](One one) { return one.calls ? Sampled(one.calls->times.sum_ns / 1e9) : std::nullopt; });
-  operators.one("weir_operator_calls_in_flight", "Asynchronous calls that have not ended.",
+  operators.one("weir_operator_calls_in_flight", "Asynchronous calls that are in flight.",
                 [](One one) { return one.calls ? Sampled(one.calls->under_way) : std::nullopt; });
 }
 
@@ -245,7 +245,7 @@ void write_machine_metrics(MetricsText& text, const std::vector<api::NodeInfo>& 
     if (node.problem) problems.add(labels, *node.problem);
     if (node.machine) machines.add(labels, *node.machine);
   }
-  problems.each("weir_node_problem", "What is wrong with the node; always 1.",
+  problems.each("weir_node_problem", "The node's diagnosed problem; always 1.",
                 [&](const Labels& labels, const api::HealthInfo& problem) { write_cause(text, labels, problem); });
   const auto gauge = [&](std::string_view name, std::string_view help, auto member) {
     machines.one(name, help, [member](const Machine& machine) { return sampled(machine.*member); });
@@ -253,14 +253,14 @@ void write_machine_metrics(MetricsText& text, const std::vector<api::NodeInfo>& 
   machines.one("weir_node_start_timestamp_seconds", "When the node started, in seconds since 1970.",
                [](const Machine& machine) { return Sampled(static_cast<double>(machine.up_since_ms) * kMillisecond); });
   gauge("weir_node_cores", "Cores that the node may use.", &Machine::cores);
-  gauge("weir_node_cpu_ratio", "The share of these that is in use.", &Machine::cpu);
+  gauge("weir_node_cpu_ratio", "Fraction of the node's cores that is in use.", &Machine::cpu);
   gauge("weir_node_memory_used_bytes", "Memory in use, without caches.", &Machine::memory_used_bytes);
   gauge("weir_node_memory_bytes", "Memory of the machine, or the limit of the node's cgroup.", &Machine::memory_bytes);
-  gauge("weir_node_disk_free_bytes", "Room on the file system with the node's checkpoints.", &Machine::disk_free_bytes);
-  gauge("weir_node_disk_bytes", "Size of that file system.", &Machine::disk_bytes);
-  gauge("weir_node_disk_write_bytes_per_second", "Writes to its device.", &Machine::disk_write_bytes_per_s);
-  gauge("weir_node_network_in_bytes_per_second", "Received on all interfaces but the loopback.", &Machine::network_in_bytes_per_s);
-  gauge("weir_node_network_out_bytes_per_second", "Sent on all interfaces but the loopback.", &Machine::network_out_bytes_per_s);
+  gauge("weir_node_disk_free_bytes", "Free space on the file system that holds the node's checkpoints.", &Machine::disk_free_bytes);
+  gauge("weir_node_disk_bytes", "Size of the file system that holds the node's checkpoints.", &Machine::disk_bytes);
+  gauge("weir_node_disk_write_bytes_per_second", "Write rate of the device that holds the node's checkpoints.", &Machine::disk_write_bytes_per_s);
+  gauge("weir_node_network_in_bytes_per_second", "Bytes received per second on all interfaces except loopback.", &Machine::network_in_bytes_per_s);
+  gauge("weir_node_network_out_bytes_per_second", "Bytes sent per second on all interfaces except loopback.", &Machine::network_out_bytes_per_s);
 }
 
 void write_monitor_metrics(MetricsText& text, const JobHost& host) {

@@ -53,7 +53,7 @@ api::FlowInfo bare_flow(const LiveJob* live) {
 
 api::HealthInfo health_of(const JobRecord& record, const WatchedJob* watched) {
   if (watched != nullptr) return watched->monitor().health();
-  return record.ended() ? health_of_ended(record) : api::HealthInfo{.sentence = "no figures yet"};
+  return record.ended() ? health_of_ended(record) : api::HealthInfo{.sentence = "no metrics yet"};
 }
 
 api::JobInfo with_health(api::JobInfo info, const JobRecord& record, const WatchedJob* watched) {
@@ -83,8 +83,8 @@ Result<std::string> query_as_json(const std::multimap<std::string, std::string>&
   std::string members;
   for (const auto& [name, text] : query) {
     const bool is_word = std::ranges::all_of(name, [](char c) { return (c >= 'a' && c <= 'z') || c == '_'; });
-    if (!is_word || name.size() > 40) return Error{"the path takes no such name behind the '?'"};
-    if (!parse_job_id(text) || query.count(name) > 1) return Error{name + ": one whole number is wanted"};
+    if (!is_word || name.size() > 40) return Error{"unknown query parameter"};
+    if (!parse_job_id(text) || query.count(name) > 1) return Error{name + ": expected a single integer"};
     members.append(members.empty() ? "\"" : ",\"").append(name).append("\":").append(text);
   }
   return "{" + members + "}";

@@ -151,7 +151,7 @@ wire::RecentLine line_of_node(std::int64_t at_ms, std::string_view level, std::s
 Result<api::RecentLogRequest> recent_log_request(const std::string& json) {
   auto request = api::from_json<api::RecentLogRequest>(json.empty() ? "{}" : json, api::UnknownFields::Refuse);
   if (!request || (request->lines >= 1 && request->lines <= kMostRecentLines)) return request;
-  return Error{"lines: one whole number from 1 to " + std::to_string(kMostRecentLines) + " is wanted"};
+  return Error{"lines: expected a single integer from 1 to " + std::to_string(kMostRecentLines)};
 }
 
 api::RecentLogInfo merge_recent_lines(GatheredLogs gathered, std::uint32_t most, std::int64_t now_ms) {

@@ -34,7 +34,7 @@ class Drop final : public ContextOperator {
 void attach(JobGraph& graph, const std::string& sink, const std::string& stream) {
   const auto is_stream = [&](const GraphEdge& edge) { return edge.port == 0 && graph.nodes[edge.from].name == stream; };
   const auto read = std::ranges::find_if(graph.edges, is_stream);
-  if (read == graph.edges.end()) throw Failure("the job has no stream '" + stream + "' for " + sink + "; detach that, or name another");
+  if (read == graph.edges.end()) throw Failure("the job has no stream '" + stream + "' for " + sink + "; detach the sink, or specify another stream");
   GraphEdge edge{.from = read->from, .routing = global_routing(), .type = read->type};
   edge.to = add_node(graph, GraphNode::Kind::Operator, "json", {.name = "JSON for " + sink, .parallelism = 1},
                      [] { return std::make_unique<AsJson>(); });
@@ -55,9 +55,9 @@ Result<void> check_new_branch(const std::string& sink) {
   }
   const std::filesystem::path file(sink);
   if (!file.is_absolute() || !file.has_filename())
-    return Error{"a sink is the absolute path of a file, or tcp://HOST:PORT, not '" + sink + "'"};
+    return Error{"a sink must be the absolute path of a file, or tcp://HOST:PORT, not '" + sink + "'"};
   std::error_code ignored;  // the sink finds out
-  if (std::filesystem::exists(file, ignored)) return Error{sink + " exists already; name a file that does not"};
+  if (std::filesystem::exists(file, ignored)) return Error{sink + " already exists; specify a file that does not exist yet"};
   return {};
 }
 
@@ -74,7 +74,7 @@ Plan replanned(const Plan& first, const PlanOptions& options, const std::map<std
 void make_shadow(JobGraph& graph) {
   for (GraphNode& node : graph.nodes) {
     if (node.kind == GraphNode::Kind::Source && !node.rereadable) {
-      throw Failure("a shadow would take records of source '" + node.name + "' away from the job; upgrade without --shadow");
+      throw Failure("a shadow run would take records of source '" + node.name + "' away from the job; upgrade without --shadow");
     }
     if (node.kind == GraphNode::Kind::Sink) node.make = [] { return std::make_unique<Drop>(); };
   }

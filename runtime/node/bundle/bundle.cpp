@@ -59,9 +59,9 @@ std::optional<std::vector<Elf64_Phdr>> whole_segments(std::string_view file, con
 
 Result<void> check_shared_object(std::string_view file) {
   const Error cut{"is damaged or incomplete: it ends at byte " + std::to_string(file.size()) +
-                  ", before parts of it that its header names; copy or build it again"};
+                  ", before the end that its header declares; copy or build it again"};
   const auto header = read_at<Elf64_Ehdr>(file, 0);
-  if (!file.starts_with(std::string_view(ELFMAG, SELFMAG))) return Error{"is no job bundle: it is not a shared object"};
+  if (!file.starts_with(std::string_view(ELFMAG, SELFMAG))) return Error{"is not a job bundle: it is not a shared object"};
   if (!header) return cut;
   if (header->e_ident[EI_CLASS] != ELFCLASS64 || header->e_machine != kMachine) return Error{"is built for another processor"};
   const auto segments = whole_segments(file, *header);
@@ -69,9 +69,9 @@ Result<void> check_shared_object(std::string_view file) {
   const auto names_loader = [](const Elf64_Phdr& segment) { return segment.p_type == PT_INTERP; };  // only programs do
   const bool starts = std::any_of(segments->begin(), segments->end(), names_loader);
   if (header->e_type == ET_EXEC || starts) {
-    return Error{"is a program, not a bundle; bundles lie in lib/jobs of the build directory and end in .so"};
+    return Error{"is a program, not a bundle; bundles are in lib/jobs of the build directory and end in .so"};
   }
-  if (header->e_type != ET_DYN) return Error{"is no job bundle: it is not a shared object"};
+  if (header->e_type != ET_DYN) return Error{"is not a job bundle: it is not a shared object"};
   return {};
 }
 
@@ -102,7 +102,7 @@ Result<std::string> content(const std::filesystem::path& file) {
   const auto status = std::filesystem::status(file, error);
   if (!std::filesystem::exists(status)) return Error{"bundle " + file.string() + " does not exist"};
   if (!std::filesystem::is_regular_file(status)) return Error{"bundle " + file.string() + " is not a file"};
-  if (std::filesystem::file_size(file, error) > kMostBytes) return Error{"bundle " + file.string() + " has more than 1 GiB"};
+  if (std::filesystem::file_size(file, error) > kMostBytes) return Error{"bundle " + file.string() + " is larger than 1 GiB"};
   std::ifstream in(file, std::ios::binary);
   std::ostringstream bytes;
   if (!in || (in.peek() != std::ifstream::traits_type::eof() && !(bytes << in.rdbuf()))) {
@@ -139,11 +139,11 @@ Result<BundleMark> find_bundle_mark(std::string_view file) {
   const std::string wanted = magic();
   for (std::size_t at = file.find(wanted); at != std::string_view::npos; at = file.find(wanted, at + 1)) {
     auto mark = parse_mark(file.substr(at));
-    if (!mark) return Error{"has a damaged mark; build it again"};
+    if (!mark) return Error{"has damaged bundle metadata; build it again"};
     if (found) return Error{"holds more than one job: " + found->job + " and " + mark->job};
     found = std::move(mark);
   }
-  if (!found) return Error{"is no job bundle: none of its sources has a WEIR_JOB"};
+  if (!found) return Error{"is not a job bundle: none of its sources has a WEIR_JOB"};
   return std::move(*found);
 }
 
@@ -168,7 +168,7 @@ Result<LoadedBundle> LoadedBundle::load(const std::filesystem::path& file, const
   if (!mark) return mark.error();
   if (auto fits = check_bundle_mark(*mark, own_bundle_mark(mark->job)); !fits) return fits.error();
   if (mark->abi == kScriptAbi) {
-    if (!scripts) return Error{"bundle " + mark->job + " is a script, which only the binary weir runs"};
+    if (!scripts) return Error{"bundle " + mark->job + " is a script, which only the weir executable can run"};
     const auto bytes = content(file);
     const auto script = bytes ? script_bundle_of(*bytes) : bytes.error();
     if (!script) return script.error();

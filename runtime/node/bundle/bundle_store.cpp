@@ -18,7 +18,7 @@ namespace {
 constexpr const char* kIncoming = "incoming-";
 
 Error no_id(std::string_view id) {
-  return Error{"'" + std::string(id.substr(0, 80)) + "' names no bundle: a bundle's id is its SHA-256, 64 hex digits in lower case"};
+  return Error{"'" + std::string(id.substr(0, 80)) + "' is not a bundle id: expected a SHA-256 hash of 64 lower-case hex digits"};
 }
 
 Error failed(const std::string& what, const std::filesystem::path& file) { return Error{what + " " + file.string() + ": " + std::strerror(errno)}; }
@@ -73,7 +73,7 @@ class IncomingFile {
 Result<BundleStore> BundleStore::open(std::filesystem::path directory) {
   std::error_code error;
   std::filesystem::create_directories(directory, error);
-  if (error) return Error{"cannot make the directory for bundles " + directory.string() + ": " + error.message()};
+  if (error) return Error{"cannot create the directory for bundles " + directory.string() + ": " + error.message()};
   for (const auto& entry : std::filesystem::directory_iterator(directory, error)) {
     if (entry.path().filename().string().starts_with(kIncoming)) std::filesystem::remove(entry.path(), error);
   }
@@ -98,7 +98,7 @@ Result<std::string, BundleError> BundleStore::put(const BundlePieces& pieces, co
   }
   const std::string id = hash.text();
   if (options.expected && id != *options.expected) {
-    return wrong("the bundle's bytes have another SHA-256 than they were announced with: announced " + *options.expected + ", found " + id);
+    return wrong("the bundle's SHA-256 does not match: expected " + *options.expected + ", found " + id);
   }
   if (has(id)) {
     std::error_code error;

@@ -33,7 +33,7 @@ CheckedJob checked(const std::string& printed) {
 std::string how_it_ended(const ProgramRun& run, const std::string& program) {
   if (run.signal != 0) return "was killed by signal " + std::to_string(run.signal) + " (" + ::strsignal(run.signal) + ")";
   if (run.status == kNotStarted) return "could not be started: " + program;
-  return "ended with status " + std::to_string(run.status);
+  return "exited with status " + std::to_string(run.status);
 }
 
 /// What `weir worker --describe` prints with these words more.

@@ -70,14 +70,14 @@ class OutlineComparison {
   void gone(const std::string& name, const StateOutline& before) {
     if (drops(name)) lose("the state of " + display_name(name) + " is dropped");
     else if (!before.tables.empty())
-      note("operator " + display_name(name) + " is gone: if it has state, that is refused without --drop-state '" + name + "'");
+      note("operator " + display_name(name) + " was removed: if it has state, the job cannot be restored without --drop-state '" + name + "'");
   }
 
   /// The way back drops its state, unless that may hold records which `old_reader`, an operator of the old code, has yet to get.
   void added(const std::string& name, const StateOutline& now, const std::string& old_reader) {
     if (old_reader.empty()) effects_.added.push_back(name);
     if (now.tables.empty()) return;
-    note("operator " + display_name(name) + " is new, and begins without state");
+    note("operator " + display_name(name) + " is new and starts without state");
     if (!old_reader.empty()) no_way_back("'" + name + "' may hold records for '" + old_reader + "'");
   }
 
@@ -100,10 +100,10 @@ class OutlineComparison {
   }
 
   void lookup(const std::string& name, const KeptTable& before, const KeptTable& now) {
-    if (now.why.empty() || drops(name + "/rows")) return note("lookup '" + name + "' reads its table anew");
+    if (now.why.empty() || drops(name + "/rows")) return note("lookup '" + name + "' reloads its table");
     note(kept_table_text(name, now.why));
     if (!before.why.empty() && before.files != now.files)
-      effects_.refusal = "a table is to come from other files, but " + effects_.notes.back();
+      effects_.refusal = "a lookup table would be read from different files, but " + effects_.notes.back();
   }
 
   const api::StateEffects& effects() const { return effects_; }
@@ -121,14 +121,14 @@ class OutlineComparison {
 
   void state_gone(const std::string& path) {
     if (drops(path)) lose("state " + display_name(path) + " is dropped");
-    else note("state " + display_name(path) + " is gone: if it has entries, that is refused without --drop-state '" + path + "'");
+    else note("state " + display_name(path) + " was removed: if it has entries, the job cannot be restored without --drop-state '" + path + "'");
   }
   void state_added(const std::string& path) {
     effects_.added.push_back(path);
-    note("state " + display_name(path) + " is new, and begins empty");
+    note("state " + display_name(path) + " is new and starts empty");
   }
   void compare_label(const std::string& name, const std::string& before, const std::string& now) {
-    if (before != now) note(display_name(name) + " changes from " + before + " to " + now + ": that is refused");
+    if (before != now) note(display_name(name) + " changes from " + before + " to " + now + ": this change is not supported");
   }
   void compare_setting(const std::string& name, const std::string& what, const StateSetting& before, const StateSetting& now) {
     if (before.value != now.value)
@@ -139,7 +139,7 @@ class OutlineComparison {
     const auto new_schema = parse_schema(now);
     if (before == now || !old_schema || !new_schema) return;
     if (const auto bound = bind(*new_schema, *old_schema); !bound) {
-      return note("state '" + path + "' cannot be read: if it has entries, that is refused; " + bound.error().message);
+      return note("state '" + path + "' cannot be read: if it has entries, the job cannot be restored; " + bound.error().message);
     }
     const FieldChanges fields = changed_fields(before, now);
     const auto says = [&](const char* verb, const std::string& field) { return "state '" + path + "' " + verb + " the field " + field; };
@@ -195,7 +195,7 @@ Result<JobOutline> outline_from_json(const std::string& json) {
     parsed.at("feeds").get_to(outline.feeds);
     return outline;
   } catch (const nlohmann::json::exception& error) {
-    return Error{std::string("no outline of a job's state: ") + error.what()};
+    return Error{std::string("cannot parse the job's state schema: ") + error.what()};
   }
 }
 
@@ -216,7 +216,7 @@ api::StateEffects effects_of_upgrade(const JobOutline& before, const JobOutline&
 }
 
 api::StateEffects unknown_effects(const std::string& why, const std::vector<std::string>& drop_state) {
-  return {.notes = {"what it does to state is not known: " + why}, .one_way = drop_state.empty() ? "" : "state is dropped"};
+  return {.notes = {"the effect on state is not known: " + why}, .one_way = drop_state.empty() ? "" : "state is dropped"};
 }
 
 }  // namespace weir

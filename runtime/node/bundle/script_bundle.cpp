@@ -28,13 +28,13 @@ std::string to_bytes(const ScriptBundle& bundle) {
 bool is_script_bundle(std::string_view bytes) { return bytes.starts_with(kScriptMagic); }
 
 Result<ScriptBundle> script_bundle_of(std::string_view bytes) {
-  const Error damaged{"is a script with a damaged head; submit it again"};
+  const Error damaged{"is a script with a damaged header; submit it again"};
   const std::size_t head_end = bytes.find("\n\n");
   if (!is_script_bundle(bytes) || head_end == std::string_view::npos) return damaged;
   const std::string_view head = bytes.substr(0, head_end + 1);
   const std::string_view format = head.substr(kScriptMagic.size(), head.find('\n') - kScriptMagic.size());
   if (format != kScriptFormat && format != kPythonScriptFormat) {
-    return Error{"is a script that a newer Weir has packed; submit it with the node's Weir"};
+    return Error{"is a script that was packed by a newer Weir; submit it with the node's version of Weir"};
   }
   const auto field = [&](const std::string& name) {
     const std::string label = "\n-- " + name + ": ";

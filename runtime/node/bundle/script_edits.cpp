@@ -190,7 +190,7 @@ Result<void> check_rows_in_flight(const std::filesystem::path& directory, const 
   open_to_read(directory)->newest(look).or_throw();
   if (all_fit) return {};
   return Error{
-      "the checkpoint is unaligned, and has rows in flight that the edited script cannot take; go on with the old script, stop it "
+      "the checkpoint is unaligned and has in-flight rows that the edited script cannot read; resume the old script, stop it "
       "with --savepoint DIR, and start the edited one from there"};
 }
 
@@ -202,7 +202,7 @@ Result<void> check_accepted(const std::vector<std::string>& notes, const std::ve
     if (note.ends_with(premises::kRefusedEdit) || (asks && std::ranges::none_of(accepted, answers))) open.push_back(note);
   }
   if (open.empty()) return {};
-  return Error{"the edited script changes what state means: " + joined(open, ". ")};
+  return Error{"the edited script changes the meaning of its state: " + joined(open, ". ")};
 }
 
 }  // namespace weir

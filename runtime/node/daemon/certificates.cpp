@@ -84,7 +84,7 @@ Result<Certificate> make_certificate(EVP_PKEY* key, const std::string& name, con
                     X509_set_issuer_name(certificate.get(), X509_get_subject_name(issuer.certificate)) == 1 &&
                     X509_set_pubkey(certificate.get(), key) == 1 && add_extensions(certificate.get(), issuer.certificate, extensions) &&
                     X509_sign(certificate.get(), issuer.key, EVP_sha256()) > 0;
-  if (!made) return Error{"the certificate of " + name + " cannot be made: " + openssl::last_error()};
+  if (!made) return Error{"the certificate of " + name + " cannot be created: " + openssl::last_error()};
   return certificate;
 }
 
@@ -110,7 +110,7 @@ std::string pem(const Key& key) {
 /// Writes a file that must not be there yet.
 Result<void> write_new(const std::filesystem::path& file, const std::string& text, mode_t mode) {
   const std::error_code error = write_synced_file(file, text, {.existing = SyncedFileOptions::Existing::Refuse, .mode = mode});
-  if (error == std::errc::file_exists) return Error{file.string() + " exists already; it is not overwritten"};
+  if (error == std::errc::file_exists) return Error{file.string() + " already exists; it is not overwritten"};
   if (error) return Error{"cannot write " + file.string() + ": " + error.message()};
   return {};
 }
@@ -118,16 +118,16 @@ Result<void> write_new(const std::filesystem::path& file, const std::string& tex
 Result<void> require_new(const std::filesystem::path& directory, const std::vector<std::filesystem::path>& files) {
   std::error_code error;
   for (const auto& file : files) {
-    if (std::filesystem::exists(std::filesystem::symlink_status(file, error))) return Error{file.string() + " exists already; it is not overwritten"};
+    if (std::filesystem::exists(std::filesystem::symlink_status(file, error))) return Error{file.string() + " already exists; it is not overwritten"};
   }
   std::filesystem::create_directories(directory, error);
-  if (error) return Error{"cannot make the directory " + directory.string() + ": " + error.message()};
+  if (error) return Error{"cannot create the directory " + directory.string() + ": " + error.message()};
   return {};
 }
 
 Result<std::string> read(const std::filesystem::path& file) {
   std::ifstream in(file, std::ios::binary);
-  if (!in) return Error{"cannot read " + file.string() + ": " + std::strerror(errno) + "; 'weir cert ca' makes an authority"};
+  if (!in) return Error{"cannot read " + file.string() + ": " + std::strerror(errno) + "; create a CA with 'weir cert ca'"};
   return std::string(std::istreambuf_iterator<char>(in), {});
 }
 
@@ -151,7 +151,7 @@ Result<std::vector<std::filesystem::path>> make_authority(const AuthorityOptions
   const auto key_file = options.directory / "ca.key";
   if (auto fresh = require_new(options.directory, {certificate_file, key_file}); !fresh) return fresh.error();
   const Key key(EVP_EC_gen("P-256"));
-  if (!key) return Error{"the authority's key cannot be made: " + openssl::last_error()};
+  if (!key) return Error{"the CA's key cannot be created: " + openssl::last_error()};
   const auto certificate = make_certificate(key.get(), "Weir cluster authority", options.validity, {},
                                             {{NID_basic_constraints, "critical,CA:TRUE,pathlen:0"},
                                              {NID_key_usage, "critical,keyCertSign,cRLSign"},
@@ -164,11 +164,11 @@ Result<std::vector<std::filesystem::path>> make_authority(const AuthorityOptions
 
 Result<std::vector<std::filesystem::path>> make_node_certificate(const NodeCertificateOptions& options) {
   if (!is_file_name(options.name)) {
-    return Error{"'" + options.name + "' cannot be a node's name: it has letters, digits, '-', '_' and '.', at most 64, and is not 'ca'"};
+    return Error{"'" + options.name + "' is not a valid node name: use at most 64 letters, digits, '-', '_' and '.', and a name other than 'ca'"};
   }
   std::vector<std::string> hosts = options.hosts;
   for (const std::string& host : hosts) {
-    if (!is_host(host)) return Error{"'" + host + "' is no host; give names and IP addresses, without ports or brackets"};
+    if (!is_host(host)) return Error{"'" + host + "' is not a valid host; pass host names and IP addresses, without ports or brackets"};
   }
   if (hosts.empty() && is_host(options.name)) hosts.push_back(options.name);
   hosts.insert(hosts.end(), {"localhost", "127.0.0.1", "::1"});
@@ -180,7 +180,7 @@ Result<std::vector<std::filesystem::path>> make_node_certificate(const NodeCerti
   const Certificate ca = openssl::read_certificate(*ca_text);
   const Key ca_key = openssl::read_key(*ca_key_text);
   if (!ca || !ca_key || X509_check_private_key(ca.get(), ca_key.get()) != 1) {
-    return Error{options.authority.string() + " holds no authority: ca.pem and ca.key are no certificate and its key"};
+    return Error{options.authority.string() + " does not contain a CA: ca.pem and ca.key are not a certificate and its key"};
   }
 
   const auto certificate_file = options.directory / (options.name + ".pem");
@@ -189,10 +189,10 @@ Result<std::vector<std::filesystem::path>> make_node_certificate(const NodeCerti
   if (auto fresh = require_new(options.directory, {certificate_file, key_file}); !fresh) return fresh.error();
   std::error_code error;
   const bool has_ca = std::filesystem::exists(ca_file, error);
-  if (has_ca && read(ca_file).or_throw() != *ca_text) return Error{ca_file.string() + " is another authority's; it is not overwritten"};
+  if (has_ca && read(ca_file).or_throw() != *ca_text) return Error{ca_file.string() + " belongs to a different CA; it is not overwritten"};
 
   const Key key(EVP_EC_gen("P-256"));
-  if (!key) return Error{"the key of " + options.name + " cannot be made: " + openssl::last_error()};
+  if (!key) return Error{"the key of " + options.name + " cannot be created: " + openssl::last_error()};
   const auto certificate = make_certificate(key.get(), options.name, options.validity, {ca.get(), ca_key.get()},
                                             {{NID_basic_constraints, "critical,CA:FALSE"},
                                              {NID_key_usage, "critical,digitalSignature"},

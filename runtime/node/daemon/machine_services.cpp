@@ -50,7 +50,7 @@ Result<void> MachineServices::keep_bundle(const std::string& sha256, std::string
 
 void MachineServices::forget_bundles(const std::set<std::string>& wanted) {
   constexpr std::chrono::hours kLately{24};
-  for (const std::string& id : bundles_.remove_others(wanted, kLately)) options_.log->info("bundle {} is removed: no job has it any more", id);
+  for (const std::string& id : bundles_.remove_others(wanted, kLately)) options_.log->info("removed bundle {}: no job uses it any more", id);
 }
 
 /// Said again it changes nothing: a second signal would end the node at once.
@@ -60,7 +60,7 @@ void MachineServices::end_node() {
 
 void MachineServices::set_log_level(const std::string& level) {
   options_.log->set_level(spdlog::level::from_str(level));
-  options_.log->info("the log's level is {} now", level);
+  options_.log->info("the log level is now {}", level);
 }
 
 void MachineServices::log(Level level, const std::string& line) {

@@ -123,13 +123,13 @@ NodeAnnouncement announcement(const NodeOptions& options, const NodeIdentity& id
 /// Has jobs, the lead and the vote move to other nodes, for as long as `limit`, or until a second signal.
 void drain(NodeRuntime& runtime, const EndSignals& signals, Duration limit, spdlog::logger& log) {
   constexpr Duration kLook{20};
-  log.info("handing over what runs here; a second signal ends this node at once");
+  log.info("handing over this node's work; a second signal shuts it down immediately");
   const ProcessingTime begun = steady_now();
   const std::future<void> drained = runtime.drain();
   while (drained.wait_for(std::chrono::seconds(0)) != std::future_status::ready) {
-    if (signals.wait(kLook) && steady_now() >= begun + kSameSignal) return log.warn("not all is handed over: told again to end");
+    if (signals.wait(kLook) && steady_now() >= begun + kSameSignal) return log.warn("the handover is incomplete: received a second signal");
     runtime.hand_over();
-    if (steady_now() >= begun + limit) return log.warn("not all is handed over within {}", to_text(limit));
+    if (steady_now() >= begun + limit) return log.warn("the handover did not complete within {}", to_text(limit));
   }
 }
 
@@ -210,15 +210,14 @@ int run(const NodeOptions& options, const std::string& program, const StartQueri
   log->info("dashboard at {}://{}/", options.tls.certificate.empty() ? "http" : "https", self.node.http);
   if (!options.tls.certificate.empty() && options.token_file.empty()) {
     log->warn(
-        "'weir' and other HTTP clients are heard only with a certificate of the cluster's authority; with --token-file, whoever has the "
-        "token is");
+        "'weir' and other HTTP clients need a certificate signed by the cluster's CA; with --token-file, they need only the token");
   }
   const Watchdog watchdog;
   watchdog.ready();
   while (!signals.wait(watchdog.interval())) watchdog.alive();
   watchdog.stopping();
   if (options.drain_timeout > Duration(0)) drain(*runtime, signals, options.drain_timeout, *log);
-  log->info("ending as asked");
+  log->info("shutting down as requested");
   runtime->leave();
   services->stop_workers();
   log->flush();

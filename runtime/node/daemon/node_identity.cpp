@@ -77,7 +77,7 @@ Result<NodeIdentity> begin_incarnation(const std::filesystem::path& data) {
     std::string node;
     in >> weir >> node >> std::hex >> identity.id >> std::dec >> identity.incarnation;
     if (!in || weir != "weir" || node != "node" || identity.id == 0) {
-      return Error{file.string() + " is damaged; restore it, or remove the whole of " + data.string() + " to come back as a new node"};
+      return Error{file.string() + " is damaged; restore it, or remove the whole of " + data.string() + " to rejoin as a new node"};
     }
   } else {
     identity.id = draw_id();

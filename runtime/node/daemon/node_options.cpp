@@ -23,7 +23,7 @@ Result<std::string> content_of(const std::filesystem::path& file) {
 }
 
 constexpr const char* kMakeCertificates =
-    "; make them with 'weir cert ca' and 'weir cert node', and name them by --tls-certificate, --tls-key and --tls-ca";
+    "; create them with 'weir cert ca' and 'weir cert node', and pass them with --tls-certificate, --tls-key and --tls-ca";
 
 /// What others can reach has certificates, and an address that they can use.
 Result<void> check_exposure(const NodeOptions& options) {
@@ -33,16 +33,16 @@ Result<void> check_exposure(const NodeOptions& options) {
   }
   if (!is_loopback(options.http) && options.token_file.empty()) {
     return Error{"--http " + to_text(options.http) + " can be reached from other machines and needs a token; write a secret of at least 16 " +
-                 "characters to a file and name it by --token-file"};
+                 "characters to a file and pass it with --token-file"};
   }
   if (options.postgres && !is_loopback(*options.postgres)) {
     const std::string exposed = "--postgres " + to_text(*options.postgres) + " can be reached from other machines and needs ";
     if (!options.tls.given()) return Error{exposed + "certificates" + kMakeCertificates};
-    if (options.token_file.empty()) return Error{exposed + "a token, which is the password; name it by --token-file"};
+    if (options.token_file.empty()) return Error{exposed + "a token, which is the password; pass it with --token-file"};
   }
   if (is_wildcard(options.listen)) {
-    return Error{"--listen " + to_text(options.listen) + " is no address at which other nodes find this one; give the name or address of this " +
-                 "machine that they know, and the wildcard to --http only"};
+    return Error{"--listen " + to_text(options.listen) + " is not an address that other nodes can connect to; use the name or address by which they know this " +
+                 "machine, and use the wildcard only for --http"};
   }
   return {};
 }
@@ -81,17 +81,17 @@ std::vector<std::string> unknown_variables(const std::vector<std::string>& names
     const std::string rest = name.substr(prefix.size());
     if (std::find(known.begin(), known.end(), rest) != known.end()) continue;
     const auto meant = nearest_word(rest, known);
-    told.push_back(name + " is the variable of no setting" + (meant ? "; " + prefix + *meant + " is one" : ""));
+    told.push_back(name + " does not match any setting" + (meant ? "; did you mean " + prefix + *meant + "?" : ""));
   }
   return told;
 }
 
 Result<void> check_node_options(const NodeOptions& options) {
-  if (options.data.empty()) return Error{"--data is empty; name the directory that the node keeps its state in"};
+  if (options.data.empty()) return Error{"--data is empty; specify the directory in which the node stores its state"};
   if (options.listen == options.http) return Error{"--listen and --http are both " + to_text(options.listen) + "; each needs a port of its own"};
   if (options.heartbeat * 2 > options.node_timeout) {
     return Error{"--node-timeout " + to_text(options.node_timeout) + " must be at least twice --heartbeat " + to_text(options.heartbeat) +
-                 ": one late sign of life is no death"};
+                 ", so that one late heartbeat does not mark a node as dead"};
   }
   if (auto safe = check_exposure(options); !safe) return safe;
   if (options.tls.given()) {

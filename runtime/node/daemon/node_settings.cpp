@@ -83,7 +83,7 @@ NodeSetting number(std::string key, std::string help, Member<std::uint32_t> memb
         const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
         const bool whole = error == std::errc{} && end == text.data() + text.size();
         if (whole && value >= least && value <= most) return value;
-        return Error{"'" + text + "' is no number from " + std::to_string(least) + " to " + std::to_string(most)};
+        return Error{"'" + text + "' is not a number from " + std::to_string(least) + " to " + std::to_string(most)};
       },
       [](std::uint32_t value) { return std::to_string(value); }, Kind::Number);
 }
@@ -116,7 +116,7 @@ Result<std::optional<Address>> parse_postgres(const std::string& text) {
 Result<std::string> parse_name(const std::string& text) {
   const auto fits = [](char c) { return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '-' || c == '_' || c == '.'; };
   if (text.size() <= kLongestName && std::all_of(text.begin(), text.end(), fits)) return text;
-  return Error{"'" + text + "' is no name: it has letters, digits, '-', '_' and '.', at most " + std::to_string(kLongestName)};
+  return Error{"'" + text + "' is not a valid name: it may contain letters, digits, '-', '_' and '.', and its maximum length is " + std::to_string(kLongestName)};
 }
 
 Result<LogLevel> parse_level(const std::string& text) {
@@ -138,20 +138,20 @@ std::vector<NodeSetting> make_settings() {
       path("data", "DIR", "directory of the node's identity, bundles, checkpoints and logs", [](O& o) -> auto& { return o.data; }),
       setting<std::vector<std::string>>(
           "join", "HOST:PORT,...",
-          "seed nodes, of which one is enough; none: start a new cluster; this node first: start one if the others have none",
+          "seed nodes, of which one is enough; empty: start a new cluster; with this node first: start one if the others have none",
           [](O& o) -> auto& { return o.join; }, parse_addresses, [](const std::vector<std::string>& value) { return joined(value, ","); },
           Kind::List),
       setting<std::string>(
           "name", "NAME", "node name; empty: its cluster address", [](O& o) -> auto& { return o.name; }, parse_name, text),
       number(
-          "slots", "task slots, each for one task of every operator of a job; 0: one per core", [](O& o) -> auto& { return o.slots; }, 0),
+          "slots", "task slots; each holds one task of every operator of a job; 0: one per core", [](O& o) -> auto& { return o.slots; }, 0),
       setting<bool>(
           "coordinator", "true|false", "whether the node may lead the cluster", [](O& o) -> auto& { return o.eligible; }, parse_flag,
           [](bool value) { return value ? "true" : "false"; }, Kind::Flag),
       number(
           "replication", "copies of each checkpoint part, at most one per node", [](O& o) -> auto& { return o.replication; }, 1),
       time("heartbeat", "time between heartbeats to other nodes", [](O& o) -> auto& { return o.heartbeat; }),
-      time("node_timeout", "silence after which a node counts as dead", [](O& o) -> auto& { return o.node_timeout; }),
+      time("node_timeout", "time without a heartbeat after which a node is considered dead", [](O& o) -> auto& { return o.node_timeout; }),
       time(
           "drain_timeout", "time to hand over jobs, checkpoint copies, leadership and vote at shutdown; 0: exit at once",
           [](O& o) -> auto& { return o.drain_timeout; }, Duration(0)),

@@ -34,11 +34,11 @@ bool is_section(const std::string& name) {
 /// A list's elements with commas between them.
 Result<std::string> list_text(const toml::node& node) {
   const toml::array* array = node.as_array();
-  if (array == nullptr) return Error{"a list is wanted, as in [\"a:7070\", \"b:7070\"]"};
+  if (array == nullptr) return Error{"expected a list, as in [\"a:7070\", \"b:7070\"]"};
   std::vector<std::string> elements;
   for (const toml::node& element : *array) {
     const auto text = element.value_exact<std::string>();
-    if (!text || text->find(',') != std::string::npos || text->empty()) return Error{"each element of the list must be a text in quotes"};
+    if (!text || text->find(',') != std::string::npos || text->empty()) return Error{"each element of the list must be a quoted string"};
     elements.push_back(*text);
   }
   return joined(elements, ",");
@@ -50,15 +50,15 @@ Result<std::string> value_text(const toml::node& node, NodeSetting::Kind kind) {
     case NodeSetting::Kind::List: return list_text(node);
     case NodeSetting::Kind::Flag:
       if (const auto flag = node.value_exact<bool>()) return std::string(*flag ? "true" : "false");
-      return Error{"true or false is wanted, without quotes"};
+      return Error{"expected true or false, without quotes"};
     case NodeSetting::Kind::Number:
       if (const auto number = node.value_exact<std::int64_t>()) return std::to_string(*number);
-      return Error{"a whole number is wanted, without quotes"};
+      return Error{"expected an integer, without quotes"};
     case NodeSetting::Kind::Text:
       if (const auto text = node.value_exact<std::string>()) return *text;
-      return Error{"a text in quotes is wanted"};
+      return Error{"expected a quoted string"};
   }
-  return Error{"a value of another kind is wanted"};
+  return Error{"expected a value of another type"};
 }
 
 /// Sets what a table and the sections in it say; `prefix` is "tls." in [tls].

@@ -26,7 +26,7 @@ Result<std::string> content(const std::filesystem::path& file, const std::string
   const auto status = std::filesystem::status(file, error);
   if (!std::filesystem::exists(status)) return failed(error && error != std::errc::no_such_file_or_directory ? error.message() : "it does not exist");
   if (!std::filesystem::is_regular_file(status)) return failed("it is not a file");
-  if (std::filesystem::file_size(file, error) > kMostBytes) return failed("it has more than 1 MiB");
+  if (std::filesystem::file_size(file, error) > kMostBytes) return failed("it is larger than 1 MiB");
   std::ifstream in(file, std::ios::binary);
   if (!in) return failed(std::strerror(errno));
   return std::string(std::istreambuf_iterator<char>(in), {});
@@ -68,29 +68,29 @@ std::string refusal(const std::string& certificate, const std::filesystem::path&
 
 Result<TlsFiles> read_tls_files(const TlsOptions& options) {
   for (const auto& [name, path] : {std::pair{"certificate", &options.certificate}, std::pair{"key", &options.key}, std::pair{"ca", &options.ca}}) {
-    if (path->empty()) return Error{std::string("TLS needs a certificate, its key and the authority's certificate; --tls-") + name + " is missing"};
+    if (path->empty()) return Error{std::string("TLS needs a certificate, its key and the CA certificate; --tls-") + name + " is missing"};
   }
   auto certificate_text = content(options.certificate, "certificate");
   if (!certificate_text) return certificate_text.error();
   auto key_text = content(options.key, "key");
   if (!key_text) return key_text.error();
-  auto ca_text = content(options.ca, "authority's certificate");
+  auto ca_text = content(options.ca, "CA certificate");
   if (!ca_text) return ca_text.error();
 
   const Certificate certificate = openssl::read_certificate(*certificate_text);
-  if (!certificate) return Error{"the certificate " + options.certificate.string() + " holds no certificate in PEM form"};
+  if (!certificate) return Error{"the certificate " + options.certificate.string() + " contains no certificate in PEM format"};
   const openssl::Key key = openssl::read_key(*key_text);
-  if (!key) return Error{"the key " + options.key.string() + " holds no key in PEM form, or one behind a password"};
+  if (!key) return Error{"the key " + options.key.string() + " contains no key in PEM format, or is protected by a password"};
   const Certificate ca = openssl::read_certificate(*ca_text);
-  if (!ca) return Error{"the authority's certificate " + options.ca.string() + " holds no certificate in PEM form"};
+  if (!ca) return Error{"the CA certificate " + options.ca.string() + " contains no certificate in PEM format"};
 
   if (X509_check_private_key(certificate.get(), key.get()) != 1) {
-    return Error{"the key " + options.key.string() + " is not that of the certificate " + options.certificate.string()};
+    return Error{"the key " + options.key.string() + " does not match the certificate " + options.certificate.string()};
   }
   if (auto valid = check_time(certificate, options.certificate, "certificate"); !valid) return valid.error();
   if (const std::string why = refusal(*certificate_text, options.ca); !why.empty()) {
-    if (auto valid = check_time(ca, options.ca, "authority's certificate"); !valid) return valid.error();
-    return Error{"the certificate " + options.certificate.string() + " is not one of the authority " + options.ca.string() + ": " + why};
+    if (auto valid = check_time(ca, options.ca, "CA certificate"); !valid) return valid.error();
+    return Error{"the certificate " + options.certificate.string() + " is not signed by the CA " + options.ca.string() + ": " + why};
   }
   return TlsFiles{std::move(*certificate_text), std::move(*key_text), std::move(*ca_text), time_of(X509_get0_notAfter(certificate.get()))};
 }
@@ -103,10 +103,10 @@ Result<std::string> read_token(const std::filesystem::path& file) {
   token.erase(token.find_last_not_of(" \t\r") + 1);
   if (token.size() < kLeastToken) {
     return Error{"the token in " + file.string() + " has " + std::to_string(token.size()) + " characters; at least " +
-                 std::to_string(kLeastToken) + " are wanted, as 'openssl rand -hex 16' makes them"};
+                 std::to_string(kLeastToken) + " are required; generate a token with 'openssl rand -hex 16'"};
   }
   if (!std::all_of(token.begin(), token.end(), [](char c) { return c > ' ' && c <= '~'; })) {
-    return Error{"the token in " + file.string() + " has characters that HTTP does not carry; use letters and digits"};
+    return Error{"the token in " + file.string() + " contains characters that are not allowed in an HTTP header; use letters and digits"};
   }
   return token;
 }

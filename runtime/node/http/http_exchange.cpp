@@ -57,7 +57,7 @@ class Body {
     if (left_ == 0) return std::optional<std::string>();
     std::string piece(static_cast<std::size_t>(std::min<std::uint64_t>(left_, kPiece)), '\0');
     const std::ptrdiff_t got = connection_.read(piece.data(), piece.size());
-    if (got <= 0) return Error{"the body ended " + std::to_string(left_) + " bytes too early, or took too long"};
+    if (got <= 0) return Error{"the body ended " + std::to_string(left_) + " bytes too early, or timed out"};
     piece.resize(static_cast<std::size_t>(got));
     left_ -= piece.size();
     return std::optional(std::move(piece));
@@ -95,7 +95,7 @@ class Library final : public httplib::Server {
     });
     set_error_handler([](const httplib::Request&, httplib::Response& response) {
       if (!response.body.empty()) return;  // otherwise it is the library's
-      const HttpAnswer error = http_error(static_cast<std::uint32_t>(response.status), "the request is not understood");
+      const HttpAnswer error = http_error(static_cast<std::uint32_t>(response.status), "the request is malformed");
       response.set_content(error.body, error.type);
     });
     set_post_routing_handler([this, &closes](const httplib::Request&, httplib::Response& response) {
@@ -147,7 +147,7 @@ Then exchange_or_throw(HttpConnection& connection, HttpRoutes& routes, const Htt
   connection.set_deadline(Clock::now() + options.body_timeout);
   std::string text = connection.take_head();
   if (text.empty()) {
-    refuse(connection, {http::kHeadersTooLarge, "a request's headers have at most " + std::to_string(HttpConnection::kLongestHead) + " bytes"});
+    refuse(connection, {http::kHeadersTooLarge, "the request headers must not exceed " + std::to_string(HttpConnection::kLongestHead) + " bytes"});
     return Then::Close;
   }
   auto read = read_http_head(text);
@@ -171,7 +171,7 @@ Then exchange_or_throw(HttpConnection& connection, HttpRoutes& routes, const Htt
     connection.set_deadline(Clock::now() + (probes ? options.probe_timeout : options.body_timeout));
     if (probes || unsent.emplace(options.unsent, found.body.size()).fits()) return found;
     unsent.reset();
-    return try_again("this node holds too many large answers that other clients have not fetched yet; try again", std::chrono::seconds(1));
+    return try_again("this node holds too many large responses that other clients have not fetched yet; try again", std::chrono::seconds(1));
   };
   // A probe's answer is small, but for a large cluster's metrics: where none is sent behind it the socket takes it at once, whether or not
   // the client reads.

@@ -52,11 +52,11 @@ class HeadReader {
   std::optional<HttpRefusal> request_line(std::string_view line) {
     const std::size_t first = line.find(' ');
     const std::size_t last = line.rfind(' ');
-    if (first == line.npos || first == last) return HttpRefusal{http::kBadRequest, "the first line is no request of HTTP"};
+    if (first == line.npos || first == last) return HttpRefusal{http::kBadRequest, "the first line is not an HTTP request line"};
     const std::string_view target = line.substr(first + 1, last - first - 1);
     if (target.size() > kLongestTarget) return HttpRefusal{http::kTargetTooLong, "the path is longer than " + std::to_string(kLongestTarget) + " bytes"};
     const auto visible = [](char c) { return c > ' ' && c < '\x7f'; };
-    if (!target.starts_with('/') || !std::all_of(target.begin(), target.end(), visible)) return HttpRefusal{http::kBadRequest, "the path is none"};
+    if (!target.starts_with('/') || !std::all_of(target.begin(), target.end(), visible)) return HttpRefusal{http::kBadRequest, "the path is malformed"};
     return {};
   }
 
@@ -64,7 +64,7 @@ class HeadReader {
     if (++headers_ > kMostHeaders) return HttpRefusal{http::kHeadersTooLarge, "there are more than " + std::to_string(kMostHeaders) + " headers"};
     if (line.size() > kLongestLine) return HttpRefusal{http::kHeadersTooLarge, "a header is longer than " + std::to_string(kLongestLine) + " bytes"};
     const std::size_t colon = std::min(line.find(':'), line.size());
-    if (colon == line.size() || !is_name(line.substr(0, colon)) || !is_value(line.substr(colon + 1))) return HttpRefusal{http::kBadRequest, "a header is none"};
+    if (colon == line.size() || !is_name(line.substr(0, colon)) || !is_value(line.substr(colon + 1))) return HttpRefusal{http::kBadRequest, "a header is malformed"};
     return header(lower(line.substr(0, colon)), trimmed(line.substr(colon + 1)));
   }
 
@@ -72,9 +72,9 @@ class HeadReader {
 
  private:
   std::optional<HttpRefusal> header(const std::string& name, std::string_view value) {
-    if (name == "transfer-encoding") return HttpRefusal{http::kLengthRequired, "a body needs a Content-Length; chunks are not taken"};
-    if (name == "content-encoding" && lower(value) != "identity") return HttpRefusal{http::kWrongKind, "a compressed body is not taken"};
-    if (name == "range") return HttpRefusal{http::kBadRequest, "there are no ranges to be had"};
+    if (name == "transfer-encoding") return HttpRefusal{http::kLengthRequired, "a body needs a Content-Length; chunked encoding is not supported"};
+    if (name == "content-encoding" && lower(value) != "identity") return HttpRefusal{http::kWrongKind, "a compressed body is not supported"};
+    if (name == "range") return HttpRefusal{http::kBadRequest, "range requests are not supported"};
     if (name == "content-length") return length(value);
     if (name == "connection") head_.closes = head_.closes || has_word(lower(value), "close");
     if (name == "expect") head_.expects_in_caps = value != kContinue && lower(value) == kContinue;
@@ -90,14 +90,14 @@ class HeadReader {
 
   std::optional<HttpRefusal> length(std::string_view value) {
     const bool digits = !value.empty() && value.size() <= kMostLengthDigits && value.find_first_not_of("0123456789") == value.npos;
-    if (has_length_ || !digits) return HttpRefusal{http::kBadRequest, "the Content-Length is none"};
+    if (has_length_ || !digits) return HttpRefusal{http::kBadRequest, "the Content-Length is invalid"};
     has_length_ = true;
     std::from_chars(value.data(), value.data() + value.size(), head_.body_bytes);
     return {};
   }
 
   static std::optional<HttpRefusal> once(std::string& into, const std::string& name, std::string_view value) {
-    if (!into.empty()) return HttpRefusal{http::kBadRequest, "the header " + name + " is there twice"};
+    if (!into.empty()) return HttpRefusal{http::kBadRequest, "the header " + name + " occurs twice"};
     into = value;
     return {};
   }
@@ -114,7 +114,7 @@ std::variant<HttpHead, HttpRefusal> read_http_head(std::string_view head) {
   bool first = true;
   while (!head.empty()) {
     const std::size_t end = head.find(kLineEnd);
-    if (end == head.npos) return HttpRefusal{http::kBadRequest, "a line does not end"};
+    if (end == head.npos) return HttpRefusal{http::kBadRequest, "a line is not terminated"};
     const std::string_view line = head.substr(0, end);
     head.remove_prefix(end + kLineEnd.size());
     if (!first && line.empty()) break;

@@ -54,7 +54,7 @@ Result<int> listen_at(const std::string& address) {
   const char* end = address.data() + address.size();
   const char* digits = colon == std::string::npos ? end : address.data() + colon + 1;
   const auto read = std::from_chars(digits, end, port);
-  if (read.ec != std::errc() || read.ptr != end) return refused("HOST:PORT is wanted");
+  if (read.ec != std::errc() || read.ptr != end) return refused("expected HOST:PORT");
   std::string host = address.substr(0, colon);
   if (host.size() > 2 && host.front() == '[' && host.back() == ']') host = host.substr(1, host.size() - 2);
 

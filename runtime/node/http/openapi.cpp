@@ -22,18 +22,18 @@ constexpr std::string_view kDescriptionFrame = R"json({
   "openapi": "3.0.3",
   "info": {
     "title": "Weir", "version": "v1",
-    "description": "Jobs and nodes of a cluster. Any node takes a request; what concerns the cluster its leader answers."
+    "description": "Manages the jobs and nodes of a cluster. Every node accepts requests and forwards cluster-wide ones to the leader."
   },
   "security": [{"token": []}],
   "tags": [
-    {"name": "cluster", "description": "the leader answers, whichever node is asked"},
-    {"name": "node", "description": "the node that is asked answers"}
+    {"name": "cluster", "description": "the leader answers, whichever node receives the request"},
+    {"name": "node", "description": "the node that receives the request answers"}
   ],
   "paths": {},
   "components": {
-    "securitySchemes": {"token": {"type": "http", "scheme": "bearer", "description": "where the node has a token"}},
+    "securitySchemes": {"token": {"type": "http", "scheme": "bearer", "description": "required if the node has a token"}},
     "parameters": {
-      "job": {"name": "id", "in": "path", "required": true, "schema": {"type": "integer", "minimum": 1}, "description": "a job's number"},
+      "job": {"name": "id", "in": "path", "required": true, "schema": {"type": "integer", "minimum": 1}, "description": "a job's id"},
       "node": {"name": "node", "in": "path", "required": true, "schema": {"type": "string", "pattern": "^[0-9a-f]{16}$"}, "description": "a node's id"},
       "preview": {"name": "preview", "in": "path", "required": true, "schema": {"type": "string"}, "description": "a preview's id"},
       "bundle": {"name": "sha256", "in": "path", "required": true, "schema": {"type": "string", "pattern": "^[0-9a-f]{64}$"}}
@@ -50,16 +50,16 @@ struct UsualError {
 };
 
 constexpr UsualError kUsualErrors[] = {
-    {400, "BadRequest", "the request is not understood; the error names the field"},
+    {400, "BadRequest", "the request is invalid; the error names the field"},
     {401, "Unauthorized", "the token is missing or wrong"},
-    {403, "Forbidden", "a page of another origin asks, or by a name that is not this machine's"},
-    {404, "NotFound", "there is no such thing"},
-    {409, "Conflict", "it cannot be so as things are"},
+    {403, "Forbidden", "the request comes from a page of another origin, or uses a host name that is not this machine's"},
+    {404, "NotFound", "the resource does not exist"},
+    {409, "Conflict", "the request conflicts with the current state"},
     {413, "TooLarge", "the body is too large"},
-    {415, "WrongKind", "the body is compressed or of several parts"},
-    {500, "OurFault", "this node cannot do it: its disk, or a mistake in Weir"},
+    {415, "WrongKind", "the body is compressed or multipart"},
+    {500, "OurFault", "the node failed because of a disk error or a bug in Weir"},
     {503, "NoLeader", "the cluster has no leader now; try again"},
-    {504, "NoAnswer", "the leader did not answer in time; what was asked for may still happen"},
+    {504, "NoAnswer", "the leader did not answer in time; the request may still take effect"},
 };
 
 /// In an answer every field that is not optional is required. In a request only such texts are, since the rest has defaults.

@@ -22,11 +22,11 @@ void refuse_unknown(const Options& described, const std::map<std::string, std::s
     const std::string option = "--" + name;
     if (std::find(names.begin(), names.end(), option) != names.end()) continue;
     if (std::find(kOfSubmit.begin(), kOfSubmit.end(), name) != kOfSubmit.end()) {
-      throw Failure("the job has no option " + option + ", but weir submit has: " + option + " " + value + ", without --set");
+      throw Failure("the job has no option " + option + ", but weir submit does; pass " + option + " " + value + ", without --set");
     }
     const auto meant = nearest_word(option, names);
     throw Failure("there is no option " + option + (meant ? " (did you mean " + *meant + "?)" : "") +
-                  (names.empty() ? "; the job has none" : "; the job's are " + joined(names, ", ")));
+                  (names.empty() ? "; the job has none" : "; the job's options are " + joined(names, ", ")));
   }
 }
 
@@ -99,7 +99,7 @@ Plan plan_job(const JobDefinition& job, const std::map<std::string, std::string>
     plan.state = state;
     return plan;
   } catch (const MissingOption&) {
-    throw MissingOption(missing_options(described, given) + "; options are given by --set NAME=VALUE");
+    throw MissingOption(missing_options(described, given) + "; pass options with --set NAME=VALUE");
   }
 }
 

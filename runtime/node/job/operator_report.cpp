@@ -30,7 +30,7 @@ std::string text_of(const api::MetricInfo& metric) {
   text << metric.name << ' ';
   if (metric.kind == "gauge") {
     if (metric.value) text << *metric.value;
-    else text << "no number";
+    else text << "not a number";
     if (metric.task) text << " in task " << *metric.task;
     return text.str();
   }

@@ -39,7 +39,7 @@ std::optional<std::string> read_all(int output, Clock::time_point end) {
 
 Result<ProgramRun> run_program(const std::vector<std::string>& command, const ProgramLimits& limits) {
   std::array<int, 2> pipe{};
-  if (::pipe2(pipe.data(), O_CLOEXEC) != 0) return Error{std::string("no pipe: ") + std::strerror(errno)};
+  if (::pipe2(pipe.data(), O_CLOEXEC) != 0) return Error{std::string("cannot create a pipe: ") + std::strerror(errno)};
   std::vector<char*> words;
   for (const std::string& word : command) words.push_back(const_cast<char*>(word.c_str()));
   words.push_back(nullptr);
@@ -49,14 +49,14 @@ Result<ProgramRun> run_program(const std::vector<std::string>& command, const Pr
   ::close(pipe[1]);
   if (child < 0) {
     ::close(pipe[0]);
-    return Error{std::string("no process: ") + std::strerror(errno)};
+    return Error{std::string("cannot start a process: ") + std::strerror(errno)};
   }
   auto output = read_all(pipe[0], Clock::now() + limits.time);
   ::close(pipe[0]);
   if (!output) ::kill(child, SIGKILL);
   int status = 0;
   while (::waitpid(child, &status, 0) < 0 && errno == EINTR) {}
-  if (!output) return Error{command.front() + " did not end within " + std::to_string(limits.time.count()) + " ms"};
+  if (!output) return Error{command.front() + " did not exit within " + std::to_string(limits.time.count()) + " ms"};
   if (WIFSIGNALED(status)) return ProgramRun{128 + WTERMSIG(status), WTERMSIG(status), std::move(*output)};
   return ProgramRun{WEXITSTATUS(status), 0, std::move(*output)};
 }

@@ -59,9 +59,9 @@ void add_port_options(CLI::App& app, PortSecrets& secrets, EngineText& text) {
   };
   option("dashboard", text.dashboard, "[[HOST:]PORT]", "serve the dashboard; by default on loopback at port 7071, if that is free");
   if (!has_port) return;
-  option("admin", text.admin, "HOST:PORT", "take the commands of `weir` there, such as 127.0.0.1:7071");
-  option("token-file", secrets.token_file, "FILE", "the token that --dashboard and --admin ask for; needed beyond loopback");
-  option("tls-certificate", secrets.certificate, "FILE", "serve them over TLS, with this certificate; needed beyond loopback");
+  option("admin", text.admin, "HOST:PORT", "accept `weir` commands at this address, such as 127.0.0.1:7071");
+  option("token-file", secrets.token_file, "FILE", "file with the token for --dashboard and --admin; required except on loopback");
+  option("tls-certificate", secrets.certificate, "FILE", "serve --dashboard and --admin over TLS with this certificate; required except on loopback");
   option("tls-key", secrets.key, "FILE", "the certificate's key");
   option("tls-ca", secrets.ca, "FILE", "the certificate of its CA");
 }
@@ -93,14 +93,14 @@ void add_engine_options(CLI::App& app, RunOptions& run, EngineText& text) {
          "partitions of keyed state: the maximum parallelism, fixed for the job's life")
       ->check(whole_number(1, kMaxKeyGroups));
   directory("state-dir", run.state_dir, "directory for checkpoints; turns them on");
-  option("state-limit", text.state_limit, "BYTES [what the disk holds]", "size limit of --state-dir");
+  option("state-limit", text.state_limit, "BYTES [the disk's capacity]", "size limit of --state-dir");
   add_state_options(app, run, text);
   option("checkpoint-interval", text.interval, "TIME [10s]", "time between checkpoints")->each([&](const std::string&) { text.interval_given = true; });
   option("alignment-limit", text.alignment_limit, "TIME [1s]", "alignment time after which a checkpoint becomes unaligned");
   option("retain", run.job.retained, "N [" + std::to_string(run.job.retained) + "]", "complete checkpoints to keep")
       ->check(whole_number(1, kMostRetained));
   flag("resume", text.resume, "continue from the newest checkpoint in --state-dir");
-  flag("start-over", text.start_over, "drop the checkpoints in --state-dir and begin anew");
+  flag("start-over", text.start_over, "delete the checkpoints in --state-dir and start from the beginning");
   directory("from-savepoint", run.from_savepoint, "start with the state of a savepoint; with --resume: unless --state-dir has a checkpoint");
   option("moved", text.moved, "OLD=NEW", "files named in the state have moved from OLD to NEW; may be repeated")->expected(1)->take_all();
   option("drop-state", run.plan.drop_state, "NAME",
@@ -108,7 +108,7 @@ void add_engine_options(CLI::App& app, RunOptions& run, EngineText& text) {
       ->expected(1)
       ->take_all();
   directory("savepoint", run.savepoint,
-            "write a savepoint when the job stops or ends; after SIGUSR1 also one in DIR-1, and so on, while it runs on");
+            "write a savepoint when the job stops or finishes; SIGUSR1 writes one to DIR-1, and so on, while it keeps running");
   option("max-failures", run.job.restart.attempts, "N [" + std::to_string(run.job.restart.attempts) + "]",
          "the job fails after this many identical failures")
       ->check(whole_number(1, kMostTries));
@@ -116,7 +116,7 @@ void add_engine_options(CLI::App& app, RunOptions& run, EngineText& text) {
   add_port_options(app, run.secrets, text);
   flag("explain", text.explain, "print the plan and exit");
   flag("quiet", run.quiet, "print results, warnings and errors only");
-  option("stats", run.stats, "FILE", "write the run's figures as JSON");
+  option("stats", run.stats, "FILE", "write the run's metrics as JSON");
 }
 
 void add_job_options(CLI::App& app, CommandLine& line, EngineText& text, const Options& described) {
@@ -147,7 +147,7 @@ void refuse_unknown(const CLI::App& app) {
     unknown.push_back(option + (meant ? " (did you mean " + *meant + "?)" : ""));
   }
   if (!unknown.empty()) throw UnknownOption("there is no option " + joined(unknown, ", ") + "; --help lists the options");
-  if (app.remaining_size() > 0) throw UnknownOption("'" + app.remaining().front() + "' belongs to no option; --help lists the options");
+  if (app.remaining_size() > 0) throw UnknownOption("unexpected argument '" + app.remaining().front() + "'; --help lists the options");
 }
 
 /// As states of programs have it; "" of the root, as MovedPaths has that.
@@ -159,7 +159,7 @@ std::string whole_path(const std::string& path) {
 void refuse_shared_directories(const RunOptions& run) {
   const auto refuse = [](const char* one, const std::filesystem::path& directory, const char* other, const std::filesystem::path& also) {
     if (directory.empty() || also.empty() || !same_file(directory, also)) return;
-    throw Failure(std::string(one) + " and " + other + " are the same directory, " + directory.string() + "; name another one");
+    throw Failure(std::string(one) + " and " + other + " are the same directory, " + directory.string() + "; specify another one");
   };
   refuse("--from-savepoint", run.from_savepoint, "--state-dir", run.state_dir);
   refuse("--savepoint", run.savepoint, "--state-dir", run.state_dir);
@@ -175,7 +175,7 @@ Address dashboard_address(const std::string& text, const std::optional<Address>&
   if (text == kAnyAddress) return admin.value_or(Address{"127.0.0.1", 0});
   const bool is_port = text.find_first_not_of("0123456789") == std::string::npos;
   Address address = option_value("dashboard", parse_address(is_port ? "127.0.0.1:" + text : text, kHttpPort));
-  if (admin && address != *admin) throw Failure("--admin and --dashboard share one port; give the address only once, to --admin");
+  if (admin && address != *admin) throw Failure("--admin and --dashboard share one port; pass the address only once, to --admin");
   return address;
 }
 
@@ -186,11 +186,11 @@ void check_port(const RunOptions& run) {
   const std::optional<Address>& port = run.admin ? run.admin : run.dashboard;
   if (!has_token && !(secrets.certificate.empty() && secrets.key.empty() && secrets.ca.empty()))
     throw Failure("--tls-certificate, --tls-key and --tls-ca need --token-file");
-  if (!port && has_token) throw Failure("--token-file needs --dashboard or --admin: the port that asks for the token");
+  if (!port && has_token) throw Failure("--token-file needs --dashboard or --admin, whose port the token protects");
   if (!port) return;
   if (!is_loopback(*port) && secrets.certificate.empty()) {
     throw Failure(std::string(run.admin ? "--admin " : "--dashboard ") + to_text(*port) +
-                  " can be reached from other machines and needs a token and certificates; give --token-file, --tls-certificate, --tls-key "
+                  " can be reached from other machines and needs a token and certificates; pass --token-file, --tls-certificate, --tls-key "
                   "and --tls-ca, or leave the port on loopback and reach it through a tunnel");
   }
   weir_admin_port()->check(secrets);
@@ -208,9 +208,9 @@ std::vector<std::string> with_dashboard_value(std::vector<std::string> words) {
 void resolve(RunOptions& run, const EngineText& text) {
   run.plan.parallelism = text.parallelism.value_or(std::min(cores(), std::max(1U, run.plan.key_groups)));
   if (run.state_dir.empty()) {
-    if (text.interval_given) throw Failure("--checkpoint-interval needs --state-dir: checkpoints must go somewhere");
-    if (text.resume) throw Failure("--resume needs --state-dir: where the checkpoints are");
-    if (text.start_over) throw Failure("--start-over needs --state-dir: where the checkpoints are");
+    if (text.interval_given) throw Failure("--checkpoint-interval needs --state-dir, the directory for checkpoints");
+    if (text.resume) throw Failure("--resume needs --state-dir, the directory with the checkpoints");
+    if (text.start_over) throw Failure("--start-over needs --state-dir, the directory with the checkpoints");
     if (!run.savepoint.empty()) throw Failure("--savepoint needs --state-dir: savepoints are made from checkpoints");
     if (text.admin) throw Failure("--admin needs --state-dir: tasks hand their state over in checkpoints");
   }
@@ -218,9 +218,9 @@ void resolve(RunOptions& run, const EngineText& text) {
   if (text.dashboard) run.dashboard = dashboard_address(*text.dashboard, run.admin);
   check_port(run);
   refuse_shared_directories(run);
-  if (text.resume && text.start_over) throw Failure("--resume continues and --start-over begins anew; give one of them");
+  if (text.resume && text.start_over) throw Failure("--resume and --start-over cannot be used together");
   if (!text.moved.empty() && !text.resume && run.from_savepoint.empty())
-    throw Failure("--moved needs --resume or --from-savepoint: a state that names files");
+    throw Failure("--moved needs --resume or --from-savepoint, because it applies to the file paths in restored state");
   for (const auto& [old, now] : option_value("moved", parse_moved(text.moved))) run.job.moved.emplace(whole_path(old), whole_path(now));
   run.start = text.resume ? StartMode::Resume : text.start_over ? StartMode::StartOver : StartMode::Start;
   const Duration interval = option_value("checkpoint-interval", parse_duration(text.interval));
@@ -269,12 +269,12 @@ std::variant<CommandLine, std::string> parse_command_line(int argc, char** argv,
     if (is_free(app, "dashboard")) words = with_dashboard_value(std::move(words));
     add_engine_options(app, line.run, text);
     const auto missing = missing_value(app, words);
-    if (missing) throw Failure(missing->option + " wants a value; --help lists the options");
+    if (missing) throw Failure(missing->option + " requires a value; --help lists the options");
     app.parse(std::vector<std::string>(words.rbegin(), words.rend()));  // it takes them from the back
   } catch (const CLI::CallForHelp&) {
     return help_text(app);
   } catch (const CLI::OptionAlreadyAdded& error) {
-    throw Failure("the job asks for an option that every job has already; give it another name: " + std::string(error.what()));
+    throw Failure("the job declares an option that is built into every job; give it another name: " + std::string(error.what()));
   } catch (const CLI::Error& error) {
     throw Failure(told(error) + "; --help lists the options");
   }

@@ -88,7 +88,7 @@ class TemporaryStateDirectory {
     const char* const parent = std::getenv("TMPDIR");
     path_ = std::string(parent != nullptr && *parent != '\0' ? parent : "/tmp") + "/weir-checkpoints-XXXXXX";
     if (::mkdtemp(path_.data()) != nullptr) return;
-    throw Failure("cannot create " + path_ + ": " + std::generic_category().message(errno) + "; name a directory with --state-dir");
+    throw Failure("cannot create " + path_ + ": " + std::generic_category().message(errno) + "; specify a directory with --state-dir");
   }
   ~TemporaryStateDirectory() {
     std::error_code ignored;  // what remains is left to whoever cleans there
@@ -117,7 +117,7 @@ void require_free(const std::filesystem::path& savepoint) {
   std::error_code error;
   if (std::filesystem::is_directory(savepoint, error) && std::filesystem::is_empty(savepoint, error)) return;
   if (std::filesystem::exists(savepoint, error)) {
-    throw Failure("the savepoint cannot be written to " + savepoint.string() + ": it exists already; name a directory that does not");
+    throw Failure("the savepoint cannot be written to " + savepoint.string() + ": it already exists; specify a directory that does not exist yet");
   }
   std::filesystem::create_directories(savepoint, error);
   if (error) throw Failure("the savepoint cannot be written to " + savepoint.string() + ": " + error.message());
@@ -133,11 +133,11 @@ void require_savepoint(const std::string& job, const RunOptions& options) {
   const auto store = CheckpointStore::open(options.from_savepoint, opening).or_throw();
   if (store->job() == job || options.is_script) return;
   const std::string savepoint = "the savepoint in " + options.from_savepoint.string();
-  throw Failure(savepoint + " is of job '" + store->job() + "', not of '" + job + "'");
+  throw Failure(savepoint + " belongs to job '" + store->job() + "', not to '" + job + "'");
 }
 
 void write_savepoint(CheckpointId checkpoint, const std::string& job, const RunOptions& options) {
-  if (checkpoint == 0) throw Failure("no savepoint was written: the job failed while it was to stop; stop it again after --resume");
+  if (checkpoint == 0) throw Failure("no savepoint was written: the job failed while it was stopping; stop it again after --resume");
   const StoreOptions opening{.job = job, .weir_version = kVersion, .access = StoreAccess::ReadOnly};
   auto store = CheckpointStore::open(options.state_dir, opening).or_throw();
   store->export_savepoint(store->manifest(checkpoint).or_throw(), options.savepoint).or_throw();
@@ -147,7 +147,7 @@ void write_savepoint(CheckpointId checkpoint, const std::string& job, const RunO
 bool nothing_to_do(const StateDirectory& state, const RunOptions& options, spdlog::logger& log) {
   if (options.start != StartMode::Resume) return false;
   if (state.finished() && options.savepoint.empty()) {
-    log.info("the job has finished already ({} in {}); --start-over begins anew", state.newest(), options.state_dir.string());
+    log.info("the job has already finished ({} in {}); --start-over runs it again from the beginning", state.newest(), options.state_dir.string());
     return true;
   }
   if (state.newest().empty() && options.from_savepoint.empty()) {
@@ -171,7 +171,7 @@ void report(const JobOutcome& outcome, const std::string& summary, const RunOpti
 /// One while the job runs on goes beside the one that it ends with: DIR-1, DIR-2, and so on.
 void take_savepoint(EmbeddedJob& job, const RunOptions& options, spdlog::logger& log) {
   if (options.savepoint.empty())
-    return log.warn("warning: SIGUSR1 asks for a savepoint, but no --savepoint names a directory; the job runs on without");
+    return log.warn("warning: SIGUSR1 requests a savepoint, but --savepoint is not set; the job keeps running without one");
   std::error_code error;
   std::filesystem::path directory;
   for (int number = 1; directory.empty() || std::filesystem::exists(directory, error); ++number) {
@@ -192,14 +192,14 @@ JobOutcome watch(EmbeddedJob& job, ProgressReport& progress, const RunOptions& o
     for (const std::string& line : late.new_warnings()) log.warn("warning: {}", without_escape_codes(line));
     if (savepoint_wanted.exchange(false)) take_savepoint(job, options, log);
     if (interrupted_ms == 0 || std::exchange(stopping, true)) continue;
-    log.info("stopping{}; a second interrupt ends it at once", options.state_dir.empty() ? "" : " with a last checkpoint");
+    log.info("stopping{}; a second interrupt exits immediately", options.state_dir.empty() ? "" : " with a final checkpoint");
     job.stop();
   }
 }
 
 void announce(const Address& port, const RunOptions& options, spdlog::logger& log) {
   const bool has_tls = !options.secrets.certificate.empty();
-  if (options.admin) log.info("takes commands at {}", to_text(port));
+  if (options.admin) log.info("accepting commands at {}", to_text(port));
   if (options.dashboard)
     log.warn("dashboard at {}://{}/", has_tls ? "https" : "http", to_text(port));  // also with --quiet: the port may be any
 }

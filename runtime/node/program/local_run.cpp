@@ -18,7 +18,7 @@ void run_locally(JobGraph graph, const LocalRun& options) {
   const auto outcome = job.wait_for(options.limit.value_or(Duration::max()));
   if (!outcome) {
     throw Failure("job '" + name + "' has not ended within " + to_text(*options.limit) +
-                  "; give it sources that end, or a longer limit: pipeline.run({.limit = 10min})");
+                  "; give it bounded sources, or a longer limit: pipeline.run({.limit = 10min})");
   }
   if (outcome->state == JobOutcome::State::Failed) throw Failure(outcome->message);
 }

@@ -14,7 +14,7 @@ namespace {
 void explain(const JobDefinition& job, const CommandLine& line) {
   const Options options(line.job_options, Options::Mode::Explain);
   const Plan plan = Plan::make(job.build(options), line.run.plan);
-  std::cout << "Chains of operators; each task runs one chain. => tells which chain gets the records, and how they are dealt out.\n"
+  std::cout << "Chains of operators; each task runs one chain. => shows which chain receives the records, and how they are partitioned.\n"
             << plan.to_text();
   for (const auto& [name, value] : options.placeholders()) std::cout << "Assumed, since it was not given: --" << name << ' ' << value << '\n';
 }

@@ -101,9 +101,9 @@ std::string ProgressReport::summary(JobOutcome::State state) const {
   std::ostringstream line;
   line << kWhat[static_cast<std::size_t>(state)] << std::fixed << std::setprecision(2) << seconds() << " s: " << counted(current.read, "record")
        << " in, " << current.written << " out";
-  if (current.dropped > 0) line << ", " << current.dropped << " dropped on outputs that nobody reads";
+  if (current.dropped > 0) line << ", " << current.dropped << " dropped on unconsumed outputs";
   if (const auto checkpoints = job_.board().checkpoints.load(); checkpoints > 0) line << ", " << counted(checkpoints, "checkpoint");
-  if (const auto restarts = job_.board().restarts.load()) line << ", " << counted(restarts, "restart") << " (records since the last)";
+  if (const auto restarts = job_.board().restarts.load()) line << ", " << counted(restarts, "restart") << " (records are counted since the last restart)";
   if (job_.tasks().plan.get() != &job_.plan()) line << "; records are counted since the last change";
   return line.str();
 }
@@ -131,7 +131,7 @@ void ProgressReport::write(const std::filesystem::path& file) const {
   const char* between = "";
   for (const api::OperatorFiguresInfo& one : operators()) out << std::exchange(between, ", ") << api::to_json(one);
   out << "]}\n";
-  if (!out.flush()) throw Failure("the figures cannot be written to " + file.string());
+  if (!out.flush()) throw Failure("the metrics cannot be written to " + file.string());
 }
 
 }  // namespace weir

@@ -33,10 +33,10 @@ void StateDirectory::begin(StartMode mode) {
   if (mode == StartMode::Start && !store_->checkpoints().empty()) {
     if (finished()) {
       throw Failure("the job whose state is in " + directory_.string() + " has finished (" + newest() +
-                    "); --start-over drops that state and begins anew");
+                    "); --start-over deletes that state and starts from the beginning");
     }
     throw Failure(directory_.string() + " holds state of this job (" + newest() +
-                  "); --resume continues from it, --start-over drops it and begins anew");
+                  "); --resume continues from it, --start-over deletes it and starts from the beginning");
   }
   // Before the checkpoints: their numbers come again.
   std::error_code ignored;  // there may be none

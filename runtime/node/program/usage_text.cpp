@@ -26,20 +26,20 @@ std::string told_conversion(const std::string& text) {
   constexpr std::string_view kBegin = "Could not convert: ";
   constexpr std::string_view kIs = " = ";
   if (!text.starts_with(kBegin) || text.find(kIs) == std::string::npos) return text;
-  return "'" + behind(text, kIs) + "' is no value for " + before(text.substr(kBegin.size()), kIs);
+  return "'" + behind(text, kIs) + "' is not a valid value for " + before(text.substr(kBegin.size()), kIs);
 }
 
 /// "--name: 1 required TEXT missing", "--name: At Most 1 required but received 2".
 std::string told_mismatch(const std::string& text) {
-  if (text.ends_with(" missing")) return before(text, ":") + " wants a value";
+  if (text.ends_with(" missing")) return before(text, ":") + " requires a value";
   if (text.find(": At Most ") != std::string::npos) return before(text, ":") + " was given more than once";
   return text;
 }
 
 /// "--parallelism: wants ...".
 std::string told_value(const std::string& text) {
-  constexpr std::string_view kWants = ": wants ";
-  return text.find(kWants) == std::string::npos ? text : before(text, kWants) + " wants " + behind(text, kWants);
+  constexpr std::string_view kWants = ": expects ";
+  return text.find(kWants) == std::string::npos ? text : before(text, kWants) + " expects " + behind(text, kWants);
 }
 
 /// Null: the command has none of that name.
@@ -74,14 +74,14 @@ ValueCheck whole_number(std::uint64_t least, std::uint64_t most) {
     const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
     const bool read = error == std::errc{} && end == text.data() + text.size();
     if (read && number >= least && number <= most) return "";
-    return "wants a number from " + std::to_string(least) + " to " + std::to_string(most) + ", not '" + text + "'";
+    return "expects a number from " + std::to_string(least) + " to " + std::to_string(most) + ", not '" + text + "'";
   };
 }
 
 ValueCheck one_of(const std::vector<std::string>& words) {
   return [=](const std::string& text) -> std::string {
     if (std::find(words.begin(), words.end(), text) != words.end()) return "";
-    return "wants " + joined(words, " or ") + ", not '" + text + "'";
+    return "expects " + joined(words, " or ") + ", not '" + text + "'";
   };
 }
 
@@ -90,7 +90,7 @@ std::string told(const CLI::Error& error) {
   if (dynamic_cast<const CLI::ConversionError*>(&error) != nullptr) return told_conversion(text);
   if (dynamic_cast<const CLI::ArgumentMismatch*>(&error) != nullptr) return told_mismatch(text);
   if (dynamic_cast<const CLI::ValidationError*>(&error) != nullptr) return told_value(text);
-  if (dynamic_cast<const CLI::ExcludesError*>(&error) != nullptr) return replaced(text, " excludes ", " does not go with ");
+  if (dynamic_cast<const CLI::ExcludesError*>(&error) != nullptr) return replaced(text, " excludes ", " cannot be used with ");
   if (dynamic_cast<const CLI::RequiredError*>(&error) != nullptr) return replaced(text, "A subcommand ", "a command ");
   return text;
 }

@@ -14,7 +14,7 @@ Result<T> without_file(Result<T> result, const std::filesystem::path& file) {
 }  // namespace
 
 Result<std::filesystem::path> BundleReader::file(const std::string& id) {
-  if (!is_sha256(id)) return Error{"64 lower-case hexadecimal digits are wanted"};
+  if (!is_sha256(id)) return Error{"expected 64 lower-case hexadecimal digits"};
   if (!options_.bundles->has(id)) cluster_.fetch(id);
   auto found = options_.bundles->path(id);
   if (!found) return Error{found.error().message + "; upload it to this node first"};
@@ -36,7 +36,7 @@ Result<JobOutline> BundleReader::outline(const std::filesystem::path& file, cons
 }
 
 Result<api::BundleDescription> BundleReader::describe(const std::filesystem::path& file) const {
-  if (!options_.describe) return Error{"this node cannot look into bundles"};
+  if (!options_.describe) return Error{"this node cannot inspect bundles"};
   return without_file(options_.describe(file), file);
 }
 

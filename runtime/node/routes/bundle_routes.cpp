@@ -24,13 +24,13 @@ class Acquired {
 
 HttpAnswer BundleRoutes::upload(const HttpCall& call) {
   if (!has_content_type(call.head, "application/octet-stream"))
-    return http_error(http::kWrongKind, "a bundle is sent as application/octet-stream");
+    return http_error(http::kWrongKind, "a bundle must be sent as application/octet-stream");
   if (call.head.body_bytes > options_.most_bundle_bytes) {
-    return http_error(http::kTooLarge, "a bundle has at most " + std::to_string(options_.most_bundle_bytes) + " bytes here, not " +
+    return http_error(http::kTooLarge, "this node accepts bundles of at most " + std::to_string(options_.most_bundle_bytes) + " bytes, not " +
                                            std::to_string(call.head.body_bytes));
   }
   if (!uploads_.try_acquire())
-    return try_again("this node takes in " + std::to_string(options_.most_uploads) + " bundles at once, and does now; try again",
+    return try_again("this node is already receiving its limit of " + std::to_string(options_.most_uploads) + " bundles; try again",
                      kUploadRetry);
   const Acquired place(uploads_);
   return store(call);
@@ -52,7 +52,7 @@ HttpAnswer BundleRoutes::store(const HttpRequest& request) {
 /// Tells whether an upload is needed, so it fetches nothing.
 HttpAnswer BundleRoutes::get(const HttpCall& call) {
   const std::string id = last_segment(call.path);
-  if (!is_sha256(id)) return http_error(http::kNotFound, "a bundle is named by 64 lower-case hexadecimal digits");
+  if (!is_sha256(id)) return http_error(http::kNotFound, "a bundle id consists of 64 lower-case hexadecimal digits");
   const auto file = options_.bundles->path(id);
   if (!file) return http_error(http::kNotFound, file.error().message);
   const auto mark = reader_.mark(*file);

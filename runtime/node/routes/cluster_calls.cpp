@@ -61,14 +61,14 @@ HttpAnswer ClusterCalls::ask(LeaderRequest request) {
     options_.ask(std::make_shared<AdminCall>(AdminCall{request.method, request.path, std::move(request.body), answer}));
   };
   auto answer = await<HttpAnswer>(send, request.timeout.value_or(options_.answer_timeout), request.socket);
-  return answer ? std::move(*answer) : without_answer("the cluster's leader did not answer in time; what was asked for may still happen");
+  return answer ? std::move(*answer) : without_answer("the cluster's leader did not answer in time; the request may still take effect");
 }
 
 std::variant<GatheredLogs, HttpAnswer> ClusterCalls::gather(JobId job, const wire::ReadWorkerLogs& wanted) {
   if (!options_.gather_logs) return GatheredLogs{};
   const auto send = [&](const auto& reply) { options_.gather_logs(std::make_shared<LogCall>(LogCall{job, wanted, reply})); };
   auto logs = await<GatheredLogs>(send, options_.logs_timeout);
-  if (!logs) return without_answer("the other nodes could not be asked in time; try again");
+  if (!logs) return without_answer("the other nodes did not answer in time; try again");
   return std::move(*logs);
 }
 

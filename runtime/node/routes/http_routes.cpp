@@ -14,17 +14,17 @@ constexpr std::string_view kApi = "/api/v1/";
 constexpr std::string_view kBundles = "/api/v1/bundles";
 constexpr std::uint64_t kMostJsonBytes = 1 << 20;
 
-HttpAnswer wrong_method(std::string_view methods) { return http_error(http::kWrongMethod, "the path takes " + std::string(methods)); }
+HttpAnswer wrong_method(std::string_view methods) { return http_error(http::kWrongMethod, "the path supports only " + std::string(methods)); }
 
 std::string method_of(const HttpRequest& request) { return request.method == "HEAD" ? "GET" : request.method; }
 
 /// The whole body; or what to answer instead.
 std::variant<std::string, HttpAnswer> json_body(const HttpRequest& request) {
   const std::uint64_t bytes = request.head.body_bytes;
-  if (bytes != 0 && request.method != "POST") return http_error(http::kBadRequest, "no body is wanted");
-  if (bytes > kMostJsonBytes) return http_error(http::kTooLarge, "a request has at most " + std::to_string(kMostJsonBytes) + " bytes");
+  if (bytes != 0 && request.method != "POST") return http_error(http::kBadRequest, "the request must not have a body");
+  if (bytes > kMostJsonBytes) return http_error(http::kTooLarge, "the request body must not exceed " + std::to_string(kMostJsonBytes) + " bytes");
   if (bytes != 0 && !has_content_type(request.head, "application/json"))
-    return http_error(http::kWrongKind, "a request's body is application/json");
+    return http_error(http::kWrongKind, "the request body must be application/json");
   std::string json;
   while (json.size() < bytes) {
     const auto piece = request.body();
@@ -55,17 +55,17 @@ std::optional<HttpAnswer> HttpRoutes::refuse_stranger(const HttpRequest& request
   if (route != nullptr && route->scope == Route::Scope::Probe && request.path != kServerPath) return {};
   if (!is_same_origin(request.head))
     return http_error(http::kForbidden,
-                      "the request comes from a page of another origin, or by a proxy that passes on neither Host nor X-Forwarded-Host");
+                      "the request comes from a page of another origin, or through a proxy that forwards neither Host nor X-Forwarded-Host");
   if (options_.token.empty()) {
     if (options_.names == HttpRoutesOptions::Names::Any || is_own_name(request.head.host)) return {};
-    return http_error(http::kForbidden, "a node without a token is reached as localhost or by its address, not by another name");
+    return http_error(http::kForbidden, "a node without a token must be addressed as localhost or by its IP address, not by another name");
   }
   if (is_page_path(request.path) || options_.token.accepts(request.head.authorization)) return {};
   const bool tries_token = !request.head.authorization.empty();
   if (tries_token || request.path != kServerPath)
     options_.token.log_refusal(request.socket, tries_token ? "an HTTP request with a wrong token" : "an HTTP request without a token");
   if (request.path == kServerPath) return {};
-  return http_error(http::kUnauthorized, "the node's token is wanted: Authorization: Bearer TOKEN");
+  return http_error(http::kUnauthorized, "the node's token is required: Authorization: Bearer TOKEN");
 }
 
 HttpAnswer HttpRoutes::route(const HttpRequest& request) {
@@ -74,7 +74,7 @@ HttpAnswer HttpRoutes::route(const HttpRequest& request) {
   const bool takes_query = found.of_path != nullptr && !found.of_path->query.empty();
   const bool is_here = found.route != nullptr && found.route->handlers.node && (!of_api || serves(*found.route->handlers.node));
   if (!options_.is_node() && of_api && !is_here) return to_leader(request, found.route);
-  if (!takes_query && !request.query.empty()) return http_error(http::kBadRequest, "nothing is wanted behind the '?'");
+  if (!takes_query && !request.query.empty()) return http_error(http::kBadRequest, "the path accepts no query parameters");
   if (is_here) {
     auto body = found.route->body.record != nullptr ? json_body(request) : std::string();
     if (const auto* refusal = std::get_if<HttpAnswer>(&body)) return *refusal;

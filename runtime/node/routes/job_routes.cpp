@@ -133,7 +133,7 @@ std::optional<std::string> JobRoutes::stored_joins_for(Version script, const std
 }
 
 Result<JobOutline> JobRoutes::outline(const Version& version) const {
-  if (!version.file) return Error{"node '" + options_.node + "' does not have the job's bundle, and no other node has given it"};
+  if (!version.file) return Error{"node '" + options_.node + "' does not have the job's bundle, and could not fetch it from another node"};
   return bundles_.outline(*version.file, version.job);
 }
 

@@ -23,10 +23,10 @@ Result<wire::ReadWorkerLogs> wanted_logs(const std::multimap<std::string, std::s
   wanted.bytes = kMostLogBytes;
   for (const auto& [name, text] : query) {
     const auto value = number_up_to(text, name == "lines" ? kMostLogLines : std::uint64_t{1} << 62);
-    if (name != "lines" && name != "attempt") return Error{"the path takes lines and attempt, nothing else behind the '?'"};
+    if (name != "lines" && name != "attempt") return Error{"the path accepts only the query parameters lines and attempt"};
     if (!value || query.count(name) > 1) {
-      const std::string range = name == "lines" ? "from 1 to " + std::to_string(kMostLogLines) : "from 1 on";
-      return Error{(name + ": one whole number ").append(range).append(" is wanted")};
+      const std::string range = name == "lines" ? "from 1 to " + std::to_string(kMostLogLines) : "of at least 1";
+      return Error{(name + ": expected a single integer ").append(range)};
     }
     if (name == "lines") wanted.lines = static_cast<std::uint32_t>(*value);
     else wanted.attempt = *value;

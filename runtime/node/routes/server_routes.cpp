@@ -56,11 +56,11 @@ HttpAnswer ServerRoutes::server(const HttpCall& call) {
 }
 
 HttpAnswer ServerRoutes::page(const HttpRequest& request) const {
-  if (request.method != "GET" && request.method != "HEAD") return http_error(http::kWrongMethod, "the path takes GET");
+  if (request.method != "GET" && request.method != "HEAD") return http_error(http::kWrongMethod, "the path supports only GET");
   if (is_manual_path(request.path)) return manual_file(request.path);
   const auto files = page_files();
   const auto file = files->find(request.path);
-  if (!file) return http_error(http::kNotFound, "this release's dashboard has no such file; load the page again");
+  if (!file) return http_error(http::kNotFound, "this release's dashboard has no such file; reload the page");
   HttpAnswer answer{http::kOk, std::string(file->bytes), std::string(file->type)};
   answer.policy = kPagePolicy;
   if (file->immutable) answer.caching = "max-age=31536000, immutable";

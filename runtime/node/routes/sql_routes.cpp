@@ -3,9 +3,9 @@
 namespace weir {
 namespace {
 
-HttpAnswer without_sql() { return http_error(http::kBadRequest, "this program has no SQL; a node and 'weir sql' have it"); }
+HttpAnswer without_sql() { return http_error(http::kBadRequest, "this program does not support SQL; use a node or 'weir sql'"); }
 
-HttpAnswer no_such_preview() { return http_error(http::kNotFound, "there is no such preview; it ends when nobody asks for its rows"); }
+HttpAnswer no_such_preview() { return http_error(http::kNotFound, "there is no such preview; a preview expires when its rows are not fetched"); }
 
 template <class Info>
 HttpAnswer sql_answer(const Result<Info, QueryError>& result) {

@@ -37,6 +37,6 @@ TEST_CASE("a node that refuses a bundle while that is still being sent is unders
   node.receive_until("\r\n\r\n");
   node.send(refusal);
   node.close();
-  const std::string message = "node " + address + " wants a token; give it by --token-file or WEIR_TOKEN";
+  const std::string message = "node " + address + " requires a token; pass the cluster's token with --token-file or WEIR_TOKEN";
   CHECK_THROWS_WITH_AS(sent.get(), message.c_str(), Failure);
 }

@@ -64,7 +64,7 @@ TEST_CASE("no request is made again before a node has answered, or after the cli
   client.changes(1);
   client.give_up();
   CHECK_THROWS_WITH_AS(client.change(1, {.parallelism = 2, .token = "mine"}),
-                       "the leader was lost; to make the change at most once, ask again with the token mine", cli::NoAnswer);
+                       "the leader was lost; to make the change at most once, retry with the token mine", cli::NoAnswer);
   CHECK_THROWS_WITH_AS(client.change(1, {.parallelism = 2}), "not yet", cli::NotReady);
   CHECK(node.requests().size() == 4);
 }

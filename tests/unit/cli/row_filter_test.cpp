@@ -24,6 +24,6 @@ TEST_CASE("a field that a row has not is named, also where the row is no object 
 }
 
 TEST_CASE("a condition has a field and an equals sign") {
-  CHECK_THROWS_WITH_AS(RowFilter({"Cork"}), "--where wants FIELD=VALUE, not 'Cork'", weir::cli::Misuse);
+  CHECK_THROWS_WITH_AS(RowFilter({"Cork"}), "--where expects FIELD=VALUE, not 'Cork'", weir::cli::Misuse);
   CHECK_THROWS_AS(RowFilter({"=Cork"}), weir::cli::Misuse);
 }

@@ -37,8 +37,8 @@ TEST_CASE("letters of several bytes are one column wide, and a terminal's contro
 
 TEST_CASE("a setting is a name and a value") {
   CHECK(parse_settings({"a=1", "b=x=y", "c="}) == std::map<std::string, std::string>{{"a", "1"}, {"b", "x=y"}, {"c", ""}});
-  CHECK_THROWS_WITH_AS(parse_settings({"loud"}), "--set wants NAME=VALUE, not 'loud'; a flag is set by loud=true", Failure);
-  CHECK_THROWS_WITH_AS(parse_settings({"=1"}), "--set wants NAME=VALUE, not '=1'", Failure);
-  CHECK_THROWS_WITH_AS(parse_settings({"--a=1"}), "--set wants NAME=VALUE, not '--a=1'", Failure);
+  CHECK_THROWS_WITH_AS(parse_settings({"loud"}), "--set expects NAME=VALUE, not 'loud'; set a flag with loud=true", Failure);
+  CHECK_THROWS_WITH_AS(parse_settings({"=1"}), "--set expects NAME=VALUE, not '=1'", Failure);
+  CHECK_THROWS_WITH_AS(parse_settings({"--a=1"}), "--set expects NAME=VALUE, not '--a=1'", Failure);
   CHECK_THROWS_WITH_AS(parse_settings({"a=1", "a=2"}), "--set a was given twice", Failure);
 }

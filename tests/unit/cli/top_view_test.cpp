@@ -80,7 +80,7 @@ TEST_CASE("the first screen has the worst job first, with its sentence and its o
   TopTrial trial;
   trial.view.resize({80, 16});
   CHECK(trial.press("") ==
-        "weir top  2 jobs, 1 in trouble; 1 ended; 1 of 2 nodes up            22:13:20 UTC\n"
+        "weir top  2 jobs, 1 unhealthy; 1 ended; 1 of 2 nodes up              22:13:20 UTC\n"
         "! node  Node 'f' is lost\n"
         "  JOB            HEALTH               LAG   IN/S  OUT/S CHECKPOINT\n"
         "> 2 orders     ~ slow 14min           43s  8,120  96.2k     6s ago\n"
@@ -192,14 +192,14 @@ TEST_CASE("a colour marks only a sign with its word, and can be turned off") {
 
 TEST_CASE("figures that are old say so") {
   TopTrial trial;
-  CHECK(trial.press("", kTopNow + 7000).find("\n! no answer for 7s\n") != std::string::npos);
+  CHECK(trial.press("", kTopNow + 7000).find("\n! no response for 7s\n") != std::string::npos);
   trial.data.failure = "nobody listens there";
-  CHECK(trial.shows("\n! no answer for 0s: nobody listens there\n"));
+  CHECK(trial.shows("\n! no response for 0s: nobody listens there\n"));
 }
 
 TEST_CASE("the report for a pipe has each sentence whole") {
   CHECK(top_report(top_sample()) ==
-        "weir top  2 jobs, 1 in trouble; 1 ended; 1 of 2 nodes up            22:13:20 UTC\n"
+        "weir top  2 jobs, 1 unhealthy; 1 ended; 1 of 2 nodes up              22:13:20 UTC\n"
         "! node  Node 'f' is lost\n"
         "  JOB            HEALTH               LAG   IN/S  OUT/S CHECKPOINT\n"
         "  2 orders     ~ slow 14min           43s  8,120  96.2k     6s ago\n"

@@ -153,7 +153,7 @@ TEST_CASE("a task that one call holds for ever is stuck") {
   CHECK(health.sentence == "'score' is the bottleneck: its code has been blocked for 16 s, and sources wait 100 % of the time");
   CHECK(job.monitor.against_scaling() == "'score' stands still");
   job.seen.status = "failed";
-  job.seen.message = "a worker ended: enrich -> score (1/2) has not come back for 30000 ms: it loops, or waits for something";
+  job.seen.message = "a worker ended: enrich -> score (1/2) has not returned for 30000 ms: it is looping or blocked";
   CHECK(job.run(1).sentence == "failed: 'score' blocks for longer than the hang timeout");
 }
 
@@ -619,7 +619,7 @@ TEST_CASE("a job that does not run says why") {
   }
   SUBCASE("a call that hangs") {
     job.seen.status = "failed";
-    job.seen.message = "a worker ended: orders -> parse (1/2) has not come back for 30000 ms: it loops, or waits for something";
+    job.seen.message = "a worker ended: orders -> parse (1/2) has not returned for 30000 ms: it is looping or blocked";
     CHECK(job.run(1).cause == "blocking_code");
     CHECK(has_fact(job.monitor.health(), job.seen.message));
   }

@@ -278,15 +278,15 @@ TEST_CASE("a submission that cannot run is refused with the field that is wrong"
     return error_of(answer);
   };
   CHECK(refused("") == "this is not JSON");
-  CHECK(refused("{}") == "name: 1 to 200 bytes without control characters are wanted");
-  CHECK(refused(R"({"name": "a\nb"})") == "name: 1 to 200 bytes without control characters are wanted");
-  CHECK(refused(R"({"name": ")" + std::string(201, 'n') + "\"}") == "name: 1 to 200 bytes without control characters are wanted");
+  CHECK(refused("{}") == "name: expected 1 to 200 bytes without control characters");
+  CHECK(refused(R"({"name": "a\nb"})") == "name: expected 1 to 200 bytes without control characters");
+  CHECK(refused(R"({"name": ")" + std::string(201, 'n') + "\"}") == "name: expected 1 to 200 bytes without control characters");
   CHECK(refused(R"({"name": "wc", "bundle": "../../etc/passwd"})").find("64 lower-case hexadecimal digits") != std::string::npos);
   CHECK(refused(submission(R"(, "parallelism": 0)")).find("parallelism must be 1 to 128") != std::string::npos);
   CHECK(refused(submission(R"(, "key_groups": 100000)")).find("1 to 32768 key groups") != std::string::npos);
   CHECK(refused(submission(R"(, "retained": 0)")) == "retained: 1 to 1000 checkpoints can be kept, not 0");
   CHECK(refused(submission(R"(, "retained": 1001)")) == "retained: 1 to 1000 checkpoints can be kept, not 1001");
-  CHECK(refused(submission(R"(, "restart": {"attempts": 0})")) == "restart.attempts: 1 is the least: the first try counts");
+  CHECK(refused(submission(R"(, "restart": {"attempts": 0})")) == "restart.attempts: must be at least 1, because the first attempt counts");
   CHECK(refused(submission(R"(, "checkpoint_interval_ms": 0)")).find("checkpoint interval") != std::string::npos);
   CHECK(refused(submission(R"(, "restart": {"factor": 0.5})")).find("factor") != std::string::npos);
   CHECK(refused(submission(R"(, "restart": {"factor": 1e999})")).size() > 0);
@@ -370,7 +370,7 @@ TEST_CASE("of a command that may have been logged nobody says that it was not") 
   answer_admin_call(call, control);
   control.lose();
   CHECK(answer.status == 504);
-  CHECK(error_of(answer) == "it may have been done or not; look, and try again: the lead is lost");
+  CHECK(error_of(answer) == "the outcome is unknown; check whether the request took effect before you retry: the lead is lost");
 }
 
 TEST_CASE("a job that has ended can be forgotten") {
@@ -388,7 +388,7 @@ TEST_CASE("a job that has ended can be forgotten") {
 TEST_CASE("a node that is away can be forgotten, and no other") {
   FakeClusterControl control;
   control.apply(command::AdmitNode{{.id = 0xc, .name = "c", .address = "c:1", .http = "c:2"}});
-  CHECK(error_of(ask_checked(control, "DELETE", "/api/v1/nodes/000000000000000a")) == "node 'a' is up; end it first");
+  CHECK(error_of(ask_checked(control, "DELETE", "/api/v1/nodes/000000000000000a")) == "node 'a' is up; shut it down first");
   CHECK(ask_checked(control, "DELETE", "/api/v1/nodes/000000000000000a").status == 409);
   CHECK(ask_checked(control, "DELETE", "/api/v1/nodes/000000000000000c").status == 204);
   CHECK(read<api::NodeList>(ask_checked(control, "GET", "/api/v1/nodes")).nodes.size() == 1);
@@ -438,7 +438,7 @@ TEST_CASE("a path that is not there is not found, a method that it lacks is refu
     CHECK(error_of(answer) == "there is no such path");
   }
   CHECK(ask(control, "PUT", "/api/v1/jobs").status == 405);
-  CHECK(error_of(ask(control, "PATCH", "/api/v1/jobs")) == "the path takes GET, POST");
+  CHECK(error_of(ask(control, "PATCH", "/api/v1/jobs")) == "the path supports only GET, POST");
   CHECK(ask(control, "get", "/api/v1/jobs").status == 405);
   CHECK(ask(control, "", "/api/v1/jobs/1").status == 405);
   CHECK(ask(control, "GET", "/api/v1/jobs/1/cancel").status == 405);

@@ -72,9 +72,9 @@ TEST_CASE("a node takes the bundles of earlier patch releases, and of no later o
 
 TEST_CASE("what is no bundle is told apart") {
   const std::string mark = mark_of("1", "a", "j");
-  CHECK(refusal("") == "is no job bundle: it is not a shared object");
-  CHECK(refusal(mark) == "is no job bundle: it is not a shared object");
-  CHECK(refusal(shared_object("")) == "is no job bundle: none of its sources has a WEIR_JOB");
+  CHECK(refusal("") == "is not a job bundle: it is not a shared object");
+  CHECK(refusal(mark) == "is not a job bundle: it is not a shared object");
+  CHECK(refusal(shared_object("")) == "is not a job bundle: none of its sources has a WEIR_JOB");
   CHECK(refusal(shared_object(mark + mark_of("1", "a", "k"))) == "holds more than one job: j and k");
 
   Elf64_Ehdr other = shared_object_header();
@@ -82,9 +82,9 @@ TEST_CASE("what is no bundle is told apart") {
   CHECK(refusal(shared_object(mark, other)) == "is built for another processor");
   other = shared_object_header();
   other.e_type = ET_EXEC;
-  CHECK(refusal(shared_object(mark, other)).starts_with("is a program, not a bundle; bundles lie in lib/jobs"));
+  CHECK(refusal(shared_object(mark, other)).starts_with("is a program, not a bundle; bundles are in lib/jobs"));
   other.e_type = ET_REL;
-  CHECK(refusal(shared_object(mark, other)) == "is no job bundle: it is not a shared object");
+  CHECK(refusal(shared_object(mark, other)) == "is not a job bundle: it is not a shared object");
 }
 
 TEST_CASE("a program that lies anywhere in memory is still a program") {
@@ -101,7 +101,7 @@ TEST_CASE("a program that lies anywhere in memory is still a program") {
 TEST_CASE("a file that was copied in part is told from one without a job") {
   const auto cut_at = [](std::size_t bytes) {
     return "is damaged or incomplete: it ends at byte " + std::to_string(bytes) +
-           ", before parts of it that its header names; copy or build it again";
+           ", before the end that its header declares; copy or build it again";
   };
   const std::string mark = mark_of("1", "a", "j");
   Elf64_Ehdr head = shared_object_header();
@@ -129,7 +129,7 @@ TEST_CASE("a file that was copied in part is told from one without a job") {
 }
 
 TEST_CASE("a mark that is cut short or holds other bytes is refused") {
-  const std::string damaged = "has a damaged mark; build it again";
+  const std::string damaged = "has damaged bundle metadata; build it again";
   const std::string mark = mark_of("1", "a", "j");
   CHECK(refusal(shared_object(mark.substr(0, mark.size() - 1))) == damaged);
   CHECK(refusal(shared_object(kMagic)) == damaged);
@@ -158,7 +158,7 @@ TEST_CASE("a file that is not there, or is none, is named") {
   CHECK(read_bundle_mark(directory.path()).error().message == "bundle " + directory.path().string() + " is not a file");
   std::ofstream(directory / "empty.so");
   CHECK(read_bundle_mark(directory / "empty.so").error().message ==
-        (directory / "empty.so").string() + " is no job bundle: it is not a shared object");
+        (directory / "empty.so").string() + " is not a job bundle: it is not a shared object");
 }
 
 TEST_CASE("a file with the right mark but no code is an error, not a crash") {

@@ -68,9 +68,9 @@ TEST_CASE("files of keys are for their owner alone, and nothing is overwritten")
     CHECK(std::filesystem::status(place / key).permissions() == (std::filesystem::perms::owner_read | std::filesystem::perms::owner_write));
   }
   const std::string before = content_of(place / "nodes/a.key");
-  CHECK(place.node("a").error().message == (place / "nodes/a.pem").string() + " exists already; it is not overwritten");
+  CHECK(place.node("a").error().message == (place / "nodes/a.pem").string() + " already exists; it is not overwritten");
   CHECK(content_of(place / "nodes/a.key") == before);
-  CHECK(make_authority({.directory = place / "ca"}).error().message == (place / "ca/ca.pem").string() + " exists already; it is not overwritten");
+  CHECK(make_authority({.directory = place / "ca"}).error().message == (place / "ca/ca.pem").string() + " already exists; it is not overwritten");
   CHECK(place.node("b").ok());
 }
 
@@ -108,7 +108,7 @@ TEST_CASE("an authority may be one of several in its file, and may have signed b
                  "-days", "9", "-extfile", place / "extensions", "-out", place / "middle/ca.pem"});
   REQUIRE(make_node_certificate({.authority = place / "middle", .name = "c", .directory = place / "more"}).ok());
   options = {place / "more/c.pem", place / "more/c.key", place / "root.pem"};
-  CHECK(contains(refusal(options), "is not one of the authority"));
+  CHECK(contains(refusal(options), "is not signed by the CA"));
   std::ofstream(options.certificate, std::ios::app) << content_of(place / "middle/ca.pem");
   CHECK(refusal(options) == "fine");
 }
@@ -118,18 +118,18 @@ TEST_CASE("files that do not go together are refused, naming the one at fault") 
   REQUIRE(place.node("b").ok());
   TlsOptions mixed = place.files();
   mixed.key = place / "nodes/b.key";
-  CHECK(refusal(mixed) == "the key " + mixed.key.string() + " is not that of the certificate " + mixed.certificate.string());
+  CHECK(refusal(mixed) == "the key " + mixed.key.string() + " does not match the certificate " + mixed.certificate.string());
 
   REQUIRE(make_authority({.directory = place / "other"}).ok());
   mixed = place.files();
   mixed.ca = place / "other/ca.pem";
-  CHECK(contains(refusal(mixed), "is not one of the authority " + mixed.ca.string()));
+  CHECK(contains(refusal(mixed), "is not signed by the CA " + mixed.ca.string()));
 
   mixed = place.files();
   std::ofstream(place / "text") << "no PEM";
-  for (const auto& [member, message] : {std::pair{&TlsOptions::certificate, "holds no certificate in PEM form"},
-                                        std::pair{&TlsOptions::key, "holds no key in PEM form, or one behind a password"},
-                                        std::pair{&TlsOptions::ca, "holds no certificate in PEM form"}}) {
+  for (const auto& [member, message] : {std::pair{&TlsOptions::certificate, "contains no certificate in PEM format"},
+                                        std::pair{&TlsOptions::key, "contains no key in PEM format, or is protected by a password"},
+                                        std::pair{&TlsOptions::ca, "contains no certificate in PEM format"}}) {
     TlsOptions options = place.files();
     options.*member = place / "text";
     CHECK(contains(refusal(options), message));
@@ -153,10 +153,10 @@ TEST_CASE("a certificate that has expired, or is not valid yet, is refused") {
 
 TEST_CASE("a name that is a path, and a host that is none, are refused") {
   const Place place;
-  for (const std::string name : {"", "../a", "a/b", ".hidden", "ca", "a b"}) CHECK(contains(place.node(name).error().message, "cannot be a node's name"));
-  CHECK(contains(place.node("c", {"x,IP:1.2.3.4"}).error().message, "is no host"));
-  CHECK(contains(place.node("c", {"node:7070"}).error().message, "is no host"));
-  CHECK(contains(make_node_certificate({.authority = place / "none", .name = "a", .directory = place / "nodes2"}).error().message, "'weir cert ca' makes an authority"));
+  for (const std::string name : {"", "../a", "a/b", ".hidden", "ca", "a b"}) CHECK(contains(place.node(name).error().message, "is not a valid node name"));
+  CHECK(contains(place.node("c", {"x,IP:1.2.3.4"}).error().message, "is not a valid host"));
+  CHECK(contains(place.node("c", {"node:7070"}).error().message, "is not a valid host"));
+  CHECK(contains(make_node_certificate({.authority = place / "none", .name = "a", .directory = place / "nodes2"}).error().message, "create a CA with 'weir cert ca'"));
 }
 
 TEST_CASE("a token is long enough and of what HTTP carries") {
@@ -166,8 +166,8 @@ TEST_CASE("a token is long enough and of what HTTP carries") {
     return read_token(place / "token");
   };
   CHECK(token(" 0123456789abcdef \r\nmore").value() == "0123456789abcdef");
-  CHECK(contains(token("short\n").error().message, "has 5 characters; at least 16 are wanted"));
+  CHECK(contains(token("short\n").error().message, "has 5 characters; at least 16 are required"));
   CHECK(contains(token("").error().message, "has 0 characters"));
-  CHECK(contains(token("0123456789 abcdef\n").error().message, "characters that HTTP does not carry"));
+  CHECK(contains(token("0123456789 abcdef\n").error().message, "characters that are not allowed in an HTTP header"));
   CHECK(contains(read_token(place / "none").error().message, "cannot read the token file"));
 }

@@ -45,7 +45,7 @@ TEST_CASE("a port is refused while another program listens there, and can be had
     const auto taken = check_free({"127.0.0.1", port}, "--http");
     REQUIRE_FALSE(taken.ok());
     CHECK(taken.error().message == "cannot listen at 127.0.0.1:" + std::to_string(port) +
-                                       ": another program does, such as another node; name another address by --http");
+                                       ": the address is in use, for example by another node; specify another address with --http");
   }
   CHECK(check_free({"127.0.0.1", port}, "--http").ok());
   CHECK(check_free({"127.0.0.1", port}, "--http").ok());
@@ -54,5 +54,5 @@ TEST_CASE("a port is refused while another program listens there, and can be had
 TEST_CASE("an address of another machine is refused") {
   const auto refused = check_free({"192.0.2.1", 0}, "--listen");
   REQUIRE_FALSE(refused.ok());
-  CHECK(refused.error().message.find("name one of this machine's addresses by --listen") != std::string::npos);
+  CHECK(refused.error().message.find("specify one of this machine's addresses with --listen") != std::string::npos);
 }

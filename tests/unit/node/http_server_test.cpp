@@ -145,7 +145,7 @@ TEST_CASE("a bundle for another Weir is refused with both versions, and is gone"
   CHECK(error_of(reply).find("Weir 9.9.9") != std::string::npos);
   CHECK(error_of(reply).find("Weir " + std::string(kVersion)) != std::string::npos);
   CHECK(trial.bundles().list().empty());
-  CHECK(error_of(trial.upload("#!/bin/sh\n")) == "the bundle is no job bundle: it is not a shared object");
+  CHECK(error_of(trial.upload("#!/bin/sh\n")) == "the bundle is not a job bundle: it is not a shared object");
   CHECK(trial.upload("").status == 415);
   CHECK(trial.bundles().list().empty());
 }
@@ -156,7 +156,7 @@ TEST_CASE("a bundle that is too large or breaks off leaves nothing") {
   HttpTrial trial(std::move(options));
   const HttpReply reply = trial.upload(std::string(100'001, 'x'));
   CHECK(reply.status == 413);
-  CHECK(error_of(reply) == "a bundle has at most 100000 bytes here, not 100001");
+  CHECK(error_of(reply) == "this node accepts bundles of at most 100000 bytes, not 100001");
   {
     HttpWire wire(trial.port());
     wire.send("POST /api/v1/bundles HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/octet-stream\r\nContent-Length: 5000\r\n\r\nhalf");
@@ -195,7 +195,7 @@ TEST_CASE("of the threads at most half take in bundles; who comes next is told t
   const HttpReply busy = trial.upload(bytes);
   CHECK(busy.status == 503);
   CHECK(busy.headers.at("retry-after") == "5");
-  CHECK(error_of(busy) == "this node takes in 2 bundles at once, and does now; try again");
+  CHECK(error_of(busy) == "this node is already receiving its limit of 2 bundles; try again");
   CHECK(trial.ask("GET", "/api/v1/version").status == 200);
 
   slow.front()->send(bytes);
@@ -230,7 +230,7 @@ TEST_CASE("a job of a bundle that this node lacks is refused before the leader h
   const HttpReply reply = trial.ask("POST", "/api/v1/jobs", R"({"bundle": ")" + std::string(64, 'a') + "\"}");
   CHECK(reply.status == 400);
   CHECK(error_of(reply).starts_with("bundle: "));
-  CHECK(error_of(trial.ask("POST", "/api/v1/jobs", R"({"bundle": "../../etc/passwd"})")) == "bundle: 64 lower-case hexadecimal digits are wanted");
+  CHECK(error_of(trial.ask("POST", "/api/v1/jobs", R"({"bundle": "../../etc/passwd"})")) == "bundle: expected 64 lower-case hexadecimal digits");
   CHECK(trial.asked() == 0);
 }
 
@@ -556,7 +556,7 @@ TEST_CASE("requests for SQL or for records that hold all their threads delay no 
     waiting->send("{}");
     const auto reply = waiting->receive();
     REQUIRE(reply);
-    CHECK(error_of(*reply).find("took too long") == std::string::npos);
+    CHECK(error_of(*reply).find("timed out") == std::string::npos);
   }
 }
 

@@ -56,7 +56,7 @@ TEST_CASE("a request with a token that is asked again finds its change, although
   const std::string attach = R"({"attach": {"tcp://127.0.0.1:9": "words"}, "token": "once"})";
   CHECK(bench.change(attach, 202).token == "once");
   CHECK(bench.change(attach, 202).id == 1);
-  CHECK(bench.refusal(R"({"attach": {"tcp://127.0.0.1:9": "words"}})") == "tcp://127.0.0.1:9 is attached already; detach it first");
+  CHECK(bench.refusal(R"({"attach": {"tcp://127.0.0.1:9": "words"}})") == "tcp://127.0.0.1:9 is already attached; detach it first");
   bench.control.apply(command::EndJob{bench.job, 1, {}, 1});
   CHECK(bench.change(attach, 200).status == "undone");
 }
@@ -76,8 +76,8 @@ TEST_CASE("a request that needs the job's plan may be repeated while the leader 
 
 TEST_CASE("a token is neither empty nor long") {
   Bench bench;
-  CHECK(bench.refusal(R"({"parallelism": 3, "token": ""})") == "token: 1 to 200 bytes are wanted");
-  CHECK(bench.refusal(R"({"parallelism": 3, "token": ")" + std::string(201, 'x') + R"("})") == "token: 1 to 200 bytes are wanted");
+  CHECK(bench.refusal(R"({"parallelism": 3, "token": ""})") == "token: expected 1 to 200 bytes");
+  CHECK(bench.refusal(R"({"parallelism": 3, "token": ")" + std::string(201, 'x') + R"("})") == "token: expected 1 to 200 bytes");
 }
 
 TEST_CASE("a job's requests are taken one at a time, each as the one before has left the job") {
@@ -90,7 +90,7 @@ TEST_CASE("a job's requests are taken one at a time, each as the one before has 
   bench.control.admin().propose({.job = bench.job, .what = "autoscale", .step = {}, .behind = command::ChangeJob::Behind::Nobody}, note);
   CHECK(bench.control.waiting() == 1);
   bench.control.release();
-  CHECK(answers == std::vector<std::string>{"waiting", "tcp://127.0.0.1:9 is attached already; detach it first",
+  CHECK(answers == std::vector<std::string>{"waiting", "tcp://127.0.0.1:9 is already attached; detach it first",
                                             "change 1 of job 1 'wc' (attach tcp://127.0.0.1:9 to 'words') is not over yet"});
 }
 
@@ -115,11 +115,11 @@ TEST_CASE("a change is withdrawn by its number, or the one that is under way, an
   CHECK(bench.change("", 202).id == 1);
   CHECK(bench.change(R"({"change": 1})", 202).status == "undone");
   CHECK(bench.control.state().job(bench.job)->pending.size() == 1);
-  CHECK(bench.refusal(R"({"change": 4})") == "change 4 (pause lines) is done; change it back");
+  CHECK(bench.refusal(R"({"change": 4})") == "change 4 (pause lines) is already done; make a new change to revert it");
   CHECK(bench.refusal(R"({"change": 5})") == "job 1 has no change 5");
   CHECK(bench.refusal(R"({"chnage": 3})") == "chnage: there is no such field");
   CHECK(bench.change("{}", 202).id == 3);
-  CHECK(bench.refusal("{}") == "no change of job 1 is under way");
+  CHECK(bench.refusal("{}") == "no change of job 1 is in progress");
 }
 
 TEST_CASE("a waiting change whose turn comes while it is withdrawn is given up as the one under way") {
@@ -166,7 +166,7 @@ TEST_CASE("a change that is only tried says where the job's slots would be, and 
 
 TEST_CASE("what cannot be is refused with what would do") {
   Bench bench;
-  CHECK(bench.refusal("{}") == "nothing is to change: the request says neither parallelism nor anything else");
+  CHECK(bench.refusal("{}") == "nothing to change: the request sets neither the parallelism nor any other field");
   CHECK(bench.refusal(R"({"paralelism": 3})") == "paralelism: there is no such field");
   CHECK(bench.refusal(R"({"operators": {"wrods": 3}})") == "job 'wc' has no operator 'wrods'; did you mean 'words'?");
   CHECK(bench.refusal(R"({"pause": ["x"]})") == "job 'wc' has no source 'x'; it has lines");
@@ -178,8 +178,8 @@ TEST_CASE("what cannot be is refused with what would do") {
   CHECK(bench.refusal(R"({"moves": {"0": "z"}})") == "there is no node 'z'; there are a");
   CHECK(bench.refusal(R"({"moves": {"9": "a"}})").starts_with("job 'wc' has no task '9'; it has lines -> words (1/2), "));
   CHECK(bench.refusal(R"({"limits": {"lines": 0}})") ==
-        "the rate of source 'lines' must be above 0 records a second; to stop it, pause it");
-  CHECK(bench.refusal(R"({"checkpoint_interval_ms": 0})") == "the time between two checkpoints must be longer than 0");
+        "the rate of source 'lines' must be above 0 records per second; to stop it, pause it");
+  CHECK(bench.refusal(R"({"checkpoint_interval_ms": 0})") == "the checkpoint interval must be longer than 0");
   bench.control.apply(command::EndJob{bench.job, 1, {}, 1});
   CHECK(bench.refusal(R"({"parallelism": 3})") == "job 1 has ended");
 }

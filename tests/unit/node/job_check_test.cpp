@@ -25,7 +25,7 @@ std::string refusal(const std::string& script) {
 TEST_CASE("what is wrong with a job is told as the process that reads it says, or by how that ended") {
   CHECK(refusal("echo noise; echo 'weir: error: option --input is missing'; exit 2") == "option --input is missing");
   CHECK(refusal("kill -SEGV $$") == "the process that reads the bundle was killed by signal 11 (Segmentation fault)");
-  CHECK(refusal("exit 139") == "the process that reads the bundle ended with status 139");
+  CHECK(refusal("exit 139") == "the process that reads the bundle exited with status 139");
   CHECK(check_job({.program = "/no/such/weir"}, "/none.so", {}).error().message == "the process that reads the bundle could not be started: /no/such/weir");
 }
 

@@ -22,7 +22,7 @@ TEST_CASE("an upgrade names the fields that it drops and adds, and has a way bac
   CHECK(renamed.one_way == renamed.notes.front());
   CHECK(effects_of_upgrade(before, counting_in("seen int32,sum int64"), {}).one_way.empty());
   CHECK(effects_of_upgrade(before, counting_in("seen int64"), {}).one_way == "state 'count/totals' widens a field");
-  CHECK(effects_of_upgrade(before, counting_in("seen text"), {}).notes.front().find("that is refused") != std::string::npos);
+  CHECK(effects_of_upgrade(before, counting_in("seen text"), {}).notes.front().find("the job cannot be restored") != std::string::npos);
 }
 
 TEST_CASE("the way back drops the state of a new operator, unless that may hold records for an old one") {

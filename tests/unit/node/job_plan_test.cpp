@@ -38,11 +38,11 @@ TEST_CASE("a bundle's job is planned with the options that were set") {
 }
 
 TEST_CASE("what is missing, unknown or refused is named") {
-  CHECK(refusal({}) == "a required option is missing: --numbers (how many); options are given by --set NAME=VALUE");
+  CHECK(refusal({}) == "a required option is missing: --numbers (how many); pass options with --set NAME=VALUE");
   CHECK(refusal({{"numbers", "3"}, {"lout", "true"}}) ==
-        "there is no option --lout (did you mean --loud?); the job's are --numbers, --mode, --loud");
+        "there is no option --lout (did you mean --loud?); the job's options are --numbers, --mode, --loud");
   CHECK(refusal({{"numbers", "3"}, {"parallelism", "4"}}) ==
-        "the job has no option --parallelism, but weir submit has: --parallelism 4, without --set");
+        "the job has no option --parallelism, but weir submit does; pass --parallelism 4, without --set");
   CHECK(refusal({{"numbers", "three"}}) == "option --numbers: 'three' is not a whole number");
   CHECK(refusal({{"numbers", "3"}, {"mode", "odd"}}) == "option --mode: 'odd' is not one of fast, slow");
 }

@@ -61,7 +61,7 @@ TEST_CASE("the configuration that is printed reads back as the same") {
 
 TEST_CASE("every setting is printed with its help, unit, default, option and variable") {
   const std::string text = to_toml({});
-  CHECK(text.find("# silence after which a node counts as dead\n# TIME, default \"5s\"; --node-timeout, WEIR_NODE_NODE_TIMEOUT\n"
+  CHECK(text.find("# time without a heartbeat after which a node is considered dead\n# TIME, default \"5s\"; --node-timeout, WEIR_NODE_NODE_TIMEOUT\n"
                   "node_timeout = \"5s\"\n") != std::string::npos);
   CHECK(text.find("\n[tls]\n") != std::string::npos);
   CHECK(text.find("--tls-ca, WEIR_NODE_TLS_CA\nca = \"\"\n") != std::string::npos);
@@ -91,9 +91,9 @@ TEST_CASE("the file prevails over defaults, the environment over the file, an op
 TEST_CASE("each source names itself when its value is refused") {
   NodeSources sources;
   sources.options = {{"tls.key", "k"}, {"slots", "many"}};
-  CHECK(read_node_options(sources).error().message == "--slots: 'many' is no number from 0 to 100000");
+  CHECK(read_node_options(sources).error().message == "--slots: 'many' is not a number from 0 to 100000");
   sources.options = {{"checkpoint.retained", "1001"}};
-  CHECK(read_node_options(sources).error().message == "--checkpoint-retained: '1001' is no number from 1 to 1000");
+  CHECK(read_node_options(sources).error().message == "--checkpoint-retained: '1001' is not a number from 1 to 1000");
   sources.options.clear();
   sources.environment = [](const std::string& variable) { return variable == "WEIR_NODE_HEARTBEAT" ? std::optional<std::string>("1") : std::nullopt; };
   CHECK(read_node_options(sources).error().message.starts_with("WEIR_NODE_HEARTBEAT: '1' is not a duration"));
@@ -105,8 +105,8 @@ TEST_CASE("each source names itself when its value is refused") {
 TEST_CASE("a variable of the node's kind that sets nothing is told, with the one that was meant") {
   CHECK(unknown_variables({"HOME", "WEIR_TOKEN", "WEIR_NODE_LISTEN", "WEIR_NODE_TLS_KEY", "WEIR_NODE_CONFIG"}).empty());
   CHECK(unknown_variables({"WEIR_NODE_LISTENN", "WEIR_NODE_SERVICE_PORT_HTTP"}) ==
-        std::vector<std::string>{"WEIR_NODE_LISTENN is the variable of no setting; WEIR_NODE_LISTEN is one",
-                                 "WEIR_NODE_SERVICE_PORT_HTTP is the variable of no setting"});
+        std::vector<std::string>{"WEIR_NODE_LISTENN does not match any setting; did you mean WEIR_NODE_LISTEN?",
+                                 "WEIR_NODE_SERVICE_PORT_HTTP does not match any setting"});
 }
 
 TEST_CASE("an unknown setting is refused with its line and the one that was meant") {
@@ -118,20 +118,20 @@ TEST_CASE("an unknown setting is refused with its line and the one that was mean
 }
 
 TEST_CASE("a value of another kind, or one that makes no sense, is refused with its line") {
-  CHECK(refusal("slots = '3'") == "node.toml:1: slots: a whole number is wanted, without quotes");
-  CHECK(refusal("slots = -1") == "node.toml:1: slots: '-1' is no number from 0 to 100000");
-  CHECK(refusal("replication = 0") == "node.toml:1: replication: '0' is no number from 1 to 100000");
-  CHECK(refusal("listen = 7070") == "node.toml:1: listen: a text in quotes is wanted");
-  CHECK(refusal("coordinator = 1") == "node.toml:1: coordinator: true or false is wanted, without quotes");
-  CHECK(refusal("join = 'a:1'").starts_with("node.toml:1: join: a list is wanted"));
+  CHECK(refusal("slots = '3'") == "node.toml:1: slots: expected an integer, without quotes");
+  CHECK(refusal("slots = -1") == "node.toml:1: slots: '-1' is not a number from 0 to 100000");
+  CHECK(refusal("replication = 0") == "node.toml:1: replication: '0' is not a number from 1 to 100000");
+  CHECK(refusal("listen = 7070") == "node.toml:1: listen: expected a quoted string");
+  CHECK(refusal("coordinator = 1") == "node.toml:1: coordinator: expected true or false, without quotes");
+  CHECK(refusal("join = 'a:1'").starts_with("node.toml:1: join: expected a list"));
   CHECK(refusal("join = ['a:1,b:1']").starts_with("node.toml:1: join: each element"));
   CHECK(refusal("join = ['a']").find("it has no port") != std::string::npos);
   CHECK(refusal("tls = 3").starts_with("node.toml:1: there is no setting 'tls'"));
-  CHECK(refusal("slots = { a = 1 }") == "node.toml:1: slots: a whole number is wanted, without quotes");
+  CHECK(refusal("slots = { a = 1 }") == "node.toml:1: slots: expected an integer, without quotes");
   CHECK(refusal("heartbeat = '0s'") == "node.toml:1: heartbeat: it must be longer than 0");
   CHECK(refusal("log_level = 'loud'") == "node.toml:1: log_level: 'loud' is not one of debug, info, warning, error");
-  CHECK(refusal("name = 'a b'").starts_with("node.toml:1: name: 'a b' is no name"));
-  CHECK(refusal("name = \"a\\nb\"").starts_with("node.toml:1: name: 'a?b' is no name"));
+  CHECK(refusal("name = 'a b'").starts_with("node.toml:1: name: 'a b' is not a valid name"));
+  CHECK(refusal("name = \"a\\nb\"").starts_with("node.toml:1: name: 'a?b' is not a valid name"));
   CHECK(refusal("\n\nslots = ").starts_with("node.toml:3: "));
   CHECK(refusal("slots = 1\nslots = 2").starts_with("node.toml:2: "));
 }
@@ -167,7 +167,7 @@ TEST_CASE("a node that others can reach needs certificates and a token") {
   NodeOptions options;
   CHECK(refusal(options) == "fine");
   options.listen = {"0.0.0.0", 7070};
-  CHECK(refusal(options).starts_with("--listen 0.0.0.0:7070 can be reached from other machines and needs certificates; make them with 'weir cert ca'"));
+  CHECK(refusal(options).starts_with("--listen 0.0.0.0:7070 can be reached from other machines and needs certificates; create them with 'weir cert ca'"));
   options.listen = {"127.0.0.1", 7070};
   options.http = {"::", 7071};
   CHECK(refusal(options).starts_with("--http [::]:7071 can be reached from other machines and needs certificates"));
@@ -176,16 +176,16 @@ TEST_CASE("a node that others can reach needs certificates and a token") {
   CHECK(refusal(options).starts_with("--http [::]:7071 can be reached from other machines and needs a token"));
   options.token_file = directory / "token";
   std::ofstream(directory / "token") << "0123456789abcdef\n";
-  CHECK(refusal(options).starts_with("cannot read the certificate " + (directory / "node.pem").string() + ": it does not exist; make them with 'weir cert ca'"));
+  CHECK(refusal(options).starts_with("cannot read the certificate " + (directory / "node.pem").string() + ": it does not exist; create them with 'weir cert ca'"));
 
   REQUIRE(make_authority({.directory = directory / "ca"}).ok());
   REQUIRE(make_node_certificate({.authority = directory / "ca", .name = "node", .directory = directory.path()}).ok());
   CHECK(refusal(options) == "fine");
   options.listen = {"0.0.0.0", 7070};
-  CHECK(refusal(options).starts_with("--listen 0.0.0.0:7070 is no address at which other nodes find this one"));
+  CHECK(refusal(options).starts_with("--listen 0.0.0.0:7070 is not an address that other nodes can connect to"));
   options.listen = {"127.0.0.1", 7070};
   options.tls.ca.clear();
-  CHECK(refusal(options).starts_with("TLS needs a certificate, its key and the authority's certificate; --tls-ca is missing"));
+  CHECK(refusal(options).starts_with("TLS needs a certificate, its key and the CA certificate; --tls-ca is missing"));
 }
 
 TEST_CASE("values that contradict each other are refused") {
@@ -194,7 +194,7 @@ TEST_CASE("values that contradict each other are refused") {
   CHECK(refusal(options) == "--listen and --http are both 127.0.0.1:7070; each needs a port of its own");
   options = {};
   options.node_timeout = Duration(1500);
-  CHECK(refusal(options) == "--node-timeout 1500ms must be at least twice --heartbeat 1s: one late sign of life is no death");
+  CHECK(refusal(options) == "--node-timeout 1500ms must be at least twice --heartbeat 1s, so that one late heartbeat does not mark a node as dead");
   options = {};
   options.data.clear();
   CHECK(refusal(options).starts_with("--data is empty"));

@@ -37,7 +37,7 @@ TEST_CASE("a start drops no checkpoints unless it is told to") {
     StateDirectory state(path, orders());
     CHECK(refusal(state, StartMode::Start) == path.string() +
                                                   " holds state of this job (checkpoint 7, taken 2001-09-09T01:46:40Z); "
-                                                  "--resume continues from it, --start-over drops it and begins anew");
+                                                  "--resume continues from it, --start-over deletes it and starts from the beginning");
     CHECK(refusal(state, StartMode::Resume).empty());
     CHECK(state.take_store()->checkpoints().size() == 1);
   }
@@ -66,7 +66,7 @@ TEST_CASE("a job has finished until it is started over, or has gone on") {
     CHECK(state.finished());
     CHECK(refusal(state, StartMode::Start) == "the job whose state is in " + path.string() +
                                                   " has finished (checkpoint 7, taken 2001-09-09T01:46:40Z); "
-                                                  "--start-over drops that state and begins anew");
+                                                  "--start-over deletes that state and starts from the beginning");
     CHECK(refusal(state, StartMode::StartOver).empty());
   }
   complete(path, 7);  // numbers come again
