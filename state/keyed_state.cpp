@@ -23,11 +23,11 @@ std::optional<std::string> moved_key_field(const Schema& stored, const Schema& m
 /// The bytes of a key hold its fields by position, so a key whose fields have changed places would find the state of another key.
 void require_same_field_order(OperatorState& state, const Schema& key) {
   const std::string text = to_text(key);
-  state.setting("key", text, "its fields may be renamed or widened, but another order is refused");
+  state.setting("key", text, "its fields may be renamed or widened, but not reordered");
   const auto before = state.label(annotation_name("key"), text);
   if (const auto field = before ? moved_key_field(parse_schema(*before).or_throw(), key) : std::nullopt) {
     throw Failure("operator '" + state.scope().operator_name + "' cannot restore its state: the field '" + *field +
-                  "' of its key has another position; keep the order of the fields, or give the operator another name to start anew. " +
+                  "' of its key has another position; keep the order of the fields, or give the operator another name to start with empty state. " +
                   "The key was " + *before + " and is now " + text);
   }
 }
@@ -41,7 +41,7 @@ void KeyedState::opened(const Schema& key) {
   const std::string shape = key_shape(key);
   if (const auto before = context_.state().label("~key", shape)) {
     throw Failure("operator '" + context_.state().scope().operator_name + "' was keyed by " + *before + " and is now keyed by " + shape +
-                  ": its state cannot be restored; give it another name to start anew");
+                  ": its state cannot be restored; give it another name to start with empty state");
   }
   if (!key.fields.empty()) require_same_field_order(context_.state(), key);
 }

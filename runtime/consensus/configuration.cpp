@@ -31,13 +31,13 @@ Result<std::vector<Member>> decode_configuration(std::span<const std::byte> byte
   if (text.size() < 9 || text.front() != kMembersFormat) return malformed_members("unknown format");
   text.remove_prefix(1);
   const std::uint64_t count = take_little_endian(text);
-  if (count == 0 || count > kMostMembers) return malformed_members("impossible number of members");
+  if (count == 0 || count > kMostMembers) return malformed_members("invalid number of members");
   std::vector<Member> members;
   for (std::uint64_t i = 0; i < count; ++i) {
-    if (text.size() < 8) return malformed_members("cut off");
+    if (text.size() < 8) return malformed_members("truncated");
     Member member{.id = take_little_endian(text)};
     const std::size_t end = text.find('\0');
-    if (end == std::string_view::npos || end + 1 >= text.size()) return malformed_members("cut off");
+    if (end == std::string_view::npos || end + 1 >= text.size()) return malformed_members("truncated");
     member.address = text.substr(0, end);
     const auto role = static_cast<std::uint8_t>(text[end + 1]);
     text.remove_prefix(end + 2);

@@ -85,7 +85,7 @@ bool plausible(std::uint64_t index, std::uint64_t term, std::uint64_t message_te
 
 Result<void> read(schema::RequestVote::Reader stored, LogMessage& message) {
   const RequestVote body{stored.getLastIndex(), stored.getLastTerm(), stored.getDisruptLeader(), stored.getPreVote()};
-  if (!plausible(body.last_index, body.last_term, message.term)) return malformed("impossible end of a log");
+  if (!plausible(body.last_index, body.last_term, message.term)) return malformed("invalid end of a log");
   message.body = body;
   return {};
 }
@@ -93,10 +93,10 @@ Result<void> read(schema::RequestVote::Reader stored, LogMessage& message) {
 Result<void> read(schema::AppendEntries::Reader stored, LogMessage& message) {
   AppendEntries body{stored.getPreviousIndex(), stored.getPreviousTerm(), stored.getCommitted(), {}};
   if (!plausible(body.previous_index, body.previous_term, message.term) || body.committed >= kHighest)
-    return malformed("impossible place in a log");
+    return malformed("invalid log position");
   std::uint64_t term = std::max<std::uint64_t>(body.previous_term, 1);
   for (const auto entry : stored.getEntries()) {
-    if (entry.getTerm() < term || entry.getTerm() > message.term) return malformed("impossible term of an entry");
+    if (entry.getTerm() < term || entry.getTerm() > message.term) return malformed("invalid term of an entry");
     term = entry.getTerm();
     if (entry.getKind() < 1 || entry.getKind() > 3) return malformed("unknown kind of entry");
     body.entries.push_back({term, static_cast<EntryKind>(entry.getKind()), to_bytes(entry.getContent())});
@@ -114,8 +114,8 @@ Result<void> read(schema::AppendEntries::Reader stored, LogMessage& message) {
 Result<void> read(schema::InstallSnapshot::Reader stored, LogMessage& message) {
   InstallSnapshot body{{.index = stored.getLastIndex(), .term = stored.getLastTerm(), .members_index = stored.getMembersIndex()}};
   LogSnapshot& snapshot = body.snapshot;
-  if (snapshot.index == 0 || !plausible(snapshot.index, snapshot.term, message.term)) return malformed("impossible end of a snapshot");
-  if (snapshot.members_index == 0 || snapshot.members_index > snapshot.index) return malformed("impossible members of a snapshot");
+  if (snapshot.index == 0 || !plausible(snapshot.index, snapshot.term, message.term)) return malformed("invalid end of a snapshot");
+  if (snapshot.members_index == 0 || snapshot.members_index > snapshot.index) return malformed("invalid members of a snapshot");
   snapshot.members = to_bytes(stored.getMembers());
   if (auto members = decode_configuration(snapshot.members); !members.ok()) return members.error();
   snapshot.content = to_bytes(stored.getContent());
@@ -125,14 +125,14 @@ Result<void> read(schema::InstallSnapshot::Reader stored, LogMessage& message) {
 
 Result<void> read(schema::AppendResult::Reader stored, LogMessage& message) {
   const AppendResult body{stored.getRejected(), stored.getLastIndex()};
-  if (body.rejected >= kHighest || body.last_index >= kHighest) return malformed("impossible place in a log");
+  if (body.rejected >= kHighest || body.last_index >= kHighest) return malformed("invalid log position");
   message.body = body;
   return {};
 }
 
 Result<void> read(schema::TimeoutNow::Reader stored, LogMessage& message) {
   const TimeoutNow body{stored.getLastIndex(), stored.getLastTerm()};
-  if (!plausible(body.last_index, body.last_term, message.term)) return malformed("impossible end of a log");
+  if (!plausible(body.last_index, body.last_term, message.term)) return malformed("invalid end of a log");
   message.body = body;
   return {};
 }
@@ -159,8 +159,8 @@ Result<LogMessage> read_message(schema::LogMessage::Reader stored) {
   if (message.cluster == 0 || message.from == 0 || message.to == 0) return malformed("no sender or receiver");
   if (message.from_address.empty() || message.from_address.size() > kLongestAddress ||
       message.from_address.find('\0') != std::string::npos)
-    return malformed("impossible address");
-  if (message.term >= kHighest) return malformed("impossible term");
+    return malformed("invalid address");
+  if (message.term >= kHighest) return malformed("invalid term");
   if (auto body = read_body(stored, message); !body.ok()) return body.error();
   return message;
 }
@@ -188,7 +188,7 @@ Bytes encode(const LogMessage& message) {
 }
 
 Result<LogMessage> decode_log_message(std::span<const std::byte> bytes) {
-  if (bytes.size() <= kChecksumBytes || bytes.size() % sizeof(capnp::word) != 0) return malformed("cut off");
+  if (bytes.size() <= kChecksumBytes || bytes.size() % sizeof(capnp::word) != 0) return malformed("truncated");
   if (!open_sealed(kSeal, bytes).intact()) return malformed("wrong checksum");
   const auto body = bytes.subspan(kChecksumBytes);
   std::vector<capnp::word> words(body.size() / sizeof(capnp::word));  // aligned

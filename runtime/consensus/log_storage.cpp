@@ -124,7 +124,7 @@ Result<void> make_file(const fs::path& directory) {
     if (!written.ok()) return written;
   }
   fs::rename(unfinished, directory / "data.mdb", error);
-  if (error) return Error{"cannot make the cluster's log in " + directory.string() + ": " + error.message()};
+  if (error) return Error{"cannot create the cluster's log in " + directory.string() + ": " + error.message()};
   return sync_directory(directory);
 }
 
@@ -154,7 +154,7 @@ Result<std::unique_ptr<LogStorage>> LogStorage::open(const fs::path& directory) 
   fs::create_directories(directory, error);
   std::error_code unknown;
   if (!fs::is_directory(directory, unknown))
-    return Error{"cannot make directory " + directory.string() + ": " + (error ? error.message() : "it is a file")};
+    return Error{"cannot create directory " + directory.string() + ": " + (error ? error.message() : "it is a file")};
   auto lock = StoreLock::exclusive(directory);
   if (!lock.ok()) return lock.error();
   if (!fs::exists(directory / "data.mdb", unknown)) {
@@ -173,13 +173,13 @@ Result<void> LogStorage::read_identity() {
     auto content = get_sealed(transaction, kIdentityKey, "its identity");
     if (!content.ok()) return damaged(content.error().message);
     std::string_view text = as_text(*content);
-    if (text.size() < sizeof kFormat) return damaged("its identity has another form");
+    if (text.size() < sizeof kFormat) return damaged("its identity is malformed");
     const auto format = take_big_endian<std::uint32_t>(text);
     if (format > kFormat) {
       return Error{"the cluster's log in " + directory_.string() + " has format " + std::to_string(format) +
                    ", this Weir reads up to " + std::to_string(kFormat) + ": run a newer Weir"};
     }
-    if (text.size() != 2 * sizeof(std::uint64_t)) return damaged("its identity has another form");
+    if (text.size() != 2 * sizeof(std::uint64_t)) return damaged("its identity is malformed");
     identity_.self = take_big_endian<std::uint64_t>(text);
     identity_.cluster = take_big_endian<std::uint64_t>(text);
     return {};
@@ -238,7 +238,7 @@ Result<std::optional<LogSnapshot>> LogStorage::snapshot_in(const LmdbTransaction
   const Sealed sealed = open_sealed(kSnapshotKey, **value);
   if (!sealed.intact()) return damaged("its snapshot: " + mismatch(sealed));
   auto snapshot = decode_snapshot(as_text(sealed.content));
-  if (!snapshot) return damaged("its snapshot has another form");
+  if (!snapshot) return damaged("its snapshot is malformed");
   return snapshot;
 }
 
@@ -265,12 +265,12 @@ Result<StoredLog> LogStorage::load() {
       if (!stored->has_value() || !(*stored)->key.starts_with(kEntryPrefix)) return {};
       key = (*stored)->key;
       std::string_view rest = std::string_view(key).substr(1);
-      if (rest.size() != sizeof(std::uint64_t)) return damaged("it has a key of unknown form");
+      if (rest.size() != sizeof(std::uint64_t)) return damaged("it has a malformed key");
       const auto index = take_big_endian<std::uint64_t>(rest);
       const Sealed sealed = open_sealed(key, (*stored)->value);
       if (!sealed.intact()) return damaged("entry " + std::to_string(index) + ": " + mismatch(sealed));
       auto entry = decode_entry(as_text(sealed.content));
-      if (!entry) return damaged("entry " + std::to_string(index) + " has another form");
+      if (!entry) return damaged("entry " + std::to_string(index) + " is malformed");
       if (log.entries.empty()) log.first_index = index;
       if (index != log.first_index + log.entries.size())
         return damaged("entry " + std::to_string(log.first_index + log.entries.size()) + " is missing");
@@ -293,7 +293,7 @@ Result<void> LogStorage::check(const StoredLog& log) const {
     return damaged("its entries begin at " + std::to_string(log.first_index) + ", its snapshot ends at " +
                    std::to_string(snapshot_index));
   if (log.snapshot) {
-    if (log.snapshot->index == 0 || log.snapshot->term == 0) return damaged("its snapshot has no end");
+    if (log.snapshot->index == 0 || log.snapshot->term == 0) return damaged("its snapshot has no last index or term");
     if (auto members = decode_configuration(log.snapshot->members); !members.ok()) return damaged(members.error().message);
   } else if (!log.entries.empty() && log.entries.front().kind != EntryKind::Members) {
     return damaged("it does not begin with the cluster's members");
@@ -302,7 +302,7 @@ Result<void> LogStorage::check(const StoredLog& log) const {
   for (std::size_t i = 0; i < log.entries.size(); ++i) {
     const LogEntry& entry = log.entries[i];
     const std::string name = "entry " + std::to_string(log.first_index + i);
-    if (entry.term < term || entry.term > log.vote.term) return damaged(name + " is of an impossible term");
+    if (entry.term < term || entry.term > log.vote.term) return damaged(name + " has an invalid term");
     term = entry.term;
     if (entry.kind != EntryKind::Members) continue;
     if (auto members = decode_configuration(entry.content); !members.ok()) return damaged(name + ": " + members.error().message);
@@ -379,7 +379,7 @@ Result<std::optional<std::uint64_t>> LogStorage::term_of(std::uint64_t index) co
     const Sealed sealed = open_sealed(key, **value);
     if (!sealed.intact()) return damaged("entry " + std::to_string(index) + ": " + mismatch(sealed));
     auto entry = decode_entry(as_text(sealed.content));
-    if (!entry) return damaged("entry " + std::to_string(index) + " has another form");
+    if (!entry) return damaged("entry " + std::to_string(index) + " is malformed");
     term = entry->term;
     return {};
   });

@@ -66,7 +66,7 @@ void ReplicatedLog::Thread::run(std::promise<Result<void>> started) {
     end(failure.empty() ? server_->stopped() : failure);
   } catch (const std::exception& exception) {
     // A bug, or no memory: the server is in no known state and is not touched again.
-    const std::string why = std::string("the cluster's log stops: ") + exception.what();
+    const std::string why = std::string("the cluster's log has stopped: ") + exception.what();
     end(why);
     observer_.failed(why);
   }
@@ -134,7 +134,7 @@ void ReplicatedLog::Thread::propose(Proposal proposal) {
       woken_.notify_one();
       return;
     }
-    why = "too many commands wait to be added to the cluster's log";
+    why = "too many commands are waiting to be added to the cluster's log";
   }
   lock.unlock();
   refuse(proposal.done, why);

@@ -29,13 +29,13 @@ void RaftServer::next_change() {
   while (!changes_.empty() && !failure_) {
     Change& change = changes_.front();
     if (change.begun_in != 0 && (change.begun_in != vote_.term || !leads())) {
-      finish_change({Fate::Unknown, "the change of the members was interrupted: this member lost the leadership"});
+      finish_change({Fate::Unknown, "the membership change was interrupted: this member lost the leadership"});
       continue;
     }
     if (!leads()) {
       // An elected member will lead soon.
       if (raft_state(&raft_->server) == RAFT_LEADER) return;
-      finish_change(refused("this member does not lead the cluster"));
+      finish_change(refused("this member is not the leader"));
       continue;
     }
     const ::raft& server = raft_->server;
@@ -64,7 +64,7 @@ RaftServer::Submitted RaftServer::submit_add(Change& change) {
   const bool promoted = std::exchange(change.promoting, false);
   if (promoted && known != nullptr && known->role != Role::Voter) {
     change.given_up = refused("member " + std::to_string(voter.id) + " at " + voter.address +
-                              " did not catch up with the log in time: see that it runs and can be reached, then add it again");
+                              " did not catch up with the log in time: check that it is running and reachable, then add it again");
   }
   if (change.given_up) {
     if (known == nullptr) return {.over = change.given_up};
@@ -80,7 +80,7 @@ RaftServer::Submitted RaftServer::submit_add(Change& change) {
   }
   if (voter.id == 0 || voter.address.empty() || voter.address.size() > kLongestAddress ||
       voter.address.find('\0') != std::string::npos)
-    return {.over = refused("a voter has an id that is not 0 and an address of 1 to 512 bytes")};
+    return {.over = refused("a voter needs a nonzero id and an address of 1 to 512 bytes")};
   if (const auto same = std::ranges::find(all, voter.address, &Member::address); same != all.end()) {
     if (same->role == Role::Voter)
       return {.over = refused(voter.address + " is the address of voter " + std::to_string(same->id) + ": remove it first")};

@@ -54,7 +54,7 @@ Result<void> RaftServer::bootstrap() {
   auto pristine = storage_->pristine();
   if (!pristine.ok()) return pristine.error();
   if (identity().cluster != 0 || !*pristine)
-    return Error{options_.directory.string() + " belongs to a cluster already: start it, or take an empty directory"};
+    return Error{options_.directory.string() + " belongs to a cluster already: start it, or use an empty directory"};
   std::random_device device;
   std::uint64_t cluster = 0;
   while (cluster == 0) cluster = (static_cast<std::uint64_t>(device()) << 32 | device()) >> 1;
@@ -62,19 +62,19 @@ Result<void> RaftServer::bootstrap() {
 }
 
 Result<void> RaftServer::join(std::uint64_t cluster) {
-  if (cluster == 0) return Error{"0 is no cluster's id"};
+  if (cluster == 0) return Error{"0 is not a valid cluster id"};
   if (identity().cluster == cluster) return {};
   if (identity().cluster != 0)
     return Error{options_.directory.string() + " belongs to cluster " + std::to_string(identity().cluster) + ", not to " +
-                 std::to_string(cluster) + ": take an empty directory"};
+                 std::to_string(cluster) + ": use an empty directory"};
   return storage_->join(cluster);
 }
 
 Result<void> RaftServer::start(std::uint64_t now_ms) {
   WEIR_CHECK(!running_ && !raft_->initialized, "a log is started once");
-  if (kUntried) return Error{"the cluster's log was never tried with this version of libraft: build Weir with 0.15 to 0.18, or 0.22"};
+  if (kUntried) return Error{"the cluster's log is untested with this version of libraft: build Weir with 0.15 to 0.18, or 0.22"};
   if (identity().cluster == 0)
-    return Error{options_.directory.string() + " belongs to no cluster yet: bootstrap one, or join one"};
+    return Error{options_.directory.string() + " does not belong to a cluster yet: bootstrap one, or join one"};
   now_ms_ = now_ms;
   Callbacks::install(*this);
   ::raft& server = raft_->server;
@@ -251,14 +251,14 @@ void RaftServer::propose(std::uint64_t now_ms, std::vector<Proposal> proposals) 
     for (Proposal& proposal : proposals) {
       if (!leads()) {
         answer(std::move(proposal.done), {Fate::Refused, reported_.standing == Standing::Elected
-                                                             ? "this member was just elected and does not know all yet"
-                                                             : "this member does not lead the cluster"});
+                                                             ? "this member was just elected and has not caught up with the log yet"
+                                                             : "this member is not the leader"});
       } else if (raft_->server.transfer != nullptr) {
         answer(std::move(proposal.done), {Fate::Refused, "the cluster is changing its leader; try again"});
       } else if (proposal.command.size() > options_.max_command_bytes) {
         answer(std::move(proposal.done), {Fate::Refused, "the command has " + std::to_string(proposal.command.size()) +
                                                              " bytes, at most " + std::to_string(options_.max_command_bytes) +
-                                                             " are possible"});
+                                                             " are allowed"});
       } else {
         commands.push_back({vote_.term, EntryKind::Command, std::move(proposal.command)});
         waiting.push_back(std::move(proposal.done));

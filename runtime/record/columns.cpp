@@ -65,7 +65,7 @@ Result<std::vector<std::byte>> pack(const Columns& block) {
     if (longest <= kLongestList) continue;
     return Error{"a block of columns is too large to be stored or sent: column " + std::to_string(i) + " has " +
                  std::to_string(longest) + " bytes in " + std::to_string(block.rows) + " rows, at most " +
-                 std::to_string(kLongestList) + " are possible; make the values, or the batches of them, smaller"};
+                 std::to_string(kLongestList) + " are allowed; make the values, or the batches of them, smaller"};
   }
   // One segment of just this size: the root, the block, its list of columns, and what each of them holds in whole words.
   std::size_t words = 1 + (1 + 1) + 1;
@@ -127,7 +127,7 @@ std::optional<ColumnsView::Column> find_column(schema::ColumnData::Reader stored
 
 Result<ColumnsView> unpack_in_place(std::span<const std::byte> bytes) {
   if (bytes.empty() || bytes.size() % sizeof(capnp::word) != 0) {
-    return Error{"a block of columns is cut off: " + std::to_string(bytes.size()) + " bytes are not whole words"};
+    return Error{"a block of columns is truncated: " + std::to_string(bytes.size()) + " bytes are not whole words"};
   }
   WEIR_CHECK(reinterpret_cast<std::uintptr_t>(bytes.data()) % alignof(capnp::word) == 0, "a block of columns is not aligned", bytes.data());
   const std::size_t words = bytes.size() / sizeof(capnp::word);
@@ -142,7 +142,7 @@ Result<ColumnsView> unpack_in_place(std::span<const std::byte> bytes) {
     block.columns.reserve(columns.size());
     for (capnp::uint i = 0; i < columns.size(); ++i) {
       const auto column = find_column(columns[i]);
-      if (!column) return Error{"a block of columns is corrupt: text offsets of column " + std::to_string(i) + " leave its bytes"};
+      if (!column) return Error{"a block of columns is corrupt: text offsets of column " + std::to_string(i) + " are out of bounds"};
       block.columns.push_back(*column);
     }
     return block;
@@ -213,7 +213,7 @@ void Cursors::next_logical(std::size_t column, Kind native, void* value) {
     if (is_decimal(native)) {
       const auto widened = rescale({units, 0}, {kMaxPrecision, cursor.binding.zeros}, Rounding::Refuse);
       if (!widened) {
-        throw Failure("a stored decimal is too large for its finer scale; keep the scale that it was stored with: column " +
+        throw Failure("a stored decimal is too large for its new scale; keep the scale that it was stored with: column " +
                       std::to_string(column));
       }
       units = *widened;

@@ -97,7 +97,7 @@ struct LongUnits {
 template <int Precision, int Scale>
 class Decimal {
   static_assert(Precision >= 1 && Precision <= kMaxPrecision && Scale >= 0 && Scale <= Precision,
-                "Decimal<P, S> has 1 to 38 digits in all (P), and 0 to P of them behind the point (S)");
+                "Decimal<P, S> has 1 to 38 digits in all (P), and 0 to P of them after the point (S)");
 
  public:
   static constexpr DecimalType kType{Precision, Scale};
@@ -193,7 +193,7 @@ auto detail::decimal_result(A a, B b) {
   return Decimal<type.precision, type.scale>::result_of(scaled(a), Sign, scaled(b));
 }
 
-/// Plain digits, S of them behind the point.
+/// Plain digits, S of them after the point.
 template <int Precision, int Scale>
 std::string to_text(Decimal<Precision, Scale> number) {
   std::string text;

@@ -94,7 +94,7 @@ LongNumber aligned_sum(Scaled a, Scaled b) {
 
 std::string digits_text(int count) { return std::to_string(count) + (count == 1 ? " digit" : " digits"); }
 Error too_large_for(DecimalType type) { return {"has more than " + digits_text(type.precision - type.scale) + " before the point"}; }
-Error too_fine_for(DecimalType type) { return {"has more than " + digits_text(type.scale) + " behind the point"}; }
+Error too_fine_for(DecimalType type) { return {"has more than " + digits_text(type.scale) + " after the point"}; }
 
 /// The units in `to` of number / 10^scale.
 Result<Int128> fitted_units(LongNumber number, std::int64_t scale, DecimalType to, Rounding rounding) {

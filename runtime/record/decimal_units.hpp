@@ -2,7 +2,7 @@
 // units and a type that says what a unit is: 490 units of decimal(10,2) are 4.90. Decimal<P, S> in decimal.hpp is the typed form.
 //
 // A result that has too many digits is an Error, never a wrapped number. Halves round away from zero. An Error's message goes on from
-// the name of the value: "has more than 2 digits behind the point". Any thread.
+// the name of the value: "has more than 2 digits after the point". Any thread.
 #pragma once
 
 #include <cstdint>
@@ -19,7 +19,7 @@ __extension__ using Int128 = __int128;
 inline constexpr int kMaxPrecision = 38;
 inline constexpr int kMaxShortPrecision = 18;
 
-/// SQL's DECIMAL(precision, scale): the number of all digits, 1 to 38, and of those behind the point, 0 to the precision.
+/// SQL's DECIMAL(precision, scale): the number of all digits, 1 to 38, and of those after the point, 0 to the precision.
 struct DecimalType {
   int precision = 0;
   int scale = 0;
@@ -33,7 +33,7 @@ struct Scaled {
   int scale = 0;
 };
 
-/// What becomes of digits behind the point for which a type has no room. Zeros are always dropped.
+/// What becomes of digits after the point for which a type has no room. Zeros are always dropped.
 enum class Rounding : std::uint8_t { Refuse, HalfAwayFromZero };
 
 /// "decimal(10,2)".
@@ -45,7 +45,7 @@ Result<Int128> rescale(Scaled number, DecimalType to, Rounding rounding);
 /// Reads [+-] digits [. digits] [e [+-] digits] of any length, without going through a double. "5." and ".5" are numbers too.
 Result<Int128> parse_decimal(std::string_view text, DecimalType to, Rounding rounding);
 
-/// Appends plain digits, with as many behind the point as the scale says: "-0.50".
+/// Appends plain digits, with as many after the point as the scale says: "-0.50".
 void append_decimal(std::string& out, Scaled number);
 
 /// The nearest double.

@@ -64,7 +64,7 @@ Error unreadable_field(const std::string& path, const Schema& reader, const Sche
   Error error{"field '" + path + "' was stored as " + kind_text(writer) + " and cannot be read as " + kind_text(reader)};
   if (const auto stored = digits_needed(writer); stored && is_decimal(reader.kind)) {
     error.message += "; it needs " + std::to_string(stored->precision - stored->scale) + " digits before the point and " +
-                     std::to_string(stored->scale) + " behind it";
+                     std::to_string(stored->scale) + " after it";
   }
   return error;
 }

@@ -88,7 +88,7 @@ char* next_text_chunk(std::size_t size) {
 void Text::make_elsewhere(std::string_view text) {
   if (text.size() > kMostBytes) {
     size_ = 0;
-    throw std::length_error("a text of " + std::to_string(text.size()) + " bytes; 2 GiB are the most");
+    throw std::length_error("a string of " + std::to_string(text.size()) + " bytes exceeds the limit of 2 GiB");
   }
   if (detail::next_text_chunk(text.size()) != nullptr) return make(text);
   place(text, detail::make_text_alone(text.size()));

@@ -163,7 +163,7 @@ constexpr bool require_variant() {
   constexpr bool is_named = NamedVariant<T>;
   static_assert(is_variant, "WEIR_VARIANT: the type must be a std::variant that begins with std::monostate, or derive from one");
   static_assert(!is_variant || is_named,
-                "WEIR_VARIANT must stand in the namespace of an alternative; otherwise derive a struct from the variant, and name that");
+                "WEIR_VARIANT must be in the namespace of an alternative; otherwise derive a struct from the variant, and name that");
   if constexpr (is_variant && is_named) {
     using All = Alternatives<T>;
     static_assert(All::kNames.size() == All::kCount, "WEIR_VARIANT: give a name to each alternative but std::monostate");

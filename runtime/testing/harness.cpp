@@ -80,7 +80,7 @@ NodeId Harness::add_output(NodeId from, OperatorFactory make) {
 }
 
 void Harness::require_unstarted() const {
-  if (runner_) throw Failure("the harness runs already; name all inputs and outputs before the first record, watermark or tick");
+  if (runner_) throw Failure("the harness is already running; name all inputs and outputs before the first record, watermark or tick");
 }
 
 void Harness::start(const StoredJob* stored) {
@@ -94,7 +94,7 @@ void Harness::start(const StoredJob* stored) {
 }
 
 void Harness::run() {
-  if (refused_) throw Failure("the harness has nothing to go on from, since it refused what it was to restore; restore something else");
+  if (refused_) throw Failure("the harness cannot continue, because its last restore failed; restore another snapshot");
   if (!runner_) start(nullptr);
   runner_->wake_all();
   runner_->run();
@@ -102,7 +102,7 @@ void Harness::run() {
 
 void Harness::await() {
   if (!runner_) start(nullptr);  // a run would take the wake that is waited for
-  if (!runner_->await_wake(kPatience)) throw Failure("the harness has waited for a minute, and nothing more came");
+  if (!runner_->await_wake(kPatience)) throw Failure("the harness timed out after waiting a minute for the job to make progress");
   run();
 }
 

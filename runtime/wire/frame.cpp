@@ -126,9 +126,9 @@ std::vector<std::vector<std::byte>> build_frame(FrameHeader header, std::vector<
 
 Result<ParsedFrame> parse_frame(std::span<const std::byte> bytes) {
   std::uint32_t length = 0;
-  if (bytes.size() < kWord) return Error{"a frame is cut off: " + std::to_string(bytes.size()) + " bytes"};
+  if (bytes.size() < kWord) return Error{"a frame is truncated: " + std::to_string(bytes.size()) + " bytes"};
   std::memcpy(&length, bytes.data(), sizeof length);
-  if (length > bytes.size() - kWord) return Error{"a frame is cut off in its header"};
+  if (length > bytes.size() - kWord) return Error{"a frame is truncated in its header"};
   auto header = decode<FrameHeader>(std::string(as_text(bytes.subspan(kWord, length))));
   if (!header) return header.error();
   ParsedFrame frame{std::move(header).or_throw(), {}};
@@ -138,7 +138,7 @@ Result<ParsedFrame> parse_frame(std::span<const std::byte> bytes) {
       frame.blobs.emplace_back();
       continue;
     }
-    if (at > bytes.size() || item.blob_bytes > bytes.size() - at) return Error{"a frame is cut off in a batch"};
+    if (at > bytes.size() || item.blob_bytes > bytes.size() - at) return Error{"a frame is truncated in a batch"};
     frame.blobs.push_back(bytes.subspan(at, item.blob_bytes));
     at += padded(item.blob_bytes);
   }
@@ -159,7 +159,7 @@ Element decode_element(const FrameItem& item, std::span<const std::byte> blob, c
     case Kind::End: return End{};
     case Kind::Credit: break;
   }
-  throw Failure("a frame is corrupt: an item of kind " + std::to_string(static_cast<int>(item.kind)) + " is no element");
+  throw Failure("a frame is corrupt: an item of kind " + std::to_string(static_cast<int>(item.kind)) + " is not a stream element");
 }
 
 Element receive_element(const FrameItem& item, std::shared_ptr<const std::vector<std::byte>> frame, std::span<const std::byte> blob,

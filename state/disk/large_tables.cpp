@@ -53,7 +53,7 @@ void LargeTables::count_fixed() {
     all += bytes;
     if (bytes < std::max(limit / 2, kWorthAWarningBytes) || std::exchange(has_warned_, true)) continue;
     warn(scope_.operator_name, "state '" + name + "' is of a kind that stays in memory, and takes " + bytes_text(bytes) + " of the " +
-                                   bytes_text(limit) + " for rows");
+                                   bytes_text(limit) + " of state memory");
   }
   fixed_.hold(all);
 }

@@ -111,7 +111,7 @@ void PagedTable::warn_of_large_key(std::size_t bytes) {
   if (bytes < kWorthAWarningBytes || std::exchange(has_warned_, true)) return;
   warn(operator_name_,
        "state '" + copy_.table + "' has a key with " + bytes_text(bytes) +
-           ", and a key's state is read and kept whole. If such keys are in constant use, they exceed --state-memory or slow "
+           ", and a key's state is always loaded as a whole. If such keys are in constant use, they exceed --state-memory or slow "
            "the job down; spread their state over more keys, or give the job more memory");
 }
 

@@ -18,7 +18,7 @@ bool StateBackend::covers(const std::string& operator_name) const {
 
 Result<StateBackend> parse_state_backend(std::string_view backend, std::string_view memory) {
   constexpr std::string_view kOfOperators = "disk:";
-  const Error unknown{"--state wants memory, disk or disk:OPERATOR,..., not '" + std::string(backend) + "'"};
+  const Error unknown{"--state must be memory, disk or disk:OPERATOR,..., not '" + std::string(backend) + "'"};
   StateBackend parsed{.uses_disk = backend == "disk" || backend.starts_with(kOfOperators)};
   if (!parsed.uses_disk && !backend.empty() && backend != "memory") return unknown;
   for (std::size_t at = kOfOperators.size(); backend.starts_with(kOfOperators) && at <= backend.size();) {
@@ -28,7 +28,7 @@ Result<StateBackend> parse_state_backend(std::string_view backend, std::string_v
     at = end + 1;
   }
   if (memory.empty()) return parsed;
-  if (!parsed.uses_disk) return Error{"--state-memory needs --state disk: what does not fit must go somewhere"};
+  if (!parsed.uses_disk) return Error{"--state-memory needs --state disk, because state that exceeds it spills to disk"};
   const Result<std::uint64_t> bytes = parse_bytes(memory);
   if (!bytes) return Error{"--state-memory: " + bytes.error().message};
   if (*bytes == 0) return Error{"--state-memory must be more than 0"};

@@ -15,7 +15,7 @@ ScratchDirectory::ScratchDirectory(std::filesystem::path path) : path_(std::move
   std::error_code error;
   std::filesystem::create_directories(path_, error);
   if (!error && ::access(path_.c_str(), W_OK) != 0) error.assign(errno, std::generic_category());
-  if (error) throw Failure("state cannot go to disk in " + path_.string() + ": " + error.message());
+  if (error) throw Failure("cannot store state on disk in " + path_.string() + ": " + error.message());
 }
 
 void ScratchDirectory::drop_abandoned_stores() const {
@@ -69,16 +69,16 @@ void ScratchDirectory::write(const Descriptor& file, std::string_view bytes, std
 
 std::string ScratchDirectory::why_full() {
   if (spare_bytes() > 0) return {};
-  return "the disk of " + path_.string() + " is full; it goes on once " + std::to_string((reserve_bytes_ >> 20) + 1) + " MiB are free";
+  return "the disk of " + path_.string() + " is full; the job resumes once " + std::to_string((reserve_bytes_ >> 20) + 1) + " MiB are free";
 }
 
 void ScratchDirectory::fail(int code) const {
-  const std::string why = code == ENODATA ? "a file has lost its end" : std::generic_category().message(code);
+  const std::string why = code == ENODATA ? "a file is truncated" : std::generic_category().message(code);
   const std::string message = "state on disk in " + path_.string() + " has failed: " + why;
-  if (code == EMFILE) throw Failure(message + "; each table on disk of each task has some dozen open, so raise 'ulimit -n'");
+  if (code == EMFILE) throw Failure(message + "; each table on disk of each task keeps dozens of files open, so raise 'ulimit -n'");
   if (code == ENOENT) throw Failure(message + "; was something deleted there while the job ran?");
   if (code != ENOSPC && code != EDQUOT) throw Failure(message);
-  throw NoSpace(message + "; free some, or give the job a larger disk");
+  throw NoSpace(message + "; free some space, or give the job a larger disk");
 }
 
 }  // namespace weir::lsm

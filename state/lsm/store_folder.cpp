@@ -25,11 +25,11 @@ HeldDirectory make_live(const fs::path& directory) {
     const fs::path path = named(directory, random_id(), kLive);
     std::error_code error;
     fs::create_directories(path, error);
-    if (error) throw Failure("state cannot go to disk in " + directory.string() + ": " + error.message());
+    if (error) throw Failure("cannot store state on disk in " + directory.string() + ": " + error.message());
     fs::permissions(path, fs::perms::owner_all, error);  // some file systems have no modes
     if (HeldDirectory live(path); live.is_held() && fs::exists(path, error)) return live;
   }
-  throw Failure("state cannot go to disk in " + directory.string() + ": directories cannot be locked there; use a local disk");
+  throw Failure("cannot store state on disk in " + directory.string() + ": directories cannot be locked there; use a local disk");
 }
 
 std::string checksum_of_manifest(CopyId copy, std::string_view manifest) {

@@ -220,7 +220,7 @@ Result<void> LmdbEnvironment::present() const {
   if (environment_ == nullptr || mdb_env_get_fd(environment_, &descriptor) != 0 || fstat(descriptor, &open_file) != 0) return {};
   const bool same = stat(file_.c_str(), &named) == 0 && named.st_ino == open_file.st_ino && named.st_dev == open_file.st_dev;
   if (same) return {};
-  return Error{file_ + " was removed or replaced while it was in use, so nothing can be kept there: stop the job"};
+  return Error{file_ + " was removed or replaced while it was in use, so nothing can be stored there: stop the job"};
 }
 
 Result<void> LmdbEnvironment::attempt(Durability durability, const Change& change) {
@@ -286,7 +286,7 @@ void LmdbEnvironment::give_back_tail() const {
 Error LmdbEnvironment::is_full() const {
   const bool at_limit = map_bytes_ >= limit_bytes_;
   return {file_ + " is full: it may hold " + bytes_text(map_bytes_) + "; keep fewer checkpoints or raise " +
-          (at_limit ? "the limit of the checkpoint store, a program's --state-limit or a node's --checkpoint-store" : "the process's limit of address space")};
+          (at_limit ? "the limit of the checkpoint store, a program's --state-limit or a node's --checkpoint-store" : "the process's address space limit")};
 }
 
 bool LmdbEnvironment::grow() {

@@ -95,7 +95,7 @@ class PageCheck {
       const ssize_t got = pread(descriptor_, target, bytes, static_cast<off_t>(offset));
       if (got < 0 && errno == EINTR) continue;
       if (got < 0) return wrong(std::string("it cannot be read: ") + std::strerror(errno));
-      if (got == 0) return wrong("it is cut off at " + std::to_string(offset) + " bytes");
+      if (got == 0) return wrong("it is truncated at " + std::to_string(offset) + " bytes");
       offset += static_cast<std::uint64_t>(got);
       target += got;
       bytes -= static_cast<std::size_t>(got);
@@ -114,12 +114,12 @@ class PageCheck {
     if (version != 1)
       return wrong("it has LMDB's file format " + std::to_string(version) + ", not 1");
     if (page_bytes < kSmallestPage || page_bytes > kLargestPage || (page_bytes & (page_bytes - 1)) != 0) {
-      return wrong("it tells pages of " + std::to_string(page_bytes) + " bytes");
+      return wrong("it declares pages of " + std::to_string(page_bytes) + " bytes");
     }
     if (transaction != 0 && transaction % 2 != number)
       return wrong(number, "is of transaction " + std::to_string(transaction));
     return file_bytes_ >= 2 * std::uint64_t{page_bytes} ||
-           wrong("it is cut off at " + std::to_string(file_bytes_) + " bytes");
+           wrong("it is truncated at " + std::to_string(file_bytes_) + " bytes");
   }
 
   bool walk_tree(Tree tree, const std::byte* stored) {
@@ -148,13 +148,13 @@ class PageCheck {
     std::vector<std::byte> page(page_bytes_);
     if (!read(number * page_bytes_, page.data(), page.size())) return false;
     const std::uint16_t kind = depth == 1 ? kLeaf : kBranch;
-    if (load<std::uint64_t>(&page[0]) != number) return wrong(number, "carries another number");
+    if (load<std::uint64_t>(&page[0]) != number) return wrong(number, "has the wrong page number");
     if (load<std::uint16_t>(&page[10]) != kind) return wrong(number, "is of the wrong kind");
     const auto nodes = nodes_of(page);
     if (nodes.size() < (kind == kBranch && tree == Tree::Main ? 2 : 1)) {
       return wrong(number, "has too few entries, or some outside of it");
     }
-    if (!tiles(page, nodes)) return wrong(number, "has entries that overlap or leave it");
+    if (!tiles(page, nodes)) return wrong(number, "has entries that overlap or are out of bounds");
     for (const std::size_t node : nodes) {
       const bool fine = kind == kBranch ? walk(tree, child_of(&page[node]), depth - 1)
                                         : check_value(tree, number, &page[node]);
@@ -214,7 +214,7 @@ class PageCheck {
     if (tree == Tree::Main && key.starts_with(vital_)) has_vital_key_ = true;
     if (tree == Tree::Free &&
         (key_bytes != sizeof(std::uint64_t) || bytes < sizeof(std::uint64_t))) {
-      return wrong(number, "is no list of free pages");
+      return wrong(number, "is not a list of free pages");
     }
     if (flags == 1) return check_large(tree, load<std::uint64_t>(value), bytes);
     return tree == Tree::Main || check_free(number, value, bytes);
@@ -244,7 +244,7 @@ class PageCheck {
     for (std::uint64_t i = 1; i <= count; ++i) {
       const auto page = load<std::uint64_t>(list + 8 * i);
       if (page < 2 || page > last_page_ || page >= previous)
-        return wrong(number, "lists free pages wrongly");
+        return wrong(number, "has an invalid list of free pages");
       previous = page;
       if (page < seen_.size() && !visit(page))
         return false;  // pages never written may lie behind the end
@@ -297,7 +297,7 @@ std::string problem_of(const DataFile& data) {
   if (!first) return check.problem();
   const auto second = check.read_meta(1, page_bytes_of(*first));
   if (!second) return check.problem();
-  if (page_bytes_of(*second) != page_bytes_of(*first)) return "its meta pages tell two page sizes";
+  if (page_bytes_of(*second) != page_bytes_of(*first)) return "its meta pages declare different page sizes";
   check.walk_trees(transaction_of(*second) > transaction_of(*first) ? *second : *first);
   return check.problem();
 }

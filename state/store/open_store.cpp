@@ -24,7 +24,7 @@ Result<void> make_directory(const fs::path& directory) {
   if (fs::is_directory(directory, unknown)) return {};
   if (fs::exists(directory, unknown))
     return Error{directory.string() + " is not a directory: name one for the job's state"};
-  return Error{"cannot make directory " + directory.string() + ": " + error.message()};
+  return Error{"cannot create directory " + directory.string() + ": " + error.message()};
 }
 
 /// Also for a store of an earlier release. A directory that holds other files, such as a job's output, keeps its mode.
@@ -48,11 +48,11 @@ Result<void> check_savepoint(const fs::path& directory) {
     return Error{"there is no savepoint at " + directory.string() + ": no such directory"};
   }
   if (!fs::is_directory(status)) {
-    return Error{directory.string() + " is no savepoint: " +
+    return Error{directory.string() + " is not a savepoint: " +
                  (error ? error.message() : "it is not a directory")};
   }
   if (fs::exists(directory / "data.mdb", error)) return {};
-  return Error{directory.string() + " is no savepoint: " +
+  return Error{directory.string() + " is not a savepoint: " +
                (error ? error.message() : "it has no file data.mdb")};
 }
 
@@ -80,7 +80,7 @@ Result<void> make_store(const fs::path& directory, const StoreOptions& options) 
   }
   fs::rename(unfinished, directory / "data.mdb", error);
   if (error)
-    return Error{"cannot make a checkpoint store in " + directory.string() + ": " +
+    return Error{"cannot create a checkpoint store in " + directory.string() + ": " +
                  error.message()};
   return sync_directory(directory);
 }
@@ -144,17 +144,17 @@ Result<void> CheckpointStore::load(const StoreOptions& options) {
     return Error{directory_.string() + " has store format " + std::to_string(identity_.format) +
                  ", made" + made_by(identity_) + "; this Weir " + options.weir_version +
                  " reads up to format " + std::to_string(kStoreFormat) +
-                 ": run a newer Weir, or take another state directory"};
+                 ": run a newer Weir, or use another state directory"};
   }
   if (access_ == StoreAccess::ReadOnly) return {};
   if (identity_.kind == ManifestKind::Savepoint) {
     return Error{
         directory_.string() + " is a savepoint of job " + identity_.job +
-        " and is never written: take another state directory and start from the savepoint"};
+        " and is read-only: use another state directory and start from the savepoint"};
   }
   if (identity_.job != options.job) {
     return Error{directory_.string() + " holds the checkpoints of job " + identity_.job +
-                 ", not of " + options.job + ": take another state directory"};
+                 ", not of " + options.job + ": use another state directory"};
   }
   return {};
 }

@@ -115,7 +115,7 @@ Result<void> CheckpointStore::export_savepoint(const Manifest& manifest,
     target = target.parent_path();  // it was written with a slash at its end
   if (fs::exists(target, error) &&
       !(fs::is_directory(target, error) && fs::is_empty(target, error))) {
-    return cannot_write(target, "it exists already; name a directory that does not");
+    return cannot_write(target, "it exists already; specify a new directory");
   }
   const std::string hidden = '.' + target.filename().string() + ".unfinished-";
   remove_leftovers(target.parent_path(), hidden);

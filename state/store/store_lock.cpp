@@ -78,7 +78,7 @@ Result<std::unique_ptr<StoreLock>> StoreLock::shared(const std::filesystem::path
   }
   std::unique_ptr<StoreLock> held(new StoreLock(descriptor));
   if (const int error = lock(descriptor, LOCK_SH); error != 0) {
-    return error == EWOULDBLOCK ? in_use(directory, descriptor, "take another state directory") : cannot_lock(directory, error);
+    return error == EWOULDBLOCK ? in_use(directory, descriptor, "use another state directory") : cannot_lock(directory, error);
   }
   return held;
 }

@@ -16,7 +16,7 @@ class StoreLock {
  public:
   /// Locks the directory for one writer. Fails when anybody else has it open; `otherwise` is what to do then, but for ending that one.
   static Result<std::unique_ptr<StoreLock>> exclusive(const std::filesystem::path& directory,
-                                                      const std::string& otherwise = "take another state directory");
+                                                      const std::string& otherwise = "use another state directory");
 
   /// Locks the directory against a writer; other readers may come. Null when there is no lock file, which
   /// means that no writer ever came: a savepoint.

@@ -106,7 +106,7 @@ namespace detail {
 template <class Cell>
 Cell& bound(Cell* cell) {
   if (cell == nullptr) [[unlikely]] {
-    throw Failure("a state handle was used that open() has not bound; write handle = state.value<T>(\"name\") or the like there");
+    throw Failure("a state handle was used that open() has not bound; write handle = state.value<T>(\"name\") or similar there");
   }
   return *cell;
 }

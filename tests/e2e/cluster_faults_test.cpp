@@ -179,7 +179,7 @@ TEST_CASE("a worker that falls silent is ended by its node, which is told apart 
     CHECK_MESSAGE(now.last_lines.front().find("the worker on node 'node0' ended: " + how) != std::string::npos, now.last_lines.front());
   };
   REQUIRE(nodes.stop_worker(0));
-  next_attempt("killed by its node: it said nothing for ");
+  next_attempt("killed by its node: it was unresponsive for ");
   REQUIRE(nodes.kill_worker(0));
   next_attempt("killed by signal 9");
   check_finished(nodes, job);
@@ -194,7 +194,7 @@ TEST_CASE("a record that is too large to go to another worker fails its job, wit
   const JobStatus end = nodes.await_end(job);
   CHECK(end.status == "failed");
   CHECK_MESSAGE(end.message.find("samples") != std::string::npos, end.message);
-  CHECK_MESSAGE(end.message.find("has 257.5 MiB, and at most 255 MiB go to another worker at once") != std::string::npos, end.message);
+  CHECK_MESSAGE(end.message.find("has 257.5 MiB, and at most 255 MiB can be sent to another worker at once") != std::string::npos, end.message);
 }
 
 TEST_CASE("a node whose data directory was deleted is used again, and nothing is lost, also when another one goes then") {
@@ -507,7 +507,7 @@ TEST_CASE("a node of another version is refused, with both versions in the messa
   const auto port = [] { return "127.0.0.1:" + std::to_string(weir::testing::free_port()); };
   weir::testing::Process node(changed, {"node", "--listen", port(), "--http", port(), "--data", (directory / "other").string(), "--join", nodes.address(0)}, log);
   std::string told;
-  while (told.find("not let in") == std::string::npos && !node.wait_for(std::chrono::milliseconds(50))) told = weir::testing::content_of(log);
+  while (told.find("cannot join the cluster") == std::string::npos && !node.wait_for(std::chrono::milliseconds(50))) told = weir::testing::content_of(log);
   CHECK_MESSAGE(told.find(version) != std::string::npos, told);
   CHECK_MESSAGE(told.find(other) != std::string::npos, told);
 }

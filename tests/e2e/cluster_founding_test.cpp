@@ -56,7 +56,7 @@ class Trio {
   std::size_t clusters_begun(std::size_t node) const {
     const std::string text = content_of(log(node));
     std::size_t count = 0;
-    for (std::size_t at = text.find("begins cluster"); at != std::string::npos; at = text.find("begins cluster", at + 1)) ++count;
+    for (std::size_t at = text.find("created cluster"); at != std::string::npos; at = text.find("created cluster", at + 1)) ++count;
     return count;
   }
   /// Through this node: the ids of all nodes, once so many are up.

@@ -65,8 +65,8 @@ TEST_CASE("a cluster of three of which two are told to end goes on with the last
 
   for (const std::size_t victim : {first, leader}) nodes.start(victim);
   nodes.await_up(3);
-  nodes.await_logged(last, nodes.address(first) + " has a vote");
-  nodes.await_logged(last, nodes.address(leader) + " has a vote");
+  nodes.await_logged(last, nodes.address(first) + " is now a voting member");
+  nodes.await_logged(last, nodes.address(leader) + " is now a voting member");
   end_well(nodes, last);
   CHECK(nodes.leader() != last);
   check_finished(nodes, job, directory / "out.csv");

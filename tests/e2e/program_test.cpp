@@ -153,7 +153,7 @@ TEST_CASE("a savepoint that is missing, or is to be the state directory too, is 
   CHECK(missing.printed == "word_count: error: there is no savepoint at " + (place / "gone") + ": no such directory\n");
   std::filesystem::create_directory(place / "other");
   CHECK(place.count({"--from-savepoint", place / "other"}).printed ==
-        "word_count: error: " + (place / "other") + " is no savepoint: it has no file data.mdb\n");
+        "word_count: error: " + (place / "other") + " is not a savepoint: it has no file data.mdb\n");
   for (const std::string option : {"--from-savepoint", "--savepoint"}) {
     const Ended same = place.count({option, place / "./state"});
     CHECK(same.status == 2);

@@ -105,14 +105,14 @@ class OneProcess(ShopTest):
     def test_options_that_make_no_sense_are_refused(self):
         (self.folder / "file").touch()
         for options, message in [
-            (["--state", "rocksdb"], "--state wants memory, disk or disk:OPERATOR,..., not 'rocksdb'"),
-            (["--state", "disk:"], "--state wants memory"),
+            (["--state", "rocksdb"], "--state must be memory, disk or disk:OPERATOR,..., not 'rocksdb'"),
+            (["--state", "disk:"], "--state must be memory"),
             (["--state", "disk"], "--state disk needs --state-dir or --state-scratch"),
             (["--state-memory", "1GiB"], "--state-memory needs --state disk"),
             (["--state", "disk", "--state-memory", "0", *RESUMED], "--state-memory must be more than 0"),
             (["--state-scratch", "here"], "--state-scratch needs --state disk"),
             (["--state", "disk:sums", *RESUMED], "--state names an operator 'sums' that the job lacks; its operators are "),
-            (["--state", "disk", "--state-scratch", "file"], "state cannot go to disk in "),
+            (["--state", "disk", "--state-scratch", "file"], "cannot store state on disk in "),
         ]:
             done = self.completed("sql", self.script("totals.sql", TOTALS), *options)
             self.assertNotEqual(done.returncode, 0, options)
@@ -176,7 +176,7 @@ class ManyKeys(WeirTest):
         (self.folder / "counts.sql").write_text(script)
         done = self.completed("sql", "counts.sql", "--parallelism", "1", *on_disk)
         self.assertEqual([row for _, row in +written_rows.rows_in(self.folder / "counts")], ['{"n":3000000}'])
-        self.assertIn("a key's state is read and kept whole", done.stderr)
+        self.assertIn("a key's state is always loaded as a whole", done.stderr)
 
 
 class SmallDisk(ShopTest):
@@ -256,13 +256,13 @@ class Cluster(ClusterTest):
         self.wait_until(lambda: len({copy.parts[-5] for copy in self.folder.glob("n*/jobs/1/scratch/*.copy")}) == 3, "the stores")
         self.step()
         self.kill(self.nodes[2])
-        self.wait_until(lambda: self.times_said("have their copies again") == 1, "the copies")
+        self.wait_until(lambda: self.times_said("are fully replicated again") == 1, "the copies")
 
         # Now the first node alone must have all of it.
         self.kill(self.nodes[1])
         shutil.rmtree(self.folder / "n1/jobs")
         self.nodes[1] = self.start(*self.nodes[1].args[1:])
-        self.wait_until(lambda: self.times_said("have their copies again") == 2, "the copies")
+        self.wait_until(lambda: self.times_said("are fully replicated again") == 2, "the copies")
         self.step()
         self.assertEqual(self.times_said("cannot be copied"), 0)
 

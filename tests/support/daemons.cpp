@@ -136,7 +136,7 @@ std::size_t Daemons::leader() {
 
 /// Of one or two nodes the first alone has one; the number is odd.
 void Daemons::await_votes() const {
-  const std::string given = " has a vote";
+  const std::string given = " is now a voting member";
   const std::size_t wanted = nodes_.size() - (nodes_.size() % 2 == 0 ? 1 : 0);
   for (const Deadline deadline("all nodes have votes");; deadline.wait()) {
     std::set<std::string> voters{nodes_.front().address};  // who began the cluster has one, whether its log says so or not

@@ -352,7 +352,7 @@ void SimulatedNode::pass_on(const message::Packet& packet) {
 }
 
 void SimulatedNode::not_there(const message::Packet& packet) {
-  to_leader(message::make_packet(packet.job, packet.attempt, wire::WorkerGone{"it was not there", {}, true, false}));
+  to_leader(message::make_packet(packet.job, packet.attempt, wire::WorkerGone{"the worker was not found", {}, true, false}));
 }
 
 std::string SimulatedNode::workers() const {

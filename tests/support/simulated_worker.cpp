@@ -70,7 +70,7 @@ void SimulatedWorker::on_packet(const message::Packet& packet) {
 }
 
 void SimulatedWorker::on_deploy(const wire::Deploy& deploy) {
-  if (!planned_ || deployed_) return tell_failure(wire::WorkerFailed{"told to deploy out of turn", false});
+  if (!planned_ || deployed_) return tell_failure(wire::WorkerFailed{"received an unexpected request to deploy", false});
   deployed_ = true;
   std::map<std::uint32_t, std::uint32_t> restored;
   if (!deploy.manifest.empty()) {

@@ -124,7 +124,7 @@ void ChangeWatch::tell(JobId job, Watched& watched, const api::ChangeList& list)
   }
   std::erase_if(watched.waiting, [&](const auto& waiter) {
     if (!has_forgotten(list, waiter.first)) return false;
-    waiter.second(admin::Refusal{{"change " + std::to_string(waiter.first) + " is over, and its outcome is not remembered any more"},
+    waiter.second(admin::Refusal{{"change " + std::to_string(waiter.first) + " has ended, and its outcome is no longer recorded"},
                                  admin::Refusal::Kind::Unknown});
     return true;
   });

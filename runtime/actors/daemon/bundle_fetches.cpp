@@ -53,7 +53,7 @@ void BundleFetches::ask_next(const std::string& bundle) {
     fetch.asked = holder;
     if (effects_.ask(holder, {bundle, 0}) == Asked::Yes) return;
   }
-  for (const Start& start : end(bundle)) effects_.nowhere(start, "its bundle " + bundle + " is on no node that is up");
+  for (const Start& start : end(bundle)) effects_.nowhere(start, "its bundle " + bundle + " is not available on any running node");
 }
 
 std::vector<BundleFetches::Start> BundleFetches::end(const std::string& bundle) {

@@ -71,7 +71,7 @@ void ClusterLog::meet(caf::actor node, caf::actor coordinator) {
 Result<void> ClusterLog::start_in(const std::string& cluster) {
   std::uint64_t number = 0;
   const auto [end, error] = std::from_chars(cluster.data(), cluster.data() + cluster.size(), number, 16);
-  if (error != std::errc{} || end != cluster.data() + cluster.size()) return Error{"'" + cluster + "' names no cluster"};
+  if (error != std::errc{} || end != cluster.data() + cluster.size()) return Error{"'" + cluster + "' is not a cluster id"};
   const std::lock_guard lock(starting_);
   if (started_) return {};
   if (auto joined = log_->join(number); !joined) return joined;
@@ -101,12 +101,12 @@ void ClusterLog::admit(const Voter& voter) {
     if (!admitting_.insert(voter.id).second) return;
   }
   log_->add_voter(voter, [this, voter](const Outcome& outcome) {
-    if (outcome.applied()) options_.services->log(NodeServices::Level::Info, voter.address + " has a vote");
+    if (outcome.applied()) options_.services->log(NodeServices::Level::Info, voter.address + " is now a voting member");
     {
       const std::lock_guard lock(admitting_mutex_);
       admitting_.erase(voter.id);
     }
-    votes_changed("a vote for " + voter.address, outcome);
+    votes_changed("the addition of voter " + voter.address, outcome);
   });
 }
 
@@ -140,7 +140,7 @@ void ClusterLog::hand_over() {
 }
 
 void ClusterLog::remove(std::uint64_t voter) {
-  log_->remove_voter(voter, [this](const Outcome& outcome) { votes_changed("the end of a vote", outcome); });
+  log_->remove_voter(voter, [this](const Outcome& outcome) { votes_changed("the removal of a voter", outcome); });
 }
 
 void ClusterLog::votes_changed(const std::string& what, const Outcome& outcome) const {
@@ -159,7 +159,7 @@ void ClusterLog::send(const Voter& to, std::vector<std::byte> message) {
 void ClusterLog::apply(std::uint64_t, std::span<const std::byte> command) {
   auto logged = decode_entry(command);
   // Who cannot read what the others can must not go on as if it had not been said: the log ends here.
-  if (!logged) throw Failure("the log holds what is no command: " + logged.error().message);
+  if (!logged) throw Failure("the log contains an invalid command: " + logged.error().message);
   (void)state_.apply(logged->command);  // what is refused changes nothing, here and everywhere
   caf::anon_send(coordinator_, message::Apply{std::make_shared<LoggedCommand>(std::move(logged).or_throw())});
 }
@@ -168,9 +168,9 @@ std::vector<std::byte> ClusterLog::snapshot() {
   std::vector<std::byte> state = wire::encode(state_);
   const std::uint64_t kMost = LogOptions().max_message_bytes;  // one message carries it
   if (state.size() > kMost / 2) {
-    options_.services->log(NodeServices::Level::Warning, "what the cluster knows of its jobs has " + bytes_text(state.size()) + "; from " +
+    options_.services->log(NodeServices::Level::Warning, "the cluster's job metadata has grown to " + bytes_text(state.size()) + "; once it reaches " +
                                                              bytes_text(kMost) +
-                                                             " on no node can join: have it forget jobs that have ended, by 'weir forget'");
+                                                             ", no node can join: remove ended jobs with 'weir forget'");
   }
   return state;
 }
@@ -189,7 +189,7 @@ void ClusterLog::leadership(const Leadership& now) {
 }
 
 void ClusterLog::failed(const std::string& why) {
-  options_.services->log(NodeServices::Level::Error, "the cluster's log cannot go on here: " + why);
+  options_.services->log(NodeServices::Level::Error, "the cluster's log has failed on this node: " + why);
   const message::Leads nobody{0, "", 0, false};
   caf::anon_send(node_, nobody);
   caf::anon_send(coordinator_, nobody);

@@ -82,7 +82,7 @@ class Coordinator final : public ChangeControl, public LeaderSurroundings {
   void on_leads(const message::Leads& leads) {
     if (leads.self == leading_.has_value()) return;
     if (!leads.self) {
-      options_.services->log(Level::Info, "leads no more");
+      options_.services->log(Level::Info, "no longer the leader");
       monitor_.on_follows();
       return leading_.reset();
     }
@@ -152,12 +152,12 @@ class Coordinator final : public ChangeControl, public LeaderSurroundings {
     proposed_.emplace(number, std::move(done));
     options_.propose({options_.self.node.id, number, std::move(command)});
   }
-  Result<void> withdraw(JobId job) override { return leading_ ? leading_->withdraw(job) : Error{"this node does not lead"}; }
+  Result<void> withdraw(JobId job) override { return leading_ ? leading_->withdraw(job) : Error{"this node is not the leader"}; }
   void tap(JobId job, const std::string& stream, double rate) override {
     if (leading_) leading_->tap(job, stream, rate);
   }
   Result<std::vector<ClusterNodeId>> would_take(JobId job, const PlanStep& step) const override {
-    return leading_ ? leading_->would_take(job, step) : Error{"this node does not lead"};
+    return leading_ ? leading_->would_take(job, step) : Error{"this node is not the leader"};
   }
   void end_node(ClusterNodeId node) override { send(node, message::make_packet(0, 0, wire::EndNode{})); }
   void set_log_level(const std::string& level) override {
@@ -166,7 +166,7 @@ class Coordinator final : public ChangeControl, public LeaderSurroundings {
   }
   void export_savepoint(JobId job, const std::string& directory, Written done) override {
     if (leading_) leading_->export_savepoint(job, directory, std::move(done));
-    else done(Error{"this node leads no more; try again"});
+    else done(Error{"this node is no longer the leader; try again"});
   }
   void send(ClusterNodeId node, message::Packet packet) override {
     self_->send(node_, message::ToNode{node, std::make_shared<message::Packet>(std::move(packet))});

@@ -81,7 +81,7 @@ class Node {
 
   void on_start(const message::Start&) {
     if (options_.cluster.empty() && founders_.begins_here()) {
-      options_.services->log(Level::Info, "begins a cluster once " + joined(founders_.awaited(), ", ") + " answer and belong to none");
+      options_.services->log(Level::Info, "waiting to create a cluster until " + joined(founders_.awaited(), ", ") + " answer and are not in a cluster");
     }
     tick();
   }
@@ -231,7 +231,7 @@ class Node {
   /// Said once, until a node there has answered.
   void no_answer(const std::string& address) {
     if (!silent_.insert(address).second) return;
-    options_.services->log(Level::Warning, "no node answers at " + address + "; trying again. Is one running there, and is that its --listen, not its --http?");
+    options_.services->log(Level::Warning, "no node answers at " + address + "; trying again. Check that a node is running there, and that this is its --listen address, not its --http address");
   }
 
   void on_node_hello(const Packet& packet, const caf::actor& other) {
@@ -239,7 +239,7 @@ class Node {
     const auto hello = content<wire::NodeHello>(packet);
     if (!options_.cluster.empty() && !hello.cluster.empty() && hello.cluster != options_.cluster) {
       const std::string name = "node '" + options_.self.node.name + "'";
-      return tell(other, wire::Refused{name + " belongs to another cluster than the node that calls it; should that one join it, start that one with an empty --data and --join", 0});
+      return tell(other, wire::Refused{name + " belongs to another cluster than the connecting node; to add the connecting node, start it with an empty --data and --join", 0});
     }
     if (auto joined = membership_.join(from_hello(hello), steady_now()); !joined) {
       options_.services->log(Level::Warning, joined.error().message);
@@ -279,8 +279,8 @@ class Node {
   void begin_if_due() {
     if (!options_.cluster.empty() || !founders_.may_begin()) return;
     const auto begun = options_.begin();
-    if (!begun) return options_.services->log(Level::Error, "cannot begin a cluster: " + begun.error().message);
-    options_.services->log(Level::Info, "begins cluster " + *begun);
+    if (!begun) return options_.services->log(Level::Error, "cannot create a cluster: " + begun.error().message);
+    options_.services->log(Level::Info, "created cluster " + *begun);
     belong_to(*begun);
   }
 
@@ -296,7 +296,7 @@ class Node {
     if (leaving_) return;  // it said so itself
     const auto refused = content<wire::Refused>(packet);
     if (refused.over >= membership_.self().incarnation) {
-      options_.services->log(Level::Warning, "taken for dead: ending all workers, and joining again");
+      options_.services->log(Level::Warning, "declared dead by the cluster: stopping all workers and rejoining");
       workers_.end_all();
       may_leave_ = false;  // that was said of what it kept before
       membership_.renew(std::max(refused.over + 1, static_cast<std::uint64_t>(SystemClock().now().ms)));
@@ -304,7 +304,7 @@ class Node {
     }
     if (refused.why == last_refusal_) return;
     last_refusal_ = refused.why;
-    options_.services->log(Level::Warning, "not let in: " + refused.why);
+    options_.services->log(Level::Warning, "cannot join the cluster: " + refused.why);
   }
 
   /// Up to which incarnation a node that may not join is over; 0: that is not what keeps it out.
@@ -472,7 +472,7 @@ class Node {
   }
 
   void gone(const Packet& packet) {
-    const wire::WorkerGone gone{"it was not there", {}, true, false};
+    const wire::WorkerGone gone{"the worker was not found", {}, true, false};
     to_leader(std::make_shared<Packet>(message::make_packet(packet.job, packet.attempt, gone)));
   }
 
@@ -507,7 +507,7 @@ class Node {
     const auto voters = options_.voters();
     if (!voters.empty()) return silent_voters(voters, heard, names_);
     const bool known = !leader_.address().empty() && !leader_.here() && peers_.find_at(leader_.address()) == nullptr;
-    return known ? "the last one, " + name_at(leader_.address(), names_) + ", does not answer" : "";
+    return known ? "the last leader, " + name_at(leader_.address(), names_) + ", does not answer" : "";
   }
 
   /// What people ask, to whoever leads now, if anyone does.

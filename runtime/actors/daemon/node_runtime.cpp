@@ -69,7 +69,7 @@ Result<std::unique_ptr<NodeRuntime>> NodeRuntime::start(NodeRuntimeOptions optio
   node.savepoints = &parts->savepoints;
   const Founders founders(options.self.node.address, options.seeds);
   const bool first = node.cluster.empty() && (options.seeds.empty() || founders.begins_here());
-  if (first && !eligible) return Error{"a node that may not lead cannot be a cluster's first; name another with --join"};
+  if (first && !eligible) return Error{"a node that may not lead cannot create a cluster; pass --join with the address of another node"};
   if (first && founders.awaited().empty()) {
     if (auto begun = log->bootstrap(); !begun) return begun.error();
     node.cluster = log->cluster();

@@ -22,7 +22,7 @@ constexpr std::int64_t kSecond = 1000;  // ms; a worker that runs says something
 /// Why a worker whose connection is lost is of no use.
 std::string silence(Duration since_heard) {
   const std::int64_t seconds = since_heard.count() / kSecond;
-  return seconds == 0 ? "the connection between them broke" : "it said nothing for " + to_text(Duration(seconds * kSecond));
+  return seconds == 0 ? "the connection between them broke" : "it was unresponsive for " + to_text(Duration(seconds * kSecond));
 }
 
 }  // namespace
@@ -110,7 +110,7 @@ void NodeWorkers::tick(ProcessingTime now) {
     if (!worker.started || worker.handle || worker.given_up || now - *worker.started < kHelloWithin) continue;
     worker.given_up = true;
     services_.kill_worker(key.first, worker.process,
-                          "it did not come up within " + to_text(kHelloWithin) + "; is --worker-memory enough for it?");
+                          "it did not start within " + to_text(kHelloWithin) + "; is --worker-memory enough for it?");
   }
 }
 

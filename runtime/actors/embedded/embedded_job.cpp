@@ -49,7 +49,7 @@ void require_threads(std::uint32_t workers) {
   for (std::thread& thread : started) thread.join();
   if (refusal.empty()) return;
   throw Failure("cannot start " + std::to_string(workers + kOthers) + " threads: " + refusal + " after " +
-                std::to_string(started.size()) + "; raise the limits of processes and memory (ulimit -u, -v) or give fewer --threads");
+                std::to_string(started.size()) + "; raise the process and memory limits (ulimit -u, -v) or lower --threads");
 }
 
 caf::actor_system_config make_config(std::uint32_t threads) {

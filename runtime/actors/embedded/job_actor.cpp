@@ -75,7 +75,7 @@ class Job final : private ChangeEnvironment {
 
   void on_replan(const message::Replan& replan) {
     if (supervisor_.phase() == Phase::Ended) return replan.news.over(Error{"the job has ended"});
-    if (replan.terms.fallbacks_known != fallbacks_) return replan.news.over(Error{"the job went back to its old code first"});
+    if (replan.terms.fallbacks_known != fallbacks_) return replan.news.over(Error{"the job was rolled back to its old code first"});
     wanted_ = replan;
     change_.begin({replan.terms.name, replan.code == PlanCode::New, replan.plan->options.drop_state != plan_->options.drop_state});
   }
@@ -177,14 +177,14 @@ class Job final : private ChangeEnvironment {
   /// The job runs on after it.
   void on_take_savepoint(const message::TakeSavepoint& take) {
     if (savepoint_)
-      return options_.job.warn("no savepoint is written to " + take.directory.string() + ": one is being written to " +
+      return options_.job.warn("cannot write a savepoint to " + take.directory.string() + ": another is being written to " +
                                savepoint_->directory.string());
     savepoint_ = Savepoint{take.directory};
   }
   void on_savepoint_written(const message::SavepointWritten& written) {
     savepoint_.reset();
-    if (written.error.empty()) options_.job.inform("savepoint written to " + written.directory.string() + "; the job runs on");
-    else options_.job.warn("no savepoint is written to " + written.directory.string() + ": " + written.error);
+    if (written.error.empty()) options_.job.inform("savepoint written to " + written.directory.string() + "; the job keeps running");
+    else options_.job.warn("no savepoint was written to " + written.directory.string() + ": " + written.error);
     if (outcome_) end();
   }
 
@@ -244,13 +244,13 @@ class Job final : private ChangeEnvironment {
 
   /// The job has failed on probation. Its next attempt is the first of a change back to the old code.
   void fall_back(const std::string& failure) {
-    change_.undo("the job failed first, and went back to its old code", steady_now());
+    change_.undo("the job failed first, and was rolled back to its old code", steady_now());
     const FallbackPlan fallback = *std::exchange(fallback_, std::nullopt);
     ++fallbacks_;
-    options_.job.warn(failure + "; the old code takes over again");
+    options_.job.warn(failure + "; rolling back to the old code");
     fallback.taken(failure);
     wanted_ = {fallback.plan, PlanCode::New, fallback.news};
-    change_.begin({.name = "the way back", .new_code = true});
+    change_.begin({.name = "the rollback", .new_code = true});
     change_.settle();
     supervisor_.start_again();
   }

@@ -98,7 +98,7 @@ Result<void> ClusterChange::withdraw() {
 }
 
 void ClusterChange::undone(const std::string& why) {
-  warn("change " + std::to_string(change_.id) + " came to nothing: " + why);
+  warn("change " + std::to_string(change_.id) + " was undone: " + why);
   log_end({job_.id, change_.id, why, job_.environment.wall_clock_ms()});
 }
 

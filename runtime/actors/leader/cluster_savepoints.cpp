@@ -23,7 +23,7 @@ void ClusterSavepoints::observe(const JobEffect& effect) {
 void ClusterSavepoints::write_last(JobOutcome::State state, Written then) {
   if (!newest_is_one()) {
     const bool by_itself = state == JobOutcome::State::Finished;
-    return then(by_itself ? "the job came to its end first" : "the job failed while it was to stop; its last checkpoint is kept");
+    return then(by_itself ? "the job finished first" : "the job failed while stopping; its last checkpoint is kept");
   }
   job_.show("writing the savepoint");
   write(job_.record().manifests.front(), job_.record().savepoint,
@@ -55,8 +55,8 @@ void ClusterSavepoints::log_outcome(const std::string& error) {
     if (!applied) return try_later();
     waits_ = false;
     failures_ = 0;
-    if (error.empty()) job_.environment.inform(job_.id, "a savepoint is written to " + directory);
-    else job_.environment.warn(job_.id, "no savepoint is written to " + directory + ": " + error);
+    if (error.empty()) job_.environment.inform(job_.id, "savepoint written to " + directory);
+    else job_.environment.warn(job_.id, "no savepoint was written to " + directory + ": " + error);
   });
 }
 

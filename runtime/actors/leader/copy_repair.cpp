@@ -67,12 +67,12 @@ void CopyRepair::on_counted(ClusterNodeId from, const wire::PartsCounted& counte
   const bool may_be_dropped = plan_.lacks_parts && census_.manifest.checkpoint != job_.record().newest_checkpoint();
   if (may_be_dropped && ++recounts_ <= kMostRecounts) return count();
   if (plan_.lacks_parts || (!plan_.lots.empty() && ++copy_rounds_ > kMostCopyRounds)) {
-    job_.environment.warn(job_.id, "parts of its checkpoint cannot be copied; the next one has all state");
+    job_.environment.warn(job_.id, "parts of its checkpoint cannot be copied; the next checkpoint will be a full one");
     write_whole();
     return job_.supervisor.checkpoint(job_.now());
   }
   if (plan_.lots.empty()) {
-    if (std::exchange(has_copied_, false)) job_.environment.inform(job_.id, "all parts of its checkpoint have their copies again");
+    if (std::exchange(has_copied_, false)) job_.environment.inform(job_.id, "all parts of its checkpoint are fully replicated again");
     stage_ = Stage::Idle;
     return repaired_(std::exchange(census_, {}).staying);
   }
@@ -87,7 +87,7 @@ void CopyRepair::on_copied(ClusterNodeId from, const wire::PartsCopied& copied) 
   auto& lots = plan_.lots[from];
   lots.pop_front();
   if (!copied.error.empty()) {
-    job_.environment.warn(job_.id, job_.node_named(from) + " cannot keep copies: " + copied.error);
+    job_.environment.warn(job_.id, job_.node_named(from) + " cannot store checkpoint replicas: " + copied.error);
     job_.failed_disks.failed(from, job_.now());
   } else if (!lots.empty()) {
     ask(from);

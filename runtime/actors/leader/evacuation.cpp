@@ -52,7 +52,7 @@ void Evacuation::observe(const JobEffect& effect) {
 /// A move by a restart is listed among the job's changes, too: as one without a step, once its pause is known.
 command::ChangeJob Evacuation::change(const PlanStep& step, std::int64_t pause_ms) const {
   return {.job = job_.id,
-          .what = "moved off a node that ends",
+          .what = "moved off a draining node",
           .step = step,
           .asked_ms = job_.environment.wall_clock_ms(),
           .pause_ms = pause_ms};
@@ -63,7 +63,7 @@ void Evacuation::move_off() {
   vacate.spread = PlanStep::Spread::Vacate;
   if (vacating_ == Vacating::Tried || !change_.would_take(vacate)) {
     restarts_since_ = job_.now();
-    return job_.supervisor.moves("a node that runs a part of it is to end; it moves", job_.now());
+    return job_.supervisor.moves("a node that runs some of its tasks is draining; moving the job", job_.now());
   }
   vacating_ = Vacating::Asked;
   job_.log(change(vacate, 0), [this](const Logged&) {

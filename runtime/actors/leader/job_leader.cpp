@@ -47,7 +47,7 @@ JobLeader::JobLeader(LeaderSurroundings& surroundings, LeaderOptions options) : 
 
 JobLeader::~JobLeader() {
   for (const auto& [job, exporting] : exporting_) {
-    for (const auto& done : exporting.waiting) done(Error{"the node that wrote it leads no more; look whether it is there, and try again"});
+    for (const auto& done : exporting.waiting) done(Error{"the node that was writing the savepoint is no longer the leader; check whether it exists, and try again"});
   }
 }
 
@@ -177,13 +177,13 @@ const LiveJob* JobLeader::live(JobId job) const {
 
 Result<std::vector<ClusterNodeId>> JobLeader::would_take(JobId job, const PlanStep& step) const {
   const auto run = runs_.find(job);
-  if (run == runs_.end()) return Error{"job " + std::to_string(job) + " does not run"};
+  if (run == runs_.end()) return Error{"job " + std::to_string(job) + " is not running"};
   return run->second->would_take(step);
 }
 
 Result<void> JobLeader::withdraw(JobId job) {
   const auto run = runs_.find(job);
-  if (run == runs_.end()) return Error{"job " + std::to_string(job) + " does not run"};
+  if (run == runs_.end()) return Error{"job " + std::to_string(job) + " is not running"};
   return run->second->withdraw();
 }
 
@@ -247,7 +247,7 @@ void JobLeader::export_savepoint(JobId job, const std::string& directory, Cluste
   if (record->manifests.empty()) return done(Error{"job " + std::to_string(job) + " ended without a checkpoint"});
   const auto [found, first] = exporting_.try_emplace(job, Exporting{directory, {}});
   if (found->second.directory != directory) {
-    return done(Error{"a savepoint of it is being written to " + found->second.directory + "; wait for that"});
+    return done(Error{"a savepoint of the job is being written to " + found->second.directory + "; wait until it is complete"});
   }
   found->second.waiting.push_back(std::move(done));
   const std::string manifest(as_text(encode(record->manifests.front())));

@@ -122,7 +122,7 @@ void JobRun::on_packet(ClusterNodeId from, const message::Packet& packet) {
     take_over_ ? take_over_->on_packet(from, packet) : take(from, packet);
     advance();
   } catch (...) {  // what a worker says may be anything; it costs its own job only
-    failed(FailedBy::Surroundings, {"", "", "a worker does not make sense: " + current_exception_text()});
+    failed(FailedBy::Surroundings, {"", "", "a worker sent an invalid message: " + current_exception_text()});
     advance();
   }
 }
@@ -286,7 +286,7 @@ void JobRun::on_worker_up(ClusterNodeId from, const wire::WorkerUp& up) {
   if (!is_first && (job_.live.shape != shape || shaped_records_ != up.records)) {
     if (job_.runs_apart(change_.plan())) return failed(FailedBy::Surroundings, {"", "", kReleasesPlanApart});
     if (job_.supervisor.phase() != JobSupervisor::Phase::Beginning) return;
-    return failed(FailedBy::Nature, {"", "", "the job plans differently on different nodes; it must not depend on the machine"});
+    return failed(FailedBy::Nature, {"", "", "the job has different plans on different nodes; its plan must not depend on the machine"});
   }
   job_.live.shape = shape;
   shaped_records_ = up.records;
@@ -399,7 +399,7 @@ void JobRun::log_end(const JobOutcome& outcome) {
   const command::EndJob end{job_.id, job_.record().attempt, outcome, job_.environment.wall_clock_ms(), job_.live.totals()};
   job_.log(end, [this, outcome](const Logged& applied) {
     if (applied || job_.record().ended()) return;  // whoever applied it deletes this run
-    job_.environment.warn(job_.id, "its end cannot be logged: " + applied.error().message);
+    job_.environment.warn(job_.id, "cannot record the end of the job in the cluster's log: " + applied.error().message);
     job_.retry([this, outcome] { log_end(outcome); });
   });
 }

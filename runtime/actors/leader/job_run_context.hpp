@@ -42,7 +42,7 @@ class JobRunEnvironment {
   virtual bool all_speak(std::uint32_t) const { return false; }
 };
 
-inline constexpr const char* kReleasesPlanApart = "two releases of Weir plan the job differently; it goes on with only one of them";
+inline constexpr const char* kReleasesPlanApart = "two releases of Weir plan the job differently; it continues on only one of them";
 
 class JobRunContext {
  public:

@@ -23,7 +23,7 @@ void TakeOver::ask() {
 
 void TakeOver::on_packet(ClusterNodeId from, const message::Packet& packet) {
   const auto said = [&](const std::string& text) {
-    give_up("while the lead changed the worker on " + job_.node_named(from) + " said: " + text + away());
+    give_up("during the leader change, the worker on " + job_.node_named(from) + " reported: " + text + away());
   };
   message::on<wire::WorkerReport>(packet, [&](const auto& m) { on_report(from, m); });
   message::on<wire::TaskFinished>(packet, [&](const auto& m) { finished_.insert(m.task); });
@@ -42,12 +42,12 @@ std::string TakeOver::away() const {
   for (const AttemptWorker& worker : job_.workers) {
     if (!up.contains(worker.node)) names += (names.empty() ? "" : ", ") + job_.node_named(worker.node);
   }
-  return names.empty() ? "" : "; not there: " + names;
+  return names.empty() ? "" : "; unavailable: " + names;
 }
 
 void TakeOver::on_report(ClusterNodeId from, const wire::WorkerReport& report) {
   if (given_up_) return;
-  if (!report.running) return give_up("the worker on " + job_.node_named(from) + " was not running yet when the lead changed");
+  if (!report.running) return give_up("the worker on " + job_.node_named(from) + " was not running yet when the leader changed");
   const JobShape shape = wire::decode_job_shape(report.shape).or_throw();
   WEIR_CHECK(!job_.live.shape || *job_.live.shape == shape, "the workers of an attempt have different plans", from);
   job_.live.shape = shape;
@@ -60,7 +60,7 @@ void TakeOver::on_report(ClusterNodeId from, const wire::WorkerReport& report) {
   job_.supervisor.take_shape(shape);
   job_.live.node_of_task = nodes_of_tasks(shape, job_.live.slots);
   const JobRecord& job = job_.record();
-  job_.environment.inform(job_.id, "attempt " + std::to_string(job_.attempt) + " goes on under this leader");
+  job_.environment.inform(job_.id, "attempt " + std::to_string(job_.attempt) + " continues under this leader");
   if (!job.manifests.empty()) job_.supervisor.builds_on(job.manifests.front());
   job_.supervisor.adopt({job_.attempt, job.newest_checkpoint(), std::max(job.checkpoints_used, newest_used_),
                          job.ending != 0 ? Barrier::Afterwards::End : Barrier::Afterwards::GoOn, job.wish != JobWish::Run},
@@ -74,7 +74,7 @@ void TakeOver::on_report(ClusterNodeId from, const wire::WorkerReport& report) {
 void TakeOver::give_up(const std::string& why) {
   if (std::exchange(given_up_, true)) return;
   job_.live.shape.reset();
-  job_.environment.warn(job_.id, "attempt " + std::to_string(job_.attempt) + " is over: " + why);
+  job_.environment.warn(job_.id, "attempt " + std::to_string(job_.attempt) + " has ended: " + why);
   job_.show("restarting", why);
   job_.supervisor.journal()->restarted({.attempt = job_.attempt, .failed_at = job_.now(), .why = why, .in_take_over = true});
   if (change_.tried() != 0 && !change_.tries_revival()) change_.driver().undo(why, job_.now());
@@ -84,7 +84,7 @@ void TakeOver::give_up(const std::string& why) {
 
 bool TakeOver::decide() {
   if (job_.runs()) return true;
-  if (deadline_ <= job_.now()) give_up("not all of its nodes are back" + away());
+  if (deadline_ <= job_.now()) give_up("not all of its nodes have reconnected" + away());
   return given_up_ && (job_.workers.all_gone() || deadline_ <= job_.now());
 }
 

@@ -49,7 +49,7 @@ void ConnectionWatch::call(std::vector<SocketAddress> addresses, Then then) {
     if (!stopping_) new_guests_.splice(new_guests_.end(), guest);
   }
   ::eventfd_write(wake_.get(), 1);
-  if (!guest.empty()) guest.front().then(Error{"this process ends"});
+  if (!guest.empty()) guest.front().then(Error{"this process is shutting down"});
 }
 
 void ConnectionWatch::stop() {
@@ -66,7 +66,7 @@ void ConnectionWatch::run() {
     wait();
     end_silent_ones();
   }
-  for (Guest& guest : guests_) guest.then(Error{"this process ends"});
+  for (Guest& guest : guests_) guest.then(Error{"this process is shutting down"});
   guests_.clear();
   doors_.clear();
 }
@@ -140,7 +140,7 @@ bool ConnectionWatch::make_room() {
 
 bool ConnectionWatch::go_on(Guest& guest, bool ready) {
   if (!ready && Clock::now() < guest.deadline) return false;
-  if (!ready) return call_next(guest, guest.stream ? "it does not say who it is" : "it does not answer");
+  if (!ready) return call_next(guest, guest.stream ? "it did not complete the handshake" : "it does not answer");
   if (!guest.stream) {
     if (std::string why = connecting_error(guest.socket); !why.empty()) return call_next(guest, std::move(why));
   }

@@ -33,19 +33,19 @@ class PlainStream final : public PeerStream {
   /// And waits for an answer, which only who knows the secret gives.
   Result<Greeting> say_secret() {
     // The buffer of a new connection has room for it.
-    if (known_ == 0 && write(secret_.data(), secret_.size()) != secret_.size()) return Error{"it hung up at once"};
+    if (known_ == 0 && write(secret_.data(), secret_.size()) != secret_.size()) return Error{"it closed the connection immediately"};
     known_ = secret_.size();
     char first = 0;
     const ssize_t count = ::recv(socket_, &first, sizeof first, MSG_PEEK);
     if (count > 0) return Greeting::Over;
     if (count < 0 && must_wait()) return Greeting::WaitsToRead;
-    return Error{"it hung up: it is another user's, or wants certificates"};
+    return Error{"it closed the connection: it belongs to another user, or requires certificates"};
   }
 
   Result<Greeting> hear_secret() {
     MachineSecret said{};
     const auto count = read(said.data(), secret_.size() - known_);
-    if (!count) return Error{"it hung up"};
+    if (!count) return Error{"it closed the connection"};
     if (!std::equal(said.begin(), said.begin() + static_cast<std::ptrdiff_t>(*count),
                     secret_.begin() + static_cast<std::ptrdiff_t>(known_))) {
       return Error{"it does not know the secret"};

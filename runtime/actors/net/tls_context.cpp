@@ -31,7 +31,7 @@ Result<std::unique_ptr<TlsContext>> TlsContext::open(const TlsContextOptions& op
   if (SSL_CTX_use_PrivateKey_file(ssl, options.key.c_str(), SSL_FILETYPE_PEM) != 1) return cannot_use("key", options.key);
   if (SSL_CTX_check_private_key(ssl) != 1) return cannot_use("key", options.key);
   if (options.ca.empty()) return context;
-  if (SSL_CTX_load_verify_locations(ssl, options.ca.c_str(), nullptr) != 1) return cannot_use("authority's certificate", options.ca);
+  if (SSL_CTX_load_verify_locations(ssl, options.ca.c_str(), nullptr) != 1) return cannot_use("CA certificate", options.ca);
   // Also puts into the chain what other ends need to verify it.
   if (SSL_CTX_build_cert_chain(ssl, SSL_BUILD_CHAIN_FLAG_UNTRUSTED | SSL_BUILD_CHAIN_FLAG_NO_ROOT) != 1)
     return cannot_use("certificate", options.certificate);

@@ -19,7 +19,7 @@ const TlsContext& TlsIdentity::now() {
     versions_ = found;
     warned_ = false;
   } else if (!std::exchange(warned_, true)) {
-    warn_(context.error().message + "; new connections go on with the certificate that was there before");
+    warn_(context.error().message + "; new connections keep using the previous certificate");
   }
   return *context_;
 }

@@ -33,7 +33,7 @@ class TlsStream final : public PeerStream {
       case SSL_ERROR_WANT_READ: return Greeting::WaitsToRead;
       case SSL_ERROR_WANT_WRITE: return Greeting::WaitsToWrite;
       case SSL_ERROR_SSL: return Error{tls_failure()};
-      default: return Error{"it hung up"};
+      default: return Error{"it closed the connection"};
     }
   }
 

@@ -35,7 +35,7 @@ namespace {
 
 std::string describe(const wire::PartName& name) { return to_text(ChunkId{name.checkpoint, name.node, name.index, name.sequence}); }
 
-constexpr const char* kKeeperGone = "a node that was to keep a copy is gone";
+constexpr const char* kKeeperGone = "a node that was to store a replica is gone";
 
 class Store {
  public:
@@ -191,7 +191,7 @@ class Store {
   void on_store(const message::Packet& packet, const wire::StoreParts& request) {
     const std::uint64_t number = ++last_number_;
     const auto one = storing_.emplace(number, Storing{asker(), packet.attempt, request.request, {}}).first;
-    if (packet.attempt < attempt_) return finish_storing(one, "attempt " + std::to_string(packet.attempt) + " is over");
+    if (packet.attempt < attempt_) return finish_storing(one, "attempt " + std::to_string(packet.attempt) + " has already ended");
     attempt_ = packet.attempt;
     std::set<ClusterNodeId>& waiting = one->second.waiting;
     waiting.insert(request.keepers.begin(), request.keepers.end());
@@ -202,7 +202,7 @@ class Store {
       if (other == options_.others->end()) return finish_storing(one, kKeeperGone);
       tell_store(other->second, packet.attempt, wire::StoreParts{number, {node}, request.parts});
     }
-    if (waiting.empty()) return finish_storing(one, request.parts.empty() ? "" : "no node was to keep them");
+    if (waiting.empty()) return finish_storing(one, request.parts.empty() ? "" : "no node was assigned to store the checkpoint parts");
     if (!waiting.contains(options_.node)) return;
     with_disk([parts = request.parts](PartStore& store) { return store.write(parts); },
               [this, number](const Result<void>& written) { on_written(number, written); });
@@ -285,7 +285,7 @@ class Store {
     std::string error;
     if (!reading.missing.empty()) {
       error = "part " + describe(*reading.missing.begin()) + " and " + std::to_string(reading.missing.size() - 1) +
-              " others are on no node that is up";
+              " others are not available on any running node";
     }
     const wire::PartsRead answer{reading.request, std::move(reading.found), error};
     reading.for_store ? tell_store(reading.asker, reading.attempt, answer) : tell(reading.asker, reading.attempt, answer);

@@ -37,7 +37,7 @@ std::vector<message::Credit> CreditWait::take_from_mailbox() {
     else others.push_back(std::move(element));
   }
   for (caf::mailbox_element_ptr& element : others) queue.push_back(std::move(element));
-  if (ends) throw Failure("its task was ended while it waited for room downstream");
+  if (ends) throw Failure("its task was stopped while it was blocked by backpressure");
   return credits;
 }
 

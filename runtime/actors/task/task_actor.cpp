@@ -339,7 +339,7 @@ class TaskShell final : public TaskEnvironment, public LatePublishing, public Ch
     wire::EncodedItem item = wire::encode_element(end.task, end.channel, element, ticks_ns());
     if (item.blob.size() <= kLargestBatch) return item;
     throw Failure("a batch for '" + options_.plan->task_name(end.task) + "' has " + bytes_text(item.blob.size()) + ", and at most " +
-                  bytes_text(kLargestBatch) + " go to another worker at once: make its records smaller");
+                  bytes_text(kLargestBatch) + " can be sent to another worker at once: make its records smaller");
   }
 
   void schedule() {

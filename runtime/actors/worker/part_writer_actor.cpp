@@ -108,7 +108,7 @@ class PartWriter {
   static Result<std::vector<std::byte>> packed(const StateChunk& chunk) {
     auto bytes = pack(chunk.block);
     if (!bytes || bytes->size() <= kLargestPart) return bytes;
-    return Error{"an entry with its neighbours has " + bytes_text(bytes->size()) + ", and a cluster's checkpoint takes at most " +
+    return Error{"a chunk of state entries has " + bytes_text(bytes->size()) + ", and a cluster's checkpoint takes at most " +
                  bytes_text(kLargestPart) + " at once: make its values smaller"};
   }
 

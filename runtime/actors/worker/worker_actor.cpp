@@ -275,7 +275,7 @@ class Worker {
 
   /// Tasks and links, unless they are there.
   void set_up(const wire::Deploy& deploy) {
-    if (!plan_ || deployed_ || reader_) throw Failure("told to deploy out of turn");
+    if (!plan_ || deployed_ || reader_) throw Failure("received an unexpected request to deploy");
     if (deploy.worker_of_task.size() != plan_->tasks.size() || deploy.self >= deploy.workers.size()) {
       throw Failure("the plan has " + std::to_string(plan_->tasks.size()) + " tasks here and " + std::to_string(deploy.worker_of_task.size()) + " at the leader");
     }

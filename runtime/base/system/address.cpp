@@ -55,7 +55,7 @@ Result<Address> parse_address(std::string_view text, std::uint16_t usual_port) {
   const auto refused = [&](const std::string& why) {
     const std::string port = ":" + std::to_string(usual_port);
     const std::string examples = "127.0.0.1" + port + ", [::1]" + port + " or node-a" + port;
-    return Error{"'" + std::string(text) + "' is no address: " + why + "; write HOST:PORT, as in " + examples};
+    return Error{"'" + std::string(text) + "' is not an address: " + why + "; write HOST:PORT, as in " + examples};
   };
   const std::size_t colon = text.rfind(':');
   if (colon == std::string_view::npos) return refused("it has no port");
@@ -64,9 +64,9 @@ Result<Address> parse_address(std::string_view text, std::uint16_t usual_port) {
     if (!host.ends_with(']') || !is_address_of(AF_INET6, host.substr(1, host.size() - 2))) return refused("there is no IPv6 address in the brackets");
     host = host.substr(1, host.size() - 2);
   } else if (host.find(':') != std::string::npos) {
-    return refused("an IPv6 address stands in brackets");
+    return refused("an IPv6 address must be in brackets");
   } else if (!is_host(host)) {
-    return refused(host.empty() ? "it has no host" : "'" + host + "' is no host");
+    return refused(host.empty() ? "it has no host" : "'" + host + "' is not a valid host");
   }
   const auto port = parse_port(text.substr(colon + 1));
   if (!port) return refused("a port is a number from 1 to 65535");

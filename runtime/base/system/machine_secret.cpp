@@ -21,7 +21,7 @@ Result<void> make_private(const std::filesystem::path& directory) {
   if (::lstat(directory.c_str(), &found) != 0) return failure(directory, std::strerror(errno));
   const bool is_private = S_ISDIR(found.st_mode) && found.st_uid == ::geteuid() && (found.st_mode & 077) == 0;
   if (is_private) return {};
-  return failure(directory, "is no directory of this user's alone; remove it, or give it mode 700");
+  return failure(directory, "is not a directory that only this user can access; remove it, or give it mode 700");
 }
 
 /// Nothing when there is no such file.
@@ -52,7 +52,7 @@ Result<void> write_secret(const std::filesystem::path& file, const MachineSecret
 
 Result<MachineSecret> new_secret(const std::filesystem::path& file) {
   MachineSecret secret{};
-  if (::getrandom(secret.data(), secret.size(), 0) != static_cast<ssize_t>(secret.size())) return failure(file, "no random bytes are to be had");
+  if (::getrandom(secret.data(), secret.size(), 0) != static_cast<ssize_t>(secret.size())) return failure(file, "cannot get random bytes");
   return secret;
 }
 
@@ -79,7 +79,7 @@ Result<MachineSecret> machine_secret_in(const std::filesystem::path& directory, 
     there = read_secret(file, secret);
   }
   if (!there) return there.error();
-  if (!*there) return failure(file, "went away");
+  if (!*there) return failure(file, "was removed unexpectedly");
   return secret;
 }
 

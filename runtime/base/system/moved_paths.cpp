@@ -21,7 +21,7 @@ Result<MovedPaths> parse_moved(const std::vector<std::string>& moves) {
   MovedPaths paths;
   for (const std::string& move : moves) {
     const std::size_t equals = move.find('=');
-    if (equals == 0 || equals == std::string::npos || equals + 1 == move.size()) return Error{"OLD=NEW is wanted, not '" + move + "'"};
+    if (equals == 0 || equals == std::string::npos || equals + 1 == move.size()) return Error{"expected OLD=NEW, not '" + move + "'"};
     const std::string old = without_slash(move.substr(0, equals));
     if (!paths.emplace(old, without_slash(move.substr(equals + 1))).second) return Error{old + " is moved twice"};
   }

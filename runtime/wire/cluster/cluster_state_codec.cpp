@@ -376,12 +376,12 @@ ClusterState read(schema::ClusterState::Reader stored) {
   for (const auto one : stored.getJobs()) {
     JobRecord job = read(one);
     const JobId id = job.id;
-    if (!content.jobs.emplace(id, std::move(job)).second) throw Failure("job " + std::to_string(id) + " is there twice");
+    if (!content.jobs.emplace(id, std::move(job)).second) throw Failure("job " + std::to_string(id) + " is listed twice");
   }
   for (const auto one : stored.getNodes()) {
     ClusterNode node = read(one);
     const ClusterNodeId id = node.id;
-    if (!content.nodes.emplace(id, std::move(node)).second) throw Failure("node " + std::to_string(id) + " is there twice");
+    if (!content.nodes.emplace(id, std::move(node)).second) throw Failure("node " + std::to_string(id) + " is listed twice");
   }
   return ClusterState::of(std::move(content)).or_throw();
 }

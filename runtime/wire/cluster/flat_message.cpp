@@ -23,7 +23,7 @@ std::vector<std::byte> flat_bytes(capnp::MessageBuilder& message) {
 Result<void> read_flat(std::span<const std::byte> bytes, std::string_view what, const std::function<void(capnp::MessageReader&)>& read) {
   const std::string who(what);
   if (bytes.empty() || bytes.size() % sizeof(capnp::word) != 0) {
-    return Error{who + " is cut off: " + std::to_string(bytes.size()) + " bytes are not whole words"};
+    return Error{who + " is truncated: " + std::to_string(bytes.size()) + " bytes are not whole words"};
   }
   std::vector<capnp::word> words(bytes.size() / sizeof(capnp::word));
   std::memcpy(words.data(), bytes.data(), bytes.size());

@@ -38,15 +38,15 @@ void check(const JobShape& shape) {
     demand(vertex.parallelism > 0, "a vertex has no tasks");
     tasks += vertex.parallelism;
   }
-  demand(tasks > 0 && tasks == shape.tasks.size(), "its tasks are not as many as its vertices have");
+  demand(tasks > 0 && tasks == shape.tasks.size(), "the number of tasks does not match its vertices");
   std::vector<std::pair<std::uint32_t, std::uint32_t>> seen;
   for (const ShapeTask& task : shape.tasks) {
     demand(task.vertex < shape.vertices.size(), "a task has a vertex that does not exist");
-    demand(task.index < shape.vertices[task.vertex].parallelism, "a task has an index that its vertex lacks");
+    demand(task.index < shape.vertices[task.vertex].parallelism, "a task's index is out of range for its vertex");
     seen.emplace_back(task.vertex, task.index);
   }
   std::sort(seen.begin(), seen.end());
-  demand(std::adjacent_find(seen.begin(), seen.end()) == seen.end(), "a task is there twice");
+  demand(std::adjacent_find(seen.begin(), seen.end()) == seen.end(), "a task is listed twice");
   for (const ShapeEdge& edge : shape.edges) {
     demand(edge.from < shape.vertices.size() && edge.to < shape.vertices.size(), "an edge has a vertex that does not exist");
   }

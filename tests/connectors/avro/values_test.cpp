@@ -156,7 +156,7 @@ TEST_CASE("decimals are exact as text, integers and decimals, and are rounded on
   CHECK(kAvro.read<std::int64_t>(decimal(19, 0), id) == "9007199254740993");
   CHECK(kAvro.read<std::string>(decimal(19, 2), id) == R"("90071992547409.93")");
   CHECK(kAvro.read<Decimal<20, 3>>(decimal(19, 2), id) == "90071992547409.930");
-  CHECK(kAvro.read<Decimal<20, 1>>(decimal(19, 2), id) == "'90071992547409.93' has more than 1 digit behind the point");
+  CHECK(kAvro.read<Decimal<20, 1>>(decimal(19, 2), id) == "'90071992547409.93' has more than 1 digit after the point");
   CHECK(kAvro.read<std::int32_t>(decimal(19, 0), id) == "9007199254740993 does not fit int32");
   CHECK(kAvro.read<double>(decimal(38, 18), from_hex("0012206dd4d98c2e6d0000")) == "598.21");
   const std::string huge = from_hex("0028ea600190c0aeadde966c82dfc226566000000000");

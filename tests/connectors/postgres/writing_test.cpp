@@ -275,7 +275,7 @@ TEST_CASE("decimals and timestamps and dates and enums are written and read with
       query<Ticket>("SELECT price, seats, sold, day, leaves, cabin, '{" + fee + "}'::numeric[] fees, scans, valid, upgrades FROM tickets");
     });
   };
-  CHECK(has(with_fee("1.005"), "column 'fees' does not fit its field (decimal(6,2)): '1.005' has more than 2 digits behind the point"));
+  CHECK(has(with_fee("1.005"), "column 'fees' does not fit its field (decimal(6,2)): '1.005' has more than 2 digits after the point"));
   CHECK(has(with_fee("10000"), "has more than 4 digits before the point"));
   CHECK(has(with_fee("NaN"), "is not a decimal number"));
   ask("ALTER TABLE tickets ALTER day TYPE integer USING 0");

@@ -114,7 +114,7 @@ TEST_CASE("a detached change and a dry run are answered at once, and not watched
 TEST_CASE("a request whose change is forgotten is told so") {
   WatchBench bench;
   bench.ask();
-  CHECK(bench.shows({change_in(101, {"waiting", "done"})}) == Lines{"change 1 is over, and its outcome is not remembered any more"});
+  CHECK(bench.shows({change_in(101, {"waiting", "done"})}) == Lines{"change 1 has ended, and its outcome is no longer recorded"});
 }
 
 TEST_CASE("a subscription outlasts a cluster without a leader, but not its job") {

@@ -316,7 +316,7 @@ TEST_CASE("a savepoint of a job whose own code fails meanwhile is given up, and 
   bench.cluster.node(2)->fail_task(bench.id, "no good");
   const JobOutcome outcome = bench.outcome();
   CHECK(outcome.state == State::Stopped);
-  CHECK(outcome.message == "no savepoint was written: the job failed while it was to stop; its last checkpoint is kept");
+  CHECK(outcome.message == "no savepoint was written: the job failed while stopping; its last checkpoint is kept");
 }
 
 TEST_CASE("that a job came to its end before the savepoint that was wanted of it is told") {
@@ -330,7 +330,7 @@ TEST_CASE("that a job came to its end before the savepoint that was wanted of it
   bench.cluster.hold_log(false);
   const JobOutcome outcome = bench.outcome();
   CHECK(outcome.state == State::Finished);
-  CHECK(outcome.message == "no savepoint was written: the job came to its end first");
+  CHECK(outcome.message == "no savepoint was written: the job finished first");
 }
 
 TEST_CASE("what a stopping job's last checkpoint covers is published, whatever is lost meanwhile") {
@@ -637,7 +637,7 @@ TEST_CASE("the checkpoint of a job that has ended becomes a savepoint, said once
   exports.want(bench);
   exports.want(bench);
   exports.want(bench, "/elsewhere");
-  CHECK(exports.told == std::vector<std::string>{"a savepoint of it is being written to /savepoint; wait for that"});
+  CHECK(exports.told == std::vector<std::string>{"a savepoint of the job is being written to /savepoint; wait until it is complete"});
   REQUIRE(bench.await([&] { return exports.told.size() == 3; }));
   CHECK(exports.told[1].empty());
   CHECK(exports.told[2].empty());
@@ -657,7 +657,7 @@ TEST_CASE("who waits for a savepoint of a job that has ended is told when the le
     bench.cluster.elect(2);
     exports.want(bench, "/savepoint", 1);  // which does not know it yet
     REQUIRE(bench.await([&] { return !exports.told.empty(); }));
-    CHECK(exports.told.front().find("leads no more") != std::string::npos);
+    CHECK(exports.told.front().find("no longer the leader") != std::string::npos);
   }
   SUBCASE("the job is forgotten") {
     exports.want(bench);

@@ -52,7 +52,7 @@ TEST_CASE("an entry that is too large for a message fails its checkpoint, with i
   CHECK(said->kind == name_of<wire::StoringFailed>());
   message::on<wire::StoringFailed>(*said, [&](const wire::StoringFailed& failed) {
     const std::string where = "table 'names' of " + plan->task_name(0) + ": ";
-    CHECK_MESSAGE(failed.message.find(where + "an entry with its neighbours has 250 MiB") == 0, failed.message);
+    CHECK_MESSAGE(failed.message.find(where + "a chunk of state entries has 250 MiB") == 0, failed.message);
   });
   self->send_exit(writer, caf::exit_reason::user_shutdown);
 }

@@ -19,15 +19,15 @@ TEST_CASE("an address is a host and a port, and is written as it was read") {
 
 TEST_CASE("what is no address is refused with what is wrong") {
   const auto why = [](const std::string& text) { return parse_address(text).error().message; };
-  CHECK(why("7070") == "'7070' is no address: it has no port; write HOST:PORT, as in 127.0.0.1:7070, [::1]:7070 or node-a:7070");
-  CHECK(parse_address("a", kHttpPort).error().message == "'a' is no address: it has no port; write HOST:PORT, as in 127.0.0.1:7071, [::1]:7071 or node-a:7071");
+  CHECK(why("7070") == "'7070' is not an address: it has no port; write HOST:PORT, as in 127.0.0.1:7070, [::1]:7070 or node-a:7070");
+  CHECK(parse_address("a", kHttpPort).error().message == "'a' is not an address: it has no port; write HOST:PORT, as in 127.0.0.1:7071, [::1]:7071 or node-a:7071");
   CHECK(why(":7070").find("it has no host") != std::string::npos);
-  CHECK(why("::1:7070").find("stands in brackets") != std::string::npos);
+  CHECK(why("::1:7070").find("must be in brackets") != std::string::npos);
   CHECK(why("[::1:7070").find("no IPv6 address in the brackets") != std::string::npos);
   CHECK(why("[1.2.3.4]:7070").find("no IPv6 address in the brackets") != std::string::npos);
   for (const std::string& host : std::vector<std::string>{"300.1.1.1", "1.2.3", "-a", "a-", "a b", "a..b", "a.", "ä", "a/b", std::string(64, 'a')}) {
     CAPTURE(host);
-    CHECK(why(host + ":1").find("is no host") != std::string::npos);
+    CHECK(why(host + ":1").find("is not a valid host") != std::string::npos);
   }
   for (const std::string port : {"", "0", "65536", "-1", "7070x", " 7"}) {
     CAPTURE(port);

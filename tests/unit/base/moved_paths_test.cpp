@@ -24,7 +24,7 @@ TEST_CASE("what was moved deeper into its own folder is not moved again") {
 
 TEST_CASE("what is no move is refused") {
   for (const std::string wrong : {"/a", "=/b", "/a="})
-    CHECK(parse_moved({wrong}).error().message == "OLD=NEW is wanted, not '" + wrong + "'");
+    CHECK(parse_moved({wrong}).error().message == "expected OLD=NEW, not '" + wrong + "'");
   CHECK(parse_moved({"/a=/b", "/a/=/c"}).error().message == "/a is moved twice");
 }
 

@@ -207,7 +207,7 @@ TEST_CASE("decimals, dates, fine times and symbols are read and written exactly"
 
 TEST_CASE("an exact value is not rounded or cut without a word") {
   using Money = Decimal<5, 2>;
-  CHECK(has(from_json<Money>("123.41999999999999").text, "has more than 2 digits behind the point"));
+  CHECK(has(from_json<Money>("123.41999999999999").text, "has more than 2 digits after the point"));
   CHECK(from_json<Money>("123.41999999999999", {.rounding = Rounding::HalfAwayFromZero}) == "123.42");
   CHECK(from_json<Money>("1234", {.rounding = Rounding::HalfAwayFromZero}).text.starts_with("in:1:1: 1234 "));
   CHECK(from_json<Date>(R"("2024-04-17 00:00:00")") == R"("2024-04-17")");

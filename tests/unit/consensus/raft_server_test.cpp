@@ -81,7 +81,7 @@ TEST_CASE("only the leader takes commands") {
   LogCluster cluster(3);
   cluster.make(3);
   const std::size_t follower = (cluster.await_leader() + 1) % 3;
-  CHECK(cluster.propose(follower, "x").outcome == Outcome{Fate::Refused, "this member does not lead the cluster"});
+  CHECK(cluster.propose(follower, "x").outcome == Outcome{Fate::Refused, "this member is not the leader"});
 }
 
 TEST_CASE("when the leader dies another one leads and nothing committed is lost or doubled") {

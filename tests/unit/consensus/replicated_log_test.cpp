@@ -167,7 +167,7 @@ TEST_CASE("a directory that belongs to no cluster cannot be started, nor one be 
     Node node(bus, directory / "log", "a");
     auto started = node.log().start();
     REQUIRE_FALSE(started.ok());
-    CHECK(started.error().message.find("belongs to no cluster yet") != std::string::npos);
+    CHECK(started.error().message.find("does not belong to a cluster yet") != std::string::npos);
   }
   Node node(bus, directory / "log", "a");
   node.log().bootstrap().or_throw();

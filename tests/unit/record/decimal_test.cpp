@@ -50,8 +50,8 @@ TEST_CASE("a decimal is read from its digits exactly, also with an exponent") {
 TEST_CASE("a decimal with too many digits is refused, or rounded away from zero where that is asked for") {
   CHECK(read_as("1000", {5, 2}) == "has more than 3 digits before the point");
   CHECK(read_as("1e400", {38, 0}) == "has more than 38 digits before the point");
-  CHECK(read_as("1.005", {5, 2}) == "has more than 2 digits behind the point");
-  CHECK(read_as("1e-400", {5, 2}) == "has more than 2 digits behind the point");
+  CHECK(read_as("1.005", {5, 2}) == "has more than 2 digits after the point");
+  CHECK(read_as("1e-400", {5, 2}) == "has more than 2 digits after the point");
   constexpr Rounding kRound = Rounding::HalfAwayFromZero;
   CHECK(read_as("1.005", {5, 2}, kRound) == "1.01");
   CHECK(read_as("-1.005", {5, 2}, kRound) == "-1.01");
@@ -60,7 +60,7 @@ TEST_CASE("a decimal with too many digits is refused, or rounded away from zero 
   CHECK(read_as("5e-4", {5, 2}, kRound) == "0.00");
   CHECK(read_as("999.995", {5, 2}, kRound) == "has more than 3 digits before the point");
   CHECK(decimal_outcome(rescale({12, -3}, {7, 2}, Rounding::Refuse), {7, 2}) == "12000.00");
-  CHECK(Money::parse("1.234").error().message == "'1.234' has more than 2 digits behind the point");
+  CHECK(Money::parse("1.234").error().message == "'1.234' has more than 2 digits after the point");
 }
 
 TEST_CASE("decimals add, multiply and divide exactly, among themselves and with integers") {

@@ -113,14 +113,14 @@ TEST_CASE("stored integers and decimals are read as wider decimals, and event ti
 TEST_CASE("a decimal of 38 digits, as sums are, is read with a finer scale where its value has room") {
   CHECK(to_text(*stored_and_read<Decimal<38, 4>>(Decimal<38, 2>("-1.25"))) == "-1.2500");
   const auto read_large = [] { return stored_and_read<Decimal<38, 4>>(Decimal<38, 2>("1e34")).ok(); };
-  CHECK_THROWS_WITH_AS(read_large(), doctest::Contains("too large for its finer scale"), Failure);
+  CHECK_THROWS_WITH_AS(read_large(), doctest::Contains("too large for its new scale"), Failure);
 }
 
 TEST_CASE("a field that became narrower is refused by name") {
   const Fare<Decimal<12, 2>, Timestamp> stored;
   CHECK(stored_and_read<Fare<Decimal<12, 3>, Timestamp>>(stored).error().message ==
         "field 'Fare.amount' was stored as decimal(12,2) and cannot be read as decimal(12,3); it needs 10 digits before the point and 2 "
-        "behind it");
+        "after it");
   CHECK(stored_and_read<Fare<Decimal<12, 2>, EventTime>>(stored).error().message ==
         "field 'Fare.at[0]' was stored as timestamp and cannot be read as time");
   CHECK_FALSE(stored_and_read<Decimal<38, 1>>(stored.amount).ok());

@@ -65,7 +65,7 @@ TEST_CASE("a checkpoint does not complete in a directory that was deleted or rep
   auto store = open_orders(directory / "state");
   complete_sample(*store, 1, 5, 3000);
   std::filesystem::remove_all(directory / "state");
-  const std::string expected = (directory / "state/data.mdb").string() + " was removed or replaced while it was in use, so nothing can be kept there: stop the job";
+  const std::string expected = (directory / "state/data.mdb").string() + " was removed or replaced while it was in use, so nothing can be stored there: stop the job";
   CHECK(store->commit(sample_manifest(2, {})).error().message == expected);
   const auto other = open_orders(directory / "state");
   CHECK(store->commit(sample_manifest(3, {})).error().message == expected);
@@ -164,7 +164,7 @@ TEST_CASE("the store of another job is refused and both jobs are named") {
   other.job = "payments";
   CHECK(refusal(directory.path(), other) ==
         directory.path().string() +
-            " holds the checkpoints of job orders, not of payments: take another state directory");
+            " holds the checkpoints of job orders, not of payments: use another state directory");
   CHECK(open_orders(directory.path())->checkpoints() == Checkpoints{1});
   CHECK(CheckpointStore::open(directory.path(), reading()).value()->job() == "orders");
 }
@@ -186,7 +186,7 @@ TEST_CASE("a newer format is refused and both formats are named") {
   const std::string message = refusal(directory.path(), orders());
   CHECK(message == directory.path().string() +
                        " has store format 2, made by Weir 7.0.0; this Weir 0.1.0 reads up to "
-                       "format 1: run a newer Weir, or take "
+                       "format 1: run a newer Weir, or use "
                        "another state directory");
   CHECK(refusal(directory.path(), reading()) != "opened");
 }
@@ -196,8 +196,8 @@ TEST_CASE("a place that is no directory or cannot be made is refused") {
   std::ofstream(directory / "file") << "text";
   CHECK(refusal(directory / "file", orders()) ==
         (directory / "file").string() + " is not a directory: name one for the job's state");
-  CHECK(contains(refusal(directory / "file/below", orders()), "cannot make directory "));
-  CHECK(contains(refusal("/proc/weir", orders()), "cannot make directory /proc/weir: "));
+  CHECK(contains(refusal(directory / "file/below", orders()), "cannot create directory "));
+  CHECK(contains(refusal("/proc/weir", orders()), "cannot create directory /proc/weir: "));
 }
 
 TEST_CASE("what is to be read must be a savepoint") {
@@ -207,9 +207,9 @@ TEST_CASE("what is to be read must be a savepoint") {
   CHECK(refusal(directory / "absent", reading()) ==
         "there is no savepoint at " + (directory / "absent").string() + ": no such directory");
   CHECK(refusal(directory / "file", reading()) ==
-        (directory / "file").string() + " is no savepoint: it is not a directory");
+        (directory / "file").string() + " is not a savepoint: it is not a directory");
   CHECK(refusal(directory / "empty", reading()) ==
-        (directory / "empty").string() + " is no savepoint: it has no file data.mdb");
+        (directory / "empty").string() + " is not a savepoint: it has no file data.mdb");
 }
 
 TEST_CASE("a store is open once in a process and in one process at a time") {
@@ -346,7 +346,7 @@ TEST_CASE("a savepoint is a whole copy of one checkpoint that outlives its store
     const auto again = store->export_savepoint(second, directory / "savepoints/first");
     CHECK(again.error().message == "cannot write savepoint " +
                                        (directory / "savepoints/first").string() +
-                                       ": it exists already; name a directory that does not");
+                                       ": it exists already; specify a new directory");
   }
   std::filesystem::remove_all(directory / "state");
   std::filesystem::rename(directory / "savepoints/first", directory / "moved");
@@ -354,7 +354,7 @@ TEST_CASE("a savepoint is a whole copy of one checkpoint that outlives its store
 
   CHECK(refusal(directory / "moved", orders()) ==
         (directory / "moved").string() +
-            " is a savepoint of job orders and is never written: take another state directory and "
+            " is a savepoint of job orders and is read-only: use another state directory and "
             "start from the savepoint");
   auto savepoint = CheckpointStore::open(directory / "moved", reading()).or_throw();
   CHECK(savepoint->kind() == ManifestKind::Savepoint);

@@ -89,7 +89,7 @@ TEST_CASE("a harness that runs takes no more inputs, and an input that has ended
   Sums test;
   test.orders.end();
   CHECK_THROWS_WITH_AS(test.job.input<Order>(),
-                       "the harness runs already; name all inputs and outputs before the first record, watermark or tick", Failure);
+                       "the harness is already running; name all inputs and outputs before the first record, watermark or tick", Failure);
   CHECK_THROWS_WITH_AS(test.orders.push({"a", 1}), "the input has ended; nothing can follow", Failure);
 }
 

@@ -49,7 +49,7 @@ TEST_CASE("a state is the same after it was read back") {
 
 TEST_CASE("bytes that are cut off, and none, are refused") {
   const auto whole = wire::encode(command::ForgetJob{1});
-  CHECK(wire::decode_command({}).error().message == "a command of the cluster's log is cut off: 0 bytes are not whole words");
+  CHECK(wire::decode_command({}).error().message == "a command of the cluster's log is truncated: 0 bytes are not whole words");
   for (std::size_t size = 0; size < whole.size(); ++size) CHECK(!wire::decode_command(std::span(whole).first(size)).ok());
 }
 

@@ -47,13 +47,13 @@ TEST_CASE("a shape that does not hold together is refused") {
     return refused(wrong);
   };
   const std::string cannot = "the shape of a job cannot be read: ";
-  CHECK(change([](JobShape& s) { s.tasks.pop_back(); }) == cannot + "its tasks are not as many as its vertices have");
-  CHECK(change([](JobShape& s) { s.tasks[2] = {1, 0}; }) == cannot + "a task is there twice");
-  CHECK(change([](JobShape& s) { s.tasks[2] = {1, 2}; }) == cannot + "a task has an index that its vertex lacks");
+  CHECK(change([](JobShape& s) { s.tasks.pop_back(); }) == cannot + "the number of tasks does not match its vertices");
+  CHECK(change([](JobShape& s) { s.tasks[2] = {1, 0}; }) == cannot + "a task is listed twice");
+  CHECK(change([](JobShape& s) { s.tasks[2] = {1, 2}; }) == cannot + "a task's index is out of range for its vertex");
   CHECK(change([](JobShape& s) { s.tasks[2] = {2, 0}; }) == cannot + "a task has a vertex that does not exist");
   CHECK(change([](JobShape& s) { s.edges[0].to = 2; }) == cannot + "an edge has a vertex that does not exist");
   CHECK(change([](JobShape& s) { s.vertices[1].operators.clear(); }) == cannot + "a vertex has no operators");
   CHECK(change([](JobShape& s) { s.key_groups = 0; }) == cannot + "the number of key groups is out of range");
-  CHECK(change([](JobShape& s) { s = {}; }) == cannot + "its tasks are not as many as its vertices have");
+  CHECK(change([](JobShape& s) { s = {}; }) == cannot + "the number of tasks does not match its vertices");
   CHECK(change([](JobShape& s) { s.edges[0].routing = static_cast<Routing::Kind>(8); }) == cannot + "routing 8 does not exist");
 }
