@@ -23,8 +23,8 @@ bool fits(std::string_view name) {
 
 Metric::Metric(MetricFigures shape) {
   if (!fits(shape.name)) {
-    throw Failure("a metric cannot be called '" + shape.name +
-                  "': names are of letters, digits and _, begin with no digit, and have at most " + std::to_string(kLongestName) +
+    throw Failure("a metric cannot be named '" + shape.name +
+                  "': names consist of letters, digits and _, do not begin with a digit, and have at most " + std::to_string(kLongestName) +
                   " characters, as in 'bad_lines'");
   }
   if (OperatorMetrics* metrics = MetricScope::current()) {
@@ -46,7 +46,7 @@ Histogram::Histogram(std::string name, std::vector<double> bounds)
         const bool ascend = std::ranges::adjacent_find(bounds, std::greater_equal<>()) == bounds.end();
         if (!numbers || !ascend || bounds.empty() || bounds.size() > kMostBounds) {
           throw Failure("the histogram '" + name + "' needs from 1 to " + std::to_string(kMostBounds) +
-                        " bounds that ascend, as in {1, 10, 100}");
+                        " bounds in ascending order, as in {1, 10, 100}");
         }
         return MetricFigures{std::move(name), MetricKind::Histogram, 0, 0, std::move(bounds), {}, {}};
       }()) {}

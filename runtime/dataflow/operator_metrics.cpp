@@ -88,7 +88,7 @@ std::shared_ptr<MetricCell> OperatorMetrics::metric(const MetricFigures& wanted)
                (wanted.kind == (*found)->shape.kind ? " with other bounds" : "") + "; give one of them another name";
   } else if (metrics_.size() == kMostMetrics) {
     problem_ = "an operator may have " + std::to_string(kMostMetrics) + " metrics, and '" + wanted.name +
-               "' is one more: what differs from record to record belongs into records, not into names of metrics";
+               "' exceeds that limit; do not build metric names from values in the records";
   } else {
     metrics_.push_back(made);
   }

@@ -24,9 +24,9 @@ inline constexpr const char* kTakenBackBy = "taken back by";
 /// With a state's name behind it, the key of a script's SET that gives the state another name.
 inline constexpr std::string_view kNameSetting = "state-name.";
 
-inline constexpr std::string_view kWantsAccept = "; that wants --accept '";
+inline constexpr std::string_view kWantsAccept = "; to continue anyway, pass --accept '";
 inline constexpr std::string_view kRefusedEdit =
-    "; that is refused: give the query's tables and its sink other names, so that it begins anew, or start the script without state";
+    "; that is refused: rename the query's tables and its sink so that it starts from empty state, or start the script without state";
 
 inline std::string wants_accept(const std::string& name) { return std::string(kWantsAccept) + name + "'"; }
 

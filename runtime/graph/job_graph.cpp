@@ -53,7 +53,7 @@ void JobGraph::validate() const {
   for (NodeId id = 0; id < nodes.size(); ++id) {
     const bool read = std::any_of(edges.begin(), edges.end(), [&](const GraphEdge& e) { return e.from == id; });
     if (!read && nodes[id].kind != GraphNode::Kind::Sink) {
-      throw Failure("the stream of '" + nodes[id].name + "' leads nowhere; end it with .sink(name, sink), or drop it");
+      throw Failure("the stream of '" + nodes[id].name + "' has no consumer; end it with .sink(name, sink), or drop it");
     }
   }
 }

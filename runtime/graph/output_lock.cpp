@@ -89,7 +89,7 @@ void OutputLock::cannot_open(const std::string& path) const {
 
 void OutputLock::lock_file(const std::string& sink, const std::string& path, int operation) {
   file_ = ::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK);
-  if (file_ >= 0 && is_taken(file_, operation)) refuse(sink, path, "a process that knows it by another name");
+  if (file_ >= 0 && is_taken(file_, operation)) refuse(sink, path, "a process that opened it under another path");
 }
 
 /// Whether the lock file still has its name: its last holder may have removed it before it was locked.

@@ -45,9 +45,8 @@ class Planner {
       }
       if (wanted >= 1 && wanted <= groups) continue;
       const std::string has = "operator '" + plan_.graph.nodes[node].name + "' has parallelism " + std::to_string(wanted);
-      if (wanted == 0) throw Failure(has + "; 1 is the least");
-      throw Failure(has + ", more than there are key groups (" + std::to_string(groups) +
-                    "); lower it, or give more by --key-groups");
+      if (wanted == 0) throw Failure(has + "; the minimum is 1");
+      throw Failure(has + ", more than there are key groups (" + std::to_string(groups) + "); lower it, or raise --key-groups");
     }
   }
 

@@ -312,7 +312,7 @@ TEST_CASE("changes of a job in this process wait for each other, and can be with
   for (const std::uint32_t tasks : {2, 3, 4}) user.outcome(actor, admin::Change{.request = {.parallelism = tasks}, .detach = true});
   for (std::string told; told != "1 copying";) REQUIRE(!(told = user.news()).empty());
   CHECK(user.ask<api::ChangeInfo>(actor, admin::Change{{.parallelism = 5, .alone = true}}).error().message ==
-        "change 1 of job 1 'ticks' (parallelism 1 to 2) is not over yet");
+        "change 1 of job 1 'ticks' (parallelism 1 to 2) is still in progress");
   CHECK(user.outcome(actor, admin::Change{{.limits = {{"ticks", 500}}}}).status == "done");
   CHECK(user.outcome(actor, admin::Withdraw{.change = 2}).states == States{"waiting", "undone"});
   const api::ChangeInfo first = user.outcome(actor, admin::Withdraw{});

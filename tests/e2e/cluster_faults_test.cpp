@@ -356,7 +356,7 @@ TEST_CASE("who asks a node that is left without a majority is told which nodes a
   do {
     told = nodes.refusal({"nodes"});  // until it has noticed, should it have led
   } while (told.starts_with("not refused"));
-  CHECK_MESSAGE(told.find("the cluster has no leader now: of its 3 voters these do not answer: ") != std::string::npos, told);
+  CHECK_MESSAGE(told.find("the cluster has no leader now: of its 3 voters, these do not answer: ") != std::string::npos, told);
   for (const std::size_t node : {std::size_t{1}, std::size_t{2}}) {
     CHECK_MESSAGE(told.find("'node" + std::to_string(node) + "' at " + nodes.address(node)) != std::string::npos, told);
   }

@@ -178,7 +178,7 @@ TEST_CASE("a job drops state that it no longer has when it is told to, and is re
   REQUIRE(outcome(Totals::Version::Old, {}).state == JobOutcome::State::Finished);
   CHECK(outcome(Totals::Version::New, {}).message.ends_with("give an operator that name, or drop the state with --drop-state 'count'"));
   CHECK(outcome(Totals::Version::New, {"count", "counts", "sum"})
-            .message.ends_with("give it back, or drop it with --drop-state 'sum/squares'"));
+            .message.ends_with("declare it again, or drop it with --drop-state 'sum/squares'"));
   const JobOutcome dropped = outcome(Totals::Version::New, {"count", "counts", "sum/squares"});
   CHECK_MESSAGE(dropped.state == JobOutcome::State::Finished, dropped.message);
   CHECK(outcome(Totals::Version::New, {}).state == JobOutcome::State::Finished);  // it is in no checkpoint any more

@@ -315,7 +315,7 @@ TEST_CASE("a tap shows rows of a stream, and an attached sink gets all of them u
 TEST_CASE("new code whose shadow gives other rows is refused, and code that gives the same takes over") {
   Counting run;
   const std::string differs = run.nodes.refusal({"upgrade", run.id, "--set", "keys=101", "--shadow", "1s"});
-  CHECK_MESSAGE(has(differs, "the shadow differs"), differs);
+  CHECK_MESSAGE(has(differs, "the shadow run differs"), differs);
   CHECK_MESSAGE(has(differs, R"(such as {\"key\":100,)"), differs);
   const api::ChangeInfo same =
       Admin::connect("slow_count", {run.nodes.http(0)})->upgrade(Daemons::bundle("slow_count"), {.shadow_ms = 1000});

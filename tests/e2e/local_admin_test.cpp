@@ -100,7 +100,8 @@ TEST_CASE("a job in this process is changed while a sink waits for its server, b
   const auto job = Admin::start("waits", code, {.options = {{"server", "wrong"}}});
   CHECK(job->change({.parallelism = 2}).status == "done");
   CHECK(job->change({.attach = {{branch, "numbers"}}}).status == "done");
-  CHECK(job->change({.detach = {branch}}).message == "no state is dropped while rows are unpublished, and 'out' waits: the server is away");
+  CHECK(job->change({.detach = {branch}}).message ==
+        "state cannot be dropped while rows are unpublished, and 'out' waits: the server is away");
   CHECK(job->upgrade(code, {.options = {{"server", "right"}}}).status == "done");
   CHECK(job->change({.detach = {branch}}).status == "done");
   job->stop();

@@ -32,7 +32,7 @@ class RunningScript(ClusterTest):
         self.step()
 
         edited = self.script("edited.sql", FILTERED)
-        self.assertIn(f"wants --accept '{STATE}'", self.weir("upgrade", "totals", edited, "--dry-run"))
+        self.assertIn(f"pass --accept '{STATE}'", self.weir("upgrade", "totals", edited, "--dry-run"))
         self.assertIn("nothing was changed", self.weir("upgrade", "totals", edited, status=2))
         self.step()
         self.weir("upgrade", "totals", edited, "--accept", STATE)
@@ -40,7 +40,7 @@ class RunningScript(ClusterTest):
 
         saved = str(self.folder / "saved")
         self.weir("savepoint", "totals", saved, "--wait")
-        self.assertIn(f"wants --accept '{STATE}'", self.weir("submit", "totals.sql", "--from-savepoint", saved, status=2))
+        self.assertIn(f"pass --accept '{STATE}'", self.weir("submit", "totals.sql", "--from-savepoint", saved, status=2))
         self.weir("submit", "edited.sql", "--from-savepoint", saved, "--parallelism", "2")
         self.step(above=5)
         self.weir("cancel", "edited")

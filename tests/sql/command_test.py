@@ -160,7 +160,7 @@ class EditedScripts(ShopTest):
         self.run_on(TOTALS, "--state-dir", "state", "--savepoint", "saved")
         words = ["--state-dir", "later", "--from-savepoint", "saved"]
         said = self.weir("sql", self.script("edited.sql", FILTERED), *words, status=2)
-        self.assertRegex(said, f"from sales where sales.qty > 0 .* to sales where sales.qty > 5 .* wants --accept '{STATE}'")
+        self.assertRegex(said, f"from sales where sales.qty > 0 .* to sales where sales.qty > 5 .* pass --accept '{STATE}'")
         self.run_on(FILTERED, *words, "--accept", STATE, above=5)
         self.run_on(FILTERED, "--state-dir", "later", "--resume", above=5)
 
@@ -168,7 +168,7 @@ class EditedScripts(ShopTest):
         self.run_on(TOTALS, "--state-dir", "state")
         resume = ["--state-dir", "state", "--resume"]
         said = self.weir("sql", self.script("totals.sql", TOTALS.replace("SUM", "MAX")), *resume, status=2)
-        self.assertRegex(said, f"changes its aggregates .* wants --accept '{STATE}'")
+        self.assertRegex(said, f"changes its aggregates .* pass --accept '{STATE}'")
         said = self.weir("sql", self.script("totals.sql", TOTALS.replace("BY shop", "BY shop, qty")), *resume, status=1)
         self.assertIn(f"--drop-state '{STATE}'", said)
         self.run_on(TOTALS, *resume)

@@ -112,8 +112,8 @@ class Edits(WeirTest):
             with self.subTest(what):
                 script = self.edited(query, old, new)
                 said = self.go_on(script, status=2)
-                self.assertRegex(said, f"changes its {what}.* wants --accept")
-                self.go_on(script, *(f"--accept={state}" for state in re.findall("wants --accept '(.*)'", said)))
+                self.assertRegex(said, f"changes its {what}.* pass --accept")
+                self.go_on(script, *(f"--accept={state}" for state in re.findall("pass --accept '(.*)'", said)))
 
     def test_aggregates_never_lose_rows_that_they_have_not_counted(self):
         total = "SELECT SUM(v) AS total FROM c"
@@ -166,7 +166,7 @@ class Edits(WeirTest):
     def test_a_sink_that_keeps_rows_asks_for_other_values(self):
         script = TABLES + into("TABLE counts").replace("'debezium-json'", "'json', 'changes' = 'final'")
         self.save(script)
-        self.assertIn("wants --accept 'result/final rows", self.go_on(script.replace("COUNT(*)", "2 * COUNT(*)"), status=2))
+        self.assertIn("pass --accept 'result/final rows", self.go_on(script.replace("COUNT(*)", "2 * COUNT(*)"), status=2))
 
     def test_the_conditions_of_a_join_may_change_places(self):
         keys = ["a.k = b.k", "MOD(a.v, 2) = MOD(b.w / 10, 2)"]
@@ -304,7 +304,7 @@ class Nodes(ClusterTest):
     def assert_asked_for(self, path, request):
         status, answer = self.post(path, request)
         self.assertEqual(status, 400 if path == "jobs" else 409)
-        self.assertIn(f"wants --accept '{STATE}'", answer["error"])
+        self.assertIn(f"pass --accept '{STATE}'", answer["error"])
         self.assertLess(self.post(path, request | {"accept": [STATE]})[0], 300)
 
     def wait_for_change(self):
@@ -315,7 +315,7 @@ class Nodes(ClusterTest):
         self.weir("submit", self.script("totals.sql", TOTALS.replace("> 0", "> ${LEAST}")), "--set", "LEAST=0")
         self.sell()
         self.wait_for_totals()
-        self.assertIn(f"wants --accept '{STATE}'", self.weir("upgrade", "totals", "--set", "LEAST=3", status=1))
+        self.assertIn(f"pass --accept '{STATE}'", self.weir("upgrade", "totals", "--set", "LEAST=3", status=1))
         self.weir("upgrade", "totals", "--set", "LEAST=3", "--accept", STATE)
         self.sell(above=3)
         self.wait_for_totals()
@@ -358,7 +358,7 @@ class Nodes(ClusterTest):
         self.wait_for_totals()
         next((self.folder / "n0").rglob(self.job("totals")["bundle"] + "*")).unlink()
         edited = self.script("edited.sql", FILTERED)
-        self.assertRegex(self.weir("upgrade", "totals", edited, status=2), "does not have the job's bundle.* wants --accept 'unknown'")
+        self.assertRegex(self.weir("upgrade", "totals", edited, status=2), "does not have the job's bundle.* pass --accept 'unknown'")
         self.weir("upgrade", "totals", edited, "--accept", "unknown")
         self.sell(above=5)
         self.wait_for_totals()

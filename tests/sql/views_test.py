@@ -89,7 +89,7 @@ class Reading(ViewTest):
         self.weir("upgrade", "shops", self.script("renamed.sql", VIEWS.replace("AS sales", "AS n")))
         self.step()
         filtered = self.script("filtered.sql", VIEWS.replace("qty > 0;", "qty > 3;"))
-        self.assertIn("wants --accept 'view/sold'", self.weir("upgrade", "shops", filtered, status=2))
+        self.assertIn("pass --accept 'view/sold'", self.weir("upgrade", "shops", filtered, status=2))
         self.assertIn(
             "--drop-state",
             self.weir("upgrade", "shops", self.script("other.sql", VIEWS.replace("shop, qty", "shop, -qty AS qty")), status=None),

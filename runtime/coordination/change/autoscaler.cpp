@@ -134,7 +134,7 @@ Autoscaler::Decision Autoscaler::decide(const Look& look, const std::vector<Load
     const ShapeOperator& head = head_of(look, vertex);
     if (head.kind != GraphNode::Kind::Source || loads[vertex].held_back < kHeldBack) continue;
     return stay(look, load, busiest,
-                ", and source '" + head.name + "' is held back " + whole(100 * loads[vertex].held_back) + "% of the time");
+                ", and source '" + head.name + "' is backpressured " + whole(100 * loads[vertex].held_back) + "% of the time");
   }
   growth_.set(std::nullopt);
   futile_.set(std::nullopt);
@@ -151,9 +151,9 @@ Autoscaler::Decision Autoscaler::relieve(const Look& look, const std::vector<Loa
   if (const auto bins = look.loads.find(busiest); bins != look.loads.end()) {
     if (auto spread = spread_keys(look.shape, look.plan, {*bins})) return {Want::Spread, std::move(*spread)};
   }
-  if (!may_scale(look.shape, busiest)) return but("the job's code says how many there are");
+  if (!may_scale(look.shape, busiest)) return but("its parallelism is fixed in the job's code");
   const std::string cause = cause_of_skew(look, load, busiest);
-  const std::string in_vain = "more tasks brought no more records" + (cause.empty() ? "" : ": " + cause);
+  const std::string in_vain = "more tasks did not raise the throughput" + (cause.empty() ? "" : ": " + cause);
   if (const Growth* grown = growth_.about(name); grown != nullptr && grown->tasks == tasks && load.rate < kLeastGain * grown->rate) {
     return {.want = Want::Back, .change = {grown->back.what + " (" + in_vain + ")", grown->back.step}, .futile = Futile{name, in_vain}};
   }
@@ -163,7 +163,7 @@ Autoscaler::Decision Autoscaler::relieve(const Look& look, const std::vector<Loa
   if (!look.against_scaling.empty()) return but("more tasks cannot help: " + look.against_scaling);
   const bool behind = load.hottest >= kSaturated || std::ranges::max(loads, {}, &Load::held_back).held_back >= kSaturated;
   ProposedChange more = rescale(look, loads, Want::More, behind ? 2 : 1);
-  if (more.what.empty()) return but(cause.empty() ? "there is no room, or no use, for more" : cause);
+  if (more.what.empty()) return but(cause.empty() ? "more tasks would not fit or would not help" : cause);
   return {Want::More, more, growth_by(look, load, busiest, more.step)};
 }
 
@@ -212,7 +212,7 @@ ProposedChange Autoscaler::rescale(const Look& look, const std::vector<Load>& lo
         if (!one.pinned) change.step.operators[one.name] = needed;
       }
     }
-    const std::string can = load.busy > 0 ? ", a task can do " + whole(load.rate / load.busy) : "";
+    const std::string can = load.busy > 0 ? ", one task can process " + whole(load.rate / load.busy) : "";
     change.say("parallelism of '" + look.shape.vertices[vertex].operators.front().name + "' " + std::to_string(now) + " to " +
                std::to_string(needed) + " (" + whole(100 * load.busy / now) + "% busy with " + whole(load.rate) + " records/s" + can + ")");
   }

@@ -62,7 +62,8 @@ std::optional<ProposedChange> spread_keys(const JobShape& shape, const JobPlan& 
     for (const std::uint32_t together : shape.joined_to(vertex)) {
       for (const ShapeOperator& one : shape.vertices[together].operators) change.step.cuts[one.name] = better.cuts;
     }
-    change.say("hot keys of '" + name + "' apart (its busiest task gets " + percent(after) + " instead of " + percent(before) + ")");
+    change.say("rebalance the hot keys of '" + name + "' (its busiest task gets " + percent(after) + " instead of " + percent(before) +
+               ")");
   }
   return change.what.empty() ? std::nullopt : std::optional(change);
 }

@@ -41,14 +41,14 @@ std::optional<ShadowTrial::Verdict> ShadowTrial::verdict(ProcessingTime now) {
       alone[side] += counts.in_trial[side] - counts.ever[1 - side];
     }
   }
-  if (compared == 0) return Verdict{false, "there were no rows to compare; let the shadow run for longer"};
+  if (compared == 0) return Verdict{false, "there were no rows to compare; use a longer shadow run"};
   const std::string rows = std::to_string(compared) + (level_ == 0 ? " rows" : " sampled rows");
   const std::uint64_t unmatched = alone[0] + alone[1];
-  if (unmatched == 0) return Verdict{true, "the shadow agrees in all of " + rows};
+  if (unmatched == 0) return Verdict{true, "the shadow run matches in all " + rows};
   if (std::exchange(unmatched_, unmatched) != unmatched) progressed_ = now;
   if (now < std::min(progressed_ + kPatience, end_ + kLongestWait)) return std::nullopt;
-  return Verdict{false, "the shadow differs: of " + rows + " only the old code made " + std::to_string(alone[0]) + example[0] +
-                            "; only the new code made " + std::to_string(alone[1]) + example[1]};
+  return Verdict{false, "the shadow run differs: of " + rows + ", only the old code produced " + std::to_string(alone[0]) + example[0] +
+                            "; only the new code produced " + std::to_string(alone[1]) + example[1]};
 }
 
 }  // namespace weir

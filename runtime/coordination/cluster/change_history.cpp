@@ -60,10 +60,10 @@ Result<void> check_turn(const JobRecord& job, const command::ChangeJob& change) 
   if (job.pending.empty()) return {};
   const PendingChange& first = job.pending.front();
   const std::string named = change_text(job, first.id) + " (" + first.what + ")";
-  if (change.behind == command::ChangeJob::Behind::Nobody) return Error{named + " is not over yet"};
+  if (change.behind == command::ChangeJob::Behind::Nobody) return Error{named + " is still in progress"};
   const bool options_on_trial = first.attempt != 0 && first.step.options_are_read == PlanStep::Read::Anew;
   if (options_on_trial && change.step.is_live() && !change.step.options.empty()) {
-    return Error{named + " is being tried, and the job may go back to other options; set them when that is over"};
+    return Error{named + " is in progress, and undoing it would restore the previous options; set them when it has ended"};
   }
   return {};
 }
@@ -93,7 +93,7 @@ Result<Applied> add_change(JobRecord& job, const command::ChangeJob& change) {
 }
 
 Result<Applied> enter_stage(JobRecord& job, const command::EnterStage& enter) {
-  if (!is_under_way(job, enter.change)) return Error{change_text(job, enter.change) + " is not under way"};
+  if (!is_under_way(job, enter.change)) return Error{change_text(job, enter.change) + " is not in progress"};
   std::vector<std::string>& stages = job.pending.front().stages;
   if (!stages.empty() && stages.back() == enter.stage) return Applied{Applied::Effect::Nothing, job.id, {}, enter.change};
   if (stages.size() == kMostStages) stages.pop_back();  // the last one stays the current one
@@ -105,7 +105,7 @@ Result<Applied> undo_change(JobRecord& job, const command::EndChange& end) {
   const bool waiting = end.which == command::EndChange::Which::Waiting;
   const auto found = std::ranges::find(job.pending, end.change, &PendingChange::id);
   if (found == job.pending.end() || waiting == is_under_way(job, end.change)) {
-    return Error{change_text(job, end.change) + (waiting ? " is not waiting" : " is not under way")};
+    return Error{change_text(job, end.change) + (waiting ? " is not waiting" : " is not in progress")};
   }
   remember_ended(job, std::move(*found), {.ended_ms = end.ended_ms, .undone = end.why});
   job.pending.erase(found);

@@ -35,24 +35,24 @@ void begin_again(JobRecord& job) {
 
 std::string_view text_of(JobWish wish) {
   switch (wish) {
-    case JobWish::Run: return "run";
-    case JobWish::Stop: return "stop";
-    case JobWish::Savepoint: return "stop with a savepoint";
-    case JobWish::Cancel: return "be cancelled";
+    case JobWish::Run: return "running";
+    case JobWish::Stop: return "stopping";
+    case JobWish::Savepoint: return "stopping with a savepoint";
+    case JobWish::Cancel: return "being cancelled";
   }
-  return "end";
+  return "ending";
 }
 
 /// What makes a job contradict itself, empty if nothing does.
 std::string contradiction(const JobRecord& job) {
   if (const auto right = check(job.spec); !right) return right.error().message;
-  if (job.checkpoints_used < job.newest_checkpoint()) return "its newest checkpoint has a number that was never given";
+  if (job.checkpoints_used < job.newest_checkpoint()) return "its newest checkpoint has an id that was never assigned";
   if (job.manifests.size() > job.spec.retained) return "it retains more checkpoints than it should";
   if (job.ending != 0 && job.ending != job.newest_checkpoint()) return "it ends with a checkpoint that is not its newest";
   const auto older = [](const Manifest& one, const Manifest& next) { return next.checkpoint >= one.checkpoint; };
   if (std::adjacent_find(job.manifests.begin(), job.manifests.end(), older) != job.manifests.end()) return "its checkpoints are out of order";
   const auto ahead = [&](const Manifest& manifest) { return manifest.attempt > job.attempt; };
-  if (std::any_of(job.manifests.begin(), job.manifests.end(), ahead)) return "a checkpoint is of an attempt that never began";
+  if (std::any_of(job.manifests.begin(), job.manifests.end(), ahead)) return "a checkpoint belongs to an attempt that never started";
   return "";
 }
 
@@ -76,16 +76,17 @@ JobPlan first_plan(const JobSpec& spec) {
 Result<void> check(const JobSpec& spec) {
   const auto refused = [&](const std::string& why) { return Error{"job '" + spec.name + "' cannot run: " + why}; };
   if (spec.name.empty()) return Error{"a job needs a name"};
-  if (!is_hash(spec.bundle)) return refused("its bundle is named by 64 lower-case hexadecimal digits, not by '" + spec.bundle + "'");
+  if (!is_hash(spec.bundle)) return refused("its bundle id must be 64 lower-case hexadecimal digits, not '" + spec.bundle + "'");
   if (spec.key_groups == 0 || spec.key_groups > kMaxKeyGroups) {
-    return refused("it has 1 to " + std::to_string(kMaxKeyGroups) + " key groups, not " + std::to_string(spec.key_groups));
+    return refused("it must have 1 to " + std::to_string(kMaxKeyGroups) + " key groups, not " + std::to_string(spec.key_groups));
   }
   if (spec.parallelism == 0 || spec.parallelism > spec.key_groups) {
     return refused("its parallelism must be 1 to " + std::to_string(spec.key_groups) + ", the number of its key groups, not " +
                    std::to_string(spec.parallelism));
   }
   if (spec.checkpoint_interval && *spec.checkpoint_interval <= Duration(0)) return refused("its checkpoint interval must be longer than 0");
-  if (!(spec.restart.factor >= 1)) return refused("each restart must come no sooner than the one before: factor " + std::to_string(spec.restart.factor));
+  if (!(spec.restart.factor >= 1))
+    return refused("its restart backoff factor must be at least 1, not " + std::to_string(spec.restart.factor));
   if (spec.retained == 0) return refused("at least one checkpoint must be retained");
   if (spec.replication == 0) return refused("at least one node must keep each part of a checkpoint");
   return {};
@@ -94,15 +95,15 @@ Result<void> check(const JobSpec& spec) {
 Result<ClusterState> ClusterState::of(Content content) {
   std::set<std::string> tokens;
   for (const auto& [id, job] : content.jobs) {
-    const auto wrong = [&](const std::string& what) { return Error{"a cluster's state contradicts itself: " + name_of(job) + ": " + what}; };
-    if (id == 0 || id != job.id || id >= content.next_job) return wrong("its number was never given to it");
+    const auto wrong = [&](const std::string& what) { return Error{"the cluster's state is inconsistent: " + name_of(job) + ": " + what}; };
+    if (id == 0 || id != job.id || id >= content.next_job) return wrong("its id was never assigned");
     if (!job.token.empty() && !tokens.insert(job.token).second) return wrong("another job has its token");
     if (const std::string what = contradiction(job); !what.empty()) return wrong(what);
   }
   std::set<std::string> addresses;
   for (const auto& [id, node] : content.nodes) {
     if (id == 0 || id != node.id || !addresses.insert(node.address).second) {
-      return Error{"a cluster's state contradicts itself: node '" + node.name + "' is there twice"};
+      return Error{"the cluster's state is inconsistent: node '" + node.name + "' is listed twice"};
     }
   }
   ClusterState state;
@@ -146,7 +147,7 @@ Result<Applied> ClusterState::on(const command::Submit& submit) {
     const auto found = std::find_if(content_.jobs.begin(), content_.jobs.end(), same);
     if (found != content_.jobs.end() && found->second.spec == submit.spec) return Applied{Effect::Nothing, found->first, {}};
     if (found != content_.jobs.end()) {
-      return Error{"the token '" + submit.token + "' was used to submit " + name_of(found->second) + ", which is another one"};
+      return Error{"the token '" + submit.token + "' was used to submit " + name_of(found->second) + ", which is a different job"};
     }
   }
   if (const auto free = check_free(submit.spec.writes, 0); !free) return free.error();
@@ -166,18 +167,20 @@ Result<Applied> ClusterState::on(const command::BeginAttempt& begin) {
   if (!found) return found.error();
   JobRecord& job = **found;
   if (begin.attempt <= job.attempt) {
-    return Error{"attempt " + std::to_string(begin.attempt) + " of " + name_of(job) + " comes too late: it is at attempt " + std::to_string(job.attempt)};
+    return Error{"attempt " + std::to_string(begin.attempt) + " of " + name_of(job) + " is outdated: the job is at attempt " +
+                 std::to_string(job.attempt)};
   }
   if (begin.slots.empty()) return Error{"attempt " + std::to_string(begin.attempt) + " of " + name_of(job) + " has no slots"};
   for (const ClusterNodeId node : begin.slots) {
     if (content_.nodes.contains(node)) continue;
-    return Error{"attempt " + std::to_string(begin.attempt) + " of " + name_of(job) + " is to run on a node that the cluster lacks: " + std::to_string(node)};
+    return Error{"attempt " + std::to_string(begin.attempt) + " of " + name_of(job) +
+                 " is placed on a node that is not in the cluster: " + std::to_string(node)};
   }
   const bool changes = begin.change != 0;
   const bool again = changes && !job.pending.empty() && job.pending.front().attempt != 0;
   if (changes && (job.pending.empty() || job.pending.front().id != begin.change || (again && !job.pending.front().step.revives))) {
-    return Error{"attempt " + std::to_string(begin.attempt) + " of " + name_of(job) + " is by change " + std::to_string(begin.change) +
-                 ", which is over"};
+    return Error{"attempt " + std::to_string(begin.attempt) + " of " + name_of(job) + " belongs to change " + std::to_string(begin.change) +
+                 ", which has ended"};
   }
   if (changes) job.pending.front().attempt = begin.attempt;
   else if (!job.pending.empty() && job.pending.front().attempt != 0)
@@ -197,10 +200,11 @@ Result<Applied> ClusterState::on(const command::CommitCheckpoint& commit) {
   const Manifest& manifest = commit.manifest;
   const std::string what = "checkpoint " + std::to_string(manifest.checkpoint) + " of " + name_of(job);
   if (manifest.attempt != job.attempt || job.attempt == 0) {
-    return Error{what + " is of attempt " + std::to_string(manifest.attempt) + ", and the job is at attempt " + std::to_string(job.attempt)};
+    return Error{what + " belongs to attempt " + std::to_string(manifest.attempt) + ", and the job is at attempt " +
+                 std::to_string(job.attempt)};
   }
   if (manifest.checkpoint <= job.checkpoints_used) {
-    return Error{what + " is not a new one: numbers up to " + std::to_string(job.checkpoints_used) + " are used"};
+    return Error{what + " is not new: ids up to " + std::to_string(job.checkpoints_used) + " are already used"};
   }
   if (!job.pending.empty() && job.pending.front().attempt == manifest.attempt) {
     finish_first_change(job, {.ended_ms = manifest.completed_ms,
@@ -225,9 +229,9 @@ Result<Applied> ClusterState::on(const command::Wish& wish) {
   if (wish.wish == JobWish::Savepoint && savepoint.empty()) return Error{name_of(job) + " needs a directory for its savepoint"};
   const bool taken = job.live_savepoint && !job.live_savepoint->over && job.live_savepoint->directory == savepoint;
   if (taken) return Error{"another savepoint of " + name_of(job) + " is being written to " + savepoint + "; name another directory"};
-  if (job.wish == JobWish::Cancel) return Error{name_of(job) + " is to be cancelled already"};
+  if (job.wish == JobWish::Cancel) return Error{name_of(job) + " is already being cancelled"};
   if (job.wish != JobWish::Run && wish.wish != JobWish::Cancel) {
-    return Error{name_of(job) + " is to " + std::string(text_of(job.wish)) + " already, and can only be cancelled"};
+    return Error{name_of(job) + " is already " + std::string(text_of(job.wish)) + ", and can only be cancelled"};
   }
   job.wish = wish.wish;
   job.savepoint = savepoint;
@@ -253,7 +257,7 @@ Result<Applied> ClusterState::on(const command::EndJob& end) {
   job.totals = end.totals;
   if (job.live_savepoint && !job.live_savepoint->over) {
     job.live_savepoint =
-        LiveSavepoint{job.live_savepoint->directory, {}, true, "the job ended first; ask again for one of its last checkpoint"};
+        LiveSavepoint{job.live_savepoint->directory, {}, true, "the job ended first; ask again to export its last checkpoint"};
   }
   while (!job.pending.empty()) end_first_change(job, {.ended_ms = end.ended_ms, .undone = "the job ended first"});
   if (job.manifests.size() > 1) job.manifests.erase(job.manifests.begin() + 1, job.manifests.end());
@@ -293,10 +297,12 @@ Result<Applied> ClusterState::on(const command::TakeSavepoint& take) {
   if (!found) return found.error();
   JobRecord& job = **found;
   if (take.directory.empty()) return Error{name_of(job) + " needs a directory for its savepoint"};
-  if (job.wish != JobWish::Run) return Error{name_of(job) + " is to " + std::string(text_of(job.wish)) + " already, and will not run on"};
+  if (job.wish != JobWish::Run)
+    return Error{name_of(job) + " is already " + std::string(text_of(job.wish)) + ", and will not keep running"};
   if (job.live_savepoint && !job.live_savepoint->over) {
     if (job.live_savepoint->directory == take.directory) return Applied{Effect::Nothing, take.job, {}};
-    return Error{"a savepoint of " + name_of(job) + " is being written to " + job.live_savepoint->directory + "; wait for that"};
+    return Error{"a savepoint of " + name_of(job) + " is being written to " + job.live_savepoint->directory +
+                 "; wait until it is complete"};
   }
   job.live_savepoint = LiveSavepoint{take.directory, {}, false, ""};
   return Applied{Effect::Changed, take.job, {}};
@@ -330,10 +336,10 @@ Result<Applied> ClusterState::on(const command::ChangeJob& change) {
 
 Result<Applied> ClusterState::change_job(JobRecord& job, const command::ChangeJob& change) const {
   if (job.wish != JobWish::Run) {
-    return Error{name_of(job) + " is to " + std::string(text_of(job.wish)) + "; nothing about it can be changed any more"};
+    return Error{name_of(job) + " is " + std::string(text_of(job.wish)) + ", and can no longer be changed"};
   }
   if (const std::string& bundle = change.step.bundle; !bundle.empty() && !is_hash(bundle)) {
-    return Error{"a bundle is named by 64 lower-case hexadecimal digits, not by '" + bundle + "'"};
+    return Error{"a bundle id must be 64 lower-case hexadecimal digits, not '" + bundle + "'"};
   }
   if (const auto free = check_free(change.step.writes, change.job); !free) return free.error();
   return add_change(job, change);

@@ -33,7 +33,7 @@ Result<void> Membership::join(const NodeAnnouncement& node, ProcessingTime now) 
     return {};
   }
   if (node.incarnation <= newest_incarnation(id)) return over(id, node.node.name, node.incarnation);
-  if (found != members_.end()) bury(found, "node " + name + " started anew");
+  if (found != members_.end()) bury(found, "node " + name + " restarted");
   bury_at_address(node.node);
   members_.emplace(id, ClusterMember{node, Status::Up, ClusterMember::Intent::Stay, now, {}});
   events_.push_back(membership::NodeUp{node});
@@ -88,7 +88,7 @@ void Membership::tick(ProcessingTime now) {
     }
     const std::string name = "node " + in_quotes(one.node.node.name);
     if (one.status == Status::Suspect && now - one.lost >= options_.grace) {
-      member = bury(member, name + " lost its connection and was not back within " + to_text(options_.grace));
+      member = bury(member, name + " lost its connection and did not reconnect within " + to_text(options_.grace));
     } else if (now - one.heard >= options_.timeout) {
       member = bury(member, name + " was silent for " + to_text(options_.timeout));
     } else {
@@ -138,7 +138,7 @@ Error Membership::over(ClusterNodeId id, const std::string& name, std::uint64_t 
   const std::string who = name.empty() ? "node " + std::to_string(id) : "node " + in_quotes(name);
   const std::uint64_t newest = newest_incarnation(id);
   if (incarnation > newest) return Error{who + " has not joined as incarnation " + std::to_string(incarnation)};
-  return Error{who + " is no member as incarnation " + std::to_string(incarnation) + " any more; it must end what it ran and join as " +
+  return Error{who + " is no longer a member as incarnation " + std::to_string(incarnation) + "; it must stop its tasks and rejoin as " +
                std::to_string(newest + 1)};
 }
 

@@ -167,7 +167,7 @@ Result<std::vector<ClusterNodeId>> place(const PlacementRequest& request, const 
   std::uint64_t free = 0;
   for (const PlacementNode& node : nodes) free += node.slots - std::min(node.slots, node.taken);
   const std::string who = "job '" + request.name + "' needs " + plural(request.slots, "slot");
-  if (nodes.empty()) return Error{who + " and the cluster has no node that takes tasks"};
+  if (nodes.empty()) return Error{who + " and the cluster has no node that accepts tasks"};
   if (free < request.slots) {
     return Error{who + " and the cluster has " + std::to_string(free) + " free on " + plural(nodes.size(), "node") +
                  ": start another node, or run with less parallelism: " + free_text(nodes)};

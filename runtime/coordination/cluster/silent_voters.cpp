@@ -7,7 +7,7 @@ std::string silent_voters(const std::map<VoterId, std::string>& voters, const st
   for (const auto& [voter, address] : voters) {
     if (!heard.contains(voter)) silent += (silent.empty() ? "" : ", ") + name_at(address, names);
   }
-  return silent.empty() ? "" : "of its " + std::to_string(voters.size()) + " voters these do not answer: " + silent;
+  return silent.empty() ? "" : "of its " + std::to_string(voters.size()) + " voters, these do not answer: " + silent;
 }
 
 std::string name_at(const std::string& address, const std::map<std::string, std::string>& names) {

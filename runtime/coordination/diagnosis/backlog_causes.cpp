@@ -21,7 +21,7 @@ std::optional<Finding> starved_source(const JobPicture& picture, std::uint32_t i
   return Finding{.cause = Cause::SlowSource,
                  .sentence = operator_text(picture.head(id)) + " falls behind though it is idle " + phrase::percent(least_idle) +
                              " of the time: the lag is " + phrase::time(*vertex.backlog->seconds) + " and grows",
-                 .advice = "Look at its server and the network, and at options that hold the source back, such as a rate or max_drift.",
+                 .advice = "Check its server, the network, and options that throttle the source, such as a rate or max_drift.",
                  .place = {.vertex = id, .operator_name = picture.head(id).name, .mark = "falls behind"},
                  .hold = 10s};
 }
@@ -38,7 +38,7 @@ std::optional<Finding> queued_calls(const JobPicture& picture, std::uint32_t tas
   const OperatorSum& sum = picture.vertices[vertex].operators[op];
   const std::string& name = picture.shape.vertices[vertex].operators[op].name;
   return Finding{.cause = Cause::SlowCalls,
-                 .sentence = phrase::name(name) + " is the bottleneck: " + calls_text(*sum.calls, step.now->peer) + ", so it answers " +
+                 .sentence = phrase::name(name) + " is the bottleneck: " + calls_text(*sum.calls, step.now->peer) + ", so it completes " +
                              phrase::number(sum.calls->per_s) + " of " + phrase::count(sum.in_per_s, "record") + " a second",
                  .advice = std::string(kSlowCallsAdvice),
                  .place = {.vertex = vertex, .operator_name = name, .mark = "bottleneck"},
@@ -53,7 +53,7 @@ std::optional<Finding> unwritten_rows(const JobPicture& picture, std::uint32_t t
   return Finding{.cause = Cause::SlowSink,
                  .sentence = operator_text(sink) + " is the bottleneck: its rows have waited " + phrase::time(profile.unwritten->seconds) +
                              " for " + phrase::peer(profile.peer, "its server"),
-                 .advice = "Look at the system that it writes to. When the sink's buffer is full, it slows the sources down.",
+                 .advice = "Check the system that it writes to. When the sink's buffer is full, it slows the sources down.",
                  .facts = {task_text(picture.shape, task, op) + " holds " + phrase::bytes(static_cast<double>(profile.unwritten->bytes)) +
                            " of unwritten rows"},
                  .place = {.vertex = vertex, .operator_name = sink.name, .mark = "bottleneck"}};

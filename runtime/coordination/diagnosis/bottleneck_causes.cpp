@@ -122,7 +122,7 @@ class Culprit {
       finding.level = Level::Stuck;
       finding.facts.push_back("no record has passed " + task_text(picture_.shape, bottleneck_.task, op_) + " for " +
                               phrase::time(span_.still_s));
-      finding.against_scaling = name() + " stands still";
+      finding.against_scaling = name() + " makes no progress";
     }
     if (waits_ && span_.time.core >= kWorthTelling) {
       finding.facts.push_back("it also waits " + phrase::percent(span_.time.core) + " of the time for a core of " + phrase::node(node()));
@@ -139,20 +139,20 @@ class Culprit {
     if (time.disk > time.blocking + time.server) {
       return {.cause = Cause::SlowDisk,
               .sentence = "it " + waits_for + "the disk of " + phrase::node(node()),
-              .advice = "Look at what else uses that disk, or use a faster one. Fewer checkpoints write less.",
+              .advice = "Check what else uses that disk, use a faster one, or take checkpoints less often.",
               .place = {.node = node()}};
     }
     if (is(GraphNode::Kind::Sink)) {
       const std::string takes = passes_records() ? "takes " + phrase::count(sum.in_per_s, "record") + " a second and " : "";
       return {Cause::SlowSink, Level::Slow, "it " + takes + waits_for + phrase::peer(peer(), "its writes"),
-              "Look at the system that it writes to. More tasks or larger batches help only if that system can take more."};
+              "Check the system that it writes to. More tasks or larger batches help only if that system can take more."};
     }
     if (is(GraphNode::Kind::Source))
       return {Cause::SlowSource, Level::Slow, "it " + waits_for + phrase::peer(peer(), "its reads"),
-              "Look at the system that it reads from."};
+              "Check the system that it reads from."};
     if (sum.calls) return slow_calls(*sum.calls);
     if (time.server > time.blocking)
-      return {Cause::SlowCalls, Level::Slow, "it " + waits_for + phrase::peer(peer(), "its server"), "Look at that server first."};
+      return {Cause::SlowCalls, Level::Slow, "it " + waits_for + phrase::peer(peer(), "its server"), "Check that server first."};
     return {Cause::BlockingCode, Level::Slow,
             passes_records() ? "its code blocks " + share + per_record_text(own_.time.waiting())
                              : "its code has been blocked for " + phrase::time(span_.still_s),
@@ -165,7 +165,7 @@ class Culprit {
     if (!passes_records() && calls.oldest_s > twice_the_mean_s) calls.times = {};
     Finding finding{Cause::SlowCalls, Level::Slow, calls_text(calls, peer()), std::string(kSlowCallsAdvice)};
     if (calls.capacity > 0)
-      finding.facts.push_back(std::to_string(calls.under_way) + " of " + std::to_string(calls.capacity) + " calls are under way");
+      finding.facts.push_back(std::to_string(calls.under_way) + " of " + std::to_string(calls.capacity) + " calls are in flight");
     if (const double p99_s = calls.times.quantile_ns(0.99).value_or(0) / 1e9; p99_s > twice_the_mean_s)
       finding.facts.push_back("one call in a hundred takes " + phrase::time(p99_s) + " or more");
     return finding;
@@ -190,9 +190,9 @@ class Culprit {
               .place = {.node = node()},
               .against_scaling = job_fills_all_cores() ? "the job already uses all cores" : ""};
     }
-    const std::string why = own_.time.busy >= time.busy / 2
-                                ? "it " + computes
-                                : "its task computes " + phrase::percent(time.busy) + " of the time, more in it than in any other operator";
+    const std::string why = own_.time.busy >= time.busy / 2 ? "it " + computes
+                                                            : "its task computes " + phrase::percent(time.busy) +
+                                                                  " of the time, more in this operator than in any other";
     if (is(GraphNode::Kind::Source))
       return {Cause::SlowSource, Level::Slow, why, "Add tasks with 'weir rescale', and splits for them to read."};
     return {is(GraphNode::Kind::Sink) ? Cause::SlowSink : Cause::HeavyCode, Level::Slow, why,
@@ -206,10 +206,10 @@ class Culprit {
         {.cause = Cause::Backpressure,
          .sentence =
              phrase::name(head) + " causes backpressure though it is busy only " + phrase::percent(span_.time.occupied()) + " of the time",
-         .advice = "It waits for another input, for a checkpoint's barrier or for the network. Look at its other inputs first.",
+         .advice = "It waits for another input, for a checkpoint's barrier or for the network. Check its other inputs first.",
          .place = {.vertex = vertex_, .operator_name = head, .mark = "bottleneck"},
          .hold = 15s,  // what has just begun or ended looks like this for a span
-         .against_scaling = "the backpressure does not come from work"});
+         .against_scaling = "the backpressure is not caused by load"});
   }
 
   const JobPicture& picture_;

@@ -42,9 +42,9 @@ std::string what_it_does(const wire::TaskCheckpoint* part) {
 Finding failing_checkpoints(const JobObservation& job, const std::string& none_for) {
   const CheckpointSight& checkpoints = job.checkpoints;
   Finding finding{Cause::FailingCheckpoints, Level::Stuck, none_for + phrase::line(checkpoints.failure),
-                  "The leader's log has each failure."};
+                  "The leader's log lists each failure."};
   finding.place.node = checkpoints.failure_node;
-  finding.facts.emplace_back("sinks that publish at checkpoints publish nothing meanwhile");
+  finding.facts.emplace_back("sinks that publish at checkpoints publish nothing until one completes");
   finding.linger = 3s;
   // The next checkpoint may well succeed.
   finding.hold = std::min<Duration>(checkpoints.interval.value_or(0s) + 3s, 30s);
@@ -52,7 +52,7 @@ Finding failing_checkpoints(const JobObservation& job, const std::string& none_f
   const bool where_known = !checkpoints.failure_node.empty() || job.node_of_task.empty();
   finding.cause = Cause::FullDisk;
   finding.sentence = none_for + (where_known ? full_disk_text(checkpoints.failure_node, checkpoints.failure) : "a disk") + " is full";
-  finding.advice = "Free space on that disk, or raise the store's limit. The job goes on by itself, and loses nothing.";
+  finding.advice = "Free space on that disk, or raise the store's limit. The job then resumes automatically, without data loss.";
   finding.facts.push_back(phrase::line(checkpoints.failure));
   finding.hold = 0s;
   finding.against_scaling = "a disk is full";
@@ -105,10 +105,10 @@ void CheckpointWatch::find(const JobObservation& job, std::int64_t running_ms, F
     findings.back().began_ms = last_ms;
   } else if (checkpoints.under_way != 0 && job.now_ms - checkpoints.under_way_since_ms >= overdue_ms) {
     Finding finding{Cause::SlowCheckpoint, Level::Slow, checkpoint_wait(job),
-                    "A commit waits for the disks of the nodes: look at what else uses them."};
+                    "A commit waits for the disks of the nodes: check what else uses them."};
     if (const std::optional<std::uint32_t> task = slowest_task(job)) {
       const std::uint32_t vertex = job.shape->tasks[*task].vertex;
-      finding.advice = "Look at that task. For large state, use faster disks, more tasks or a longer interval.";
+      finding.advice = "Check that task. For large state, use faster disks, more tasks or a longer interval.";
       finding.place = {vertex, job.shape->vertices[vertex].operators.front().name, task, node_of(job, *task), "delays the checkpoint"};
     }
     finding.began_ms = checkpoints.under_way_since_ms;

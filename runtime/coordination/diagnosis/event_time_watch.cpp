@@ -96,9 +96,9 @@ Finding silent_partition(const JobPicture& picture, const Holder& holder, std::u
   const auto needs = std::ranges::find(sums, true, &OperatorSum::needs_watermark);
   const std::string& name = picture.shape.vertices[waiting].operators[static_cast<std::size_t>(needs - sums.begin())].name;
   const std::string time = phrase::time(seconds_of(picture.job.now_ms - since_ms));
-  const std::string effect = needs->out_per_s == 0 ? "no window has closed for " : "the watermark has stood still for ";
+  const std::string effect = needs->out_per_s == 0 ? "no window has closed for " : "the watermark has not advanced for ";
   Finding finding{Cause::SilentPartition, Level::Stuck, effect + time + ": " + holder_text(picture, holder) + " is silent",
-                  "See why nothing writes to it. With idle_after, or in SQL an idle timeout, a silent partition holds nothing back."};
+                  "Check why nothing is written to it, or set an idle timeout (in C++: idle_after) so that the watermark can advance."};
   const std::uint32_t vertex = picture.vertex_of(holder.task);
   finding.place = {.vertex = vertex, .operator_name = picture.head(vertex).name, .task = holder.task, .mark = "holds the watermark"};
   const std::optional<std::int64_t>& greatest_ms = holder.figures.greatest_ms;
@@ -166,9 +166,9 @@ Finding late_data(const JobPicture& picture, std::uint32_t vertex, std::size_t o
     finding.sentence += ": an event time in the future has moved the watermark to " + to_text(*future);
     finding.advice = "Bound such times with max_future (SQL: scan.watermark.max-future), and reset the watermark with --drop-state.";
   } else if (lateness_ns && allowed.value_or(0) == 0) {
-    finding.sentence += ": they come up to " + phrase::time(*lateness_ns / 1e9) + " behind the watermark";
+    finding.sentence += ": they arrive up to " + phrase::time(*lateness_ns / 1e9) + " behind the watermark";
   } else if (lateness_ns) {
-    finding.sentence += ": they come up to " + phrase::time(*lateness_ns / 1e9 + *allowed) + " out of order, and the watermark allows " +
+    finding.sentence += ": they arrive up to " + phrase::time(*lateness_ns / 1e9 + *allowed) + " out of order, and the watermark allows " +
                         phrase::time(*allowed);
   }
   finding.facts.push_back("it has dropped " + std::to_string(sum.late) + " in this attempt");

@@ -87,7 +87,7 @@ constexpr double seconds_of(std::int64_t milliseconds) { return static_cast<doub
 constexpr std::string_view kAtMemoryLimit = " (memory was nearly used up)";
 
 constexpr std::string_view kSlowCallsAdvice =
-    "Look at the server first. A larger capacity, or more threads or tasks, help only if it can take more calls.";
+    "Check the server first. A larger capacity, or more threads or tasks, help only if it can take more calls.";
 
 /// Whether the text of a failure says so. A checkpoint store at its limit, which is for one job, is a kind of full disk.
 bool tells_of_full_disk(std::string_view failure);

@@ -60,7 +60,7 @@ void add_state_on_disk(const JobPicture& picture, std::vector<std::string>& fact
     for (std::size_t op = 0; op < picture.vertices[id].operators.size(); ++op) {
       const auto bytes = static_cast<double>(picture.vertices[id].operators[op].disk_bytes);
       if (bytes == 0) continue;
-      facts.push_back(phrase::name(picture.shape.vertices[id].operators[op].name) + " has outgrown its memory, and keeps " +
+      facts.push_back(phrase::name(picture.shape.vertices[id].operators[op].name) + " exceeds its memory budget, and keeps " +
                       phrase::bytes(bytes) + " of state on disk");
     }
   }

@@ -64,14 +64,15 @@ Finding JoinWatch::finding_of(const JobPicture& picture, std::uint32_t vertex, c
                   "Look for a key that stands for 'unknown' and filter it out, join on more columns, or narrow the join's time range."};
   finding.place = {.vertex = vertex, .operator_name = name, .mark = "exploding join"};
   finding.began_ms = join.high_ms;
-  if (join.least && *join.least < join.fan_out / 2) finding.facts.push_back("earlier a record found " + phrase::number(*join.least));
+  if (join.least && *join.least < join.fan_out / 2)
+    finding.facts.push_back("earlier, the number of matches per record was " + phrase::number(*join.least));
   if (const std::optional<api::HotKeyInfo>& key = picture.vertices[vertex].hot_key) {
     const std::string text = phrase::key(key->key);
     finding.sentence += ", " + phrase::percent(key->share) + " have the key " + text;
     if (picture.vertices[vertex].dominant_key()) finding.against_scaling = "the join explodes on the key " + text;
   }
   const OperatorSum& sum = picture.vertices[vertex].operators.front();
-  finding.facts.push_back("it takes " + phrase::count(sum.in_per_s, "record") + " a second and gives " + phrase::number(sum.out_per_s));
+  finding.facts.push_back("it receives " + phrase::count(sum.in_per_s, "record") + " a second and emits " + phrase::number(sum.out_per_s));
   return finding;
 }
 

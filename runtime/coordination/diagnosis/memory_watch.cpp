@@ -80,9 +80,10 @@ Finding tight_memory(const Place& place, const MemoryUse& use) {
         " is near " + limit + ": " + (by_state ? "with its state, " + worker : "it") + " uses " + phrase::percent(use.used / use.limit);
   }
   if (use.slows_sources) finding.sentence += "; sources slow down";
-  finding.advice = by_state ? std::string("Give its state a time to live or a window, ") + (use.spills ? "" : "use --state disk, ") +
-                                  "spread it over more nodes, or raise --worker-memory."
-                            : "Little of it is state: look for what the job's functions and connectors keep, or raise --worker-memory.";
+  finding.advice =
+      by_state ? std::string("Give its state a time to live or a window, ") + (use.spills ? "" : "use --state disk, ") +
+                     "spread it over more nodes, or raise --worker-memory."
+               : "Little of this memory is state: check what the job's functions and connectors allocate, or raise --worker-memory.";
   finding.facts.push_back(worker + " has allocated " + phrase::bytes(use.used));
   finding.place = place;
   finding.linger = 30s;  // memory grows in leaps

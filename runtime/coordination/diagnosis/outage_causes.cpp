@@ -31,7 +31,7 @@ void name_root_cause(Finding& finding, const std::string& failure, const std::st
     finding.sentence =
         effect + ": " + (finding.place.vertex ? phrase::name(finding.place.operator_name) : "a worker") + " has reached the memory limit";
     finding.advice =
-        "Give state a time to live or a window, use --state disk or give that less --state-memory, spread it over more nodes, or raise "
+        "Give state a time to live or a window, use --state disk or lower --state-memory, spread the state over more nodes, or raise "
         "--worker-memory.";
   } else if (tells_of_full_disk(failure)) {
     finding.cause = Cause::FullDisk;
@@ -78,7 +78,7 @@ std::optional<Finding> restarts_of(const JobObservation& job, const JobPast& pas
                                               phrase::rough_time(seconds_of(job.now_ms - restarts.front()->at_ms));
   const bool recovered = job.status == "running" && (job.checkpoints.completed_ms.value_or(0) > last.at_ms || age_ms > kNoticeLossMs);
   Finding finding{Cause::Restarts, recovered ? Level::Warning : Level::Stuck, effect + ": " + phrase::line(last.text),
-                  "The leader's log has the failures. By default the same failure ends the job at the third time."};
+                  "The leader's log lists the failures. By default, the job fails when the same failure occurs a third time."};
   finding.place = place_of_failure(job, last.text);
   name_root_cause(finding, last.text, effect);
   const bool is_down = job.status != "running" && job.status != "stopping" && !job.changing && age_ms <= 2 * kNoticeLossMs;
@@ -125,8 +125,8 @@ Finding silent_worker(const JobObservation& job, const std::string& node, const 
   const std::string time = phrase::time(seconds_of(job.now_ms - heard_ms));
   Finding finding{
       Cause::SilentWorker, Level::Stuck,
-      "no figures for " + time + " from " + phrase::count(static_cast<double>(tasks.size()), "task") + " on " + phrase::node(node),
-      "The worker's process may be stopped, swapping or starved of processor time. Look at its machine and its log."};
+      "no metrics for " + time + " from " + phrase::count(static_cast<double>(tasks.size()), "task") + " on " + phrase::node(node),
+      "The worker's process may be stopped, swapping or starved of processor time. Check its machine and its log."};
   const std::optional<api::HealthInfo> problem = job.nodes != nullptr ? job.nodes->problem(job.now_ms, node) : std::nullopt;
   if (problem && problem->cause == word_of(Cause::LostNode)) {
     finding.cause = Cause::LostNode;
@@ -152,7 +152,7 @@ void find_absent_servers(const JobObservation& job, Findings& findings) {
       findings.push_back({.cause = Cause::ServerAway,
                           .level = Level::Stuck,
                           .sentence = waits + ": " + phrase::line(op.waits),
-                          .advice = "The job goes on by itself when the server answers, and loses nothing.",
+                          .advice = "The job resumes automatically when the server responds, without data loss.",
                           .place = {.vertex = vertex, .operator_name = op.name, .mark = "waits for its server"},
                           .linger = 3s,
                           .against_scaling = waits});
@@ -164,7 +164,7 @@ void find_absent_servers(const JobObservation& job, Findings& findings) {
 
 Finding failure_of(const JobObservation& job, const std::string& why) {
   Finding finding{Cause::Failed, Level::Failed, why.empty() ? "failed" : "failed: " + phrase::line(why),
-                  "Mend the code, its input or its options. 'weir upgrade' then goes on from the job's last checkpoint."};
+                  "Fix the code, its input or its options. 'weir upgrade' then resumes from the job's last checkpoint."};
   finding.place = place_of_failure(job, why);
   name_root_cause(finding, why, "failed");
   finding.hold = finding.linger = 0s;

@@ -35,15 +35,16 @@ void find_full_state_disk(const JobPicture& picture, Findings& findings) {
     for (const OperatorProfile& op : picture.tasks[task]->now->chain) {
       if (op.full_disk.empty()) continue;
       const std::string node = node_of(picture.job, task);
-      findings.push_back({.cause = Cause::FullDisk,
-                          .level = Level::Stuck,
-                          .sentence = phrase::name(op.name) + " waits for room for its state: " + full_disk_text(node, {}) + " is full",
-                          .advice = "Free space on that disk. The job goes on by itself, and loses nothing.",
-                          .facts = {phrase::line(op.full_disk)},
-                          .place = {picture.vertex_of(task), op.name, task, node, "waits for disk space"},
-                          .hold = 0s,
-                          .linger = 3s,
-                          .against_scaling = "a disk is full"});
+      findings.push_back(
+          {.cause = Cause::FullDisk,
+           .level = Level::Stuck,
+           .sentence = phrase::name(op.name) + " waits for disk space for its state: " + full_disk_text(node, {}) + " is full",
+           .advice = "Free space on that disk. The job then resumes automatically, without data loss.",
+           .facts = {phrase::line(op.full_disk)},
+           .place = {picture.vertex_of(task), op.name, task, node, "waits for disk space"},
+           .hold = 0s,
+           .linger = 3s,
+           .against_scaling = "a disk is full"});
       return;
     }
   }

@@ -28,7 +28,7 @@ void Verdict::observe(std::int64_t now_ms, Findings findings, const std::optiona
   against_scaling_ = tracks.empty() ? "" : tracks.front()->finding.against_scaling;
   if (tracks.empty()) {
     if (otherwise) say(now_ms, *otherwise);
-    else if (health_.cause) say(now_ms, {.sentence = "waiting for figures"});
+    else if (health_.cause) say(now_ms, {.sentence = "waiting for metrics"});
     return;
   }
   api::HealthInfo health = tracks.front()->finding.shown();

@@ -47,7 +47,7 @@ class Verdict {
   void say(std::int64_t now_ms, api::HealthInfo health);
 
   std::map<Cause, Track> tracks_;
-  api::HealthInfo health_{.sentence = "no figures yet"};
+  api::HealthInfo health_{.sentence = "no metrics yet"};
   std::int64_t worded_ms_ = 0;
   std::string against_scaling_;
 };

@@ -74,7 +74,7 @@ struct JobMonitor::Parts {
     if (keeps_up) behind_ms = *keeps_up ? std::nullopt : std::optional(behind_ms.value_or(job.now_ms));
     had_bottleneck = behind_ms && (had_bottleneck || diagnosis::is_own_bottleneck(verdict.health().cause.value_or("")));
     if (otherwise || verdict.health().level == "ok") return otherwise;
-    return api::HealthInfo{.sentence = "running, with too few figures to judge yet"};
+    return api::HealthInfo{.sentence = "running, with too few metrics for a diagnosis yet"};
   }
 
   void note(api::EventInfo event) {

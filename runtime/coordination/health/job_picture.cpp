@@ -166,7 +166,7 @@ std::string operator_text(const ShapeOperator& op) {
 std::string calls_text(const CallSum& calls, const std::string& peer) {
   const std::string its_calls = peer.empty() ? "its calls" : "its calls to " + phrase::peer(peer, "");
   const std::optional<double> mean_s = calls.mean_s();
-  if (!mean_s) return its_calls + " have had no answer for " + phrase::time(calls.oldest_s);
+  if (!mean_s) return its_calls + " have received no response for " + phrase::time(calls.oldest_s);
   // Where results keep their order, a rare slow call holds up all behind it, and the mean does not show that.
   constexpr double kOutlier = 10;  // times the mean
   const double longest_s = calls.times.quantile_ns(1).value_or(0) / 1e9;

@@ -78,19 +78,19 @@ std::optional<api::HealthInfo> NodeMonitor::problem(std::int64_t now_ms, const s
   const auto time_since = [&](std::int64_t at_ms) { return phrase::rough_time(diagnosis::seconds_of(now_ms - at_ms)); };
   if (kept.missed_ms) {
     return node_problem({Cause::LostNode, Level::Stuck, name + " has not answered for " + time_since(*kept.missed_ms),
-                         "Look at its machine, its network and its log."},
+                         "Check its machine, its network and its log."},
                         node, kept.missed_ms);
   }
   if (std::optional<api::HealthInfo> disk = disk_problem(node)) return disk;
   if (!kept.store_failure.empty()) {
     return node_problem({Cause::FailingCheckpoints, Level::Stuck, "the disk of " + name + " fails: " + phrase::line(kept.store_failure),
-                         "Look at that disk and at the node's log."},
+                         "Check that disk and the node's log."},
                         node, kept.disk_since_ms);
   }
   if (kept.memory_since_ms) {
     return node_problem(
         {Cause::MemoryLimit, Level::Warning, phrase::percent(memory_share(kept.load)) + " of the memory of " + name + " is in use",
-         "Move jobs or other programs off this machine before the system ends a worker."},
+         "Move jobs or other programs off this machine before the operating system kills a worker."},
         node, kept.memory_since_ms);
   }
   if (!kept.cpu_since_ms || now_ms - *kept.cpu_since_ms < kBusyForMs) return std::nullopt;

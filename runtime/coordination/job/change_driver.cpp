@@ -42,7 +42,7 @@ std::optional<ProcessingTime> ChangeDriver::next_event() const {
 }
 
 void ChangeDriver::prepare(ProcessingTime now) {
-  if (!failure_.empty()) environment_.warn(wanted_.name + " is prepared anew: " + std::exchange(failure_, {}));
+  if (!failure_.empty()) environment_.warn(wanted_.name + " is being retried: " + std::exchange(failure_, {}));
   const auto copying = failures_ + 1 < kChangeTries ? Handover::Copying::Ahead : Handover::Copying::AtTheSwitch;
   handover_ = Handover(copying);
   stage_ = Stage::Preparing;
@@ -91,7 +91,7 @@ void ChangeDriver::switch_over(ProcessingTime now) {
   } else if (publishes_first && waits.empty()) {
     again_at_ = now + kBetweenLooksAtSinks;
   } else if (publishes_first && wanted_.drops_state) {
-    undo("no state is dropped while rows are unpublished, and " + waits, now);
+    undo("state cannot be dropped while rows are unpublished, and " + waits, now);
   } else {
     stage_ = Stage::Switching;
     enter("switching");
@@ -138,7 +138,7 @@ void ChangeDriver::undo(const std::string& why, ProcessingTime now) {
   if (stage_ == Stage::Idle) return;
   if (stage_ == Stage::Settling) {
     undone_attempt_ = supervisor_.attempt();
-    supervisor_.moves("it goes on as before", now);
+    supervisor_.moves("it continues unchanged", now);
   }
   finish();
   environment_.undone(why);
@@ -162,11 +162,11 @@ void ChangeDriver::observe(const JobEffect& effect, ProcessingTime now) {
     held_since_ = now;
     if (stage_ == Stage::Copying && !wanted_.shadow) enter("switching");
   } else if (const auto* given_up = std::get_if<effect::GiveUp>(&effect)) {
-    if (prepares()) failed("no checkpoint could be taken to begin it with: " + given_up->why, Cause::Passing, now);
+    if (prepares()) failed("its initial checkpoint could not be taken: " + given_up->why, Cause::Passing, now);
     else if (stage_ == Stage::Due && wanted_.patient) again_at_ = now + kBetweenChangeTries;
     else if (stage_ == Stage::Settling && !wanted_.patient) undo("a checkpoint failed: " + given_up->why, now);
   } else if (std::holds_alternative<effect::Kill>(effect)) {
-    if (prepares()) failed("the job failed while it was prepared", Cause::Passing, now);
+    if (prepares()) failed("the job failed while the change was being prepared", Cause::Passing, now);
     else if (stage_ != Stage::Switching) environment_.drop();
   } else if (std::holds_alternative<effect::Go>(effect) || std::holds_alternative<effect::Complete>(effect)) {
     if (stage_ == Stage::Due) again_at_.reset();  // the job is well again

@@ -167,7 +167,7 @@ void JobSupervisor::published(std::uint32_t task, CheckpointId checkpoint, Proce
 void JobSupervisor::tick(ProcessingTime now) {
   if (phase_ == Phase::Waiting && restart_at_ && *restart_at_ <= now) return begin_attempt();
   if (phase_ != Phase::Running) return;
-  if (const auto expired = coordinator_.expire(now)) give_up(*expired, "it took too long", now);
+  if (const auto expired = coordinator_.expire(now)) give_up(*expired, "it timed out", now);
   end_if_due(now);
   if (ending() || phase_ != Phase::Running) return;
   if (const auto barrier = coordinator_.tick(now)) trigger(*barrier, now);
@@ -222,7 +222,7 @@ void JobSupervisor::give_up(CheckpointId checkpoint, const std::string& why, Pro
   // A disk stays full for a while: the first is told, and then ever fewer.
   if (std::has_single_bit(++given_up_)) {
     const std::string in_a_row = given_up_ > 1 ? " (" + std::to_string(given_up_) + " in a row)" : "";
-    warn("checkpoint " + std::to_string(checkpoint) + " was given up: " + why + in_a_row);
+    warn("checkpoint " + std::to_string(checkpoint) + " was aborted: " + why + in_a_row);
   }
   journal_->ended(checkpoint, why, now);
   effects_.push_back(effect::GiveUp{checkpoint, why});
@@ -267,7 +267,10 @@ void JobSupervisor::gone(ProcessingTime now) {
     if (!owes()) return end({JobOutcome::State::Stopped, "", restored_from_});
   }
   if (stop_requested_ && ++losses_while_stopping_ >= options_.restart.in_vain) {
-    return end({JobOutcome::State::Stopped, what + " (" + std::to_string(losses_while_stopping_) + " times while the job was to stop): some of what its last checkpoint covers may not be published", restored_from_});
+    return end({JobOutcome::State::Stopped,
+                what + " (" + std::to_string(losses_while_stopping_) +
+                    " times while the job was stopping): some output of its last checkpoint may not be published",
+                restored_from_});
   }
   if (failed_by_ == FailedBy::Plan) {
     effects_.push_back(effect::Inform{what});

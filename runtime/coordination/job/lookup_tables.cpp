@@ -37,8 +37,7 @@ std::string harm_of_reading_anew(const JobGraph& graph, const LookupTables& grou
   for (const NodeId id : group.feeding) {
     const GraphNode& node = graph.nodes[id];
     if (std::ranges::count(node.reads, "-") > 0) return "source '" + node.name + "' reads standard input";
-    if (node.kind == GraphNode::Kind::Source && !node.rereadable)
-      return "source '" + node.name + "' does not say that it can be read again";
+    if (node.kind == GraphNode::Kind::Source && !node.rereadable) return "source '" + node.name + "' is not declared as replayable";
   }
   for (const GraphEdge& edge : graph.edges) {
     if (!group.feeding.contains(edge.from) || group.feeding.contains(edge.to) || brings_table(edge)) continue;
@@ -74,7 +73,7 @@ LookupTables lookup_tables(const JobGraph& graph, const std::vector<std::string>
 }
 
 std::string kept_table_text(const std::string& lookup, const std::string& why) {
-  return "lookup '" + lookup + "' keeps its table, since " + why + "; --drop-state '" + lookup + "/rows' has it read anew all the same";
+  return "lookup '" + lookup + "' keeps its table, since " + why + "; to reload it anyway, pass --drop-state '" + lookup + "/rows'";
 }
 
 void renew_tables(const Plan& plan, StoredJob& stored) {

@@ -50,7 +50,7 @@ Schema take_shape(std::string_view& text) {
   } else if (skip_word(text, "(")) {
     for (; !skip_word(text, ")"); skip_word(text, ", ")) take_part(Kind::Tuple);
   } else {
-    throw Failure("the checkpoint is corrupt: no shape of a key: " + std::string(text));
+    throw Failure("the checkpoint is corrupt: invalid key type: " + std::string(text));
   }
   return shape;
 }
@@ -98,7 +98,7 @@ class KeyRewriter {
     return word;
   }
   const char* take(std::size_t bytes) {
-    if (bytes > key.bytes.size() - at_) throw Failure("the checkpoint is corrupt: a key is shorter than its shape");
+    if (bytes > key.bytes.size() - at_) throw Failure("the checkpoint is corrupt: a key is shorter than its type requires");
     return key.bytes.data() + std::exchange(at_, at_ + bytes);
   }
 
@@ -137,7 +137,7 @@ void rewrite_state_keys(const std::string& name, const std::vector<StateChunk*>&
   }
   if (std::ranges::any_of(stored_as, [](const auto& key) { return key.second.size() > 1; })) {
     warn(name,
-         "the checkpoint has state under keys that differ only in the sign or payload of a NaN; they are one key now, which goes on "
+         "the checkpoint has state under keys that differ only in the sign or payload of a NaN; they are one key now, which continues "
          "with the state of one of them");
   }
 }

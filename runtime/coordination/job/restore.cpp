@@ -69,7 +69,7 @@ class Restorer {
   void check() const {
     if (!stored_.operators.empty() && stored_.key_groups != plan_.options.key_groups) {
       throw Failure("the checkpoint has " + std::to_string(stored_.key_groups) + " key groups and the job " +
-                    std::to_string(plan_.options.key_groups) + "; a job keeps its number of key groups for life");
+                    std::to_string(plan_.options.key_groups) + "; a job's number of key groups cannot be changed");
     }
     std::set<std::string> names;
     for (const GraphNode& node : plan_.graph.nodes) names.insert(node.name);

@@ -1,7 +1,7 @@
 // Confirmations for dropping state or changing its meaning. They are parsed from the command-line flags in the server's notes.
 import { checkbox, h } from '../base/base.js';
 
-const ASKED = /--(accept|drop-state) '(.+?)'(?=$|\. | has it read)/g;
+const ASKED = /--(accept|drop-state) '(.+?)'(?=$|\. )/g;
 
 export class Consents {
   /** @type {Map<string, { flag: string, state: string, given: boolean }>} */ #all = new Map();

@@ -79,7 +79,7 @@ void Task::connect_inputs(std::vector<TaskInput> inputs) {
 Task::~Task() = default;
 
 void Task::on_element(std::uint32_t channel, Element element) {
-  if (inputs_over_ && is_batch(element)) throw Failure("an input that had ended has more records since the job was changed");
+  if (inputs_over_ && is_batch(element)) throw Failure("an input that had already ended produced more records after the job was changed");
   if (inputs_over_) return;
   if (finished_ && !gate_.recording()) return;  // a barrier that goes round a loop which has ended
   const auto* barrier = std::get_if<Barrier>(&element);

@@ -49,7 +49,7 @@ void Task::refuse_unclaimed(std::uint32_t node) {
     const std::string name = nodes_[node].name + "/" + state;
     if (std::find(options_.drop_state.begin(), options_.drop_state.end(), name) != options_.drop_state.end()) continue;
     throw Failure("operator '" + nodes_[node].name + "' no longer has the state '" + state +
-                  "' that the checkpoint holds for it; give it back, or drop it with --drop-state '" + name + "'");
+                  "' that the checkpoint holds for it; declare it again, or drop it with --drop-state '" + name + "'");
   }
   contexts_[node]->state().drop_unclaimed();
 }

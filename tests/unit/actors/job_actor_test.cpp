@@ -262,7 +262,7 @@ TEST_CASE("a change whose checkpoints fail is tried three times, and the job run
   auto answer = done->get_future();
   caf::anon_send(bench.job, replan);
   REQUIRE(answer.wait_for(kPatience) == std::future_status::ready);
-  CHECK(answer.get().error().message == "no checkpoint could be taken to begin it with: the disk is full");
+  CHECK(answer.get().error().message == "its initial checkpoint could not be taken: the disk is full");
   bench.stop();
   const JobOutcome outcome = bench.outcome();
   CHECK_MESSAGE(outcome.state == JobOutcome::State::Stopped, outcome.message);

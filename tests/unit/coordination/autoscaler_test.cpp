@@ -70,7 +70,7 @@ TEST_CASE("the autoscaler takes back tasks that bring nothing, and leaves alone 
     job.cores = 1;
     job.run(100, 6000);
     CHECK(job.scaled_to == std::vector<std::uint32_t>{3, 1});
-    CHECK(job.autoscaler.advice().ends_with("more tasks brought no more records"));
+    CHECK(job.autoscaler.advice().ends_with("more tasks did not raise the throughput"));
   }
   SUBCASE("fixed") {
     job.shape.vertices[1].operators[0].pinned = true;
@@ -94,7 +94,7 @@ TEST_CASE("nothing shrinks while a source is held back") {
     job.run(1, 100);
   }
   CHECK(job.scaled_to.empty());
-  CHECK(job.autoscaler.advice().ends_with("source 'read' is held back 90% of the time"));
+  CHECK(job.autoscaler.advice().ends_with("source 'read' is backpressured 90% of the time"));
 }
 
 TEST_CASE("the autoscaler names the key that fills a task, and adds no tasks for it") {

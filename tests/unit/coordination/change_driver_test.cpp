@@ -215,10 +215,10 @@ TEST_CASE("successors that fail are prepared anew a second later, the third time
   bench.advance(Duration(999));
   CHECK(bench.taken() == Calls{"prepare", "drop"});
   bench.advance(Duration(1));
-  CHECK(bench.taken() == Calls{"the change is prepared anew: no good", "prepare"});
+  CHECK(bench.taken() == Calls{"the change is being retried: no good", "prepare"});
   bench.fail(Cause::Code);
   bench.advance(Duration(1000));
-  CHECK(bench.taken() == Calls{"drop", "the change is prepared anew: no good", "prepare without copying"});
+  CHECK(bench.taken() == Calls{"drop", "the change is being retried: no good", "prepare without copying"});
   bench.prepared();
   CHECK(bench.driver.hold() == 1);
   bench.fail(Cause::Passing);
@@ -283,7 +283,7 @@ TEST_CASE("a job that fails while its change is prepared is changed once it runs
   bench.advance(Duration(1000));
   CHECK(bench.taken() == Calls{"prepare", "drop"});
   bench.deploy();
-  CHECK(bench.taken() == Calls{"the change is prepared anew: the job failed while it was prepared", "prepare"});
+  CHECK(bench.taken() == Calls{"the change is being retried: the job failed while the change was being prepared", "prepare"});
 }
 
 TEST_CASE("a stop that comes between releases tasks that hold, and nothing is switched") {
@@ -316,7 +316,7 @@ TEST_CASE("no state is dropped while a sink waits with unpublished rows") {
   bench.copy_until_hold();
   bench.complete();
   CHECK(bench.taken() ==
-        Calls{"release 3", "drop", "undone: no state is dropped while rows are unpublished, and 'out' waits: the server is away"});
+        Calls{"release 3", "drop", "undone: state cannot be dropped while rows are unpublished, and 'out' waits: the server is away"});
 }
 
 TEST_CASE("a shadow is compared first, and other successors take over") {

@@ -71,7 +71,8 @@ TEST_CASE("the same token stands for the same job, and for no other one") {
   CHECK(bench.accept(command::Submit{spec(), "mine", 5}) == Applied{Effect::Changed, 1, {}});
   CHECK(bench.accept(command::Submit{spec(), "mine", 99}) == Applied{Effect::Nothing, 1, {}});
   CHECK(bench.job(1).submitted_ms == 5);
-  CHECK(bench.refuse(command::Submit{spec("other"), "mine", 5}) == "the token 'mine' was used to submit job 1 'flights', which is another one");
+  CHECK(bench.refuse(command::Submit{spec("other"), "mine", 5}) ==
+        "the token 'mine' was used to submit job 1 'flights', which is a different job");
   CHECK(bench.accept(command::Submit{spec(), "yours", 5}).job == 2);
 }
 
@@ -99,7 +100,7 @@ TEST_CASE("a job that cannot run is refused with the reason") {
     return bench.refuse(command::Submit{wrong, "", 0});
   };
   CHECK(why([](JobSpec& s) { s.name = ""; }) == "a job needs a name");
-  CHECK(why([](JobSpec& s) { s.bundle = "../x"; }).find("64 lower-case hexadecimal digits, not by '../x'") != std::string::npos);
+  CHECK(why([](JobSpec& s) { s.bundle = "../x"; }).find("64 lower-case hexadecimal digits, not '../x'") != std::string::npos);
   CHECK(why([](JobSpec& s) { s.parallelism = 129; }) ==
         "job 'flights' cannot run: its parallelism must be 1 to 128, the number of its key groups, not 129");
   CHECK(why([](JobSpec& s) { s.key_groups = kMaxKeyGroups + 1; }).find("32768") != std::string::npos);
@@ -112,11 +113,11 @@ TEST_CASE("a job that cannot run is refused with the reason") {
 TEST_CASE("attempts only go up, and run on nodes of the cluster") {
   Bench bench;
   const JobId job = bench.submit();
-  CHECK(bench.refuse(command::BeginAttempt{job, 0, {1}, 0}).find("comes too late") != std::string::npos);
+  CHECK(bench.refuse(command::BeginAttempt{job, 0, {1}, 0}).find("is outdated") != std::string::npos);
   bench.accept(command::BeginAttempt{job, 3, {1, 2}, 0});
   CHECK(bench.job(job).slots == std::vector<ClusterNodeId>{1, 2});
-  CHECK(bench.refuse(command::BeginAttempt{job, 3, {1}, 0}) == "attempt 3 of job 1 'flights' comes too late: it is at attempt 3");
-  CHECK(bench.refuse(command::BeginAttempt{job, 4, {1, 7}, 0}).find("the cluster lacks: 7") != std::string::npos);
+  CHECK(bench.refuse(command::BeginAttempt{job, 3, {1}, 0}) == "attempt 3 of job 1 'flights' is outdated: the job is at attempt 3");
+  CHECK(bench.refuse(command::BeginAttempt{job, 4, {1, 7}, 0}).find("not in the cluster: 7") != std::string::npos);
   CHECK(bench.refuse(command::BeginAttempt{job, 4, {}, 0}).find("no slots") != std::string::npos);
   CHECK(bench.refuse(command::BeginAttempt{9, 1, {1}, 0}) == "there is no job 9");
 }
@@ -124,16 +125,16 @@ TEST_CASE("attempts only go up, and run on nodes of the cluster") {
 TEST_CASE("a checkpoint counts only in the current attempt, and only with a new number") {
   Bench bench;
   const JobId job = bench.submit();
-  CHECK(bench.refuse(command::CommitCheckpoint{job, manifest(1, 0)}).find("is of attempt 0") != std::string::npos);
+  CHECK(bench.refuse(command::CommitCheckpoint{job, manifest(1, 0)}).find("belongs to attempt 0") != std::string::npos);
   bench.accept(command::BeginAttempt{job, 1, {1}, 0});
   bench.accept(command::CommitCheckpoint{job, manifest(4, 1)});
   CHECK(bench.job(job).newest_checkpoint() == 4);
   CHECK(bench.refuse(command::CommitCheckpoint{job, manifest(4, 1)}) ==
-        "checkpoint 4 of job 1 'flights' is not a new one: numbers up to 4 are used");
+        "checkpoint 4 of job 1 'flights' is not new: ids up to 4 are already used");
   bench.accept(command::BeginAttempt{job, 2, {2}, 7});
   CHECK(bench.refuse(command::CommitCheckpoint{job, manifest(8, 1)}) ==
-        "checkpoint 8 of job 1 'flights' is of attempt 1, and the job is at attempt 2");
-  CHECK(bench.refuse(command::CommitCheckpoint{job, manifest(7, 2)}).find("up to 7 are used") != std::string::npos);
+        "checkpoint 8 of job 1 'flights' belongs to attempt 1, and the job is at attempt 2");
+  CHECK(bench.refuse(command::CommitCheckpoint{job, manifest(7, 2)}).find("up to 7 are already used") != std::string::npos);
   bench.accept(command::CommitCheckpoint{job, manifest(8, 2)});
 }
 
@@ -170,10 +171,11 @@ TEST_CASE("a job that is to end can only be cancelled") {
   bench.accept(command::Wish{job, JobWish::Savepoint, "/s"});
   CHECK(bench.accept(command::Wish{job, JobWish::Savepoint, "/s"}).effect == Effect::Nothing);
   CHECK(bench.refuse(command::Wish{job, JobWish::Savepoint, "/t"}).find("already") != std::string::npos);
-  CHECK(bench.refuse(command::Wish{job, JobWish::Run, ""}) == "job 1 'flights' is to stop with a savepoint already, and can only be cancelled");
+  CHECK(bench.refuse(command::Wish{job, JobWish::Run, ""}) ==
+        "job 1 'flights' is already stopping with a savepoint, and can only be cancelled");
   bench.accept(command::Wish{job, JobWish::Cancel, "ignored"});
   CHECK(bench.job(job).savepoint == "");
-  CHECK(bench.refuse(command::Wish{job, JobWish::Stop, ""}) == "job 1 'flights' is to be cancelled already");
+  CHECK(bench.refuse(command::Wish{job, JobWish::Stop, ""}) == "job 1 'flights' is already being cancelled");
 }
 
 TEST_CASE("a savepoint after which a job runs on is taken one at a time, of the next savepoint that is complete") {
@@ -183,7 +185,7 @@ TEST_CASE("a savepoint after which a job runs on is taken one at a time, of the 
   CHECK(bench.refuse(command::TakeSavepoint{job, ""}).find("needs a directory") != std::string::npos);
   bench.accept(command::TakeSavepoint{job, "/a"});
   CHECK(bench.accept(command::TakeSavepoint{job, "/a"}).effect == Effect::Nothing);
-  const std::string waits = "a savepoint of job 1 'flights' is being written to /a; wait for that";
+  const std::string waits = "a savepoint of job 1 'flights' is being written to /a; wait until it is complete";
   CHECK(bench.refuse(command::TakeSavepoint{job, "/b"}) == waits);
   CHECK(bench.refuse(command::Wish{job, JobWish::Savepoint, "/a"}).find("name another directory") != std::string::npos);
   bench.accept(command::CommitCheckpoint{job, manifest(1, 1)});
@@ -288,7 +290,7 @@ TEST_CASE("a change whose attempt gives way to another one is undone") {
   CHECK(bench.job(job).pending.empty());
   CHECK(bench.job(job).changes.front().undone == "its first attempt failed");
   CHECK(bench.job(job).plan.parallelism == 1);
-  CHECK(bench.refuse(command::BeginAttempt{job, 4, {1}, 1, 1}) == "attempt 4 of job 1 'flights' is by change 1, which is over");
+  CHECK(bench.refuse(command::BeginAttempt{job, 4, {1}, 1, 1}) == "attempt 4 of job 1 'flights' belongs to change 1, which has ended");
 }
 
 TEST_CASE("a change of a job that never ran, and one that a running attempt takes in, is done at once") {
@@ -324,7 +326,7 @@ TEST_CASE("a change keeps the stages that it enters while it is under way, up to
   bench.accept(to_parallelism(job, 2));
   bench.accept(to_parallelism(job, 3));
   for (const char* stage : {"preparing", "preparing", "copying"}) bench.accept(command::EnterStage{job, 1, stage});
-  CHECK(bench.refuse(command::EnterStage{job, 2, "preparing"}) == "change 2 of job 1 'flights' is not under way");
+  CHECK(bench.refuse(command::EnterStage{job, 2, "preparing"}) == "change 2 of job 1 'flights' is not in progress");
   bench.accept(command::EndChange{job, 1, "no good", 5});
   CHECK(bench.job(job).changes.front().stages == std::vector<std::string>{"preparing", "copying"});
   for (std::size_t stage = 1; stage <= 2 * kMostStages; ++stage) bench.accept(command::EnterStage{job, 2, std::to_string(stage)});
@@ -338,7 +340,7 @@ TEST_CASE("a change that waits can be ended, but not as one that waits once it i
   const JobId job = bench.begin();
   for (const std::uint32_t tasks : {2, 3}) bench.accept(to_parallelism(job, tasks));
   CHECK(bench.refuse(command::EndChange{job, 1, "withdrawn", 5, kWaiting}) == "change 1 of job 1 'flights' is not waiting");
-  CHECK(bench.refuse(command::EndChange{job, 2, "withdrawn", 5}) == "change 2 of job 1 'flights' is not under way");
+  CHECK(bench.refuse(command::EndChange{job, 2, "withdrawn", 5}) == "change 2 of job 1 'flights' is not in progress");
   bench.accept(command::EndChange{job, 2, "withdrawn", 5, kWaiting});
   CHECK(bench.job(job).pending.size() == 1);
   CHECK(bench.accept(to_parallelism(job, 4)).change == 3);
@@ -352,9 +354,9 @@ TEST_CASE("what a job cannot be changed to is refused") {
   bench.accept(to_parallelism(job, 2));
   command::ChangeJob alone = to_parallelism(job, 3);
   alone.behind = command::ChangeJob::Behind::Nobody;
-  CHECK(bench.refuse(alone) == "change 1 of job 1 'flights' (parallelism 2) is not over yet");
+  CHECK(bench.refuse(alone) == "change 1 of job 1 'flights' (parallelism 2) is still in progress");
   bench.accept(command::Wish{job, JobWish::Stop, ""});
-  CHECK(bench.refuse(to_parallelism(job, 3)) == "job 1 'flights' is to stop; nothing about it can be changed any more");
+  CHECK(bench.refuse(to_parallelism(job, 3)) == "job 1 'flights' is stopping, and can no longer be changed");
   bench.accept(command::EndJob{job, 1, {}, 9});
   CHECK(bench.job(job).changes.front().undone == "the job ended first");
 }

@@ -107,7 +107,7 @@ TEST_CASE("slow calls are named with their time and their server") {
   };
   const api::HealthInfo& health = job.run(15);
   CHECK(health.sentence == "'enrich' is the bottleneck: its calls to 10.0.0.7 take 85 ms, and sources wait 100 % of the time");
-  CHECK(has_fact(health, "16 of 16 calls are under way"));
+  CHECK(has_fact(health, "16 of 16 calls are in flight"));
   CHECK(health.vertex == 1);
   CHECK_FALSE(health.task);
   CHECK(job.monitor.flow().vertices[1].operators[0].calls->mean_ms == doctest::Approx(85));
@@ -131,7 +131,7 @@ TEST_CASE("calls that queue up are slow before they cause backpressure") {
   };
   CHECK_FALSE(job.run(30).cause);
   answered_per_s = 100;
-  CHECK(job.run(20).sentence == "'enrich' is the bottleneck: its calls take 40 ms, so it answers 200 of 1,000 records a second");
+  CHECK(job.run(20).sentence == "'enrich' is the bottleneck: its calls take 40 ms, so it completes 200 of 1,000 records a second");
 }
 
 TEST_CASE("the culprit is found where source, culprit and sink are one task") {
@@ -151,7 +151,7 @@ TEST_CASE("a task that one call holds for ever is stuck") {
   const api::HealthInfo& health = job.run(7);
   CHECK(health.level == "stuck");
   CHECK(health.sentence == "'score' is the bottleneck: its code has been blocked for 16 s, and sources wait 100 % of the time");
-  CHECK(job.monitor.against_scaling() == "'score' stands still");
+  CHECK(job.monitor.against_scaling() == "'score' makes no progress");
   job.seen.status = "failed";
   job.seen.message = "a worker ended: enrich -> score (1/2) has not returned for 30000 ms: it is looping or blocked";
   CHECK(job.run(1).sentence == "failed: 'score' blocks for longer than the hang timeout");
@@ -267,7 +267,7 @@ TEST_CASE("a join that explodes is named, and not the sink that its results floo
     job.vertices[2].hot_share = 0.9;
     const api::HealthInfo& health = job.run(30);
     CHECK(health.sentence.starts_with("join 'match' explodes: each record finds 140 matches, 90 % have the key 'guest', and sources wait"));
-    CHECK(has_fact(health, "earlier a record found 1"));
+    CHECK(has_fact(health, "earlier, the number of matches per record was 1"));
     CHECK(job.causes == Causes{"exploding_join"});
   }
   SUBCASE("it has always had twenty matches, and the sink gets slow") {
@@ -379,7 +379,7 @@ TEST_CASE("late records are named with how late they are, but not a stray one") 
   CHECK(job.causes.empty());
   job.late_per_s = 30;
   const api::HealthInfo& health = job.run(20);
-  CHECK(health.sentence.starts_with("'enrich' drops 3 % of its records as late: they come up to 4"));
+  CHECK(health.sentence.starts_with("'enrich' drops 3 % of its records as late: they arrive up to 4"));
   CHECK(health.sentence.ends_with(" s out of order, and the watermark allows 5 s"));
   CHECK(health.level == "warning");
 }
@@ -439,10 +439,10 @@ TEST_CASE("state on disk is a fact, and a full disk under it the cause") {
   ThreeStages job;
   OperatorProfile& score = job.figures[3].chain[1];
   score.state_bytes = score.disk_bytes = 3ULL << 30;
-  CHECK(job.run(20).facts == std::vector<std::string>{"'score' has outgrown its memory, and keeps 3 GiB of state on disk"});
+  CHECK(job.run(20).facts == std::vector<std::string>{"'score' exceeds its memory budget, and keeps 3 GiB of state on disk"});
   score.full_disk = "the disk of /data is full";
-  CHECK(job.run(2).sentence == "'score' waits for room for its state: the disk of node 'b' is full");
-  CHECK(job.run(1).facts.back() == "'score' has outgrown its memory, and keeps 3 GiB of state on disk");
+  CHECK(job.run(2).sentence == "'score' waits for disk space for its state: the disk of node 'b' is full");
+  CHECK(job.run(1).facts.back() == "'score' exceeds its memory budget, and keeps 3 GiB of state on disk");
   score.full_disk.clear();
   job.run(20);
   CHECK(job.causes == Causes{"full_disk", ""});
@@ -640,7 +640,7 @@ TEST_CASE("a job that does not run says why") {
     CHECK(job.run(9).level == "ok");
     CHECK_FALSE(job.monitor.task(3).time);
     CHECK_FALSE(job.monitor.flow().vertices[1].in_per_s);
-    CHECK(job.run(1).sentence == "no figures for 10 s from 1 task on node 'b'");
+    CHECK(job.run(1).sentence == "no metrics for 10 s from 1 task on node 'b'");
   }
   SUBCASE("its end") {
     job.slow("score", 0.01);

@@ -385,7 +385,7 @@ TEST_CASE("a checkpoint that takes too long is given up, and the job goes on; ev
   }
   CHECK(bench.all<effect::GiveUp>().size() == 8);
   CHECK(bench.all<effect::Warn>().size() == 4);
-  CHECK(bench.last<effect::Warn>().text == "checkpoint 8 was given up: it took too long (8 in a row)");
+  CHECK(bench.last<effect::Warn>().text == "checkpoint 8 was aborted: it timed out (8 in a row)");
   CHECK(bench.supervisor.phase() == Phase::Running);
 }
 

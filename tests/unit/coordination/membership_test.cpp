@@ -74,7 +74,7 @@ TEST_CASE("a node whose connection is lost is suspect, and dead when it is not b
   }
   SUBCASE("it is not") {
     bench.pass(Duration(500), {2});
-    CHECK(bench.events() == Events{NodeDead{2, 1, "node 'b' lost its connection and was not back within 1s"}});
+    CHECK(bench.events() == Events{NodeDead{2, 1, "node 'b' lost its connection and did not reconnect within 1s"}});
   }
 }
 
@@ -86,7 +86,7 @@ TEST_CASE("what was taken for dead comes back only as a newer incarnation") {
   CHECK(bench.members.newest_incarnation(2) == 3);
   CHECK(!bench.members.heartbeat(2, 3, bench.now));
   CHECK(bench.members.join(node(2, 3), bench.now).error().message ==
-        "node 'b' is no member as incarnation 3 any more; it must end what it ran and join as 4");
+        "node 'b' is no longer a member as incarnation 3; it must stop its tasks and rejoin as 4");
   CHECK(!bench.members.join(node(2, 2), bench.now));
   CHECK(bench.events().empty());
   bench.join(2, 4);
@@ -98,7 +98,7 @@ TEST_CASE("a newer incarnation of a live node means that the one before is dead 
   bench.join(2, 1);
   (void)bench.events();
   bench.join(2, 2);
-  CHECK(bench.events() == Events{NodeDead{2, 1, "node 'b' started anew"}, NodeUp{node(2, 2)}});
+  CHECK(bench.events() == Events{NodeDead{2, 1, "node 'b' restarted"}, NodeUp{node(2, 2)}});
   CHECK(!bench.members.heartbeat(2, 1, bench.now));
   bench.members.connection_lost(2, 1, bench.now);
   bench.members.leave(2, 1);

@@ -60,7 +60,7 @@ TEST_CASE("a job that does not fit is told what it needs and what there is") {
   CHECK(place({.job = 1, .name = "x", .slots = 8}, three).error().message ==
         "job 'x' needs 8 slots and the cluster has 6 free on 3 nodes: start another node, or run with less parallelism: "
         "n1 0 of 4, n2 2 of 4, n3 4 of 4");
-  CHECK(place({.job = 1, .name = "x"}, {}).error().message == "job 'x' needs 1 slot and the cluster has no node that takes tasks");
+  CHECK(place({.job = 1, .name = "x"}, {}).error().message == "job 'x' needs 1 slot and the cluster has no node that accepts tasks");
   CHECK(place({.job = 1, .name = "x", .slots = 6}, three).ok());
 }
 

@@ -214,7 +214,7 @@ TEST_CASE("a checkpoint that does not fit the job is refused before anything sta
   };
   StoredJob groups = empty_job(1, 1, 1);
   groups.key_groups = 64;
-  CHECK(refusal(groups) == "the checkpoint has 64 key groups and the job 128; a job keeps its number of key groups for life");
+  CHECK(refusal(groups) == "the checkpoint has 64 key groups and the job 128; a job's number of key groups cannot be changed");
   StoredJob other = empty_job(1, 1, 1);
   other.operators["dropped"] = {1, {}};
   CHECK(refusal(other) == "none");

@@ -38,7 +38,7 @@ TEST_CASE("a shadow that brings the same rows late and in another order agrees")
   CHECK(trial.verdict(1000) == "too early");
   trial.add(Side::Old, 3, 1500);
   trial.add(Side::New, 1, 2000);
-  CHECK(trial.verdict(2000) == "the shadow agrees in all of 2 rows");
+  CHECK(trial.verdict(2000) == "the shadow run matches in all 2 rows");
 }
 
 TEST_CASE("a shadow that is slow to begin and makes a row too many differs") {
@@ -47,7 +47,8 @@ TEST_CASE("a shadow that is slow to begin and makes a row too many differs") {
   trial.add(Side::Old, 2, 200);
   for (const std::uint64_t row : {1, 9, 2}) trial.add(Side::New, row, 1500);
   CHECK(trial.verdict(1500) == "too early");
-  CHECK(trial.verdict(6500) == "the shadow differs: of 3 rows only the old code made 0; only the new code made 1, such as 9 to 'out'");
+  CHECK(trial.verdict(6500) ==
+        "the shadow run differs: of 3 rows, only the old code produced 0; only the new code produced 1, such as 9 to 'out'");
 }
 
 TEST_CASE("a shadow without rows shows nothing") { CHECK(Trial().verdict(1000).starts_with("there were no rows to compare")); }
@@ -59,5 +60,6 @@ TEST_CASE("a shadow whose rows go on matching by chance is judged after half a m
     trial.add(Side::New, 7, ms);
     REQUIRE(trial.verdict(ms) == "too early");
   }
-  CHECK(trial.verdict(31'000) == "the shadow differs: of 100 rows only the old code made 70, such as 7 to 'out'; only the new code made 0");
+  CHECK(trial.verdict(31'000) ==
+        "the shadow run differs: of 100 rows, only the old code produced 70, such as 7 to 'out'; only the new code produced 0");
 }

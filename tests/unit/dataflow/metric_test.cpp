@@ -78,7 +78,7 @@ TEST_CASE("names that Prometheus would refuse are refused at once") {
   }
   CHECK_THROWS_WITH_AS(
       Counter("bad lines"),
-      "a metric cannot be called 'bad lines': names are of letters, digits and _, begin with no digit, and have at most 100 "
+      "a metric cannot be named 'bad lines': names consist of letters, digits and _, do not begin with a digit, and have at most 100 "
       "characters, as in 'bad_lines'",
       Failure);
   CHECK_NOTHROW(Counter(std::string(100, 'a')));
@@ -88,8 +88,8 @@ TEST_CASE("names that Prometheus would refuse are refused at once") {
 TEST_CASE("bounds ascend") {
   const double infinity = std::numeric_limits<double>::infinity();
   for (const std::vector<double>& bounds : {std::vector<double>{}, {1, 1}, {2, 1}, {1, infinity}, std::vector<double>(51, 0)}) {
-    CHECK_THROWS_WITH_AS(Histogram("amounts", bounds), "the histogram 'amounts' needs from 1 to 50 bounds that ascend, as in {1, 10, 100}",
-                         Failure);
+    CHECK_THROWS_WITH_AS(Histogram("amounts", bounds),
+                         "the histogram 'amounts' needs from 1 to 50 bounds in ascending order, as in {1, 10, 100}", Failure);
   }
 }
 
@@ -101,11 +101,10 @@ TEST_CASE("an operator has a hundred metrics at most") {
   const Counter one_more("of_user_100");
   one_more.add();
   CHECK(metrics.figures().metrics.size() == 100);
-  CHECK_THROWS_WITH_AS(
-      metrics.check(),
-      "an operator may have 100 metrics, and 'of_user_100' is one more: what differs from record to record belongs into records, not "
-      "into names of metrics",
-      PermanentFailure);
+  CHECK_THROWS_WITH_AS(metrics.check(),
+                       "an operator may have 100 metrics, and 'of_user_100' exceeds that limit; do not build metric names "
+                       "from values in the records",
+                       PermanentFailure);
 }
 
 TEST_CASE("one name is one metric of an operator") {

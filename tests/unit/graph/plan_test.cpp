@@ -105,16 +105,16 @@ TEST_CASE("a job at fault is refused with the fault") {
   CHECK(fault(nowhere) == "source 'in' has no path; name a file, a pattern or a directory");
   Pipeline loose("loose");
   (void)loose.source("in", Numbers{}).map(same);
-  CHECK(fault(loose) == "the stream of 'map' leads nowhere; end it with .sink(name, sink), or drop it");
+  CHECK(fault(loose) == "the stream of 'map' has no consumer; end it with .sink(name, sink), or drop it");
   Pipeline twice("twice");
   twice.source("in", Numbers{}).sink("in", Nowhere{});
   CHECK(fault(twice) == "job 'twice' has two operators named 'in'; rename one");
   Pipeline wide("wide");
   wide.source("in", Numbers{}).sink("out", Nowhere{}, {.parallelism = 200});
-  CHECK(fault(wide) == "operator 'out' has parallelism 200, more than there are key groups (128); lower it, or give more by --key-groups");
+  CHECK(fault(wide) == "operator 'out' has parallelism 200, more than there are key groups (128); lower it, or raise --key-groups");
   Pipeline none("none");
   none.source("in", Numbers{}).sink("out", Nowhere{}, {.parallelism = 0});
-  CHECK(fault(none) == "operator 'out' has parallelism 0; 1 is the least");
+  CHECK(fault(none) == "operator 'out' has parallelism 0; the minimum is 1");
   CHECK(fault(wide, {.key_groups = 40000}) == "the number of key groups must be between 1 and 32768, not 40000");
 }
 

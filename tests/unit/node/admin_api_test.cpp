@@ -320,7 +320,7 @@ TEST_CASE("a savepoint is taken of a job that is to keep running, which shows ho
   CHECK(control.state().job(job)->wish == JobWish::Run);
   CHECK(read<api::JobInfo>(answer).live_savepoint->status == "taking");
   const auto other = ask_checked(control, "POST", path + "/savepoint", R"({"directory": "/backup/s2", "keep_running": true})");
-  CHECK(error_of(other) == "a savepoint of job 1 'wc' is being written to /backup/s1; wait for that");
+  CHECK(error_of(other) == "a savepoint of job 1 'wc' is being written to /backup/s1; wait until it is complete");
   control.apply(command::SavepointTaken{job, "/backup/s1", "the disk is full"});
   const auto savepoint = read<api::JobInfo>(ask_checked(control, "GET", path)).live_savepoint;
   CHECK(savepoint->status == "failed");

@@ -91,7 +91,7 @@ TEST_CASE("a job's requests are taken one at a time, each as the one before has 
   CHECK(bench.control.waiting() == 1);
   bench.control.release();
   CHECK(answers == std::vector<std::string>{"waiting", "tcp://127.0.0.1:9 is already attached; detach it first",
-                                            "change 1 of job 1 'wc' (attach tcp://127.0.0.1:9 to 'words') is not over yet"});
+                                            "change 1 of job 1 'wc' (attach tcp://127.0.0.1:9 to 'words') is still in progress"});
 }
 
 TEST_CASE("a node that loses the lead says whether a change may have been made") {

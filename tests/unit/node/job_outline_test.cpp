@@ -41,7 +41,7 @@ TEST_CASE("other files for a table that is kept are refused, unless it is to be 
   JobOutline june = may;
   june.lookups["count"].files = {"june.csv"};
   CHECK(effects_of_upgrade(may, may, {}).refusal.empty());
-  CHECK(effects_of_upgrade(may, june, {}).refusal.ends_with("--drop-state 'count/rows' has it read anew all the same"));
+  CHECK(effects_of_upgrade(may, june, {}).refusal.ends_with("to reload it anyway, pass --drop-state 'count/rows'"));
   CHECK(effects_of_upgrade(may, june, {"count/rows"}).refusal.empty());
 }
 

@@ -61,8 +61,9 @@ TEST_CASE("a file that is there is one job's at a time under its hard links too,
   std::ofstream(directory / "out.csv") << "row\n";
   std::filesystem::create_hard_link(directory / "out.csv", directory / "twin.csv");
   const OutputClaims claims(copying("in", {directory / "out.csv"}));
-  CHECK(refusal(copying("in", {directory / "twin.csv"})) == "sink 'sink1' cannot write " + (directory / "twin.csv").string() +
-                                                                ": a process that knows it by another name is writing it; stop it first, or name another file");
+  CHECK(refusal(copying("in", {directory / "twin.csv"})) ==
+        "sink 'sink1' cannot write " + (directory / "twin.csv").string() +
+            ": a process that opened it under another path is writing it; stop it first, or name another file");
   CHECK(!std::filesystem::exists(directory / ".twin.csv.lock"));
 }
 

@@ -123,9 +123,8 @@ TEST_CASE("more metrics than an operator may have fail its task, and say what wo
     for (int i = 0; i <= 100; ++i) counters.emplace_back("of_user_" + std::to_string(i));
     return numbers.map([counters](std::int64_t number) { return number; });
   });
-  CHECK_THROWS_WITH_AS(
-      TaskHarness{many},
-      "an operator may have 100 metrics, and 'of_user_100' is one more: what differs from record to record belongs into records, not "
-      "into names of metrics",
-      PermanentFailure);
+  CHECK_THROWS_WITH_AS(TaskHarness{many},
+                       "an operator may have 100 metrics, and 'of_user_100' exceeds that limit; do not build metric names "
+                       "from values in the records",
+                       PermanentFailure);
 }

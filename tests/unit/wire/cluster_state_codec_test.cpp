@@ -70,5 +70,5 @@ TEST_CASE("a state that contradicts itself is refused") {
   REQUIRE(id != bytes.rend());
   *id = std::byte{0};
   CHECK(wire::decode_cluster_state(bytes).error().message ==
-        "a cluster's state cannot be read: a cluster's state contradicts itself: node 'a' is there twice");
+        "a cluster's state cannot be read: the cluster's state is inconsistent: node 'a' is listed twice");
 }
