@@ -17,6 +17,7 @@
 #include "support/build_paths.hpp"
 #include "support/count_rows.hpp"
 #include "support/daemons.hpp"
+#include "support/effort.hpp"
 #include "support/loopback_port.hpp"
 #include "support/nexmark_run.hpp"
 #include "support/sanitized.hpp"
@@ -71,7 +72,7 @@ TEST_CASE("a job that would write what it reads, or what another job writes, is 
   check_counts(output, 60'000);
 }
 
-TEST_CASE("a program and a cluster's job do not write one file, whoever comes first") {
+TEST_CASE("a program and a cluster's job do not write one file, whoever comes first" * weir::testing::long_only()) {
   const TemporaryDirectory directory;
   Daemons nodes(directory / "cluster", 2, kQuick);
   const auto output = directory / "out.csv";
@@ -186,7 +187,7 @@ TEST_CASE("a worker that falls silent is ended by its node, which is told apart 
   check_counts(directory / "out.csv", 200'000);
 }
 
-TEST_CASE("a record that is too large to go to another worker fails its job, with its operator and size") {
+TEST_CASE("a record that is too large to go to another worker fails its job, with its operator and size" * weir::testing::long_only()) {
   const TemporaryDirectory directory;
   Daemons nodes(directory / "cluster", 2, {"--slots", "1", "--worker-hang-timeout", "120s"});  // making it is slow under a sanitizer
   const std::uint64_t job = nodes.submit("remote_records", {"--set", "fresh=true", "--set", "count=1", "--set", "text-bytes=270000000",
@@ -213,7 +214,7 @@ TEST_CASE("a node whose data directory was deleted is used again, and nothing is
   check_counts(directory / "out.csv", 300'000);
 }
 
-TEST_CASE("a disk that is full on one node costs no checkpoint but the first, and no rows") {
+TEST_CASE("a disk that is full on one node costs no checkpoint but the first, and no rows" * weir::testing::long_only()) {
   const TemporaryDirectory directory;
   Daemons nodes(directory / "cluster", 3, kQuick);
   const std::size_t victim = (nodes.leader() + 1) % nodes.size();
@@ -284,7 +285,7 @@ TEST_CASE("a node that is asked to end hands its work over after a checkpoint, t
   check_counts(directory / "out.csv", 200'000);
 }
 
-TEST_CASE("jobs that each run on one node alone outlive the node and disk to which they were uploaded") {
+TEST_CASE("jobs that each run on one node alone outlive the node and disk to which they were uploaded" * weir::testing::long_only()) {
   const TemporaryDirectory directory;
   Daemons nodes(directory / "cluster", 3, kQuick);
   const auto output = [&](std::size_t job) { return directory / ("out" + std::to_string(job) + ".csv"); };
@@ -305,7 +306,7 @@ TEST_CASE("jobs that each run on one node alone outlive the node and disk to whi
   }
 }
 
-TEST_CASE("a node that is asked to end leaves no job with a single copy of its checkpoint") {
+TEST_CASE("a node that is asked to end leaves no job with a single copy of its checkpoint" * weir::testing::long_only()) {
   const TemporaryDirectory directory;
   Daemons nodes(directory / "cluster", 4, kQuick);
   // The interval is long: the checkpoint that the copy moves with is taken for the node that ends.
@@ -326,7 +327,7 @@ TEST_CASE("a node that is asked to end leaves no job with a single copy of its c
   check_counts(directory / "out.csv", 300'000);
 }
 
-TEST_CASE("what a job that failed for good had done is a savepoint, from which its mended code goes on") {
+TEST_CASE("what a job that failed for good had done is a savepoint, from which its mended code goes on" * weir::testing::long_only()) {
   const TemporaryDirectory directory;
   Daemons nodes(directory / "cluster", 3, kQuick);
   const auto output = directory / "out.csv";
@@ -362,7 +363,7 @@ TEST_CASE("who asks a node that is left without a majority is told which nodes a
   }
 }
 
-TEST_CASE("a node without a vote follows the next leader when the one before is told to end") {
+TEST_CASE("a node without a vote follows the next leader when the one before is told to end" * weir::testing::long_only()) {
   const TemporaryDirectory directory;
   std::vector<DaemonSetup> setups(4);
   setups[3].options = {"--coordinator", "false"};
@@ -381,7 +382,7 @@ TEST_CASE("a node without a vote follows the next leader when the one before is 
   check_counts(output, 200'000);
 }
 
-TEST_CASE("a savepoint that is wanted while a node drains, or a worker dies, is written; one that cannot be is refused") {
+TEST_CASE("a savepoint that is wanted while a node drains, or a worker dies, is written; one that cannot be is refused" * weir::testing::long_only()) {
   const TemporaryDirectory directory;
   Daemons nodes(directory / "cluster", 3, kQuick);
   const std::uint64_t job = nodes.submit("slow_count", count_job(directory / "out.csv", 200'000));
@@ -399,7 +400,7 @@ TEST_CASE("a savepoint that is wanted while a node drains, or a worker dies, is 
   check_counts(directory / "out.csv", 200'000);
 }
 
-TEST_CASE("a job runs on after a savepoint, from which another begins meanwhile, and both give every row once") {
+TEST_CASE("a job runs on after a savepoint, from which another begins meanwhile, and both give every row once" * weir::testing::long_only()) {
   const TemporaryDirectory directory;
   Daemons nodes(directory / "cluster", 3, kQuick);
   const std::uint64_t first = nodes.submit("slow_count", count_job(directory / "first.csv", 300'000));

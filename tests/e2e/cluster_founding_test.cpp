@@ -13,6 +13,7 @@
 #include <weir/node/api_types.hpp>
 
 #include "support/build_paths.hpp"
+#include "support/effort.hpp"
 #include "support/loopback_port.hpp"
 #include "support/process.hpp"
 #include "support/temporary_directory.hpp"
@@ -106,7 +107,7 @@ class Trio {
     const auto end = std::chrono::steady_clock::now() + kPatience;
     while (!holds()) {
       REQUIRE_MESSAGE(std::chrono::steady_clock::now() < end, "never: ", what);
-      std::this_thread::yield();
+      std::this_thread::sleep_for(std::chrono::milliseconds(50));
     }
   }
   std::filesystem::path data(std::size_t node) const { return directory_ / ("data" + std::to_string(node)); }
@@ -149,7 +150,7 @@ TEST_CASE("nodes that are started again at other addresses find each other, also
   CHECK(nodes.await_ids(0, 3) == ids);
 }
 
-TEST_CASE("the node that began the cluster joins it again when it has lost its data, even when it is the first to be back") {
+TEST_CASE("the node that began the cluster joins it again when it has lost its data, even when it is the first to be back" * testing::long_only()) {
   Trio nodes;
   for (std::size_t node = 0; node < 3; ++node) nodes.start(node);
   const auto before = nodes.await_ids(1, 3);

@@ -7,6 +7,7 @@
 
 #include "support/count_rows.hpp"
 #include "support/daemons.hpp"
+#include "support/effort.hpp"
 #include "support/nexmark_run.hpp"
 #include "support/random_kills.hpp"
 #include "support/temporary_directory.hpp"
@@ -18,7 +19,7 @@ using weir::testing::JobStatus;
 using weir::testing::kill_at_random;
 using weir::testing::TemporaryDirectory;
 
-TEST_CASE("a job's output is exact after ten random kills of workers, nodes and leaders") {
+TEST_CASE("a job's output is exact after ten random kills of workers, nodes and leaders" * weir::testing::long_only()) {
   const TemporaryDirectory directory;
   const std::uint32_t seed = nexmark::testing::seed();
   CAPTURE(seed);

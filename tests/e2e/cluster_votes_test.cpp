@@ -9,6 +9,7 @@
 
 #include "support/count_rows.hpp"
 #include "support/daemons.hpp"
+#include "support/effort.hpp"
 #include "support/temporary_directory.hpp"
 
 using weir::testing::check_counts;
@@ -26,14 +27,14 @@ constexpr std::int64_t kRecords = 800'000;  // 40 seconds
 const std::vector<std::string> kQuick{"--slots", "3", "--node-timeout", "2s", "--heartbeat", "200ms"};
 
 /// A job that one node has room for.
-std::uint64_t submit(Daemons& nodes, const std::filesystem::path& output) {
-  return nodes.submit("slow_count", count_job(output, kRecords));
+std::uint64_t submit(Daemons& nodes, const std::filesystem::path& output, std::int64_t records = kRecords) {
+  return nodes.submit("slow_count", count_job(output, records));
 }
 
-void check_finished(Daemons& nodes, std::uint64_t job, const std::filesystem::path& output) {
+void check_finished(Daemons& nodes, std::uint64_t job, const std::filesystem::path& output, std::int64_t records = kRecords) {
   const JobStatus end = nodes.await_end(job);
   CHECK_MESSAGE(end.status == "finished", end.message);
-  check_counts(output, kRecords);
+  check_counts(output, records);
 }
 
 /// Within the time that it has.
@@ -72,7 +73,7 @@ TEST_CASE("a cluster of three of which two are told to end goes on with the last
   check_finished(nodes, job, directory / "out.csv");
 }
 
-TEST_CASE("a node that has the only vote gives it to the other one when it is told to end, and gets it back the same way") {
+TEST_CASE("a node that has the only vote gives it to the other one when it is told to end, and gets it back the same way" * weir::testing::long_only()) {
   const TemporaryDirectory directory;
   Daemons nodes(directory / "cluster", 2, kQuick);
   const std::uint64_t job = submit(nodes, directory / "out.csv");
@@ -91,7 +92,8 @@ TEST_CASE("a node that has the only vote gives it to the other one when it is to
 TEST_CASE("a cluster that is told to end as a whole does so at once, and any two of its three nodes bring it back") {
   const TemporaryDirectory directory;
   Daemons nodes(directory / "cluster", 3, kQuick);
-  const std::uint64_t job = submit(nodes, directory / "out.csv");
+  const auto records = weir::testing::effort<std::int64_t>(kRecords / 4, kRecords);
+  const std::uint64_t job = submit(nodes, directory / "out.csv", records);
   nodes.await_checkpoint(job, 1);
   const std::size_t leader = nodes.leader();
   for (std::size_t node = 0; node < nodes.size(); ++node) nodes.tell_to_end(node);
@@ -104,5 +106,5 @@ TEST_CASE("a cluster that is told to end as a whole does so at once, and any two
   }
   nodes.await_up(2);  // somebody leads: two of three votes are here
   nodes.start(leader);
-  check_finished(nodes, job, directory / "out.csv");
+  check_finished(nodes, job, directory / "out.csv", records);
 }

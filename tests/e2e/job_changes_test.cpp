@@ -8,6 +8,7 @@
 
 #include "support/count_rows.hpp"
 #include "support/daemons.hpp"
+#include "support/effort.hpp"
 #include "support/loopback_server.hpp"
 #include "support/sanitized.hpp"
 #include "support/temporary_directory.hpp"
@@ -120,7 +121,7 @@ TEST_CASE("a job that is rescaled, moved and spread anew, and whose node is drai
   CHECK(std::ranges::all_of(changes, [](const api::ChangeInfo& one) { return one.status == "done"; }));
 }
 
-TEST_CASE("an overloaded job is rescaled twice in a row and stopped, and every key's counts are there once") {
+TEST_CASE("an overloaded job is rescaled twice in a row and stopped, and every key's counts are there once" * testing::long_only()) {
   Counting counting({"--set", "work-us=10000"});
   for (const char* parallelism : {"3", "4"}) {
     const api::ChangeInfo rescaled = change(counting.nodes, counting.job, "rescale", {parallelism});
@@ -132,10 +133,10 @@ TEST_CASE("an overloaded job is rescaled twice in a row and stopped, and every k
 TEST_CASE("new code takes over what the old one counted, and code that cannot read it gives way") {
   const TemporaryDirectory directory;
   Daemons nodes(directory / "cluster", 1, kNodes);
-  constexpr std::int64_t kRecords = 600'000;
+  const auto records = testing::effort<std::int64_t>(testing::kSanitized ? 600'000 : 300'000, 600'000);
   const std::string output = "output=" + (directory / "out.csv").string();
   const std::uint64_t job = nodes.submit(
-      "visits", {"--set", output, "--set", "count=" + std::to_string(kRecords), "--parallelism", "2", "--checkpoint-interval", "200ms"});
+      "visits", {"--set", output, "--set", "count=" + std::to_string(records), "--parallelism", "2", "--checkpoint-interval", "200ms"});
   nodes.await_checkpoint(job, 0);
   const std::string next = Daemons::bundle("visits_next");
 
@@ -157,7 +158,7 @@ TEST_CASE("new code takes over what the old one counted, and code that cannot re
   CHECK(parallelism_of(nodes, job, "once") == 2);
   const JobStatus end = nodes.await_end(job);
   CHECK_MESSAGE(end.status == "finished", end.message);
-  check_counts(directory / "out.csv", kRecords);
+  check_counts(directory / "out.csv", records);
 }
 
 TEST_CASE("new code that fails on probation gives way to the old, and a job that has failed goes on with an upgrade") {
@@ -188,7 +189,7 @@ TEST_CASE("new code that fails on probation gives way to the old, and a job that
   check_counts(run.directory / "out.csv", testing::read_counts(run.directory / "out.csv").rows);
 }
 
-TEST_CASE("an upgrade gives a lookup the table that the job names then, and a rescale does not") {
+TEST_CASE("an upgrade gives a lookup the table that the job names then, and a rescale does not" * testing::long_only()) {
   const TemporaryDirectory tables;
   const auto write = [&](const std::string& name, int key) {
     std::ofstream(tables / name) << "key,count\n0," << key << '\n';
@@ -349,7 +350,7 @@ TEST_CASE("a change that is withdrawn makes way for the next one") {
   CHECK(testing::read_counts(run.directory / "out.csv").counts.size() == 100);
 }
 
-TEST_CASE("a job goes on when nobody listens to an attached sink any more") {
+TEST_CASE("a job goes on when nobody listens to an attached sink any more" * testing::long_only()) {
   Counting run;
   {
     testing::LoopbackServer listener;

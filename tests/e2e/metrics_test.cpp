@@ -80,7 +80,7 @@ TEST_CASE("a cluster shows late records and a job's metrics by operator, in Prom
                                                          "output=" + (directory / "out.csv").string(), "--parallelism", "2"});
   const Labels look{{"job", std::to_string(job)}, {"job_name", "own_metrics"}, {"operator", "look"}};
   const Labels window{{"operator", "by \"ten\""}};
-  for (const auto end = std::chrono::steady_clock::now() + kPatience;; std::this_thread::yield()) {
+  for (const auto end = std::chrono::steady_clock::now() + kPatience;; std::this_thread::sleep_for(std::chrono::milliseconds(50))) {
     const auto families = parse_metrics(exchange(port, {.path = "/metrics"}).body);
     const auto has = [&](const std::string& family, const std::string& name, const Labels& labels) {
       return sum_of(families, family, name, labels) > 0;

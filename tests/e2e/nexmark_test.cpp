@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "support/effort.hpp"
 #include "support/nexmark/reference.hpp"
 #include "support/nexmark_run.hpp"
 #include "support/process.hpp"
@@ -26,6 +27,7 @@ TEST_CASE("every query gives the reference's rows") {
   for (const std::string& query : query_names()) {
     for (const std::uint64_t events : {5'000, 20'000}) {
       for (const std::uint64_t out_of_order : {1, 50}) {
+        if ((events < 20'000 || out_of_order == 1) && !weir::testing::in_long_set()) continue;
         const GeneratorOptions options{.events = events, .out_of_order = out_of_order};
         const Table wanted = expected(query, options);
         for (const std::uint32_t parallelism : {1, 3}) {

@@ -15,6 +15,7 @@
 
 #include "support/build_paths.hpp"
 #include "support/daemons.hpp"
+#include "support/effort.hpp"
 #include "support/loopback_port.hpp"
 #include "support/nexmark_run.hpp"
 #include "support/process_ports.hpp"
@@ -117,8 +118,8 @@ TEST_CASE("strangers at the ports of nodes and workers do no harm") {
   REQUIRE(daemons.size() == 1);
   const auto ports = listening_ports(workers[0]);
   REQUIRE(ports.size() == 1);
-  attack(port_of(nodes.address(0)), 10'000, random);
-  attack(ports[0], 10'000, random);
+  attack(port_of(nodes.address(0)), effort<int>(1'000, 10'000), random);
+  attack(ports[0], effort<int>(1'000, 10'000), random);
   CHECK(resident_bytes(daemons[0]) < kMostBytes);
   CHECK(resident_bytes(workers[0]) < kMostBytes);
   const JobStatus after = nodes.await_checkpoint(job, nodes.status(job).checkpoint + 3);
@@ -149,7 +150,7 @@ TEST_CASE("a node that wants certificates hears neither plain bytes nor those of
   Daemons nodes(directory / "cluster", {DaemonSetup{}}, own, client);
   const auto daemons = processes_with({"node", "--listen", nodes.address(0)});
   REQUIRE(daemons.size() == 1);
-  attack(port_of(nodes.address(0)), 2'000, random);
+  attack(port_of(nodes.address(0)), effort<int>(400, 2'000), random);
   CHECK(resident_bytes(daemons[0]) < kMostBytes);
 
   std::vector<std::string> words{"node", "--listen", "127.0.0.1:" + std::to_string(free_port()), "--http", "127.0.0.1:" + std::to_string(free_port()),

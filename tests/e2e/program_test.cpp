@@ -13,6 +13,7 @@
 #include <utility>
 
 #include "support/build_paths.hpp"
+#include "support/effort.hpp"
 #include "support/process.hpp"
 #include "support/temporary_directory.hpp"
 
@@ -186,7 +187,8 @@ TEST_CASE("a program whose files may not grow further says so") {
   }
   const std::string limited =
       "ulimit -f 8; exec " + (kPrograms / "word_count").string() + " --input " + place / "words.txt" + " --output " + place / "counts.csv";
-  const Ended ended = place.run("/bin/bash", {"-c", limited});
+  const std::string restarts = weir::testing::in_long_set() ? "" : " --max-failures 2";  // the default takes most of a minute
+  const Ended ended = place.run("/bin/bash", {"-c", limited + restarts});
   CHECK(ended.status == 1);
   CHECK_MESSAGE(ended.says("File too large"), ended.printed);
 }

@@ -38,7 +38,7 @@ api::LogList await_logs(Daemons& nodes, std::uint64_t job, const std::function<b
     auto list = api::from_json<api::LogList>(nodes.ask({"logs", std::to_string(job)})).or_throw();
     if (wanted(list)) return list;
     REQUIRE_MESSAGE(std::chrono::steady_clock::now() < end, "never as wanted: ", api::to_json(list));
-    std::this_thread::yield();
+    std::this_thread::sleep_for(std::chrono::milliseconds(50));
   }
 }
 

@@ -7,6 +7,8 @@
 #include <weir/connectors/direct_json.hpp>
 #include <weir/connectors/json_format.hpp>
 
+#include "support/effort.hpp"
+
 using namespace weir;
 
 namespace direct_json_fuzz {
@@ -168,7 +170,8 @@ TEST_CASE("the direct reader of JSON takes no row that the general one refuses, 
   DirectJson direct(value_type<Outer>());  // one for all: it learns from the rows that went before
   TimeNumbers times(TimeUnit::Milliseconds);
   std::size_t taken = 0;
-  for (std::uint64_t seed = 1; seed <= 200'000; ++seed) {
+  const std::uint64_t seeds = weir::testing::effort(30'000, 200'000);
+  for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
     CAPTURE(seed);
     std::mt19937_64 random(seed);
     const std::string row = changed(kRows[seed % kRows.size()], random);
@@ -189,14 +192,14 @@ TEST_CASE("the direct reader of JSON takes no row that the general one refuses, 
     REQUIRE(expected.has_value());
     REQUIRE(text == *expected);
   }
-  CHECK(taken > 50'000);
+  CHECK(taken > seeds / 4);
 }
 
 TEST_CASE("the same holds among rows of one shape, which are read many bytes at once") {
   using namespace direct_json_fuzz;
   DirectJson direct(value_type<Usual>());
   TimeNumbers times(TimeUnit::Milliseconds);
-  for (std::uint64_t seed = 1; seed <= 100'000; ++seed) {
+  for (std::uint64_t seed = 1; seed <= weir::testing::effort(15'000, 100'000); ++seed) {
     CAPTURE(seed);
     std::mt19937_64 random(seed);
     const std::string right = usual_row(random);
@@ -222,7 +225,8 @@ TEST_CASE("the same holds for other spellings of names, for values of other kind
   DirectJson direct(value_type<Varied>());
   TimeNumbers times(TimeUnit::Milliseconds);
   std::size_t taken = 0;
-  for (std::uint64_t seed = 1; seed <= 40'000; ++seed) {
+  const std::uint64_t seeds = weir::testing::effort(10'000, 40'000);
+  for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
     std::mt19937_64 random(seed);
     const std::string row = changed(kVariedRows[seed % kVariedRows.size()], random);
     CAPTURE(row);
@@ -241,5 +245,5 @@ TEST_CASE("the same holds for other spellings of names, for values of other kind
       REQUIRE_FALSE(JsonDocument().parse_leniently(text).has_value());
     }
   }
-  CHECK(taken > 10'000);
+  CHECK(taken > seeds / 4);
 }

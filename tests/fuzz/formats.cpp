@@ -10,6 +10,8 @@
 #include <weir/connectors/json_format.hpp>
 #include <weir/connectors/time_format.hpp>
 
+#include "support/effort.hpp"
+
 using namespace weir;
 
 namespace formats_fuzz {
@@ -138,7 +140,8 @@ Outcome read(const Format& format, std::string_view file, std::mt19937_64& rando
 template <class Format>
 void fuzz(const Format& format, const std::string& good, std::string_view alphabet) {
   Outcome total;
-  for (std::uint64_t seed = 1; seed <= 20'000; ++seed) {
+  const std::uint64_t seeds = weir::testing::effort(5'000, 20'000);
+  for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
     CAPTURE(seed);
     std::mt19937_64 random(seed);
     const Outcome outcome = read(format, random_file(good, random, alphabet), random);
@@ -146,8 +149,8 @@ void fuzz(const Format& format, const std::string& good, std::string_view alphab
     total.errors += outcome.errors;
   }
   // Both paths were taken, or the test tests nothing.
-  CHECK(total.records > 5000);
-  CHECK(total.errors > 5000);
+  CHECK(total.records > seeds / 4);
+  CHECK(total.errors > seeds / 4);
 }
 
 Item item(int i) {

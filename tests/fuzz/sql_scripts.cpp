@@ -12,6 +12,7 @@
 #include <weir/sql/script.hpp>
 
 #include "support/build_paths.hpp"
+#include "support/effort.hpp"
 #include "support/seeds.hpp"
 
 using namespace weir;
@@ -84,13 +85,13 @@ std::optional<std::string> printed(const std::string& script) {
 }
 
 TEST_CASE("a damaged statement is refused, or comes back from its own text") {
-  constexpr int kRounds = 30'000;
+  const int rounds = testing::effort<int>(6'000, 30'000);
   const auto scripts = samples();
   const testing::Seeds seeds(1);
   for (std::uint64_t seed = seeds.first; seed < seeds.end(); ++seed) {
     std::mt19937_64 random(seed);
     int taken = 0;
-    for (int round = 0; round < kRounds; ++round) {
+    for (int round = 0; round < rounds; ++round) {
       const Words& sample = any_of(any_of(scripts, random), random);
       const std::string script = text_of_words(damaged(sample, round % 2 == 0 ? sample : any_of(any_of(scripts, random), random), random));
       const auto once = printed(script);
@@ -98,20 +99,20 @@ TEST_CASE("a damaged statement is refused, or comes back from its own text") {
       ++taken;
       REQUIRE_MESSAGE(printed(*once).value_or("refused") == *once, "WEIR_SEED=", seed, " ", script);
     }
-    CHECK(taken > kRounds / 20);
-    CHECK(taken < kRounds - kRounds / 10);
+    CHECK(taken > rounds / 20);
+    CHECK(taken < rounds - rounds / 10);
   }
 }
 
 TEST_CASE("a damaged script that parses is planned or refused") {
-  constexpr int kRounds = 1000;
+  const int rounds = testing::effort<int>(250, 1000);
   const auto scripts = samples();
   const rows::TableConnectors connectors = rows::builtin_connectors();
   const testing::Seeds seeds(1);
   for (std::uint64_t seed = seeds.first; seed < seeds.end(); ++seed) {
     std::mt19937_64 random(seed);
     int planned = 0;
-    for (int round = 0; round < kRounds;) {
+    for (int round = 0; round < rounds;) {
       const std::vector<Words>& sample = any_of(scripts, random);
       const Words& chosen = any_of(sample, random);
       const std::string changed = text_of_words(damaged(chosen, any_of(sample, random), random));
@@ -129,7 +130,7 @@ TEST_CASE("a damaged script that parses is planned or refused") {
         FAIL_CHECK(std::string(other.what()), " WEIR_SEED=", seed, " ", changed);
       }
     }
-    CHECK(planned > kRounds / 20);
+    CHECK(planned > rounds / 20);
   }
 }
 

@@ -8,6 +8,8 @@
 
 #include <weir/connectors/text_encoding.hpp>
 
+#include "support/effort.hpp"
+
 using namespace weir;
 
 namespace text_encoding_fuzz {
@@ -35,7 +37,7 @@ std::string decoded(Encoding encoding, std::string_view bytes, Behind behind, st
 
 TEST_CASE("any bytes are decoded to the same text, however they come") {
   using namespace text_encoding_fuzz;
-  for (std::uint64_t seed = 1; seed <= 100'000; ++seed) {
+  for (std::uint64_t seed = 1; seed <= weir::testing::effort(20'000, 100'000); ++seed) {
     CAPTURE(seed);
     std::mt19937_64 random(seed);
     const Encoding encoding = std::array{Encoding::Windows1252, Encoding::Utf16LittleEndian, Encoding::Utf16BigEndian}[seed % 3];

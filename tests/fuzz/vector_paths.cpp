@@ -16,6 +16,8 @@
 #include <weir/rows/characters.hpp>
 #include <weir/tables/json_columns.hpp>
 
+#include "support/effort.hpp"
+
 using namespace weir;
 
 namespace vector_paths_fuzz {
@@ -27,7 +29,7 @@ struct Counted {
 };
 WEIR_RECORD(Counted, count);
 
-std::uint64_t rounds(std::uint64_t few) { return std::getenv("WEIR_TEST_LONG") != nullptr ? 30 * few : few; }
+std::uint64_t rounds(std::uint64_t base) { return testing::effort(base / 4, 30 * base); }
 
 class Draw {
  public:

@@ -9,6 +9,7 @@
 #include <weir/operators/interval_join.hpp>
 #include <weir/operators/operators.hpp>
 
+#include "support/effort.hpp"
 #include "support/operator_driver.hpp"
 #include "support/task_harness.hpp"
 
@@ -244,7 +245,7 @@ void check_case(JoinKind kind, std::uint64_t seed) {
 }
 
 void check(JoinKind kind) {
-  for (std::uint64_t seed = 1; seed <= 200; ++seed) check_case(kind, seed);
+  for (std::uint64_t seed = 1; seed <= effort(40, 200); ++seed) check_case(kind, seed);
 }
 
 }  // namespace

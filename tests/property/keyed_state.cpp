@@ -12,6 +12,7 @@
 #include <weir/operators/operators.hpp>
 #include <weir/operators/process.hpp>
 
+#include "support/effort.hpp"
 #include "support/operator_driver.hpp"
 #include "support/seeds.hpp"
 #include "support/task_harness.hpp"
@@ -400,7 +401,7 @@ class Trial {
 
 template <class K, class Make>
 void check(Make&& make_key) {
-  const Seeds seeds(60);
+  const Seeds seeds(weir::testing::effort(10, 60));
   for (std::uint64_t seed = seeds.first; seed < seeds.end(); ++seed) {
     CAPTURE(seed);
     std::vector<K> keys;

@@ -11,6 +11,7 @@
 #include <weir/operators/operators.hpp>
 #include <weir/operators/windowed.hpp>
 
+#include "support/effort.hpp"
 #include "support/operator_driver.hpp"
 #include "support/task_harness.hpp"
 
@@ -314,7 +315,7 @@ void check_case(Shape::Kind kind, Way way, std::uint64_t seed) {
 }
 
 void check(Shape::Kind kind, Way way) {
-  for (std::uint64_t seed = 1; seed <= 200; ++seed) check_case(kind, way, seed);
+  for (std::uint64_t seed = 1; seed <= effort(20, 200); ++seed) check_case(kind, way, seed);
 }
 
 }  // namespace

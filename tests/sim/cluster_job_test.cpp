@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "support/effort.hpp"
 #include "support/seeds.hpp"
 #include "support/simulated_cluster.hpp"
 
@@ -222,7 +223,7 @@ class Story {
 }  // namespace
 
 TEST_CASE("no job hangs, whatever happens to nodes, workers, connections, disks and leaders") {
-  const Seeds seeds(600);
+  const Seeds seeds(weir::testing::effort(200, 600));
   Exercised exercised;
   for (std::uint64_t seed = seeds.first; seed < seeds.end(); ++seed) {
     for (const std::string& fault : Story(seed, exercised).run()) FAIL_CHECK("WEIR_SEED=" << seed << ": " << fault);

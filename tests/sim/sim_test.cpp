@@ -11,6 +11,7 @@
 
 #include "sim/random_pipeline.hpp"
 #include "sim/scheduler/sim_job.hpp"
+#include "support/effort.hpp"
 #include "support/seeds.hpp"
 
 namespace weir::sim {
@@ -72,7 +73,7 @@ SimResult simulate_pipeline(std::uint64_t seed, Schedule::State state) {
 using testing::Seeds;
 
 TEST_CASE("a random pipeline under a random schedule gives exactly the reference's results") {
-  const Seeds seeds(500);
+  const Seeds seeds(testing::effort(100, 500));
   SimResult total;
   for (std::uint64_t seed = seeds.first; seed < seeds.end(); ++seed) {
     const SimResult result = simulate_pipeline(seed, Schedule::State::InMemory);
@@ -93,7 +94,7 @@ TEST_CASE("a random pipeline under a random schedule gives exactly the reference
 }
 
 TEST_CASE("the same holds with state on disk, whose checkpoints build on those before a kill, a failure or a rescale") {
-  const Seeds seeds(300);
+  const Seeds seeds(testing::effort(60, 300));
   std::uint64_t inherited = 0;
   for (std::uint64_t seed = seeds.first; seed < seeds.end(); ++seed) {
     const SimResult result = simulate_pipeline(seed, Schedule::State::OnDisk);

@@ -1,5 +1,6 @@
 #include "support/daemons.hpp"
 
+#include <algorithm>
 #include <csignal>
 #include <thread>
 
@@ -20,15 +21,16 @@ const std::filesystem::path kProgram = std::filesystem::path(bin_dir()) / "weir"
 class Deadline {
  public:
   explicit Deadline(std::string what) : what_(std::move(what)) {}
-  /// Lets others run; fails the test when it took too long.
+  /// Pauses before the next poll; fails the test after the timeout. Most polls start a process, so the pauses grow.
   void wait() const {
-    REQUIRE_MESSAGE(std::chrono::steady_clock::now() < end_, "never: ", what_);
-    std::this_thread::yield();
+    const auto waited = std::chrono::steady_clock::now() - start_;
+    REQUIRE_MESSAGE(waited < kPatience, "never: ", what_);
+    std::this_thread::sleep_for(std::min<std::chrono::nanoseconds>(waited / 2, std::chrono::milliseconds(200)));
   }
 
  private:
   std::string what_;
-  std::chrono::steady_clock::time_point end_ = std::chrono::steady_clock::now() + kPatience;
+  std::chrono::steady_clock::time_point start_ = std::chrono::steady_clock::now();
 };
 
 }  // namespace

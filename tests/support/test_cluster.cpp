@@ -87,7 +87,7 @@ void TestCluster::with_leader(const Visit& act) {
     auto future = answered->get_future();
     REQUIRE_MESSAGE(future.wait_for(kPatience) == std::future_status::ready, "the leader hangs");
     if (future.get() == 200) return;
-    std::this_thread::yield();
+    std::this_thread::sleep_for(std::chrono::milliseconds(5));
   }
 }
 
@@ -97,7 +97,7 @@ void TestCluster::await(const std::string& what, const std::function<bool(Cluste
   while (!is_true) {
     with_leader([&](ClusterControl& control) { is_true = true_now(control); });
     if (!is_true) REQUIRE_MESSAGE(std::chrono::steady_clock::now() < deadline, "never: ", what);
-    std::this_thread::yield();
+    std::this_thread::sleep_for(std::chrono::milliseconds(5));
   }
 }
 

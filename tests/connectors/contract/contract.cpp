@@ -180,10 +180,11 @@ void reads_a_slow_server(ContractRun&& run) {
 void check_both_ways(ContractServer& server, const ContractTerms& terms, const std::string& role) {
   SUBCASE("the job is killed and resumed at any parallelism") { survives_kills({server, terms, role}); }
   SUBCASE("connections are cut and answers lost") { survives_cuts({server, terms, role}); }
+  SUBCASE("a new job names a wrong address or password or place in one line") { names_what_is_wrong({server, terms, role}); }
+  if (!terms.all_clauses) return;
   SUBCASE("the server crashes and comes back") { survives_a_restart({server, terms, role}); }
   SUBCASE("the job is resumed while the server is away") { resumes_without_the_server({server, terms, role}); }
   SUBCASE("the job goes on from a savepoint and goes back to it") { goes_on_from_a_savepoint({server, terms, role}); }
-  SUBCASE("a new job names a wrong address or password or place in one line") { names_what_is_wrong({server, terms, role}); }
   check_change_rules(server, terms, role);
 }
 
@@ -192,15 +193,17 @@ void check_both_ways(ContractServer& server, const ContractTerms& terms, const s
 void check_sink_contract(ContractServer& server, const ContractTerms& terms) {
   check_both_ways(server, terms, "write");
   SUBCASE("all is published when the job ends") { publishes_before_it_ends({server, terms, "write-and-end"}); }
+  check_refusal_contract(server, terms);
+  if (!terms.all_clauses) return;
   SUBCASE("the job waits for a full server") { waits_for_room({server, terms, "write"}); }
   SUBCASE("memory stays flat before a slow server") { holds_back_for_a_slow_server({server, terms, "flood"}); }
-  check_refusal_contract(server, terms);
 }
 
 void check_source_contract(ContractServer& server, const ContractTerms& terms) {
   check_both_ways(server, terms, "read");
-  SUBCASE("the server is slow") { reads_a_slow_server({server, terms, "read"}); }
   check_source_rules(server, terms);
+  if (!terms.all_clauses) return;
+  SUBCASE("the server is slow") { reads_a_slow_server({server, terms, "read"}); }
 }
 
 }  // namespace weir::testing

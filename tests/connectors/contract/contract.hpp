@@ -4,7 +4,7 @@
 //   TEST_CASE("the sink keeps the contract") { check_sink_contract(server(), {.job = "kafka_contract", .password = "secret"}); }
 //
 // Each clause is a doctest subcase, so the test case is entered once per clause: keep the server in a static. `--subcase='*killed*'` runs
-// one clause, and WEIR_SEED chooses other moments for kills and cuts.
+// one clause, and WEIR_SEED chooses other moments for kills and cuts. The fast set checks all clauses only with Redis, which is the fastest.
 #pragma once
 
 #include <chrono>
@@ -14,6 +14,7 @@
 
 #include "contract/contract_row.hpp"
 #include "contract/relay.hpp"
+#include "support/effort.hpp"
 
 namespace weir::testing {
 
@@ -56,15 +57,17 @@ struct ContractTerms {
   bool places_must_exist = true;   // false: the server makes them when they are first used
   bool keeps_order = false;        // of the rows of a key, in what get() returns or the source reads
   bool goes_back = true;           // a source can read again from a savepoint that later checkpoints have passed
-  int kills = 4;                   // and as many broken connections
+  int kills = effort<int>(2, 4);   // and as many broken connections
   std::chrono::seconds outage{0};  // how long the server stays away once the job has noticed; a minute in the long set
   bool can_start_now = false;      // the job's source heeds ContractJob::starts_now()
   std::size_t refused_bytes = 0;   // of a text that the server refuses only when a checkpoint has it; 0: it takes any row
   std::string refused_column = {};  // how the sink's message then names the column
+  bool all_clauses = in_long_set();  // false: only those about crashes, broken connections, bad rows and wrong settings
 };
 
 /// The terms for the long set.
 inline ContractTerms at_length(ContractTerms terms) {
+  terms.all_clauses = true;
   terms.kills = 20;
   terms.outage = std::chrono::minutes(1);
   return terms;

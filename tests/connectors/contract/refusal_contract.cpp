@@ -148,6 +148,7 @@ void collects_through_kills(RefusalRun&& run) {
 void check_refusal_contract(ContractServer& server, const ContractTerms& terms) {
   if (terms.refused_bytes == 0) return;
   SUBCASE("a refused row fails the job by name and is skipped when the job is resumed") { skips_after_a_failure({server, terms, "write"}); }
+  if (!terms.all_clauses) return;
   SUBCASE("a row that was refused just before a kill is still collected") { remembers_a_refusal({server, terms, "write"}); }
   SUBCASE("a row that is refused when the job stops is told and comes when it goes on") { collects_after_a_stop({server, terms, "write"}); }
   SUBCASE("refused rows are collected once through kills and lost answers") { collects_through_kills({server, terms, "write"}); }

@@ -104,12 +104,13 @@ void tells_what_it_skips(ContractRun&& run) {
 }  // namespace
 
 void check_source_rules(ContractServer& server, const ContractTerms& terms) {
+  SUBCASE("skipped rows are told while the job runs") { tells_what_it_skips({server, terms, "read-skipping"}); }
+  if (!terms.all_clauses) return;
   SUBCASE("an outage is no silence") { is_not_idle_in_an_outage({server, terms, "read-timed"}); }
   if (terms.can_start_now) {
     SUBCASE("a start at the end is stored before the first read") { stores_its_start_first({server, terms, "read-from-now"}); }
   }
   SUBCASE("a place that was made again is named, and read anew under another name") { names_a_replaced_place({server, terms, "read"}); }
-  SUBCASE("skipped rows are told while the job runs") { tells_what_it_skips({server, terms, "read-skipping"}); }
 }
 
 }  // namespace weir::testing

@@ -13,8 +13,9 @@ namespace weir::testing {
 
 class ContractBroker final : public ContractServer {
  public:
-  static ContractBroker& shared() {
-    static ContractBroker running;
+  /// `will_crash` matters in the first call: such a broker needs a second JVM for its controller.
+  static ContractBroker& shared(bool will_crash = true) {
+    static ContractBroker running(will_crash);
     return running;
   }
   static ContractTerms terms() {
@@ -49,9 +50,12 @@ class ContractBroker final : public ContractServer {
  private:
   static constexpr int kPartitions = 3;
 
+  explicit ContractBroker(bool will_crash)
+      : broker_(BrokerOptions{.login = LoginListener{"SASL_PLAINTEXT", port_, relay_.port()}, .controller_apart = will_crash}) {}
+
   std::uint16_t port_ = free_port();
   Relay relay_{port_};
-  Broker broker_{BrokerOptions{.login = LoginListener{"SASL_PLAINTEXT", port_, relay_.port()}, .controller_apart = true}};
+  Broker broker_;
 };
 
 }  // namespace weir::testing

@@ -8,6 +8,7 @@
 #include "contract/queue_checks.hpp"
 #include "contract/unplugged.hpp"
 #include "rabbitmq/server.hpp"
+#include "support/effort.hpp"
 #include "support/printed_errors.hpp"
 
 namespace weir::testing {
@@ -37,7 +38,7 @@ TEST_CASE("RabbitMQ hears of exactly the messages that a complete checkpoint cov
   }
 }
 
-TEST_CASE("restarts at a bad message cost none of the good ones of a queue with a delivery limit") {
+TEST_CASE("restarts at a bad message cost none of the good ones of a queue with a delivery limit" * long_only()) {
   TestRabbit& broker = TestRabbit::shared("quorum");
   const ContractTerms terms = broker.source_terms();
   ContractRun run(broker, terms, "read");
@@ -116,7 +117,7 @@ TEST_CASE("a stream that has dropped unread messages fails the job") {
   WEIR_CHECK_REFUSED("has no such message any more", DrivenSource(stream, stored).read());
 }
 
-TEST_CASE("a stream that was made again and is shorter is named before it has grown") {
+TEST_CASE("a stream that was made again and is shorter is named before it has grown" * long_only()) {
   TestRabbit& broker = TestRabbit::shared("stream");
   broker.create("shorter");
   broker.put("shorter", contract_rows(0, 10));

@@ -4,6 +4,17 @@
 
 using weir::testing::TestRedis;
 
-TEST_CASE("the Redis sink keeps the contract") { check_sink_contract(TestRedis::shared(), TestRedis::terms()); }
+namespace {
 
-TEST_CASE("the Redis source keeps the contract") { check_source_contract(TestRedis::shared(), TestRedis::terms()); }
+weir::testing::ContractTerms all_terms() {
+  auto terms = TestRedis::terms();
+  terms.all_clauses = true;
+  terms.kills = 4;
+  return terms;
+}
+
+}  // namespace
+
+TEST_CASE("the Redis sink keeps the contract") { check_sink_contract(TestRedis::shared(), all_terms()); }
+
+TEST_CASE("the Redis source keeps the contract") { check_source_contract(TestRedis::shared(), all_terms()); }

@@ -4,6 +4,7 @@
 #include <array>
 #include <random>
 
+#include "support/effort.hpp"
 #include "unit/coordination/queued_job.hpp"
 
 using namespace weir;
@@ -53,7 +54,7 @@ class RandomGraph {
 }  // namespace
 
 TEST_CASE("in a random job the one task that was slowed is named, with its operator and what it waits for") {
-  for (std::uint64_t seed = 1; seed <= 300; ++seed) {
+  for (std::uint64_t seed = 1; seed <= weir::testing::effort(80, 300); ++seed) {
     CAPTURE(seed);
     RandomGraph graph(seed);
     QueuedJob job(graph.vertices, graph.edges);

@@ -4,6 +4,7 @@
 
 #include <weir/operators/operators.hpp>
 #include <weir/testing/plan_runner.hpp>
+#include "support/effort.hpp"
 #include "support/script.hpp"
 #include "support/task_harness.hpp"
 
@@ -74,7 +75,7 @@ TEST_CASE("while there is no room for what a record becomes, the next one waits"
 }
 
 TEST_CASE("watermarks behind records that wait for room stay behind them, within a chain too") {
-  for (std::uint64_t seed = 0; seed < 20; ++seed) {
+  for (std::uint64_t seed = 0; seed < weir::testing::effort(6, 20); ++seed) {
     CAPTURE(seed);
     FanOut job;
     PlanRunner runner(job.graph(), {.parallelism = 2}, seed);

@@ -11,6 +11,8 @@
 #include <support/checkpoint_samples.hpp>
 #include <support/temporary_directory.hpp>
 
+#include "support/effort.hpp"
+
 using namespace weir;
 using namespace weir::testing;
 
@@ -235,7 +237,8 @@ TEST_CASE(
     "whatever bytes of the file are damaged, the store is refused or restores a true checkpoint") {
   Ruins ruins;
   std::mt19937_64 random(7);
-  for (int round = 0; round < 1500; ++round) {
+  const int rounds = weir::testing::effort<int>(375, 1500);
+  for (int round = 0; round < rounds; ++round) {
     CAPTURE(round);
     std::string content = ruins.whole();
     for (std::uint64_t flips = 1 + random() % 3; flips > 0; --flips) {
@@ -246,16 +249,17 @@ TEST_CASE(
     }
     ruins.visit(content);
   }
-  CHECK(ruins.refused > 20);
+  CHECK(ruins.refused > rounds / 75);
   CHECK(ruins.undone > 0);
-  CHECK(ruins.fallen_back > 20);
-  CHECK(ruins.gone_on > 20);
+  CHECK(ruins.fallen_back > rounds / 75);
+  CHECK(ruins.gone_on > rounds / 75);
 }
 
 TEST_CASE("whatever pages are overwritten or cut off, the store is refused or restores a true checkpoint") {
   Ruins ruins;
   std::mt19937_64 random(11);
-  for (int round = 0; round < 1500; ++round) {
+  const int rounds = weir::testing::effort<int>(375, 1500);
+  for (int round = 0; round < rounds; ++round) {
     CAPTURE(round);
     std::string content = ruins.whole();
     const std::size_t pages = content.size() / kPage;
@@ -276,10 +280,10 @@ TEST_CASE("whatever pages are overwritten or cut off, the store is refused or re
     if (random() % 4 == 0) content.resize(random() % content.size());
     ruins.visit(content);
   }
-  CHECK(ruins.refused > 20);
+  CHECK(ruins.refused > rounds / 75);
   CHECK(ruins.undone > 0);
-  CHECK(ruins.fallen_back > 20);
-  CHECK(ruins.gone_on > 20);
+  CHECK(ruins.fallen_back > rounds / 75);
+  CHECK(ruins.gone_on > rounds / 75);
 }
 
 TEST_CASE("damage to what the last change wrote undoes that change alone") {

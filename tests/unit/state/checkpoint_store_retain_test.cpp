@@ -11,6 +11,8 @@
 #include <support/checkpoint_samples.hpp>
 #include <support/temporary_directory.hpp>
 
+#include "support/effort.hpp"
+
 using namespace weir;
 using namespace weir::testing;
 
@@ -307,7 +309,7 @@ TEST_CASE("the file stops growing when as much is dropped as is written") {
 }
 
 TEST_CASE("in random histories the store holds exactly what a simple model holds") {
-  for (std::uint64_t seed = 1; seed <= 30; ++seed) {
+  for (std::uint64_t seed = 1; seed <= weir::testing::effort(8, 30); ++seed) {
     CAPTURE(seed);
     RandomRun run(seed);
     for (int step = 0; step < 60; ++step) {

@@ -14,6 +14,8 @@
 #include <weir/state/schema_rows.hpp>
 #include <weir/testing/memory_disk.hpp>
 
+#include "support/effort.hpp"
+
 using namespace weir;
 using namespace std::chrono_literals;
 
@@ -180,7 +182,7 @@ struct OnDisk {
 }  // namespace
 
 TEST_CASE("reads, scans and copies have the pages of a store in memory") {
-  for (std::uint64_t seed = 0; seed < 12; ++seed) {
+  for (std::uint64_t seed = 0; seed < weir::testing::effort(4, 12); ++seed) {
     CAPTURE(seed);
     BesideMemory stores(seed);
     for (int step = 0; step < 600; ++step) stores.take_a_step();
@@ -211,7 +213,8 @@ TEST_CASE_FIXTURE(OnDisk, "merges into one page do not pile up above a large sto
 
 TEST_CASE("damage to any byte of a file gives the right rows or a failure, after which no copy is left") {
   int failures = 0;
-  for (int trial = 0; trial < 300; ++trial) {
+  const int trials = weir::testing::effort<int>(120, 300);
+  for (int trial = 0; trial < trials; ++trial) {
     std::mt19937_64 random(static_cast<std::uint64_t>(trial));
     OnDisk on;
     on.put_all(trial % 2 == 0 ? 300 : 20, page_with('a', std::string(trial % 2 == 0 ? 1 : 3000, '.')));
@@ -239,7 +242,7 @@ TEST_CASE("damage to any byte of a file gives the right rows or a failure, after
       CHECK(on.disk->open_copy(copy_of(*on.store)) == nullptr);
     }
   }
-  CHECK(failures > 150);
+  CHECK(failures > trials / 2);
 }
 
 TEST_CASE("a copy whose files were cut short or lost, as by a power loss, is not opened") {

@@ -8,6 +8,8 @@
 #include <weir/state/schema_rows.hpp>
 #include <weir/testing/memory_disk.hpp>
 
+#include "support/effort.hpp"
+
 using namespace weir;
 
 namespace {
@@ -68,7 +70,7 @@ class TwoStores {
 }  // namespace
 
 TEST_CASE("restored changes count in their order, in every round and before any that follow") {
-  for (std::uint64_t seed = 0; seed < 60; ++seed) {
+  for (std::uint64_t seed = 0; seed < weir::testing::effort(20, 60); ++seed) {
     CAPTURE(seed);
     TwoStores stores(seed, seed % 2 == 0 ? 5 : 3000, seed % 5 == 0 ? 8'000 : 60);
     for (const int chunks : {seed % 3 == 0 ? 700 : 20, 0, 1, 300}) {
