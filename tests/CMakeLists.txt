@@ -1,7 +1,7 @@
 # One binary per kind of test, and of unit tests one per folder (unit_base); a kind's folder is searched for sources.
 # Every source file is one ctest entry, named by its path (unit/base/time_test): it is run by doctest's
 # --source-file filter, and a file of which no test case runs fails. Files ending in _long.cpp carry the
-# label 'long' and are left out of the fast set.
+# label 'long' and are left out of the fast set. README.md explains how the other tests do less work in the fast set.
 #
 # Most tests take longer to compile than to run, so they are not optimised; those that run thousands of cases are, a little.
 
@@ -171,7 +171,7 @@ if(WEIR_BUILD_TESTS)
     weir_optimize_less(${target} -O1)
   endforeach()
   add_dependencies(sim sim_sql)
-  add_test(NAME sim/sql_test COMMAND sim_sql "${CMAKE_CURRENT_SOURCE_DIR}/sim/sql/queries.sql" 1000)
+  add_test(NAME sim/sql_test COMMAND sim_sql "${CMAKE_CURRENT_SOURCE_DIR}/sim/sql/queries.sql" 222)
   set_tests_properties(sim/sql_test PROPERTIES LABELS sim TIMEOUT 900 ENVIRONMENT "${WEIR_TEST_ENVIRONMENT}")
   add_test(NAME sim/sql_long COMMAND sim_sql "${CMAKE_CURRENT_SOURCE_DIR}/sim/sql/queries.sql" 10000)
   set_tests_properties(sim/sql_long PROPERTIES LABELS "sim;long" TIMEOUT 7200 ENVIRONMENT "${WEIR_TEST_ENVIRONMENT}")
@@ -293,16 +293,18 @@ if(WEIR_BUILD_TESTS)
     COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/e2e/containers_test.py" $<TARGET_FILE:weir>)
   set_tests_properties(e2e/containers PROPERTIES LABELS e2e TIMEOUT 60 ENVIRONMENT "${WEIR_TEST_ENVIRONMENT}")
 
-  # Without a sanitizer, deploy/test gives ctest two slots for each core. A test takes two, unless it mostly waits for nodes or servers.
-  # Those tests and the longest one start first, so that none of them runs alone at the end.
+  # Without a sanitizer, deploy/test gives ctest three slots for each core. A test takes two, since even busy ones wait for a third of
+  # their time, or one if it mostly waits for nodes or servers. Long tests start first, so that none of them runs alone at the end.
   if(WEIR_SANITIZE STREQUAL "off")
     get_property(tests DIRECTORY PROPERTY TESTS)
     set_tests_properties(${tests} PROPERTIES PROCESSORS 2)
     foreach(name IN LISTS tests)
-      if(name MATCHES "^(e2e/(cluster_faults|cluster_votes|job_changes)|sql/soak)_test$")
+      if(name MATCHES "^(e2e/(cluster_(faults|kill|partition|votes)|job_changes)|kafka/positions|(mqtt|redis)/contract)_test$")
         set_tests_properties(${name} PROPERTIES PROCESSORS 1 COST 1000)
-      elseif(name STREQUAL "e2e/install")
+      elseif(name MATCHES "^(e2e/install|sql/python)$")
         set_tests_properties(${name} PROPERTIES COST 2000)
+      elseif(name MATCHES "^(dashboard|docs|sql)/")
+        set_tests_properties(${name} PROPERTIES COST 100)
       endif()
     endforeach()
   endif()

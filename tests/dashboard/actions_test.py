@@ -5,6 +5,7 @@ import unittest
 
 import looks
 from cluster import bundle, free_addresses
+from effort import long_only
 from signed_in import ENTER, ESCAPE, SignedInTest
 
 # The server gets the next POST to a path, and the page does not get the answer.
@@ -151,6 +152,7 @@ class Actions(SignedInTest):
         self.outcome("Change 1 is done: bundle")
         self.assertNotEqual(self.job(job)["bundle"], old)
 
+    @long_only
     def test_a_change_goes_on_behind_its_closed_dialog_and_is_withdrawn(self):
         job = self.start()
         self.browser.click(".tabs a", "Changes")
@@ -169,6 +171,7 @@ class Actions(SignedInTest):
         self.browser.find("dialog [role=alert]", "was rolled back")
         self.assertEqual(self.job(job)["options"]["rate"], "100")
 
+    @long_only
     def test_the_jobs_of_a_script_file_are_submitted_one_after_the_other(self):
         script = self.cluster.folder / "two.sql"
         sink = "CREATE TABLE sink (n INT) WITH ('connector' = 'blackhole');\nSET 'table.dml-sync' = 'true';\n"
@@ -183,6 +186,7 @@ class Actions(SignedInTest):
         self.until_the_end_of_the_test(second["id"])
         self.assertEqual((first["status"], "ended_ms" in second), ("finished", False))
 
+    @long_only
     def test_a_program_offers_only_what_it_can_do(self):
         [address] = free_addresses(1)
         (self.cluster.folder / "alone.sql").write_text(NUMBERS + "CREATE MATERIALIZED VIEW total AS SELECT COUNT(*) AS n FROM numbers;")
@@ -206,6 +210,7 @@ class Actions(SignedInTest):
         self.browser.find(".problems", "No errors")
         self.assertEqual(self.browser.texts(".top button"), ["Save"])
 
+    @long_only
     def test_a_failed_job_is_revived_by_an_upgrade_of_its_options(self):
         job = self.start(harm="throw", harm_at=5, keys=10)
         self.browser.until(lambda: "Forget" in self.offered(), "the job's failure")

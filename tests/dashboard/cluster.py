@@ -10,12 +10,13 @@ from typing import NamedTuple
 
 sys.path.append(str(Path(__file__).resolve().parents[1] / "sql"))
 
+from effort import effort
 from harness import WEIR, printed_by
 from nodes import ClusterTest, free_addresses
 from run import SECONDS
 from servers import skip
 
-__all__ = ["SECONDS", "WEIR", "Cluster", "Response", "bundle", "free_addresses", "printed_by", "request", "skip"]
+__all__ = ["SECONDS", "WEIR", "Cluster", "Response", "bundle", "effort", "free_addresses", "printed_by", "request", "skip"]
 
 JOBS = Path(WEIR).resolve().parents[1] / "lib/jobs"
 

@@ -1,7 +1,9 @@
 """What every page must be at any width and in either theme: no wider than the screen, legible, and with a name on each control."""
 
-WIDTHS = (400, 900, 1400)
+from cluster import effort
+
 THEMES = ("light", "dark")
+THEMES_BY_WIDTH = effort({400: ["light"], 1400: ["dark"]}, dict.fromkeys((400, 900, 1400), THEMES))
 
 # Contrast as WCAG 2 defines it, against the nearest background that is opaque.
 FAULTS = """
@@ -30,12 +32,12 @@ SETTLED = "return new Promise((done) => requestAnimationFrame(() => requestAnima
 
 
 def faults(browser):
-    """Those of the page that is open, at all widths in both themes."""
+    """Those of the page that is open, at several widths and in both themes."""
     found = []
-    for width in WIDTHS:
+    for width, themes in THEMES_BY_WIDTH.items():
         browser.resize(width)
         browser.run(SETTLED)
-        for theme in THEMES:
+        for theme in themes:
             browser.prefer(theme)
             found += [f"{width} px, {theme}: {fault}" for fault in browser.run(FAULTS)]
     return found

@@ -7,6 +7,7 @@ import unittest
 import looks
 from browser import DashboardTest
 from cluster import Cluster, bundle, free_addresses
+from effort import long_only
 
 ENTER, ESCAPE, DOWN, HOME = "\ue007", "\ue00c", "\ue015", "\ue011"  # as WebDriver codes them
 MARKUP = "<img src=x onerror=alert(1)>"
@@ -105,6 +106,7 @@ class OfACluster(PageTest):
         self.browser.press(ESCAPE)
         self.wait_for_place(f"#/jobs/{self.healthy}")
 
+    @long_only
     def test_each_branch_of_a_split_has_its_own_records_and_address(self):
         job = self.cluster.submit(bundle("troubles"), job="branches", since=int(time.time() * 1000))
         self.addCleanup(self.end, job)
@@ -185,6 +187,7 @@ class OfACluster(PageTest):
         self.assertNotEqual(self.browser.run(ground), light)
         self.browser.run("localStorage.clear()")
 
+    @long_only
     def test_a_hung_node_does_not_hang_the_page(self):
         leader = self.cluster.leader()
         hung = (leader + 1) % 3

@@ -5,6 +5,7 @@ import unittest
 from urllib.parse import urlencode
 
 import looks
+from effort import long_only
 from signed_in import LEFT, MARKUP, SignedInTest
 
 BIG, FINE = "9223372036854775807", "12345678901234567890.123456789000"
@@ -94,6 +95,7 @@ class Results(SignedInTest):
         self.browser.driver.refresh()
         self.wait_for_rows(rows)
 
+    @long_only
     def test_a_large_view_with_many_series_shows_its_newest_rows_and_says_what_it_leaves_out(self):
         self.show(view="levels")
         self.browser.find(".series-key", "2026-01-01 00:08:19 UTC")
@@ -118,6 +120,7 @@ class Results(SignedInTest):
         self.browser.until(lambda: [bar[0] for bar in self.browser.run(BARS)] == ["''", "null", "null"], "three labels")
         self.assertEqual(self.browser.texts(".bar-chart .quiet"), ["null"])
 
+    @long_only
     def test_one_row_is_a_chart_and_200_columns_leave_room_for_it(self):
         columns = ", ".join(f"5 AS c{i}" for i in range(200))
         self.show(query=f"SELECT TIMESTAMP '2026-01-01 00:00:00' AS t, {columns}")
@@ -131,6 +134,7 @@ class Results(SignedInTest):
         self.show(query=f"SELECT * FROM (VALUES {values}) AS t (d)", sort="+d", **{"as": "table"})
         self.wait_for_rows([["-Infinity"], ["-5.0"], ["7.0"], ["Infinity"], ["NaN"]])
 
+    @long_only
     def test_extreme_values_are_sorted_and_filtered_exactly_and_fit_a_chart(self):
         values = f"({BIG}, 1.7e308, 5e-324, 7), ({int(BIG) - 1}, -1.7e308, 0e0, 7), (-{BIG}, CAST('NaN' AS DOUBLE), NULL, 7)"
         query = f"SELECT * FROM (VALUES {values}) AS t (big, huge, tiny, same)"
@@ -175,6 +179,7 @@ class Results(SignedInTest):
         self.assertTrue(all("status of 400" in error for error in self.browser.errors()))
         self.assertEqual((len(self.cluster.api("/jobs")["jobs"]), self.changes(self.id)), (jobs, []))
 
+    @long_only
     def test_the_address_of_a_view_or_a_stream_outlives_its_job(self):
         script = SCRIPT.split("CREATE TABLE odd")[0] + SEEN
         first = self.cluster.submit_sql("again", script.format(1))

@@ -8,6 +8,7 @@ import unittest
 from pathlib import Path
 
 from cluster import Cluster, printed_by
+from effort import long_only
 
 SEQUENCE = """CREATE TABLE numbers (n BIGINT) WITH ('connector' = 'datagen', 'rows-per-second' = '100000',
   'fields.n.kind' = 'sequence', 'fields.n.start' = '1', 'fields.n.end' = '{end}');
@@ -150,6 +151,7 @@ class Scripts(unittest.TestCase):
                 self.assertEqual((errors, answer["status"], "id" in answer, answer["errors"][0]["line"]), ([], "failed", False, 2))
                 self.assertRegex(answer["errors"][0]["message"], f"^t: cannot be previewed.*{consumed}")
 
+    @long_only
     def test_previews_are_few_and_end_when_they_are_left(self):
         node = self.cluster.nodes[0]
         self.cluster.until(lambda: not script_processes(node), "the end of other tests' previews")

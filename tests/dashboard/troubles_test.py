@@ -8,10 +8,13 @@ from collections import defaultdict
 
 from browser import Browser, require_browser
 from cluster import SECONDS
+from effort import effort, long_only
 from troubles import FULL_DISK, LOST_NODE, SIDE_BY_SIDE, Stage, datagen, discarded, enter_mount_namespace
 
 # While others keep the machine busy a healthy job may really fall behind. No load gives it one of these causes.
 NOT_BY_LOAD = {"silent_partition", "late_data", "exploding_join", "hot_key", "full_disk", "memory_limit"}
+FAST_CASES = {"sql-silent-partition", "sql-windowed", "slow-sink", "hot-key", "late-data", "sql-full-disk"}
+CASES = effort([case for case in SIDE_BY_SIDE if case.name in FAST_CASES], SIDE_BY_SIDE)
 
 
 def squeezed(text):
@@ -78,7 +81,7 @@ class Troubles(TroubleTest):
 
     def test_troubles_side_by_side_are_told_apart_and_healthy_jobs_have_no_cause(self):
         stage = self.enterContext(Stage())
-        jobs = {case: case.start(stage, case.name) for case in SIDE_BY_SIDE if self.may_mount or not case.mounts}
+        jobs = {case: case.start(stage, case.name) for case in CASES if self.may_mount or not case.mounts}
         self.browser.open(stage.url(1))
         # The healthy ones last: by then they have run for as long as it takes to find any of the troubles.
         for case in sorted(reversed(jobs), key=lambda case: case.cause is None):
@@ -89,6 +92,7 @@ class Troubles(TroubleTest):
                 else:
                     stage.completed("cancel", case.name)
 
+    @long_only
     def test_a_lost_node_is_named(self):
         stage = self.enterContext(Stage())
         script = stage.submit_sql(
@@ -104,6 +108,7 @@ class Troubles(TroubleTest):
         self.check(stage, LOST_NODE._replace(name="sql-lost-node", words=("n2",)), script)
         stage.wait_until(lambda: re.search(r"^n2 +away .*n2", stage.weir("nodes"), re.MULTILINE), "the node's problem")
 
+    @long_only
     def test_full_disks_are_named(self):
         if not self.may_mount:
             self.skipTest("this user may not mount a small disk")

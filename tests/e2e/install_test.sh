@@ -1,12 +1,14 @@
 #!/usr/bin/env bash
 # Does what the manual tells a newcomer: installs Weir to a fresh prefix, writes the first pipeline as it stands there, builds
 # it outside the tree and runs it. Then makes the mistakes that newcomers make, each of which must be told in one line.
+# The fast set compiles only that pipeline and two mistakes; the long set (WEIR_TEST_LONG) compiles all programs and mistakes.
 # usage: install_test.sh BUILD_DIRECTORY
 set -euo pipefail
 build=$1
 source=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
+long=${WEIR_TEST_LONG:-}
 
 fail() {
   echo "error: $*"
@@ -28,7 +30,8 @@ mkdir "$scratch/first" && cd "$scratch/first"
 block cmake >CMakeLists.txt
 cp "$scratch/snippet.cpp" cpu_average.cpp
 printf 'host,cpu,at\na,0.5,2024-01-01T00:00:00Z\na,0.7,2024-01-01T00:01:00Z\nb,0.1,2024-01-01T00:02:00Z\n' >readings.csv
-cmake -B build -G Ninja -DCMAKE_BUILD_TYPE=Debug -DCMAKE_PREFIX_PATH="$scratch/prefix" >cmake.log || { cat cmake.log; exit 1; }
+cmake -B build -G Ninja -DCMAKE_BUILD_TYPE=Debug -DCMAKE_CXX_FLAGS_DEBUG="${long:+-g}" \
+  -DCMAKE_PREFIX_PATH="$scratch/prefix" >cmake.log || { cat cmake.log; exit 1; }
 grep -q "^Weir_DIR:PATH=$scratch/prefix/" build/CMakeCache.txt || fail "the project found another Weir than the one just installed"
 cmake --build build >build.log || { cat build.log; exit 1; }
 build/cpu_average --help >/dev/null
@@ -45,20 +48,27 @@ python3 -c 'import json; job = json.load(open("described.json")); assert job["na
   fail "the installed weir describes the bundle wrongly"
 ! ldd build/cpu_average | grep -E 'libcrypto|libssl|httplib|tomlplusplus' || fail "a job's program is linked with what only weir uses"
 
-echo 'weir_add_job(changeable cpu_average.cpp ADMIN)' >>CMakeLists.txt
+# shellcheck disable=SC2016
+echo 'weir_add_job(changeable $<TARGET_OBJECTS:cpu_average> ADMIN)' >>CMakeLists.txt
 cmake --build build --target changeable >changeable.log || { cat changeable.log; exit 1; }
 [[ $(build/changeable --help) == *--admin* ]] || fail "a program that asks for ADMIN has no --admin"
 
 # A program with an actor of its own, built as the page says.
-cp "$source/examples/admin/steering.cpp" .
-block cmake deploy/manual/operations/admin-api.md >>CMakeLists.txt
-cmake --build build --target steering >steering.log || { cat steering.log; exit 1; }
-[[ $(build/steering 4) == *"outcome of change 1: done" ]] || fail "the example's actor does not rescale its job"
+if [[ $long ]]; then
+  cp "$source/examples/admin/steering.cpp" .
+  block cmake deploy/manual/operations/admin-api.md >>CMakeLists.txt
+  cmake --build build --target steering >steering.log || { cat steering.log; exit 1; }
+  [[ $(build/steering 4) == *"outcome of change 1: done" ]] || fail "the example's actor does not rescale its job"
+fi
 
 # The job that is given other code, and all that is said to a cluster. Where no node runs, whatever makes sense ends with 3.
-cp "$source/examples/monitoring.cpp" .
-echo 'weir_add_job(monitoring monitoring.cpp)' >>CMakeLists.txt
-cmake --build build >monitoring.log || { cat monitoring.log; exit 1; }
+if [[ $long ]]; then
+  cp "$source/examples/monitoring.cpp" .
+  echo 'weir_add_job(monitoring monitoring.cpp)' >>CMakeLists.txt
+  cmake --build build --target monitoring_bundle >monitoring.log || { cat monitoring.log; exit 1; }
+else
+  cp build/lib/jobs/{cpu_average,monitoring}.so  # only a node would look into it
+fi
 block sql deploy/manual/operations/cluster.md >clicks.sql
 commands=$(sed 's/ *#.*//' "$source"/deploy/manual/operations/{cluster,savepoints}.md | tr ';' '\n' | sed 's/^ *//' | grep -E '^weir (submit|savepoint|stop|nodes|jobs|job|logs|checkpoints)\b')
 [[ $(wc -l <<<"$commands") -ge 9 ]] || fail "the pages say less to a cluster than they did: $commands"
@@ -73,15 +83,18 @@ number=0
 for test in testing harness; do
   block cpp deploy/manual/cpp/testing.md $((++number)) >"$test.cpp"
   tail -n +2 "$source/examples/$test.cpp" | diff - "$test.cpp" || fail "test $number in deploy/manual/cpp/testing.md is not examples/$test.cpp"
+  [[ $long ]] || continue
   echo "weir_add_job($test $test.cpp)" >>CMakeLists.txt
   cmake --build build --target "$test" >testing.log || { cat testing.log; exit 1; }
   [[ $("build/$test") == passed ]] || fail "the test $test does not pass"
 done
 
 # Most of the time that a mistake takes would go to parsing Weir's headers.
-mkdir -p precompiled/weir
-echo '#include <weir/weir.hpp>' >weir.hpp
-g++ -std=c++20 -I"$scratch/prefix/include" weir.hpp -o precompiled/weir/weir.hpp.gch
+if [[ $long ]]; then
+  mkdir -p precompiled/weir
+  echo '#include <weir/weir.hpp>' >weir.hpp
+  g++ -std=c++20 -I"$scratch/prefix/include" weir.hpp -o precompiled/weir/weir.hpp.gch
+fi
 
 # mistake TEXT WITH MESSAGE [STRUCTS]: in the program, TEXT is replaced, and STRUCTS come before the job; then the one error that
 # the compiler prints is MESSAGE, with few lines around it.
@@ -108,6 +121,9 @@ no_record='this type is not a Record; name its fields with WEIR_RECORD(Type, fie
 no_name='this operation begins with a name, as in .count("clicks")'
 
 mistake 'WEIR_RECORD(Reading, host, cpu, at);' '' "$no_record"
+mistake '.sink("report", weir::Console{})' '.sink(weir::Console{})' "$no_name"
+[[ $long ]] || exit 0
+
 mistake "$key" ".map([](const Reading& r) { return Bare{int(r.cpu)}; }).filter([](const Bare& b) { return b.n > 0; });
   pipeline.source(\"more\", weir::JsonLines<Reading>{})$key" "$no_record" "$bare"
 mistake 'std::string host;' 'std::vector<std::string> host;' 'a CSV record has only numbers'
@@ -123,7 +139,6 @@ struct F {
   void open(weir::KeyedState& state) { last = state.value<Bare>("last"); }
   void process(const Reading& reading, auto& context) { last.set({1}); context.emit(reading); }
 };'
-mistake '.sink("report", weir::Console{})' '.sink(weir::Console{})' "$no_name"
 mistake "$mean" '.count()' "$no_name"
 mistake '.event_time(&Reading::at, {.out_of_orderness = 5s})' '.event_time(&Reading::at)' \
   'event_time: say how far behind the latest a record may be'

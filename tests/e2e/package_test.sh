@@ -12,7 +12,13 @@ fail() {
 }
 
 cd "$scratch"
-cpack --config "$build/CPackConfig.cmake" -B packages >cpack.log 2>&1 || { cat cpack.log; exit 1; }
+# Most of the time goes to compression and to finding each module's libraries, so the fast set skips both.
+shortcuts=()
+if [[ -z ${WEIR_TEST_LONG:-} ]]; then
+  shortcuts=(-D CPACK_DEBIAN_COMPRESSION_TYPE=none)
+  for setting in $(grep -oE 'CPACK_DEBIAN_SQL_\w+_SHLIBDEPS' "$build/CPackConfig.cmake"); do shortcuts+=(-D "$setting=OFF"); done
+fi
+cpack --config "$build/CPackConfig.cmake" "${shortcuts[@]}" -B packages >cpack.log 2>&1 || { cat cpack.log; exit 1; }
 for package in packages/*.deb; do dpkg-deb --extract "$package" root; done
 modules=$(find "$build/lib" -path '*/lib/weir/*.so' -printf 'weir-sql-%f\n' | sed 's/\.so$//; s/sql-weir_//' | sort | xargs)
 [[ $(ls packages/*.deb | sed 's,.*/,,; s,_.*,,' | sort | xargs) == "libweir-dev weir${modules:+ $modules}" ]] || fail "these are not the packages: $(ls packages)"

@@ -9,6 +9,7 @@ from collections import Counter, defaultdict, namedtuple
 from datetime import datetime, timedelta
 
 import written_rows
+from effort import long_only
 from harness import WEIR
 from nodes import ClusterTest
 from run import Run
@@ -194,6 +195,7 @@ class Aggregates(ClusterTest):
         self.write_rows(self.rows)
         self.check_long_hops()
 
+    @long_only
     def test_distinct_values_that_change_slide_through_long_hops(self):
         self.write_changes()
         self.check_long_hops()
@@ -207,6 +209,7 @@ class Aggregates(ClusterTest):
         self.write_changes()
         self.check_windows(ALL)
 
+    @long_only
     def test_values_and_windows_follow_a_running_job_through_its_changes(self):
         self.write_rows(self.rows)
         bounds = sessions(self.rows, 12)

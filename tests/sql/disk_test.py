@@ -14,6 +14,7 @@ from pathlib import Path
 
 import every_state
 import written_rows
+from effort import effort, long_only
 from harness import WeirTest, printed_by
 from mounts import enter_mount_namespace
 from nodes import ClusterTest
@@ -139,7 +140,7 @@ class ManyKeys(WeirTest):
         return +written_rows.rows_in(self.folder / out)
 
     def test_every_kind_of_state_gives_the_rows_that_it_gives_in_memory(self):
-        self.write_input(3000)
+        self.write_input(effort(1000, 3000))
         wanted = self.rows_of_all_queries("memory", "")
         for memory, prelude in ("64KiB", ""), ("2MiB", ""), ("256KiB", "SET 'table.exec.state.ttl' = '1 d';"):
             got = self.rows_of_all_queries(memory, prelude, "--state", "disk", "--state-memory", memory, "--state-scratch", "scratch")
@@ -157,6 +158,7 @@ class ManyKeys(WeirTest):
         self.assertEqual([row for _, row in +written_rows.rows_in(self.folder / "sizes")], ['{"bytes":360000000,"n":60000}'])
         self.assertIn("memory", self.weir(*limited, stdin=script.replace("'sizes'", "'other'"), status=1))
 
+    @long_only
     def test_many_large_partitions_leave_memory_too(self):
         script = """SET 'execution.runtime-mode' = 'batch';
             CREATE TABLE t (id BIGINT) WITH ('connector' = 'datagen', 'rows-per-second' = '1000000',
@@ -166,6 +168,7 @@ class ManyKeys(WeirTest):
         limited = ["--parallelism", "2", "--worker-memory", "256MiB", "--max-failures", "1"]
         self.assertIn("5000, 175000000", self.weir("sql", *limited, "--state", "disk", "--state-scratch", "scratch", stdin=script))
 
+    @long_only
     def test_a_few_large_keys_in_constant_use_stay_in_memory_and_the_job_says_so(self):
         script = """
             CREATE TABLE t (id BIGINT) WITH ('connector' = 'datagen', 'rows-per-second' = '100000000',
@@ -249,6 +252,7 @@ class Cluster(ClusterTest):
     def times_said(self, words):
         return sum(printed_by(process).count(words) for process in self.started)
 
+    @long_only
     def test_a_lost_node_costs_copies_of_its_parts_and_no_whole_checkpoint(self):
         self.start_nodes(3)
         self.weir("submit", self.script("totals.sql", TOTALS), "--parallelism", "3", *ON_DISK)
@@ -277,6 +281,7 @@ class Cluster(ClusterTest):
         self.weir("submit", "totals.sql", "--from-savepoint", saved, "--parallelism", "1")
         self.step()
 
+    @long_only
     def test_no_checkpoint_is_whole_after_a_savepoint_a_new_leader_or_a_rescale(self):
         def add_rows(name, rows):
             (self.folder / "rows").write_text("".join(f"{k},{text}\n" for k, text in rows))
@@ -316,6 +321,7 @@ class Cluster(ClusterTest):
             self.assertLess(max(size for number, size in new_bytes().items() if number >= before), 1_000_000, name)
         add_rows("all", [(k, "c") for k in range(8000)])
 
+    @long_only
     def test_upserts_that_expire_on_disk_leave_the_checkpoints(self):
         self.start_nodes(1)
         (self.folder / "changes").mkdir()

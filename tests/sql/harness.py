@@ -60,11 +60,12 @@ class WeirTest(unittest.TestCase):
         process.wait(SECONDS)
 
     def wait_until(self, condition, what):
-        deadline = time.monotonic() + SECONDS
+        began = time.monotonic()
         while not condition():
-            if time.monotonic() > deadline:
+            waited = time.monotonic() - began
+            if waited > SECONDS:
                 self.fail("\n".join([f"{what} did not come", *(printed_by(process)[-2000:] for process in self.started)]))
-            time.sleep(0.05)
+            time.sleep(min(0.05 + waited / 10, 0.2))  # many conditions start a process
 
     def wait_for(self, process, condition, what):
         """Fails at once if the process ends first."""

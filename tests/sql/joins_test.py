@@ -6,6 +6,7 @@ from collections import Counter, defaultdict, namedtuple
 from datetime import datetime, timedelta
 
 import written_rows
+from effort import long_only
 from harness import WEIR, WeirTest
 from run import Run
 
@@ -183,6 +184,7 @@ class Joins(WeirTest):
         self.assertEqual(status, 1)
         self.assertIn("scalar.sql:3:8: a scalar subquery has more than one row", said)
 
+    @long_only
     def test_wide_rows_come_back_whole_from_state_of_many_chunks(self):
         """Each row has 8 KB, so a side of the join lies on huge pages, and the rank's entries fill chunks of their checkpoints."""
         wide = "(SELECT id, k, REPEAT(CAST(id AS STRING), 2000) AS pad FROM l)"

@@ -9,6 +9,7 @@ import unittest
 from datetime import date
 from pathlib import Path
 
+from effort import effort, long_only
 from harness import printed_by
 from parquet_rows import ParquetTest, files, pa, pq
 from run import SECONDS
@@ -82,7 +83,7 @@ class Appending:
         for name in "sdb":
             self.assertEqual(self.read((name, given[name][0]))["id"].to_pylist(), [1])
 
-    def test_each_row_is_there_once_after_ten_kills(self):
+    def test_each_row_is_there_once_after_kills(self):
         self.sql(self.insert(-1, parts="k"))
         self.configure(self.frequent_upkeep)
         ids = self.copy_through_kills(self.table(parts="k"), self.version)
@@ -290,6 +291,7 @@ class Iceberg(Appending, ParquetTest):
         self.assertLessEqual(len(list(self.place.glob("metadata/v*.json"))), 21 + 10)  # a kill may leave one behind
         self.assertTrue(table.scan(snapshot_id=table.snapshots()[0].snapshot_id).plan_files())
 
+    @long_only
     def test_tasks_go_on_when_the_snapshot_they_read_expires(self):
         self.sql(self.insert(-1))
         self.configure({"weir.max-snapshots": "1", "write.metadata.previous-versions-max": "1"})
@@ -318,7 +320,7 @@ class Iceberg(Appending, ParquetTest):
         for size in (0, header, self.chance.randrange(len(whole))):
             file.write_bytes(whole[:size])
             self.fails(self.insert(3), file.name + " is truncated or corrupt")
-        for least in [0, header] * 8:
+        for least in [0, header] * effort(2, 8):
             damaged = bytearray(whole)
             damaged[self.chance.randrange(least, len(whole))] = self.chance.randrange(256)
             file.write_bytes(damaged)

@@ -11,6 +11,7 @@ import unittest
 from pathlib import Path
 
 import river_pairs as pairs
+from effort import long_only
 from harness import WeirTest
 from run import SEED
 
@@ -73,15 +74,19 @@ class BesideRiver(LearningTest):
     def test_a_stream_that_drifts(self):
         self.compare(pairs.drifting)
 
+    @long_only
     def test_numbers_of_unlike_units(self):
         self.compare(pairs.unlike_units)
 
+    @long_only
     def test_whole_numbers(self):
         self.compare(pairs.whole_numbers)
 
+    @long_only
     def test_waves(self):
         self.compare(pairs.waves)
 
+    @long_only
     def test_a_rare_class(self):
         self.compare(pairs.rare)
 

@@ -7,11 +7,13 @@ from collections import Counter, defaultdict, namedtuple
 from datetime import datetime, timedelta
 
 import written_rows
+from effort import effort
 from harness import WEIR, WeirTest
 from run import Run
 
 Row = namedtuple("Row", "id k v second")
 ROWS = 4000  # five a second of event time
+MODES = effort(["straight", "killed"], ["straight", "disk", "killed"])  # some of the killed runs have their state on disk
 
 
 def partitions(rows, order, key=lambda row: row.k):
@@ -93,7 +95,7 @@ class Ordered(WeirTest):
         (self.folder / "ordered.sql").write_text(text)
         return self.folder / "ordered.sql"
 
-    def check(self, table, form, queries, modes=("straight", "disk", "killed")):
+    def check(self, table, form, queries, modes=MODES):
         """Each query gives two numbers, and comes with those that it must give."""
         script = self.script(table, [query for query, _ in queries], form)
         wanted = Counter(

@@ -6,6 +6,7 @@ from datetime import UTC, date, datetime, time, timedelta
 from decimal import Decimal
 from pathlib import Path
 
+from effort import effort
 from harness import WEIR, printed_by
 from run import SECONDS
 from servers import ScriptTest, require
@@ -84,12 +85,12 @@ class ParquetTest(ScriptTest):
             self.assertEqual(found[name].combine_chunks().diff(wanted[name].combine_chunks()).strip()[:300], "", name)
 
     def copy_through_kills(self, sink, progress):
-        """Copies to the table `copied` (id BIGINT, k INT), and kills the job ten times. Returns the ids."""
+        """Copies to the table `copied` (id BIGINT, k INT), and kills the job repeatedly. Returns the ids."""
         ids = range(30_000)
         for number in range(3):
             self.write(f"given/{number}", {"id": ids[number::3]}, row_group_size=70 * 10**number)
         script = files("given", "id BIGINT") + sink + "INSERT INTO copied SELECT id, CAST(MOD(id, 2) AS INT) FROM given;"
-        for kill in range(10):
+        for kill in range(effort(5, 10)):
             least = progress() + self.chance.randint(1, 10)
             job = self.run_on("SET 'weir.source.rows-per-second' = '200';" + script, self.chance.randint(1, 3), *["--resume"][:kill])
             self.wait_for(job, lambda least=least: progress() >= least, "more files")

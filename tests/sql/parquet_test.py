@@ -39,7 +39,7 @@ class Parquet(ParquetTest):
         self.assert_same(pq.read_table(self.folder / "out/files"), given)
         self.assertCountEqual(os.listdir(self.folder / "out/files"), ["paid", "open"])
 
-    def test_each_row_is_there_once_after_ten_kills(self):
+    def test_each_row_is_there_once_after_kills(self):
         sink = files("copied", "id BIGINT, k INT", parts="PARTITIONED BY (k)")
         ids = self.copy_through_kills(sink, lambda: len(list(self.folder.glob("copied/*/part*"))))
         self.assertEqual(sorted(pq.read_table(self.folder / "copied")["id"].to_pylist()), ids)

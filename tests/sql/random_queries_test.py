@@ -13,6 +13,7 @@ from collections import Counter
 from pathlib import Path
 
 import written_rows
+from effort import effort
 from harness import WEIR
 from random_queries import COLUMNS, Queries, guarded, random_row
 from run import MODES, SEED, Run
@@ -75,7 +76,7 @@ def make_case(chance, folder, database):
 
 
 class RandomQueries(unittest.TestCase):
-    scripts = 40
+    scripts = effort(8, 40)
 
     def test_results_end_with_the_rows_of_duckdb(self):
         database = wheel("duckdb").connect(config={"threads": 1})

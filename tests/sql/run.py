@@ -23,6 +23,7 @@ import tempfile
 from pathlib import Path
 
 import written_rows
+from effort import IN_LONG_SET, effort
 
 CASES = Path(__file__).resolve().parent / "cases"
 MODES = ["1", "3", "disk", "killed"]
@@ -81,13 +82,15 @@ class Run:
         return self.weir(binary, chance.randint(1, 3), *resume, *chance.choice([[], ON_DISK]))
 
     def killed_at_length(self, binary, chance, rows_per_second, lives):
-        """For thousands of rows: slow to the end, and killed four times, each after a number of seconds between the two of `lives`."""
+        """For thousands of rows: slow, and killed several times, each after a number of seconds between the two of `lives`."""
         resume = ["--state-dir", "state", "--checkpoint-interval", "20ms", "--resume"]
         self.script.write_text(f"SET 'weir.source.rows-per-second' = '{rows_per_second}'; " + self.text, "utf-8")
-        for parallelism in 2, 3, 1, 2:
+        for parallelism in effort((2, 1), (2, 3, 1, 2)):
             status, said = self.weir(binary, parallelism, *resume, *chance.choice([[], ON_DISK]), seconds=chance.uniform(*lives))
             if status not in (None, 0):
                 return status, said
+        if not IN_LONG_SET:
+            self.script.write_text(self.text, "utf-8")  # the rest at full speed
         return self.weir(binary, 3, *resume)
 
     def in_mode(self, binary, mode, seed):

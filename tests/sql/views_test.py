@@ -8,6 +8,7 @@ import unittest
 from pathlib import Path
 
 import cluster_test
+from effort import long_only
 from run import SECONDS
 
 VIEWS = """
@@ -125,6 +126,7 @@ class Reading(ViewTest):
         self.assertEqual(self.rows("SELECT qty FROM sold ORDER BY qty DESC LIMIT 1"), [["120000"]])
         self.assertEqual(self.rows("SET 'read' = 'live'; SELECT COUNT(*) FROM sold"), [["120000"]])
 
+    @long_only
     def test_rows_are_found_by_their_values_while_they_change(self):
         self.start_nodes(1)
         self.weir("submit", self.script("shops.sql", VIEWS), "--parallelism", "1")
@@ -207,6 +209,7 @@ class Limits(ViewTest):
             self.assertIn(refusal, answer["error"])
         self.wait_for_shops()
 
+    @long_only
     def test_queries_end_when_their_clients_go_and_others_are_told_to_wait(self):
         self.start_job()
         clients = [self.send({"sql": ENDLESS}) for _ in range(4)]

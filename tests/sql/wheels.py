@@ -4,6 +4,7 @@ import fcntl
 import hashlib
 import importlib
 import os
+import shutil
 import subprocess
 import sys
 from pathlib import Path
@@ -19,20 +20,36 @@ PYTHON_PACKAGES = [
     "pyarrow==27.0.0",
     "pytest==9.2.0",
 ]
+CACHE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "weir"
+BYTECODE = CACHE / "bytecode"  # written on first import: tests use only a fraction of the installed modules
+
+
+def made_once(name, make):
+    """A folder in the cache. `make` fills it, unless another process has done so."""
+    folder = CACHE / name
+    CACHE.mkdir(parents=True, exist_ok=True)
+    with open(f"{folder}.lock", "w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        if not (folder / "complete").exists():
+            shutil.rmtree(folder, ignore_errors=True)
+            make(folder)
+            (folder / "complete").touch()
+    return folder
 
 
 def installed(name, requirements):
     """The folder that has these packages."""
-    cache = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "weir" / name
-    cache.parent.mkdir(parents=True, exist_ok=True)
-    with open(f"{cache}.lock", "w") as lock:
-        fcntl.flock(lock, fcntl.LOCK_EX)
-        if not (cache / "complete").exists():
-            subprocess.run([sys.executable, "-m", "venv", "--clear", cache], check=True)
-            pip = [cache / "bin/pip", "install", "--quiet", "--disable-pip-version-check", "--target", cache / "site"]
-            subprocess.run([*pip, *requirements], check=True, timeout=600)
-            (cache / "complete").touch()
-    return cache / "site"
+
+    def make_environment(folder):
+        subprocess.run([sys.executable, "-m", "venv", folder], check=True)
+
+    def install(folder):
+        pip = made_once(f"pip-{sys.implementation.cache_tag}", make_environment) / "bin/pip"
+        options = ["--quiet", "--disable-pip-version-check", "--no-compile", "--target", folder / "site"]
+        subprocess.run([pip, "install", *options, *requirements], check=True, timeout=600)
+
+    sys.dont_write_bytecode, sys.pycache_prefix = False, str(BYTECODE)
+    return made_once(name, install) / "site"
 
 
 def wheel(module):
@@ -47,4 +64,5 @@ def python_environment(engine):
     digest = hashlib.sha256(" ".join(PYTHON_PACKAGES).encode()).hexdigest()[:12]
     site = installed(f"python-tests-{sys.implementation.cache_tag}-{digest}", PYTHON_PACKAGES)
     path = os.pathsep.join(map(str, [Path(__file__).resolve().parents[2] / "runtime/python", site]))
-    return {"PYTHONPATH": path, "WEIR_ENGINE": engine, "PYTHONDONTWRITEBYTECODE": "1"}
+    quick_start = {"PYTHONPYCACHEPREFIX": str(BYTECODE), "PYTHONDONTWRITEBYTECODE": "", "OPENBLAS_NUM_THREADS": "1"}
+    return {"PYTHONPATH": path, "WEIR_ENGINE": engine, **quick_start}
