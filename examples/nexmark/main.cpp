@@ -53,8 +53,7 @@ Events events_of(const weir::Options& options) {
   events.in_memory = options.flag("in-memory", "generate all events before the job starts");
   events.files = options.get("input", {.help = "events to read instead, JSON lines as --dump writes them", .fallback = ""});
   if (generator.rate > 2'000'000)
-    throw weir::Failure(
-        "option --rate must be at most 2000000, because the time step is at least one microsecond");
+    throw weir::Failure("option --rate must be at most 2000000, because the time step is at least one microsecond");
   if (generator.generators > 10'000)
     throw weir::Failure("option --generators must be at most 10000: each is kept in memory");
   return events;
@@ -66,10 +65,8 @@ WEIR_JOB(nexmark) {
   const std::string dump_file = options.get(
       "dump", {.help = "file to write the events to, as lines of JSON", .fallback = ""});
   const bool dumps = !dump_file.empty();
-  const std::string name =
-      options.get("query", {.help = "query to run",
-                            .fallback = dumps ? std::optional<std::string>("") : std::nullopt,
-                            .choices = query_names()});
+  const std::string name = options.get(
+      "query", {.help = "query to run", .fallback = dumps ? std::optional<std::string>("") : std::nullopt, .choices = query_names()});
   const Events events = events_of(options);
   const Output output(options);
   if (dumps) {

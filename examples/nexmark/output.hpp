@@ -15,11 +15,10 @@ namespace nexmark {
 class Output {
  public:
   explicit Output(const weir::Options& options)
-      : path_(options.get("output", {.help = "file to write the result to; otherwise it is printed",
-                                     .fallback = ""})),
-        format_(options.get("format", {.help = "result format; none: count the rows and discard them",
-                                       .fallback = "csv",
-                                       .choices = {"csv", "json", "none"}})),
+      : path_(options.get("output", {.help = "file to write the result to; otherwise it is printed", .fallback = ""})),
+        format_(options.get(
+            "format",
+            {.help = "result format; none: count the rows and discard them", .fallback = "csv", .choices = {"csv", "json", "none"}})),
         final_(options.flag("final", "write only the final version of each updated row")) {}
 
   /// Rows that stay.
@@ -45,8 +44,7 @@ class Output {
   template <class Row, class BucketOf>
   void files(const weir::Stream<Row>& rows, BucketOf bucket_of) const {
     if (format_ == "none") return rows.sink("result", weir::Blackhole{});
-    if (path_.empty())
-      throw weir::Failure("this query writes files: pass a directory with --output");
+    if (path_.empty()) throw weir::Failure("this query writes files: pass a directory with --output");
     rows.sink("result",
               weir::Files{.directory = path_, .format = weir::row_format(format_)}.partitioned_by(
                   bucket_of));

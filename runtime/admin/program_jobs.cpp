@@ -118,9 +118,10 @@ void ProgramJobs::refresh() {
 void ProgramJobs::answer(const std::shared_ptr<AdminCall>& call) {
   const RouteMatch found = find_route(call->method, call->path);
   if (found.route == nullptr || found.route->handlers.jobs == nullptr) {
-    return refuse_call(call, http::kNotFound,
-                       "this is a standalone program that runs job 1, not a node: it supports jobs, job, top, tap, logs, changes, rescale, set, pause, "
-                       "resume, limit, tune, attach, detach and withdraw, and stops on Ctrl-C");
+    return refuse_call(
+        call, http::kNotFound,
+        "this is a standalone program that runs job 1, not a node: it supports jobs, job, top, tap, logs, changes, rescale, set, pause, "
+        "resume, limit, tune, attach, detach and withdraw, and stops on Ctrl-C");
   }
   const std::lock_guard lock(mutex_);
   refresh();

@@ -108,10 +108,12 @@ enum class Token : std::uint8_t { None, Given };
   const auto said = api::from_json<api::ErrorInfo>(response.body);
   const std::string at = "node " + to_text(node);
   if (response.status == http::kUnauthorized) {
-    throw Failure(at + (token == Token::None ? " requires a token" : " rejected the token") + "; pass the cluster's token with --token-file or WEIR_TOKEN");
+    throw Failure(at + (token == Token::None ? " requires a token" : " rejected the token") +
+                  "; pass the cluster's token with --token-file or WEIR_TOKEN");
   }
   if (!said || said->error.empty()) {
-    throw Failure(at + " responded with status " + std::to_string(response.status) + ", but is not a Weir node; is --node its HTTP address?");
+    throw Failure(at + " responded with status " + std::to_string(response.status) +
+                  ", but is not a Weir node; is --node its HTTP address?");
   }
   const std::string message = said->error.substr(0, kLongestMessage);
   if (response.status == http::kBadRequest) throw Misuse(message);

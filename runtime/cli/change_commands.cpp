@@ -90,8 +90,14 @@ void list_changes(const Invocation& invocation, const ChangeLine& line) {
     std::cout << json << '\n';
     return;
   }
-  TextTable table(
-      {{"CHANGE", kRight}, {"REQUESTED"}, {"DESCRIPTION"}, {"STATUS"}, {"DURATION", kRight}, {"PAUSE", kRight}, {"MOVED", kRight}, {"MESSAGE"}});
+  TextTable table({{"CHANGE", kRight},
+                   {"REQUESTED"},
+                   {"DESCRIPTION"},
+                   {"STATUS"},
+                   {"DURATION", kRight},
+                   {"PAUSE", kRight},
+                   {"MOVED", kRight},
+                   {"MESSAGE"}});
   for (const api::ChangeInfo& one : answer<api::ChangeList>(json).changes) {
     table.add({std::to_string(one.id), time_text(one.asked_ms), one.what, one.status,
                one.ended_ms ? milliseconds(*one.ended_ms - one.asked_ms) : "-", one.pause_ms ? milliseconds(*one.pause_ms) : "-",
@@ -160,8 +166,7 @@ void check_script_state(api::ChangeRequest request, const ChangeLine& line, Chan
 
 /// Without new code the job's own, which reads its options anew.
 void upgrade(api::ChangeRequest& request, ChangeLine& line, ChangeClient& client) {
-  if (line.bundle.empty() && line.settings.empty() && line.unset.empty())
-    throw Misuse("nothing to upgrade: pass BUNDLE or --set");
+  if (line.bundle.empty() && line.settings.empty() && line.unset.empty()) throw Misuse("nothing to upgrade: pass BUNDLE or --set");
   request.options = parse_settings(line.settings);
   request.unset = line.unset;
   if (!line.shadow.empty()) request.shadow_ms = time_of("--shadow", line.shadow);
@@ -202,7 +207,9 @@ class Commands {
     command->add_flag("--dry-run", line_->request.dry_run, "check the change and print what it would do, without making it");
     command->add_flag("--alone", line_->request.alone, "fail if another change is in progress, instead of waiting for it");
     command->add_flag("--detach", line_->detach, "do not wait for the change to finish");
-    command->add_option("--change-token", line_->request.token, "idempotency key: repeating a request with the same key makes no second change")
+    command
+        ->add_option("--change-token", line_->request.token,
+                     "idempotency key: repeating a request with the same key makes no second change")
         ->option_text("TEXT [random]");
     command->callback([&invocation = invocation_, line = line_, fill] {
       ChangeClient client(invocation.connection);

@@ -194,7 +194,8 @@ void add_submit_command(CLI::App& app, Invocation& invocation) {
       ->option_text("NAME")
       ->expected(1)
       ->take_all();
-  command->add_option("--accept", line->accepted, "keep a script's saved state although its filter or aggregate has changed; may be repeated")
+  command
+      ->add_option("--accept", line->accepted, "keep a script's saved state although its filter or aggregate has changed; may be repeated")
       ->option_text("NAME")
       ->expected(1)
       ->take_all();

@@ -83,7 +83,8 @@ TEST_CASE("what is wrong with a bundle or its options is told in one line") {
     CHECK(ended.status == 2);
     CHECK(ended.printed == "weir: error: " + message + "\n");
   };
-  refused({bundle}, "a required option is missing: --input (text files to read, such as 'books/*.txt'); pass options with --set NAME=VALUE");
+  refused({bundle},
+          "a required option is missing: --input (text files to read, such as 'books/*.txt'); pass options with --set NAME=VALUE");
   refused({bundle, "--set", "inptu=x"}, "there is no option --inptu (did you mean --input?); the job's options are --input, --output");
   refused({bundle, "--set", "input=/nosuch/a", "--set", "output=/nosuch/b/../a"},
           "sink 'file' would write into the input of source 'lines': /nosuch/b/../a is read as /nosuch/a; name another file");

@@ -139,7 +139,11 @@ TEST_CASE("code that crashes or loops ends its own worker, which is told with it
       line = "backtrace";
     }
   }
-  SUBCASE("an endless loop") { harm = "loop"; told = "signal 6 (Aborted): numbers -> harm ("; line = "has not returned for 500 ms"; }
+  SUBCASE("an endless loop") {
+    harm = "loop";
+    told = "signal 6 (Aborted): numbers -> harm (";
+    line = "has not returned for 500 ms";
+  }
   const std::uint64_t job = nodes.submit("slow_count", count_job(directory / "out.csv", 100'000, {"--set", "harm=" + harm, "--max-failures", "2"}));
   const JobStatus end = nodes.await_end(job);
   CHECK(end.status == "failed");

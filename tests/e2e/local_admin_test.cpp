@@ -152,8 +152,9 @@ TEST_CASE("new code that fails on probation gives way to the old in this process
   };
   const auto job = Admin::start("counts", counts.code("second"), {.parallelism = 2, .threads = 1});
   const api::ChangeInfo upgraded = job->upgrade(buggy, {.probation_ms = 3'600'000});
-  CHECK(upgraded.notes == std::vector<std::string>{"operator 'new' is new and starts without state",
-                                                   "on probation for 1h: if the job fails within that time, it rolls back to the old code"});
+  CHECK(upgraded.notes ==
+        std::vector<std::string>{"operator 'new' is new and starts without state",
+                                 "on probation for 1h: if the job fails within that time, it rolls back to the old code"});
   CHECK(job->change({.parallelism = 3}).status == "done");
   fails = true;
   while (job->changes().size() < 3 || !job->changes().front().ended_ms) counts.run_on();

@@ -158,7 +158,8 @@ TEST_CASE("a savepoint that is missing, or is to be the state directory too, is 
   for (const std::string option : {"--from-savepoint", "--savepoint"}) {
     const Ended same = place.count({option, place / "./state"});
     CHECK(same.status == 2);
-    CHECK(same.printed == "word_count: error: " + option + " and --state-dir are the same directory, " + (place / "./state") + "; specify another one\n");
+    CHECK(same.printed ==
+          "word_count: error: " + option + " and --state-dir are the same directory, " + (place / "./state") + "; specify another one\n");
   }
   CHECK(!std::filesystem::exists(place / "state"));
 }

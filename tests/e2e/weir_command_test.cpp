@@ -93,8 +93,9 @@ TEST_CASE("every command explains itself") {
   }
   CHECK_FALSE(all.says("\n  worker"));
   const Ended submit = weir_with({"submit", "--help"});
-  CHECK_MESSAGE(submit.says("\n  --wait                                    wait until the job has ended; the exit status reports the outcome\n"),
-                submit.printed);
+  CHECK_MESSAGE(
+      submit.says("\n  --wait                                    wait until the job has ended; the exit status reports the outcome\n"),
+      submit.printed);
   CHECK_MESSAGE(submit.says("\n  --detach                                  do not wait for the job (the default)\n"), submit.printed);
 }
 
@@ -116,7 +117,8 @@ TEST_CASE("a mistyped command or option is told in one line, with the one that w
   refused({"job5"}, "there is no command 'job5' (did you mean jobs?); 'weir --help' lists them");
   refused({"jbos"}, "there is no command 'jbos' (did you mean jobs?); 'weir --help' lists them");
   refused({"submit", "--parallelsm", "4"},
-          "there is no option --parallelsm (did you mean --parallelism?); 'weir submit --help' lists them; set a job option with --set parallelsm=4");
+          "there is no option --parallelsm (did you mean --parallelism?); 'weir submit --help' lists them; set a job option with --set "
+          "parallelsm=4");
   const std::string no_input = "there is no option --input; 'weir submit --help' lists them; set a job option with --set input=";
   refused({"submit", kBundle, "--input", "X"}, no_input + "X");
   refused({"submit", kBundle, "--input=X"}, no_input + "X");
@@ -129,7 +131,8 @@ TEST_CASE("a mistyped command or option is told in one line, with the one that w
   refused({"submit", kBundle, "--set", "=1"}, "--set expects NAME=VALUE, not '=1'");
   refused({"submit", kBundle, "--set", "input"}, "--set expects NAME=VALUE, not 'input'; set a flag with input=true");
   refused({"submit", kBundle, "--checkpoint-interval", "soon"}, "--checkpoint-interval: 'soon' is not a duration; write 250ms, 10s, 5min, 2h or 7d");
-  refused({"submit", kBundle, "--parallelism", "x"}, "--parallelism expects a number from 1 to 32768, not 'x'; 'weir submit --help' lists the options");
+  refused({"submit", kBundle, "--parallelism", "x"},
+          "--parallelism expects a number from 1 to 32768, not 'x'; 'weir submit --help' lists the options");
   refused({"submit", kBundle, "--name"}, "--name requires a value; 'weir submit --help' lists the options");
   refused({"submit", kBundle, "--name", "--node", "a:1"}, "--name requires a value; 'weir submit --help' lists the options");
   refused({"cert", "node", "--name", "--out=a"}, "--name requires a value; 'weir cert node --help' lists the options");
@@ -142,7 +145,8 @@ TEST_CASE("a mistyped command or option is told in one line, with the one that w
   refused({"job"}, "JOB is required; 'weir job --help' lists the options");
   refused({}, "a command is required; 'weir --help' lists the options");
   const std::string here = (std::filesystem::current_path() / "sp").string();
-  refused({"savepoint", "7", "sp"}, "DIRECTORY expects an absolute path, such as " + here + ", not 'sp'; 'weir savepoint --help' lists the options");
+  refused({"savepoint", "7", "sp"},
+          "DIRECTORY expects an absolute path, such as " + here + ", not 'sp'; 'weir savepoint --help' lists the options");
   refused({"submit", kBundle, "--from-savepoint", "./sp"},
           "--from-savepoint expects an absolute path, such as " + here + ", not './sp'; 'weir submit --help' lists the options");
   refused({"cert", "ca"}, "--out is required; 'weir cert ca --help' lists the options");
@@ -298,7 +302,8 @@ TEST_CASE("submit --wait says that the job waits, and for what, once") {
     return {api::to_json(job(7, "counts", "finished"))};
   });
   CHECK(weir_with(node, {"submit", kBundle, "--wait"}).printed ==
-        "submitted job 7 counts\njob 7 counts is waiting: job 'counts' needs 9 slots\ncounts: finished, attempt 1, 0 records in, 0 out, no checkpoint\n");
+        "submitted job 7 counts\njob 7 counts is waiting: job 'counts' needs 9 slots\ncounts: finished, attempt 1, 0 records in, 0 out, no "
+        "checkpoint\n");
 }
 
 TEST_CASE("of several jobs of one name the one that runs is meant, and to be forgotten one that has ended") {
@@ -320,7 +325,8 @@ TEST_CASE("cancel, stop and savepoint say what they want") {
                                 {"/api/v1/jobs/7/savepoint", api::to_json(job(7, "q5", "stopping"))}}));
   CHECK(weir_with(node, {"cancel", "7"}).printed == "job 7 q5 will be cancelled; current status: stopping\n");
   CHECK(weir_with(node, {"stop", "7"}).printed == "job 7 q5 will stop with a final checkpoint; current status: stopping\n");
-  CHECK(weir_with(node, {"savepoint", "7", "/save/here"}).printed == "job 7 q5 will stop with a savepoint in /save/here; current status: stopping\n");
+  CHECK(weir_with(node, {"savepoint", "7", "/save/here"}).printed ==
+        "job 7 q5 will stop with a savepoint in /save/here; current status: stopping\n");
   CHECK(node.requests().back().body == "{\"directory\":\"/save/here\"}");
 }
 
@@ -428,7 +434,9 @@ TEST_CASE("a node that is not there is another exit status; of several the first
   }
   const Ended ended = weir_with({"jobs", "--node", nowhere});
   CHECK(ended.status == 3);
-  CHECK(ended.printed == "weir: error: node " + nowhere + " does not answer: the connection was refused, or the host is unreachable; use --node or WEIR_NODE to select another node\n");
+  CHECK(ended.printed ==
+        "weir: error: node " + nowhere +
+            " does not answer: the connection was refused, or the host is unreachable; use --node or WEIR_NODE to select another node\n");
 
   const ApiServer node(answers({{"/api/v1/jobs", "{\"jobs\":[]}"}}));
   CHECK(weir_with({"jobs", "--node", nowhere + "," + node.address()}).status == 0);

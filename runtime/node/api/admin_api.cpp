@@ -68,8 +68,9 @@ void refuse_command(const std::shared_ptr<AdminCall>& call, const NotApplied& wh
 std::optional<std::string> name_in_use_warning(const ClusterState& state, const JobRecord& job) {
   for (const auto& [id, other] : state.jobs()) {
     if (id == job.id || other.ended() || other.spec.name != job.spec.name) continue;
-    return "job " + std::to_string(id) + " has the name '" + job.spec.name + "' too and is still active, so results may be written twice; " +
-           "'weir upgrade' replaces a job's code, and 'weir cancel " + std::to_string(job.id) + "' ends the new job";
+    return "job " + std::to_string(id) + " has the name '" + job.spec.name +
+           "' too and is still active, so results may be written twice; " + "'weir upgrade' replaces a job's code, and 'weir cancel " +
+           std::to_string(job.id) + "' ends the new job";
   }
   return std::nullopt;
 }
@@ -235,7 +236,8 @@ void savepoint(const LeaderCall& asked) {
     return refuse_call(asked.call, http::kBadRequest, right.error().message);
   std::error_code error;
   const bool taken = std::filesystem::exists(request->directory, error) && !std::filesystem::is_empty(request->directory, error);
-  if (taken) return refuse_call(asked.call, http::kConflict, request->directory + " already exists; specify a directory that does not exist yet");
+  if (taken)
+    return refuse_call(asked.call, http::kConflict, request->directory + " already exists; specify a directory that does not exist yet");
   const JobRecord* job = find_job(asked);
   if (job == nullptr) return;
   if (const auto can = check_can_be_made(request->directory); !can) return refuse_call(asked.call, http::kConflict, can.error().message);
@@ -310,12 +312,14 @@ void tap(const JobsCall& asked) {
   const auto request = api::from_json<api::TapRequest>(asked.call->body, api::UnknownFields::Refuse);
   if (!request) return refuse_call(asked.call, http::kBadRequest, request.error().message);
   if (!(request->rate > 0 && request->rate <= kHighestRate)) {
-    return refuse_call(asked.call, http::kBadRequest, "rate: must be above 0 and at most 1000 rows per second; attach a sink to get all rows");
+    return refuse_call(asked.call, http::kBadRequest,
+                       "rate: must be above 0 and at most 1000 rows per second; attach a sink to get all rows");
   }
   const JobRecord* job = find_job(asked);
   if (job == nullptr) return;
   const LiveJob* live = asked.host.live(job->id);
-  if (job->ended() || live == nullptr) return refuse_call(asked.call, http::kConflict, "job " + std::to_string(job->id) + " is not running");
+  if (job->ended() || live == nullptr)
+    return refuse_call(asked.call, http::kConflict, "job " + std::to_string(job->id) + " is not running");
   if (!live->shape) return answer_call(asked, api::TapRows{});
   if (const auto known = check_operator(request->stream, *job, *live); !known && !has_edge_of(asked, request->stream))
     return refuse_call(asked.call, http::kConflict, known.error().message);
@@ -368,7 +372,8 @@ Result<JobSpec> job_spec(const api::SubmitRequest& request) {
   if (request.retained && (*request.retained == 0 || *request.retained > kMostRetained)) {
     return Error{"retained: 1 to " + std::to_string(kMostRetained) + " checkpoints can be kept, not " + std::to_string(*request.retained)};
   }
-  if (request.restart.attempts && *request.restart.attempts == 0) return Error{"restart.attempts: must be at least 1, because the first attempt counts"};
+  if (request.restart.attempts && *request.restart.attempts == 0)
+    return Error{"restart.attempts: must be at least 1, because the first attempt counts"};
   JobSpec spec;
   spec.name = *request.name;
   spec.bundle = request.bundle;

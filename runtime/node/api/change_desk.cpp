@@ -15,7 +15,8 @@ Result<api::ChangeInfo> change_to_withdraw(const JobSight& job, std::uint64_t ch
   if (change == 0 && pending.empty()) return Error{"no change of " + job.name + " is in progress"};
   auto found = find_change(job.record, change == 0 ? pending.front().id : change);
   if (!found) return Error{job.name + " has no change " + std::to_string(change)};
-  if (found->status == "done") return Error{"change " + std::to_string(change) + " (" + found->what + ") is already done; make a new change to revert it"};
+  if (found->status == "done")
+    return Error{"change " + std::to_string(change) + " (" + found->what + ") is already done; make a new change to revert it"};
   return std::move(*found);
 }
 
@@ -103,7 +104,8 @@ AdminResult<command::ChangeJob> ChangeDesk::command_for(const api::ChangeRequest
 void ChangeDesk::try_out(const command::ChangeJob& change, const JobSight& job, const AdminReply<api::ChangeInfo>& reply) {
   api::ChangeInfo info{.what = change.what, .status = "possible", .asked_ms = job.now_ms, .notes = change.step.notes};
   if (job.live && change.step.autoscale.value_or(0) > 0) {
-    info.message = job.live->advice.empty() ? "the job has not run long enough for a recommendation; try again in ten seconds" : job.live->advice;
+    info.message =
+        job.live->advice.empty() ? "the job has not run long enough for a recommendation; try again in ten seconds" : job.live->advice;
   }
   host_->try_out(change, [info, reply](const AdminResult<std::vector<std::string>>& nodes) mutable {
     if (!nodes) return reply(nodes.error());

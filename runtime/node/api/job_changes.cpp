@@ -117,7 +117,8 @@ class ChangeBuilder {
   void spread_hot_keys() {
     const JobShape& planned = shape();
     auto spread = spread_keys(planned, job_.plan, live_->key_loads());
-    if (!spread) throw Failure("no other assignment of key ranges would relieve the busiest task, based on the records of the last few seconds");
+    if (!spread)
+      throw Failure("no other assignment of key ranges would relieve the busiest task, based on the records of the last few seconds");
     step().cuts = std::move(spread->step.cuts);
     say(spread->what);
   }
@@ -152,7 +153,8 @@ class ChangeBuilder {
   }
 
   void shadow(Duration length) {
-    if (!step().is_upgrade() || length <= Duration(0)) throw Failure("a shadow run needs a bundle or a restart, and a duration greater than 0");
+    if (!step().is_upgrade() || length <= Duration(0))
+      throw Failure("a shadow run needs a bundle or a restart, and a duration greater than 0");
     if (job_.failed()) throw Failure("a failed job produces no rows to compare with a shadow run");
     step().shadow = length;
     say("after a shadow run of " + to_text(length));
@@ -212,7 +214,8 @@ class ChangeBuilder {
     if (job_.failed()) step().notes.emplace_back("the job has failed and will restart from its newest checkpoint");
     if (std::ranges::any_of(job_.pending, [](const PendingChange& change) { return change.step.is_upgrade(); })) {
       step().probation.reset();
-      step().notes.emplace_back("another upgrade is queued first, so this one has no probation and is compared with the code that is running now");
+      step().notes.emplace_back(
+          "another upgrade is queued first, so this one has no probation and is compared with the code that is running now");
     }
     if (request.effects) add_effects(step(), *request.effects).or_throw();
   }
@@ -335,7 +338,8 @@ Result<void> add_effects(PlanStep& step, const api::StateEffects& effects) {
   if (!step.probation) return {};
   if (effects.one_way.empty()) {
     step.added = effects.added;
-    step.notes.push_back("on probation for " + to_text(*step.probation) + ": if the job fails within that time, it rolls back to the old code");
+    step.notes.push_back("on probation for " + to_text(*step.probation) +
+                         ": if the job fails within that time, it rolls back to the old code");
   } else {
     step.probation.reset();
     step.notes.push_back("no probation: the job could not roll back to the old code, because " + effects.one_way);

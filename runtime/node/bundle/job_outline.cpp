@@ -70,7 +70,8 @@ class OutlineComparison {
   void gone(const std::string& name, const StateOutline& before) {
     if (drops(name)) lose("the state of " + display_name(name) + " is dropped");
     else if (!before.tables.empty())
-      note("operator " + display_name(name) + " was removed: if it has state, the job cannot be restored without --drop-state '" + name + "'");
+      note("operator " + display_name(name) + " was removed: if it has state, the job cannot be restored without --drop-state '" + name +
+           "'");
   }
 
   /// The way back drops its state, unless that may hold records which `old_reader`, an operator of the old code, has yet to get.
@@ -121,7 +122,9 @@ class OutlineComparison {
 
   void state_gone(const std::string& path) {
     if (drops(path)) lose("state " + display_name(path) + " is dropped");
-    else note("state " + display_name(path) + " was removed: if it has entries, the job cannot be restored without --drop-state '" + path + "'");
+    else
+      note("state " + display_name(path) + " was removed: if it has entries, the job cannot be restored without --drop-state '" + path +
+           "'");
   }
   void state_added(const std::string& path) {
     effects_.added.push_back(path);

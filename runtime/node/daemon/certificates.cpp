@@ -118,7 +118,8 @@ Result<void> write_new(const std::filesystem::path& file, const std::string& tex
 Result<void> require_new(const std::filesystem::path& directory, const std::vector<std::filesystem::path>& files) {
   std::error_code error;
   for (const auto& file : files) {
-    if (std::filesystem::exists(std::filesystem::symlink_status(file, error))) return Error{file.string() + " already exists; it is not overwritten"};
+    if (std::filesystem::exists(std::filesystem::symlink_status(file, error)))
+      return Error{file.string() + " already exists; it is not overwritten"};
   }
   std::filesystem::create_directories(directory, error);
   if (error) return Error{"cannot create the directory " + directory.string() + ": " + error.message()};
@@ -164,7 +165,8 @@ Result<std::vector<std::filesystem::path>> make_authority(const AuthorityOptions
 
 Result<std::vector<std::filesystem::path>> make_node_certificate(const NodeCertificateOptions& options) {
   if (!is_file_name(options.name)) {
-    return Error{"'" + options.name + "' is not a valid node name: use at most 64 letters, digits, '-', '_' and '.', and a name other than 'ca'"};
+    return Error{"'" + options.name +
+                 "' is not a valid node name: use at most 64 letters, digits, '-', '_' and '.', and a name other than 'ca'"};
   }
   std::vector<std::string> hosts = options.hosts;
   for (const std::string& host : hosts) {

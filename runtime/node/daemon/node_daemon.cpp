@@ -209,8 +209,7 @@ int run(const NodeOptions& options, const std::string& program, const StartQueri
             self.node.http, self.slots, options.data.string());
   log->info("dashboard at {}://{}/", options.tls.certificate.empty() ? "http" : "https", self.node.http);
   if (!options.tls.certificate.empty() && options.token_file.empty()) {
-    log->warn(
-        "'weir' and other HTTP clients need a certificate signed by the cluster's CA; with --token-file, they need only the token");
+    log->warn("'weir' and other HTTP clients need a certificate signed by the cluster's CA; with --token-file, they need only the token");
   }
   const Watchdog watchdog;
   watchdog.ready();

@@ -32,7 +32,8 @@ Result<void> check_exposure(const NodeOptions& options) {
     return Error{std::string(name) + " " + to_text(*address) + " can be reached from other machines and needs certificates" + kMakeCertificates};
   }
   if (!is_loopback(options.http) && options.token_file.empty()) {
-    return Error{"--http " + to_text(options.http) + " can be reached from other machines and needs a token; write a secret of at least 16 " +
+    return Error{"--http " + to_text(options.http) +
+                 " can be reached from other machines and needs a token; write a secret of at least 16 " +
                  "characters to a file and pass it with --token-file"};
   }
   if (options.postgres && !is_loopback(*options.postgres)) {
@@ -41,7 +42,8 @@ Result<void> check_exposure(const NodeOptions& options) {
     if (options.token_file.empty()) return Error{exposed + "a token, which is the password; pass it with --token-file"};
   }
   if (is_wildcard(options.listen)) {
-    return Error{"--listen " + to_text(options.listen) + " is not an address that other nodes can connect to; use the name or address by which they know this " +
+    return Error{"--listen " + to_text(options.listen) +
+                 " is not an address that other nodes can connect to; use the name or address by which they know this " +
                  "machine, and use the wildcard only for --http"};
   }
   return {};

@@ -116,7 +116,8 @@ Result<std::optional<Address>> parse_postgres(const std::string& text) {
 Result<std::string> parse_name(const std::string& text) {
   const auto fits = [](char c) { return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '-' || c == '_' || c == '.'; };
   if (text.size() <= kLongestName && std::all_of(text.begin(), text.end(), fits)) return text;
-  return Error{"'" + text + "' is not a valid name: it may contain letters, digits, '-', '_' and '.', and its maximum length is " + std::to_string(kLongestName)};
+  return Error{"'" + text + "' is not a valid name: it may contain letters, digits, '-', '_' and '.', and its maximum length is " +
+               std::to_string(kLongestName)};
 }
 
 Result<LogLevel> parse_level(const std::string& text) {

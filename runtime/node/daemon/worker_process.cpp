@@ -105,7 +105,8 @@ int run_worker_process(const WorkerProcessOptions& options) {
   std::signal(SIGXFSZ, SIG_IGN);  // a write beyond the limit of a file's size fails then, and says so
   catch_crashes();
   const auto hung = [limit = options.hang_timeout](const std::string& what, pthread_t thread) {
-    const std::string line = std::string(kLastWords) + what + " has not returned for " + std::to_string(limit.count()) + " ms: it is looping or blocked\n";
+    const std::string line =
+        std::string(kLastWords) + what + " has not returned for " + std::to_string(limit.count()) + " ms: it is looping or blocked\n";
     hang_told = true;
     print(line);
     ::pthread_kill(thread, SIGABRT);  // whose backtrace is the one to see

@@ -56,7 +56,8 @@ class HeadReader {
     const std::string_view target = line.substr(first + 1, last - first - 1);
     if (target.size() > kLongestTarget) return HttpRefusal{http::kTargetTooLong, "the path is longer than " + std::to_string(kLongestTarget) + " bytes"};
     const auto visible = [](char c) { return c > ' ' && c < '\x7f'; };
-    if (!target.starts_with('/') || !std::all_of(target.begin(), target.end(), visible)) return HttpRefusal{http::kBadRequest, "the path is malformed"};
+    if (!target.starts_with('/') || !std::all_of(target.begin(), target.end(), visible))
+      return HttpRefusal{http::kBadRequest, "the path is malformed"};
     return {};
   }
 
@@ -64,7 +65,8 @@ class HeadReader {
     if (++headers_ > kMostHeaders) return HttpRefusal{http::kHeadersTooLarge, "there are more than " + std::to_string(kMostHeaders) + " headers"};
     if (line.size() > kLongestLine) return HttpRefusal{http::kHeadersTooLarge, "a header is longer than " + std::to_string(kLongestLine) + " bytes"};
     const std::size_t colon = std::min(line.find(':'), line.size());
-    if (colon == line.size() || !is_name(line.substr(0, colon)) || !is_value(line.substr(colon + 1))) return HttpRefusal{http::kBadRequest, "a header is malformed"};
+    if (colon == line.size() || !is_name(line.substr(0, colon)) || !is_value(line.substr(colon + 1)))
+      return HttpRefusal{http::kBadRequest, "a header is malformed"};
     return header(lower(line.substr(0, colon)), trimmed(line.substr(colon + 1)));
   }
 
@@ -72,8 +74,10 @@ class HeadReader {
 
  private:
   std::optional<HttpRefusal> header(const std::string& name, std::string_view value) {
-    if (name == "transfer-encoding") return HttpRefusal{http::kLengthRequired, "a body needs a Content-Length; chunked encoding is not supported"};
-    if (name == "content-encoding" && lower(value) != "identity") return HttpRefusal{http::kWrongKind, "a compressed body is not supported"};
+    if (name == "transfer-encoding")
+      return HttpRefusal{http::kLengthRequired, "a body needs a Content-Length; chunked encoding is not supported"};
+    if (name == "content-encoding" && lower(value) != "identity")
+      return HttpRefusal{http::kWrongKind, "a compressed body is not supported"};
     if (name == "range") return HttpRefusal{http::kBadRequest, "range requests are not supported"};
     if (name == "content-length") return length(value);
     if (name == "connection") head_.closes = head_.closes || has_word(lower(value), "close");

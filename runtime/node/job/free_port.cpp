@@ -16,7 +16,8 @@ Result<void> check_free(const Address& address, const std::string& option) {
     if (listening_socket(one, 1).valid()) return {};
     error = errno;
   }
-  if (error == EADDRINUSE) return Error{cannot + "the address is in use, for example by another node; specify another address with " + option};
+  if (error == EADDRINUSE)
+    return Error{cannot + "the address is in use, for example by another node; specify another address with " + option};
   return Error{cannot + std::strerror(error) + "; specify one of this machine's addresses with " + option};
 }
 

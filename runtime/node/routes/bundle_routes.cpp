@@ -26,8 +26,8 @@ HttpAnswer BundleRoutes::upload(const HttpCall& call) {
   if (!has_content_type(call.head, "application/octet-stream"))
     return http_error(http::kWrongKind, "a bundle must be sent as application/octet-stream");
   if (call.head.body_bytes > options_.most_bundle_bytes) {
-    return http_error(http::kTooLarge, "this node accepts bundles of at most " + std::to_string(options_.most_bundle_bytes) + " bytes, not " +
-                                           std::to_string(call.head.body_bytes));
+    return http_error(http::kTooLarge, "this node accepts bundles of at most " + std::to_string(options_.most_bundle_bytes) +
+                                           " bytes, not " + std::to_string(call.head.body_bytes));
   }
   if (!uploads_.try_acquire())
     return try_again("this node is already receiving its limit of " + std::to_string(options_.most_uploads) + " bundles; try again",

@@ -5,7 +5,9 @@ namespace {
 
 HttpAnswer without_sql() { return http_error(http::kBadRequest, "this program does not support SQL; use a node or 'weir sql'"); }
 
-HttpAnswer no_such_preview() { return http_error(http::kNotFound, "there is no such preview; a preview expires when its rows are not fetched"); }
+HttpAnswer no_such_preview() {
+  return http_error(http::kNotFound, "there is no such preview; a preview expires when its rows are not fetched");
+}
 
 template <class Info>
 HttpAnswer sql_answer(const Result<Info, QueryError>& result) {

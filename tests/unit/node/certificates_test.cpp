@@ -70,7 +70,8 @@ TEST_CASE("files of keys are for their owner alone, and nothing is overwritten")
   const std::string before = content_of(place / "nodes/a.key");
   CHECK(place.node("a").error().message == (place / "nodes/a.pem").string() + " already exists; it is not overwritten");
   CHECK(content_of(place / "nodes/a.key") == before);
-  CHECK(make_authority({.directory = place / "ca"}).error().message == (place / "ca/ca.pem").string() + " already exists; it is not overwritten");
+  CHECK(make_authority({.directory = place / "ca"}).error().message ==
+        (place / "ca/ca.pem").string() + " already exists; it is not overwritten");
   CHECK(place.node("b").ok());
 }
 
@@ -153,10 +154,12 @@ TEST_CASE("a certificate that has expired, or is not valid yet, is refused") {
 
 TEST_CASE("a name that is a path, and a host that is none, are refused") {
   const Place place;
-  for (const std::string name : {"", "../a", "a/b", ".hidden", "ca", "a b"}) CHECK(contains(place.node(name).error().message, "is not a valid node name"));
+  for (const std::string name : {"", "../a", "a/b", ".hidden", "ca", "a b"})
+    CHECK(contains(place.node(name).error().message, "is not a valid node name"));
   CHECK(contains(place.node("c", {"x,IP:1.2.3.4"}).error().message, "is not a valid host"));
   CHECK(contains(place.node("c", {"node:7070"}).error().message, "is not a valid host"));
-  CHECK(contains(make_node_certificate({.authority = place / "none", .name = "a", .directory = place / "nodes2"}).error().message, "create a CA with 'weir cert ca'"));
+  CHECK(contains(make_node_certificate({.authority = place / "none", .name = "a", .directory = place / "nodes2"}).error().message,
+                 "create a CA with 'weir cert ca'"));
 }
 
 TEST_CASE("a token is long enough and of what HTTP carries") {

@@ -230,7 +230,8 @@ TEST_CASE("a job of a bundle that this node lacks is refused before the leader h
   const HttpReply reply = trial.ask("POST", "/api/v1/jobs", R"({"bundle": ")" + std::string(64, 'a') + "\"}");
   CHECK(reply.status == 400);
   CHECK(error_of(reply).starts_with("bundle: "));
-  CHECK(error_of(trial.ask("POST", "/api/v1/jobs", R"({"bundle": "../../etc/passwd"})")) == "bundle: expected 64 lower-case hexadecimal digits");
+  CHECK(error_of(trial.ask("POST", "/api/v1/jobs", R"({"bundle": "../../etc/passwd"})")) ==
+        "bundle: expected 64 lower-case hexadecimal digits");
   CHECK(trial.asked() == 0);
 }
 

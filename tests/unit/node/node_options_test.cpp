@@ -61,7 +61,8 @@ TEST_CASE("the configuration that is printed reads back as the same") {
 
 TEST_CASE("every setting is printed with its help, unit, default, option and variable") {
   const std::string text = to_toml({});
-  CHECK(text.find("# time without a heartbeat after which a node is considered dead\n# TIME, default \"5s\"; --node-timeout, WEIR_NODE_NODE_TIMEOUT\n"
+  CHECK(text.find("# time without a heartbeat after which a node is considered dead\n# TIME, default \"5s\"; --node-timeout, "
+                  "WEIR_NODE_NODE_TIMEOUT\n"
                   "node_timeout = \"5s\"\n") != std::string::npos);
   CHECK(text.find("\n[tls]\n") != std::string::npos);
   CHECK(text.find("--tls-ca, WEIR_NODE_TLS_CA\nca = \"\"\n") != std::string::npos);
@@ -167,7 +168,8 @@ TEST_CASE("a node that others can reach needs certificates and a token") {
   NodeOptions options;
   CHECK(refusal(options) == "fine");
   options.listen = {"0.0.0.0", 7070};
-  CHECK(refusal(options).starts_with("--listen 0.0.0.0:7070 can be reached from other machines and needs certificates; create them with 'weir cert ca'"));
+  CHECK(refusal(options).starts_with(
+      "--listen 0.0.0.0:7070 can be reached from other machines and needs certificates; create them with 'weir cert ca'"));
   options.listen = {"127.0.0.1", 7070};
   options.http = {"::", 7071};
   CHECK(refusal(options).starts_with("--http [::]:7071 can be reached from other machines and needs certificates"));
@@ -176,7 +178,8 @@ TEST_CASE("a node that others can reach needs certificates and a token") {
   CHECK(refusal(options).starts_with("--http [::]:7071 can be reached from other machines and needs a token"));
   options.token_file = directory / "token";
   std::ofstream(directory / "token") << "0123456789abcdef\n";
-  CHECK(refusal(options).starts_with("cannot read the certificate " + (directory / "node.pem").string() + ": it does not exist; create them with 'weir cert ca'"));
+  CHECK(refusal(options).starts_with("cannot read the certificate " + (directory / "node.pem").string() +
+                                     ": it does not exist; create them with 'weir cert ca'"));
 
   REQUIRE(make_authority({.directory = directory / "ca"}).ok());
   REQUIRE(make_node_certificate({.authority = directory / "ca", .name = "node", .directory = directory.path()}).ok());
@@ -194,7 +197,8 @@ TEST_CASE("values that contradict each other are refused") {
   CHECK(refusal(options) == "--listen and --http are both 127.0.0.1:7070; each needs a port of its own");
   options = {};
   options.node_timeout = Duration(1500);
-  CHECK(refusal(options) == "--node-timeout 1500ms must be at least twice --heartbeat 1s, so that one late heartbeat does not mark a node as dead");
+  CHECK(refusal(options) ==
+        "--node-timeout 1500ms must be at least twice --heartbeat 1s, so that one late heartbeat does not mark a node as dead");
   options = {};
   options.data.clear();
   CHECK(refusal(options).starts_with("--data is empty"));

@@ -57,7 +57,8 @@ TEST_CASE("a record is described by its fields and by the notes about them") {
   CHECK(schemas["TapRequest"]["required"] == Json::array({"stream"}));
   CHECK(schemas["ChangeRequest"]["properties"]["operators"]["additionalProperties"] ==
         Json{{"type", "integer"}, {"minimum", 1}, {"maximum", 32768}});
-  CHECK(schemas["NodeInfo"]["properties"]["eligible"] == Json{{"type", "boolean"}, {"description", "whether the node can become the leader"}});
+  CHECK(schemas["NodeInfo"]["properties"]["eligible"] ==
+        Json{{"type", "boolean"}, {"description", "whether the node can become the leader"}});
 }
 
 TEST_CASE("each operation names the answers of its kind") {
