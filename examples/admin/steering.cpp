@@ -22,7 +22,7 @@ void count_ticks(weir::Pipeline& pipeline, const weir::Options& /*options*/) {
       .sink("nowhere", weir::Blackhole{});
 }
 
-/// It need not know where the job runs.
+/// The actor works the same for a job in this process and for one on a cluster.
 caf::behavior rescaler(caf::event_based_actor* self, const weir::AdminActor& admin, std::uint32_t tasks, bool* done) {
   const auto refused = [self](const caf::error& error) {
     std::cerr << "error: " << weir::admin::refusal_of(error).message << '\n';

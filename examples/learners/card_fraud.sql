@@ -1,5 +1,5 @@
--- Is this payment a fraud? Half way through, the thieves change from large payments far from home to small ones at night. The table
--- has the share of right answers of two trees: one goes on with all it has learned, and one begins anew when its errors rise.
+-- Is this payment a fraud? Half way through, the thieves change from large payments far from home to small ones at night. The table shows
+-- the accuracy of two trees: one keeps everything it has learned, and the other is reset when its error rate rises.
 --   weir sql examples/learners/card_fraud.sql
 SET 'execution.runtime-mode' = 'batch';
 SET 'parallelism.default' = '1';  -- so that the generated payments are the same in every run

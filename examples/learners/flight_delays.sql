@@ -1,5 +1,5 @@
--- Will this flight leave more than 15 minutes late? The learner answers for each flight before it is told. The table sorts the flights
--- by the chance that it gave them, and says how many of those were late.
+-- Will this flight leave more than 15 minutes late? The learner predicts each flight before it sees the label. The table groups the flights
+-- by predicted probability, and shows how many of each group were late.
 --   weir sql examples/learners/flight_delays.sql --DATA examples/data
 SET 'execution.runtime-mode' = 'batch';
 

@@ -1,5 +1,5 @@
--- What will this visitor click next? 300 visitors click among 200 articles, mostly within their own of ten subjects. The learner is told
--- nothing of subjects. The table says how often the click was among its ten recommendations; guessing would hit 5 percent.
+-- What will this visitor click next? 300 visitors click among 200 articles, mostly within one of ten subjects. The learner does not know
+-- the subjects. The table shows how often the click was among its ten recommendations; guessing would hit 5 percent.
 --   weir sql examples/learners/recommendations.sql
 SET 'execution.runtime-mode' = 'batch';
 SET 'parallelism.default' = '1';  -- so that the generated clicks are the same in every run

@@ -1,4 +1,4 @@
-// What weir::Admin does alike for a job in this process and for one on a cluster: each call is a request to the admin actor.
+// The part of weir::Admin that local jobs and cluster jobs share: each call is a request to the admin actor.
 #pragma once
 
 #include <string>
@@ -29,7 +29,7 @@ class AdminClient : public AdministeredJob {
 
  private:
   virtual AdminRuntime& runtime() const = 0;
-  /// No request will name this upload any more.
+  /// Called when no further request will refer to this upload.
   virtual void release(const std::string& /*code*/) {}
 
   AdminResult<api::ChangeInfo> ask(const api::ChangeRequest& request) {

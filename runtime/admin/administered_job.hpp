@@ -6,12 +6,12 @@
 //       .then([](const weir::api::ChangeInfo& outcome) { … },
 //             [](const caf::error& error) { std::cerr << weir::admin::refusal_of(error).message; });
 //
-// <weir/actors/admin_messages.hpp> has the messages. For a job in this process the handle is the job's admin actor itself. For a job on a
-// cluster it is an actor of the same type that passes requests on over HTTP(S), to whichever node answers. It gives every change a token
-// and asks again when an answer is lost, so the change is made exactly once although a node or the leader dies.
+// <weir/actors/admin_messages.hpp> declares the messages. For a job in this process, the handle is the job's admin actor itself. For a job
+// on a cluster, it is an actor of the same type that forwards requests over HTTP(S) to any reachable node. It gives every change an
+// idempotency key and retries when a response is lost, so the change is made exactly once even if a node or the leader fails.
 //
-// A resource; any thread. The actor system outlives it, and the actor ends with it. Its functions other than admin_actor() block, and so
-// does its destructor: call them from main or a detached actor, and let event-based actors use the handle.
+// Thread-safe. The actor system must outlive this object, whose destructor ends the actor. The destructor and all functions except
+// admin_actor() block: call them from main or a detached actor, and let event-based actors use the handle.
 #pragma once
 
 #include <memory>
@@ -24,13 +24,13 @@ namespace weir {
 
 class AdministeredJob : public Admin {
  public:
-  /// As Admin's, with the admin actor in `system`. The job's tasks have threads of their own.
+  /// Like the functions of Admin, but the admin actor runs in `system`. The job's tasks have their own threads.
   static std::unique_ptr<AdministeredJob> start(caf::actor_system& system, const std::string& name, BuildPipeline build,
                                                 const LocalJob& options = {});
   static std::unique_ptr<AdministeredJob> connect(caf::actor_system& system, const std::string& job, const ClusterAccess& cluster = {});
 
   virtual AdminActor admin_actor() const = 0;
-  /// Makes new code known, and returns the name by which a request's `bundle` upgrades the job to it. Throws Failure.
+  /// Registers new code, and returns the name to use as `bundle` in an upgrade request. Throws Failure.
   virtual std::string upload(const Code& code) = 0;
 };
 

@@ -1,7 +1,7 @@
-// The service behind a handle to a cluster's admin actor. Clients never speak BASP, so requests go to the HTTP port of a node, with the
-// certificate and the token that `weir` would use. cli::ChangeClient makes them, and asks again when an answer is lost.
+// The service behind a handle to a cluster's admin actor. Clients never use CAF's network protocol: cli::ChangeClient sends their requests
+// to a node's HTTP port, with the same certificate and token as `weir`, and retries when a response is lost.
 //
-// A resource. Requests block, so they are made in order on a thread of its own.
+// Requests block, so they run in order on a dedicated thread.
 #pragma once
 
 #include <filesystem>
@@ -17,9 +17,9 @@ namespace weir {
 
 class ClusterLink final : public AdminService {
  public:
-  /// Throws Failure when an address makes no sense or a file cannot be read.
+  /// Throws Failure if an address is invalid or a file cannot be read.
   ClusterLink(const ClusterAccess& cluster, AdminPost post);
-  /// Waits for the request at hand, which is not made again.
+  /// Waits for the current request, without retrying it.
   ~ClusterLink() override;
   ClusterLink(const ClusterLink&) = delete;
   ClusterLink& operator=(const ClusterLink&) = delete;
@@ -31,7 +31,7 @@ class ClusterLink final : public AdminService {
   void propose(const command::ChangeJob& change, AdminReply<api::ChangeInfo> reply) override;
 
   // On any other thread. These block, and throw Failure.
-  /// By its number or its name. Tried once, so that a wrong address is reported at once.
+  /// Finds a job by id or name. It does not retry, so that a wrong address is reported immediately.
   JobId find_job(const std::string& job);
   api::JobInfo job_info(JobId job);
   void stop_job(JobId job);
@@ -45,7 +45,7 @@ class ClusterLink final : public AdminService {
   T await(const std::function<T()>& request);
 
   AdminPost post_;
-  cli::ChangeClient client_;  // of the thread
+  cli::ChangeClient client_;  // used only by thread_
   SerialThread thread_;
 };
 

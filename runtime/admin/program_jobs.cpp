@@ -25,7 +25,7 @@ std::string own_host_name() {
   return ::gethostname(name.data(), name.size() - 1) == 0 ? name.data() : "localhost";
 }
 
-/// As LiveJob has it. The tasks of a change take over without a restart.
+/// Returns the value for LiveJob::phase. Starting the tasks of a change does not count as a restart.
 std::string phase_of_program(JobSupervisor::Phase phase, const JobRecord& record) {
   if (phase == JobSupervisor::Phase::Waiting) return "restarting";
   const bool starts = phase == JobSupervisor::Phase::Beginning || phase == JobSupervisor::Phase::Deploying;
@@ -34,11 +34,11 @@ std::string phase_of_program(JobSupervisor::Phase phase, const JobRecord& record
 
 }  // namespace
 
-/// What the job's actor tells. It has a lock of its own, so that the actor waits for no request.
+/// Updates from the job's actor. They have a separate lock, so that the actor never waits for an HTTP request.
 struct ProgramJobs::Inbox {
   std::mutex mutex;
   JobSupervisor::Phase phase = JobSupervisor::Phase::Beginning;
-  std::uint64_t attempt = 1;  // whose tasks ran last
+  std::uint64_t attempt = 1;  // the last attempt whose tasks ran
   JobJournal journal;
   std::vector<SeenRow> rows;
   RecentLog log;
@@ -55,7 +55,7 @@ struct ProgramJobs::Inbox {
     };
     const auto tapped = [inbox](const std::vector<SeenRow>& seen) {
       const std::lock_guard lock(inbox->mutex);
-      inbox->rows.insert(inbox->rows.end(), seen.begin(), seen.end());  // a second's worth at the most, at the taps' rates
+      inbox->rows.insert(inbox->rows.end(), seen.begin(), seen.end());  // at most one second of samples
     };
     return {changed, writer("warning"), writer("info"), tapped, json_of_taps()};
   }

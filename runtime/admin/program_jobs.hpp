@@ -1,7 +1,7 @@
-// What a program's admin port answers: the routes of a cluster that has one node and one job, number 1. A thread of its own looks at the
-// job once a second, as a leader does, for its health and history.
+// Serves a standalone program's admin port as if it were a cluster with one node and one job, whose id is 1. Like a leader, it samples the
+// job once per second for its health and history, on a dedicated thread.
 //
-// A resource, which goes before its job and its admin do; any thread.
+// Thread-safe. It must be destroyed before its job and its admin.
 #pragma once
 
 #include <filesystem>
@@ -18,7 +18,7 @@ namespace weir {
 
 class ProgramJobs final : private JobHost {
  public:
-  /// The disk that is measured is that of `state_dir`, or without one that of the working directory.
+  /// Disk metrics describe the file system of `state_dir`, or of the working directory if that is empty.
   ProgramJobs(EmbeddedJob& job, EmbeddedAdmin& admin, const std::filesystem::path& state_dir);
 
   /// Refuses a call that needs a cluster.
@@ -47,15 +47,15 @@ class ProgramJobs final : private JobHost {
   EmbeddedJob& job_;
   EmbeddedAdmin& admin_;
   const std::string host_name_;
-  const std::shared_ptr<Inbox> inbox_;  // owned with the job's actor
+  const std::shared_ptr<Inbox> inbox_;  // shared with the job's actor
   MachineWatch machine_;
-  std::mutex mutex_;  // of what follows
+  std::mutex mutex_;  // guards the members below
   JobRecord record_;
   LiveJob live_;
-  PlannedTasks tasks_;  // that live_ has the figures of
+  PlannedTasks tasks_;  // the tasks whose metrics are in live_
   WatchedJob watched_;
   NodeMonitor node_monitor_;
-  std::optional<RepeatingThread> thread_;  // the first to go
+  std::optional<RepeatingThread> thread_;  // declared last, so that it stops first
 };
 
 }  // namespace weir

@@ -11,19 +11,19 @@
 namespace weir::cli {
 namespace {
 
-constexpr Duration kBetweenTries{200};       // an election takes seconds
-constexpr Duration kBetweenChangeLooks{50};  // about as long as a change pauses a job
+constexpr Duration kRetryDelay{200};       // an election takes seconds
+constexpr Duration kChangePollInterval{50};  // about as long as a change pauses a job
 
 }  // namespace
 
 template <class Ask>
-std::invoke_result_t<Ask&> ChangeClient::persist(Ask ask, const std::string& if_lost) {
+std::invoke_result_t<Ask&> ChangeClient::with_retries(Ask ask, const std::string& if_lost) {
   std::optional<ProcessingTime> first_failure;
   const auto await_next_try = [&] {
     if (!first_failure) first_failure = steady_now();
-    if (!answered_ || steady_now() - *first_failure >= patience_) return false;
+    if (!answered_ || steady_now() - *first_failure >= retry_timeout_) return false;
     std::unique_lock lock(mutex_);
-    return !giving_up_.wait_for(lock, kBetweenTries, [this] { return given_up_; });
+    return !giving_up_.wait_for(lock, kRetryDelay, [this] { return given_up_; });
   };
   for (;;) {
     try {
@@ -49,15 +49,15 @@ void ChangeClient::give_up() {
 }
 
 std::uint64_t ChangeClient::find_job(const std::string& job) {
-  return persist([&] { return answer<api::JobInfo>(client_.get(job_path(client_, job))).id; });
+  return with_retries([&] { return answer<api::JobInfo>(client_.get(job_path(client_, job))).id; });
 }
 
 api::JobInfo ChangeClient::job_info(std::uint64_t job) {
-  return persist([&] { return answer<api::JobInfo>(client_.get(job_path(job))); });
+  return with_retries([&] { return answer<api::JobInfo>(client_.get(job_path(job))); });
 }
 
 api::PlanInfo ChangeClient::plan(std::uint64_t job) {
-  return persist([&] {
+  return with_retries([&] {
     auto planned = answer<api::PlanInfo>(client_.get(job_path(job) + "/plan"));
     if (!planned.vertices.empty()) return planned;
     if (ended(answer<api::JobInfo>(client_.get(job_path(job))))) throw Failure("job " + std::to_string(job) + " has ended");
@@ -66,7 +66,7 @@ api::PlanInfo ChangeClient::plan(std::uint64_t job) {
 }
 
 void ChangeClient::stop_job(std::uint64_t job) {
-  persist([&] {
+  with_retries([&] {
     const bool over = ended(answer<api::JobInfo>(client_.get(job_path(job))));
     return over ? std::string() : client_.post(job_path(job) + "/stop");
   });
@@ -81,12 +81,12 @@ std::string ChangeClient::upload_bytes(const std::string& bundle) {
 }
 
 std::string ChangeClient::upload_by(const Upload& upload) {
-  std::string name = persist([&] { return answer<api::BundleInfo>(upload(client_)).bundle; });
+  std::string name = with_retries([&] { return answer<api::BundleInfo>(upload(client_)).bundle; });
   uploaded_[name] = upload;
   return name;
 }
 
-/// A bundle lies at the node that it was uploaded to, and another node may be answering by now.
+/// A bundle is stored on the node that received it, so it is uploaded again after a failover to another node.
 void ChangeClient::supply_bundle(const std::string& name) {
   const auto upload = uploaded_.find(name);
   if (upload == uploaded_.end()) return;
@@ -106,23 +106,23 @@ api::ChangeInfo ChangeClient::change(std::uint64_t job, api::ChangeRequest reque
     const bool runs_code = request.bundle || request.restart;  // the node plans the job first, which may take long
     return answer<api::ChangeInfo>(runs_code ? client_.post(path, json) : client_.post_idempotent(path, json));
   };
-  return persist(ask, request.dry_run ? "" : "; to make the change at most once, retry with the token " + *request.token);
+  return with_retries(ask, request.dry_run ? "" : "; to make the change at most once, retry with the token " + *request.token);
 }
 
 api::ChangeInfo ChangeClient::withdraw(std::uint64_t job, std::uint64_t change) {
-  if (change == 0) {  // once for all tries: later the next change may be under way
+  if (change == 0) {  // resolved once: a retry might otherwise withdraw the next change
     const auto all = changes(job).changes;
     const auto oldest = std::find_if(all.rbegin(), all.rend(), [](const api::ChangeInfo& one) { return !one.ended_ms; });
     if (oldest == all.rend()) throw Failure("no change of job " + std::to_string(job) + " is in progress");
     change = oldest->id;
   }
   const std::string json = api::to_json(api::WithdrawRequest{change});
-  return persist([&] { return answer<api::ChangeInfo>(client_.post_idempotent(job_path(job) + "/withdraw", json)); },
+  return with_retries([&] { return answer<api::ChangeInfo>(client_.post_idempotent(job_path(job) + "/withdraw", json)); },
                  "; change " + std::to_string(change) + " may have been withdrawn");
 }
 
 api::ChangeList ChangeClient::changes(std::uint64_t job) {
-  return persist([&] { return answer<api::ChangeList>(client_.get(job_path(job) + "/changes")); });
+  return with_retries([&] { return answer<api::ChangeList>(client_.get(job_path(job) + "/changes")); });
 }
 
 api::ChangeInfo ChangeClient::outcome(std::uint64_t job, api::ChangeInfo change) {
@@ -135,8 +135,8 @@ api::ChangeInfo ChangeClient::outcome(std::uint64_t job, api::ChangeInfo change)
     throw NoAnswer("the node does not know the change");  // its leader may have been deposed
   };
   while (!change.ended_ms) {
-    std::this_thread::sleep_for(kBetweenChangeLooks);
-    change = persist(look, "; change " + std::to_string(id) + " was accepted, but its outcome is not known");
+    std::this_thread::sleep_for(kChangePollInterval);
+    change = with_retries(look, "; change " + std::to_string(id) + " was accepted, but its outcome is not known");
   }
   return change;
 }

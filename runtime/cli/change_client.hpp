@@ -1,8 +1,8 @@
-// Changes jobs over HTTP exactly once, for `weir` and for a handle to a cluster. A request that gets no answer is made again at the next
-// node, and one that comes too early at the same node, until the patience is over. That is safe: a change carries a token, and a withdrawal
-// the number of its change. Until a node has answered once nothing is repeated, so that a wrong address is reported at once.
+// Changes jobs over HTTP exactly once, for `weir` and for cluster handles. Until the timeout expires, an unanswered request is retried on
+// the next node, and a premature one on the same node. Retries are safe because a change carries an idempotency key and a withdrawal
+// carries the id of its change. Nothing is retried before the first response, so that a wrong address is reported immediately.
 //
-// A resource for one thread, except give_up(). Calls block, and throw what ApiClient throws at their last try.
+// Single-threaded, except for give_up(). Calls block, and throw the exception of ApiClient's last attempt.
 #pragma once
 
 #include <condition_variable>
@@ -24,45 +24,45 @@ class ChangeClient {
  public:
   static constexpr Duration kPatience{30'000};  // an election takes seconds
 
-  /// The patience counts from a request's first failure, since one try at a node that hangs may take longer than all of it.
-  explicit ChangeClient(const Connection& connection, Duration patience = kPatience) : client_(connection), patience_(patience) {}
+  /// The retry timeout starts at a request's first failure, because one attempt on a hung node may exceed it.
+  explicit ChangeClient(const Connection& connection, Duration retry_timeout = kPatience) : client_(connection), retry_timeout_(retry_timeout) {}
 
-  /// By its number or its name.
+  /// Finds a job by id or name.
   std::uint64_t find_job(const std::string& job);
   api::JobInfo job_info(std::uint64_t job);
   /// Waits until a worker has planned the job.
   api::PlanInfo plan(std::uint64_t job);
   void stop_job(std::uint64_t job);
-  /// Returns the bundle's SHA-256. The file is sent again to a node that lacks it when it is asked for the change.
+  /// Returns the bundle's SHA-256. If a later change goes to a node that lacks the bundle, it is uploaded again.
   std::string upload(const std::filesystem::path& bundle);
   std::string upload_bytes(const std::string& bundle);
 
   /// Returns when the change is accepted. A request without a token is given one. After Unreachable or NoAnswer the change may have
   /// been made, and the message names the token.
   api::ChangeInfo change(std::uint64_t job, api::ChangeRequest request);
-  /// 0 means the change that is under way.
+  /// A `change` of 0 selects the change in progress.
   api::ChangeInfo withdraw(std::uint64_t job, std::uint64_t change);
   api::ChangeList changes(std::uint64_t job);
-  /// Waits until the change is over.
+  /// Waits until the change is done or undone.
   api::ChangeInfo outcome(std::uint64_t job, api::ChangeInfo change);
 
-  /// From now on no request is repeated. Any thread.
+  /// Stops all further retries. Thread-safe.
   void give_up();
 
  private:
   using Upload = std::function<std::string(ApiClient&)>;
 
   std::string upload_by(const Upload& upload);
-  /// `if_lost` is added to the message when no answer came.
+  /// Calls `ask` with retries. `if_lost` is appended to the error message if no response arrives.
   template <class Ask>
-  std::invoke_result_t<Ask&> persist(Ask ask, const std::string& if_lost = "");
+  std::invoke_result_t<Ask&> with_retries(Ask ask, const std::string& if_lost = "");
   void supply_bundle(const std::string& name);
 
   ApiClient client_;
-  Duration patience_;
+  Duration retry_timeout_;
   bool answered_ = false;
   std::map<std::string, Upload> uploaded_;  // by SHA-256
-  std::mutex mutex_;                        // of given_up_
+  std::mutex mutex_;                        // guards given_up_
   std::condition_variable giving_up_;
   bool given_up_ = false;
 };

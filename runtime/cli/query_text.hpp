@@ -1,11 +1,11 @@
-// The answer to a query, for people.
+// Human-readable output of a query result.
 #pragma once
 
 #include <weir/node/query_types.hpp>
 
 namespace weir::cli {
 
-/// The rows as a table on standard output, and notices on standard error.
+/// Prints the rows as a table to standard output, and the notices to standard error.
 void print_result(const api::QueryResult& result);
 
 }  // namespace weir::cli

@@ -2,7 +2,7 @@
 //
 //   condition := field ("." field)* "=" value
 //
-// A text is compared as it stands, and a number, true, false or null by its value. A row fits if it meets all conditions.
+// Strings are compared literally; numbers, true, false and null by value. A row matches if it meets all conditions.
 #pragma once
 
 #include <string>
@@ -13,12 +13,12 @@ namespace weir::cli {
 
 class RowFilter {
  public:
-  /// Throws Misuse for what is no condition.
+  /// Throws Misuse for a malformed condition.
   explicit RowFilter(const std::vector<std::string>& conditions);
 
   struct Verdict {
     bool fits = false;
-    std::string missing_field = {};  // one that a condition names and the row has not
+    std::string missing_field = {};  // a field that a condition refers to and the row lacks
   };
   /// `row` is JSON.
   Verdict check(const std::string& row) const;

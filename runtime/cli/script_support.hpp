@@ -1,5 +1,5 @@
-// Users' programs link this layer, and must not pay for SQL. So the commands here know scripts only through these functions, which the
-// binary `weir` takes from runtime/shell.
+// Users' programs link this layer and must not depend on SQL. The commands therefore handle scripts only through these functions, which the
+// `weir` executable takes from runtime/shell.
 #pragma once
 
 #include <cstdint>
@@ -18,7 +18,7 @@ struct SubmitRequest;
 
 namespace weir::cli {
 
-/// One job of a script, and what its SETs say about how it is to run.
+/// One job of a script, with the execution settings from its SET statements.
 struct PackedJob {
   ScriptBundle bundle;
   std::optional<std::uint32_t> parallelism = {};
@@ -26,22 +26,22 @@ struct PackedJob {
   std::optional<std::string> savepoint = {};
 };
 
-/// What is wrong with a script, as lines that begin with their places. They are printed as they are.
+/// The errors of a script, one per line, each starting with its position. They are printed unchanged.
 class ScriptRefused final : public Failure {
  public:
   using Failure::Failure;
 };
 
 struct ScriptSupport {
-  /// `weir sql`, whose word is argv[0]. Returns the exit status.
+  /// Runs `weir sql`; argv[0] is the command name. Returns the exit status.
   std::function<int(int argc, char** argv)> run;
-  /// Reads a script without planning it. A file of Python is run with the options, or without any only to learn which it takes. Throws
-  /// Failure.
+  /// Reads a script without planning it. A Python file is run with the options, or without them only to discover which options it declares.
+  /// Throws Failure.
   std::function<ScriptBundle(const std::filesystem::path& file, const std::optional<std::map<std::string, std::string>>& options)> read;
-  /// Plans it with these options and prints its notices. Its jobs, at least one, run in this order. Throws ScriptRefused and Failure.
+  /// Plans the script and prints its notices. Returns at least one job, in execution order. Throws ScriptRefused and Failure.
   std::function<std::vector<PackedJob>(const ScriptBundle& script, const std::map<std::string, std::string>& options)> pack;
   ScriptLoader load;
-  /// Prints what becomes of the state in the request's savepoint. Throws ScriptRefused if that wants more than is `accepted`.
+  /// Prints the job's effects on the state in the request's savepoint. Throws ScriptRefused if one is not in `accepted`.
   std::function<void(const ScriptBundle& job, const api::SubmitRequest& request, const std::vector<std::string>& accepted)> check_savepoint;
   /// The same for the notes of an upgrade's dry run, without printing them.
   std::function<void(const std::vector<std::string>& notes, const std::vector<std::string>& accepted)> check_upgrade;

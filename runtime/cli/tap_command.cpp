@@ -18,7 +18,7 @@
 namespace weir::cli {
 namespace {
 
-constexpr double kWidestTap = 1000;  // rows a second: the most that a node gives
+constexpr double kMaxTapRate = 1000;  // rows per second: the highest rate that a node allows
 
 struct TapLine {
   std::string job;
@@ -27,7 +27,7 @@ struct TapLine {
   std::uint64_t rows = std::numeric_limits<std::uint64_t>::max();  // after which the tap ends
 };
 
-/// Picks the rows of --where out of the widest tap, at the rate that was asked for, and says now and then how many it has looked at.
+/// Samples at the highest rate, passes the rows that match --where at the requested rate, and reports its progress periodically.
 class RowSearch {
   using SearchClock = std::chrono::steady_clock;
 
@@ -78,7 +78,7 @@ void tap(const Invocation& invocation, TapLine line) {
   constexpr auto kLook = std::chrono::milliseconds(100);
   RowSearch search(line);
   const bool searches = !line.where.empty();
-  if (searches && line.request.rate > 0) line.request.rate = std::max(line.request.rate, kWidestTap);  // the node refuses other rates
+  if (searches && line.request.rate > 0) line.request.rate = std::max(line.request.rate, kMaxTapRate);  // the node refuses other rates
   ApiClient client(invocation.connection);
   const std::string path = job_path(client, line.job) + "/tap";
   const bool shown = is_terminal(stdout);  // JSON leaves the controls from U+007F to U+009F as they are

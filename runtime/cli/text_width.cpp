@@ -12,7 +12,7 @@ struct Extent {
   std::size_t columns = 0;
 };
 
-/// Of the first character, by the C library's tables.
+/// Returns the extent of the first character, according to the C library's tables.
 Extent character_extent(std::string_view text) {
   if (static_cast<unsigned char>(text.front()) < 0x80) return {1, 1};
   static const auto kUtf8 = ::newlocale(LC_CTYPE_MASK, "C.UTF-8", nullptr);
@@ -26,7 +26,7 @@ Extent character_extent(std::string_view text) {
   return {bytes, columns < 0 ? 1 : static_cast<std::size_t>(columns)};
 }
 
-/// Of the longest beginning that fits.
+/// Returns the extent of the longest prefix that fits.
 Extent fitting_extent(std::string_view text, std::size_t columns) {
   Extent taken;
   while (taken.bytes < text.size()) {

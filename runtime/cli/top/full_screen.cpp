@@ -98,7 +98,7 @@ std::optional<std::string> FullScreen::wait(int other) {
   return size < 0 && (errno == EINTR || errno == EAGAIN) ? std::optional<std::string>("") : std::nullopt;
 }
 
-/// A signal that ends or suspends the process does so here, with the terminal as it was.
+/// Restores the terminal, and then lets the signal terminate or suspend the process.
 void FullScreen::obey(int signal) {
   if (signal == SIGWINCH) return measure();
   if (signal != SIGCONT) {

@@ -1,7 +1,7 @@
-// The terminal while a program fills it: the alternate screen, and keys without echo or Enter. The terminal is put back as it was when this
-// ends, before a signal ends the process, and for as long as Ctrl-Z has suspended it.
+// Puts the terminal into full-screen mode: the alternate screen, and unbuffered keys without echo. The terminal is restored on destruction,
+// before a signal terminates the process, and while Ctrl-Z has suspended it.
 //
-// It blocks those signals and reads them in `wait`, so make it before any other thread. One at a time; one thread.
+// It blocks those signals and reads them in `wait`, so construct it before starting any thread. One instance at a time; single-threaded.
 #pragma once
 
 #include <csignal>
@@ -31,9 +31,9 @@ class FullScreen {
   ScreenSize size() const { return size_; }
   /// Writes the lines that have changed.
   void draw(const ScreenLines& lines);
-  /// Waits for keys, a signal or the `other` descriptor, for a second at the most. Returns the bytes typed; nothing if the terminal is gone.
+  /// Waits up to a second for keys, a signal or the `other` descriptor. Returns the typed bytes, or nothing if the terminal is closed.
   std::optional<std::string> wait(int other);
-  /// Puts the terminal back before the end.
+  /// Restores the terminal before the destructor does.
   void leave();
 
  private:

@@ -1,4 +1,4 @@
-// A line of the screen. All text enters it through `add`, which takes out what a terminal would obey. A value.
+// A line of the screen. All text enters through `add`, which neutralizes terminal control characters.
 #pragma once
 
 #include <cstdint>
@@ -17,12 +17,12 @@ class ScreenLine {
   explicit ScreenLine(std::string_view text, TextStyle style = TextStyle::Plain) { add(text, style); }
 
   ScreenLine& add(std::string_view text, TextStyle style = TextStyle::Plain);
-  /// Cuts what is beyond.
+  /// Truncates the line to `columns`.
   void fit(std::size_t columns);
 
-  /// Without styles, and without blanks at its end.
+  /// Returns the text without styles or trailing spaces.
   std::string plain() const;
-  /// With escape codes. Without colours, what they would mark is bold.
+  /// Returns the text with escape codes. With colours off, coloured text is bold instead.
   std::string styled(Colours colours) const;
 
  private:

@@ -15,8 +15,8 @@
 namespace weir::cli {
 namespace {
 
-constexpr auto kTopInterval = std::chrono::seconds(1);  // in which a tap stays open
-constexpr auto kTopPatience = std::chrono::seconds(5);  // with a node, before the next is asked; logs take up to two seconds
+constexpr auto kTopInterval = std::chrono::seconds(1);  // short enough to keep a tap open
+constexpr auto kTopTimeout = std::chrono::seconds(5);  // per node; logs take up to two seconds
 
 void watch_on_screen(ApiClient client, const TopData& first) {
   FullScreen terminal;
@@ -33,7 +33,7 @@ void watch_on_screen(ApiClient client, const TopData& first) {
     if (auto data = poller.take()) view.show(std::move(*data));
   }
   terminal.leave();
-  // A request cannot be interrupted, and the user is not to wait for a node that hangs. Nothing is left to write or to close.
+  // A request cannot be interrupted, and the user should not wait for a hung node. Nothing remains to be written or closed.
   if (!poller.stop()) std::_Exit(kDone);
 }
 
@@ -49,7 +49,7 @@ void top(const Invocation& invocation) {
     std::cout << top_report(data);
     return;
   }
-  client.set_patience(kTopPatience);
+  client.set_patience(kTopTimeout);
   fetch_lists(client, data);  // a wrong address or token ends the command like any other
   watch_on_screen(std::move(client), data);
 }

@@ -1,4 +1,4 @@
-// What `weir top` asks a node for, and what it has been told. Values.
+// The data that `weir top` requests from a node, and the responses.
 #pragma once
 
 #include <cstdint>
@@ -11,11 +11,11 @@ namespace weir::cli {
 
 enum class TopPage : std::uint8_t { Jobs, Tasks, Records, Logs };
 
-/// What is on the screen beside the lists of jobs and nodes.
+/// Selects the details that are shown in addition to the lists of jobs and nodes.
 struct TopSubject {
   TopPage page = TopPage::Jobs;
   std::uint64_t job = 0;    // 0: there is none
-  std::string stream = {};  // of the page Records
+  std::string stream = {};  // for the Records page
 
   friend bool operator==(const TopSubject&, const TopSubject&) = default;
 };
@@ -23,10 +23,10 @@ struct TopSubject {
 struct TopData {
   api::JobList jobs = {};
   api::NodeList nodes = {};
-  std::int64_t answered_ms = 0;  // when the lists came, by this machine's clock
-  std::string failure = {};      // why newer ones did not
+  std::int64_t answered_ms = 0;  // when the lists arrived, by this machine's clock
+  std::string failure = {};      // why the last refresh failed
 
-  TopSubject subject = {};  // of the rest
+  TopSubject subject = {};  // what the members below describe
   api::FlowInfo flow = {};
   api::TaskList tasks = {};
   std::vector<std::string> lines = {};  // records or logs, oldest first

@@ -1,4 +1,4 @@
-// The bytes that a terminal sends, as keys. Pure.
+// Decodes the bytes that a terminal sends into keys.
 #pragma once
 
 #include <cstdint>
@@ -10,12 +10,12 @@ namespace weir::cli {
 struct TopKey {
   enum class Kind : std::uint8_t { Text, Enter, Escape, Backspace, Up, Down, Left, Right, PageUp, PageDown, Home, End };
   Kind kind = Kind::Text;
-  char byte = 0;  // of Text; a character beyond ASCII is several keys
+  char byte = 0;  // for Text; a non-ASCII character yields one key per byte
 
   friend bool operator==(const TopKey&, const TopKey&) = default;
 };
 
-/// Of what one read has brought. Other controls and escape sequences are left out.
+/// Parses the bytes of one read. Unknown control characters and escape sequences are skipped.
 std::vector<TopKey> parse_keys(std::string_view bytes);
 
 }  // namespace weir::cli

@@ -14,29 +14,29 @@
 namespace weir::cli {
 namespace {
 
-constexpr std::size_t kNarrowestName = 12;  // columns; figures are dropped before a name gets less
+constexpr std::size_t kNarrowestName = 12;  // columns; metrics are dropped before a name gets narrower
 
-struct LevelLook {
+struct LevelStyle {
   std::string_view level;
   const char* sign;
   TextStyle style;
 };
-/// Those that have a cause, the worst first.
-constexpr std::array<LevelLook, 4> kLevelLooks{{{"failed", "x ", TextStyle::Alarm},
+/// The health levels that have a cause, the worst first.
+constexpr std::array<LevelStyle, 4> kLevelStyles{{{"failed", "x ", TextStyle::Alarm},
                                                 {"stuck", "! ", TextStyle::Alarm},
                                                 {"slow", "~ ", TextStyle::Warning},
                                                 {"warning", "? ", TextStyle::Warning}}};
 
-/// Its place in kLevelLooks, or that behind the last.
+/// Returns the index of the level in kLevelStyles, or the array's size if it is not listed.
 std::size_t level_rank(const std::optional<api::HealthInfo>& health) {
-  const auto* found = health ? std::ranges::find(kLevelLooks, health->level, &LevelLook::level) : kLevelLooks.end();
-  return static_cast<std::size_t>(found - kLevelLooks.begin());
+  const auto* found = health ? std::ranges::find(kLevelStyles, health->level, &LevelStyle::level) : kLevelStyles.end();
+  return static_cast<std::size_t>(found - kLevelStyles.begin());
 }
 
-bool has_cause(const std::optional<api::HealthInfo>& health) { return level_rank(health) < kLevelLooks.size(); }
+bool has_cause(const std::optional<api::HealthInfo>& health) { return level_rank(health) < kLevelStyles.size(); }
 
-LevelLook level_look(const std::optional<api::HealthInfo>& health) {
-  return has_cause(health) ? kLevelLooks[level_rank(health)] : LevelLook{"", "  ", TextStyle::Plain};
+LevelStyle level_style(const std::optional<api::HealthInfo>& health) {
+  return has_cause(health) ? kLevelStyles[level_rank(health)] : LevelStyle{"", "  ", TextStyle::Plain};
 }
 
 std::string age_text(std::int64_t then_ms, std::int64_t now_ms) {
@@ -51,15 +51,15 @@ std::string health_word(const api::JobInfo& job, std::int64_t now_ms) {
   return room && *room < 99.5 ? "ok, room " + phrase::number(*room) + "x" : "ok";
 }
 
-bool holds_in_any_case(std::string_view text, std::string_view part) {
+bool contains_ignoring_case(std::string_view text, std::string_view part) {
   const auto lower = [](char c) { return std::tolower(static_cast<unsigned char>(c)); };
   return !std::ranges::search(text, part, {}, lower, lower).empty();
 }
 
-/// Cells that stand right-aligned behind a name. Those at the end are dropped where the screen is narrow.
-class FigureColumns {
+/// A name followed by right-aligned cells. The last cells are dropped on a narrow screen.
+class MetricColumns {
  public:
-  FigureColumns(std::vector<std::size_t> widths, std::size_t columns, std::size_t longest_name) : widths_(std::move(widths)) {
+  MetricColumns(std::vector<std::size_t> widths, std::size_t columns, std::size_t longest_name) : widths_(std::move(widths)) {
     std::size_t taken = 0;
     for (const std::size_t width : widths_) taken += width;
     for (; !widths_.empty() && taken + kNarrowestName > columns; widths_.pop_back()) taken -= widths_.back();
@@ -89,7 +89,7 @@ std::size_t longest_name_of(const std::vector<T>& named) {
 
 constexpr std::size_t kHealthColumns = 14;  // "warning 119min"
 
-FigureColumns job_columns(const JobRowLayout& layout) {
+MetricColumns job_columns(const JobRowLayout& layout) {
   return {{10, 7, 7, 11}, columns_less(layout.columns, kHealthColumns + 5), layout.longest_name};
 }
 
@@ -116,7 +116,7 @@ std::vector<const api::JobInfo*> listed_jobs(const TopData& data, std::string_vi
   std::vector<const api::JobInfo*> jobs;
   for (const api::JobInfo& job : data.jobs.jobs) {
     const bool current = !ended(job) || (job.status == "failed" && *job.ended_ms > now_ms - kHourMs);
-    if (search.empty() ? current : holds_in_any_case(job.name, search) || search == std::to_string(job.id)) jobs.push_back(&job);
+    if (search.empty() ? current : contains_ignoring_case(job.name, search) || search == std::to_string(job.id)) jobs.push_back(&job);
   }
   const auto place = [](const api::JobInfo* job) { return std::pair(level_rank(job->health), ended(*job)); };
   std::ranges::stable_sort(jobs, {}, place);
@@ -124,7 +124,7 @@ std::vector<const api::JobInfo*> listed_jobs(const TopData& data, std::string_vi
 }
 
 ScreenLines summary_lines(const TopData& data, std::int64_t now_ms, std::size_t columns) {
-  constexpr std::int64_t kOldMs = 5000;  // several rounds of questions
+  constexpr std::int64_t kOldMs = 5000;  // several polling intervals
   const auto& jobs = data.jobs.jobs;
   const auto over = std::ranges::count_if(jobs, [](const api::JobInfo& job) { return ended(job); });
   const auto troubled = std::ranges::count_if(jobs, [](const api::JobInfo& job) { return !ended(job) && has_cause(job.health); });
@@ -154,7 +154,7 @@ ScreenLines node_problem_lines(const TopData& data, std::size_t most_lines) {
   std::ranges::stable_sort(nodes, {}, [](const api::NodeInfo* node) { return level_rank(node->problem); });
   ScreenLines lines;
   for (std::size_t i = 0; i < std::min(nodes.size(), most_lines); ++i) {
-    const LevelLook look = level_look(nodes[i]->problem);
+    const LevelStyle look = level_style(nodes[i]->problem);
     lines.emplace_back(std::string(look.sign) + "node", look.style).add("  " + nodes[i]->problem->sentence);
   }
   if (!lines.empty() && nodes.size() > lines.size()) lines.back().add(" (and " + std::to_string(nodes.size() - lines.size()) + " more)");
@@ -170,15 +170,15 @@ JobRowLayout job_row_layout(const TopData& data, const std::vector<const api::Jo
 }
 
 ScreenLine job_titles(const JobRowLayout& layout) {
-  const FigureColumns table = job_columns(layout);
-  const std::string figures = table.cells({"LAG", "IN/S", "OUT/S", "CHECKPOINT"});
-  return ScreenLine("  " + table.name("JOB") + "   " + left_aligned("HEALTH", kHealthColumns) + figures, TextStyle::Title);
+  const MetricColumns table = job_columns(layout);
+  const std::string metrics = table.cells({"LAG", "IN/S", "OUT/S", "CHECKPOINT"});
+  return ScreenLine("  " + table.name("JOB") + "   " + left_aligned("HEALTH", kHealthColumns) + metrics, TextStyle::Title);
 }
 
 ScreenLines job_lines(const api::JobInfo& job, const JobRowLayout& layout) {
-  const FigureColumns table = job_columns(layout);
+  const MetricColumns table = job_columns(layout);
   const bool selected = job.id == layout.selected;
-  const LevelLook look = level_look(job.health);
+  const LevelStyle look = level_style(job.health);
   const api::JobRates rates = job.rates.value_or(api::JobRates{});
   const std::string checkpoint = job.newest_checkpoint ? age_text(job.newest_checkpoint->completed_ms, layout.now_ms) + " ago" : "-";
   ScreenLines lines{ScreenLine(selected ? "> " : "  ")};
@@ -204,12 +204,12 @@ ScreenLines diagnosis_lines(const api::JobInfo& job, std::size_t columns) {
 ScreenLines vertex_lines(const api::JobInfo& job, const api::FlowInfo& flow, std::size_t columns) {
   const std::string mark = job.health && job.health->mark ? " < " + printable(*job.health->mark) : "";
   const std::size_t mark_columns = std::min(text_width(mark), columns / 4);
-  const FigureColumns table({6, 5, 5, 5, 5, 7, 5}, columns_less(columns, 2 + mark_columns), longest_name_of(flow.vertices));
+  const MetricColumns table({6, 5, 5, 5, 5, 7, 5}, columns_less(columns, 2 + mark_columns), longest_name_of(flow.vertices));
   const std::string titles = table.cells({"TASKS", "BUSY", "CPU", "EXT", "DISK", "BACKPR", "IDLE"});
   ScreenLines lines{ScreenLine("  " + table.name("OPERATORS") + titles, TextStyle::Title)};
   for (const api::VertexFlow& vertex : flow.vertices) {
     lines.emplace_back("  " + table.name(vertex.name) + table.cells(with_time_cells({std::to_string(vertex.parallelism)}, vertex.time)));
-    if (job.health && job.health->vertex == vertex.id) lines.back().add(mark, level_look(job.health).style);
+    if (job.health && job.health->vertex == vertex.id) lines.back().add(mark, level_style(job.health).style);
   }
   return lines;
 }
@@ -217,7 +217,7 @@ ScreenLines vertex_lines(const api::JobInfo& job, const api::FlowInfo& flow, std
 ScreenLines task_lines(const api::JobInfo& job, const api::TaskList& tasks, std::size_t columns) {
   std::size_t node_columns = 4;
   for (const api::TaskInfo& task : tasks.tasks) node_columns = std::max(node_columns, std::min(text_width(task.node), columns / 8));
-  const FigureColumns table({node_columns + 1, 7, 7, 5, 5, 5, 5, 7, 5}, columns_less(columns, 2), longest_name_of(tasks.tasks));
+  const MetricColumns table({node_columns + 1, 7, 7, 5, 5, 5, 5, 7, 5}, columns_less(columns, 2), longest_name_of(tasks.tasks));
   const std::string titles = table.cells({"NODE", "IN/S", "OUT/S", "BUSY", "CPU", "EXT", "DISK", "BACKPR", "IDLE"});
   ScreenLines lines{ScreenLine("  " + table.name("TASK") + titles, TextStyle::Title)};
   const std::size_t name_columns = text_width(table.name(""));
@@ -229,7 +229,7 @@ ScreenLines task_lines(const api::JobInfo& job, const api::TaskList& tasks, std:
     const std::size_t end = std::min(whole.rfind(" ("), whole.size());
     const std::string name = cut_to(whole.substr(0, end), columns_less(name_columns, whole.size() - end)) + whole.substr(end);
     const auto cells = with_time_cells({task.node, amount_text(flow.in_per_s), amount_text(flow.out_per_s)}, flow.time);
-    lines.emplace_back(named ? level_look(job.health).sign : "  ").add(table.name(name) + table.cells(cells));
+    lines.emplace_back(named ? level_style(job.health).sign : "  ").add(table.name(name) + table.cells(cells));
   }
   return lines;
 }

@@ -1,4 +1,4 @@
-// The parts of the screen of `weir top`, each as lines for a given width. Pure.
+// Pure functions that render the parts of the `weir top` screen as lines of a given width.
 #pragma once
 
 #include <cstddef>
@@ -11,10 +11,10 @@
 
 namespace weir::cli {
 
-/// The jobs to list, the worst first. Without a `search` those that have ended are left out, unless they failed in the last hour.
+/// Returns the jobs to list, the worst first. Without a `search`, ended jobs are omitted unless they failed in the last hour.
 std::vector<const api::JobInfo*> listed_jobs(const TopData& data, std::string_view search);
 
-/// The counts of jobs and nodes, the time, and below that why the figures are old, if they are.
+/// The counts of jobs and nodes, the time, and a second line if the data is stale.
 ScreenLines summary_lines(const TopData& data, std::int64_t now_ms, std::size_t columns);
 /// A line for each node that has a problem, the worst first. The last of `most_lines` counts those that are left out.
 ScreenLines node_problem_lines(const TopData& data, std::size_t most_lines);
@@ -29,10 +29,10 @@ struct JobRowLayout {
 };
 JobRowLayout job_row_layout(const TopData& data, const std::vector<const api::JobInfo*>& jobs, std::size_t columns);
 ScreenLine job_titles(const JobRowLayout& layout);
-/// Its row, and the sentence if it has a cause or is selected.
+/// The job's row, followed by its diagnosis if it has a problem or is selected.
 ScreenLines job_lines(const api::JobInfo& job, const JobRowLayout& layout);
 
-/// The sentence, the facts and the advice.
+/// The diagnosis with its evidence and advice.
 ScreenLines diagnosis_lines(const api::JobInfo& job, std::size_t columns);
 /// Titles, then a line for each vertex.
 ScreenLines vertex_lines(const api::JobInfo& job, const api::FlowInfo& flow, std::size_t columns);

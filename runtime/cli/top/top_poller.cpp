@@ -124,7 +124,7 @@ void TopPoller::fetch_logs(const std::string& path) {
   for (const std::string& node : list.silent) data_.lines.push_back("==> node " + node + " does not answer <==");
 }
 
-/// Of a job that has printed nothing, what the nodes say about it.
+/// Fetches the nodes' log lines about a job whose workers have logged nothing.
 void TopPoller::fetch_nodes_lines() {
   const auto recent = answer<api::RecentLogInfo>(client_.get("/logs?job=" + std::to_string(data_.subject.job)));
   for (const api::LogLineInfo& line : recent.lines) data_.lines.push_back(time_text(line.at_ms) + " " + line.node + ": " + line.text);

@@ -1,5 +1,5 @@
-// Asks a node for what `weir top` shows, on a thread of its own, so that a node that hangs does not hang the keys. Its functions are for
-// one other thread.
+// Polls a node for the data of `weir top` on a dedicated thread, so that a hung node does not block keyboard input. All functions must be
+// called from one other thread.
 #pragma once
 
 #include <condition_variable>
@@ -24,16 +24,16 @@ class TopPoller {
  public:
   /// `data` has the first lists.
   TopPoller(ApiClient client, TopData data, Duration interval);
-  /// Waits for a request that is under way.
+  /// Waits for a request that is in flight.
   ~TopPoller();
   TopPoller(const TopPoller&) = delete;
   TopPoller& operator=(const TopPoller&) = delete;
 
   void want(const TopSubject& subject);
-  /// Readable when there is something to take.
+  /// Returns a descriptor that is readable when take() has new data.
   int descriptor() const { return ready_.get(); }
   std::optional<TopData> take();
-  /// False if a request is still under way after a moment.
+  /// Returns false if a request is still in flight after a short wait.
   bool stop();
 
  private:
@@ -44,7 +44,7 @@ class TopPoller {
   void fetch_nodes_lines();
   void publish();
 
-  // The thread's own.
+  // Used only by the polling thread.
   ApiClient client_;
   TopData data_;
   Duration interval_;

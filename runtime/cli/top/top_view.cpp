@@ -156,7 +156,7 @@ ScreenLines TopView::jobs_page(std::size_t rows) const {
   layout.selected = subject_.job;
   lines.push_back(job_titles(layout));
 
-  // The list turns by whole pages, so that it stands still while the selection moves within one.
+  // The list scrolls by whole pages, so that it does not move while the selection stays within a page.
   const std::size_t pane_rows = std::min(rows / 3, 2 + rows / 7);
   const ScreenLines pane = vertex_pane(pane_rows);
   const std::size_t room = rows_left(rows, lines.size() + pane_rows + 1);
@@ -182,7 +182,7 @@ ScreenLines TopView::jobs_page(std::size_t rows) const {
   return lines;
 }
 
-/// Of a job with too many vertices, those up to the one that the diagnosis names.
+/// If not all vertices fit, the pane scrolls just far enough to show the one in the diagnosis.
 ScreenLines TopView::vertex_pane(std::size_t most_rows) const {
   const auto& vertices = data_.flow.vertices;
   if (most_rows < 3 || data_.subject.job != subject_.job || vertices.empty()) return {};

@@ -1,5 +1,5 @@
-// All of `weir top` but the terminal and the network: answers and keys come in, and the screen goes out, with the subject about which it
-// wants to be told. Pure; one thread.
+// The logic of `weir top` without terminal or network I/O. It consumes responses and keys, and produces the screen and the subject to poll
+// next. Single-threaded.
 #pragma once
 
 #include <cstddef>
@@ -27,7 +27,7 @@ class TopView {
 
   const TopSubject& subject() const { return subject_; }
   bool quit() const { return quit_; }
-  /// As many lines as it has rows, none wider than its columns.
+  /// Returns exactly one line per row of the screen, none wider than the screen.
   ScreenLines screen(std::int64_t now_ms) const;
 
  private:
@@ -55,7 +55,7 @@ class TopView {
   bool quit_ = false;
 };
 
-/// The lists as plain lines, with every sentence whole on one line.
+/// Renders the lists as plain text, with each diagnosis on one unwrapped line.
 std::string top_report(const TopData& data);
 
 }  // namespace weir::cli

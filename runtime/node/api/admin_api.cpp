@@ -26,10 +26,10 @@ namespace weir {
 namespace {
 
 constexpr std::size_t kLongestName = 200;        // bytes; of jobs and tokens, which are shown in tables
-constexpr Duration kCheckpointInterval{10'000};  // of a job that names none: without checkpoints it could not go on elsewhere
+constexpr Duration kCheckpointInterval{10'000};  // the default: failover needs checkpoints
 constexpr std::size_t kLongestPath = 4000;       // bytes; Linux takes 4096
 
-/// A text that becomes a line for people, or part of one.
+/// Whether the text is short enough and free of control characters, so that it can be shown in one line.
 bool is_line(const std::string& text, std::size_t longest) {
   const auto control = [](char c) { return static_cast<unsigned char>(c) < ' ' || c == '\x7f'; };
   return text.size() <= longest && std::none_of(text.begin(), text.end(), control);
@@ -64,7 +64,7 @@ void refuse_command(const std::shared_ptr<AdminCall>& call, const NotApplied& wh
   refuse_call(call, http::kNoAnswer, "the outcome is unknown; check whether the request took effect before you retry: " + why.message);
 }
 
-/// A deployment that is repeated submits its job twice.
+/// Warns about a duplicate job name, which usually means that a deployment ran twice.
 std::optional<std::string> name_in_use_warning(const ClusterState& state, const JobRecord& job) {
   for (const auto& [id, other] : state.jobs()) {
     if (id == job.id || other.ended() || other.spec.name != job.spec.name) continue;
@@ -75,7 +75,7 @@ std::optional<std::string> name_in_use_warning(const ClusterState& state, const 
   return std::nullopt;
 }
 
-/// Logs the command and answers with the job as it then is.
+/// Appends the command to the replicated log, and responds with the resulting state of the job.
 void propose(const LeaderCall& asked, ClusterCommand command, std::uint32_t if_changed, std::uint32_t if_so_already) {
   const bool submits = std::holds_alternative<command::Submit>(command);
   asked.control.propose(std::move(command),
@@ -94,7 +94,7 @@ void wish(const LeaderCall& asked, JobWish wish, std::string savepoint = {}) {
   propose(asked, command::Wish{asked.id, wish, std::move(savepoint)}, http::kAccepted, http::kAccepted);
 }
 
-/// A body where none is wanted is a request that was meant for something else.
+/// Rejects a request with a body, because it was probably meant for another route.
 void wish_without_body(const LeaderCall& asked, JobWish wanted) {
   const std::string& body = asked.call->body;
   if (!body.empty() && body != "{}") return refuse_call(asked.call, http::kBadRequest, "the body must be empty or {}");
@@ -107,24 +107,24 @@ bool is_mount_point(const std::filesystem::path& directory) {
   return ::stat(directory.c_str(), &own) == 0 && ::stat((directory / "..").c_str(), &parent) == 0 && own.st_dev != parent.st_dev;
 }
 
-/// Before the job is stopped for it.
+/// Checks that the savepoint directory can be created, before the job is stopped for it.
 Result<void> check_can_be_made(const std::filesystem::path& directory) {
-  constexpr std::size_t kLongestDirectory = 200;  // bytes of its own name; it is written beside under a longer one
+  constexpr std::size_t kLongestDirectory = 200;  // bytes; the temporary directory next to it has a longer name
   std::error_code error;
   if (directory.filename().string().size() > kLongestDirectory)
     return Error{"the name of the directory is longer than " + std::to_string(kLongestDirectory) + " bytes"};
   if (std::filesystem::is_symlink(directory, error))
     return Error{directory.string() + " is a symbolic link; specify a directory that does not exist yet"};
-  const bool there = std::filesystem::exists(directory, error);  // empty; it is replaced, which something mounted cannot be
+  const bool there = std::filesystem::exists(directory, error);  // if so, it is empty and will be replaced
   if (there && is_mount_point(directory)) return Error{directory.string() + " is a mount point; specify a directory inside it"};
   const bool made = std::filesystem::create_directories(directory, error);
   const bool usable = !error && ::access(directory.c_str(), W_OK | X_OK) == 0;
   const std::string why = error ? error.message() : std::strerror(errno);
-  if (made) std::filesystem::remove(directory, error);  // it appears there whole, or not at all
+  if (made) std::filesystem::remove(directory, error);  // the savepoint appears atomically later
   return usable ? Result<void>() : Error{directory.string() + " cannot be written on the leader's node: " + why};
 }
 
-/// Answers when it is written: nobody has to be stopped for it.
+/// Exports the last checkpoint of a job that has ended, and responds once the savepoint is written.
 void export_savepoint(const LeaderCall& asked, const std::string& directory) {
   const auto done = [call = asked.call, control = &asked.control, id = asked.id, directory](const Result<void>& written) {
     if (!written) return refuse_call(call, http::kConflict, "no savepoint was written: " + written.error().message);
@@ -164,14 +164,14 @@ api::JobInfo whole_info(const JobRecord& record, const JobHost& host) {
   return with_health(job_info(record, host.live(record.id)), record, host.watched(record.id));
 }
 
-/// With the time by which its other times are to be read.
+/// Responds with the content and the current time, against which clients interpret its timestamps.
 template <class T>
 void answer_as_of_now(const JobsCall& asked, T content) {
   content.now_ms = asked.host.now_ms();
   answer_call(asked, content);
 }
 
-/// The stream of a side output has no operator's name.
+/// Whether an edge carries this stream. Side outputs are not named after an operator.
 bool has_edge_of(const JobsCall& asked, const std::string& stream) {
   const WatchedJob* watched = asked.host.watched(asked.id);
   return watched != nullptr && std::ranges::count(watched->monitor().flow().edges, stream, &api::EdgeFlow::stream) > 0;
@@ -252,7 +252,7 @@ void forget(const LeaderCall& asked) {
   if (find_job(asked)) propose(asked, command::ForgetJob{asked.id}, http::kNoContent, http::kNoContent);
 }
 
-/// A node of which nobody has heard for long, and that will not be back; one that is there would be a member again at once.
+/// Removes a node that is permanently gone. A running node is refused, because it would rejoin immediately.
 void forget_node(const LeaderCall& asked) {
   const auto nodes = node_list(asked.control).nodes;
   const auto node = std::find_if(nodes.begin(), nodes.end(), [&](const api::NodeInfo& one) { return one.id == text_of_node(asked.id); });
@@ -308,7 +308,7 @@ void withdraw(const JobsCall& asked) {
 }
 
 void tap(const JobsCall& asked) {
-  constexpr double kHighestRate = 1000;  // rows a second, all of which go through the leader
+  constexpr double kHighestRate = 1000;  // rows per second; all of them pass through the leader
   const auto request = api::from_json<api::TapRequest>(asked.call->body, api::UnknownFields::Refuse);
   if (!request) return refuse_call(asked.call, http::kBadRequest, request.error().message);
   if (!(request->rate > 0 && request->rate <= kHighestRate)) {

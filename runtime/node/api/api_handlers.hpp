@@ -1,7 +1,7 @@
 // The handlers that route_table.cpp names for a cluster's leader and for a program's admin port.
 //
-// A handler answers its call exactly once. It may do so later and from any thread: it then keeps a copy of the shared_ptr `call`, since
-// everything else that it is given lasts only until it returns.
+// A handler answers its call exactly once. To do so later or from another thread, it must copy the shared_ptr `call`, because all its other
+// arguments are valid only until it returns.
 #pragma once
 
 #include <memory>
@@ -21,7 +21,7 @@ class JobHost;
 struct JobsCall {
   const std::shared_ptr<AdminCall>& call;
   JobHost& host;
-  std::uint64_t id = 0;  // that the path names: a job's, or a node's
+  std::uint64_t id = 0;  // the job id or node id in the path
 };
 
 struct LeaderCall : JobsCall {
@@ -29,23 +29,23 @@ struct LeaderCall : JobsCall {
   ProcessingTime now;
 };
 
-/// The jobs of a cluster, or the one job of a program, for the length of one request.
+/// Provides the jobs of a cluster, or the single job of a program, for the duration of one request.
 class JobHost {
  public:
   virtual ~JobHost() = default;
-  /// By number.
+  /// Returns all jobs, ordered by id.
   virtual std::vector<const JobRecord*> records() const = 0;
-  /// Null: there is no such job. The functions below are for one that exists.
+  /// Returns null if there is no such job. The functions below require a job that exists.
   virtual const JobRecord* record(JobId job) const = 0;
   virtual const LiveJob* live(JobId job) const = 0;
-  /// Null: nothing is kept of it.
+  /// Returns null if there is no monitoring data for the job.
   virtual const WatchedJob* watched(JobId job) const = 0;
   virtual api::TaskList tasks(JobId job) const = 0;
-  /// As ClusterControl has it.
+  /// See ClusterControl::tap.
   virtual void tap(JobId job, const std::string& stream, double rate) = 0;
   virtual api::NodeList nodes() const = 0;
   virtual std::int64_t now_ms() const = 0;
-  /// The admin actor, by which all changes are asked for, listed and withdrawn.
+  /// Returns the admin actor, through which all changes are requested, listed and withdrawn.
   virtual AdminService& admin() const = 0;
   /// When a request for a change is answered.
   enum class Answers : std::uint8_t { WhenAccepted, WhenOver };
@@ -70,7 +70,7 @@ class LeaderJobs final : public JobHost {
   ProcessingTime now_;  // of the wall clock
 };
 
-/// The job that the path names. Null: there is none, and the call is refused.
+/// Returns the job in the request's path. If there is none, refuses the call and returns null.
 const JobRecord* find_job(const JobsCall& asked);
 
 inline void refuse_call(const std::shared_ptr<AdminCall>& call, std::uint32_t status, std::string why) {

@@ -9,7 +9,7 @@
 namespace weir {
 namespace {
 
-/// The change that a withdrawal means. One that is undone already is no error, so that the request can be repeated.
+/// Finds the change to withdraw. An already undone change is not an error, so that the request is idempotent.
 Result<api::ChangeInfo> change_to_withdraw(const JobSight& job, std::uint64_t change) {
   const auto& pending = job.record.pending;
   if (change == 0 && pending.empty()) return Error{"no change of " + job.name + " is in progress"};
@@ -30,7 +30,7 @@ void ChangeDesk::propose(const command::ChangeJob& change, AdminReply<api::Chang
   queue(change.job, {[this, change](AdminReply<api::ChangeInfo> done) { host_->accept(change, std::move(done)); }, std::move(reply)});
 }
 
-/// It takes no turn: the request at the head of the queue may be waiting for the very change that is to be withdrawn.
+/// Bypasses the queue, because the request at its head may be waiting for the very change that is being withdrawn.
 void ChangeDesk::withdraw(const admin::Withdraw& withdraw, AdminReply<api::ChangeInfo> reply) {
   host_->look(withdraw.job, [this, withdraw, reply = std::move(reply)](const AdminResult<JobSight>& job) {
     if (!job) return reply(job.error());

@@ -1,8 +1,8 @@
-// The admin actor's rules, on a cluster and in a program alike. The desk takes a job's requests one at a time, recognises one that is
-// asked again by its token, checks the others against the job as it is, and has its host record and carry out those that can be made.
+// The admin actor's logic, for clusters and standalone programs. It handles a job's requests one at a time, recognises retries by their
+// idempotency key, validates new requests against the job's current state, and has its host record and execute the valid ones.
 //
-// A plain class on the admin actor's thread. It keeps nothing but its queues: the changes are in the host's record of the job, which on
-// a cluster is the replicated log. So the desk of the next leader goes on where this one stopped.
+// It runs on the admin actor's thread and holds only its queues. The changes are in the host's job record, which on a cluster is in the
+// replicated log, so the next leader continues where this one stopped.
 #pragma once
 
 #include <deque>
@@ -19,7 +19,7 @@
 
 namespace weir {
 
-/// A job at one moment, as far as requests are checked against it.
+/// A snapshot of the parts of a job against which requests are validated.
 struct JobSight {
   JobRecord record = {};  // without its checkpoints
   std::optional<LiveJob> live = {};
@@ -34,19 +34,19 @@ class ChangeHost {
   virtual ~ChangeHost() = default;
   /// Replies come in the order of the calls.
   virtual void look(JobId job, AdminReply<JobSight> reply) = 0;
-  /// An Error when this kind of host cannot do what is asked.
+  /// Returns an Error if this kind of host does not support the request.
   virtual Result<void> supports(const api::ChangeRequest&) const { return {}; }
-  /// Whether an upgrade makes a job that has failed go on.
+  /// Whether an upgrade restarts a failed job.
   virtual bool revives() const { return false; }
-  /// Replies with an upgrade and what it does to state. On a cluster the node that took the request has found that out.
+  /// Replies with the upgrade and its effects on state. On a cluster, the node that received the request has already added them.
   virtual void examine(const command::ChangeJob& change, const AdminReply<command::ChangeJob>& reply) { reply(change); }
-  /// Whether accept() would succeed; then with the node of each slot, if the change replaces tasks on a cluster.
+  /// A dry run of accept(). If the change replaces tasks on a cluster, the reply has the node of each slot.
   virtual void try_out(const command::ChangeJob& change, AdminReply<std::vector<std::string>> reply) = 0;
-  /// True when the change must wait until the job has changed otherwise. Then `again` is called, and the request is checked anew.
+  /// Returns true if the change must wait for another change of the job. `again` is then called later to revalidate it.
   virtual bool defer(const command::ChangeJob& /*change*/, const std::function<void()>& /*again*/) { return false; }
-  /// Records the change, and carries it out when its turn comes. Replies with it as it was recorded.
+  /// Records the change, and executes it when its turn comes. Replies with the recorded change.
   virtual void accept(const command::ChangeJob& change, AdminReply<api::ChangeInfo> reply) = 0;
-  /// Begins to give up a pending change. Replies with it as it is then.
+  /// Starts to cancel a pending change. Replies with the change's current status.
   virtual void withdraw(JobId job, std::uint64_t change, AdminReply<api::ChangeInfo> reply) = 0;
 };
 

@@ -19,7 +19,7 @@ admin::Refusal refusal_by_log(const NotApplied& why) {
 }
 
 /// Checkpoints' manifests and the rows of taps may be large, and are left out.
-JobSight sight_of(const JobRecord& job, const ChangeControl& control) {
+JobSight snapshot_of_job(const JobRecord& job, const ChangeControl& control) {
   JobSight sight{.nodes = node_list(control).nodes, .name = "job " + std::to_string(job.id), .now_ms = control.wall_clock_ms()};
   sight.record.id = job.id;
   sight.record.spec = job.spec;
@@ -43,7 +43,7 @@ AdminResult<api::ChangeInfo> logged_change(const ChangeControl& control, JobId j
   return std::move(*found);
 }
 
-/// A change that waits is ended by the log alone. The log refuses that once it is under way, and then the job's run must give it up.
+/// A queued change is ended by a log command. The log refuses that once the change is in progress; the job's run must then cancel it.
 void withdraw_from_run(ChangeControl& control, JobId job, std::uint64_t change, const AdminReply<api::ChangeInfo>& reply) {
   const auto before = logged_change(control, job, change);
   if (!before || before->ended_ms) return reply(before);
@@ -64,7 +64,7 @@ class LeaderChanges final : public ChangeHost {
 
   void look(JobId job, AdminReply<JobSight> reply) override {
     at_leader(job, std::move(reply),
-              [](ChangeControl& control, const JobRecord& record, const auto& done) { done(sight_of(record, control)); });
+              [](ChangeControl& control, const JobRecord& record, const auto& done) { done(snapshot_of_job(record, control)); });
   }
 
   bool revives() const override { return true; }
@@ -97,7 +97,7 @@ class LeaderChanges final : public ChangeHost {
   }
 
  private:
-  /// `act` runs on the coordinator's thread, and the reply that it is given leads back to the admin actor's.
+  /// Runs `act` on the coordinator's thread, and posts its reply back to the admin actor's thread.
   template <class T, class Act>
   void at_leader(JobId job, AdminReply<T> reply, const Act& act) {
     const AdminReply<T> done = [post = post_, reply = std::move(reply)](AdminResult<T> result) {

@@ -1,5 +1,5 @@
-// The admin actor's service on a node. Changes are recorded in the replicated log, and the coordinator of whichever node leads carries
-// them out. While this node does not lead, every request is refused as Unavailable, and nothing is done.
+// The admin actor's service on a node. Changes are recorded in the replicated log and executed by the leader's coordinator. While this node
+// is not the leader, every request is refused as Unavailable and has no effect.
 #pragma once
 
 #include <memory>

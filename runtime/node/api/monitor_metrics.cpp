@@ -25,22 +25,22 @@ Sampled sampled(const std::optional<Number>& number, double unit = 1) {
 constexpr double kMillisecond = 1e-3;
 double seconds_of_ns(std::uint64_t ns) { return static_cast<double>(ns) / 1e9; }
 
-/// Things of one kind that have samples, each with its labels.
+/// A set of labelled objects of one type, from which metric families are written.
 template <class Thing>
 class Measured {
  public:
   explicit Measured(MetricsText& text) : text_(text) {}
 
-  /// The thing and the labels' texts outlive this.
+  /// The object and the label strings must outlive this set.
   void add(Labels labels, const Thing& thing) { all_.emplace_back(std::move(labels), &thing); }
 
-  /// A family; names that end in _total are counters. `write(labels, thing)` gives the samples of a thing.
+  /// Writes a family; names that end in _total are counters. `write(labels, thing)` writes the samples of one object.
   template <class Write>
   void each(std::string_view name, std::string_view help, Write write) const {
     text_.family(name, name.ends_with("_total") ? MetricsText::Type::Counter : MetricsText::Type::Gauge, help);
     for (const auto& [labels, thing] : all_) write(labels, *thing);
   }
-  /// A family with one sample of each thing for which `value` gives one.
+  /// Writes a family with one sample for each object for which `value` returns one.
   template <class Value>
   void one(std::string_view name, std::string_view help, Value value) const {
     each(name, help, [&](const Labels& labels, const Thing& thing) {
@@ -200,7 +200,7 @@ void write_operator_flow(const Measured<OperatorProfile>& operators) {
                 [](One one) { return one.calls ? Sampled(one.calls->under_way) : std::nullopt; });
 }
 
-/// All that has samples.
+/// The jobs, workers, tasks and operators that have samples, and the storage for their labels.
 struct MeasuredJobs {
   explicit MeasuredJobs(MetricsText& text) : jobs(text), workers(text), tasks(text), task_rates(text), operators(text) {}
 

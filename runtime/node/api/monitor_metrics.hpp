@@ -10,7 +10,7 @@
 namespace weir {
 
 void write_machine_metrics(MetricsText& text, const std::vector<api::NodeInfo>& nodes);
-/// Of the jobs that run, and the health of those that failed within the last hour.
+/// Writes the metrics of running jobs, and the health of jobs that failed within the last hour.
 void write_monitor_metrics(MetricsText& text, const JobHost& host);
 
 }  // namespace weir

@@ -37,7 +37,7 @@ api::OpenCheckpointInfo open_info(const LiveJob& live, const WatchedJob& watched
   return info;
 }
 
-/// The plan without figures.
+/// Returns the plan without metrics.
 api::FlowInfo bare_flow(const LiveJob* live) {
   const api::PlanInfo plan = plan_info(live);
   api::FlowInfo flow;

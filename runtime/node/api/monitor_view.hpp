@@ -1,5 +1,4 @@
-// How health, rates and recent checkpoints look from outside: they are added to what job_view.hpp makes. `watched` and `live` may be
-// null. Pure.
+// Pure functions that add health, rates and recent checkpoints to the API records of job_view.hpp. `watched` and `live` may be null.
 #pragma once
 
 #include <map>
@@ -16,8 +15,8 @@ api::JobInfo with_health(api::JobInfo info, const JobRecord& record, const Watch
 api::TaskList with_flow(api::TaskList list, const WatchedJob* watched);
 api::CheckpointList with_recent(api::CheckpointList list, const LiveJob* live, const WatchedJob* watched);
 
-/// What stands behind the '?' of a GET as a JSON object, which is how it travels to the leader. An Error unless each name comes once, with
-/// a whole number.
+/// Converts the query parameters of a GET to the JSON object that is forwarded to the leader. Returns an Error unless each parameter occurs
+/// once and is an integer.
 Result<std::string> query_as_json(const std::multimap<std::string, std::string>& query);
 
 }  // namespace weir

@@ -17,7 +17,7 @@ constexpr std::size_t kRecentLineBytes = 500;
 bool is_ascii_digit(char c) { return c >= '0' && c <= '9'; }
 bool is_ascii_letter(char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z'); }
 
-/// Level and text, with '#' for each number. Digits behind a letter are part of a name, as in node 'n2'.
+/// Returns the level and the text with '#' for each number. Digits after a letter belong to a name, as in node 'n2'.
 std::string pattern_of(const wire::RecentLine& line) {
   std::string pattern = line.level + ' ';
   bool in_name = false;
@@ -95,7 +95,7 @@ void RecentLog::add(wire::RecentLine line) {
   last.emplace_back(++added_, std::move(line));
   if (kinds.by_age.size() > kMostKindsOfJob) drop_oldest(kinds);
   if (kinds_ <= kMostKinds) return;
-  // The job whose newest line is the oldest pays, so that jobs which have long ended make room for those that run.
+  // Evicts from the job whose newest line is the oldest, so that jobs that ended long ago make room for running ones.
   const auto quietest = std::ranges::min_element(jobs_, {}, [](const auto& job) { return job.second.by_age.back().last.back().first; });
   drop_oldest(quietest->second);
   if (quietest->second.by_age.empty()) jobs_.erase(quietest);

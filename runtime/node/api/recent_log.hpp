@@ -1,8 +1,8 @@
-// What a node and its workers wrote of late, in memory, with the time of each line. Lines that differ in their numbers alone are of one
-// kind: they are counted, and the last three are kept. So a job that says the same again and again pushes nothing out, and one that says
-// ever new things keeps to its share. The log files have every line.
+// An in-memory log of the recent lines of a node and its workers. Lines that differ only in their numbers are of one kind: they are
+// counted, and the last three are kept. A job that repeats itself therefore evicts nothing, and a job with many distinct lines is limited
+// to its quota. The log files have every line.
 //
-// Memory: 2,000 kinds, 200 of one job, with 500 bytes of each line. A resource; any thread.
+// It holds at most 2,000 kinds, 200 per job, and 500 bytes of each line. Thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -19,14 +19,14 @@
 
 namespace weir {
 
-/// That one request may ask for: a node's answer then is below 2 MiB.
+/// The most lines that one request may ask for, which keeps a node's response below 2 MiB.
 inline constexpr std::uint32_t kMostRecentLines = 1000;
 
 class RecentLog {
  public:
-  /// Its count and first time are not looked at.
+  /// The line's `count` and `first_ms` are ignored.
   void add(wire::RecentLine line);
-  /// Of one job, or with 0 of all and of the node: at most so many lines, and as many kinds.
+  /// Returns at most `most` lines and as many kinds of one job, or with job 0 of all jobs and the node.
   wire::RecentLines lines(JobId job, std::uint32_t most) const;
 
  private:
@@ -35,7 +35,7 @@ class RecentLog {
     std::vector<std::pair<std::uint64_t, wire::RecentLine>> last;  // oldest first, with their numbers among all lines
   };
   struct Kinds {
-    std::list<Kind> by_age;  // of their newest lines, oldest first
+    std::list<Kind> by_age;  // ordered by their newest lines, oldest first
     std::unordered_map<std::string_view, std::list<Kind>::iterator> by_pattern;
   };
 
@@ -47,16 +47,16 @@ class RecentLog {
   std::uint64_t added_ = 0;
 };
 
-/// "warning" or "error" if a worker's line calls itself so, otherwise "info".
+/// Returns "warning" or "error" if a worker's line has that label, and otherwise "info".
 std::string_view level_of_output(std::string_view line);
 
-/// A line of a node's own log, with the job that it is about if it begins as "job 3 (name): " does.
+/// Parses a line of the node's own log. A prefix such as "job 3 (name): " assigns it to that job.
 wire::RecentLine line_of_node(std::int64_t at_ms, std::string_view level, std::string_view text);
 
-/// From the numbers behind the '?' as JSON; empty: there are none.
+/// Parses the query parameters from their JSON form, which is empty if there are none.
 Result<api::RecentLogRequest> recent_log_request(const std::string& json);
 
-/// The newest `most` lines of all nodes, and the kinds of which they have at least three lines together.
+/// Returns the newest `most` lines of all nodes, and the kinds that occur at least three times in total.
 api::RecentLogInfo merge_recent_lines(GatheredLogs gathered, std::uint32_t most, std::int64_t now_ms);
 
 }  // namespace weir

@@ -17,7 +17,7 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(StateOutline, tables, labels, settings)
 
 namespace {
 
-/// Nothing flows and no time passes.
+/// A context in which an operator is opened only to declare its state. It has no input, no output and no clock.
 class DryContext final : public OperatorContext {
  public:
   DryContext(const TaskNode& node, std::uint32_t key_groups)
@@ -56,7 +56,7 @@ void add_downstream(const JobGraph& graph, NodeId node, std::set<std::string>& f
 StateOutline declared_by(TaskNode node, std::uint32_t key_groups) {
   if (!node.op->opens_dry()) return {};
   DryContext context(node, key_groups);
-  const std::unique_ptr<Operator> op = std::move(node.op);  // goes before its state
+  const std::unique_ptr<Operator> op = std::move(node.op);  // destroyed before its state
   const MetricScope scope(node.metrics.get());
   op->open(context);
   return context.state().outline();
@@ -74,7 +74,7 @@ class OutlineComparison {
            "'");
   }
 
-  /// The way back drops its state, unless that may hold records which `old_reader`, an operator of the old code, has yet to get.
+  /// A rollback drops a new operator's state, unless that may hold records that are still due to `old_reader`, an old operator.
   void added(const std::string& name, const StateOutline& now, const std::string& old_reader) {
     if (old_reader.empty()) effects_.added.push_back(name);
     if (now.tables.empty()) return;
@@ -155,7 +155,7 @@ class OutlineComparison {
   api::StateEffects effects_;
 };
 
-/// An operator of the old code that gets records from this one of the new code; empty: none.
+/// Returns an operator of the old code that is downstream of this new one, or an empty string.
 std::string old_reader_of(const std::string& name, const JobOutline& before, const JobOutline& now) {
   const auto feeds = now.feeds.find(name);
   if (feeds == now.feeds.end()) return {};

@@ -1,5 +1,5 @@
-// An upgrade says what it does to state before it starts. For that the operators of the old and of the new code are opened without state
-// and without a task, as far as they allow it (Operator::opens_dry), and what they declare is compared.
+// An upgrade reports its effects on state before it starts. To find them, the operators of the old and the new code are opened without
+// state or a task, where they allow it (Operator::opens_dry), and the state schemas that they declare are compared.
 #pragma once
 
 #include <map>
@@ -13,24 +13,24 @@
 
 namespace weir {
 
-/// A value.
+/// The state schemas of a job's operators.
 struct JobOutline {
-  std::map<std::string, StateOutline> operators;  // all; empty of those that are not opened
-  std::map<std::string, KeptTable> lookups;       // without a reason: an upgrade reads its table anew
-  /// Of each operator whose state may hold records on their way, all that these go to. Sources and event_time keep only positions.
+  std::map<std::string, StateOutline> operators;  // all operators; empty for those that are not opened
+  std::map<std::string, KeptTable> lookups;       // with an empty reason, an upgrade reloads the table
+  /// The downstream operators of each operator whose state may buffer records. Sources and event_time store only positions.
   std::map<std::string, std::set<std::string>> feeds;
 };
 
-/// Runs the job's code: the open() of its keyed functions. Throws what that throws.
+/// Calls the open() of the job's keyed functions, and propagates their exceptions.
 JobOutline outline_of(const Plan& plan);
 
-/// As JSON, for another process. Reading returns an Error for what to_json did not write.
+/// Serializes an outline for another process. Parsing returns an Error for anything that to_json did not write.
 std::string to_json(const JobOutline& outline);
 Result<JobOutline> outline_from_json(const std::string& json);
 
-/// `drop_state` as the upgrade names it.
+/// Compares the state schemas of the old and the new code. `drop_state` comes from the upgrade request.
 api::StateEffects effects_of_upgrade(const JobOutline& before, const JobOutline& now, const std::vector<std::string>& drop_state);
-/// For an upgrade whose code could not be looked at.
+/// Returns the effects of an upgrade whose code could not be inspected.
 api::StateEffects unknown_effects(const std::string& why, const std::vector<std::string>& drop_state);
 
 }  // namespace weir

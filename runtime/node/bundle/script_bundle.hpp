@@ -1,6 +1,5 @@
-// A job that is written in SQL needs no code of its own: its bundle is its text, behind lines with what the submitting machine knew. Every
-// worker plans it for itself, so it runs on any Weir that reads this format, whatever compiled that. A node knows no SQL; the binary
-// hands it a ScriptLoader.
+// The bundle of a SQL job is its text, after a header with the settings of the submitting machine. Every worker plans the script itself, so
+// the bundle runs on any build of Weir that reads this format. The node layer has no SQL; the executable passes it a ScriptLoader.
 //
 //   bundle := "-- weir script 1\n" field* "\n" text
 //           | "-- weir script 2\n" field* "\n" text python                            with the field "text bytes"
@@ -17,17 +16,16 @@
 
 namespace weir {
 
-/// A value.
 struct ScriptBundle {
   std::string job;
-  std::string file;  // as messages call it
+  std::string file;  // the name used in messages
   std::string time_zone;
   std::uint32_t number = 0;  // which of the script's jobs, from 0
   std::string text = {};
-  std::string python = {};  // what a job that was written in Python has beside its script; see runtime/shell/python
+  std::string python = {};  // the Python part of a Python job; see runtime/shell/python
 };
 
-/// The job's `build` throws Failure for what is wrong with the script.
+/// The `build` function of the returned job throws Failure for errors in the script.
 using ScriptLoader = std::function<JobDefinition(const ScriptBundle&)>;
 
 std::string to_bytes(const ScriptBundle& bundle);

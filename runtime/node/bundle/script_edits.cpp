@@ -21,8 +21,8 @@ std::string setting_of(const StateOutline& state, const std::string& name) {
   return found == state.settings.end() ? "" : found->second.value;
 }
 
-/// An operator that goes on from before the edit, and may take rows back from this one.
-std::optional<std::string> old_taker(const StateOutline& now, const JobOutline& before) {
+/// Returns an operator that keeps its state from before the edit and may retract rows from this one.
+std::optional<std::string> old_retracting_operator(const StateOutline& now, const JobOutline& before) {
   std::istringstream lines(setting_of(now, premises::kTakenBackBy));
   for (std::string name; std::getline(lines, name);) {
     if (before.operators.contains(name)) return name;
@@ -46,7 +46,7 @@ bool has_counted_all(const StateOutline& before, const StateOutline& now) {
          std::ranges::all_of(before.tables, [&](const auto& table) { return now.tables.contains(table.first); });
 }
 
-/// Of "OWNER/MEANING".
+/// Returns the MEANING of a name "OWNER/MEANING".
 std::string meaning_of_state(const std::string& name) { return name.substr(name.find('/') + 1); }
 
 std::string sql_literal(const std::string& text) {
@@ -55,7 +55,7 @@ std::string sql_literal(const std::string& text) {
   return quoted + "'";
 }
 
-/// A state that is gone, and means the same as this new one.
+/// Returns a removed state that has the same meaning as this new one.
 std::optional<std::string> former_name(const std::string& name, const JobOutline& before, const JobOutline& now) {
   for (const auto& [old_name, state] : before.operators) {
     const bool is_gone = !now.operators.contains(old_name) && state.tables.contains(premises::kTable);
@@ -75,21 +75,21 @@ std::vector<std::string> stored_texts(const CheckpointStore& store, const PartRe
   return state.list<std::string>(part.table, ChunkKind::Union);
 }
 
-/// Without effects.
+/// Parses stored settings. Their `effect` is not stored and stays empty.
 std::map<std::string, StateSetting> stored_settings(const std::vector<std::string>& entries) {
   std::map<std::string, StateSetting> settings;
   for (const std::string& entry : entries) settings[entry.substr(0, entry.find('\n'))].value = entry.substr(entry.find('\n') + 1);
   return settings;
 }
 
-/// SQL's rows as bytes, whose meaning is in the operator's settings. A join stores its rows so on disk, and otherwise in memory.
+/// False for opaque SQL rows, which the operator's settings describe. A join stores its rows in that form only on disk.
 bool has_fields(const PartReference& part) {
   static const std::string of_bytes = SnapshotRows<StateKey, std::string>::schema();
   return is_keyed(part.kind) && part.schema != of_bytes;
 }
 
-/// A checkpoint has nothing of a table without rows, so the new outline stands in for those. Sources and sinks declare nothing before
-/// they run, and are compared by their names alone. A keyed table may have a list beside its rows, so lists are compared by name too.
+/// Reconstructs an operator's state schema from a checkpoint. Empty tables are not stored, so the new schema fills in for them. Sources and
+/// sinks declare nothing before they run, and a keyed table may have a list beside its rows, so these are compared only by name.
 StateOutline stored_outline(const CheckpointStore& store, const OperatorParts& stored, const StateOutline* now) {
   StateOutline outline = now != nullptr ? *now : StateOutline();
   if (now != nullptr && now->tables.empty()) return outline;
@@ -143,8 +143,8 @@ std::vector<std::string> notes_on_edits(const JobOutline& before, const JobOutli
       notes.push_back("to keep the state of '" + *former + "', begin the script with SET " +
                       sql_literal(std::string(premises::kNameSetting) + name) + " = " + sql_literal(*former) + ";");
     }
-    if (const auto taker = old_taker(state, before); taker && (is_new || !has_counted_all(old->second, state))) {
-      notes.push_back(display_name(*taker) + " would retract rows that " + display_name(name) + " has not counted" +
+    if (const auto retracting = old_retracting_operator(state, before); retracting && (is_new || !has_counted_all(old->second, state))) {
+      notes.push_back(display_name(*retracting) + " would retract rows that " + display_name(name) + " has not counted" +
                       std::string(premises::kRefusedEdit));
     }
   }

@@ -1,5 +1,5 @@
-// An edited script may give rows that neither the old nor the new one would. The notes about an upgrade or a restore name such edits, in
-// the words of dataflow/premises.hpp: some want to be accepted, and some are refused.
+// An edited script may produce rows that neither the old nor the new script would. The notes of an upgrade or a restore report such edits,
+// based on the operators' state signatures: some edits need --accept, and others are refused.
 #pragma once
 
 #include <filesystem>
@@ -24,19 +24,18 @@ std::set<std::string> joins_among(std::set<std::string> operators);
 /// a message that asks for --accept or --drop-state must give the stored name as the argument.
 std::string display_name(const std::string& stored);
 
-/// What only scripts need beside the comparison of each operator: state that would lose rows which it never had, and state that
-/// has only got another name.
+/// Returns the notes that only scripts need: state that would receive retractions of rows that it never saw, and renamed state.
 std::vector<std::string> notes_on_edits(const JobOutline& before, const JobOutline& now);
 
-/// What a job would do to the state in the newest checkpoint of a state directory or savepoint. Throws Failure when that cannot be read.
+/// Returns a job's effects on the newest checkpoint of a state directory or savepoint. Throws Failure if that cannot be read.
 std::vector<std::string> notes_on_stored_state(const std::filesystem::path& directory, const JobOutline& now,
                                                const std::vector<std::string>& drop_state);
 
-/// Rows in flight are matched to an edge by the names of their columns, and a column that they lack would be NULL. So an Error unless
-/// those in the newest checkpoint have just the columns of their edges. Throws Failure when it cannot be read.
+/// In-flight rows are matched to an edge by column name, and a missing column would become NULL. This therefore returns an Error unless the
+/// in-flight rows of the newest checkpoint have exactly the columns of their edges. Throws Failure if it cannot be read.
 Result<void> check_rows_in_flight(const std::filesystem::path& directory, const Plan& plan);
 
-/// An Error with those of the notes that are refused, or want a state accepted that is not.
+/// Returns an Error that lists the notes that are refusals, or that need an --accept which is not in `accepted`.
 Result<void> check_accepted(const std::vector<std::string>& notes, const std::vector<std::string>& accepted);
 
 }  // namespace weir

@@ -37,7 +37,7 @@ std::vector<std::string> lines_of_file(const std::filesystem::path& file) {
   return lines;
 }
 
-/// Up to the first word that is none.
+/// Parses numbers up to the first word that is not one.
 std::vector<double> numbers_in(const std::string& text) {
   std::vector<double> numbers;
   std::istringstream words(text);
@@ -45,7 +45,7 @@ std::vector<double> numbers_in(const std::string& text) {
   return numbers;
 }
 
-/// The number at that place behind `key`, in the first line that begins with it.
+/// Returns the number at index `place` after `key`, in the first line that starts with `key`.
 Reading number_in_file(const std::filesystem::path& file, const std::string& key = "", std::size_t place = 0) {
   for (const std::string& line : lines_of_file(file)) {
     if (!line.starts_with(key)) continue;
@@ -77,7 +77,7 @@ std::vector<Folder> cgroup_folders(const Folder& root, const std::string& contro
   return folders;
 }
 
-/// Bytes; or cores, and the seconds that they have worked.
+/// A resource limit and its usage: bytes of memory, or cores and the CPU seconds that they have used.
 struct Allowed {
   Reading limit;
   Reading used;

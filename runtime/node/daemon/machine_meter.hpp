@@ -1,5 +1,5 @@
-// Measures the machine that a node runs on, from /proc and /sys. In a container or a systemd unit with limits, the machine is what its
-// cgroup (v1 or v2) allows: the tightest limit on the way up counts, with the use of the cgroup that has it.
+// Measures a node's machine from /proc and /sys. In a container or a systemd unit with limits, it reports what the cgroup (v1 or v2)
+// allows: the tightest limit in the hierarchy, together with the usage of the cgroup that sets it.
 #pragma once
 
 #include <cstdint>
@@ -19,16 +19,16 @@ struct MachineMeterOptions {
   std::filesystem::path root = "/";  // below which proc and sys lie
 };
 
-/// One thread. It blocks while the disk does.
+/// Single-threaded. A measurement blocks while the disk is unresponsive.
 class MachineMeter {
  public:
   explicit MachineMeter(MachineMeterOptions options);
 
-  /// Rates are of the time since the fifth call before, and absent at the first. `now` is of a clock that does not step.
+  /// Rates cover the last five calls, and are absent on the first call. `now` must come from a monotonic clock.
   api::MachineInfo measure(ProcessingTime now);
 
  private:
-  /// Since the machine started.
+  /// Cumulative counters since boot.
   struct Counters {
     ProcessingTime at;
     std::optional<double> cpu_s;
@@ -42,7 +42,7 @@ class MachineMeter {
   std::deque<Counters> earlier_;
 };
 
-/// Has a meter measure once a second, on a thread of its own. A resource; any thread.
+/// Runs a MachineMeter once per second on a dedicated thread. Thread-safe.
 class MachineWatch {
  public:
   explicit MachineWatch(MachineMeterOptions options);
@@ -54,10 +54,10 @@ class MachineWatch {
   void measure();
 
   MachineMeter meter_;
-  mutable std::mutex mutex_;  // of the next two
+  mutable std::mutex mutex_;  // guards the next two members
   std::optional<api::MachineInfo> latest_;
   ProcessingTime measured_;
-  RepeatingThread thread_;  // the first to go
+  RepeatingThread thread_;  // declared last, so that it stops first
 };
 
 }  // namespace weir

@@ -1,4 +1,4 @@
-// Does something at once, and again after each pause, on a thread of its own. A resource; its destructor waits for the work at hand.
+// Runs a function on a dedicated thread, immediately and again after each pause. The destructor waits for the current call.
 #pragma once
 
 #include <condition_variable>

@@ -43,13 +43,13 @@ constexpr std::string_view kDescriptionFrame = R"json({
   }
 })json";
 
-struct UsualError {
+struct StandardError {
   std::uint32_t status;
   const char* name;
   const char* description;
 };
 
-constexpr UsualError kUsualErrors[] = {
+constexpr StandardError kStandardErrors[] = {
     {400, "BadRequest", "the request is invalid; the error names the field"},
     {401, "Unauthorized", "the token is missing or wrong"},
     {403, "Forbidden", "the request comes from a page of another origin, or uses a host name that is not this machine's"},
@@ -62,7 +62,7 @@ constexpr UsualError kUsualErrors[] = {
     {504, "NoAnswer", "the leader did not answer in time; the request may still take effect"},
 };
 
-/// In an answer every field that is not optional is required. In a request only such texts are, since the rest has defaults.
+/// In a response, every non-optional field is required. In a request, only such strings are, because other fields have defaults.
 enum class RecordUse : std::uint8_t { Request, Answer };
 
 /// The JSON Schema of a type. A record is added to `schemas` and referred to.
@@ -119,9 +119,9 @@ Described responses_description(const Route& route, Described& schemas) {
     Described one = {{"description", response.description}};
     if (!response.content.type.empty()) one["content"] = content_description(response.content, RecordUse::Answer, schemas);
     if (response.retry_after) one["headers"]["Retry-After"] = {{"schema", {{"type", "integer"}}}, {"description", "seconds"}};
-    for (const UsualError& usual : kUsualErrors) {
-      if (response.description.empty() && usual.status == response.status)
-        one = {{"$ref", std::string("#/components/responses/") + usual.name}};
+    for (const StandardError& standard : kStandardErrors) {
+      if (response.description.empty() && standard.status == response.status)
+        one = {{"$ref", std::string("#/components/responses/") + standard.name}};
     }
     by_status.emplace(std::to_string(response.status), std::move(one));
   }
@@ -150,8 +150,8 @@ std::string whole_description() {
     whole["paths"][route.path][method] = operation_description(route, schemas);
   }
   const Described error = content_description({"application/json", Codec<api::ErrorInfo>::schema}, RecordUse::Answer, schemas);
-  for (const UsualError& usual : kUsualErrors)
-    whole["components"]["responses"][usual.name] = {{"description", usual.description}, {"content", error}};
+  for (const StandardError& standard : kStandardErrors)
+    whole["components"]["responses"][standard.name] = {{"description", standard.description}, {"content", error}};
   std::vector<ApiNote> notes(std::begin(kApiNotes), std::end(kApiNotes));
   notes.insert(notes.end(), std::begin(kScriptNotes), std::end(kScriptNotes));
   notes.insert(notes.end(), std::begin(kMonitoringNotes), std::end(kMonitoringNotes));

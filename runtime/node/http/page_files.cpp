@@ -16,7 +16,7 @@ constexpr std::string_view kPageIndex = "index.html";
 constexpr std::string_view kPageFolder = "/page/";
 constexpr std::size_t kPageHashDigits = 16;
 
-/// Empty for a file that is no part of the page.
+/// Returns the media type, or an empty string for a file that is not part of the dashboard.
 std::string_view page_file_type(std::string_view name) {
   const std::size_t dot = name.find('.');
   const std::string_view suffix = dot == 0 || dot == std::string_view::npos ? "" : name.substr(dot);
@@ -26,7 +26,7 @@ std::string_view page_file_type(std::string_view name) {
   return suffix == ".svg" ? "image/svg+xml" : "";
 }
 
-/// The bytes of the comment at `at`, or 0.
+/// Returns the length of the comment that starts at `at`, or 0.
 std::size_t comment_size(std::string_view script, std::size_t at, bool begins_line) {
   const std::string_view rest = script.substr(at);
   if (begins_line && rest.starts_with("//")) return std::min(rest.find('\n'), rest.size());
@@ -34,7 +34,7 @@ std::size_t comment_size(std::string_view script, std::size_t at, bool begins_li
   return end == std::string_view::npos ? 0 : end + 2;
 }
 
-/// Lines keep their numbers.
+/// Strips comments and preserves line numbers.
 std::string without_comments(std::string_view script) {
   std::string code;
   bool begins_line = true;

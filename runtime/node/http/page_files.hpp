@@ -1,5 +1,5 @@
-// The dashboard's files as a browser gets them. A page that is open during an upgrade, or behind a load balancer, must never mix the files
-// of two releases. So all files but the first have the hash of the whole set in their paths, and browsers may keep them for ever:
+// The dashboard's files as they are served. A page that is open during an upgrade, or behind a load balancer, must never mix the files of
+// two releases. All files except the index therefore have the hash of the whole set in their paths, and may be cached forever:
 //
 //   /                   index.html, whose references to the other files are rewritten; never cached
 //   /page/HASH/NAME     NAME may have folders; another HASH is not found

@@ -1,4 +1,4 @@
-// A node knows no SQL. The binary `weir` hands it these functions, and gets a way to ask the tasks of the cluster. Any thread.
+// The node layer has no SQL. The `weir` executable passes it these services, and receives a function that queries tasks. Thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -19,16 +19,16 @@ namespace weir {
 
 struct QueryError : Error {
   enum class Fault : std::uint8_t {
-    Query,   // it is wrong, or beyond a limit
+    Query,   // the query is invalid or exceeds a limit
     NotNow,  // it may succeed soon
-    Ended,   // by its client, or by the limit of time
+    Ended,   // the query was cancelled by its client or timed out
   };
   Fault fault = Fault::Query;
 };
 
 using QueryAnswer = Result<api::QueryResult, QueryError>;
 
-/// Blocks for some seconds at the most, and returns the answers that came.
+/// Blocks for at most a few seconds, and returns the responses that arrived.
 using AskTasks = std::function<std::vector<wire::TaskViews>(const wire::ViewQuestion&)>;
 
 struct PackedScript {
@@ -36,15 +36,15 @@ struct PackedScript {
   std::vector<ScriptBundle> bundles = {};  // one for each of its jobs
 };
 
-/// What is wrong with a script is in the answer. An error means that the request itself is wrong, or that the server is busy. The first
-/// four functions block while the script is planned, for some seconds at the most.
+/// Errors in a script are part of the response. A QueryError means that the request itself is invalid or that the server is busy. The first
+/// four functions block for at most a few seconds while the script is planned.
 class ScriptService {
  public:
   virtual ~ScriptService() = default;
   virtual Result<api::ScriptInfo, QueryError> check(const api::ScriptRequest& request) = 0;
   virtual Result<PackedScript, QueryError> pack(const api::ScriptRequest& request) = 0;
   virtual Result<api::PreviewInfo, QueryError> start_preview(const api::ScriptRequest& request) = 0;
-  /// The script with stars for its passwords.
+  /// Returns the script with its passwords replaced by asterisks.
   virtual Result<std::string, QueryError> masked(const std::string& script) = 0;
   /// Empty, or false, if there is no such preview.
   virtual std::optional<api::PreviewInfo> read_preview(const std::string& id, std::uint64_t from) = 0;
@@ -54,13 +54,13 @@ class ScriptService {
 class QueryService {
  public:
   virtual ~QueryService() = default;
-  /// Blocks for as long as the query takes, and looks at the client's socket meanwhile: a query ends when that is closed. -1: there is none.
+  /// Blocks until the query is done, and cancels it if the client's socket is closed. Pass -1 if there is no socket.
   virtual QueryAnswer answer(const api::QueryRequest& request, int client_socket) = 0;
-  /// Null: it takes no scripts.
+  /// Returns null if scripts are not supported.
   virtual ScriptService* scripts() { return nullptr; }
 };
 
-/// Also opens the port of --postgres; an empty token is not asked for. Throws Failure.
+/// Also opens the port of --postgres, which needs no password if the token is empty. Throws Failure.
 using StartQueries = std::function<std::unique_ptr<QueryService>(const NodeOptions& options, const AccessToken& token, AskTasks ask)>;
 
 }  // namespace weir

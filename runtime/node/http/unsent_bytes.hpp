@@ -1,5 +1,5 @@
-// An answer stays in memory until its client has taken it, and a query's may have 64 MiB. This counts the large ones, so that clients that
-// stop reading cannot fill a node's memory. A resource; any thread.
+// A response stays in memory until its client has read it, and a query result may have 64 MiB. This class accounts for large responses, so
+// that clients that stop reading cannot exhaust a node's memory. Thread-safe.
 #pragma once
 
 #include <atomic>
@@ -9,12 +9,12 @@ namespace weir {
 
 class UnsentBytes {
  public:
-  /// Only rows of SQL are more, and asking for those again changes nothing.
+  /// Only SQL results are larger, and those requests are safe to retry.
   static constexpr std::size_t kLargeAnswerBytes = 8 << 20;
 
   explicit UnsentBytes(std::size_t most) : most_(most) {}
 
-  /// One answer's part, for as long as this lives.
+  /// Reserves the bytes of one response for the lifetime of this object.
   class Share {
    public:
     Share(UnsentBytes& all, std::size_t bytes)
@@ -23,7 +23,7 @@ class UnsentBytes {
     Share(const Share&) = delete;
     Share& operator=(const Share&) = delete;
 
-    /// A single answer always does.
+    /// Whether the response is within the limit. A single response always is.
     bool fits() const { return bytes_ == 0 || before_ == 0 || before_ + bytes_ <= all_.most_; }
 
    private:

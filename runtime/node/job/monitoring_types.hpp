@@ -11,7 +11,7 @@
 
 namespace weir::api {
 
-/// A checkpoint that is complete or was given up.
+/// A checkpoint that completed or failed.
 struct CheckpointRunInfo {
   std::uint64_t id = 0;
   std::string status;  // complete, failed
@@ -47,14 +47,14 @@ struct LiveOptionInfo {
 };
 WEIR_LAZY_RECORD(LiveOptionInfo, name, kind, value, choices);
 
-/// The numbers behind the '?' of GET jobs/{id}/history.
+/// The query parameters of GET jobs/{id}/history.
 struct HistoryRequest {
   std::optional<std::int64_t> from = {};
   std::optional<std::uint32_t> vertex = {};
 };
 WEIR_LAZY_RECORD(HistoryRequest, from, vertex);
 
-/// The same of GET logs.
+/// The query parameters of GET logs.
 struct RecentLogRequest {
   std::optional<std::uint64_t> job = {};
   std::uint32_t lines = 200;
@@ -72,7 +72,7 @@ struct LogLineInfo {
 };
 WEIR_LAZY_RECORD(LogLineInfo, at_ms, node, level, text, job_id, job);
 
-/// Lines that differ in their numbers alone, on all nodes together.
+/// Log lines that differ only in their numbers, counted across all nodes.
 struct RepeatedLineInfo {
   std::uint64_t count = 0;
   std::int64_t first_ms = 0;
@@ -84,7 +84,7 @@ struct RepeatedLineInfo {
 };
 WEIR_LAZY_RECORD(RepeatedLineInfo, count, first_ms, last_ms, level, text, job_id, job);
 
-/// GET logs: what all nodes and their workers wrote of late.
+/// The response of GET logs: the recent lines of all nodes and their workers.
 struct RecentLogInfo {
   std::int64_t now_ms = 0;
   std::vector<LogLineInfo> lines = {};          // newest first; of a line that repeats, the last three of each node

@@ -1,5 +1,5 @@
-// The HTTP port at which the program of a job takes the commands of `weir` and shows the dashboard. It brings cpp-httplib and OpenSSL into a
-// program, so only those have it that ask for it: weir_add_job(… ADMIN) links runtime/admin/admin_port.cpp, which defines the function below.
+// The HTTP port on which a standalone program accepts `weir` commands and serves the dashboard. It needs cpp-httplib and OpenSSL, so it is
+// optional: weir_add_job(… ADMIN) links runtime/admin/admin_port.cpp, which defines the function below.
 #pragma once
 
 #include <memory>
@@ -8,7 +8,7 @@
 
 namespace weir {
 
-/// Serves until it is destroyed, which must be before its job is.
+/// Serves requests until it is destroyed. It must be destroyed before its job.
 class AdminPort {
  public:
   virtual ~AdminPort() = default;
@@ -16,7 +16,7 @@ class AdminPort {
 };
 
 struct AdminPortMaker {
-  /// Throws Failure when a file is not what it should be.
+  /// Throws Failure if a token, certificate or key file is invalid.
   void (*check)(const PortSecrets& secrets);
   /// Throws Failure when it cannot listen at `options.admin`, or without that at `options.dashboard`.
   std::unique_ptr<AdminPort> (*open)(EmbeddedJob& job, const RunOptions& options);

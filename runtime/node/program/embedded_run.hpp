@@ -1,6 +1,6 @@
-// Runs a plan in this process from the command line: claims its output, opens the state directory, shows progress, stops on
-// Ctrl-C after a last checkpoint, writes the savepoint, and reports the end in one line. A second Ctrl-C ends it at once. With a savepoint wanted, that last checkpoint is one:
-// aligned, so that it holds no records in flight, and full. After SIGUSR1 it writes one while the job runs on.
+// Runs a plan as a standalone job: locks its output, opens the state directory, shows progress, and prints a one-line summary. Ctrl-C stops
+// the job with a final checkpoint, and a second Ctrl-C exits immediately. With --savepoint, the final checkpoint is a savepoint: full and
+// aligned, so that it holds no in-flight records. SIGUSR1 writes a savepoint while the job keeps running.
 #pragma once
 
 #include <filesystem>
@@ -15,7 +15,7 @@ namespace weir {
 
 class QueryService;
 
-/// Of a program's port, as a node has them. Empty: none.
+/// The token and TLS files of a program's port, with the same meaning as for a node. An empty path means none.
 struct PortSecrets {
   std::filesystem::path token_file;
   std::filesystem::path certificate;
@@ -31,23 +31,23 @@ struct RunOptions {
   StartMode start = StartMode::Start;
   std::filesystem::path from_savepoint;  // empty: none
   std::filesystem::path savepoint;       // where to write one at the end; empty: none
-  std::filesystem::path stats;           // where to write figures; empty: nowhere
+  std::filesystem::path stats;           // where to write metrics; empty: nowhere
   bool quiet = false;
-  std::optional<Address> admin = {};  // where it takes commands
-  bool is_script = false;             // advice is about SQL, and any job's savepoint will do: an edited script may have another file's name
-  /// Where it shows the dashboard; the same as `admin` if there is that. A port of 0: the usual one if that is free, and else any.
+  std::optional<Address> admin = {};  // where it accepts commands
+  bool is_script = false;             // advice refers to SQL, and savepoints of any job name are accepted
+  /// The dashboard's address, which equals `admin` if that is set. Port 0 selects the default port if it is free, or else any.
   std::optional<Address> dashboard = {};
-  /// SQL for that port, which owns it. Empty: the program has none.
+  /// Creates the SQL service, which the port then owns. Empty if the program has no SQL.
   std::function<std::shared_ptr<QueryService>(EmbeddedJob& job, const RunOptions& options)> start_queries = {};
   PortSecrets secrets = {};
   std::filesystem::path state_scratch = {};  // for state on disk; empty: in `state_dir`
   std::uint64_t memory_bytes = 0;            // that the process may use from then on; 0: no limit
 };
 
-/// Finished also if it had finished before. Throws Failure when state or output cannot be used, or no savepoint could be written.
+/// Returns Finished also if the job had already finished. Throws Failure if state, output or the savepoint directory cannot be used.
 JobOutcome::State run_to_end(Plan plan, RunOptions options);
 
-/// The same with the exit status: 0 when the job finished or was stopped, 1 when it failed.
+/// Like run_to_end, but returns the exit status: 0 if the job finished or was stopped, 1 if it failed.
 int run_embedded(Plan plan, RunOptions options);
 
 }  // namespace weir

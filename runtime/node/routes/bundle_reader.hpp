@@ -1,7 +1,7 @@
-// Looks into bundles for the routes. A bundle that this node lacks is fetched from another one first, so that all nodes answer alike.
-// Errors are for the client, and name no file of this node.
+// Inspects bundles for the routes. A bundle that this node lacks is first fetched from another node, so that all nodes give the same
+// response. Errors are meant for the client, and do not reveal this node's file paths.
 //
-// A resource; any thread, several at once. Every function may take some seconds.
+// Thread-safe. Every function may take a few seconds.
 #pragma once
 
 #include <filesystem>
@@ -20,7 +20,7 @@ class BundleReader {
 
   Result<std::filesystem::path> file(const std::string& id);
   Result<BundleMark> mark(const std::filesystem::path& file);
-  /// Whether a job can be made of the bundle and the request's options.
+  /// Checks that a job can be built from the bundle with the request's options.
   Result<CheckedJob> check(const std::filesystem::path& file, const api::SubmitRequest& request) const;
   /// The state that such a job declares.
   Result<JobOutline> outline(const std::filesystem::path& file, const api::SubmitRequest& request) const;
@@ -29,7 +29,7 @@ class BundleReader {
  private:
   const HttpRoutesOptions& options_;
   ClusterCalls& cluster_;
-  std::mutex mark_mutex_;  // a bundle lies in memory while its mark is looked for: one at a time
+  std::mutex mark_mutex_;  // reading a mark loads the whole bundle into memory, so reads are serialized
 };
 
 }  // namespace weir

@@ -5,10 +5,10 @@
 namespace weir {
 namespace {
 
-constexpr std::chrono::seconds kUploadRetry{5};          // most bundles are there by then
+constexpr std::chrono::seconds kUploadRetry{5};          // most uploads finish within this time
 constexpr std::size_t kMostScriptBundleBytes = 8 << 20;  // twice the longest script
 
-/// A place that was acquired, until it is released.
+/// Releases an acquired semaphore on destruction.
 class Acquired {
  public:
   explicit Acquired(std::counting_semaphore<>& places) : places_(places) {}
@@ -44,12 +44,12 @@ HttpAnswer BundleRoutes::store(const HttpRequest& request) {
   const auto mark = reader_.mark(*file);
   const auto fits = mark ? check_bundle_mark(*mark, own_bundle_mark(mark->job)) : Result<void>(mark.error());
   if (fits) return http_json(api::BundleInfo{*id, mark->job, request.head.body_bytes}, http::kCreated);
-  // Under another name nobody sees it again, and nobody can have asked for it: no node would run it.
+  // The rejected bundle can be removed safely: no node would run it, so no job refers to it.
   if (const auto removed = options_.bundles->remove(*id); !removed) return http_error(http::kOurFault, removed.error().message);
   return bad_request(fits.error());
 }
 
-/// Tells whether an upload is needed, so it fetches nothing.
+/// Tells the client whether an upload is needed, so it does not fetch the bundle from other nodes.
 HttpAnswer BundleRoutes::get(const HttpCall& call) {
   const std::string id = last_segment(call.path);
   if (!is_sha256(id)) return http_error(http::kNotFound, "a bundle id consists of 64 lower-case hexadecimal digits");

@@ -1,4 +1,4 @@
-// The routes below /api/v1/bundles: uploads, and what a bundle says of itself. A resource; any thread, several at once.
+// The routes below /api/v1/bundles, which upload and describe bundles. Thread-safe.
 #pragma once
 
 #include <semaphore>
@@ -20,7 +20,7 @@ class BundleRoutes {
 
   const HttpRoutesOptions& options_;
   BundleReader& reader_;
-  std::counting_semaphore<> uploads_;  // those that may still begin
+  std::counting_semaphore<> uploads_;  // the number of further uploads that may start
 };
 
 }  // namespace weir

@@ -11,10 +11,10 @@
 namespace weir {
 namespace {
 
-constexpr std::chrono::milliseconds kLookUpEvery{50};  // at the client, and at whether the node stops
+constexpr std::chrono::milliseconds kAbortPollInterval{50};  // for a closed client socket or node shutdown
 constexpr std::chrono::seconds kHalfCloseGrace{2};     // some clients close their half of the connection, and wait
 
-/// The first one counts.
+/// A slot for one reply. Later replies are ignored.
 template <class T>
 struct Reply {
   std::mutex mutex;
@@ -44,7 +44,7 @@ std::optional<T> ClusterCalls::await(const Send& send, std::chrono::milliseconds
   send([reply](T value) { reply->set(std::move(value)); });
   const auto began = std::chrono::steady_clock::now();
   std::unique_lock lock(reply->mutex);
-  while (!reply->came.wait_for(lock, std::min(timeout, kLookUpEvery), [&] { return reply->value.has_value(); })) {
+  while (!reply->came.wait_for(lock, std::min(timeout, kAbortPollInterval), [&] { return reply->value.has_value(); })) {
     const auto waited = std::chrono::steady_clock::now() - began;
     if (stopping_ || waited >= timeout || (waited >= kHalfCloseGrace && has_hung_up(socket))) break;
   }

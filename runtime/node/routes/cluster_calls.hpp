@@ -1,7 +1,7 @@
-// A thread of the HTTP server asks the node's actor, and waits: for the leader's answer, for the other nodes' logs, or for a bundle.
-// Every wait ends at its timeout or when the node stops, and a wait for the leader also when its client has left.
+// Blocking calls from an HTTP server thread to the node's actor, for the leader's response, the other nodes' logs, or a bundle. Every call
+// ends at its timeout or when the node stops. A call to the leader also ends when its client disconnects.
 //
-// A resource; any thread, several at once.
+// Thread-safe.
 #pragma once
 
 #include <atomic>
@@ -29,11 +29,11 @@ class ClusterCalls {
   explicit ClusterCalls(const HttpRoutesOptions& options) : options_(options) {}
 
   HttpAnswer ask(LeaderRequest request);
-  /// Of the other nodes; or what to answer instead.
+  /// Returns the other nodes' logs, or an error response.
   std::variant<GatheredLogs, HttpAnswer> gather(JobId job, const wire::ReadWorkerLogs& wanted);
-  /// Afterwards the bundle is in this node's store, if another node has given it in time.
+  /// Fetches a bundle from another node into this node's store. The bundle remains missing after a timeout.
   void fetch(const std::string& bundle);
-  /// Nobody waits any longer, now and from now on.
+  /// Ends all current and future waits.
   void stop() { stopping_ = true; }
 
  private:

@@ -1,4 +1,4 @@
-// A request and its answer as the routes see them, whatever carried them. Values.
+// HTTP requests and responses as the routes see them, independent of the transport.
 #pragma once
 
 #include <chrono>
@@ -27,7 +27,7 @@ struct HttpRequest {
 
 /// A request that has found its route.
 struct HttpCall : HttpRequest {
-  std::uint64_t id = 0;   // that the path names: a job's, or a node's
+  std::uint64_t id = 0;   // the job id or node id in the path
   std::string json = {};  // the whole body, where the route takes a record
 };
 
@@ -35,7 +35,7 @@ struct HttpAnswer {
   std::uint32_t status = 200;
   std::string body;
   std::string type = "application/json";
-  std::optional<std::chrono::seconds> retry_after = {};                    // told to the client
+  std::optional<std::chrono::seconds> retry_after = {};                    // Retry-After
   std::string_view caching = "no-store";                                   // Cache-Control
   std::string_view policy = "default-src 'none'; frame-ancestors 'none'";  // Content-Security-Policy
   std::string_view location = {};                                          // of a redirect
@@ -48,7 +48,7 @@ HttpAnswer http_json(const T& content, std::uint32_t status = http::kOk) {
   return {status, api::to_json(content)};
 }
 
-/// Errors as the API has them.
+/// Error responses in the format of the API.
 HttpAnswer http_error(std::uint32_t status, std::string why);
 HttpAnswer http_error(const BundleError& error);
 HttpAnswer http_error(const QueryError& error);

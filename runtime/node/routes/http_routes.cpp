@@ -20,7 +20,7 @@ HttpAnswer wrong_method(std::string_view methods) {
 
 std::string method_of(const HttpRequest& request) { return request.method == "HEAD" ? "GET" : request.method; }
 
-/// The whole body; or what to answer instead.
+/// Returns the whole body, or an error response.
 std::variant<std::string, HttpAnswer> json_body(const HttpRequest& request) {
   const std::uint64_t bytes = request.head.body_bytes;
   if (bytes != 0 && request.method != "POST") return http_error(http::kBadRequest, "the request must not have a body");
@@ -46,14 +46,14 @@ bool is_upload(const std::string& path) { return path == kBundles; }
 
 HttpAnswer HttpRoutes::answer(const HttpRequest& request) {
   try {
-    if (auto refused = refuse_stranger(request)) return *refused;
+    if (auto refused = refuse_unauthorized(request)) return *refused;
     return is_page_path(request.path) ? server_.page(request) : route(request);
   } catch (...) {
     return http_error(http::kOurFault, current_exception_text());
   }
 }
 
-std::optional<HttpAnswer> HttpRoutes::refuse_stranger(const HttpRequest& request) const {
+std::optional<HttpAnswer> HttpRoutes::refuse_unauthorized(const HttpRequest& request) const {
   const Route* route = find_route(request.method, request.path).of_path;
   if (route != nullptr && route->scope == Route::Scope::Probe && request.path != kServerPath) return {};
   if (!is_same_origin(request.head))
@@ -89,7 +89,7 @@ HttpAnswer HttpRoutes::route(const HttpRequest& request) {
   return of_api ? to_leader(request, found.route) : http_error(http::kNotFound, "there is no such path");
 }
 
-/// A program answers by `ask` whatever it has no means for.
+/// Whether this server has the handler. A standalone program passes all other requests to `ask`.
 bool HttpRoutes::serves(const Route::NodeHandler& handler) const {
   if (options_.is_node() || handler == Route::NodeHandler(&ServerRoutes::server)) return true;
   if (std::holds_alternative<HttpHandler LogRoutes::*>(handler)) return options_.gather_logs != nullptr;
@@ -105,7 +105,7 @@ HttpAnswer HttpRoutes::call(const Route::NodeHandler& handler, const HttpCall& c
 HttpAnswer HttpRoutes::to_leader(const HttpRequest& request, const Route* route) {
   const std::string method = method_of(request);
   if (method != "GET" && method != "POST" && method != "DELETE") return wrong_method("GET, POST or DELETE");
-  auto body = is_upload(request.path) ? std::string() : json_body(request);  // of an upload a program only says why it takes none
+  auto body = is_upload(request.path) ? std::string() : json_body(request);  // a program rejects uploads unread
   if (const auto* refusal = std::get_if<HttpAnswer>(&body)) return *refusal;
   if (route != nullptr && !route->query.empty()) {
     const auto json = query_as_json(request.query);

@@ -1,10 +1,10 @@
-// Decides whether a request may be answered, and by whom: by a handler of this node that route_table.cpp names, or by the cluster's leader.
+// Authorizes a request and dispatches it, either to a local handler from route_table.cpp or to the cluster's leader.
 //
-// Who may ask: with a token, who has it, for everything but /healthz, /livez, the dashboard's files and whether a token is needed. Without
-// one this machine's users, but not the pages that their browsers show: a request that a page of another origin sent is refused, and so
-// is a name that is not this machine's.
+// If a token is set, it is required for everything except /healthz, /livez, the dashboard's files and the question whether a token is
+// needed. Without one, local users are allowed but the web pages in their browsers are not: cross-origin requests are refused, and so are
+// host names that are not this machine's.
 //
-// A resource; any thread, several at once. Nothing is thrown.
+// Thread-safe. No function throws.
 #pragma once
 
 #include <array>
@@ -16,11 +16,11 @@
 
 namespace weir {
 
-/// What watches a node asks here, at any time and often.
+/// The paths that monitoring systems poll frequently.
 constexpr std::array<std::string_view, 3> kProbePaths = {"/livez", "/healthz", "/metrics"};
 bool is_probe(const std::string& path);
 
-/// Whether a body sent to this path may be large, and take its time.
+/// Whether a body sent to this path may be large and slow to arrive.
 bool is_upload(const std::string& path);
 
 class HttpRoutes {
@@ -28,11 +28,11 @@ class HttpRoutes {
   explicit HttpRoutes(HttpRoutesOptions options) : options_(std::move(options)) {}
 
   HttpAnswer answer(const HttpRequest& request);
-  /// Whoever waits for the leader waits no longer, now and from now on.
+  /// Ends all current and future waits for the leader.
   void stop() { cluster_.stop(); }
 
  private:
-  std::optional<HttpAnswer> refuse_stranger(const HttpRequest& request) const;
+  std::optional<HttpAnswer> refuse_unauthorized(const HttpRequest& request) const;
   HttpAnswer route(const HttpRequest& request);
   bool serves(const Route::NodeHandler& handler) const;
   HttpAnswer call(const Route::NodeHandler& handler, const HttpCall& call);

@@ -25,23 +25,23 @@ class RecentLog;
 
 struct HttpRoutesOptions {
   AccessToken token;  // empty: none is asked for
-  /// What this machine may be called in a request, where there is no token. Over TLS its certificate vouches for its name.
+  /// The host names that are accepted when there is no token. With TLS, the certificate authenticates the name.
   enum class Names : std::uint8_t { Local, Any } names = Names::Local;
   std::string node;                                                // this one's name
   std::filesystem::path logs;                                      // of workers: <job>-<attempt>.log
   const BundleStore* bundles = nullptr;                            // outlives the routes; null: no node, and `ask` answers all of /api
   std::function<void(std::shared_ptr<AdminCall>)> ask;             // the leader
   std::function<void(std::shared_ptr<LogCall>)> gather_logs = {};  // of the other nodes, or of a program; none: there are no others
-  /// What a job does not say, this node's settings do.
+  /// The node's defaults for the settings that a submission omits.
   api::SubmitRequest defaults = {};
-  /// Whether a job can be made of a bundle and options; an Error says why not. May take a while.
+  /// Checks that a job can be built from a bundle and options. May be slow.
   std::function<Result<CheckedJob>(const std::filesystem::path& bundle, const api::SubmitRequest&)> check;
   std::uint64_t most_bundle_bytes = std::uint64_t{256} << 20;  // with debug information they are tens of megabytes
   std::size_t most_uploads = 8;                      // at once: each holds a thread for as long as its client takes; HttpServer sets it
   std::chrono::milliseconds answer_timeout{30'000};  // for the leader
   std::chrono::milliseconds health_timeout{2'000};
   std::chrono::milliseconds savepoint_timeout{100'000};  // for the leader to write one of a job that has ended; clients wait longer
-  std::chrono::milliseconds logs_timeout{10'000};        // for the other nodes' logs; whoever gathers them has less patience
+  std::chrono::milliseconds logs_timeout{10'000};        // for the other nodes' logs; the gatherer's own timeout is shorter
   /// The state that such a job declares. May take a while.
   std::function<Result<JobOutline>(const std::filesystem::path& bundle, const api::SubmitRequest&)> outline = {};
   QueryService* queries = nullptr;  // outlives the routes; null: this program has no SQL
@@ -55,7 +55,7 @@ struct HttpRoutesOptions {
 
   /// A program has one job, and neither bundles nor other nodes.
   bool is_node() const { return bundles != nullptr; }
-  /// Null: it takes no scripts.
+  /// Returns null if scripts are not supported.
   ScriptService* scripts() const { return queries != nullptr ? queries->scripts() : nullptr; }
 };
 

@@ -14,7 +14,7 @@ namespace {
 /// A script runs on any Weir, so its mark names none.
 bool is_of_script(const BundleMark& mark) { return mark.version.empty(); }
 
-/// What is wrong with the savepoint itself is told when the job starts.
+/// Checks the script's effects on saved state. An unreadable savepoint is reported later, when the job starts.
 Result<void> check_saved_state(const api::SubmitRequest& request, const JobOutline& now) {
   const std::vector<std::string> none;
   try {
@@ -66,7 +66,7 @@ HttpAnswer JobRoutes::submit(const HttpCall& call) {
   return cluster_.ask({.method = "POST", .path = call.path, .body = api::to_json(*request), .socket = call.socket});
 }
 
-/// With the name that the bundle gives the job, and the files that it writes.
+/// Validates a submission, and adds the job's name from the bundle and the files that the job writes.
 Result<api::SubmitRequest> JobRoutes::checked(api::SubmitRequest request) {
   const auto file = bundles_.file(request.bundle);
   if (!file) return of_bundle(file.error());
@@ -87,7 +87,7 @@ Result<api::SubmitRequest> JobRoutes::checked(api::SubmitRequest request) {
   return request;
 }
 
-/// New code is looked at here before anybody runs it: with the job's options as they then are.
+/// Validates new code, with the options that the job will have, before it forwards the change to the leader.
 HttpAnswer JobRoutes::change(const HttpCall& call) {
   auto request = api::from_json<api::ChangeRequest>(call.json, api::UnknownFields::Refuse);
   if (!request) return bad_request(request.error());
@@ -105,7 +105,7 @@ HttpAnswer JobRoutes::change(const HttpCall& call) {
       {.bundle = job.bundle, .options = job.options, .parallelism = job.parallelism, .key_groups = job.key_groups, .writes = {}},
       bundles_.file(job.bundle)};
   Version now{after_change(before.job, *request), request->bundle ? bundles_.file(*request->bundle) : before.file};
-  if (now.file) {  // otherwise its workers look at it
+  if (now.file) {  // otherwise the job's workers validate it
     auto made = bundles_.check(*now.file, now.job);
     if (!made) return bad_request(made.error());
     request->writes = std::move(made->writes);
@@ -142,8 +142,8 @@ api::StateEffects JobRoutes::effects(const Version& before, const Version& now, 
   const auto new_outline = outline(now);
   if (old_outline && new_outline) return effects_of_upgrade(*old_outline, *new_outline, drop_state);
   api::StateEffects unknown = unknown_effects((old_outline ? new_outline : old_outline).error().message, drop_state);
-  const auto has_premises = [](const auto& entry) { return entry.second.tables.contains(premises::kTable); };
-  if (new_outline && std::ranges::any_of(new_outline->operators, has_premises)) unknown.notes.back() += premises::wants_accept("unknown");
+  const auto has_signature = [](const auto& entry) { return entry.second.tables.contains(premises::kTable); };
+  if (new_outline && std::ranges::any_of(new_outline->operators, has_signature)) unknown.notes.back() += premises::wants_accept("unknown");
   return unknown;
 }
 

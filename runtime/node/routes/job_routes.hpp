@@ -1,5 +1,5 @@
-// The routes that submit and change jobs. The leader decides on them, but runs no code of a bundle: the node that takes the request
-// looks into the bundle, and passes on what it has found. Any thread, several at once.
+// The routes that submit and change jobs. The leader decides on them but never runs a bundle's code: the node that receives the request
+// inspects the bundle and forwards its findings. Thread-safe.
 #pragma once
 
 #include <weir/node/bundle_reader.hpp>
@@ -15,14 +15,14 @@ class JobRoutes {
   HttpHandler submit, change, savepoint;
 
  private:
-  /// A job's code and options. Its file is an Error if no node gives the bundle.
+  /// A job's code and options. `file` is an Error if no node has the bundle.
   struct Version {
     api::SubmitRequest job;
     Result<std::filesystem::path> file;
   };
 
   Result<api::SubmitRequest> checked(api::SubmitRequest request);
-  /// The value of kStoredJoinsOption with which a script keeps more of these operators' state; nothing if it needs none, or no other.
+  /// Returns a value of kStoredJoinsOption with which the script keeps more of the stored state, or nothing if it makes no difference.
   std::optional<std::string> stored_joins_for(Version script, const std::set<std::string>& stored) const;
   Result<JobOutline> outline(const Version& version) const;
   api::StateEffects effects(const Version& before, const Version& now, const std::vector<std::string>& drop_state) const;

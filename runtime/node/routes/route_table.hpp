@@ -17,7 +17,7 @@
 
 namespace weir {
 
-/// Tells whether a token is needed, so it needs none.
+/// This route reports whether a token is required, so it needs none itself.
 constexpr std::string_view kServerPath = "/api/v1/server";
 
 struct Route {
@@ -42,11 +42,11 @@ struct Route {
   };
   struct Response {
     std::uint32_t status = 0;
-    std::string_view description = {};  // empty: the usual error of this status
+    std::string_view description = {};  // empty: the standard error of this status
     Content content = {};
     bool retry_after = false;  // it has this header
   };
-  /// A whole number behind the '?'. Those of a GET reach the leader as its body, a JSON object.
+  /// An integer query parameter. The parameters of a GET reach the leader as a JSON object in the body.
   struct QueryNumber {
     std::string_view name;
     std::string_view description;
@@ -69,10 +69,10 @@ struct Route {
 
 std::span<const Route> route_table();
 
-/// What the table has for a method and a path.
+/// The result of looking up a method and a path.
 struct RouteMatch {
-  const Route* route = nullptr;    // of both
-  const Route* of_path = nullptr;  // of the path, whatever its method
+  const Route* route = nullptr;    // matches the method and the path
+  const Route* of_path = nullptr;  // matches the path, with any method
   std::uint64_t id = 0;            // in the place of {id} or {node}
   std::string methods = {};        // that the path takes: "GET, POST"
 };

@@ -11,7 +11,7 @@ namespace {
 
 constexpr const char* kText = "text/plain; charset=utf-8";
 constexpr const char* kMetricsType = "text/plain; version=0.0.4; charset=utf-8";
-constexpr std::chrono::seconds kHealthAge{1};  // an answer is given again for so long: anyone may ask
+constexpr std::chrono::seconds kHealthAge{1};  // the response is cached, because the route needs no token
 
 /// Nothing inline, nothing from elsewhere, and no text that becomes markup.
 constexpr std::string_view kPagePolicy =
@@ -20,7 +20,7 @@ constexpr std::string_view kPagePolicy =
 
 }  // namespace
 
-/// To be killed for the want of a leader would help nobody, so this asks nobody.
+/// The liveness probe does not contact the leader, because restarting a node that has no leader would not help.
 HttpAnswer ServerRoutes::alive(const HttpCall&) { return {http::kOk, "ok\n", kText}; }
 
 HttpAnswer ServerRoutes::health(const HttpCall&) {

@@ -22,12 +22,12 @@ class ServerRoutes {
   HttpAnswer page(const HttpRequest& request) const;
 
  private:
-  /// Owned by the requests that use them.
+  /// The result is shared by the requests that use it.
   std::shared_ptr<const PageFiles> page_files() const;
 
   const HttpRoutesOptions& options_;
   ClusterCalls& cluster_;
-  std::mutex health_mutex_;  // one asks, the others wait for what it finds
+  std::mutex health_mutex_;  // one request contacts the leader; the others wait for its result
   std::optional<std::pair<std::chrono::steady_clock::time_point, HttpAnswer>> health_;
 };
 
