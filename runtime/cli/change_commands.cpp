@@ -92,9 +92,9 @@ void list_changes(const Invocation& invocation, const ChangeLine& line) {
   }
   TextTable table({{"CHANGE", kRight},
                    {"REQUESTED"},
-                   {"DESCRIPTION"},
+                   {"ACTION"},
                    {"STATUS"},
-                   {"DURATION", kRight},
+                   {"ELAPSED", kRight},
                    {"PAUSE", kRight},
                    {"MOVED", kRight},
                    {"MESSAGE"}});
@@ -209,7 +209,7 @@ class Commands {
     command->add_flag("--detach", line_->detach, "do not wait for the change to finish");
     command
         ->add_option("--change-token", line_->request.token,
-                     "idempotency key: repeating a request with the same key makes no second change")
+                     "idempotency key: a retry with the same key has no effect")
         ->option_text("TEXT [random]");
     command->callback([&invocation = invocation_, line = line_, fill] {
       ChangeClient client(invocation.connection);
@@ -249,24 +249,14 @@ void add_upgrade(Commands& commands) {
   const auto& line = commands.line();
   CLI::App* command = commands.add("upgrade", "Replace a running or failed job's code or options and keep its state", upgrade);
   command->add_option("BUNDLE", line->bundle, "shared object, .sql script or .py file with the new code; omit it to keep the current code");
-  command->add_option("--set", line->settings, "set a job option; the others keep their values; may be repeated")
-      ->option_text("NAME=VALUE")
-      ->expected(1)
-      ->take_all();
+  add_repeatable_option(*command, "--set", line->settings, "NAME=VALUE", "set a job option; the others keep their values");
   command->add_option("--shadow", line->shadow, "run old and new code side by side this long; switch only if their output matches")
       ->option_text("TIME");
   command->add_option("--probation", line->probation, "roll back to the old code if the job fails within this time; 0s: never")
       ->option_text("TIME [5min]");
-  command->add_option("--unset", line->unset, "remove a job option; may be repeated")->option_text("NAME")->expected(1)->take_all();
-  command->add_option("--accept", line->accepted, "keep a script's state although its filter or aggregate has changed; may be repeated")
-      ->option_text("NAME")
-      ->expected(1)
-      ->take_all();
-  command
-      ->add_option("--drop-state", line->drop_state, "discard state that the new code lacks: OPERATOR or OPERATOR/STATE; may be repeated")
-      ->option_text("NAME")
-      ->expected(1)
-      ->take_all();
+  add_repeatable_option(*command, "--unset", line->unset, "NAME", "remove a job option");
+  add_repeatable_option(*command, "--accept", line->accepted, "NAME", "keep a script's state although its filter or aggregate has changed");
+  add_repeatable_option(*command, "--drop-state", line->drop_state, "NAME", "discard state that the new code lacks: OPERATOR or OPERATOR/STATE");
 }
 
 void add_branches(Commands& commands) {

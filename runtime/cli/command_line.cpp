@@ -161,6 +161,11 @@ void add_connection_options(CLI::App& command, Invocation& invocation) {
   command.add_flag("--json", invocation.json, "print the node's response as JSON")->group("Connection");
 }
 
+void add_repeatable_option(CLI::App& command, const std::string& name, std::vector<std::string>& values, const std::string& value_name,
+                           const std::string& help) {
+  command.add_option(name, values, help + "; may be repeated")->option_text(value_name)->expected(1)->take_all();
+}
+
 int run_weir(int argc, char** argv, const NodeProgram& node, const ScriptSupport& scripts) {
   // A script has options of its own, so `weir sql` reads its command line itself.
   if (argc > 1 && std::string_view(argv[1]) == "sql") return scripts.run(argc - 1, argv + 1);

@@ -54,6 +54,10 @@ using NodeProgram = std::function<int(const NodeOptions& options, const std::str
 /// --node, --token-file, --ca and --json.
 void add_connection_options(CLI::App& command, Invocation& invocation);
 
+/// Adds an option that takes one value each time that it occurs.
+void add_repeatable_option(CLI::App& command, const std::string& name, std::vector<std::string>& values, const std::string& value_name,
+                           const std::string& help);
+
 void add_worker_command(CLI::App& app, Invocation& invocation);
 void add_node_command(CLI::App& app, Invocation& invocation, const NodeProgram& node);
 void add_submit_command(CLI::App& app, Invocation& invocation);

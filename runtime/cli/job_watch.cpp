@@ -51,8 +51,8 @@ class ProgressLine {
 
 /// A job that waits may do so for ever, so its user is to know, also one who reads a file of it later.
 std::string news_of(const api::JobInfo& job) {
-  return job.status == "waiting" && !job.message.empty() ? "job " + std::to_string(job.id) + " " + job.name + " is waiting: " + job.message
-                                                         : "";
+  if (job.status != "waiting" || job.message.empty()) return "";
+  return "job " + std::to_string(job.id) + " " + job.name + " is waiting: " + job.message;
 }
 
 /// The job, once a node answers.

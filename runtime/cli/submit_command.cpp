@@ -165,10 +165,7 @@ void add_submit_command(CLI::App& app, Invocation& invocation) {
   CLI::App* command = app.add_subcommand("submit", "Submit a job bundle to the cluster");
   command->add_option("BUNDLE", line->bundle, "the job's shared object, such as build/lib/jobs/word_count.so, a .sql script or a .py file")
       ->required();
-  command->add_option("--set", line->settings, "set a job option (see --options), a flag by NAME=true; may be repeated")
-      ->option_text("NAME=VALUE")
-      ->expected(1)
-      ->take_all();
+  add_repeatable_option(*command, "--set", line->settings, "NAME=VALUE", "set a job option (see --options), a flag by NAME=true");
   command->add_flag("--options", line->options, "print the job's options as JSON instead of running it");
   command->add_option("--parallelism", request.parallelism, "tasks per operator")
       ->option_text("N [1]")->check(whole_number(1, kMaxKeyGroups));
@@ -189,20 +186,9 @@ void add_submit_command(CLI::App& app, Invocation& invocation) {
   command->add_option("--from-savepoint", request.from_savepoint, "restore from a savepoint: an absolute path that every node can read")
       ->option_text("DIR")
       ->check(absolute_path);
-  command
-      ->add_option("--drop-state", line->drop_state, "discard saved state that the job lacks: OPERATOR or OPERATOR/STATE; may be repeated")
-      ->option_text("NAME")
-      ->expected(1)
-      ->take_all();
-  command
-      ->add_option("--accept", line->accepted, "keep a script's saved state although its filter or aggregate has changed; may be repeated")
-      ->option_text("NAME")
-      ->expected(1)
-      ->take_all();
-  command->add_option("--moved", line->moved, "files named in the savepoint have moved from OLD to NEW; may be repeated")
-      ->option_text("OLD=NEW")
-      ->expected(1)
-      ->take_all();
+  add_repeatable_option(*command, "--drop-state", line->drop_state, "NAME", "discard saved state that the job lacks: OPERATOR or OPERATOR/STATE");
+  add_repeatable_option(*command, "--accept", line->accepted, "NAME", "keep a script's saved state although its filter or aggregate has changed");
+  add_repeatable_option(*command, "--moved", line->moved, "OLD=NEW", "files named in the savepoint have moved from OLD to NEW");
   command->add_flag("--wait", line->wait, "wait until the job has ended; the exit status reports the outcome");
   command->add_flag("--detach", line->detach, "do not wait for the job (the default)");
   add_connection_options(*command, invocation);

@@ -66,7 +66,7 @@ void add_worker_command(CLI::App& app, Invocation& invocation) {
   command->add_option("--describe", line->describe, "print the bundle's description and plan as JSON")->option_text("BUNDLE");
   command->add_flag("--state", line->state, "with --describe: print the state that its operators declare instead");
   command->add_flag("--options", line->options, "with --describe: print only the options that it takes");
-  command->add_option("--set", line->settings, "set a job option; may be repeated")->option_text("NAME=VALUE")->expected(1)->take_all();
+  add_repeatable_option(*command, "--set", line->settings, "NAME=VALUE", "set a job option");
   command->add_option("--parallelism", line->plan.parallelism, "tasks per operator")->option_text("N [1]");
   command->add_option("--key-groups", line->plan.key_groups, "partitions of keyed state")->option_text("N [128]");
   command->add_option("--node", line->process.node, "address of the node that started it")
@@ -76,7 +76,7 @@ void add_worker_command(CLI::App& app, Invocation& invocation) {
   command->add_option("--attempt", line->process.attempt, "attempt number")->option_text("N");
   command->add_option("--threads", line->process.process.threads, "task threads; 0: one per core")->option_text("N [0]");
   command->add_option("--heartbeat-ms", line->heartbeat_ms, "heartbeat interval")->option_text("N [1000]");
-  command->add_option("--timeout-ms", line->timeout_ms, "time without a message after which a connection is considered lost")
+  command->add_option("--timeout-ms", line->timeout_ms, "time after which a silent connection is lost")
       ->option_text("N [5000]");
   command->add_option("--hang-timeout-ms", line->hang_timeout_ms, "time limit for one call of the job's code; 0: none")
       ->option_text("N [30000]");

@@ -69,7 +69,7 @@ std::optional<std::string> name_in_use_warning(const ClusterState& state, const 
   for (const auto& [id, other] : state.jobs()) {
     if (id == job.id || other.ended() || other.spec.name != job.spec.name) continue;
     return "job " + std::to_string(id) + " has the name '" + job.spec.name +
-           "' too and is still active, so results may be written twice; " + "'weir upgrade' replaces a job's code, and 'weir cancel " +
+           "' too and is active, so results may be written twice; " + "'weir upgrade' replaces a job's code, and 'weir cancel " +
            std::to_string(job.id) + "' ends the new job";
   }
   return std::nullopt;
@@ -237,7 +237,7 @@ void savepoint(const LeaderCall& asked) {
   std::error_code error;
   const bool taken = std::filesystem::exists(request->directory, error) && !std::filesystem::is_empty(request->directory, error);
   if (taken)
-    return refuse_call(asked.call, http::kConflict, request->directory + " already exists; specify a directory that does not exist yet");
+    return refuse_call(asked.call, http::kConflict, request->directory + " already exists; specify a new directory");
   const JobRecord* job = find_job(asked);
   if (job == nullptr) return;
   if (const auto can = check_can_be_made(request->directory); !can) return refuse_call(asked.call, http::kConflict, can.error().message);
@@ -313,7 +313,7 @@ void tap(const JobsCall& asked) {
   if (!request) return refuse_call(asked.call, http::kBadRequest, request.error().message);
   if (!(request->rate > 0 && request->rate <= kHighestRate)) {
     return refuse_call(asked.call, http::kBadRequest,
-                       "rate: must be above 0 and at most 1000 rows per second; attach a sink to get all rows");
+                       "rate: must be above 0 and at most 1000 rows/s; attach a sink to get all rows");
   }
   const JobRecord* job = find_job(asked);
   if (job == nullptr) return;

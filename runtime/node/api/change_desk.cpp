@@ -105,7 +105,7 @@ void ChangeDesk::try_out(const command::ChangeJob& change, const JobSight& job, 
   api::ChangeInfo info{.what = change.what, .status = "possible", .asked_ms = job.now_ms, .notes = change.step.notes};
   if (job.live && change.step.autoscale.value_or(0) > 0) {
     info.message =
-        job.live->advice.empty() ? "the job has not run long enough for a recommendation; try again in ten seconds" : job.live->advice;
+        job.live->advice.empty() ? "the job has too few metrics so far; try again in ten seconds" : job.live->advice;
   }
   host_->try_out(change, [info, reply](const AdminResult<std::vector<std::string>>& nodes) mutable {
     if (!nodes) return reply(nodes.error());

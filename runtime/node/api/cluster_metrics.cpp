@@ -95,7 +95,7 @@ void write_jobs(MetricsText& text, const std::vector<RunningJob>& jobs) {
       return value(list.checkpoints.front());
     };
   };
-  each("weir_job_attempt", Type::Gauge, "Number of the job's current attempt.",
+  each("weir_job_attempt", Type::Gauge, "Current attempt number.",
        [](const RunningJob& job) { return static_cast<double>(job.record.attempt); });
   each("weir_job_restarts_total", Type::Counter, "Attempts of the job after its first.",
        [](const RunningJob& job) { return static_cast<double>(job.record.restarts()); });
@@ -104,7 +104,7 @@ void write_jobs(MetricsText& text, const std::vector<RunningJob>& jobs) {
   each("weir_job_checkpoint_number", Type::Gauge, "Number of the newest complete checkpoint.",
        of_newest([](const api::CheckpointInfo& newest) { return static_cast<double>(newest.id); }));
   each("weir_job_checkpoint_bytes", Type::Gauge,
-       "Size of the newest completed checkpoint, including the parts that it shares with older ones.",
+       "Size of the newest checkpoint, including parts shared with older ones.",
        of_newest([](const api::CheckpointInfo& newest) { return static_cast<double>(newest.bytes); }));
   each("weir_job_checkpoint_timestamp_seconds", Type::Gauge, "Completion time of the newest checkpoint, in seconds since 1970.",
        of_newest([](const api::CheckpointInfo& newest) { return static_cast<double>(newest.completed_ms) / kPerSecond; }));
@@ -147,7 +147,7 @@ void write_tasks(MetricsText& text, const std::vector<TaskView>& tasks, Processi
           &Figures::capacity_used_ns);
   each("weir_task_longest_pause_seconds", Type::Gauge, "The longest single step of a snapshot, in this attempt.",
        [](const Figures& figures) { return static_cast<double>(figures.longest_pause_ns) / kNanosPerSecond; });
-  each("weir_task_blocked", Type::Gauge, "Whether the task is currently backpressured.",
+  each("weir_task_blocked", Type::Gauge, "Whether the task is backpressured.",
        [](const Figures& figures) { return figures.blocked ? 1.0 : 0.0; });
   each("weir_task_state_bytes", Type::Gauge, "Size of the task's state.", [](const Figures& figures) { return static_cast<double>(figures.state_bytes); });
   each("weir_task_watermark_lag_seconds", Type::Gauge, "How far the task's watermark is behind the clock; absent while it has none and after the end.",
@@ -165,7 +165,7 @@ MetricsText::Labels labels_of(const TaskView& task, const OperatorFigures& one) 
 
 void write_late(MetricsText& text, const std::vector<TaskView>& tasks) {
   text.family("weir_operator_records_late_total", Type::Counter,
-              "Late records that the operator dropped because no side output consumes them.");
+              "Late records that the operator dropped because nothing reads them.");
   for (const TaskView& task : tasks) {
     for (const OperatorFigures& one : task.figures.operators) {
       if (one.late) text.sample(labels_of(task, one), static_cast<double>(*one.late));

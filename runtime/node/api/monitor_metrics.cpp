@@ -80,7 +80,7 @@ void write_job_health(MetricsText& text, const Measured<JobReadings>& jobs) {
             [&](const Labels& labels, Job job) { write_cause(text, labels, job.health); });
   jobs.one("weir_job_health_since_timestamp_seconds", "Start time of the diagnosed problem, in seconds since 1970.",
            [](Job job) { return sampled(job.health.since_ms, kMillisecond); });
-  jobs.one("weir_job_headroom_ratio", "Multiple of its current load that a healthy job could sustain.",
+  jobs.one("weir_job_headroom_ratio", "Ratio of sustainable to current load of a healthy job.",
            [](Job job) { return job.health.headroom; });
   jobs.one("weir_job_lag_records", "Records that the job's sources have yet to read.",
            [](Job job) { return sampled(job.rates.lag.value_or(api::LagInfo{}).records); });
@@ -259,11 +259,11 @@ void write_machine_metrics(MetricsText& text, const std::vector<api::NodeInfo>& 
   gauge("weir_node_memory_bytes", "Memory of the machine, or the limit of the node's cgroup.", &Machine::memory_bytes);
   gauge("weir_node_disk_free_bytes", "Free space on the file system that holds the node's checkpoints.", &Machine::disk_free_bytes);
   gauge("weir_node_disk_bytes", "Size of the file system that holds the node's checkpoints.", &Machine::disk_bytes);
-  gauge("weir_node_disk_write_bytes_per_second", "Write rate of the device that holds the node's checkpoints.",
+  gauge("weir_node_disk_write_bytes_per_second", "Write rate of the node's checkpoint device.",
         &Machine::disk_write_bytes_per_s);
-  gauge("weir_node_network_in_bytes_per_second", "Bytes received per second on all interfaces except loopback.",
+  gauge("weir_node_network_in_bytes_per_second", "Bytes received per second, excluding loopback.",
         &Machine::network_in_bytes_per_s);
-  gauge("weir_node_network_out_bytes_per_second", "Bytes sent per second on all interfaces except loopback.",
+  gauge("weir_node_network_out_bytes_per_second", "Bytes sent per second, excluding loopback.",
         &Machine::network_out_bytes_per_s);
 }
 

@@ -60,9 +60,9 @@ void add_port_options(CLI::App& app, PortSecrets& secrets, EngineText& text) {
   option("dashboard", text.dashboard, "[[HOST:]PORT]", "serve the dashboard; by default on loopback at port 7071, if that is free");
   if (!has_port) return;
   option("admin", text.admin, "HOST:PORT", "accept `weir` commands at this address, such as 127.0.0.1:7071");
-  option("token-file", secrets.token_file, "FILE", "file with the token for --dashboard and --admin; required except on loopback");
+  option("token-file", secrets.token_file, "FILE", "token for the port of --dashboard and --admin; required except on loopback");
   option("tls-certificate", secrets.certificate, "FILE",
-         "serve --dashboard and --admin over TLS with this certificate; required except on loopback");
+         "TLS certificate for that port; required except on loopback");
   option("tls-key", secrets.key, "FILE", "the certificate's key");
   option("tls-ca", secrets.ca, "FILE", "the certificate of its CA");
 }

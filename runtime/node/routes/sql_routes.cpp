@@ -6,7 +6,7 @@ namespace {
 HttpAnswer without_sql() { return http_error(http::kBadRequest, "this program does not support SQL; use a node or 'weir sql'"); }
 
 HttpAnswer no_such_preview() {
-  return http_error(http::kNotFound, "there is no such preview; a preview expires when its rows are not fetched");
+  return http_error(http::kNotFound, "there is no such preview; it expires if its rows are not fetched");
 }
 
 template <class Info>

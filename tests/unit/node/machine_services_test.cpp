@@ -31,6 +31,6 @@ TEST_CASE("a bundle that no job has is removed when it is older than a day, and 
   CHECK(services->has_bundle(wanted));
   CHECK_FALSE(services->has_bundle(old));
   CHECK(services->has_bundle(young));
-  CHECK(lines.str().find("removed bundle " + old + ": no job uses it any more") != std::string::npos);
+  CHECK(lines.str().find("removed bundle " + old + ": no job uses it") != std::string::npos);
   CHECK(lines.str().find(young) == std::string::npos);
 }
