@@ -1,5 +1,5 @@
-// A source that tells its server how far it has read, by offsets or acknowledgements, may do so only for complete checkpoints. Such a source
-// implements this beside Source<T>. Called by the source's task, in its thread, and only in a job that stores checkpoints.
+// A source that commits offsets or acknowledgements to its server may do so only for complete checkpoints. Such a source implements this
+// interface in addition to Source<T>. It is called on the task's thread, and only in a job that stores checkpoints.
 #pragma once
 
 #include <map>
@@ -9,7 +9,7 @@
 
 namespace weir {
 
-/// By the names of the splits.
+/// Positions by split name.
 using SplitPositions = std::map<std::string, SplitPosition>;
 
 class CheckpointListener {

@@ -1,5 +1,5 @@
-// An operator that cannot go on before a checkpoint is complete need not wait for the job's interval: it asks for one. The request is
-// dropped while a checkpoint or a change is under way, so the operator asks again until on_complete() tells it of one that will do.
+// An operator that cannot continue until a checkpoint completes can request one instead of waiting for the interval. The request is dropped
+// while a checkpoint or a change is in progress, so the operator repeats it until on_complete() reports a suitable checkpoint.
 #pragma once
 
 #include <weir/dataflow/operator.hpp>
@@ -13,7 +13,7 @@ class CheckpointRequests {
   virtual bool request_checkpoint() = 0;
 };
 
-/// In the task's thread. False when none will come: the job has no checkpoints, or a test takes them by hand.
+/// Call this on the task's thread. Returns false if the job has no checkpoints, or if a test triggers them manually.
 inline bool request_checkpoint(OperatorContext& context) {
   auto* task = dynamic_cast<CheckpointRequests*>(&context);
   return task != nullptr && task->request_checkpoint();

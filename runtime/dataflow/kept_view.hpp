@@ -1,5 +1,5 @@
-// An operator that keeps the rows of a materialized view, and shows them as they were at a checkpoint. Its task finds it by
-// dynamic_cast, and calls it between two batches, on the task's thread. The engine passes columns, filters and rows on as bytes.
+// The interface of an operator that stores the rows of a materialized view and serves them as of a checkpoint. Its task finds it by
+// dynamic_cast, and calls it between two batches on the task's thread. Columns, filters and rows are opaque bytes to the engine.
 #pragma once
 
 #include <cstdint>
@@ -11,7 +11,7 @@
 
 namespace weir {
 
-/// The name of such an operator begins so, and it is a sink. Jobs without one are not disturbed by readers.
+/// The name prefix of such an operator, which is a sink. Readers do not disturb jobs that have none.
 inline constexpr std::string_view kViewPrefix = "view/";
 
 struct ViewPage {
@@ -20,12 +20,12 @@ struct ViewPage {
 };
 
 struct PageWanted {
-  CheckpointId checkpoint = 0;  // a cut; 0: the rows as they are when the first page is read
+  CheckpointId checkpoint = 0;  // an aligned checkpoint, or 0 for the rows at the time of the first page
   std::uint64_t from = 0;       // 0 for the first page, and then the `next` of the one before
   std::string_view filter;      // rows that do not pass it are left out
 };
 
-/// A complete checkpoint without rows in flight.
+/// A complete aligned checkpoint, which has no rows in flight.
 struct ViewCut {
   CheckpointId checkpoint = 0;  // 0: there is none
   Duration age{0};
@@ -37,11 +37,11 @@ class KeptView {
 
   virtual const std::string& view_name() const = 0;
   virtual const std::string& view_columns() const = 0;
-  /// Comes before the operator's on_complete() of that checkpoint.
+  /// Announces an aligned checkpoint, before the operator's on_complete() for it.
   virtual void on_cut(CheckpointId checkpoint) = 0;
-  /// Keeps the rows of the newest cut, and of later ones, for as long as a query may take.
+  /// Retains the rows of the newest aligned checkpoint, and of later ones, for as long as a query may take.
   virtual ViewCut hold() = 0;
-  /// Empty if these rows are not kept.
+  /// Empty if the requested rows are no longer retained.
   virtual std::optional<ViewPage> read(const PageWanted& wanted) = 0;
 };
 

@@ -9,7 +9,7 @@
 //   lines.filter([bad = weir::metric::Counter("bad_lines")](const Line& line) { … bad.add(); … });
 //
 // That holds for all that an operation, a source or a sink is given, and for what these make until they are open, readers of splits too.
-// Each task counts for itself; deploy/metrics.md says where the figures appear. They begin anew when the job restarts.
+// Each task has its own values, which are reset when the job restarts. deploy/manual/operations/metrics.md says where they appear.
 //
 // An update is an addition in memory. It comes from the thread that calls the function, or, in async and async_blocking, from any.
 // A metric that belongs to no operator, such as one in a test of the function, counts by itself, from any thread; see value().

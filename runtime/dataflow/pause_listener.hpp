@@ -1,5 +1,4 @@
-// A source that is paused is not polled, and could not tell that from having nothing to do. One that must know implements this beside
-// SourceOperator.
+// A paused source is not polled. One that needs to know about the pause implements this interface in addition to SourceOperator.
 #pragma once
 
 namespace weir {

@@ -1,5 +1,5 @@
-// The operators of a SQL script declare as settings what their state rests on (runtime/sql/script/state_premises.hpp). A node compares
-// them without knowing SQL, by the words here. The effect of such a setting, and so the note about its change, ends in a verdict:
+// The names and texts of state signatures. Each operator of a SQL script declares what its state depends on as settings
+// (runtime/sql/script/state_signature.hpp), which a node compares without knowing SQL. The note about a changed setting ends in a verdict:
 //
 //   verdict := kWantsAccept operator "'" | kRefusedEdit
 #pragma once
@@ -9,19 +9,19 @@
 
 namespace weir::premises {
 
-/// The list in which an operator stores its settings: an entry `name '\n' value` for each, stored by task 0 and given to all.
+/// The union list state in which task 0 of an operator stores its settings, each as `name '\n' value`.
 inline constexpr const char* kTable = "premises";
 
-/// What its rows come through.
+/// The setting that describes the operator's input.
 inline constexpr const char* kInput = "input";
-/// Its aggregates, with ", " between them.
+/// The setting that lists its aggregates, separated by ", ".
 inline constexpr const char* kAggregates = "aggregates";
-/// With an aggregate behind it: how that is stored.
+/// The prefix, followed by an aggregate, of the setting that describes how the aggregate is stored.
 inline constexpr std::string_view kFormOf = "form of ";
-/// Of aggregates, joins and set operations over rows that change: the operators that may take rows back from them, a line for each. It is not stored.
+/// The setting that lists, one per line, the upstream operators that may send it retractions. It is not stored.
 inline constexpr const char* kTakenBackBy = "taken back by";
 
-/// With a state's name behind it, the key of a script's SET that gives the state another name.
+/// The prefix, followed by a state's name, of the SET key that renames the state.
 inline constexpr std::string_view kNameSetting = "state-name.";
 
 inline constexpr std::string_view kWantsAccept = "; to continue anyway, pass --accept '";

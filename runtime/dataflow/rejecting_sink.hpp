@@ -1,5 +1,5 @@
-// A sink whose bad rows are a stream of their own has an output, and its task must still treat it as a sink: what it gets counts as
-// written. Its finish() is also called when the job is restored after its end, since restored rows may yet be refused.
+// Marks a sink that emits its bad rows as a stream. Although it has an output, its task counts its input as written. Its finish() is also
+// called when the job is restored after its end, because restored rows may still be rejected.
 #pragma once
 
 namespace weir {

@@ -1,6 +1,6 @@
-// A string that one core allocates and another frees costs several times as much: its memory travels to the other core and back, also if
-// nobody has read it there. So whoever hands a batch to another thread holds on to its records, and frees them when that thread is done.
-// It holds a few batches at most. One thread at a time.
+// Freeing a string on a different core than the one that allocated it is several times as expensive, because its cache lines move between
+// the cores. The sender of a batch therefore keeps a reference to the records, and frees them once the receiver is done. It holds at most a
+// few batches. Not thread-safe.
 #pragma once
 
 #include <weir/base/fifo.hpp>
@@ -22,7 +22,7 @@ class SpentRecords {
   }
 
  private:
-  Fifo<std::shared_ptr<const void>> held_;  // with the batches that have these records
+  Fifo<std::shared_ptr<const void>> held_;  // shared with the batches that contain these records
 };
 
 }  // namespace weir

@@ -12,7 +12,7 @@ std::string change_text(const JobRecord& job, std::uint64_t change) {
 
 bool is_under_way(const JobRecord& job, std::uint64_t change) { return !job.pending.empty() && job.pending.front().id == change; }
 
-/// Changes do not end in the order of their numbers: live ones pass others that wait.
+/// Changes do not end in the order of their ids, because live changes overtake waiting ones.
 std::uint64_t newest_change(const JobRecord& job) {
   std::uint64_t newest = job.pending.empty() ? 0 : job.pending.back().id;
   for (const EndedChange& one : job.changes) newest = std::max(newest, one.id);
@@ -55,7 +55,7 @@ std::optional<Probation> probation_of(const PendingChange& upgrade, const JobPla
   return probation;
 }
 
-/// Whether the change that is under way allows another one.
+/// Checks that the change in progress allows another one.
 Result<void> check_turn(const JobRecord& job, const command::ChangeJob& change) {
   if (job.pending.empty()) return {};
   const PendingChange& first = job.pending.front();

@@ -1,5 +1,5 @@
-// How the commands about a change alter its job's record: the pending changes, the ended ones, and the plan. A cluster applies these
-// rules from its log, and a job in one process applies them directly, so a change means the same in both.
+// Applies change commands to a job's record: its pending changes, its ended changes and its plan. A cluster applies them from its log and a
+// standalone job applies them directly, so a change means the same in both.
 //
 // Pure functions. A command that is refused leaves the record as it was.
 #pragma once
@@ -15,17 +15,17 @@ namespace weir {
 /// The number of the remembered change whose request had this token. An empty token matches none.
 std::optional<std::uint64_t> change_with_token(const JobRecord& job, const std::string& token);
 
-/// Numbers the change. One that a running attempt takes in is done at once; any other waits behind those that are pending.
+/// Assigns the change an id. A change that the running attempt can apply is done at once; any other is queued after the pending ones.
 Result<Applied> add_change(JobRecord& job, const command::ChangeJob& change);
 Result<Applied> enter_stage(JobRecord& job, const command::EnterStage& enter);
 Result<Applied> undo_change(JobRecord& job, const command::EndChange& end);
 
-/// Ends the change that is under way and leaves the plan alone. `ended` has the outcome; the rest is filled in.
+/// Ends the current change without altering the plan. `ended` holds the outcome; its other fields are filled in here.
 void end_first_change(JobRecord& job, EndedChange ended);
-/// The same for a change that is done: its plan becomes the job's, and the probation of an upgrade begins.
+/// Ends the current change successfully: its plan becomes the job's plan, and an upgrade starts its probation.
 void finish_first_change(JobRecord& job, EndedChange ended);
 
-/// Of a job that has failed on probation: ends its pending changes, and adds the one that leads back to the old code.
+/// Rolls back a job that has failed on probation: ends its pending changes, and adds a change that restores the old code.
 void take_back_upgrade(JobRecord& job, const std::string& failure, std::int64_t now_ms);
 
 }  // namespace weir

@@ -1,4 +1,4 @@
-// Which nodes are to copy which parts of a checkpoint, so that each part is on enough of the nodes that stay. Pure.
+// Plans which nodes copy which parts of a checkpoint, so that each part has enough replicas on the nodes that remain. Pure.
 #pragma once
 
 #include <cstdint>
@@ -16,15 +16,15 @@ namespace weir {
 struct PartCensus {
   Manifest manifest;
   std::map<ClusterNodeId, std::string> held = {};  // of each node that is up: '1' or '0' for each of chunks_of(manifest)
-  std::set<ClusterNodeId> staying = {};            // whose copies count
-  std::set<ClusterNodeId> usable = {};             // of those: that may get more
-  std::uint32_t copies = 2;                        // wanted of each part, if so many nodes are usable
+  std::set<ClusterNodeId> staying = {};            // the nodes whose replicas count
+  std::set<ClusterNodeId> usable = {};             // those of them that may receive more parts
+  std::uint32_t copies = 2;                        // the replication factor, if enough nodes are usable
 };
 
 struct CopyPlan {
-  bool lacks_parts = false;  // that no node has: the plan is empty then
+  bool lacks_parts = false;  // some part is on no node; the plan is then empty
   std::uint64_t bytes = 0;
-  std::map<ClusterNodeId, std::deque<std::vector<ChunkId>>> lots = {};  // of some MiB each, for one request
+  std::map<ClusterNodeId, std::deque<std::vector<ChunkId>>> lots = {};  // batches of a few MiB, one per request
 };
 
 /// A task's parts go to the same nodes, and those of different tasks are spread.

@@ -10,7 +10,7 @@ namespace {
 
 constexpr std::string_view kProtocolMark = "+protocol-";
 
-/// Takes a number and the character behind it. 0 where there is none.
+/// Consumes a number and the character after it. Returns 0 if there is no number.
 std::uint32_t take_release_number(std::string_view& text) {
   std::uint32_t number = 0;
   const char* const end = std::from_chars(text.data(), text.data() + text.size(), number).ptr;
@@ -18,7 +18,7 @@ std::uint32_t take_release_number(std::string_view& text) {
   return number;
 }
 
-/// As 0.10 and 0.11 are, and the last of 0 and 1.0.
+/// True for 0.10 and 0.11, for example, and for the last 0.x series and 1.0.
 bool is_next_series(std::string_view earlier, std::string_view later) {
   const std::uint32_t major = take_release_number(earlier);
   const std::uint32_t minor = take_release_number(earlier);

@@ -1,11 +1,11 @@
-// Which releases of Weir form a cluster, so that its nodes can be upgraded one by one: those of one series, and those of neighbouring series
-// that speak a common protocol. Pure.
+// Decides which releases of Weir can form a cluster during a rolling upgrade: those of one series, and those of adjacent series that have a
+// protocol version in common. Pure.
 //
 //   announced := version "+protocol-" oldest "-" newest        0.10.2+protocol-1-1; up to 0.9 the version alone
 //
-// The protocol's number stands for all that nodes and workers exchange: messages, frames, entries of the log, manifests and chunks. A release
-// that changes any of it raises the number, and speaks the one before as long as a member knows no other. Records are read field by field, so
-// a new field takes a new record; tests/protocol_test.py holds them to that.
+// The protocol version covers everything that nodes and workers exchange: messages, frames, log entries, manifests and chunks. A release
+// that changes any of it raises the version, and speaks the previous one as long as a member needs it. Records are read field by field, so
+// a new field requires a new record; tests/protocol_test.py enforces that.
 #pragma once
 
 #include <cstdint>
@@ -17,10 +17,10 @@
 namespace weir {
 
 inline constexpr Protocols kProtocols{.oldest = 1, .newest = 2};
-/// From this one on, nodes copy the parts of complete checkpoints (wire/copy_messages.hpp).
+/// The first protocol version in which nodes copy the parts of complete checkpoints (wire/copy_messages.hpp).
 inline constexpr std::uint32_t kProtocolOfCopies = 2;
 
-/// As a node tells it to others, in a form that earlier releases refuse with a clear message.
+/// Returns the version as a node announces it, in a form that earlier releases reject with a clear message.
 std::string announced_version(const NodeAnnouncement& node);
 /// Sets `version` and `protocols`.
 NodeAnnouncement with_announced_version(NodeAnnouncement node, const std::string& announced);

@@ -1,5 +1,5 @@
-// Which nodes can run a job while the cluster has two releases. Compiled code needs the series that it was built for. A script runs on both
-// at once, unless they plan it differently. The leader learns this from the job's workers. A value.
+// Decides which nodes can run a job while the cluster has two releases. Compiled code needs the series that it was built for. A script runs
+// on both at once, unless they plan it differently. The leader learns this from the job's workers. A value.
 #pragma once
 
 #include <map>
@@ -15,12 +15,12 @@ class ReleaseFit {
  public:
   /// `series` is empty for a script.
   void needs(const std::string& bundle, const std::string& series);
-  /// Two series have planned it differently. False when that was known.
+  /// Records that two series plan the bundle differently. Returns false if that was already known.
   bool keep_apart(const std::string& bundle) { return apart_.insert(bundle).second; }
 
-  /// Those of the nodes that can run it together.
+  /// Returns the nodes that can run the bundle together.
   std::vector<PlacementNode> fitting(const std::string& bundle, std::vector<PlacementNode> nodes) const;
-  /// As place(), on those; the Error says why others do not count.
+  /// Like weir::place(), restricted to the fitting nodes. The Error says why the others were excluded.
   Result<std::vector<ClusterNodeId>> place(const std::string& bundle, const PlacementRequest& request,
                                            const std::vector<PlacementNode>& nodes) const;
 

@@ -9,7 +9,7 @@
 
 namespace weir {
 
-/// "of its 3 voters these do not answer: 'b' at 10.0.0.2:7070". Empty when all that are known do. `voters` have the address that each
+/// "of its 3 voters, these do not answer: 'b' at 10.0.0.2:7070". Empty when all that are known do. `voters` have the address that each
 /// had when it got its vote, `names` are of nodes by address.
 std::string silent_voters(const std::map<VoterId, std::string>& voters, const std::set<VoterId>& heard, const std::map<std::string, std::string>& names);
 

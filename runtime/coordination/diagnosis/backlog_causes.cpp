@@ -10,7 +10,7 @@ namespace {
 
 constexpr double kLongBacklogS = 10;
 
-/// A source that has time to spare and falls behind all the same: its server delivers too slowly.
+/// Finds a source that falls behind although it is mostly idle, which means that its server delivers too slowly.
 std::optional<Finding> starved_source(const JobPicture& picture, std::uint32_t id) {
   const VertexPicture& vertex = picture.vertices[id];
   if (!vertex.whole || !vertex.backlog || vertex.backlog->bounded || picture.limit(id)) return std::nullopt;
@@ -26,7 +26,7 @@ std::optional<Finding> starved_source(const JobPicture& picture, std::uint32_t i
                  .hold = 10s};
 }
 
-/// All threads of an asynchronous step are in calls, and it takes more records than they answer.
+/// Finds an asynchronous operator whose threads are all in calls, and that receives more records than it completes.
 std::optional<Finding> queued_calls(const JobPicture& picture, std::uint32_t task, std::size_t op) {
   constexpr double kAllInUse = 0.97;
   constexpr double kMoreThanAnswered = 1.25;

@@ -1,5 +1,5 @@
-// Records may pile up where no task waits for another: at a source's server, in the queue of an asynchronous step, or in a sink's buffer.
-// These rules name such a bottleneck before it causes backpressure, if it ever does. Pure.
+// Records can accumulate without causing backpressure: at a source's server, in the queue of an asynchronous operator, or in a sink's
+// buffer. These rules report such a bottleneck. Pure.
 #pragma once
 
 #include <weir/coordination/finding.hpp>
@@ -7,7 +7,7 @@
 
 namespace weir::diagnosis {
 
-/// Adds none for an operator that `findings` name as a bottleneck already.
+/// Skips operators that `findings` already reports as a bottleneck.
 void find_backlogs(const JobPicture& picture, Findings& findings);
 
 }  // namespace weir::diagnosis

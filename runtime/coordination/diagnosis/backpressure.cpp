@@ -12,13 +12,13 @@ constexpr double kMostlyBackpressured = 0.5;
 constexpr double kAlwaysOccupied = 0.97;
 constexpr double kWorthFollowing = 0.05;
 
-/// Whether a source's task reads records soon after they come, or as fast as its limit lets it.
+/// True if a source task reads records soon after they arrive, or reads at its rate limit.
 bool reads_on_time(const JobPicture& picture, std::uint32_t task) {
   constexpr double kAtItsLimit = 0.9;
   const TaskSpan& span = *picture.tasks[task];
   const std::uint32_t vertex = picture.vertex_of(task);
   if (const auto limit = picture.limit(vertex); limit.value_or(0) > 0 && picture.read_per_s(vertex) >= kAtItsLimit * *limit) return true;
-  // A source that does not get to look at its input knows of no lag.
+  // A source that never gets to poll its input cannot know its lag.
   if (span.chain.empty() || span.read_per_s == 0 || span.time.backpressured >= kMostlyBackpressured) return false;
   const std::optional<SourceLag>& lag = span.chain.front().now->lag;
   if (!lag || (lag->bounded && !lag->seconds)) return false;
@@ -26,8 +26,7 @@ bool reads_on_time(const JobPicture& picture, std::uint32_t task) {
   return lag->records && static_cast<double>(*lag->records) < kHarmlessLagS * span.read_per_s;
 }
 
-/// The share of time in which a source is asleep in its own code or waits for its server, although nothing is known to be there: many
-/// wait so for their next record.
+/// Returns the share of time in which a source sleeps or waits for its server with no known backlog. Many sources wait for input that way.
 double waits_for_input(const TaskSpan& span) {
   if (span.chain.empty()) return 0;
   const OperatorSpan& source = span.chain.front();
@@ -48,7 +47,7 @@ bool has_no_time_to_spare(const JobPicture& picture, std::uint32_t task) {
     if (reads_on_time(picture, task)) return false;
     return span.time.idle + waits_for_input(span) < kHardlyIdle || span.time.backpressured >= kMostlyBackpressured;
   }
-  // On a crowded machine a task with little to do may wait for a core all the time, and yet keep up.
+  // On an overloaded machine, a lightly loaded task may always be waiting for a core and still keep up.
   return span.time.backpressured >= kMostlyBackpressured || span.time.occupied() - span.time.core / 2 >= kAlwaysOccupied;
 }
 
@@ -59,12 +58,12 @@ class CulpritSearch {
 
   std::uint32_t from(std::uint32_t task) {
     if (found_[task]) return *found_[task];
-    found_[task] = task;  // for a loop that leads back here
+    found_[task] = task;  // terminates the search in a cycle
     const TaskSpan& span = *picture_.tasks[task];
     std::uint32_t culprit = task;
     for (const std::uint32_t receiver : waited_for(span)) {
       const std::uint32_t other = from(receiver);
-      // Where nobody has much to do, the end of the way is what holds the others up.
+      // If no task is busy, blame the last task on the path.
       const bool only_waits = culprit == task && span.time.backpressured >= kMostlyBackpressured;
       if (only_waits || occupied_of(picture_, other) > occupied_of(picture_, culprit)) culprit = other;
     }
@@ -73,7 +72,7 @@ class CulpritSearch {
   }
 
  private:
-  /// The receivers that have figures and took at least half as much of its time as the slowest did.
+  /// Returns the receivers that have metrics and caused at least half as much backpressure as the slowest one.
   std::vector<std::uint32_t> waited_for(const TaskSpan& span) const {
     std::vector<std::uint32_t> receivers;
     if (span.time.backpressured < kWorthFollowing) return receivers;
@@ -114,7 +113,7 @@ std::optional<double> overload_of(const JobPicture& picture, std::uint32_t sourc
   return 1 + *backlog->growth_per_s * static_cast<double>(*backlog->records) / backlog->amount() / read_per_s;
 }
 
-/// Adds what the sources that lead to a bottleneck say: those in `pressed`, which have no time to spare, or else all.
+/// Adds the lag of the sources upstream of a bottleneck: the saturated ones in `pressed`, or all of them if that is empty.
 void add_sources(Bottleneck& bottleneck, const JobPicture& picture, const std::set<std::uint32_t>& pressed) {
   for (const std::uint32_t vertex : pressed.empty() ? picture.upstream(picture.vertex_of(bottleneck.task)) : pressed) {
     if (!picture.is_source(vertex)) continue;
@@ -132,7 +131,7 @@ void add_sources(Bottleneck& bottleneck, const JobPicture& picture, const std::s
 std::vector<Bottleneck> find_bottlenecks(const JobPicture& picture) {
   CulpritSearch search(picture);
   std::map<std::uint32_t, Bottleneck> by_vertex;
-  std::map<std::uint32_t, std::set<std::uint32_t>> sources;  // that lead to each
+  std::map<std::uint32_t, std::set<std::uint32_t>> sources;  // upstream of each bottleneck
   for (std::uint32_t task = 0; task < picture.tasks.size(); ++task) {
     if (!picture.tasks[task] || !has_no_time_to_spare(picture, task)) continue;
     const std::uint32_t culprit = search.from(task);

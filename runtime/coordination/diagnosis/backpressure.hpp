@@ -1,7 +1,6 @@
-// Backpressure shows the victims of a bottleneck; this finds the task that they wait for. It begins at each task that has no time to spare:
-// a source that is never idle, a task that is mostly backpressured, one that is always occupied. From there it follows the channels that
-// were waited for most, task by task, and takes the most occupied task on the way. Where source, culprit and sink are one task, that is
-// the task it began at. A loop is followed once. Pure.
+// Finds the task that causes backpressure. The search starts at every saturated task: a source that is never idle, or a task that is mostly
+// backpressured or always occupied. It follows the channels with the longest waits downstream, and picks the most occupied task on that
+// path, which may be the starting task. A cycle is traversed once. Pure.
 #pragma once
 
 #include <cstdint>
@@ -11,25 +10,25 @@
 
 namespace weir::diagnosis {
 
-/// What a bottleneck's input asks of it, the least first.
+/// The state of a bottleneck's input, in order of increasing severity.
 enum class Demand : std::uint8_t {
-  Bounded,     // all input is there, and the job works it off as fast as it can
+  Bounded,     // the job processes a bounded input as fast as it can
   CatchingUp,  // lag shrinks
-  Unknown,     // the source cannot tell its lag: it may be falling behind, or make records as fast as they are taken
-  Undecided,   // there is lag, which has not been watched for long enough
+  Unknown,     // the source cannot report its lag: it may be falling behind, or produce records on demand
+  Undecided,   // there is lag, but its trend is not known yet
   Behind,      // lag stays or grows
 };
 
 struct Bottleneck {
   std::uint32_t task = 0;
   Demand demand = Demand::Bounded;
-  double sources_wait = 0;           // the greatest share of its time that a source's task which leads here is backpressured
-  std::optional<double> lag_s = {};  // this and the next two: of the sources that lead here
+  double sources_wait = 0;           // the largest share of time that an upstream source task is backpressured
+  std::optional<double> lag_s = {};  // this field and the next two describe the upstream sources
   std::optional<double> catch_up_s = {};
-  std::optional<double> overload = {};  // how many records come for each that is read; absent where the sources cannot tell
+  std::optional<double> overload = {};  // arrival rate divided by read rate; absent if the sources cannot report it
 };
 
-/// One for a vertex at the most; the most occupied first. Empty when the job keeps up.
+/// Returns at most one bottleneck per vertex, the most occupied first. The result is empty if the job keeps up.
 std::vector<Bottleneck> find_bottlenecks(const JobPicture& picture);
 
 }  // namespace weir::diagnosis

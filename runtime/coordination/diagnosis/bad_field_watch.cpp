@@ -7,7 +7,7 @@
 namespace weir::diagnosis {
 namespace {
 
-/// Of all tasks of an operator, by column.
+/// Returns the number of bad fields per column, summed over the tasks of an operator.
 std::map<std::string, std::uint64_t> bad_fields_of(const JobPicture& picture, std::uint32_t vertex, const std::string& operator_name) {
   constexpr std::string_view kPrefix = "bad_fields_in_";
   std::map<std::string, std::uint64_t> counts;

@@ -29,7 +29,7 @@ class BadFieldWatch {
   std::map<std::uint32_t, Sample> samples_;  // by vertex
 };
 
-/// A fact for each column that has had a bad field in this attempt.
+/// Adds a fact for each column that has had an unparsable field in this attempt.
 void add_bad_fields(const JobPicture& picture, std::vector<std::string>& facts);
 
 }  // namespace weir::diagnosis

@@ -10,8 +10,8 @@ namespace weir::diagnosis {
 namespace {
 
 // Shares of a task's time.
-constexpr double kLeastOccupied = 0.5;  // of a task that is to blame by itself
-constexpr double kWaitsMuch = 0.35;     // however much it computes, or waits for a core, besides
+constexpr double kLeastOccupied = 0.5;  // for a task to be the cause itself
+constexpr double kWaitsMuch = 0.35;     // regardless of its time computing or waiting for a core
 constexpr double kWaitsMostly = 0.6;    // for a job at full speed to have a cause
 constexpr double kWorthTelling = 0.1;
 
@@ -19,15 +19,15 @@ constexpr double kHeavyRecordS = 50e-6;  // many times what the engine takes for
 constexpr double kSoonCaughtUpS = 30;
 constexpr double kStuckAfterS = 15;  // without a record
 
-/// On a crowded machine a task waits for a core after each sleep. Its sleeps are to blame if it would be too slow with a core at hand.
+/// On an overloaded machine, a task waits for a core after each sleep. The sleeps are the cause if a free core would not suffice.
 bool is_limited_by_waits(const TimeSplit& time, const Bottleneck& bottleneck) {
   constexpr double kAssumedOverload = 5;
   if (time.waiting() >= kWaitsMuch) return true;
   return time.waiting() > time.busy && (time.waiting() > time.core || time.waiting() * bottleneck.overload.value_or(kAssumedOverload) >= 1);
 }
 
-/// Whether a task with little to do holds its senders up by its work all the same: the tasks of its vertex take turns at being full, and
-/// have no other input to wait for.
+/// True if a lightly loaded task still causes backpressure by its work: the tasks of its vertex are saturated in turn, and have no other
+/// input to wait for.
 bool takes_turns(const JobPicture& picture, std::uint32_t vertex) {
   double occupied = 0;
   for (const std::uint32_t task : picture.vertices[vertex].tasks) occupied += picture.tasks[task]->time.occupied();
@@ -77,7 +77,7 @@ class Culprit {
   bool passes_records() const { return span_.in_per_s() > 0 || span_.out_per_s() > 0; }
   bool is_stuck() const { return !passes_records() && span_.still_s >= kStuckAfterS; }
 
-  /// Seconds that a record takes of this share of the time; 0: none came through.
+  /// Converts a share of time to seconds per record. Returns 0 if no record has passed.
   double per_record(double share) const {
     const double per_s = is(GraphNode::Kind::Source) ? own_.out_per_s : own_.in_per_s;
     return per_s > 0 ? share / per_s : 0;
@@ -98,7 +98,7 @@ class Culprit {
     return !waits_mostly || is(GraphNode::Kind::Source) || soon_over || bottleneck_.demand == Demand::Undecided;
   }
 
-  /// On the sources, the most telling first.
+  /// Returns the effects on the sources, the most significant first.
   std::vector<std::string> effects() const {
     std::vector<std::string> all;
     if (bottleneck_.sources_wait >= kWorthTelling)
@@ -161,7 +161,7 @@ class Culprit {
 
   Finding slow_calls(CallSum calls) const {
     const double twice_the_mean_s = 2 * calls.mean_s().value_or(0);
-    // In order of arrival, one call that hangs holds up all that have ended.
+    // With ordered results, one call that hangs blocks all completed calls.
     if (!passes_records() && calls.oldest_s > twice_the_mean_s) calls.times = {};
     Finding finding{Cause::SlowCalls, Level::Slow, calls_text(calls, peer()), std::string(kSlowCallsAdvice)};
     if (calls.capacity > 0)
@@ -171,7 +171,7 @@ class Culprit {
     return finding;
   }
 
-  /// Where other programs take the cores instead, more tasks get more of them.
+  /// If other programs use the cores instead, more tasks get a larger share of them.
   bool job_fills_all_cores() const {
     double busy = 0;
     for (const std::optional<TaskSpan>& span : picture_.tasks) busy += span ? span->time.busy : 0;
@@ -199,7 +199,7 @@ class Culprit {
             "Add tasks with 'weir rescale', or make its code cheaper."};
   }
 
-  /// Senders wait for a task that has little to do.
+  /// Describes backpressure from a task that is not busy.
   Finding unread_input() const {
     const std::string& head = operators().front().name;
     return with_effect(
@@ -208,7 +208,7 @@ class Culprit {
              phrase::name(head) + " causes backpressure though it is busy only " + phrase::percent(span_.time.occupied()) + " of the time",
          .advice = "It waits for another input, for a checkpoint's barrier or for the network. Check its other inputs first.",
          .place = {.vertex = vertex_, .operator_name = head, .mark = "bottleneck"},
-         .hold = 15s,  // what has just begun or ended looks like this for a span
+         .hold = 15s,  // a load that has just started or ended looks like this for one span
          .against_scaling = "the backpressure is not caused by load"});
   }
 

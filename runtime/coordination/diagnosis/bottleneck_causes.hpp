@@ -1,6 +1,5 @@
-// Says why a bottleneck is one: a join that multiplies its records, a key that loads one task, or else what its slowest operator spends
-// its time on. A job that works off a bounded input or a backlog always has a bottleneck; as long as that only computes, it sets the pace
-// and is no cause. Pure.
+// Determines the cause of a bottleneck: an exploding join, data skew, or otherwise the activity that dominates its slowest operator. A job
+// that processes a bounded input or a backlog always has a bottleneck; a CPU-bound one is then not reported as a problem. Pure.
 #pragma once
 
 #include <string>

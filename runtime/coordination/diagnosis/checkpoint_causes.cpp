@@ -13,7 +13,7 @@ namespace {
 constexpr std::int64_t kLeastOverdueMs = 30'000;  // however short the interval
 constexpr std::int64_t kOverdueIntervals = 3;
 
-/// Null when the task has not heard of the checkpoint under way.
+/// Returns null if the task does not know of the pending checkpoint.
 const wire::TaskCheckpoint* part_of(const JobObservation& job, std::uint32_t task) {
   if (job.figures == nullptr || !job.figures->contains(task)) return nullptr;
   const std::vector<wire::TaskCheckpoint>& parts = job.figures->at(task).checkpoints;
@@ -21,7 +21,7 @@ const wire::TaskCheckpoint* part_of(const JobObservation& job, std::uint32_t tas
   return part == parts.end() ? nullptr : &*part;
 }
 
-/// A task that aligns waits for another, so it is named last. Of equals, the one furthest upstream.
+/// Picks the task that delays the checkpoint. An aligning task waits for another one, so it comes last. Ties go upstream.
 std::optional<std::uint32_t> slowest_task(const JobObservation& job) {
   std::vector<std::uint32_t> tasks = job.checkpoints.waits_for;
   std::erase_if(tasks, [&](std::uint32_t task) { return job.shape == nullptr || task >= job.shape->tasks.size(); });

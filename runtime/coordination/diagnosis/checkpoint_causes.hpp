@@ -1,5 +1,5 @@
-// Without checkpoints a job seems to run, while its sinks publish nothing. These rules say why none completes, and what the one under way
-// waits for. Pure.
+// A job whose checkpoints do not complete appears to run, but its sinks publish nothing. These rules report why checkpoints fail, and what
+// the pending checkpoint is waiting for. Pure.
 #pragma once
 
 #include <cstdint>
@@ -11,16 +11,16 @@
 
 namespace weir::diagnosis {
 
-/// "checkpoint 41 has waited 12 s for task 3/4 of 'join', which has written 800 MiB"; empty: none is under way.
+/// Returns "checkpoint 41 has waited 12 s for task 3/4 of 'join', which has written 800 MiB", or "" if no checkpoint is pending.
 std::string checkpoint_wait(const JobObservation& job);
 
 class CheckpointWatch {
  public:
-  /// Of a job that has been running since `running_ms`: checkpoints that fail or are overdue, and disks that are or will be full.
+  /// Reports failing and overdue checkpoints, and disks that are or will be full. The job has been running since `running_ms`.
   void find(const JobObservation& job, std::int64_t running_ms, Findings& findings);
 
  private:
-  std::set<std::string> refusing_;  // nodes that have refused a part; they may run none of the job's tasks
+  std::set<std::string> refusing_;  // nodes that have rejected a checkpoint part; they need not run tasks of the job
 };
 
 }  // namespace weir::diagnosis

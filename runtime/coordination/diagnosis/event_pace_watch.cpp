@@ -19,7 +19,7 @@ struct EventProgress {
   std::optional<std::int64_t> event_ms = {};  // the newest event time of the input that is furthest behind
 };
 
-/// Of the sources from which records reach a vertex; without an event time while figures are missing.
+/// Returns the progress of the sources upstream of a vertex. It has no event time while metrics are missing.
 EventProgress event_progress_of(const JobPicture& picture, std::uint32_t vertex) {
   EventProgress progress;
   for (const std::uint32_t id : picture.upstream(vertex)) {

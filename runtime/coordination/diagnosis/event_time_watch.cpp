@@ -13,7 +13,7 @@ constexpr std::int64_t kMostPatienceMs = 60'000;
 constexpr std::int64_t kLongSilenceMs = 300'000;  // after which any record elsewhere is evidence
 constexpr std::uint64_t kRecordsPerSplit = 10;    // elsewhere, so that an even spread gives a split none only once in 20,000 times
 
-/// What has come towards a vertex.
+/// The input of all sources upstream of a vertex.
 struct Inflow {
   std::uint64_t records_read = 0;
   std::uint64_t splits = 0;
@@ -37,7 +37,7 @@ Inflow inflow_of(const JobPicture& picture, std::uint32_t vertex) {
   return inflow;
 }
 
-/// The operator that makes the watermark which holds all others back, or a source that makes none.
+/// The operator that generates the lowest watermark, or a source that generates none.
 struct Holder {
   std::uint32_t task = 0;
   std::size_t op = 0;
@@ -49,7 +49,7 @@ std::optional<Holder> holder_from(const JobPicture& picture, std::uint32_t task)
     const wire::TaskFigures& now = *picture.tasks[task]->now;
     const std::size_t operators = std::min(now.chain.size(), picture.shape.vertices[picture.vertex_of(task)].operators.size());
     for (std::size_t op = operators; op-- > 0;) {
-      // The first task may give times anew behind its windows.
+      // The first task may assign new event times after its windows.
       const auto needs = [](const OperatorProfile& one) { return one.needs_watermark; };
       const bool behind_need = steps == 0 && std::any_of(now.chain.begin(), now.chain.begin() + static_cast<std::ptrdiff_t>(op), needs);
       if (now.chain[op].event_time && !behind_need) return Holder{task, op, *now.chain[op].event_time};
@@ -61,7 +61,7 @@ std::optional<Holder> holder_from(const JobPicture& picture, std::uint32_t task)
   return std::nullopt;
 }
 
-/// Not where it is paused, is kept from reading, or will be passed over soon.
+/// False if the source is paused or blocked, or if its idle timeout will soon expire.
 bool is_silent(const JobPicture& picture, const Holder& holder, std::int64_t for_ms) {
   const TimeSplit& time = picture.tasks[holder.task]->time;
   if (time.backpressured + time.busy + time.core >= 0.9 && picture.tasks[holder.task]->in_per_s() == 0) return false;
@@ -111,7 +111,7 @@ Finding silent_partition(const JobPicture& picture, const Holder& holder, std::u
   return finding;
 }
 
-/// The greatest out-of-orderness that the watermarks towards a vertex allow.
+/// Returns the largest out-of-orderness that the watermarks upstream of a vertex allow.
 std::optional<double> allowed_s(const JobPicture& picture, std::uint32_t vertex) {
   std::optional<double> most;
   for (const std::uint32_t id : picture.upstream(vertex)) {
@@ -140,8 +140,8 @@ const OperatorSum& counted_input(const JobPicture& picture, std::uint32_t vertex
   return own;
 }
 
-/// The watermark of a vertex, if its lead over the clock is what makes records so late. Local times that are taken for UTC lead the
-/// clock too, but all by the same.
+/// Returns the watermark of a vertex if records are late because it is ahead of the clock. Local times that are read as UTC are also ahead,
+/// but all by the same amount.
 std::optional<EventTime> future_watermark(const JobPicture& picture, std::uint32_t vertex, double lateness_s) {
   constexpr double kLeastLeadS = 60;      // clocks differ
   constexpr double kMostLatenessS = 3e9;  // that tasks report
@@ -189,7 +189,7 @@ void WatermarkWatch::find(const JobPicture& picture, Findings& findings) {
     if (!inflow.whole || inflow.splits == 0) continue;
     const auto watermark_of = [&](std::uint32_t task) { return picture.tasks[task]->now->watermark_ms; };
     const std::uint32_t lowest = std::ranges::min(vertex.tasks, {}, watermark_of);
-    // A watermark that has never moved has stood through all records so far.
+    // If the watermark has never advanced, all records so far count as evidence.
     const std::uint64_t read_before = EventTime{watermark_of(lowest)} == EventTime::min() ? 0 : inflow.records_read;
     Stand& stand = stands_.try_emplace(id, Stand{watermark_of(lowest), now_ms, read_before}).first->second;
     if (watermark_of(lowest) != stand.watermark_ms || now_ms < stand.since_ms) {

@@ -1,6 +1,5 @@
-// What goes wrong with event time shows in no wait: a silent partition holds the watermark while all tasks are at ease, and late records
-// are dropped at full speed. A watermark that stands counts only where an operator needs it and records come elsewhere, so neither an idle
-// job nor a long window is a trouble. Pure.
+// Rules for event-time problems, which cause no backpressure: a silent partition that stalls the watermark, and dropped late records. A
+// stalled watermark is reported only if an operator needs it and records arrive elsewhere, so idle jobs and long windows are not. Pure.
 #pragma once
 
 #include <cstdint>
@@ -16,12 +15,12 @@ class WatermarkWatch {
   void find(const JobPicture& picture, Findings& findings);
 
  private:
-  /// Where the watermark of a vertex is, and since when.
+  /// The current watermark of a vertex, and when it last advanced.
   struct Stand {
     std::int64_t watermark_ms = 0;
     std::int64_t since_ms = 0;
-    std::uint64_t records_read = 0;  // by its sources until then
-    std::int64_t patience_ms = 0;    // twice the longest silence that has ended by itself
+    std::uint64_t records_read = 0;  // by its sources, up to `since_ms`
+    std::int64_t patience_ms = 0;    // twice the longest reported silence that has since ended
     bool named = false;
   };
 

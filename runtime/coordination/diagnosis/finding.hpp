@@ -1,5 +1,4 @@
-// What one rule of the diagnosis sees wrong with a job at one moment. Rules keep no count of how long that has been so; the Verdict does.
-// Values.
+// A problem that one diagnosis rule detects in a job at one point in time. The Verdict, not the rule, tracks how long it lasts. Values.
 #pragma once
 
 #include <cstdint>
@@ -13,10 +12,10 @@
 
 namespace weir::diagnosis {
 
-/// The worst first.
+/// In order of decreasing severity.
 enum class Level : std::uint8_t { Failed, Stuck, Slow, Warning };
 
-/// Within a level, a cause comes before those that it could bring about.
+/// Within a level, a cause is listed before the causes that it can produce.
 enum class Cause : std::uint8_t {
   FullDisk,
   LostNode,
@@ -45,13 +44,13 @@ enum class Cause : std::uint8_t {
   LateData,
 };
 
-/// As api::HealthInfo has them.
+/// Convert to and from the identifiers in api::HealthInfo.
 std::string_view word_of(Level level);
 std::string_view word_of(Cause cause);
 std::optional<Cause> cause_named(std::string_view word);
 constexpr bool is_bottleneck(Cause cause) { return cause >= Cause::ExplodingJoin && cause <= Cause::Backpressure; }
 
-/// Where a cause lies; what is empty is not known, or does not apply.
+/// The location of a cause. Empty fields are unknown or do not apply.
 struct Place {
   std::optional<std::uint32_t> vertex = {};
   std::string operator_name = {};
@@ -70,33 +69,33 @@ struct Finding {
   std::vector<std::string> facts = {};
   Place place = {};
   std::optional<std::int64_t> began_ms = {};  // absent: when it was first seen
-  Duration hold{3000};                        // for how long it must be seen before it is shown
-  Duration linger{10'000};                    // for how long it is shown after it was last seen
-  std::string against_scaling = {};           // why more tasks cannot help; empty: they may
-  bool of_node = false;                       // it tells of a node's trouble, which the job gets by with
+  Duration hold{3000};                        // how long it must persist before it is shown
+  Duration linger{10'000};                    // how long it is still shown after it was last seen
+  std::string against_scaling = {};           // why more tasks cannot help; empty if they may
+  bool of_node = false;                       // true for a node problem that the job survives
 
   api::HealthInfo shown() const;
 };
 
 using Findings = std::vector<Finding>;
 
-/// Of a span of milliseconds, for phrase::time.
+/// Converts milliseconds to the seconds that phrase::time takes.
 constexpr double seconds_of(std::int64_t milliseconds) { return static_cast<double>(milliseconds) / 1000; }
 
-/// Is added to a failure that came when a worker's memory was at its limit.
+/// Appended to a failure that occurred while a worker was at its memory limit.
 constexpr std::string_view kAtMemoryLimit = " (memory was nearly used up)";
 
 constexpr std::string_view kSlowCallsAdvice =
     "Check the server first. A larger capacity, or more threads or tasks, help only if it can take more calls.";
 
-/// Whether the text of a failure says so. A checkpoint store at its limit, which is for one job, is a kind of full disk.
+/// Classify a failure by its message. A checkpoint store that has reached its per-job limit counts as a full disk.
 bool tells_of_full_disk(std::string_view failure);
 bool tells_of_full_store(std::string_view failure);
 bool tells_of_full_memory(std::string_view failure);
 bool tells_of_hang(std::string_view failure);
-/// Is added to the failure of a call that hung, which names only its task.
+/// Returns the suffix that names the blocked operator in a hang failure, which by itself names only the task.
 std::string blocked_text(const std::string& operator_name);
-/// "the disk of node 'c'"; where the failure says that the store has reached its own limit, "the checkpoint store on" that.
+/// Returns "the disk of node 'c'", prefixed with "the checkpoint store on" if the failure says that the store has reached its limit.
 std::string full_disk_text(const std::string& node, std::string_view failure);
 
 }  // namespace weir::diagnosis

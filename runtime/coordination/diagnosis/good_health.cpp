@@ -9,11 +9,11 @@
 namespace weir::diagnosis {
 namespace {
 
-constexpr std::int64_t kIdleAfterMs = 15'000;  // so that sparse records do not make it waver
-constexpr double kPeakFades = 0.9;             // with each look
+constexpr std::int64_t kIdleAfterMs = 15'000;  // so that sparse records do not make the status flap
+constexpr double kPeakFades = 0.9;             // per observation
 constexpr double kMostHeadroom = 100;          // beyond it, what is measured is mostly not work on records
 
-/// The share of its time that the fullest task needs for its records. A source that sleeps waits for them.
+/// Returns the utilization of the busiest task. A source that sleeps counts as idle.
 double fullest_use(const JobPicture& picture) {
   double most = 0;
   for (std::uint32_t task = 0; task < picture.tasks.size(); ++task) {
@@ -33,7 +33,7 @@ std::string at_full_speed(const Bottleneck& pace, const Place& place, const std:
   return "running at full speed, " + rate + (ends ? ", with input for about " + left : "") + who;
 }
 
-/// A fact for each source that is paused or at its limit, and for operators that skip bad rows. True when all sources are paused.
+/// Adds a fact for each paused or rate-limited source, and for each operator that skips bad rows. Returns true if all sources are paused.
 bool add_steering(const JobPicture& picture, std::vector<std::string>& facts) {
   bool all_paused = true;
   for (std::uint32_t id = 0; id < picture.vertices.size(); ++id) {

@@ -1,5 +1,4 @@
-// What to say of a running job that has no cause: that it is paused or idle, that it runs at full speed, or that it keeps up and how much
-// headroom it has. Pure.
+// Describes a running job that has no problem: it is paused, idle, running at full speed, or keeping up with some headroom. Pure.
 #pragma once
 
 #include <cstdint>
@@ -9,18 +8,18 @@
 
 namespace weir::diagnosis {
 
-/// A fact for each operator that has some. It is worth saying beside any cause, too.
+/// Adds a fact for each operator that has state on disk. These facts are also shown together with any cause.
 void add_state_on_disk(const JobPicture& picture, std::vector<std::string>& facts);
 
 class GoodHealth {
  public:
-  /// To be called for each picture in which all tasks have figures. `pace` is the worst bottleneck, if there is one.
+  /// Call this for each picture in which all tasks have metrics. `pace` is the worst bottleneck, or null.
   api::HealthInfo observe(const JobPicture& picture, const Bottleneck* pace, const Explanation* explanation);
 
  private:
   std::optional<std::int64_t> record_ms_;  // when records last moved
   std::optional<std::int64_t> began_ms_;
-  double peak_ = 0;  // the share of time that the fullest task was in use, fading
+  double peak_ = 0;  // the decaying peak utilization of the busiest task
 };
 
 }  // namespace weir::diagnosis

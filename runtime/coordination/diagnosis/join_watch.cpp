@@ -14,7 +14,7 @@ constexpr double kHugeFanOut = 100;
 
 constexpr std::int64_t kLongerThanFiringMs = 20'000;
 
-/// The shape does not say what an operator does. One with several inputs that are not merely merged is taken for a join.
+/// Recognizes a join by its shape: an operator with several inputs, of which one is keyed, global or broadcast.
 bool is_join(const JobShape& shape, std::uint32_t vertex) {
   using Kind = Routing::Kind;
   const auto input = [&](const ShapeEdge& edge) { return edge.to == vertex; };

@@ -1,5 +1,5 @@
-// A join whose keys are too common gives many results for each record, and the work shows wherever these go. This follows the fan-out of
-// each operator that has several inputs by key: records out for each record in. Pure.
+// Detects exploding joins, which emit many results per record and so overload the operators downstream. It tracks the fan-out (output
+// records per input record) of each operator that has several keyed inputs. Pure.
 #pragma once
 
 #include <cstdint>
@@ -16,8 +16,8 @@ class JoinWatch {
  public:
   void observe(const JobPicture& picture);
 
-  /// The join at or before the vertex of a bottleneck that is to blame for it. A modest fan-out is blamed only while it rises, or when
-  /// the join is `overloaded`: its own work makes the job fall behind.
+  /// Returns the join at or upstream of the vertex `bottleneck` that causes it. A moderate fan-out counts only while it is rising, or if
+  /// the join is `overloaded`, which means that its own work makes the job fall behind.
   std::optional<Finding> explain(const JobPicture& picture, std::uint32_t bottleneck, std::optional<std::uint32_t> overloaded) const;
   /// Warns of joins whose large fan-out keeps rising or comes from one key, in a job that still keeps up.
   void find(const JobPicture& picture, Findings& findings) const;
@@ -25,14 +25,14 @@ class JoinWatch {
  private:
   struct Join {
     double fan_out = 0;
-    std::optional<double> least = {};          // while records came
+    std::optional<double> least = {};          // the lowest fan-out while results were emitted
     std::optional<std::int64_t> high_ms = {};  // since when it has been high
-    bool lasting = false;                      // it is no burst, such as a window's firing
+    bool lasting = false;                      // false for a burst, such as a window firing
     bool rises = false;
     Trend trend{30s};
-    Trend long_trend{10min};  // matches that grow with the state rise ever more slowly against their number
+    Trend long_trend{10min};  // a fan-out that grows with the state has a declining relative growth rate
 
-    /// Takes in a new fan_out.
+    /// Updates the trends after `fan_out` has been set.
     void follow(std::int64_t now_ms);
   };
 

@@ -15,16 +15,16 @@ struct MemoryUse {
   double growth_per_s = 0;
   double watched_s = 0;
   bool of_machine = false;  // the worker has no limit of its own
-  bool spills = false;      // its state goes to disk before the limit, so growth says nothing
+  bool spills = false;      // state spills to disk before the limit, so growth is harmless
   bool slows_sources = false;
 
   double seconds_left() const { return std::max(0.0, limit - used) / growth_per_s; }
 
-  /// A checkpoint or a table that doubles takes the rest at once.
+  /// A checkpoint or the resizing of a hash table can use up the remainder at once.
   bool is_at_limit() const { return used >= 0.95 * limit || (growth_per_s > 0 && seconds_left() <= 60); }
 
-  /// The emptier it is, the sooner it must be full. A job that has just begun fills its buffers and windows and then stays, so its
-  /// growth says little of a time much longer than it has run.
+  /// The lower the usage, the sooner the limit must be reached to justify a warning. A new job fills its buffers and windows and then
+  /// levels off, so its growth is not extrapolated far beyond its age.
   bool is_tight() const {
     constexpr double kNearlyFull = 0.85;
     constexpr double kForesight = 6;  // times the time watched
@@ -35,7 +35,7 @@ struct MemoryUse {
   }
 };
 
-/// By node: the operator with the most state in its memory, and how much that is. It leaves out those that `except` covers.
+/// Returns for each node the operator with the most state in memory, and that size. Operators that `except` covers are skipped.
 std::map<std::string, std::pair<Place, double>> largest_states(const JobPicture& picture, const StateBackend& except) {
   std::map<std::string, std::pair<Place, double>> largest;
   for (std::uint32_t id = 0; id < picture.vertices.size(); ++id) {

@@ -12,7 +12,7 @@ namespace weir::diagnosis {
 namespace {
 
 constexpr std::int64_t kRecentMs = 1'800'000;     // for restarts and lost nodes to count
-constexpr std::int64_t kWarnForMs = 300'000;      // of one that the job has got over
+constexpr std::int64_t kWarnForMs = 300'000;      // about an outage that the job has recovered from
 constexpr std::int64_t kNoticeLossMs = 30'000;    // between the end of a node, its event and the job's lag
 constexpr std::int64_t kSilentWorkerMs = 10'000;  // twenty reports
 
@@ -24,7 +24,7 @@ std::string disk_in(std::string_view failure) {
   return "the disk of " + phrase::name(path.substr(0, std::max<std::size_t>(1, path.rfind('/'))));
 }
 
-/// Puts a full disk, full memory or a call that hangs in the place of a failure that comes from it.
+/// Replaces the cause of a finding if the failure is due to a full disk, exhausted memory or a call that hangs.
 void name_root_cause(Finding& finding, const std::string& failure, const std::string& effect) {
   if (tells_of_full_memory(failure)) {
     finding.cause = Cause::MemoryLimit;
@@ -50,7 +50,7 @@ void name_root_cause(Finding& finding, const std::string& failure, const std::st
   finding.facts.push_back(phrase::line(failure));
 }
 
-/// Marks the operator that a failure names, as describe() words it.
+/// Returns the location of the operator that a failure names, in the wording of describe().
 Place place_of_failure(const JobObservation& job, const std::string& failure) {
   for (std::uint32_t vertex = 0; job.shape != nullptr && vertex < job.shape->vertices.size(); ++vertex) {
     for (const ShapeOperator& op : job.shape->vertices[vertex].operators) {

@@ -9,7 +9,7 @@
 namespace weir::diagnosis {
 namespace {
 
-/// A source may be told to skip bad rows. If it skips nearly all, its format does not fit, and the job would pass for idle.
+/// Finds a source that skips nearly all of its rows as bad. Its format does not match the input, and the job would otherwise look idle.
 void find_unreadable_input(const JobPicture& picture, Findings& findings) {
   constexpr double kNearlyAll = 0.9;
   for (std::uint32_t id = 0; id < picture.vertices.size(); ++id) {
@@ -28,7 +28,7 @@ void find_unreadable_input(const JobPicture& picture, Findings& findings) {
   }
 }
 
-/// One task is named: all that share its disk wait too.
+/// Reports only one task, because all tasks that share its disk wait too.
 void find_full_state_disk(const JobPicture& picture, Findings& findings) {
   for (std::uint32_t task = 0; task < picture.tasks.size(); ++task) {
     if (!picture.tasks[task]) continue;
@@ -58,7 +58,7 @@ void RunningRules::follow_backlogs(JobPicture& picture) {
     if (!backlog || !picture.vertices[id].whole) continue;
     BacklogTrend& kept = backlogs_[id];
     const bool harmless = backlog->seconds.value_or(kHarmlessLagS) < kHarmlessLagS;
-    // What a burst or a pause piles up says nothing of the job's speed: the trend begins after it.
+    // A backlog from a burst or a pause says nothing about the job's speed, so the trend restarts after it.
     if ((kept.harmless && !harmless) || picture.limit(id) == 0.0) kept = {};
     kept.harmless = harmless;
     kept.trend.add(picture.job.now_ms, backlog->amount());
@@ -86,7 +86,7 @@ RunningRules::Result RunningRules::find(const JobPicture& picture, Findings& fin
     const bool is_first = !pace;
     if (is_first) pace = explanation;
     in_doubt = in_doubt || !explanation.only_sets_pace || bottleneck.demand == Demand::Undecided;
-    // Backpressure without a busy task is told only where nothing better is known.
+    // Backpressure without a busy task is reported only if no better cause is known.
     if (explanation.only_sets_pace || (explanation.finding.cause == Cause::Backpressure && !is_first)) continue;
     if (explanation.finding.cause == Cause::BlockingCode) blocked_ = explanation.finding.place.operator_name;
     const auto is_named = [&](const Finding& other) { return other.sentence == explanation.finding.sentence; };

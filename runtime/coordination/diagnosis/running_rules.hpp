@@ -1,4 +1,4 @@
-// The rules that read the figures of a running job, with what they remember of its attempt. Pure.
+// Runs the rules that read the metrics of a running job, and holds their state for the current attempt. Pure.
 #pragma once
 
 #include <cstdint>
@@ -17,20 +17,20 @@ namespace weir::diagnosis {
 class RunningRules {
  public:
   struct Result {
-    std::optional<api::HealthInfo> otherwise = {};  // what to say without a cause; absent while figures are missing, or leave a doubt
+    std::optional<api::HealthInfo> otherwise = {};  // the health if no cause is shown; absent if metrics are missing or inconclusive
     std::optional<bool> keeps_up = {};
   };
 
-  /// Adds to the picture how each backlog moves.
+  /// Adds the growth rate of each backlog to the picture.
   void follow_backlogs(JobPicture& picture);
   Result find(const JobPicture& picture, Findings& findings);
-  /// A failure, with what it may not say itself.
+  /// Returns the failure message, extended by its probable cause: a blocked operator or exhausted memory.
   std::string explained(const std::string& failure) const;
 
  private:
   struct BacklogTrend {
     Trend trend{15s};
-    bool harmless = false;  // at the last look
+    bool harmless = false;  // at the last observation
   };
 
   std::map<std::uint32_t, BacklogTrend> backlogs_;  // by vertex
@@ -40,7 +40,7 @@ class RunningRules {
   EventPaceWatch event_pace_;
   BadFieldWatch bad_fields_;
   GoodHealth good_;
-  std::string blocked_;  // the operator whose code blocked at the last look
+  std::string blocked_;  // the operator whose code blocked at the last observation
 };
 
 }  // namespace weir::diagnosis

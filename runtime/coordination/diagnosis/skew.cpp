@@ -18,7 +18,7 @@ struct Comparison {
   double occupied = 0;
   double others_occupied = 0;
   double share = 0;       // of the vertex's records
-  double even_work = 0;   // the share of time that each task would compute or wait, if all had the same to do
+  double even_work = 0;   // the utilization of each task if the load were even
   double deviations = 0;  // by how many standard deviations the task's records exceed an even share
 
   std::string text() const {
@@ -64,7 +64,7 @@ bool is_hot_key(const api::HotKeyInfo& key, const Comparison& task, Work work) {
   return work != Work::Light || (task.in_per_s > kFarMoreThanOthers * task.others_in_per_s && key.share >= kHotAtFullSpeed);
 }
 
-/// Not where the tasks would be too slow with even shares too.
+/// False if the tasks would also be too slow with an even distribution.
 bool is_skew(const Bottleneck& bottleneck, const Comparison& task, Work work) {
   constexpr double kBeyondChance = 4;
   if (work == Work::Light || task.in_per_s <= kFarMoreThanOthers * task.others_in_per_s || task.deviations < kBeyondChance) return false;

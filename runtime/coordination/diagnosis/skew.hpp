@@ -1,5 +1,5 @@
-// Records go to tasks by key, so one task may be a bottleneck while the others of its vertex have time to spare. Real data is always a
-// little uneven, and so are a few records by chance: keys are blamed only where they make the difference. Pure.
+// Detects data skew: records are partitioned by key, so one task can be a bottleneck while its peers have spare capacity. Some imbalance is
+// normal, so it is reported only if it is statistically significant and explains the bottleneck. Pure.
 #pragma once
 
 #include <cstdint>
@@ -17,10 +17,10 @@ enum class Work : std::uint8_t {
   Waiting,
 };
 
-/// A hot key or skew, if the bottleneck's task gets too many records.
+/// Reports a hot key or skew if the bottleneck's task receives too many records.
 std::optional<Finding> find_skew(const JobPicture& picture, const Bottleneck& bottleneck, Work work);
 
-/// Adds the task and its node to a finding of another cause, where the other tasks have much less to do. `op` counts in the task's chain.
+/// Adds the task and its node to a finding of another cause if its peers are much less loaded. `op` is an index into the task's chain.
 void add_uneven_load(Finding& finding, const JobPicture& picture, std::uint32_t task, std::size_t op);
 
 }  // namespace weir::diagnosis

@@ -7,9 +7,9 @@
 namespace weir::diagnosis {
 namespace {
 
-constexpr std::int64_t kGapMs = 2500;          // a cause that misses one look is still there
-constexpr std::int64_t kCarriedMs = 30'000;    // within which a new plan or leader has figures again
-constexpr std::int64_t kRememberMs = 120'000;  // a cause that is back within this time wavers
+constexpr std::int64_t kGapMs = 2500;          // a cause may be missing from one observation
+constexpr std::int64_t kCarriedMs = 30'000;    // for a new plan or leader to have metrics again
+constexpr std::int64_t kRememberMs = 120'000;  // a cause that returns within this time is flapping
 constexpr std::uint32_t kMostDoublings = 2;
 constexpr std::int64_t kRewordMs = 5000;
 constexpr std::size_t kMostFacts = 8;
@@ -47,7 +47,7 @@ void Verdict::observe(std::int64_t now_ms, Findings findings, const std::optiona
 void Verdict::see(std::int64_t now_ms, Findings of_one_cause) {
   const auto [entry, is_new] = tracks_.try_emplace(of_one_cause.front().cause);
   Track& track = entry->second;
-  // Of equals, the operator that was named stays named.
+  // Among equally severe findings, keep the operator that was named before.
   const auto order = [&](const Finding& one) { return std::pair(one.level, one.place.operator_name != track.finding.place.operator_name); };
   std::ranges::stable_sort(of_one_cause, {}, order);
   track.finding = std::move(of_one_cause.front());
@@ -73,8 +73,7 @@ std::vector<const Verdict::Track*> Verdict::shown(std::int64_t now_ms) {
     if (now_ms - track.seen_ms > track.finding.linger.count() << track.returns) track.shown_ms.reset();
     if (track.shown_ms) tracks.push_back(&track);
   }
-  // One that only lingers gives way to any that is there. A job's own trouble comes before its node's. Of two bottlenecks the
-  // older stays.
+  // A current cause outranks one that only lingers, and a job's problem outranks a node's. Among bottlenecks, the oldest wins.
   std::ranges::sort(tracks, {}, [&](const Track* track) {
     const Cause cause = track->finding.cause;
     const std::int64_t gone_ms = now_ms - track->seen_ms;

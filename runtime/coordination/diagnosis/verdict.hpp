@@ -1,6 +1,6 @@
-// Rules see a cause come and go as figures waver; people must get one steady sentence. A cause is shown once it has been seen for its
-// `hold`, and until it has been gone for its `linger`, which doubles each time that it soon comes back. The worst is the sentence, and the
-// others become facts. The numbers in a sentence change every five seconds at the most. Pure.
+// Debounces the findings of the rules into one stable diagnosis. A cause is shown once it has persisted for its `hold`, and until it has
+// been absent for its `linger`, which doubles when the cause recurs soon. The most severe cause becomes the sentence, and the others become
+// facts. The numbers in a sentence change at most every five seconds. Pure.
 #pragma once
 
 #include <cstdint>
@@ -14,18 +14,18 @@ namespace weir::diagnosis {
 
 class Verdict {
  public:
-  /// `otherwise` is what to say when no cause is shown; absent: what was said last still holds. Of findings with one cause, the first is
-  /// the worst.
+  /// `otherwise` is the health to report if no cause is shown; if it is absent, the previous health remains. Among findings with the same
+  /// cause, the first must be the most severe.
   void observe(std::int64_t now_ms, Findings findings, const std::optional<api::HealthInfo>& otherwise);
-  /// The plan has changed, or the job has ended: causes must be seen anew. One that is keeps its beginning.
+  /// Clears the shown causes after a plan change or the end of the job. A cause that is detected again keeps its start time.
   void withdraw();
-  /// Nobody has looked for so long: that time counts neither for a cause nor against it.
+  /// Excludes a period without observations from the timing of all causes.
   void skip(std::int64_t gap_ms);
-  /// Another leader showed this cause at `at_ms`. If it is seen soon, it keeps its beginning and needs no hold.
+  /// Records that the previous leader showed this cause at `at_ms`. If it is detected soon, it keeps its start time and needs no hold.
   void inherit(Cause cause, std::int64_t since_ms, std::int64_t at_ms);
 
   const api::HealthInfo& health() const { return health_; }
-  /// Of the cause in the sentence.
+  /// Returns why more tasks cannot help with the cause in the sentence, or "".
   const std::string& against_scaling() const { return against_scaling_; }
 
  private:
@@ -42,7 +42,7 @@ class Verdict {
   };
 
   void see(std::int64_t now_ms, Findings of_one_cause);
-  /// The tracks that are shown, the worst first.
+  /// Returns the tracks to show, the most severe first.
   std::vector<const Track*> shown(std::int64_t now_ms);
   void say(std::int64_t now_ms, api::HealthInfo health);
 

@@ -1,6 +1,5 @@
-// What people are told about how a job runs: its health, its rates and shares of time, its history. These records are the JSON of the
-// HTTP API as well, by the rules of node/api_types.hpp. Rates, shares and latencies are those of the last five to ten seconds. What is not
-// known is absent, never 0. Values.
+// The monitoring data of a job: its health, rates, time shares and history. These records also define the JSON of the HTTP API, by the
+// rules of node/api_types.hpp. Rates, shares and latencies cover the last five to ten seconds. Unknown values are absent, never 0. Values.
 #pragma once
 
 #include <cstdint>
@@ -13,13 +12,13 @@
 
 namespace weir::api {
 
-/// The diagnosis of a job, or the problem of a node. deploy/diagnosis.md lists the causes.
+/// The diagnosis of a job, or the problem of a node. deploy/manual/operations/diagnosis.md lists the causes.
 struct HealthInfo {
   std::string level = "unknown";              // failed, stuck, slow, warning: these have a cause; ok, unknown, ended: these have none
-  std::optional<std::string> cause = {};      // a word for scripts: slow_sink, hot_key, …
+  std::optional<std::string> cause = {};      // an identifier for scripts: slow_sink, hot_key, …
   std::string sentence = {};                  // for people; one line without a full stop
   std::optional<std::int64_t> since_ms = {};  // when the cause began
-  std::vector<std::string> facts = {};        // other causes, then what the sentence rests on
+  std::vector<std::string> facts = {};        // other causes, then the details of this one
   std::optional<std::string> advice = {};
   std::optional<std::uint32_t> vertex = {};  // this and the next three: where the cause is, or what sets the pace of a job at full speed
   std::optional<std::string> operator_name = {};
@@ -43,7 +42,7 @@ struct TimeShares {
 };
 WEIR_LAZY_RECORD(TimeShares, busy, cpu_wait, backpressured, disk, external, idle);
 
-/// What sources have yet to read.
+/// The input that sources have not read yet.
 struct LagInfo {
   std::optional<std::uint64_t> records = {};
   std::optional<double> seconds = {};
@@ -51,7 +50,7 @@ struct LagInfo {
 };
 WEIR_LAZY_RECORD(LagInfo, records, seconds, catch_up_s);
 
-/// From the reading of a record to a sink, in milliseconds.
+/// The time from reading a record until it reaches a sink, in milliseconds.
 struct LatencyInfo {
   double p50 = 0;
   double p99 = 0;
@@ -95,7 +94,7 @@ struct TaskCheckpointInfo {
 };
 WEIR_LAZY_RECORD(TaskCheckpointInfo, id, align_ms, write_ms, store_ms, bytes);
 
-/// All is absent while a task's figures are missing or stale.
+/// All fields are absent while the task's metrics are missing or stale.
 struct TaskFlow {
   std::optional<TimeShares> time = {};
   std::optional<double> in_per_s = {};   // records that it receives or reads
@@ -158,7 +157,7 @@ struct EdgeFlow {
 };
 WEIR_LAZY_RECORD(EdgeFlow, from, to, routing, stream, records_per_s, bytes_per_s, backpressure);
 
-/// The plan with its figures, in the plan's order. Empty until a worker has planned the job.
+/// The plan with its metrics, in plan order. It is empty until a worker has planned the job.
 struct FlowInfo {
   std::vector<VertexFlow> vertices;
   std::vector<EdgeFlow> edges;
@@ -169,7 +168,7 @@ struct EventInfo {
   std::int64_t at_ms = 0;
   std::string kind;  // deploy, rescale, change, savepoint, restart, node, leader, health
   std::string text;
-  std::optional<std::string> node = {};  // of the kind node: the one that was lost
+  std::optional<std::string> node = {};  // for the kind "node": the node that was lost
 
   friend bool operator==(const EventInfo&, const EventInfo&) = default;
 };

@@ -105,7 +105,7 @@ std::optional<api::WorstTask> worst_task(const JobPicture& picture, const std::v
   return occupied ? occupied : standing_out(&TimeSplit::backpressured);
 }
 
-/// Of a vertex with tasks that have figures.
+/// Requires a vertex in which some tasks have metrics.
 void put_time(api::VertexFlow& flow, const JobPicture& picture) {
   using Shares = api::TimeShares;
   const std::vector<std::uint32_t>& tasks = picture.vertices[flow.id].tasks;

@@ -1,4 +1,4 @@
-// A picture of a job as the records of the API, and as a step of its history. A sum is given only where all its tasks have figures. Pure.
+// Converts a JobPicture to API records and to a history step. A sum is reported only if all of its tasks have metrics. Pure.
 #pragma once
 
 #include <vector>
@@ -16,7 +16,7 @@ struct JobFlow {
 
 JobFlow flow_of(const JobPicture& picture);
 
-/// Of all sources; absent when none can tell, or some have no figures.
+/// Returns the lag of all sources. It is absent if no source can report lag, or if some have no metrics.
 std::optional<api::LagInfo> lag_of(const JobPicture& picture);
 
 /// Fills in a step's vertices and values.

@@ -9,7 +9,7 @@ namespace {
 
 constexpr std::int64_t kStepMs = JobHistory::kStep.count();
 
-/// Four digits that count, so that a float's noise does not fill the JSON.
+/// Rounds to four significant digits, to keep floating-point noise out of the JSON.
 double four_digits(double value) {
   if (value == 0) return 0;
   const double exponent = 3 - std::floor(std::log10(std::abs(value)));
@@ -24,7 +24,7 @@ void JobHistory::add(const HistoryStep& step) {
   const bool well_formed = step.at_ms > 0 && step.at_ms % kStepMs == 0 && step.vertices.size() <= kMostVertices &&
                            step.values.size() == kJobSeries.size() + step.vertices.size() * kVertexSeries.size();
   if (!well_formed) return;
-  // A step from before all that is kept: the clock was set back, or the steps before came from one that was far ahead.
+  // The step is far older than the history: the clock was set back, or the earlier steps came from a clock that was far ahead.
   if (!steps_.empty() && steps_.back().at_ms - step.at_ms > 2 * kSpan.count()) steps_.clear();
   const auto place = std::ranges::lower_bound(steps_, step.at_ms, {}, &Kept::at_ms);
   if (place != steps_.end() && place->at_ms == step.at_ms) return;

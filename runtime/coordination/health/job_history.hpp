@@ -1,6 +1,6 @@
-// The last hour of a job, in steps of five seconds, and what happened to it meanwhile. The leader makes the steps and sends each to the
-// other nodes, whose histories take it in, so that a new leader goes on with the same charts. A step that nobody made or that never
-// arrived stays a gap. Vertices go by name, so their series outlast a change of plan.
+// The metrics and events of a job's last hour, in steps of five seconds. The leader creates the steps and replicates them to the other
+// nodes, so that the charts survive a change of leader. A missing step remains a gap. Vertices are identified by name, so their series
+// survive a change of plan.
 //
 // Memory: 720 steps of 10 floats and 9 for each vertex, of which the first 64 are kept; 200 events. Pure.
 #pragma once
@@ -23,13 +23,13 @@ constexpr std::array<std::string_view, 10> kJobSeries{"read_per_s",     "written
 constexpr std::array<std::string_view, 9> kVertexSeries{"busy",     "cpu_wait",  "backpressured",     "disk", "external", "idle",
                                                         "in_per_s", "out_per_s", "vertex_state_bytes"};
 
-/// A value that can be sent.
+/// One step of the history, as it is sent between nodes.
 struct HistoryStep {
   std::int64_t at_ms = 0;                   // its end: a multiple of the step
   std::vector<std::string> vertices = {};   // the name of each one's first operator
   std::vector<float> values = {};           // kJobSeries, then kVertexSeries for each vertex; NaN: not known. Empty: only events
   std::vector<api::EventInfo> events = {};  // since the step before
-  std::string cause = {};                   // that was shown then, and since when
+  std::string cause = {};                   // the cause that was shown at that time
   std::int64_t cause_since_ms = 0;
 };
 WEIR_LAZY_RECORD(HistoryStep, at_ms, vertices, values, events, cause, cause_since_ms);
@@ -41,15 +41,15 @@ class JobHistory {
   static constexpr std::size_t kMostVertices = 64;
   static constexpr std::size_t kMostEvents = 200;
 
-  /// Steps may come twice or out of order. Values of another count than the vertices call for are ignored.
+  /// Steps may be duplicated or out of order. Values whose count does not match the vertices are ignored.
   void add(const HistoryStep& step);
   void add(const api::EventInfo& event);
 
   /// The steps from `from_ms` to the newest, and the events from `from_ms` on; with a name, also that vertex's series.
   api::HistoryInfo since(std::int64_t from_ms, const std::string& vertex = {}) const;
-  /// The mean of a series of the job in each of the last `points` stretches of `each`, oldest first.
+  /// Returns the mean of a job series in each of the last `points` intervals of length `each`, oldest first.
   std::vector<std::optional<double>> trend(std::string_view series, std::size_t points, Duration each) const;
-  /// All that is kept, for a node that has joined.
+  /// Returns all retained steps, for a node that has joined.
   std::vector<HistoryStep> steps() const;
   /// Oldest first.
   const std::deque<api::EventInfo>& events() const { return events_; }

@@ -14,7 +14,7 @@ namespace weir {
 namespace diagnosis {
 namespace {
 
-constexpr std::int64_t kLongPauseMs = 4000;  // between two looks: the leader itself was held up
+constexpr std::int64_t kLongPauseMs = 4000;  // between two observations; the leader itself was stalled
 constexpr std::size_t kMostUnsentSteps = 12;
 constexpr std::size_t kMostEventCharacters = 1000;
 
@@ -28,7 +28,7 @@ bool is_own_bottleneck(const std::string& word) {
   return cause && is_bottleneck(*cause) && cause != Cause::Backpressure;
 }
 
-/// What to say of a job that does not run, if no cause does.
+/// Returns the health of a job that is not running, for when no cause is shown.
 api::HealthInfo status_health(const JobObservation& job) {
   if (is_over(job.status)) return {.level = "ended", .sentence = job.status};
   const std::string doing = job.changing && job.status != "stopping" ? "changing its plan" : job.status;
@@ -39,7 +39,7 @@ api::HealthInfo status_health(const JobObservation& job) {
 }  // namespace diagnosis
 
 struct JobMonitor::Parts {
-  /// Forgets the figures when they begin anew.
+  /// Discards the collected metrics when their counters restart.
   void notice_changes(const JobObservation& job, bool runs) {
     const bool new_plan = job.shape != nullptr && shape != *job.shape;
     if ((new_plan && shape) || (diagnosis::is_over(job.status) && status != job.status)) verdict.withdraw();
@@ -61,7 +61,7 @@ struct JobMonitor::Parts {
     observed_ms = job.now_ms;
   }
 
-  /// Of a job that runs: its flow, its findings, and what to say without one.
+  /// Computes the flow and the findings of a running job. Returns the health to report if no cause is shown.
   std::optional<api::HealthInfo> measure(const JobObservation& job, diagnosis::Findings& findings) {
     const std::map<std::uint32_t, wire::TaskFigures> none;
     diagnosis::JobPicture picture(job, spans.observe(job.now_ms, job.figures != nullptr ? *job.figures : none));
@@ -91,7 +91,7 @@ struct JobMonitor::Parts {
     if (std::exchange(noted_cause, health.cause.value_or("")) != health.cause.value_or("")) note({now_ms, "health", health.sentence});
   }
 
-  /// A step when one is due, and at once for new events: the next leader's diagnosis needs them.
+  /// Creates a history step when one is due, and immediately for new events, which the next leader's diagnosis needs.
   void make_step(const JobObservation& job) {
     const std::int64_t at_ms = job.now_ms - job.now_ms % JobHistory::kStep.count();
     const bool due = at_ms != step_ms && !diagnosis::is_over(job.status);
@@ -119,7 +119,7 @@ struct JobMonitor::Parts {
   diagnosis::CheckpointWatch checkpoints;
   diagnosis::Verdict verdict;
   diagnosis::JobFlow flow;
-  std::vector<std::string> on_disk;  // facts of this look
+  std::vector<std::string> on_disk;  // facts from the last observation
   std::string checkpoint_wait;
   JobHistory history;
   std::int64_t step_ms = 0;  // of the newest step that was made or adopted

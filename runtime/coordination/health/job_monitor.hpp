@@ -1,7 +1,6 @@
-// Turns the cumulative figures of a job's tasks into rates and shares of time, says what limits the job, and keeps its history. The leader
-// and an embedded run use it alike: they show it the job about once a second, whatever its status, and tell it what happens. Other nodes
-// only have it adopt the leader's steps. One monitor serves a job for its whole life: it notices new attempts and plans, and stale
-// figures, by itself.
+// Turns the cumulative metrics of a job's tasks into rates and time shares, diagnoses the job, and keeps its history. The leader and a
+// standalone job call observe() about once a second, whatever the job's status, and report events with note(). Other nodes only call
+// adopt(). One monitor serves a job for its whole life: it detects new attempts, new plans and stale metrics.
 //
 // Pure: no clock, no lock. Times are milliseconds since 1970. Answers are as of the last observe().
 #pragma once
@@ -28,25 +27,25 @@ class JobMonitor {
   ~JobMonitor();
 
   void observe(const JobObservation& job);
-  /// Something to mark on the charts. The diagnosis reads two kinds: "restart", with the failure as its text, for each one that is not
-  /// due to a lost node; "node", with the node, when one that ran tasks of the job is lost.
+  /// Records an event for the charts. The diagnosis reads two kinds: "restart", whose text is the failure, for each restart that is not due
+  /// to a lost node; and "node", when a node that ran tasks of the job is lost.
   void note(api::EventInfo event);
 
   const api::HealthInfo& health() const;
   api::JobRates rates() const;
   api::FlowInfo flow() const;
   api::TaskFlow task(std::uint32_t task) const;
-  /// What the checkpoint under way waits for, as a sentence; empty: none is under way.
+  /// Describes what the pending checkpoint is waiting for. Empty if there is none.
   const std::string& checkpoint_wait() const;
-  /// For the autoscaler: why more tasks cannot help with the cause that is shown; empty: they may.
+  /// Tells the autoscaler why more tasks cannot help with the current cause. Empty if they may.
   const std::string& against_scaling() const;
 
-  /// With the series of `vertex`; without one, of the vertex that the health names, or else the busiest.
+  /// Includes the series of `vertex`, which defaults to the vertex that the diagnosis names, or else the busiest one.
   api::HistoryInfo history(std::int64_t from_ms, std::optional<std::uint32_t> vertex = {}) const;
   const JobHistory& kept() const;
-  /// The steps that were made since the last call, to be sent to the other nodes. Only the last few are held for that.
+  /// Returns the steps created since the last call, for replication to the other nodes. Only the last few are retained for this.
   std::vector<HistoryStep> take_steps();
-  /// Takes in a step of the leader's.
+  /// Adds a step that the leader has sent.
   void adopt(const HistoryStep& step);
 
  private:

@@ -1,5 +1,5 @@
-// What the leader, or an embedded run, knows of a job at one moment: the input of a JobMonitor. It borrows what is large, for one call.
-// Times are milliseconds since 1970, by the caller's clock.
+// The input of a JobMonitor: what the leader or a standalone job knows about a job at one point in time. Large members are borrowed for one
+// call. Times are milliseconds since 1970, by the caller's clock.
 #pragma once
 
 #include <cstdint>
@@ -16,13 +16,13 @@
 namespace weir {
 
 struct CheckpointSight {
-  std::optional<Duration> interval = {};          // absent: none comes by itself
+  std::optional<Duration> interval = {};          // absent without periodic checkpoints
   std::optional<std::int64_t> completed_ms = {};  // this and the next: of the newest complete one
   std::optional<std::int64_t> took_ms = {};
-  std::uint64_t under_way = 0;  // its number; 0: none is
+  std::uint64_t under_way = 0;  // the id of the pending checkpoint, or 0
   std::int64_t under_way_since_ms = 0;
   std::vector<std::uint32_t> waits_for = {};  // tasks that have not stored their part of it
-  std::string failure = {};                   // why the last one was given up; empty once a later one is complete
+  std::string failure = {};                   // why the last one was aborted; empty once a later one is complete
   std::string failure_node = {};              // whose disk was at fault, if one was
 };
 
@@ -30,7 +30,7 @@ struct CheckpointSight {
 struct WorkerSight {
   std::string node = {};
   std::uint64_t memory_bytes = 0;        // as its limit counts them
-  std::uint64_t memory_limit_bytes = 0;  // 0: it has none but its machine's
+  std::uint64_t memory_limit_bytes = 0;  // 0 if only the machine's memory limits it
 };
 
 struct JobObservation {

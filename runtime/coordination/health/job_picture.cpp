@@ -49,7 +49,7 @@ void add_task_span(VertexPicture& vertex, const TaskSpan& span) {
   }
 }
 
-/// Of the records that a task sends to a vertex. Until it has samples enough, the key's bin of groups stands for the key.
+/// Returns a key's share of the records that a task sends to a vertex. With too few samples, it returns that of the key's bin.
 double share_of_key(const wire::TaskFigures& sender, std::uint32_t vertex, const wire::HotKey& key, std::uint32_t key_groups) {
   constexpr double kLeastRecords = 30;  // with fewer, chance alone makes a key look hot
   if (key.share) return *key.share;
@@ -60,7 +60,7 @@ double share_of_key(const wire::TaskFigures& sender, std::uint32_t vertex, const
   return all < kLeastRecords ? 0 : static_cast<double>(bins->second[bin]) / all;
 }
 
-/// Of a few keys that are all as common, one has a large share too. There are at least as many keys as bins of key groups with records.
+/// With few equally frequent keys, each has a large share without being hot. The number of non-empty bins is a lower bound for the keys.
 bool stands_out(const JobPicture& picture, std::uint32_t vertex, double share) {
   constexpr double kMostRecords = 0.6;
   constexpr double kTimesAverage = 1.4;
@@ -75,10 +75,10 @@ bool stands_out(const JobPicture& picture, std::uint32_t vertex, double share) {
   return keys == 0 || share >= std::min(kMostRecords, kTimesAverage / keys);
 }
 
-/// Each sender knows the key that it sends most; they count by how much they send.
+/// Combines the most frequent key of each sender, weighted by the sender's rate.
 void find_hot_keys(JobPicture& picture) {
   constexpr double kLeastShare = 0.1;  // below it senders cannot tell
-  constexpr double kStalled = 1e-3;    // records a second that stand for a sender which backpressure has stopped
+  constexpr double kStalled = 1e-3;    // the records per second assumed for a sender that backpressure has stopped
   std::vector<double> sent(picture.vertices.size());
   std::map<std::pair<std::uint32_t, std::string>, double> by_key;
   for (const std::optional<TaskSpan>& span : picture.tasks) {
@@ -106,7 +106,7 @@ std::optional<double> CallSum::mean_s() const {
   return times.count > 0 ? std::optional(times.sum_ns / 1e9 / static_cast<double>(times.count)) : std::nullopt;
 }
 
-// A source that tells bytes estimates its records from them.
+// Bytes are preferred, because a source that reports them only estimates its records.
 double Backlog::amount() const { return records || bytes ? static_cast<double>(bytes ? *bytes : *records) : seconds.value_or(0); }
 
 std::optional<double> Backlog::catch_up_s() const {
@@ -167,7 +167,7 @@ std::string calls_text(const CallSum& calls, const std::string& peer) {
   const std::string its_calls = peer.empty() ? "its calls" : "its calls to " + phrase::peer(peer, "");
   const std::optional<double> mean_s = calls.mean_s();
   if (!mean_s) return its_calls + " have received no response for " + phrase::time(calls.oldest_s);
-  // Where results keep their order, a rare slow call holds up all behind it, and the mean does not show that.
+  // With ordered results, a rare slow call delays all later ones, which the mean does not show.
   constexpr double kOutlier = 10;  // times the mean
   const double longest_s = calls.times.quantile_ns(1).value_or(0) / 1e9;
   const std::string outliers = longest_s >= kOutlier * *mean_s ? " on average but up to " + phrase::time(longest_s) : "";

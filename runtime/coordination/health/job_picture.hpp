@@ -1,5 +1,5 @@
-// A running job as it was in the last seconds, by task, operator and vertex: what the API's figures and all rules of the diagnosis read.
-// It borrows the observation that it was made from, and lives for one call of JobMonitor::observe.
+// The metrics of a running job over the last few seconds, by task, operator and vertex. The API and all diagnosis rules read them here. A
+// picture borrows its observation, and lives for one call of JobMonitor::observe.
 #pragma once
 
 #include <cstdint>
@@ -14,7 +14,7 @@
 
 namespace weir::diagnosis {
 
-/// Batches and polls make that much lag in a source that keeps up.
+/// Batching and polling cause up to this much lag even in a source that keeps up.
 constexpr double kHarmlessLagS = 1;
 
 /// The calls of all tasks of an operator.
@@ -25,11 +25,11 @@ struct CallSum {
   double per_s = 0;
   double oldest_s = 0;
 
-  /// Absent when none has ended.
+  /// Absent if no call has completed.
   std::optional<double> mean_s() const;
 };
 
-/// An operator over the tasks that have figures.
+/// The totals of an operator over the tasks that have metrics.
 struct OperatorSum {
   bool known = false;
   double in_per_s = 0;
@@ -47,7 +47,7 @@ struct OperatorSum {
   bool needs_watermark = false;
 };
 
-/// What a source has not read, over its tasks.
+/// The unread input of a source, summed over its tasks.
 struct Backlog {
   std::optional<std::uint64_t> records = {};
   std::optional<std::uint64_t> bytes = {};
@@ -55,15 +55,15 @@ struct Backlog {
   bool bounded = true;
   std::optional<double> growth_per_s = {};  // of amount(); absent until it has been watched for a few seconds
 
-  /// In the best unit that there is.
+  /// Returns the size in bytes, records or seconds, whichever is available first.
   double amount() const;
   /// Absent unless it shrinks.
   std::optional<double> catch_up_s() const;
 };
 
 struct VertexPicture {
-  std::vector<std::uint32_t> tasks = {};  // those that have figures
-  bool whole = false;                     // all have
+  std::vector<std::uint32_t> tasks = {};  // the tasks that have metrics
+  bool whole = false;                     // true if all tasks have metrics
   std::vector<OperatorSum> operators = {};
   std::optional<Backlog> backlog = {};
   std::optional<api::HotKeyInfo> hot_key = {};  // one that has more records than keys have on average
@@ -73,7 +73,7 @@ struct VertexPicture {
 };
 
 struct JobPicture {
-  /// `observation` has a shape. Its backlogs' growth is left to the caller.
+  /// `observation` must have a shape. The caller fills in the growth of the backlogs.
   JobPicture(const JobObservation& observation, std::vector<std::optional<TaskSpan>> spans);
 
   const JobObservation& job;
@@ -81,16 +81,16 @@ struct JobPicture {
   std::vector<std::optional<TaskSpan>> tasks;
   std::vector<VertexPicture> vertices;
 
-  /// Whether all tasks have figures that cover so long.
+  /// True if the metrics of all tasks cover at least this period.
   bool covers(Duration time) const;
   std::uint32_t vertex_of(std::uint32_t task) const { return shape.tasks[task].vertex; }
   const ShapeOperator& head(std::uint32_t vertex) const { return shape.vertices[vertex].operators.front(); }
   bool is_source(std::uint32_t vertex) const { return head(vertex).kind == GraphNode::Kind::Source; }
-  /// The records a second to which a source is limited; 0: it is paused.
+  /// Returns the rate limit of a source in records per second, which is 0 if it is paused.
   std::optional<double> limit(std::uint32_t vertex) const;
-  /// The vertex, and all from which records can reach it.
+  /// Returns the vertex and all vertices upstream of it.
   std::set<std::uint32_t> upstream(std::uint32_t vertex) const;
-  /// Of the tasks of a vertex that have figures.
+  /// Sums over the tasks of the vertex that have metrics.
   double read_per_s(std::uint32_t vertex) const;
 };
 
@@ -100,7 +100,7 @@ std::string node_of(const JobObservation& job, std::uint32_t task);
 std::string operator_text(const ShapeOperator& op);
 /// "its calls to 10.0.0.7 take 85 ms", or that they have had no answer.
 std::string calls_text(const CallSum& calls, const std::string& peer);
-/// "task 4/8 of 'sessions'", or for the only task "'sessions'". `op` counts in the task's chain.
+/// Returns "task 4/8 of 'sessions'", or "'sessions'" at parallelism 1. `op` is an index into the task's chain.
 std::string task_text(const JobShape& shape, std::uint32_t task, std::size_t op = 0);
 
 }  // namespace weir::diagnosis

@@ -13,12 +13,12 @@ constexpr std::int64_t kBusyForMs = 60'000;  // a build or a restore takes all c
 constexpr double kScarceMemory = 0.95;
 constexpr std::int64_t kStoreFailsForMs = 90'000;  // checkpoints avoid such a store for a minute, and then try it again
 
-/// Less than a hundredth is free, but no large disk is full with 256 MiB left.
+/// True if less than 1 % and less than 256 MiB is free.
 bool has_full_disk(const MachineLoad& load) {
   return load.disk_free_bytes && load.disk_bytes && *load.disk_free_bytes < std::min<std::uint64_t>(*load.disk_bytes / 100, 256U << 20U);
 }
 
-/// Until the disk is full, where that is within half an hour and nine tenths are used: other programs write in bursts.
+/// Returns the time until the disk is full, if that is within half an hour. It must be 90 % used, because other programs write in bursts.
 std::optional<double> disk_lasts_s(const MachineLoad& load, const Trend& free) {
   const double shrinks_per_s = -free.per_s(20s).value_or(0);
   if (shrinks_per_s <= 0 || !load.disk_free_bytes || *load.disk_free_bytes >= load.disk_bytes.value_or(0) / 10) return std::nullopt;
@@ -51,7 +51,7 @@ void NodeMonitor::observe(std::int64_t now_ms, const std::string& node, const Ma
     return holds ? std::optional(before.value_or(now_ms)) : std::nullopt;
   };
   kept.disk_since_ms = since(has_full_disk(load) || !kept.store_failure.empty() || disk_lasts_s(load, kept.disk_free), kept.disk_since_ms);
-  // What is short stays so until there is clearly more of it.
+  // Hysteresis: a resource counts as scarce until clearly more of it is free.
   kept.memory_since_ms = since(memory_share(load) >= (kept.memory_since_ms ? 0.9 : kScarceMemory), kept.memory_since_ms);
   kept.cpu_since_ms = since(load.cpu.value_or(0) >= (kept.cpu_since_ms ? 0.8 : kBusyCores), kept.cpu_since_ms);
 }

@@ -1,5 +1,5 @@
-// Keeps the newest figures of each node's machine, follows how fast its disk fills, and says in a sentence what is wrong with a node. The
-// diagnosis of a job asks it about the nodes that the job runs on. Nodes go by their names. Pure; times are milliseconds since 1970.
+// Keeps the latest machine metrics of each node, tracks how fast its disk fills, and describes the node's problem in one sentence. Job
+// diagnoses query it about the job's nodes. Nodes are identified by name. Pure; times are milliseconds since 1970.
 #pragma once
 
 #include <cstdint>
@@ -15,7 +15,7 @@ namespace weir {
 /// A machine, as its node has measured it.
 struct MachineLoad {
   std::uint32_t cores = 0;         // 0: not known
-  std::optional<double> cpu = {};  // the share of all cores that was in use of late
+  std::optional<double> cpu = {};  // the recent utilization of all cores
   std::optional<std::uint64_t> memory_used_bytes = {};
   std::optional<std::uint64_t> memory_bytes = {};
   std::optional<std::uint64_t> disk_free_bytes = {};  // this and the next: of the file system with its checkpoints
@@ -24,25 +24,25 @@ struct MachineLoad {
 
 class NodeMonitor {
  public:
-  /// The node has sent figures.
+  /// Records the metrics that a node has sent.
   void observe(std::int64_t now_ms, const std::string& node, const MachineLoad& load);
-  /// The node is suspect or away, and has not said goodbye. Holds until its next figures; may be said again and again.
+  /// Marks a node as unresponsive until it sends metrics again. Repeated calls are harmless.
   void miss(std::int64_t now_ms, const std::string& node);
-  /// Its store has refused a part of a checkpoint, as it may while its file system has room. Holds for a minute and a half, or until
-  /// a full file system has room again.
+  /// Records that the node's store has rejected a checkpoint part, which can happen while its file system has space. The problem is
+  /// reported for 90 seconds, or until a full file system has space again.
   void store_failed(std::int64_t now_ms, const std::string& node, const std::string& why);
-  /// It has left, or is no member any more.
+  /// Removes a node that is no longer a member.
   void forget(const std::string& node) { nodes_.erase(node); }
 
-  /// Absent when the node has none.
+  /// Absent if the node has no problem.
   std::optional<api::HealthInfo> problem(std::int64_t now_ms, const std::string& node) const;
-  /// The same for a disk that is full, or soon will be.
+  /// Like problem(), but only for a disk that is or will soon be full.
   std::optional<api::HealthInfo> disk_problem(const std::string& node) const;
-  /// Whether that problem is only that the checkpoints of a job have reached their limit.
+  /// True if the only disk problem is that the checkpoints of a job have reached their limit.
   bool has_only_full_store(const std::string& node) const;
   /// Null when the node is missing or has sent nothing.
   const MachineLoad* load(const std::string& node) const;
-  /// Of all nodes that answer; 0: not known.
+  /// Returns the total cores of all responsive nodes, or 0 if it is unknown.
   std::uint32_t cores() const;
 
  private:
@@ -50,7 +50,7 @@ class NodeMonitor {
     MachineLoad load;
     std::optional<std::int64_t> heard_ms;
     std::optional<std::int64_t> missed_ms;
-    std::optional<std::int64_t> disk_since_ms;  // this and the next two: since when it is short of that
+    std::optional<std::int64_t> disk_since_ms;  // this and the next two: when the resource became scarce
     std::optional<std::int64_t> memory_since_ms;
     std::optional<std::int64_t> cpu_since_ms;
     Trend disk_free{120s};

@@ -9,12 +9,12 @@
 namespace weir::phrase {
 namespace {
 
-constexpr double kGreatest = 1e18;  // that is written: it fits an integer
+constexpr double kGreatest = 1e18;  // the largest value that is formatted; it fits an integer
 constexpr std::size_t kMostNameCharacters = 80;
 
 double within_bounds(double value) { return value > 0 ? std::min(value, kGreatest) : 0; }
 
-/// The bytes of the character that `text` begins with. A byte that is no UTF-8 stands alone.
+/// Returns the bytes of the first character of `text`. A byte that is not valid UTF-8 counts as one character.
 std::string_view first_character(std::string_view text) {
   std::size_t size = 1;
   const auto follows = [&] {

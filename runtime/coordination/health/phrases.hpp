@@ -1,4 +1,4 @@
-// The words in which the diagnosis gives names and numbers. Numbers are rounded to what a reader can use. Pure.
+// Formats names and numbers for the diagnosis. Numbers are rounded for readability. Pure.
 #pragma once
 
 #include <cstddef>
@@ -11,7 +11,7 @@ namespace weir::phrase {
 std::string line(std::string_view text, std::size_t most = 240);
 /// A user's name or key between quotes, cut after 80 characters.
 std::string name(std::string_view text);
-/// A key as tasks report it, which has its quotes already.
+/// Formats a key as tasks report it, which is already quoted.
 std::string key(std::string_view text);
 /// The server that an operator talks to, or `otherwise` where that is not known.
 std::string peer(std::string_view text, std::string_view otherwise);
@@ -20,7 +20,7 @@ std::string node(const std::string& node_name);
 
 /// "92 %", "0.4 %".
 std::string percent(double share);
-/// Three digits that count: "0.5", "140", "8,120".
+/// Rounds to three significant digits: "0.5", "140", "8,120".
 std::string number(double value);
 /// "1 task", "8 tasks".
 std::string count(double value, std::string_view noun);
@@ -28,7 +28,7 @@ std::string count(double value, std::string_view noun);
 std::string time(double seconds);
 /// For an estimate or an age: whole seconds, and at least one.
 std::string rough_time(double seconds);
-/// As bytes_text, but in whole units from ten on, since a measured amount wavers: "90 MiB", "1.5 GiB".
+/// Like bytes_text, but without decimals from ten units on, because measurements fluctuate: "90 MiB", "1.5 GiB".
 std::string bytes(double amount);
 
 }  // namespace weir::phrase

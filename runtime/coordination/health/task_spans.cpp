@@ -79,8 +79,8 @@ TaskSpan task_span(const wire::TaskFigures& before, const wire::TaskFigures& now
   return span;
 }
 
-/// What a task would have reported when it began, so that its first records count too. Absent where that is long ago, or its operators
-/// have counts from before a change.
+/// Synthesizes the report of a task at its start, so that its first records count too. It is absent if the start is long ago, or if the
+/// operators have counts from before a change.
 std::optional<wire::TaskFigures> report_at_start(const wire::TaskFigures& now) {
   const auto is_older = [&](const OperatorProfile& op) { return op.time.total_ns() > now.time.total_ns(); };
   if (now.time.total_ns() >= kMarkEveryNs || std::ranges::any_of(now.chain, is_older)) return std::nullopt;

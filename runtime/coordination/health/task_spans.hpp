@@ -1,5 +1,5 @@
-// Keeps a few earlier reports of each task, and works out what the task did since the oldest: in the last five to eight seconds, or since
-// it began. Rates go by the task's own clock, so a report that is delayed distorts nothing. Pure.
+// Keeps a few earlier reports of each task, and computes its activity since the oldest: over the last five to eight seconds, or since it
+// started. Rates use the task's own clock, so a delayed report does not distort them. Pure.
 #pragma once
 
 #include <cstdint>
@@ -32,18 +32,18 @@ struct OutputSpan {
   std::vector<std::pair<std::uint32_t, double>> backpressured = {};  // the share of time, by the receiving task
 };
 
-/// It borrows the report that it ends with.
+/// The activity of a task between two reports. It borrows the later report.
 struct TaskSpan {
   const wire::TaskFigures* now = nullptr;
   double seconds = 0;
-  double still_s = 0;  // since it last took or gave a record
+  double still_s = 0;  // since it last received or emitted a record
   TimeSplit time = {};
   double capacity_used = 0;  // of an asynchronous step
   double received_per_s = 0;
   double sent_per_s = 0;
   double read_per_s = 0;
   double written_per_s = 0;
-  bool limited = false;  // its source's limit stopped it
+  bool limited = false;  // its source was throttled by its rate limit
   std::vector<OperatorSpan> chain = {};
   std::vector<OutputSpan> outputs = {};
   double received_bytes_per_s = 0;
@@ -55,12 +55,12 @@ struct TaskSpan {
 
 class TaskSpans {
  public:
-  /// An attempt begins to run, and its tasks count from nothing.
+  /// Starts a new attempt, whose counters begin at zero.
   void restart(std::int64_t now_ms, std::size_t tasks);
-  /// Nobody has looked for a while, so that old reports say nothing about their tasks.
+  /// Call this after a gap in the observations, so that tasks are not considered silent because their reports are old.
   void excuse(std::int64_t now_ms);
 
-  /// By task; absent for one that has too few reports, or none of late.
+  /// Returns a span for each task, except those that have too few reports or no recent one.
   std::vector<std::optional<TaskSpan>> observe(std::int64_t now_ms, const std::map<std::uint32_t, wire::TaskFigures>& figures);
   /// When the task last reported something new; for one that has finished, now.
   std::int64_t heard_ms(std::uint32_t task) const { return tasks_[task].heard_ms; }
@@ -69,8 +69,8 @@ class TaskSpans {
   struct Task {
     std::int64_t heard_ms = 0;
     std::uint64_t total_ns = 0;                // of its newest report
-    std::uint64_t records = 0;                 // that it had taken and given by then
-    std::uint64_t moved_ns = 0;                // of the first report with as many
+    std::uint64_t records = 0;                 // received and emitted up to then
+    std::uint64_t moved_ns = 0;                // of the first report with that record count
     std::deque<wire::TaskFigures> marks = {};  // earlier reports, oldest first, with only what is subtracted
   };
 

@@ -1,5 +1,5 @@
-// Tasks report the time that they have spent in each state since their attempt began. The shares of a stretch of time are the difference
-// of two reports. The diagnosis, the API and the autoscaler all get them here. A value.
+// Tasks report the cumulative time that they have spent in each state. This type converts the difference of two reports to shares of time,
+// for the diagnosis, the API and the autoscaler. A value.
 #pragma once
 
 #include <cstdint>
@@ -9,7 +9,7 @@
 
 namespace weir {
 
-/// Shares of a stretch of time, by the states of StateTimes.
+/// Shares of a time interval, one for each state of StateTimes.
 struct TimeSplit {
   double busy = 0;
   double core = 0;
@@ -19,19 +19,19 @@ struct TimeSplit {
   double backpressured = 0;
   double idle = 0;
 
-  /// Of the time between two reports of a task; all 0 when none has passed.
+  /// Returns the shares between two reports of a task. All are 0 if no time has passed.
   static TimeSplit between(const StateTimes& before, const StateTimes& now);
-  /// The same of one of its operators, when the task's time has moved by `of_ns`.
+  /// Returns the shares of one operator, relative to the `of_ns` that have passed for its task.
   static TimeSplit between(const StateTimes& before, const StateTimes& now, std::uint64_t of_ns);
 
   /// Waiting for something outside the job.
   double waiting() const { return blocking + disk + server; }
-  /// Neither idle nor backpressured: a bottleneck has all its time so.
+  /// The share that is neither idle nor backpressured. It is close to 1 for a bottleneck.
   double occupied() const { return busy + core + waiting(); }
   api::TimeShares shown() const;
 };
 
-/// By how much a counter has risen. Those that are worked out from several clocks may fall a little.
+/// Returns the increase of a counter, at least 0: counters that are derived from several clocks can decrease slightly.
 constexpr std::uint64_t rise(std::uint64_t before, std::uint64_t now) { return now > before ? now - before : 0; }
 
 }  // namespace weir

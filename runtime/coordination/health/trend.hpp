@@ -1,5 +1,5 @@
-// Whether a figure such as lag, memory or free disk keeps moving one way, and how fast. Such figures jump and saw: a table doubles, a
-// checkpoint is written and an old one deleted. So a trend needs each third of the span to lie beyond the one before. A value.
+// Estimates the trend of a metric such as lag, memory or free disk space. Such metrics jump and oscillate, for example when a hash table
+// doubles. The window is therefore divided into thirds, and a trend requires their medians to be monotonic. A value.
 #pragma once
 
 #include <array>
@@ -18,12 +18,12 @@ class Trend {
 
   void add(std::int64_t now_ms, double value);
 
-  /// The change in a second, between the medians of the first and the last third; 0 when the middle one is not between them. Absent until
-  /// the points cover `least`.
+  /// Returns the slope per second between the medians of the first and the last third, or 0 if the middle one is not between them. It is
+  /// absent until the points cover `least`.
   std::optional<double> per_s(Duration least) const;
-  /// The lesser rise in a second, from the first third to the middle one or from that to the last: one step up is none. Absent likewise.
+  /// Returns the smaller of the two slopes between adjacent thirds, so that a single jump does not count. Absent as for per_s().
   std::optional<double> steady_rise_per_s(Duration least) const;
-  /// The change in a second from the oldest point to the newest, however it went between them; 0 with fewer than two.
+  /// Returns the slope per second from the oldest point to the newest, or 0 with fewer than two points.
   double rise_per_s() const;
 
  private:

@@ -80,8 +80,8 @@ void ChangeDriver::copied(std::uint64_t bytes, ProcessingTime now) {
   handover_.copied(now);
 }
 
-/// Code that is gone publishes nothing any more, so sinks that change publish first. A server that is away is not waited for, since the
-/// change may correct its address: the rows are state, which the successor gets.
+/// Sinks that will be replaced publish their rows first. The switch does not wait for an unavailable server, because the change may correct
+/// its address; the rows are state, which the successor receives.
 void ChangeDriver::switch_over(ProcessingTime now) {
   const bool publishes_first = (wanted_.new_code || wanted_.drops_state) && supervisor_.owes();
   const std::string waits = publishes_first ? waits_text(environment_.operators()) : "";

@@ -1,6 +1,6 @@
-// Drives a change of a running job, on a cluster and in a program alike. Successors, the tasks of the next attempt, are started beside
-// the running ones and follow checkpoints (handover.hpp) until they take over. Whatever goes wrong with them before that, the job does
-// not notice, and the change is tried again. If the new attempt fails before its first checkpoint, the job goes on under its old plan.
+// Drives a change of a running job, on a cluster or standalone. The tasks of the next attempt, called successors, start next to the running
+// tasks and restore each new checkpoint (handover.hpp) until they take over. If they fail before that, the job is unaffected and the change
+// is retried. If the new attempt fails before its first checkpoint, the job returns to its old plan.
 //
 //   Idle -> Due -> Preparing -> Copying -> Switching -> Settling -> Idle      undone in any stage -> Idle
 //            ^        |           |  +---> Comparing
@@ -16,22 +16,22 @@
 
 namespace weir {
 
-/// Where the successors run: in workers' processes, or as actors of this one. Its functions may call the driver back.
+/// Runs the successors, in worker processes or as actors of this process. Its functions may call back into the driver.
 class ChangeEnvironment {
  public:
   virtual ~ChangeEnvironment() = default;
   /// Starts successors and returns the attempt reserved for them; answered by prepared(). An Error undoes the change.
   virtual Result<std::uint64_t> prepare(Handover::Copying copying) = 0;
-  /// Has the successors follow a checkpoint; answered by copied().
+  /// Makes the successors restore a checkpoint; answered by copied().
   virtual void copy(const Manifest& checkpoint) = 0;
-  /// Ends the successors, if there are any that have not taken over.
+  /// Stops the successors, unless they have taken over.
   virtual void drop() = 0;
-  /// Lets the running tasks go on that hold at this checkpoint.
+  /// Resumes the running tasks that are paused at this checkpoint.
   virtual void release(CheckpointId hold) = 0;
-  /// The figures of the running operators, which tell whether a sink waits for its server.
+  /// Returns the metrics of the running operators, which show whether a sink is waiting for its server.
   virtual std::vector<OperatorFigures> operators() const = 0;
   virtual void warn(const std::string& text) = 0;
-  /// The change has entered a state, as people are told it: preparing, copying, shadowing, switching or settling.
+  /// Reports the user-visible state of the change: preparing, copying, shadowing, switching or settling.
   virtual void entered(const std::string& state) = 0;
   virtual void undone(const std::string& why) = 0;
 };
@@ -40,8 +40,8 @@ struct WantedChange {
   std::string name;  // for people: "change 3 (parallelism 2 to 4)"
   bool new_code = false;
   bool drops_state = false;
-  bool shadow = false;   // the first successors only run beside the job, to be compared with it
-  bool patient = false;  // it waits for as long as checkpoints fail; otherwise failing checkpoints soon undo it
+  bool shadow = false;   // the first successors only run next to the job, to compare their output
+  bool patient = false;  // keep waiting while checkpoints fail, instead of undoing the change
 };
 
 class ChangeDriver {
@@ -49,13 +49,13 @@ class ChangeDriver {
   enum class Stage : std::uint8_t {
     Idle,
     Due,        // there are no successors yet
-    Preparing,  // they start
+    Preparing,  // the successors are starting
     Copying,
     Comparing,  // the owner runs them as a shadow from the checkpoint at which tasks hold, until compared() or undo()
-    Switching,  // the running attempt gives way
+    Switching,  // the successors take over
     Settling,   // the attempt runs under the new plan, and has no checkpoint yet
   };
-  /// Whether another try may end better. A failure of the job's code passes unless the code is new.
+  /// The kind of a failure: transient, in the job's code, or permanent. A failure in the code is retried unless the code is new.
   enum class Cause : std::uint8_t { Passing, Code, Lasting };
 
   ChangeDriver(JobSupervisor& supervisor, ChangeEnvironment& environment) : supervisor_(supervisor), environment_(environment) {}
@@ -63,37 +63,37 @@ class ChangeDriver {
   void begin(WantedChange wanted);
   /// Takes the steps that are due. `newest` is the job's newest complete checkpoint, or null.
   void pursue(const Manifest* newest, ProcessingTime now);
-  /// When to call pursue() although nothing has happened.
+  /// Returns the time at which to call pursue() even if no event occurs.
   std::optional<ProcessingTime> next_event() const;
 
-  /// Each effect of the supervisor, before it is carried out.
+  /// Call this with each effect of the supervisor, before it is carried out.
   void observe(const JobEffect& effect, ProcessingTime now);
   void prepared();
   /// The successors have caught up, with `bytes` in all rounds so far.
   void copied(std::uint64_t bytes, ProcessingTime now);
   void compared();
-  /// Lets the running tasks go on, if they hold.
+  /// Resumes the running tasks if they are paused.
   void release();
-  /// The successors failed, or a checkpoint that they need. Costs a try.
+  /// Reports that the successors, or a checkpoint that they need, have failed. This counts against the retry limit.
   void failed(const std::string& why, Cause cause, ProcessingTime now);
-  /// Ends the successors and makes the change due again, at no cost.
+  /// Stops the successors and schedules the change again, without counting a retry.
   void start_over();
-  /// The attempt that begins runs under the new plan.
+  /// Reports that the attempt that is starting runs under the new plan.
   void settle();
-  /// Whether a failure of the job's attempt costs the change instead of the job. If so, it is dealt with.
+  /// Returns true, and handles the failure, if it counts against the change instead of the job.
   bool absorbs(const TaskFailure& failure, ProcessingTime now);
-  /// Gives the change up, if there is one. The job goes on under its old plan.
+  /// Aborts the current change, if any. The job continues under its old plan.
   void undo(const std::string& why, ProcessingTime now);
-  /// The change is over: its attempt has a checkpoint.
+  /// Completes the change, after its attempt has taken a checkpoint.
   void finish() { fall_back_to(Stage::Idle); }
 
   Stage stage() const { return stage_; }
   /// Whether there are successors, and the job does not depend on them yet.
   bool prepares() const { return stage_ > Stage::Due && stage_ < Stage::Switching; }
   const WantedChange& wanted() const { return wanted_; }
-  /// The checkpoint at which tasks hold or are about to; 0: none.
+  /// Returns the checkpoint at which tasks are or will be paused, or 0.
   CheckpointId hold() const { return handover_.hold(); }
-  /// How long the job stood still, and the state that was copied ahead; empty where there was no switch, or no copy.
+  /// Return how long the job was paused, and how much state was copied in advance. Empty if there was no switch or no copy.
   std::optional<Duration> pause() const { return pause_; }
   std::optional<std::uint64_t> moved_bytes() const { return moved_bytes_; }
 
@@ -109,7 +109,7 @@ class ChangeDriver {
   ChangeEnvironment& environment_;
   Stage stage_ = Stage::Idle;
   WantedChange wanted_;
-  std::string state_;           // that the environment was told last
+  std::string state_;           // last reported to the environment
   std::uint32_t failures_ = 0;  // of tries
   std::string failure_;         // of the last try, until the next one begins
   std::uint64_t attempt_ = 0;   // of the successors
@@ -118,7 +118,7 @@ class ChangeDriver {
   std::optional<ProcessingTime> held_since_;
   std::optional<Duration> pause_;
   std::optional<std::uint64_t> moved_bytes_;
-  std::uint64_t undone_attempt_ = 0;  // the last one that ran under a plan which was given up
+  std::uint64_t undone_attempt_ = 0;  // the last attempt that ran under an aborted plan
 };
 
 }  // namespace weir

@@ -1,5 +1,4 @@
-// What a supervisor has seen of its job's checkpoints and restarts of late, kept for people who ask why a job is slow. Nothing is decided
-// by it. A value of bounded size; times are the supervisor's.
+// Records a job's recent checkpoints and restarts, for monitoring only. A value of bounded size; times are the supervisor's.
 #pragma once
 
 #include <cstdint>
@@ -21,14 +20,14 @@ struct CheckpointRun {
   std::uint64_t bytes = 0;  // once it is stored: with the parts that older checkpoints wrote
   std::uint64_t new_bytes = 0;
   std::string last_task = {};
-  std::optional<std::string> failure = {};  // why it was given up
+  std::optional<std::string> failure = {};  // why it was aborted
 };
 
 struct RestartNote {
   std::uint64_t attempt = 0;  // that ended
   ProcessingTime failed_at = {};
   std::string why = {};
-  bool in_take_over = false;  // a new leader gave the attempt up, and may not know yet that a node is lost
+  bool in_take_over = false;  // a new leader aborted the attempt, and may not know yet that a node is lost
 };
 
 class JobJournal {
@@ -36,18 +35,18 @@ class JobJournal {
   static constexpr std::size_t kKept = 20;  // of checkpoints, and of restarts
 
   void triggered(CheckpointId checkpoint, std::size_t tasks, ProcessingTime now);
-  /// Calls that name another checkpoint than the open one are ignored.
+  /// Calls for any checkpoint other than the pending one are ignored.
   void stored(CheckpointId checkpoint, std::uint32_t task, const StoredParts& parts);
   void all_stored(const Manifest& manifest, std::string last_task, ProcessingTime now);
   void ended(CheckpointId checkpoint, std::optional<std::string> failure, ProcessingTime now);
-  /// The attempt is over, and the open checkpoint with it.
+  /// Discards the pending checkpoint, because the attempt has ended.
   void interrupted() { open_.reset(); }
   void restarted(RestartNote note);
 
   const std::optional<CheckpointRun>& open() const { return open_; }
-  /// The tasks that have not stored their part of the open one.
+  /// Returns the tasks that have not stored their part of the pending checkpoint.
   std::vector<std::uint32_t> awaited() const;
-  /// Those that have ended, oldest first.
+  /// Returns the checkpoints that have ended, oldest first.
   const std::vector<CheckpointRun>& checkpoints() const { return checkpoints_; }
   std::uint64_t failed_checkpoints() const { return failed_checkpoints_; }
   /// Oldest first.

@@ -9,7 +9,7 @@ namespace {
 
 bool brings_table(const GraphEdge& edge) { return edge.channel == InputChannel::Kind::Table; }
 
-/// Whether all that an operator emits ends in tables.
+/// True if everything that an operator emits ends in lookup tables.
 bool leads_only_to_tables(const JobGraph& graph, NodeId node) {
   return graph.nodes[node].kind != GraphNode::Kind::Sink && std::ranges::all_of(graph.edges, [&](const GraphEdge& edge) {
            return edge.from != node || brings_table(edge) || edge.channel == InputChannel::Kind::Feedback ||
@@ -17,7 +17,7 @@ bool leads_only_to_tables(const JobGraph& graph, NodeId node) {
          });
 }
 
-/// A lookup with all that feeds its table, and with the other lookups that any of that feeds.
+/// Returns a lookup, the operators that feed its table, and the other lookups that any of them feeds.
 LookupTables sharing_tables_with(const JobGraph& graph, NodeId lookup) {
   LookupTables group{{lookup}, {}, {}};
   for (std::size_t before = 0; before != group.anew.size() + group.feeding.size();) {
@@ -32,7 +32,7 @@ LookupTables sharing_tables_with(const JobGraph& graph, NodeId lookup) {
   return group;
 }
 
-/// Empty when nothing speaks against reading its tables anew.
+/// Returns why the tables cannot be reloaded safely, or "" if they can.
 std::string harm_of_reading_anew(const JobGraph& graph, const LookupTables& group) {
   for (const NodeId id : group.feeding) {
     const GraphNode& node = graph.nodes[id];
@@ -79,7 +79,7 @@ std::string kept_table_text(const std::string& lookup, const std::string& why) {
 void renew_tables(const Plan& plan, StoredJob& stored) {
   reset_watermarks(plan, stored);
   const LookupTables tables = lookup_tables(plan.graph, plan.options.drop_state);
-  std::vector<std::string> channels;  // how the chunks begin that hold rows of those tables in flight
+  std::vector<std::string> channels;  // the prefixes of chunks that hold in-flight rows of those tables
   for (std::size_t number = 0; number < plan.graph.edges.size(); ++number) {
     const GraphEdge& edge = plan.graph.edges[number];
     if (!tables.feeding.contains(edge.to) && !(brings_table(edge) && tables.anew.contains(edge.to))) continue;

@@ -1,9 +1,9 @@
-// A lookup keeps its table in state, and the table's source keeps how far it has read. Whoever upgrades or resumes a job, or starts it
-// from a savepoint, expects the table that the job names now, though the file may have the old name. So the state of the table and of
-// all that feeds it is left out of such a restore, and the table is read as at the first start. Restarts and rescales keep it.
+// A lookup keeps its table in state, and the table's source keeps its read position. After an upgrade, a resume or a start from a
+// savepoint, users expect the current contents of the table, even if its file name is unchanged. Such a restore therefore omits the state
+// of the table and of all operators that feed it, which reloads the table. Restarts and rescales keep it.
 //
-// That is not done by itself where it would harm: when a source cannot be read twice, or when its records also go elsewhere and would
-// come twice there. `--drop-state LOOKUP/rows` asks for it all the same. Pure functions.
+// The table is kept if a source is not replayable, or if its records also go to other operators, which would receive duplicates.
+// `--drop-state LOOKUP/rows` forces the reload. Pure functions.
 #pragma once
 
 #include <map>
@@ -21,17 +21,17 @@ struct KeptTable {
 };
 
 struct LookupTables {
-  std::set<NodeId> anew;             // lookups that read their tables anew
-  std::set<NodeId> feeding;          // all that feeds those tables
+  std::set<NodeId> anew;             // lookups that reload their tables
+  std::set<NodeId> feeding;          // all operators that feed those tables
   std::map<NodeId, KeptTable> kept;  // the other lookups
 };
 
 LookupTables lookup_tables(const JobGraph& graph, const std::vector<std::string>& drop_state);
 
-/// "lookup 'price' keeps its table, since ...", with the way to have it read anew.
+/// Returns the notice "lookup 'price' keeps its table, since ...", which also says how to force a reload.
 std::string kept_table_text(const std::string& lookup, const std::string& why);
 
-/// Prepares a checkpoint of another run, or any piece of it, for this plan. Also resets the watermarks that the plan asks for.
+/// Removes the tables to reload from a checkpoint of another run, or from a piece of one. Also resets the watermarks that the plan names.
 void renew_tables(const Plan& plan, StoredJob& stored);
 
 }  // namespace weir

@@ -27,7 +27,7 @@ bool skip_word(std::string_view& text, std::string_view word) {
   return true;
 }
 
-/// Takes what key_shape() wrote off the front of the text.
+/// Parses and consumes a shape that key_shape() wrote.
 Schema take_shape(std::string_view& text) {
   Schema shape;
   const auto take_part = [&](Kind kind) {
@@ -55,7 +55,7 @@ Schema take_shape(std::string_view& text) {
   return shape;
 }
 
-/// Makes of stored key bytes what append_key() and hash_of() now make of the key.
+/// Converts stored key bytes to the bytes and the hash that append_key() and hash_of() now produce.
 class KeyRewriter {
  public:
   KeyRewriter(std::string_view bytes, const Schema& shape) : key{0, std::string(bytes)} { key.group = hash(shape); }
@@ -105,7 +105,7 @@ class KeyRewriter {
   std::size_t at_ = 0;
 };
 
-/// Calls visit(key) for each row of a chunk whose rows begin with a StateKey, and stores what that leaves of the key.
+/// Calls visit(key) for each row of a chunk whose rows begin with a StateKey, and stores the modified key.
 template <class Visit>
 void edit_state_keys(StateChunk& chunk, const Visit& visit) {
   const Schema schema = parse_schema(chunk.schema).or_throw();

@@ -1,7 +1,8 @@
-// The parts that a restore needs of each operator's task, oldest first, from one complete checkpoint to the next. A value.
+// Tracks, from one complete checkpoint to the next, the chain of incremental parts that a restore needs for each task of each operator.
+// Chains are ordered oldest first. A value.
 //
-// A table in memory begins its chain anew with each full snapshot. A table on disk says by marks what stays (cold_snapshots.hpp). Its chain
-// outlives the attempt: after a restart or a rescale each task inherits the parts that cover its key groups.
+// A table in memory starts a new chain with each full snapshot. A table on disk writes marks that say which parts are still needed
+// (cold_snapshots.hpp). Its chain outlives the attempt: after a restart or rescale, each task inherits the parts that cover its key groups.
 #pragma once
 
 #include <map>
@@ -23,25 +24,25 @@ struct StoredParts {
 
 /// Whether a table was on disk when the checkpoint was taken.
 bool has_tables_on_disk(const Manifest& manifest);
-/// Of its chunks. One that several tasks have inherited counts once.
+/// Returns the total size of the chunks. A chunk that several tasks have inherited counts once.
 std::uint64_t stored_bytes(const Manifest& manifest);
-/// Whether writing all of it again may take more than a moment.
+/// True if rewriting the whole checkpoint may take noticeable time.
 bool is_large(const Manifest& manifest);
 
 class PartChains {
  public:
   PartChains() = default;
-  /// Of the checkpoint that an attempt was restored from.
+  /// Starts from the checkpoint that an attempt was restored from.
   explicit PartChains(const Manifest& inherited);
 
-  /// Successors that follow the checkpoints need them to build on each other.
+  /// Whether superseded parts leave the chains. They are kept during a handover, when each checkpoint must extend the previous one.
   enum class Swept : std::uint8_t { Dropped, Kept };
-  /// With what each task has stored for the next checkpoint.
+  /// Returns the chains extended by the parts that each task has stored for the next checkpoint.
   PartChains extended(const JobShape& shape, const std::map<std::uint32_t, StoredParts>& stored, Swept swept) const;
 
   /// Whether there are tables on disk, and they may build on these chains.
   bool is_base(const JobShape& shape) const;
-  /// Of the tables in memory.
+  /// The size of the chains of the tables in memory.
   struct Weight {
     std::uint64_t base_bytes = 0;  // that the deltas build on
     std::uint64_t delta_bytes = 0;
@@ -49,7 +50,7 @@ class PartChains {
   };
   Weight weight() const;
   bool is_mostly_deltas() const { return weight().delta_bytes > weight().base_bytes; }
-  /// Of all tasks, as a manifest has them.
+  /// Returns the parts of all tasks of an operator, as a manifest lists them.
   std::vector<PartReference> parts_of(NodeId node) const;
 
  private:
@@ -63,7 +64,7 @@ class PartChains {
   std::vector<PartReference> inherited(const std::string& operator_name, const std::vector<PartReference>& added) const;
 
   std::map<Owner, Chain> chains_;
-  std::optional<Manifest> inherited_;  // then there are no chains yet
+  std::optional<Manifest> inherited_;  // if set, there are no chains yet
 };
 
 }  // namespace weir

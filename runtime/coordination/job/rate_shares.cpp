@@ -10,12 +10,12 @@ namespace {
 
 constexpr std::uint64_t kShortestWindowNs = 400'000'000;  // reports that come twice a second are never quite on time
 constexpr double kHeadroom = 1.1;                         // for a task that had enough
-constexpr double kReserve = 0.005;                        // of the rate, for all tasks together: a quiet one must be able to look
+constexpr double kReserve = 0.005;                        // of the rate, for all tasks together, so that a quiet one can still poll
 constexpr double kGrowth = 4;                             // in a window, so that a single record does not win a full share
 constexpr double kLeastWish = 0.02;                       // of a task that the limit stopped
-constexpr double kNoticed = 0.05;                         // the least change of a share that tasks are told
+constexpr double kNoticed = 0.05;                         // the smallest change of a share that is sent to the tasks
 
-/// Parts that add up to 1: small wishes are met, large ones get the same, and what is left goes to all in proportion.
+/// Returns max-min fair shares that add up to 1: small demands are met, large ones get equal shares, and the rest is added proportionally.
 std::vector<double> fair_parts(const std::vector<double>& wishes) {
   std::vector<double> parts = wishes;
   std::ranges::sort(parts);

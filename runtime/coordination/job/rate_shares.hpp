@@ -1,6 +1,6 @@
-// A source's limit holds for all its tasks together, but each task counts for itself, and some have no split or a quiet one. So the
-// limit is dealt out by what the tasks used of late (max-min fairness): one that the limit did not stop keeps a little more than it
-// used, and the others share the rest. The shares of a source always add up to 1, so the limit is never exceeded. Pure.
+// Divides a source's rate limit among its tasks, some of which may have no split or a quiet one. Shares follow recent usage by max-min
+// fairness: a task that was not throttled gets slightly more than it used, and the others share the rest. The shares of a source add up to
+// 1, so the limit is never exceeded. Pure.
 #pragma once
 
 #include <cstdint>
@@ -16,19 +16,19 @@ namespace weir {
 struct SourceWork {
   std::uint64_t ran_ns = 0;
   std::uint64_t records = 0;
-  std::uint64_t limited = 0;  // times that the limit stopped it
+  std::uint64_t limited = 0;  // how often it was throttled
 };
 
 class RateShares {
  public:
   static constexpr Duration kWindow{500};
 
-  /// An attempt begins: tasks have equal shares, and count from nothing.
+  /// Starts a new attempt, with equal shares and counters at zero.
   void restart();
-  /// `rates` by source, in records a second; `tasks` by number. To be called about once in a window, or more often. True when the
-  /// shares have changed.
+  /// `rates` holds records per second by source, and `tasks` is indexed by task number. Call this at least about once per window. Returns
+  /// true if the shares have changed.
   bool observe(const JobShape& shape, const std::map<std::string, double>& rates, const std::map<std::uint32_t, SourceWork>& tasks);
-  /// By task: its part of its source's rate. Tasks that are not here have equal parts.
+  /// Returns each task's share of its source's rate. Tasks that are not listed have equal shares.
   const std::map<std::uint32_t, double>& shares() const { return shares_; }
 
  private:

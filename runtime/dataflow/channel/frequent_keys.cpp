@@ -7,10 +7,10 @@
 namespace weir {
 namespace {
 
-constexpr std::uint32_t kRecurs = 4;                // samples: keys that are evenly spread seldom get there, so few texts are made
+constexpr std::uint32_t kRecurs = 4;                // samples; evenly spread keys rarely reach it, so few keys are formatted
 constexpr std::uint32_t kMostSamples = 64;          // of one key, so that it is forgotten when it has cooled down
 constexpr std::uint32_t kSamplesForShare = 32;      // with fewer, a key that was lucky looks hot
-constexpr std::uint32_t kSamplesRemembered = 1024;  // which tell a share within two points or so
+constexpr std::uint32_t kSamplesRemembered = 1024;  // enough to estimate a share within about two points
 
 }  // namespace
 

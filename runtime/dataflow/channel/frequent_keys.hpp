@@ -1,6 +1,5 @@
-// More tasks do not help a job whose records mostly have one key, and people want to know which key that is. A partitioner shows this
-// class one record of each batch, and it counts the keys that recur (Misra and Gries, Finding repeated elements, 1982): one that has more
-// than a ninth of the records is found. One thread.
+// Finds hot keys. A partitioner samples one record of each batch, and this class counts the keys that recur (Misra and Gries, Finding
+// repeated elements, 1982). It finds any key that has more than a ninth of the records. Not thread-safe.
 #pragma once
 
 #include <array>
@@ -25,18 +24,18 @@ struct FrequentKey {
 
 class FrequentKeys {
  public:
-  /// Which record of a batch of this size to show; it follows no pattern of the records.
+  /// Returns the index of the record to sample from a batch of this size, independent of any pattern in the records.
   std::size_t pick(std::size_t records);
-  /// Counts a key. Where it recurs and has no text yet, returns the place for it.
+  /// Counts a key. If it recurs and has no text yet, returns the string in which to store its text.
   std::string* count(std::uint64_t hash);
-  /// Empty when none recurs.
+  /// Empty if no key recurs.
   std::optional<FrequentKey> most_frequent() const;
 
  private:
   struct Counter {
     FrequentKey key;
     std::uint32_t count = 0;
-    std::uint32_t hits = 0;  // of the samples since the key has had this counter; both fade
+    std::uint32_t hits = 0;  // among `samples` since the key got this counter; both decay
     std::uint32_t samples = 0;
   };
 
@@ -44,7 +43,7 @@ class FrequentKeys {
   std::uint64_t picked_ = 0;
 };
 
-/// A key for people: 17, 'Oslo', (3, 'a').
+/// Formats a key for display: 17, 'Oslo', (3, 'a').
 template <class K>
 std::string key_text(const K& key) {
   if constexpr (std::is_arithmetic_v<K>) {

@@ -1,4 +1,4 @@
-// How long a task's parts in its last checkpoints took, phase by phase, and where an open one stands. Pure: one thread, no clock.
+// Records how long a task spent in each phase of its recent checkpoints, including a pending one. Pure: one thread, no clock.
 #pragma once
 
 #include <cstdint>
@@ -10,7 +10,7 @@ namespace weir {
 
 class CheckpointPhases {
  public:
-  /// A checkpoint that is newer than all others begins, and ends those as abandoned that are not handed over yet. A phase never goes back.
+  /// Moves a checkpoint forward to a phase. A new checkpoint abandons all older ones that have not been handed to the store.
   void reach(std::uint64_t checkpoint, wire::CheckpointPhase phase, std::int64_t now_ns);
   void add_bytes(std::uint64_t checkpoint, std::uint64_t bytes);
 

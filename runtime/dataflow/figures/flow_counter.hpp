@@ -1,7 +1,7 @@
-// Counts the records at one end of an edge, and estimates their bytes. Records within a process are not encoded, so their size is not
-// known. The first batch is encoded once, and so is the next whenever somebody asks; its size stands for all records until the next.
+// Counts the records at one end of an edge, and estimates their bytes. Records within a process are not serialized, so the first batch, and
+// the next batch after each want_size(), is encoded as a sample. Its record size applies until the next sample.
 //
-// The task's thread counts and asks; any thread reads.
+// Only the task's thread counts and requests samples; any thread may read.
 #pragma once
 
 #include <atomic>
@@ -11,7 +11,7 @@
 
 namespace weir {
 
-/// A count that one thread raises and any reads, without the cost of a locked bus.
+/// A counter with a single writer and any number of readers, which avoids atomic read-modify-write instructions.
 class SoleCount {
  public:
   void add(std::uint64_t more) { count_.store(value() + more, std::memory_order_relaxed); }
@@ -23,7 +23,7 @@ class SoleCount {
 
 class FlowCounter {
  public:
-  /// Comes before the batch's records are counted.
+  /// Call this before counting the batch's records.
   void see(const AnyBatch& batch) {
     if (wanted_) [[unlikely]]
       weigh(batch);
@@ -32,12 +32,12 @@ class FlowCounter {
     records_.add(records);
     bytes_.add(records * record_bytes_);
   }
-  /// After a large batch some requests are passed over, so that at most a megabyte is encoded for each.
+  /// Requests a new sample. Some requests are skipped after a large batch, so that at most a megabyte is encoded per request.
   void want_size();
 
   std::uint64_t records() const { return records_.value(); }
   std::uint64_t bytes() const { return bytes_.value(); }
-  /// In the task's thread.
+  /// Call this only on the task's thread.
   std::uint64_t record_bytes() const { return record_bytes_; }
 
  private:
@@ -46,7 +46,7 @@ class FlowCounter {
   SoleCount records_;
   SoleCount bytes_;
   std::uint64_t record_bytes_ = 0;
-  std::size_t passes_ = 0;  // requests to pass over
+  std::size_t passes_ = 0;  // requests to skip
   bool wanted_ = true;
 };
 

@@ -1,7 +1,6 @@
-// A task runs a chain of operators, and people want to know which of them takes the time, drops records or waits. These are the figures of
-// one operator in one task. Values. Counts, times and histograms run from the beginning of the task's attempt, or of the operator where
-// that has outlived a change, and never fall; all else is as of the task's last measurement, which is about a second old at the most unless
-// the task is in one long call. What is unknown is absent.
+// The metrics of one operator in one task, which show which operator of a chain takes the time, drops records or waits. Counters, times and
+// histograms are cumulative since the start of the attempt, or of the operator if it has survived a change. All other fields are from the
+// task's last measurement, which is at most about a second old unless the task is in one long call. Unknown values are absent. Values.
 #pragma once
 
 #include <cstdint>
@@ -12,7 +11,7 @@
 
 namespace weir {
 
-/// Time by what it went into. No moment counts twice.
+/// Cumulative time by activity. The categories do not overlap.
 struct StateTimes {
   std::uint64_t busy_ns = 0;           // computing
   std::uint64_t core_ns = 0;           // ready to run, and waiting for a thread or a processor
@@ -30,25 +29,25 @@ WEIR_LAZY_RECORD(StateTimes, busy_ns, core_ns, blocking_ns, disk_ns, server_ns, 
 struct SourceLag {
   std::optional<std::uint64_t> records = {};
   std::optional<std::uint64_t> bytes = {};
-  /// For how long the oldest unread record has been waiting: since it was due, or at least since the task saw that it is there. So it grows
-  /// while an old backlog shrinks. Absent for a bounded source without a schedule.
+  /// How long the oldest unread record has been waiting: since it was due, or at least since the task first saw it. This can grow while an
+  /// old backlog shrinks. It is absent for a bounded source without a schedule.
   std::optional<double> seconds = {};
-  bool bounded = false;    // the input is all there: this is the rest of the work, and no falling behind
-  std::string split = {};  // that has most of it
+  bool bounded = false;    // the input is bounded, so this is remaining work and not a delay
+  std::string split = {};  // the split with the most lag
 };
 WEIR_LAZY_RECORD(SourceLag, records, bytes, seconds, bounded, split);
 
-/// The rows that a sink holds for its server although their checkpoint is complete. Such a sink pushes back only when its buffer is full,
-/// so until then nothing else shows that its server is too slow.
+/// The rows that a sink still buffers although their checkpoint is complete. Such a sink causes backpressure only when its buffer is full,
+/// so until then this is the only sign of a slow server.
 struct SinkBacklog {
-  std::uint64_t bytes = 0;  // while any wait, with the newer rows behind them
-  double seconds = 0;       // for which the oldest have waited
-  /// By steady_now(). The sink sets this, and `seconds` follows whenever the profile is read: one whose input has ended no longer runs.
+  std::uint64_t bytes = 0;  // including newer rows, while any rows are waiting
+  double seconds = 0;       // how long the oldest rows have waited
+  /// A steady_now() time that the sink sets. `seconds` is derived from it on each read, because a sink no longer runs after its input ends.
   std::optional<std::int64_t> since_ms = {};
 };
 WEIR_LAZY_RECORD(SinkBacklog, bytes, seconds, since_ms);
 
-/// Of an operator that makes watermarks from its records' event times.
+/// The metrics of an operator that generates watermarks from the event times of its records.
 struct EventTimeFigures {
   std::string split = {};                        // that holds the watermark; empty: none does, or the task knows no splits
   std::optional<std::int64_t> silent_ms = {};    // since it, or else the task, last gave a record; absent where all is idle
@@ -61,13 +60,13 @@ struct EventTimeFigures {
 };
 WEIR_LAZY_RECORD(EventTimeFigures, split, silent_ms, greatest_ms, newest_ms, out_of_orderness_ms, idle_after_ms, splits, idle_splits);
 
-/// Of an asynchronous step, or of a lookup in a server, whose calls each ask for a batch of keys.
+/// The metrics of an asynchronous operator, or of a lookup whose calls each ask a server for a batch of keys.
 struct CallFigures {
   std::uint64_t under_way = 0;
-  std::uint64_t capacity = 0;   // calls at the same time
+  std::uint64_t capacity = 0;   // the maximum number of concurrent calls
   std::uint64_t failed = 0;     // attempts, also those that timed out
   TimeHistogram times = {};     // of attempts that have ended
-  std::uint64_t oldest_ns = 0;  // for how long the oldest one under way has been waiting: a server that hangs ends none
+  std::uint64_t oldest_ns = 0;  // the age of the oldest call in flight, which reveals a server that hangs
 };
 WEIR_LAZY_RECORD(CallFigures, under_way, capacity, failed, times, oldest_ns);
 
@@ -75,24 +74,24 @@ struct OperatorProfile {
   std::string name;
   std::uint64_t records_in = 0;   // 0 for a source
   std::uint64_t records_out = 0;  // on outputs that something reads, each once however many read it
-  /// Its part of the task's time, found by sampling; without the operators behind it. Never backpressured or idle, and `core_ns` only
-  /// within its calls.
+  /// The operator's sampled share of the task's time, excluding downstream operators. It has no backpressured or idle time, and `core_ns`
+  /// counts only within its calls.
   StateTimes time = {};
   std::uint64_t state_bytes = 0;
   std::string peer = {};  // the server that it talks to, without credentials; empty: none, or unknown
   std::optional<SourceLag> lag = {};
   std::optional<EventTimeFigures> event_time = {};
   std::optional<CallFigures> calls = {};
-  bool needs_watermark = false;                // it has windows, event-time timers or the like, which wait while the watermark stands
+  bool needs_watermark = false;                // it has windows, event-time timers or the like, which depend on the watermark
   std::optional<std::uint64_t> late = {};      // as OperatorFigures has it
   TimeHistogram lateness = {};                 // how far late records were behind the watermark: the latest of each batch
   std::optional<std::uint64_t> bad_rows = {};  // skipped or collected
-  /// Of a sink, for each record: from when it was read until the sink had taken it. The result of a window or an event-time timer counts
-  /// from the record that moved the watermark; that of a processing-time timer does not count. Time on the network is left out.
+  /// For a sink: the time from reading each record until the sink has accepted it, excluding network time. The result of a window or an
+  /// event-time timer counts from the record that advanced the watermark; that of a processing-time timer is not counted.
   TimeHistogram latency = {};
   std::optional<SinkBacklog> unwritten = {};
   std::uint64_t disk_bytes = 0;  // of `state_bytes`, with --state disk
-  std::string full_disk = {};    // why that disk holds its task back; empty: it does not
+  std::string full_disk = {};    // why that disk blocks the task; empty if it does not
 };
 WEIR_LAZY_RECORD(OperatorProfile, name, records_in, records_out, time, state_bytes, peer, lag, event_time, calls, needs_watermark, late,
                  lateness, bad_rows, latency, unwritten, disk_bytes, full_disk);

@@ -1,5 +1,5 @@
-// What a task reports of itself, twice a second. Values. Counts and times run from the beginning of the attempt and never fall, so rates
-// and shares are differences of two reports. Edges, vertices and tasks have the numbers of the plan, which are those of its JobShape.
+// The metrics that a task reports twice a second. Counters and times are cumulative since the start of the attempt, so rates and shares are
+// differences of two reports. Edges, vertices and tasks are numbered as in the plan and its JobShape. Values.
 #pragma once
 
 #include <cstdint>
@@ -13,30 +13,30 @@
 
 namespace weir::wire {
 
-/// The key that stands out among those that a task sends to a vertex.
+/// The most frequent key among those that a task sends to a vertex.
 struct HotKey {
   std::uint32_t group = 0;
   std::string text;
-  std::optional<double> share = {};  // of the records that the task sent there of late, from 0 to 1; absent while there are few samples
+  std::optional<double> share = {};  // of the records recently sent there, from 0 to 1; absent while there are few samples
 };
 WEIR_LAZY_RECORD(HotKey, group, text, share);
 
-/// A task's end of an edge that leads to it.
+/// The metrics of an incoming edge of a task.
 struct InputFigures {
   std::uint32_t edge = 0;
   std::uint64_t records = 0;
   std::optional<std::uint64_t> bytes = {};  // as they are encoded for another process; estimated from a batch a second
   std::uint32_t queued_batches = 0;         // at the task's last measurement
-  std::uint32_t capacity_batches = 0;       // that its senders may have under way; 0: any number, as round a loop
+  std::uint32_t capacity_batches = 0;       // that its senders may have in flight; 0 means unlimited, as in a loop
 };
 WEIR_LAZY_RECORD(InputFigures, edge, records, bytes, queued_batches, capacity_batches);
 
-/// A task's end of an edge that leads away from it.
+/// The metrics of an outgoing edge of a task.
 struct OutputFigures {
   std::uint32_t edge = 0;
   std::uint64_t records = 0;  // each once, also where all receivers get it
   std::optional<std::uint64_t> bytes = {};
-  /// By the receiving task whose credit was missing. Those of all outputs add up to the task's backpressured time.
+  /// Keyed by the receiving task that granted no credit. The times of all outputs add up to the task's backpressured time.
   std::map<std::uint32_t, std::uint64_t> backpressured_ns = {};
   std::uint32_t node = 0;  // the operator of the chain that feeds the edge
   std::uint32_t port = 0;  // of that operator; above 0: a side output, or a further branch of a split
@@ -44,14 +44,14 @@ struct OutputFigures {
 WEIR_LAZY_RECORD(OutputFigures, edge, records, bytes, backpressured_ns, node, port);
 
 enum class CheckpointPhase : std::uint8_t {
-  Aligning,  // the task has heard of the checkpoint, and waits for its barriers
+  Aligning,  // the task knows of the checkpoint, and waits for its barriers
   Writing,   // state is frozen and being written; or the barrier still waits for credit, or overtaken records are still coming
   Storing,   // the task has handed all over, and the stores have not confirmed it
   Done,
   Abandoned,
 };
 
-/// A task's part in a checkpoint. The phase that it is in counts up to now.
+/// A task's part in a checkpoint. The time of the current phase is counted up to now.
 struct TaskCheckpoint {
   std::uint64_t checkpoint = 0;
   CheckpointPhase phase = CheckpointPhase::Aligning;
@@ -78,20 +78,20 @@ struct TaskFigures {
   std::vector<OperatorFigures> operators;  // those that have something to show
   std::uint64_t ran_ns = 0;
   std::map<std::uint32_t, std::vector<std::uint64_t>> key_loads = {};  // what it sent, as KeyLoads has it
-  std::uint64_t held_back_ns = 0;                                      // it lacked credit
+  std::uint64_t held_back_ns = 0;                                      // backpressured time
   std::uint64_t idle_ns = 0;                                           // it waited for input
   std::uint64_t refusing_ns = 0;                  // its first operator took no input: an asynchronous step or a sink that was full
   std::uint64_t capacity_used_ns = 0;             // of an asynchronous step: time, weighted by the share of its threads or capacity in use
-  std::uint64_t limited = 0;                      // times that its source's limit stopped it
-  std::string split = {};                         // that its source has read of late
+  std::uint64_t limited = 0;                      // how often its source was throttled
+  std::string split = {};                         // that its source has read most recently
   std::map<std::uint32_t, HotKey> hot_keys = {};  // by the vertex that gets them
 
-  StateTimes time = {};                     // all of it since the task was told to go, also the state that lasts: divide by total_ns()
+  StateTimes time = {};                     // all time since the task started, including the current state
   std::vector<OperatorProfile> chain = {};  // all its operators, in the order of the vertex; empty until they are open
   std::vector<InputFigures> inputs = {};
   std::vector<OutputFigures> outputs = {};
   std::optional<std::uint32_t> watermark_holder = {};  // the task upstream that is furthest behind; absent where none is active
-  /// The last three that it has heard of, oldest first. A task that is in one long call hears of none.
+  /// The last three checkpoints that the task knows of, oldest first. A task that is in one long call learns of none.
   std::vector<TaskCheckpoint> checkpoints = {};
   bool finished = false;
 };
@@ -99,10 +99,10 @@ WEIR_LAZY_RECORD(TaskFigures, task, records_in, records_out, records_read, recor
                  state_bytes, watermark_ms, blocked, operators, ran_ns, key_loads, held_back_ns, idle_ns, refusing_ns, capacity_used_ns,
                  limited, split, hot_keys, time, chain, inputs, outputs, watermark_holder, checkpoints, finished);
 
-/// The process in which tasks run: a worker, or the program of an embedded run.
+/// The metrics of the process that runs tasks: a worker or a standalone job.
 struct ProcessFigures {
   std::uint64_t resident_bytes = 0;
-  std::uint64_t memory_bytes = 0;  // that it has allocated, without the stacks of its threads: what the limit is about
+  std::uint64_t memory_bytes = 0;                        // allocated memory without thread stacks, which is what the limit applies to
   std::optional<std::uint64_t> memory_limit_bytes = {};  // at which an allocation fails; absent: none is set
   std::uint64_t cpu_ns = 0;                              // of all threads since it started, which may be before the attempt
   std::uint32_t cores = 0;                               // that it may run on

@@ -1,7 +1,7 @@
-// What a task measures of itself in one attempt, beside the totals of its TaskMetrics: its time, its operators' records, its edges and
-// its part in checkpoints. The task counts here once for a batch or a run, never for a record, and reads no clock for it.
+// Collects the metrics of a task in one attempt, in addition to the totals in TaskMetrics: its time, its operators' records, its edges and
+// its checkpoints. The task updates them once per batch or run, never per record, and without reading a clock.
 //
-// Threads: the task's own calls all that changes something, unless a function says otherwise; any thread may call fill().
+// Only the task's thread may call functions that modify the meter, unless stated otherwise. Any thread may call fill().
 #pragma once
 
 #include <algorithm>
@@ -21,7 +21,7 @@
 
 namespace weir {
 
-/// A task's place in its plan, with the numbers that figures give to edges and tasks.
+/// A task's position in its plan, with the numbers by which metrics identify edges and tasks.
 struct TaskLayout {
   struct Output {
     std::uint32_t edge = 0;
@@ -36,7 +36,7 @@ struct TaskLayout {
   std::vector<Output> outputs = {};
 };
 
-/// What only a task's own thread can look at.
+/// Values that only the task's own thread can measure.
 struct TaskMeasurement {
   struct Queue {
     std::uint32_t batches = 0;
@@ -56,7 +56,7 @@ struct TaskMeasurement {
 
 class TaskMeter {
  public:
-  /// Once, before the task counts anything.
+  /// Call this once, before the task counts anything.
   void open(TaskLayout layout);
 
   TaskActivity& activity() { return activity_; }
@@ -64,7 +64,7 @@ class TaskMeter {
   /// Any thread.
   void add(const TimeSample& sample);
 
-  /// An operator has been offered so many records. It has taken all but those that it gave back meanwhile.
+  /// Counts the records that an operator was offered, minus those reported by gave_back() since the last call.
   void offered(std::uint32_t node, std::size_t records) {
     nodes_[node].in.add(records - std::min(records, std::exchange(nodes_[node].given_back, 0)));
   }
@@ -73,7 +73,7 @@ class TaskMeter {
   FlowCounter& input(std::uint32_t channel) { return inputs_[input_of_channel_[channel]]; }
   FlowCounter& output(std::uint32_t output) { return outputs_[output]; }
 
-  /// A sink gets records that were read at that time. Their latency ends with the task's step.
+  /// Records that a sink receives records that were read at `read_ns`. Their latency ends with the task's step.
   void writes(std::uint32_t node, std::size_t records, std::int64_t read_ns);
   /// Steps that follow each other closely are counted together.
   void end_step(std::int64_t now_ns) {
@@ -84,17 +84,17 @@ class TaskMeter {
   /// Any thread.
   void reach(CheckpointId checkpoint, wire::CheckpointPhase phase, std::int64_t now_ns);
   void stores(CheckpointId checkpoint, std::uint64_t bytes);
-  /// The sizes of the operators' state as their snapshots tell them. The greater of that and of what is measured counts.
+  /// Reports the state sizes from the operators' snapshots. The larger of this and the measured size is shown.
   void show_stored(std::vector<std::uint64_t> bytes);
   void finish();
-  /// Also has the size of the next records found.
+  /// Publishes a measurement, and requests new samples of the record sizes.
   void show(TaskMeasurement measurement);
 
   /// Sets the fields from `time` on.
   void fill(wire::TaskFigures& figures, std::int64_t now_ns);
 
  private:
-  static constexpr std::int64_t kStepsTogetherNs = 200'000;  // by which a latency may be too long
+  static constexpr std::int64_t kStepsTogetherNs = 200'000;  // the maximum error of a latency
 
   struct Node {
     SoleCount in;
@@ -114,7 +114,7 @@ class TaskMeter {
   bool writing_ = false;  // some node has `written`
   std::int64_t latency_counted_ns_ = 0;
 
-  std::mutex mutex_;  // guards what follows, but for the counters within the vectors
+  std::mutex mutex_;  // guards the following members, except for the counters in the vectors
   TaskLayout layout_;
   std::vector<Node> nodes_;
   std::vector<FlowCounter> inputs_;

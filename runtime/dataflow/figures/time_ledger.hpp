@@ -1,6 +1,6 @@
-// Where a task's time goes. A task is always in one state, and says when that changes; a reader adds the state that lasts. Reading a clock
-// between the operators of a chain would cost too much, and would not tell computing from sleeping. So the time in which a task runs is
-// known exactly, and is shared out among its operators, and among computing and the kinds of waiting, in proportion to samples.
+// Accounts for a task's time. A task is always in one state and reports each transition. Reading a clock between the operators of a chain
+// would be too expensive, and would not distinguish computing from sleeping. The running time is therefore measured exactly, and then
+// attributed to operators and activities in proportion to samples.
 //
 // Pure: one thread, no clock. Times are nanoseconds.
 #pragma once
@@ -21,18 +21,18 @@ struct TimeState {
   enum class Kind : std::uint8_t { Running, Ready, Idle, Backpressured, Disk, Server };
 
   Kind kind = Kind::Idle;
-  std::uint32_t output = 0;  // this and the next: whose credit a backpressured task lacks
+  std::uint32_t output = 0;  // this and the next: the channel on which a backpressured task lacks credit
   std::uint32_t channel = 0;
   std::uint32_t node = 0;  // that waits for its server
 
   friend bool operator==(const TimeState&, const TimeState&) = default;
 };
 
-/// What a running task was found at.
+/// What a running task was doing when it was sampled.
 struct TimeSample {
   std::uint32_t node = 0;
   std::optional<SleepCause> asleep = {};
-  double without_core = 0;  // of a thread that is awake: the share of such time in which it has had no processor of late
+  double without_core = 0;  // for a thread that is awake: the share of recent time that it waited for a core
 };
 
 class TimeLedger {
@@ -45,7 +45,7 @@ class TimeLedger {
   /// From `now_ns` on the task is in this state. Time before the first call does not count.
   void enter(std::int64_t now_ns, TimeState state);
   void add(const TimeSample& sample);
-  /// Brings what follows up to date. Running time without new samples is shared out as before; before the first, it is the head's.
+  /// Updates the totals below. Without new samples, running time is attributed as before; before the first sample, to the head operator.
   void settle(std::int64_t now_ns);
 
   const StateTimes& task() const { return task_; }
@@ -59,12 +59,12 @@ class TimeLedger {
 
   std::optional<TimeState> state_;
   std::int64_t counted_ns_ = 0;
-  std::uint64_t unshared_ns_ = 0;  // of running
+  std::uint64_t unshared_ns_ = 0;  // running time that has not been attributed yet
   StateTimes task_;
   std::vector<StateTimes> operators_;
   Backpressure backpressure_;
   std::vector<Weights> weights_;  // by operator
-  bool weights_used_ = false;     // the next sample begins anew
+  bool weights_used_ = false;     // the next sample resets the weights
 };
 
 }  // namespace weir

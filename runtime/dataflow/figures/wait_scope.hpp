@@ -1,4 +1,4 @@
-// A thread that sleeps within an operator's call is taken to block in that operator's own code. A connector that knows better says so:
+// A thread that sleeps during an operator's call is reported as blocked in user code. A connector can declare the real reason:
 //
 //   const WaitScope waiting(SleepCause::Disk);
 //   ::fsync(descriptor);
@@ -13,13 +13,13 @@ namespace weir {
 
 enum class SleepCause : std::uint8_t { OwnCode, Disk, Server };
 
-/// What a running task is at. Its thread writes, a sampler reads.
+/// What a running task is doing. Its thread writes it, and a sampler reads it.
 struct TaskActivity {
   std::atomic<std::uint32_t> node{0};  // of its chain
   std::atomic<SleepCause> cause{SleepCause::OwnCode};
 };
 
-/// As long as this lives, this thread runs that task.
+/// Associates the current thread with a task for the lifetime of this object.
 class ActivityScope {
  public:
   explicit ActivityScope(TaskActivity& activity);

@@ -14,7 +14,7 @@ namespace {
 constexpr std::size_t kBatchWeight = 8;        // a batch takes about as much memory as this many of its records
 constexpr std::size_t kMostInOrder = 1 << 16;  // records; enough for the milliseconds in which tasks start
 constexpr std::size_t kMostLate = 1 << 21;     // records; some hundred megabytes
-constexpr std::size_t kRecordBytes = 100;      // an estimate, for the figures
+constexpr std::size_t kRecordBytes = 100;      // an estimate, for the metrics
 
 std::size_t held_weight(const AnyBatch& batch) { return batch.size() + kBatchWeight; }
 

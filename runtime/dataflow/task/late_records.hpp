@@ -59,9 +59,9 @@ class LateRecords final : public Table {
 
   /// The watermark that the next batch waits for; EventTime::max() if nothing is held.
   EventTime next_watermark() const;
-  /// The operator has finished with this watermark.
+  /// Records that the operator has finished processing this watermark.
   void reach(EventTime watermark) { reached_ = std::max(reached_, watermark); }
-  /// The operator's inputs have come to this watermark, and the operator is on its way there.
+  /// Records that the operator's inputs have reached this watermark, and that the operator is advancing to it.
   void aim_at(EventTime watermark) { target_ = std::max(target_, watermark); }
   bool has_due() const {
     return (!by_watermark_.empty() && is_due(by_watermark_.begin()->first)) ||

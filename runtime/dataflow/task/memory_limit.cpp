@@ -14,7 +14,7 @@ constexpr std::uint64_t kSpillingPercent = 80;
 constexpr std::uint64_t kWaitingPercent = 88;
 constexpr std::int64_t kBetweenLooksNs = 2'000'000;      // in which a core fills a few megabytes
 constexpr std::int64_t kFutileWaitNs = 3'000'000'000;    // many times as long as batches are under way
-constexpr std::uint64_t kLeastBatchesBytes = 512 << 10;  // of a task: with less, usual records would come in small batches
+constexpr std::uint64_t kLeastBatchesBytes = 512 << 10;  // per task; with less, typical records would come in small batches
 
 std::uint64_t holders_of(const MemoryLimit::Claim& claim) { return static_cast<std::uint64_t>(std::max(1L, claim.use_count() - 1)); }
 

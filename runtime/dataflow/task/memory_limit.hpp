@@ -1,14 +1,14 @@
-// An allocation beyond the process's limit fails the job, and the limit counts everything: state, batches, the buffers of connectors and
-// checkpoints, and what users' functions keep. So the tasks watch it together, and act before it is reached:
+// An allocation beyond the process's memory limit fails the job, and the limit covers everything: state, batches, the buffers of connectors
+// and checkpoints, and user code. The tasks therefore monitor it together, and act before it is reached:
 //
-//   10 %   is about what checkpoints take on their way (within_memory_limit)
-//   12 %   is about what batches take together: those of large records have fewer
+//   10 %   is about what checkpoints in flight use (within_memory_limit)
+//   12 %   is about what all batches use; batches of large records are shorter
 //   25 %   is the most that sinks buffer together
-//   80 %   rows that may go to disk do so
-//   88 %   sources wait, so that what is under way can drain
+//   80 %   spillable rows move to disk
+//   88 %   sources wait, so that the records in flight can drain
 //
-// Waiting does not help against state that must stay in memory. When it has freed nothing for a while, sources go on until 6 % more
-// are taken, so a job that fits never stops for long. Any thread.
+// Throttling does not help against state that must stay in memory. If it has freed nothing for a while, sources resume until another 6 % is
+// used, so a job that fits never stops for long. Thread-safe.
 #pragma once
 
 #include <atomic>
@@ -30,15 +30,15 @@ class MemoryLimit {
   /// Null when the process has no limit.
   static std::shared_ptr<MemoryLimit> of_process();
 
-  /// Measures, unless that was done a moment ago. The time is that of a steady clock.
+  /// Measures the memory in use, unless that was done very recently. `now_ns` is from a steady clock.
   void look(std::int64_t now_ns) {
     if (now_ns >= next_look_ns_.load(std::memory_order_relaxed)) measure(now_ns);
   }
-  /// Until rows should go to disk; negative beyond that.
+  /// Returns the bytes left before rows should spill to disk, which is negative beyond that point.
   std::int64_t spare_bytes() const { return spare_bytes_; }
   bool holds_sources() const { return holds_sources_; }
 
-  /// Each operator that buffers holds a claim, and gets an equal share. So does each task, for the batches on their way to it.
+  /// Each buffering operator holds a claim and gets an equal share. So does each task, for its incoming batches.
   using Claim = std::shared_ptr<const bool>;
   Claim claim_buffer() const { return buffers_; }
   Claim claim_batches() const { return tasks_; }
@@ -57,10 +57,10 @@ class MemoryLimit {
   std::atomic<std::int64_t> spare_bytes_;
   std::atomic<bool> holds_sources_ = false;
 
-  std::mutex mutex_;               // for the rest
-  std::uint64_t mark_bytes_ = 0;   // from which sources wait, if that is above the usual
-  std::uint64_t least_bytes_ = 0;  // since they do
-  std::int64_t fell_ns_ = 0;       // when that last fell
+  std::mutex mutex_;               // guards the following members
+  std::uint64_t mark_bytes_ = 0;   // the usage at which sources wait, if it is above the default threshold
+  std::uint64_t least_bytes_ = 0;  // the lowest usage since sources began to wait
+  std::int64_t fell_ns_ = 0;       // when that minimum last fell
 };
 
 }  // namespace weir

@@ -7,7 +7,7 @@ namespace weir {
 namespace {
 
 constexpr std::int64_t kAllowanceGrowth = 8;
-// A sink may make one request for a batch of any size, and would get nowhere with single records: it may take so many turns.
+// A sink may make one request per batch of any size, and would be too slow with single records. Its step may take this many turns.
 constexpr std::int64_t kTurnsOfASink = 5;
 
 }  // namespace
@@ -35,7 +35,7 @@ void Pace::end_step(std::int64_t spent_ns) {
   times_sinks_ = 4 * spent_ns > turn_ns_;
   least_ = 2 * writing_ns > spent_ns ? smallest_write_ : 1;
   spent_ns -= writing_ns - writing_ns / kTurnsOfASink;
-  // What feeds an operator that could not take it all must emit less, or ever more would wait for that operator.
+  // Operators upstream of one that exceeded its allowance must emit less, or its backlog would keep growing.
   const std::uint32_t first_cut = std::exchange(first_cut_, 0);
   if (first_cut > 0) halve(firing_);
   else adapt(firing_, spent_ns);

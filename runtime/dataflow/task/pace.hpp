@@ -1,14 +1,14 @@
-// Barriers, credit and the other tasks of a thread wait while a task takes a step, so a step must be short however slow the user's
-// functions are. Reading a clock for each record would cost more than most functions do. So each operator of a chain has an allowance of
-// records for one step, which follows from how long earlier steps took. What exceeds it waits for the next step.
+// Bounds the duration of a task's step, because barriers, credit and the other tasks of the thread wait for it. Reading a clock for each
+// record would cost more than most user functions. Instead, each operator of a chain has an allowance of records per step, which is derived
+// from the duration of earlier steps. Records beyond the allowance wait for the next step.
 //
-// An allowance starts small and grows eightfold with each quick step, so a fast operator never meets it after its first four steps. It
-// grows only when it is used: a slow step behind a window starts small when the window first fires.
+// An allowance starts small and grows eightfold with each fast step, so it no longer limits a fast operator after four steps. It grows only
+// when it is used, so a slow operator after a window still starts small when the window first fires.
 //
 // An allowance does not shrink below the size that amortizes the fixed cost of a call (call_cost.hpp), since that would not shorten the step.
 //
-// The head has a second allowance, for work that no batch brings: how often it may ask whether there is room, as it does between two
-// timers or two lots of a window's keys. A value.
+// The head operator has a second allowance for firing timers and windows: how often it may ask whether it can emit more, which it does
+// between two timers or two groups of a window's keys. A value.
 #pragma once
 
 #include <algorithm>
@@ -23,7 +23,7 @@ namespace weir {
 class Pace {
  public:
   Pace() = default;
-  /// Of each operator of the chain: whether its input may be cut. The head's always may.
+  /// `limited` says for each operator of the chain whether its input batches may be split. Those of the head always may.
   Pace(const std::vector<bool>& limited, const CreditOptions& options);
 
   /// How many more records the operator may get in this step.
@@ -32,7 +32,7 @@ class Pace {
     nodes_[node].got += records;
     used_ = true;
   }
-  /// An operator behind the head was offered more than its allowance.
+  /// Records that an operator after the head was offered more than its allowance.
   void cut(std::uint32_t node) { first_cut_ = first_cut_ == 0 ? node : std::min(first_cut_, node); }
   /// Whether the head may fire some more in this step.
   bool may_fire();
@@ -54,7 +54,7 @@ class Pace {
 
  private:
   struct Allowance {
-    std::size_t most = SIZE_MAX;  // which never changes
+    std::size_t most = SIZE_MAX;  // SIZE_MAX means unlimited, and is never adapted
     std::size_t got = 0;
     CallCost cost;
   };

@@ -1,4 +1,4 @@
-// How a barrier gets to a task in time: it overtakes what waits at the gate, within the chain and on the outputs once its limit is over.
+// Bounds the time that a barrier needs to pass a task. After the alignment limit, it overtakes queued input and output records.
 #include <weir/dataflow/task_context.hpp>
 
 #include <algorithm>
@@ -10,7 +10,7 @@ namespace {
 
 constexpr Duration kOvertakeAgain{10};   // between two tries: short beside any sensible alignment limit
 constexpr Duration kSwitchingLimit{10};  // in which a job that keeps up empties its channels
-// Results for which there is no credit, and that a task makes all the same to be rid of what is postponed before a barrier.
+// The number of results that a task may emit without credit, to finish postponed work before a barrier.
 constexpr std::uint64_t kBarrierOverdraft = 1 << 18;
 
 constexpr Duration kRestAfterRound{1000};                    // far longer than the last round of copying takes
@@ -27,8 +27,8 @@ void Task::on_trigger(const Barrier& barrier) {
   overtake_if_due();
 }
 
-/// While a channel is open that may bring the barrier, it must come from there. A source has none. What is postponed goes first, as long as
-/// the barrier has time.
+/// Acts on a checkpoint trigger. While an open channel can still deliver the barrier, the task waits for it; a source has no such channel.
+/// Postponed work goes first, until the alignment limit expires.
 void Task::act_on_trigger() {
   if (!trigger_ || !gate_.all_ended() || !passes_postponed(*trigger_)) return;
   const Barrier barrier = *trigger_;
@@ -38,7 +38,7 @@ void Task::act_on_trigger() {
   snapshot(barrier);
 }
 
-/// The limit runs from when the task first hears of a checkpoint, mostly by its trigger. So the limits of a job's tasks do not add up.
+/// The alignment limit starts when the task first learns of a checkpoint, normally by its trigger, so the limits of tasks do not add up.
 void Task::await(const Barrier& barrier) {
   if (barrier.checkpoint <= std::max(last_frozen_, released_)) return;
   const ProcessingTime now = environment_.now();
@@ -67,14 +67,14 @@ void Task::overtake_if_due() {
   if (waiting || rest_) environment_.wake_at(now + kOvertakeAgain);
 }
 
-/// Successors get what a switch overtakes from the checkpoint, so there must be one.
+/// Successors restore the records that a switch overtakes from the checkpoint, so there must be one.
 bool Task::may_overtake(const Barrier& barrier) const {
   if (barrier.mode == Barrier::Mode::Draining) return false;
   return !barrier.exact() || (barrier.mode == Barrier::Mode::Switching && options_.checkpointed);
 }
 
-/// Whether what is postponed may go into the checkpoint. Not at a switch: nothing tells to which successor a record's key goes. And not
-/// before an operator that makes watermarks, which would get it without knowing its split.
+/// True if postponed records may be stored in the checkpoint. That is impossible at a switch, because the successor that owns a record's
+/// key is unknown, and before an operator that generates watermarks, which would not know the record's split.
 bool Task::stores_postponed(const Barrier& barrier) const {
   if (barrier.exact() || barrier.mode == Barrier::Mode::Switching) return false;
   return std::ranges::none_of(postponed_, [&](const Postponed& one) { return feeds_watermarks_[one.node]; });
@@ -85,13 +85,13 @@ bool Task::passes_postponed(const Barrier& barrier) const {
   return postponed_.empty() || (awaited_ && awaited_->overdrawn_from && stores_postponed(barrier));
 }
 
-/// Whether a barrier that is due waits for what is postponed, so that this goes on without credit. The barrier overtakes the results.
+/// True if postponed work continues without credit because a due barrier waits for it. The barrier then overtakes the results.
 bool Task::overdraws() const {
   if (postponed_.empty() || !awaited_ || !awaited_->overdrawn_from || stores_postponed(awaited_->barrier)) return false;
   return metrics_.records_out - *awaited_->overdrawn_from < kBarrierOverdraft;
 }
 
-/// As in flight to their operators. Watermarks among them are told again after a restore.
+/// Stores postponed records as in flight to their operators. Watermarks among them are sent again after a restore.
 void Task::store_postponed(CheckpointId checkpoint) {
   const std::string task = ":" + std::to_string(options_.task);
   for (Postponed& one : postponed_) {
@@ -129,8 +129,8 @@ bool Task::barrier_waits_downstream() const {
 
 bool Task::overloaded() const { return wait_ != TaskWait::Input && environment_.ticks_ns() - busy_since_ns_ >= kOverloadedAfter; }
 
-/// Whether the whole job would wait for this task at a switch: for long work that no barrier can pass, or for a slow receiver to empty a
-/// channel that the switch does not overtake on.
+/// True if this task would delay the whole job at a switch: by long work that no barrier can pass, or by waiting for a slow receiver to
+/// drain a channel on which the switch cannot overtake.
 bool Task::would_delay_switch() {
   if (long_work_before_ns_ && lap_ns_ - *long_work_before_ns_ < kLongWorkRemembered) return true;
   if (!overloaded()) return false;
@@ -147,7 +147,7 @@ void Task::rest_if_slow(const Barrier& barrier) {
   else rest_.reset();
 }
 
-/// The change may be given up without a word to the tasks.
+/// A change can be aborted without notifying the tasks, so their rest must be bounded.
 void Task::limit_rest(CheckpointId complete) {
   if (rest_ && rest_->checkpoint <= complete && !rest_->until) rest_until(environment_.now() + kRestAfterRound);
 }

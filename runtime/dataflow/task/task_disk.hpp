@@ -1,4 +1,4 @@
-// The state of a task's operators that may go to disk, between two steps of the task. Borrows that state. One thread.
+// Manages the spillable state of a task's operators between two steps of the task. It borrows that state. Not thread-safe.
 #pragma once
 
 #include <string>
@@ -14,14 +14,14 @@ using OperatorTable = std::pair<std::string, std::string>;
 
 class TaskDisk {
  public:
-  /// Passes over state that stays in memory.
+  /// Ignores state that stays in memory.
   void add(const OperatorState& state);
   bool is_used() const { return !states_.empty(); }
 
-  /// Whether the task should do nothing for now, since the disk is full or behind. Warns once each time that it fills up.
+  /// True if the task should pause because the disk is full or cannot keep up. Warns once each time that the disk fills up.
   bool holds_back();
   bool has_held_back() const { return has_held_back_; }
-  /// Takes a step towards less memory in each operator.
+  /// Performs one step of reducing the memory use of each operator.
   Relief relieve();
   bool is_flushing() const;
   std::vector<OperatorTable> recovered() const;
@@ -32,7 +32,7 @@ class TaskDisk {
   bool was_full_ = false;
 };
 
-/// In memory and on disk.
+/// Returns the total size in memory and on disk.
 std::uint64_t bytes_of_state(const OperatorState& state);
 
 }  // namespace weir

@@ -1,4 +1,4 @@
-// What a task tells its meter beside the counts.
+// The measurements that a task reports to its meter, in addition to the counters.
 #include <weir/dataflow/task_context.hpp>
 #include <weir/state/large_tables.hpp>
 

@@ -1,4 +1,4 @@
-// What a plan makes for a task, and the task is built from: its operators, and its ends of the channels.
+// The parts from which a task is built, as the plan creates them: its operators and its channel endpoints.
 #pragma once
 
 #include <cstdint>
@@ -29,12 +29,12 @@ struct NodeInput {
 
 struct TaskNode {
   std::string name;
-  // Owned with who looks at them, and the functions. They outlive the operator, whose connector's thread reports until it is joined.
+  // Shared with readers and user functions. They outlive the operator, whose connector thread reports until it is joined.
   std::shared_ptr<OperatorMetrics> metrics = std::make_shared<OperatorMetrics>(name);
   std::unique_ptr<Operator> op = nullptr;
   std::vector<std::vector<PortTarget>> ports = {};
   std::vector<StateChunk> restored = {};
-  // Of a node behind the head: its one input, for records that are in flight to it.
+  // For a node after the head: its only input, for records that are in flight to it.
   const RecordType* input_type = nullptr;
   std::uint32_t input = 0;
   std::string input_label = {};  // of its edge
@@ -53,7 +53,7 @@ struct TaskInput {
   std::vector<Element> restored;  // in-flight elements to process before all others
   std::string sender = {};        // the task at the far end, for messages
   bool remote = false;            // that task runs in another process
-  std::size_t dealt = 0;          // so many of the restored elements, from the first on, were in flight under another plan
+  std::size_t dealt = 0;          // the number of leading restored elements that were in flight under another plan
 };
 
 struct TaskOutput {
@@ -68,7 +68,7 @@ struct TaskOutput {
 /// Where each port of each operator of a task leads.
 using TaskPorts = std::vector<std::vector<std::vector<PortTarget>>>;
 
-/// The table, among the state of a task's head, that holds the task's own. No operator's name for a table begins so.
+/// The table in the head operator's state that holds the task's own state. Operators' table names never begin with '~'.
 constexpr const char* kTaskTable = "~task";
 /// The table, among the state of an operator, with the late records that its task holds back.
 constexpr const char* kLateTable = "~late";
