@@ -40,7 +40,7 @@ double occupied_of(const JobPicture& picture, std::uint32_t task) {
   return span.time.occupied() - (picture.is_source(picture.vertex_of(task)) ? waits_for_input(span) : 0);
 }
 
-bool has_no_time_to_spare(const JobPicture& picture, std::uint32_t task) {
+bool is_saturated(const JobPicture& picture, std::uint32_t task) {
   const TaskSpan& span = *picture.tasks[task];
   if (span.now->finished) return false;
   if (picture.is_source(picture.vertex_of(task))) {
@@ -133,7 +133,7 @@ std::vector<Bottleneck> find_bottlenecks(const JobPicture& picture) {
   std::map<std::uint32_t, Bottleneck> by_vertex;
   std::map<std::uint32_t, std::set<std::uint32_t>> sources;  // upstream of each bottleneck
   for (std::uint32_t task = 0; task < picture.tasks.size(); ++task) {
-    if (!picture.tasks[task] || !has_no_time_to_spare(picture, task)) continue;
+    if (!picture.tasks[task] || !is_saturated(picture, task)) continue;
     const std::uint32_t culprit = search.from(task);
     const std::uint32_t vertex = picture.vertex_of(culprit);
     Bottleneck& bottleneck = by_vertex.try_emplace(vertex, Bottleneck{culprit}).first->second;

@@ -13,7 +13,7 @@ namespace {
 constexpr double kLeastOccupied = 0.5;  // for a task to be the cause itself
 constexpr double kWaitsMuch = 0.35;     // regardless of its time computing or waiting for a core
 constexpr double kWaitsMostly = 0.6;    // for a job at full speed to have a cause
-constexpr double kWorthTelling = 0.1;
+constexpr double kMinReportedShare = 0.1;
 
 constexpr double kHeavyRecordS = 50e-6;  // many times what the engine takes for a record
 constexpr double kSoonCaughtUpS = 30;
@@ -101,7 +101,7 @@ class Culprit {
   /// Returns the effects on the sources, the most significant first.
   std::vector<std::string> effects() const {
     std::vector<std::string> all;
-    if (bottleneck_.sources_wait >= kWorthTelling)
+    if (bottleneck_.sources_wait >= kMinReportedShare)
       all.push_back("sources wait " + phrase::percent(bottleneck_.sources_wait) + " of the time");
     if (bottleneck_.lag_s.value_or(0) >= kHarmlessLagS) all.push_back("the lag is " + phrase::time(*bottleneck_.lag_s));
     return all;
@@ -124,7 +124,7 @@ class Culprit {
                               phrase::time(span_.still_s));
       finding.against_scaling = name() + " makes no progress";
     }
-    if (waits_ && span_.time.core >= kWorthTelling) {
+    if (waits_ && span_.time.core >= kMinReportedShare) {
       finding.facts.push_back("it also waits " + phrase::percent(span_.time.core) + " of the time for a core of " + phrase::node(node()));
     }
     add_uneven_load(finding, picture_, bottleneck_.task, op_);

@@ -9,7 +9,7 @@ namespace weir::diagnosis {
 namespace {
 
 constexpr std::int64_t kLeastSilenceMs = 10'000;
-constexpr std::int64_t kMostPatienceMs = 60'000;
+constexpr std::int64_t kMaxSilenceTimeoutMs = 60'000;
 constexpr std::int64_t kLongSilenceMs = 300'000;  // after which any record elsewhere is evidence
 constexpr std::uint64_t kRecordsPerSplit = 10;    // elsewhere, so that an even spread gives a split none only once in 20,000 times
 
@@ -70,7 +70,7 @@ bool is_silent(const JobPicture& picture, const Holder& holder, std::int64_t for
   }
   // A task that has no split open does not time its silence.
   const bool silent = holder.figures.silent_ms ? *holder.figures.silent_ms >= for_ms : picture.tasks[holder.task]->in_per_s() == 0;
-  return silent && holder.figures.idle_after_ms.value_or(kLongSilenceMs) > kMostPatienceMs;
+  return silent && holder.figures.idle_after_ms.value_or(kLongSilenceMs) > kMaxSilenceTimeoutMs;
 }
 
 /// "partition 7 of 'bids'" for the split bids/7; a file or another split by its name.
@@ -191,20 +191,20 @@ void WatermarkWatch::find(const JobPicture& picture, Findings& findings) {
     const std::uint32_t lowest = std::ranges::min(vertex.tasks, {}, watermark_of);
     // If the watermark has never advanced, all records so far count as evidence.
     const std::uint64_t read_before = EventTime{watermark_of(lowest)} == EventTime::min() ? 0 : inflow.records_read;
-    Stand& stand = stands_.try_emplace(id, Stand{watermark_of(lowest), now_ms, read_before}).first->second;
-    if (watermark_of(lowest) != stand.watermark_ms || now_ms < stand.since_ms) {
-      const std::int64_t patience_ms = stand.named ? std::min(kMostPatienceMs, 2 * (now_ms - stand.since_ms)) : 0;
-      stand = {watermark_of(lowest), now_ms, inflow.records_read, std::max(stand.patience_ms, patience_ms)};
+    Stall& stall = stalls_.try_emplace(id, Stall{watermark_of(lowest), now_ms, read_before}).first->second;
+    if (watermark_of(lowest) != stall.watermark_ms || now_ms < stall.since_ms) {
+      const std::int64_t timeout_ms = stall.named ? std::min(kMaxSilenceTimeoutMs, 2 * (now_ms - stall.since_ms)) : 0;
+      stall = {watermark_of(lowest), now_ms, inflow.records_read, std::max(stall.timeout_ms, timeout_ms)};
     }
-    const std::int64_t still_ms = now_ms - stand.since_ms;
-    const std::int64_t least_ms = std::max(kLeastSilenceMs, stand.patience_ms);
-    const std::uint64_t records = rise(stand.records_read, inflow.records_read);
-    const bool others_go_on = inflow.held_up || records >= (still_ms >= kLongSilenceMs ? 1 : kRecordsPerSplit * inflow.splits);
-    if (still_ms < least_ms || !others_go_on || EventTime{stand.watermark_ms} == EventTime::max()) continue;
+    const std::int64_t still_ms = now_ms - stall.since_ms;
+    const std::int64_t least_ms = std::max(kLeastSilenceMs, stall.timeout_ms);
+    const std::uint64_t records = rise(stall.records_read, inflow.records_read);
+    const bool others_advance = inflow.held_up || records >= (still_ms >= kLongSilenceMs ? 1 : kRecordsPerSplit * inflow.splits);
+    if (still_ms < least_ms || !others_advance || EventTime{stall.watermark_ms} == EventTime::max()) continue;
     const std::optional<Holder> holder = holder_from(picture, lowest);
     if (!holder || !is_silent(picture, *holder, least_ms) || !holders.insert(holder->task).second) continue;
-    stand.named = true;
-    findings.push_back(silent_partition(picture, *holder, id, stand.since_ms));
+    stall.named = true;
+    findings.push_back(silent_partition(picture, *holder, id, stall.since_ms));
   }
 }
 

@@ -16,15 +16,15 @@ class WatermarkWatch {
 
  private:
   /// The current watermark of a vertex, and when it last advanced.
-  struct Stand {
+  struct Stall {
     std::int64_t watermark_ms = 0;
     std::int64_t since_ms = 0;
     std::uint64_t records_read = 0;  // by its sources, up to `since_ms`
-    std::int64_t patience_ms = 0;    // twice the longest reported silence that has since ended
+    std::int64_t timeout_ms = 0;     // twice the longest reported silence that has since ended
     bool named = false;
   };
 
-  std::map<std::uint32_t, Stand> stands_;  // by vertex
+  std::map<std::uint32_t, Stall> stalls_;  // by vertex
 };
 
 void find_late_data(const JobPicture& picture, Findings& findings);

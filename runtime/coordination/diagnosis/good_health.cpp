@@ -10,11 +10,11 @@ namespace weir::diagnosis {
 namespace {
 
 constexpr std::int64_t kIdleAfterMs = 15'000;  // so that sparse records do not make the status flap
-constexpr double kPeakFades = 0.9;             // per observation
+constexpr double kPeakDecay = 0.9;             // per observation
 constexpr double kMostHeadroom = 100;          // beyond it, what is measured is mostly not work on records
 
 /// Returns the utilization of the busiest task. A source that sleeps counts as idle.
-double fullest_use(const JobPicture& picture) {
+double peak_utilization(const JobPicture& picture) {
   double most = 0;
   for (std::uint32_t task = 0; task < picture.tasks.size(); ++task) {
     const TaskSpan& span = *picture.tasks[task];
@@ -76,7 +76,7 @@ api::HealthInfo GoodHealth::observe(const JobPicture& picture, const Bottleneck*
     if (span->in_per_s() > 0) record_ms_ = now_ms;
   }
   if (!began_ms_) began_ms_ = now_ms;
-  peak_ = std::max(fullest_use(picture), kPeakFades * peak_);
+  peak_ = std::max(peak_utilization(picture), kPeakDecay * peak_);
 
   api::HealthInfo health{.level = "ok"};
   const std::string rate = phrase::count(read_per_s, "record") + " a second";

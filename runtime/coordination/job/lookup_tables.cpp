@@ -33,7 +33,7 @@ LookupTables sharing_tables_with(const JobGraph& graph, NodeId lookup) {
 }
 
 /// Returns why the tables cannot be reloaded safely, or "" if they can.
-std::string harm_of_reading_anew(const JobGraph& graph, const LookupTables& group) {
+std::string reload_obstacle(const JobGraph& graph, const LookupTables& group) {
   for (const NodeId id : group.feeding) {
     const GraphNode& node = graph.nodes[id];
     if (std::ranges::count(node.reads, "-") > 0) return "source '" + node.name + "' reads standard input";
@@ -59,7 +59,7 @@ LookupTables lookup_tables(const JobGraph& graph, const std::vector<std::string>
   for (const GraphEdge& edge : graph.edges) {
     if (!brings_table(edge)) continue;
     LookupTables group = sharing_tables_with(graph, edge.to);
-    const std::string harm = harm_of_reading_anew(graph, group);
+    const std::string harm = reload_obstacle(graph, group);
     if (!harm.empty() && std::ranges::none_of(group.anew, is_asked_for)) {
       KeptTable& kept = all.kept[edge.to] = {harm, {}};
       for (const NodeId node : group.feeding) kept.files.insert(graph.nodes[node].reads.begin(), graph.nodes[node].reads.end());

@@ -12,12 +12,12 @@ constexpr std::uint64_t kShortestWindowNs = 400'000'000;  // reports that come t
 constexpr double kHeadroom = 1.1;                         // for a task that had enough
 constexpr double kReserve = 0.005;                        // of the rate, for all tasks together, so that a quiet one can still poll
 constexpr double kGrowth = 4;                             // in a window, so that a single record does not win a full share
-constexpr double kLeastWish = 0.02;                       // of a task that the limit stopped
+constexpr double kMinDemand = 0.02;                       // of a task that the limit stopped
 constexpr double kNoticed = 0.05;                         // the smallest change of a share that is sent to the tasks
 
 /// Returns max-min fair shares that add up to 1: small demands are met, large ones get equal shares, and the rest is added proportionally.
-std::vector<double> fair_parts(const std::vector<double>& wishes) {
-  std::vector<double> parts = wishes;
+std::vector<double> fair_shares(const std::vector<double>& demands) {
+  std::vector<double> parts = demands;
   std::ranges::sort(parts);
   double left = 1;
   double most = 1;
@@ -27,7 +27,7 @@ std::vector<double> fair_parts(const std::vector<double>& wishes) {
     most = equal;
     break;
   }
-  std::ranges::transform(wishes, parts.begin(), [&](double wish) { return std::min(wish, most); });
+  std::ranges::transform(demands, parts.begin(), [&](double demand) { return std::min(demand, most); });
   const double sum = std::accumulate(parts.begin(), parts.end(), 0.0);
   for (double& part : parts) part /= sum;
   return parts;
@@ -50,7 +50,7 @@ bool RateShares::observe(const JobShape& shape, const std::map<std::string, doub
   for (const auto& [name, numbers] : by_head) {
     const auto rate = rates.find(name);
     if (rate != rates.end() && rate->second > 0 && numbers.size() > 1) {
-      changed |= deal(numbers, rate->second, tasks);
+      changed |= distribute(numbers, rate->second, tasks);
       continue;
     }
     for (const std::uint32_t task : numbers) before_.erase(task);
@@ -58,7 +58,7 @@ bool RateShares::observe(const JobShape& shape, const std::map<std::string, doub
   return changed;
 }
 
-bool RateShares::deal(const std::vector<std::uint32_t>& numbers, double rate, const std::map<std::uint32_t, SourceWork>& tasks) {
+bool RateShares::distribute(const std::vector<std::uint32_t>& numbers, double rate, const std::map<std::uint32_t, SourceWork>& tasks) {
   bool measured = true;
   for (const std::uint32_t task : numbers) {
     const auto now = tasks.find(task);
@@ -67,18 +67,18 @@ bool RateShares::deal(const std::vector<std::uint32_t>& numbers, double rate, co
   if (!measured) return false;
   const auto count = static_cast<double>(numbers.size());
   const auto share_of = [&](std::uint32_t task) { return shares_.contains(task) ? shares_.at(task) : 1 / count; };
-  std::vector<double> wishes;
+  std::vector<double> demands;
   bool any_limited = false;
   for (const std::uint32_t task : numbers) {
     const SourceWork& now = tasks.at(task);
     const SourceWork before = std::exchange(before_.at(task), now);
     const double used = static_cast<double>(now.records - before.records) * 1e9 / static_cast<double>(now.ran_ns - before.ran_ns) / rate;
     const bool limited = now.limited > before.limited;
-    wishes.push_back(limited ? std::max(kGrowth * share_of(task), kLeastWish) : kHeadroom * used + kReserve / count);
+    demands.push_back(limited ? std::max(kGrowth * share_of(task), kMinDemand) : kHeadroom * used + kReserve / count);
     any_limited |= limited;
   }
   if (!any_limited) return false;
-  const std::vector<double> parts = fair_parts(wishes);
+  const std::vector<double> parts = fair_shares(demands);
   bool noticed = false;
   for (std::size_t i = 0; i < parts.size(); ++i) noticed |= std::abs(parts[i] / share_of(numbers[i]) - 1) > kNoticed;
   for (std::size_t i = 0; noticed && i < parts.size(); ++i) shares_[numbers[i]] = parts[i];

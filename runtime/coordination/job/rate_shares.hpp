@@ -32,7 +32,7 @@ class RateShares {
   const std::map<std::uint32_t, double>& shares() const { return shares_; }
 
  private:
-  bool deal(const std::vector<std::uint32_t>& numbers, double rate, const std::map<std::uint32_t, SourceWork>& tasks);
+  bool distribute(const std::vector<std::uint32_t>& numbers, double rate, const std::map<std::uint32_t, SourceWork>& tasks);
 
   std::map<std::uint32_t, SourceWork> before_;
   std::map<std::uint32_t, double> shares_;
