@@ -166,21 +166,18 @@ Result<Applied> ClusterState::on(const command::BeginAttempt& begin) {
   const auto found = live_job(begin.job);
   if (!found) return found.error();
   JobRecord& job = **found;
-  if (begin.attempt <= job.attempt) {
-    return Error{"attempt " + std::to_string(begin.attempt) + " of " + name_of(job) + " is outdated: the job is at attempt " +
-                 std::to_string(job.attempt)};
-  }
-  if (begin.slots.empty()) return Error{"attempt " + std::to_string(begin.attempt) + " of " + name_of(job) + " has no slots"};
+  const auto refused = [&](const std::string& why) {
+    return Error{"attempt " + std::to_string(begin.attempt) + " of " + name_of(job) + why};
+  };
+  if (begin.attempt <= job.attempt) return refused(" is outdated: the job is at attempt " + std::to_string(job.attempt));
+  if (begin.slots.empty()) return refused(" has no slots");
   for (const ClusterNodeId node : begin.slots) {
-    if (content_.nodes.contains(node)) continue;
-    return Error{"attempt " + std::to_string(begin.attempt) + " of " + name_of(job) +
-                 " is placed on a node that is not in the cluster: " + std::to_string(node)};
+    if (!content_.nodes.contains(node)) return refused(" is placed on a node that is not in the cluster: " + std::to_string(node));
   }
   const bool changes = begin.change != 0;
   const bool again = changes && !job.pending.empty() && job.pending.front().attempt != 0;
   if (changes && (job.pending.empty() || job.pending.front().id != begin.change || (again && !job.pending.front().step.revives))) {
-    return Error{"attempt " + std::to_string(begin.attempt) + " of " + name_of(job) + " belongs to change " + std::to_string(begin.change) +
-                 ", which has ended"};
+    return refused(" belongs to change " + std::to_string(begin.change) + ", which has ended");
   }
   if (changes) job.pending.front().attempt = begin.attempt;
   else if (!job.pending.empty() && job.pending.front().attempt != 0)
