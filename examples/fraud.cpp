@@ -97,8 +97,7 @@ weir::Stream<Payment> payments(weir::Pipeline& pipeline, const weir::Options& op
 
 WEIR_JOB(fraud) {
   const auto output = options.get("output", {.help = "CSV file for alerts; empty: print", .fallback = ""});
-  const auto suspicions =
-      options.get("suspicions", {.help = "CSV file for unconfirmed card tests; empty: none", .fallback = ""});
+  const auto suspicions = options.get("suspicions", {.help = "CSV file for unconfirmed card tests; empty: none", .fallback = ""});
   if (!output.empty() && output == suspicions) throw weir::Failure("--output and --suspicions must be different files");
   const Limits limits{options.real("small", {.help = "amount below which a payment is a card test", .fallback = "1"}),
                       options.real("large", {.help = "amount above which a payment is large", .fallback = "500"}),

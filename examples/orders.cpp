@@ -29,8 +29,7 @@ weir::EventTime minute(std::int64_t number) { return weir::EventTime{0} + std::c
 }  // namespace
 
 WEIR_JOB(orders) {
-  const auto join =
-      options.get("join", {.help = "kind of join to use", .fallback = "interval", .choices = {"interval", "window"}});
+  const auto join = options.get("join", {.help = "kind of join to use", .fallback = "interval", .choices = {"interval", "window"}});
 
   const auto orders = pipeline.source("orders", weir::collection<Order>({{1, minute(0)}, {2, minute(8)}, {3, minute(9)}}))
                           .event_time(&Order::at, {.out_of_orderness = 5s})

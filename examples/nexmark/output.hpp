@@ -16,9 +16,8 @@ class Output {
  public:
   explicit Output(const weir::Options& options)
       : path_(options.get("output", {.help = "file to write the result to; otherwise it is printed", .fallback = ""})),
-        format_(options.get(
-            "format",
-            {.help = "result format; none: only count the rows", .fallback = "csv", .choices = {"csv", "json", "none"}})),
+        format_(options.get("format",
+                            {.help = "result format; none: only count the rows", .fallback = "csv", .choices = {"csv", "json", "none"}})),
         final_(options.flag("final", "write only the final version of each updated row")) {}
 
   /// Rows that stay.

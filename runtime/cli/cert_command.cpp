@@ -38,7 +38,8 @@ void add_node(CLI::App& cert) {
   CLI::App* command = cert.add_subcommand("node", "Create a node's certificate DIR/NAME.pem and key DIR/NAME.key, and copy ca.pem there");
   command->add_option("--ca", options->authority, "output directory of 'weir cert ca'")->required()->option_text("DIR");
   command->add_option("--name", options->name, "the node's name")->required()->option_text("NAME");
-  add_repeatable_option(*command, "--host", options->hosts, "HOST [NAME]", "host name or IP address of the node; localhost is always included");
+  add_repeatable_option(*command, "--host", options->hosts, "HOST [NAME]",
+                        "host name or IP address of the node; localhost is always included");
   command->add_option("--out", options->directory, "output directory")->required()->option_text("DIR");
   add_days(*command, options->validity);
   command->callback([options] { print(make_node_certificate(*options)); });

@@ -11,7 +11,7 @@
 namespace weir::cli {
 namespace {
 
-constexpr Duration kRetryDelay{200};       // an election takes seconds
+constexpr Duration kRetryDelay{200};         // an election takes seconds
 constexpr Duration kChangePollInterval{50};  // about as long as a change pauses a job
 
 }  // namespace
@@ -118,7 +118,7 @@ api::ChangeInfo ChangeClient::withdraw(std::uint64_t job, std::uint64_t change) 
   }
   const std::string json = api::to_json(api::WithdrawRequest{change});
   return with_retries([&] { return answer<api::ChangeInfo>(client_.post_idempotent(job_path(job) + "/withdraw", json)); },
-                 "; change " + std::to_string(change) + " may have been withdrawn");
+                      "; change " + std::to_string(change) + " may have been withdrawn");
 }
 
 api::ChangeList ChangeClient::changes(std::uint64_t job) {

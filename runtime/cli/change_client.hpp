@@ -25,7 +25,8 @@ class ChangeClient {
   static constexpr Duration kPatience{30'000};  // an election takes seconds
 
   /// The retry timeout starts at a request's first failure, because one attempt on a hung node may exceed it.
-  explicit ChangeClient(const Connection& connection, Duration retry_timeout = kPatience) : client_(connection), retry_timeout_(retry_timeout) {}
+  explicit ChangeClient(const Connection& connection, Duration retry_timeout = kPatience)
+      : client_(connection), retry_timeout_(retry_timeout) {}
 
   /// Finds a job by id or name.
   std::uint64_t find_job(const std::string& job);

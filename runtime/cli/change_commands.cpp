@@ -90,14 +90,8 @@ void list_changes(const Invocation& invocation, const ChangeLine& line) {
     std::cout << json << '\n';
     return;
   }
-  TextTable table({{"CHANGE", kRight},
-                   {"REQUESTED"},
-                   {"ACTION"},
-                   {"STATUS"},
-                   {"ELAPSED", kRight},
-                   {"PAUSE", kRight},
-                   {"MOVED", kRight},
-                   {"MESSAGE"}});
+  TextTable table(
+      {{"CHANGE", kRight}, {"REQUESTED"}, {"ACTION"}, {"STATUS"}, {"ELAPSED", kRight}, {"PAUSE", kRight}, {"MOVED", kRight}, {"MESSAGE"}});
   for (const api::ChangeInfo& one : answer<api::ChangeList>(json).changes) {
     table.add({std::to_string(one.id), time_text(one.asked_ms), one.what, one.status,
                one.ended_ms ? milliseconds(*one.ended_ms - one.asked_ms) : "-", one.pause_ms ? milliseconds(*one.pause_ms) : "-",
@@ -207,9 +201,7 @@ class Commands {
     command->add_flag("--dry-run", line_->request.dry_run, "check the change and print what it would do, without making it");
     command->add_flag("--alone", line_->request.alone, "fail if another change is in progress, instead of waiting for it");
     command->add_flag("--detach", line_->detach, "do not wait for the change to finish");
-    command
-        ->add_option("--change-token", line_->request.token,
-                     "idempotency key: a retry with the same key has no effect")
+    command->add_option("--change-token", line_->request.token, "idempotency key: a retry with the same key has no effect")
         ->option_text("TEXT [random]");
     command->callback([&invocation = invocation_, line = line_, fill] {
       ChangeClient client(invocation.connection);
@@ -256,7 +248,8 @@ void add_upgrade(Commands& commands) {
       ->option_text("TIME [5min]");
   add_repeatable_option(*command, "--unset", line->unset, "NAME", "remove a job option");
   add_repeatable_option(*command, "--accept", line->accepted, "NAME", "keep a script's state although its filter or aggregate has changed");
-  add_repeatable_option(*command, "--drop-state", line->drop_state, "NAME", "discard state that the new code lacks: OPERATOR or OPERATOR/STATE");
+  add_repeatable_option(*command, "--drop-state", line->drop_state, "NAME",
+                        "discard state that the new code lacks: OPERATOR or OPERATOR/STATE");
 }
 
 void add_branches(Commands& commands) {

@@ -186,8 +186,10 @@ void add_submit_command(CLI::App& app, Invocation& invocation) {
   command->add_option("--from-savepoint", request.from_savepoint, "restore from a savepoint: an absolute path that every node can read")
       ->option_text("DIR")
       ->check(absolute_path);
-  add_repeatable_option(*command, "--drop-state", line->drop_state, "NAME", "discard saved state that the job lacks: OPERATOR or OPERATOR/STATE");
-  add_repeatable_option(*command, "--accept", line->accepted, "NAME", "keep a script's saved state although its filter or aggregate has changed");
+  add_repeatable_option(*command, "--drop-state", line->drop_state, "NAME",
+                        "discard saved state that the job lacks: OPERATOR or OPERATOR/STATE");
+  add_repeatable_option(*command, "--accept", line->accepted, "NAME",
+                        "keep a script's saved state although its filter or aggregate has changed");
   add_repeatable_option(*command, "--moved", line->moved, "OLD=NEW", "files named in the savepoint have moved from OLD to NEW");
   command->add_flag("--wait", line->wait, "wait until the job has ended; the exit status reports the outcome");
   command->add_flag("--detach", line->detach, "do not wait for the job (the default)");

@@ -76,8 +76,7 @@ void add_worker_command(CLI::App& app, Invocation& invocation) {
   command->add_option("--attempt", line->process.attempt, "attempt number")->option_text("N");
   command->add_option("--threads", line->process.process.threads, "task threads; 0: one per core")->option_text("N [0]");
   command->add_option("--heartbeat-ms", line->heartbeat_ms, "heartbeat interval")->option_text("N [1000]");
-  command->add_option("--timeout-ms", line->timeout_ms, "time after which a silent connection is lost")
-      ->option_text("N [5000]");
+  command->add_option("--timeout-ms", line->timeout_ms, "time after which a silent connection is lost")->option_text("N [5000]");
   command->add_option("--hang-timeout-ms", line->hang_timeout_ms, "time limit for one call of the job's code; 0: none")
       ->option_text("N [30000]");
   command->add_option("--tls-certificate", line->process.process.certificate, "the node's certificate")->option_text("FILE");

@@ -16,7 +16,7 @@ namespace weir::cli {
 namespace {
 
 constexpr auto kTopInterval = std::chrono::seconds(1);  // short enough to keep a tap open
-constexpr auto kTopTimeout = std::chrono::seconds(5);  // per node; logs take up to two seconds
+constexpr auto kTopTimeout = std::chrono::seconds(5);   // per node; logs take up to two seconds
 
 void watch_on_screen(ApiClient client, const TopData& first) {
   FullScreen terminal;

@@ -23,9 +23,9 @@ struct LevelStyle {
 };
 /// The health levels that have a cause, the worst first.
 constexpr std::array<LevelStyle, 4> kLevelStyles{{{"failed", "x ", TextStyle::Alarm},
-                                                {"stuck", "! ", TextStyle::Alarm},
-                                                {"slow", "~ ", TextStyle::Warning},
-                                                {"warning", "? ", TextStyle::Warning}}};
+                                                  {"stuck", "! ", TextStyle::Alarm},
+                                                  {"slow", "~ ", TextStyle::Warning},
+                                                  {"warning", "? ", TextStyle::Warning}}};
 
 /// Returns the index of the level in kLevelStyles, or the array's size if it is not listed.
 std::size_t level_rank(const std::optional<api::HealthInfo>& health) {

@@ -68,9 +68,8 @@ void refuse_command(const std::shared_ptr<AdminCall>& call, const NotApplied& wh
 std::optional<std::string> name_in_use_warning(const ClusterState& state, const JobRecord& job) {
   for (const auto& [id, other] : state.jobs()) {
     if (id == job.id || other.ended() || other.spec.name != job.spec.name) continue;
-    return "job " + std::to_string(id) + " has the name '" + job.spec.name +
-           "' too and is active, so results may be written twice; " + "'weir upgrade' replaces a job's code, and 'weir cancel " +
-           std::to_string(job.id) + "' ends the new job";
+    return "job " + std::to_string(id) + " has the name '" + job.spec.name + "' too and is active, so results may be written twice; " +
+           "'weir upgrade' replaces a job's code, and 'weir cancel " + std::to_string(job.id) + "' ends the new job";
   }
   return std::nullopt;
 }
@@ -236,8 +235,7 @@ void savepoint(const LeaderCall& asked) {
     return refuse_call(asked.call, http::kBadRequest, right.error().message);
   std::error_code error;
   const bool taken = std::filesystem::exists(request->directory, error) && !std::filesystem::is_empty(request->directory, error);
-  if (taken)
-    return refuse_call(asked.call, http::kConflict, request->directory + " already exists; specify a new directory");
+  if (taken) return refuse_call(asked.call, http::kConflict, request->directory + " already exists; specify a new directory");
   const JobRecord* job = find_job(asked);
   if (job == nullptr) return;
   if (const auto can = check_can_be_made(request->directory); !can) return refuse_call(asked.call, http::kConflict, can.error().message);
@@ -312,8 +310,7 @@ void tap(const JobsCall& asked) {
   const auto request = api::from_json<api::TapRequest>(asked.call->body, api::UnknownFields::Refuse);
   if (!request) return refuse_call(asked.call, http::kBadRequest, request.error().message);
   if (!(request->rate > 0 && request->rate <= kHighestRate)) {
-    return refuse_call(asked.call, http::kBadRequest,
-                       "rate: must be above 0 and at most 1000 rows/s; attach a sink to get all rows");
+    return refuse_call(asked.call, http::kBadRequest, "rate: must be above 0 and at most 1000 rows/s; attach a sink to get all rows");
   }
   const JobRecord* job = find_job(asked);
   if (job == nullptr) return;

@@ -103,8 +103,7 @@ void write_jobs(MetricsText& text, const std::vector<RunningJob>& jobs) {
        [](const RunningJob& job) { return static_cast<double>(job.record.manifests.size()); });
   each("weir_job_checkpoint_number", Type::Gauge, "Number of the newest complete checkpoint.",
        of_newest([](const api::CheckpointInfo& newest) { return static_cast<double>(newest.id); }));
-  each("weir_job_checkpoint_bytes", Type::Gauge,
-       "Size of the newest checkpoint, including parts shared with older ones.",
+  each("weir_job_checkpoint_bytes", Type::Gauge, "Size of the newest checkpoint, including parts shared with older ones.",
        of_newest([](const api::CheckpointInfo& newest) { return static_cast<double>(newest.bytes); }));
   each("weir_job_checkpoint_timestamp_seconds", Type::Gauge, "Completion time of the newest checkpoint, in seconds since 1970.",
        of_newest([](const api::CheckpointInfo& newest) { return static_cast<double>(newest.completed_ms) / kPerSecond; }));
@@ -164,8 +163,7 @@ MetricsText::Labels labels_of(const TaskView& task, const OperatorFigures& one) 
 }
 
 void write_late(MetricsText& text, const std::vector<TaskView>& tasks) {
-  text.family("weir_operator_records_late_total", Type::Counter,
-              "Late records that the operator dropped because nothing reads them.");
+  text.family("weir_operator_records_late_total", Type::Counter, "Late records that the operator dropped because nothing reads them.");
   for (const TaskView& task : tasks) {
     for (const OperatorFigures& one : task.figures.operators) {
       if (one.late) text.sample(labels_of(task, one), static_cast<double>(*one.late));

@@ -117,8 +117,7 @@ class ChangeBuilder {
   void spread_hot_keys() {
     const JobShape& planned = shape();
     auto spread = spread_keys(planned, job_.plan, live_->key_loads());
-    if (!spread)
-      throw Failure("no other assignment of key ranges would relieve the busiest task at its recent load");
+    if (!spread) throw Failure("no other assignment of key ranges would relieve the busiest task at its recent load");
     step().cuts = std::move(spread->step.cuts);
     say(spread->what);
   }
@@ -153,8 +152,7 @@ class ChangeBuilder {
   }
 
   void shadow(Duration length) {
-    if (!step().is_upgrade() || length <= Duration(0))
-      throw Failure("a shadow run needs a bundle or a restart, and a time above 0");
+    if (!step().is_upgrade() || length <= Duration(0)) throw Failure("a shadow run needs a bundle or a restart, and a time above 0");
     if (job_.failed()) throw Failure("a failed job produces no rows to compare with a shadow run");
     step().shadow = length;
     say("after a shadow run of " + to_text(length));
@@ -214,8 +212,7 @@ class ChangeBuilder {
     if (job_.failed()) step().notes.emplace_back("the job has failed and will restart from its newest checkpoint");
     if (std::ranges::any_of(job_.pending, [](const PendingChange& change) { return change.step.is_upgrade(); })) {
       step().probation.reset();
-      step().notes.emplace_back(
-          "another upgrade is queued first, so this one has no probation and is compared with the current code");
+      step().notes.emplace_back("another upgrade is queued first, so this one has no probation and is compared with the current code");
     }
     if (request.effects) add_effects(step(), *request.effects).or_throw();
   }

@@ -259,12 +259,9 @@ void write_machine_metrics(MetricsText& text, const std::vector<api::NodeInfo>& 
   gauge("weir_node_memory_bytes", "Memory of the machine, or the limit of the node's cgroup.", &Machine::memory_bytes);
   gauge("weir_node_disk_free_bytes", "Free space on the file system that holds the node's checkpoints.", &Machine::disk_free_bytes);
   gauge("weir_node_disk_bytes", "Size of the file system that holds the node's checkpoints.", &Machine::disk_bytes);
-  gauge("weir_node_disk_write_bytes_per_second", "Write rate of the node's checkpoint device.",
-        &Machine::disk_write_bytes_per_s);
-  gauge("weir_node_network_in_bytes_per_second", "Bytes received per second, excluding loopback.",
-        &Machine::network_in_bytes_per_s);
-  gauge("weir_node_network_out_bytes_per_second", "Bytes sent per second, excluding loopback.",
-        &Machine::network_out_bytes_per_s);
+  gauge("weir_node_disk_write_bytes_per_second", "Write rate of the node's checkpoint device.", &Machine::disk_write_bytes_per_s);
+  gauge("weir_node_network_in_bytes_per_second", "Bytes received per second, excluding loopback.", &Machine::network_in_bytes_per_s);
+  gauge("weir_node_network_out_bytes_per_second", "Bytes sent per second, excluding loopback.", &Machine::network_out_bytes_per_s);
 }
 
 void write_monitor_metrics(MetricsText& text, const JobHost& host) {

@@ -34,8 +34,7 @@ class Drop final : public ContextOperator {
 void attach(JobGraph& graph, const std::string& sink, const std::string& stream) {
   const auto is_stream = [&](const GraphEdge& edge) { return edge.port == 0 && graph.nodes[edge.from].name == stream; };
   const auto read = std::ranges::find_if(graph.edges, is_stream);
-  if (read == graph.edges.end())
-    throw Failure("the job has no stream '" + stream + "' for " + sink + "; detach it or change the stream");
+  if (read == graph.edges.end()) throw Failure("the job has no stream '" + stream + "' for " + sink + "; detach it or change the stream");
   GraphEdge edge{.from = read->from, .routing = global_routing(), .type = read->type};
   edge.to = add_node(graph, GraphNode::Kind::Operator, "json", {.name = "JSON for " + sink, .parallelism = 1},
                      [] { return std::make_unique<AsJson>(); });

@@ -50,8 +50,7 @@ Result<void> MachineServices::keep_bundle(const std::string& sha256, std::string
 
 void MachineServices::forget_bundles(const std::set<std::string>& wanted) {
   constexpr std::chrono::hours kLately{24};
-  for (const std::string& id : bundles_.remove_others(wanted, kLately))
-    options_.log->info("removed bundle {}: no job uses it", id);
+  for (const std::string& id : bundles_.remove_others(wanted, kLately)) options_.log->info("removed bundle {}: no job uses it", id);
 }
 
 /// Said again it changes nothing: a second signal would end the node at once.

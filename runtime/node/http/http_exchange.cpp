@@ -147,8 +147,7 @@ Then exchange_or_throw(HttpConnection& connection, HttpRoutes& routes, const Htt
   connection.set_deadline(Clock::now() + options.body_timeout);
   std::string text = connection.take_head();
   if (text.empty()) {
-    refuse(connection,
-           {http::kHeadersTooLarge, "the headers must not exceed " + std::to_string(HttpConnection::kLongestHead) + " bytes"});
+    refuse(connection, {http::kHeadersTooLarge, "the headers must not exceed " + std::to_string(HttpConnection::kLongestHead) + " bytes"});
     return Then::Close;
   }
   auto read = read_http_head(text);
@@ -172,8 +171,7 @@ Then exchange_or_throw(HttpConnection& connection, HttpRoutes& routes, const Htt
     connection.set_deadline(Clock::now() + (probes ? options.probe_timeout : options.body_timeout));
     if (probes || unsent.emplace(options.unsent, found.body.size()).fits()) return found;
     unsent.reset();
-    return try_again("this node holds too many large responses that clients have not read yet; try again",
-                     std::chrono::seconds(1));
+    return try_again("this node holds too many large responses that clients have not read yet; try again", std::chrono::seconds(1));
   };
   // A probe's answer is small, but for a large cluster's metrics: where none is sent behind it the socket takes it at once, whether or not
   // the client reads.

@@ -74,10 +74,8 @@ class HeadReader {
 
  private:
   std::optional<HttpRefusal> header(const std::string& name, std::string_view value) {
-    if (name == "transfer-encoding")
-      return HttpRefusal{http::kLengthRequired, "a body needs a Content-Length and cannot be chunked"};
-    if (name == "content-encoding" && lower(value) != "identity")
-      return HttpRefusal{http::kWrongKind, "a body cannot be compressed"};
+    if (name == "transfer-encoding") return HttpRefusal{http::kLengthRequired, "a body needs a Content-Length and cannot be chunked"};
+    if (name == "content-encoding" && lower(value) != "identity") return HttpRefusal{http::kWrongKind, "a body cannot be compressed"};
     if (name == "range") return HttpRefusal{http::kBadRequest, "range requests are not supported"};
     if (name == "content-length") return length(value);
     if (name == "connection") head_.closes = head_.closes || has_word(lower(value), "close");

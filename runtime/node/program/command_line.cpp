@@ -61,8 +61,7 @@ void add_port_options(CLI::App& app, PortSecrets& secrets, EngineText& text) {
   if (!has_port) return;
   option("admin", text.admin, "HOST:PORT", "accept `weir` commands at this address, such as 127.0.0.1:7071");
   option("token-file", secrets.token_file, "FILE", "token for the port of --dashboard and --admin; required except on loopback");
-  option("tls-certificate", secrets.certificate, "FILE",
-         "TLS certificate for that port; required except on loopback");
+  option("tls-certificate", secrets.certificate, "FILE", "TLS certificate for that port; required except on loopback");
   option("tls-key", secrets.key, "FILE", "the certificate's key");
   option("tls-ca", secrets.ca, "FILE", "the certificate of its CA");
 }

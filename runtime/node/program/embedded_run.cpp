@@ -117,8 +117,7 @@ void require_free(const std::filesystem::path& savepoint) {
   std::error_code error;
   if (std::filesystem::is_directory(savepoint, error) && std::filesystem::is_empty(savepoint, error)) return;
   if (std::filesystem::exists(savepoint, error)) {
-    throw Failure("the savepoint cannot be written to " + savepoint.string() +
-                  ": it already exists; specify a new directory");
+    throw Failure("the savepoint cannot be written to " + savepoint.string() + ": it already exists; specify a new directory");
   }
   std::filesystem::create_directories(savepoint, error);
   if (error) throw Failure("the savepoint cannot be written to " + savepoint.string() + ": " + error.message());
@@ -148,8 +147,7 @@ void write_savepoint(CheckpointId checkpoint, const std::string& job, const RunO
 bool nothing_to_do(const StateDirectory& state, const RunOptions& options, spdlog::logger& log) {
   if (options.start != StartMode::Resume) return false;
   if (state.finished() && options.savepoint.empty()) {
-    log.info("the job has already finished ({} in {}); --start-over runs it again", state.newest(),
-             options.state_dir.string());
+    log.info("the job has already finished ({} in {}); --start-over runs it again", state.newest(), options.state_dir.string());
     return true;
   }
   if (state.newest().empty() && options.from_savepoint.empty()) {

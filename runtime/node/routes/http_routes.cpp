@@ -24,8 +24,7 @@ std::string method_of(const HttpRequest& request) { return request.method == "HE
 std::variant<std::string, HttpAnswer> json_body(const HttpRequest& request) {
   const std::uint64_t bytes = request.head.body_bytes;
   if (bytes != 0 && request.method != "POST") return http_error(http::kBadRequest, "the request must not have a body");
-  if (bytes > kMostJsonBytes)
-    return http_error(http::kTooLarge, "the body exceeds " + std::to_string(kMostJsonBytes) + " bytes");
+  if (bytes > kMostJsonBytes) return http_error(http::kTooLarge, "the body exceeds " + std::to_string(kMostJsonBytes) + " bytes");
   if (bytes != 0 && !has_content_type(request.head, "application/json"))
     return http_error(http::kWrongKind, "the request body must be application/json");
   std::string json;
@@ -57,9 +56,8 @@ std::optional<HttpAnswer> HttpRoutes::refuse_unauthorized(const HttpRequest& req
   const Route* route = find_route(request.method, request.path).of_path;
   if (route != nullptr && route->scope == Route::Scope::Probe && request.path != kServerPath) return {};
   if (!is_same_origin(request.head))
-    return http_error(
-        http::kForbidden,
-        "the request comes from a page of another origin, or via a proxy that forwards neither Host nor X-Forwarded-Host");
+    return http_error(http::kForbidden,
+                      "the request comes from a page of another origin, or via a proxy that forwards neither Host nor X-Forwarded-Host");
   if (options_.token.empty()) {
     if (options_.names == HttpRoutesOptions::Names::Any || is_own_name(request.head.host)) return {};
     return http_error(http::kForbidden, "a node without a token must be addressed as localhost or by its IP address, not by another name");

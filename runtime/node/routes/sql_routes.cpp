@@ -5,9 +5,7 @@ namespace {
 
 HttpAnswer without_sql() { return http_error(http::kBadRequest, "this program does not support SQL; use a node or 'weir sql'"); }
 
-HttpAnswer no_such_preview() {
-  return http_error(http::kNotFound, "there is no such preview; it expires if its rows are not fetched");
-}
+HttpAnswer no_such_preview() { return http_error(http::kNotFound, "there is no such preview; it expires if its rows are not fetched"); }
 
 template <class Info>
 HttpAnswer sql_answer(const Result<Info, QueryError>& result) {
