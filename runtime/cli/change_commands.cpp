@@ -208,8 +208,6 @@ class Commands {
       api::ChangeRequest request = line->request;
       try {
         fill(request, *line, client);
-      } catch (const Misuse&) {
-        throw;
       } catch (const Unreachable&) {
         throw;
       } catch (const ScriptRefused&) {

@@ -12,8 +12,8 @@ constexpr ApiNote kScriptNotes[] = {
     {"ServerInfo.node", "the name of the node that responds"},
     {"ServerInfo.page", "a hash of the dashboard's files"},
     {"ServerInfo.features",
-     "nodes: nodes and logs; submit: bundles, new jobs, upgrades; stop: also cancel, savepoint, forget; tap; steer: pause, resume, limit, "
-     "set; rescale: also attach and tune; query: over views; sql: check and preview scripts"},
+     "the supported features: nodes (with logs), submit (bundles, new jobs, upgrades), stop (with cancel, savepoint, forget), tap, "
+     "steer (pause, resume, limit, set), rescale (with attach, tune), query (over views) and sql (checks and previews of scripts)"},
     {"ScriptRequest.name", "the name of the script's job, unless it sets 'pipeline.name'; the default is 'script'"},
     {"ScriptRequest.options", "the values of the script's ${NAME}"},
     {"ScriptRequest.parallelism", "the plan's parallelism; by default the script's setting, or 1", R"({"minimum": 1, "maximum": 1024})"},
