@@ -240,8 +240,7 @@ void savepoint(const LeaderCall& asked) {
   if (job == nullptr) return;
   if (const auto can = check_can_be_made(request->directory); !can) return refuse_call(asked.call, http::kConflict, can.error().message);
   if (job->ended()) return export_savepoint(asked, request->directory);
-  const bool keep_running = request->keep_running.value_or(false);
-  if (keep_running)
+  if (request->keep_running.value_or(false))
     return propose(asked, command::TakeSavepoint{asked.id, std::move(request->directory)}, http::kAccepted, http::kAccepted);
   wish(asked, JobWish::Savepoint, std::move(request->directory));
 }
@@ -253,7 +252,7 @@ void forget(const LeaderCall& asked) {
 /// Removes a node that is permanently gone. A running node is refused, because it would rejoin immediately.
 void forget_node(const LeaderCall& asked) {
   const auto nodes = node_list(asked.control).nodes;
-  const auto node = std::find_if(nodes.begin(), nodes.end(), [&](const api::NodeInfo& one) { return one.id == text_of_node(asked.id); });
+  const auto node = std::ranges::find(nodes, text_of_node(asked.id), &api::NodeInfo::id);
   if (node == nodes.end()) return refuse_call(asked.call, http::kNotFound, "there is no node " + text_of_node(asked.id));
   const bool gone = node->status == "away" || node->status == "left";
   if (!gone) return refuse_call(asked.call, http::kConflict, "node '" + node->name + "' is " + node->status + "; shut it down first");
