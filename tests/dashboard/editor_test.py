@@ -4,6 +4,7 @@
 import unittest
 
 import looks
+from effort import long_only
 from signed_in import CONTROL, ENTER, TAB, SignedInTest
 
 EDITOR = ".editor textarea"
@@ -55,6 +56,7 @@ class Editor(SignedInTest):
         self.assertEqual(self.browser.all(".painted mark"), [])
         self.assertTrue(self.browser.find(EDITOR).get_property("value").endswith("1\n\tAS n"))
 
+    @long_only
     def test_text_and_colours_wrap_alike_on_a_phone(self):
         self.browser.resize(400)
         self.write(f"SELECT '{'a long text, ' * 40}',\n\n{'x' * 300} + `流{' 🌊' * 50}`\n" * 3)

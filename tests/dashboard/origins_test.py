@@ -9,6 +9,7 @@ import unittest
 
 from browser import Browser, require_browser
 from cluster import Cluster, request
+from effort import long_only
 from servers import make_certificate
 
 TOKEN = "correct-horse-battery"
@@ -154,6 +155,7 @@ class Origins(unittest.TestCase):
         self.assertEqual(self.status_of_post(), 200)
         self.assertEqual(self.browser.errors(), [])
 
+    @long_only
     def test_the_dashboard_acts_behind_a_plain_proxy(self):
         cluster = self.clusters[1]
         self.browser.open(f"http://proxy.localhost:{self.serve(Proxy, cluster)}/weir/")

@@ -18,6 +18,7 @@
 #include "support/build_paths.hpp"
 #include "support/count_rows.hpp"
 #include "support/daemons.hpp"
+#include "support/effort.hpp"
 #include "support/fake_cluster_control.hpp"
 #include "support/temporary_directory.hpp"
 
@@ -185,7 +186,7 @@ TEST_CASE("the example's actor rescales a job in its own process, and is told ea
   CHECK(refused.said().ends_with("error: the parallelism must be 1 or more\n"));
 }
 
-TEST_CASE("the example's actor is told each state, and gets its answer although the leader is killed while its change waits") {
+TEST_CASE("the example's actor is told each state, and gets its answer although the leader is killed while its change waits" * weir::testing::long_only()) {
   GuardedCluster cluster;
   const std::size_t leader = cluster.nodes.leader();
   cluster.nodes.ask({"upgrade", cluster.id, "--set", "keys=100", "--shadow", "1h", "--detach"});
@@ -237,7 +238,7 @@ TEST_CASE("a cluster's admin actor wants the token, and knows a request again un
   CHECK(user.ask<api::ChangeList>(job->admin_actor(), admin::List{99}).error().kind == admin::Refusal::Kind::NoSuchJob);
 }
 
-TEST_CASE("a change whose answer is lost with the leader is asked for again, and made once") {
+TEST_CASE("a change whose answer is lost with the leader is asked for again, and made once" * weir::testing::long_only()) {
   std::mutex mutex;
   testing::FakeClusterControl control;
   const JobId id = control.running_job("wc");

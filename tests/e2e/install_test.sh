@@ -48,8 +48,8 @@ python3 -c 'import json; job = json.load(open("described.json")); assert job["na
   fail "the installed weir describes the bundle wrongly"
 ! ldd build/cpu_average | grep -E 'libcrypto|libssl|httplib|tomlplusplus' || fail "a job's program is linked with what only weir uses"
 
-# shellcheck disable=SC2016
-echo 'weir_add_job(changeable $<TARGET_OBJECTS:cpu_average> ADMIN)' >>CMakeLists.txt
+touch empty.cpp  # the job is compiled already
+echo 'weir_add_job(changeable empty.cpp $<TARGET_OBJECTS:cpu_average> ADMIN)' >>CMakeLists.txt
 cmake --build build --target changeable >changeable.log || { cat changeable.log; exit 1; }
 [[ $(build/changeable --help) == *--admin* ]] || fail "a program that asks for ADMIN has no --admin"
 

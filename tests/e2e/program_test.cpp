@@ -180,7 +180,8 @@ TEST_CASE("a run that fails leaves the output of an earlier one") {
   CHECK(place.counts() == before);
 }
 
-TEST_CASE("a program whose files may not grow further says so") {
+// Its nine restarts take most of a minute.
+TEST_CASE("a program whose files may not grow further says so" * weir::testing::long_only()) {
   const Place place;
   {
     std::ofstream words(place / "words.txt");
@@ -188,8 +189,7 @@ TEST_CASE("a program whose files may not grow further says so") {
   }
   const std::string limited =
       "ulimit -f 8; exec " + (kPrograms / "word_count").string() + " --input " + place / "words.txt" + " --output " + place / "counts.csv";
-  const std::string restarts = weir::testing::in_long_set() ? "" : " --max-failures 2";  // the default takes most of a minute
-  const Ended ended = place.run("/bin/bash", {"-c", limited + restarts});
+  const Ended ended = place.run("/bin/bash", {"-c", limited});
   CHECK(ended.status == 1);
   CHECK_MESSAGE(ended.says("File too large"), ended.printed);
 }

@@ -8,6 +8,7 @@ import subprocess
 import sys
 
 import pytest
+from effort import effort
 
 import weir
 
@@ -23,7 +24,7 @@ def run(program, *words, **how):
     return subprocess.run([sys.executable, "-c", program, *map(str, words)], capture_output=True, text=True, timeout=120, **how)
 
 
-@pytest.mark.parametrize("count", [10, COUNT])
+@pytest.mark.parametrize("count", effort([10], [10, COUNT]))
 def test_a_resumed_loop_gets_every_row_that_it_has_not_processed(tmp_path, count):
     seen = []
     for parallelism, fails_at in (1, 5), (3, count // 2), (2, None):
@@ -69,7 +70,7 @@ for row in getattr(rows, sys.argv[2])(**how):
 """
 
 
-@pytest.mark.parametrize("method", ["rows", "collect"])
+@pytest.mark.parametrize("method", effort(["rows"], ["rows", "collect"]))
 def test_rows_that_wait_for_the_program_survive_a_kill(tmp_path, method):
     assert run(KILLED, tmp_path, method, "first").returncode == -signal.SIGKILL
     assert run(KILLED, tmp_path, method, "second").stdout.split() == list(map(str, range(20_001)))

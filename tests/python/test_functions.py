@@ -12,6 +12,7 @@ import typing
 import numpy
 import pandas
 import pytest
+from effort import effort, long_only
 
 import weir
 
@@ -93,6 +94,7 @@ def test_an_attribute_that_is_no_state_is_refused():
         numbers(3).key_by("key").process(Forgets, y=int).collect()
 
 
+@long_only
 def test_timers_fire_unless_they_are_cancelled_and_the_job_ends():
     class Silence:
         due = weir.Value(weir.Time)
@@ -145,10 +147,10 @@ def alarms_of(rows):
     return results
 
 
-@pytest.mark.parametrize(("keys", "spread", "parallelism"), [(1, 9000, 1), (40, 300, 3), (3000, 4, 1)])
+@pytest.mark.parametrize(("keys", "spread", "parallelism"), effort([(40, 300, 2)], [(1, 9000, 1), (40, 300, 3), (3000, 4, 1)]))
 def test_timers_fire_between_rows_that_are_in_order(keys, spread, parallelism):
     chance = random.Random(keys)
-    times = sorted(START + datetime.timedelta(seconds=chance.randrange(spread)) for _ in range(12_000))
+    times = sorted(START + datetime.timedelta(seconds=chance.randrange(spread)) for _ in range(effort(3000, 12_000)))
     rows = [
         {"id": i, "key": chance.randrange(keys), "at": at, "ahead": chance.randrange(4), "cancels": chance.random() < 0.3}
         for i, at in enumerate(times)
@@ -164,6 +166,7 @@ def test_timers_fire_between_rows_that_are_in_order(keys, spread, parallelism):
         assert got[key][: len(wanted)] == wanted
 
 
+@long_only
 def test_a_timer_may_tick_very_often_between_two_rows():
     class Ticks:
         ticks = weir.Value(int, 0)
@@ -197,6 +200,7 @@ def test_a_timer_of_the_clock_fires_while_no_rows_come(tmp_path):
     rows.close()
 
 
+@long_only
 def test_gathered_batches_keep_their_order_and_are_not_late(tmp_path):
     dense = weir.from_rows({"x": numpy.arange(500_000)})
     sized = dense.map(weir.batch(size=int)(lambda batch: [batch.size] * batch.size)).to_arrow(parallelism=1)
@@ -326,7 +330,7 @@ def test_values_of_numpy_and_pandas_are_results(type_, function, wanted):
     assert numbers(1).map(function, y=type_).select("y").collect() == [{"y": wanted}]
 
 
-@pytest.mark.parametrize("keyed", [False, True])
+@pytest.mark.parametrize("keyed", effort([False], [False, True]))
 def test_a_function_whose_calls_have_a_fixed_cost_gets_large_batches(keyed):
     @weir.batch(size=int)
     def remote(batch):

@@ -7,6 +7,8 @@ import signal
 import subprocess
 import sys
 
+from effort import long_only
+
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 
 
@@ -39,6 +41,7 @@ def test_an_interrupt_stops_the_job_and_not_the_program():
         assert process.stdout.read().endswith("[{'goes': 'on'}]\n")
 
 
+@long_only
 def test_flights_that_the_learner_warns_of_are_late_more_often(tmp_path):
     printed = output_of(sys.executable, "examples/python/late_flights.py", "--data", "examples/data", "--picture", tmp_path / "a.png")
     warned, others = map(float, re.findall(r"([\d.]+) % late", printed))

@@ -3,7 +3,7 @@
 
   NAME.rows   the rows that Flink wrote below ${OUT} (written_rows.py). Weir runs the script at parallelism 1 and 3, with its state on
               disk, and then slowly, while it is killed and resumed at changing parallelisms and backends. A script that sets
-              'parallelism.default' keeps that.
+              'parallelism.default' keeps that. Only the long set (effort.py) has both runs at parallelism 1.
   NAME.out    all that Weir prints at parallelism 1, and then its exit status unless that is 0: for messages and plans.
 
 ${IN} is cases/in and ${HERE} the script's folder. A line "-- modes: 1 3" names the only modes of a script, and "-- options: ..." gives
@@ -72,7 +72,7 @@ class Run:
         chance = random.Random(f"{seed} {self.script.name}")
         resume = ["--state-dir", "state", "--checkpoint-interval", "10ms", "--resume"]
         self.script.write_text(SLOWLY + self.text, "utf-8")
-        for _ in range(3):
+        for _ in range(effort(2, 3)):
             status, said = self.weir(
                 binary, chance.randint(1, 3), *resume, *chance.choice([[], ON_DISK]), seconds=chance.uniform(0.08, 0.2)
             )
@@ -124,6 +124,8 @@ def faults_of(case, scratch, line):
         yield "any", "it has neither a .rows nor an .out file"
     for mode in line.modes.split(",") if case.with_suffix(".rows").exists() else []:
         run = Run(case, scratch / mode)
+        if mode == "1" and not IN_LONG_SET and not run.note("modes") and "disk" in line.modes:
+            continue  # the mode "disk" has parallelism 1 too
         if mode in (run.note("modes") or [mode]) or (mode == "disk" and "1" in run.note("modes")):
             yield mode, rows_fault(case, run, mode, line)
 

@@ -7,6 +7,7 @@
 #include "contract/relay.hpp"
 #include "contract/server_process.hpp"
 #include "postgres/capture_trial.hpp"
+#include "support/effort.hpp"
 #include "support/operator_driver.hpp"
 
 using namespace weir;
@@ -135,7 +136,7 @@ TEST_CASE("a server that was restored from a backup is refused, also when its lo
   database().ask("DROP TABLE accounts");
 }
 
-TEST_CASE("a change that a restored server has logged before the job's place is not passed over") {
+TEST_CASE("a change that a restored server has logged before the job's place is not passed over" * weir::testing::long_only()) {
   Restorable restored;
   restored.write_log(20'000);
   const std::string end = restored.server.ask("SELECT pg_current_wal_flush_lsn()").at(0);
@@ -219,7 +220,7 @@ TEST_CASE("a query that has to wait for a lock names the process that holds it")
   CHECK(trial.take<Account>(1).size() == 1);
 }
 
-TEST_CASE("tables with keys of text and uuid are copied without a sort, and a query that needs too much room fails") {
+TEST_CASE("tables with keys of text and uuid are copied without a sort, and a query that needs too much room fails" * weir::testing::long_only()) {
   const std::string limited = database().connection() + " options='-c temp_file_limit=0 -c work_mem=64kB'";
   const auto copy_with_key = [&](const std::string& type) {
     const std::string table = "keyed_" + type;

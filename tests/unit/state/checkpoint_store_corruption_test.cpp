@@ -237,8 +237,7 @@ TEST_CASE(
     "whatever bytes of the file are damaged, the store is refused or restores a true checkpoint") {
   Ruins ruins;
   std::mt19937_64 random(7);
-  const int rounds = weir::testing::effort<int>(375, 1500);
-  for (int round = 0; round < rounds; ++round) {
+  for (int round = 0; round < 1500; ++round) {
     CAPTURE(round);
     std::string content = ruins.whole();
     for (std::uint64_t flips = 1 + random() % 3; flips > 0; --flips) {
@@ -249,10 +248,10 @@ TEST_CASE(
     }
     ruins.visit(content);
   }
-  CHECK(ruins.refused > rounds / 75);
+  CHECK(ruins.refused > 20);
   CHECK(ruins.undone > 0);
-  CHECK(ruins.fallen_back > rounds / 75);
-  CHECK(ruins.gone_on > rounds / 75);
+  CHECK(ruins.fallen_back > 20);
+  CHECK(ruins.gone_on > 20);
 }
 
 TEST_CASE("whatever pages are overwritten or cut off, the store is refused or restores a true checkpoint") {
