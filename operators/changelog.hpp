@@ -1,5 +1,5 @@
-// Results that change: how a stream says that what it said before no longer holds. There are two forms, and the README's section
-// "Changing results" says when to use which:
+// Updating results: how a stream says that an earlier result no longer holds. There are two forms, which the section "Updating results"
+// of README.md compares:
 //
 //   rows by key   plain records; the newest of a key takes the place of those before it. Nothing ever goes away.
 //   changes       Change<Row>: what a row was and what it is now, for rows that can go away, and for whoever must undo what

@@ -1,6 +1,6 @@
-// The description of a source or a sink, as the factory of its operator holds it. Every task copies that factory. The code that copies a
-// description with a notation (connectors/notation.hpp) is long, and every job would compile it; so the copies share such a description,
-// which nothing changes. Others are copied. A value.
+// Holds the description of a source or sink in its operator factory, which every task copies. The copy constructor of a description with a
+// Notation (connectors/notation.hpp) is large, and every job would have to compile it, so such descriptions are shared and immutable. Other
+// descriptions are copied. A value.
 #pragma once
 
 #include <concepts>
@@ -13,7 +13,7 @@ struct Notation;
 
 namespace detail {
 
-/// Takes `object` over.
+/// Takes ownership of `object`.
 std::shared_ptr<const void> share_description(const void* object, void (*destroy)(const void*));
 
 template <class S>
@@ -35,7 +35,7 @@ class HeldDescription<S> {
   const S& get() const { return *static_cast<const S*>(description_.get()); }
 
  private:
-  std::shared_ptr<const void> description_;  // with its copies
+  std::shared_ptr<const void> description_;  // shared with copies of this object
 };
 
 }  // namespace detail

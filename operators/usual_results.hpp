@@ -1,6 +1,6 @@
-// Most pipelines count, sum or average by a text or an integer. Their results and accumulators have types that no user has defined, so
-// the library holds compiled what depends on these alone: here batches of results and tables of rolling values, and in
-// usual_windows.hpp the windows. Other keys and aggregates compile the same templates with the job.
+// Precompiled templates for the common case, which shortens the compilation of jobs. Most pipelines count, sum or average by a string or
+// integer key. Their results and accumulators involve no user types, so the library instantiates them: result batches and rolling-aggregate
+// tables here, and windows in usual_windows.hpp. For other keys and aggregates, the job instantiates the same templates itself.
 #pragma once
 
 #include <concepts>

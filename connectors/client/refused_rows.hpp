@@ -25,7 +25,7 @@ struct RefusedRow {
   std::string place = {};    // the sink's table, topic, queue or keys
   std::string column = {};   // empty when the fault is not known to be a column's
   std::string message = {};  // why
-  std::string text = {};     // the whole row; the connector's README says in which form
+  std::string text = {};     // the whole row, in the form that the connector's manual page describes
 };
 WEIR_LAZY_RECORD(RefusedRow, place, column, message, text);
 

@@ -7,7 +7,7 @@
 namespace weir {
 namespace {
 
-/// The node and all that feed it.
+/// Returns the node and all nodes upstream of it.
 std::set<NodeId> upstream_of(const JobGraph& graph, NodeId node) {
   std::set<NodeId> found{node};
   for (std::size_t before = 0; before != found.size();) {
@@ -19,7 +19,7 @@ std::set<NodeId> upstream_of(const JobGraph& graph, NodeId node) {
   return found;
 }
 
-/// State that only a restore makes, and that no snapshot has.
+/// A marker table that only a restore creates. It is never written to a snapshot.
 struct InheritedMark final : Table {
   void freeze(SnapshotMode) override {}
   bool write_some(std::size_t, const ChunkSink&) override { return true; }

@@ -1,7 +1,8 @@
-// A JoinBuffer whose records may go to disk, with the state of a JoinTable. The records of a key are one page, which is due with the earliest
-// of them. Each is erased by itself, so a search costs as much as its key has records.
+// A JoinBuffer that can spill to disk, and whose stored state is compatible with JoinTable's. The records of a key form one page, whose
+// deadline is the time of its earliest record. Records are erased individually, and a search is linear in the records of its key.
 //
-// A JoinTable has no tombstones, and says instead up to when its records are gone. Numbers tell its records from those made here. One thread.
+// A JoinTable stores no tombstones, but a time up to which its records have expired. Records that it wrote have sequence numbers below
+// kFirstNumber, which distinguishes them from those added here. Not thread-safe.
 #pragma once
 
 #include <algorithm>
@@ -22,13 +23,14 @@ class PagedJoinBuffer {
   PagedJoinBuffer(OperatorContext& context, const std::string& name)
       : ownership_(context.state().scope().ownership),
         done_with_(context.state().template list_beside<DoneWith>(name)),
-        table_(context.state().template large_table<Place, Buffered<T>>(name, [this](Table& table) {
-          table.page_by(PageBy::Group,
-                        [](const Place& at, const Buffered<T>&) { return Dues::at(DueLane::First, at.scope.time.ms, hash_of(at.key)); });
+        table_(context.state().template large_table<RecordKey, Buffered<T>>(name, [this](Table& table) {
+          table.page_by(PageBy::Group, [](const RecordKey& at, const Buffered<T>&) {
+            return Dues::at(DueLane::First, at.scope.time.ms, hash_of(at.key));
+          });
           table.paging.settle = [this] { drop_gone(); };
           table.paging.evicted = [this] { drop_stale_timers(); };
         })) {
-    table_.follow([this](const Place& at, const Buffered<T>&) {
+    table_.follow([this](const RecordKey& at, const Buffered<T>&) {
       has_gone_ = has_gone_ || is_gone(at);
       next_number_ = std::max(next_number_, at.scope.number + 1);
       enqueue(at);
@@ -39,7 +41,7 @@ class PagedJoinBuffer {
   DoneWith& progress() { return progress_; }
   const HotTable& table() const { return table_; }
 
-  /// After each checkpoint that is restored.
+  /// Drops expired records. Call it after each restored checkpoint.
   void settle() {
     has_gone_ = !done_with_.empty();
     drop_gone();
@@ -49,7 +51,7 @@ class PagedJoinBuffer {
     keep_texts(row.key);
     keep_texts(row.value.record);
     table_.fetch(hash_of(row.key));
-    const Place at{std::move(row.key), {row.time, next_number_++}};
+    const RecordKey at{std::move(row.key), {row.time, next_number_++}};
     table_.put(at, std::move(row.value));
     enqueue(at);
   }
@@ -58,7 +60,7 @@ class PagedJoinBuffer {
   void for_range(std::uint64_t hash, const K& key, std::pair<EventTime, EventTime> range, const Visit& match) {
     table_.fetch(hash);
     found_.clear();
-    table_.for_each_in(hash, [&](const Place& at, const Buffered<T>& value) {
+    table_.for_each_in(hash, [&](const RecordKey& at, const Buffered<T>& value) {
       if (range.first <= at.scope.time && at.scope.time <= range.second && at.key == key && !is_gone(at)) found_.emplace_back(&at, &value);
     });
     std::sort(found_.begin(), found_.end(), [](const auto& a, const auto& b) { return a.first->scope < b.first->scope; });
@@ -68,19 +70,19 @@ class PagedJoinBuffer {
     }
   }
 
-  /// Records up to `last` get no partner any more. Begins a step.
+  /// Starts an expiry step: records up to `last` can no longer find a match.
   void reach(EventTime last) {
     reached_ = last;
     budget_ = kErasedPerStep;
   }
 
-  /// The time of the next such record that is to be told of. Erases those before it, as far as the step goes.
+  /// Returns the time of the next expired, unmatched record to emit. Erases the records before it, within the budget of the step.
   std::optional<EventTime> next_alone() {
     for (; budget_ > 0; --budget_) {
       if (!wake_first(table_, timers_, reached_.ms)) break;
       if (timers_.size() == 0 || timers_.next() > reached_.ms) return std::nullopt;
       table_.fetch(hash_of(timers_.first().key.key));  // which may bring an earlier one
-      const Place& at = timers_.first().key;
+      const RecordKey& at = timers_.first().key;
       const Buffered<T>* const value = table_.find(at);
       if (value != nullptr && progress_.marks_matched && !value->matched && !is_gone(at)) return at.scope.time;
       table_.erase(timers_.pop().key);
@@ -89,9 +91,9 @@ class PagedJoinBuffer {
     return std::nullopt;
   }
 
-  /// Of that record.
+  /// Emits and erases the record that next_alone() found.
   void tell_alone(const Visit& alone) {
-    const Place at = timers_.pop().key;
+    const RecordKey at = timers_.pop().key;
     alone(table_.find(at)->record, at.scope.time);
     table_.erase(at);
   }
@@ -102,7 +104,7 @@ class PagedJoinBuffer {
     return Progress::Done;
   }
 
-  /// Rows of the restored checkpoint stay as long as some of their records may.
+  /// Keeps the progress rows of the restored checkpoint while any records that they cover may remain.
   void before_snapshot() {
     std::erase_if(done_with_, [&](DoneWith& done) {
       done = {std::max(done.first_group, ownership_.range.first), std::min(done.end_group, ownership_.range.end), done.until,
@@ -113,12 +115,12 @@ class PagedJoinBuffer {
   }
 
  private:
-  using Place = Scoped<K, BufferPlace>;
-  using Table = StateTable<Place, Buffered<T>>;
+  using RecordKey = Scoped<K, BufferPlace>;
+  using Table = StateTable<RecordKey, Buffered<T>>;
   static constexpr std::uint64_t kFirstNumber = std::uint64_t{1} << 62;
   static constexpr std::size_t kErasedPerStep = 4096;
 
-  bool is_gone(const Place& at) const {
+  bool is_gone(const RecordKey& at) const {
     return at.scope.number < kFirstNumber &&
            std::ranges::any_of(
                done_with_,
@@ -131,12 +133,12 @@ class PagedJoinBuffer {
   void drop_gone() {
     if (!std::exchange(has_gone_, false)) return;
     const std::size_t before = table_.size();
-    table_.erase_some(0, std::numeric_limits<std::size_t>::max(), [this](const Place& at, const Buffered<T>&) { return is_gone(at); });
+    table_.erase_some(0, std::numeric_limits<std::size_t>::max(), [this](const RecordKey& at, const Buffered<T>&) { return is_gone(at); });
     if (table_.size() < before) table_.note_rewritten();
   }
 
-  /// Those of one key and time come in order of arrival.
-  void enqueue(const Place& at) {
+  /// Timers with the same key and time fire in arrival order.
+  void enqueue(const RecordKey& at) {
     constexpr std::uint64_t kLowerHalf = 0xffffffff;
     timers_.push({at.scope.time.ms, (hash_of(at.key) & ~kLowerHalf) | (at.scope.number & kLowerHalf), at});
   }
@@ -144,20 +146,20 @@ class PagedJoinBuffer {
   void drop_stale_timers() {
     if (timers_.size() <= 2 * table_.size() + kErasedPerStep) return;
     timers_ = {};
-    table_.for_each([this](const Place& at, const Buffered<T>&) { enqueue(at); });
+    table_.for_each([this](const RecordKey& at, const Buffered<T>&) { enqueue(at); });
   }
 
   KeyOwnership ownership_;
   std::uint64_t next_number_ = kFirstNumber;  // above those of all records that have been in memory
   std::vector<DoneWith>& done_with_;
   Table& table_;
-  TimerBuckets<Place> timers_;  // of the records in memory; a record may have several
+  TimerBuckets<RecordKey> timers_;  // for the records in memory; a record may have several
   DoneWith progress_;
   EventTime reached_ = EventTime::min();
   EventTime done_until_ = EventTime::min();
-  std::size_t budget_ = 0;  // of this step
-  bool has_gone_ = false;   // among the records in memory
-  std::vector<std::pair<const Place*, const Buffered<T>*>> found_;
+  std::size_t budget_ = 0;  // the erasures left in this step
+  bool has_gone_ = false;   // whether expired records are in memory
+  std::vector<std::pair<const RecordKey*, const Buffered<T>*>> found_;
 };
 
 }  // namespace weir

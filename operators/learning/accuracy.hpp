@@ -1,5 +1,5 @@
-// How well a learner predicts records that it has not learned yet (prequential evaluation), as metrics of its operator. Each task reports
-// over all its keys, and begins anew when the job restarts. Make these while the operator is opened.
+// Operator metrics for how well a learner predicts records that it has not learned yet (prequential evaluation). Each task reports over all
+// its keys, and the metrics reset when the job restarts. Create these objects while the operator is being opened.
 #pragma once
 
 #include <cstdint>
@@ -11,7 +11,7 @@
 
 namespace weir::learning {
 
-/// The gauges NAME, a mean over all values, and NAME_recent, over about the last thousand. Neither has a value before the first.
+/// Two gauges: NAME, the mean of all values, and NAME_recent, the mean of about the last thousand. Both are unset until the first value.
 class MeanGauge {
  public:
   enum class Shown : std::uint8_t { Mean, Root };
@@ -28,7 +28,7 @@ class MeanGauge {
   double recent_mean_ = 0;
 };
 
-/// Of predicted numbers: mae and rmse.
+/// Regression metrics: mae and rmse.
 class ErrorGauges {
  public:
   explicit ErrorGauges(const std::string& prefix) : absolute_(prefix + "mae"), squared_(prefix + "rmse", MeanGauge::Shown::Root) {}
@@ -40,7 +40,7 @@ class ErrorGauges {
   MeanGauge squared_;
 };
 
-/// Of predicted classes: accuracy and log_loss.
+/// Classification metrics: accuracy and log_loss.
 class ClassGauges {
  public:
   explicit ClassGauges(const std::string& prefix) : accuracy_(prefix + "accuracy"), loss_(prefix + "log_loss") {}
@@ -55,7 +55,7 @@ class ClassGauges {
   MeanGauge loss_;
 };
 
-/// Of recommendations: the errors of ratings, unless they are clicks, and hit_rate, how often the item was among those recommended.
+/// Recommendation metrics: the rating errors (except for clicks), and hit_rate, the fraction of items that were among those recommended.
 class RecommendationGauges {
  public:
   RecommendationGauges(const std::string& prefix, const FactorizationOptions& options);

@@ -11,7 +11,7 @@ constexpr std::int64_t kUntestedWidth = 10;  // values
 
 double bucket_values(std::size_t level) { return static_cast<double>(std::uint64_t{1} << level); }
 
-/// What the squares of two groups of values gain when the groups are joined.
+/// Returns the increase in the sum of squared deviations when two groups of values are merged.
 double squares_between(double count_a, double total_a, double count_b, double total_b) {
   const double gap = total_a / count_a - total_b / count_b;
   return count_a * count_b * gap * gap / (count_a + count_b);

@@ -1,4 +1,4 @@
-// ADWIN tells when the mean of a series has changed (Bifet and Gavaldà, "Learning from time-changing data with adaptive windowing", 2007).
+// ADWIN detects changes in the mean of a series (Bifet and Gavaldà, "Learning from time-changing data with adaptive windowing", 2007).
 // It keeps a window of the series, and drops the window's old part when that differs from the new part by more than chance explains.
 // The window is an exponential histogram, so n values take about 5 log2(n) buckets.
 //
@@ -19,8 +19,8 @@
 namespace weir::learning {
 
 struct AdwinOptions {
-  double delta = 0.002;      // the chance of a false alarm that a test accepts
-  std::uint32_t clock = 32;  // values from one test to the next
+  double delta = 0.002;      // the accepted probability of a false alarm per test
+  std::uint32_t clock = 32;  // the number of values between tests
 
   friend bool operator==(const AdwinOptions&, const AdwinOptions&) = default;
 };
@@ -28,7 +28,7 @@ WEIR_LAZY_RECORD(AdwinOptions, delta, clock);
 
 struct Drift {
   bool detected = false;
-  std::optional<double> mean;  // of the window; empty while that is
+  std::optional<double> mean;  // the mean of the window; empty if the window is empty
   std::int64_t width = 0;      // values in the window
 
   friend bool operator==(const Drift&, const Drift&) = default;
@@ -51,15 +51,15 @@ struct Adwin {
   Adwin() = default;
   explicit Adwin(const AdwinOptions& settings);
 
-  /// Adds a value, unless it is missing as a feature may be, and tests the window.
+  /// Adds a value unless it is missing (see is_present()), and tests the window for drift.
   Drift update(double value);
-  /// The window as it is.
+  /// Returns the current window without changing it.
   Drift predict(double) const { return {false, mean(), width}; }
   std::optional<double> mean() const;
 
   std::uint8_t version = kStoredVersion;
   AdwinOptions options;
-  bool drifted = false;  // at the last value
+  bool drifted = false;  // whether the last value caused a drift
   std::int64_t width = 0;
   double total = 0;
   double squares = 0;

@@ -1,4 +1,4 @@
-// Which values of a record a learner reads. Each has a name, so that a job with other features is refused the old learner's state:
+// Selects the values of a record that a learner reads. Features are named, so that a job cannot restore a learner with different features:
 //
 //   features(&Flight::distance, &Flight::origin, computed("hour", [](const Flight& flight) { return flight.minute / 60; }))
 //
@@ -17,7 +17,7 @@
 
 namespace weir::learning {
 
-/// A feature or a label that is no member. Give it another name when its meaning changes.
+/// A feature or label that is computed by a function. Rename it when its meaning changes.
 template <class F>
 struct Computed {
   std::string name;
@@ -61,7 +61,7 @@ struct Unwrapped {
 template <class V>
 struct Unwrapped<std::optional<V>> : Unwrapped<V> {};
 
-/// What a part reads of a T, without the optional that it may be in.
+/// The type that a Part reads from a T, without any enclosing optional.
 template <class Part, class T>
 using ReadBy = typename Unwrapped<std::decay_t<std::invoke_result_t<const Part&, const T&>>>::type;
 
@@ -74,7 +74,7 @@ concept ReadsText = Reads<Part, T> && std::is_convertible_v<const ReadBy<Part, T
 template <class Part, class T>
 concept ReadsId = ReadsText<Part, T> || (ReadsNumber<Part, T> && std::is_integral_v<ReadBy<Part, T>>);
 
-/// As a number, a boolean, or the text of an id or a class.
+/// Converts a value to a number, a boolean, or the string form of an id or a class.
 template <class To, class V>
 std::optional<To> value_as(const V& value) {
   if constexpr (weir::detail::IsOptional<V>::value) return value ? value_as<To>(*value) : std::nullopt;
@@ -88,7 +88,7 @@ std::optional<To> value_as(const V& value) {
 
 template <class... Parts>
 struct FeatureList {
-  /// Whether these are features that L takes, of records T.
+  /// Whether learner L accepts these features of records of type T.
   template <class L, class T>
   static constexpr bool suit() {
     if constexpr (std::is_same_v<L, Adwin>) return sizeof...(Parts) == 1 && (detail::ReadsNumber<Parts, T> && ...);

@@ -1,9 +1,9 @@
-// What a learner is told of a record: numbers, and categories such as an airport or a kind of shop.
+// The input of a learner: numeric features, and categorical features such as an airport or a kind of shop.
 //
 //   weir::learning::Features features{flight.distance, flight.hour, flight.origin};
 //
-// Features are told apart by their position among the numbers or among the categories, so every record gives the same ones in the same
-// order. A feature may be missing: an empty optional, NaN, or a number beyond ±1e100, which covers the infinities. Learners leave it out.
+// A feature is identified by its position among the numbers or the categories, so every record must supply the same features in the same
+// order. Learners ignore a missing feature: an empty optional, NaN, or a number beyond ±1e100, which includes the infinities.
 #pragma once
 
 #include <cmath>
@@ -20,7 +20,7 @@
 namespace weir::learning {
 
 inline constexpr double kMissing = std::numeric_limits<double>::quiet_NaN();
-/// Of numbers and categories together. Learners keep a record's numbers on the stack.
+/// The limit on numbers and categories together. Learners keep a record's numbers on the stack.
 inline constexpr std::size_t kMostFeatures = 1024;
 
 /// Whether a number can be learned from. Within this bound, sums of squares stay finite.
@@ -38,7 +38,7 @@ concept Feature = FeatureValue<T> || (weir::detail::IsOptional<T>::value && Feat
 
 struct Features {
   Features() = default;
-  /// Numbers and booleans become numbers, texts become categories.
+  /// Numbers and booleans become numeric features, and strings become categorical features.
   template <Feature... T>
   explicit(sizeof...(T) == 1) Features(const T&... values) {
     numbers.reserve(sizeof...(T));
@@ -68,14 +68,14 @@ struct Features {
 };
 WEIR_LAZY_RECORD(Features, numbers, categories);
 
-/// How many features a learner takes. The first record that it learns decides.
+/// The number of features that a learner takes, which is fixed by the first record that it learns.
 struct FeatureCount {
   /// Throws PermanentFailure if the features are more or fewer than before, or more than kMostFeatures.
   void check(const Features& features) const {
     if (features.numbers.size() != numbers || features.categories.size() != categories) [[unlikely]]
       check_other(features);
   }
-  /// The same. Returns whether these are the first.
+  /// Like check(), but the first call fixes the count. Returns true for the first call.
   bool settle(const Features& features);
   bool known() const { return numbers + categories > 0; }
   void check_other(const Features& features) const;

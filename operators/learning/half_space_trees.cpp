@@ -11,14 +11,14 @@
 namespace weir::learning {
 namespace {
 
-constexpr double kUncutEdge = 0.15;             // of a range, at either end, so that no part is a sliver
-constexpr double kSparseShare = 0.1;            // of a window: a part with fewer records is not looked into (the paper's size limit)
-constexpr double kTailShare = 0.05;             // of a window, at either end: left out when it is measured, since anomalies lie there
+constexpr double kUncutEdge = 0.15;             // fraction of a range at each end that is never cut, to avoid thin cells
+constexpr double kSparseShare = 0.1;            // fraction of a window below which scoring stops descending (the paper's size limit)
+constexpr double kTailShare = 0.05;             // fraction of a window at each end that is ignored as possible anomalies
 constexpr double kRangePerBulk = 3;             // leaves empty space on both sides, for anomalies to fall into
 constexpr double kMostNodes = 1 << 22;          // of all trees: 50 MB
 constexpr double kMostWindowNumbers = 1 << 23;  // 67 MB
 
-/// Draws the cuts of a node and of all below it. A feature is chosen in proportion to the width that is left of it.
+/// Draws the cuts of a subtree. Each feature is chosen with a probability proportional to its remaining range.
 void draw_cuts(std::span<HalfSpaceCut> cuts, std::size_t node, std::vector<FeatureRange>& ranges, SeededRandom& random) {
   if (node >= cuts.size()) return;
   double widths = 0;
@@ -40,7 +40,7 @@ void draw_cuts(std::span<HalfSpaceCut> cuts, std::size_t node, std::vector<Featu
   ranges[feature] = whole;
 }
 
-/// Moves the bulk of some numbers to the middle of the range from 0 to 1.
+/// Returns the scaling that maps the bulk of the numbers to the middle of the range from 0 to 1.
 FeaturePlacement placement_of(std::vector<double>& numbers) {
   if (numbers.empty()) return {};
   const auto tail = static_cast<std::ptrdiff_t>(kTailShare * static_cast<double>(numbers.size()));
@@ -50,7 +50,7 @@ FeaturePlacement placement_of(std::vector<double>& numbers) {
   };
   const double low = at_rank(numbers.begin() + tail);
   const double high = at_rank(numbers.end() - 1 - tail);
-  // Of a constant, every other value is far away.
+  // If the feature is constant, any other value lies far outside the range.
   const double unit = std::max({kRangePerBulk * (high - low), 1e-9 * std::abs(low), 1e-100});
   return {(low + high - unit) / 2, unit};
 }

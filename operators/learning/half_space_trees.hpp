@@ -1,9 +1,8 @@
-// Half-space trees find anomalies (Tan, Ting and Liu, "Fast anomaly detection for streaming data", 2011). Each tree cuts the space of the
-// features at random, again and again, and counts how many records of the last window fell into each part. A record in parts where few
-// fell is an anomaly.
+// Half-space trees detect anomalies (Tan, Ting and Liu, "Fast anomaly detection for streaming data", 2011). Each tree splits the feature
+// space recursively at random, and counts the records of the last window in each cell. A record in sparse cells is an anomaly.
 //
-// The cuts need a range for each feature. Unless ranges are given, they follow the stream: each window is measured, and its bulk is moved to
-// the middle of the trees. A missing feature goes the way of most records.
+// The cuts need a range for each feature. Unless ranges are given, they adapt to the stream: each window is rescaled so that most of its
+// values lie in the middle of the trees. A record with a missing feature follows the branch that most records took.
 //
 //   stored := version options count cut* mass* placement* number*      cuts and masses: tree after tree; node k has the children 2k+1, 2k+2
 //   cut := feature at       placement := origin unit                   numbers: those of the window that is filling, record after record
@@ -64,7 +63,7 @@ struct HalfSpaceTrees {
   HalfSpaceTrees() = default;
   explicit HalfSpaceTrees(HalfSpaceOptions settings);
 
-  /// From 0 to 1, and the higher the more unusual. Empty until the first window is full, and if all features are missing.
+  /// Returns an anomaly score from 0 (normal) to 1. Empty until the first window is full, and if all features are missing.
   std::optional<double> predict(const Features& features) const;
   void learn(const Features& features);
 

@@ -10,7 +10,7 @@ namespace {
 
 constexpr double kImpossible = -std::numeric_limits<double>::infinity();
 
-/// The logarithms of the classes' probabilities by naive Bayes, but for a constant.
+/// Returns the naive Bayes log-probability of each class, up to an additive constant.
 std::span<double> bayes_scores(const TreeNode& leaf, const Features& features, std::span<double> room) {
   for (std::size_t label = 0; label < leaf.counts.size(); ++label) {
     const double count = leaf.counts[label];
@@ -19,7 +19,7 @@ std::span<double> bayes_scores(const TreeNode& leaf, const Features& features, s
   return room.first(leaf.counts.size());
 }
 
-/// Of equal ones, the class that was met first.
+/// Ties go to the class that was seen first.
 std::size_t best_class(std::span<const double> scores) {
   return static_cast<std::size_t>(std::ranges::max_element(scores) - scores.begin());
 }

@@ -2,7 +2,7 @@
 // bound says that its best feature would stay the best with any number of further records. A leaf predicts by naive Bayes or by its
 // majority, whichever was right more often (Holmes, Kirkby and Pfahringer, "Stress-testing Hoeffding trees", 2005).
 //
-// Splits have two sides, also by a category. A record that lacks the feature of a split goes the way of most records.
+// All splits are binary, including categorical ones. A record that lacks the split's feature follows the branch that most records took.
 //
 //   stored := version options count class* node* errors restarts       the root first; the right child follows the left one
 //   node := parent left test depth weight growing counts tried_at majority_right bayes_right statistics       left is 0 in a leaf
@@ -21,17 +21,17 @@
 
 namespace weir::learning {
 
-/// One more fails the job: such a label is a number or an id rather than a class.
+/// Exceeding this limit fails the job, because the label is then probably a number or an id rather than a class.
 inline constexpr std::size_t kMostClasses = 256;
 
 struct TreeOptions {
-  std::uint32_t grace_period = 200;  // records that a leaf takes from one try at splitting to the next
-  double delta = 1e-7;               // the chance of a wrong split that is accepted
+  std::uint32_t grace_period = 200;  // the number of records that a leaf sees between split attempts
+  double delta = 1e-7;               // the accepted probability of a wrong split
   double tau = 0.05;                 // features whose gains differ by less are taken as equal
   double max_share_to_split = 0.99;  // a leaf stops growing for good when one class has a greater share. For rare classes, set 1
   std::uint32_t max_depth = 100;
-  std::uint32_t max_nodes = 10'000;  // then no leaf splits any more, and all go on learning
-  bool restart_on_drift = false;     // whether the tree begins anew when ADWIN finds that its share of errors has risen
+  std::uint32_t max_nodes = 10'000;  // at this size leaves stop splitting, but continue to learn
+  bool restart_on_drift = false;     // whether the tree is reset when ADWIN detects that its error rate has risen
 
   friend bool operator==(const TreeOptions&, const TreeOptions&) = default;
 };
@@ -50,7 +50,7 @@ struct Classification {
   std::optional<std::string> label() const { return classes.empty() ? std::nullopt : std::optional(classes.front().label); }
   double probability_of(std::string_view wanted) const;
 
-  std::vector<ClassProbability> classes;  // all that were learned: the most probable first, and equal ones by label
+  std::vector<ClassProbability> classes;  // all known classes, by descending probability and then by label
 
   friend bool operator==(const Classification&, const Classification&) = default;
 };
@@ -61,10 +61,10 @@ struct TreeNode {
   std::uint32_t left = 0;
   SplitTest test = {};
   std::uint32_t depth = 0;
-  double weight = 0;  // of the records that came this way
+  double weight = 0;  // the number of records that reached this node
   bool growing = true;
   ClassCounts counts = {};
-  double tried_at = 0;  // the weight at the last try at splitting
+  double tried_at = 0;  // the weight at the last split attempt
   double majority_right = 0;
   double bayes_right = 0;
   LeafStatistics statistics = {};
@@ -88,7 +88,7 @@ struct HoeffdingTree {
   std::uint8_t version = kStoredVersion;
   TreeOptions options;
   FeatureCount count;
-  std::vector<std::string> classes;  // as they were first met
+  std::vector<std::string> classes;  // in order of first appearance
   std::vector<TreeNode> nodes;
   Adwin errors;  // with restart_on_drift: 1 for a wrong prediction, 0 for a right one
   std::int64_t restarts = 0;

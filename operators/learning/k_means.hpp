@@ -1,5 +1,5 @@
-// Sequential k-means (MacQueen, 1967) with a constant step, so that clusters follow a stream that moves: each record draws the nearest
-// centre a part of the way towards itself. Centres start at random, around 0 with deviation 1, which is where scaled numbers lie.
+// Sequential k-means (MacQueen, 1967) with a constant step size, so that the clusters follow a drifting stream: each record moves the
+// nearest centre towards itself. The initial centres are random with mean 0 and standard deviation 1, like the scaled features.
 //
 //   stored := version options count scaler coordinate*        centre after centre
 #pragma once
@@ -15,7 +15,7 @@ namespace weir::learning {
 
 struct KMeansOptions {
   std::uint32_t clusters = 5;
-  double rate = 0.05;  // the part of the way that a centre moves
+  double rate = 0.05;  // the fraction of the distance by which a centre moves
   bool scale = true;   // whether numbers are standardised first
   std::uint32_t seed = 0;
 

@@ -9,7 +9,7 @@ namespace weir::learning {
 namespace {
 
 constexpr int kThresholds = 10;         // tried for each number, evenly spaced
-constexpr double kSmallestSide = 0.01;  // of the records; a split with a smaller side is none
+constexpr double kSmallestSide = 0.01;  // the minimum fraction of the records on each side of a split
 
 double variance_of(const BellCurve& bell) { return bell.squares / (bell.count - 1); }
 bool has_varied(const BellCurve& bell) { return bell.squares > 1e-290; }

@@ -19,13 +19,13 @@ namespace weir::learning {
 /// Weights by class. Classes beyond the end have 0.
 using ClassCounts = std::vector<double>;
 
-/// The categories of one feature that a leaf tells apart. It never splits by one that it meets later.
+/// The number of categories per feature that a leaf tracks. It never splits on a category that appears after this limit is reached.
 inline constexpr std::size_t kCategoriesPerLeaf = 1024;
 
 struct BellCurve {
   double count = 0;
   double mean = 0;
-  double squares = 0;  // of the distances from the mean
+  double squares = 0;  // the sum of squared deviations from the mean
   double least = 0;
   double most = 0;
   double log_peak = 0;  // the logarithm of the density at the mean, once numbers have varied
@@ -53,16 +53,16 @@ struct SplitTest {
 WEIR_LAZY_RECORD(SplitTest, feature, threshold, category);
 
 struct SplitCandidate {
-  double gain = -std::numeric_limits<double>::infinity();  // of information, in bits; this value: no split is possible
+  double gain = -std::numeric_limits<double>::infinity();  // information gain in bits; the default means no split is possible
   SplitTest test = {};
   std::array<ClassCounts, 2> sides = {};
 };
 
 struct LeafStatistics {
   void add(const Features& features, std::size_t label);
-  /// The logarithm of how likely the features are in a class. Features that the class says nothing of are left out.
+  /// Returns the log-likelihood of the features given a class. Features without statistics for that class are ignored.
   double log_likelihood(const Features& features, std::size_t label) const;
-  /// The best split by one feature, of a leaf that has these counts.
+  /// Returns the best split on one feature for a leaf with these class counts.
   SplitCandidate best_split(std::uint32_t feature, const FeatureCount& count, const ClassCounts& counts) const;
 
   std::vector<BellCurve> bells;

@@ -1,12 +1,12 @@
-// Online learning: each record gets a prediction, and is then learned from. It is no part of <weir/weir.hpp>.
+// Online learning: the learner predicts each record, and then learns from it. <weir/weir.hpp> does not include this header.
 //
 //   using namespace weir::learning;
 //   learn(flights.key_by(&Flight::origin), "delay",
 //         Learning{.learner = LinearRegression({.rate = 0.02}), .features = features(&Flight::hour, &Flight::carrier), .label = &Flight::delay})
 //
-// On a keyed stream each key has a learner. On any other stream all records share one, which learns in a single task. Records are learned
-// in the order in which they come; behind sorted() that is the order of event time. A record whose label is an empty optional is only
-// predicted. The README beside this file has the learners and their metrics.
+// On a keyed stream each key has its own learner. Otherwise all records share one learner, which runs in a single task. Records are learned
+// in arrival order, which after sorted() is event-time order. A record whose label is an empty optional is only predicted. The manual's
+// page on online learning describes the learners and their metrics.
 #pragma once
 
 #include <memory>
@@ -20,16 +20,16 @@
 
 namespace weir::learning {
 
-/// What is learned, and from what.
+/// Describes a learner and its inputs.
 template <class L, class Inputs, class Label = NoLabel>
 struct Learning {
   L learner;                                  // every key begins with a copy
   Inputs features;                            // what features() returns
   Label label = {};                           // a member or computed(); for supervised learners
-  std::optional<Duration> time_to_live = {};  // of a key's learner, from when it last learned
+  std::optional<Duration> time_to_live = {};  // a key's learner expires this long after it last learned
 };
 
-/// A record, and what the learner said of it before it learned from it.
+/// A record, and the prediction that the learner made before learning from it.
 template <class T, class Prediction>
 struct Predicted {
   T record{};
@@ -126,12 +126,12 @@ auto learn(const KeyedStream<T, KeyOf>& stream, const std::string& name, Learnin
   }
 }
 
-/// The key of a learner that all records share. `stream.key_by(Shared{}).sorted("in order")` has it learn in the order of event time.
+/// The key for a learner that all records share. Use `stream.key_by(Shared{}).sorted("in order")` to learn in event-time order.
 struct Shared {
   std::int32_t operator()(const auto&) const { return 0; }
 };
 
-/// The same with one learner for all records.
+/// Like the keyed overload, but with one learner for all records.
 template <class T, Learner L, class Inputs, class Label>
 auto learn(const Stream<T>& stream, const std::string& name, Learning<L, Inputs, Label> learning, StepOptions options = {}) {
   if (!options.parallelism) options.parallelism = 1;

@@ -1,7 +1,7 @@
 // All learners. Each is a plain value and a record, so that state can hold it, and has:
 //
-//   Input, Prediction        what it is told of a record, and what it answers
-//   Label                    the right answer; only if it learns from one
+//   Input, Prediction        the types of its input and its result
+//   Label                    the type of the correct result; only for supervised learners
 //   predict(input)           changes nothing
 //   learn(input[, label])    ADWIN has update(value) instead, whose answer includes the value
 //

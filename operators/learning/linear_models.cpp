@@ -10,7 +10,7 @@
 namespace weir::learning {
 namespace {
 
-/// A descent that diverges stays finite, and can come back.
+/// Gradients are clipped to this value, so that a diverging descent stays finite and can recover.
 constexpr double kSteepestSlope = 1e12;
 
 double sigmoid(double sum) { return 1 / (1 + std::exp(-sum)); }

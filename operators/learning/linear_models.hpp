@@ -16,9 +16,9 @@ namespace weir::learning {
 struct LinearOptions {
   double rate = 0.01;                      // the learning rate
   double intercept_rate = 0.01;            // the intercept's learning rate
-  double l2 = 0;                           // how strongly the weights of a record's features are drawn to 0
+  double l2 = 0;                           // the strength of L2 regularisation of the weights of a record's features
   bool scale = true;                       // whether numbers are standardised first, without which large ones make the descent diverge
-  std::uint32_t max_categories = 100'000;  // of all features together; one more fails the job
+  std::uint32_t max_categories = 100'000;  // the limit over all features; exceeding it fails the job
 
   friend bool operator==(const LinearOptions&, const LinearOptions&) = default;
 };
@@ -27,7 +27,7 @@ WEIR_LAZY_RECORD(LinearOptions, rate, intercept_rate, l2, scale, max_categories)
 /// What the two regressions share.
 struct LinearModel {
   using Input = Features;
-  /// The derivative of a loss by the weighted sum.
+  /// The derivative of the loss with respect to the weighted sum.
   using Slope = double (*)(double sum, double label);
   static constexpr std::array kFixedOptions{"scale"};
 
@@ -60,7 +60,7 @@ struct LinearRegression : LinearModel {
   using LinearModel::LinearModel;
 
   double predict(const Features& features) const { return sum(features); }
-  /// A label that is missing, as a feature may be, teaches nothing.
+  /// Ignores a record whose label is missing (see is_present()).
   void learn(const Features& features, double label);
 };
 WEIR_LAZY_RECORD(LinearRegression, version, options, count, scaler, intercept, weights, category_weights);

@@ -9,11 +9,11 @@
 namespace weir::learning {
 namespace {
 
-constexpr double kFirstDeviation = 0.1;  // of factors, around 0
-/// Of the users, and of the items: 256 MB. A checkpoint writes a model as a whole.
+constexpr double kFirstDeviation = 0.1;  // the standard deviation of the initial factors, whose mean is 0
+/// The limit for the user table and for the item table: 256 MB each. A checkpoint writes the whole model.
 constexpr double kMostWeights = 1 << 25;
 
-/// Leaves the bias, which comes first.
+/// Initialises the factors of a row at random. The bias, which is the first element, is unchanged.
 void draw_factors(std::span<double> row, SeededRandom& random) {
   for (double& factor : row.subspan(1)) factor = kFirstDeviation * random.polar_normal();
 }

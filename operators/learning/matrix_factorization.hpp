@@ -2,8 +2,8 @@
 // The rating of an item by a user is the mean of all ratings, a bias of each, and the product of their factors. Stochastic gradient descent
 // learns them, one rating at a time.
 //
-// Clicks have no bad ratings to learn from. Learn each as a rating of 1 and set `negatives`: so many other items, drawn at random, are then
-// learned as rated 0.
+// Click data has no negative examples. Learn each click as a rating of 1 and set `negatives`: that many other items, sampled at random, are
+// then learned with a rating of 0.
 //
 //   stored := version options learned draws ratings mean forgotten users items random
 #pragma once
@@ -26,7 +26,7 @@ struct FactorizationOptions {
   std::uint32_t negatives = 0;
   std::uint32_t top_n = 0;            // how many items predict() recommends; it then scores every item
   std::uint32_t skip_seen = 20;       // a user's last items, which are neither recommended nor drawn as negatives
-  std::uint32_t max_users = 100'000;  // beyond these two, those that were learned from longest ago are forgotten
+  std::uint32_t max_users = 100'000;  // beyond these two limits, the least recently learned entries are evicted
   std::uint32_t max_items = 100'000;
   std::uint32_t seed = 0;
 
@@ -34,7 +34,7 @@ struct FactorizationOptions {
 };
 WEIR_LAZY_RECORD(FactorizationOptions, factors, rate, l2, negatives, top_n, skip_seen, max_users, max_items, seed);
 
-/// Without a user or an item there is nothing to learn, but still something to recommend.
+/// An interaction without a user or an item is not learned, but still gets a recommendation.
 struct Interaction {
   std::optional<std::string> user = {};
   std::optional<std::string> item = {};
@@ -69,18 +69,18 @@ struct MatrixFactorization {
   MatrixFactorization() = default;
   explicit MatrixFactorization(const FactorizationOptions& settings);
 
-  /// A user or item that is new has the random factors that it would begin with. A missing user counts as an average one.
+  /// A new user or item is scored with the random factors that it would start with. A missing user is treated as an average user.
   Recommendation predict(const Interaction& interaction) const;
   /// The `n` items with the highest ratings for a user; for a new one, those of an average user.
   std::vector<RatedItem> recommend(const std::optional<std::string>& user, std::size_t n) const;
-  /// A rating that is missing, as a feature may be, teaches nothing.
+  /// Ignores an interaction whose rating is missing (see is_present()).
   void learn(const Interaction& interaction, double rating);
 
   std::uint8_t version = kStoredVersion;
   FactorizationOptions options;
   std::int64_t learned = 0;  // records
-  std::uint64_t draws = 0;   // of negatives; number k is made of hash_join(seed, k)
-  double ratings = 0;        // how many, with the negatives
+  std::uint64_t draws = 0;   // negatives sampled so far; sample k comes from hash_join(seed, k)
+  double ratings = 0;        // the number of ratings, including negatives
   double mean = 0;
   std::int64_t forgotten = 0;  // users and items
   FactorTable users;

@@ -1,6 +1,5 @@
-// The random numbers that a learner starts from: Matsumoto and Nishimura's MT19937, seeded and shaped as the generators that River uses.
-// So a seed gives the model that it gives in River, and the same one with every standard library. Unlike std::mt19937 it is a record,
-// which state can hold.
+// The random generator that initialises learners: Matsumoto and Nishimura's MT19937, with the seeding and distributions that River uses. A
+// seed therefore gives the same model as in River, with any standard library. Unlike std::mt19937 it is a record, so state can hold it.
 //
 //   stored := word* next spare
 #pragma once
@@ -19,11 +18,11 @@ struct SeededRandom {
   /// As numpy.random.RandomState(seed).
   static SeededRandom as_in_numpy(std::uint32_t seed);
 
-  /// From 0 up to, and without, 1.
+  /// Returns a uniform number in [0, 1).
   double uniform();
-  /// Of mean 0 and deviation 1, by Box and Muller's transform, as Python's gauss().
+  /// Returns a standard normal number by the Box-Muller transform, like Python's gauss().
   double normal();
-  /// The same by Marsaglia's polar method, as NumPy's normal().
+  /// Returns a standard normal number by Marsaglia's polar method, like NumPy's normal().
   double polar_normal();
 
   std::vector<std::uint32_t> words;

@@ -1,4 +1,4 @@
-// Brings numbers of any unit to mean 0 and deviation 1, by the mean and variance of all that it has learned (Welford, 1962).
+// Standardises numbers to mean 0 and standard deviation 1, using the running mean and variance of its input (Welford, 1962).
 // Regressions and k-means have one built in.
 //
 //   stored := version moments*          one for each number
@@ -28,9 +28,9 @@ struct StandardScaler {
   using Prediction = std::vector<double>;
   static constexpr std::string_view kName = "standard scaler";
 
-  /// The numbers, scaled. One that has not varied yet is 0, one that is missing NaN.
+  /// Returns the scaled numbers. A feature that has been constant so far becomes 0, and a missing feature becomes NaN.
   std::vector<double> predict(const Features& features) const;
-  /// The same into a span of their size.
+  /// Like predict(), but writes to `scaled`, which must have the size of `numbers`.
   void transform(std::span<const double> numbers, std::span<double> scaled) const;
   void learn(const Features& features);
 

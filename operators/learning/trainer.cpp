@@ -82,14 +82,14 @@ bool teaches(const Input& input, const std::optional<Label>& label) {
   else return true;
 }
 
-/// Tests a learner on a record, shows how it did, and has it learn the record.
+/// One training step for each type of learner: predicts a record, updates the metrics, and learns from the record.
 template <class L>
-struct Lesson;
+struct TrainingStep;
 
 template <>
-struct Lesson<StandardScaler> {
-  Lesson(const std::string&, const StandardScaler&) {}
-  static std::vector<double> give(StandardScaler& scaler, const Features& features, NoLabel) {
+struct TrainingStep<StandardScaler> {
+  TrainingStep(const std::string&, const StandardScaler&) {}
+  static std::vector<double> run(StandardScaler& scaler, const Features& features, NoLabel) {
     std::vector<double> scaled = scaler.predict(features);
     scaler.learn(features);
     return scaled;
@@ -97,9 +97,9 @@ struct Lesson<StandardScaler> {
 };
 
 template <class L, class Gauges>
-struct RegressionLesson {
-  RegressionLesson(const std::string& prefix, const L&) : gauges(prefix) {}
-  double give(L& regression, const Features& features, LabelOf<L> label) {
+struct RegressionStep {
+  RegressionStep(const std::string& prefix, const L&) : gauges(prefix) {}
+  double run(L& regression, const Features& features, LabelOf<L> label) {
     const double prediction = regression.predict(features);
     gauges.add(prediction, label);
     regression.learn(features, label);
@@ -108,18 +108,18 @@ struct RegressionLesson {
   Gauges gauges;
 };
 template <>
-struct Lesson<LinearRegression> : RegressionLesson<LinearRegression, ErrorGauges> {
-  using RegressionLesson::RegressionLesson;
+struct TrainingStep<LinearRegression> : RegressionStep<LinearRegression, ErrorGauges> {
+  using RegressionStep::RegressionStep;
 };
 template <>
-struct Lesson<LogisticRegression> : RegressionLesson<LogisticRegression, ClassGauges> {
-  using RegressionLesson::RegressionLesson;
+struct TrainingStep<LogisticRegression> : RegressionStep<LogisticRegression, ClassGauges> {
+  using RegressionStep::RegressionStep;
 };
 
 template <>
-struct Lesson<KMeans> {
-  Lesson(const std::string& prefix, const KMeans&) : distance(prefix + "distance") {}
-  std::optional<Cluster> give(KMeans& means, const Features& features, NoLabel) {
+struct TrainingStep<KMeans> {
+  TrainingStep(const std::string& prefix, const KMeans&) : distance(prefix + "distance") {}
+  std::optional<Cluster> run(KMeans& means, const Features& features, NoLabel) {
     const std::optional<Cluster> cluster = means.predict(features);
     if (cluster) distance.add(cluster->distance);
     means.learn(features);
@@ -129,9 +129,9 @@ struct Lesson<KMeans> {
 };
 
 template <>
-struct Lesson<HoeffdingTree> {
-  Lesson(const std::string& prefix, const HoeffdingTree&) : gauges(prefix), drifts(prefix + "drifts") {}
-  Classification give(HoeffdingTree& tree, const Features& features, const std::string& label) {
+struct TrainingStep<HoeffdingTree> {
+  TrainingStep(const std::string& prefix, const HoeffdingTree&) : gauges(prefix), drifts(prefix + "drifts") {}
+  Classification run(HoeffdingTree& tree, const Features& features, const std::string& label) {
     Classification prediction = tree.predict(features);
     gauges.add(prediction, label);
     const std::int64_t before = tree.restarts;
@@ -144,9 +144,9 @@ struct Lesson<HoeffdingTree> {
 };
 
 template <>
-struct Lesson<HalfSpaceTrees> {
-  Lesson(const std::string& prefix, const HalfSpaceTrees&) : scores(prefix + "score") {}
-  std::optional<double> give(HalfSpaceTrees& trees, const Features& features, NoLabel) {
+struct TrainingStep<HalfSpaceTrees> {
+  TrainingStep(const std::string& prefix, const HalfSpaceTrees&) : scores(prefix + "score") {}
+  std::optional<double> run(HalfSpaceTrees& trees, const Features& features, NoLabel) {
     const std::optional<double> score = trees.predict(features);
     if (score) scores.add(*score);
     trees.learn(features);
@@ -156,9 +156,9 @@ struct Lesson<HalfSpaceTrees> {
 };
 
 template <>
-struct Lesson<Adwin> {
-  Lesson(const std::string& prefix, const Adwin&) : drifts(prefix + "drifts") {}
-  Drift give(Adwin& adwin, double value, NoLabel) const {
+struct TrainingStep<Adwin> {
+  TrainingStep(const std::string& prefix, const Adwin&) : drifts(prefix + "drifts") {}
+  Drift run(Adwin& adwin, double value, NoLabel) const {
     const Drift drift = adwin.update(value);
     if (drift.detected) drifts.add();
     return drift;
@@ -167,9 +167,10 @@ struct Lesson<Adwin> {
 };
 
 template <>
-struct Lesson<MatrixFactorization> {
-  Lesson(const std::string& prefix, const MatrixFactorization& first) : gauges(prefix, first.options), forgotten(prefix + "forgotten") {}
-  Recommendation give(MatrixFactorization& model, const Interaction& interaction, double rating) {
+struct TrainingStep<MatrixFactorization> {
+  TrainingStep(const std::string& prefix, const MatrixFactorization& first)
+      : gauges(prefix, first.options), forgotten(prefix + "forgotten") {}
+  Recommendation run(MatrixFactorization& model, const Interaction& interaction, double rating) {
     Recommendation prediction = model.predict(interaction);
     gauges.add(interaction, prediction, rating);
     const std::int64_t before = model.forgotten;
@@ -186,12 +187,9 @@ struct Lesson<MatrixFactorization> {
 template <Learner L>
 struct Trainer<L>::Metrics {
   Metrics(const std::string& prefix, const L& first)
-      : lesson(prefix, first),
-        learned(prefix + "learned"),
-        only_predicted(prefix + "only_predicted"),
-        missing(prefix + "missing_features") {}
+      : step(prefix, first), learned(prefix + "learned"), only_predicted(prefix + "only_predicted"), missing(prefix + "missing_features") {}
 
-  Lesson<L> lesson;
+  TrainingStep<L> step;
   metric::Counter learned;
   metric::Counter only_predicted;
   metric::Counter missing;
@@ -241,7 +239,7 @@ auto Trainer<L>::learn(const Input& input, const std::optional<LabelOf<L>>& labe
   if (is_new) learner = first_;
   metrics_->learned.add();
   metrics_->missing.add(missing_in(input));
-  return metrics_->lesson.give(learner, input, *label);
+  return metrics_->step.run(learner, input, *label);
 }
 
 template <Learner L>

@@ -1,13 +1,13 @@
-// A learner as keyed state: each key has one, which is tested on a record before it learns from it. learn() and SQL are made of this.
-// Use it in a process function of your own where labels come later than their records, or by another stream:
+// A learner as keyed state: each key has one, which is tested on a record before it learns from it. learn() and SQL are built on this. Use
+// it in your own process function when labels arrive later than their records, or on another stream:
 //
 //   weir::learning::Trainer<LinearRegression> trainer{LinearRegression({.rate = 0.02})};
 //   void open(weir::KeyedState& state) { trainer.open(state); }
 //   void on_first(const Departure& flight, auto& context) { context.emit({flight.id, trainer.predict({flight.hour, flight.wind})}); }
 //   void on_second(const Arrival& flight, auto&) { trainer.learn({flight.hour, flight.wind}, flight.delay); }
 //
-// It is a state handle, and refers to the learner of the current key. A stored learner takes over the options that the job has now;
-// where one of its kFixedOptions differs, a call throws PermanentFailure. One thread.
+// A Trainer is a state handle that refers to the learner of the current key. A restored learner adopts the job's current options, but a
+// call throws PermanentFailure if one of its kFixedOptions differs. Not thread-safe.
 #pragma once
 
 #include <memory>
@@ -21,8 +21,8 @@ namespace weir::learning {
 
 struct TrainerOptions {
   std::string name = "learner";    // of the state
-  std::string metric_prefix = {};  // tells apart the metrics of two trainers in one function
-  StateOptions state = {};         // a time to live: a key whose learner has expired begins anew
+  std::string metric_prefix = {};  // distinguishes the metrics of two trainers in one function
+  StateOptions state = {};         // with a TTL, a key whose learner has expired starts from scratch
 };
 
 template <Learner L>
@@ -36,9 +36,9 @@ class Trainer {
 
   void open(KeyedState& state, const TrainerOptions& options = {});
 
-  /// Learns nothing, and makes no state for a new key.
+  /// Predicts without learning, and creates no state for a new key.
   Prediction predict(const Input& input);
-  /// Returns the prediction from before it has learned. Without a label, or with one that is NaN or infinite, it only predicts.
+  /// Returns the prediction made before learning. If the label is absent, NaN or infinite, it only predicts.
   Prediction learn(const Input& input, const std::optional<LabelOf<L>>& label);
   Prediction learn(const Input& input)
     requires Unsupervised<L>
@@ -46,11 +46,11 @@ class Trainer {
     return learn(input, NoLabel{});
   }
 
-  /// Of the current key. Valid until the next call.
+  /// Returns the learner of the current key. The reference is valid until the next call.
   const L& learner();
 
-  /// For operators: declares the learner's options, and what its `features` are in any words, so that a job or an upgrade is refused
-  /// before it starts. Throws PermanentFailure if the checkpoint has another learner, other features or other fixed options.
+  /// For operators: records the learner's options and a description of its `features`, so that an incompatible job or upgrade is rejected
+  /// before it starts. Throws PermanentFailure if the checkpoint has a different learner, features or fixed options.
   void declare(OperatorState& state, const std::string& features) const;
 
  private:
@@ -61,7 +61,7 @@ class Trainer {
 
   L first_;
   Value<L> state_;
-  std::shared_ptr<Metrics> metrics_;  // with copies, since functions must be copyable
+  std::shared_ptr<Metrics> metrics_;  // shared with copies, since functions must be copyable
 };
 
 extern template class Trainer<StandardScaler>;

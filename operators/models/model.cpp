@@ -15,7 +15,7 @@
 namespace weir {
 namespace {
 
-/// Files that people take for models, by their first bytes.
+/// An unsupported file format that users may mistake for a model, recognised by its first bytes.
 struct ForeignFormat {
   std::string_view start;
   std::string_view what;

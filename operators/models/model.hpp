@@ -1,5 +1,5 @@
-// A model that was trained elsewhere maps columns to columns. This is what all formats have in common: the columns that a job gives and
-// wants, their values for a batch, and a loaded model that is bound to them. It knows no tasks, and no state.
+// A pretrained model maps input columns to output columns. This header has the types that all model formats share: column descriptions,
+// column values for a batch, and a loaded model that is bound to the columns. It does not depend on tasks or state.
 #pragma once
 
 #include <cstdint>
@@ -13,13 +13,13 @@ namespace weir {
 /// A column that goes into a model, or comes out of it. A value.
 struct ModelColumn {
   enum class Kind : std::uint8_t { Real, Integer, Text };  // booleans are integers
-  /// Of a row: one value, a list of them, or, only in outputs, a value for each class of a classifier.
+  /// What a row holds: one value, a list of values, or (outputs only) one value per class of a classifier.
   enum class Shape : std::uint8_t { One, List, ByClass };
 
   std::string name;
   Kind kind = Kind::Real;
   Shape shape = Shape::One;
-  Kind class_kind = Kind::Text;  // of ByClass
+  Kind class_kind = Kind::Text;  // only for ByClass
 };
 
 /// A column's values for the rows of a batch, in the vector of its kind. A value.
@@ -28,14 +28,14 @@ struct ModelValues {
   std::vector<std::int64_t> integers;
   std::vector<std::string> texts;
   std::vector<std::uint32_t> ends;   // unless the shape is One: where the values of each row end
-  std::vector<std::uint8_t> absent;  // of inputs: 1 for each value that is NULL, and has a placeholder; may end at the last 1
-  std::vector<std::string> classes;  // of ByClass: the same for all rows; integers as their digits
+  std::vector<std::uint8_t> absent;  // inputs only: 1 for each NULL value, which has a placeholder; may end at the last 1
+  std::vector<std::string> classes;  // ByClass only: the same for all rows; integers are written as digits
 
   std::size_t size() const { return reals.size() + integers.size() + texts.size(); }
   std::size_t begin_of(std::size_t row) const { return ends.empty() ? row : row == 0 ? 0 : ends[row - 1]; }
   std::size_t end_of(std::size_t row) const { return ends.empty() ? row + 1 : ends[row]; }
   bool is_absent(std::size_t value) const { return value < absent.size() && absent[value] != 0; }
-  /// Says that the value which was added last is NULL.
+  /// Marks the last added value as NULL.
   void mark_absent();
 };
 
@@ -48,19 +48,19 @@ struct ModelRows {
   void skip(std::size_t row);
 };
 
-/// What a model makes of rows.
+/// The results of a model for a batch.
 struct ModelScores {
-  std::vector<std::uint32_t> rows = {};   // that were scored, ascending
+  std::vector<std::uint32_t> rows = {};   // the indexes of the scored rows, ascending
   std::vector<ModelValues> columns = {};  // for those rows alone
 };
 
 enum class ModelFormat : std::uint8_t { Any, Onnx, Xgboost };
 
-/// What becomes of a row with an input that is NULL.
+/// How a row with a NULL input is handled.
 enum class ModelNulls : std::uint8_t {
   Usual,    // Missing for XGBoost, Skip for ONNX
   Skip,     // it gets no prediction
-  Missing,  // the model sees NaN, or an empty text; a tensor of integers has no such value, so its rows are skipped
+  Missing,  // the model sees NaN or an empty string; rows with a NULL for an integer tensor are skipped
 };
 
 /// What a job expects of each version of a model. A value.
@@ -71,7 +71,7 @@ struct ModelSignature {
   ModelNulls nulls = ModelNulls::Usual;
 };
 
-/// Any threads may score at once. Each computes by itself, without threads of the library.
+/// A loaded model. Several threads may score concurrently. Scoring runs on the calling thread, not on threads of the library.
 class Model {
  public:
   virtual ~Model() = default;
@@ -80,11 +80,11 @@ class Model {
   virtual ModelScores score(const ModelRows& rows) const = 0;
 };
 
-/// No larger model is taken: its bytes are in memory and in checkpoints.
+/// The size limit for a model, whose bytes are kept in memory and in checkpoints.
 inline constexpr std::uint64_t kLargestModelBytes = std::uint64_t{1} << 30;
 
-/// Of ONNX, or of XGBoost's JSON or UBJSON. Throws Failure when the bytes are no such model, when it does not fit the signature or the
-/// library, and when the library is not installed.
+/// Loads an ONNX model, or an XGBoost model in JSON or UBJSON. Throws Failure if the bytes are not such a model, if the model does not
+/// match the signature or the library version, or if the library is not installed.
 std::unique_ptr<Model> load_model(std::string_view bytes, const ModelSignature& signature);
 
 /// The bytes of a regular file of up to kLargestModelBytes. Throws Failure.

@@ -1,5 +1,5 @@
-// A model has names and types of its own for what goes in and comes out. These rules say which of a job's columns each stands for, alike
-// for all formats. Functions throw Failure, with both sides in the message.
+// The rules that map a model's named and typed inputs and outputs to the columns of a job. They are the same for all formats. On a mismatch
+// the functions throw Failure with a message that describes both sides.
 #pragma once
 
 #include <optional>
@@ -15,16 +15,16 @@ struct ModelOutput {
   std::string name;
   std::optional<ModelColumn::Kind> kind = {};        // absent: no column can hold it
   std::optional<std::size_t> width = {};             // values of a row; absent: known only when it runs
-  std::optional<ModelColumn::Kind> class_kind = {};  // of an output that names its classes
+  std::optional<ModelColumn::Kind> class_kind = {};  // set for an output that names its classes
 };
 
-/// The column of this name, or else the only one that has it in another case.
+/// Returns the column with this name, or else the only column whose name matches case-insensitively.
 std::optional<std::size_t> find_model_column(const std::vector<ModelColumn>& columns, const std::string& name);
 
-/// For each column, the number of its output: the one of its name, or else the first of its kind that no other column has.
+/// Returns each column's output index: the output with the same name, or else the first unclaimed output of the same kind.
 std::vector<std::size_t> bind_model_outputs(const std::vector<ModelColumn>& columns, const std::vector<ModelOutput>& outputs);
 
-/// Throws unless so many values of a row fit the column.
+/// Throws unless the column can hold `width` values per row.
 void check_model_width(const ModelColumn& column, const std::string& output, std::size_t width);
 
 /// The rows that are not skipped, and have no NULL in the columns that `strict` lists.

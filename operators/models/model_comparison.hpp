@@ -1,4 +1,4 @@
-// How far a version in the shadow is from the one that serves, over all batches that both have scored. A value.
+// Measures how much a shadow version differs from the serving version, over all batches that both have scored. A value.
 #pragma once
 
 #include <cstdint>
@@ -12,7 +12,7 @@ struct ModelComparison {
   std::uint64_t rows = 0;
   /// Rows in which any value differs, or which only one of the two has scored.
   std::uint64_t disagreements = 0;
-  double largest_difference = 0;  // of two real numbers that are finite
+  double largest_difference = 0;  // between two finite real numbers
 
   /// Rows that neither has scored do not count.
   void add(const ModelScores& served, const ModelScores& shadow);

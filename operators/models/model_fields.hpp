@@ -1,4 +1,4 @@
-// The fields of a C++ record as the columns of a model, which have their names.
+// Maps the fields of a C++ record to the model columns with the same names.
 //
 //   in    numbers, bool and texts; a std::vector of them; a std::optional of either, which is NULL when it is empty
 //   out   numbers, bool and texts; a std::vector of them; a std::map from the classes, texts or integers, to a number

@@ -21,7 +21,7 @@ std::string environment_text(std::string_view variable) {
   return value == nullptr ? "" : value;
 }
 
-/// The entries of a folder whose names begin so, in order.
+/// Returns the entries of a folder whose names begin with `start`, sorted.
 std::vector<LibraryPath> entries_from(const LibraryPath& folder, std::string_view start) {
   std::vector<LibraryPath> found;
   std::error_code error;

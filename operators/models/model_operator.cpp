@@ -14,7 +14,7 @@
 namespace weir {
 namespace {
 
-constexpr Duration kModelTick{500};  // how soon a task without rows sees a command, and any task a file that was mended
+constexpr Duration kModelTick{500};  // the interval at which a task polls for commands and for corrected files
 
 struct ModelMetrics {
   metric::Gauge version{"model_version"};
@@ -27,7 +27,7 @@ struct ModelMetrics {
   metric::Counter fallen_back{"fallback_rows"};
 };
 
-/// -1 for a name that is no number.
+/// Returns -1 if the name is not a number.
 double version_number(const std::string& name) {
   std::int64_t number = 0;
   const auto read = std::from_chars(name.data(), name.data() + name.size(), number);
@@ -41,15 +41,16 @@ FileStamp stamp_of_file(const std::string& path) {
   return {std::filesystem::last_write_time(path, missing), std::filesystem::file_size(path, missing)};
 }
 
-/// A live option, as far as a task has seen it.
+/// The last value of a live option that a task has seen.
 struct SeenCommand {
   std::int64_t value = 0;
-  FileStamp file = {};  // of its version, before that was read
+  FileStamp file = {};  // the stamp of the version's file, taken before the file was read
   bool refused = false;
 };
 
 }  // namespace
 
+/// The per-task state of a model operator: its versions, their checkpointed form, the shadow comparison and the metrics.
 class ModelOperator::Task {
  public:
   Task(const ModelPlan& plan, OperatorContext& context)
@@ -77,7 +78,7 @@ class ModelOperator::Task {
     return scored.version;
   }
 
-  /// False if it was refused.
+  /// Applies a version record or command. Returns false if it was rejected.
   bool follow(ModelVersion order) {
     check_shadow();
     const bool followed = attempt([&] { versions_.follow(std::move(order)); });
@@ -85,7 +86,7 @@ class ModelOperator::Task {
     return followed;
   }
 
-  /// A command that was refused is tried again when its file has changed, since giving it again would change nothing.
+  /// Polls the commands. A rejected command is retried when its file changes, because setting the option again would have no effect.
   void tick() {
     if (versions_.shadow() && versions_.shadow()->model->ready()) check_shadow();
     for (SeenCommand* command : {&version_command_, &shadow_command_}) {
@@ -120,13 +121,13 @@ class ModelOperator::Task {
     if (!stored || stored->path != options_.path) {
       versions_.restore({}, {});
       versions_.follow({.version = std::to_string(commanded != 0 ? commanded : options_.version)});
-      if (stored) tell("the model's path was " + stored->path + "; the versions that the state has of it are dropped");
+      if (stored) report("the model's path was " + stored->path + "; the versions that the state has of it are dropped");
       return;
     }
     const bool renumbered = stored->first_version != options_.version;
     versions_.follow({.version = renumbered ? std::to_string(options_.version) : versions_.served().back().name});
     tell_of_changed_file();
-    // A program that is resumed has forgotten its commands, and that is no command to end the shadow.
+    // A resumed program has lost its live options. That must not be taken as a command to end the shadow.
     if (commanded != 0) version_command_.value = stored->version_command;
     if (options_.commands && options_.commands->shadow() != 0) shadow_command_.value = stored->shadow_command;
   }
@@ -138,10 +139,10 @@ class ModelOperator::Task {
     try {
       if (hash_bytes(read_model_file(file)) == serving.model->digest()) return;
     } catch (const Failure&) {
-      return;  // the state makes the file needless
+      return;  // the state has the model, so the file is not needed
     }
-    tell(file + " has changed, and the job goes on with version " + serving.name +
-         " from its state; to take the file, give it another version");
+    report(file + " has changed, and the job goes on with version " + serving.name +
+           " from its state; to take the file, give it another version");
   }
 
   void obey() {
@@ -172,7 +173,8 @@ class ModelOperator::Task {
         convert(scored.scores);
         if (problem.empty()) return scored;
         metrics_.fallen_back.add(rows.size);
-        if (!std::exchange(told_of_fallback_, true)) tell(problem + "; version " + version->name + " scores the batches on which it fails");
+        if (!std::exchange(warned_of_fallback_, true))
+          report(problem + "; version " + version->name + " scores the batches on which it fails");
         return scored;
       } catch (const Failure& failure) {
         if (problem.empty()) problem = version->text() + " fails: " + failure.what();
@@ -188,7 +190,7 @@ class ModelOperator::Task {
       scores = shadow.model->model().score(rows);
     } catch (const Failure& failure) {
       if (!std::exchange(told_of_shadow_, true))
-        tell(shadow.text() + " fails in the shadow, which counts as disagreement: " + failure.what());
+        report(shadow.text() + " fails in the shadow, which counts as disagreement: " + failure.what());
     }
     comparison_.add(served, scores);
     show_comparison();
@@ -201,19 +203,19 @@ class ModelOperator::Task {
       return true;
     } catch (const Failure& failure) {
       metrics_.refused.add();
-      tell(std::string(failure.what()) + "; version " + versions_.served().back().name + " goes on serving");
+      report(std::string(failure.what()) + "; version " + versions_.served().back().name + " goes on serving");
       return false;
     }
   }
 
-  /// Begins the comparison anew if it is of other versions now.
+  /// Resets the comparison if the serving or shadow version has changed.
   void note_change() {
     const KeptVersion& serving = versions_.served().back();
     const std::optional<KeptVersion>& shadow = versions_.shadow();
     if (serving == shown_serving_ && shadow == shown_shadow_) return;
     shown_serving_ = serving;
     shown_shadow_ = shadow;
-    shadow_checked_ = told_of_fallback_ = told_of_shadow_ = false;
+    shadow_checked_ = warned_of_fallback_ = told_of_shadow_ = false;
     if (shadow) shadow->model->ready();
     comparison_ = {.tolerance = options_.tolerance};
     metrics_.version.set(version_number(serving.name));
@@ -229,8 +231,8 @@ class ModelOperator::Task {
     metrics_.largest_difference.set(comparison_.largest_difference);
   }
 
-  void tell(const std::string& text) {
-    if (shelf_.is_news(text, ++told_[hash_bytes(text)])) warn(name_, text);
+  void report(const std::string& text) {
+    if (shelf_.is_news(text, ++warning_counts_[hash_bytes(text)])) warn(name_, text);
   }
 
   const ModelOptions& options_;
@@ -247,9 +249,9 @@ class ModelOperator::Task {
   std::optional<KeptVersion> shown_shadow_;
   ModelComparison comparison_;
   bool shadow_checked_ = false;
-  bool told_of_fallback_ = false;
+  bool warned_of_fallback_ = false;
   bool told_of_shadow_ = false;
-  std::map<std::uint64_t, std::uint64_t> told_;  // how often, by the hash of the text
+  std::map<std::uint64_t, std::uint64_t> warning_counts_;  // the count of each warning, by the hash of its text
 };
 
 ModelPlan::ModelPlan(ModelOptions options, std::vector<ModelColumn> inputs, std::vector<ModelColumn> outputs)
@@ -278,7 +280,7 @@ Progress ModelOperator::on_processing_time(ProcessingTime now) {
 }
 
 Progress ModelOperator::finish() {
-  task_->check_shadow();  // so that a bad one is told
+  task_->check_shadow();  // reports a shadow that failed to load
   return Progress::Done;
 }
 

@@ -1,6 +1,6 @@
-// What the operators of models share, whatever their records are: they begin with the job's file or with their state, follow versions and
-// commands between batches, run the shadow, and show all of it as metrics. Only the first version can fail the job; a later one that is
-// refused is a warning and a count.
+// The base class of model operators, independent of the record type. It loads the first version from the job's file or from state, applies
+// new versions and commands between batches, runs the shadow version, and reports metrics. Only the first version can fail the job. A later
+// version that is rejected causes a warning and is counted.
 #pragma once
 
 #include <functional>
@@ -14,10 +14,10 @@ namespace weir {
 
 class ModelShelf;
 
-/// What the tasks of one operator are made from. A value.
+/// The configuration that all tasks of one operator share. A value.
 class ModelPlan {
  public:
-  /// Throws Failure for options that make no sense. Looks at no file.
+  /// Throws Failure for invalid options. Does not access any file.
   ModelPlan(ModelOptions options, std::vector<ModelColumn> inputs, std::vector<ModelColumn> outputs);
 
   const ModelOptions& options() const { return options_; }
@@ -26,7 +26,7 @@ class ModelPlan {
 
  private:
   ModelOptions options_;
-  std::shared_ptr<ModelShelf> shelf_;  // of the operator's factory and its tasks
+  std::shared_ptr<ModelShelf> shelf_;  // shared by the operator's factory and its tasks
 };
 
 class ModelOperator : public ContextOperator {
@@ -42,11 +42,11 @@ class ModelOperator : public ContextOperator {
   void before_snapshot(CheckpointId checkpoint) override;
 
  protected:
-  /// Turns scores into the operator's own values, and throws Failure for those that do not fit. May then be called again.
+  /// Converts scores to the operator's own values. Throws Failure if they do not fit, and may then be called again with other scores.
   using Convert = std::function<void(const ModelScores&)>;
 
   const ModelSignature& signature() const { return plan_.signature(); }
-  /// Returns the name of the version that has scored. Where the serving one fails, those before it are tried. Throws Failure when all fail.
+  /// Returns the name of the version that scored the rows. Falls back to earlier versions on failure, and throws Failure if all fail.
   std::string score(const ModelRows& rows, const Convert& convert);
   void follow(ModelVersion order);
 

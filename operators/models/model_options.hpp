@@ -1,4 +1,4 @@
-// What a job says about a model, and the two ways in which it gets new versions: records of a stream, and commands. Values.
+// The options of a model, and the two ways to deploy a new version: records of a stream, and commands. Values.
 #pragma once
 
 #include <cstdint>
@@ -25,7 +25,7 @@ struct ModelVersion {
 };
 WEIR_LAZY_RECORD(ModelVersion, version, path, model, action);
 
-/// The numbers of the versions that are to serve and to run in the shadow. 0 leaves things as they are, but a change to 0 ends the shadow.
+/// The numbers of the serving and shadow versions. 0 changes nothing, except that setting `shadow` back to 0 ends the shadow.
 struct ModelCommands {
   Live<std::int64_t> version{0};
   Live<std::int64_t> shadow{0};
@@ -36,10 +36,10 @@ ModelCommands model_commands(const Options& options, const std::string& name);
 
 struct ModelOptions {
   std::string path;          // of the file; "{version}" in it stands for a version's name
-  std::int64_t version = 1;  // that the job begins with
+  std::int64_t version = 1;  // the initial version
   ModelFormat format = ModelFormat::Any;
   ModelNulls nulls = ModelNulls::Usual;
-  /// A shadow's real number agrees if it differs by no more than this, or beyond 1 by no more than this share.
+  /// The absolute difference up to which a shadow's real number agrees. For magnitudes above 1 the tolerance is relative.
   double tolerance = 0.01;
   std::optional<ModelCommands> commands = {};
 };

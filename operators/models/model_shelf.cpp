@@ -40,9 +40,9 @@ SharedModelPtr ModelShelf::share(std::string bytes) {
 
 bool ModelShelf::is_news(const std::string& text, std::uint64_t time) {
   const std::scoped_lock lock(mutex_);
-  std::uint64_t& told = told_[hash_bytes(text)];
-  if (time <= told) return false;
-  told = time;
+  std::uint64_t& count = warning_counts_[hash_bytes(text)];
+  if (time <= count) return false;
+  count = time;
   return true;
 }
 

@@ -1,4 +1,4 @@
-// A model may take much memory and long to load, so the tasks of an operator that run in one process share each of its versions. Any thread.
+// Models can be large and slow to load, so the tasks of an operator within one process share each version through a cache. Thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -13,7 +13,7 @@
 
 namespace weir {
 
-/// The bytes of a model, and the model once it is wanted. It loads on a thread of its own, which the destructor waits for.
+/// The bytes of a model, and the lazily loaded model. Loading runs on a separate thread, which the destructor joins.
 class SharedModel {
  public:
   SharedModel(std::string bytes, std::uint64_t digest, ModelSignature signature);
@@ -21,9 +21,9 @@ class SharedModel {
   const std::string& bytes() const { return bytes_; }
   std::uint64_t digest() const { return digest_; }
 
-  /// Begins to load it. True once that is over, well or not.
+  /// Starts loading if necessary. Returns true once loading has succeeded or failed.
   bool ready() const;
-  /// Waits for it. Throws Failure with the reason why it cannot be loaded.
+  /// Waits for loading to finish. Throws Failure with the reason if it failed.
   const Model& model() const;
 
  private:
@@ -40,23 +40,24 @@ class SharedModel {
 /// Owned by the tasks that keep the version, and by their snapshots while those are written.
 using SharedModelPtr = std::shared_ptr<const SharedModel>;
 
+/// The cache of an operator's models, keyed by the digest of their bytes. It holds them only as long as a task does.
 class ModelShelf {
  public:
   explicit ModelShelf(ModelSignature signature) : signature_(std::move(signature)) {}
 
   const ModelSignature& signature() const { return signature_; }
 
-  /// The one that another task has of these bytes, or else a new one.
+  /// Returns the cached model with these bytes, or creates one.
   SharedModelPtr share(std::string bytes);
 
-  /// Whether the calling task is the first to have this text to say for the `time`th time. So a warning is not repeated by every task.
+  /// Returns true if the caller is the first task to report this text for the `time`th time, so that each warning is logged once.
   bool is_news(const std::string& text, std::uint64_t time);
 
  private:
   const ModelSignature signature_;
   std::mutex mutex_;
   std::map<std::uint64_t, std::weak_ptr<const SharedModel>> models_;  // by digest
-  std::map<std::uint64_t, std::uint64_t> told_;                       // how often, by the hash of the text
+  std::map<std::uint64_t, std::uint64_t> warning_counts_;             // the count of each warning, by the hash of its text
 };
 
 }  // namespace weir

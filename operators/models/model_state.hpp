@@ -1,6 +1,6 @@
-// What a checkpoint holds of a task's model. The bytes are in a ModelTable, and each task adds one item to a union list that says which
-// version has which role. Tasks see a command at different moments, so their items may differ: a restored task takes the first one for
-// which it has all bytes, and then looks at the commands again. One thread.
+// The checkpointed state of a task's model. The bytes are in a ModelTable, and each task adds one item to a union list that records the
+// role of each version. Tasks see a command at different times, so their items may differ: a restored task takes the first item for which
+// it has all bytes, and then checks the commands again. Not thread-safe.
 #pragma once
 
 #include <optional>
@@ -13,7 +13,7 @@
 
 namespace weir {
 
-/// What the job has said and the task has done, so that a restored task can tell what is new.
+/// The options and commands that the task has applied, so that a restored task can detect which have changed.
 struct ModelSettings {
   std::string path;
   std::int64_t first_version = 0;

@@ -21,7 +21,7 @@ class ModelTable final : public Table {
  public:
   static constexpr const char* kName = "models";
 
-  /// What snapshots are to hold from now on.
+  /// Sets the models that later snapshots contain.
   void hold(std::vector<SharedModelPtr> models) { held_ = std::move(models); }
   /// The models that were restored whole, by digest.
   std::map<std::uint64_t, std::string> take_restored();
@@ -36,7 +36,7 @@ class ModelTable final : public Table {
   std::vector<SharedModelPtr> held_;
   std::set<std::uint64_t> stored_;         // digests in the last full snapshot, and in the deltas since
   std::vector<SharedModelPtr> unwritten_;  // of the snapshot; the last one is being written
-  std::size_t offset_ = 0;                 // in that one
+  std::size_t offset_ = 0;                 // the bytes of that model that are written
   std::map<std::uint64_t, std::string> restored_;
 };
 

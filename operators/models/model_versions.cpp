@@ -98,7 +98,7 @@ KeptVersion ModelVersions::version_of(ModelVersion order) const {
   return version;
 }
 
-// Where one file holds all versions in turn, a name that was mistyped or is no longer kept would else mean the newest one.
+// If one file holds each version in turn, a mistyped or evicted name would otherwise silently refer to the newest version.
 void ModelVersions::refuse_unchanged_file(const KeptVersion& version) const {
   const auto same = std::ranges::find(served_, version.model, &KeptVersion::model);
   const KeptVersion* other = same != served_.end() ? &*same : shadow_ && shadow_->model == version.model ? &*shadow_ : nullptr;

@@ -1,7 +1,7 @@
-// The versions of a model that a task keeps: the one that serves, those that served before it, and the one in the shadow. All tasks follow
-// the same records in the same order, and so keep the same versions. A name stands for the same bytes as long as its version is kept.
+// The versions of a model that a task keeps: the serving version, its predecessors, and the shadow version. All tasks apply the same
+// records in the same order, so they keep the same versions. A name refers to the same bytes as long as its version is kept.
 //
-// One thread. A version that is to serve is waited for; one for the shadow loads meanwhile, and may turn out bad later.
+// Not thread-safe. Serving a version waits until it has loaded. A shadow version loads in the background, and may fail later.
 #pragma once
 
 #include <optional>
@@ -16,7 +16,7 @@ namespace weir {
 struct KeptVersion {
   std::string name;
   SharedModelPtr model;
-  std::string file = {};  // that it was read from in this run, for messages
+  std::string file = {};  // the file that it was read from in this run, for messages
 
   /// "version 2 (models/2.onnx)"
   std::string text() const;
@@ -25,10 +25,10 @@ struct KeptVersion {
 
 class ModelVersions {
  public:
-  /// The one that serves, and two to go back to.
+  /// The serving version, and two earlier ones for rollbacks.
   static constexpr std::size_t kMostServed = 3;
 
-  /// Borrows the shelf. `path` is that of ModelOptions.
+  /// Borrows the cache. `path` is ModelOptions::path.
   ModelVersions(ModelShelf& shelf, std::string path) : shelf_(shelf), path_(std::move(path)) {}
 
   /// The last one serves.
@@ -39,7 +39,7 @@ class ModelVersions {
 
   void restore(std::vector<KeptVersion> served, std::optional<KeptVersion> shadow);
 
-  /// Throws Failure, which names the version and the reason, and then nothing has changed. Call check_shadow() before it.
+  /// On error, changes nothing and throws Failure with the version and the reason. Call check_shadow() first.
   void follow(ModelVersion order);
   /// Waits until the shadow has loaded. If it cannot, it is dropped, and this throws Failure.
   void check_shadow();

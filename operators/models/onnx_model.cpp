@@ -15,7 +15,7 @@ using onnx::Port;
 using ColumnNumbers = std::vector<std::size_t>;
 using RowSpan = std::span<const std::uint32_t>;
 
-constexpr std::int64_t kMostFixedRows = 65536;  // of a model that takes a fixed number, up to which a batch is filled
+constexpr std::int64_t kMostFixedRows = 65536;  // the limit for a fixed batch size, to which batches are padded
 
 std::string inputs_text(const std::vector<Port>& inputs) {
   std::vector<std::string> texts;
@@ -29,7 +29,7 @@ std::string inputs_text(const std::vector<Port>& inputs) {
 
 bool is_list(const ModelColumn& column) { return column.shape == ModelColumn::Shape::List; }
 
-/// Empty if no input has the name of a column. The only input may have many values and, by chance, the name of one of them.
+/// Matches inputs to columns by name, or returns nothing if no name matches. A single wide input may share a column's name by chance.
 std::vector<ColumnNumbers> feeds_by_name(const std::vector<Port>& inputs, const std::vector<ModelColumn>& columns) {
   if (std::ranges::none_of(inputs, [&](const Port& input) { return find_model_column(columns, input.name).has_value(); })) return {};
   std::vector<ColumnNumbers> feeds;
@@ -55,7 +55,7 @@ std::vector<ColumnNumbers> feeds_in_order(const std::vector<Port>& inputs, const
   return feeds;
 }
 
-/// Whether an input takes so many values for a row.
+/// Whether an input accepts `width` values per row.
 bool takes_width(const Port& input, std::size_t width) {
   return input.open_sizes() == 0 ? width == input.fixed_width() : width % input.fixed_width() == 0;
 }
@@ -97,7 +97,7 @@ std::vector<ModelOutput> outputs_of(const std::vector<Port>& ports) {
   return outputs;
 }
 
-/// 0: any number.
+/// Returns the fixed batch size of the inputs, or 0 if they accept any size.
 std::size_t fixed_rows_of(const std::vector<Port>& inputs) {
   std::int64_t rows = 0;
   for (const Port& input : inputs) rows = std::max(rows, input.shape.empty() ? 0 : input.shape.front());
@@ -144,7 +144,7 @@ class OnnxModel final : public Model {
   }
 
  private:
-  /// The rows of a tensor are equally long.
+  /// Returns how many of the next rows fit in one run: all rows of a tensor must have the same length.
   std::size_t rows_for_one_run(const ModelRows& rows, RowSpan rest) const {
     std::size_t count = fixed_rows_ > 0 ? std::min(fixed_rows_, rest.size()) : rest.size();
     for (const std::size_t column : lists_) {
@@ -186,7 +186,7 @@ class OnnxModel final : public Model {
     }
   }
 
-  /// Of `filled` rows: the last one is repeated.
+  /// Builds a tensor of `filled` rows, padding it with copies of the last row.
   onnx::Owned tensor_of(std::size_t input, const ModelRows& rows, RowSpan some, std::size_t filled) const {
     const Port& port = session_.inputs()[input];
     const ModelColumn::Kind kind = *kind_of(port.element);
@@ -234,11 +234,11 @@ class OnnxModel final : public Model {
   }
 
   onnx::Session session_;
-  std::vector<ModelColumn> columns_;  // that come out
-  std::vector<ColumnNumbers> feeds_;  // of each input
-  std::vector<std::size_t> outputs_;  // of each column
+  std::vector<ModelColumn> columns_;  // the output columns
+  std::vector<ColumnNumbers> feeds_;  // the columns of each input
+  std::vector<std::size_t> outputs_;  // the output of each column
   std::size_t fixed_rows_;
-  ColumnNumbers strict_;  // in which a NULL skips the row
+  ColumnNumbers strict_;  // the columns in which a NULL skips the row
   ColumnNumbers lists_;
 };
 

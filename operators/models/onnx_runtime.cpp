@@ -10,11 +10,11 @@
 namespace weir::onnx {
 namespace {
 
-constexpr std::uint32_t kInterfaceVersion = 11;  // of release 1.11, whose table has all that is called
+constexpr std::uint32_t kInterfaceVersion = 11;  // release 1.11, which has all functions that Weir calls
 constexpr std::size_t kGetErrorMessage = 2;
 
 /// OrtApiBase.
-struct Entrance {
+struct ApiBase {
   const void* (*table)(std::uint32_t version);
   const char* (*version)();
 };
@@ -27,7 +27,7 @@ const Runtime& Runtime::get() {
 }
 
 Runtime::Runtime() {
-  // The makers' builds report to Microsoft as soon as they start, and only this keeps them from it.
+  // The official builds send telemetry to Microsoft on startup, and only this variable prevents it.
   ::setenv("ORT_DISABLE_TELEMETRY", "1", 1);
   const ModelLibrary library({.title = "ONNX Runtime",
                               .variable = "WEIR_ONNXRUNTIME_LIBRARY",
@@ -35,9 +35,9 @@ Runtime::Runtime() {
                               .folder = "onnxruntime/capi",
                               .file = "libonnxruntime.so",
                               .soname = "libonnxruntime.so.1"});
-  const Entrance* entrance = library.function<const Entrance*()>("OrtGetApiBase")();
-  version_ = entrance->version();
-  table_ = static_cast<const AnyFunction*>(entrance->table(kInterfaceVersion));
+  const ApiBase* api_base = library.function<const ApiBase*()>("OrtGetApiBase")();
+  version_ = api_base->version();
+  table_ = static_cast<const AnyFunction*>(api_base->table(kInterfaceVersion));
   if (table_ == nullptr) throw Failure(library.path() + " is ONNX Runtime " + version_ + "; Weir needs 1.11 or later");
   environment_ = ask<Object>(kCreateEnv, kLogOnlyFatal, "weir");
   call(kDisableTelemetryEvents, environment_);

@@ -1,6 +1,6 @@
-// The calls of ONNX Runtime's C interface that Weir makes. The library hands out a table of functions to which its releases only append,
-// so a function's place and parameters are all that a caller needs, and the build needs no header of the library. Both are those of
-// `struct OrtApi` in onnxruntime_c_api.h. Its objects are opaque here, and its enums are ints.
+// The part of ONNX Runtime's C interface that Weir calls. The library exports a function table to which releases only append, so a caller
+// needs only a function's index and parameters, and the build needs no header of the library. Both follow `struct OrtApi` in
+// onnxruntime_c_api.h. The library's objects are opaque here, and its enums are ints.
 //
 // Any thread. Calls throw Failure with the library's message.
 #pragma once
@@ -57,13 +57,13 @@ inline constexpr Call<Object, std::size_t, std::size_t*> kGetStringTensorElement
 inline constexpr Call<Object, std::size_t, std::size_t, void*> kGetStringTensorElement{128};
 inline constexpr Call<Object, const char*, const char*> kAddSessionConfigEntry{130};
 
-/// The places of the functions that free objects.
+/// The table indexes of the functions that free objects.
 enum class Release : std::uint8_t { Status = 93, Session = 95, Value = 96, TypeInfo = 98, TensorInfo = 99, SessionOptions = 100 };
 
 /// ONNXType.
 enum class Container : std::uint8_t { Tensor = 1, Sequence = 2, Map = 3 };
 
-/// ONNXTensorElementDataType, as far as columns hold it.
+/// The values of ONNXTensorElementDataType that columns can hold.
 enum class Element : std::uint8_t {
   Other = 0,
   Float = 1,
@@ -90,14 +90,14 @@ class Runtime {
   void call(Call<Parameters...> function, Arguments... arguments) const {
     check(reinterpret_cast<Object (*)(Parameters...)>(table_[function.place])(arguments...));
   }
-  /// Of a function whose last parameter takes its result.
+  /// Calls a function whose last parameter receives its result, and returns that result.
   template <class Result, class Function, class... Arguments>
   Result ask(Function function, Arguments... arguments) const {
     Result result{};
     call(function, arguments..., &result);
     return result;
   }
-  /// The same where the result is an object that the caller must free.
+  /// Like ask(), for a result that the caller must free.
   template <class Function, class... Arguments>
   Owned make(Release release, Function function, Arguments... arguments) const {
     return own(release, ask<Object>(function, arguments...));
@@ -122,7 +122,7 @@ class Runtime {
   Object allocator_ = nullptr;
 };
 
-/// OrtLoggingLevel: only what ends the process. Errors come back as statuses.
+/// The OrtLoggingLevel that logs only fatal errors. Other errors are returned as statuses.
 inline constexpr int kLogOnlyFatal = 4;
 
 }  // namespace weir::onnx

@@ -8,7 +8,7 @@
 namespace weir::onnx {
 namespace {
 
-constexpr const char* kNoFolder = "/dev/null/weights";  // where nothing can lie
+constexpr const char* kNoFolder = "/dev/null/weights";  // a path under which no file can exist
 
 Element element_of(int number) {
   const auto element = static_cast<Element>(number);

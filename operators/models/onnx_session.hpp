@@ -1,4 +1,4 @@
-// An ONNX model in ONNX Runtime, with the names and types of what goes in and comes out, and its tensors. Functions throw Failure.
+// An ONNX Runtime session: the names and types of a model's inputs and outputs, and tensor conversion. Functions throw Failure.
 #pragma once
 
 #include <optional>
@@ -24,19 +24,19 @@ struct Port {
   std::string name;
   Form form = Form::Other;
   Element element = Element::Other;
-  Element key = Element::Other;          // of Maps
-  std::vector<std::int64_t> shape = {};  // of a Tensor: rows first; negative where any size goes; empty: unknown
+  Element key = Element::Other;          // only for Maps
+  std::vector<std::int64_t> shape = {};  // only for a Tensor: rows first; negative for a dynamic size; empty if unknown
 
-  /// The product of the sizes that are given, without the rows.
+  /// Returns the product of the fixed dimensions, excluding the row dimension.
   std::size_t fixed_width() const;
-  /// How many sizes are not given, without the rows.
+  /// Returns the number of dynamic dimensions, excluding the row dimension.
   std::size_t open_sizes() const;
 };
 
-/// Absent for what no column holds.
+/// Returns nullopt for an element type that no column can hold.
 std::optional<ModelColumn::Kind> kind_of(Element element);
 
-/// Any threads may run it at once.
+/// Several threads may run a session concurrently.
 class Session {
  public:
   explicit Session(std::string_view bytes);
@@ -44,7 +44,7 @@ class Session {
   const std::vector<Port>& inputs() const { return inputs_; }
   const std::vector<Port>& outputs() const { return outputs_; }
 
-  /// With a value for each input, for the outputs of these numbers.
+  /// Runs the model with one value per input, and returns the outputs whose indexes are in `wanted`.
   std::vector<Owned> run(const std::vector<Owned>& values, const std::vector<std::size_t>& wanted) const;
 
  private:
@@ -58,7 +58,7 @@ Owned make_tensor(const Port& port, std::span<const std::int64_t> shape, const M
 /// Adds all values of a tensor to the vector of their kind.
 void read_tensor(Object tensor, Element element, ModelValues& to);
 
-/// Of a sequence; a map has its keys and its values.
+/// Returns the length of a sequence. A map has two parts: its keys and its values.
 std::size_t part_count(Object value);
 Owned part_of(Object value, std::size_t number);
 

@@ -1,4 +1,4 @@
-// Scores records with a model that was trained elsewhere: ONNX, or XGBoost. Not a part of <weir/weir.hpp>.
+// Scores records with a pretrained ONNX or XGBoost model. <weir/weir.hpp> does not include this header.
 //
 //   struct Features { double amount = 0; std::optional<double> distance; };
 //   struct Risk { std::int64_t label = 0; std::vector<float> probabilities; };       // both with WEIR_RECORD
@@ -6,8 +6,8 @@
 //   weir::predict<Risk>("fraud", payments, features_of, {.model = {.path = "fraud.onnx"}})
 //       .filter([](const auto& scored) { return scored.prediction && scored.prediction->label == 1; })
 //
-// Each record yields one result, in order and with its event time. The model's versions are the operator's state. README.md in this
-// folder says how fields meet the model's inputs and outputs, and how a version takes over; model_fields.hpp lists the fields' types.
+// Each record yields one result, in order and with its event time. The model's versions are the operator's state. The manual's page on
+// models explains how fields map to inputs and outputs, and how to deploy a version. model_fields.hpp lists the supported field types.
 #pragma once
 
 #include <functional>
@@ -25,7 +25,7 @@ template <class T, class Out>
 struct Predicted {
   T record;
   std::optional<Out> prediction;  // absent where the model cannot score the record; see ModelNulls
-  std::string version;            // that has scored it
+  std::string version;            // the version that scored the record
 };
 
 template <class T, class Out>
@@ -41,7 +41,7 @@ constexpr std::string_view weir_record_name(const Predicted<T, Out>* /*type*/) {
 
 struct PredictOptions {
   ModelOptions model;
-  /// Its event times mean nothing, and hold no watermark back.
+  /// A stream of new versions. Its event times are ignored, and it does not hold back the watermark.
   std::optional<Stream<ModelVersion>> versions = {};
   std::optional<std::uint32_t> parallelism = {};
 };
@@ -98,7 +98,7 @@ class Predict final : public ModelOperator {
   FeaturesOf features_of_;
 };
 
-/// Leads the versions through their funnel to the operator of a model.
+/// Connects the stream of versions to a model operator, through version_funnel().
 void feed_model_versions(const Stream<ModelVersion>& versions, NodeId model);
 
 }  // namespace detail

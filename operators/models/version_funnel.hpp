@@ -1,15 +1,15 @@
-// All tasks of a model must get its versions in the same order, and a stream that brings a record a day must not hold their event time
-// back. So versions pass through one task, which tells the end of time at once, and are broadcast from there.
+// All tasks of a model must receive its versions in the same order, and a stream with one record a day must not hold back their watermark.
+// Versions therefore pass through a single task, which emits the final watermark immediately and broadcasts them.
 #pragma once
 
 #include <weir/graph/job_graph.hpp>
 
 namespace weir {
 
-/// That task's operator, for records of any type. Without a name.
+/// Returns the unnamed node of that task, for records of any type.
 GraphNode version_funnel();
 
-/// Gives one task to all that feeds the funnel, if that feeds nothing else. A source then reads its files one after the other.
+/// Sets the parallelism to 1 for upstream operators that feed only the funnel, so that a source reads its files in order.
 void narrow_before_funnel(JobGraph& graph, NodeId funnel);
 
 }  // namespace weir

@@ -17,7 +17,7 @@ namespace {
 
 constexpr float kMissingFeature = std::numeric_limits<float>::quiet_NaN();
 
-/// The functions of XGBoost's C interface that are called, as its c_api.h has them since 1.4. They return 0 when all is well.
+/// The functions of XGBoost's C interface that Weir calls, as declared in c_api.h since release 1.4. They return 0 on success.
 struct Xgboost {
   using Handle = void*;
   using Size = std::uint64_t;
@@ -86,7 +86,7 @@ XgboostObject load_booster(std::string_view bytes) {
   xgboost.check(xgboost.create(nullptr, 0, &handle));
   XgboostObject booster(handle, xgboost.free_booster);
   xgboost.check(xgboost.set(handle, "nthread", "1"));
-  // It tells the two formats apart by the second byte, and expects a zero behind JSON.
+  // XGBoost distinguishes the two formats by the second byte, and expects JSON to be null-terminated.
   const std::string text(bytes.substr(bytes.find('{')));
   xgboost.check(xgboost.load(handle, text.c_str(), text.size()));
   xgboost.check(xgboost.set(handle, "nthread", "1"));
@@ -216,7 +216,7 @@ class XgboostModel final : public Model {
                                 R"(,"missing":NaN,"strict_shape":true,"cache_id":0})";
     const Xgboost::Size* shape = nullptr;
     Xgboost::Size dimensions = 0;
-    const float* results = nullptr;  // the library's, until this thread's next call
+    const float* results = nullptr;  // owned by the library, and valid until this thread's next call
     if (outline_.booster == "gblinear") {
       const std::lock_guard lock(linear_);
       Xgboost::Handle handle = nullptr;
@@ -233,13 +233,13 @@ class XgboostModel final : public Model {
   }
 
   XgboostOutline outline_;
-  std::vector<ModelColumn> columns_;   // that come out
-  std::vector<std::size_t> features_;  // the numbers of their columns
+  std::vector<ModelColumn> columns_;   // the output columns
+  std::vector<std::size_t> features_;  // the column index of each feature
   XgboostObject booster_;
   std::vector<std::size_t> strict_;   // columns in which a NULL skips the row
-  std::size_t width_ = 0;             // of a prediction
-  std::vector<std::size_t> outputs_;  // of each column
-  mutable std::mutex linear_;         // a linear booster takes no arrays, and one thread at a time
+  std::size_t width_ = 0;             // values per prediction
+  std::vector<std::size_t> outputs_;  // the output of each column
+  mutable std::mutex linear_;         // a linear booster does not accept arrays, and is not thread-safe
 };
 
 }  // namespace

@@ -28,7 +28,7 @@ struct KeyedValues {
 
   std::string text(const std::string& key) { return texts[key].empty() ? "" : texts[key].back(); }
 
-  /// XGBoost writes its parameters as texts.
+  /// XGBoost writes its parameters as strings.
   std::int64_t parameter(const std::string& key, std::int64_t fallback) {
     if (texts[key].empty()) return fallback;
     const std::string& digits = texts[key].back();
@@ -40,7 +40,7 @@ struct KeyedValues {
   }
 };
 
-/// Each node that a row can reach is reached once, from the parent that it names.
+/// Checks that each reachable node is reached exactly once, from the parent that it names.
 bool is_tree(KeyedValues& tree) {
   const Indexes& left = tree.numbers["left_children"];
   const Indexes& right = tree.numbers["right_children"];
@@ -58,7 +58,7 @@ bool is_tree(KeyedValues& tree) {
     const std::size_t node = due.back();
     due.pop_back();
     if (left[node] == -1) {
-      // A leaf with a vector names its place among the weights where its right child would be.
+      // A vector leaf stores its index into the weights in place of its right child.
       if (leaf_size > 1 && leaf_weights > 0 && (right[node] < 0 || right[node] >= leaf_weights / leaf_size)) return false;
       continue;
     }
@@ -107,7 +107,7 @@ XgboostCategories categories_of(KeyedValues& feature) {
   return categories;
 }
 
-/// Takes the events of nlohmann's parsers.
+/// A SAX handler for nlohmann's parsers that validates the model and collects its XgboostOutline.
 class OutlineReader {
  public:
   explicit OutlineReader(std::size_t bytes) : values_left_(bytes) {}
@@ -183,7 +183,7 @@ class OutlineReader {
     KeyedValues item = std::exchange(item_, {});
     if (keys_.back() == "enc") return features_.push_back(std::move(item));
     const bool sound = is_tree(item) && has_sound_categories(item) && item.numbers["id"] == Indexes{trees_};
-    if (!sound && !unsound_tree_) unsound_tree_ = trees_;  // told later: a later release may lay its trees out otherwise
+    if (!sound && !unsound_tree_) unsound_tree_ = trees_;  // reported after the version check, since the layout may have changed
     ++trees_;
     if (!sound) return;
     leaf_sizes_.push_back(item.parameter("size_leaf_vector", 1));
@@ -226,7 +226,7 @@ class OutlineReader {
   std::vector<KeyedValues> features_;
   std::int64_t trees_ = 0;
   std::optional<std::int64_t> unsound_tree_;
-  std::uint64_t split_features_ = 0;  // the greatest that a tree asks for
+  std::uint64_t split_features_ = 0;  // the largest feature index that a tree uses
   Indexes leaf_sizes_;
   XgboostOutline outline_;
 };

@@ -1,6 +1,6 @@
-// XGBoost trusts the file that it loads: it reads a model of a later release without a word and predicts wrongly, and a wrong index in a
-// tree makes it read anywhere. So Weir reads the file first, in one pass and a tree at a time, checks every index, and keeps what it needs
-// to know. The format is that of XGBoost's "Introduction to Model IO", as JSON or UBJSON.
+// XGBoost does not validate the files that it loads: it silently mispredicts with a model from a later release, and a wrong index in a tree
+// makes it read out of bounds. Weir therefore reads the file first, in one pass and one tree at a time, checks every index, and keeps a
+// summary. The format is described in XGBoost's "Introduction to Model IO", and is encoded as JSON or UBJSON.
 #pragma once
 
 #include <array>
@@ -19,17 +19,17 @@ struct XgboostCategories {
 };
 
 struct XgboostOutline {
-  std::array<std::int64_t, 3> release = {};  // that saved it
+  std::array<std::int64_t, 3> release = {};  // the XGBoost release that saved the model
   std::string booster;
   std::string objective;
   std::size_t features = 0;
   std::vector<std::string> feature_names;     // empty: it has none
   std::vector<XgboostCategories> categories;  // of each feature, or empty
-  /// With how many rounds it predicts; 0: all. An estimator for scikit-learn that has stopped early uses those up to its best one.
+  /// The number of boosting rounds used to predict, or 0 for all. A scikit-learn estimator that stopped early uses those up to its best.
   std::int64_t rounds = 0;
 };
 
-/// Throws Failure for what is damaged, and for a model that a later release than `library` has saved.
+/// Throws Failure if the model is corrupt, or was saved by a later release than `library`.
 XgboostOutline outline_xgboost_model(std::string_view bytes, const std::array<std::int64_t, 3>& library);
 
 }  // namespace weir

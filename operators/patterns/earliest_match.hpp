@@ -1,6 +1,6 @@
-// Under a skip strategy a complete match waits while one that began earlier may still succeed. These functions keep that order for any
-// type of match that has start(). `open` is sorted by start. `complete` is a binary heap, written out here because its order decides among
-// matches of one start, and must be the same as in Flink.
+// With a skip strategy, a complete match waits while an earlier partial match may still succeed. These functions maintain that order for
+// any match type that has start(). `open` is sorted by start. `complete` is a hand-written binary heap, because its layout breaks ties
+// between matches with the same start, and must be the same as in Flink.
 #pragma once
 
 #include <algorithm>

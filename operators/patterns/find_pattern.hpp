@@ -1,4 +1,4 @@
-// Looks for a pattern in the records of each key: complex event processing. It is no part of <weir/weir.hpp>.
+// Complex event processing (CEP): finds a pattern in the records of each key. <weir/weir.hpp> does not include this header.
 //
 //   auto alerts = find_pattern(logins.key_by(&Login::user), "break-in", pattern,
 //                              [](const Match<Login>& match) { return Alert{match.last("in").user}; });
@@ -29,21 +29,21 @@ typename Search<T>::OpenOutput output_of(F function, std::uint32_t port) {
   };
 }
 
-/// The key of a stream that has none.
+/// The constant key for a stream without keys.
 struct OneKey {
   std::int32_t operator()(const auto&) const { return 0; }
 };
 
 }  // namespace patterns
 
-/// What find_pattern returns: a result for each match, the records that came too late, and the partial matches that ran out of time.
+/// The result of find_pattern: a record for each match, with side outputs for late records and for partial matches that timed out.
 template <class T, class Out>
 class PatternStream : public Stream<Out> {
  public:
   PatternStream(const Stream<Out>& results, std::shared_ptr<patterns::Search<T>> search)
       : Stream<Out>(results), late(results.graph(), results.node(), patterns::kLatePort), search_(std::move(search)) {}
 
-  /// function(const Match<T>&) makes a record of each partial match whose time limit has ended.
+  /// Returns a stream with function(const Match<T>&) for each partial match that timed out.
   template <class F>
   auto timed_out(F function) const {
     const auto port = static_cast<std::uint32_t>(patterns::kLatePort + 1 + search_->timeouts.size());
@@ -54,10 +54,10 @@ class PatternStream : public Stream<Out> {
   Stream<T> late;
 
  private:
-  std::shared_ptr<patterns::Search<T>> search_;  // with the operator's factory
+  std::shared_ptr<patterns::Search<T>> search_;  // shared with the operator's factory
 };
 
-/// function(const Match<T>&) makes the result of a match. Throws Failure for a mistake in the pattern.
+/// function(const Match<T>&) computes the result of a match. Throws Failure if the pattern is invalid.
 template <class T, class KeyOf, class F>
 auto find_pattern(const KeyedStream<T, KeyOf>& stream, const std::string& name, const Pattern<T>& pattern, F function,
                   const std::type_identity_t<PatternOptions<T>>& options = {}) {
@@ -75,7 +75,7 @@ auto find_pattern(const KeyedStream<T, KeyOf>& stream, const std::string& name, 
   return PatternStream<T, Out>(results, std::move(search));
 }
 
-/// The same in all records of a stream, in one task.
+/// Like the keyed overload, but searches all records of the stream in one task.
 template <class T, class F>
 auto find_pattern(const Stream<T>& stream, const std::string& name, const Pattern<T>& pattern, F function,
                   std::type_identity_t<PatternOptions<T>> options = {}) {

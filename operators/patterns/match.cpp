@@ -27,10 +27,10 @@ void add_stretches(const std::vector<Link>& links, std::vector<Stretch>& stretch
   }
 }
 
-/// Calls visit(link, stretch) for the step's part of a trail, from its end, while that returns true.
+/// Calls visit(link, stretch) for each run of the step's links in a trail, newest first, while it returns true.
 template <class Visit>
 void walk_back(const Trail& trail, std::string_view step, const Visit& visit) {
-  constexpr std::size_t kShortTrail = 32;  // links that are walked one by one
+  constexpr std::size_t kShortTrail = 32;  // the number of links that are traversed without the index
   const std::uint32_t wanted = step_called(trail.names, step);
   std::size_t walked = 0;
   for (std::uint32_t at = trail.newest; at != kNoLink;) {

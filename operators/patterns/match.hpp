@@ -1,5 +1,5 @@
-// The records of a match, by step: what a condition sees of its partial match, and what becomes a result. It borrows the operator's
-// state, so it is valid only during the call. Asking for a name that the pattern lacks fails the job.
+// The records of a match, grouped by step. Conditions receive a partial match, and the result function a complete one. A Match borrows the
+// operator's state, so it is valid only during the call. Asking for a step that the pattern does not have fails the job.
 #pragma once
 
 #include <span>
@@ -12,13 +12,13 @@
 namespace weir {
 namespace patterns {
 
-/// The links of one run. It answers with numbers of records.
+/// The chain of links of one partial match. Its functions return record indexes.
 struct Trail {
   const std::vector<std::string>& names;
   const std::vector<Link>& links;
   std::uint32_t newest = kNoLink;
   EventTime time;
-  std::vector<Stretch>* stretches = nullptr;  // of the links, as in Runs
+  std::vector<Stretch>* stretches = nullptr;  // see Runs::stretches
 
   std::vector<std::uint32_t> records_of(std::string_view step) const;
   std::size_t count_of(std::string_view step) const;
@@ -40,10 +40,10 @@ class Match {
     return taken;
   }
   std::size_t count(std::string_view step) const { return trail_.count_of(step); }
-  /// These fail the job when the step has no record; ask count() for a step that may have none.
+  /// first() and last() fail the job if the step has no record. Check count() first for a step that may be empty.
   typename std::vector<T>::const_reference first(std::string_view step) const { return records_[trail_.first_of(step)]; }
   typename std::vector<T>::const_reference last(std::string_view step) const { return records_[trail_.last_of(step)]; }
-  /// That of the record that is being tried, or of the time limit that has ended. By processing time it is the clock's.
+  /// Returns the time of the current record, or of the timeout that has expired. In processing time it is the clock's time.
   EventTime time() const { return trail_.time; }
 
  private:

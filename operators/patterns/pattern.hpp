@@ -1,8 +1,8 @@
-// A sequence of records to look for, as in Flink's CEP. find_pattern.hpp looks for it, and the README beside this file is the manual.
+// Describes a sequence of records to find, as in Flink's CEP. Pass it to find_pattern(); see the manual's page on patterns.
 //
 //   Pattern<Login>::begin("failed").where(failed).times(3).followed_by("in").where(succeeded).within(1min)
 //
-// A value: each call returns a longer pattern, and throws Failure for a mistake. Conditions and quantifiers belong to the last step.
+// A value: each call returns an extended pattern, and throws Failure if it is invalid. Conditions and quantifiers apply to the last step.
 #pragma once
 
 #include <concepts>
@@ -20,7 +20,7 @@ template <class T>
 class [[nodiscard]] Pattern {
  public:
   struct Condition {
-    std::function<bool(const T&, const Match<T>&)> holds = {};  // empty: any record fits
+    std::function<bool(const T&, const Match<T>&)> holds = {};  // empty: any record matches
     bool looks_back = false;
   };
 
@@ -29,17 +29,17 @@ class [[nodiscard]] Pattern {
   static Pattern begin(const Part& part) {
     return Pattern().then(Link::Next, part);
   }
-  /// The very next record.
+  /// Strict contiguity: matches the record that immediately follows.
   template <class Part>
   Pattern next(const Part& part) const {
     return then(Link::Next, part);
   }
-  /// The first later record that fits.
+  /// Relaxed contiguity: matches the first later record that satisfies the condition.
   template <class Part>
   Pattern followed_by(const Part& part) const {
     return then(Link::FollowedBy, part);
   }
-  /// Every later record that fits, each in a match of its own.
+  /// Non-deterministic relaxed contiguity: each later record that satisfies the condition continues a separate match.
   template <class Part>
   Pattern followed_by_any(const Part& part) const {
     return then(Link::FollowedByAny, part);
@@ -56,7 +56,7 @@ class [[nodiscard]] Pattern {
   Pattern or_where(F condition) const {
     return joined(Join::Or, condition_of(std::move(condition)));
   }
-  /// Such a record ends the loop.
+  /// Ends the loop at the first record that satisfies the condition.
   template <class F>
   Pattern until(F condition) const {
     Pattern longer = with(&Outline::add_until);
@@ -64,7 +64,7 @@ class [[nodiscard]] Pattern {
     return longer;
   }
 
-  /// `gap` limits the time from one round of the loop to the next.
+  /// `gap` limits the time between two iterations of the loop.
   Pattern times(std::int64_t count, Duration gap = patterns::kNoLimit) const { return times(count, count, gap); }
   Pattern times(std::int64_t from, std::int64_t to, Duration gap = patterns::kNoLimit) const {
     return with(&Outline::repeat, from, to, gap);
@@ -78,12 +78,13 @@ class [[nodiscard]] Pattern {
   Pattern consecutive() const { return with(&Outline::link_rounds, Link::Next); }
   Pattern allow_combinations() const { return with(&Outline::link_rounds, Link::FollowedByAny); }
 
-  /// The whole match takes less than this.
+  /// The whole match must span less than `limit`.
   Pattern within(Duration limit) const { return with(&Outline::limit_whole, limit); }
-  /// The step's records come less than this after the match's record before.
+  /// Each record of the step must follow the previous record of the match by less than `limit`.
   Pattern within_previous(Duration limit) const { return with(&Outline::limit_gap, limit); }
 
-  /// A match drops the others that began with its first record or before; up to its last one; or before a record of a step.
+  /// After-match skip strategies. A match discards the other matches that began at or before its first record, at or before its last
+  /// record, or before the first or last record of a step, respectively.
   Pattern skip_to_next() const { return skipping({Skip::ToNext}); }
   Pattern skip_past_last() const { return skipping({Skip::PastLast}); }
   Pattern skip_to_first(const std::string& step, OnMiss miss = OnMiss::SkipNothing) const { return skipping({Skip::ToFirst, step, miss}); }

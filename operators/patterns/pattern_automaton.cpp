@@ -16,7 +16,7 @@ Automaton::Automaton(std::span<const Step> steps) {
     count_waits(nodes_[state].waits.size());
   }
   Known known;
-  for (State state = 0; state < nodes_.size(); ++state) {  // which grow meanwhile
+  for (State state = 0; state < nodes_.size(); ++state) {  // nodes_ grows during the loop
     link_passes(state, known);
     link_lapses(state, known);
   }
@@ -29,9 +29,9 @@ Automaton::Automaton(std::span<const Step> steps) {
   }
 }
 
-/// Adds the waits of all places that are reached without a record. `wait` has the guards that were met on the way.
+/// Adds the waits of all places that are reachable without consuming a record. `wait` accumulates the guards along the path.
 void Automaton::collect(const Places& places, State from, Wait wait, Node& node) {
-  const Place* negative = nullptr;  // the place before, if it is a negative step's
+  const Place* negative = nullptr;  // the previous place, if it belongs to a negative step
   for (; from != kNowhere && from != kComplete; from = places.all[from].leaves) {
     const Place& place = places.all[from];
     wait.barred |= place.barred;

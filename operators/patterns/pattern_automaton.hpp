@@ -1,8 +1,9 @@
-// Says what a record, or the passing of time, does to a partial match. It sees no records, only which conditions hold, so it serves
-// Pattern<T> and MATCH_RECOGNIZE alike. A value.
+// The nondeterministic automaton of a pattern, which gives the transitions of a partial match for a record or a timeout. It sees only which
+// conditions hold, not the records, so it serves both Pattern<T> and MATCH_RECOGNIZE. A value.
 //
-// A state is a list of waits, the preferred one first: after a record of the loop in `a+ b`, a match waits for another a and for a b. A
-// record that a wait lets pass leaves a partial match with that wait alone. The first states are the places of pattern_places.hpp.
+// A state is a list of waits in order of preference, where a wait is one way to continue: after a record of the loop in `a+ b`, a match
+// waits for another a and for a b. When a wait ignores a record, a partial match with only that wait remains. The first states correspond
+// to the places of pattern_places.hpp.
 #pragma once
 
 #include <compare>
@@ -21,27 +22,27 @@ class Automaton {
     State to = kComplete;
   };
 
-  /// What becomes of a partial match when a time limit is over.
+  /// The transition of a partial match when a timeout expires.
   struct Lapse {
-    bool completes = false;  // it waited for a record not to come
+    bool completes = false;  // it was waiting for the absence of a record
     bool times_out = false;
     State rest = kNowhere;  // its other waits
   };
 
-  /// Throws Failure for steps that are too many, or whose greed is ambiguous.
+  /// Throws Failure if there are too many steps, or if their greediness is ambiguous.
   explicit Automaton(std::span<const Step> steps);
 
   std::size_t size() const { return nodes_.size(); }
   State start() const { return start_; }
   /// The conditions that moves() may look at.
   Conditions asked_in(State state) const { return nodes_[state].asked; }
-  /// Replaces the moves by those of a record, the preferred one first.
+  /// Fills `moves` with the transitions for a record that satisfies the conditions in `holding`, in order of preference.
   void moves(State from, Conditions holding, std::vector<Move>& moves) const;
 
-  /// The time from the last record after which the first of the waits ends.
+  /// Returns the time after the last record at which the first wait expires.
   Duration gap_in(State state) const { return nodes_[state].gap; }
   const Lapse& after_gap(State state) const { return nodes_[state].after_gap; }
-  /// When the time of the whole pattern is over.
+  /// Returns the transition for when the time limit of the whole pattern expires.
   const Lapse& after_all(State state) const { return nodes_[state].after_all; }
 
  private:

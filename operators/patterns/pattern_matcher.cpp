@@ -32,7 +32,7 @@ Conditions Matcher::ask(Conditions asked, const Trail& run, MatcherClient& clien
 bool Matcher::feed(Runs& runs, std::uint32_t record, EventTime time, MatcherClient& client) {
   const std::size_t links_before = runs.links.size();
   ++runs.tried;
-  Conditions known = 0;  // of the conditions that name the record alone
+  Conditions known = 0;  // evaluated conditions that depend only on the record
   Conditions holding = 0;
   const auto advance = [&](const Run& run) {
     const Trail trail{outline_.names(), runs.links, run.link, time, &runs.stretches};

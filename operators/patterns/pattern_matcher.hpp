@@ -1,5 +1,5 @@
-// Moves the runs of a key on, by a record or by time, and applies the skip strategy. It knows no record type: it asks its client whether a
-// condition holds, and tells it of matches. It keeps nothing of a key between calls. One thread.
+// Advances the partial matches (runs) of a key by a record or by time, and applies the skip strategy. It is independent of the record type:
+// its client evaluates conditions and receives the matches. It keeps no per-key state between calls. Not thread-safe.
 #pragma once
 
 #include <weir/operators/match.hpp>
@@ -11,7 +11,7 @@ namespace weir::patterns {
 class MatcherClient {
  public:
   virtual ~MatcherClient() = default;
-  /// For the record that is being tried.
+  /// Evaluates a condition for the current record.
   virtual bool holds(std::uint32_t condition, const Trail& run) = 0;
   virtual void matched(const Trail& run) = 0;
   virtual void timed_out(const Trail& run) = 0;
@@ -19,14 +19,14 @@ class MatcherClient {
 
 class Matcher {
  public:
-  /// Conditions that are not `looking_back` are asked once for a record. Throws Failure for a mistake in the pattern.
+  /// Conditions that are not in `looking_back` are evaluated once per record. Throws Failure if the pattern is invalid.
   Matcher(Outline outline, Conditions looking_back);
 
   const Outline& outline() const { return outline_; }
 
-  /// Tries the key's next record, which has this number if a run takes it. Returns whether one did. The time is before runs.deadline.
+  /// Offers the key's next record, with index `record`, and returns whether any run took it. `time` must be before runs.deadline.
   bool feed(Runs& runs, std::uint32_t record, EventTime time, MatcherClient& client);
-  /// Moves time on to runs.deadline.
+  /// Advances time to runs.deadline.
   void lapse(Runs& runs, MatcherClient& client);
 
  private:

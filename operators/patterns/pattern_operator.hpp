@@ -1,5 +1,5 @@
-// The operator behind find_pattern. A key has one entry: its records that wait for the watermark, its runs, and the records of these. The
-// entry is erased when it has neither. Timers are derived from the entries and lie in memory only.
+// The operator of find_pattern. Each key has one state entry with the records that wait for the watermark, the partial matches (runs), and
+// their records. The entry is erased when it is empty. Timers are derived from the entries and are kept only in memory.
 //
 // A key's records and time limits are handled one by one in order of time, so its results do not depend on how the watermark moves.
 #pragma once
@@ -59,7 +59,7 @@ constexpr std::string_view weir_record_name(const KeyEntry<T>*) {
 
 inline constexpr std::uint32_t kLatePort = 1;
 
-/// What every task of the operator begins with.
+/// The configuration from which every task of the operator is created.
 template <class T>
 struct Search {
   using Output = std::function<void(const Match<T>&)>;
@@ -124,12 +124,12 @@ class PatternOperator final : public ContextOperator, private MatcherClient {
     return Progress::Done;
   }
 
-  /// The end of input lets records go that no watermark has reached, and the job may be continued.
+  /// The end of input releases records that no watermark has reached, and the job may later be resumed, so the progress is stored.
   void before_snapshot(CheckpointId) override { progress_.save(last_tried_, 0, last_tried_ - Duration(1)); }
 
  private:
   static constexpr std::size_t kMovesPerStep = 256;  // so that a snapshot in progress gets its turn
-  static constexpr std::size_t kStaleTimers = 1024;  // beyond one for each key, before the timers are made anew
+  static constexpr std::size_t kStaleTimers = 1024;  // the timers are rebuilt when they exceed two per key by this many
 
   bool by_clock() const { return search_.options.time == TimeDomain::Processing; }
 
@@ -152,7 +152,7 @@ class PatternOperator final : public ContextOperator, private MatcherClient {
     std::push_heap(entry.waiting.begin(), entry.waiting.end(), comes_later());
   }
 
-  /// Returns for how many records there was room.
+  /// Processes records on arrival (processing time). Returns how many were processed before the output was full.
   std::size_t try_at_once(Batch<T>& in) {
     const EventTime now{context().now().ms};
     for (std::size_t i = 0; i < in.records.size(); ++i) {
@@ -192,7 +192,7 @@ class PatternOperator final : public ContextOperator, private MatcherClient {
     return is_due() || entries_->is_due_on_disk(DueLane::First, up_to.ms) ? Progress::More : Progress::Done;
   }
 
-  /// By the next time limit or waiting record. A record at the very end of a limit is too late for it.
+  /// Advances a key to its next timeout or buffered record. A timeout comes before a record with the same time.
   void move_on(const K& key) {
     std::vector<Waiting<T>>& waiting = entry_->waiting;
     const EventTime deadline = entry_->runs.deadline;
@@ -267,12 +267,12 @@ class PatternOperator final : public ContextOperator, private MatcherClient {
   std::vector<typename Search<T>::Output> timeouts_;
   Emitter<T> late_{kLatePort};
   StateTable<K, KeyEntry<T>>* entries_ = nullptr;
-  KeyEntry<T>* entry_ = nullptr;  // of the key that is being moved on
-  TimerBuckets<K> timers_;        // one counts only if it is at its entry's due()
+  KeyEntry<T>* entry_ = nullptr;  // the entry of the current key
+  TimerBuckets<K> timers_;        // a timer is stale unless it equals its entry's due()
   std::vector<Lookup> lookups_;
   FiringProgress progress_;
   EventTime last_tried_ = EventTime::min();
-  bool emitted_ = false;  // so the output may be full
+  bool emitted_ = false;  // if set, the output may be full
   bool ended_ = false;
 };
 

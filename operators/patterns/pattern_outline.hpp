@@ -1,11 +1,11 @@
-// All of a Pattern<T> but its conditions. Each call changes the last step, and throws Failure for a mistake. A value.
+// The structure of a Pattern<T>, without its conditions. Each call changes the last step, and throws Failure if that is invalid. A value.
 #pragma once
 
 #include <weir/operators/pattern_steps.hpp>
 
 namespace weir::patterns {
 
-/// Of the steps of a pattern, each counted as often as times() repeats it.
+/// The limit on the steps of a pattern, each counted as often as times() repeats it.
 inline constexpr std::int64_t kMostRepeats = 10'000;
 
 enum class Skip : std::uint8_t { None, ToNext, PastLast, ToFirst, ToLast };
@@ -21,7 +21,7 @@ struct SkipRule {
 class Outline {
  public:
   void add(Contiguity link, const std::string& name);
-  /// The group's conditions are numbered behind those that are there.
+  /// Appends a group. Its conditions are numbered after the existing ones.
   void add(Contiguity link, const Outline& group);
   void repeat(std::int64_t least, std::optional<std::int64_t> most, Duration gap);
   void make_optional();
@@ -34,15 +34,15 @@ class Outline {
   void set_skip(SkipRule rule);
   /// The number of the last step's condition.
   std::uint32_t last_condition() const;
-  /// Throws Failure for the mistakes that only a finished pattern shows.
+  /// Throws Failure for errors that can be detected only in a complete pattern.
   void check() const;
 
   const std::vector<Step>& steps() const { return steps_; }
-  /// By condition; that of an `until` is empty.
+  /// The step name of each condition. It is empty for an `until` condition.
   const std::vector<std::string>& names() const { return names_; }
   Duration within() const { return within_; }
   const SkipRule& skip() const { return skip_; }
-  /// Patterns with the same text can go on with each other's partial matches.
+  /// Patterns with the same text can restore each other's partial matches.
   std::string text() const;
 
  private:

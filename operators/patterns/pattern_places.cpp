@@ -5,17 +5,17 @@
 namespace weir::patterns {
 namespace {
 
-/// What a step gets from its neighbours and from the groups around it.
+/// The properties that a step inherits from its neighbours and its enclosing groups.
 struct Surroundings {
   Contiguity link = Contiguity::Next;
   Duration gap = kNoLimit;
   Conditions until = 0;
-  Conditions not_after = 0;  // of a not_followed_by directly behind the step
+  Conditions not_after = 0;  // the condition of a not_followed_by directly after the step
 };
 
 State add_steps(std::vector<Place>& places, std::span<const Step> steps, const Surroundings& outer, State next);
 
-/// The round that has `count` rounds before it.
+/// Returns the place for iteration `count` of a step, counting from 0.
 Place round_of(const Step& step, const Surroundings& around, std::int64_t count) {
   const bool first = count == 0;
   const bool is_spare = step.group.empty() && step.most && count >= step.least;  // as in Flink, no not_followed_by reaches into these

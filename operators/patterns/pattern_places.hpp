@@ -1,4 +1,4 @@
-// Unrolls the loops and groups of a pattern into a graph. A place says how far a partial match has got.
+// Unrolls the loops and groups of a pattern into a graph. Each node (Place) is a position that a partial match can reach.
 //
 // Places are numbered from the end of the pattern back to its start. Checkpoints hold these numbers, so their order must not change.
 #pragma once

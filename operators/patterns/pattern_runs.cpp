@@ -9,7 +9,7 @@ std::vector<std::uint32_t> Runs::compact() {
       for (std::uint32_t at = run.link; at != kNoLink && moved_to[at] == kNoLink; at = links[at].before) moved_to[at] = 0;
     }
   }
-  // Links are in the order of their records, and each lies behind the one that it points to.
+  // Links are in the order of their records, so each comes after the link that it points to.
   std::vector<std::uint32_t> records;
   std::vector<std::uint32_t> first_records;  // by new link
   live_links = 0;

@@ -1,5 +1,5 @@
-// The partial matches of one key, which are called runs. Runs that branch share their past: each points to a link, and a link to a record
-// and to the link before it. Records are known by their number, in the order in which they were taken. Values, stored as keyed state.
+// The partial matches (runs) of one key. Runs that branch share their common prefix: each run points to a link, and each link to a record
+// and to the previous link. Records are identified by their index, in the order in which they were taken. Values, stored as keyed state.
 #pragma once
 
 #include <cstdint>
@@ -19,7 +19,7 @@ struct Link {
 };
 WEIR_LAZY_RECORD(Link, before, record, step);
 
-/// A link, and those of the same step that come directly before it.
+/// A sequence of consecutive links of the same step, which ends at a given link.
 struct Stretch {
   std::uint32_t first = 0;
   std::uint32_t links = 1;
@@ -41,13 +41,13 @@ struct Runs {
   std::vector<Run> complete;  // held back by the skip strategy
   std::vector<Link> links;
   std::uint32_t live_links = 0;           // at the last compact()
-  EventTime deadline = EventTime::max();  // the first of the open runs'
+  EventTime deadline = EventTime::max();  // the earliest timeout of the open runs
   // Not stored.
   std::size_t tried = 0;           // records since the last compact()
-  std::vector<Stretch> stretches;  // by link; made only once a long trail is walked
+  std::vector<Stretch> stretches;  // by link; built only when a long trail is traversed
 
   std::size_t size() const { return open.size() + complete.size(); }
-  /// Whether enough has happened to pay for compact().
+  /// Whether enough garbage may have accumulated to amortise compact().
   bool is_untidy() const { return size() == 0 ? !links.empty() : links.size() + tried > 2 * std::size_t{live_links} + 16; }
   /// Drops the links and records that no run needs. Returns the old numbers of the records that stay, ascending.
   std::vector<std::uint32_t> compact();

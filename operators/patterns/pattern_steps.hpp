@@ -1,4 +1,4 @@
-// A pattern without its conditions, which it knows by number. Pattern<T> and MATCH_RECOGNIZE both make these steps. Values.
+// The steps of a pattern, which refer to their conditions by index. Both Pattern<T> and MATCH_RECOGNIZE compile to these. Values.
 #pragma once
 
 #include <cstddef>
@@ -18,7 +18,7 @@ inline constexpr Duration kNoLimit = Duration::max();
 
 enum class Contiguity : std::uint8_t { Next, FollowedBy, FollowedByAny, NotNext, NotFollowedBy };
 
-/// When the next step gets no record that fits a loop.
+/// When a loop withholds a record that satisfies its condition from the next step.
 enum class Greed : std::uint8_t {
   Never,
   WhileItTakes,  // while the loop could take that record
@@ -28,17 +28,17 @@ enum class Greed : std::uint8_t {
 struct Step {
   std::string name = {};
   std::uint32_t condition = 0;
-  std::vector<Step> group = {};  // in the place of a name and a condition
+  std::vector<Step> group = {};  // used instead of a name and a condition
   Contiguity link = Contiguity::Next;
-  Contiguity inner_link = Contiguity::FollowedBy;  // between the rounds of a loop
+  Contiguity inner_link = Contiguity::FollowedBy;  // between the iterations of a loop
   bool is_loop = false;
-  std::int64_t least = 1;                // rounds; at least 1
+  std::int64_t least = 1;                // the minimum number of iterations; at least 1
   std::optional<std::int64_t> most = 1;  // empty: no limit
   bool is_optional = false;
   Greed greed = Greed::Never;
   Conditions until = 0;
-  Duration gap = kNoLimit;        // from the record before, for each round
-  Duration inner_gap = kNoLimit;  // the same for rounds after the first
+  Duration gap = kNoLimit;        // the time limit since the previous record, for each iteration
+  Duration inner_gap = kNoLimit;  // the same limit for iterations after the first
 
   bool is_negative() const { return link == Contiguity::NotNext || link == Contiguity::NotFollowedBy; }
 };

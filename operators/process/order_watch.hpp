@@ -1,6 +1,6 @@
-// A process function gets records as they arrive. Where several tasks read files that follow each other in time, those of one key arrive
-// hours out of order, and a function that pairs them gives wrong results. Only its author knows whether it does, so this says once that
-// it happens. It looks at one record a batch. One thread.
+// Warns once if records arrive far out of order. A process function receives records in arrival order. If several tasks read files that
+// cover consecutive periods, the records of a key can arrive hours out of order, and a function that pairs them gives wrong results. Only
+// its author knows whether order matters, so this is a warning. It samples one record per batch. Not thread-safe.
 #pragma once
 
 #include <string>
@@ -16,7 +16,7 @@ class OrderWatch {
 
  private:
   EventTime greatest_ = EventTime::min();
-  Origin origin_;  // of the batch with that time
+  Origin origin_;  // the origin of the batch with that time
   bool warned_ = false;
 };
 

@@ -1,5 +1,5 @@
-// An operator's timers are a queue in memory, which follows the rows that are loaded, and for the other rows their dues on disk: in the first
-// lane, and in order of the key's hash.
+// Merges an operator's two sources of timers: an in-memory queue for the loaded rows, and the deadlines of the pages on disk, which are in
+// DueLane::First and ordered by key hash.
 #pragma once
 
 #include <algorithm>
@@ -10,8 +10,8 @@
 
 namespace weir {
 
-/// Wakes pages until the queue has the first timer of all up to `until`, and those of that time whose hashes have the same upper half. False
-/// when that takes more than one step: the operator's call should end then, so that the pages can leave again.
+/// Loads pages until the queue holds the earliest timer up to `until`, and all timers with the same time and upper hash half. Returns false
+/// if that takes more than one step. The operator should then return, so that the pages can be evicted again.
 template <class K>
 bool wake_first(const HotTable& table, TimerBuckets<K>& queue, std::int64_t until) {
   constexpr int kWakesPerStep = 32;
@@ -26,7 +26,7 @@ bool wake_first(const HotTable& table, TimerBuckets<K>& queue, std::int64_t unti
   return false;
 }
 
-/// No timer is due before this, in memory or on disk. Empty: there is none.
+/// Returns a lower bound for the next timer, in memory or on disk, or nullopt if there is none.
 inline std::optional<std::int64_t> earliest_due(std::optional<std::int64_t> in_memory, const HotTable& table,
                                                 DueLane lane = DueLane::First) {
   const std::optional<DueAt> on_disk = table.next_on_disk(lane);

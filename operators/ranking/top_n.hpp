@@ -1,5 +1,5 @@
 // The best n records of each key at any time. When a record enters, those it pushes down change rank; each rank that has a new
-// record is emitted as a row {rank, record}. The newest row of a key and rank is the valid one (README, "Changing
+// record is emitted as a row {rank, record}. The newest row of a key and rank is the valid one (README, "Updating
 // results"); ranks fill up from 1 and are never given up, so that there is nothing to retract.
 //
 //   bids.key_by(&Bid::auction).top_n("top", 10, &Bid::price)

@@ -6,8 +6,8 @@
 namespace weir {
 namespace {
 
-constexpr std::size_t kSplitsAskedForLag = 256;  // at a time: for files about a millisecond
-constexpr std::size_t kMostArrivals = 512;       // then every other one is forgotten
+constexpr std::size_t kSplitsAskedForLag = 256;  // per call; takes about a millisecond for files
+constexpr std::size_t kMostArrivals = 512;       // at this size, every second sample is dropped
 
 std::uint64_t amount_of(const SplitLag& lag) { return lag.records.value_or(lag.bytes.value_or(0)); }
 
@@ -66,7 +66,7 @@ std::optional<SourceLag> LagMeter::measure(LagSum begun, const TaskSplits& split
 }
 
 std::optional<SourceLag> LagMeter::measure(const LagSum& all, ProcessingTime now) {
-  if (all.empty()) {  // what there was is read
+  if (all.empty()) {  // all input has been read
     arrivals_.clear();
     if (last_ && last_->records) last_->records = 0;
     if (last_ && last_->bytes) last_->bytes = 0;
@@ -100,7 +100,7 @@ Duration LagMeter::waited(std::uint64_t unread, ProcessingTime now) {
     for (std::size_t kept = 1; 2 * kept < arrivals_.size(); ++kept) arrivals_[kept] = arrivals_[2 * kept];
     arrivals_.resize((arrivals_.size() + 1) / 2);
   }
-  // What was left when the source had nothing more, such as half a line, is no record that waits.
+  // A remainder that the source could not read yet, such as half a line, does not count as a waiting record.
   return now - std::max(arrivals_.front().at, caught_up_.value_or(arrivals_.front().at));
 }
 

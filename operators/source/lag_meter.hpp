@@ -1,6 +1,6 @@
-// Adds up what a source's task has not read yet, and finds for how long it has been waiting. Most sources know only an amount. So this
-// remembers when each amount had arrived: the oldest unread record came when the end of the input first lay behind it. Where a source
-// knows only bytes, their records are estimated from those that it has read.
+// Measures the backlog of a source task, and how long its oldest unread record has waited. Most sources report only an amount, so the meter
+// samples the end of the input over time: a record arrived when the end first passed it. If a source reports only bytes, the number of
+// records is estimated from the average size of those already read.
 //
 // Pure: one thread, no clock.
 #pragma once
@@ -16,16 +16,16 @@
 
 namespace weir {
 
-/// The lag of several splits together. What one of them does not know is unknown for all.
+/// The combined lag of several splits. A quantity that is unknown for one split is unknown for the sum.
 class LagSum {
  public:
   void add(const std::string& split, const SplitLag& lag);
   void add(const LagSum& other);
 
-  /// Nothing is known of a sum without splits.
+  /// All quantities are unknown if there are no splits.
   const SplitLag& total() const { return total_; }
   bool empty() const { return empty_; }
-  /// That has most.
+  /// Returns the split with the largest lag.
   const std::string& split() const { return split_; }
 
  private:
@@ -39,38 +39,38 @@ class LagSum {
 
 class LagMeter {
  public:
-  /// A split was read on, and gave so many records.
+  /// Records that a split advanced and yielded `records` records.
   void advance(const SplitPosition& from, const SplitPosition& to, std::size_t records);
-  /// Every split was asked, and none had more.
+  /// Records that every split was polled and had no more data.
   void catch_up(ProcessingTime now) { caught_up_ = now; }
 
-  /// Asks the source about some of the splits that have not begun or may grow, and adds them to `begun`, which has the others. Of very
-  /// many it takes several calls to know all.
+  /// Asks the source for the lag of some splits that are not started or may grow, and adds it to `begun`, the lag of the other splits. With
+  /// very many splits, a complete measurement takes several calls.
   std::optional<SourceLag> measure(LagSum begun, const TaskSplits& splits, const AnySource& source, ProcessingTime now);
   std::optional<SourceLag> measure(const LagSum& all, ProcessingTime now);
 
-  /// Of a split that the task has begun to read, until it has ended.
+  /// Mark the period during which the task reads a split.
   void begin(const TaskSplits::Split& split) { begun_.insert(&split); }
   void end(const TaskSplits::Split& split) { begun_.erase(&split); }
 
  private:
   struct Arrival {
     ProcessingTime at;
-    std::uint64_t end = 0;  // as progress_ counts
+    std::uint64_t end = 0;  // in the unit of progress_
   };
 
   std::optional<std::uint64_t> records_in(std::uint64_t bytes) const;
   Duration waited(std::uint64_t unread, ProcessingTime now);
 
-  std::uint64_t progress_ = 0;  // of all splits, in the unit of their offsets
-  std::uint64_t records_ = 0;   // that this has brought
+  std::uint64_t progress_ = 0;  // the sum over all splits, in the unit of their offsets
+  std::uint64_t records_ = 0;   // the records read during that progress
   std::deque<Arrival> arrivals_;
   std::optional<ProcessingTime> caught_up_;
   std::set<const TaskSplits::Split*> begun_;
   std::optional<std::string> asked_up_to_;  // in the round that is under way
   LagSum round_;
   std::optional<LagSum> last_round_;
-  std::optional<SourceLag> last_;  // that was measured
+  std::optional<SourceLag> last_;  // the latest measurement
 };
 
 }  // namespace weir

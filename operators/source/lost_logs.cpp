@@ -10,9 +10,9 @@
 namespace weir {
 namespace {
 
-constexpr std::int64_t kClockSlackNs = 2'000'000'000;  // the times of files may lag behind the clock by so much
+constexpr std::int64_t kClockSlackNs = 2'000'000'000;  // file timestamps may lag behind the clock by this much
 
-/// Files by the name of their log and by their own; for each name oldest first.
+/// Rotated files, indexed by both the name of their log and their own name. Files with the same key are ordered oldest first.
 using RotatedFiles = std::multimap<std::string, FoundSplit>;
 
 RotatedFiles rotated_files(FollowedSplits& files, std::int64_t since_ns) {
@@ -24,14 +24,14 @@ RotatedFiles rotated_files(FollowedSplits& files, std::int64_t since_ns) {
   return by_name;
 }
 
-/// Fewer bytes than a head may be a header, with which old logs begin, too.
+/// Whether enough bytes were read to identify a log. A shorter prefix may be a header that older logs share.
 bool is_distinct(const SplitRecord& log) { return log.head_bytes == SplitRecord::kHeadBytes; }
 
 bool is_itself(const SplitRecord& log, const FoundSplit& file) {
   return file.born_ns == log.born_ns && (file.name == log.split || (file.inode != 0 && in_one_place(log, file)));
 }
 
-/// The one that is in the log's place on the disk, or else the longest. Where others may only have the same header, the oldest.
+/// Finds the file that continues a log: the one with its inode, or else the longest. If only a header may match, it is the oldest.
 std::optional<FoundSplit> rest_among(const RotatedFiles& rotated, const SplitRecord& log, const LogSearch& search, FollowedSplits& files) {
   std::optional<FoundSplit> rest;
   for (auto [at, end] = rotated.equal_range(log.split); at != end; ++at) {
@@ -54,7 +54,7 @@ void warn_of_replaced(const std::vector<std::string>& logs, const std::string& s
                    " one got after the checkpoint are not read");
 }
 
-/// `logs` have successors, and no file has their bytes. While a job runs, its source tells of those that were moved or removed.
+/// Warns of `logs` that were replaced and whose bytes no file has. While a job runs, the source itself reports moved or removed logs.
 void warn_of_lost_rows(const std::vector<std::string>& logs, const LogSearch& search, FollowedSplits& files) {
   if (logs.empty()) return;
   if (search.is_restore) return warn_of_replaced(logs, search.source);
@@ -69,7 +69,7 @@ void warn_of_lost_rows(const std::vector<std::string>& logs, const LogSearch& se
                           " the last look may be left out; leave a log's copy in its folder, as NAME.1");
 }
 
-/// Whether another file has the name of a log, which is not beside it. In a copy of the whole folder all files are others.
+/// Whether a log was moved out of its folder and another file has taken its name. In a copied folder, all files have new identities.
 bool has_left_its_folder(const SplitRecord& log, FollowedSplits& files) {
   const auto successor = files.look_at(log.split);
   if (log.born_ns == 0 || !successor || successor->born_ns <= log.born_ns) return false;

@@ -10,12 +10,12 @@
 namespace weir {
 namespace {
 
-constexpr Duration kRequestAgain{500};        // for a checkpoint: the request was dropped, or the checkpoint given up
-constexpr Duration kReportAgain{2000};        // of idleness with an unchanged listing: machines may see a directory differently
+constexpr Duration kRequestAgain{500};        // retry interval for a checkpoint request that was dropped or aborted
+constexpr Duration kReportAgain{2000};        // interval of idleness reports, since machines may list different files
 constexpr std::uint32_t kOwnFingerprint = 2;  // any bit but the lowest, which is set in every fingerprint
-constexpr int kMostOpenings = 16;             // of a split whose name is never the same before and after
+constexpr int kMostOpenings = 16;             // attempts to open a split that is renamed during each attempt
 
-/// A followed split is opened by its name, and may be rotated at that very moment. In a cluster, its name is all that it is known by.
+/// A followed split is opened by name, and may be rotated during that call. In a cluster, the name is its only identity.
 bool has_just_lost_name(const SplitRecord& record, AnySource& source, const OperatorContext& context) {
   auto* files = source.rediscover() ? dynamic_cast<FollowedSplits*>(&source) : nullptr;
   if (files == nullptr || record.inode == 0 || context.attempt().job != 0) return false;
@@ -35,7 +35,7 @@ void ReadSplits::open(OperatorContext& context) {
 }
 
 SourceOperator::Poll ReadSplits::poll(std::size_t max_records) {
-  if (turn_ == 0) timed();  // tells the operators behind this one that they have a source in their task, also if it has no split
+  if (turn_ == 0) timed();  // tells chained operators that their task has a source, even if it has no split
   task_splits_.look_if_due();
   context_->set_listing(task_splits_.listing());
   announce();
@@ -73,7 +73,7 @@ SourceOperator::Poll ReadSplits::poll(std::size_t max_records) {
   if (splits_.empty() && !task_splits_.saw_all()) {
     end_idleness();
   } else if (splits_.empty() && !idle_) {
-    // What grows is read to its end again and again. Its next records are found within a look, and must not be late.
+    // A growing file reaches its end repeatedly. Its next records are found within one scan interval, and must not be late.
     if (!idle_at_) idle_at_ = context_->now() + (task_splits_.may_grow() ? 2 * *look_every : Duration(0));
     if (context_->now() >= *idle_at_) report_idle();
     else waiting.wake_at = idle_at_;
@@ -125,7 +125,7 @@ void ReadSplits::show_figures() {
 
 void ReadSplits::report_idle() {
   Listing listing = task_splits_.idle_listing();
-  // Equal names do not show that this task's files have not grown. So it gets a fingerprint of its own, and only a later look covers others.
+  // Equal names do not prove that this task's files have not grown, so it gets its own fingerprint until a later scan covers the others.
   const bool may_grow = listing.exists() && task_splits_.may_grow();
   if (may_grow) listing.fingerprint ^= kOwnFingerprint;
   const bool is_newer = listing.fingerprint != reported_.fingerprint || listing.time >= reported_.time + (may_grow ? 1ms : kReportAgain);
@@ -176,7 +176,7 @@ bool ReadSplits::begin_next() {
   if (by_time && !only) {
     split.ahead = next_of(split, 1);
     if (split.ahead->batch->size() > 0) first = split.ahead->batch.get();
-    else split.position = split.reader->position();  // behind a bad row, which has been told
+    else split.position = split.reader->position();  // after a bad row, which has been reported
   }
   idle_ = false;
   idle_at_.reset();

@@ -1,4 +1,4 @@
-// Makes and updates the records of splits that are files. A file is read by its name, which it may lose between any two calls.
+// Creates and updates the SplitRecords of files. A file is read by name, and may be renamed between any two calls.
 #pragma once
 
 #include <weir/operators/split_record.hpp>
@@ -7,14 +7,14 @@ namespace weir {
 
 void set_place(SplitRecord& record, const FoundSplit& now);
 
-/// Where a file has lost its name since it was found, bytes that were read by that name may be another file's.
+/// Whether a file was renamed since it was found, in which case bytes that were read by that name may belong to another file.
 bool has_lost_name(FollowedSplits& files, const FoundSplit& found);
 
-/// A split that is not begun yet.
+/// Returns the record of a split that has not been started.
 SplitRecord unread(const FoundSplit& split);
-/// The same with its first bytes. They tell it from a successor that takes its name.
+/// Like unread(), with a hash of the first bytes, which distinguishes the file from a later one with the same name.
 SplitRecord unread_with_head(const FoundSplit& split, FollowedSplits& files);
-/// The record of a log, to go on in another file that has the bytes that were read.
+/// Returns a log's record, changed to continue in another file that contains the bytes already read.
 SplitRecord continued_in(SplitRecord record, const FoundSplit& rest);
 
 }  // namespace weir

@@ -26,7 +26,7 @@ std::uint64_t number_of_name(std::string_view name) {
 void refuse_moved(const std::string& source, FollowedSplits& files, const RestoredSplits& splits) {
   std::map<std::string, const SplitRecord*> by_file_name;
   for (const SplitRecord* gone : splits.gone) {
-    const bool has_rows = gone->position.record > 0;  // reading others again doubles nothing
+    const bool has_rows = gone->position.record > 0;  // rereading a file that gave no rows causes no duplicates
     if (gone->ended && has_rows && gone->head_bytes > 0) by_file_name.emplace(file_name(gone->split), gone);
   }
   if (by_file_name.empty()) return;

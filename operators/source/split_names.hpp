@@ -1,4 +1,4 @@
-// What the name of a split tells: which task reads it, and where its file may have been moved.
+// Derives from a split's name which task reads it, and where its file may have been moved.
 #pragma once
 
 #include <cstdint>
@@ -10,7 +10,7 @@
 
 namespace weir {
 
-/// Names that differ only in their last number, such as part-0.csv and part-1.csv, get numbers that differ by as much: tasks take turns.
+/// Hashes a name so that names that differ only in their last number, such as part-0.csv and part-1.csv, go to tasks round-robin.
 std::uint64_t number_of_name(std::string_view name);
 
 /// The splits of a restored task.
@@ -19,10 +19,10 @@ struct RestoredSplits {
   std::vector<const SplitRecord*> found;
 };
 
-/// A job that continues with its files in another folder would read again what it has read. Throws Failure if that is so.
+/// Throws Failure if the files of a resumed job were moved to another folder, because the job would read them again.
 void refuse_moved(const std::string& source, FollowedSplits& files, const RestoredSplits& splits);
 
-/// For the message about a split that is gone, among these that are found.
+/// Returns the advice for the error about a missing split, given the splits that were found.
 std::string advice_on_move(const std::string& gone, const std::vector<std::string>& found);
 
 }  // namespace weir

@@ -1,4 +1,4 @@
-// What a checkpoint keeps of a split: how far it was read, and what tells its file from others.
+// The checkpointed state of a split: its read position, and the identity of its file.
 #pragma once
 
 #include <cstdint>
@@ -11,21 +11,21 @@ namespace weir {
 
 /// Checkpoints of an older Weir have the first three fields.
 struct SplitRecord {
-  static constexpr std::uint64_t kHeadBytes = 4096;  // enough to go beyond what files of one kind have in common
+  static constexpr std::uint64_t kHeadBytes = 4096;  // long enough to extend beyond a header that similar files share
 
   std::string split;  // its name at the time
   SplitPosition position;
   bool ended = false;
-  std::uint64_t device = 0;  // this and what follows: of a followed split
+  std::uint64_t device = 0;  // this and the following fields are set only for a followed split
   std::uint64_t inode = 0;
-  std::uint64_t head_bytes = 0;  // the first ones, which head_hash is of
+  std::uint64_t head_bytes = 0;  // the length of the prefix that head_hash covers
   std::uint64_t head_hash = 0;
-  std::uint64_t tail_end = 0;  // of the bytes that tail_hash is of; 0: none
+  std::uint64_t tail_end = 0;  // the end of the bytes that tail_hash covers; 0: none
   std::uint64_t tail_hash = 0;
-  std::int64_t version = 0;  // that it had when these hashes were last compared
+  std::int64_t version = 0;  // the file's version when the hashes were last compared
   std::int64_t born_ns = 0;
 
-  /// Then any file that has its name may be a longer copy of it.
+  /// True if no bytes are known, so that any file with the same name may be a longer copy.
   friend bool is_blank(const SplitRecord& record) { return record.position.offset == 0 && record.head_bytes == 0; }
 };
 WEIR_LAZY_RECORD(SplitRecord, split, position, ended, device, inode, head_bytes, head_hash, tail_end, tail_hash, version, born_ns);
@@ -36,7 +36,7 @@ inline bool in_one_place(const SplitRecord& record, const FoundSplit& now) {
 
 /// Whether a file has the first and last bytes that were read of a split.
 inline bool has_bytes_of(const SplitRecord& record, FollowedSplits& files, const FoundSplit& now) {
-  // Splits that take turns are asked at each turn.
+  // Fast path: interleaved splits are checked on every turn.
   if (now.version > 0 && now.version == record.version && in_one_place(record, now)) return true;
   return (record.head_bytes == 0 || files.hash_of_head(now.name, record.head_bytes) == record.head_hash) &&
          (record.tail_end == 0 || files.hash_before(now.name, record.tail_end) == record.tail_hash);

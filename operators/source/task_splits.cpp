@@ -13,13 +13,13 @@
 namespace weir {
 namespace {
 
-constexpr std::size_t kAskedAtATime = 500;  // splits: a thousandth of a second's work
-constexpr int kMostLooks = 4;               // for a split that has lost its name: it may lose the next one, too, before it is opened
+constexpr std::size_t kAskedAtATime = 500;  // splits per call, which take about a millisecond
+constexpr int kMostLooks = 4;               // attempts to find a renamed split, which may be renamed again before it is opened
 
-/// Null where splits are no files.
+/// Returns null if the splits are not files.
 FollowedSplits* files_of(AnySource& source) { return dynamic_cast<FollowedSplits*>(&source); }
 
-/// Null where splits are no parts of a log.
+/// Returns null if the splits are not partitions of a log.
 LogSplits* log_of(AnySource& source) { return dynamic_cast<LogSplits*>(&source); }
 
 /// The records of a map of splits.
@@ -31,7 +31,7 @@ std::vector<const SplitRecord*> records_of(const Splits& splits) {
   return records;
 }
 
-/// An older Weir took markers such as _SUCCESS for data. Nothing is lost with one that is empty.
+/// Earlier releases treated marker files such as _SUCCESS as data. An empty file can be dropped without loss.
 bool is_empty_file(const SplitRecord& record, FollowedSplits* files) {
   const auto now = files != nullptr && is_blank(record) ? files->look_at(record.split) : std::nullopt;
   return now && now->bytes == 0;
@@ -50,8 +50,7 @@ std::map<std::string, std::string> ids_by_name(const Splits& splits) {
   return ids;
 }
 
-/// For the length of a look, the record of a split whose bytes have left their place stands in front of the known splits, under an id
-/// that no other has.
+/// During a scan, the record of a split whose bytes have moved to another file is stored before the known splits, under a unique id.
 template <class Splits>
 void set_aside(Splits& known, const SplitRecord& record) {
   if (!is_blank(record)) known.emplace('\0' + record.split + '\0' + std::to_string(record.inode), TaskSplits::Split{record});
@@ -76,7 +75,7 @@ void TaskSplits::open(OperatorContext& context) {
   for (SplitRecord& split : *stored_) {
     split.split = own_name(split.split);
     SplitRecord& known = known_.emplace(id_of(split.split, split.device, split.inode), Split{split}).first->second.record;
-    if (known.born_ns < split.born_ns) known = split;  // a task had yet to notice that its file was gone
+    if (known.born_ns < split.born_ns) known = split;  // another task had not yet noticed that its file was gone
   }
   restore_last_look();
   if (LogSplits* log = log_of(source_)) {
@@ -99,7 +98,7 @@ void TaskSplits::open(OperatorContext& context) {
 
 void TaskSplits::restore_last_look() {
   const std::string name = "last_look";
-  // A source that followed its files may be resumed as one that does not. It had read them to their end only for the time being.
+  // A source that followed its files may be resumed as one that does not. Its files may have grown since it reached their end.
   if (!followed_ && std::ranges::count(context_->state().unclaimed(), name) == 0) return;
   std::vector<std::int64_t>& looks = context_->state().list<std::int64_t>(name, ChunkKind::Union);
   if (!followed_) {
@@ -117,7 +116,7 @@ void TaskSplits::fail_gone(const SplitRecord& split) const {
   const bool may_have_moved = !opened_ && files != nullptr;
   std::vector<std::string> found = files != nullptr ? source_.discover() : std::vector<std::string>();
   for (std::string& name : found) name = own_name(name);
-  // One of this name that is found is another one, which took the name.
+  // A file that was found with this name is a different file that has taken the name.
   const bool is_left_out = files != nullptr && files->look_at(split.split) && std::ranges::count(found, split.split) == 0;
   throw Failure("source '" + context_->name() + "' continues " + split.split + " behind record " + std::to_string(split.position.record) +
                 (is_left_out ? ", but that is not among what it reads any more; add it again or start over"
@@ -180,7 +179,7 @@ void TaskSplits::look() {
   if (followed_ && listing_.exists()) listing_.time = context_->now();  // a file may have grown under the same name
   for (const FoundSplit& split : unseen) deal_unread(id_of(split));
   for (const FoundSplit& split : found ? *std::move(found) : std::vector<FoundSplit>()) deal_unread(id_of(split));
-  // From now on, since a look at very many files takes long, and they are to be read, too.
+  // The interval starts now, because a scan of very many files is slow and must leave time to read them.
   if (const auto every = source_.rediscover()) next_look_ = context_->now() + *every;
 }
 
@@ -194,7 +193,7 @@ void TaskSplits::note_listing(const std::vector<FoundSplit>& found) {
   if (fingerprint != listing_.fingerprint) listing_ = {fingerprint, context_->now()};
 }
 
-/// Logs that fall to this task, and that came and were rotated since its last look.
+/// Returns the logs of this task that were both created and rotated since its last scan.
 std::vector<FoundSplit> TaskSplits::unseen_rotations() const {
   if (!followed_ || looked_ns_ == 0) return {};
   std::vector<RotatedSplit> recent = followed_->rotated_since(looked_ns_);
@@ -211,7 +210,7 @@ std::vector<FoundSplit> TaskSplits::unseen_rotations() const {
   return unseen_logs(std::move(recent), seen, *followed_);
 }
 
-/// Finds out which of the splits are known, and takes up the others that fall to this task.
+/// Matches the found splits with the known ones, and adds the new splits that are assigned to this task.
 void TaskSplits::match(const std::vector<FoundSplit>& found) {
   Splits before = std::exchange(known_, {});
   std::vector<const FoundSplit*> others;
@@ -221,14 +220,14 @@ void TaskSplits::match(const std::vector<FoundSplit>& found) {
     if (has_stayed) keep(before.extract(known), split);
     else others.push_back(&split);
   }
-  std::map<std::string, std::string> ids;  // by name, of those that were not found
+  std::map<std::string, std::string> ids;  // the ids of the splits that were not found, by name
   if (followed_) ids = ids_by_name(before);
   // A copy may get the inode of a file that was empty, or had only the header that all have.
   const auto is_copy_of_another = [&](const FoundSplit& split, const SplitRecord& record) {
     const auto named = ids.contains(split.name) ? before.find(ids.at(split.name)) : before.end();
     return named != before.end() && named->second.record.head_bytes > record.head_bytes && begins_as(named->second.record, split);
   };
-  Splits displaced;  // whose inodes other splits have now
+  Splits displaced;  // splits whose inodes now belong to other files
   for (const FoundSplit* split : others) {
     const auto known = before.find(id_of(*split));
     if (known == before.end()) continue;
@@ -258,7 +257,7 @@ void TaskSplits::match(const std::vector<FoundSplit>& found) {
   forget(std::move(before));
 }
 
-/// Of two with one id. A new file may have got the inode of one that was removed, or that it had on another machine.
+/// Compares two splits with the same id. A new file may reuse the inode of a removed file, or of one on another machine.
 bool TaskSplits::is_same(const SplitRecord& record, const FoundSplit& now) const {
   if (!followed_) return true;
   return (!opened_ || mine(now)) && (record.split == now.name || begins_as(record, now));
@@ -278,7 +277,7 @@ void TaskSplits::keep(Splits::node_type known, const FoundSplit& now) {
     else if (!begins_as(split.record, now)) set_aside(known_, std::exchange(split.record, unread_with_head(now, *followed_)));
   }
   read_on_if_changed(split.record, now);
-  // What is known by its name may have lost that to another before it was read to its end. Then the other one follows.
+  // A split that is identified by name may be renamed before it is read to its end. The new file with that name is read afterwards.
   if (!opened_ || split.record.ended || in_one_place(split.record, now)) {
     if (!in_one_place(split.record, now)) split.record.version = 0;
     split.record.split = now.name;
@@ -287,7 +286,7 @@ void TaskSplits::keep(Splits::node_type known, const FoundSplit& now) {
   known_.insert(std::move(known));
 }
 
-/// Keeps what was not read to its end: it may be open, or is missed.
+/// Drops missing splits, except those that were not read to their end: they may still be open, or must be reported as missing.
 void TaskSplits::forget(Splits gone) {
   if (FollowedSplits* files = opened_ || gone.empty() ? nullptr : files_of(source_))
     refuse_moved(context_->name(), *files, {records_of(gone), records_of(known_)});
@@ -302,22 +301,22 @@ void TaskSplits::forget(Splits gone) {
   });
   for (auto& [id, split] : gone) split.gone = true;
   known_.merge(gone);
-  for (const auto& [id, split] : gone) {  // new ones have their inodes
+  for (const auto& [id, split] : gone) {  // new files have reused their inodes
     if (!split.record.ended) fail_gone(split.record);
   }
 }
 
-/// Most logs are rotated by renaming them to a name that is not looked for. Their last rows may be unread.
+/// Keeps logs that were rotated by renaming them to a name outside the pattern, because their last rows may be unread.
 void TaskSplits::keep_renamed(Splits& gone) {
   const auto keep_if_known = [&](const FoundSplit& now) {
     const auto known = gone.find(id_of(now));
     if (known == gone.end()) return;
     const SplitRecord& record = known->second.record;
-    // While the job stood still, a new file may have got the place of one without known bytes, and another path may have been set, which
-    // leaves out what was read.
+    // While the job was down, a new file may have reused the inode of a file without known bytes, or the path may have been changed to
+    // exclude files that were read.
     const bool is_born_alike = record.born_ns != 0 && record.born_ns == now.born_ns;
     if (!opened_ && ((record.head_bytes == 0 && !is_born_alike) || (record.ended && record.split == now.name))) return;
-    // Known by a rotated name, it may only have the same header as the next log that gets this name.
+    // A file known by a rotated name may share only its header with the next log that gets this name.
     const bool is_next_log = opened_ && known->first == now.name && !in_one_place(record, now);
     if (is_next_log || !begins_as(record, now)) return;
     // A file that was never followed has the inode: a copy has replaced this one, and the next copy is being made.
@@ -341,7 +340,7 @@ void TaskSplits::keep_renamed(Splits& gone) {
   for (const FoundSplit& now : followed_->beside(names)) keep_if_known(now);
 }
 
-/// At a restore. Any file that has taken the name of one that was empty would pass for a longer copy of it.
+/// Called on restore. Otherwise any file that has taken the name of an empty file would be mistaken for a longer copy of it.
 void TaskSplits::keep_renamed_empty(Splits& gone) {
   Splits empty;
   for (auto next = gone.begin(); next != gone.end();) {
@@ -360,8 +359,8 @@ std::optional<std::vector<FoundSplit>> TaskSplits::look_for_growth() {
     grown_up_to_ = id;
     if (!split.record.ended) continue;
     const auto now = followed_->look_at(split.record.split);
-    if (!now || id_of(*now) != id) continue;  // renamed: look() will tell
-    // Known by its name alone, a rotated log would be taken for rewritten, and read again, when the next one has just got that name.
+    if (!now || id_of(*now) != id) continue;  // renamed: look() will detect it
+    // A rotated log that is identified only by name would appear rewritten, and be read again, just after the next log gets that name.
     if (auto found = in_one_place(split.record, *now) ? std::nullopt : followed_->look()) return found;
     read_on_if_changed(split.record, *now);
     if (!split.record.ended) deal(split);
@@ -369,7 +368,7 @@ std::optional<std::vector<FoundSplit>> TaskSplits::look_for_growth() {
   return std::nullopt;
 }
 
-/// A split that was read to its end goes on when there is more of it, and begins anew when other bytes are in its place.
+/// A finished split continues if its file has grown, and restarts from the beginning if the file's content was replaced.
 void TaskSplits::read_on_if_changed(SplitRecord& record, const FoundSplit& now) {
   const auto read = static_cast<std::uint64_t>(record.position.offset);
   if (!followed_ || !record.ended) return;
@@ -385,14 +384,14 @@ void TaskSplits::read_on_if_changed(SplitRecord& record, const FoundSplit& now) 
 bool TaskSplits::begins_as(const SplitRecord& record, const FoundSplit& now) const {
   if (now.bytes < static_cast<std::uint64_t>(record.position.offset)) return false;
   if (record.head_bytes == 0) return !opened_ || in_one_place(record, now);
-  // Of one that was renamed a moment ago, the next look compares the bytes.
+  // If the file has just been renamed, the next scan compares its bytes.
   return has_bytes_of(record, *followed_, now) || (in_one_place(record, now) && has_lost_name(*followed_, now));
 }
 
 void TaskSplits::require_unchanged(const SplitRecord& record) const {
   FollowedSplits* files = files_of(source_);
   const auto now = files != nullptr ? files->look_at(record.split) : std::nullopt;
-  // Its reader tells of one that is gone or too short.
+  // The reader reports a file that is missing or too short.
   if (!now || now->bytes < static_cast<std::uint64_t>(record.position.offset) || has_bytes_of(record, *files, *now)) return;
   throw PermanentFailure("source '" + context_->name() + "' cannot go on: " + record.split +
                          " is no longer the same: the bytes before line " + std::to_string(record.position.record) +
@@ -447,7 +446,7 @@ void TaskSplits::locate(Split& split) {
   if (record.position.offset == 0) record = unread_with_head(*now, *followed_);
 }
 
-/// Empty when it has lost its name, or other bytes are in its place.
+/// Returns nullopt if the file was renamed or its content was replaced.
 std::optional<FoundSplit> TaskSplits::under_its_name(const SplitRecord& record) const {
   auto now = followed_->look_at(record.split);
   if (!now || id_of(*now) != id_of(record.split, record.device, record.inode)) return std::nullopt;
@@ -464,7 +463,7 @@ void TaskSplits::end(Split& split) {
 void TaskSplits::store() {
   stored_->clear();
   for (auto& [id, split] : known_) {
-    // One that is followed may have lost its name just when it ended.
+    // A followed file may have been renamed just as it ended.
     if (!split.record.ended || followed_) remember_bytes(split.record);
     stored_->push_back(split.record);
   }

@@ -17,7 +17,7 @@ bool was_cut_after_copy(const RotatedSplit& copy, FollowedSplits& files) {
   return files.hash_of_head(copy.former_name, bytes) != files.hash_of_head(copy.split.name, bytes);
 }
 
-/// Whether the log itself, or its whole folder, is a copy of what was read. Then rotated logs beside it are young only as copies.
+/// Whether the log, or its whole folder, is a copy of what was read. The rotated logs next to it are then new only because they are copies.
 bool is_of_copied_logs(const RotatedSplit& rotated, const SplitRecord& log, std::int64_t looked_ns, FollowedSplits& files) {
   const auto now = files.look_at(rotated.former_name);
   if (now && now->born_ns != log.born_ns && !is_blank(log) && has_bytes_of(log, files, *now)) return true;
@@ -25,7 +25,7 @@ bool is_of_copied_logs(const RotatedSplit& rotated, const SplitRecord& log, std:
   return folder && log.born_ns != 0 && folder->born_ns > std::max(log.born_ns, looked_ns);
 }
 
-/// Whether an older file beside it begins with its bytes.
+/// Whether an older file in the same folder begins with the bytes of this file.
 bool has_older_twin(const FoundSplit& split, FollowedSplits& files) {
   const std::uint64_t head_bytes = std::min(SplitRecord::kHeadBytes, split.bytes);
   const auto hashes = [&](const std::string& name) {
@@ -43,12 +43,12 @@ bool has_lost_bytes(const SplitRecord& log, FollowedSplits& files) {
   return !now || !holds_rest_of(log, files, *now);
 }
 
-/// Whether the task will go on in this file as the rest of the log (lost_logs.hpp), or has read all of it.
+/// Whether the task will continue the log in this file (lost_logs.hpp), or has read all of it.
 bool is_accounted_for(const SplitRecord& log, const FoundSplit& split, FollowedSplits& files) {
   return holds_rest_of(log, files, split) && (std::cmp_equal(split.bytes, log.position.offset) || has_lost_bytes(log, files));
 }
 
-/// Of a file that was written since the last look, and is not known to be born since.
+/// Whether a file may have unread rows, given that it was modified since the last scan but is not known to be new.
 bool may_be_unread(const FoundSplit& split, const SplitRecord& log, FollowedSplits& files) {
   if (!log.ended || is_accounted_for(log, split, files)) return false;
   if (split.born_ns != 0) return split.born_ns == log.born_ns && in_one_place(log, split);
@@ -64,8 +64,8 @@ bool was_compressed(const RotatedSplit& rotated) {
   return is_compressed_name(rotated.split.name) && !is_compressed_name(rotated.former_name);
 }
 
-/// The sign of a compressed log is Unsure if it bears the time of its compression. Then it may be made of an old log that was read, so
-/// each known log that has gone accounts for one. While the job runs, its source tells of the rows that such a log had left.
+/// A compressed log is classified as Unsure if its timestamp is the time of compression. It may then be an old log that was already read,
+/// so each known log that has disappeared accounts for one. While the job runs, the source reports the unread rows of such logs.
 void warn_of_compressed(const std::vector<RotatedSplit>& recent, const SeenLogs& seen, FollowedSplits& files) {
   std::set<std::string> taken;
   for (const RotatedSplit& rotated : recent) {

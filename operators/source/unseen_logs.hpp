@@ -1,7 +1,7 @@
-// A log may come and be rotated between two looks, or while its job is down, so that it is never seen under a name that is followed. It is
-// known by its birth after the last look. But copies are young, too, and their rows would come twice. So what may be a copy is not read,
-// and a warning names it if it may have rows that no other file has. In a cluster, without birth times, and for a log that is
-// compressed already, there is only that warning.
+// A log may be created and rotated between two directory scans, or while its job is down, so that it is never seen under a followed name.
+// Such a log is recognised by a creation time after the last scan. But copies are also new, and reading them would duplicate rows. A
+// possible copy is therefore skipped, with a warning if it may have rows that no other file has. In a cluster, without creation times, and
+// for a log that is already compressed, there is only the warning.
 #pragma once
 
 #include <cstdint>
@@ -14,16 +14,16 @@
 
 namespace weir {
 
-/// What a task knew at its last look.
+/// What a task knew at its last directory scan.
 struct SeenLogs {
   std::string source;
   std::map<std::string, const SplitRecord*> by_name;
   std::int64_t looked_ns = 0;
-  std::optional<std::int64_t> restored_ns;  // at a restore: the last look of any task
-  bool has_inodes = true;                   // they are what its files are known by
+  std::optional<std::int64_t> restored_ns;  // on restore: the time of the last scan by any task
+  bool has_inodes = true;                   // whether files are identified by inode
 };
 
-/// Those to be read, in their order, among files that no task knows and that were born or written since the last look.
+/// Selects and orders the files to read, among those that no task knows and that were created or modified since the last scan.
 std::vector<FoundSplit> unseen_logs(std::vector<RotatedSplit> recent, const SeenLogs& seen, FollowedSplits& files);
 
 }  // namespace weir

@@ -30,8 +30,8 @@ void WatermarkMaker::open(OperatorContext& context) {
   emitted_ = &context.state().list<EventTime>("watermark", ChunkKind::Union);
   restore_progress();
   for (const EventTime time : *emitted_) watermark_ = watermark_ ? std::min(*watermark_, time) : time;
-  untold_ = watermark_ && *watermark_ != EventTime::min();
-  if (untold_ || options_.idle_after) context.wake_at(context.now());
+  unemitted_ = watermark_ && *watermark_ != EventTime::min();
+  if (unemitted_ || options_.idle_after) context.wake_at(context.now());
 }
 
 /// The greatest time of each earlier task goes to one task, so that the watermark reaches it when all tasks are idle. A task that tracks no
@@ -49,10 +49,10 @@ void WatermarkMaker::restore_progress() {
 }
 
 Progress WatermarkMaker::on_watermark(EventTime time) {
-  // Watermarks from upstream mean nothing here, but the end of time does, and so does the word of a source without splits that it cannot read.
+  // Upstream watermarks are ignored, except for the final one and for the signal that a source without splits is blocked.
   if (time == EventTime::min() && by_split_ && splits_.all().empty()) end_idleness();
   if (time == EventTime::max()) {
-    if (raise(greatest_) || untold_) tell();
+    if (raise(greatest_) || unemitted_) tell();
     ended_ = true;
     context().emit_watermark(time);
   }
@@ -62,7 +62,7 @@ Progress WatermarkMaker::on_watermark(EventTime time) {
 void WatermarkMaker::on_split(const SplitEvent& event) {
   switch (event.kind) {
     case SplitEvent::Kind::Opened: {
-      // Raises nothing yet: after a restore the splits that hold the watermark may not all be open.
+      // The watermark is not raised yet, because after a restore some splits that hold it back may not be open.
       know_splits();
       input_ = event.input;
       const bool continues = dormant_.contains(*event.split);
@@ -85,7 +85,7 @@ void WatermarkMaker::close_split(const std::string& name) {
   if (dormant_.size() > std::max(prune_at_, kFewDormant)) prune_dormant();
 }
 
-/// The progress of a split says nothing once the task's watermark has passed it.
+/// Drops the progress of closed splits that the task's watermark has passed, since it no longer has any effect.
 void WatermarkMaker::prune_dormant() {
   const EventTime watermark = watermark_.value_or(EventTime::min());
   std::erase_if(dormant_, [&](const auto& split) {
@@ -114,7 +114,7 @@ bool WatermarkMaker::wants_split(const std::string& name) {
 
 void WatermarkMaker::on_idle() {
   splits_.make_all_idle();
-  if (raise(greatest_) || untold_) tell();  // now, since a watermark ends idleness
+  if (raise(greatest_) || unemitted_) tell();  // emit it now, since a watermark ends idleness
   tell_idle();
 }
 
@@ -154,11 +154,11 @@ void WatermarkMaker::show_figures() {
 }
 
 Progress WatermarkMaker::on_processing_time(ProcessingTime now) {
-  // Silence counts from here: nothing could come before, however long other tasks took to open.
+  // The idle timeout starts here, because no record could arrive while other tasks were still opening.
   if (options_.idle_after && !by_split_ && !idle_) splits_.open({}, EventTime::min(), now);
   // A source that has no split open knows better than a timer whether it is idle.
   const bool all_idle = options_.idle_after && splits_.find_idle(now) && !splits_.all().empty();
-  if ((all_idle ? raise(greatest_) : advance()) || untold_) tell();
+  if ((all_idle ? raise(greatest_) : advance()) || unemitted_) tell();
   if (all_idle && !idle_) tell_idle();
   if (options_.idle_after) context().wake_at(now + splits_.ask_every());  // the task polls its source after every timer
   return Progress::Done;
@@ -195,7 +195,7 @@ bool WatermarkMaker::advance(SplitTimes::Entry& split, EventTime greatest) {
 }
 
 void WatermarkMaker::tell() {
-  untold_ = false;
+  unemitted_ = false;
   idle_ = false;
   context().emit_watermark(*watermark_);
 }

@@ -1,18 +1,17 @@
-// Makes watermarks from the event times of records: "no record at or before this time follows, late ones aside". The least
-// time that there is stands for none, so a record that has it fails the task.
+// Generates watermarks from the event times of records. A watermark means that only late records at or before its time can follow.
+// EventTime::min() means "no time", so a record with that time fails the task.
 //
-// A watermark is the greatest time seen less the bound on out-of-orderness, less one millisecond. In a source's task times are tracked
-// per split, each from its first record on, and the least of them counts; elsewhere per task.
+// The watermark is the greatest time seen, minus the out-of-orderness bound, minus one millisecond. In a source task it is tracked per
+// split, starting at the split's first record, and the minimum is emitted. Elsewhere it is tracked per task.
 //
-// A split, or without splits the task, that was asked for more and gives nothing for `idle_after` no longer holds the watermark back. Nor
-// does a task whose source has no split left. When none holds it, the watermark is that of the split that got furthest, in whatever
-// order they fell silent or ended. A split that cannot be read, in an outage or a pause, is not silent: its source tells it as opened again,
-// and it holds the watermark like a new one.
+// A split (or a task without splits) that is polled and yields nothing for `idle_after` becomes idle and no longer holds back the
+// watermark, like a task whose source has no splits left. When all are idle, the watermark is that of the most advanced split, regardless
+// of the order in which they became idle or ended. A split that is blocked by an outage or a pause is not idle: its source reports it as
+// reopened, and it holds back the watermark like a new split.
 //
-// The source reads the split that is furthest behind. Where that has nothing for now others get ahead of it: with `max_drift` by no more
-// than that, so that what waits downstream for the slow one (an interval join's buffers) stays bounded. Idle splits hold nobody up; a
-// quiet one does until `idle_after`, so give both. Tasks, and sources, are not aligned with one another. Only in a source's task;
-// elsewhere there are no splits, and it has no effect.
+// Watermark alignment: the source reads the split that is furthest behind. While that split has no data, others may get ahead by at most
+// `max_drift`, which bounds the state that waits downstream (such as an interval join's buffers). A quiet split blocks the others until
+// `idle_after` makes it idle, so set both options. Alignment applies only to the splits of one source task, not across tasks or sources.
 //
 // With per-split lateness, a batch that has a record behind its own split's watermark carries that watermark: dataflow/late_records.hpp.
 #pragma once
@@ -41,7 +40,7 @@ struct EventTimeOptions {
   Duration out_of_orderness{0};             // how far records may lag behind the greatest time seen
   std::optional<Duration> idle_after = {};  // processing time without a record; empty: never idle
   std::optional<Duration> max_drift = {};   // event time by which a split may be ahead of others; empty: any
-  /// In the place of out_of_orderness, to be set while the job runs. When it grows the watermark waits; it never goes back.
+  /// Replaces out_of_orderness with a value that can change while the job runs. If it grows, the watermark pauses but never decreases.
   std::optional<Live<Duration>> live_out_of_orderness = {};
   Lateness lateness = Lateness::Automatic;
   /// A record that is further ahead of the clock than this does not move the watermark. It is passed on. Empty: no limit.
@@ -51,12 +50,12 @@ struct EventTimeOptions {
 struct SplitProgress {
   std::string split;  // empty: the whole task
   EventTime greatest;
-  EventTime pending = EventTime::min();  // as SplitTimes has it
-  std::int64_t task = -1;                // that stored it; releases before 0.12 did not say
+  EventTime pending = EventTime::min();  // see SplitTimes
+  std::int64_t task = -1;                // the task that stored it; -1 for releases before 0.12
 };
 WEIR_LAZY_RECORD(SplitProgress, split, greatest, pending, task);
 
-/// What assigning event times is for records of any type; AssignEventTime does the rest.
+/// The part of event-time assignment that does not depend on the record type. AssignEventTime adds the rest.
 class WatermarkMaker : public ContextOperator {
  public:
   explicit WatermarkMaker(const EventTimeOptions& options);
@@ -78,29 +77,29 @@ class WatermarkMaker : public ContextOperator {
  protected:
   virtual EventTime time_of_first(const AnyBatch& batch) const = 0;
 
-  /// The split that a batch is from; it has given records now.
+  /// Returns the split that a batch came from, and marks it as active.
   SplitTimes::Entry& split_of(const AnyBatch& batch);
-  /// The greatest time of the split's records is `greatest`. True when the watermark rose; tell() then says so.
+  /// Records the greatest time of a split. Returns true if the watermark rose, in which case the caller emits it with tell().
   bool advance(SplitTimes::Entry& split, EventTime greatest);
   void tell();
   /// The watermark that a record of this time allows.
   EventTime bound(EventTime greatest) const {
     return greatest == EventTime::min() ? greatest : greatest - options_.out_of_orderness - Duration(1);
   }
-  /// The first time from `from` on that the greatest before it makes late, or their number. Raises `greatest` by those before it.
+  /// Returns the index of the first late time at or after `from`, or times.size(). Raises `greatest` to the maximum of the times before it.
   std::size_t find_late(const std::vector<EventTime>& times, std::size_t from, EventTime& greatest) const {
     const std::int64_t allowed = options_.out_of_orderness.count();
     std::int64_t most = greatest.ms;
     for (; from < times.size(); ++from) {
       const std::int64_t time = times[from].ms;
       if (time == EventTime::min().ms) fail_no_time();
-      if (Int128{most} - time > allowed) break;  // as bound() has it, without its tests for overflow
+      if (Int128{most} - time > allowed) break;  // equivalent to bound(), without its overflow checks
       most = std::max(most, time);
     }
     greatest = {most};
     return from;
   }
-  /// The least time stands for none.
+  /// Throws for a record whose time is EventTime::min(), which means "no time".
   [[noreturn]] static void fail_no_time();
 
   SplitTimes::Entry* find_split(const std::string& name) { return splits_.find(name); }
@@ -130,10 +129,10 @@ class WatermarkMaker : public ContextOperator {
   void close_split(const std::string& name);
   void prune_dormant();
   SplitTimes::Entry& open_split(const std::string& name);
-  /// A source has shown that it shares the task. Its splits take the place of the one without a name.
+  /// Switches to per-split tracking once a source is known to run in this task. Its splits replace the unnamed one.
   void know_splits();
   void tell_idle();
-  /// Has downstream wait for this task again, if it was told that it is idle.
+  /// Marks the task as active again if it was reported as idle.
   void end_idleness();
   /// Raises the watermark to what the active splits allow. True when it rose.
   bool advance();
@@ -141,20 +140,20 @@ class WatermarkMaker : public ContextOperator {
   bool raise(EventTime greatest);
 
   EventTimeOptions options_;
-  bool by_split_ = false;  // it shares the task of a source
+  bool by_split_ = false;  // whether a source runs in the same task
   SplitTimes splits_;
-  EventTime greatest_ = EventTime::min();  // of all records: how far the watermark may go when no split is active
+  EventTime greatest_ = EventTime::min();  // over all records; it determines the watermark when no split is active
   /// The progress of splits that are not open, and may be opened here: restored ones, and files that may grow.
   std::map<std::string, SplitProgress> dormant_;
   std::size_t prune_at_ = 0;  // entries of dormant_
   SplitEvent::Input input_ = SplitEvent::Input::SeveralSplits;
-  std::string future_record_;  // that moved the watermark far into the future
+  std::string future_record_;  // the record that moved the watermark far into the future
   bool warned_of_future_ = false;
   bool warned_of_untrusted_ = false;
   std::optional<EventTime> watermark_;
-  bool untold_ = false;  // the watermark is that of the run restored from, and nobody was told in this one
-  bool ended_ = false;   // the end of time was told
-  bool idle_ = false;    // downstream was told so, and has got nothing since
+  bool unemitted_ = false;  // the watermark was restored, and has not been emitted in this run
+  bool ended_ = false;      // the final watermark was emitted
+  bool idle_ = false;       // idleness was reported downstream, and nothing was emitted since
   std::vector<SplitProgress>* stored_ = nullptr;
   std::vector<EventTime>* emitted_ = nullptr;
 };

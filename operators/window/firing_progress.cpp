@@ -17,7 +17,7 @@ void FiringProgress::read() {
   restored_.clear();
   last_forgotten_ = EventTime::min();
   for (FiredUpTo row : *stored_) {
-    // Earlier releases stored the end of time, which would close all windows of a job that goes on behind the end of its input.
+    // Earlier releases stored the final watermark, which would close all windows of a job that is resumed after the end of its input.
     if (row.fired_before >= WindowGrid::clamp(EventTime::max())) continue;
     row.first_group = std::max<std::uint32_t>(row.first_group, ownership_.range.first);
     row.end_group = std::min<std::uint32_t>(row.end_group, ownership_.range.end);
@@ -62,7 +62,7 @@ void FiringProgress::save(EventTime fired_before, std::uint32_t order, EventTime
   std::erase_if(restored_, [&](const FiredUpTo& row) { return row.fired_before < fired_before && row.forgotten <= forgotten; });
   *stored_ = restored_;
   for (FiredUpTo& row : *stored_) {
-    // One that stays for what it has forgotten must not hold the next restore back.
+    // A row that is kept only for its `forgotten` time must not hold back the next restore.
     if (row.fired_before < fired_before) row = {row.first_group, row.end_group, fired_before, 0, row.forgotten};
   }
   stored_->push_back({ownership_.range.first, ownership_.range.end, fired_before, order, forgotten});

@@ -1,6 +1,6 @@
-// Tumbling and sliding windows whose state may go to disk, with the state and the results of those in memory. The slices of a key are one
-// page. A key is due when its next window ends, and after its last when the allowed lateness is over. Firing reads the key and merges the
-// window's slices, so its cost grows with the overlap.
+// Tumbling and sliding windows whose state can spill to disk, with the same stored state and results as the in-memory versions. The slices
+// of a key form one page. A key's deadline is the end of its next window or, after its last window, the end of the allowed lateness. Firing
+// loads the key and merges the window's slices, so its cost grows with the overlap of the windows.
 //
 // Windows fire in order of their ends and of the keys' hashes; firing_progress.hpp says how far. One thread.
 #pragma once
@@ -14,7 +14,7 @@
 
 namespace weir {
 
-/// M begins and merges accumulators; N slices share an entry of state.
+/// M creates and merges accumulators. N slices share one state entry.
 template <class K, class M, unsigned N>
 class PagedSlices final : public SlicedWindows<K, typename M::Accumulator> {
  public:
@@ -31,13 +31,13 @@ class PagedSlices final : public SlicedWindows<K, typename M::Accumulator> {
     progress_.open(context);
     declare_lateness(context, lateness_);
     catch_up();
-    table_ = &context.state().template large_table<Place, Chunk>("slices", [this](Table& table) {
+    table_ = &context.state().template large_table<ChunkKey, Chunk>("slices", [this](Table& table) {
       table.page_by(PageBy::Group, dues_by(fired_), dues_by(settled_));
       table.paging.settle = [this] { settled_ = fired_; };
       table.paging.evicted = [this] { drop_stale_timers(); };
       table.paging.form = std::to_string(lateness_.count());
     });
-    table_->follow([this](const Place& place, const Chunk& chunk) { enqueue(place, chunk); });
+    table_->follow([this](const ChunkKey& id, const Chunk& chunk) { enqueue(id, chunk); });
   }
 
   void catch_up() override {
@@ -100,12 +100,12 @@ class PagedSlices final : public SlicedWindows<K, typename M::Accumulator> {
 
  private:
   using Slice = WindowGrid::Slice;
-  using Place = Scoped<K, std::int64_t>;
+  using ChunkKey = Scoped<K, std::int64_t>;
   using Chunk = SliceChunk<Accumulator, N>;
-  using Table = StateTable<Place, Chunk>;
+  using Table = StateTable<ChunkKey, Chunk>;
   static constexpr int kShift = std::countr_zero(N);
 
-  /// As FiredUpTo has it.
+  /// A position in the firing order, as in FiredUpTo.
   struct Position {
     EventTime before = WindowGrid::clamp(EventTime::min());
     std::uint32_t order = 0;
@@ -122,7 +122,7 @@ class PagedSlices final : public SlicedWindows<K, typename M::Accumulator> {
   bool has_forgotten(Slice slice, const K& key) const { return progress_.has_forgotten(grid_.last_end(slice), key); }
   static Slice last_slice(std::int64_t number, const Chunk& chunk) { return number * N + std::bit_width(chunk.present) - 1; }
 
-  /// The end of the chunk's next window, or else when it may go.
+  /// Returns the end of the chunk's next window or, if it has none, the time at which the chunk can be dropped.
   EventTime due(std::int64_t number, const Chunk& chunk, EventTime unfired) const {
     for (unsigned i = 0; i < N; ++i) {
       if ((chunk.present >> i & 1) == 0 || grid_.last_end(number * N + i) < unfired) continue;
@@ -132,32 +132,32 @@ class PagedSlices final : public SlicedWindows<K, typename M::Accumulator> {
   }
 
   typename Table::DuesOf dues_by(const Position& fired) const {
-    return [this, &fired](const Place& place, const Chunk& chunk) {
-      const std::uint64_t hash = hash_of(place.key);
-      return Dues::at(DueLane::First, due(place.scope, chunk, first_unfired(hash, fired)).ms, hash);
+    return [this, &fired](const ChunkKey& id, const Chunk& chunk) {
+      const std::uint64_t hash = hash_of(id.key);
+      return Dues::at(DueLane::First, due(id.scope, chunk, first_unfired(hash, fired)).ms, hash);
     };
   }
 
-  void enqueue(const Place& place, const Chunk& chunk) {
-    const std::uint64_t hash = hash_of(place.key);
-    timers_.push({due(place.scope, chunk, first_unfired(hash, fired_)).ms, hash, place.key});
+  void enqueue(const ChunkKey& id, const Chunk& chunk) {
+    const std::uint64_t hash = hash_of(id.key);
+    timers_.push({due(id.scope, chunk, first_unfired(hash, fired_)).ms, hash, id.key});
   }
 
   void drop_stale_timers() {
     if (timers_.size() <= 2 * table_->size() + kFiringStep) return;
     timers_ = {};
-    table_->for_each([this](const Place& place, const Chunk& chunk) { enqueue(place, chunk); });
+    table_->for_each([this](const ChunkKey& id, const Chunk& chunk) { enqueue(id, chunk); });
   }
 
   Accumulator& edit(const K& key, Slice slice) {
-    const Place place{key, slice >> kShift};
+    const ChunkKey id{key, slice >> kShift};
     const std::uint32_t bit = std::uint32_t{1} << (slice & (N - 1));
     const std::size_t before = table_->size();  // the key is in memory
-    Chunk& chunk = table_->edit(place);
+    Chunk& chunk = table_->edit(id);
     Accumulator& accumulator = chunk.slices[slice & (N - 1)];
     if (table_->size() == before && (chunk.present & bit) != 0) return accumulator;
     if constexpr (N > 1) chunk.present |= bit;
-    enqueue(place, chunk);
+    enqueue(id, chunk);
     return accumulator = merging_.create();
   }
 
@@ -165,13 +165,13 @@ class PagedSlices final : public SlicedWindows<K, typename M::Accumulator> {
   void gather(const K& key, std::uint64_t hash) {
     table_->fetch(hash);
     chunks_.clear();
-    table_->for_each_in(hash, [&](const Place& place, const Chunk& chunk) {
-      if (keys_equal(place.key, key)) chunks_.emplace_back(place.scope, &chunk);
+    table_->for_each_in(hash, [&](const ChunkKey& id, const Chunk& chunk) {
+      if (keys_equal(id.key, key)) chunks_.emplace_back(id.scope, &chunk);
     });
     std::sort(chunks_.begin(), chunks_.end());
   }
 
-  /// Of chunks_. False when the window has no records.
+  /// Fires one window from chunks_. Returns false if the window has no records.
   bool fire(const K& key, EventTime end) {
     const Slice from = grid_.slice_of(end - grid_.size());
     const Slice upto = grid_.slice_of(end);
@@ -189,7 +189,7 @@ class PagedSlices final : public SlicedWindows<K, typename M::Accumulator> {
     return result != nullptr;
   }
 
-  /// The keys of the first time and order, which the progress cannot tell apart.
+  /// Fires all keys with the earliest time and key order together, because the stored progress cannot distinguish them.
   void take_lot() {
     const EventTime time{timers_.first().ms};
     const std::uint32_t order = key_order(timers_.first().hash);
@@ -229,17 +229,17 @@ class PagedSlices final : public SlicedWindows<K, typename M::Accumulator> {
   OperatorContext* context_ = nullptr;
   Receiver* receiver_ = nullptr;
   Table* table_ = nullptr;
-  TimerBuckets<K> timers_;  // of the keys in memory; a key may have several
+  TimerBuckets<K> timers_;  // for the keys in memory; a key may have several
   Position fired_;
-  Position settled_;                                        // when the flush began: a copy of the store must fit its checkpoint
+  Position settled_;                                        // fired_ when the flush began: the store must match its checkpoint
   EventTime closed_ = WindowGrid::clamp(EventTime::min());  // windows that end here or before have fired
   EventTime limit_ = EventTime::min();                      // windows that end here or before are over
-  std::pair<K, Slice> late_{};                              // where find_late() has been last
+  std::pair<K, Slice> late_{};                              // the key and slice of the last find_late()
   std::vector<Lookup> lookups_;
   std::vector<typename TimerBuckets<K>::Timer> lot_;
   std::vector<std::pair<std::int64_t, const Chunk*>> chunks_;  // of one key, by number
   Accumulator whole_{};
-  Accumulator nowhere_{};  // for records between windows: nobody reads it
+  Accumulator nowhere_{};  // absorbs records between windows, and is never read
 };
 
 }  // namespace weir

@@ -1,6 +1,6 @@
-// Event-time sessions with a fixed gap over a count, a sum or a mean. What a record adds to such an accumulator does not depend on what
-// is there already. So a reader, which knows the records, turns each into a key and a summand, and the operator knows only these: the
-// library can hold it compiled (usual_windows.hpp). State and results are those of WindowOperator.
+// Event-time session windows with a fixed gap, for a count, sum or mean. A record's contribution to such an accumulator does not depend on
+// its current value. A typed reader therefore converts each record to a key and a summand, and the operator itself is independent of the
+// record type and can be precompiled (usual_windows.hpp). State and results are the same as WindowOperator's.
 //
 // Port 0: results; port 1: records that are too late. Resources. One thread.
 #pragma once
@@ -35,9 +35,9 @@ class SummandReader {
 
   virtual ~SummandReader() = default;
   virtual void open(OperatorContext& context) = 0;
-  /// Fills `summands`, at most kLookups, from the records that begin at `first`. The keys are good until the next call.
+  /// Fills `summands` (at most kLookups) from the records starting at `first`. The keys are valid until the next call.
   virtual void read(AnyBatch& batch, std::size_t first, std::span<Summand> summands) = 0;
-  /// Sends a record to port 1; its key goes with it.
+  /// Moves a record to port 1, which invalidates its key.
   virtual void emit_late(AnyBatch& batch, std::size_t record) = 0;
   virtual void flush() = 0;
 };
@@ -108,7 +108,7 @@ class SummedSessions final : public WindowCore<K, SessionWindows<WindowTime::Eve
   }
 
  private:
-  /// False when it is too late.
+  /// Returns false if the record is too late.
   bool add(const K& key, const V& summand, EventTime time) {
     return this->offer(key, summand, time, [&](auto& contents, const Window& id) { this->body_.add(key, id, contents, summand, time); });
   }

@@ -1,5 +1,5 @@
-// Windows that count, sum or average by a usual key (usual_results.hpp). The library holds them compiled, in usual_windows_by_….cpp, and a
-// job compiles only the loop that reads its records.
+// Precompiled windows that count, sum or average by a string or integer key (see usual_results.hpp). The library instantiates them in
+// usual_windows_by_*.cpp, so a job compiles only the loop that reads its records.
 #pragma once
 
 #include <concepts>
@@ -14,7 +14,7 @@
 namespace weir {
 namespace detail {
 
-// These very types: one that derives from them may have another result.
+// Only these exact types qualify, because a derived type may compute a different result.
 template <class A>
 inline constexpr bool kSums = std::is_same_v<A, Count>;
 template <class Member>
@@ -28,12 +28,12 @@ inline constexpr bool kCallsNoFunction =
 
 }  // namespace detail
 
-/// Whether SummandAggregate<A::Accumulator> can stand in for the aggregate, and the library has its windows.
+/// Whether SummandAggregate<A::Accumulator> can replace the aggregate, and the library has precompiled windows for it.
 template <class K, class A, class Make>
 concept UsualWindows = UsualKey<K> && std::same_as<Make, MakeWindowResult> && detail::kSums<A> &&
                        (std::same_as<typename A::Result, std::int64_t> || std::same_as<typename A::Result, double>);
 
-/// Summands are made of all records, also of those that turn out too late, for which a user's function would not be called.
+/// Summands are also computed for late records. A user's function must not be called for those, so it rules out the precompiled sessions.
 template <class K, class A, class Make>
 concept UsualSessions = UsualWindows<K, A, Make> && detail::kCallsNoFunction<A>;
 
