@@ -59,7 +59,7 @@ concept NoName = !std::convertible_to<F, std::string>;
 template <class F>
 std::string missing_name() {
   static_assert(!sizeof(F*), "this operation begins with a name, as in .count(\"clicks\") or .sink(\"report\", Console{}): "
-                             "checkpoints, messages and upgrades know it by that");
+                             "the name identifies it in checkpoints, messages and upgrades");
   return {};
 }
 

@@ -36,7 +36,7 @@ void close_loop(const StreamBase& head, const StreamBase& again, const RecordTyp
   const auto above = reachable(graph, again.node(), Direction::Up);
   const auto inside = [&](NodeId node) { return below[node] && above[node]; };
   if (!inside(head.node())) {
-    throw Failure("loop '" + name + "': what goes again does not come from the loop's stream; make it from the body's argument");
+    throw Failure("loop '" + name + "': the feedback stream does not come from the loop's stream; derive it from the body's argument");
   }
   for (GraphEdge& edge : graph.edges) {
     if (!edge.in_loop) edge.in_loop = inside(edge.from) && inside(edge.to);

@@ -38,8 +38,8 @@ void add_edge(const StreamBase& from, const RecordType& type, NodeId node, std::
 
 void require_event_time(const StreamBase& stream, const std::string& verb) {
   if (const auto source = stream.graph().source_without_event_time(stream.node())) {
-    throw Failure(verb + " goes by event time, which the records of '" + *source +
-                  "' have not; behind that source, say what their time is: .event_time(&T::time, {.out_of_orderness = 5s})");
+    throw Failure(verb + " requires event time, but the records of '" + *source +
+                  "' have none; assign it after that source: .event_time(&T::time, {.out_of_orderness = 5s})");
   }
 }
 

@@ -77,14 +77,14 @@ class Stream : public StreamBase {
   /// stream.flat_map<Word>([](const Line& line, auto&& out) { ... }).
   template <class Out, class F> Stream<RecordOr<Out>> flat_map(F function, StepOptions options = {}) const;
   template <class F> Stream flat_map(F, StepOptions = {}) const {
-    static_assert(!sizeof(F), "flat_map: give the type of what it yields, as in flat_map<Word>(...)");
+    static_assert(!sizeof(F), "flat_map: specify the output type, as in flat_map<Word>(...)");
     return *this;
   }
 
   // Event time.
   template <class F> Stream event_time(F time_of, EventTimeOptions options) const;
   template <class F> Stream event_time(F) const {
-    static_assert(!sizeof(F), "event_time: say how far behind the latest a record may be: event_time(&T::time, {.out_of_orderness = 5s})");
+    static_assert(!sizeof(F), "event_time: specify how far out of order records may be: event_time(&T::time, {.out_of_orderness = 5s})");
     return *this;
   }
 
@@ -117,7 +117,7 @@ class Stream : public StreamBase {
   /// call(record, reply) asks something outside; the answers are the stream. See async.hpp.
   template <class Out, class F> AsyncStream<T, Out> async(const std::string& name, F call, AsyncOptions options = {}) const;
   template <class F> Stream async(const std::string&, F, AsyncOptions = {}) const {
-    static_assert(!sizeof(F), "async: give the type of what it yields, as in async<Answer>(\"name\", ...)");
+    static_assert(!sizeof(F), "async: specify the output type, as in async<Answer>(\"name\", ...)");
     return *this;
   }
   /// The same for a function that blocks and returns its result: it runs on threads of its own.

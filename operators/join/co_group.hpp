@@ -65,9 +65,9 @@ auto KeyedStream<T, KeyOf>::co_group(const std::string& name, const KeyedStream<
   constexpr bool same = std::is_same_v<KeyType, KeyOfResult<U, KeyOfU>>;
   static_assert(same, "co_group: both streams must be keyed by the same type");
   constexpr bool windows = PairAssigner<Assigner>;
-  static_assert(windows, "co_group: give tumbling(5min), sliding(1h, 1min), session(10min) or another window behind the other stream");
+  static_assert(windows, "co_group: give tumbling(5min), sliding(1h, 1min), session(10min) or another window after the other stream");
   constexpr bool valid = CoGroupFunction<F, KeyType, T, U, Out>;
-  static_assert(valid, "co_group: the function must take (const auto& group, auto&& out); give the type of what it yields as co_group<Out>");
+  static_assert(valid, "co_group: the function must take (const auto& group, auto&& out); specify the output type as co_group<Out>");
   if constexpr (same && windows && valid) {
     return detail::add_window_pair<Out>("co_group", name, *this, other, assigner, CoGroupBody<KeyType, T, U, F, Out>(function), options);
   } else {

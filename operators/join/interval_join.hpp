@@ -115,7 +115,7 @@ class IntervalJoin final : public ContextOperator {
   }
 
   bool late(EventTime time) {
-    if (time == EventTime::min()) throw Failure("interval_join: a record has no event time; give it one with .event_time(...) before");
+    if (time == EventTime::min()) throw Failure("interval_join: a record has no event time; call .event_time(...) first");
     return time <= this->context().watermark();
   }
 
@@ -208,7 +208,7 @@ auto KeyedStream<T, KeyOf>::interval_join(const std::string& name, const KeyedSt
     check_join<F, T, U>("interval_join", kind);
     require_event_time(stream_, "interval_join '" + name + "'");
     require_event_time(other.stream(), "interval_join '" + name + "'");
-    if (interval.lower > interval.upper) throw Failure("interval_join '" + name + "': the lower bound lies above the upper one; exchange them");
+    if (interval.lower > interval.upper) throw Failure("interval_join '" + name + "': the lower bound exceeds the upper bound; swap them");
     const auto results = stream_.template step<Out>(
         "interval_join", named("interval_join", name, options), [left = key_of_, right = other.key_of(), interval, kind, join] {
           return std::make_unique<Made>(left, right, interval, kind, join);

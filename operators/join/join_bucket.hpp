@@ -50,7 +50,7 @@ class JoinBucket {
   /// `hash` is that of the key.
   void add(std::uint64_t hash, Row&& row) {
     const std::uint32_t number = size();
-    WEIR_CHECK(number < kOrdered, "a stretch of a join's time has too many records:", number);
+    WEIR_CHECK(number < kOrdered, "a time bucket of a join has too many records:", number);
     std::uint32_t& newest = newest_.noted(hash, number);
     std::uint32_t older = kNone;
     if (newest >= kOrdered) ordered_[newest - kOrdered].add(row.time, number);

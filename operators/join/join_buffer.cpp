@@ -4,7 +4,7 @@ namespace weir {
 
 void declare_interval(OperatorContext& context, Duration lower, Duration upper) {
   context.state().setting("interval", "[" + std::to_string(lower.count()) + "ms, " + std::to_string(upper.count()) + "ms]",
-                          "that holds for the records that are still kept, and those that were dropped find no more partners");
+                          "the new interval applies to the records still in state; dropped records find no more matches");
 }
 
 DoneWith resume_join_side(const std::string& join, const std::vector<DoneWith>& stored, Unmatched unmatched) {
@@ -13,8 +13,8 @@ DoneWith resume_join_side(const std::string& join, const std::vector<DoneWith>& 
   if (stored.empty()) return own;
   own.passed = std::ranges::min(stored, {}, &DoneWith::passed).passed;
   if (own.marks_matched && !std::ranges::all_of(stored, &DoneWith::marks_matched)) {
-    throw Failure("operator '" + join + "' has become an outer join, and the checkpoint does not say which of its records have had a " +
-                  "partner; give the operator another name, and drop its state with --drop-state '" + join + "'");
+    throw Failure("operator '" + join + "' has become an outer join, and the checkpoint does not record which of its records have had a " +
+                  "match; give the operator another name, and drop its state with --drop-state '" + join + "'");
   }
   return own;
 }

@@ -50,7 +50,7 @@ using JoinResult = typename detail::JoinResult<JoinFunction<F, A, B>, F, A, B>::
 template <class F, class A, class B>
 void check_join(const std::string& verb, JoinKind kind) {
   if (kind == JoinKind::Inner || OuterJoinFunction<F, A, B>) return;
-  throw Failure(verb + ": an outer join has records without a partner; its function must take (const Left*, const Right*)");
+  throw Failure(verb + ": an outer join has records without a match; its function must take (const Left*, const Right*)");
 }
 
 }  // namespace weir

@@ -37,10 +37,10 @@ void SurplusRows::open(OperatorContext& context) {
 }
 
 void SurplusRows::refuse(const OperatorContext& context) {
-  const std::string way = "to read the table anew, resume or upgrade the job with --drop-state '" + context.name() + "/rows'";
-  if (inherited_) throw PermanentFailure("the lookup has the table of its checkpoint, and its source now gives other rows; " + way);
+  const std::string way = "to reload the table, resume or upgrade the job with --drop-state '" + context.name() + "/rows'";
+  if (inherited_) throw PermanentFailure("the lookup restored its table from a checkpoint, but its source now has different rows; " + way);
   if (context.task() != 0 || std::exchange(warned_, true)) return;
-  warn(context.name(), "the table is complete, so rows that its source has found since are left out; " + way);
+  warn(context.name(), "the table is complete, so rows that its source has found since are ignored; " + way);
 }
 
 void refuse_common_source(const std::string& name, const StreamBase& stream, const StreamBase& table) {
@@ -49,7 +49,7 @@ void refuse_common_source(const std::string& name, const StreamBase& stream, con
   for (const NodeId node : upstream_of(graph, stream.node())) {
     if (graph.nodes[node].kind != GraphNode::Kind::Source || !of_table.contains(node)) continue;
     throw Failure("lookup '" + name + "': the stream and its table both come from '" + graph.nodes[node].name +
-                  "', which would wait for itself; give the table a source of its own");
+                  "', which would deadlock; give the table a source of its own");
   }
 }
 

@@ -64,7 +64,7 @@ auto KeyedStream<T, KeyOf>::window_join(const std::string& name, const KeyedStre
   constexpr bool same = std::is_same_v<KeyType, KeyOfResult<U, KeyOfU>>;
   static_assert(same, "window_join: both streams must be keyed by the same type");
   constexpr bool windows = PairAssigner<Assigner>;
-  static_assert(windows, "window_join: give tumbling(5min), sliding(1h, 1min), session(10min) or another window behind the other stream");
+  static_assert(windows, "window_join: give tumbling(5min), sliding(1h, 1min), session(10min) or another window after the other stream");
   constexpr bool valid = JoinFunction<F, T, U>;
   static_assert(valid, "window_join: the function must take (const Left&, const Right&), for outer joins (const Left*, const Right*), "
                        "and return a Record");

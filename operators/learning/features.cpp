@@ -23,9 +23,9 @@ void FeatureCount::check_other(const Features& features) const {
     throw PermanentFailure("a learner takes at most " + std::to_string(kMostFeatures) + " features; found " + std::to_string(count));
   }
   if (!known()) return;
-  throw PermanentFailure("a learner needs the same features in every record; to start with others, give it another name. It has learned " +
-                         features_text(numbers, categories) + ", and got " +
-                         features_text(features.numbers.size(), features.categories.size()));
+  throw PermanentFailure(
+      "a learner needs the same features in every record; to use different features, give it another name. It has learned " +
+      features_text(numbers, categories) + ", and got " + features_text(features.numbers.size(), features.categories.size()));
 }
 
 bool FeatureCount::settle(const Features& features) {
@@ -38,7 +38,7 @@ bool FeatureCount::settle(const Features& features) {
 }
 
 void require_numbers(const Features& features, const char* learner) {
-  if (!features.categories.empty()) throw PermanentFailure(std::string(learner) + " takes numbers as features, and no texts");
+  if (!features.categories.empty()) throw PermanentFailure(std::string(learner) + " takes only numbers as features, not strings");
 }
 
 }  // namespace weir::learning

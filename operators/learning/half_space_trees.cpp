@@ -63,7 +63,7 @@ HalfSpaceTrees::HalfSpaceTrees(HalfSpaceOptions settings) : options(std::move(se
   require_between("window_size", options.window_size, 1, 1'000'000);
   for (const FeatureRange& range : options.ranges) {
     if (!is_present(range.least) || !is_present(range.most) || range.least >= range.most) {
-      throw PermanentFailure("each of the ranges must go from a number to a greater one");
+      throw PermanentFailure("each of the ranges must have a lower bound that is less than its upper bound");
     }
   }
 }

@@ -90,7 +90,7 @@ std::size_t HoeffdingTree::class_number(std::string_view label) {
   const auto number = static_cast<std::size_t>(std::ranges::find(classes, label) - classes.begin());
   if (number == kMostClasses) {
     throw PermanentFailure(
-        "a Hoeffding tree has met too many different labels; to predict a number, use a linear regression. The limit is " +
+        "a Hoeffding tree has seen too many distinct labels; to predict a number, use a linear regression. The limit is " +
         std::to_string(kMostClasses));
   }
   if (number == classes.size()) classes.emplace_back(label);

@@ -110,11 +110,11 @@ auto learn(const KeyedStream<T, KeyOf>& stream, const std::string& name, Learnin
   static_assert(
       features_suit,
       "learn: give features(...) of members or computed(\"name\", function): numbers, and for regressions and Hoeffding trees also "
-      "texts; for ADWIN one number; for a matrix factorisation the ids of a user and of an item");
+      "strings; for ADWIN one number; for a matrix factorisation the ids of a user and of an item");
   constexpr bool label_suits = Supervised<L> ? LabelFor<Label, L, T> : std::is_same_v<Label, NoLabel>;
   static_assert(label_suits,
                 "learn: the label is a member or computed(\"name\", function): a number for a linear regression or a matrix factorisation, "
-                "a bool for a logistic regression, a text, bool or integer for a Hoeffding tree; other learners take none");
+                "a bool for a logistic regression, a string, bool or integer for a Hoeffding tree; other learners take none");
   if constexpr (features_suit && label_suits) {
     using F = detail::LearnRecords<T, L, Inputs, Label>;
     auto prototype = std::make_shared<FunctionPrototype<F>>(F(std::move(learning)));

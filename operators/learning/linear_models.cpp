@@ -65,7 +65,7 @@ void LinearModel::descend(const Features& features, double label, Slope slope_of
   }
   if (category_weights.size() > options.max_categories) {
     throw PermanentFailure(
-        "a regression has met more different texts than max_categories; raise it, or leave out features that are "
+        "a regression has seen more distinct strings than max_categories; raise it, or leave out features that are "
         "different in most records, such as ids. The limit is " +
         std::to_string(options.max_categories));
   }

@@ -42,7 +42,7 @@ std::vector<OptionText> options_of(const L& learner) {
 
 [[noreturn]] void refuse_change(const std::string& learner, const std::string& before, const std::string& now) {
   throw PermanentFailure(learner +
-                         " cannot go on from what it has learned; to begin anew, give it another name or drop its state. It had " + before +
+                         " cannot continue from its stored model; to start over, give it another name or drop its state. It had " + before +
                          ", and now has " + now);
 }
 

@@ -26,15 +26,15 @@ constexpr std::array<ForeignFormat, 7> kForeignFormats{{
     {"\x89HDF", "an HDF5 file"},
     {"\x1f\x8b", "compressed by gzip"},
     {"binf", "in XGBoost's old binary format"},
-    {"tree\n", "a model of LightGBM"},
-    {"version https://git-lfs", "a pointer of Git LFS"},
+    {"tree\n", "a LightGBM model"},
+    {"version https://git-lfs", "a Git LFS pointer"},
 }};
 
 ModelFormat format_of(std::string_view bytes) {
   if (bytes.empty()) throw Failure("it is empty");
   for (const ForeignFormat& foreign : kForeignFormats) {
     if (!bytes.starts_with(foreign.start)) continue;
-    throw Failure("it is " + std::string(foreign.what) + "; export the model to ONNX, or save it by XGBoost's save_model('model.ubj')");
+    throw Failure("it is " + std::string(foreign.what) + "; export the model to ONNX, or save it with XGBoost's save_model('model.ubj')");
   }
   const std::size_t first = bytes.find_first_not_of(" \t\r\n");
   return first != std::string_view::npos && bytes[first] == '{' ? ModelFormat::Xgboost : ModelFormat::Onnx;
@@ -55,10 +55,10 @@ void ModelRows::skip(std::size_t row) {
 std::unique_ptr<Model> load_model(std::string_view bytes, const ModelSignature& signature) {
   if (bytes.size() > kLargestModelBytes) throw Failure("it is larger than " + bytes_text(kLargestModelBytes));
   if (format_of(bytes) == ModelFormat::Xgboost) {
-    if (signature.format == ModelFormat::Onnx) throw Failure("it is JSON or UBJSON, as XGBoost writes them, and not ONNX");
+    if (signature.format == ModelFormat::Onnx) throw Failure("it is XGBoost's JSON or UBJSON, not ONNX");
     return load_xgboost_model(bytes, signature);
   }
-  if (signature.format == ModelFormat::Xgboost) throw Failure("it is neither the JSON nor the UBJSON of XGBoost");
+  if (signature.format == ModelFormat::Xgboost) throw Failure("it is not an XGBoost model in JSON or UBJSON");
   return load_onnx_model(bytes, signature);
 }
 
@@ -69,7 +69,7 @@ std::string read_model_file(const std::string& path) {
   if (!S_ISREG(status.st_mode)) throw PermanentFailure("it is not a regular file");
   const auto size = static_cast<std::uint64_t>(status.st_size);
   if (size > kLargestModelBytes)
-    throw PermanentFailure("a model may have " + bytes_text(kLargestModelBytes) + ", and it has " + bytes_text(size));
+    throw PermanentFailure("the size limit for a model is " + bytes_text(kLargestModelBytes) + ", but it has " + bytes_text(size));
   std::string bytes(size, '\0');
   for (std::size_t done = 0; done < bytes.size();) {
     const ssize_t got = ::read(file.get(), bytes.data() + done, bytes.size() - done);

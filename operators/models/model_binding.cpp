@@ -14,7 +14,7 @@ std::string outputs_text(const std::vector<ModelOutput>& outputs) {
   for (const ModelOutput& output : outputs) {
     std::string& text = texts.emplace_back(output.name + " (");
     if (output.width.value_or(1) > 1) text += std::to_string(*output.width) + " ";
-    text += output.kind ? plural_of(*output.kind) : "a type that no column has";
+    text += output.kind ? plural_of(*output.kind) : "an unsupported type";
     text += output.class_kind ? " by class)" : ")";
   }
   return joined(texts, ", ");
@@ -23,11 +23,11 @@ std::string outputs_text(const std::vector<ModelOutput>& outputs) {
 void check_model_output(const ModelColumn& column, const ModelOutput& output) {
   const std::string both = "the column '" + column.name + "' cannot hold the model's output " + outputs_text({output});
   const bool widens = column.kind == ModelColumn::Kind::Real && output.kind == ModelColumn::Kind::Integer;
-  if (output.kind != column.kind && !widens) throw Failure(both + ", since it is for " + plural_of(column.kind));
+  if (output.kind != column.kind && !widens) throw Failure(both + ", because the column holds " + plural_of(column.kind));
   if (column.shape == ModelColumn::Shape::ByClass) {
     if (!output.class_kind) throw Failure(both + ", which names no classes; make the column an array");
     if (output.class_kind == ModelColumn::Kind::Text && column.class_kind != ModelColumn::Kind::Text)
-      throw Failure(both + ", whose classes are texts");
+      throw Failure(both + ", whose classes are strings");
   }
   if (output.width) check_model_width(column, output.name, *output.width);
 }
@@ -55,7 +55,7 @@ std::vector<std::size_t> bind_model_outputs(const std::vector<ModelColumn>& colu
       if (!misleads && outputs[output].kind == columns[column].kind && std::ranges::count(bound, output) == 0) bound[column] = output;
     }
     if (bound[column] == unbound) {
-      throw Failure("the model has no output for the column '" + columns[column].name + "', which is for " +
+      throw Failure("the model has no output for the column '" + columns[column].name + "', which holds " +
                     plural_of(columns[column].kind) + "; its outputs are " + outputs_text(outputs));
     }
     check_model_output(columns[column], outputs[bound[column]]);
@@ -65,8 +65,8 @@ std::vector<std::size_t> bind_model_outputs(const std::vector<ModelColumn>& colu
 
 void check_model_width(const ModelColumn& column, const std::string& output, std::size_t width) {
   if (column.shape != ModelColumn::Shape::One || width == 1) return;
-  throw Failure("the column '" + column.name + "' holds one value, and the model's output '" + output + "' has " + std::to_string(width) +
-                " for a row; make the column an array");
+  throw Failure("the column '" + column.name + "' holds one value, but the model's output '" + output + "' has " + std::to_string(width) +
+                " per row; make the column an array");
 }
 
 std::vector<std::uint32_t> scorable_rows(const ModelRows& rows, const std::vector<std::size_t>& strict) {
@@ -88,7 +88,7 @@ std::vector<std::uint32_t> scorable_rows(const ModelRows& rows, const std::vecto
 }
 
 std::string plural_of(ModelColumn::Kind kind) {
-  return kind == ModelColumn::Kind::Real ? "real numbers" : kind == ModelColumn::Kind::Integer ? "integers" : "texts";
+  return kind == ModelColumn::Kind::Real ? "real numbers" : kind == ModelColumn::Kind::Integer ? "integers" : "strings";
 }
 
 std::string names_of(const std::vector<ModelColumn>& columns) {

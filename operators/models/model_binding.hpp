@@ -30,7 +30,7 @@ void check_model_width(const ModelColumn& column, const std::string& output, std
 /// The rows that are not skipped, and have no NULL in the columns that `strict` lists.
 std::vector<std::uint32_t> scorable_rows(const ModelRows& rows, const std::vector<std::size_t>& strict);
 
-/// "real numbers", "integers", "texts".
+/// "real numbers", "integers", "strings".
 std::string plural_of(ModelColumn::Kind kind);
 /// "a, b, c"
 std::string names_of(const std::vector<ModelColumn>& columns);

@@ -73,7 +73,7 @@ ModelLibrary::ModelLibrary(const Names& names) : path_(environment_text(names.va
 
 void* ModelLibrary::symbol(const char* name) const {
   void* found = ::dlsym(handle_, name);
-  if (found == nullptr) throw Failure(path_ + " is another library, or too old: it has no function " + name + "; " + advice_);
+  if (found == nullptr) throw Failure(path_ + " is the wrong library, or too old: it has no function " + name + "; " + advice_);
   return found;
 }
 

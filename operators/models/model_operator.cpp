@@ -121,7 +121,7 @@ class ModelOperator::Task {
     if (!stored || stored->path != options_.path) {
       versions_.restore({}, {});
       versions_.follow({.version = std::to_string(commanded != 0 ? commanded : options_.version)});
-      if (stored) report("the model's path was " + stored->path + "; the versions that the state has of it are dropped");
+      if (stored) report("the model's path was " + stored->path + "; its stored versions are dropped");
       return;
     }
     const bool renumbered = stored->first_version != options_.version;
@@ -141,8 +141,8 @@ class ModelOperator::Task {
     } catch (const Failure&) {
       return;  // the state has the model, so the file is not needed
     }
-    report(file + " has changed, and the job goes on with version " + serving.name +
-           " from its state; to take the file, give it another version");
+    report(file + " has changed, but the job continues with version " + serving.name +
+           " from its state; to load the file, give it a new version");
   }
 
   void obey() {
@@ -190,7 +190,7 @@ class ModelOperator::Task {
       scores = shadow.model->model().score(rows);
     } catch (const Failure& failure) {
       if (!std::exchange(told_of_shadow_, true))
-        report(shadow.text() + " fails in the shadow, which counts as disagreement: " + failure.what());
+        report(shadow.text() + " fails as the shadow version, which counts as disagreement: " + failure.what());
     }
     comparison_.add(served, scores);
     show_comparison();
@@ -203,7 +203,7 @@ class ModelOperator::Task {
       return true;
     } catch (const Failure& failure) {
       metrics_.refused.add();
-      report(std::string(failure.what()) + "; version " + versions_.served().back().name + " goes on serving");
+      report(std::string(failure.what()) + "; version " + versions_.served().back().name + " continues to serve");
       return false;
     }
   }
@@ -258,7 +258,7 @@ ModelPlan::ModelPlan(ModelOptions options, std::vector<ModelColumn> inputs, std:
     : options_(std::move(options)),
       shelf_(std::make_shared<ModelShelf>(ModelSignature{std::move(inputs), std::move(outputs), options_.format, options_.nulls})) {
   if (options_.path.empty()) throw Failure("a model needs the path of its file");
-  if (options_.version < 1) throw Failure("versions of a model count from 1, not from " + std::to_string(options_.version));
+  if (options_.version < 1) throw Failure("model versions start at 1; found " + std::to_string(options_.version));
   if (!std::isfinite(options_.tolerance) || options_.tolerance < 0) throw Failure("the tolerance of a model must be 0 or more");
 }
 

@@ -56,7 +56,7 @@ void ModelTable::restore(const StateChunk& chunk) {
     ModelPiece piece;
     Codec<ModelPiece>::read(in, 0, piece);
     if (piece.size > kLargestModelBytes || piece.offset > piece.size || piece.bytes.size() > piece.size - piece.offset)
-      throw Failure("the state of a model is corrupt: a piece lies outside of it");
+      throw Failure("the state of a model is corrupt: a chunk is out of bounds");
     std::string& bytes = restored_[piece.digest];
     bytes.resize(piece.size);
     bytes.replace(piece.offset, piece.bytes.size(), piece.bytes);

@@ -93,7 +93,8 @@ KeptVersion ModelVersions::version_of(ModelVersion order) const {
     refuse_version(version, failure.what());
   }
   if (version.name.empty()) version.name = name_by_digest(version.model->digest());
-  if (kept != nullptr && *kept != version) refuse_version(version, "the job has another model of this name; give the new one a new name");
+  if (kept != nullptr && *kept != version)
+    refuse_version(version, "the job already has a different model with this name; give the new one a new name");
   if (only_named && version.file == path_) refuse_unchanged_file(version);
   return version;
 }

@@ -65,15 +65,15 @@ std::vector<ColumnNumbers> bind_inputs(const std::vector<Port>& inputs, const st
   for (const Port& input : inputs) {
     const std::string its = "the model's input '" + input.name + "' ";
     if (input.form != Port::Form::Tensor || !kind_of(input.element))
-      throw Failure(its + "is no tensor of float, double, bool, string or integers up to int64");
-    if (input.open_sizes() > 1 || input.fixed_width() == 0) throw Failure(its + "may have one dimension of any size beside the rows");
+      throw Failure(its + "is not a tensor of float, double, bool, string or integers up to int64");
+    if (input.open_sizes() > 1 || input.fixed_width() == 0) throw Failure(its + "may have only one dynamic dimension besides the rows");
   }
   std::vector<ColumnNumbers> feeds = feeds_by_name(inputs, columns);
   if (feeds.empty()) feeds = feeds_in_order(inputs, columns);
   for (std::size_t i = 0; i < inputs.size(); ++i) {
     const bool lists = std::ranges::any_of(feeds[i], [&](std::size_t column) { return is_list(columns[column]); });
     if (feeds[i].empty() || (!lists && !takes_width(inputs[i], feeds[i].size()))) {
-      throw Failure("the model takes " + inputs_text(inputs) + ", and is given " + std::to_string(columns.size()) +
+      throw Failure("the model takes " + inputs_text(inputs) + ", but is given " + std::to_string(columns.size()) +
                     " columns: " + names_of(columns));
     }
     const ModelColumn::Kind wanted = *kind_of(inputs[i].element);
@@ -101,7 +101,8 @@ std::vector<ModelOutput> outputs_of(const std::vector<Port>& ports) {
 std::size_t fixed_rows_of(const std::vector<Port>& inputs) {
   std::int64_t rows = 0;
   for (const Port& input : inputs) rows = std::max(rows, input.shape.empty() ? 0 : input.shape.front());
-  if (rows > kMostFixedRows) throw Failure("the model takes " + std::to_string(rows) + " rows at a time; export it for any number");
+  if (rows > kMostFixedRows)
+    throw Failure("the model takes " + std::to_string(rows) + " rows at a time; export it with a dynamic batch size");
   return static_cast<std::size_t>(rows);
 }
 
@@ -168,8 +169,8 @@ class OnnxModel final : public Model {
       std::size_t width = 0;
       for (const ModelValues& part : parts) {
         if (part.size() % filled != 0) {
-          throw Failure("the model's output '" + port.name + "' does not go by rows: it has " + std::to_string(part.size()) +
-                        " values for " + std::to_string(filled));
+          throw Failure("the model's output '" + port.name + "' does not have the same number of values for each row: it has " +
+                        std::to_string(part.size()) + " values for " + std::to_string(filled));
         }
         width += part.size() / filled;
       }
@@ -199,7 +200,7 @@ class OnnxModel final : public Model {
       }
     }
     const std::size_t width = values.size() / filled;
-    if (!takes_width(port, width)) throw Failure("the model takes " + inputs_text({port}) + ", and a row has " + std::to_string(width));
+    if (!takes_width(port, width)) throw Failure("the model takes " + inputs_text({port}) + ", but a row has " + std::to_string(width));
     std::vector<std::int64_t> shape = port.shape.empty() ? std::vector<std::int64_t>{-1, -1} : port.shape;
     shape.front() = static_cast<std::int64_t>(filled);
     std::ranges::replace_if(shape, [](std::int64_t size) { return size < 0; }, static_cast<std::int64_t>(width / port.fixed_width()));

@@ -50,7 +50,7 @@ void Runtime::check(Object status) const {
   std::string message = reinterpret_cast<const char* (*)(Object)>(table_[kGetErrorMessage])(status);
   std::ranges::replace(message, '\n', ' ');
   message.erase(message.find_last_not_of(' ') + 1);
-  throw Failure("ONNX Runtime " + std::string(version_) + " says: " + message);
+  throw Failure("ONNX Runtime " + std::string(version_) + " reports: " + message);
 }
 
 }  // namespace weir::onnx

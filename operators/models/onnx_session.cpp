@@ -62,8 +62,8 @@ Owned open_session(std::string_view bytes) {
   } catch (const Failure& failure) {
     const std::string_view why = failure.what();
     if (why.find(kNoFolder) != std::string_view::npos || why.find("External data") != std::string_view::npos)
-      throw Failure("its weights are in another file; make one file of both, by onnx.save(onnx.load(path), path)");
-    throw Failure("it is damaged, no ONNX model, or too new for the library; " + std::string(why));
+      throw Failure("its weights are in another file; merge them into one file with onnx.save(onnx.load(path), path)");
+    throw Failure("it is damaged, not an ONNX model, or too new for the library; " + std::string(why));
   }
 }
 
@@ -82,7 +82,7 @@ void with_numbers(Object tensor, Element element, Visit visit) {
     case Element::UInt32: return visit(static_cast<std::uint32_t*>(data));
     case Element::Int32: return visit(static_cast<std::int32_t*>(data));
     case Element::Int64: return visit(static_cast<std::int64_t*>(data));
-    default: WEIR_CHECK(false, "a tensor holds no numbers");
+    default: WEIR_CHECK(false, "a tensor is not numeric");
   }
 }
 
@@ -91,7 +91,7 @@ void with_numbers(Object tensor, Element element, Visit visit) {
 std::size_t Port::fixed_width() const {
   std::size_t width = 1;
   for (std::size_t i = 1; i < shape.size(); ++i) {
-    if (shape[i] >= 0 && __builtin_mul_overflow(width, shape[i], &width)) throw Failure("the size of '" + name + "' is beyond all memory");
+    if (shape[i] >= 0 && __builtin_mul_overflow(width, shape[i], &width)) throw Failure("the size of '" + name + "' is too large");
   }
   return width;
 }
@@ -166,7 +166,7 @@ void read_tensor(Object tensor, Element element, ModelValues& to) {
   const Runtime& runtime = Runtime::get();
   const Owned info = runtime.make(Release::TensorInfo, kGetTensorTypeAndShape, tensor);
   if (element_of(runtime.ask<int>(kGetTensorElementType, info.get())) != element)
-    throw Failure("an output of the model has another type than it declares");
+    throw Failure("an output of the model does not have its declared type");
   const auto count = runtime.ask<std::size_t>(kGetTensorShapeElementCount, info.get());
   if (element == Element::String) {
     for (std::size_t i = 0; i < count; ++i) {

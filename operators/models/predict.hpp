@@ -109,10 +109,10 @@ template <class Out, class T, class FeaturesOf>
 Stream<Predicted<T, Out>> predict(const std::string& name, const Stream<T>& stream, FeaturesOf features_of, const PredictOptions& options) {
   using Features = std::decay_t<std::invoke_result_t<FeaturesOf&, const T&>>;
   static_assert(detail::ModelInputs<Features>,
-                "predict: the features must be a WEIR_RECORD of numbers, bool and texts, and of vectors and optionals of these");
+                "predict: the features must be a WEIR_RECORD of numbers, bool and strings, and of vectors and optionals of these");
   static_assert(
       detail::ModelOutputs<Out>,
-      "predict: the prediction must be a WEIR_RECORD of numbers, bool and texts, vectors of these, and maps from classes to numbers");
+      "predict: the prediction must be a WEIR_RECORD of numbers, bool and strings, vectors of these, and maps from classes to numbers");
   if constexpr (detail::ModelInputs<Features> && detail::ModelOutputs<Out>) {
     const ModelPlan plan(options.model, detail::model_columns<Features>(), detail::model_columns<Out>());
     const auto results = stream.template step<Predicted<T, Out>>(

@@ -39,7 +39,7 @@ struct Xgboost {
     message.erase(std::min(message.find("\nStack trace"), message.size()));
     if (message.starts_with('[')) message.erase(0, message.find(": ") + 2);  // the time, and a line of its source
     std::ranges::replace(message, '\n', ' ');
-    throw Failure("XGBoost says: " + message);
+    throw Failure("XGBoost reports: " + message);
   }
 
   template <class Signature>
@@ -99,7 +99,7 @@ std::vector<std::size_t> bind_features(const XgboostOutline& outline, const std:
   std::vector<std::size_t> bound;
   if (outline.feature_names.empty() || (lists && columns.size() == 1)) {
     if (!lists && columns.size() != outline.features) {
-      throw Failure("the model takes " + std::to_string(outline.features) + " features, and is given " + std::to_string(columns.size()) +
+      throw Failure("the model takes " + std::to_string(outline.features) + " features, but is given " + std::to_string(columns.size()) +
                     " columns: " + names_of(columns));
     }
     bound.resize(columns.size());
@@ -119,7 +119,7 @@ void check_feature(const ModelColumn& column, const XgboostCategories& categorie
   const bool coded = !categories.texts.empty() || !categories.integers.empty();
   const ModelColumn::Kind wanted = categories.texts.empty() ? ModelColumn::Kind::Integer : ModelColumn::Kind::Text;
   if (coded ? column.kind == wanted && column.shape == ModelColumn::Shape::One : column.kind != ModelColumn::Kind::Text) return;
-  throw Failure("the column '" + column.name + "' holds " + plural_of(column.kind) + ", and the model takes " +
+  throw Failure("the column '" + column.name + "' holds " + plural_of(column.kind) + ", but the model takes " +
                 (coded ? "categories that are " + plural_of(wanted) : "numbers") + " there");
 }
 
@@ -147,7 +147,7 @@ class XgboostModel final : public Model {
     }
     if (scores.rows.empty()) return scores;
     const std::vector<float> predicted = predict(matrix, scores.rows.size());
-    if (predicted.size() != scores.rows.size() * width_) throw Failure("XGBoost gives another number of results than it has rows");
+    if (predicted.size() != scores.rows.size() * width_) throw Failure("XGBoost returned a number of results that does not match the rows");
     for (std::size_t column = 0; column < columns_.size(); ++column) {
       ModelValues& to = scores.columns[column];
       for (std::size_t row = 0; row < scores.rows.size(); ++row) {
@@ -194,7 +194,7 @@ class XgboostModel final : public Model {
       }
     }
     if (matrix.size() - before == outline_.features) return true;
-    throw Failure("the model takes " + std::to_string(outline_.features) + " features, and a row has " +
+    throw Failure("the model takes " + std::to_string(outline_.features) + " features, but a row has " +
                   std::to_string(matrix.size() - before));
   }
 

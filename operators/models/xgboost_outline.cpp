@@ -15,7 +15,7 @@ using Indexes = std::vector<std::int64_t>;
 constexpr std::size_t kDeepestNesting = 16;               // a model has 9 levels
 constexpr std::int64_t kMostFeaturesOrOutputs = 1 << 24;  // XGBoost allocates by these numbers, and by the codes of categories
 
-[[noreturn]] void refuse_damaged(const std::string& what) { throw Failure("it is damaged, or no model of XGBoost: " + what); }
+[[noreturn]] void refuse_damaged(const std::string& what) { throw Failure("it is damaged, or not an XGBoost model: " + what); }
 
 bool all_within(const Indexes& indexes, std::int64_t least, std::int64_t end) {
   return std::ranges::all_of(indexes, [&](std::int64_t index) { return index >= least && index < end; });
@@ -35,7 +35,7 @@ struct KeyedValues {
     std::int64_t number = 0;
     const auto read = std::from_chars(digits.data(), digits.data() + digits.size(), number);
     if (read.ec != std::errc{} || read.ptr != digits.data() + digits.size() || number < 0 || number > INT32_MAX)
-      refuse_damaged("'" + key + "' is no count");
+      refuse_damaged("'" + key + "' is not a count");
     return number;
   }
 };
@@ -94,7 +94,8 @@ XgboostCategories categories_of(KeyedValues& feature) {
   XgboostCategories categories;
   const Indexes& ends = feature.numbers["offsets"];
   const Indexes& values = feature.numbers["values"];
-  if (!std::ranges::is_sorted(ends) || !all_within(ends, 0, std::ssize(values) + 1)) refuse_damaged("the categories of a feature");
+  if (!std::ranges::is_sorted(ends) || !all_within(ends, 0, std::ssize(values) + 1))
+    refuse_damaged("the categories of a feature are invalid");
   for (std::uint32_t code = 0; code + 1 < ends.size(); ++code) {
     std::string text;
     for (std::int64_t at = ends[code]; at < ends[code + 1]; ++at) text += static_cast<char>(values[static_cast<std::size_t>(at)]);
@@ -102,7 +103,7 @@ XgboostCategories categories_of(KeyedValues& feature) {
   }
   // XGBoost 3.1 and 3.2 count the characters of a category where they should count bytes, and store the wrong ones.
   const bool plain = ends.empty() || all_within(values, 0, 128);
-  if (!plain) throw Failure("it has categories with characters beyond ASCII, which XGBoost stores wrongly; train it on their codes");
+  if (!plain) throw Failure("it has categories with non-ASCII characters, which XGBoost stores wrongly; train it on their codes");
   for (std::uint32_t code = 0; ends.empty() && code < values.size(); ++code) categories.integers.emplace(values[code], code);
   return categories;
 }
@@ -151,11 +152,11 @@ class OutlineReader {
 
   XgboostOutline finish(const std::array<std::int64_t, 3>& library) && {
     const Indexes& release = model_.numbers["version"];
-    if (release.size() != 3) refuse_damaged("it names no release; save it by save_model()");
+    if (release.size() != 3) refuse_damaged("it has no XGBoost version; save it with save_model()");
     std::ranges::copy(release, outline_.release.begin());
     const auto name = [](const auto& numbers) { return std::to_string(numbers[0]) + "." + std::to_string(numbers[1]); };
     if (std::pair(release[0], release[1]) > std::pair(library[0], library[1])) {
-      throw Failure("XGBoost " + name(release) + " has saved it, and the library here is " + name(library) +
+      throw Failure("it was saved by XGBoost " + name(release) + ", but the installed library is " + name(library) +
                     ", which may predict wrongly with it; run `pip install 'xgboost-cpu>=" + name(release) + "'`, and restart the job");
     }
     outline_.booster = model_.text("gradient_booster/name");
@@ -197,23 +198,23 @@ class OutlineReader {
   void check_counts() {
     const auto features = static_cast<std::int64_t>(outline_.features);
     const std::int64_t outputs = std::max(model_.parameter("num_class", 0), model_.parameter("num_target", 1));
-    if (unsound_tree_) refuse_damaged("the nodes of tree " + std::to_string(*unsound_tree_) + " do not fit together");
-    if (!all_within({features, outputs}, 1, kMostFeaturesOrOutputs)) refuse_damaged("its numbers of features and outputs");
+    if (unsound_tree_) refuse_damaged("the nodes of tree " + std::to_string(*unsound_tree_) + " are inconsistent");
+    if (!all_within({features, outputs}, 1, kMostFeaturesOrOutputs)) refuse_damaged("its number of features or outputs is out of range");
     for (const std::size_t count : {outline_.feature_names.size(), features_.size()}) {
-      if (count != 0 && count != outline_.features) refuse_damaged("it describes another number of features than it has");
+      if (count != 0 && count != outline_.features) refuse_damaged("its feature descriptions do not match its number of features");
     }
     if (outline_.booster == "gblinear") {
-      if (std::ssize(model_.numbers["weights"]) != (features + 1) * outputs) refuse_damaged("the number of its weights");
+      if (std::ssize(model_.numbers["weights"]) != (features + 1) * outputs) refuse_damaged("it has the wrong number of weights");
       return;
     }
-    if (split_features_ >= outline_.features) refuse_damaged("a tree asks for a feature that it does not have");
+    if (split_features_ >= outline_.features) refuse_damaged("a tree uses a feature that the model does not have");
     const Indexes& groups = model_.numbers["tree_info"];
     const Indexes& rounds = model_.numbers["iteration_indptr"];
     const bool counted = model_.parameter("num_trees", 0) == trees_ && std::ssize(groups) == trees_ &&
                          (outline_.booster != "dart" || std::ssize(model_.numbers["weight_drop"]) == trees_);
     const bool grouped = all_within(groups, 0, outputs) && std::ranges::is_sorted(rounds) && all_within(rounds, 0, trees_ + 1) &&
                          std::ranges::all_of(leaf_sizes_, [&](std::int64_t size) { return size <= 1 || size == outputs; });
-    if (!counted || !grouped) refuse_damaged("the list of its trees");
+    if (!counted || !grouped) refuse_damaged("its list of trees is inconsistent");
   }
 
   std::size_t values_left_;  // UBJSON has lists whose values take no bytes

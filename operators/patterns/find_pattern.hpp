@@ -63,7 +63,8 @@ auto find_pattern(const KeyedStream<T, KeyOf>& stream, const std::string& name, 
                   const std::type_identity_t<PatternOptions<T>>& options = {}) {
   using Out = patterns::ResultFor<F, T>;
   if (options.time == TimeDomain::Event) require_event_time(stream.stream(), "find_pattern '" + name + "'");
-  else if (options.comes_before) throw Failure("find_pattern '" + name + "': comes_before orders by event time; leave it or the clock out");
+  else if (options.comes_before)
+    throw Failure("find_pattern '" + name + "': comes_before requires event time; remove it or use event time");
   patterns::Conditions looking_back = 0;
   for (std::size_t i = 0; i < pattern.conditions().size(); ++i)
     looking_back |= patterns::Conditions{pattern.conditions()[i].looks_back} << i;

@@ -16,7 +16,7 @@ std::uint32_t step_called(const std::vector<std::string>& names, std::string_vie
 }
 
 [[noreturn]] void fail_without_record(std::string_view step) {
-  throw PermanentFailure("the match has no record of the step '" + std::string(step) + "'; ask count() before first() or last()");
+  throw PermanentFailure("the match has no record of the step '" + std::string(step) + "'; check count() before first() or last()");
 }
 
 void add_stretches(const std::vector<Link>& links, std::vector<Stretch>& stretches) {

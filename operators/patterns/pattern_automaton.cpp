@@ -54,7 +54,8 @@ void Automaton::collect(const Places& places, State from, Wait wait, Node& node)
     taking.takes_to = place.enters;
     taking.link = place.link;
     if (!place.is_greedy || place.leaves == kNowhere) continue;
-    if (wait.rival.condition != 0) throw Failure("pattern: an optional greedy step follows another greedy one; let only one be greedy");
+    if (wait.rival.condition != 0)
+      throw Failure("pattern: an optional greedy step follows another greedy one; make only one of them greedy");
     wait.rival = {place.condition, place.until | place.refused, place.gap.count(), place.link == Contiguity::Next};
   }
   if (from == kNowhere) return;

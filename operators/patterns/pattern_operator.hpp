@@ -143,7 +143,7 @@ class PatternOperator final : public ContextOperator, private MatcherClient {
 
   void hold(Batch<T>& in, std::size_t i, const K& key, const Lookup& lookup) {
     const EventTime time = in.times[i];
-    if (time == EventTime::min()) throw Failure("find_pattern: a record has no event time; give it one with .event_time(...) before");
+    if (time == EventTime::min()) throw Failure("find_pattern: a record has no event time; call .event_time(...) first");
     if (time <= context().watermark() || progress_.has_forgotten(time, key)) return late_.emit(in.records.take(i), time);
     KeyEntry<T>& entry = entries_->edit(key, lookup);
     if (!entry.has_timer() || time < entry.due()) timers_.push({time.ms, lookup.hash, key});

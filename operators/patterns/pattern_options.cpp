@@ -15,7 +15,7 @@ void declare_pattern(OperatorContext& context, const Outline& outline, TimeDomai
 void fail_too_many(const std::string& operator_name, const std::string& key, std::size_t most) {
   throw PermanentFailure(
       "pattern '" + operator_name + "' has more than " + std::to_string(most) + " partial matches for the key " + key +
-      "; limit it by within() or until(), make its loops greedy() or consecutive(), let fewer records begin it, or raise "
+      "; limit it with within() or until(), make its loops greedy() or consecutive(), make its first condition stricter, or raise "
       "most_partial_matches");
 }
 
@@ -23,7 +23,7 @@ void warn_of_held_matches(const std::string& operator_name, std::size_t matches)
   if (matches == 0) return;
   warn(operator_name, "the input has ended, and the skip strategy holds back " + std::to_string(matches) +
                           (matches == 1 ? " complete match" : " complete matches") +
-                          " for one that began earlier and may still succeed; within() by event time ends that wait");
+                          " for one that began earlier and may still succeed; within() in event time limits that wait");
 }
 
 }  // namespace weir::patterns

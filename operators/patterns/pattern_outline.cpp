@@ -21,9 +21,9 @@ bool can_be_empty(const Step& step) {
 }
 
 void require_a_record(const Step& step) {
-  require(!step.is_negative(), step, "is negative, and takes no records; leave its quantifier out");
+  require(!step.is_negative(), step, "is negative and takes no records; remove its quantifier");
   require(step.group.empty() || !std::ranges::all_of(step.group, can_be_empty), step,
-          "can match no record at all, so it takes no quantifier; let one of its steps be required");
+          "can match zero records, so it cannot have a quantifier; make one of its steps required");
 }
 
 void renumber(std::vector<Step>& steps, std::uint32_t by) {
@@ -76,7 +76,8 @@ void Outline::add_name(const std::string& name) {
     throw Failure("pattern: two steps are called '" + name + "'; give each a name of its own");
   }
   if (names_.size() == kMostConditions) {
-    throw Failure("pattern: it has more than " + std::to_string(kMostConditions) + " steps and untils; use times() for steps that repeat");
+    throw Failure("pattern: it has more than " + std::to_string(kMostConditions) +
+                  " steps and until() conditions; use times() for steps that repeat");
   }
   names_.push_back(name);
 }
@@ -95,7 +96,7 @@ void Outline::add(Contiguity link, const std::string& name) {
 
 void Outline::add(Contiguity link, const Outline& group) {
   Step step{.group = group.steps_, .link = link};
-  require(group.skip_.how == Skip::None, step, "has a skip strategy; give that to the whole pattern");
+  require(group.skip_.how == Skip::None, step, "has a skip strategy; set it on the whole pattern instead");
   const auto first = static_cast<std::uint32_t>(names_.size());
   for (const std::string& name : group.names_) add_name(name);
   renumber(step.group, first);
@@ -108,8 +109,8 @@ void Outline::repeat(std::int64_t least, std::optional<std::int64_t> most, Durat
   require_a_record(step);
   require(!step.is_loop, step, "has two quantifiers; keep one, or put the step in a group and repeat that");
   require(least >= 0 && (!most || *most >= std::max<std::int64_t>(least, 1)), step,
-          "cannot come that number of times; give times(from, to) with 0 <= from <= to and 1 <= to");
-  require(gap > Duration(0), step, "has a time limit that nothing can meet; give a positive one");
+          "has an invalid number of repetitions; use times(from, to) with 0 <= from <= to and 1 <= to");
+  require(gap > Duration(0), step, "has a time limit that is not positive");
   if (least == 0 && !step.is_optional) make_optional();
   step.is_loop = true;
   step.least = std::max<std::int64_t>(least, 1);
@@ -120,44 +121,44 @@ void Outline::repeat(std::int64_t least, std::optional<std::int64_t> most, Durat
 void Outline::make_optional() {
   Step& step = steps_.back();
   require_a_record(step);
-  require(!step.is_optional, step, "is optional already; leave one optional() out");
+  require(!step.is_optional, step, "is already optional; remove one optional()");
   require(steps_.size() == 1 || steps_[steps_.size() - 2].greed == Greed::Never, step,
-          "may be absent and follows a greedy step; leave optional() or greedy() out, or let it come at least once");
+          "may be absent and follows a greedy step; remove optional() or greedy(), or require it at least once");
   step.is_optional = true;
 }
 
 void Outline::make_greedy() {
   Step& step = steps_.back();
   require(step.group.empty(), step, "cannot be greedy; call greedy() on a loop within it");
-  require(step.is_loop, step, "is no loop, so it cannot be greedy; call one_or_more() or times() first");
-  require(step.inner_link != Contiguity::FollowedByAny, step, "cannot both be greedy and allow combinations; leave one out");
+  require(step.is_loop, step, "is not a loop, so it cannot be greedy; call one_or_more() or times() first");
+  require(step.inner_link != Contiguity::FollowedByAny, step, "cannot both be greedy and allow combinations; remove one of the two");
   step.greed = Greed::WhileItTakes;
 }
 
 void Outline::link_rounds(Contiguity link) {
   Step& step = steps_.back();
-  require(step.is_loop, step, "is no loop; call one_or_more() or times() before consecutive() or allow_combinations()");
-  require(step.inner_link == Contiguity::FollowedBy, step,
-          "takes one of consecutive() and allow_combinations(), once; leave the other out");
-  require(link == Contiguity::Next || step.greed == Greed::Never, step, "cannot both be greedy and allow combinations; leave one out");
+  require(step.is_loop, step, "is not a loop; call one_or_more() or times() before consecutive() or allow_combinations()");
+  require(step.inner_link == Contiguity::FollowedBy, step, "takes one of consecutive() and allow_combinations(), once; remove the other");
+  require(link == Contiguity::Next || step.greed == Greed::Never, step,
+          "cannot both be greedy and allow combinations; remove one of the two");
   step.inner_link = link;
 }
 
 void Outline::add_until() {
   Step& step = steps_.back();
-  require(!step.most, step, "is no endless loop; call one_or_more() or times_or_more() before until()");
-  require(step.until == 0, step, "has two untils; join their conditions with ||");
+  require(!step.most, step, "is not an unbounded loop; call one_or_more() or times_or_more() before until()");
+  require(step.until == 0, step, "has two until() conditions; combine them with ||");
   add_name("");
   step.until = Conditions{1} << (names_.size() - 1);
 }
 
 void Outline::limit_whole(Duration within) {
-  if (within <= Duration(0)) throw Failure("pattern: nothing can meet its time limit; give within() a positive one");
+  if (within <= Duration(0)) throw Failure("pattern: the time limit of within() must be positive");
   within_ = std::min(within_, within);
 }
 
 void Outline::limit_gap(Duration gap) {
-  require(gap > Duration(0), steps_.back(), "has a time limit that nothing can meet; give a positive one");
+  require(gap > Duration(0), steps_.back(), "has a time limit that is not positive");
   steps_.back().gap = std::min(steps_.back().gap, gap);
 }
 
@@ -179,16 +180,16 @@ void Outline::check() const {
   const Step* last = &steps_.back();
   while (!last->group.empty()) last = &last->group.back();
   require(last->link != Contiguity::NotFollowedBy || within_ != kNoLimit || last->gap != kNoLimit, *last,
-          "is a not_followed_by at the end, so a match would wait for ever; add within()");
+          "is a not_followed_by at the end, so a match would wait forever; add within()");
   bool has_skip_step = false;
   visit_steps(steps_, [&](const Step& step) {
     has_skip_step = has_skip_step || (step.name == skip_.step && step.group.empty() && !step.is_negative());
     require(step.gap == kNoLimit || !step.is_negative() || (&step == last && step.link == Contiguity::NotFollowedBy), step,
-            "is negative, and takes within_previous() only as a not_followed_by at the end; give that to the step behind it");
+            "is negative, and takes within_previous() only as a not_followed_by at the end; set it on the next step instead");
     require(step.gap == kNoLimit || step.gap <= within_, step, "has a within_previous() above the pattern's within(); shorten it");
   });
   if (!has_skip_step && (skip_.how == Skip::ToFirst || skip_.how == Skip::ToLast)) {
-    throw Failure("pattern: no step that takes records is called '" + skip_.step + "'; skip to one of " + text_of(steps_));
+    throw Failure("pattern: there is no non-negative step named '" + skip_.step + "'; skip to one of " + text_of(steps_));
   }
 }
 

@@ -364,7 +364,7 @@ class BlockingCall {
       } catch (const std::exception& exception) {
         reply.fail(exception.what());
       } catch (...) {
-        reply.fail("the function threw something that is no std::exception");
+        reply.fail("the function threw something that is not a std::exception");
       }
     });
   }
@@ -402,7 +402,7 @@ template <class T>
 template <class Out, class F>
 AsyncStream<T, Out> Stream<T>::async(const std::string& name, F call, AsyncOptions options) const {
   constexpr bool valid = AsyncFunction<F, T, Out>;
-  static_assert(valid, "async<Out>: the function must take (const Record&, weir::AsyncReply<Out> reply) and see to it that reply is called");
+  static_assert(valid, "async<Out>: the function must take (const Record&, weir::AsyncReply<Out> reply) and ensure that reply is called");
   if constexpr (valid) {
     return async_step<Out>("async", name, options, [call, options] { return std::make_unique<AsyncCall<T, Out, F>>(call, options); });
   } else {

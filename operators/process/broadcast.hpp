@@ -99,7 +99,7 @@ class BroadcastConnected {
     static_assert(valid, "process: the struct must have process(const Record&, auto& context) and "
                          "process_broadcast(const Shared&, auto& context)");
     constexpr bool open = !emits || OpenIsSound<F, TaskState, BroadcastState>;
-    static_assert(open, "process: beside a broadcast stream, open must take (weir::TaskState&, weir::BroadcastState&)");
+    static_assert(open, "process: with a broadcast stream, open must take (weir::TaskState&, weir::BroadcastState&)");
     if constexpr (emits && valid && open) {
       auto prototype = std::make_shared<FunctionPrototype<F>>(std::move(function));
       const auto results = stream_.template step<typename F::Out>(
@@ -133,7 +133,7 @@ class KeyedBroadcastConnected {
     constexpr bool timer = !emits || TimerIsSound<F, K>;
     static_assert(timer, "process: on_timer must take (const weir::Timer&, auto& context)");
     constexpr bool open = !emits || OpenIsSound<F, KeyedState, BroadcastState>;
-    static_assert(open, "process: beside a broadcast stream, open must take (weir::KeyedState&, weir::BroadcastState&)");
+    static_assert(open, "process: with a broadcast stream, open must take (weir::KeyedState&, weir::BroadcastState&)");
     constexpr bool end = !emits || EndIsSound<F>;
     static_assert(end, "process: finish is for streams without keys; per key, set a timer at weir::EventTime::max()");
     if constexpr (emits && valid && timer && open && end) {

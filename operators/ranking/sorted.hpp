@@ -45,7 +45,7 @@ class SortByTime final : public ContextOperator {
     auto& in = batch_of<T>(*batch);
     for (std::size_t i = 0; i < in.records.size(); ++i) {
       const EventTime time = in.times[i];
-      if (time == EventTime::min()) throw Failure("sorted: a record has no event time; give it one with .event_time(...) before");
+      if (time == EventTime::min()) throw Failure("sorted: a record has no event time; call .event_time(...) first");
       const bool overtaken = time <= progress_.last_forgotten() && progress_.has_forgotten(time, std::invoke(key_of_, in.records[i]));
       if (time <= context().watermark() || overtaken) {
         late_.emit(in.records.take(i), time);

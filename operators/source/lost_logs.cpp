@@ -50,8 +50,8 @@ std::string first_and_more(const std::vector<std::string>& logs) {
 
 void warn_of_replaced(const std::vector<std::string>& logs, const std::string& source) {
   if (logs.empty()) return;
-  warn(source, first_and_more(logs) + " was replaced while the job was down, and no file beside it has what was read; rows that the old" +
-                   " one got after the checkpoint are not read");
+  warn(source, first_and_more(logs) + " was replaced while the job was down, and no file in its folder has the bytes that were read;" +
+                   " rows appended to the old file after the checkpoint are not read");
 }
 
 /// Warns of `logs` that were replaced and whose bytes no file has. While a job runs, the source itself reports moved or removed logs.
@@ -62,11 +62,11 @@ void warn_of_lost_rows(const std::vector<std::string>& logs, const LogSearch& se
     if (file.version != FoundSplit::kUnsettled && file.version <= search.looked_ns) continue;
     const auto log = std::ranges::find_if(logs, [&](const std::string& name) { return is_compressed_log(file.name, name); });
     if (log == logs.end()) continue;
-    return warn(search.source, *log + " was emptied and its copy compressed at once, so rows written since the last look may be left out" +
-                                   "; use delaycompress");
+    return warn(search.source, *log + " was truncated and its copy compressed immediately, so rows written since the last scan" +
+                                   " may be missing; use delaycompress");
   }
-  warn(search.source, first_and_more(logs) + " was emptied or rewritten, and no file beside it has what was read, so rows written since" +
-                          " the last look may be left out; leave a log's copy in its folder, as NAME.1");
+  warn(search.source, first_and_more(logs) + " was truncated or rewritten, and no file in its folder has the bytes that were read," +
+                          " so rows written since the last scan may be missing; keep a log's copy in its folder, as NAME.1");
 }
 
 /// Whether a log was moved out of its folder and another file has taken its name. In a copied folder, all files have new identities.

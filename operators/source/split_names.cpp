@@ -37,16 +37,17 @@ void refuse_moved(const std::string& source, FollowedSplits& files, const Restor
     const auto now = files.look_at(found->split);
     if (!now || now->bytes != static_cast<std::uint64_t>(before.position.offset)) continue;
     if (files.hash_of_head(found->split, before.head_bytes) != before.head_hash) continue;
-    throw Failure("source '" + source + "' has read " + before.split + ", which is not there to be found any more, and finds the same as " +
-                  found->split + "; say --moved " + move_between(before.split, found->split) +
+    throw Failure("source '" + source + "' has read " + before.split + ", which is no longer found, and now finds the same content in " +
+                  found->split + "; pass --moved " + move_between(before.split, found->split) +
                   ", or give the file another name if it is a new one");
   }
 }
 
 std::string advice_on_move(const std::string& gone, const std::vector<std::string>& found) {
-  std::string advice = "; if it was moved, say where it is by --moved OLD=NEW";
+  std::string advice = "; if it was moved, pass --moved OLD=NEW";
   for (const std::string& name : found) {
-    if (name != gone && file_name(name) == file_name(gone)) advice = "; if it is " + name + " now, say --moved " + move_between(gone, name);
+    if (name != gone && file_name(name) == file_name(gone))
+      advice = "; if it is " + name + " now, pass --moved " + move_between(gone, name);
   }
   return advice;
 }

@@ -57,7 +57,7 @@ bool may_be_unread(const FoundSplit& split, const SplitRecord& log, FollowedSpli
 }
 
 void warn_of_unread(const RotatedSplit& rotated, const std::string& source) {
-  warn(source, rotated.split.name + " may have rows of " + rotated.former_name + " that were written since the last look; it is not read");
+  warn(source, rotated.split.name + " may have rows of " + rotated.former_name + " that were written since the last scan; it is not read");
 }
 
 bool was_compressed(const RotatedSplit& rotated) {

@@ -69,7 +69,7 @@ void FiringProgress::save(EventTime fired_before, std::uint32_t order, EventTime
 }
 
 void declare_lateness(OperatorContext& context, Duration lateness) {
-  context.state().setting("allowed lateness", to_text(lateness), "no window fires again for that, and those that were dropped stay closed");
+  context.state().setting("allowed lateness", to_text(lateness), "the change fires no window again, and dropped windows stay closed");
 }
 
 }  // namespace weir

@@ -16,7 +16,7 @@ void add_once(std::vector<Time>& times, Time time) {
 template <class Number>
 Number positive(const char* verb, Number number, const std::string& text) {
   if (number > Number(0)) return number;
-  throw Failure(std::string(verb) + ": what is given must be positive: " + text);
+  throw Failure(std::string(verb) + ": the argument must be positive: " + text);
 }
 std::int64_t positive(const char* verb, std::int64_t number) { return positive(verb, number, std::to_string(number)); }
 Duration positive(const char* verb, Duration time) { return positive(verb, time, std::to_string(time.count()) + "ms"); }

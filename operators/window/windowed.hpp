@@ -129,7 +129,7 @@ class Windowed {
     if constexpr (valid) {
       using Result = typename A::Result;
       constexpr bool makes = WindowMake<Make, K, Result>;
-      static_assert(makes, "aggregate: the function behind the aggregate must take (const Key&, const Window&, Result) and "
+      static_assert(makes, "aggregate: the function after the aggregate must take (const Key&, const Window&, Result) and "
                            "return a record");
       using Out = ResultOf<makes, const Make, const K&, const Window&, Result>;
       if constexpr (makes) return add<Out>("aggregate", name, options, aggregate_operator<Out>(aggregate, make));
@@ -155,7 +155,7 @@ class Windowed {
   WindowStream<RecordOr<Yield>, T> process(const std::string& name, F function, StepOptions options = {}) const {
     using Out = RecordOr<Yield>;
     constexpr bool valid = WindowFunction<F, K, T, WindowState, KeyState, Out>;
-    static_assert(valid, "process: the function must take (auto& window, auto&& out); give the type of what it yields as "
+    static_assert(valid, "process: the function must take (auto& window, auto&& out); specify the output type as "
                          "process<Out>, or process<Out, WindowState, KeyState>");
     if constexpr (valid) {
       using Apply = ApplyFunction<T, K, F, WindowState, KeyState, Out>;
@@ -182,7 +182,7 @@ class Windowed {
         return without_process<F>(stream_);
       }
     } else {
-      static_assert(!sizeof(F), "process: give the type of what it yields, as in process<Report>(\"name\", ...)");
+      static_assert(!sizeof(F), "process: specify the output type, as in process<Report>(\"name\", ...)");
       return nothing<T>();
     }
   }

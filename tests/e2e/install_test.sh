@@ -127,11 +127,11 @@ mistake '.sink("report", weir::Console{})' '.sink(weir::Console{})' "$no_name"
 mistake "$key" ".map([](const Reading& r) { return Bare{int(r.cpu)}; }).filter([](const Bare& b) { return b.n > 0; });
   pipeline.source(\"more\", weir::JsonLines<Reading>{})$key" "$no_record" "$bare"
 mistake 'std::string host;' 'std::vector<std::string> host;' 'a CSV record has only numbers'
-mistake "$key" '.process("p", F{})'"$key" 'process: give a struct that says what it emits, `using Out = Type;`' \
+mistake "$key" '.process("p", F{})'"$key" 'process: pass a struct that declares its output type, `using Out = Type;`' \
   'struct F { void process(const Reading&, auto&) {} };'
 mistake "$key" '.process("p", [](const Reading& r, auto& context) { context.emit(r); })'"$key" \
-  'process: give a struct that says what it emits'
-mistake "$mean" '.process("p", [](auto&, auto&&) {})' 'process: give the type of what it yields, as in process<Report>("name", ...)'
+  'process: pass a struct that declares its output type'
+mistake "$mean" '.process("p", [](auto&, auto&&) {})' 'process: specify the output type, as in process<Report>("name", ...)'
 mistake "$key" "$key"'.process("p", F{})'"$key" "$no_record" "$bare"'
 struct F {
   using Out = Reading;
@@ -141,7 +141,7 @@ struct F {
 };'
 mistake "$mean" '.count()' "$no_name"
 mistake '.event_time(&Reading::at, {.out_of_orderness = 5s})' '.event_time(&Reading::at)' \
-  'event_time: say how far behind the latest a record may be'
+  'event_time: specify how far out of order records may be'
 mistake "$key" '.filter([](const std::string& host) { return host != ""; }).key_by(&Reading::host)' \
   'filter: the predicate must take one record of the stream by const reference and return bool'
 mistake "$key" '.map([](int n) { return n; }).key_by(&Reading::host)' \
@@ -150,7 +150,7 @@ mistake 'event_time(&Reading::at,' 'event_time(&Reading::cpu,' 'event_time: give
 mistake 'weir::mean(&Reading::cpu)' 'weir::mean(&Reading::host)' 'mean: give a member, or a function of one record, that is a number'
 mistake "$window" '.window(5min)' 'window: give tumbling(5min)'
 mistake "$key" '.flat_map([](const Reading& r, auto&& out) { out(r); }).key_by(&Reading::host)' \
-  'flat_map: give the type of what it yields, as in flat_map<Word>(...)'
+  'flat_map: specify the output type, as in flat_map<Word>(...)'
 variants=$'#include <weir/record/variant.hpp>\n'
 mistake "$key" "$key" 'begins with std::monostate' "$variants"'using V = std::variant<Reading, int>; WEIR_VARIANT(V, reading, n);'
 mistake "$key" "$key" 'give a name to each alternative' "$variants"'using V = std::variant<std::monostate, Reading, int>; WEIR_VARIANT(V, n);'
@@ -162,5 +162,5 @@ mistake "$key" "$key" 'derive a struct from the variant' "$variants"'using V = s
 sed -i '/\.event_time(/d' cpu_average.cpp
 cmake --build build --target cpu_average >late.log || { cat late.log; exit 1; }
 ! build/cpu_average --input readings.csv >rows.txt 2>&1 || fail "a window without event time runs"
-[[ $(wc -l <rows.txt) == 1 ]] && grep -qF "goes by event time, which the records of 'readings' have not" rows.txt ||
+[[ $(wc -l <rows.txt) == 1 ]] && grep -qF "requires event time, but the records of 'readings' have none" rows.txt ||
   { cat rows.txt; fail "a window without event time is not explained"; }

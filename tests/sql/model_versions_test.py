@@ -91,7 +91,7 @@ class InOneProcess(VersionsTest):
         (self.folder / "2.onnx").unlink()
         job = self.run_script(5, "--resume")
         self.assertEqual(self.scored_by(), {1})
-        self.assertEqual(printed_by(job).count("1.onnx has changed, and the job goes on with version 1 from its state"), 1)
+        self.assertEqual(printed_by(job).count("1.onnx has changed, but the job continues with version 1 from its state"), 1)
         self.release(2, "serve")
         self.wait_for_metric("model_version", 2)
         self.assertEqual(self.scored_by(), {2})
@@ -100,7 +100,7 @@ class InOneProcess(VersionsTest):
         self.release(4, "serve")
         self.wait_until(lambda: sum(self.metric("refused_versions")) == 5, "the refusals")
         self.assertEqual(
-            len(re.findall(r"version 4 \(.*4.onnx\) is refused: it is damaged.*version 2 goes on serving", printed_by(job))), 1
+            len(re.findall(r"version 4 \(.*4.onnx\) is refused: it is damaged.*version 2 continues to serve", printed_by(job))), 1
         )
         self.assertEqual(self.scored_by(), {2})
 

@@ -175,12 +175,12 @@ class Refusals(ModelTest):
     def test_columns_that_do_not_fit(self):
         self.save_booster(self.booster)
         self.assert_refused("the model's feature 'c' is not among the columns a, b", inputs="a, b")
-        self.assert_refused("the column 'p' holds one value, and the model's output 'prediction' has 3", outputs="p FLOAT")
-        self.assert_refused("no output for the column 'p', which is for texts", outputs="p STRING")
-        self.assert_refused("and not ONNX", options=", 'provider' = 'onnx'")
+        self.assert_refused("the column 'p' holds one value, but the model's output 'prediction' has 3", outputs="p FLOAT")
+        self.assert_refused("no output for the column 'p', which holds strings", outputs="p STRING")
+        self.assert_refused("UBJSON, not ONNX", options=", 'provider' = 'onnx'")
         self.save(onnx_model("g (float[N, 2] v) => (float[N, 2] y) { y = Relu(v) }"))
-        self.assert_refused("the model takes v (2 real numbers), and is given 3 columns: a, b, c")
-        self.assert_refused("takes real numbers, and the column 'EXPR$1' holds texts", inputs="a, 'b'")
+        self.assert_refused("the model takes v (2 real numbers), but is given 3 columns: a, b, c")
+        self.assert_refused("takes real numbers, and the column 'EXPR$1' holds strings", inputs="a, 'b'")
 
     def test_files_that_are_no_models(self):
         self.assert_refused("No such file")
@@ -189,7 +189,7 @@ class Refusals(ModelTest):
             (b"\x80\x04K\x01.", "it is a Python pickle"),
             (times(2)[:-9], "it is damaged"),
             (self.booster.save_raw("ubj")[:-100], "it is damaged"),
-            (b'{"a": 1}', "it names no release"),
+            (b'{"a": 1}', "it has no XGBoost version"),
         ]:
             self.save(model)
             self.assert_refused(why)
@@ -197,10 +197,10 @@ class Refusals(ModelTest):
     def test_what_xgboost_would_take_without_a_word(self):
         model = json.loads(self.booster.save_raw("json"))
         self.save(json.dumps({**model, "version": [3, 9, 0]}).encode())
-        self.assert_refused("XGBoost 3.9 has saved it, and the library here is 3.2")
+        self.assert_refused("it was saved by XGBoost 3.9, but the installed library is 3.2")
         model["learner"]["gradient_booster"]["model"]["trees"][1]["left_children"][0] = 1000
         self.save(json.dumps(model).encode())
-        self.assert_refused("the nodes of tree 1 do not fit together")
+        self.assert_refused("the nodes of tree 1 are inconsistent")
 
     def test_a_library_is_looked_for_in_a_virtual_environment(self):
         self.save_booster(self.booster)

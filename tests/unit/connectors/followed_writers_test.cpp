@@ -479,7 +479,7 @@ TEST_CASE("rows of a log that is moved away or compressed before they are read a
 
     put(directory / "app.log.1.gz", compressed(Compression::Gzip, "c\nunread\n"));
     put(log, "d\n");
-    CHECK(said_with({"d"}).find(log.string() + " was emptied and its copy compressed at once") != std::string::npos);
+    CHECK(said_with({"d"}).find(log.string() + " was truncated and its copy compressed immediately") != std::string::npos);
   }
 }
 
@@ -494,7 +494,7 @@ TEST_CASE("a log whose copy goes to another folder is told of") {
     append(log, "unread\n");
     copy_and_empty(log, "old/app.log.1", "b\n");
     const std::string said = warnings_of([&] { CHECK(tasks.look() == Lines{"b"}); });
-    CHECK(said.find(log.string() + " was emptied or rewritten") != std::string::npos);
+    CHECK(said.find(log.string() + " was truncated or rewritten") != std::string::npos);
     CHECK(warnings_of([&] { CHECK(tasks.look().empty()); }) == "");
   }
 }

@@ -223,7 +223,7 @@ TEST_CASE("a join goes on from state in which every record was an entry that cam
 TEST_CASE("records without an event time are refused with advice") {
   TaskHarness task(join(kAround, JoinKind::Inner), kOptions);
   CHECK_THROWS_WITH_AS(task.push<Left>({{{"a", 1}, EventTime::min().ms}}, 0),
-                       "interval_join: a record has no event time; give it one with .event_time(...) before", Failure);
+                       "interval_join: a record has no event time; call .event_time(...) first", Failure);
 }
 
 /// All pairs, by definition.

@@ -204,7 +204,7 @@ TEST_CASE("a table from the stream's own source is refused") {
   const Stream<Visit> visits(pipeline.graph(), add_node(pipeline.graph(), GraphNode::Kind::Source, "visits", {}, nullptr), 0);
   const auto names = visits.map([](const Visit& visit) { return Name{visit.country, "n"}; });
   CHECK_THROWS_WITH_AS(visits.lookup("join", names, &Visit::country, &Name::country, [](const Visit&, const Name&) { return 1; }),
-                       "lookup 'join': the stream and its table both come from 'visits', which would wait for itself; give the "
+                       "lookup 'join': the stream and its table both come from 'visits', which would deadlock; give the "
                        "table a source of its own",
                        Failure);
 }

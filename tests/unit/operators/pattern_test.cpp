@@ -147,12 +147,12 @@ TEST_CASE("a step that is missing is named") {
 TEST_CASE("mistakes in a pattern are refused when it is built") {
   CHECK_THROWS_WITH((void)a_then_b().next("a"), doctest::Contains("two steps are called 'a'"));
   CHECK_THROWS_WITH((void)a_then_b().greedy(), doctest::Contains("call one_or_more() or times() first"));
-  CHECK_THROWS_WITH((void)a_then_b().times(3, 2), doctest::Contains("give times(from, to)"));
-  CHECK_THROWS_WITH((void)a_then_b().until(is("x")), doctest::Contains("'b' is no endless loop"));
+  CHECK_THROWS_WITH((void)a_then_b().times(3, 2), doctest::Contains("use times(from, to)"));
+  CHECK_THROWS_WITH((void)a_then_b().until(is("x")), doctest::Contains("'b' is not an unbounded loop"));
   CHECK_THROWS_WITH((void)Moves::begin(a_then_b()).where(is("x")), doctest::Contains("call where() on its steps"));
-  CHECK_THROWS_WITH((void)Moves::begin(Moves::begin("a").optional()).one_or_more(), doctest::Contains("can match no record"));
+  CHECK_THROWS_WITH((void)Moves::begin(Moves::begin("a").optional()).one_or_more(), doctest::Contains("can match zero records"));
   CHECK_THROWS_WITH(finder(a_then_b().not_followed_by("c")), doctest::Contains("add within()"));
-  CHECK_THROWS_WITH(finder(a_then_b().skip_to_last("c")), doctest::Contains("is called 'c'"));
+  CHECK_THROWS_WITH(finder(a_then_b().skip_to_last("c")), doctest::Contains("no non-negative step named 'c'"));
   CHECK_THROWS_WITH(finder(Moves::begin(a_then_b().times(1000)).times(1000)), doctest::Contains("more than 10000"));
 }
 

@@ -371,7 +371,7 @@ TEST_CASE("sizes, gaps and numbers that make no sense are refused when the pipel
   refused(session(Duration(0)), "session: the gap must be positive: 0ms");
   refused(count_window(0), "count_window: the size must be positive: 0");
   refused(count_window(3, 0), "count_window: the slide must be positive: 0");
-  CHECK_THROWS_WITH_AS(after_count(0), "after_count: what is given must be positive: 0", Failure);
+  CHECK_THROWS_WITH_AS(after_count(0), "after_count: the argument must be positive: 0", Failure);
   CHECK_THROWS_WITH_AS(on_keys([](auto keyed) { return keyed.window(tumbling(Duration(1)), {.allowed_lateness = Duration(-1)}).count("n"); }),
                        "window: the allowed lateness must not be negative: -1ms", Failure);
 }

@@ -43,8 +43,8 @@ using namespace without_event_time_test;
 
 TEST_CASE("a window over records without event time is refused, with the operation, the source and what to write") {
   CHECK(refusal([](Pipeline& p) { by_host(readings(p).map(pass)).window(tumbling(1min)).aggregate("cpu", mean(&Reading::cpu)); }) ==
-        "aggregate 'cpu' in windows goes by event time, which the records of 'readings' have not; behind that source, say what "
-        "their time is: .event_time(&T::time, {.out_of_orderness = 5s})");
+        "aggregate 'cpu' in windows requires event time, but the records of 'readings' have none; assign it after that "
+        "source: .event_time(&T::time, {.out_of_orderness = 5s})");
   CHECK_FALSE(refusal([](Pipeline& p) { by_host(readings(p)).window(session(1min)).count("count"); }).empty());
   CHECK_FALSE(refusal([](Pipeline& p) { readings(p).merge(readings(p, "more")).window_all(sliding(1h, 1min)).count("count"); }).empty());
 }
@@ -53,11 +53,11 @@ TEST_CASE("joins by event time are refused when either side has none, and told w
   const auto join = [](const Reading& left, const Reading&) { return left; };
   const auto timed = [](Pipeline& p) { return readings(p, "timed").event_time(&Reading::at, {}); };
   const auto windows = [&](Pipeline& p) { by_host(timed(p)).window_join("join", by_host(readings(p)), tumbling(1min), JoinKind::Inner, join); };
-  CHECK(refusal(windows).starts_with("window_join 'join' goes by event time, which the records of 'readings' have not;"));
+  CHECK(refusal(windows).starts_with("window_join 'join' requires event time, but the records of 'readings' have none;"));
   const auto interval = [&](Pipeline& p) {
     by_host(readings(p)).interval_join("join", by_host(timed(p)), Interval{0s, 1s}, JoinKind::Inner, join);
   };
-  CHECK(refusal(interval).starts_with("interval_join 'join' goes by event time, which the records of 'readings' have not;"));
+  CHECK(refusal(interval).starts_with("interval_join 'join' requires event time, but the records of 'readings' have none;"));
 }
 
 TEST_CASE("windows are taken wherever records may have an event time") {
