@@ -175,12 +175,12 @@ std::optional<Expression> as_iso_time(const Expression& value, const DataType& t
   if (text[kDateBytes] == 'T') text[kDateBytes] = ' ';
   const std::size_t zone = std::min(text.find_first_of("Z+-", kDateBytes), text.size());
   const std::optional<EventTime> epoch = parse_event_time("1970-01-01T00:00:00" + text.substr(zone));
-  const std::optional<TimestampValue> moment = timestamp_from(text.substr(0, text.find_last_not_of(' ', zone - 1) + 1));
-  if (!epoch || !moment) return {};
+  const std::optional<TimestampValue> timestamp = timestamp_from(text.substr(0, text.find_last_not_of(' ', zone - 1) + 1));
+  if (!epoch || !timestamp) return {};
   const bool is_instant = zone < text.size() && type.id != TypeId::Date;
   DataType own = DataType::of(is_instant ? TypeId::TimestampLtz : TypeId::Timestamp);
   own.precision = 9;
-  const TimestampValue shifted{moment->ms + (is_instant ? epoch->ms : 0), moment->nanos};
+  const TimestampValue shifted{timestamp->ms + (is_instant ? epoch->ms : 0), timestamp->nanos};
   return Expression::constant(Datum::of_integer(shifted.all_nanos()), own.not_null());
 }
 

@@ -35,32 +35,33 @@ std::int32_t cut_time(std::int32_t ms, int precision) {
   return precision >= kMillisPrecision ? ms : ms - ms % static_cast<std::int32_t>(units_of_one(kMillisPrecision - precision));
 }
 
-TimestampValue cut_moment(TimestampValue moment, int precision) {
+TimestampValue truncate_timestamp(TimestampValue timestamp, int precision) {
   constexpr int kNanosPrecision = 9;
   if (precision > kMillisPrecision) {
-    return {moment.ms, moment.nanos - moment.nanos % static_cast<std::int32_t>(units_of_one(kNanosPrecision - precision))};
+    return {timestamp.ms, timestamp.nanos - timestamp.nanos % static_cast<std::int32_t>(units_of_one(kNanosPrecision - precision))};
   }
-  if (precision == kMillisPrecision) return {moment.ms, 0};
-  return {wrapped_difference(moment.ms, floor_mod(moment.ms, static_cast<std::int64_t>(units_of_one(kMillisPrecision - precision)))), 0};
+  if (precision == kMillisPrecision) return {timestamp.ms, 0};
+  return {wrapped_difference(timestamp.ms, floor_mod(timestamp.ms, static_cast<std::int64_t>(units_of_one(kMillisPrecision - precision)))),
+          0};
 }
 
 /// The entry of a date, a time or a timestamp.
 template <class T>
-T entry_of_moment(TimestampValue moment, const DataType& type) {
+T entry_of_timestamp(TimestampValue timestamp, const DataType& type) {
   if constexpr (std::is_same_v<T, std::int32_t>) {
-    if (type.id == TypeId::Date) return static_cast<T>(floor_div(moment.ms, kMsPerDay));
-    return cut_time(static_cast<T>(floor_mod(moment.ms, kMsPerDay)), type.precision);
+    if (type.id == TypeId::Date) return static_cast<T>(floor_div(timestamp.ms, kMsPerDay));
+    return cut_time(static_cast<T>(floor_mod(timestamp.ms, kMsPerDay)), type.precision);
   } else if constexpr (std::is_same_v<T, std::int64_t>) {
-    return cut_moment(moment, type.precision).ms;
+    return truncate_timestamp(timestamp, type.precision).ms;
   } else {
-    return cut_moment(moment, type.precision).all_nanos();
+    return truncate_timestamp(timestamp, type.precision).all_nanos();
   }
 }
 
 std::string_view without_blank_ends(std::string_view text) {
-  constexpr std::string_view kBlanks = " \n\t";
-  text.remove_prefix(std::min(text.size(), text.find_first_not_of(kBlanks)));
-  return text.substr(0, text.find_last_not_of(kBlanks) + 1);
+  constexpr std::string_view kWhitespace = " \n\t";
+  text.remove_prefix(std::min(text.size(), text.find_first_not_of(kWhitespace)));
+  return text.substr(0, text.find_last_not_of(kWhitespace) + 1);
 }
 
 /// Converts by way of the digits that Java prints for the number.
@@ -225,10 +226,11 @@ Vector Conversion::to_times(const Vector& in) {
   return with_exact_entries(in.storage(), [&]<class In>(std::type_identity<In>) {
     return with_exact_entries(to_.storage(), [&]<class Out>(std::type_identity<Out>) {
       return each<Out, In>(in, [&](In value) {
-        TimestampValue moment = std::is_same_v<In, Int128> ? TimestampValue::of_nanos(value) : TimestampValue{static_cast<std::int64_t>(value) * unit_ms};
-        if (to_local) moment.ms = clock_.to_local(moment.ms);
-        if (to_instant) moment.ms = clock_.to_instant(moment.ms);
-        return std::optional(entry_of_moment<Out>(moment, to_));
+        TimestampValue timestamp =
+            std::is_same_v<In, Int128> ? TimestampValue::of_nanos(value) : TimestampValue{static_cast<std::int64_t>(value) * unit_ms};
+        if (to_local) timestamp.ms = clock_.to_local(timestamp.ms);
+        if (to_instant) timestamp.ms = clock_.to_instant(timestamp.ms);
+        return std::optional(entry_of_timestamp<Out>(timestamp, to_));
       });
     });
   });
@@ -269,9 +271,9 @@ Vector Conversion::from_texts(const Vector& in) {
           return static_cast<Out>(*units);
       } else if (to_.id == TypeId::Time) {
         if (const auto ms = time_from(text)) return cut_time(*ms, to_.precision);
-      } else if (auto moment = timestamp_from(text)) {
-        if (to_.id == TypeId::TimestampLtz) moment->ms = clock_.to_instant(moment->ms);
-        return entry_of_moment<Out>(*moment, to_);
+      } else if (auto timestamp = timestamp_from(text)) {
+        if (to_.id == TypeId::TimestampLtz) timestamp->ms = clock_.to_instant(timestamp->ms);
+        return entry_of_timestamp<Out>(*timestamp, to_);
       }
       return std::nullopt;
     });

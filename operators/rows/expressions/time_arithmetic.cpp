@@ -33,8 +33,8 @@ KernelPtr add_months_kernel(const DataType& type, std::int64_t direction) {
         [direction](std::int64_t ms, std::int32_t months) { return add_months_to_ms(ms, direction * months); });
   }
   return each_row<Int128, Int128, std::int32_t>([direction](Int128 nanos, std::int32_t months) {
-    const TimestampValue moment = TimestampValue::of_nanos(nanos);
-    return TimestampValue{add_months_to_ms(moment.ms, direction * months), moment.nanos}.all_nanos();
+    const TimestampValue timestamp = TimestampValue::of_nanos(nanos);
+    return TimestampValue{add_months_to_ms(timestamp.ms, direction * months), timestamp.nanos}.all_nanos();
   });
 }
 

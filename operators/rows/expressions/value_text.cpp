@@ -145,12 +145,12 @@ void append_time(std::string& out, std::int32_t ms_of_day, int precision) {
   for (; precision > 1 && out.back() == '0'; --precision) out.pop_back();
 }
 
-void append_timestamp(std::string& out, TimestampValue moment, int precision) {
-  const std::int64_t ms = floor_mod(moment.ms, kMsPerDay);
-  append_date(out, floor_div(moment.ms, kMsPerDay));
+void append_timestamp(std::string& out, TimestampValue timestamp, int precision) {
+  const std::int64_t ms = floor_mod(timestamp.ms, kMsPerDay);
+  append_date(out, floor_div(timestamp.ms, kMsPerDay));
   out += ' ';
   civil::append_clock(out, ms / kMsPerSecond);
-  append_fraction(out, ms % kMsPerSecond * 1'000'000 + moment.nanos, precision);
+  append_fraction(out, ms % kMsPerSecond * 1'000'000 + timestamp.nanos, precision);
 }
 
 void append_value(std::string& out, const Vector& vector, std::size_t row, const DataType& type, const TimeZone& zone) {
@@ -179,10 +179,10 @@ void append_value(std::string& out, const Vector& vector, std::size_t row, const
     case TypeId::Time: return append_time(out, vector.values<std::int32_t>()[row], type.precision);
     case TypeId::Timestamp:
     case TypeId::TimestampLtz: {
-      TimestampValue moment =
-          vector.storage() == Storage::Int64 ? TimestampValue{vector.values<std::int64_t>()[row]} : TimestampValue::of_nanos(vector.integer(row));
-      if (type.id == TypeId::TimestampLtz) moment.ms = clock.to_local(moment.ms);
-      return append_timestamp(out, moment, type.precision);
+      TimestampValue timestamp = vector.storage() == Storage::Int64 ? TimestampValue{vector.values<std::int64_t>()[row]}
+                                                                    : TimestampValue::of_nanos(vector.integer(row));
+      if (type.id == TypeId::TimestampLtz) timestamp.ms = clock.to_local(timestamp.ms);
+      return append_timestamp(out, timestamp, type.precision);
     }
     case TypeId::IntervalMonths:
     case TypeId::IntervalMillis: return append_interval(out, vector.integer(row), type.id);

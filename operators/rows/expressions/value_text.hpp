@@ -47,7 +47,7 @@ struct TimestampValue {
   }
   Int128 all_nanos() const { return Int128{ms} * 1'000'000 + nanos; }
 };
-void append_timestamp(std::string& out, TimestampValue moment, int precision);
+void append_timestamp(std::string& out, TimestampValue timestamp, int precision);
 
 // Each returns nullopt for a string that CAST rejects.
 std::optional<bool> boolean_from(std::string_view text);

@@ -33,7 +33,7 @@ Vector is_json(const Operands& in) {
   });
 }
 
-/// What the functions with a path share: they take (json, path, ...), are NULL if either is, and tell emptiness from an error.
+/// The base of functions that take (json, path, ...). They return NULL if either is NULL, and distinguish an empty result from an error.
 class PathKernel : public Kernel {
  public:
   explicit PathKernel(const Expression& call) : paths_(call, 1) {}
@@ -59,7 +59,7 @@ class PathKernel : public Kernel {
     const Operands& in;
     std::size_t row = 0;
     const Json* value = nullptr;
-    bool is_lax = false;          // what is amiss counts as empty, not as an error
+    bool is_lax = false;          // a missing value is an empty result, not an error
     const char* fault = nullptr;  // why there is no value
 
     std::string_view word(std::size_t argument) const { return in.entries<Text>(argument)[row]; }
@@ -223,8 +223,8 @@ KernelPtr normal_form_kernel(const Expression& /*call*/) {
   });
 }
 
-/// What another call has built goes in as it is, and any other text as a string. Since that call may become a constant or a column
-/// later, a last argument has a letter for each of the others: j for JSON, v for a value.
+/// The result of another JSON builder is embedded as is, and any other text as a string. That call may later be folded to a constant or a
+/// column, so an extra last argument has a letter for each of the others: j for JSON, v for a value.
 Expression bind_builder(Call& call) {
   const bool is_object = call.count(1, Expression::kLargest).function().name == "JSON_OBJECT";
   std::string kinds;
@@ -251,7 +251,7 @@ class BuilderKernel final : public Kernel {
       }
       members_.push_back(std::move(member));
     }
-    // Of members with one name the last that is there counts, so it comes first.
+    // Among members with the same name, the last one that is present wins, so it is sorted first.
     if (is_object_)
       std::sort(members_.begin(), members_.end(), [](const Member& a, const Member& b) {
         return a.name == b.name ? a.argument > b.argument : characters::compare_as_utf16(a.name, b.name) < 0;
@@ -320,7 +320,7 @@ std::optional<std::string> without_escapes(std::string_view text) {
   return out;
 }
 
-/// A text stays as it is unless it is in quotes and begins with a JSON string. As in Flink, it may go on behind that string.
+/// Returns the text unchanged unless it is quoted and begins with a JSON string. As in Flink, more text may follow that string.
 KernelPtr unquote_kernel(const Expression& /*call*/) {
   return each_row<Text, Text>([document = JsonDocument()](const Text& text) mutable -> Text {
     const Json* const value = text.view().starts_with('"') && text.view().ends_with('"') ? document.parse(text) : nullptr;

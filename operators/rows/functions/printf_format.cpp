@@ -164,9 +164,9 @@ class PrintfKernel final : public Kernel {
         text = printf_value(piece, in[piece.argument], row, in.call().argument(piece.argument).type());
       if (!text) return false;
       if (characters::is_upper(piece.letter)) characters::append_upper(*text, std::exchange(*text, {}));  // may change the length
-      const std::size_t blanks = piece.width == 0 ? 0 : piece.width - std::min(piece.width, characters::to_utf16(*text).size());
-      buffer_.append(piece.has('-') ? 0 : blanks, ' ') += *text;
-      family::check_size(buffer_.append(piece.has('-') ? blanks : 0, ' ').size());
+      const std::size_t padding = piece.width == 0 ? 0 : piece.width - std::min(piece.width, characters::to_utf16(*text).size());
+      buffer_.append(piece.has('-') ? 0 : padding, ' ') += *text;
+      family::check_size(buffer_.append(piece.has('-') ? padding : 0, ' ').size());
     }
     return true;
   }

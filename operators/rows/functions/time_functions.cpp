@@ -82,8 +82,8 @@ KernelPtr extract_kernel(const Expression& call) {
   const std::int64_t nanos_per_unit = name == "MICROSECOND" ? 1000 : 1;
   if (type.storage() == Storage::Int128) {
     return each_row<std::int64_t, Text, Int128>([nanos_per_unit](const Text&, Int128 nanos) {
-      const TimestampValue moment = TimestampValue::of_nanos(nanos);
-      return (moment.ms % kMsPerSecond * 1'000'000 + moment.nanos) / nanos_per_unit;
+      const TimestampValue timestamp = TimestampValue::of_nanos(nanos);
+      return (timestamp.ms % kMsPerSecond * 1'000'000 + timestamp.nanos) / nanos_per_unit;
     });
   }
   if (name == "HOUR") return clock_part_kernel<kMsPerHour, kMsPerDay>();

@@ -46,8 +46,8 @@ class TimeRounder {
   }
 
   Int128 round_nanos(Int128 nanos) {
-    const TimestampValue moment = TimestampValue::of_nanos(nanos);
-    return TimestampValue{round_ms(moment.ms) + (unit_.ms == 1 && toward_ == Toward::Future && moment.nanos > 0 ? 1 : 0)}.all_nanos();
+    const TimestampValue timestamp = TimestampValue::of_nanos(nanos);
+    return TimestampValue{round_ms(timestamp.ms) + (unit_.ms == 1 && toward_ == Toward::Future && timestamp.nanos > 0 ? 1 : 0)}.all_nanos();
   }
 
  private:

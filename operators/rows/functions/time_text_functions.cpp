@@ -60,7 +60,7 @@ class TimeWriter {
   DatePattern pattern_;
   std::string buffer_;
   Text text_;
-  std::int64_t first_ms_ = 0;  // of the times that text_ stands for
+  std::int64_t first_ms_ = 0;  // the earliest time that formats as text_
   std::int64_t last_ms_ = -1;
 };
 
@@ -160,7 +160,9 @@ std::optional<TimestampValue> local_time_of(std::string_view text, const DatePar
   return date ? date->local : parse_as_jdbc(text);
 }
 
-std::optional<std::int64_t> ms_of(const std::optional<TimestampValue>& moment) { return moment ? std::optional(moment->ms) : std::nullopt; }
+std::optional<std::int64_t> ms_of(const std::optional<TimestampValue>& timestamp) {
+  return timestamp ? std::optional(timestamp->ms) : std::nullopt;
+}
 std::optional<std::int64_t> timestamp_of_text(std::string_view text) { return ms_of(timestamp_from(text)); }
 
 Expression bind_to_timestamp(Call& call) {
@@ -211,7 +213,8 @@ Vector instants_of_numbers(const Operands& in) {
     } else {
       nanos = Int128{in.entries<std::int64_t>(0)[row]} * unit;
     }
-    if (nanos < TimestampValue{kFirstInstantMs}.all_nanos() || nanos >= TimestampValue{kLastInstantMs + 1}.all_nanos()) return out.push_null();
+    if (nanos < TimestampValue{kFirstInstantMs}.all_nanos() || nanos >= TimestampValue{kLastInstantMs + 1}.all_nanos())
+      return out.push_null();
     push_instant(out, TimestampValue::of_nanos(nanos), result_precision);
   });
 }

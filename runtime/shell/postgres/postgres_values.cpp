@@ -94,11 +94,11 @@ std::string real_text(Real value) {
 
 /// Formats an instant as local time with its offset from UTC.
 std::string zoned_text(const std::string& utc, int precision, const rows::TimeZone& zone) {
-  const std::optional<rows::TimestampValue> moment = rows::timestamp_from(utc);
-  if (!moment) return utc + "+00";  // its year has more than four digits
-  const std::int64_t offset_ms = zone.offset_ms(moment->ms);
+  const std::optional<rows::TimestampValue> timestamp = rows::timestamp_from(utc);
+  if (!timestamp) return utc + "+00";  // its year has more than four digits
+  const std::int64_t offset_ms = zone.offset_ms(timestamp->ms);
   std::string text;
-  rows::append_timestamp(text, {moment->ms + offset_ms, moment->nanos}, std::min(precision, 6));
+  rows::append_timestamp(text, {timestamp->ms + offset_ms, timestamp->nanos}, std::min(precision, 6));
   text += offset_ms < 0 ? '-' : '+';
   rows::append_time(text, static_cast<std::int32_t>(std::abs(offset_ms)), 0);
   while (text.ends_with(":00")) text.resize(text.size() - 3);
@@ -185,8 +185,8 @@ std::string binary_value(const std::string& text, const rows::DataType& type) {
   using enum rows::TypeId;
   if (type.is_integer()) return big_endian(std::stoll(text), static_cast<std::size_t>(postgres_type(type).bytes));
   if (type.is_timestamp()) {
-    const rows::TimestampValue moment = required(rows::timestamp_from(text));
-    return big_endian(moment.ms * 1000 + moment.nanos / 1000 - kEpochMicros, 8);
+    const rows::TimestampValue timestamp = required(rows::timestamp_from(text));
+    return big_endian(timestamp.ms * 1000 + timestamp.nanos / 1000 - kEpochMicros, 8);
   }
   std::string bytes;
   switch (type.id) {

@@ -41,11 +41,11 @@ class PreviewWriter final : public rows::RowWriter {
   }
   void write(rows::RowBatch& batch) override {
     for (std::size_t number = 0; number < batch.size() && !full_; ++number) take(row_at(batch, number), batch.sign(number));
-    if (taken_back_) context_->wake_at(context_->now() + kWait);
+    if (retracted_) context_->wake_at(context_->now() + kWait);
   }
   void on_processing_time(ProcessingTime /*now*/) override { finish(); }
   void finish() override {
-    if (taken_back_) show({*std::exchange(taken_back_, std::nullopt)});
+    if (retracted_) show({*std::exchange(retracted_, std::nullopt)});
   }
 
  private:
@@ -65,14 +65,14 @@ class PreviewWriter final : public rows::RowWriter {
   }
 
   void take(api::PreviewRow row, rows::Sign sign) {
-    const auto is_same = [&](std::uint32_t column) { return taken_back_->values[column] == row.values[column]; };
-    if (taken_back_ && sign > 0 && std::ranges::all_of(sink_.key, is_same)) {
-      taken_back_->kind = "-U";
+    const auto is_same = [&](std::uint32_t column) { return retracted_->values[column] == row.values[column]; };
+    if (retracted_ && sign > 0 && std::ranges::all_of(sink_.key, is_same)) {
+      retracted_->kind = "-U";
       row.kind = "+U";
-      return show({*std::exchange(taken_back_, std::nullopt), std::move(row)});
+      return show({*std::exchange(retracted_, std::nullopt), std::move(row)});
     }
     finish();
-    if (sign < 0) taken_back_ = std::move(row);
+    if (sign < 0) retracted_ = std::move(row);
     else show({std::move(row)});
   }
 
@@ -81,7 +81,7 @@ class PreviewWriter final : public rows::RowWriter {
   const PreviewedSink sink_;
   PreviewRows& shown_;
   OperatorContext* context_ = nullptr;
-  std::optional<api::PreviewRow> taken_back_;
+  std::optional<api::PreviewRow> retracted_;
   bool full_ = false;
 };
 
@@ -123,12 +123,12 @@ class PreviewConnector final : public rows::TableConnector {
   /// The preview rejects the same queries as the real table. Upserts become a retracting changelog, which can be read without knowing the
   /// key.
   rows::SinkProperties writing(const rows::TableSpec& table) const override {
-    rows::SinkProperties facts = real_->writing(table);
-    if (facts.takes == rows::RowChanges::Appends) return facts;
-    facts.by_key = facts.by_key || facts.takes == rows::RowChanges::Upserts;
-    facts.takes = rows::RowChanges::Changes;
-    facts.takes_any = false;
-    return facts;
+    rows::SinkProperties properties = real_->writing(table);
+    if (properties.takes == rows::RowChanges::Appends) return properties;
+    properties.by_key = properties.by_key || properties.takes == rows::RowChanges::Upserts;
+    properties.takes = rows::RowChanges::Changes;
+    properties.takes_any = false;
+    return properties;
   }
 
   GraphNode sink(const rows::TableSpec& table, const rows::WritePlan& plan) const override {

@@ -72,7 +72,7 @@ struct JobPlanner::Parts {
   rows::TableConnectors connectors;
   LogicalPlan plan = {};
   std::vector<Notice> notices = {};
-  std::set<std::string> told = {};
+  std::set<std::string> reported = {};
   StateNames state_names = {};
   bool sets_parallelism = false;  // otherwise Flink would run a single task
 
@@ -169,7 +169,7 @@ PlannedJob JobPlanner::plan(std::set<std::string> stored_states) {
 std::vector<Notice> JobPlanner::take_notices() {
   std::vector<Notice> fresh;
   for (Notice& notice : std::exchange(parts_->notices, {})) {
-    if (parts_->told.insert(notice.text()).second) fresh.push_back(std::move(notice));
+    if (parts_->reported.insert(notice.text()).second) fresh.push_back(std::move(notice));
   }
   return fresh;
 }

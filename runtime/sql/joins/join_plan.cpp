@@ -203,10 +203,10 @@ std::vector<TimeDistance> bounded_distances(const JoinClause& clause) {
 }
 
 bool remembers_versions(const JoinClause& clause) {
-  const auto takes_back = [](const RelationPtr& below) {
+  const auto retracts = [](const RelationPtr& below) {
     return dynamic_cast<const RankedRows*>(below.get()) != nullptr && !below->properties().append_only();
   };
-  return !clause.side(kLeftSide).properties().append_only() && std::ranges::any_of(inputs_first({clause.sides[kLeftSide]}), takes_back);
+  return !clause.side(kLeftSide).properties().append_only() && std::ranges::any_of(inputs_first({clause.sides[kLeftSide]}), retracts);
 }
 
 bool tests_pairs_again(const JoinClause& clause, const JoinPlan& plan) {

@@ -42,11 +42,11 @@ rows::Expression timestamp_input(std::string_view text, rows::TypeId id, const r
   // In PostgreSQL 'UTC+3' is west of Greenwich, and in Java east.
   const bool is_ambiguous = rest.find_first_of("+-", 1) != std::string_view::npos;
   const std::optional<rows::TimeZone> zone = rest.empty() ? session.zone : rows::TimeZone::named(rest);
-  std::optional<rows::TimestampValue> moment = rows::timestamp_from(day + " " + clock);
-  if (!moment || !rows::date_from(day) || !zone || is_ambiguous) refuse_input(text, "timestamp");
-  if (id == rows::TypeId::TimestampLtz) moment->ms = zone->to_later_instant(moment->ms);
+  std::optional<rows::TimestampValue> timestamp = rows::timestamp_from(day + " " + clock);
+  if (!timestamp || !rows::date_from(day) || !zone || is_ambiguous) refuse_input(text, "timestamp");
+  if (id == rows::TypeId::TimestampLtz) timestamp->ms = zone->to_later_instant(timestamp->ms);
   constexpr int kNanosecondDigits = 9;
-  return rows::Expression::constant(rows::Datum::of_integer(moment->all_nanos()), rows::DataType::of(id, kNanosecondDigits).not_null());
+  return rows::Expression::constant(rows::Datum::of_integer(timestamp->all_nanos()), rows::DataType::of(id, kNanosecondDigits).not_null());
 }
 
 /// Either `\x` and pairs of hexadecimal digits, or bytes without a backslash.

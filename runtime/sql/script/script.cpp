@@ -82,7 +82,7 @@ class ScriptPlanner {
     } catch (const SqlError& error) {
       std::string word = in_capitals(error.location().words());
       std::erase_if(word, [](char c) { return c == '`' || c == '"'; });
-      const auto same = [&](const SqlError& told) { return std::string_view(told.what()) == error.what(); };
+      const auto same = [&](const SqlError& reported) { return std::string_view(reported.what()) == error.what(); };
       if (!undefined_.contains(word.substr(0, word.find('('))) && std::ranges::none_of(errors_, same)) errors_.push_back(error);
       return false;
     }

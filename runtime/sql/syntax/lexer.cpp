@@ -284,10 +284,10 @@ class Lexer {
   }
 
   char read_escape_character() {
-    const auto behind_blanks = [&](std::size_t at) { return std::min(text_.find_first_not_of(" \t\r\n", at), text_.size()); };
-    const std::size_t word = behind_blanks(at_);
+    const auto skip_whitespace = [&](std::size_t at) { return std::min(text_.find_first_not_of(" \t\r\n", at), text_.size()); };
+    const std::size_t word = skip_whitespace(at_);
     if (!equal_but_for_case(text_.substr(word, 7), "UESCAPE")) return '\\';
-    const std::size_t quote = behind_blanks(word + 7);
+    const std::size_t quote = skip_whitespace(word + 7);
     if (quote + 2 >= text_.size() || text_[quote] != '\'' || text_[quote + 2] != '\'') return '\\';
     at_ = quote + 3;
     return text_[quote + 1];

@@ -1,6 +1,6 @@
-// The JSON functions look into a text for each row. A JsonDocument checks such a text in one pass and notes its values in one array,
-// which it keeps from row to row, so that reading allocates nothing. It takes what Flink's Jackson takes: RFC 8259, and anything after the
-// first value. One thread.
+// The JSON functions parse a string for each row. A JsonDocument validates it in one pass and stores its values in an array that is reused
+// between rows, so parsing does not allocate. Like Flink's Jackson, it accepts RFC 8259 and ignores anything after the first value. Not
+// thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -16,7 +16,7 @@ class JsonDocument {
  public:
   using Kind = JsonTokenKind;
 
-  /// Values lie in the order of the text, so those inside an array or an object come right after it.
+  /// Values are stored in document order, so the contents of an array or object directly follow it.
   struct Value {
     Kind kind = Kind::Null;
     std::uint32_t extent = 1;    ///< itself and all values inside it
@@ -26,11 +26,11 @@ class JsonDocument {
     bool is_scalar() const { return kind < Kind::Array; }
     const Value* first_inside() const { return this + 1; }
     const Value* after() const { return this + extent; }
-    /// Of an object. Of several with one name the last counts.
+    /// Finds a member of an object. If several have the same name, the last one wins.
     const Value* member(std::string_view wanted) const;
   };
 
-  /// Null for a text that is no JSON. The values are valid until the next call, as long as the text is.
+  /// Returns null if the text is not valid JSON. The values are valid until the next call, and as long as the text is.
   const Value* parse(std::string_view text);
   /// What followed the value.
   std::string_view rest() const { return rest_; }
@@ -42,10 +42,10 @@ class JsonDocument {
   std::string unescaped_;          // has room for the whole text, so that views of it stay valid
 };
 
-/// Without blanks, and with members sorted by name.
+/// Writes JSON without whitespace, and with members sorted by name.
 void append_json(std::string& out, const JsonDocument::Value& value);
 
-/// A scalar as Java prints what Jackson has read: a string's characters, true, 1.50, 1E+3.
+/// Formats a scalar as Java prints Jackson's value: a string's characters, true, 1.50, 1E+3.
 void append_scalar(std::string& out, const JsonDocument::Value& value);
 
 }  // namespace weir::rows

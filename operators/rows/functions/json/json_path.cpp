@@ -12,7 +12,7 @@ namespace weir::rows {
 
 namespace {
 
-/// Values that one path may pick, with those inside them: `..` after `..` multiplies them.
+/// The limit on the values that a path selects, including nested ones. Repeated `..` steps multiply them.
 constexpr std::size_t kMostPickedJsonValues = 10'000'000;
 
 void check_picked(std::size_t count) {
@@ -38,7 +38,7 @@ struct JsonPath::Step {
   Kind kind = Kind::Names;
   bool is_deep = false;
   std::vector<std::string> names = {};
-  std::vector<std::int64_t> indexes = {};  // of a slice: the first, and the end
+  std::vector<std::int64_t> indexes = {};  // for a slice: its start and end
   std::vector<std::vector<Test>> alternatives = {};
 
   bool picks_one() const { return !is_deep && kind <= Kind::Indexes && names.size() + indexes.size() == 1; }
@@ -82,7 +82,7 @@ class JsonPath::Parser {
   void expect_end() const { expect(rest_.empty()); }
 
  private:
-  bool take_between_blanks(std::string_view start) {
+  bool take_token(std::string_view start) {
     rest_ = characters::trimmed(rest_);
     const bool taken = take(start);
     rest_ = characters::trimmed(rest_);
@@ -120,20 +120,20 @@ class JsonPath::Parser {
 
   Step bracket() {
     Step step;
-    if (take_between_blanks("*")) {
+    if (take_token("*")) {
       step.kind = Step::Kind::All;
-    } else if (take_between_blanks("?")) {
+    } else if (take_token("?")) {
       step = filter();
     } else if (is_at_quote()) {
       do step.names.push_back(quoted());
-      while (take_between_blanks(","));
-    } else if (std::optional<std::int64_t> index = integer(); take_between_blanks(":")) {
+      while (take_token(","));
+    } else if (std::optional<std::int64_t> index = integer(); take_token(":")) {
       step = {.kind = Step::Kind::Slice, .indexes = {index.value_or(0), integer().value_or(std::numeric_limits<std::int32_t>::max())}};
     } else {
       for (step.kind = Step::Kind::Indexes;; index = integer()) {
         expect(index.has_value());
         step.indexes.push_back(*index);
-        if (!take_between_blanks(",")) break;
+        if (!take_token(",")) break;
       }
     }
     rest_ = characters::trimmed(rest_);
@@ -142,26 +142,26 @@ class JsonPath::Parser {
   }
 
   Step filter() {
-    expect(!in_filter_ && take_between_blanks("("));
+    expect(!in_filter_ && take_token("("));
     in_filter_ = true;
     Step step{.kind = Step::Kind::Filter};
     do {
       step.alternatives.emplace_back();
       do step.alternatives.back().push_back(test());
-      while (take_between_blanks("&&"));
-    } while (take_between_blanks("||"));
+      while (take_token("&&"));
+    } while (take_token("||"));
     in_filter_ = false;
-    expect(take_between_blanks(")"));
+    expect(take_token(")"));
     return step;
   }
 
   Test test() {
-    Test test{.is_negated = take_between_blanks("!")};
+    Test test{.is_negated = take_token("!")};
     expect(take("@"));
     test.steps = steps(".[ ()<>=!&|");
     expect(std::ranges::all_of(test.steps, &Step::picks_one));
     for (const std::string_view comparison : {"==", "!=", "<=", ">=", "<", ">"}) {
-      if (test.comparison.empty() && take_between_blanks(comparison)) test.comparison = comparison;
+      if (test.comparison.empty() && take_token(comparison)) test.comparison = comparison;
     }
     if (test.comparison.empty()) return test;
     using Kind = JsonDocument::Kind;
@@ -274,7 +274,7 @@ bool JsonPath::apply(const Step& step, const JsonDocument::Value& value, Values&
 
 void JsonPath::apply_deeply(const Step& step, const JsonDocument::Value& value, Values& picked) {
   for (const JsonDocument::Value* inner = &value; inner != value.after(); ++inner) {
-    // A filter meets the elements of an array as objects in their turn.
+    // A filter is applied to each element of an array.
     if (step.kind != Step::Kind::Filter || inner->kind == JsonDocument::Kind::Object) apply(step, *inner, picked);
   }
 }

@@ -4,7 +4,7 @@
 //   step    := ('.' | '..') (name | '*') | ['..'] '[' (text,* | integer,* | [integer] ':' [integer] | '*' | '?(' filter ')') ']'
 //   filter  := test (('&&' | '||') test)*          test := ['!'] '@' step* [('==' | '!=' | '<' | '<=' | '>' | '>=') scalar]
 //
-// A path that can pick several values gives an array of them. It keeps its newest result, so it belongs to one thread.
+// A path that can select several values returns them as an array. It stores its latest result, so it is not thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -20,13 +20,13 @@ namespace weir::rows {
 
 class JsonPath {
  public:
-  /// Throws ValueError for what the grammar above does not have.
+  /// Throws ValueError if the path does not match the grammar above.
   explicit JsonPath(std::string_view path);
   JsonPath(JsonPath&&) noexcept;
   JsonPath& operator=(JsonPath&&) noexcept;
   ~JsonPath();
 
-  /// To a lax path, what is missing is empty; to a strict one it is an error.
+  /// A missing value is an empty result for a lax path, and an error for a strict one.
   bool is_lax() const { return is_lax_; }
 
   /// Null if it is missing. Valid until the next call, as long as the document's values are.
@@ -38,7 +38,7 @@ class JsonPath {
   class Parser;
   using Values = std::vector<const JsonDocument::Value*>;
 
-  /// Adds what the step picks of one value; false if that is of another kind than the step is for, or lacks its member.
+  /// Adds the values that a step selects from one value. Returns false if the value has the wrong kind or lacks the member.
   static bool apply(const Step& step, const JsonDocument::Value& value, Values& picked);
   static void apply_deeply(const Step& step, const JsonDocument::Value& value, Values& picked);
   static bool holds(const Test& test, const JsonDocument::Value& value);

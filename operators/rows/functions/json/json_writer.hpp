@@ -1,5 +1,5 @@
-// Values as JSON_STRING, JSON_OBJECT and JSON_ARRAY write them: without blanks, and with the fields of rows and the keys of maps sorted.
-// Any thread.
+// Writes values as JSON_STRING, JSON_OBJECT and JSON_ARRAY do: without whitespace, and with the fields of rows and the keys of maps sorted.
+// Thread-safe.
 #pragma once
 
 #include <algorithm>
@@ -19,7 +19,7 @@ namespace weir::rows {
 /// Whether a value is a text that goes into other JSON as it is, not as a string.
 bool builds_json(const Expression& value);
 
-/// False for intervals, and for maps whose keys are no texts.
+/// Returns false for intervals, and for maps whose keys are not strings.
 bool can_be_json(const DataType& type);
 
 void append_json(std::string& out, const Vector& vector, std::size_t row, const DataType& type);

@@ -14,20 +14,20 @@ namespace weir::rows {
 
 namespace {
 
-/// More digits are no field of a time, and could overflow.
+/// No time field has more digits, and more could overflow.
 constexpr std::size_t kMostFieldDigits = 9;
 
-/// Names of zones in texts, with the hours by which they are ahead of UTC.
+/// Zone abbreviations, with their offsets from UTC in hours.
 constexpr auto kZoneLetters = std::to_array<std::pair<std::string_view, int>>({
     {"UTC", 0},   {"GMT", 0}, {"Z", 0},    {"EST", -5}, {"EDT", -4}, {"CST", -6},  {"CDT", -5},  {"MST", -7},  {"MDT", -6}, {"PST", -8},
     {"PDT", -7},  {"CET", 1}, {"CEST", 2}, {"EET", 2},  {"EEST", 3}, {"JST", 9},   {"KST", 9},   {"HKT", 8},   {"SGT", 8},  {"AEST", 10},
     {"AEDT", 11}, {"MSK", 3}, {"WET", 0},  {"WEST", 1}, {"BRT", -3}, {"HST", -10}, {"AKST", -9}, {"NZST", 12},
 });
 
-/// A zone has the letters of its winter at one of these instants, and those of its summer at the other.
+/// A zone has its winter abbreviation at one of these instants, and its summer abbreviation at the other.
 constexpr std::array kJanuaryAndJulyMs{days_of({.year = 2025}) * kMsPerDay, days_of({.year = 2025, .month = 7}) * kMsPerDay};
 
-TimestampValue moment_of_day(std::int64_t days, std::int64_t seconds, std::int64_t nanos) {
+TimestampValue timestamp_of_day(std::int64_t days, std::int64_t seconds, std::int64_t nanos) {
   return {days * kMsPerDay + seconds * kMsPerSecond + floor_div(nanos, 1'000'000), static_cast<std::int32_t>(floor_mod(nanos, 1'000'000))};
 }
 
@@ -39,7 +39,7 @@ std::int64_t year_near_today(std::int64_t two_digits) {
 
 }  // namespace
 
-/// The fields of one text so far.
+/// The fields that have been parsed from one string.
 class DateParser::Reading {
  public:
   Reading(std::string_view text, DatePattern::Dialect dialect, const TimeZone* home)
@@ -161,23 +161,23 @@ class DateParser::Reading {
       has_date = true;
     }
     if (has_date && weekday_ && *weekday_ - 1 != iso_weekday(days) % 7) return std::nullopt;
-    // An hour of the half day counts only with its half.
+    // An hour of the 12-hour clock counts only together with AM or PM.
     std::int64_t hour = hour_.value_or(hour_of_half_ && half_ ? *hour_of_half_ + 12 * (*half_ - 1) : 0);
     if (hour_of_half_.value_or(0) > 11 || (hour_ && half_ && hour / 12 != *half_ - 1) || minute_ > 59 || second_ > 59) return std::nullopt;
     if (hour > 24 || (hour == 24 && minute_ + second_ + nanos_ > 0)) return std::nullopt;
     if (!has_date) hour %= 24;
-    return moment_of_day(days, (hour * 60 + minute_) * 60 + second_, nanos_);
+    return timestamp_of_day(days, (hour * 60 + minute_) * 60 + second_, nanos_);
   }
 
   // Inlined, g++ 14 takes the absent fields for uninitialised.
   [[gnu::noinline]] TimestampValue lenient_result() const {
     const CivilDate new_year{.year = static_cast<std::int32_t>(week_year_.value_or(year_.value_or(1970)) % 100'000'000)};
     std::int64_t days = days_of(new_year);
-    if (week_year_) days -= iso_weekday(days) % 7;  // of its first week: months and days do not count then
+    if (week_year_) days -= iso_weekday(days) % 7;  // the start of its first week; month and day are ignored
     else if (day_of_year_) days += *day_of_year_ - 1;
     else days = add_months_to_days(days, month_.value_or(1) - 1) + day_.value_or(1) - 1;
     const std::int64_t hour = hour_.value_or(hour_of_half_.value_or(0) + 12 * (half_.value_or(1) - 1));
-    return moment_of_day(days, (hour * 60 + minute_) * 60 + second_, nanos_);
+    return timestamp_of_day(days, (hour * 60 + minute_) * 60 + second_, nanos_);
   }
 
   TextInput text_;

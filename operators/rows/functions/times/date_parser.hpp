@@ -1,6 +1,6 @@
-// Reads times by a DatePattern, as the Java class of its dialect does. DateTimeFormatter wants the whole text, in the pattern's widths
-// and with fields in their ranges. SimpleDateFormat takes any widths, ignores the rest of the text, and lets month 13 be next January.
-// What a pattern does not have is that of 1970-01-01 00:00. A value; any thread.
+// Parses timestamps with a DatePattern, like the Java class of its dialect. DateTimeFormatter requires the whole text to match, with the
+// pattern's widths and with fields in range. SimpleDateFormat accepts any widths, ignores trailing text, and rolls month 13 over to
+// January. Fields that the pattern lacks default to 1970-01-01 00:00. A thread-safe value.
 #pragma once
 
 #include <cstdint>
@@ -23,15 +23,15 @@ class DateParser {
   DateParser(std::string_view pattern, DatePattern::Dialect dialect);
 
   /// Throws ValueError for the name of a zone that Weir does not know.
-  /// Letters that the zone `home` uses mean that zone: in Shanghai CST is not Chicago's time.
+  /// An abbreviation that the zone `home` uses refers to that zone: in Shanghai, CST is not Chicago's time.
   std::optional<ParsedDate> parse(std::string_view text, const TimeZone* home = nullptr) const;
 
  private:
   class Reading;
 
-  /// How many digits a part takes, and how many it leaves for the parts right behind it.
+  /// How many digits a part consumes, and how many it leaves for the parts that directly follow it.
   struct Width {
-    std::size_t least = 0;  // 0: it is no number
+    std::size_t least = 0;  // 0 if the part is not numeric
     std::size_t most = 0;
     std::size_t reserved = 0;
   };

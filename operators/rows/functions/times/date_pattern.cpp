@@ -23,7 +23,7 @@ namespace {
 
 bool is_among(char letter, std::string_view letters) { return letters.find(letter) != std::string_view::npos; }
 
-/// How often DateTimeFormatter lets a letter come; 0 for those that Weir lacks.
+/// How often DateTimeFormatter allows a letter to be repeated, or 0 for letters that Weir does not support.
 int most_of_letter(char letter) {
   if (is_among(letter, "WF")) return 1;
   if (is_among(letter, "dHhKkmswV")) return 2;

@@ -20,14 +20,14 @@ class DatePattern {
     Simple,     // java.text.SimpleDateFormat
   };
 
-  /// A run of one letter, a bracket of an optional section, or without a letter some text.
+  /// A run of one letter, a bracket of an optional section, or literal text (without a letter).
   struct Part {
     char letter = 0;
     int count = 0;
     std::string text = {};
   };
 
-  /// Throws ValueError for a pattern that Java refuses, or that has a letter that Weir lacks.
+  /// Throws ValueError for a pattern that Java rejects, or that has a letter that Weir does not support.
   DatePattern(std::string_view pattern, Dialect dialect);
 
   const std::string& text() const { return text_; }
@@ -39,12 +39,12 @@ class DatePattern {
     return part.letter != 0 && std::string_view("VzOXxZ").find(part.letter) != std::string_view::npos;
   }
 
-  /// Local times within one stretch of this length are written alike: a day, an hour, a minute or a second; else 0.
+  /// Returns the interval within which all local times format alike: a day, an hour, a minute, a second, or 0.
   std::int64_t grain_ms() const { return grain_ms_; }
 
   /// Writes a time without a zone. Returns false where the pattern asks for one outside of brackets.
   bool format(std::string& out, TimestampValue local) const;
-  /// Writes an instant as the clocks of a zone read it. For the dialect Simple.
+  /// Writes an instant as the local time of a zone. Only for the dialect Simple.
   void format(std::string& out, TimestampValue instant, const TimeZone& zone) const;
 
  private:

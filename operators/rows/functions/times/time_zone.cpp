@@ -16,7 +16,7 @@ namespace {
 /// Java refuses offsets beyond 18 hours.
 constexpr int kMostOffsetSeconds = 18 * 3600;
 
-/// The names of three letters that java.util.TimeZone knows beside those of zoneinfo.
+/// The three-letter names that java.util.TimeZone knows in addition to those of zoneinfo.
 constexpr std::array<std::pair<std::string_view, std::string_view>, 28> kShortZoneNames{{{"ACT", "Australia/Darwin"},
                                                                                          {"AET", "Australia/Sydney"},
                                                                                          {"AGT", "America/Argentina/Buenos_Aires"},

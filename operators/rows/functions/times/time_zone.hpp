@@ -11,8 +11,8 @@
 
 namespace weir::rows {
 
-/// The offsets from UTC that a place has had, as the system's zoneinfo tells them. A value, cheap to copy, for any thread. Each question
-/// searches the rules; ZoneClock converts runs of times faster.
+/// The history of a zone's UTC offsets, from the system's zoneinfo. A thread-safe value that is cheap to copy. Each call searches the
+/// rules, so ZoneClock is faster for many nearby times.
 class TimeZone {
  public:
   /// UTC.
@@ -21,7 +21,7 @@ class TimeZone {
   /// The zone that java.time.ZoneId knows by this name: 'Europe/Berlin', 'UTC', 'Z', '+08:00', 'GMT+08:00', 'UTC-3'.
   static std::optional<TimeZone> named(std::string_view name);
 
-  /// The zone that java.util.TimeZone takes this name for: it also knows 'PST' and 'GMT+8:00', and takes what it does not know for UTC.
+  /// Resolves a name as java.util.TimeZone does: it also accepts 'PST' and 'GMT+8:00', and treats unknown names as UTC.
   static TimeZone named_or_utc(std::string_view name);
 
   static TimeZone fixed(std::int32_t offset_seconds);
@@ -41,11 +41,10 @@ class TimeZone {
 
   std::int64_t to_local(std::int64_t instant_ms) const;
 
-  /// As LocalDateTime.atZone: a time that the clocks skipped moves on by the length of the gap, and of a time that they read twice the
-  /// earlier instant counts.
+  /// As LocalDateTime.atZone: a local time in a gap moves forward by the length of the gap, and an ambiguous one gets the earlier instant.
   std::int64_t to_instant(std::int64_t local_ms) const;
 
-  /// As java.util.Calendar: the same, but of a time that the clocks read twice the later instant counts.
+  /// As java.util.Calendar: the same, but an ambiguous local time gets the later instant.
   std::int64_t to_later_instant(std::int64_t local_ms) const;
 
   friend bool operator==(const TimeZone& a, const TimeZone& b) { return a.name_ == b.name_; }
@@ -58,7 +57,7 @@ class TimeZone {
   std::int64_t fixed_ms_ = 0;
 };
 
-/// Converts as its TimeZone does, and remembers the offset of the day it was last asked about. One thread.
+/// Converts like its TimeZone, and caches the offset of the most recently used day. Not thread-safe.
 class ZoneClock {
  public:
   explicit ZoneClock(TimeZone zone = {});
@@ -78,8 +77,8 @@ class ZoneClock {
   }
 
  private:
-  /// Times with one offset.
-  struct Stretch {
+  /// A range of times with the same offset.
+  struct OffsetRange {
     std::int64_t first = 0;
     std::int64_t last = -1;
     std::int64_t offset_ms = 0;
@@ -92,8 +91,8 @@ class ZoneClock {
   void learn_locals(std::int64_t local_ms);
 
   TimeZone zone_;
-  Stretch instants_;
-  Stretch locals_;
+  OffsetRange instants_;
+  OffsetRange locals_;
 };
 
 }  // namespace weir::rows
