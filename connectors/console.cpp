@@ -5,6 +5,7 @@
 #include <charconv>
 #include <cmath>
 #include <cstring>
+#include <functional>
 
 #include <weir/base/terminal.hpp>
 #include <weir/base/text.hpp>
@@ -127,10 +128,10 @@ class TablePrinter final : public ConsolePrinter {
   std::vector<TableRow> rows_;
 };
 
-/// `Append` is called as append(lines, record).
-template <class Append>
 class LinePrinter final : public ConsolePrinter {
  public:
+  using Append = std::function<void(std::string& lines, const void* record)>;
+
   LinePrinter(const Console& console, std::string header, Append append)
       : screen_(console.screen), header_(std::move(header)), append_(std::move(append)) {}
 
@@ -147,21 +148,16 @@ class LinePrinter final : public ConsolePrinter {
   std::string lines_;
 };
 
-template <class Append>
-std::unique_ptr<ConsolePrinter> line_printer(const Console& console, std::string header, Append append) {
-  return std::make_unique<LinePrinter<Append>>(console, std::move(header), std::move(append));
-}
-
 std::unique_ptr<ConsolePrinter> csv_printer(const Console& console, const ValueType& record) {
   const CsvOptions options = with_notation({.times = console.times}, console.notation);
   const auto type = notated(record, console.notation);
-  return line_printer(console, csv_header(*type, options),
-                      [type, options](std::string& lines, const void* row) { append_csv(lines, *type, row, options); });
+  return std::make_unique<LinePrinter>(console, csv_header(*type, options),
+                                       [type, options](std::string& lines, const void* row) { append_csv(lines, *type, row, options); });
 }
 
 std::unique_ptr<ConsolePrinter> json_printer(const Console& console, const ValueType& record) {
   const TimeStyle times = console.notation.times.value_or(console.times);
-  return line_printer(console, {}, [type = notated(record, console.notation), times](std::string& lines, const void* row) {
+  return std::make_unique<LinePrinter>(console, "", [type = notated(record, console.notation), times](std::string& lines, const void* row) {
     append_json(lines, *type, row, times);
     lines += '\n';
   });

@@ -2,12 +2,13 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <fstream>
 #include <sstream>
 #include <vector>
 
 #include <unistd.h>
+
+#include <weir/connectors/number_text.hpp>
 
 namespace weir {
 namespace {
@@ -22,18 +23,14 @@ std::optional<std::string_view> line_after(std::string_view text, std::string_vi
   return std::nullopt;
 }
 
-std::optional<std::uint64_t> take_number(std::string_view& text) {
+std::optional<std::uint64_t> take_count(std::string_view& text) {
   text.remove_prefix(std::min(text.size(), text.find_first_not_of(' ')));
-  std::uint64_t number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (error != std::errc{}) return std::nullopt;
-  text.remove_prefix(static_cast<std::size_t>(end - text.data()));
-  return number;
+  return take_number<std::uint64_t>(text);
 }
 
 std::optional<std::int64_t> kibibytes(std::string_view text, std::string_view label) {
   auto line = line_after(text, label);
-  const auto number = line ? take_number(*line) : std::nullopt;
+  const auto number = line ? take_count(*line) : std::nullopt;
   if (!number || *line != " kB") return std::nullopt;
   return static_cast<std::int64_t>(*number) * 1024;
 }
@@ -112,7 +109,7 @@ Result<CpuTicks> parse_cpu_ticks(std::string_view proc_stat) {
   // user nice system idle iowait irq softirq steal; guest times, which follow, are in user and nice.
   std::array<std::uint64_t, 8> ticks{};
   for (std::size_t i = 0; i < ticks.size(); ++i) {
-    const auto number = take_number(*line);
+    const auto number = take_count(*line);
     if (!number && i < 4) return Error{"the line 'cpu' of /proc/stat has fewer than 4 numbers"};
     ticks[i] = number.value_or(0);
   }

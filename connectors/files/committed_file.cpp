@@ -1,19 +1,17 @@
 #include <weir/connectors/committed_file.hpp>
 
 #include <algorithm>
-#include <array>
-#include <charconv>
 #include <numeric>
 #include <optional>
 
 #include <weir/base/hash.hpp>
 #include <weir/base/moved_paths.hpp>
+#include <weir/base/text_input.hpp>
 #include <weir/connectors/input_file.hpp>
+#include <weir/connectors/number_text.hpp>
 
 namespace weir {
 namespace {
-
-constexpr std::size_t kCopyBytes = 256 << 10;  // so many that the calls do not count, and few enough for a cache
 
 /// What the names of a file's segments begin with.
 std::string segment_prefix(const std::filesystem::path& path) { return "." + path.filename().string() + ".uncommitted-"; }
@@ -32,17 +30,11 @@ std::optional<AttemptId> attempt_of(const std::filesystem::path& path, const std
   const std::string name = file.filename().string();
   const std::string prefix = segment_prefix(path);
   if (!name.starts_with(prefix)) return std::nullopt;
-  std::array<std::uint64_t, 3> numbers{};
-  const char* at = name.data() + prefix.size();
-  const char* const end = name.data() + name.size();
-  for (std::size_t i = 0; i < numbers.size(); ++i) {
-    if (i > 0 && (at == end || *at++ != '.')) return std::nullopt;
-    const auto [rest, error] = std::from_chars(at, end, numbers[i]);
-    if (error != std::errc{}) return std::nullopt;
-    at = rest;
-  }
-  if (at != end) return std::nullopt;
-  return AttemptId{numbers[0], numbers[1]};
+  TextInput in{std::string_view(name).substr(prefix.size())};
+  const auto job = take_number<std::uint64_t>(in.rest);
+  const auto attempt = job && in.take('.') ? take_number<std::uint64_t>(in.rest) : std::nullopt;
+  if (!attempt || !in.take('.') || !number_from<std::uint64_t>(in.rest)) return std::nullopt;
+  return AttemptId{*job, *attempt};
 }
 
 /// Of the last bytes of the first `end` ones of a file, at the most `bytes`; nothing when it is shorter.
@@ -208,15 +200,7 @@ void CommittedFile::publish(const std::filesystem::path& path, const StagedSegme
         " there, so something else wrote or removed them; restore it or start over, or say where it is by --moved OLD=NEW");
   }
   const auto file = files_.open(path, segment.begin);
-  const InputFile rows(staged.string());
-  std::string block(std::min<std::uint64_t>(kCopyBytes, segment.bytes), '\0');
-  for (std::uint64_t at = 0; at < segment.bytes;) {
-    const std::size_t got = rows.read(at, block);
-    if (got == 0) throw Failure("cannot read " + staged.string() + ": it became shorter");
-    file->append({block.data(), got});
-    at += got;
-  }
-  file->sync();
+  append_and_sync(*file, InputFile(staged.string()), segment.bytes);
   if (segment.begin == 0) files_.sync_directory(directory_of(path));  // the file's name may be new
   files_.remove(staged);
 }

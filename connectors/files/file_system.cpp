@@ -1,14 +1,17 @@
 #include <weir/connectors/file_system.hpp>
 
+#include <algorithm>
 #include <cerrno>
 
 #include <fcntl.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <weir/base/descriptor.hpp>
 #include <weir/base/durable_file.hpp>
 #include <weir/base/file_failure.hpp>
 #include <weir/base/result.hpp>
+#include <weir/connectors/input_file.hpp>
 #include <weir/dataflow/wait_scope.hpp>
 
 namespace weir {
@@ -22,22 +25,19 @@ class RealFile final : public OutputFile {
  public:
   RealFile(std::filesystem::path path, int descriptor)
       : path_(std::move(path)), descriptor_(descriptor) {}
-  ~RealFile() override { ::close(descriptor_); }
-  RealFile(const RealFile&) = delete;
-  RealFile& operator=(const RealFile&) = delete;
 
   void append(std::string_view bytes) override {
     const WaitScope waiting(SleepCause::Disk);
-    if (const std::error_code error = write_whole(descriptor_, bytes)) fail("write", path_, error.value());
+    if (const std::error_code error = write_whole(descriptor_.get(), bytes)) fail("write", path_, error.value());
   }
   void sync() override {
     const WaitScope waiting(SleepCause::Disk);
-    if (::fsync(descriptor_) != 0) fail("sync", path_, errno);
+    if (::fsync(descriptor_.get()) != 0) fail("sync", path_, errno);
   }
 
  private:
   std::filesystem::path path_;
-  int descriptor_;
+  Descriptor descriptor_;
 };
 
 class RealFileSystem final : public FileSystem {
@@ -111,6 +111,18 @@ class RealFileSystem final : public FileSystem {
 };
 
 }  // namespace
+
+void append_and_sync(OutputFile& file, const InputFile& from, std::uint64_t bytes) {
+  constexpr std::uint64_t kCopyBytes = 256 << 10;  // amortizes the system calls, and fits in the cache
+  std::string block(std::min(kCopyBytes, bytes), '\0');
+  for (std::uint64_t at = 0; at < bytes;) {
+    const std::size_t got = from.read(at, std::span(block).first(std::min(kCopyBytes, bytes - at)));
+    if (got == 0) throw Failure("cannot read " + from.path() + ": it became shorter");
+    file.append({block.data(), got});
+    at += got;
+  }
+  file.sync();
+}
 
 FileSystem& real_file_system() {
   static RealFileSystem files;  // without state

@@ -46,6 +46,10 @@ class FileSystem {
   virtual void sync_directory(const std::filesystem::path& directory) = 0;
 };
 
+class InputFile;
+/// Appends the first `bytes` bytes of `from`, and syncs the file.
+void append_and_sync(OutputFile& file, const InputFile& from, std::uint64_t bytes);
+
 /// The machine's.
 FileSystem& real_file_system();
 

@@ -1,30 +1,26 @@
 #include <weir/connectors/part_files.hpp>
 
 #include <algorithm>
-#include <charconv>
 #include <span>
 #include <utility>
 
 #include <weir/base/moved_paths.hpp>
 #include <weir/connectors/input_file.hpp>
+#include <weir/connectors/number_text.hpp>
 #include <weir/connectors/partition_name.hpp>
 #include <weir/dataflow/snapshot_context.hpp>
+#include <weir/encoding/ascii.hpp>
 
 namespace weir {
 namespace {
 
 constexpr std::string_view kHiddenSuffix = ".inprogress";
-constexpr std::size_t kCopyBytes = 1 << 20;  // large enough that the calls do not count
 
 /// Takes a number without sign and superfluous zeros from the front of a text.
 template <class Number>
-std::optional<Number> take_number(std::string_view& text) {
-  Number number{};
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  const auto length = static_cast<std::size_t>(end - text.data());
-  if (error != std::errc{} || (text.front() == '0' && length > 1)) return std::nullopt;
-  text.remove_prefix(length);
-  return number;
+std::optional<Number> take_index(std::string_view& text) {
+  const bool has_leading_zero = text.size() > 1 && text[0] == '0' && ascii::is_digit(text[1]);
+  return has_leading_zero ? std::nullopt : take_number<Number>(text);
 }
 
 /// Takes "." job "." attempt from the end of a text.
@@ -34,7 +30,7 @@ std::optional<AttemptId> take_attempt(std::string_view& text) {
     const std::size_t dot = text.rfind('.');
     if (dot == std::string_view::npos || dot + 1 == text.size()) return std::nullopt;
     std::string_view digits = text.substr(dot + 1);
-    const auto taken = take_number<std::uint64_t>(digits);
+    const auto taken = take_index<std::uint64_t>(digits);
     if (!taken || !digits.empty()) return std::nullopt;
     *number = *taken;
     text = text.substr(0, dot);
@@ -155,15 +151,7 @@ void PartFiles::publish_copy(const std::filesystem::path& from, const PartLane& 
   const std::filesystem::path copy = hidden(lane, mine(part.bucket, part.number, part.bytes));
   const InputFile rows(from.string());
   const auto file = files_.open(copy, 0);
-  std::string block(std::min<std::uint64_t>(kCopyBytes, part.bytes), '\0');
-  for (std::uint64_t at = 0; at < part.bytes;) {
-    const auto want = static_cast<std::size_t>(std::min<std::uint64_t>(block.size(), part.bytes - at));
-    const std::size_t got = rows.read(at, std::span(block.data(), want));
-    if (got == 0) throw Failure("cannot read " + from.string() + ": it became shorter");
-    file->append({block.data(), got});
-    at += got;
-  }
-  file->sync();
+  append_and_sync(*file, rows, part.bytes);
   files_.rename(copy, visible(lane, part));
 }
 
@@ -233,10 +221,10 @@ std::optional<PartFiles::PartName> PartFiles::parse(std::string_view name) const
   if (!name.ends_with(suffix)) return std::nullopt;
   name.remove_suffix(suffix.size());
   if (name.empty()) return std::nullopt;
-  const auto lane = take_number<std::uint32_t>(name);
+  const auto lane = take_index<std::uint32_t>(name);
   if (!lane || name.size() < 2 || name.front() != '-') return std::nullopt;
   name.remove_prefix(1);
-  const auto number = take_number<std::uint64_t>(name);
+  const auto number = take_index<std::uint64_t>(name);
   if (!number || !name.empty()) return std::nullopt;
   part.lane = *lane;
   part.number = *number;

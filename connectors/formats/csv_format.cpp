@@ -1,10 +1,9 @@
 #include <weir/connectors/csv_format.hpp>
 
-#include <algorithm>
-
 #include <weir/connectors/csv_formulas.hpp>
 #include <weir/connectors/plain_rows.hpp>
 #include <weir/connectors/value_texts.hpp>
+#include <weir/encoding/ascii.hpp>
 
 namespace weir {
 namespace {
@@ -77,8 +76,7 @@ void append_field(std::string& out, const ValueType& type, const void* value, co
 void require_usable(const CsvOptions& options) {
   const char c = options.delimiter;
   const bool printable = c == '\t' || (c >= ' ' && c <= '~');
-  const bool alphanumeric = (c >= '0' && c <= '9') || (c >= 'A' && c <= 'Z') || (c >= 'a' && c <= 'z');
-  if (!printable || alphanumeric || std::string_view("\"+-.:_").find(c) != std::string_view::npos) {
+  if (!printable || ascii::is_letter_or_digit(c) || std::string_view("\"+-.:_").find(c) != std::string_view::npos) {
     throw Failure(quoted_excerpt({&c, 1}) + " cannot be a CSV delimiter; use , ; | or tab");
   }
   if (options.decimal_point != '.' && options.decimal_point != ',')

@@ -1,5 +1,4 @@
 #include <algorithm>
-#include <charconv>
 
 #include <weir/base/text.hpp>
 #include <weir/connectors/csv_cells.hpp>
@@ -9,6 +8,7 @@
 #include <weir/connectors/csv_numbers.hpp>
 #include <weir/connectors/json_document.hpp>
 #include <weir/connectors/json_usual.hpp>
+#include <weir/connectors/number_text.hpp>
 #include <weir/connectors/text_encoding.hpp>
 #include <weir/connectors/value_texts.hpp>
 #include <weir/encoding/text_scan.hpp>
@@ -17,11 +17,7 @@
 namespace weir {
 namespace {
 
-bool is_number(std::string_view text) {
-  double number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  return error == std::errc{} && end == text.data() + text.size();
-}
+bool is_number(std::string_view text) { return number_from<double>(text).has_value(); }
 
 /// What the text of a field of this kind should have been.
 std::string_view expectation(Kind kind, std::string_view text) {

@@ -64,14 +64,21 @@ void append_record(std::string& out, const std::vector<ValuePart>& parts, const 
   object.flushed();
 }
 
-/// The names that a notation gives may need escapes.
-void append_notated_record(std::string& out, const ValueType& type, const void* record, JsonStyle style) {
-  char before = '{';
+void append_name(std::string& out, std::string_view name) {
+  append_json_text(out, name);
+  out += ':';
+}
+
+/// Writes a tuple as an array, or a record with a notation, whose field names may need escapes, as an object.
+void append_parts(std::string& out, const ValueType& type, const void* whole, JsonStyle style) {
+  const bool is_object = type.kind == Kind::Record;
+  out += is_object ? '{' : '[';
   for (const ValuePart& part : type.parts) {
-    append_json_text(out += std::exchange(before, ','), part.name);
-    append_styled(out += ':', *part.type, part.of(record), style);
+    if (&part != type.parts.data()) out += ',';
+    if (is_object) append_name(out, part.name);
+    append_styled(out, *part.type, part.of(whole), style);
   }
-  out += type.parts.empty() ? "{}" : "}";
+  out += is_object ? '}' : ']';
 }
 
 void append_any_json(std::string& out, std::string_view text) {
@@ -88,49 +95,30 @@ void append_spelled_json(std::string& out, const ValueType& type, const void* va
   append_json_text(out, text);
 }
 
-void append_tuple(std::string& out, const ValueType& type, const void* tuple, JsonStyle style) {
-  char before = '[';
-  for (const ValuePart& part : type.parts) {
-    out += std::exchange(before, ',');
-    append_styled(out, *part.type, part.of(tuple), style);
-  }
-  out += type.parts.empty() ? "[]" : "]";
-}
-
-void append_list(std::string& out, const ValueType& type, const void* list, JsonStyle style) {
-  out += '[';
+/// Writes a map with string keys as an object, and any other map or a list as an array.
+void append_elements(std::string& out, const ValueType& type, const void* container, JsonStyle style) {
+  const std::vector<ValuePart>& pair = type.element->parts;
+  const bool is_object = type.kind == Kind::Map && pair[0].type->kind == Kind::Text;
+  out += is_object ? '{' : '[';
   bool first = true;
-  type.each(list, [&](const void* element) {
+  type.each(container, [&](const void* element) {
     if (!std::exchange(first, false)) out += ',';
-    append_styled(out, *type.element, element, style);
+    if (!is_object) return append_styled(out, *type.element, element, style);
+    append_name(out, pair[0].type->text(pair[0].of(element)));
+    append_styled(out, *pair[1].type, pair[1].of(element), style);
   });
-  out += ']';
-}
-
-void append_map(std::string& out, const ValueType& type, const void* map, JsonStyle style) {
-  const ValuePart& key = type.element->parts[0];
-  const ValuePart& mapped = type.element->parts[1];
-  if (key.type->kind != Kind::Text) return append_list(out, type, map, style);
-  out += '{';
-  bool first = true;
-  type.each(map, [&](const void* pair) {
-    if (!std::exchange(first, false)) out += ',';
-    append_json_text(out, key.type->text(key.of(pair)));
-    out += ':';
-    append_styled(out, *mapped.type, mapped.of(pair), style);
-  });
-  out += '}';
+  out += is_object ? '}' : ']';
 }
 
 void append_styled(std::string& out, const ValueType& type, const void* value, JsonStyle style) {
   switch (type.kind) {
     case Kind::Record:
       if (style.strict) return append_record(out, present_by_name(type.parts, value), value, style);
-      if (type.notation != nullptr) return append_notated_record(out, type, value, style);
+      if (type.notation != nullptr) return append_parts(out, type, value, style);
       return append_record(out, type.parts, value, style);
-    case Kind::Tuple: return append_tuple(out, type, value, style);
-    case Kind::List: return append_list(out, type, value, style);
-    case Kind::Map: return append_map(out, type, value, style);
+    case Kind::Tuple: return append_parts(out, type, value, style);
+    case Kind::List:
+    case Kind::Map: return append_elements(out, type, value, style);
     case Kind::Optional: {
       bool absent = true;
       type.each(value, [&](const void* inner) {

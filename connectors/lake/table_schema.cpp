@@ -1,10 +1,11 @@
 #include <algorithm>
-#include <charconv>
 #include <random>
 #include <set>
 
+#include <weir/base/clock.hpp>
 #include <weir/base/hex.hpp>
 #include <weir/base/text.hpp>
+#include <weir/connectors/number_text.hpp>
 #include <weir/encoding/ascii.hpp>
 #include <weir/lake/library.hpp>
 
@@ -35,12 +36,11 @@ const Json& member(const Json& object, std::string_view key) {
   return found == object.end() ? kNull : *found;
 }
 
-std::int64_t number_setting(const Json& settings, const std::string& key, std::int64_t usual) {
-  if (!member(settings, key).is_string()) return usual;
-  const std::string text = settings.at(key);
-  std::int64_t number = 0;
-  std::from_chars(text.data(), text.data() + text.size(), number);
-  return number > 0 ? number : usual;
+std::int64_t number_setting(const Json& settings, const std::string& key, std::int64_t fallback) {
+  if (!member(settings, key).is_string()) return fallback;
+  std::string_view text = settings.at(key).get_ref<const std::string&>();
+  const std::int64_t number = take_number<std::int64_t>(text).value_or(0);
+  return number > 0 ? number : fallback;
 }
 
 std::string random_uuid() {
@@ -52,7 +52,7 @@ std::string random_uuid() {
   return text;
 }
 
-std::int64_t now_ms() { return std::chrono::duration_cast<Duration>(std::chrono::system_clock::now().time_since_epoch()).count(); }
+std::int64_t now_ms() { return SystemClock().now().ms; }
 
 std::string required_file(TableFolder& folder, const std::string& name) {
   auto bytes = folder.read(name);

@@ -1,6 +1,5 @@
 #include <weir/connectors/time_numbers.hpp>
 
-#include <algorithm>
 #include <charconv>
 #include <chrono>
 #include <cmath>

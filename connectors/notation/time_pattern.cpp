@@ -1,11 +1,11 @@
 #include <weir/connectors/time_pattern.hpp>
 
 #include <algorithm>
-#include <charconv>
 #include <cstdlib>
 
 #include <weir/base/result.hpp>
 #include <weir/connectors/format.hpp>
+#include <weir/connectors/number_text.hpp>
 #include <weir/encoding/ascii.hpp>
 
 namespace weir {
@@ -38,15 +38,6 @@ void append_utc_offset(std::string& out, int seconds, std::string_view between) 
   append_padded(out, std::abs(seconds) / 3600, 2);
   out += between;
   append_padded(out, std::abs(seconds) / 60 % 60, 2);
-}
-
-bool scan_seconds_since_1970(TimeScan& scan) {
-  std::int64_t seconds = 0;
-  const auto [end, error] = std::from_chars(scan.rest.data(), scan.rest.data() + scan.rest.size(), seconds);
-  if (error != std::errc()) return false;
-  scan.time.since_1970 = seconds;
-  scan.rest.remove_prefix(static_cast<std::size_t>(end - scan.rest.data()));
-  return true;
 }
 
 }  // namespace
@@ -127,7 +118,7 @@ bool TimePattern::scan_item(std::size_t index, TimeScan& scan) const {
     case 'I': return number(time.hour, 2);
     case 'M': return number(time.minute, 2);
     case 'S': return number(time.second, 2) && with_fraction();
-    case 's': return scan_seconds_since_1970(scan) && with_fraction();
+    case 's': time.since_1970 = take_number<std::int64_t>(scan.rest); return time.since_1970 && with_fraction();
     case 'f': return scan.fraction();
     case 'b':
     case 'B': return scan.month_name();

@@ -2,11 +2,11 @@
 
 #include <algorithm>
 #include <charconv>
-#include <limits>
 
 #include <weir/base/text.hpp>
-#include <weir/connectors/field_names.hpp>
 #include <weir/connectors/common_times.hpp>
+#include <weir/connectors/field_names.hpp>
+#include <weir/connectors/number_text.hpp>
 #include <weir/encoding/ascii.hpp>
 #include <weir/record/logical_value.hpp>
 
@@ -202,11 +202,8 @@ Spelling append_spelled(std::string& out, const ValueType& type, const void* val
 
 std::string time_advice(std::string_view text) {
   constexpr std::ptrdiff_t kFewestDigits = 4;  // of a date
-  if (is_plain_number(text)) {
-    std::int64_t whole = 0;
-    std::from_chars(text.data(), text.data() + text.size(), whole);
-    return likely_unit(whole) == TimeUnit::Seconds ? std::string(kFractionAdvice) : "";
-  }
+  if (is_plain_number(text))
+    return likely_unit(take_number<std::int64_t>(text).value_or(0)) == TimeUnit::Seconds ? std::string(kFractionAdvice) : "";
   const auto scan = scan_common_time(text);
   if (scan && scan->rest.empty() && !scan->time.offset_seconds) {
     if (!scan->time.region.empty() && !ZoneRules::named(scan->time.region))

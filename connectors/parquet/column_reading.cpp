@@ -1,6 +1,5 @@
 #include <algorithm>
 #include <array>
-#include <cstring>
 
 #include <arrow/array/array_binary.h>
 #include <arrow/array/array_nested.h>

@@ -3,6 +3,7 @@
 #include <bit>
 
 #include <weir/connectors/format.hpp>
+#include <weir/connectors/number_kinds.hpp>
 #include <weir/record/logical_value.hpp>
 
 namespace weir {
@@ -58,18 +59,11 @@ ParquetField parquet_field(const std::string& name, const ValueType& type) {
 
 Int128 integer_in(const ValueType& type, const void* value) {
   switch (type.kind) {
-    case Kind::Int8: return load<std::int8_t>(value);
-    case Kind::Int16: return load<std::int16_t>(value);
-    case Kind::Int32:
     case Kind::Date: return load<std::int32_t>(value);
-    case Kind::Bool:
-    case Kind::UInt8: return load<std::uint8_t>(value);
-    case Kind::UInt16: return load<std::uint16_t>(value);
-    case Kind::UInt32: return load<std::uint32_t>(value);
-    case Kind::UInt64: return load<std::uint64_t>(value);
+    case Kind::Bool: return load<std::uint8_t>(value);
     case Kind::Decimal128: return load_decimal(type, value).units;
     case Kind::Timestamp: return static_cast<const Timestamp*>(value)->nanos();
-    default: return load<std::int64_t>(value);
+    default: return visit_integer(type.kind, [&]<class Integer>(Integer) { return Int128{load<Integer>(value)}; });
   }
 }
 

@@ -5,22 +5,6 @@
 namespace weir {
 namespace {
 
-class LocalPartStore final : public PartStore {
- public:
-  explicit LocalPartStore(PartOptions options) : parts_(std::move(options)) {}
-
-  ParquetField open(OperatorContext& context, ParquetField schema) override {
-    parts_.open(context);
-    return schema;
-  }
-  void add(const std::string& partition, const EncodedParquet& file) override { parts_.write(partition, file.bytes); }
-  void before_snapshot(CheckpointId checkpoint) override { parts_.before_snapshot(checkpoint); }
-  void on_complete(CheckpointId checkpoint) override { parts_.on_complete(checkpoint); }
-
- private:
-  PartFiles parts_;
-};
-
 class ObjectPartStore final : public PartStore {
  public:
   explicit ObjectPartStore(ObjectWriting writing) : parts_(std::move(writing), value_type<std::string>()) {}
@@ -43,7 +27,8 @@ class ObjectPartStore final : public PartStore {
 
 std::unique_ptr<PartStore> local_part_store(const std::filesystem::path& directory, const std::string& prefix) {
   // Every write is a part of its own.
-  return std::make_unique<LocalPartStore>(PartOptions{.directory = directory, .prefix = prefix, .suffix = ".parquet", .roll_bytes = 1});
+  return std::make_unique<LocalPartStore<PartFiles>>(
+      PartOptions{.directory = directory, .prefix = prefix, .suffix = ".parquet", .roll_bytes = 1});
 }
 
 std::unique_ptr<PartStore> object_part_store(const ObjectServer& server, const std::string& directory, const std::string& prefix) {

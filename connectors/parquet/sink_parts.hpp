@@ -24,6 +24,24 @@ class PartStore {
   virtual bool accepts() const { return true; }
 };
 
+/// Stores files locally. `Parts` is PartFiles, or a class with the same functions.
+template <class Parts>
+class LocalPartStore final : public PartStore {
+ public:
+  explicit LocalPartStore(const auto& options) : parts_(options) {}
+  ParquetField open(OperatorContext& context, ParquetField schema) override {
+    parts_.open(context);
+    return schema;
+  }
+  void add(const std::string& partition, const EncodedParquet& file) override { parts_.write(partition, file.bytes); }
+  void before_snapshot(CheckpointId checkpoint) override { parts_.before_snapshot(checkpoint); }
+  void on_complete(CheckpointId checkpoint) override { parts_.on_complete(checkpoint); }
+  void finish() override { parts_.finish(); }
+
+ private:
+  Parts parts_;
+};
+
 std::unique_ptr<PartStore> local_part_store(const std::filesystem::path& directory, const std::string& prefix);
 std::unique_ptr<PartStore> object_part_store(const ObjectServer& server, const std::string& directory, const std::string& prefix);
 

@@ -3,6 +3,8 @@
 #include <cmath>
 
 #include <weir/base/text.hpp>
+#include <weir/connectors/number_kinds.hpp>
+#include <weir/connectors/number_text.hpp>
 #include <weir/encoding/text_scan.hpp>
 #include <weir/postgres/value_text.hpp>
 #include <weir/record/logical_value.hpp>
@@ -26,11 +28,10 @@ std::string storable(std::string_view text) {
 
 template <class Number>
 bool read_number(std::string_view text, void* value) {
-  Number number{};
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  store(value, number);
-  const std::string_view rest(end, text.data() + text.size());  // a numeric column writes 3 as 3.00
-  return error == std::errc() && (rest.empty() || (rest.front() == '.' && rest.find_first_not_of('0', 1) == std::string_view::npos));
+  const std::optional<Number> number = take_number<Number>(text);
+  store(value, number.value_or(0));
+  // A numeric column writes 3 as 3.00.
+  return number && (text.empty() || (text.front() == '.' && text.find_first_not_of('0', 1) == std::string_view::npos));
 }
 
 bool read_time(std::string_view text, void* value) {
@@ -57,7 +58,7 @@ bool read_bytes(std::string_view text, const ValueType& list, void* value) {
 
 bool holds_reals(const ValueType& type) {
   if (type.kind == Kind::Optional || type.kind == Kind::List) return holds_reals(*type.element);
-  return type.kind == Kind::Float32 || type.kind == Kind::Float64;
+  return is_real(type.kind);
 }
 
 /// As JSON, which would have null for the numbers that are not finite.
@@ -78,19 +79,11 @@ void append_reals(std::string& out, const ValueType& type, const void* value) {
 
 bool read_plain(std::string_view text, const ValueType& type, void* value) {
   if (parse_symbol(text, type, value)) return true;
+  if (is_integer(type.kind) || is_real(type.kind))
+    return visit_number(type.kind, [&]<class Number>(Number) { return read_number<Number>(text, value); });
   switch (type.kind) {
     case Kind::Bool: store(value, text == "t"); return text == "t" || text == "f";
-    case Kind::Int8: return read_number<std::int8_t>(text, value);
-    case Kind::Int16: return read_number<std::int16_t>(text, value);
-    case Kind::Int32: return read_number<std::int32_t>(text, value);
     case Kind::Duration: return read_number<std::int64_t>(text, value) || store_if_read(interval_in(text), value);
-    case Kind::Int64: return read_number<std::int64_t>(text, value);
-    case Kind::UInt8: return read_number<std::uint8_t>(text, value);
-    case Kind::UInt16: return read_number<std::uint16_t>(text, value);
-    case Kind::UInt32: return read_number<std::uint32_t>(text, value);
-    case Kind::UInt64: return read_number<std::uint64_t>(text, value);
-    case Kind::Float32: return read_number<float>(text, value);
-    case Kind::Float64: return read_number<double>(text, value);
     case Kind::Time: return read_time(text, value);
     case Kind::Date: return store_if_read(date_in(text), value);
     case Kind::TimeOfDay: return store_if_read(time_of_day_in(text), value);

@@ -85,11 +85,7 @@ std::string quote_table(std::string_view table) {
   return dot == std::string_view::npos ? quote_name(table) : quote_name(table.substr(0, dot)) + "." + quote_name(table.substr(dot + 1));
 }
 
-std::string quote_names(const std::vector<std::string>& names) {
-  std::string list;
-  for (const std::string& name : names) list += (list.empty() ? "" : ", ") + quote_name(name);
-  return list;
-}
+std::string quote_names(const std::vector<std::string>& names) { return comma_list(names, quote_name); }
 
 void Connection::Release::operator()(pg_conn* connection) const { PQfinish(connection); }
 void Connection::Release::operator()(pg_result* result) const { PQclear(result); }

@@ -10,6 +10,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include <weir/connectors/secret.hpp>
@@ -35,6 +36,12 @@ std::string quote_name(std::string_view name);
 std::string quote_table(std::string_view table);
 /// "a", "b"
 std::string quote_names(const std::vector<std::string>& names);
+/// Joins `text_of(item)` for each item, with commas between them.
+std::string comma_list(const auto& items, const auto& text_of) {
+  std::string list;
+  for (const char* comma = ""; const auto& item : items) list.append(std::exchange(comma, ", ")).append(text_of(item));
+  return list;
+}
 /// A text as a constant of SQL.
 std::string quote_text(std::string_view text);
 

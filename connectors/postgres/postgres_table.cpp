@@ -156,10 +156,8 @@ class TablePublisher final : public Publisher {
     std::string statements;
     if (!refusals_.empty()) statements = upsert(note_name(parcel.lane, parcel.after), parcel.number, note_of(refusals_)) + "; ";
     if (parcel.settled.empty() || !may_delete_notes_) return statements;
-    std::vector<std::string> names;
-    names.reserve(parcel.settled.size());
-    for (const std::uint64_t after : parcel.settled) names.push_back(quote_text(note_name(parcel.lane, after)));
-    return statements + "DELETE FROM " + markers_ + " WHERE lane IN (" + joined(names, ", ") + "); ";
+    const auto name = [&](std::uint64_t after) { return quote_text(note_name(parcel.lane, after)); };
+    return statements + "DELETE FROM " + markers_ + " WHERE lane IN (" + postgres::comma_list(parcel.settled, name) + "); ";
   }
 
   /// Restored rows may be those of other code, with other fields. The columns are looked up each time, since their types may change.

@@ -1,9 +1,11 @@
 #include <weir/postgres/table_columns.hpp>
 
 #include <algorithm>
-#include <charconv>
 
 #include <weir/base/text.hpp>
+#include <weir/connectors/number_kinds.hpp>
+#include <weir/connectors/number_text.hpp>
+#include <weir/encoding/json_tokens.hpp>
 #include <weir/postgres/value_text.hpp>
 
 namespace weir::postgres {
@@ -36,7 +38,6 @@ ColumnForm form_of_type(std::string_view type, std::string_view category) {
 }
 
 bool is_compound(Kind kind) { return kind == Kind::Record || kind == Kind::Tuple || kind == Kind::Map; }
-bool is_real(Kind kind) { return kind == Kind::Float32 || kind == Kind::Float64; }
 
 bool takes_bytes(const TableColumn& column, const FieldShape& field) {
   return column.form == ColumnForm::Bytes && field.lists > 0 && (field.kind == Kind::UInt8 || field.kind == Kind::Int8);
@@ -64,29 +65,11 @@ std::vector<std::string_view> staged_elements(std::string_view list) {
   return elements;
 }
 
-/// Of a string as append_json_text() writes it, which has \u only for control characters.
+/// Decodes a JSON string.
 std::string staged_string(std::string_view json) {
-  constexpr std::string_view kLetters = "bfnrt";
-  constexpr std::string_view kMeant = "\b\f\n\r\t";
-  constexpr std::size_t kCodeDigits = 4;
-  std::string text;
-  for (std::size_t at = 1; at + 1 < json.size(); ++at) {
-    if (json[at] != '\\') {
-      text += json[at];
-      continue;
-    }
-    ++at;
-    if (json[at] == 'u' && at + kCodeDigits < json.size()) {
-      std::uint8_t code = 0;
-      std::from_chars(&json[at + 1], &json[at + 1] + kCodeDigits, code, 16);
-      text += static_cast<char>(code);
-      at += kCodeDigits;
-    } else {
-      const std::size_t letter = kLetters.find(json[at]);
-      text += letter == std::string_view::npos ? json[at] : kMeant[letter];
-    }
-  }
-  return text;
+  std::string room(json.size() + kTextRoom, '\0');
+  std::string_view text;
+  return std::string(JsonTokens(json, room.data(), kLenientJson).quoted(text) ? text : json);
 }
 
 /// Neither text nor jsonb can hold a zero byte.
@@ -136,11 +119,7 @@ std::string plain_for(const TableColumn& column, const FieldShape& field, std::s
 
 std::string staged_bytes(std::string_view list) {
   std::string bytes;
-  for (const std::string_view element : staged_elements(list)) {
-    int byte = 0;
-    std::from_chars(element.data(), element.data() + element.size(), byte);
-    bytes += static_cast<char>(byte);
-  }
+  for (std::string_view element : staged_elements(list)) bytes += static_cast<char>(take_number<int>(element).value_or(0));
   return bytea_text(bytes);
 }
 

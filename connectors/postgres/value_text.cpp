@@ -4,6 +4,7 @@
 #include <charconv>
 
 #include <weir/base/hex.hpp>
+#include <weir/connectors/number_text.hpp>
 
 namespace weir::postgres {
 namespace {
@@ -12,15 +13,6 @@ bool skip_prefix(std::string_view& text, std::string_view prefix) {
   if (!text.starts_with(prefix)) return false;
   text.remove_prefix(prefix.size());
   return true;
-}
-
-template <class Number>
-std::optional<Number> take_leading_number(std::string_view& text) {
-  Number number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (error != std::errc()) return std::nullopt;
-  text.remove_prefix(static_cast<std::size_t>(end - text.data()));
-  return number;
 }
 
 /// Up to the comma or brace that ends the item; npos: none does.
@@ -51,9 +43,9 @@ std::optional<std::string> unquoted_item(std::string_view item) {
 
 /// Of "hours:minutes:seconds.fraction", which must be all of the text.
 std::optional<std::int64_t> clock_milliseconds(std::string_view text) {
-  const auto hours = take_leading_number<std::uint32_t>(text);
-  const auto minutes = skip_prefix(text, ":") ? take_leading_number<std::uint8_t>(text) : std::nullopt;
-  const auto seconds = skip_prefix(text, ":") ? take_leading_number<std::uint8_t>(text) : std::nullopt;
+  const auto hours = take_number<std::uint32_t>(text);
+  const auto minutes = skip_prefix(text, ":") ? take_number<std::uint8_t>(text) : std::nullopt;
+  const auto seconds = skip_prefix(text, ":") ? take_number<std::uint8_t>(text) : std::nullopt;
   if (!hours || !minutes || !seconds) return std::nullopt;
   if (!text.empty() && (!skip_prefix(text, ".") || text.find_first_not_of("0123456789") != std::string_view::npos)) return std::nullopt;
   std::int64_t ms = (std::int64_t{*hours} * 60 + *minutes) * 60 + *seconds;
@@ -73,14 +65,14 @@ std::string with_iso_year(std::string_view moment) {
   const bool before_christ = moment.ends_with(kBeforeChrist);
   if (!before_christ) return (moment.find('-') > 4 ? "+" : "") + std::string(moment);
   moment.remove_suffix(kBeforeChrist.size());
-  const auto year = take_leading_number<std::uint32_t>(moment);
+  const auto year = take_number<std::uint32_t>(moment);
   return year && *year > 0 ? "-" + year_digits(*year - 1) + std::string(moment) : "";
 }
 
 std::string with_server_year(std::string_view iso) {
   skip_prefix(iso, "+");
   if (!iso.starts_with('-') && !iso.starts_with("0000")) return std::string(iso);
-  const std::int64_t year = take_leading_number<std::int64_t>(iso).value_or(0);
+  const std::int64_t year = take_number<std::int64_t>(iso).value_or(0);
   return year_digits(1 - year).append(iso).append(kBeforeChrist);
 }
 
@@ -135,7 +127,7 @@ std::string bytea_text(std::string_view bytes) { return "\\x" + hex_text(bytes);
 std::optional<Duration> interval_in(std::string_view text) {
   Duration days{0};
   if (text.find(" day") != std::string_view::npos) {
-    const auto count = take_leading_number<std::int32_t>(text);
+    const auto count = take_number<std::int32_t>(text);
     if (!count || !(skip_prefix(text, " days") || skip_prefix(text, " day"))) return std::nullopt;
     days = std::chrono::days(*count);
     if (text.empty()) return days;

@@ -1,7 +1,5 @@
 #include <weir/s3/aws_roles.hpp>
 
-#include <algorithm>
-
 #include <arpa/inet.h>
 #include <nlohmann/json.hpp>
 

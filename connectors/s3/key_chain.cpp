@@ -4,6 +4,8 @@
 #include <chrono>
 #include <utility>
 
+#include <weir/base/clock.hpp>
+
 namespace weir {
 namespace {
 
@@ -12,9 +14,7 @@ constexpr Duration kLookUpEvery{10'000};   // for keys of a profile, and after a
 constexpr Duration kKeysPatience{60'000};  // more than it takes to replace three files
 constexpr int kMostSourceProfiles = 8;     // more are a circle
 
-EventTime system_time() {
-  return EventTime{std::chrono::duration_cast<Duration>(std::chrono::system_clock::now().time_since_epoch()).count()};
-}
+EventTime system_time() { return {SystemClock().now().ms}; }
 
 std::string setting_of(const AwsProfile& profile, const std::string& key) {
   const auto found = profile.find(key);

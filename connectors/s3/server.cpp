@@ -1,9 +1,9 @@
 #include <weir/s3/server.hpp>
 
-#include <charconv>
 #include <cstdlib>
 #include <map>
 
+#include <weir/connectors/number_text.hpp>
 #include <weir/objects/http_client.hpp>
 #include <weir/s3/key_chain.hpp>
 #include <weir/s3/library.hpp>
@@ -20,10 +20,8 @@ std::string bare_tag(std::string tag) {
 
 /// The size that ends a Content-Range: "bytes 0-99/1234".
 std::optional<std::uint64_t> whole_size(std::string_view range) {
-  const std::string_view digits = range.substr(range.rfind('/') + 1);
-  std::uint64_t bytes = 0;
-  const bool is_number = std::from_chars(digits.data(), digits.data() + digits.size(), bytes).ec == std::errc();
-  return is_number ? std::optional(bytes) : std::nullopt;
+  range.remove_prefix(range.rfind('/') + 1);
+  return take_number<std::uint64_t>(range);
 }
 
 /// Whether the keys are at fault, and not their permissions. The answer to HEAD gives no reason.

@@ -1,7 +1,5 @@
 #include <weir/connectors/csv_row.hpp>
 
-#include <algorithm>
-
 #include <weir/connectors/csv_syntax.hpp>
 
 namespace weir {

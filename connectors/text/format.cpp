@@ -6,6 +6,7 @@
 #include <weir/base/terminal.hpp>
 #include <weir/base/text.hpp>
 #include <weir/connectors/number_kinds.hpp>
+#include <weir/connectors/number_text.hpp>
 
 namespace weir {
 namespace {
@@ -57,9 +58,7 @@ std::string quoted_excerpt(std::string_view text, std::size_t max_bytes) {
 }
 
 std::optional<Duration> read_duration(std::string_view text) {
-  std::int64_t ms = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), ms);
-  if (error == std::errc{} && end == text.data() + text.size()) return Duration(ms);
+  if (const auto ms = number_from<std::int64_t>(text)) return Duration(*ms);
   auto duration = parse_duration(text);
   return duration ? std::optional(*duration) : std::nullopt;
 }

@@ -106,23 +106,6 @@ class ParquetTableSource final : public ParquetSource<AnySource, Place> {
   const ParquetScan scan_;
 };
 
-class TablePartStore final : public PartStore {
- public:
-  explicit TablePartStore(const LocalWriting& writing) : parts_(writing) {}
-
-  ParquetField open(OperatorContext& context, ParquetField schema) override {
-    parts_.open(context);
-    return schema;
-  }
-  void add(const std::string& partition, const EncodedParquet& file) override { parts_.write(partition, file.bytes); }
-  void before_snapshot(CheckpointId checkpoint) override { parts_.before_snapshot(checkpoint); }
-  void on_complete(CheckpointId checkpoint) override { parts_.on_complete(checkpoint); }
-  void finish() override { parts_.finish(); }
-
- private:
-  LocalParts parts_;
-};
-
 GraphNode parquet_sink_node(const FileTable& table, const std::string& name, const std::function<std::unique_ptr<PartStore>()>& store) {
   const TableSpec& spec = table.spec();
   const ParquetParts::Options options{parquet_schema(fields_of(spec, table.stored())), parquet_encoding(spec), table.rolling().bytes};
@@ -181,7 +164,7 @@ class ParquetConnector final : public TableConnector {
     LocalWriting writing = local_writing(table, plan.name);
     writing.parts.suffix = ".parquet";
     writing.parts.roll_bytes = 1;  // every write is a whole file
-    GraphNode node = parquet_sink_node(table, plan.name, [writing] { return std::make_unique<TablePartStore>(writing); });
+    GraphNode node = parquet_sink_node(table, plan.name, [writing] { return std::make_unique<LocalPartStore<LocalParts>>(writing); });
     node.writes = {WrittenFiles::Kind::Parts, writing.parts.directory / writing.parts.prefix};
     return node;
   }

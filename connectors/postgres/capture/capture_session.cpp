@@ -31,10 +31,10 @@ bool CaptureSession::may_lack(std::size_t index, const std::string& column) cons
 }
 
 std::string CaptureSession::select_list(std::size_t index, const TableShape& shape) const {
-  std::vector<std::string> items;
-  for (const std::string& name : columns(index))
-    items.push_back(shape.column(name) == nullptr && may_lack(index, name) ? "NULL" : quote_name(name));
-  return joined(items, ", ");
+  const auto item = [&](const std::string& name) {
+    return shape.column(name) == nullptr && may_lack(index, name) ? "NULL" : quote_name(name);
+  };
+  return comma_list(columns(index), item);
 }
 
 std::unique_ptr<Connection> CaptureSession::connect(Connection::Mode mode) {

@@ -15,10 +15,7 @@ std::string KeyOrder::comparable(const KeyColumn& column, const std::string& val
 }
 
 std::string KeyOrder::columns() const {
-  std::vector<std::string> columns;
-  columns.reserve(key_.size());
-  for (const KeyColumn& column : key_) columns.push_back(comparable(column, quote_name(column.name)));
-  return joined(columns, ", ");
+  return comma_list(key_, [this](const KeyColumn& column) { return comparable(column, quote_name(column.name)); });
 }
 
 std::string KeyOrder::row_of(const RowKey& key) const {

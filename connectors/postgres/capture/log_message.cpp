@@ -51,9 +51,7 @@ Tuple read_old_row(Cursor& in) {
 }
 
 LogMessage read_change(Cursor& in, MessageKind kind) {
-  LogMessage message;
-  message.kind = kind;
-  message.tables = {in.table()};
+  LogMessage message{.kind = kind, .tables = {in.table()}};
   char part = in.tag();
   if (kind != MessageKind::Insert && (part == 'O' || part == 'K')) {
     message.whole_before = part == 'O';
@@ -76,9 +74,7 @@ LogMessage read_change(Cursor& in, MessageKind kind) {
 }
 
 LogMessage read_columns(Cursor& in) {
-  LogMessage message;
-  message.kind = MessageKind::Columns;
-  message.tables = {in.table()};
+  LogMessage message{.kind = MessageKind::Columns, .tables = {in.table()}};
   in.name();
   message.name = in.name();
   message.full_identity = in.tag() == 'f';
@@ -92,19 +88,13 @@ LogMessage read_columns(Cursor& in) {
 }
 
 LogMessage read_truncate(Cursor& in) {
-  LogMessage message;
-  message.kind = MessageKind::Truncate;
+  LogMessage message{MessageKind::Truncate};
   auto tables = in.number(4);
   for (in.take(1); tables > 0; --tables) message.tables.push_back(in.table());
   return message;
 }
 
-LogMessage read_place(Cursor& in, MessageKind kind) {
-  LogMessage message;
-  message.kind = kind;
-  message.lsn = in.number(8);
-  return message;
-}
+LogMessage read_place(Cursor& in, MessageKind kind) { return {.kind = kind, .lsn = in.number(8)}; }
 
 LogMessage read_begin(Cursor& in) {
   constexpr std::int64_t kYear2000 = 946'684'800'000;  // milliseconds since 1970

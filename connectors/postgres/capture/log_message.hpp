@@ -34,20 +34,20 @@ struct LogMessage {
 
   Kind kind = Kind::Other;
   Lsn lsn = 0;            // Keepalive: how far the log was sent; Begin: where the commit begins; Commit: where it ends
-  EventTime committed;    // of Begin
+  EventTime committed = {};  // of Begin
   std::uint32_t xid = 0;  // of Begin
-  std::vector<std::uint32_t> tables;
+  std::vector<std::uint32_t> tables = {};
 
   // Of Columns.
-  std::string name;
+  std::string name = {};
   bool full_identity = false;
-  std::vector<LoggedColumn> columns;
+  std::vector<LoggedColumn> columns = {};
 
   // Of a change.
-  std::optional<Tuple> before;  // an update may have none
+  std::optional<Tuple> before = {};  // an update may have none
   bool whole_before = false;    // otherwise it has NULL outside the replica identity
-  std::optional<Tuple> after;
-  std::vector<std::size_t> unchanged;  // the columns that neither tuple has a value of; they are NULL in `after`
+  std::optional<Tuple> after = {};
+  std::vector<std::size_t> unchanged = {};  // the columns that neither tuple has a value of; they are NULL in `after`
 };
 
 /// Throws Failure when the bytes are malformed.

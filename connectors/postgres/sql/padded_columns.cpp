@@ -5,17 +5,13 @@
 namespace weir::rows {
 
 ColumnList find_padded_columns(postgres::Connection& server, const std::string& from, const Fields& fields) {
-  std::vector<std::string> tests;
-  for (const Field& field : fields) {
-    // coalesce() gives the base type of a domain.
-    const std::string test = "pg_typeof(coalesce(weir_none." + postgres::quote_name(field.name) + ", NULL)) = 'bpchar'::regtype";
-    tests.push_back(field.type.is_text() ? test : "false");
-  }
-  std::vector<std::string> names;
-  for (const Field& field : fields) names.push_back(field.name);
-  const std::string no_rows = "(SELECT " + postgres::quote_names(names) + " FROM " + from + "\nLIMIT 0) weir_none";
+  const auto name = [](const Field& field) { return postgres::quote_name(field.name); };
+  const auto test = [&](const Field& field) {  // coalesce() gives the base type of a domain
+    return field.type.is_text() ? "pg_typeof(coalesce(weir_none." + name(field) + ", NULL)) = 'bpchar'::regtype" : "false";
+  };
+  const std::string no_rows = "(SELECT " + postgres::comma_list(fields, name) + " FROM " + from + "\nLIMIT 0) weir_none";
   const postgres::Tuple answer =
-      server.run("SELECT " + joined(tests, ", ") + " FROM (SELECT) weir_one LEFT JOIN " + no_rows + " ON true").at(0);
+      server.run("SELECT " + postgres::comma_list(fields, test) + " FROM (SELECT) weir_one LEFT JOIN " + no_rows + " ON true").at(0);
   ColumnList padded;
   for (std::uint32_t place = 0; place < answer.size(); ++place) {
     if (answer[place] == "t") padded.push_back(place);
