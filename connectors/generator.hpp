@@ -151,7 +151,7 @@ class GeneratorSource final : public Source<T> {
     }
     if (options_.splits == 0) throw Failure("a generator needs at least 1 split");
     if (!(options_.records_per_second >= 0) || !std::isfinite(options_.records_per_second))
-      throw Failure("a generator's records_per_second must be a finite number and cannot be negative; 0 is as fast as it can");
+      throw Failure("a generator's records_per_second must be a finite number and cannot be negative; 0 means no limit");
   }
 
   std::vector<std::string> discover() override {

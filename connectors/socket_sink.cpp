@@ -84,7 +84,7 @@ struct SocketSender::Shared {
       {
         const std::lock_guard lock(mutex);
         if (std::exchange(progressed, chunks.empty() && !(finished && connected)) || dropping) continue;
-        begin_dropping(to_text(options.address) + " reads nothing");
+        begin_dropping(to_text(options.address) + " is not reading");
       }
       waker();
     }
@@ -96,7 +96,7 @@ struct SocketSender::Shared {
   }
   void note_progress() {
     progressed = true;
-    if (std::exchange(dropping, false)) warn("socket sink", to_text(options.address) + " gets rows again");
+    if (std::exchange(dropping, false)) warn("socket sink", to_text(options.address) + " is receiving rows again");
   }
 
   /// On a new connection: back to the beginning of the line that was being sent.

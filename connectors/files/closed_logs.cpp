@@ -31,8 +31,9 @@ void ClosedLogs::look(const Find& find, OperatorContext& context) {
       return false;
     }
     if (!log.file->has_copy_of(bytes)) {
-      warn(context.name(), "the last " + std::to_string(bytes - log.read_bytes) + " bytes of " + log.file->path() +
-                               " are not read: it was moved or removed first; leave a rotated log in its folder, uncompressed, as NAME.1");
+      warn(context.name(),
+           "the last " + std::to_string(bytes - log.read_bytes) + " bytes of " + log.file->path() +
+               " are not read: the file was moved or removed first; keep a rotated log in its directory, uncompressed, as NAME.1");
     }
     return true;
   });

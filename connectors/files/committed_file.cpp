@@ -97,10 +97,10 @@ void CommittedFile::resume(OperatorContext& context, FileProgress& progress) {
   if (!left_at(progress.path, progress) && left_at(path_, progress)) progress.path = path_.string();
   const std::filesystem::path written = progress.path;
   if (written != path_ && files_.size(path_).value_or(0) > header_.size()) {
-    throw PermanentFailure(
-        "the job's rows so far are in " + written.string() + ", but " + path_.string() +
-        " holds others; go on in the former, name a file that does not exist, or, if it is a copy of the former, say --moved " +
-        move_between(written.string(), path_.string()));
+    throw PermanentFailure("the job's rows so far are in " + written.string() + ", but " + path_.string() +
+                           " holds other rows; continue with the first file, name a file that does not exist, or, if this is a copy of the "
+                           "first, pass --moved " +
+                           move_between(written.string(), path_.string()));
   }
   std::unique_ptr<OutputLock> lock;  // on a file that this is not the claim on
   if (written != path_ && attempt_.job != 0 && !progress.staged.empty()) {
@@ -111,8 +111,8 @@ void CommittedFile::resume(OperatorContext& context, FileProgress& progress) {
   if (lock) lock->remove();
   if (written != path_) return start();  // the job goes on in another file
   if (compression_.value_or(progress.compression) != progress.compression) {
-    throw PermanentFailure(path_.string() + " was begun with the compression " + std::string(name_of(progress.compression)) +
-                           " and cannot go on with " + std::string(name_of(*compression_)) + "; name another file");
+    throw PermanentFailure(path_.string() + " was started with the compression " + std::string(name_of(progress.compression)) +
+                           " and cannot continue with " + std::string(name_of(*compression_)) + "; name another file");
   }
   const std::uint64_t bytes = files_.size(path_).value_or(0);
   files_.open(path_, std::max(bytes, progress.bytes))->sync();  // a file that cannot be written, or is too short, is found out now
@@ -194,10 +194,10 @@ void CommittedFile::publish(const std::filesystem::path& path, const StagedSegme
   const std::uint64_t end = segment.begin + segment.bytes;
   if (files_.size(staged) != segment.bytes) {
     if (is_in(path, segment)) return;
-    throw PermanentFailure(
-        "rows for " + path.string() + " are lost: neither does it hold them before byte " + std::to_string(end) + " nor is " +
-        staged.string() +
-        " there, so something else wrote or removed them; restore it or start over, or say where it is by --moved OLD=NEW");
+    throw PermanentFailure("rows for " + path.string() + " are lost: it does not contain them before byte " + std::to_string(end) +
+                           " and " + staged.string() +
+                           " is missing, so another process overwrote or removed them; restore it or start over, or give its new location "
+                           "with --moved OLD=NEW");
   }
   const auto file = files_.open(path, segment.begin);
   append_and_sync(*file, InputFile(staged.string()), segment.bytes);

@@ -13,9 +13,9 @@
 namespace weir {
 
 void require_usable(const FileOptions& options) {
-  if (options.side_by_side == 0) throw Failure("a file source must read at least 1 file side by side");
+  if (options.side_by_side == 0) throw Failure("a file source must read at least 1 file at a time (side_by_side)");
   if (!(options.rows_per_second >= 0) || !std::isfinite(options.rows_per_second))
-    throw Failure("rows_per_second must be 0, for as many as it can, or more, and finite");
+    throw Failure("rows_per_second must be a finite number that is not negative; 0 means no limit");
 }
 
 std::string absolute_name(const std::string& file) { return std::filesystem::absolute(file).lexically_normal().string(); }

@@ -187,7 +187,7 @@ void require_files(const std::string& path, const FileListing& listing, Follow f
   } else if (is_pattern(path)) {
     if (follow == Follow::No) fail(path, "no file matches" + advice);
     if (!std::filesystem::is_directory(fixed_directory(path), error)) {
-      fail(path, fixed_directory(path).string() + " is no directory");
+      fail(path, fixed_directory(path).string() + " is not a directory");
     }
   } else {
     fail(path, error ? error.message() : std::strerror(ENOENT));

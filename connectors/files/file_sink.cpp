@@ -12,8 +12,7 @@ std::string utc_text(EventTime time, const std::string& format) {
     throw Failure("the event time " + std::to_string(time.ms) + " ms has no date");
   std::array<char, 256> text{};
   const std::size_t length = std::strftime(text.data(), text.size(), format.c_str(), &parts);
-  if (length == 0)
-    throw Failure("the time format '" + format + "' gives no text, or too long a one");
+  if (length == 0) throw Failure("the time format '" + format + "' produces an empty or too long string");
   return {text.data(), length};
 }
 

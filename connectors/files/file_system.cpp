@@ -51,9 +51,8 @@ class RealFileSystem final : public FileSystem {
     struct stat info {};
     if (::fstat(descriptor, &info) != 0) fail("write", path, errno);
     if (!S_ISREG(info.st_mode)) {
-      throw PermanentFailure(
-          "cannot write " + path.string() +
-          ": it is no regular file, so rows cannot be written to it exactly once; use Console");
+      throw PermanentFailure("cannot write " + path.string() +
+                             ": it is not a regular file, so rows cannot be written to it exactly once; use Console");
     }
     const auto size = static_cast<std::uint64_t>(info.st_size);
     if (size < length) {

@@ -75,7 +75,8 @@ class PlainFileText final : public RowText {
   }
 
   TextStep emptied() const {
-    if (!start_.last_rows) throw PermanentFailure(text_->path() + " was changed: it was cut while it was read; restore it or start over");
+    if (!start_.last_rows)
+      throw PermanentFailure(text_->path() + " was changed: it was truncated while it was read; restore it or start over");
     return {TextStep::Kind::Pause};
   }
 

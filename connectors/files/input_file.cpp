@@ -28,7 +28,7 @@ InputFile::InputFile(std::string path) : path_(std::move(path)), descriptor_(::o
   if (code != 0) throw_file_failure("read", path_, code);
   throw PermanentFailure(
       "cannot read " + path_ +
-      ": it is no regular file, so it cannot be read again after a failure; copy it to a file, or pipe it to the path -");
+      ": it is not a regular file, so it cannot be read again after a failure; copy it to a file, or pipe it to the path -");
 }
 
 InputFile::InputFile(std::string path, int descriptor) : path_(std::move(path)), descriptor_(descriptor) {

@@ -60,20 +60,21 @@ bool LastRows::is_final(const End& end, OperatorContext& context) {
   if (status.st_nlink == 0) {
     if (end.file.has_copy_of(end.bytes)) return false;  // which has the rest of the row
     if (writer != InputFile::Writer::Present) return true;
-    warn(context.name(), place_of(end) + ": half a row is left out, since the file was removed while it was being written");
+    warn(context.name(), place_of(end) + ": an incomplete row is skipped, because the file was removed while it was being written");
     return false;
   }
   const bool rests = may_rest && !was_just_written(status) && static_cast<std::uint64_t>(status.st_size) == end.bytes;
   if (rests && is_cut_from_log(end)) {
-    warn(context.name(), place_of(end) + ": half a row is left out, since the log was copied while it was being written");
+    warn(context.name(), place_of(end) + ": an incomplete row is skipped, because the log was copied while it was being written");
     waits_[name] = {.line = end.held.begin.line, .rests_at = end.bytes, .is_cut = true};
     return false;
   }
   const bool is_unknown = rests && writer == InputFile::Writer::Unknown;
   const bool is_done = (rests && writer == InputFile::Writer::None) || (is_unknown && end.bytes % kWriterBlockBytes != 0);
   if (is_done && is_unknown && !std::exchange(told_unknown_writer_, true)) {
-    warn(context.name(), place_of(end) + ": a last row without a line end is taken for whole after ten seconds, since it cannot be told " +
-                             "whether its writer is done; that needs a local disk, and a job that runs as the file's owner");
+    warn(context.name(), place_of(end) +
+                             ": a last row without a line end is treated as complete after ten seconds, because Weir cannot detect " +
+                             "whether its writer has finished; that requires a local disk and a job that runs as the file's owner");
   }
   if (is_done || !keep_waiting(end, context)) {
     waits_.erase(name);
@@ -81,7 +82,8 @@ bool LastRows::is_final(const End& end, OperatorContext& context) {
   }
   Wait& wait = waits_[name];
   if (is_unknown && !std::exchange(wait.told, true))
-    warn(context.name(), place_of(end) + ": the last row waits for its line end, since the file ends with a full buffer of its writer");
+    warn(context.name(),
+         place_of(end) + ": the last row waits for its line end, because the file ends at a boundary of its writer's buffer");
   wait.rests_at = rests && (end.held.line_ends == 0 || wait.told) ? std::optional(end.bytes) : std::nullopt;
   return false;
 }
@@ -94,8 +96,8 @@ bool LastRows::keep_waiting(const End& end, OperatorContext& context) {
   if (context.now() - wait.since < kQuotePatience) return true;
   if (end.held.line_ends > kMostQuotedLines) return false;
   if (!std::exchange(wait.told, true)) {
-    warn(context.name(), place_of(end) + ": a quote in this row is not closed, so it and all later lines wait; if quotes stand for " +
-                             "themselves, set .quotes = CsvQuotes::Plain, or in SQL 'csv.disable-quote-character'");
+    warn(context.name(), place_of(end) + ": a quote in this row is not closed, so it and all later lines wait; if quotes are ordinary " +
+                             "characters, set .quotes = CsvQuotes::Plain, or in SQL 'csv.disable-quote-character'");
   }
   return true;
 }
@@ -113,7 +115,7 @@ void LastRows::give_up(const std::string& file, OperatorContext& context) {
   const auto wait = waits_.extract(file);
   if (!wait || wait.mapped().is_cut) return;
   const std::string line = wait.mapped().line > 0 ? ":" + std::to_string(wait.mapped().line) : "";
-  warn(context.name(), file + line + ": the last row is left out, since the file was removed while that waited for its end");
+  warn(context.name(), file + line + ": the last row is skipped, because the file was removed before the row was complete");
 }
 
 bool LastRows::awaits_writer(const std::string& file, std::uint64_t bytes) const {

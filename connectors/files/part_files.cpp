@@ -99,7 +99,7 @@ void PartFiles::take_lanes() {
       if (!part || part->hidden_by || part->lane != lane.lane || part->number >= lane.next_number) continue;
       throw PermanentFailure(
           "the job's rows so far are in " + lane.directory + ", but " + path.string() +
-          " is there, too; go on in the former, name an empty directory, or, if it is a copy of the former, say --moved " +
+          " also exists; continue in the first directory, name an empty directory, or, if this is a copy of the first, pass --moved " +
           move_between((std::filesystem::path(lane.directory) / "").parent_path(), (options_.directory / "").parent_path()));
     }
   }
@@ -141,8 +141,8 @@ void PartFiles::recover_open(const PartLane& lane, const StoredPart& part) {
   } else if (const auto size = files_.size(to)) {
     if (*size != part.bytes) files_.open(to, part.bytes)->sync();
   } else {
-    throw PermanentFailure("rows are lost: " + from.string() + " is gone, of which the checkpoint covers " + std::to_string(part.bytes) +
-                           " bytes; restore it or start over, or say where it is by --moved OLD=NEW");
+    throw PermanentFailure("rows are lost: " + from.string() + " is missing, and the checkpoint covers its first " +
+                           std::to_string(part.bytes) + " bytes; restore it or start over, or give its new location with --moved OLD=NEW");
   }
 }
 

@@ -71,7 +71,8 @@ std::unique_ptr<UntypedReader> StandardInput::open(TextRows::Start start, Encodi
   std::unique_lock lock(mutex_);
   if (!first_offset_ && start.from.offset > 0) {
     warn(context.name(),
-         "standard input cannot be read again: what the last run read after its checkpoint is lost, and all that comes now counts as new");
+         "standard input cannot be read again: what the last run read after its checkpoint is lost, and all further input is treated as "
+         "new");
   }
   const std::int64_t first_offset = first_offset_.value_or(start.from.offset);
   first_offset_ = first_offset;

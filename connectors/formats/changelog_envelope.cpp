@@ -76,7 +76,7 @@ Result<ChangeAction> ChangelogEnvelope::action_of(const Content& content) const 
   };
   const bool deletes_old_row = action == ChangeAction::Delete && !has_partial_old_rows;
   if ((action == ChangeAction::Update || deletes_old_row) && !content.old_rows)
-    return Error{lacks(old_member) + (has_partial_old_rows ? "" : "; a table of PostgreSQL needs REPLICA IDENTITY FULL")};
+    return Error{lacks(old_member) + (has_partial_old_rows ? "" : "; a PostgreSQL table needs REPLICA IDENTITY FULL")};
   if (!deletes_old_row && !content.new_rows) return Error{lacks(new_member)};
   if (action == ChangeAction::Update && content.old_rows < content.new_rows)
     return Error{in_quotes(old_member) + " has fewer rows than " + in_quotes(new_member)};

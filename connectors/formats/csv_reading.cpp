@@ -381,7 +381,7 @@ FormatError CsvRowParser::bad_row(const Row& row, const CsvFields& walk) const {
 FormatError CsvRowParser::plain_quote(const Row& row, const CsvField& field) const {
   FormatError error =
       format_error(file_, row, field.begin,
-                   "the quote that opens here encloses whole rows; if quotes stand for themselves, set .quotes = CsvQuotes::Plain");
+                   "the quote that opens here encloses whole rows; if quotes are ordinary characters, set .quotes = CsvQuotes::Plain");
   error.swallows_lines = true;
   return error;
 }

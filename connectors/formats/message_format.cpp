@@ -73,10 +73,11 @@ class JsonMessageParser final : public RowParser {
   std::optional<FormatError> parse(const Row& row, const ValueType& type, void* records) override {
     if (!row.text.starts_with('\0')) return parse_json(row, type, records);
     if (row.text.size() <= kHeadBytes || (row.text[kHeadBytes] != '{' && row.text[kHeadBytes] != '[')) {
-      return format_error(place_, row, 0,
-                          "the message is no JSON in UTF-8; it begins with a zero byte, as Avro from a schema registry does, which needs a "
-                          ".codec: " +
-                              quoted_excerpt(row.text));
+      return format_error(
+          place_, row, 0,
+          "the message is not JSON in UTF-8; it begins with a zero byte, as Avro from a schema registry does, which needs a "
+          ".codec: " +
+              quoted_excerpt(row.text));
     }
     // Spaces take the place of the schema's id, so that errors name the right byte.
     unframed_.assign(kHeadBytes, ' ').append(row.text.substr(kHeadBytes));

@@ -113,7 +113,7 @@ class HdfsStore final : public ObjectStore {
   }
 
   void require_open(const ObjectUpload& upload) override {
-    if (!size(upload.id)) throw UploadGone(server_ + " has lost pieces of " + upload.name + " from " + upload.id);
+    if (!size(upload.id)) throw UploadGone(server_ + " has lost uploaded parts of " + upload.name + " from " + upload.id);
   }
 
   std::string add(const ObjectUpload& upload, std::string_view piece) override {
@@ -129,7 +129,7 @@ class HdfsStore final : public ObjectStore {
       for (std::size_t i = 1; i < upload.tags.size(); ++i) sources.append(i == 1 ? "" : ",").append(upload.id + "/" + upload.tags[i]);
       ask({"POST", "CONCAT", first, "&sources=" + percent_encoded(sources, "/")});
     }
-    if (size(first) < upload.bytes) throw PermanentFailure(server_ + " has lost pieces of " + upload.name + " from " + upload.id);
+    if (size(first) < upload.bytes) throw PermanentFailure(server_ + " has lost uploaded parts of " + upload.name + " from " + upload.id);
     ask({"PUT", "MKDIRS", upload.name.substr(0, upload.name.rfind('/') + 1)});
     // With an option, a rename that fails says why.
     ask({"PUT", "RENAME", first, "&renameoptions=OVERWRITE&destination=" + percent_encoded(upload.name)});

@@ -21,7 +21,7 @@ constexpr double kExact = 0x1p53;  // below it no two integers are the same doub
 std::string_view expectation(Kind kind) {
   switch (kind) {
     case Kind::Bool: return "true or false";
-    case Kind::Text: return "a text";
+    case Kind::Text: return "a string";
     case Kind::Date: return "a date";
     case Kind::TimeOfDay: return "a time of day";
     case Kind::Time:
@@ -65,7 +65,7 @@ struct StrictReading {
     const bool has_own_kind = is_integer(type.kind) || is_real(type.kind) || type.kind == Kind::Bool || type.kind == Kind::Text;
     const bool converts = has_own_kind && type.symbols.empty() && (found == JsonKind::Text) != (type.kind == Kind::Text);
     if (!rounds && !converts && JsonReading(document, times).read(at, type, value)) return true;
-    return refuse(path, strictly_wanted(type.kind) + " is wanted, not " + short_line(shown(at)));
+    return refuse(path, "expected " + strictly_wanted(type.kind) + ", found " + short_line(shown(at)));
   }
 
   bool read_elements(std::uint32_t at, const ValueType& type, void* list, const std::string& path) {
@@ -106,7 +106,7 @@ struct StrictReading {
   }
 
   bool refuse(const std::string& path, const std::string& why) {
-    error = (path.empty() ? "the whole" : short_line(path)) + ": " + why;
+    error = (path.empty() ? "the document" : short_line(path)) + ": " + why;
     return false;
   }
 };
@@ -382,11 +382,11 @@ FormatError JsonReading::error(std::string_view file, const Row& row) const {
   if (fault_ == Fault::Missing && advice.empty()) advice = "; declare it std::optional to allow that";
   if (null) advice = "; declare it std::optional to allow null";
   const bool holds_others = node(at_).kind == JsonKind::Array || node(at_).kind == JsonKind::Object;
-  if (fault_ == Fault::Kind && expected_ == Kind::Text && holds_others) advice = "; declare it JsonText to take any JSON";
+  if (fault_ == Fault::Kind && expected_ == Kind::Text && holds_others) advice = "; declare it JsonText to accept any JSON";
   if (fault_ == Fault::Kind && expected_ == Kind::Time && !holds_others && !null)
     advice = time_advice(node(at_).kind == JsonKind::Text ? document_.text(at_) : document_.source(at_));
   if (at_ == 0 && expected_ == Kind::Record && node(0).kind == JsonKind::Array)
-    advice = "; each line must hold one record, not all of them an array";
+    advice = "; each line must hold one record, not an array of records";
   if (null && real) advice = "; NaN and infinity are written as null: declare it std::optional to read that";
   return format_error(file, row, at, complaint(row.text.substr(at)) + target + advice);
 }
@@ -396,7 +396,7 @@ std::string JsonReading::complaint(std::string_view source) const {
   switch (fault_) {
     case Fault::Missing: return "no member for ";
     case Fault::OutOfRange: return found(source) + " is out of range for ";
-    case Fault::Size: return "an array of another size for ";
+    case Fault::Size: return "an array of the wrong size for ";
     case Fault::OtherUnit: return found(source) + " is read as milliseconds since 1970 for ";
     case Fault::Misread: return found(source) + " " + complaint_ + " for ";
     case Fault::Kind: break;

@@ -17,7 +17,7 @@ std::string strict_json(const ValueType& type, const void* value);
 
 enum class UnknownMembers : std::uint8_t { Ignore, Refuse };
 
-/// Maps have text keys. The Error is one short line that names the field: "options.input: a text is wanted, not true".
+/// Maps have text keys. The Error is one short line that names the field: "options.input: expected a string, found true".
 Result<void> read_strict_json(std::string_view text, const ValueType& type, void* value, UnknownMembers unknown);
 
 }  // namespace weir

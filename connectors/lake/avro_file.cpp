@@ -106,7 +106,7 @@ Json read_records(AvroInput input, const Json& schema) {
   const Json notes = read_value(input, notes_type());
   const std::string codec = notes.value("avro.codec", "null");
   require_intact(is_utf8(codec));
-  if (codec != "null" && codec != "deflate") throw PermanentFailure("is compressed by " + codec + ", which is not supported");
+  if (codec != "null" && codec != "deflate") throw PermanentFailure("is compressed with " + codec + ", which is not supported");
   Json written = Json::parse(notes.at("avro.schema").get<std::string>());
   for (Json& field : written.at("fields")) {
     for (const Json& known : schema.at("fields")) {

@@ -20,7 +20,7 @@ const Json& element_with(const Json& array, const std::string& key, const Json& 
   for (const Json& element : array) {
     if (element.at(key) == value) return element;
   }
-  throw PermanentFailure("its metadata has nothing with the " + key + " " + value.dump());
+  throw PermanentFailure("its metadata has no entry with the " + key + " " + value.dump());
 }
 
 /// Writers spell the same place in several ways.
@@ -171,7 +171,8 @@ class IcebergLog final : public TableLog {
       if (name.starts_with('.') || name.find(".metadata.json") == std::string::npos) continue;
       if (name.find(".gz") != std::string::npos) throw PermanentFailure("its metadata is compressed, which is not supported");
       if (name.starts_with('0') && name.find('-') == 5)
-        throw PermanentFailure("a catalog keeps its versions, such as " + name + "; only tables of a Hadoop catalog are supported");
+        throw PermanentFailure("its versions are managed by a catalog, such as " + name +
+                               "; only tables of a Hadoop catalog are supported");
       if (name.starts_with('v')) newest = std::max<std::int64_t>(newest, std::strtoll(name.c_str() + 1, nullptr, 10));
     }
     return newest;
@@ -193,7 +194,7 @@ class IcebergLog final : public TableLog {
       throw PermanentFailure("it has the format version " + format.dump() + ", and only 2 is supported");
     if (properties().contains("encryption.key-id")) throw PermanentFailure("it is encrypted, which is not supported");
     if (const std::string location = table_.metadata.at("location"); plain_url(location) != folder_.location())
-      throw PermanentFailure("its metadata says that it is in " + location + "; name it by that path");
+      throw PermanentFailure("its metadata says that it is in " + location + "; use that path");
     version_ = newest;
     text_ = std::move(*text);
   }

@@ -99,7 +99,7 @@ class StoredFolder final : public TableFolder {
   std::optional<std::string> read(const std::string& name) override {
     auto whole = store_->read_version(prefix_ + name, 0, INT32_MAX, "");
     if (!whole) return std::nullopt;
-    if (whole->bytes.size() != whole->version.bytes) throw Failure("only a part of " + url_ + name + " has come");
+    if (whole->bytes.size() != whole->version.bytes) throw Failure("only part of " + url_ + name + " was received");
     return std::move(whole->bytes);
   }
   bool create(const std::string& name, std::string_view bytes) override { return whole_->create(prefix_ + name, bytes); }

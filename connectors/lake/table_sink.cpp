@@ -114,7 +114,7 @@ class TableCommitter {
     for (const StagedFile& file : lane.files) {
       if (file.unsent.empty() ? folder_->has(file.data.name) : lane.location == location_) continue;
       throw PermanentFailure("the table " + location_ + " lacks rows that the job wrote to " + lane.location + "/" + file.data.name +
-                             "; go on with that table, restore the file, or start over");
+                             "; continue with that table, restore the file, or start over");
     }
     const auto former = [&](const std::string& what) {
       return "the job has files for the former " + what + " of " + location_ + "; change them back until it has resumed";
@@ -176,7 +176,7 @@ class TableCommitter {
         throw PermanentFailure("its file " + gone->name + " was removed before its commit, perhaps by a vacuum; restore it or start over");
       log_->append(lane, files);
     }
-    throw Failure("the task ends");
+    throw Failure("the task is stopping");
   }
 
   const LakeFormat format_;
@@ -239,7 +239,7 @@ void require_delta_partition(const ParquetField& field, const Json& value) {
   constexpr std::int64_t kFirstDay = -719'162;  // 0001-01-01
   constexpr std::int64_t kLastDay = 2'932'896;  // 9999-12-31
   if (!field.nullable && value.is_string() && value.get_ref<const std::string&>().empty())
-    throw PermanentFailure("the partition column '" + field.name + "' cannot be NULL, as which Delta reads an empty text");
+    throw PermanentFailure("the partition column '" + field.name + "' cannot be NULL, but Delta reads an empty string as NULL");
   if (field.type == ParquetType::Date && !value.is_null() && (value < kFirstDay || value > kLastDay))
     throw PermanentFailure("Delta's partitions hold the years 1 to 9999, but '" + field.name + "' is " + to_text(Date{value.get<int>()}));
 }

@@ -20,7 +20,8 @@ class NotatedTables {
     for (const auto& [path, name] : notation_.names) require_field(path, "names");
     for (const auto& [path, format] : notation_.formats) {
       require_field(path, "formats");
-      if (!times_.contains(path)) throw PermanentFailure("notation.formats has the field " + quoted_excerpt(path) + ", which is no time");
+      if (!times_.contains(path))
+        throw PermanentFailure("notation.formats has the field " + quoted_excerpt(path) + ", which is not a time");
     }
   }
 

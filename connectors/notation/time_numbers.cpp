@@ -151,7 +151,7 @@ std::optional<EventTime> TimeNumbers::read(std::string_view text) {
 
 std::string TimeNumbers::advice() const {
   if (doubted_format_.empty()) return unit_advice(*doubt_);
-  return "; it looks like a date: set .notation = {.time_format = \"" + std::string(doubted_format_) + "\"} or its like";
+  return "; it looks like a date: set .notation = {.time_format = \"" + std::string(doubted_format_) + "\"} or a similar format";
 }
 
 void TimeNumbers::note(std::string_view text, ClockChange change) {

@@ -65,7 +65,7 @@ bool is_within_word(std::string_view line, std::size_t at) {
 }  // namespace
 
 TimeRules::TimeRules(std::string_view format, std::string_view zone, int year) : format_(format), year_(year) {
-  if (year < 0 || year > 9999) throw PermanentFailure("the year of times that have none cannot be " + std::to_string(year));
+  if (year < 0 || year > 9999) throw PermanentFailure("the default year for times without a year cannot be " + std::to_string(year));
   if (!format.empty()) pattern_.emplace(format);
   if (!zone.empty()) zone_ = zone_of_option(zone);
 }

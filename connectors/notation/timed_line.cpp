@@ -29,7 +29,7 @@ class TimedLineParser final : public RowParser {
  private:
   FormatError no_time(const Row& row) const {
     const std::string form =
-        rules_.format().empty() ? "in a usual form; set its time_format" : "of the format " + quoted_excerpt(rules_.format());
+        rules_.format().empty() ? "in a recognized format; set its time_format" : "of the format " + quoted_excerpt(rules_.format());
     FormatError error = format_error(place_, row, 0, quoted_excerpt(row.text) + " has no time " + form + rules_.advice());
     error.empty = without_blanks(row.text).empty();
     return error;

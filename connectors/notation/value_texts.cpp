@@ -211,10 +211,10 @@ std::string time_advice(std::string_view text) {
     WrittenTime local = scan->time;
     local.abbreviation = {};
     if (!scan->time.abbreviation.empty() && TimeRules().resolve(local))
-      return "; say in .notation.time_zone which zone " + quoted_excerpt(scan->time.abbreviation) + " belongs to";
+      return "; set .notation.time_zone to the zone that " + quoted_excerpt(scan->time.abbreviation) + " belongs to";
   }
   if (std::ranges::count_if(text, ascii::is_digit) < kFewestDigits) return {};
-  return "; for another form, set as in .notation = {.time_format = \"%d.%m.%Y %H:%M\"}";
+  return "; for another format, set for example .notation = {.time_format = \"%d.%m.%Y %H:%M\"}";
 }
 
 NumberFault read_number_text(std::string_view text, Kind kind, void* value) {

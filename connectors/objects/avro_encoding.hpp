@@ -41,7 +41,7 @@ struct AvroInput {
 
   std::size_t choice(std::size_t choices) {
     const auto chosen = static_cast<std::size_t>(integer());
-    if (chosen >= choices) throw Failure("the schema has no such branch or symbol");
+    if (chosen >= choices) throw Failure("the union branch or enum symbol is not in the schema");
     return chosen;
   }
 };

@@ -90,7 +90,7 @@ struct StoreHttpClient::Handles {
 
 StoreHttpClient::StoreHttpClient(std::string server, std::string authorities, const StopSignal& stop)
     : server_(std::move(server)), authorities_(std::move(authorities)), stop_(stop), handles_(std::make_unique<Handles>()) {
-  if (!handles_->transfer || !handles_->pool) throw Failure("libcurl cannot make a client of " + server_);
+  if (!handles_->transfer || !handles_->pool) throw Failure("libcurl cannot create a client for " + server_);
 }
 
 StoreHttpClient::~StoreHttpClient() = default;

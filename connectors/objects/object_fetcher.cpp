@@ -128,7 +128,7 @@ void ObjectFetcher::look() {
 void ObjectFetcher::load(ObjectBlock& block) {
   const std::string name = block.split.substr(reading_.server.root.size());
   auto range = store_->read_version(name, block.offset, block.most_bytes, block.version ? block.version->tag : "");
-  if (!range) throw lost_position({source_, block.split, PositionLoss::Gone, "it was not read to its end", "bring it back and resume"});
+  if (!range) throw lost_position({source_, block.split, PositionLoss::Gone, "it was not read to its end", "restore it and resume"});
   const ObjectVersion version = block.version.value_or(range->version);  // a file of HDFS may have grown since
   if (range->version.tag != version.tag || range->version.bytes < version.bytes) {
     const auto text = [](const ObjectVersion& one) { return std::to_string(one.bytes) + " bytes, version '" + one.tag + "'"; };
@@ -139,7 +139,7 @@ void ObjectFetcher::load(ObjectBlock& block) {
   }
   const std::uint64_t wanted = std::min(block.most_bytes, version.bytes - std::min(block.offset, version.bytes));
   // A DataNode that ends in the middle of its answer looks like a short file.
-  if (range->bytes.size() < wanted) throw Failure("only a part of " + block.split + " has come");
+  if (range->bytes.size() < wanted) throw Failure("only part of " + block.split + " was received");
   range->bytes.resize(wanted);
   block.bytes = std::move(range->bytes);
   block.version = version;

@@ -20,7 +20,7 @@ ObjectParts::ObjectParts(ObjectWriting writing, const ValueType& record) : writi
     throw PermanentFailure(quoted_excerpt(writing_.prefix) +
                            " cannot be the prefix of part files: it must be a name that begins with neither . nor _");
   if (writing_.roll_bytes > kMostPartBytes)
-    throw PermanentFailure("roll_bytes may be 1 GiB at the most, not " + std::to_string(writing_.roll_bytes));
+    throw PermanentFailure("roll_bytes must be at most 1 GiB, not " + std::to_string(writing_.roll_bytes));
   if (!writing_.directory.empty() && !writing_.directory.ends_with('/')) writing_.directory += '/';
   header_ = encoder_.header();
 }

@@ -89,7 +89,7 @@ class ObjectBytes final : public ByteInput {
 }  // namespace
 
 ObjectSplits::ObjectSplits(ObjectReading reading) : reading_(std::move(reading)) {
-  if (reading_.side_by_side == 0) throw PermanentFailure("a source must read at least 1 object side by side");
+  if (reading_.side_by_side == 0) throw PermanentFailure("a source must read at least 1 object at a time (side_by_side)");
   if (reading_.look_every && *reading_.look_every <= Duration(0)) throw PermanentFailure("look_every must be longer than 0");
 }
 

@@ -21,7 +21,7 @@ std::optional<ObjectRange> ObjectStore::read_version(const std::string& name, st
   if (!before) return std::nullopt;
   if (offset >= before->bytes || (!tag.empty() && before->tag != tag)) return ObjectRange{*before};
   ObjectRange range{*before, read(name, offset, std::min(bytes, before->bytes - offset))};
-  if (const auto after = version(name); after && after->tag != before->tag) throw Failure(name + " was replaced a moment ago");
+  if (const auto after = version(name); after && after->tag != before->tag) throw Failure(name + " was replaced during the request");
   return range;
 }
 

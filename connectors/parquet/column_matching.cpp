@@ -77,7 +77,8 @@ class ColumnMatcher {
   ColumnMatch match(const ParquetField& wanted, const StoredField& stored, const std::string& path) {
     const arrow::DataType& type = *stored.field->type();
     if (!converts(type.id(), wanted.type))
-      throw PermanentFailure("its column '" + path + "' has the type " + type.ToString() + ", which is not read as " + type_name(wanted));
+      throw PermanentFailure("its column '" + path + "' has the type " + type.ToString() + ", which cannot be read as " +
+                             type_name(wanted));
     ColumnMatch column{&wanted, path, true, false, stored.field->name(), {}};
     if (stored.is_leaf()) {
       found_.leaves.push_back(stored.column_index);
@@ -86,7 +87,8 @@ class ColumnMatcher {
       const parquet::LogicalType& meaning = *file_.descr->Column(stored.column_index)->logical_type();
       column.is_uuid = meaning.is_UUID();
       if (wanted.type == ParquetType::Text && is_binary_encoding(meaning))
-        throw PermanentFailure("its column '" + path + "' has the type " + meaning.ToString() + ", which is not a text; read it as bytes");
+        throw PermanentFailure("its column '" + path + "' has the type " + meaning.ToString() +
+                               ", which is not a string type; read it as bytes");
     } else if (wanted.type == ParquetType::List) {
       column.children.push_back(match(wanted.children[0], stored.children.at(0), path));
     } else if (wanted.type == ParquetType::Map) {

@@ -148,7 +148,7 @@ void read_texts(const ColumnMatch& match, const arrow::Array& array, ParquetColu
   }
   if (match.wanted->type == ParquetType::Bytes || is_ascii(column.bytes)) return;
   for (std::size_t row = 0; row < column.size(); ++row) {
-    if (!is_utf8(column.text(row))) refuse_stored(match, "a text that is not UTF-8; read it as bytes");
+    if (!is_utf8(column.text(row))) refuse_stored(match, "a string that is not UTF-8; read it as bytes");
   }
 }
 
@@ -167,7 +167,7 @@ void read_fields(const ColumnMatch& match, const ReadArrays& arrays, ParquetColu
   for (std::size_t i = 0; const ColumnMatch& child : match.children) {
     const auto field = [&](const arrow::Array& array) {
       auto found = static_cast<const arrow::StructArray&>(array).GetFieldByName(child.stored_name);
-      if (!found) refuse_stored(child, "no name of its own");
+      if (!found) refuse_stored(child, "no unique name");
       return found;
     };
     column.children[i++] =

@@ -185,7 +185,7 @@ bool ParquetReader::open_file() {
     if (!trailer) return false;
     if (trailer->ends_with("PARE")) throw PermanentFailure("it is encrypted, which is not supported");
     if (trailer->size() < kTrailerBytes || !trailer->ends_with("PAR1"))
-      throw PermanentFailure("it is truncated, or no Parquet file: its " + std::to_string(size_) + " bytes do not end in PAR1");
+      throw PermanentFailure("it is truncated or not a Parquet file: its " + std::to_string(size_) + " bytes do not end in PAR1");
     std::memcpy(&footer_bytes_.emplace(0), trailer->data(), sizeof(std::uint32_t));
     if (*footer_bytes_ + kTrailerBytes > size_) throw parquet::ParquetException("its footer is longer than the file");
   }

@@ -190,7 +190,7 @@ struct LeafWriting {
     };
     const auto text = [&](std::size_t row) {
       const std::string_view bytes = column.text(row);
-      if (field.type == ParquetType::Text && !is_utf8(bytes)) refuse_value(field, "a text is not UTF-8");
+      if (field.type == ParquetType::Text && !is_utf8(bytes)) refuse_value(field, "a string is not UTF-8");
       return parquet::ByteArray(bytes);
     };
     switch (writer.type()) {

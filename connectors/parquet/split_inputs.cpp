@@ -118,7 +118,7 @@ std::unique_ptr<ParquetInput> open_local_parquet(const std::string& path, Durati
 
 LocalParquet::LocalParquet(Options options) : options_(std::move(options)) {
   if (options_.path == "-") throw PermanentFailure("Parquet cannot be read from standard input, since a file is read from its end");
-  if (options_.side_by_side == 0) throw PermanentFailure("a file source must read at least 1 file side by side");
+  if (options_.side_by_side == 0) throw PermanentFailure("a file source must read at least 1 file at a time (side_by_side)");
   if (options_.look_every && *options_.look_every <= Duration(0)) throw PermanentFailure("look_every must be longer than 0");
 }
 

@@ -40,7 +40,7 @@ std::string list_entry(std::string_view list, std::size_t index) {
 std::string enclosed(std::string_view text, char quote, std::string_view special) {
   std::string out(1, quote);
   for (const char c : text) {
-    if (c == '\0') throw PermanentFailure("PostgreSQL: a name or text has a zero byte");
+    if (c == '\0') throw PermanentFailure("PostgreSQL: a name or string contains a zero byte");
     out.append(special.find(c) == std::string_view::npos ? 1 : 2, c);
   }
   return out + quote;
@@ -196,7 +196,7 @@ bool Connection::await(short events, std::optional<Duration> patience) {
   std::array<pollfd, 2> watched{{{PQsocket(handle_.get()), events, 0}, {stop_.descriptor(), POLLIN, 0}}};
   if (watched[0].fd < 0) fail_unreachable();
   while (poll(watched.data(), watched.size(), patience ? static_cast<int>(patience->count()) : -1) < 0 && errno == EINTR) {}
-  if (watched[1].revents != 0) fail_unreachable("the task ends");
+  if (watched[1].revents != 0) fail_unreachable("the task is stopping");
   return watched[0].revents != 0;
 }
 
@@ -290,7 +290,7 @@ std::optional<std::string> Connection::receive(Duration patience) {
     const std::unique_ptr<char, decltype(&PQfreemem)> owned(bytes, PQfreemem);
     if (size > 0) return std::string(bytes, static_cast<std::size_t>(size));
     if (size == -1) take_results({});
-    if (size < 0) fail_unreachable("it has ended the stream of changes");
+    if (size < 0) fail_unreachable("it closed the replication stream");
     if (!await(POLLIN, patience)) return std::nullopt;
     if (PQconsumeInput(handle_.get()) == 0) fail_unreachable();
   }

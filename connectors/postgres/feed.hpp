@@ -43,7 +43,7 @@ class Feed {
     const auto has_room = [this] { return bytes_ < kQueueBytes; };
     auto lock = thread_.lock();
     while (true) {
-      if (!thread_.await(lock, kMeanwhileEvery, has_room)) throw Failure("the task ends");
+      if (!thread_.await(lock, kMeanwhileEvery, has_room)) throw Failure("the task is stopping");
       if (has_room()) break;
       lock.unlock();
       if (meanwhile) meanwhile();

@@ -16,7 +16,7 @@ class ChangedRows final : public Rows {
   explicit ChangedRows(CaptureOptions options) : options_(std::move(options)) {
     const std::string& slot = options_.slot;
     if (slot.empty() || slot.size() > kLongestName || slot.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_") != std::string::npos)
-      throw PermanentFailure("PostgreSQL: .slot needs a name of up to 63 small letters, digits and underscores, not " +
+      throw PermanentFailure("PostgreSQL: .slot needs a name of up to 63 lowercase letters, digits and underscores, not " +
                              quoted_excerpt(slot));
   }
 

@@ -162,7 +162,7 @@ class RowFinder::Running {
   }
 
   Result<SharedRow> only_row(const std::vector<Tuple>& tuples) {
-    if (tuples.size() > 1) return Error{"several rows have it"};
+    if (tuples.size() > 1) return Error{"several rows have this key"};
     const std::shared_ptr<void> row = options_.make_row();
     if (const auto wrong = parser_.parse(tuples.front(), row.get())) return Error{*wrong};
     return SharedRow(row);

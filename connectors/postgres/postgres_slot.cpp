@@ -13,7 +13,7 @@ PostgresSlot::PostgresSlot(Pipeline& pipeline, std::string name, const PostgresS
 std::uint32_t PostgresSlot::enlist(postgres::CapturedTable table) {
   std::vector<postgres::CapturedTable>& tables = options_->tables;
   if (std::ranges::count(tables, table.name, &postgres::CapturedTable::name) > 0)
-    throw Failure("source '" + name_ + "' is asked twice for table '" + table.name + "'; keep the first stream and use it twice");
+    throw Failure("source '" + name_ + "' already reads table '" + table.name + "'; keep the first stream and use it twice");
   table.port = tables.empty() ? 0 : BadRowHandler::kPort + static_cast<std::uint32_t>(tables.size());
   return tables.emplace_back(std::move(table)).port;
 }

@@ -212,7 +212,7 @@ StagingOptions PostgresTable::staging_of_rows(const ValueType& row) const {
   for (const ValuePart& part : row.parts) layout.fields.push_back(postgres::shape_of(part.name, *part.type));
   for (const std::string& column : key) {
     if (field_named(row, column).type->kind == Kind::Optional)
-      throw PermanentFailure("PostgreSQL: NULL is no key, so a field of .key cannot be optional: '" + column + "'");
+      throw PermanentFailure("PostgreSQL: a key cannot be NULL, so a field of .key cannot be optional: '" + column + "'");
   }
   const auto encode = [&row, end = key.empty() ? "\n" : "\tf\n"](std::string& rows, const void* record) {
     postgres::append_copy_row(rows, row, record);

@@ -32,7 +32,7 @@ bool status_may_pass(long status) { return status == 408 || status == 429 || sta
 AwsKeys checked_keys(AwsKeys keys, const std::string& expiration, const std::string& service) {
   keys.expires = parse_event_time(expiration);
   if (keys.access_key.empty() || keys.secret_key.empty() || (!expiration.empty() && !keys.expires))
-    throw Failure(service + " answers without keys, or without a time when they expire");
+    throw Failure(service + " returned no credentials or no valid expiration time");
   return keys;
 }
 
@@ -84,7 +84,7 @@ AwsKeys AwsRoles::ask_sts(const std::string& action, const AwsRole& role, const 
   const std::string code = xml_text(error, "Code");
   const std::string said = xml_text(error, "Message");
   const std::string message =
-      service + " does not give the role " + role.arn + ": " +
+      service + " refused to assume the role " + role.arn + ": " +
       (code.empty() ? "HTTP status " + std::to_string(answer.status) : code + ": " + said.substr(0, said.find('\n')));
   const bool passes = code.starts_with("Throttling") || code.starts_with("ExpiredToken") || code == "IDPCommunicationError";
   if (passes || status_may_pass(answer.status)) throw Failure(message);
@@ -132,7 +132,7 @@ std::string AwsRoles::ask(const std::string& service, StoreRequest request) cons
   request.limit = kKeyRequestLimit;
   StoreAnswer answer = send_(request);
   if (answer.status == 200) return std::move(answer.body);
-  const std::string message = service + " answers with HTTP status " + std::to_string(answer.status);
+  const std::string message = service + " returned HTTP status " + std::to_string(answer.status);
   if (status_may_pass(answer.status)) throw Failure(message);
   throw PermanentFailure(message);
 }

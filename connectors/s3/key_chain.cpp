@@ -130,7 +130,7 @@ AwsKeys S3KeyChain::of_secrets() const {
 AwsKeys S3KeyChain::of_profile(const std::string& name, int depth) const {
   const std::optional<AwsProfile> profile = environment_.profile(name);
   if (!profile) throw PermanentFailure("there is no AWS profile '" + name + "' in ~/.aws/credentials or ~/.aws/config");
-  if (depth > kMostSourceProfiles) throw PermanentFailure("the source_profile of the AWS profile '" + name + "' leads in a circle");
+  if (depth > kMostSourceProfiles) throw PermanentFailure("the source_profile of the AWS profile '" + name + "' forms a cycle");
   const bool has_keys = profile->contains("aws_access_key_id");
   if (has_keys && (depth > 0 || !profile->contains("role_arn"))) return keys_of_profile(*profile, name);
   if (const char* way = unknown_way(*profile)) {

@@ -76,7 +76,7 @@ class S3Store final : public ObjectStore, public WholeObjects {
   S3Store(S3Server options, const StopSignal& stop)
       : options_(std::move(options)),
         stop_(stop),
-        key_services_("the service that gives keys for S3", "", stop),
+        key_services_("the credential service for S3", "", stop),
         keys_(options_, AwsEnvironment::of_process(), [this](const StoreRequest& request) { return ask_for_keys(request); }),
         origin_(origin_of(options_, keys_.region())),
         server_("S3 at " + origin_.host),
@@ -106,7 +106,7 @@ class S3Store final : public ObjectStore, public WholeObjects {
       if (xml_text(page, "IsTruncated") != "true") return objects;
       const std::string token = xml_text(page, "NextContinuationToken");
       if (std::exchange(call.query["continuation-token"], token) == token || token.empty())
-        throw PermanentFailure(server_ + " lists only some objects and does not say how to go on; it must support ListObjectsV2");
+        throw PermanentFailure(server_ + " returned a truncated listing without a new continuation token; it must support ListObjectsV2");
     }
   }
 
@@ -116,7 +116,7 @@ class S3Store final : public ObjectStore, public WholeObjects {
   }
 
   std::optional<ObjectVersion> version(const std::string& name) override {
-    const Call call{.purpose = "look at", .method = "HEAD", .key = name};
+    const Call call{.purpose = "inspect", .method = "HEAD", .key = name};
     const StoreAnswer answer = send(call);
     if (answer.status == 404) return std::nullopt;
     if (answer.status == 200 && answer.length >= 0) return ObjectVersion{static_cast<std::uint64_t>(answer.length), bare_tag(answer.tag)};
@@ -150,7 +150,7 @@ class S3Store final : public ObjectStore, public WholeObjects {
   std::string begin(const std::string& name) override {
     const auto xml = ask({.purpose = "write", .method = "POST", .key = name, .query = {{"uploads", ""}}}, "InitiateMultipartUploadResult");
     std::string id = xml_text(xml->root("InitiateMultipartUploadResult"), "UploadId");
-    if (id.empty()) throw Failure(server_ + " gives no id to the upload of " + name);
+    if (id.empty()) throw Failure(server_ + " returned no upload id for " + name);
     return id;
   }
 
@@ -261,7 +261,7 @@ class S3Store final : public ObjectStore, public WholeObjects {
     if (code == "NoSuchBucket") throw PermanentFailure(server_ + " has no bucket '" + options_.bucket + "'; create it or correct its name");
     const std::string said = xml_text(xml.root("Error"), "Message");
     const std::string message =
-        server_ + " does not " + call.purpose + " s3://" + options_.bucket + "/" + call.key + ": " +
+        server_ + " failed to " + call.purpose + " s3://" + options_.bucket + "/" + call.key + ": " +
         (code.empty() ? "HTTP status " + std::to_string(answer.status) : code + ": " + said.substr(0, said.find('\n')));
     if (code == "NoSuchUpload" || (answer.status == 500 && code.empty() && has_lost_upload(call))) throw UploadGone(message);
     if (refuses_keys(answer) && keys_.may_be_changing()) throw Failure(message);

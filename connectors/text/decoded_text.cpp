@@ -177,7 +177,7 @@ void DecodedText::check_integrity(ByteInput& input) {
 void DecodedText::require_whole() const {
   if (is_whole()) return rewriting_.require_whole(origin_.name);
   throw PermanentFailure(origin_.name + " is truncated: it ends after " + std::to_string(read_bytes_) + " bytes, in the middle of its " +
-                         std::string(name_of(compression_)) + " data; replace it with a whole copy");
+                         std::string(name_of(compression_)) + " data; replace it with a complete copy");
 }
 
 void DecodedText::shrink_for(const FilePosition& position) {

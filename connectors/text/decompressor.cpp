@@ -37,7 +37,7 @@ const char* unread_format(std::string_view head) {
 bool is_named_deflate(std::string_view file) { return file.ends_with(".deflate"); }
 
 [[noreturn]] void fail_corrupt(const std::string& file, Compression compression, const char* reason) {
-  throw PermanentFailure(file + " is corrupt: " + std::string(name_of(compression)) + " finds '" + reason +
+  throw PermanentFailure(file + " is corrupt: " + std::string(name_of(compression)) + " reports '" + reason +
                          "'; replace it with an intact copy");
 }
 

@@ -79,7 +79,7 @@ char LineEnds::rewrite_between_rows(char c) {
 
 void LineEnds::require_whole(const std::string& name) const {
   if (form_ == Form::JsonArray && json_.depth == 0 && json_.last != ']' && json_.last != '\0')
-    throw PermanentFailure(name + " is truncated: its array is not closed; replace it with a whole copy");
+    throw PermanentFailure(name + " is truncated: its array is not closed; replace it with a complete copy");
 }
 
 }  // namespace weir

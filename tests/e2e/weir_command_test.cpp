@@ -415,7 +415,7 @@ TEST_CASE("what a node refuses is told in its own words") {
   CHECK(other.says("responded with status 404, but is not a Weir node; is --node its HTTP address?"));
   const Ended garbled = weir_with(ApiServer([](const ApiRequest&) -> ApiReply { return {"{\"jobs\": 3}", 200}; }), {"jobs"});
   CHECK(garbled.status == 1);
-  CHECK(garbled.says("cannot parse the node's response: jobs: a list is wanted"));
+  CHECK(garbled.says("cannot parse the node's response: jobs: expected a list"));
 }
 
 TEST_CASE("an option counts more than the variable of the same meaning") {

@@ -169,5 +169,5 @@ TEST_CASE("a large file that is cut while threads share it fails the job") {
     std::filesystem::resize_file(path, 1000);
     task.run();
   };
-  CHECK_THROWS_WITH_AS((read_as(0), read_as(1)), doctest::Contains("it was cut while it was read"), PermanentFailure);
+  CHECK_THROWS_WITH_AS((read_as(0), read_as(1)), doctest::Contains("it was truncated while it was read"), PermanentFailure);
 }

@@ -345,7 +345,7 @@ class Iceberg(Appending, ParquetTest):
         os.truncate(next(self.place.glob("metadata/weir/*list.avro")), 500)
         self.fails(self.insert(2, parts="k"), "truncated or corrupt")
         file.rename(file.with_name("00002-a.metadata.json"))
-        self.fails(self.insert(2, parts="k"), "a catalog keeps its versions")
+        self.fails(self.insert(2, parts="k"), "its versions are managed by a catalog")
         self.refused(self.insert(2).replace("hadoop", "rest"), "must be 'hadoop'")
 
 

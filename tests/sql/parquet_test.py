@@ -90,7 +90,7 @@ class Parquet(ParquetTest):
             self.rows(files("t", "u STRING, us ARRAY<STRING>") + "SELECT * FROM t;"), [f"+I[{u}, [{u}]]" for u in (small, "null", large)]
         )
         self.assertEqual(self.rows(files("t", "u BYTES") + "SELECT * FROM t;")[0], f"+I[{[0] * 15 + [42]}]")
-        self.fails(files("t", "i STRING") + "SELECT * FROM t;", "its column 'i' has the type Interval, which is not a text")
+        self.fails(files("t", "i STRING") + "SELECT * FROM t;", "its column 'i' has the type Interval, which is not a string type")
 
     def test_partitions_of_other_writers_are_read(self):
         keys = {"the city": ["Oslo", None], "vip": [True, None], "_n": [7, None]}
@@ -105,7 +105,7 @@ class Parquet(ParquetTest):
         for column, message in {
             "n TINYINT": "its column 'n' has 300, which does not fit int8",
             "n INT NOT NULL": "its column 'n' has a NULL",
-            "n STRING": "its column 'n' has the type int64, which is not read as string",
+            "n STRING": "its column 'n' has the type int64, which cannot be read as string",
             "s STRING": "not UTF-8",
             "d DECIMAL(5, 1)": "1.25, which does not fit decimal(5,1)",
             "gone INT NOT NULL": "it has no column 'gone'",

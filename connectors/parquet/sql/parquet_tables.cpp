@@ -122,7 +122,8 @@ GraphNode parquet_sink_node(const FileTable& table, const std::string& name, con
 class ParquetConnector final : public TableConnector {
  public:
   OptionRules options(const TableSpec& table) const override {
-    if (table.options.has("sink.compression")) table.options.refuse("sink.compression", "is not for Parquet; use 'parquet.compression'");
+    if (table.options.has("sink.compression"))
+      table.options.refuse("sink.compression", "does not apply to Parquet; use 'parquet.compression'");
     return is_elsewhere(table.options) ? store_options(table.options) : option_group("local-files");
   }
 

@@ -59,15 +59,15 @@ void CaptureSession::lose(const std::string& place, PositionLoss cause, const st
   std::vector<std::string> first;
   if (any_starts(PostgresStart::Snapshot)) first.emplace_back("empty what the job has written from it, since a snapshot deletes no rows");
   if (any_starts(PostgresStart::Now))
-    first.push_back("drop the slot, if it is there, by pg_drop_replication_slot('" + options_.slot + "')");
-  const std::string anew =
-      "to read it anew, first " + joined(first, ", and ") + "; then give the source another name and add --drop-state '" + source_ + "'";
-  throw lost_position({source_, place, cause, evidence, better.empty() ? anew : better + "; " + anew});
+    first.push_back("drop the slot, if it exists, with pg_drop_replication_slot('" + options_.slot + "')");
+  const std::string again = "to read it again from the start, first " + joined(first, ", and ") +
+                            "; then give the source another name and add --drop-state '" + source_ + "'";
+  throw lost_position({source_, place, cause, evidence, better.empty() ? again : better + "; " + again});
 }
 
 Captured CaptureSession::unlogged(std::size_t index, const std::string& what) const {
   if (options_.unlogged == PostgresUnlogged::Fail)
-    lose(title_of(index), PositionLoss::Replaced, what, "to go on all the same, set .unlogged = PostgresUnlogged::Warn and resume");
+    lose(title_of(index), PositionLoss::Replaced, what, "to continue anyway, set .unlogged = PostgresUnlogged::Warn and resume");
   return {{index, CaptureStep::Notice{CaptureStep::Notice::Kind::Unlogged, title_of(index) + ": " + what}}};
 }
 

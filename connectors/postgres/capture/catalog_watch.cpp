@@ -38,7 +38,7 @@ std::vector<std::string> lasting_losses(const TableShape& shape, const std::stri
                      quote_name(publication) + " SET (publish = 'insert, update, delete, truncate')");
   }
   if (shape.deferrable_key)
-    losses.emplace_back("its key is deferrable, so two rows may have it for a while and be taken for one; make it NOT DEFERRABLE");
+    losses.emplace_back("its key is deferrable, so two rows may temporarily share a key and be treated as one; make it NOT DEFERRABLE");
   if (shape.inherited) losses.emplace_back("other tables inherit from it, and their rows are not read; capture each of them too");
   for (const LeafShape& leaf : shape.leaves) {
     if (!leaf.logged) losses.push_back("'" + leaf.name + "' is unlogged; run ALTER TABLE " + leaf.name + " SET LOGGED");
@@ -73,7 +73,7 @@ TableShape CatalogWatch::read_same_table(Connection& server, std::size_t index) 
   std::optional<TableShape> shape = read_table_shape(server, name, session_.options().slot);
   if (!shape) {
     session_.lose(session_.title_of(index), PositionLoss::Gone, "it was dropped or renamed",
-                  "if it was renamed, give it its name again and resume");
+                  "if it was renamed, rename it back and resume");
   }
   if (progress.begun() && progress.table != shape->number) {
     session_.lose(session_.title_of(index), PositionLoss::Replaced,
@@ -175,13 +175,13 @@ std::vector<Captured> CatalogWatch::standing_notices(std::size_t index) {
     tell(Notice::Kind::Unlogged, about + loss);
   }
   for (const std::string& fault : identity_faults(session_.table(index), now))
-    tell(Notice::Kind::Caution, session_.server() + ": " + fault + "; until then an update or delete there ends the job");
+    tell(Notice::Kind::Caution, session_.server() + ": " + fault + "; until then an update or delete there fails the job");
   for (const std::string& name : session_.columns(index)) {
     if (now.column(name) == nullptr)
       tell(Notice::Kind::Caution,
            std::string(about).append("it has no column '").append(name).append("', which is NULL until it is added"));
   }
-  if (!now.publication.truncates) tell(Notice::Kind::Caution, about + "publication '" + publication + "' has no truncations");
+  if (!now.publication.truncates) tell(Notice::Kind::Caution, about + "publication '" + publication + "' does not publish truncations");
   return notices;
 }
 

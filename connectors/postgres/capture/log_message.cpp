@@ -10,7 +10,7 @@ namespace {
 using MessageKind = LogMessage::Kind;
 
 void require(bool holds) {
-  if (!holds) throw Failure("PostgreSQL has sent a malformed message about its log");
+  if (!holds) throw Failure("PostgreSQL has sent a malformed replication message");
 }
 
 class Cursor {

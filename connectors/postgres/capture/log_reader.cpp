@@ -130,7 +130,8 @@ void LogReader::take_partition(std::size_t index, const LogMessage& columns) {
   decoders_[index].describe(columns);
   if (session_.progress()[index].shape.leaf(columns.tables.at(0)) == nullptr) hand_on({{{index, CaptureStep::NewPartition{open_->xid}}}});
   if (!decoders_[index].has_vanished(columns.tables.at(0), *open_)) return;
-  hand_on({session_.unlogged(index, "partition '" + columns.name + "' was detached or dropped, and the log does not say which rows went")});
+  hand_on({session_.unlogged(
+      index, "partition '" + columns.name + "' was detached or dropped, and the log does not say which rows were removed")});
 }
 
 void LogReader::pass(Lsn lsn) {

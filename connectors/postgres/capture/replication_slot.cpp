@@ -57,13 +57,13 @@ void require_place(Connection& server, const CaptureSession& session, const Capt
   if (known && timeline != table.server.timeline) {
     const std::string old = "timeline " + std::to_string(table.server.timeline);
     const auto end = end_of_timeline(server, table.server.timeline, timeline);
-    if (!end) wait_if_standby(server, "has not got to " + old);
+    if (!end) wait_if_standby(server, "has not reached " + old);
     if (!end) session.lose(server.title(), PositionLoss::WentBack, "its history lacks " + old + ", which the job has read");
     if (*end < place) session.lose(server.title(), PositionLoss::WentBack, "it left " + old + " at " + lsn_text(*end) + job_is);
   }
   if (const Lsn end = parse_lsn(identified.at(2).value_or("")); end < place) {
-    wait_if_standby(server, "its log ends before the job's place");
-    session.lose(server.title(), PositionLoss::WentBack, "its log ends before the job's place, at " + lsn_text(end) + job_is);
+    wait_if_standby(server, "its log ends before the job's position");
+    session.lose(server.title(), PositionLoss::WentBack, "its log ends before the job's position, at " + lsn_text(end) + job_is);
   }
 }
 
@@ -83,7 +83,7 @@ void require_unread_log(Connection& server, const CaptureSession& session, const
   if (const Lsn needed = needed_from(session.progress()); slot->confirmed > needed) {
     session.lose(
         server.title(), PositionLoss::Expired,
-        name + " has moved on since this state was taken; it is at " + lsn_text(slot->confirmed) + ", the job at " + lsn_text(needed),
+        name + " has advanced since this state was taken; it is at " + lsn_text(slot->confirmed) + ", the job at " + lsn_text(needed),
         "resume from the newest checkpoint");
   }
 }
@@ -135,11 +135,11 @@ Lsn require_slot(Connection& server, CaptureSession& session) {
   } else if (!slot || slot->invalidated) {
     if (slot) {
       server.run("DROP_REPLICATION_SLOT " + quote_name(name));
-      session.hand_on({{0, CaptureStep::Notice{CaptureStep::Notice::Kind::Caution, about + "was invalidated, and is made anew"}}});
+      session.hand_on({{0, CaptureStep::Notice{CaptureStep::Notice::Kind::Caution, about + "was invalidated, and is recreated"}}});
     }
     make_slot(server, session);
     slot = find_slot(server, name);
-    if (!slot) throw Failure(about + "was dropped as soon as it was made");
+    if (!slot) throw Failure(about + "was dropped as soon as it was created");
   }
   // Standbys keep a copy of such a slot, so that the job outlasts a failover.
   if (slot->lacks_failover) server.run("ALTER_REPLICATION_SLOT " + quote_name(name) + " (FAILOVER true)");

@@ -46,7 +46,7 @@ void copy_table(Connection& server, CaptureSession& session, std::size_t index, 
   const std::size_t fields = session.columns(index).size();
   if (as_of.first.key.empty() && !session.progress()[index].last_copied.empty()) {
     session.lose(session.title_of(index), PositionLoss::Expired,
-                 "its snapshot was interrupted, and only that of a table with a primary key can continue");
+                 "its snapshot was interrupted, which can be resumed only if the table has a primary key");
   }
   session.hand_on({{index, CaptureStep::RangeBegins{snapshot.lsn}}});
   server.each_row(copy_query(session, index, as_of.first), [&](Tuple row) {

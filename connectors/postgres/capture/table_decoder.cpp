@@ -41,7 +41,7 @@ void TableDecoder::describe(const LogMessage& columns) {
 
 void TableDecoder::await_visible(const Transaction& transaction) const {
   while (!is_visible(connect_(), transaction.xid)) {
-    if (!session_.feed().stop().sleep(kVisibleAgain)) throw Failure("the task ends");
+    if (!session_.feed().stop().sleep(kVisibleAgain)) throw Failure("the task is stopping");
   }
 }
 

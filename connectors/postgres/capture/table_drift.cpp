@@ -25,7 +25,7 @@ class DriftFinder {
     // The log tells when a whole table is truncated.
     if (now_.partitioned ? !table_.before.truncated : !now_.publication.truncates) compare_files();
     if (!std::ranges::equal(before_.key, now_.key, {}, &KeyColumn::name, &KeyColumn::name))
-      drift_.possible.emplace_back("its key has other columns or names now; outputs that go by the old key may keep rows that are gone");
+      drift_.possible.emplace_back("its key has other columns or names now; outputs that use the old key may keep deleted rows");
     if (before_.publication.version != now_.publication.version)
       drift_.possible.emplace_back("its publication was altered; changes that it left out meanwhile are missing");
     return std::move(drift_);
@@ -86,9 +86,10 @@ class DriftFinder {
         unknown.push_back(leaf.name);
     }
     drift_.has_attached_rows = !brought.empty();
-    if (!gone.empty()) drift_.certain.push_back(named(gone) + " detached or dropped, and the log does not say which rows went");
+    if (!gone.empty()) drift_.certain.push_back(named(gone) + " detached or dropped, and the log does not say which rows were removed");
     if (!brought.empty()) drift_.certain.push_back(named(brought) + " attached with rows that the log does not have");
-    if (!unknown.empty()) drift_.possible.push_back(named(unknown) + " added, and rows may have come or gone there unseen");
+    if (!unknown.empty())
+      drift_.possible.push_back(named(unknown) + " added, and rows may have been inserted or deleted there without being captured");
   }
 
   /// An older transaction may write to a partition that is new, so there only the one that made it counts. Whoever deletes
@@ -118,7 +119,7 @@ class DriftFinder {
       const bool may_be_rewritten = !same_columns || leaf.counted || was->tablespace != leaf.tablespace;
       (now_.wholly_readable && !may_be_rewritten ? truncated : unknown).push_back(leaf.name);
     }
-    if (!truncated.empty()) drift_.certain.push_back(named(truncated) + " truncated, and the log does not say which rows went");
+    if (!truncated.empty()) drift_.certain.push_back(named(truncated) + " truncated, and the log does not say which rows were removed");
     if (!unknown.empty())
       drift_.possible.push_back(named(unknown) + " rewritten or truncated; after a TRUNCATE the job keeps the old rows");
   }

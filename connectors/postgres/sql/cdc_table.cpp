@@ -44,7 +44,7 @@ postgres::CaptureOptions capture_of(const TableSpec& table) {
   const PostgresAddress address = cdc_address(options);
   const std::string slot = options.required("slot.name");
   if (slot.empty() || slot.size() > kLongestSlot || slot.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_") != std::string::npos)
-    options.refuse("slot.name", "must have up to 63 small letters, digits and underscores");
+    options.refuse("slot.name", "must have up to 63 lowercase letters, digits and underscores");
   const bool skips_rows = !options.is("scan.startup.mode", "initial") || options.is("debezium.snapshot.mode", "never");
   const bool upserts = options.is("changelog-mode", "upsert");
   if (upserts && table.primary_key.empty()) options.refuse("changelog-mode", "needs a PRIMARY KEY for 'upsert'");

@@ -113,9 +113,10 @@ class QueryBatches final : public AnySplitReader {
     for (const std::uint32_t place : *padded_) {
       if (restriction_at(scan_, place) != nullptr || std::ranges::none_of(columns[place]->values<Text>(), is_padded)) continue;
       if (scan_.has_warned->exchange(true)) return;
-      warn(source_,
-           "column '" + scan_.fields[place].name +
-               "' is char(n), so its values are padded with blanks. Unlike PostgreSQL, Weir counts these when it compares; use RTRIM");
+      warn(
+          source_,
+          "column '" + scan_.fields[place].name +
+              "' is char(n), so its values are padded with spaces. Unlike PostgreSQL, Weir does not ignore them in comparisons; use RTRIM");
     }
   }
 

@@ -38,7 +38,7 @@ class TableStager final : public RowStager {
 
 PostgresAddress address_of_table(const TableOptions& options, const std::string& purpose) {
   PostgresAddress address = jdbc_address(options);
-  if (address.table.empty()) options.refuse("table-name", "is not supported as a query " + purpose + "; make a view of it");
+  if (address.table.empty()) options.refuse("table-name", "is not supported as a query " + purpose + "; create a view for it");
   return address;
 }
 

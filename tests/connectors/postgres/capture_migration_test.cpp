@@ -336,7 +336,7 @@ TEST_CASE("changes from a time without the publication fail the job with the way
        {"DROP PUBLICATION republished", "DELETE FROM republished", "CREATE PUBLICATION republished FOR TABLE republished"})
     database().ask(sql);
   trial.resume();
-  WEIR_CHECK_SAYS(trial.failure(), "did not exist when changes were made that the job has yet to read; to read it anew");
+  WEIR_CHECK_SAYS(trial.failure(), "did not exist when changes were made that the job has yet to read; to read it again");
 }
 
 TEST_CASE("a publication that lacks a column is refused before there is a slot") {

@@ -121,7 +121,7 @@ TEST_CASE("a server that was restored from a backup is refused, also when its lo
   Restorable restored;
   restored.read_on("INSERT INTO accounts VALUES (2, 'lost', 0)");
   restored.restore();
-  WEIR_CHECK_SAYS(restored.failure(), "has gone back: its log ends before the job's place");
+  WEIR_CHECK_SAYS(restored.failure(), "has gone back: its log ends before the job's position");
   restored.write_log(60'000);
   WEIR_CHECK_SAYS(restored.failure(), "has gone back: its log lacks transaction");
   restored.trial->task.reset();

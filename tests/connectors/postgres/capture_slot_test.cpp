@@ -122,7 +122,7 @@ TEST_CASE("a later version of a job adds a table to its slot and leaves one out"
   trial.resume(reader_of("evolving", {"second"}));
   CHECK(trial.read(1) == Lines{"{1, a, 12} > none"});
   WEIR_CHECK_SAYS(trial.errors.text(), "table 'first' is no longer read");
-  CHECK_THROWS_WITH(reader_of("evolving", {"second", "second"}), doctest::Contains("asked twice for table 'second'"));
+  CHECK_THROWS_WITH(reader_of("evolving", {"second", "second"}), doctest::Contains("already reads table 'second'"));
 }
 
 TEST_CASE("events have the time and number of their transaction, and a truncation is one") {

@@ -145,7 +145,7 @@ TEST_CASE("the slot follows the checkpoints also while the table is idle, and st
     return slot_is("idle", "confirmed_flush_lsn >= '" + now + "'");
   });
   mirror.restore({&old});
-  CHECK_THROWS_WITH(mirror.read(1), doctest::Contains("slot 'idle' has moved on"));
+  CHECK_THROWS_WITH(mirror.read(1), doctest::Contains("slot 'idle' has advanced"));
   database().ask("SELECT pg_drop_replication_slot('idle')");
   mirror.restore({&old});
   CHECK_THROWS_WITH(mirror.read(1), doctest::Contains("slot 'idle' is gone"));

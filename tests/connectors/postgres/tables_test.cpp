@@ -196,6 +196,6 @@ TEST_CASE("a lookup keeps the rows that were used last, and waits for a server t
   sums.ask("b");
   relay.open();
   CHECK(sums.answer() == 20);
-  CHECK_THROWS_WITH(sums("c"), doctest::Contains("table 'shops', key 'c': several rows have it"));
+  CHECK_THROWS_WITH(sums("c"), doctest::Contains("table 'shops', key 'c': several rows have this key"));
   CHECK_THROWS_WITH(Sums({.table = "shops", .key = "id"})("a"), doctest::Contains("'shops' has no column 'id'"));
 }

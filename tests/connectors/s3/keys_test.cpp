@@ -161,7 +161,7 @@ TEST_CASE("profiles give keys and regions, and what they lack is named") {
   CHECK(services.chain({{"AWS_PROFILE", "sso"}}, {.profile = "work"}).region() == "eu-north-1");
   CHECK_THROWS_WITH_AS(services.chain({}, {.profile = "none"}).keys(), doctest::Contains("no AWS profile 'none'"), PermanentFailure);
   CHECK_THROWS_WITH_AS(services.chain({}, {.profile = "sso"}).keys(), doctest::Contains("has sso_session"), PermanentFailure);
-  CHECK_THROWS_WITH_AS(services.chain({}, {.profile = "a"}).keys(), doctest::Contains("in a circle"), PermanentFailure);
+  CHECK_THROWS_WITH_AS(services.chain({}, {.profile = "a"}).keys(), doctest::Contains("forms a cycle"), PermanentFailure);
   services.write(".aws/credentials", "[default]\naws_access_key_id = a2\naws_secret_access_key = b2\naws_session_token = t\n");
   services.pass(11s);
   CHECK(usual.keys() == AwsKeys{"a2", "b2", "t"});

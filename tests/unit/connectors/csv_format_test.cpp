@@ -384,8 +384,9 @@ TEST_CASE("lines that end in CR alone are named as the cause") {
 TEST_CASE("quotes can stand for themselves, and where they seem to, that is said") {
   const std::string file = "1\t\"Swing it\t3\n2\tLAS\t4\n3\ta pipe of 12\"\t5\n";
   const CsvOptions tabs{.delimiter = '\t', .header = CsvHeader::None};
-  CHECK(only_error<Flight>(file, tabs) ==
-        "flights.csv:1:3: the quote that opens here encloses whole rows; if quotes stand for themselves, set .quotes = CsvQuotes::Plain");
+  CHECK(
+      only_error<Flight>(file, tabs) ==
+      "flights.csv:1:3: the quote that opens here encloses whole rows; if quotes are ordinary characters, set .quotes = CsvQuotes::Plain");
   CsvOptions plain = tabs;
   plain.quotes = CsvQuotes::Plain;
   CHECK(read<Flight>(file, plain).records == std::vector<Flight>{{{1}, "\"Swing it", 3}, {{2}, "LAS", 4}, {{3}, "a pipe of 12\"", 5}});

@@ -147,7 +147,7 @@ TEST_CASE("standard input is read as it comes, and a task that takes over goes o
     resumed.run();
     CHECK(taken<Parcel>(resumed) == Lines{"{4, d}"});
   });
-  CHECK(said.find("all that comes now counts as new") != std::string::npos);
+  CHECK(said.find("all further input is treated as new") != std::string::npos);
 }
 
 TEST_CASE("standard input that lies too far back is not read again, and a cluster has none") {

@@ -157,8 +157,7 @@ TEST_CASE("what is not there is told in one line that names the path") {
   CHECK(message(here + "/*.csv") == "cannot read " + here + "/*.csv: no file matches");
   CHECK(message(here) == "cannot read " + here + ": the directory has no files");
   CHECK(message("") == "a file source has no path; name a file, a pattern or a directory");
-  CHECK_THROWS_WITH_AS(find_files(here + "/no/*.csv", Follow::NewFiles),
-                       doctest::Contains("/no/ is no directory"), Failure);
+  CHECK_THROWS_WITH_AS(find_files(here + "/no/*.csv", Follow::NewFiles), doctest::Contains("/no/ is not a directory"), Failure);
 }
 
 TEST_CASE("reading goes on behind the row where the checkpoint was taken, wherever that is") {
@@ -297,7 +296,7 @@ TEST_CASE("a pipe or a device is refused and not waited for") {
   const std::string pipe = directory / "points.csv";
   REQUIRE(::mkfifo(pipe.c_str(), 0600) == 0);
   for (const std::string& path : {pipe, std::string("/dev/zero")}) {
-    CHECK_THROWS_WITH_AS(read_all(Csv<Point>{.path = path}), doctest::Contains("it is no regular file"), Failure);
+    CHECK_THROWS_WITH_AS(read_all(Csv<Point>{.path = path}), doctest::Contains("it is not a regular file"), Failure);
   }
 }
 

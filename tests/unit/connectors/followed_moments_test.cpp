@@ -200,5 +200,5 @@ TEST_CASE("a last row that waits for its end when its file is removed is told") 
   TaskHarness task(reader_of(TextLines{.path = directory.path(), .follow = Follow::NewFiles}));
   task.run();
   std::filesystem::remove(directory / "drop");
-  CHECK(warnings_of([&] { task.advance(1s); }).find("drop:2: the last row is left out") != std::string::npos);
+  CHECK(warnings_of([&] { task.advance(1s); }).find("drop:2: the last row is skipped") != std::string::npos);
 }

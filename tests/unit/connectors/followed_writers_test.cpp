@@ -450,7 +450,7 @@ TEST_CASE("half a row at the end of a log's copy is not taken for whole") {
   copy_and_empty(log, "app.log.1", "");
   CHECK(tasks.look() == Lines{"6.00"});
   make_old(directory / "app.log.1");
-  CHECK(warnings_of([&] { CHECK(tasks.look().empty()); }).find("app.log.1:3: half a row is left out") != std::string::npos);
+  CHECK(warnings_of([&] { CHECK(tasks.look().empty()); }).find("app.log.1:3: an incomplete row is skipped") != std::string::npos);
   CHECK(warnings_of([&] { CHECK(tasks.look().empty()); }).empty());
 }
 

@@ -184,9 +184,9 @@ TEST_CASE("a value of another kind is refused with its place and path") {
   CHECK(error_of<Bid>(R"({"bidder":"Ann","price":"abc"})") ==
         "bids.jsonl:12:25: 'abc' is not a number for field 'price' (float64)");
   CHECK(error_of<Bid>(R"({"bidder":[1,"}"],"price":1})") ==
-        "bids.jsonl:12:11: an array is not a text for field 'bidder' (text); declare it JsonText to take any JSON");
+        "bids.jsonl:12:11: an array is not a string for field 'bidder' (text); declare it JsonText to accept any JSON");
   CHECK(error_of<Bid>(R"({"bidder":null,"price":1})") ==
-        "bids.jsonl:12:11: null is not a text for field 'bidder' (text); declare it std::optional "
+        "bids.jsonl:12:11: null is not a string for field 'bidder' (text); declare it std::optional "
         "to allow null");
   CHECK(error_of<std::vector<std::vector<Bid>>>(
             R"([[],[{"bidder":"\"]","price":1},{"bidder":"b","price":{}}]])") ==
@@ -207,8 +207,7 @@ TEST_CASE("values in maps, tuples and optionals are found by their path") {
         "bids.jsonl:12:11: 'x' is not a number for field '[1][1]' (int32)");
   CHECK(error_of<std::map<int, int>>("{}") ==
         "bids.jsonl:12:1: an object is not an array for the line (list)");
-  CHECK(error_of<std::pair<int, int>>("[1,2,3]") ==
-        "bids.jsonl:12:1: an array of another size for the line (tuple)");
+  CHECK(error_of<std::pair<int, int>>("[1,2,3]") == "bids.jsonl:12:1: an array of the wrong size for the line (tuple)");
   auto line = write(sample());
   line.replace(line.find("\"best\":{"), 8, "\"best\":{\"price\":[],");
   CHECK(error_of<Auction>(line).find("an array is not a number for field 'best.price' (float64)") !=
@@ -241,7 +240,7 @@ TEST_CASE("text that is not JSON is refused where it stops being JSON") {
         "bids.jsonl:12:17: invalid JSON near '\"Ann\",p'");
   CHECK(error_of<Bid>(R"({"bidder":"Ann")") == "bids.jsonl:12:16: the JSON text ends too early; each line must hold one whole value");
   CHECK(error_of<Bid>(R"([{"bidder":"Ann","price":1}])") ==
-        "bids.jsonl:12:1: an array is not an object for the line (record); each line must hold one record, not all of them an array");
+        "bids.jsonl:12:1: an array is not an object for the line (record); each line must hold one record, not an array of records");
   CHECK(error_of<Bid>("{\"bidder\":\"a\",\"price\":1}\r{\"bidder\":\"b\",\"price\":2}")
             .ends_with("; lines that end in CR alone are one line: write the file with LF or CRLF"));
   CHECK(error_of<int>("1 2") == "bids.jsonl:12:3: invalid JSON near '2'");

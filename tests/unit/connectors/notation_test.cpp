@@ -142,7 +142,7 @@ TEST_CASE("a notation that does not fit the records is refused") {
   CHECK_THROWS_WITH(JsonFormat<Shipment>({}, {.names = {{"Cost", "fee"}}}),
                     "notation.names has the field 'Cost', but the records have id, post_code, fee, at");
   CHECK_THROWS_WITH(JsonFormat<Shipment>({}, {.names = {{"fee", "id"}}}), "notation.names gives two fields the name 'id'");
-  CHECK_THROWS_WITH(CsvFormat<Shipment>({}, {.formats = {{"fee", "%F"}}}), "notation.formats has the field 'fee', which is no time");
+  CHECK_THROWS_WITH(CsvFormat<Shipment>({}, {.formats = {{"fee", "%F"}}}), "notation.formats has the field 'fee', which is not a time");
 }
 
 TEST_CASE("JSON may have a number in quotes, and a number for a text") {

@@ -195,7 +195,7 @@ TEST_CASE("rows that wait for a file that is not there yet are not taken for mov
     stored = task.snapshot();
   }
   std::ofstream(directory / "new.csv") << expected(9);
-  CHECK_THROWS_WITH_AS(harness(directory / "new.csv", {&stored}), doctest::Contains("holds others"), Failure);
+  CHECK_THROWS_WITH_AS(harness(directory / "new.csv", {&stored}), doctest::Contains("holds other rows"), Failure);
 }
 
 TEST_CASE("a job does not go on in a file that holds other rows") {
@@ -207,7 +207,7 @@ TEST_CASE("a job does not go on in a file that holds other rows") {
     stored = task.snapshot();
   }
   std::ofstream(directory / "new.csv") << expected(2);
-  CHECK_THROWS_WITH_AS(harness(directory / "new.csv", {&stored}), doctest::Contains("holds others"), Failure);
+  CHECK_THROWS_WITH_AS(harness(directory / "new.csv", {&stored}), doctest::Contains("holds other rows"), Failure);
   CHECK(content(directory / "new.csv") == expected(2));
 }
 
@@ -244,8 +244,7 @@ TEST_CASE("a path that cannot be written is told in one line when the sink opens
   CHECK_THROWS_WITH_AS(harness(path),
                        ("cannot write " + path.string() + ": No such file or directory").c_str(),
                        Failure);
-  CHECK_THROWS_WITH_AS(harness("/dev/null"),
-                       doctest::Contains("cannot write /dev/null: it is no regular file"), Failure);
+  CHECK_THROWS_WITH_AS(harness("/dev/null"), doctest::Contains("cannot write /dev/null: it is not a regular file"), Failure);
   CHECK_THROWS_AS(harness(directory.path()), Failure);
 }
 
@@ -433,7 +432,8 @@ TEST_CASE("rows that something else wrote over are missed, and not taken for pub
   SUBCASE("when a job goes on") {
     { auto unharmed = harness(path, {&stored}); }
     std::ofstream(path) << std::string(1000, 'x');
-    CHECK_THROWS_WITH_AS(harness(path, {&stored}), doctest::Contains("something else wrote or removed them; restore it or start over"), PermanentFailure);
+    CHECK_THROWS_WITH_AS(harness(path, {&stored}), doctest::Contains("another process overwrote or removed them; restore it or start over"),
+                         PermanentFailure);
     CHECK(content(path) == std::string(1000, 'x'));
   }
   SUBCASE("when a checkpoint is complete") {

@@ -75,10 +75,10 @@ TEST_CASE("members are written in the order of their names, and a real as a real
 }
 
 TEST_CASE("a mistake within a list names the element, and a member that is absent keeps its default") {
-  CHECK(error_of(R"({"writes": ["a", 1]})") == "writes[1]: a text is wanted, not 1");
-  CHECK(error_of(R"({"writes": {}})") == "writes: a list is wanted, not an object");
+  CHECK(error_of(R"({"writes": ["a", 1]})") == "writes[1]: expected a string, found 1");
+  CHECK(error_of(R"({"writes": {}})") == "writes: expected a list, found an object");
   CHECK(from_json<JobList>(R"({"jobs": [{"ended_ms": 9223372036854775808}]})").error().message ==
-        "jobs[0].ended_ms: a whole number from -9223372036854775808 to 9223372036854775807 is wanted, not 9223372036854775808");
+        "jobs[0].ended_ms: expected a whole number from -9223372036854775808 to 9223372036854775807, found 9223372036854775808");
   CHECK(from_json<TapRequest>("{}")->rate == 20);
 }
 
@@ -99,16 +99,16 @@ TEST_CASE("bytes that are no text are replaced, and the JSON stays JSON") {
 }
 
 TEST_CASE("a mistake in a request names the field and what it found") {
-  CHECK(error_of("{\"bundle\": 3}") == "bundle: a text is wanted, not 3");
-  CHECK(error_of("{\"parallelism\": \"four\"}") == "parallelism: a whole number from 0 to 4294967295 is wanted, not \"four\"");
-  CHECK(error_of("{\"parallelism\": -1}") == "parallelism: a whole number from 0 to 4294967295 is wanted, not -1");
-  CHECK(error_of("{\"parallelism\": 4294967296}") == "parallelism: a whole number from 0 to 4294967295 is wanted, not 4294967296");
-  CHECK(error_of("{\"parallelism\": 1.5}") == "parallelism: a whole number from 0 to 4294967295 is wanted, not 1.5");
-  CHECK(error_of("{\"parallelism\": 2.0}") == "parallelism: a whole number from 0 to 4294967295 is wanted, not 2.0");
-  CHECK(error_of("{\"restart\": {\"attempts\": null}}") == "restart.attempts: a whole number from 0 to 4294967295 is wanted, not null");
-  CHECK(error_of("{\"restart\": []}") == "restart: an object is wanted, not a list");
-  CHECK(error_of("{\"options\": {\"input\": true}}") == "options.input: a text is wanted, not true");
-  CHECK(error_of("[]") == "the whole: an object is wanted, not a list");
+  CHECK(error_of("{\"bundle\": 3}") == "bundle: expected a string, found 3");
+  CHECK(error_of("{\"parallelism\": \"four\"}") == "parallelism: expected a whole number from 0 to 4294967295, found \"four\"");
+  CHECK(error_of("{\"parallelism\": -1}") == "parallelism: expected a whole number from 0 to 4294967295, found -1");
+  CHECK(error_of("{\"parallelism\": 4294967296}") == "parallelism: expected a whole number from 0 to 4294967295, found 4294967296");
+  CHECK(error_of("{\"parallelism\": 1.5}") == "parallelism: expected a whole number from 0 to 4294967295, found 1.5");
+  CHECK(error_of("{\"parallelism\": 2.0}") == "parallelism: expected a whole number from 0 to 4294967295, found 2.0");
+  CHECK(error_of("{\"restart\": {\"attempts\": null}}") == "restart.attempts: expected a whole number from 0 to 4294967295, found null");
+  CHECK(error_of("{\"restart\": []}") == "restart: expected an object, found a list");
+  CHECK(error_of("{\"options\": {\"input\": true}}") == "options.input: expected a string, found true");
+  CHECK(error_of("[]") == "the document: expected an object, found a list");
   CHECK(error_of("{\"bundle\": ") == "this is not JSON");
   CHECK(error_of("") == "this is not JSON");
   CHECK(error_of("{\"bundle\": \"\xff\"}") == "this is not JSON");
@@ -133,8 +133,8 @@ TEST_CASE("a mistake is one short line, whatever was sent") {
 
 TEST_CASE("deep nesting is no more than a mistake") {
   const std::string deep = std::string(200'000, '[') + std::string(200'000, ']');
-  CHECK(error_of(deep) == "the whole: an object is wanted, not a list");
-  CHECK(error_of("{\"options\": " + deep + "}") == "options: an object is wanted, not a list");
+  CHECK(error_of(deep) == "the document: expected an object, found a list");
+  CHECK(error_of("{\"options\": " + deep + "}") == "options: expected an object, found a list");
 }
 
 TEST_CASE("the description names every field of every struct, and no other") {
