@@ -50,7 +50,7 @@ class PlainFileText final : public RowText {
     if (is_undecided_) return {TextStep::Kind::Pause};
     block_bytes_ = block_bytes_ == 0 ? kFirstBlockBytes : std::min(4 * block_bytes_, kBlockBytes);
     const std::uint64_t offset = text_->read_bytes();
-    if (stop_ > offset) block_bytes_ = std::min<std::uint64_t>(stop_ - offset, kBlockBytes) + kBytesBehindStop;
+    if (stop_ > offset) block_bytes_ = std::min<std::uint64_t>(stop_ - offset, kBlockBytes) + kBytesAfterStop;
     else if (std::exchange(stop_, 0) != 0) block_bytes_ = kFirstBlockBytes;
     const std::string_view text = text_->next(block_bytes_);
     if (text.empty()) return at_end(held);
@@ -65,7 +65,7 @@ class PlainFileText final : public RowText {
  private:
   static constexpr std::size_t kFirstBlockBytes = 16 << 10;  // little, since some files are opened for a few rows at a time
   static constexpr std::size_t kBlockBytes = 256 << 10;      // large enough that the calls do not count
-  static constexpr std::size_t kBytesBehindStop = 4 << 10;   // in which most last rows end
+  static constexpr std::size_t kBytesAfterStop = 4 << 10;    // in which most last rows end
 
   TextStep at_end(const HeldRow& held) {
     if (text_->size() < text_->read_bytes()) return emptied();

@@ -16,7 +16,7 @@ namespace {
 
 constexpr std::int64_t kWritingPause = 10;         // seconds: more than programs that close the file pause within a line
 constexpr std::uint64_t kWriterBlockBytes = 4096;  // buffers of stdio and of most languages have a multiple of it
-constexpr Duration kQuotePatience{5'000};          // more than it takes to write a row of several lines
+constexpr Duration kQuoteTimeout{5'000};           // more than it takes to write a row of several lines
 constexpr std::uint64_t kMostQuotedLines = 1000;   // more than a stack trace has
 
 bool was_just_written(const struct stat& file) {
@@ -26,8 +26,8 @@ bool was_just_written(const struct stat& file) {
 
 std::int64_t birth_of(const std::string& name) {
   struct statx status{};
-  const bool is_told = ::statx(AT_FDCWD, name.c_str(), 0, STATX_BTIME, &status) == 0 && (status.stx_mask & STATX_BTIME) != 0;
-  return is_told ? status.stx_btime.tv_sec * 1'000'000'000 + status.stx_btime.tv_nsec : 0;
+  const bool is_known = ::statx(AT_FDCWD, name.c_str(), 0, STATX_BTIME, &status) == 0 && (status.stx_mask & STATX_BTIME) != 0;
+  return is_known ? status.stx_btime.tv_sec * 1'000'000'000 + status.stx_btime.tv_nsec : 0;
 }
 
 /// Whether a file is the copy of a log that is older and still written, as copytruncate makes it. It ends where its writer happened to be.
@@ -71,7 +71,7 @@ bool LastRows::is_final(const End& end, OperatorContext& context) {
   }
   const bool is_unknown = rests && writer == InputFile::Writer::Unknown;
   const bool is_done = (rests && writer == InputFile::Writer::None) || (is_unknown && end.bytes % kWriterBlockBytes != 0);
-  if (is_done && is_unknown && !std::exchange(told_unknown_writer_, true)) {
+  if (is_done && is_unknown && !std::exchange(has_warned_of_writer_, true)) {
     warn(context.name(), place_of(end) +
                              ": a last row without a line end is treated as complete after ten seconds, because Weir cannot detect " +
                              "whether its writer has finished; that requires a local disk and a job that runs as the file's owner");
@@ -81,10 +81,10 @@ bool LastRows::is_final(const End& end, OperatorContext& context) {
     return true;
   }
   Wait& wait = waits_[name];
-  if (is_unknown && !std::exchange(wait.told, true))
+  if (is_unknown && !std::exchange(wait.has_warned, true))
     warn(context.name(),
          place_of(end) + ": the last row waits for its line end, because the file ends at a boundary of its writer's buffer");
-  wait.rests_at = rests && (end.held.line_ends == 0 || wait.told) ? std::optional(end.bytes) : std::nullopt;
+  wait.rests_at = rests && (end.held.line_ends == 0 || wait.has_warned) ? std::optional(end.bytes) : std::nullopt;
   return false;
 }
 
@@ -93,9 +93,9 @@ bool LastRows::keep_waiting(const End& end, OperatorContext& context) {
   if (wait.line != end.held.begin.line) wait = {end.held.begin.line, context.now()};
   if (end.held.line_ends == 0) return true;
   if (end.held.bytes > end.max_row_bytes) return false;
-  if (context.now() - wait.since < kQuotePatience) return true;
+  if (context.now() - wait.since < kQuoteTimeout) return true;
   if (end.held.line_ends > kMostQuotedLines) return false;
-  if (!std::exchange(wait.told, true)) {
+  if (!std::exchange(wait.has_warned, true)) {
     warn(context.name(), place_of(end) + ": a quote in this row is not closed, so it and all later lines wait; if quotes are ordinary " +
                              "characters, set .quotes = CsvQuotes::Plain, or in SQL 'csv.disable-quote-character'");
   }

@@ -47,7 +47,7 @@ class LastRows {
   struct Wait {
     std::uint64_t line = 0;
     ProcessingTime since = {};
-    bool told = false;
+    bool has_warned = false;
     std::optional<std::uint64_t> rests_at = {};  // the file's size, when only its writer can end the wait
     bool is_cut = false;                         // the rest of the row went to another file
   };
@@ -57,7 +57,7 @@ class LastRows {
 
   std::map<std::string, Wait> waits_;  // by file
   ClosedLogs closed_logs_;
-  bool told_unknown_writer_ = false;
+  bool has_warned_of_writer_ = false;
 };
 
 }  // namespace weir

@@ -53,7 +53,7 @@ bool holds_rows(std::string_view text, char delimiter, std::size_t width) {
   }
 }
 
-bool is_usual_field(const ValuePart& field) { return !is_spelled(present(field)) && !present(field).is_json; }
+bool is_fast_path_field(const ValuePart& field) { return !is_spelled(present(field)) && !present(field).is_json; }
 
 /// Reading a time may change how later ones are read, or give a warning.
 bool has_times(const ValuePart& field) { return present(field).kind == Kind::Time || is_spelled(present(field)); }
@@ -79,7 +79,7 @@ CsvRowParser::CsvRowParser(std::string file, const ValueType& record, const CsvO
       options_(with_notation(options, notation)),
       may_change_delimiter_(options_.delimiter == ',' && !notation.delimiter),
       is_plain_(options_.decimal_point == '.' && options_.formulas == CsvFormulas::Keep),
-      is_usual_(is_plain_ && std::ranges::all_of(record_->parts, is_usual_field)),
+      is_usual_(is_plain_ && std::ranges::all_of(record_->parts, is_fast_path_field)),
       least_width_(record.parts.size()),
       times_(options.time_unit) {
   if (expects_header()) return;
@@ -115,11 +115,12 @@ std::size_t CsvRowParser::read_column(std::size_t index, std::byte* records, std
   const ValueType& whole = *columns_[index]->type;
   const ValueType& type = present(*columns_[index]);
   const auto extend = whole.kind == Kind::Optional ? whole.elements.extend : nullptr;
-  const auto each = [&, first = records + columns_[index]->offset](auto read_quickly, auto read_usual) {
+  const auto each = [&, first = records + columns_[index]->offset](auto read_quickly, auto read_general) {
     const auto carefully = [&](std::size_t row) {
       const CsvField cell = cells[row];
       void* const value = first + row * stride;
-      const bool is_read = extend == nullptr ? read_usual(cell.text, value) : !cell.text.empty() && read_usual(cell.text, extend(value, 1));
+      const bool is_read =
+          extend == nullptr ? read_general(cell.text, value) : !cell.text.empty() && read_general(cell.text, extend(value, 1));
       return is_read || read_cell(cell, whole, value);
     };
     const auto quickly = [=](std::string_view text, std::size_t row) { return read_quickly(text, first + row * stride); };
@@ -146,7 +147,7 @@ std::size_t CsvRowParser::read_column(std::size_t index, std::byte* records, std
     };
     return each(assign_short, assign);
   };
-  switch (is_usual_field(*columns_[index]) && is_plain_ && (&whole == &type || extend != nullptr) ? type.kind : Kind::Record) {
+  switch (is_fast_path_field(*columns_[index]) && is_plain_ && (&whole == &type || extend != nullptr) ? type.kind : Kind::Record) {
     case Kind::Int32: return integers(std::int32_t{});
     case Kind::Int64: return integers(std::int64_t{});
     case Kind::Float64:
@@ -267,9 +268,9 @@ CsvRowParser::Fault CsvRowParser::read_forms(std::string_view text, const char* 
   const Fault fault = read_exactly(text, row_end, type, value);
   if (fault == Fault::None) [[likely]]
     return fault;
-  const std::string usual = as_usual(text, type.kind);
-  const Fault usual_fault = read_exactly(usual, usual.data() + usual.size(), type, value);
-  return usual_fault == Fault::None || usual_fault == Fault::OtherUnit ? usual_fault : fault;
+  const std::string normalized = as_usual(text, type.kind);
+  const Fault second_fault = read_exactly(normalized, normalized.data() + normalized.size(), type, value);
+  return second_fault == Fault::None || second_fault == Fault::OtherUnit ? second_fault : fault;
 }
 
 CsvRowParser::Fault CsvRowParser::read_exactly(std::string_view text, const char* row_end, const ValueType& type, void* value) {

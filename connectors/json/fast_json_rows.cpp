@@ -23,7 +23,7 @@ std::span<const std::uint32_t> FastJsonRows::find_lines(std::string_view text, s
     block.cursors.end[block.count++] = text.data() + feed - (feed > bytes && text[feed - 1] == '\r' ? 1 : 0);
     bytes = feed + 1;
   }
-  block.is_usual = !shapes_.spans_lines() && !projection_.spans_lines() && (feeds_.is_ascii() || is_utf8(text.substr(0, bytes)));
+  block.allows_lockstep = !shapes_.spans_lines() && !projection_.spans_lines() && (feeds_.is_ascii() || is_utf8(text.substr(0, bytes)));
   make_room(bytes + usual_json::kPadding);
   return feeds;
 }

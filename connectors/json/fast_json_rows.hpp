@@ -71,7 +71,7 @@ class FastJsonRows {
  private:
   struct Block {
     std::size_t count = 0;
-    bool is_usual = false;  // it is UTF-8, and no stretch could lead beyond a line
+    bool allows_lockstep = false;  // it is UTF-8, and no stretch could lead beyond a line
     RowCursors cursors;
     ByRow<const char*> begins;
     ByRow<std::uint32_t> steps;  // at which rows have stopped; 0: none fits
@@ -84,12 +84,12 @@ class FastJsonRows {
 
   template <class Rows>
   std::size_t read_block(Block& block, Rows& rows) {
-    if (block.is_usual) projection_.project(block.cursors, block.count);
+    if (block.allows_lockstep) projection_.project(block.cursors, block.count);
     block.begins = block.cursors.at;
     const std::size_t kept = rows.add(block.count, [&](auto values, std::size_t begun) {
       const std::size_t known_steps = shapes_.size();
       RowSet left = first_bits(begun);
-      if (block.is_usual) left &= ~with_masks(set_, [&]<class Masks>(Masks) { return follow_together<Masks>(block, left, values); });
+      if (block.allows_lockstep) left &= ~with_masks(set_, [&]<class Masks>(Masks) { return follow_together<Masks>(block, left, values); });
       else block.steps.fill(first_step());
       shapes_.familiar(begun - static_cast<std::size_t>(std::popcount(left)));
       for (; left != 0; left &= left - 1) {
@@ -148,8 +148,8 @@ class FastJsonRows {
     if (step.what != JsonStep::What::Skipped) return values.read(step, rows, lockstep, room());
     const RowSet quoted = lockstep.quoted(rows);
     const auto scalar = [](const char* at, std::size_t) { return json_skipping::scalar<Masks>(at); };
-    const RowSet usual = lockstep.skip_texts(quoted) | lockstep.read_values(rows & ~quoted, scalar);
-    return usual | lockstep.read_values(rows & ~usual, [&](const char* at, std::size_t row) {
+    const RowSet skipped = lockstep.skip_texts(quoted) | lockstep.read_values(rows & ~quoted, scalar);
+    return skipped | lockstep.read_values(rows & ~skipped, [&](const char* at, std::size_t row) {
       return skip_any(step, row, {at, lockstep.end_of(row)}, values);
     });
   }

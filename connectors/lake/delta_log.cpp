@@ -134,7 +134,7 @@ class DeltaLog final : public TableLog {
   }
 
   void append(const std::string& lane, std::span<const DataFile> files) override {
-    constexpr std::int64_t kUsualInterval = 100;  // commits between two log checkpoints, each of which lists all files
+    constexpr std::int64_t kDefaultInterval = 100;  // commits between two log checkpoints, each of which lists all files
     // A marker must outlive delta.setTransactionRetentionDuration, under which Spark drops one without a time at once.
     constexpr std::int64_t kFarFutureMs = 253'370'764'800'000;  // 9999-01-01
     std::string commit = commit_info("STREAMING UPDATE") +
@@ -150,7 +150,7 @@ class DeltaLog final : public TableLog {
     if (!folder_.create(log_name(version_ + 1), commit)) return;
     const Json& settings = member(metadata(), "configuration");
     if (member(settings, "delta.checkpoint.writeStatsAsJson") == "false") return;  // a checkpoint of ours would lose its statistics
-    if ((version_ + 1) % number_setting(settings, "delta.checkpointInterval", kUsualInterval) != 0) return;
+    if ((version_ + 1) % number_setting(settings, "delta.checkpointInterval", kDefaultInterval) != 0) return;
     try {
       checkpoint(version_ + 1);
     } catch (const MissingFile&) {

@@ -201,10 +201,11 @@ class IcebergLog final : public TableLog {
 
   /// Drops the oldest versions and snapshots as the properties say. Returns the files that only these need.
   std::vector<std::string> expire(Json& next) const {
-    constexpr std::int64_t kUsualVersions = 100;
+    constexpr std::int64_t kDefaultVersions = 100;
     std::vector<std::string> unused;
     Json& versions = next["metadata-log"];
-    for (; std::ssize(versions) > number_setting(properties(), "write.metadata.previous-versions-max", kUsualVersions); versions.erase(0)) {
+    for (; std::ssize(versions) > number_setting(properties(), "write.metadata.previous-versions-max", kDefaultVersions);
+         versions.erase(0)) {
       if (member(properties(), kDeletesVersions) == "true") unused.push_back(table_.name_of(versions[0].at("metadata-file")));
     }
     if (next["refs"].size() > 1) return unused;  // tags and other branches have their own rules

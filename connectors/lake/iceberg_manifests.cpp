@@ -90,7 +90,7 @@ Json current_manifests(const IcebergVersion& table, const Json& list_schema) {
 
 /// Readers open every manifest. So when Weir's own small ones are many, they leave the list, and this returns their entries.
 Json take_small_manifests(const IcebergVersion& table, Json::array_t& list) {
-  constexpr std::int64_t kUsualCount = 100;
+  constexpr std::int64_t kDefaultCount = 100;
   constexpr std::int64_t kEnoughFiles = 5000;  // less than a megabyte of entries
   const std::string own = table.url_of(std::string(kOwnManifests));
   const auto is_small = [&](const Json& manifest) {
@@ -100,7 +100,8 @@ Json take_small_manifests(const IcebergVersion& table, Json::array_t& list) {
   const Json& properties = member(table.metadata, "properties");
   Json entries = Json::array();
   if (member(properties, "commit.manifest-merge.enabled") == "false") return entries;
-  if (std::ranges::count_if(list, is_small) < number_setting(properties, "commit.manifest.min-count-to-merge", kUsualCount)) return entries;
+  if (std::ranges::count_if(list, is_small) < number_setting(properties, "commit.manifest.min-count-to-merge", kDefaultCount))
+    return entries;
   const Json schema = entry_schema(table);
   for (const Json& manifest : list) {
     if (!is_small(manifest)) continue;

@@ -13,7 +13,7 @@ class CommonTimeParser {
   std::optional<TimeScan> scan() {
     if (attempt(&CommonTimeParser::year_first) || attempt(&CommonTimeParser::named_month_and_year)) {
       // What begins like a clock and is none must not leave the date to be taken for midnight.
-      if (!attempt(&CommonTimeParser::clock_behind_date) && scan_.rest.size() > 1 && ascii::is_digit(scan_.rest[1])) return std::nullopt;
+      if (!attempt(&CommonTimeParser::clock_after_date) && scan_.rest.size() > 1 && ascii::is_digit(scan_.rest[1])) return std::nullopt;
       zone();
       return scan_;
     }
@@ -68,7 +68,7 @@ class CommonTimeParser {
     return year() && *scan_.time.year >= 1900 && *scan_.time.year < 2200;  // another number may follow a time of syslog
   }
 
-  bool clock_behind_date() { return (scan_.take_one_of("Tt:") || comma_and_blanks()) && clock(); }
+  bool clock_after_date() { return (scan_.take_one_of("Tt:") || comma_and_blanks()) && clock(); }
   bool clock() {
     if (!number(&WrittenTime::hour, 1, 2) || !scan_.take(':') || !number(&WrittenTime::minute, 2, 2)) return false;
     attempt(&CommonTimeParser::seconds);
@@ -86,11 +86,11 @@ class CommonTimeParser {
   }
 
   void zone() {
-    if (scan_.offset() || attempt(&CommonTimeParser::offset_behind_blank)) attempt(&CommonTimeParser::remark);
-    else attempt(&CommonTimeParser::name_behind_blank);
+    if (scan_.offset() || attempt(&CommonTimeParser::offset_after_blank)) attempt(&CommonTimeParser::remark);
+    else attempt(&CommonTimeParser::name_after_blank);
     attempt(&CommonTimeParser::region_in_brackets);
   }
-  bool offset_behind_blank() {
+  bool offset_after_blank() {
     constexpr std::size_t kHoursAlone = 3;  // characters: in a line of a log, -12 is rather a number
     if (!scan_.take(' ')) return false;
     if (scan_.rest.starts_with("GMT") || scan_.rest.starts_with("UTC")) {
@@ -109,7 +109,7 @@ class CommonTimeParser {
     scan_.time.offset_seconds = sign * (*hours * 60 + *minutes) * 60;
     return true;
   }
-  bool name_behind_blank() { return scan_.take(' ') && scan_.zone_name(); }
+  bool name_after_blank() { return scan_.take(' ') && scan_.zone_name(); }
   /// It says again what the offset has said.
   bool remark() { return scan_.take(' ') && (scan_.take('(') ? up_to(')').has_value() : scan_.zone_name()); }
   bool region_in_brackets() {

@@ -15,7 +15,7 @@ constexpr std::string_view kNumberDirectives = "YymdejHIMSfs";
 constexpr std::string_view kOtherDirectives = "bBaApzZ";
 
 /// What a directive stands for that is short for others; empty for the rest.
-std::string_view directives_behind(char directive) {
+std::string_view expansion_of(char directive) {
   switch (directive) {
     case 'F': return "%Y-%m-%d";
     case 'T': return "%H:%M:%S";
@@ -56,7 +56,7 @@ TimePattern::TimePattern(std::string_view format) {
     Item item;
     if (at < format.size() && std::string_view("-:123456789").find(format[at]) != std::string_view::npos) item.flag = format[at++];
     if (at < format.size()) item.directive = format[at];
-    if (const std::string_view others = directives_behind(item.directive); !others.empty() && item.flag == 0) {
+    if (const std::string_view others = expansion_of(item.directive); !others.empty() && item.flag == 0) {
       const TimePattern whole(others);
       items_.insert(items_.end(), whole.items_.begin(), whole.items_.end());
       continue;

@@ -18,8 +18,8 @@ constexpr std::int64_t kNanosOfSecond = 1'000'000'000;
 constexpr std::int64_t kNanosOfMillisecond = 1'000'000;
 
 const TimeRules& time_rules_of(const ValueType& type) {
-  static const TimeRules usual;
-  return type.notation != nullptr ? type.notation->time : usual;
+  static const TimeRules defaults;
+  return type.notation != nullptr ? type.notation->time : defaults;
 }
 
 Timestamp as_timestamp(Instant instant) { return Timestamp::from_nanos(Int128{instant.seconds} * kNanosOfSecond + instant.nanoseconds); }
@@ -79,7 +79,7 @@ std::optional<Timestamp> written_timestamp(std::string_view text, const TimeRule
   return as_timestamp(time->instant);
 }
 
-std::optional<Timestamp> usual_instant(std::string_view text, const ValueType& type, TimeNumbers& times) {
+std::optional<Timestamp> common_instant(std::string_view text, const ValueType& type, TimeNumbers& times) {
   if (!is_plain_number(text)) {
     const auto in_utc = type.notation == nullptr ? parse_timestamp(text) : std::nullopt;
     return in_utc ? in_utc : written_timestamp(text, time_rules_of(type), times);
@@ -93,7 +93,7 @@ std::optional<Timestamp> usual_instant(std::string_view text, const ValueType& t
 }
 
 /// Also 20240417, and midnight, which programs without a type for dates write.
-std::optional<Timestamp> usual_date(std::string_view text) {
+std::optional<Timestamp> common_date(std::string_view text) {
   constexpr std::size_t kDigits = 8;
   const std::string with_clock = std::string(text) + (text.size() == kDigits && is_plain_number(text) ? "T0000" : "");
   const auto scan = scan_common_time(with_clock);
@@ -106,7 +106,7 @@ std::optional<Timestamp> usual_date(std::string_view text) {
 }
 
 /// Also 9:30 and 9:30 PM.
-std::optional<Timestamp> usual_time_of_day(std::string_view text) {
+std::optional<Timestamp> common_time_of_day(std::string_view text) {
   const std::string with_date = "1970-01-01T" + std::string(text);
   const auto scan = scan_common_time(with_date);
   if (!scan || !scan->rest.empty() || scan->time.offset_seconds || !scan->time.abbreviation.empty() || !scan->time.region.empty())
@@ -122,13 +122,13 @@ std::optional<Misreading> read_any_time(std::string_view text, const ValueType& 
     return Misreading{"is not a time of the format " + quoted_excerpt(rules.format()), rules.advice()};
   }
   if (is_instant(type.kind)) {
-    if (const auto time = usual_instant(text, type, times)) return store_time(*time, type.kind, value);
+    if (const auto time = common_instant(text, type, times)) return store_time(*time, type.kind, value);
     if (times.doubt()) return Misreading{"is read as milliseconds since 1970", times.advice()};
     return Misreading{"is not a time like 2001-01-01T00:47:00Z or milliseconds since 1970", time_advice(text)};
   }
   const Result<void> exact = parse_logical(text, type, value);
   if (exact) return std::nullopt;
-  if (const auto time = type.kind == Kind::Date ? usual_date(text) : usual_time_of_day(text)) return store_time(*time, type.kind, value);
+  if (const auto time = type.kind == Kind::Date ? common_date(text) : common_time_of_day(text)) return store_time(*time, type.kind, value);
   return Misreading{exact.error().message, "; give its format in .notation.formats if it has another"};
 }
 

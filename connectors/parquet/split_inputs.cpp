@@ -11,7 +11,7 @@ namespace {
 
 class FileInput final : public ParquetInput {
  public:
-  FileInput(const std::string& path, Duration patience) : file_(path), patience_(patience) {}
+  FileInput(const std::string& path, Duration timeout) : file_(path), timeout_(timeout) {}
 
   std::optional<std::uint64_t> size() override {
     constexpr std::uint64_t kLeastBytes = 12;  // the magic twice, and a length
@@ -19,7 +19,7 @@ class FileInput final : public ParquetInput {
     const std::string bytes = tail();
     tail_hash_ = hash_bytes(bytes);
     const auto age = std::chrono::system_clock::now() - std::chrono::system_clock::from_time_t(seen_.st_mtime);
-    if ((bytes.size() < kLeastBytes || !bytes.ends_with("PAR1")) && std::chrono::abs(age) < patience_) return std::nullopt;
+    if ((bytes.size() < kLeastBytes || !bytes.ends_with("PAR1")) && std::chrono::abs(age) < timeout_) return std::nullopt;
     return seen_.st_size;
   }
   bool fetch(const std::vector<Range>& /*ranges*/) override { return true; }
@@ -43,7 +43,7 @@ class FileInput final : public ParquetInput {
   }
 
   const InputFile file_;
-  const Duration patience_;
+  const Duration timeout_;
   struct stat seen_{};
   std::uint64_t tail_hash_ = 0;
 };
@@ -112,8 +112,8 @@ class ObjectInput final : public ParquetInput {
 
 }  // namespace
 
-std::unique_ptr<ParquetInput> open_local_parquet(const std::string& path, Duration patience) {
-  return std::make_unique<FileInput>(path, patience);
+std::unique_ptr<ParquetInput> open_local_parquet(const std::string& path, Duration timeout) {
+  return std::make_unique<FileInput>(path, timeout);
 }
 
 LocalParquet::LocalParquet(Options options) : options_(std::move(options)) {
@@ -128,8 +128,8 @@ std::vector<std::string> LocalParquet::found() const {
 }
 
 std::unique_ptr<ParquetInput> LocalParquet::open_input(const std::string& split) const {
-  constexpr Duration kPatience{600'000};  // a writer may be silent while it fills a row group
-  return open_local_parquet(split, options_.look_every ? kPatience : Duration(0));
+  constexpr Duration kWriterTimeout{600'000};  // a writer may be silent while it fills a row group
+  return open_local_parquet(split, options_.look_every ? kWriterTimeout : Duration(0));
 }
 
 std::unique_ptr<ParquetInput> StoredParquet::open_input(const std::string& split) {

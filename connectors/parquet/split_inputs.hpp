@@ -7,8 +7,8 @@
 
 namespace weir {
 
-/// A file that does not end as a Parquet file does is waited for until it has not changed for `patience`.
-std::unique_ptr<ParquetInput> open_local_parquet(const std::string& path, Duration patience = Duration(0));
+/// A file that does not end as a Parquet file does is waited for until it has not changed for `timeout`.
+std::unique_ptr<ParquetInput> open_local_parquet(const std::string& path, Duration timeout = Duration(0));
 
 class LocalParquet {
  public:

@@ -6,22 +6,22 @@
 namespace weir::postgres {
 namespace {
 
-constexpr Duration kTellWaitAfter{1'000};  // ordinary transactions are over by then
+constexpr Duration kReportWaitAfter{1'000};  // ordinary transactions are over by then
 
 }  // namespace
 
 std::vector<Tuple> LockWait::run(Connection& connection, const std::string& sql, const StopSignal& stop) const {
-  std::string told;
+  std::string reported;
   connection.ask(sql);
-  while (!connection.answers_within(kTellWaitAfter)) {
+  while (!connection.answers_within(kReportWaitAfter)) {
     const std::string blockers = blockers_of(connection, stop);
-    if (blockers.empty() || blockers == told) continue;
-    told = blockers;
+    if (blockers.empty() || blockers == reported) continue;
+    reported = blockers;
     const std::string why = connection.title() + " cannot begin before the open transaction of " + blockers + " has ended";
     warn(source_, why + "; waiting for it, nothing is lost");
     if (metrics_ != nullptr) metrics_->show_wait(why);
   }
-  if (!told.empty() && metrics_ != nullptr) metrics_->show_wait({});
+  if (!reported.empty() && metrics_ != nullptr) metrics_->show_wait({});
   return connection.answer();
 }
 

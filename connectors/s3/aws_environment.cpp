@@ -78,8 +78,8 @@ std::string AwsEnvironment::variable(const std::string& name) const {
 
 std::optional<AwsProfile> AwsEnvironment::profile(const std::string& name) const {
   std::optional<AwsProfile> merged;
-  const auto add = [&](AwsFile file, const std::string& setting, const char* usual) {
-    std::string path = variable(setting).empty() ? usual : variable(setting);
+  const auto add = [&](AwsFile file, const std::string& setting, const char* default_path) {
+    std::string path = variable(setting).empty() ? default_path : variable(setting);
     if (path.starts_with("~/") && variable("HOME").empty()) return;
     if (path.starts_with("~/")) path.replace(0, 1, variable("HOME"));
     std::ostringstream text;

@@ -11,7 +11,7 @@ namespace {
 
 constexpr Duration kRenewAhead{300'000};   // services have new keys by then, and clocks differ by less
 constexpr Duration kLookUpEvery{10'000};   // for keys of a profile, and after a renewal that failed or brought nothing newer
-constexpr Duration kKeysPatience{60'000};  // more than it takes to replace three files
+constexpr Duration kRotationTimeout{60'000};  // more than it takes to replace three files
 constexpr int kMostSourceProfiles = 8;     // more are a circle
 
 EventTime system_time() { return {SystemClock().now().ms}; }
@@ -22,7 +22,7 @@ std::string setting_of(const AwsProfile& profile, const std::string& key) {
 }
 
 /// Null unless the profile gets its keys in a way that Weir does not know.
-const char* unknown_way(const AwsProfile& profile) {
+const char* unsupported_setting(const AwsProfile& profile) {
   for (const char* key : {"credential_process", "sso_session", "sso_start_url", "mfa_serial"}) {
     if (profile.contains(key)) return key;
   }
@@ -70,7 +70,7 @@ AwsKeys S3KeyChain::keys() {
     keys_ = look_up();
   } catch (const Failure& failure) {
     const bool still_serve = renew_at_ != EventTime::min() && keys_.expires && now < *keys_.expires;
-    if (!still_serve && is_patient()) throw Failure(failure.what());
+    if (!still_serve && is_within_rotation_timeout()) throw Failure(failure.what());
     if (!still_serve) throw;
     renew_at_ = std::min(now + kLookUpEvery, *keys_.expires);
     return keys_;
@@ -83,13 +83,13 @@ AwsKeys S3KeyChain::keys() {
 
 void S3KeyChain::accepted() {
   accepted_ = keys_;
-  troubled_since_.reset();
+  failing_since_.reset();
 }
 
-bool S3KeyChain::is_patient() {
+bool S3KeyChain::is_within_rotation_timeout() {
   if (!accepted_) return false;
-  if (!troubled_since_) troubled_since_ = clock_();
-  return clock_() - *troubled_since_ < kKeysPatience;
+  if (!failing_since_) failing_since_ = clock_();
+  return clock_() - *failing_since_ < kRotationTimeout;
 }
 
 AwsKeys S3KeyChain::look_up() const {
@@ -101,8 +101,10 @@ AwsKeys S3KeyChain::look_up() const {
     if (role.arn.empty()) throw PermanentFailure("AWS_WEB_IDENTITY_TOKEN_FILE is set, but AWS_ROLE_ARN is not");
     return roles_.by_web_identity(role, token_file);
   }
-  const AwsProfile usual = environment_.profile("default").value_or(AwsProfile());
-  if (usual.contains("aws_access_key_id") || usual.contains("role_arn") || unknown_way(usual) != nullptr) return of_profile("default", 0);
+  const AwsProfile default_profile = environment_.profile("default").value_or(AwsProfile());
+  if (default_profile.contains("aws_access_key_id") || default_profile.contains("role_arn") ||
+      unsupported_setting(default_profile) != nullptr)
+    return of_profile("default", 0);
   if (roles_.has_container()) return roles_.of_container();
   throw PermanentFailure(
       "the access key for S3 is missing: the environment variable AWS_ACCESS_KEY_ID is not set here, and there is neither a profile nor a "
@@ -133,7 +135,7 @@ AwsKeys S3KeyChain::of_profile(const std::string& name, int depth) const {
   if (depth > kMostSourceProfiles) throw PermanentFailure("the source_profile of the AWS profile '" + name + "' forms a cycle");
   const bool has_keys = profile->contains("aws_access_key_id");
   if (has_keys && (depth > 0 || !profile->contains("role_arn"))) return keys_of_profile(*profile, name);
-  if (const char* way = unknown_way(*profile)) {
+  if (const char* way = unsupported_setting(*profile)) {
     throw PermanentFailure("the AWS profile '" + name + "' has " + way +
                            ", which Weir does not support; get its keys by: aws configure export-credentials --format env");
   }

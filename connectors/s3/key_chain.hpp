@@ -38,7 +38,7 @@ class S3KeyChain {
   /// It has refused them: the next ones are looked up anew.
   void forget() { renew_at_ = EventTime::min(); }
   /// After that: whether the refusal may pass, since the keys are being replaced.
-  bool may_be_changing() { return accepted_ != keys_ && is_patient(); }
+  bool may_be_changing() { return accepted_ != keys_ && is_within_rotation_timeout(); }
 
  private:
   /// Whether the Secrets are taken.
@@ -49,7 +49,7 @@ class S3KeyChain {
   AwsKeys of_secrets() const;
   AwsKeys of_profile(const std::string& name, int depth) const;
   AwsKeys of_source(const std::string& source) const;
-  bool is_patient();
+  bool is_within_rotation_timeout();
 
   const S3Server options_;
   const AwsEnvironment environment_;
@@ -59,7 +59,7 @@ class S3KeyChain {
   AwsKeys keys_;
   EventTime renew_at_ = EventTime::min();
   std::optional<AwsKeys> accepted_;
-  std::optional<EventTime> troubled_since_;
+  std::optional<EventTime> failing_since_;
 };
 
 }  // namespace weir

@@ -144,13 +144,13 @@ std::size_t CsvCells::split(std::string_view text, std::size_t most, std::size_t
     ends_.resize(std::max(ends_.size(), seen_.cells + step_bytes + 3 * kMaskBytes));
     with_masks(set_, [&, end, most]<class Masks>(Masks) { find_ends<Masks>(end, most, quoting); });
   }
-  std::size_t rows = std::min(count_usual_rows(), most);
+  std::size_t rows = std::min(count_regular_rows(), most);
   if (seen_.beyond_ascii == 0 || is_utf8({text_, bytes_of(rows)})) return rows;
   for (rows = 0; is_utf8({text_ + bytes_of(rows), text_ + bytes_of(rows + 1)});) ++rows;
   return rows;
 }
 
-std::size_t CsvCells::count_usual_rows() const {
+std::size_t CsvCells::count_regular_rows() const {
   const auto ends_row = [this](std::size_t cell) { return text_[ends_[cell]] == '\n'; };
   const auto is_empty = [this](std::size_t row) { return text_[bytes_of(row)] == '\n' || text_[bytes_of(row)] == '\r'; };
   std::size_t rows = 0;

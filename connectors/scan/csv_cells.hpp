@@ -143,7 +143,7 @@ class CsvCells {
   template <class Masks>
   void write_ends(std::span<CsvBlock> blocks);
   /// The rows before the first that is empty, or of another width.
-  std::size_t count_usual_rows() const;
+  std::size_t count_regular_rows() const;
   std::size_t bytes_of(std::size_t rows) const { return ends_[rows * width_] + 1U; }
   std::size_t lines_of(std::size_t rows) const;
   [[gnu::noinline]] std::string_view undoubled(std::string_view inner);

@@ -58,8 +58,8 @@ class JsonLockstep {
   RowSet skip_texts(RowSet rows) const {
     ByRow<const char*> begins;
     const Texts found = find_texts(rows, begins);
-    const RowSet right = rows_where(found.unusual, [cursors = cursors_](std::size_t row) { return pass_escapes(cursors->at[row]); });
-    go_back(found.unusual & ~right, begins);
+    const RowSet right = rows_where(found.escaped, [cursors = cursors_](std::size_t row) { return pass_escapes(cursors->at[row]); });
+    go_back(found.escaped & ~right, begins);
     return found.plain | right;
   }
 
@@ -68,7 +68,7 @@ class JsonLockstep {
     const Texts found = find_texts(rows, texts.begin);
     for_rows(found.plain, [&, cursors = cursors_](std::size_t row) { texts.end[row] = cursors->at[row] - 1; });
     RowSet failed = 0;
-    for_rows(found.unusual, [&, cursors = cursors_](std::size_t row) {
+    for_rows(found.escaped, [&, cursors = cursors_](std::size_t row) {
       const char* from = texts.begin[row];
       char* to = room;
       if (!unescape(from, to)) {
@@ -80,7 +80,7 @@ class JsonLockstep {
       texts.end[row] = to;
     });
     go_back(failed, texts.begin);
-    return found.plain | (found.unusual & ~failed);
+    return found.plain | (found.escaped & ~failed);
   }
 
   /// For a row alone: the end of the text that begins at `at`, or null.
@@ -93,7 +93,7 @@ class JsonLockstep {
  private:
   struct Texts {
     RowSet plain;
-    RowSet unusual;  // that have a backslash or a control character
+    RowSet escaped;  // that have a backslash or a control character
   };
 
   // With bit 1 flipped a quote comes right behind the control characters, and with bit 7 these are the least.

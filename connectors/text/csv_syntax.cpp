@@ -7,7 +7,7 @@ namespace weir {
 
 std::size_t CsvRowEnds::row_end(std::string_view bytes) {
   if (state_ == State::RowBegin) {
-    if (const std::size_t end = usual_row_end(bytes); end != std::string_view::npos) return end + 1;
+    if (const std::size_t end = fast_row_end(bytes); end != std::string_view::npos) return end + 1;
     lines_ = 1;
     state_ = syntax_.has_comments ? State::Blanks : State::FieldBegin;
   }
@@ -26,7 +26,7 @@ bool CsvRowEnds::blank(std::string_view text) const {
 }
 
 /// Nearly all rows: each quote that opens follows a delimiter and is closed, and nothing is escaped. The index of such a row's LF, or npos.
-std::size_t CsvRowEnds::usual_row_end(std::string_view bytes) {
+std::size_t CsvRowEnds::fast_row_end(std::string_view bytes) {
   constexpr std::size_t kNone = std::string_view::npos;
   lines_ = 1;
   std::size_t end = bytes.find('\n');

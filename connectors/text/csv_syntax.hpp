@@ -39,7 +39,7 @@ class CsvRowEnds {
   State state() const { return state_; }
 
  private:
-  std::size_t usual_row_end(std::string_view bytes);
+  std::size_t fast_row_end(std::string_view bytes);
   std::size_t pass_text(std::string_view bytes, std::size_t at);
   State after(char c);
 

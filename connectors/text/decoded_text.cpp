@@ -11,7 +11,7 @@ namespace {
 constexpr std::size_t kDecodedBlockBytes = kLongHeadBytes;  // so that the first block shows how lines end
 
 /// The index behind the LF of that number, from 1.
-std::size_t behind_line_end(std::string_view text, std::uint64_t number) {
+std::size_t after_line_end(std::string_view text, std::uint64_t number) {
   std::size_t at = 0;
   for (; number > 0; --number) at = text.find('\n', at) + 1;
   return at;
@@ -34,8 +34,8 @@ void DecodedText::go_to(const FilePosition& position) {
   input_ended_ = false;
   const std::uint64_t line_ends = position.line - 1;
   const std::uint64_t dropped = blocks_.empty() ? line_ends_ : blocks_.front().line_ends_before;
-  const bool is_behind_all = line_ends == line_ends_ && blocks_.empty() && is_at_wanted_offset();
-  if (!has_first_block_ && line_ends <= dropped && !is_behind_all) rewind();
+  const bool is_after_all = line_ends == line_ends_ && blocks_.empty() && is_at_wanted_offset();
+  if (!has_first_block_ && line_ends <= dropped && !is_after_all) rewind();
 }
 
 void DecodedText::rewind() {
@@ -76,7 +76,7 @@ TextStep DecodedText::seek(ByteInput& input) {
   for (; !blocks_.empty(); drop_block()) {
     const Block& block = blocks_.front();
     if (line_ends <= block.line_ends_before + block.line_ends)
-      return begin(behind_line_end(block.text, line_ends - block.line_ends_before), wanted_.line);
+      return begin(after_line_end(block.text, line_ends - block.line_ends_before), wanted_.line);
   }
   if (is_at_wanted_offset() && line_ends <= line_ends_ + 1) return begin(0, line_ends_ + 1);
   if (input_ended_ || is_at_wanted_offset()) {

@@ -18,7 +18,7 @@ SkippedRows::SkippedRows(std::string place, OperatorContext& context)
     : place_(std::move(place)), context_(context), operator_(context.name()) {}
 
 SkippedRows::~SkippedRows() {
-  if (untold_ > 0) tell();
+  if (unreported_ > 0) report();
 }
 
 void SkippedRows::show_metric() {
@@ -28,7 +28,7 @@ void SkippedRows::show_metric() {
 
 void SkippedRows::skip(const std::string& why) {
   count();
-  if (untold_++ == 0) first_ = why;
+  if (unreported_++ == 0) first_ = why;
 }
 
 void SkippedRows::count() {
@@ -37,17 +37,17 @@ void SkippedRows::count() {
 }
 
 void SkippedRows::tell_if_due() {
-  if (untold_ == 0) return;
+  if (unreported_ == 0) return;
   const ProcessingTime now = context_.now();
-  if (!due_) due_ = now + kFirstSkipWarning;
-  if (now < *due_) return context_.wake_at(*due_);
-  tell();
+  if (!deadline_) deadline_ = now + kFirstSkipWarning;
+  if (now < *deadline_) return context_.wake_at(*deadline_);
+  report();
   pause_ = std::clamp(2 * pause_, kShortestSkipPause, kLongestSkipPause);
-  due_ = now + pause_;
+  deadline_ = now + pause_;
 }
 
-void SkippedRows::tell() {
-  const std::uint64_t rows = std::exchange(untold_, 0);
+void SkippedRows::report() {
+  const std::uint64_t rows = std::exchange(unreported_, 0);
   warn(operator_, std::to_string(rows) + (pause_ > Duration(0) ? " more" : "") + (rows == 1 ? " bad row" : " bad rows") + " of " + place_ +
                       " skipped; the first: " + first_);
 }

@@ -35,15 +35,15 @@ class SkippedRows {
   void tell_if_due();
 
  private:
-  void tell();
+  void report();
 
   const std::string place_;
   OperatorContext& context_;
   const std::string operator_;          // its name, which outlives the context
   std::shared_ptr<MetricCell> metric_;  // owned with the operator's metrics
-  std::uint64_t untold_ = 0;            // rows
+  std::uint64_t unreported_ = 0;        // rows
   std::string first_;                   // why the first of them was skipped
-  std::optional<ProcessingTime> due_;   // of the next warning
+  std::optional<ProcessingTime> deadline_;  // of the next warning
   Duration pause_{0};                   // before that one; 0: none was given yet
 };
 

@@ -57,12 +57,12 @@ ReadResult TextRows::read(AnyBatch& batch, const ValueType& type, void* records,
     } else if (std::exchange(first, false)) {
       batch.origin.position = static_cast<std::int64_t>(row->begin.line);
     }
-    if (!first && rows_read_ >= careful_until_) rows += read_usual_rows(type, records, max_records - rows - 1);
+    if (!first && rows_read_ >= careful_until_) rows += read_fast_path_rows(type, records, max_records - rows - 1);
   }
   return finish_read(ReadResult::more());
 }
 
-std::size_t TextRows::read_usual_rows(const ValueType& type, void* records, std::size_t most) {
+std::size_t TextRows::read_fast_path_rows(const ValueType& type, void* records, std::size_t most) {
   constexpr std::size_t kWorthwhileRows = 4;
   constexpr std::size_t kMostCarefulRows = 1024;
   const FilePosition from = start_.scanner->position();

@@ -52,7 +52,7 @@ class TextRows final : public UntypedReader {
  private:
   std::size_t rows_due() const;
   /// Behind a row, lets the parser go on by itself to the end of the block. Returns how many rows it has taken.
-  std::size_t read_usual_rows(const ValueType& type, void* records, std::size_t most);
+  std::size_t read_fast_path_rows(const ValueType& type, void* records, std::size_t most);
   ReadResult finish_read(ReadResult result);
   /// False while it has not come.
   bool bind_header();

@@ -165,23 +165,23 @@ std::vector<Captured> CatalogWatch::standing_notices(std::size_t index) {
   const std::string& publication = session_.options().slot;
   const std::string about = session_.title_of(index) + ": ";
   std::vector<Captured> notices;
-  const auto tell = [&](Notice::Kind kind, const std::string& text) {
-    if (told_.insert(text).second) notices.push_back({{index, Notice{kind, text}}});
+  const auto report = [&](Notice::Kind kind, const std::string& text) {
+    if (reported_.insert(text).second) notices.push_back({{index, Notice{kind, text}}});
   };
   const std::vector<std::string> known = lasting_losses(progress.shape.number == 0 ? now : progress.shape, publication);
   for (const std::string& loss : lasting_losses(now, publication)) {
     const bool is_new = progress.begun() && std::ranges::count(known, loss) == 0;
     if (is_new && session_.options().unlogged == PostgresUnlogged::Fail) session_.unlogged(index, loss);
-    tell(Notice::Kind::Unlogged, about + loss);
+    report(Notice::Kind::Unlogged, about + loss);
   }
   for (const std::string& fault : identity_faults(session_.table(index), now))
-    tell(Notice::Kind::Caution, session_.server() + ": " + fault + "; until then an update or delete there fails the job");
+    report(Notice::Kind::Caution, session_.server() + ": " + fault + "; until then an update or delete there fails the job");
   for (const std::string& name : session_.columns(index)) {
     if (now.column(name) == nullptr)
-      tell(Notice::Kind::Caution,
-           std::string(about).append("it has no column '").append(name).append("', which is NULL until it is added"));
+      report(Notice::Kind::Caution,
+             std::string(about).append("it has no column '").append(name).append("', which is NULL until it is added"));
   }
-  if (!now.publication.truncates) tell(Notice::Kind::Caution, about + "publication '" + publication + "' does not publish truncations");
+  if (!now.publication.truncates) report(Notice::Kind::Caution, about + "publication '" + publication + "' does not publish truncations");
   return notices;
 }
 

@@ -34,7 +34,7 @@ class CatalogWatch {
   CaptureSession& session_;
   std::vector<TableShape> shapes_;
   std::vector<Lsn> awaited_;    // by table: the log before this may explain its drift; 0: nothing is in question
-  std::set<std::string> told_;  // of what lasts
+  std::set<std::string> reported_;  // of what lasts
 };
 
 }  // namespace weir::postgres

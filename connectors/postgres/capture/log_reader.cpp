@@ -9,7 +9,7 @@ namespace {
 
 constexpr Duration kStatusEvery{250};      // far below any sensible wal_sender_timeout
 constexpr Duration kCaughtUpFor{1'000};    // a server that says nothing for longer may be away
-constexpr Duration kLogSilence{120'000};   // a server that decodes a large transaction may be silent for half a minute
+constexpr Duration kLogTimeout{120'000};   // a server that decodes a large transaction may be silent for half a minute
 constexpr Duration kRenewEvery{10'000};    // a smart shutdown waits for every ordinary connection
 constexpr int kCheckShare = 20;            // checks of very many tables take one part in so many of the time,
 constexpr Duration kLongestCheck{30'000};  // but are no further apart for that
@@ -18,8 +18,8 @@ constexpr Duration kLongestCheck{30'000};  // but are no further apart for that
 
 void LogReader::run() {
   start();
-  for (auto heard = Clock::now(); Clock::now() < heard + kLogSilence;) {
-    if (Clock::now() >= next_status_) tell_status();
+  for (auto heard = Clock::now(); Clock::now() < heard + kLogTimeout;) {
+    if (Clock::now() >= next_status_) send_status();
     if (Clock::now() >= next_check_) check_catalog();
     const auto wait = std::chrono::ceil<Duration>(std::min(next_status_, next_check_) - Clock::now());
     const auto bytes = receive(std::max(wait, Duration(0)));
@@ -32,7 +32,7 @@ void LogReader::run() {
 
 void LogReader::start() {
   log_ = session_.connect(Connection::Mode::Replication);
-  log_->expect_answers_within(kLogSilence);
+  log_->expect_answers_within(kLogTimeout);
   session_.hand_on({{0, CaptureStep::Identified{identify_server(*log_, session_), session_.tables()}}});
   slot_ = require_slot(*log_, session_);
   overlap_.emplace(session_.progress(), slot_);
@@ -47,9 +47,9 @@ void LogReader::start() {
   session_.feed().reached();
 }
 
-std::optional<std::string> LogReader::receive(Duration patience) {
+std::optional<std::string> LogReader::receive(Duration timeout) {
   try {
-    return log_->receive(patience);
+    return log_->receive(timeout);
   } catch (const ServerRefusal& refusal) {
     if (refusal.report().state != "42704") throw;  // the server looks for the publication as of each change
     session_.lose(log_->title(), PositionLoss::Expired,
@@ -61,7 +61,7 @@ Connection& LogReader::queries() {
   if (Clock::now() >= next_renewal_) {
     queries_.reset();
     queries_ = session_.connect(Connection::Mode::Queries);
-    queries_->expect_answers_within(kLogSilence);
+    queries_->expect_answers_within(kLogTimeout);
     queries_->run("SET lock_timeout = '10s'");  // the wait is then reported
     next_renewal_ = Clock::now() + kRenewEvery;
   }
@@ -69,7 +69,7 @@ Connection& LogReader::queries() {
 }
 
 /// Confirms nothing that this connection has not brought, so that the slot keeps what shows that the log is another one.
-void LogReader::tell_status() {
+void LogReader::send_status() {
   const Lsn end = parse_lsn(queries().run(std::string("SELECT ") + kLogEnd).at(0).at(0).value_or(""));
   session_.feed().caught_up_for(received_ >= log_end_ ? kCaughtUpFor : Duration(0));
   places_.log_end = log_end_ = end;
@@ -151,7 +151,7 @@ std::optional<std::size_t> LogReader::index_of(std::uint32_t table) const {
 }
 
 void LogReader::hand_on(std::vector<Captured> steps) {
-  for (Captured& step : steps) session_.hand_on(std::move(step), [this] { tell_status(); });
+  for (Captured& step : steps) session_.hand_on(std::move(step), [this] { send_status(); });
 }
 
 }  // namespace weir::postgres

@@ -30,9 +30,9 @@ class LogReader {
   using Clock = std::chrono::steady_clock;
 
   void start();
-  std::optional<std::string> receive(Duration patience);
+  std::optional<std::string> receive(Duration timeout);
   Connection& queries();
-  void tell_status();
+  void send_status();
   void check_catalog();
   void take(const LogMessage& message);
   void take_columns(const LogMessage& message);
