@@ -1,8 +1,8 @@
-// A log may get rows and be moved to another folder, or compressed and removed, before its source looks again. No name leads to these rows
-// then, but an open descriptor shows that they exist. So the logs that a task has read last stay open, and a warning names those that
-// have grown out of reach. A removed file keeps its room on the disk until the next look.
+// Detects rows that are lost when a log grows and is then moved away, or compressed and removed, between two polls. No path leads to these
+// rows, but an open descriptor shows that they exist. The most recently read logs therefore stay open, and a warning names each one that
+// has grown out of reach. A removed file keeps its disk space until the next poll.
 //
-// Only on local disks: a network file system cannot remove a file that is open. Of one source's task; one thread.
+// Only local files are kept, because a network file system cannot remove an open file. One instance per task; one thread.
 #pragma once
 
 #include <cstdint>
@@ -20,12 +20,12 @@ class OperatorContext;
 
 class ClosedLogs {
  public:
-  /// A reader has the file now.
+  /// Stops watching the file, because a reader has opened it.
   void release(const InputFile& file);
-  /// Its reader is done for now, after so many bytes.
+  /// Starts watching a file whose reader has paused after `read_bytes`.
   void keep(const InputFile& file, std::uint64_t read_bytes) noexcept;
 
-  /// Gives the name under which the source will read on in a file that has lost its own, if there is one.
+  /// Returns the name under which the source will continue to read a renamed file, if there is one.
   using Find = std::function<std::optional<std::string>(const InputFile&)>;
   void look(const Find& find, OperatorContext& context);
 

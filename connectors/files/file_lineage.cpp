@@ -31,9 +31,9 @@ std::string FileLineage::find(const File& file) const {
   return taken == names_.end() ? file.name : taken->second.first_name;
 }
 
-/// A file that is not under its name may have been renamed a moment ago, however long it had rested. So it is only noted at first.
+/// A missing file may have been renamed just now, so it is only marked at first, and removed after an hour.
 void FileLineage::forget_old(Clock::time_point now) {
-  constexpr std::size_t kFew = 1024;        // files, which are not worth the look
+  constexpr std::size_t kFew = 1024;        // a cleanup does not pay for fewer new files
   constexpr std::chrono::hours kUnseen{1};  // by then every task has noticed that a file is gone
   if (files_.size() < kept_ + present_ + kFew) return;
   struct stat status{};

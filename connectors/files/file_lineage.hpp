@@ -1,10 +1,9 @@
-// Which task reads a followed file must not change when the file is renamed, nor when a longer copy takes its name: only that task knows
-// how far it was read. Neither name nor inode lasts through both, and tasks look at different moments, so that they cannot agree by what
-// each has seen. Instead the process notes for every file the name that it, or the first file whose name it took, was first seen under.
-// That name decides the task.
+// A followed file must stay with its task when it is renamed or replaced by a longer copy, because only that task knows its position.
+// Neither the name nor the inode survives both events, and tasks poll at different times, so they cannot agree on their own. FileLineage
+// records the name under which each file, or the first file that it replaced, was first seen. That name selects the task.
 //
-// There is one for the process, as there is one file system: tasks make their sources independently. Nothing of it is stored, since at a
-// restore every task sees all positions. Any thread.
+// There is one instance per process, because tasks create their sources independently. It is not checkpointed: on a restore, every task
+// sees all positions. Any thread.
 #pragma once
 
 #include <chrono>
@@ -30,16 +29,16 @@ class FileLineage {
 
   static FileLineage& of_process();
 
-  /// The first name of a file that is followed under its present one.
+  /// Records a followed file, and returns its first name.
   std::string enter(const File& file, Clock::time_point now = Clock::now());
-  /// The same for any file, without noting it: one that is still written under a temporary name must take over the name that it will get.
+  /// Returns the first name without recording the file, so that a temporary file can later inherit the name that it is renamed to.
   std::string first_name(const File& file) const;
 
  private:
   using Identity = std::tuple<std::uint64_t, std::uint64_t, std::int64_t>;
   struct Entry {
     std::string first_name;
-    std::optional<Clock::time_point> missed = {};  // since when its name does not lead to it
+    std::optional<Clock::time_point> missed = {};  // since when the file has been missing under its name
   };
 
   std::string find(const File& file) const;
@@ -47,9 +46,9 @@ class FileLineage {
 
   mutable std::mutex mutex_;
   std::map<Identity, std::pair<std::string, Entry>> files_;  // each with its last name
-  std::map<std::string, Entry> names_;                       // that are not the first one of the file that had them last
-  std::size_t kept_ = 0;                                     // files, when old ones were last forgotten,
-  std::size_t present_ = 0;                                  // and those of them that were not missed
+  std::map<std::string, Entry> names_;                       // names whose latest file has a different first name
+  std::size_t kept_ = 0;                                     // the number of files after the last cleanup
+  std::size_t present_ = 0;                                  // how many of these still existed
 };
 
 }  // namespace weir

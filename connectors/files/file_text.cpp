@@ -54,7 +54,7 @@ class PlainFileText final : public RowText {
     else if (std::exchange(stop_, 0) != 0) block_bytes_ = kFirstBlockBytes;
     const std::string_view text = text_->next(block_bytes_);
     if (text.empty()) return at_end(held);
-    // What was read a moment ago has become a hole. The source finds that the file has changed, and begins it anew.
+    // The bytes that were just read have become a hole. The source will detect the change and read the file from the start.
     if (text.front() == '\0' && last_byte_ != '\0' && text_->behind_hole(offset - 1) >= offset) return emptied();
     last_byte_ = text.back();
     if (!line_ends_.rewrites()) return {.text = text};

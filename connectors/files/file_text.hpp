@@ -1,10 +1,10 @@
 // The text of a file (row_text.hpp): plain, with positions that are bytes, or compressed (decoded_text.hpp).
 //
 // A log that was emptied under a writer that does not append, as by copytruncate under `>`, begins with a hole of zero bytes up to the
-// writer's offset. The hole is passed over.
+// writer's offset. The hole is skipped.
 //
-// A source closes files and opens them again: followed ones whenever they grow, others when they take turns in event time. The
-// decompressors of closed files are kept, up to 128 MiB in all, so that they need not begin again at the first byte. One thread.
+// A source closes and reopens files: followed files whenever they grow, and others when they alternate in event time. The decompressors of
+// closed files are cached, up to 128 MiB in total, so that they need not restart at the first byte. One thread.
 #pragma once
 
 #include <list>

@@ -20,7 +20,7 @@ constexpr Duration kQuoteTimeout{5'000};           // more than it takes to writ
 constexpr std::uint64_t kMostQuotedLines = 1000;   // more than a stack trace has
 
 bool was_just_written(const struct stat& file) {
-  // A time that lies further ahead than clocks differ says nothing.
+  // A modification time far in the future is ignored.
   return std::abs(std::time(nullptr) - file.st_mtim.tv_sec) < kWritingPause;
 }
 
@@ -51,7 +51,7 @@ std::string place_of(const LastRows::End& end) { return end.file.path() + ":" + 
 
 bool LastRows::is_final(const End& end, OperatorContext& context) {
   const std::string& name = end.file.path();
-  // The writer first: one that closes the file after this has written before the look at its size.
+  // Check the writer first: if it closes the file later, its last write is included in the size that is read below.
   const bool may_rest = end.held.bytes > 0 && (!was_just_written(end.file.status()) || end.file.status().st_nlink == 0);
   const InputFile::Writer writer = may_rest ? end.file.writer() : InputFile::Writer::Present;
   const struct stat status = end.file.status();

@@ -1,14 +1,15 @@
-// The last row of a followed file may lack its line end because it is the last, or because its writer has flushed a buffer in the middle of
-// it: 123 of 1234.56. It is taken for whole when nothing was written for ten seconds and no process has the file open for writing.
+// The last row of a followed file may lack its line end because the file is complete, or because the writer has flushed only part of the
+// row, such as 123 of 1234.56. The row counts as complete when nothing was written for ten seconds and no process has the file open for
+// writing.
 //
-// Linux tells that to the file's owner and to root, and only of writers on this machine. Where it does not, the ten seconds decide, with a
-// warning, unless the file ends with a whole block of 4 KiB, as buffered writers leave it. The copy that copytruncate makes has no
-// writer, so there the log that it was made of counts.
+// Linux reports writers only to the file's owner and to root, and only local ones. Otherwise the ten seconds alone decide, with a warning,
+// unless the file's size is a multiple of 4 KiB, which suggests a buffered writer. A copy made by copytruncate has no writer, so the writer
+// of the original log is checked instead.
 //
-// A quote that is not closed makes all later lines part of the last row. That is told after five seconds, and the row is given up for bad
-// when a thousand lines wait behind it, or more bytes than a row may have.
+// An unclosed quote makes all later lines part of the last row. That causes a warning after five seconds. The row becomes a bad row once it
+// spans a thousand lines or exceeds the maximum row size.
 //
-// Of one source's task; one thread.
+// One instance per task; one thread.
 #pragma once
 
 #include <cstdint>
@@ -24,7 +25,7 @@ namespace weir {
 
 class LastRows {
  public:
-  /// A file that was read to where it ended a moment ago.
+  /// A file that was read to its current end.
   struct End {
     const InputFile& file;
     std::uint64_t bytes = 0;
@@ -32,7 +33,7 @@ class LastRows {
     std::uint64_t max_row_bytes = 0;
   };
 
-  /// Whether what is held is to be taken for a row.
+  /// Whether the buffered partial row counts as a complete row.
   bool is_final(const End& end, OperatorContext& context);
   /// Whether a compressed file that ends in the middle of a member may still be completed.
   bool may_be_completed(const End& end);
@@ -52,7 +53,7 @@ class LastRows {
     bool is_cut = false;                         // the rest of the row went to another file
   };
 
-  /// Notes that a row waits. False when it has waited enough.
+  /// Records that a row is waiting for its end. Returns false when the wait is over.
   bool keep_waiting(const End& end, OperatorContext& context);
 
   std::map<std::string, Wait> waits_;  // by file

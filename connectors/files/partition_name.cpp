@@ -12,7 +12,7 @@ namespace {
 constexpr std::size_t kMostNameBytes = 255;       // of file systems and HDFS
 constexpr std::size_t kMostPartitionBytes = 768;  // a key of S3 has up to 1024, with directory and file
 
-/// Cut between two characters or escapes, if it is longer.
+/// Truncates a long name between two characters or escapes, and appends its hash.
 std::string shortened(std::string name, std::size_t most) {
   if (name.size() <= most) return name;
   const std::string hash = "~" + std::to_string(hash_bytes(name));

@@ -1,5 +1,5 @@
-// Partitions are named by what records hold, and a text need not be a name: ".NET", "in/out", "". A sink that refused one would fail at the
-// same record whenever it is resumed. So bytes that cannot stand in a folder's name are written as %XX, as in a URL and as Hive does.
+// Partition names come from records, and need not be valid directory names: ".NET", "in/out", "". A sink that rejected one would fail at
+// the same record after every restart. Invalid bytes are therefore escaped as %XX, as in URLs and in Hive.
 #pragma once
 
 #include <string>
@@ -11,14 +11,14 @@ namespace weir {
 /// Decoding %XX gives the text back. An empty text becomes "%empty"; one that is too long for a name is cut, and ends in "~" and its hash.
 std::string partition_name(std::string_view text);
 
-/// What a store does not take in a folder's name, beyond what none does.
+/// The additional characters that a particular store does not allow in a directory name.
 struct FolderRules {
   std::string_view not_first = {};  // since readers would take the folder for hidden
   std::string_view nowhere = {};
 };
 
-/// The path below its directory that a sink makes of a partition. Slashes separate folders, and percent signs stay. What is no name is
-/// escaped as by partition_name(), so that the path never leads out of the directory. Empty for an empty partition.
+/// Returns the path of a partition below the sink's directory. Slashes separate directories, and percent signs are kept. Invalid names are
+/// escaped as in partition_name(), so the path never leaves the directory. Empty for an empty partition.
 std::string partition_path(std::string_view partition, const FolderRules& rules = {});
 
 }  // namespace weir

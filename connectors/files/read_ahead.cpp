@@ -41,7 +41,7 @@ void ReadAhead::start(const RecordType& type, std::uint64_t batch_bytes, std::si
       if (!readers.emplace_back(std::make_unique<StretchReader>(options_.open, type))->reads(*file)) return;
     }
   } catch (const Failure&) {
-    return;  // the file has lost its name, or descriptors are scarce; it is still open
+    return;  // the file was renamed or descriptors ran out; the main reader continues alone
   }
   const std::uint64_t stretch_bytes = std::clamp(kBatchesPerStretch * batch_bytes, options_.stretch_bytes / 8, options_.stretch_bytes);
   pool_ = std::make_unique<StretchPool>(std::move(readers), Stretch{offset(), bytes, max_records}, stretch_bytes);
@@ -49,7 +49,7 @@ void ReadAhead::start(const RecordType& type, std::uint64_t batch_bytes, std::si
 
 void ReadAhead::catch_up(std::size_t max_records) {
   while (pool_) {
-    bool has_lost_warning = false;  // at a wrong guess. The rows that deserve it would pass without
+    bool has_lost_warning = false;  // in a dropped piece; its reader would not repeat the warning
     for (; !ahead_.pieces.empty() && ahead_.pieces.front().begin.offset < offset(); ahead_.pieces.pop_front())
       has_lost_warning = has_lost_warning || !ahead_.pieces.front().batch;
     if (!has_lost_warning && (!ahead_.pieces.empty() || offset() < ahead_.end)) return;

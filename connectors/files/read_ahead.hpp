@@ -1,9 +1,9 @@
-// A file is one split, so that its rows keep their order, and with it their lateness and one position. Yet a large file should use all
-// cores. Other threads therefore parse the stretches that lie ahead (stretch_pool.hpp), and the task hands their batches on in order.
+// A file is one split, so that its rows keep their order and have one position. To use all cores for a large file, other threads parse the
+// byte ranges ahead of that position (stretch_pool.hpp), and the task emits their batches in order.
 //
-// Those threads only guess where rows begin: a line of CSV may lie within quotes. A piece is taken if it begins exactly where the rows so far
-// have ended, and so it holds what the file's own reader would have read. That reader reads all between the pieces. It alone meets bad rows
-// and gives warnings, with their true lines.
+// These threads can only guess where rows begin, because a CSV line may lie inside quotes. A parsed piece is used only if it begins exactly
+// where the previous rows ended, so it contains what the main reader would have read. The main reader fills the gaps between pieces. Only
+// it reports bad rows and warnings, with their correct line numbers.
 //
 // A resource; one thread.
 #pragma once
@@ -19,10 +19,10 @@ class ReadAhead final : public AnySplitReader {
  public:
   struct Options {
     StretchReader::Open open;
-    /// How many threads a file of so many bytes may have, with that of the task.
+    /// Returns the number of threads for a file of this size, including the task's thread.
     std::function<std::size_t(std::uint64_t file_bytes)> threads;
-    std::uint64_t alone_bytes = 1 << 20;      // that are read before threads are started, and that must be left then
-    std::uint64_t stretch_bytes = 256 << 10;  // at most; a part of a core's second cache
+    std::uint64_t alone_bytes = 1 << 20;      // read before threads start; as many must remain
+    std::uint64_t stretch_bytes = 256 << 10;  // the largest range; fits in a core's L2 cache
   };
 
   ReadAhead(RowsReader own, Options options);
@@ -32,9 +32,9 @@ class ReadAhead final : public AnySplitReader {
 
  private:
   std::uint64_t offset() const { return static_cast<std::uint64_t>(position_.offset); }
-  /// `batch_bytes` of the file have made the last batch.
+  /// Starts the threads. `batch_bytes` is the size of the last batch in the file.
   void start(const RecordType& type, std::uint64_t batch_bytes, std::size_t max_records);
-  /// Leaves at the front of `ahead_` the first piece from the position on, unless the stretch at the position has none.
+  /// Drops the pieces before the position, and fetches the next range when the current one is used up.
   void catch_up(std::size_t max_records);
   void take(FilePiece& piece, AnyBatch& batch);
   ReadResult read_own(AnyBatch& batch, std::size_t max_records);

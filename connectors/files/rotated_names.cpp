@@ -5,7 +5,7 @@
 namespace weir {
 namespace {
 
-/// A number, date or time behind a separator.
+/// A number, date or time after a separator.
 bool is_rotation_mark(std::string_view mark) {
   return mark.size() > 1 && std::string_view("._-").find(mark[0]) != std::string_view::npos && ascii::is_digit(mark[1]) &&
          mark.find_first_not_of("0123456789._-:T") == std::string_view::npos;

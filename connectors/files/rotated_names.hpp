@@ -7,7 +7,7 @@
 
 namespace weir {
 
-/// For the name of a file without its folder. None for a name of another kind, such as that of a compressed log.
+/// Takes a file name without its directory. Returns nothing if it is not a rotated name, for example that of a compressed log.
 std::vector<std::string> names_before_rotation(std::string_view name);
 
 }  // namespace weir

@@ -1,8 +1,8 @@
 // Standard input as the file "-". A pipe cannot be read twice, so the process keeps its first 1 MiB, for the header, and its last 32 MiB. A
-// task that is rescaled or restarted goes on from there exactly; if that is not enough, the job fails.
+// task that is rescaled or restarted continues from there exactly; if that is not enough, the job fails.
 //
-// A job that is resumed in a new process has another input. It reads all of that as new rows, and warns. To tell the two cases apart,
-// offsets count on from those of the earlier process.
+// A job that resumes in a new process has a different input. It reads all of it as new rows, and warns. Offsets continue from those of the
+// earlier process, which distinguishes the two cases.
 #pragma once
 
 #include <deque>
@@ -24,12 +24,12 @@ class StandardInput {
  public:
   /// Borrows the descriptor.
   explicit StandardInput(int descriptor);
-  /// There is one, as there is one descriptor 0, since what was read of it must outlive tasks.
+  /// The instance for descriptor 0. It is global because the buffered input must outlive tasks.
   static StandardInput& of_process();
 
   /// A reader, which must not outlive this. `start` needs no text.
   std::unique_ptr<UntypedReader> open(TextRows::Start start, Encoding encoding, OperatorContext& context);
-  /// Up to `most` bytes, without waiting. None at the end; empty when they have not come yet.
+  /// Returns up to `most` bytes without waiting: an empty string at the end of the input, and nullopt if none have arrived yet.
   std::optional<std::string> read(std::uint64_t offset, std::size_t most);
 
  private:

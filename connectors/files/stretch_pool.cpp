@@ -6,7 +6,7 @@
 namespace weir {
 namespace {
 
-constexpr std::size_t kStretchesPerReader = 4;  // that are ahead, so that a thread which loses its core for a moment stops no other
+constexpr std::size_t kStretchesPerReader = 4;  // ranges in flight, so that a descheduled thread does not stall the others
 
 }  // namespace
 
@@ -51,7 +51,7 @@ void StretchPool::read_one(StretchReader& reader, std::unique_lock<std::mutex>& 
   bool has_failed = false;
   try {
     slot.read = {reader.read(stretch), stretch.end};
-  } catch (...) {  // the file's own reader comes to the same place, and says what is wrong
+  } catch (...) {  // the main reader will reach the same position and report the error
     has_failed = true;
   }
   lock.lock();

@@ -1,5 +1,5 @@
-// Has threads read the stretches of a file, a few ahead of the one that is wanted, and gives their pieces in the order of the file. Its
-// owner's thread reads one, too, where it would otherwise wait. A resource; its functions are for that one thread.
+// Parses consecutive byte ranges of a file on several threads, a few ranges ahead of the consumer, and returns their pieces in file order.
+// The owner's thread parses a range too, instead of waiting. A resource; only the owner's thread may call it.
 #pragma once
 
 #include <condition_variable>
@@ -15,7 +15,7 @@ namespace weir {
 
 class StretchPool {
  public:
-  /// `whole` is read in stretches of `stretch_bytes`. The first reader is for the owner; each other gets a thread, if one can be had.
+  /// Divides `whole` into ranges of `stretch_bytes`. The owner uses the first reader; each other reader gets a thread if possible.
   StretchPool(std::vector<std::unique_ptr<StretchReader>> readers, Stretch whole, std::uint64_t stretch_bytes);
   ~StretchPool();
   StretchPool(const StretchPool&) = delete;
@@ -25,8 +25,8 @@ class StretchPool {
     std::deque<FilePiece> pieces;
     std::uint64_t end = 0;  // of the stretch
   };
-  /// Those of the next stretch; stretches that are begun from now on have batches of `batch_records`. Waits for as long as one stretch
-  /// takes to read. Nothing at the end, and when a reader has failed.
+  /// Returns the pieces of the next range, waiting at most as long as one range takes to parse. Ranges that start from now on use batches
+  /// of `batch_records`. Empty at the end of the file, and after a reader has failed.
   std::optional<Pieces> next(std::size_t batch_records);
 
  private:
@@ -36,7 +36,7 @@ class StretchPool {
   };
 
   bool may_begin() const { return rest_.begin < rest_.end && slots_.size() < most_slots_; }
-  /// Reads the next stretch, without the lock meanwhile.
+  /// Parses the next range, and releases the lock while it does.
   void read_one(StretchReader& reader, std::unique_lock<std::mutex>& lock);
   void work(StretchReader& reader);
 

@@ -1,6 +1,6 @@
-// Reads a stretch of a file without knowing what came before it; see read_ahead.hpp. It guesses that the first line of the stretch begins a
-// row, and after a bad row it guesses again at the next line. It tells nobody anything: a bad row, and the rows around a warning, are
-// left out of its pieces, so that the file's own reader meets them. One thread at a time.
+// Parses a byte range of a file without knowing what precedes it; see read_ahead.hpp. It assumes that the first line of the range begins a
+// row, and assumes the same of the line after a bad row. It reports nothing: bad rows and rows with warnings are omitted from its pieces,
+// so that the main reader encounters them. One thread at a time.
 #pragma once
 
 #include <cstdint>
@@ -22,12 +22,12 @@ struct RowsReader {
 
 /// What one reader would read from `begin` on, if a row begins there.
 struct FilePiece {
-  FilePosition begin;  // the lines of these two, and of the batch's origin, count from anywhere
+  FilePosition begin;  // line numbers here and in the batch's origin are relative
   FilePosition end;
   BatchPtr batch;  // null: the rows have a warning, which their StretchReader will not find again
 };
 
-/// The rows that begin from one byte on, and before another.
+/// The rows that begin in the byte range [begin, end).
 struct Stretch {
   std::uint64_t begin = 0;
   std::uint64_t end = 0;
@@ -43,9 +43,9 @@ class StretchReader {
   StretchReader(const StretchReader&) = delete;
   StretchReader& operator=(const StretchReader&) = delete;
 
-  /// Whether it has opened this very file. Otherwise it is of no use.
+  /// Whether this reader has opened the same inode. Otherwise it must not be used.
   bool reads(const InputFile& file) const;
-  /// In order. There may be gaps between them. Throws Failure as any reader does.
+  /// Returns the pieces in order, possibly with gaps between them. Throws Failure as any reader does.
   std::deque<FilePiece> read(const Stretch& stretch);
 
  private:

@@ -10,7 +10,7 @@ void WorkerClaim::open(OperatorContext& context, const WrittenFiles& files) {
 }
 
 void WorkerClaim::before_snapshot(CheckpointId checkpoint) {
-  last_ = context_->last_snapshot() ? std::optional(checkpoint) : std::nullopt;  // the job goes on when that one fails
+  last_ = context_->last_snapshot() ? std::optional(checkpoint) : std::nullopt;  // the job continues when that one fails
 }
 
 void WorkerClaim::on_complete(CheckpointId checkpoint) {

@@ -1,4 +1,4 @@
-// Which column of a CSV file fills which field, by the names in its header, and what to tell people when that fails.
+// Matches the columns in a CSV header with the fields of a record, and words the errors when that fails.
 #pragma once
 
 #include <string>
@@ -10,7 +10,7 @@
 
 namespace weir {
 
-/// The comma is the last.
+/// The delimiters that are detected automatically. The comma must be last.
 inline constexpr std::string_view kUsualDelimiters = ";\t|,";
 
 struct CsvHeaderRow {
@@ -24,10 +24,10 @@ struct CsvColumns {
   std::vector<std::string> warnings;     // of optional fields that a column nearly matches
 };
 
-/// Messages and warnings are without a place.
+/// Errors and warnings do not include a file position.
 Result<CsvColumns> match_columns(const ValueType& record, const CsvHeaderRow& header);
 
-/// Whether a blank follows each delimiter, as people type lists.
+/// Whether a space follows each delimiter, as people type lists.
 bool is_padded(std::string_view header, char delimiter);
 
 /// For a message: names the delimiter, other than the one that was used, with which the header would have the column.

@@ -9,7 +9,7 @@
 
 namespace weir {
 
-/// Nearly all numbers: few digits. False: look at it closely.
+/// The fast path for numbers with few digits. Returns false if the general parser must decide.
 template <class Number>
 bool read_plain_number(std::string_view text, const char* row_end, void* value) {
   const char* at = text.data();

@@ -1,21 +1,20 @@
-// The way of a usual row of JSON, for C++ records and for SQL's columns:
+// The fast path for JSON rows, shared by C++ records and SQL's columns. A row is:
 //
 //   cut down to what is wanted     json_projection.hpp, if it is wide
 //   read by following its shape    json_shapes.hpp; otherwise member by member, and then its shape is learned
 //
-// Up to 64 rows go through both in lockstep (row_set.hpp). A row with a wanted value that is not usual, such as a list, stops there. Such
-// rows are finished one after the other, so lists and warnings keep the order of the rows. What becomes of the values is the business of a
-// `Rows`:
+// Up to 64 rows pass both steps in lockstep (row_set.hpp). A row stops at a needed value that has no fast path, such as a list. Stopped
+// rows are finished one by one, so lists and warnings keep the order of the rows. The template parameter `Rows` stores the values:
 //
 //   std::size_t add(most, read)        begins up to `most` rows, and keeps as many as `read(values, begun)` returns
 //
-// and of its `values`, which count from the first of those rows:
+// Its `values` object numbers the rows from the first one that was begun:
 //
-//   RowSet read(step, rows, lockstep, room)    reads the values of a step that have their usual form, and changes nothing else
+//   RowSet read(step, rows, lockstep, room)    reads the values of a step that have a fast path, and changes nothing else
 //   const char* any(step, row, rest)           reads any value, and returns its end or null; `rest` goes to the end of the row
-//   JsonLook look(row, text, found)            reads a row anew by its members, and notes where its values stand
+//   JsonLook look(row, text, found)            reads a row again by its members, and notes where its values stand
 //
-// usual_json::kPadding bytes behind a row must be readable. One thread.
+// usual_json::kPadding bytes after a row must be readable. One thread.
 #pragma once
 
 #include <optional>
@@ -71,13 +70,13 @@ class FastJsonRows {
  private:
   struct Block {
     std::size_t count = 0;
-    bool allows_lockstep = false;  // it is UTF-8, and no stretch could lead beyond a line
+    bool allows_lockstep = false;  // the block is UTF-8, and no shape can match beyond a line end
     RowCursors cursors;
     ByRow<const char*> begins;
     ByRow<std::uint32_t> steps;  // at which rows have stopped; 0: none fits
   };
 
-  /// Returns their line feeds.
+  /// Fills the block with up to `most` lines, and returns the offsets of their line feeds.
   std::span<const std::uint32_t> find_lines(std::string_view text, std::size_t most, Block& block);
   void make_room(std::size_t bytes);
   std::uint32_t first_step() const { return shapes_.useful() ? shapes_.steps()->next : 0; }
@@ -199,7 +198,7 @@ class FastJsonRows {
   JsonProjection projection_;
   JsonShapes shapes_;
   std::vector<JsonShapes::Found> found_;      // in a row
-  std::size_t block_rows_ = kLeastBlockRows;  // few where rows are refused, since those behind such a row are read in vain
+  std::size_t block_rows_ = kLeastBlockRows;  // shrinks after a rejected row, which wastes the work on later ones
   std::vector<char> room_;
   std::vector<char> padded_;
 };

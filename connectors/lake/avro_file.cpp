@@ -49,7 +49,7 @@ void require_intact(bool holds) {
   if (!holds) throw Failure("corrupt");
 }
 
-/// Of the next block of an array or a map.
+/// Reads the item count of the next block of an array or a map.
 std::uint64_t item_count(AvroInput& input) {
   const std::int64_t count = input.integer();
   if (count >= 0) return count;

@@ -164,7 +164,7 @@ class IcebergLog final : public TableLog {
  private:
   const Json& properties() const { return member(table_.metadata, "properties"); }
 
-  /// By a listing: old versions are deleted, so a missing successor proves nothing.
+  /// Lists the directory, because old versions are deleted and a missing successor therefore proves nothing.
   std::int64_t newest_version() {
     std::int64_t newest = 0;
     for (const std::string& name : folder_.list("metadata", version_ == 0 ? "" : "v")) {

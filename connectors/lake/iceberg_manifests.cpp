@@ -83,7 +83,7 @@ Json current_manifests(const IcebergVersion& table, const Json& list_schema) {
   if (table.snapshot().is_null()) return Json::array();
   const std::string name = table.name_of(table.snapshot().at("manifest-list"));
   Json list = avro_records(table.folder, name, list_schema);
-  // A file that was cut behind its header is valid Avro, and the next snapshot would drop all rows.
+  // A file that was cut after its header is valid Avro, and the next snapshot would drop all rows.
   if (list.empty() && number_setting(member(table.snapshot(), "summary"), "total-data-files", 0) > 0) refuse_corrupt(name);
   return list;
 }
@@ -107,7 +107,7 @@ Json take_small_manifests(const IcebergVersion& table, Json::array_t& list) {
     if (!is_small(manifest)) continue;
     const std::string name = table.name_of(manifest.at("manifest_path"));
     Json stored = avro_records(table.folder, name, schema);
-    if (stored.empty()) refuse_corrupt(name);  // it was cut behind its header; Weir writes one block
+    if (stored.empty()) refuse_corrupt(name);  // it was cut after its header; Weir writes one block
     for (Json& entry : stored) {
       entry["status"] = kExisting;
       entries.push_back(std::move(entry));

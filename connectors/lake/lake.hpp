@@ -2,7 +2,7 @@
 //
 //   trips.sink("lake", DeltaTable{.path = "trips", .partitioned_by = {"city"}});
 //
-// A table that does not exist is created with the record's fields. Guarantees and limits: README.md.
+// A missing table is created with the record's fields. Guarantees and limits: deploy/manual/connectors/lake.md.
 #pragma once
 
 #include <weir/lake/table_sink.hpp>

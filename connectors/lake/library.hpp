@@ -12,7 +12,7 @@ using Json = nlohmann::json;
 
 /// Null if the object has no such member.
 const Json& member(const Json& object, std::string_view key);
-/// A setting that is a positive number in a text; otherwise `fallback`.
+/// Reads a setting whose value is a positive number in a string; otherwise returns `fallback`.
 std::int64_t number_setting(const Json& settings, const std::string& key, std::int64_t fallback);
 std::string random_uuid();
 std::int64_t now_ms();

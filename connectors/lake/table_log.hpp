@@ -1,6 +1,6 @@
-// The versions of a Delta or an Iceberg table, as far as appending needs them. Writers agree by optimistic concurrency: each reads the
-// newest version and tries to create the next. A version also holds a marker for each lane (client/publisher.hpp): the number of the last
-// file that the table has of it. One thread at a time.
+// The version log of a Delta or Iceberg table, as far as appending needs it. Writers use optimistic concurrency: each reads the newest
+// version and tries to create the next. A version also stores a marker for each writer id ("lane", see client/publisher.hpp), which is the
+// number of that writer's last committed file. One thread at a time.
 #pragma once
 
 #include <span>
@@ -33,7 +33,7 @@ class TableLog {
   /// Reads the newest version, and creates the table if there is none at the first call. Returns the schema to write with. Throws
   /// PermanentFailure for a table that does not fit the shape, or has a feature that is not supported.
   virtual ParquetField refresh() = 0;
-  /// 0 if there is none.
+  /// Returns the marker of a writer id, or 0 if it has none.
   virtual std::int64_t marker(const std::string& lane) const = 0;
   /// Tries to commit the next version. The marker tells after refresh() whether another writer came first.
   virtual void append(const std::string& lane, std::span<const DataFile> files) = 0;

@@ -28,7 +28,7 @@ WEIR_LAZY_RECORD(StagedLane, lane, location, partitioned_by, files);
 
 namespace {
 
-/// The files that a task has not committed yet, and the thread that does. Its public functions throw what has ended that thread.
+/// Holds a task's uncommitted files, and runs the thread that commits them. Public functions rethrow that thread's failure.
 class TableCommitter {
  public:
   TableCommitter(const LakeWriting& writing, const TableShape& shape, OperatorContext& context)
@@ -162,7 +162,7 @@ class TableCommitter {
 
   /// Returns only when the table's newest version is seen to have the files.
   void commit(const std::string& lane, std::vector<DataFile> files) {
-    // A version that names a missing file breaks every query. Looking first keeps the time short in which another writer can win.
+    // A version that names a missing file breaks every query. Checking before the loop shortens the window for conflicts.
     std::optional<DataFile> gone;
     for (const DataFile& file : files) {
       if (!folder_->has(file.name)) gone = file;

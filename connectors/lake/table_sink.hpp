@@ -1,6 +1,6 @@
-// Appends Parquet files to a table exactly once. Each start of a task opens a lane with a random name, and numbers its files there.
-// Checkpoints list the files that the table may lack, with the bytes of those that S3 does not have yet. When a checkpoint is complete, a
-// thread commits its files beyond the lane's marker, together with the new marker. A restore does the same for the lanes that it gets.
+// Appends Parquet files to a table exactly once. Each task start chooses a random writer id ("lane") and numbers its files under it. A
+// checkpoint lists the files that may be uncommitted, with the contents of those that are not uploaded yet. When it completes, a thread
+// commits the files after the writer's marker together with the new marker. A restore does the same for the restored writer ids.
 #pragma once
 
 #include <weir/lake/table_log.hpp>

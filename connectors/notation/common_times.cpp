@@ -5,14 +5,14 @@
 namespace weir {
 namespace {
 
-/// Every function takes its part whole, or returns false.
+/// A backtracking parser for the grammar in the header. Each function consumes one component, or returns false.
 class CommonTimeParser {
  public:
   explicit CommonTimeParser(std::string_view text) : scan_{text} {}
 
   std::optional<TimeScan> scan() {
     if (attempt(&CommonTimeParser::year_first) || attempt(&CommonTimeParser::named_month_and_year)) {
-      // What begins like a clock and is none must not leave the date to be taken for midnight.
+      // A malformed time of day must not be read as midnight.
       if (!attempt(&CommonTimeParser::clock_after_date) && scan_.rest.size() > 1 && ascii::is_digit(scan_.rest[1])) return std::nullopt;
       zone();
       return scan_;
@@ -110,7 +110,7 @@ class CommonTimeParser {
     return true;
   }
   bool name_after_blank() { return scan_.take(' ') && scan_.zone_name(); }
-  /// It says again what the offset has said.
+  /// A zone name or comment that repeats the offset.
   bool remark() { return scan_.take(' ') && (scan_.take('(') ? up_to(')').has_value() : scan_.zone_name()); }
   bool region_in_brackets() {
     const auto region = scan_.take('[') ? up_to(']') : std::nullopt;

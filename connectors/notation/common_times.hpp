@@ -1,5 +1,5 @@
-// The forms of times that leave no doubt, and so need no option. Dates of digits that do not begin with the year are not among them:
-// 04/05/2024 is in April or in May.
+// The time formats that are unambiguous and are therefore recognized without an option. Numeric dates that do not begin with the year are
+// excluded: 04/05/2024 may be in April or in May.
 //
 //   time  := date (("T" | " " | ":") clock)? zone? | weekday? month day clock zone? year?
 //   date  := 2024-04-17 | 2024/04/17 | weekday? (17 Apr 2024 | 17/Apr/2024 | 17-Apr-2024 | Apr 17, 2024)

@@ -1,6 +1,6 @@
-// Programs spell one name in several ways: post_code, postCode, POST_CODE, Post Code. A column or member that no field has the exact name
-// of belongs to the field that is spelled alike. One that only comes near, as _id does to id, may well be something else: it is not read,
-// but named in a message when the field gets no value.
+// Programs write one name in several styles: post_code, postCode, POST_CODE, Post Code. A column or member without an exact match is
+// assigned to the field whose name differs only in style. A near match, such as _id for id, may mean something else. It is not read, but a
+// message mentions it when the field gets no value.
 #pragma once
 
 #include <cstdint>
@@ -16,7 +16,7 @@ namespace weir {
 enum class Likeness : std::uint8_t {
   None,
   Near,   // the same letters and digits, and other signs: @timestamp, Cost Total $
-  Alike,  // but for case, blanks, and underscores and hyphens within. Not so names of one letter: t and T often stand side by side
+  Alike,  // but for case, spaces, and underscores and hyphens within. Not so names of one letter: t and T often stand side by side
   Exact,
 };
 
@@ -29,7 +29,7 @@ std::optional<std::size_t> field_for(std::string_view name, std::span<const Valu
 bool is_near_miss(std::string_view name, const ValuePart& field, std::span<const ValuePart> fields);
 
 /// For a message about a field of a record that has got no value: "; if '@at' is meant, set .notation = {.names = {{"at", "@at"}}}".
-/// `outer` is the path of the record with a dot behind it, or empty.
+/// `outer` is the path of the record with a dot after it, or empty.
 std::string name_advice(const ValueType& record, const ValuePart& field, std::string_view name, const std::string& outer = {});
 
 }  // namespace weir

@@ -11,7 +11,7 @@
 namespace weir {
 namespace {
 
-/// A copy of a table and of all that it leads to.
+/// A deep copy of a ValueType, with the notation applied.
 class NotatedTables {
  public:
   NotatedTables(const ValueType& type, Notation notation) : notation_(std::move(notation)) {

@@ -26,7 +26,7 @@ enum class CsvFormulas : std::uint8_t { Keep, Escape };
 
 struct Notation {
   std::map<std::string, std::string> names = {};    // by field: its column or member
-  std::string time_format = {};                     // of event times and timestamps; empty: ISO 8601, and all usual forms are read
+  std::string time_format = {};                     // of event times and timestamps; empty: ISO 8601, and all common formats are read
   std::string time_zone = {};                       // of times that name none, and of those that are written; empty: UTC
   std::map<std::string, std::string> formats = {};  // by field, in place of `time_format`; also for dates and times of day
   int year = 0;                                     // of times that have none; 0: by the clock
@@ -40,10 +40,10 @@ struct Notation {
   std::optional<CsvFormulas> formulas = {};
 };
 
-/// A copy for a format, which owns it with its own copies: so no job compiles the copying of a notation.
+/// Returns a copy that a format shares with its own copies. It is out of line so that jobs need not compile the copy constructor.
 std::shared_ptr<const Notation> shared_copy(const Notation& notation);
 
-/// The table of the same values with the notation's names and formats. Readers and writers share it with their copies. Throws
+/// Returns a copy of the type description with the notation's names and formats. Readers and writers share it with their copies. Throws
 /// PermanentFailure on a field, format or zone that does not exist.
 std::shared_ptr<const ValueType> notated(const ValueType& type, const Notation& notation);
 

@@ -12,7 +12,7 @@
 //   %j %a %A     day of the year, Wed, Wednesday   %z %:z %Z    +0200, +02:00, CEST or Europe/Zurich
 //   %F %T %R %D  %Y-%m-%d, %H:%M:%S, %H:%M, %m/%d/%y            %s %%: seconds since 1970, a percent sign. %-d and the like: no zero
 //
-// Without a format, ISO 8601 is written, and the usual forms are read (common_times.hpp).
+// Without a format, ISO 8601 is written, and the common formats are read (common_times.hpp).
 //
 // A zone is a name of the IANA database, which is read from the system's zoneinfo, or an offset such as +02:00. It holds for times that
 // name none. Where clocks are put back, a time that occurs twice is the first of the two. Where they are put forward, a time that is

@@ -1,5 +1,5 @@
-// A format, a zone and a year together: all that turns a text into an instant and back, down to nanoseconds. time_format.hpp states the
-// rules. A value; any thread.
+// Converts between strings and nanosecond instants, given a format, a time zone and a default year. time_format.hpp states the rules. A
+// value; any thread.
 #pragma once
 
 #include <cstdint>
@@ -39,14 +39,14 @@ class TimeRules {
   /// Throws PermanentFailure on an unknown directive or zone.
   TimeRules(std::string_view format, std::string_view zone, int year);
 
-  /// Empty where the usual forms are read.
+  /// Empty where the common formats are read.
   const std::string& format() const { return format_; }
   /// For the message about a text that the format does not read. Mostly empty.
   std::string advice() const { return pattern_ && pattern_->confuses_month_and_minute() ? "; %m is the month, %M the minute" : ""; }
 
   std::optional<ReadTime> read(std::string_view text) const;
   std::optional<ReadTime> find(std::string_view line) const;
-  /// The instant of a time that exists, in a zone that is known.
+  /// Converts parsed fields to an instant. Empty if they are invalid or their zone is unknown.
   std::optional<ReadTime> resolve(const WrittenTime& time) const;
   /// Whether it is in the years 0 to 9999. Others are written as milliseconds since 1970.
   static bool can_write(Instant instant);

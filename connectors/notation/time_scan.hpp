@@ -1,7 +1,7 @@
 // Takes the parts of a time off the front of a text, for formats (time_pattern.hpp) and the usual forms (common_times.hpp). The parsers of
-// libc and cctz cannot serve: they do not say where in a line a time ends, and pass over the names of zones.
+// libc and cctz cannot serve: they do not say where in a line a time ends, and skip the names of zones.
 //
-// A function that returns false has taken nothing. A value: a copy is the way back.
+// A function that returns false has consumed nothing. A value: to backtrack, keep a copy.
 #pragma once
 
 #include <cstdint>
@@ -15,7 +15,7 @@ namespace weir {
 
 using civil::kMonthNames, civil::kWeekdayNames;
 
-/// What a text says, which may not exist.
+/// The parsed fields of a time, which are not validated yet.
 struct WrittenTime {
   std::optional<int> year = {};
   std::optional<int> month = {};
@@ -37,16 +37,16 @@ struct TimeScan : TextInput {
 
   WrittenTime time;
 
-  /// One or more.
+  /// Consumes one or more spaces or tabs.
   bool blanks();
 
-  /// In any case, whole or by three letters.
+  /// These match case-insensitively. Names may be abbreviated to three letters.
   bool month_name();
   bool weekday_name();
   bool half_of_day();
   /// The digits of a fraction; those beyond nanoseconds are dropped.
   bool fraction();
-  /// The same behind one of these marks.
+  /// The same after one of these marks.
   bool fraction_behind(std::string_view marks);
   /// Z, +02, +0200, +02:00.
   bool offset();

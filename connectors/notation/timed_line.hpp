@@ -4,8 +4,8 @@
 //   pipeline.source("log", TextLines{.path = "/var/log/syslog"}.with_times({.time_zone = "Europe/Zurich"}))
 //       .event_time(&TimedLine::time)
 //
-// The time is the first one in the line that has the notation's `time_format`, or without that a usual form, such as those of syslog and
-// Apache (time_format.hpp). A line without a time is a bad row, and a blank one is no row.
+// The time is the first one in the line that has the notation's `time_format`, or without that a common format, such as those of syslog and
+// Apache (time_format.hpp). A line without a time is a bad row, and a blank one is not a row.
 #pragma once
 
 #include <memory>

@@ -1,5 +1,5 @@
-// CSV and JSON have their own fast ways with texts, numbers and plain times. All other values that hold no others are spelled alike in
-// both, and so are read and written here: decimals, dates, times of day, timestamps, enums with symbols, and times under a notation.
+// CSV and JSON have their own fast paths for strings, numbers and plain times. The other scalars are formatted identically in both, and are
+// read and written here: decimals, dates, times of day, timestamps, enums with symbols, and times with a notation.
 #pragma once
 
 #include <charconv>
@@ -28,20 +28,20 @@ inline bool is_spelled(const ValueType& type) {
   return is_logical(type.kind) || !type.symbols.empty() || (type.kind == Kind::Time && type.notation != nullptr);
 }
 
-/// Why a text is no value. A message is the text, the complaint, " for " and the field, and the advice.
+/// A parse error. The message consists of the input, the complaint, " for ", the field and the advice.
 struct Misreading {
   std::string complaint;
   std::string advice = {};
 };
 
-/// The text is without quotes; a number is as it was written. A time in doubt is a misreading too, and `times` then says so.
+/// Parses an unquoted value. A time whose unit is in doubt is an error too, which `times` then reports.
 std::optional<Misreading> read_spelled(std::string_view text, const ValueType& type, void* value, TimeNumbers& times);
 
-/// What JSON has to know of a text that was written.
+/// Whether JSON must put the written value in quotes.
 enum class Spelling : std::uint8_t { Number, Text };
 Spelling append_spelled(std::string& out, const ValueType& type, const void* value, TimeStyle times);
 
-/// For the message about a text that is no time: what would read it, or nothing.
+/// Returns advice for the error about an unparsable time, or an empty string.
 std::string time_advice(std::string_view text);
 
 enum class NumberFault : std::uint8_t { None, Malformed, OutOfRange };
@@ -58,7 +58,7 @@ NumberFault read_number_as(std::string_view text, void* value) {
 /// Reads an integer or a real, also in the forms of as_usual().
 NumberFault read_number_text(std::string_view text, Kind kind, void* value);
 
-/// A value that other programs write in another form: ` 12.5`, +12.5, True, 3.0 for an integer.
+/// Normalizes the variants that other programs write: ` 12.5`, +12.5, True, and 3.0 for an integer.
 std::string as_usual(std::string_view text, Kind kind);
 
 std::string_view without_blanks(std::string_view text);

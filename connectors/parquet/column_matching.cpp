@@ -48,6 +48,7 @@ const StoredField* stored_field(const std::vector<StoredField>& fields, const st
   return nullptr;
 }
 
+/// Finds each requested field in a file's schema, checks its type, and collects the leaf columns to read.
 class ColumnMatcher {
  public:
   explicit ColumnMatcher(const parquet::arrow::SchemaManifest& file) : file_(file) {}

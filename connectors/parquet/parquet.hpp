@@ -3,7 +3,7 @@
 //   pipeline.source("trips", Parquet<Trip>{.path = "trips"})
 //       .sink("copy", ParquetFiles{.directory = "copy"}.partitioned_by([](const Trip& trip) { return "city=" + partition_name(trip.city); }));
 //
-// Only the columns that the record has are read. Types, guarantees and limits: README.md.
+// Only the columns that the record has are read. Types, guarantees and limits: deploy/manual/connectors/parquet.md.
 #pragma once
 
 #include <weir/parquet/record_columns.hpp>

@@ -1,5 +1,5 @@
-// Records and SQL's rows meet Parquet in one form, so that only the reader and the writer need Arrow's headers: a tree of fields, and a tree of columns
-// of the same shape. Values.
+// The intermediate form between Parquet and both records and SQL's rows: a tree of fields, and a tree of columns of the same shape. It
+// confines Arrow's headers to the reader and the writer. All types are values.
 //
 //   type                     a value is in   and counts
 //   Boolean, Integer         integers
@@ -10,7 +10,7 @@
 //   Struct                   each child
 //   List; Map                the only child, up to its end. That of a Map is a Struct of key and value
 //
-// A NULL has a place like any other value, also in the children of a Struct.
+// A NULL occupies a slot like any other value, also in the children of a Struct.
 #pragma once
 
 #include <cstdint>

@@ -89,6 +89,7 @@ std::int64_t batch_rows(const parquet::RowGroupMetaData& group, const std::vecto
   return static_cast<std::int64_t>(std::clamp(kMostBytes * static_cast<double>(group.num_rows()) / bytes, 1.0, kMostRows));
 }
 
+/// Decodes the selected columns of one row group at a time into Arrow arrays.
 class GroupDecoder {
  public:
   GroupDecoder(const std::shared_ptr<ArrowInput>& input, const std::shared_ptr<parquet::FileMetaData>& footer,

@@ -23,9 +23,9 @@ class ParquetInput {
   };
 
   virtual ~ParquetInput() = default;
-  /// Empty: ask again later.
+  /// Empty if the size is not known yet; call again later.
   virtual std::optional<std::uint64_t> size() = 0;
-  /// Whether these bytes can be read now, in place of those that were asked for before. If not, ask again later.
+  /// Requests these ranges, replacing the previous request. Returns false until they can be read.
   virtual bool fetch(const std::vector<Range>& ranges) = 0;
   /// Returns how much of `block` it has filled.
   virtual std::size_t read(std::uint64_t offset, std::span<char> block) = 0;

@@ -102,7 +102,7 @@ std::shared_ptr<parquet::WriterProperties> writer_properties(const ParquetEncodi
   return builder.build();
 }
 
-/// The places of a field in some rows. Those whose definition level is the greatest have a value.
+/// The Dremel levels of a field in some rows. Only slots with the maximum definition level have a value.
 struct FieldLevels {
   std::vector<std::int16_t> definitions;
   std::vector<std::int16_t> repetitions;
@@ -155,6 +155,7 @@ parquet::Int96 int96_of(Int128 count, const ParquetField& field) {
   return {{static_cast<std::uint32_t>(nanos), static_cast<std::uint32_t>(nanos >> 32), static_cast<std::uint32_t>(days + kJulianEpoch)}};
 }
 
+/// Converts the values of one leaf column to their physical type, and passes them to libparquet.
 struct LeafWriting {
   parquet::ColumnWriter& writer;
   const ParquetField& field;

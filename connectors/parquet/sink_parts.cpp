@@ -41,7 +41,7 @@ ParquetParts::ParquetParts(Options options, std::unique_ptr<PartStore> store) : 
 }
 
 void ParquetParts::write(const ParquetColumn& rows, const PartitionOf& partition_of) {
-  constexpr std::uint64_t kMostHeldBytes = 256 << 20;  // of a task: two parts of the usual size
+  constexpr std::uint64_t kMostHeldBytes = 256 << 20;  // of a task: two parts of the default size
   std::map<std::string, std::vector<std::uint32_t>> partitions;
   std::vector<std::uint32_t>* current = nullptr;
   for (std::uint32_t row = 0; row < rows.size(); ++row) {

@@ -52,7 +52,7 @@ class ParquetParts {
     ParquetEncoding encoding;
     std::uint64_t roll_bytes = 0;
   };
-  /// Is asked for each row in order. Empty: the partition of the row before, or for the first row that without a name.
+  /// Called for each row in order. An empty result means the previous row's partition, or no partition for the first row.
   using PartitionOf = std::function<std::optional<std::string>(std::size_t row)>;
 
   ParquetParts(Options options, std::unique_ptr<PartStore> store);

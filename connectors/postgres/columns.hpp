@@ -1,4 +1,4 @@
-// Fields of records as the text that PostgreSQL reads and writes for columns of the same names; the README lists the types.
+// Converts between record fields and PostgreSQL's text format. deploy/manual/connectors/postgres.md lists the type mapping.
 #pragma once
 
 #include <map>

@@ -1,5 +1,5 @@
-// A field is staged before anything is known of its column, since the server may be away. When it is sent, the column's type says what it
-// becomes: a list is JSON, an array or bytes, a Duration is a number or an interval, and an enum a name or a number.
+// A field is staged before its column's type is known, because the server may be unavailable. It is converted when it is sent: a list
+// becomes JSON, an array or bytes, a Duration a number or an interval, and an enum a name or a number.
 #pragma once
 
 #include <weir/postgres/columns.hpp>
@@ -45,7 +45,7 @@ bool can_hold(const TableColumn& column, const FieldShape& field);
 
 /// Whether text_for() may give another text than it gets.
 bool needs_conversion(const TableColumn& column, const FieldShape& field);
-/// What the column takes for the column_text() of a field.
+/// Converts the column_text() of a field to the text that the column accepts.
 std::string text_for(const TableColumn& column, const FieldShape& field, std::string_view text);
 
 }  // namespace weir::postgres

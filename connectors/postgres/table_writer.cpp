@@ -11,7 +11,7 @@ namespace {
 
 constexpr std::string_view kCopyNull = "\\N";
 
-/// Takes a field, and the tab behind it, off a line.
+/// Takes a field, and the tab after it, off a line.
 std::string_view take_copy_field(std::string_view& line) {
   const std::string_view field = line.substr(0, line.find('\t'));
   line.remove_prefix(std::min(line.size(), field.size() + 1));
@@ -93,7 +93,7 @@ TableWriter::TableWriter(Connection& server, TableWriting writing)
   merge_ = merge_statements();
 }
 
-/// Of the fields that are sent.
+/// Returns the names of the sent fields that satisfy `wanted`.
 std::vector<std::string> TableWriter::names(const std::function<bool(const Field&)>& wanted) const {
   std::vector<std::string> all;
   for (const Field& field : fields_) {
@@ -118,7 +118,7 @@ std::string TableWriter::create_statement() const {
          quote_table(writing_.table) + " WITH NO DATA";
 }
 
-/// With a key they apply the last row of each.
+/// Returns the statements that move the staged rows into the table. With a key, they apply the last row of each key.
 std::string TableWriter::merge_statements() const {
   const std::string table = quote_table(writing_.table);
   const std::string inserted = quote_names(names([](const Field& field) { return !field.column.is_generated; }));
@@ -169,8 +169,8 @@ void TableWriter::append_row(CopyData& data, std::string_view line, std::size_t 
   out += '\n';
 }
 
-/// Rows that are refused together are applied in smaller and smaller parts, in the order in which they came. That finds the bad ones, and
-/// also lets a unique value pass from one row to another.
+/// If the server rejects the rows, they are retried in ever smaller groups, in their original order. That isolates the bad rows, and lets a
+/// unique value move from one row to another.
 std::vector<Refusal> TableWriter::write(const Parcel& parcel) {
   CopyData data;
   data.rows.reserve(parcel.rows.size());
@@ -199,7 +199,7 @@ std::vector<Refusal> TableWriter::write(const Parcel& parcel) {
   return refusals;
 }
 
-/// Leaves nothing behind when it is refused.
+/// Writes the rows under a savepoint, and rolls back to it if the server rejects them.
 std::optional<ServerRefusal> TableWriter::attempt(std::string_view rows, std::string_view keys) {
   if (!direct_ && std::exchange(used_, true)) server_.run("TRUNCATE pg_temp.weir_staged");
   try {
@@ -232,7 +232,7 @@ RowFault TableWriter::fault_of(const ServerRefusal& refusal) {
   return fault;
 }
 
-/// With commas between them; empty when no constraint or unique index is named.
+/// Returns the comma-separated columns of the violated constraint or unique index; empty if the error names none.
 std::string TableWriter::constrained_columns(const ServerRefusal& refusal) {
   const ServerReport& report = refusal.report();
   if (report.constraint.empty() || report.table.empty()) return {};

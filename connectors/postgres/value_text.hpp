@@ -19,7 +19,7 @@ namespace weir::postgres {
 
 /// Whether a text begins as an array does, and not as a list of JSON.
 bool looks_like_array(std::string_view text);
-/// The items of the outermost dimension; an empty one is NULL, and a further dimension is the text of its list. Empty: it is no array.
+/// The items of the outermost dimension; an empty one is NULL, and a further dimension is the text of its list. Empty: it is not an array.
 std::optional<std::vector<std::optional<std::string>>> array_items(std::string_view text);
 /// Appends a text as an item of an array.
 void append_array_item(std::string& out, std::string_view text);

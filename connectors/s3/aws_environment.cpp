@@ -23,7 +23,7 @@ std::string_view before_comment(std::string_view line) {
   return line;
 }
 
-/// Empty when the section is no profile.
+/// Empty when the section is not a profile.
 std::string_view profile_of_section(std::string_view line, AwsFile file) {
   const std::size_t end = line.find(']');
   if (end == std::string_view::npos) return {};

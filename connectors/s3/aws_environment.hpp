@@ -2,7 +2,7 @@
 //
 //   file    := (section | setting | nested | comment | blank line)*
 //   section := "[" name "]"         in the config file "[profile " name "]", or "[default]"; its other sections are no profiles
-//   setting := key "=" value        a comment may follow behind a blank
+//   setting := key "=" value        a comment may follow after a blank
 //   nested  := a line that is indented more than the setting before it, as below "s3 ="
 //   comment := ("#" | ";") text
 #pragma once
@@ -20,7 +20,7 @@ using AwsProfile = std::map<std::string, std::string>;
 
 enum class AwsFile : std::uint8_t { Credentials, Config };
 
-/// By name. Lines that mean nothing are passed over.
+/// By name. Lines that mean nothing are skipped.
 std::map<std::string, AwsProfile> parse_aws_profiles(std::string_view text, AwsFile file);
 
 /// A value.

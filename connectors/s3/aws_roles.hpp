@@ -38,7 +38,7 @@ class AwsRoles {
   AwsRoles(AwsEnvironment environment, std::string region, Send send)
       : environment_(std::move(environment)), region_(std::move(region)), send_(std::move(send)) {}
 
-  /// The file is read anew each time, since its token is replaced before it expires.
+  /// The file is read again each time, since its token is replaced before it expires.
   AwsKeys by_web_identity(const AwsRole& role, const std::string& token_file) const;
   AwsKeys by_keys(const AwsRole& role, const AwsKeys& keys) const;
   /// Whether the environment names the agent of a container.

@@ -1,16 +1,16 @@
-// Where the keys for S3 come from. The first of these that is set is taken, and one that fails is never passed over for the next:
+// The credential chain for S3. The first source that is configured is used, and its failure never falls through to the next:
 //
 //   1. instance_role               the instance metadata service
 //   2. profile                     that profile
-//   3. access_key                  the three Secrets; the usual access key counts only if its variable is set
+//   3. access_key                  the three Secrets; the default access key counts only if its variable is set
 //   4. AWS_PROFILE                 that profile
 //   5. AWS_WEB_IDENTITY_TOKEN_FILE the role AWS_ROLE_ARN, from STS
 //   6. the profile "default"       if it has keys or a role
 //   7. AWS_CONTAINER_CREDENTIALS_* the container's agent
 //
-// Keys that expire are renewed five minutes before, or after half their time; while that fails, the old ones serve. Keys in files are
-// replaced one file after the other, so that for a moment they may not fit together or be missing. That counts as passing for a minute
-// once the server has accepted other keys. One thread at a time.
+// Temporary credentials are renewed five minutes before they expire, or after half their lifetime. While that fails, the old ones are used.
+// Credential files are rotated one at a time, so they may briefly be inconsistent or missing. Once the server has accepted other
+// credentials, such errors are retried for a minute. One thread at a time.
 #pragma once
 
 #include <functional>
@@ -30,14 +30,14 @@ class S3KeyChain {
   S3KeyChain(S3Server options, AwsEnvironment environment, AwsRoles::Send send, Clock clock = {});
 
   const std::string& region() const { return region_; }
-  /// For the next request. Throws as AwsRoles does, and PermanentFailure when there are none.
+  /// Returns the credentials for the next request. Throws as AwsRoles does, and PermanentFailure if there are none.
   AwsKeys keys();
 
-  /// The server has accepted the last ones.
+  /// Records that the server has accepted the last credentials.
   void accepted();
-  /// It has refused them: the next ones are looked up anew.
+  /// Records that the server has rejected them, so that the next call looks them up again.
   void forget() { renew_at_ = EventTime::min(); }
-  /// After that: whether the refusal may pass, since the keys are being replaced.
+  /// After forget(): whether the rejection may be transient because the credentials are being rotated.
   bool may_be_changing() { return accepted_ != keys_ && is_within_rotation_timeout(); }
 
  private:

@@ -109,7 +109,7 @@ class PortableMasks {
     }
     return end;
   }
-  /// The value of `digits` digits, with one other byte behind the first `whole` of them unless these are all. Both lie within 16 bytes.
+  /// The value of `digits` digits, with one other byte after the first `whole` of them unless these are all. Both lie within 16 bytes.
   static std::int64_t number(const char* at, unsigned whole, unsigned digits) {
     const std::int64_t before = digits_value(at, whole);
     if (whole == digits) return before;
@@ -175,7 +175,7 @@ class Avx2Masks {
     const __m128i product = _mm_clmulepi64_si128(_mm_cvtsi64_si128(static_cast<std::int64_t>(mask)), _mm_set1_epi8(-1), 0);
     return static_cast<std::uint64_t>(_mm_cvtsi128_si64(product));
   }
-  /// Looks each byte of the mask up. That is more work than a loop over the bits, whose end the processor would guess wrong.
+  /// Looks each byte of the mask up. That is more work than a loop over the bits, whose end the processor would mispredict.
   [[WEIR_AVX2]] static std::uint32_t* write_indexes(std::uint32_t* to, std::uint64_t mask, std::uint32_t first) {
     __m256i firsts = _mm256_set1_epi32(static_cast<int>(first));
 #pragma GCC unroll 8

@@ -47,7 +47,7 @@ class CsvQuoting {
 namespace {
 
 constexpr std::size_t kLeastBlockBytes = 1 << 10;  // at first, since the next row may be a bad one
-constexpr std::size_t kMostBlockBytes = 12 << 10;  // which lie in a core's first cache, with their ends and records
+constexpr std::size_t kMostBlockBytes = 12 << 10;  // which lie in a core's L1 cache, with their ends and records
 
 }  // namespace
 
@@ -57,7 +57,7 @@ CsvCells::CsvCells(const CsvSyntax& syntax, std::size_t width, InstructionSet se
 // Three short loops are faster than a long one, since the processor overlaps more of their turns.
 template <class Masks>
 void CsvCells::find_ends(std::size_t end, std::size_t most, CsvQuoting& quoting) {
-  constexpr std::size_t kPartBytes = 8 * kMaskBytes;  // of the step for each block at a time; those behind a fault are looked at in vain
+  constexpr std::size_t kPartBytes = 8 * kMaskBytes;  // of the step for each block at a time; those after a fault are looked at in vain
   const std::size_t together = (end - seen_.bytes + kPartBytes - 1) / kPartBytes;
   const char delimiter = syntax_.delimiter;
   const char quote = syntax_.quote.value_or('"');

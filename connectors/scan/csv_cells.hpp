@@ -1,7 +1,7 @@
 // Finds the ends of all cells of some rows of CSV in one pass of masks, so that cells which nobody reads are not visited, and the others can
 // be read column by column. Quoted stretches are a prefix XOR of the quotes, as in Langdale and Lemire's simdjson.
 //
-// It takes only rows that every dialect reads alike: RFC 4180 in UTF-8, not empty, of the expected width, with LF or CRLF behind them.
+// It takes only rows that every dialect reads alike: RFC 4180 in UTF-8, not empty, of the expected width, with LF or CRLF after them.
 // Any other row is left to a reader that can say what is wrong with it. One thread.
 #pragma once
 
@@ -24,7 +24,7 @@ class CsvQuoting;
 
 class CsvCells {
  public:
-  /// Bytes that can be read behind a row that it takes. A row that ends nearer to the end of the text may be left.
+  /// Bytes that can be read after a row that it takes. A row that ends nearer to the end of the text may be left.
   static constexpr std::size_t kPadding = 96;
 
   enum class InnerLines : std::uint8_t { Take, Leave };
@@ -32,15 +32,15 @@ class CsvCells {
   /// The cells of one column. Borrowed.
   class Column {
    public:
-    /// Valid until the next call, and kPadding bytes behind the text can be read.
+    /// Valid until the next call, and kPadding bytes after the text can be read.
     [[gnu::always_inline]] CsvField operator[](std::size_t row) const {
       CsvField cell = as_written(row);
       if (cell.quoted && may_have_doubled_quotes_) cell.text = cells_->undoubled(cell.text);
       return cell;
     }
 
-    /// Reads the cells of some rows, and returns how many are right. `bool quickly(text, row)` gets each first, in a loop that should have
-    /// no call. `bool carefully(row)` then gets those that it has not taken, in order.
+    /// Reads the cells of some rows, and returns how many rows are valid. The fast path `bool quickly(text, row)` gets each cell first, in
+    /// a loop that should contain no call. `bool carefully(row)` then gets the remaining cells in order.
     template <class Quickly, class Carefully>
     [[gnu::always_inline]] std::size_t read(std::size_t rows, Quickly quickly, Carefully carefully) const {
       const Column self = *this;  // in registers
@@ -116,7 +116,7 @@ class CsvCells {
     return done;
   }
 
-  /// Of the rows that are read.
+  /// A column of the rows that `read` was called for.
   Column column(std::size_t index) { return {*this, index}; }
   InstructionSet instruction_set() const { return set_; }
 
@@ -134,10 +134,10 @@ class CsvCells {
 
   /// Returns how many rows it has split. The fewer bytes were taken before, the less it looks at.
   std::size_t split(std::string_view text, std::size_t most, std::size_t bytes_before);
-  /// Goes on up to the byte `end`, or until it has `most` rows.
+  /// Continues up to the byte `end`, or until it has `most` rows.
   template <class Masks>
   void find_ends(std::size_t end, std::size_t most, CsvQuoting& quoting);
-  /// Takes the borders within quotes out of the next blocks. Returns how many of these go up to the first fault.
+  /// Clears the delimiters and line feeds inside quotes. Returns the number of blocks up to the first syntax error.
   template <class Masks, bool HasReturns>
   std::size_t drop_quoted(std::span<CsvBlock> blocks, CsvQuoting& quoting);
   template <class Masks>
@@ -153,7 +153,7 @@ class CsvCells {
   const InstructionSet set_;
   const InnerLines inner_lines_;
   const char* text_ = nullptr;
-  std::vector<std::uint32_t> ends_{~std::uint32_t{0}};  // -1, and then the index of the delimiter or line feed behind each cell
+  std::vector<std::uint32_t> ends_{~std::uint32_t{0}};  // -1, and then the index of the delimiter or line feed after each cell
   Seen seen_;
   std::string scratch_;
 };

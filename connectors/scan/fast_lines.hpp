@@ -1,5 +1,5 @@
-// RowParser::parse_usual_rows() for formats whose rows are lines as they are. Line feeds are found some kilobytes at a time, since a search
-// for each is guessed wrong as often as lines differ in length.
+// The fast path (RowParser::parse_usual_rows()) for formats whose rows are plain lines. Line feeds are located several kilobytes at a time,
+// because a separate search for each would mispredict whenever line lengths vary.
 #pragma once
 
 #include <array>
@@ -17,7 +17,7 @@ class LineFeeds {
 
   /// Where the first line feeds of a text are, up to `most`; valid until the next call. Those in its last 64 bytes may be left.
   std::span<const std::uint32_t> find(std::string_view text, std::size_t most = kLockstepRows);
-  /// If so, those lines are ASCII.
+  /// True only if the lines of the last call are ASCII.
   bool is_ascii() const { return beyond_ascii_ == 0; }
 
  private:

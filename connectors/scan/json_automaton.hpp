@@ -1,12 +1,11 @@
-// Between two values of a JSON row stand brackets, commas and names that have nearly always stood there before. JsonAutomaton is a finite
-// automaton over such stretches, built as rows ask for it, like the lazy DFA of a matcher of regular expressions.
+// The brackets, commas and names between two values of a JSON row (a "stretch") nearly always repeat those of earlier rows. JsonAutomaton
+// is a finite automaton over these stretches. It is built on demand, like the lazy DFA of a regular expression engine.
 //
 //   row := (stretch value)* stretch          a value holds no others
 //
-// A state is the path of the value that was read last, such as payload.commits[].sha. It fixes which brackets are open, so a stretch that
-// was right in a state once is right there always, and a row that reaches an end is JSON. Where an object's names keep changing, as those
-// of a map do, they are read as values, and its members share one state. If some of them are wanted, the name is looked up.
-// One thread.
+// A state is the path of the last value, such as payload.commits[].sha. It determines which brackets are open, so a stretch that was valid
+// in a state once is always valid there, and a row that reaches an end is valid JSON. If an object's names keep changing, as in a map, they
+// are read as values and its members share one state. If some of those members are needed, the name is looked up. One thread.
 #pragma once
 
 #include <array>
@@ -51,7 +50,7 @@ class JsonAutomaton {
 
     std::size_t kept_bytes = 0;
     std::string stretch;
-    /// What stays of the stretch, and kTailBytes more. A comma at its beginning does not count behind an opening bracket.
+    /// What stays of the stretch, and kTailBytes more. A comma at its beginning does not count after an opening bracket.
     std::string kept;
   };
 
@@ -74,9 +73,9 @@ class JsonAutomaton {
 
   explicit JsonAutomaton(JsonInterests interests) : interests_(std::move(interests)) {}
 
-  /// Between rows. An automaton that has grown too large begins anew here.
+  /// Returns the start state. Call it between rows: it resets an automaton that has grown too large.
   [[gnu::noinline]] State& start();
-  /// Adds the transition that the rest of a row begins with. Null if that is no JSON, is rare, or finds no room.
+  /// Adds the transition that the rest of a row begins with. Null if that is not JSON, is rare, or finds no room.
   [[gnu::noinline]] Transition* learn(State& from, std::string_view rest);
   /// Whether a stretch has a line feed or a CR, so that it may match beyond the end of a line.
   bool spans_lines() const { return spans_lines_; }

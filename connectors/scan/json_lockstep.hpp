@@ -1,5 +1,5 @@
-// The operations on rows of JSON in lockstep (row_set.hpp). The rows are UTF-8. Behind each stands a control character that no stretch has,
-// so nothing asks where a row ends; and usual_json::kPadding bytes can be read there.
+// The operations that read JSON rows in lockstep (row_set.hpp). The rows must be UTF-8. Each must be followed by a control character that
+// matches no expected bytes, which replaces bounds checks, and by usual_json::kPadding readable bytes.
 //
 // Escaped characters are found as in Langdale and Lemire, "Parsing gigabytes of JSON per second".
 #pragma once
@@ -19,8 +19,8 @@ struct JsonStretch {
   std::uint32_t lead;  // bytes from a cursor to the stretch
 };
 
-/// Each function takes a set of rows, and returns those that have the stretch and then the value that it looks for. Only their cursors
-/// move, to the value's end. Where many lack the stretch, matching() should sort them out first.
+/// Each function takes a set of rows, and returns those that continue with the expected bytes and then a value of its kind. Only their
+/// cursors advance, to the end of the value. If many rows may not match, filter them with matching() first.
 template <class Masks>
 class JsonLockstep {
  public:
@@ -96,7 +96,7 @@ class JsonLockstep {
     RowSet escaped;  // that have a backslash or a control character
   };
 
-  // With bit 1 flipped a quote comes right behind the control characters, and with bit 7 these are the least.
+  // With bit 1 flipped a quote comes right after the control characters, and with bit 7 these are the least.
   static constexpr signed char kBehindQuote = -128 + 0x21;
   static constexpr signed char kFlip = -128 + 2;
 
@@ -127,7 +127,7 @@ class JsonLockstep {
     return failed;
   }
 
-  /// Moves the cursor of each text behind its first stop.
+  /// Moves the cursor of each text after its first stop.
   Texts find_texts(RowSet rows, ByRow<const char*>& begins) const {
     RowCursors& cursors = *cursors_;
     RowSet plain = 0;

@@ -1,9 +1,9 @@
-// Real JSON rows are wide, and a job reads few of their members. JsonProjection checks that a whole row is JSON, and gives the reader a
-// short row with only those members. Rows go through the transitions of json_automaton.hpp in lockstep (row_set.hpp), so it parses no name
-// and no bracket twice. Where rows part, those in the state of the lowest rank go first, so that they mostly meet again.
+// JSON rows are often wide, and a job reads few of their members. JsonProjection validates a whole row and gives the reader a short row
+// with only those members. Rows follow the transitions of json_automaton.hpp in lockstep (row_set.hpp), so no name or bracket is parsed
+// twice. Where rows diverge, those in the lowest-ranked state advance first, so that they tend to merge again.
 //
-// A reader must get the same record from both rows. Where it finds fault with the short one it reads the whole one, so that messages have
-// their true columns. One thread.
+// A reader must get the same record from both rows. If it rejects the short row, it reads the original, so that errors have the correct
+// columns. One thread.
 #pragma once
 
 #include <algorithm>
@@ -21,18 +21,19 @@ class JsonProjection {
   explicit JsonProjection(JsonInterests interests, InstructionSet set = chosen_instruction_set())
       : automaton_(std::move(interests)), set_(set) {}
 
-  /// The short row, valid until the next call. Nothing if the row is no JSON object, has something rare, or would lose too little.
-  /// usual_json::kPadding bytes can be read behind both rows.
+  /// The short row, valid until the next call. Nothing if the row is not a JSON object, has something rare, or would lose too little.
+  /// usual_json::kPadding bytes can be read after both rows.
   std::optional<std::string_view> project(std::string_view row) {
     if (!is_resting()) return try_project(row);
     pass(1);
     return std::nullopt;
   }
-  /// The same for the first `count` rows, which are as json_lockstep.hpp wants them. Sets the cursors of some to their short rows, and returns which.
+  /// Projects the first `count` rows, which must meet the preconditions of json_lockstep.hpp. Returns the rows whose cursors now point to a
+  /// short row.
   RowSet project(RowCursors& rows, std::size_t count);
 
   bool spans_lines() const { return automaton_.spans_lines(); }
-  /// Whether rows pass untried for a while, since the last ones were narrow or too irregular.
+  /// Whether projection is suspended, because recent rows were too narrow or too irregular.
   bool is_resting() const { return resting_rows_ > 0; }
   /// Counts rows that were read without it.
   void pass(std::size_t rows) { resting_rows_ -= std::min(rows, resting_rows_); }
@@ -56,7 +57,7 @@ class JsonProjection {
   class Walk;
 
   std::optional<std::string_view> try_project(std::string_view row);
-  /// Returns whether the rows have lost enough.
+  /// Updates the trial's statistics, and returns whether projecting these rows dropped enough values to pay off.
   bool tally(std::size_t rows, const Walked& walked);
 
   JsonAutomaton automaton_;

@@ -1,5 +1,5 @@
-// Passes over a number or a word of JSON, and checks it. Each function returns the value's end, or null for what is no JSON or is
-// rare. A number may be only the beginning of what stands there: the caller checks what follows. 96 bytes behind the row must be readable.
+// Skips a number or a word of JSON, and checks it. Each function returns the value's end, or null for what is not JSON or is
+// rare. A number may be only the beginning of what stands there: the caller checks what follows. 96 bytes after the row must be readable.
 #pragma once
 
 #include <algorithm>
@@ -10,7 +10,7 @@
 
 namespace weir::json_skipping {
 
-/// The bit behind null, true or false; otherwise 0.
+/// The bit after null, true or false; otherwise 0.
 inline std::uint64_t behind_word(const char* at) {
   struct Word {
     std::uint64_t bytes = 1;  // nothing equals this within an empty mask

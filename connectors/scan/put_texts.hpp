@@ -1,5 +1,5 @@
-// Making a value of a text branches on its length, which the processor cannot guess. So the texts of a set of rows (row_set.hpp) are made
-// in classes of length. 128 bytes behind each text must be readable.
+// Constructing a string branches unpredictably on its length, so the strings of a set of rows (row_set.hpp) are constructed in groups of
+// similar length. The 128 bytes after each string must be readable.
 #pragma once
 
 #include <string>

@@ -1,6 +1,6 @@
-// A reader that takes one row at a time waits for the end of each value before it can look at the next, and the processor guesses wrong
-// wherever a row differs from the one before. So up to 64 rows are read in lockstep: each operation is a short loop over those rows that it
-// applies to, and yields a bit for each in place of a branch. These are the selection vectors of Boncz et al., "MonetDB/X100".
+// A row-at-a-time reader must find the end of each value before it can start the next, and mispredicts a branch wherever a row differs from
+// the previous one. Up to 64 rows are therefore read in lockstep: each operation is a short loop over the rows that it applies to, and
+// yields a bit per row instead of branching. These are the selection vectors of Boncz et al., "MonetDB/X100".
 #pragma once
 
 #include <array>

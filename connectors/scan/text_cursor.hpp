@@ -11,14 +11,14 @@ namespace weir {
 
 class TextCursor {
  public:
-  /// Of what may be written at room().
+  /// The number of bytes that may be written at room().
   static constexpr std::size_t kRoomBytes = 512;
 
   explicit TextCursor(std::string& text) : text_(text) {}
   TextCursor(const TextCursor&) = delete;
   TextCursor& operator=(const TextCursor&) = delete;
 
-  /// Where the next bytes go. They count once end_at() is told.
+  /// Returns where to write the next bytes. They are committed by end_at().
   char* room() {
     if (size_ > bytes_.size() - kRoomBytes) flushed();
     return bytes_.data() + size_;
@@ -34,7 +34,7 @@ class TextCursor {
     else end_at(copy_short(text, room()));
   }
 
-  /// The string, with all that was written. Call it last, too.
+  /// Flushes the buffer and returns the string. Must also be called after the last write.
   std::string& flushed() {
     if (size_ > 0) text_.append(bytes_.data(), size_);
     size_ = 0;

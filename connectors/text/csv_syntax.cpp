@@ -43,7 +43,7 @@ std::size_t CsvRowEnds::fast_row_end(std::string_view bytes) {
   return end != kNone && syntax_.escape && bytes.substr(0, end).find(*syntax_.escape) != kNone ? kNone : end;
 }
 
-/// Passes over the bytes within a field that cannot change the state. Returns the index of the next that may.
+/// Skips the bytes within a field that cannot change the state. Returns the index of the next that may.
 std::size_t CsvRowEnds::pass_text(std::string_view bytes, std::size_t at) {
   if (syntax_.escape) return at;
   if (state_ == State::Quoted) {

@@ -1,7 +1,7 @@
 // Where the rows of CSV end and what a field in quotes holds, for C++ jobs (csv_row.hpp) and for SQL's tables. The defaults are RFC 4180;
 // SQL's options widen it:
 //
-//   row     := field (delimiter field)*              with comments: blanks before a row do not count, and one that begins with # is none
+//   row     := field (delimiter field)*              with comments: spaces before a row do not count, and one that begins with # is none
 //   field   := plain | quote (byte | quote quote)* quote
 //   plain   := bytes without delimiter and line feed; a quote that is not the first of them stands for itself
 //   escape  := the escape character and any byte, in a field of either kind; 0, n, r and t mean what they do in C
@@ -20,7 +20,7 @@ struct CsvSyntax {
   std::optional<char> quote = '"';
   std::optional<char> escape = {};
   bool has_comments = false;
-  bool trims = false;  // blanks may stand before a field's quote
+  bool trims = false;  // spaces may stand before a field's quote
 };
 
 /// A RowRule (row_scanner.hpp). A value; keeps the state between blocks.
@@ -52,11 +52,11 @@ class CsvRowEnds {
 /// What a field holds.
 struct CsvText {
   std::string_view text;
-  const char* stop;  // its closing quote or the delimiter behind it; the end of the row if there is none
+  const char* stop;  // its closing quote or the delimiter after it; the end of the row if there is none
 };
 
 /// Reads the rest of a row up to `stop`, a quote or the delimiter. A quote that is doubled stops nothing. The text is in `scratch`, where
-/// 96 bytes behind it can be read.
+/// 96 bytes after it can be read.
 CsvText csv_unescaped(std::string_view rest, char stop, const CsvSyntax& syntax, std::string& scratch);
 
 /// Reads a field from behind its opening quote. `find(from, end, c)` gives the first c or `end`: a reader whose rows are padded has a quicker

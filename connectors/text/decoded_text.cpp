@@ -10,7 +10,7 @@ namespace {
 
 constexpr std::size_t kDecodedBlockBytes = kLongHeadBytes;  // so that the first block shows how lines end
 
-/// The index behind the LF of that number, from 1.
+/// The index after the LF of that number, from 1.
 std::size_t after_line_end(std::string_view text, std::uint64_t number) {
   std::size_t at = 0;
   for (; number > 0; --number) at = text.find('\n', at) + 1;
@@ -27,7 +27,7 @@ void DecodedText::start_at(const FilePosition& position) {
 }
 
 void DecodedText::go_to(const FilePosition& position) {
-  // Its line would lead behind the first LF of the members that were appended.
+  // Seeking its line would skip past the first LF of the members that were appended.
   if (began_within_line_ && position == wanted_) rewind();
   wanted_ = position;
   seeking_ = true;

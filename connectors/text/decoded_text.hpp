@@ -6,8 +6,8 @@
 //
 // The same serves for other encodings than UTF-8 in an input that cannot be read twice at little cost.
 //
-// No step does more than a block's work. The text is kept from the row on that is being scanned, up to the limit of a row, so that going
-// back costs nothing. It does not own its input, and can outlive it to go on with the same file opened anew. One thread.
+// Each step does at most one block of work. The text is retained from the start of the current row, up to the maximum row size, so that
+// going back is free. A DecodedText does not own its input, and can continue when the same file is reopened. One thread.
 #pragma once
 
 #include <deque>
@@ -34,9 +34,9 @@ class DecodedText {
   /// Reads on to the member's checksum, if that is near.
   void check_integrity(ByteInput& input);
 
-  /// Whether the bytes that were read end with a member.
+  /// Whether the input so far ends with a complete gzip member or zstd frame.
   bool is_whole() const { return !decompressor_ || decompressor_->is_between_members(); }
-  /// Throws PermanentFailure unless they do, and where they end within an array of JSON.
+  /// Throws PermanentFailure if the input ends inside a member, a frame or a JSON array.
   void require_whole() const;
   std::uint64_t read_bytes() const { return read_bytes_; }
 
@@ -78,7 +78,7 @@ class DecodedText {
 
   FilePosition wanted_;
   bool seeking_ = true;
-  bool began_within_line_ = false;  // behind a last row without LF
+  bool began_within_line_ = false;  // after a last row without LF
   FilePosition begin_;              // as the scanner has it
   std::size_t next_block_ = 0;      // to be given,
   std::size_t next_byte_ = 0;       // from this byte on

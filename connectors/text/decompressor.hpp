@@ -28,7 +28,7 @@ class Decompressor {
 
   virtual ~Decompressor() = default;
 
-  /// Goes on until the bytes are read, the text is full or a member ends. Throws PermanentFailure when the bytes are corrupt.
+  /// Continues until the bytes are read, the text is full or a member ends. Throws PermanentFailure when the bytes are corrupt.
   virtual Step run(std::string_view bytes, std::span<char> text) = 0;
   /// Whether the input may end here.
   virtual bool is_between_members() const = 0;

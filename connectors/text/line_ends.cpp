@@ -69,7 +69,7 @@ char LineEnds::rewrite_between_rows(char c) {
   const bool is_blank = kJsonBlanks.find(c) != std::string_view::npos;
   if (!is_blank) json_.last = c;
   if (is_blank || c == ',' || c == '[' || c == ']') {
-    // The line end behind an array stays, or a reader that follows the file would wait for one.
+    // The line end after an array stays, or a reader that follows the file would wait for one.
     return std::exchange(json_.in_row, false) || (c == '\n' && json_.last == ']') ? '\n' : ' ';
   }
   json_.in_row = true;

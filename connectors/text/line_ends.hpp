@@ -1,10 +1,9 @@
-// Scanners take a line that ends in LF for a row, which keeps them fast. Two kinds of text are rewritten to be so before they see it, with
-// every byte left in its place:
+// For speed, scanners treat each LF-terminated line as a row. Two kinds of text are rewritten to that form first, without moving any byte:
 //
 //   lines that end in CR alone, as spreadsheets on a Mac save them; elsewhere a CR that stands alone is part of its line
 //   JSON objects in one array, or printed over several lines each: every object becomes one line, so that line numbers count objects
 //
-// The beginning of a text decides. Rewriting can start at the beginning of any row. A value.
+// The form is detected from the start of the text. Rewriting can start at the beginning of any row. A value.
 #pragma once
 
 #include <cstddef>
@@ -16,7 +15,7 @@
 
 namespace weir {
 
-/// How much of a text decides: the first number of bytes, or the second if there is no LF among those.
+/// The number of bytes used for detection: the short head, or the long head if the short one has no LF.
 inline constexpr std::size_t kShortHeadBytes = 4 << 10;
 inline constexpr std::size_t kLongHeadBytes = 64 << 10;
 

@@ -1,5 +1,5 @@
-// Rows come from files, objects and standard input, plain or compressed, in several encodings. A RowText is any of these as UTF-8 whose
-// lines end in LF, in blocks: all that TextRows (text_rows.hpp) needs to know of where its rows are.
+// Rows come from files, objects and standard input, plain or compressed, in several encodings. A RowText presents any of these to TextRows
+// (text_rows.hpp) as blocks of UTF-8 whose lines end in LF.
 //
 // There are two kinds of positions. A scanner counts bytes of the text, from the position that Begin gave it. A checkpoint stores what
 // stored() makes of that. One thread.
@@ -18,7 +18,7 @@ namespace weir {
 
 class InputFile;
 
-/// The text that a scanner has got and that is no whole row yet.
+/// The incomplete row that a scanner has buffered.
 struct HeldRow {
   FilePosition begin;
   std::uint64_t bytes = 0;
@@ -54,7 +54,7 @@ class RowText {
   virtual void check_integrity() {}
   /// The file whose bytes the text is, one for one, and which is not followed; otherwise null.
   virtual const InputFile* plain_file() const { return nullptr; }
-  /// Of such a file: little will be wanted behind this byte for now.
+  /// For a plain file: a hint that reading will pause shortly after this offset.
   virtual void expect_stop(std::uint64_t /*offset*/) {}
 };
 

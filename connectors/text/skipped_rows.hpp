@@ -1,11 +1,11 @@
-// A job that never ends must say what it leaves out while it runs. Sources and sinks count such rows here, in the operator's metric `bad_rows`
-// and in warnings:
+// An unbounded job must report skipped rows while it runs. Sources and sinks count them here, in the operator's metric `bad_rows` and in
+// warnings:
 //
 //   bids: warning: 3 bad rows of bids/2 skipped; the first: bids/2:1042:7: …
 //   bids: warning: 250 more bad rows of bids/2 skipped; the first: bids/2:1977:1: …
 //
-// The first warning comes a second after its row, so that a short file gets only one. Later ones come after ever longer pauses, from ten
-// seconds to five minutes. What is left is told when this is destroyed. For the task's thread.
+// The first warning is delayed by a second, so that a short file gets only one. Later warnings back off from ten seconds to five minutes.
+// The destructor reports the remaining rows. For the task's thread.
 #pragma once
 
 #include <cstdint>

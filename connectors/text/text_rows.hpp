@@ -1,7 +1,7 @@
-// Reads one file, object or pipe, whatever its records are: has a scanner find the rows of a RowText and a parser read them, says which of
-// them are no text, gives bad rows to their handler, and keeps to a rate.
+// Reads the rows of one file, object or pipe, for any record type. A scanner splits a RowText into rows and a parser converts them.
+// TextRows also flags invalid UTF-8, passes bad rows to their handler, and enforces the rate limit.
 //
-// One read takes only so much text, so that a task stays responsive in front of an endless line or a file that inflates hugely. One thread.
+// Each read consumes a bounded amount of text, so that a task stays responsive on an endless line or a highly compressed file. One thread.
 #pragma once
 
 #include <functional>
@@ -30,9 +30,9 @@ class TextRows final : public UntypedReader {
     BadRowOptions errors = {};
     std::uint64_t max_row_bytes = kMaxRowBytes;  // the scanner's
     double rows_per_second = 0;                  // 0: as many as it can
-    /// Asked before a warning of the parser is shown, where a text is opened more than once. It gets the part behind the last semicolon.
+    /// Asked before a warning of the parser is shown, where a text is opened more than once. It gets the part after the last semicolon.
     std::function<bool(const std::string& advice)> may_warn = {};
-    /// Where it is set, it is told of a bad row in place of `errors`, and the read ends there. Reading goes on only after go_to().
+    /// Where it is set, it is told of a bad row in place of `errors`, and the read ends there. Reading continues only after go_to().
     std::function<void(const FilePosition& begin)> on_bad_row = {};
   };
 
@@ -51,15 +51,15 @@ class TextRows final : public UntypedReader {
 
  private:
   std::size_t rows_due() const;
-  /// Behind a row, lets the parser go on by itself to the end of the block. Returns how many rows it has taken.
+  /// Runs the parser's fast path from the current row to the end of the block. Returns the number of rows that it has read.
   std::size_t read_fast_path_rows(const ValueType& type, void* records, std::size_t most);
   ReadResult finish_read(ReadResult result);
-  /// False while it has not come.
+  /// Reads the header. Returns false if it has not arrived yet.
   bool bind_header();
   void leave_out(Row row, const FormatError& error);
-  /// The text will say where the scanner begins.
+  /// Discards the scanner's input until the text reports where it begins.
   void await_begin(const FilePosition& position);
-  /// When there is none, `stop_` says why.
+  /// If there is no row, `stop_` says why.
   std::optional<Row> next_row();
   bool feed_scanner();
   HeldRow held_row();
@@ -71,7 +71,7 @@ class TextRows final : public UntypedReader {
   BadRowHandler bad_rows_;
   std::size_t rows_read_ = 0;
   std::uint64_t stop_offset_ = kNoStop;
-  std::size_t careful_rows_ = 0;   // that go through the scanner before the parser tries again; ever more while it takes few
+  std::size_t careful_rows_ = 0;   // rows to scan before the fast path is retried; grows while it yields few
   std::size_t careful_until_ = 0;  // as rows_read_ counts
 
   bool before_header_;

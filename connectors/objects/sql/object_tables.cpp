@@ -35,7 +35,7 @@ class TableObjects final : public AnySource, public ObjectSplits {
   const FileScan scan_;
 };
 
-/// Without its server.
+/// Leaves `server` empty, because it depends on the environment where the task runs.
 ObjectWriting object_writing_of(const FileTable& table) {
   return {.server = {},
           .directory = store_path_of(table.spec().options).name,

@@ -1,4 +1,4 @@
-// Between SQL's vectors and Parquet's columns. INT96 holds instants, so `int96_zone` says on which clock a TIMESTAMP is read. Pure.
+// Converts between SQL's vectors and Parquet's columns. INT96 holds instants, so a TIMESTAMP is converted in `int96_zone`. Pure.
 #pragma once
 
 #include <weir/parquet/parquet_column.hpp>

@@ -1,4 +1,4 @@
-// What a job says about change capture, and the same without record types, as the reader takes it.
+// The options of change data capture: the public enums, and the untyped form that the reader takes.
 #pragma once
 
 #include <weir/connectors/bad_rows.hpp>
@@ -17,8 +17,8 @@ enum class PostgresStart : std::uint8_t { Snapshot, Now };
 ///         a delete has only the fields of the key. For consumers that replace rows by key, not for those that retract the old row.
 enum class PostgresIdentity : std::uint8_t { Full, Key };
 
-/// What happens when rows come, go or change and the log does not say which, as when a partition is dropped. Warn: the job goes on with
-/// what it has, and counts the event in the metric `unlogged_changes`.
+/// What happens when rows change without a WAL record of which ones, as when a partition is dropped. With Warn, the job continues and
+/// counts the event in the metric `unlogged_changes`.
 enum class PostgresUnlogged : std::uint8_t { Fail, Warn };
 
 /// How often a running job looks for migrations in the catalog.
@@ -33,7 +33,7 @@ struct CapturedTable {
   const ValueType* row = nullptr;
   bool events = false;  // its records are PostgresEvent<Row>, not Change<Row>
 
-  // Of all tables but the first, whose batches the source's task makes.
+  // These are set for every table but the first, whose batches the source's task creates.
   std::uint32_t port = 0;
   const RecordType* batch = nullptr;
   const ValueType* records = nullptr;  // a vector of them

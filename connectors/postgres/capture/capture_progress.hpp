@@ -1,5 +1,5 @@
-// How far change capture has got, and the steps by which it gets there. The thread that reads the server hands each step to the task. Both
-// apply it to a progress of their own: the thread goes on from its one after a lost connection, and checkpoints keep the task's.
+// The progress of change data capture, and the steps that advance it. The reader thread passes each step to the task, and both apply it to
+// their own copy of the progress. The thread resumes from its copy after a lost connection, and checkpoints store the task's.
 #pragma once
 
 #include <variant>
@@ -12,7 +12,7 @@ namespace weir::postgres {
 /// The columns of a primary key, as text.
 using RowKey = std::vector<std::string>;
 
-/// Reaches up to the next range.
+/// A range of keys that was copied under one snapshot. It ends where the next range begins.
 struct CopiedRange {
   RowKey after;  // empty: from the first key
   Lsn lsn = 0;   // the copy has the transactions that commit before this
@@ -26,7 +26,7 @@ struct LogPlace {
 };
 WEIR_LAZY_RECORD(LogPlace, lsn, steps);
 
-/// Without an xid it is a place between two transactions.
+/// If `xid` is 0, this is a position between two transactions.
 struct Transaction {
   Lsn lsn = 0;  // of its commit
   std::uint32_t xid = 0;
@@ -35,7 +35,7 @@ struct Transaction {
 };
 WEIR_LAZY_RECORD(Transaction, lsn, xid, committed);
 
-/// Which log a place is in.
+/// Identifies the WAL that a position refers to.
 struct ServerIdentity {
   std::string system;  // initdb chooses it, and standbys and backups share it; empty: not known
   std::uint32_t timeline = 0;
@@ -45,9 +45,9 @@ WEIR_LAZY_RECORD(ServerIdentity, system, timeline);
 /// The order in which a table is copied. Earlier releases knew only that of the key's text.
 enum class CopyOrder : std::uint8_t { Text, Index };
 
-/// Of one table. Checkpoints of earlier releases have the first five fields.
+/// The progress of one table. Checkpoints of earlier releases have only the first five fields.
 struct CaptureProgress {
-  std::uint32_t table = 0;  // the server's number of it
+  std::uint32_t table = 0;  // the table's OID
   std::vector<CopiedRange> ranges;
   RowKey last_copied;
   bool copied = false;
@@ -71,12 +71,12 @@ using SlotProgress = std::vector<CaptureProgress>;
 Lsn needed_from(const SlotProgress& progress);
 
 struct CaptureStep {
-  /// Of all tables: the server is the one that the progress is about.
+  /// Applies to all tables: the server's identity was verified.
   struct Identified {
     ServerIdentity server;
     std::size_t tables = 0;
   };
-  /// Of all tables: the log has no more changes before this place.
+  /// Applies to all tables: the WAL has no further changes before this position.
   struct Passed {
     Lsn lsn = 0;
   };
@@ -100,7 +100,7 @@ struct CaptureStep {
   struct NewPartition {
     std::uint32_t xid = 0;
   };
-  /// Something that the records do not show.
+  /// A warning about something that the records do not show.
   struct Notice {
     enum class Kind : std::uint8_t { Caution, Unlogged, Superseded };
     Kind kind = Kind::Caution;

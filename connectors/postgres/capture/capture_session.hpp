@@ -1,5 +1,5 @@
-// What the parts of change capture share: the options, the progress, the way to the task, and one wording of what went wrong. It lasts from
-// the start of the task to its end, over any number of connections. For the thread of the feed.
+// The state that the stages of change data capture share: the options, the progress, the queue to the task, and the wording of errors. It
+// lives as long as the task, across reconnections. Only the feed's thread uses it.
 #pragma once
 
 #include <weir/connectors/lost_position.hpp>
@@ -14,27 +14,27 @@ class CaptureSession {
  public:
   CaptureSession(CaptureOptions options, SlotProgress progress, OperatorContext& context);
 
-  /// Before anything else.
+  /// Must be called first.
   void attach(Feed<Captured>& feed) { feed_ = &feed; }
   Feed<Captured>& feed() const { return *feed_; }
 
   const CaptureOptions& options() const { return options_; }
   std::size_t tables() const { return options_.tables.size(); }
   const CapturedTable& table(std::size_t index) const { return options_.tables[index]; }
-  /// Those that the table's record has fields for.
+  /// The columns for which the table's record has fields.
   const std::vector<std::string>& columns(std::size_t index) const { return columns_[index]; }
   /// Whether the field of this name may be read as NULL while the table has no such column.
   bool may_lack(std::size_t index, const std::string& column) const;
   /// Selects columns() from a table of this shape, with NULL for those that it lacks and may lack.
   std::string select_list(std::size_t index, const TableShape& shape) const;
-  /// Of what the feed has taken.
+  /// The progress including every step that the feed has accepted.
   const SlotProgress& progress() const { return progress_; }
-  /// Whether the job has a place in the log.
+  /// Whether the job has a position in the log.
   bool begun() const { return needed_from(progress_) != 0; }
 
   /// A connection without the server's time limits, since the job sets the pace, and without row-level security, like the log.
   std::unique_ptr<Connection> connect(Connection::Mode mode);
-  /// Runs a statement that may have to wait for the transactions of others, and tells meanwhile which.
+  /// Runs a statement that may wait for other transactions, and warns which ones block it.
   std::vector<Tuple> run_telling_waits(Connection& server, const std::string& sql) const {
     return lock_wait_.run(server, sql, feed_->stop());
   }
@@ -45,9 +45,9 @@ class CaptureSession {
   /// "PostgreSQL at db:5432"
   const std::string& server() const { return server_; }
   [[noreturn]] void refuse(const std::string& why) const { throw PermanentFailure(server_ + ": " + why); }
-  /// Fails the job, and says how to read the tables anew. `better` is a way on without that, if there is one.
+  /// Fails the job with advice on reading the tables again. `better` describes an alternative remedy, if there is one.
   [[noreturn]] void lose(const std::string& place, PositionLoss cause, const std::string& evidence, const std::string& better = {}) const;
-  /// The table has changed in a way that the log does not tell. Fails the job, or returns the notice to hand on.
+  /// Handles a change that is not in the WAL: fails the job, or returns a notice for the task.
   Captured unlogged(std::size_t index, const std::string& what) const;
   /// "table 'orders' of PostgreSQL at db:5432"
   std::string title_of(std::size_t index) const { return "table '" + table(index).name + "' of " + server_; }

@@ -14,7 +14,7 @@ bool has_old_rows(const CapturedTable& table, ReplicaIdentity identity) {
   return table.identity == PostgresIdentity::Full ? identity == ReplicaIdentity::Full : identity != ReplicaIdentity::Other;
 }
 
-/// What keeps the log from having the old rows that the job wants, with the remedy.
+/// Lists the replica identities that keep the required old rows out of the WAL, each with its remedy.
 std::vector<std::string> identity_faults(const CapturedTable& table, const TableShape& shape) {
   const bool full = table.identity == PostgresIdentity::Full;
   const auto fault = [&](const std::string& what, const std::string& name) {
@@ -30,7 +30,7 @@ std::vector<std::string> identity_faults(const CapturedTable& table, const Table
   return faults;
 }
 
-/// What makes the changes differ from the table for as long as it lasts, with the remedy.
+/// Lists the persistent conditions that make the captured changes differ from the table, each with its remedy.
 std::vector<std::string> lasting_losses(const TableShape& shape, const std::string& publication) {
   std::vector<std::string> losses;
   if (!shape.publication.left_out.empty()) {
@@ -158,7 +158,8 @@ std::optional<TableDrift> CatalogWatch::judge_drift(Connection& server, std::siz
   return std::nullopt;
 }
 
-/// A loss that was there when the job began is only told: a table that is only appended to, or whose keys stay, loses nothing by it.
+/// A condition that existed when the job began is only a warning, because it is harmless if the table is append-only or its keys are
+/// stable.
 std::vector<Captured> CatalogWatch::standing_notices(std::size_t index) {
   const CaptureProgress& progress = session_.progress()[index];
   const TableShape& now = shapes_[index];

@@ -1,6 +1,6 @@
-// Whether a table can be captured, and whether it is still the one that was read so far. The catalog is asked at every connection, and
-// every few seconds while the log is read. A job that has not begun to read a table refuses what it could not get right. One that has warns
-// of that while there is time to mend it.
+// Checks that each table can be captured and is still the same table. The catalog is queried on every connection, and every few seconds
+// while the WAL is read. A problem is an error before the job has begun to read the table. Afterwards it is a warning, as long as it can
+// still be fixed.
 #pragma once
 
 #include <set>
@@ -27,14 +27,14 @@ class CatalogWatch {
   TableShape read_same_table(Connection& server, std::size_t index) const;
   void require_key(std::size_t index, const TableShape& shape) const;
   void require_published(std::size_t index, const TableShape& shape) const;
-  /// Empty while it waits for the log.
+  /// Empty while the verdict waits for the reader to catch up with the WAL.
   std::optional<TableDrift> judge_drift(Connection& server, std::size_t index);
   std::vector<Captured> standing_notices(std::size_t index);
 
   CaptureSession& session_;
   std::vector<TableShape> shapes_;
   std::vector<Lsn> awaited_;    // by table: the log before this may explain its drift; 0: nothing is in question
-  std::set<std::string> reported_;  // of what lasts
+  std::set<std::string> reported_;  // the persistent problems that were reported
 };
 
 }  // namespace weir::postgres

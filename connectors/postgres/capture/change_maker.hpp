@@ -15,7 +15,7 @@ class ChangeMaker {
   ChangeMaker(const CapturedTable& table, const BadRowOptions& errors, OperatorContext& context)
       : table_(table), fails_(errors.rows == BadRows::Fail), rows_(table.name, TupleParser(*table.row, table.decimals), errors, context) {}
 
-  /// Whether the step is a record, unless its rows are bad.
+  /// Whether the step produces a record, provided that its rows are not bad.
   bool takes(const Captured& captured) const;
   /// Takes the table's key, before the first step.
   void use_key(const std::vector<KeyColumn>& key);
@@ -24,7 +24,7 @@ class ChangeMaker {
   void flush() { rows_.flush(); }
 
  private:
-  /// Returns what it amounts to.
+  /// Returns the effective action after bad rows are removed, or nothing if no row remains.
   std::optional<PostgresAction> fill_change(void* change, const ValueType& type, const Captured& captured, std::int64_t number);
   std::optional<std::string> parse_key(const Tuple& tuple, void* row);
 

@@ -1,5 +1,5 @@
-// An interrupted copy goes on behind its last key, and the log is then sorted into the copy's ranges of keys. Both need the order in which
-// the table was copied. It is that of the key's index, so that the server need not sort. A value.
+// An interrupted copy resumes after its last key, and changes in the WAL are then assigned to the copy's key ranges. Both need the order in
+// which the table was copied. That is the order of the key's index, so that the server need not sort. A value.
 #pragma once
 
 #include <weir/postgres/capture_progress.hpp>
@@ -17,7 +17,7 @@ class KeyOrder {
   std::string columns() const;
   /// For WHERE: the rows that come after this key.
   std::string behind(const RowKey& key) const { return "ROW(" + columns() + ") > " + row_of(key); }
-  /// Every key is behind an empty bound. Asks the server where only that knows the order, as of a collation.
+  /// Whether `key` sorts after `bound`; true for an empty bound. Queries the server if the order depends on it, as for a collation.
   bool is_behind(const RowKey& key, const RowKey& bound, const Connect& connect) const;
 
  private:

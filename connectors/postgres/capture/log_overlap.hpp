@@ -1,6 +1,6 @@
-// A server that was restored from a disk snapshot keeps its identity and its timeline, and soon its log is as long as before, with other
-// transactions in it. So a connection asks for the log from the last transaction that the job has read of each table. Up to the job's place
-// it must bring that transaction, unless the slot has moved past it, and no later one. Pure.
+// Detects a server that was restored from a disk snapshot. Such a server keeps its identity and timeline, and its WAL soon regains its
+// length with different transactions. Each connection therefore requests the WAL from the last transaction that the job has read of each
+// table. Up to the job's position, the WAL must contain that transaction, unless the slot has passed it, and no later one. Pure.
 #pragma once
 
 #include <weir/postgres/capture_progress.hpp>

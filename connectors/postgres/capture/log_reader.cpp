@@ -68,7 +68,7 @@ Connection& LogReader::queries() {
   return *queries_;
 }
 
-/// Confirms nothing that this connection has not brought, so that the slot keeps what shows that the log is another one.
+/// Confirms only what this connection has received, so that the slot retains the evidence of a diverged WAL.
 void LogReader::send_status() {
   const Lsn end = parse_lsn(queries().run(std::string("SELECT ") + kLogEnd).at(0).at(0).value_or(""));
   session_.feed().caught_up_for(received_ >= log_end_ ? kCaughtUpFor : Duration(0));

@@ -1,9 +1,9 @@
-// Reads the log from the job's place on, over two connections.
+// Streams the WAL from the job's position, using two connections.
 //
-// The first gets the log, and runs no query on a table: the server would then decode old changes by the table's present columns.
+// The first receives the WAL. It never queries a table, because the server would then decode old changes with the table's current columns.
 //
-// The second asks the catalog, and notices a shutdown. A server that shuts down lets nobody in, ends its ordinary connections, and waits
-// until its log is read and confirmed. That takes checkpoints, which may need the same server. So the reader leaves at once.
+// The second queries the catalog and detects a shutdown. A server that shuts down rejects new connections, closes ordinary ones, and waits
+// until its WAL is read and confirmed. Confirming needs checkpoints, which may need the same server, so the reader disconnects immediately.
 #pragma once
 
 #include <atomic>
@@ -13,7 +13,7 @@
 
 namespace weir::postgres {
 
-/// What the task and the reader tell each other.
+/// The WAL positions that the task and the reader thread exchange.
 struct LogPlaces {
   std::atomic<Lsn> confirmed{0};  // the job will never need the log before this again
   std::atomic<Lsn> log_end{0};    // at the reader's last status

@@ -29,12 +29,12 @@ std::optional<SlotState> find_slot(Connection& server, const std::string& name) 
       parse_lsn(slot.at(0).value_or("")), slot.at(1), slot.at(2) == "t", slot.at(3) == "t", slot.at(4) == "t", slot.at(5) == "t"};
 }
 
-/// What a standby lacks it may yet get, or the address may lead to the primary again.
+/// Throws a retryable Failure on a standby, which may still catch up or be replaced by the primary.
 void wait_if_standby(Connection& server, const std::string& lack) {
   if (server.run("SELECT pg_is_in_recovery()").at(0).at(0) == "t") throw Failure(server.title() + " is a standby, and " + lack);
 }
 
-/// Where the server's history left a timeline; empty if it never was on it. Each line of the history begins with these two.
+/// Returns the position at which the server's history left a timeline, or nothing if it never was on that timeline.
 std::optional<Lsn> end_of_timeline(Connection& server, std::uint32_t timeline, std::uint32_t current) {
   if (timeline > current) return std::nullopt;
   std::istringstream history(server.run("TIMELINE_HISTORY " + std::to_string(current)).at(0).at(1).value_or(""));

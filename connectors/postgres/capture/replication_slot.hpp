@@ -1,12 +1,12 @@
-// The server, the publication and the slot that a job's place in the log belongs to. Left to itself, the server would skip what it no
-// longer has, or does not have yet, without an error.
+// Verifies and prepares the server, the publication and the slot to which a job's WAL position belongs. Without these checks, the server
+// would silently skip changes that it no longer has or does not have yet.
 #pragma once
 
 #include <weir/postgres/capture_session.hpp>
 
 namespace weir::postgres {
 
-/// On a replication connection: fails the job unless the server's log has the job's place.
+/// On a replication connection: fails the job unless the server's log has the job's position.
 ServerIdentity identify_server(Connection& server, const CaptureSession& session);
 
 /// Makes the publication, and adds to it the tables that the job has not begun to read. `shapes` are those of all tables.

@@ -1,8 +1,8 @@
-// Reads the rows that tables have, so that nothing is missing and nothing comes twice when their changes follow.
+// Copies the existing rows of tables, so that no row is lost or duplicated when their changes follow.
 //
-// A table is copied in the order of its primary key, under a snapshot whose place in the log is known. A snapshot ends with its
-// connection, so after an interruption the copy goes on behind the last key under a new one. Each range of keys thus has its own place in
-// the log. The log is read from the first of these, and a change is left out if the copy of its key's range already had it.
+// A table is copied in primary key order, under a snapshot with a known WAL position. A snapshot ends with its connection, so an
+// interrupted copy resumes after the last key under a new snapshot. Each key range thus has its own WAL position. The WAL is read from the
+// earliest of these, and a change is skipped if the snapshot of its key's range already included it.
 #pragma once
 
 #include <weir/postgres/catalog_watch.hpp>

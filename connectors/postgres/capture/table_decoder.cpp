@@ -63,7 +63,8 @@ std::optional<std::size_t> TableDecoder::find_logged(const std::string& column) 
   return std::nullopt;
 }
 
-/// Of a column that the log lacks. The last check has found it, but may not have seen a commit that was in the log by then.
+/// Whether a column that the WAL lacks was added after this change. The last check found the column, but may have missed a commit that was
+/// already in the WAL.
 bool TableDecoder::was_added_later(const std::string& column) const {
   if (transaction_.lsn >= shape().seen_at) return false;
   await_visible(transaction_);
@@ -138,7 +139,7 @@ Tuple TableDecoder::fields_of(const Tuple& row) const {
   return fields;
 }
 
-/// Later ranges have later snapshots, so it is enough that the key lies behind the beginning of the first whose snapshot has the commit.
+/// Later ranges have later snapshots, so it is enough that the key lies after the beginning of the first whose snapshot has the commit.
 bool TableDecoder::was_copied(const RowKey& key) const {
   const auto range = std::ranges::find_if(progress().ranges, [&](const CopiedRange& each) { return transaction_.lsn < each.lsn; });
   return range != progress().ranges.end() && KeyOrder(shape().key, progress().order).is_behind(key, range->after, connect_);
@@ -173,8 +174,8 @@ std::optional<Tuple> TableDecoder::whole_row(const LogMessage& change, const Row
   return std::move(rows[0]);
 }
 
-/// Under a deferrable key a row may take a key before another leaves it, as in SET id = id + 1. To a consumer that goes by key the leaving
-/// one then removes the newcomer. Returns the newcomer's fields in that case.
+/// With a deferrable key, a row may take a key before another row releases it, as in SET id = id + 1. A keyed consumer would then delete
+/// the new row with the old one. In that case this returns the new row's fields, so that it can be emitted again.
 std::optional<Tuple> TableDecoder::other_holder(const LogMessage& change, const RowKey& old_key, const RowKey& new_key) {
   const bool leaves = !change.after || old_key != new_key;
   bool arrives = change.kind == LogMessage::Kind::Insert || old_key != new_key;

@@ -1,4 +1,4 @@
-// Turns the logged changes of one table into steps with the columns of its record. The log describes a table anew whenever its definition
+// Turns the logged changes of one table into steps with the columns of its record. The log describes a table again whenever its definition
 // has changed, so each change is read by the columns that the table had at the time. It lasts as long as one connection to the log.
 #pragma once
 
@@ -18,11 +18,11 @@ class TableDecoder {
   void describe(const LogMessage& columns);
   /// For the first change of a partition: whether that has come and gone between two checks of the catalog.
   bool has_vanished(std::uint32_t partition, const Transaction& transaction) const;
-  /// The steps of a change or truncation, less those that the session has had.
+  /// Returns the steps of a change or truncation, except those that the session has already processed.
   std::vector<Captured> decode(const LogMessage& change, const Transaction& transaction);
 
  private:
-  /// Where the log has the columns.
+  /// The indexes of the key's and the record's columns in the WAL's tuples.
   struct Binding {
     std::vector<KeyColumn> key_columns;
     std::vector<std::size_t> key = {};

@@ -1,5 +1,6 @@
-// What has happened to the rows of a table between two of its shapes, without a change in the log. The catalog alone cannot tell TRUNCATE
-// from VACUUM FULL, or a new partition from one that brings rows. Rows can: each has the number of the transaction that wrote it.
+// Finds out what happened to a table's rows between two catalog checks without a record in the WAL. The catalog alone cannot distinguish
+// TRUNCATE from VACUUM FULL, or an empty new partition from one that was attached with rows. The rows can, because each has the id of the
+// transaction that wrote it.
 #pragma once
 
 #include <weir/postgres/capture_progress.hpp>

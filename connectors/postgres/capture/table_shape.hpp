@@ -1,5 +1,5 @@
-// Much that a migration does to a table is not in the log of its changes. The shape of a table is what the catalog says of it at one
-// moment. Checkpoints keep it, so that it can be compared with a later one (catalog_watch.hpp). Reading it locks no table.
+// Many effects of a migration are not in the WAL's changes. A TableShape is what the catalog says about a table at one time. Checkpoints
+// store it, so that it can be compared with a later one (catalog_watch.hpp). Reading it locks no table.
 #pragma once
 
 #include <weir/postgres/log_message.hpp>
@@ -34,7 +34,7 @@ struct KeyColumn {
 };
 WEIR_LAZY_RECORD(KeyColumn, name, type, collation);
 
-/// What stores rows: a partition that has no partitions, or such a table itself.
+/// A relation that stores rows: a leaf partition, or a table without partitions.
 struct LeafShape {
   std::uint32_t number = 0;
   std::string name;        // as SQL writes it

@@ -1,5 +1,5 @@
-// The connector postgres-cdc. Weir's capture fills records that lie as a PostgresEvent does; the rows before and after become rows with
-// signs.
+// The connector postgres-cdc. The capture fills records with the layout of a PostgresEvent, whose old and new rows become retractions and
+// insertions.
 #include <algorithm>
 #include <utility>
 

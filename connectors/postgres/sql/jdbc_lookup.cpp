@@ -40,7 +40,7 @@ struct KeyRows : std::enable_shared_from_this<KeyRows> {
   RowRecords records;
 };
 
-/// Each reply has a place of its own, so that the task and the finder's thread share only the count.
+/// The lookups of one batch. Each reply has its own slot, so that the task and the finder's thread share only the counter.
 struct Question {
   struct Reply {
     std::shared_ptr<const KeyRows> rows;

@@ -27,7 +27,7 @@ std::string select_as_wanted(const std::string& column, const std::vector<Datum>
   }
   const std::string name = postgres::quote_name(column);
   const std::string list = "ARRAY[" + joined(constants, ", ") + "]";
-  const std::string padded = "concat(" + name + ")";  // a cast to text would drop the blanks
+  const std::string padded = "concat(" + name + ")";  // a cast to text would drop the spaces
   const std::string equal = "(" + list + "::text[])[array_position(" + list + "::bpchar[], " + name + "::bpchar)]";
   return "CASE WHEN " + name + " IS NULL THEN NULL WHEN " + padded + " = ANY (" + list + "::text[]) THEN " + padded + " ELSE coalesce(" +
          equal + ", " + padded + ") END AS " + name;

@@ -1,4 +1,4 @@
-// PostgreSQL pads the values of char(n) with blanks, and ignores these in comparisons. Weir compares texts exactly, so a scan has to know
+// PostgreSQL pads the values of char(n) with spaces, and ignores these in comparisons. Weir compares texts exactly, so a scan has to know
 // which of its columns are padded. Only the server can tell.
 #pragma once
 
@@ -10,7 +10,7 @@
 
 namespace weir::rows {
 
-/// The places of the text fields whose columns in `from` are char(n), or a domain over it.
+/// Returns the indexes of the string fields whose columns in `from` are char(n), or a domain over it.
 ColumnList find_padded_columns(postgres::Connection& server, const std::string& from, const Fields& fields);
 
 /// Selects a padded column for a filter that keeps only the texts in `wanted`. A value that the server finds equal to one of them is

@@ -19,7 +19,7 @@ PostgresAddress jdbc_address(const TableOptions& options);
 /// By 'hostname', 'port', 'database-name', 'schema-name', 'table-name', 'username' and 'password'.
 PostgresAddress cdc_address(const TableOptions& options);
 
-/// Flink puts names into its statements without quotes, so the server reads them in small letters unless they have quotes of their own.
+/// Flink does not quote names in its statements, so the server folds them to lowercase unless they contain their own quotes.
 std::string server_name_of(std::string_view written);
 
 }  // namespace weir::rows

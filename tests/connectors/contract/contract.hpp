@@ -77,7 +77,7 @@ void check_sink_contract(ContractServer& server, const ContractTerms& terms);
 /// A part of that: no row blocks a checkpoint for ever.
 void check_refusal_contract(ContractServer& server, const ContractTerms& terms);
 void check_source_contract(ContractServer& server, const ContractTerms& terms);
-/// A part of that: the rules for every source in connectors/README.md.
+/// A part of that: "Rules for every source" in deploy/manual/connectors/custom.md.
 void check_source_rules(ContractServer& server, const ContractTerms& terms);
 
 /// For adapters whose messages are JSON. Reading throws Failure on anything else.
