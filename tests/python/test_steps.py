@@ -136,11 +136,11 @@ def test_values_in_files_are_what_they_mean(tmp_path):
 @pytest.mark.parametrize(
     ("table", "text", "type_", "message"),
     [
-        (weir.Csv, "a\nbanana", bool, "'banana' is no BOOLEAN"),
-        (weir.Csv, "a\n1.50", int, "'1.50' is no BIGINT"),
-        (weir.Csv, "a\n2025-02-30", datetime.date, "is no DATE"),
-        (weir.Csv, "a\n1000", weir.Decimal(3, 1), "is no DECIMAL"),
-        (weir.JsonFile, '{"a": 1.7}', int, "'1.7' is no BIGINT"),
+        (weir.Csv, "a\nbanana", bool, "'banana' is not a valid BOOLEAN"),
+        (weir.Csv, "a\n1.50", int, "'1.50' is not a valid BIGINT"),
+        (weir.Csv, "a\n2025-02-30", datetime.date, "is not a valid DATE"),
+        (weir.Csv, "a\n1000", weir.Decimal(3, 1), "is not a valid DECIMAL"),
+        (weir.JsonFile, '{"a": 1.7}', int, "'1.7' is not a valid BIGINT"),
         (weir.JsonFile, '{"a":1}\n' * 50 + '{"a":1}{"a":2}' + '\n{"a":1}' * 50, int, "in:51:8"),
     ],
     ids=range(6),

@@ -109,7 +109,7 @@ class Reading(TablesTest):
     def test_a_message_names_file_line_and_column(self):
         good = {"json": '{"n":1,"ts":"2025-05-06 08:00:00"}\n', "csv": "1,2025-05-06 08:00:00\n"}
         for form, row, options, message in [
-            ("json", '{"n":"x"}', {}, "t:9001:6: n: 'x' is no INT"),
+            ("json", '{"n":"x"}', {}, "t:9001:6: n: 'x' is not a valid INT"),
             (
                 "json",
                 '{"n":1,"ts":"2025-05-06T08:00:00"}',
@@ -120,7 +120,7 @@ class Reading(TablesTest):
             ("json", '{"n":[1,\n2],"ts":null}', {}, "t:9001:9: "),
             ("json", '{"n":1}', {"json.fail-on-missing-field": "true"}, "t:9001:1: ts: the field is missing"),
             ("json", '{"z":' + "[" * 100000 + "]" * 100000 + "}", {}, "t:9001:.*nested 1000 deep at most"),
-            ("csv", "1,", {}, "t:9001:3: ts: '' is no TIMESTAMP.*set 'csv.null-literal' = ''"),
+            ("csv", "1,", {}, "t:9001:3: ts: '' is not a valid TIMESTAMP.*set 'csv.null-literal' = ''"),
             ("csv", "1", {}, "t:9001:2: the table has 2 fields, but the row has 1"),
             ("csv", "1,2025-05-06 08:00:00,3", {}, "t:9001:23: the table has 2 fields, but the row has more"),
             ("csv", '1,"2025', {}, "t:9001:3: the quote is not closed"),
@@ -137,7 +137,7 @@ class Reading(TablesTest):
     def test_a_message_names_the_cause_in_a_file_as_people_save_it(self):
         long_text = b"x" * (17 << 20)
         for form, content, options, message in [
-            ("csv", b"n,word\n1,a\n", {}, "t:1:1: n: 'n' is no INT; .* set 'csv.header' = 'true'"),
+            ("csv", b"n,word\n1,a\n", {}, "t:1:1: n: 'n' is not a valid INT; .* set 'csv.header' = 'true'"),
             ("csv", b"1;a\n", {}, "set 'csv.field-delimiter' = ';'"),
             ("csv", b"n\tword\n1\ta\n", {"csv.header": "true"}, r"no column 'n'; .* set 'csv.field-delimiter' = '\\t'"),
             ("csv", b"n, word\n1, a\n", {"csv.header": "true"}, "no column 'word'; set 'csv.trim-spaces' = 'true'"),

@@ -168,7 +168,8 @@ std::optional<std::vector<Datum>> FileTable::partition_of(std::string_view path)
     const auto value = is_null ? Datum() : partition_value(column.type, text);
     if (!value) {
       throw PermanentFailure("the partition " + std::string(path) + " of " + table_.name + " cannot be read: " + quoted_excerpt(text) +
-                             " is no " + to_text(column.type.or_null()) + "; if it stands for NULL, set 'partition.default-name' to it");
+                             " is not a valid " + to_text(column.type.or_null()) +
+                             "; if it stands for NULL, set 'partition.default-name' to it");
     }
     values.push_back(*value);
   }

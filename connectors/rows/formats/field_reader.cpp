@@ -132,7 +132,7 @@ bool FieldReader::read_time(std::string_view text, std::size_t row) {
 
 std::string FieldReader::complaint(std::string_view text) const {
   const DataType& type = column_->type();
-  std::string message = quoted_excerpt(text) + " is no " + to_text(type.or_null());
+  std::string message = quoted_excerpt(text) + " is not a valid " + to_text(type.or_null());
   if (type.is_timestamp()) message += " such as '" + timestamps_.example() + "'";
   if (type.id == TypeId::Bytes) message += " in base64";
   if (type.id == TypeId::Date) message += " such as '2025-05-06'";

@@ -232,7 +232,8 @@ class JsonColumns::Reading : public JsonScan {
 
   bool misplaced(const Place& place) {
     const char* const begin = at_;
-    return skip_value() && refuse(begin, place, quoted_excerpt({begin, at_}) + " is no " + to_text(place.column->type().or_null()));
+    return skip_value() &&
+           refuse(begin, place, quoted_excerpt({begin, at_}) + " is not a valid " + to_text(place.column->type().or_null()));
   }
 
   /// Whether reading goes on.
