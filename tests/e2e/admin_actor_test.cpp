@@ -186,7 +186,8 @@ TEST_CASE("the example's actor rescales a job in its own process, and is told ea
   CHECK(refused.said().ends_with("error: the parallelism must be 1 or more\n"));
 }
 
-TEST_CASE("the example's actor is told each state, and gets its answer although the leader is killed while its change waits" * weir::testing::long_only()) {
+TEST_CASE("the example's actor is told each state, and gets its answer although the leader is killed while its change waits" *
+          weir::testing::long_only()) {
   GuardedCluster cluster;
   const std::size_t leader = cluster.nodes.leader();
   cluster.nodes.ask({"upgrade", cluster.id, "--set", "keys=100", "--shadow", "1h", "--detach"});

@@ -386,7 +386,8 @@ TEST_CASE("a node without a vote follows the next leader when the one before is 
   check_counts(output, 200'000);
 }
 
-TEST_CASE("a savepoint that is wanted while a node drains, or a worker dies, is written; one that cannot be is refused" * weir::testing::long_only()) {
+TEST_CASE("a savepoint that is wanted while a node drains, or a worker dies, is written; one that cannot be is refused" *
+          weir::testing::long_only()) {
   const TemporaryDirectory directory;
   Daemons nodes(directory / "cluster", 3, kQuick);
   const std::uint64_t job = nodes.submit("slow_count", count_job(directory / "out.csv", 200'000));
@@ -404,7 +405,8 @@ TEST_CASE("a savepoint that is wanted while a node drains, or a worker dies, is 
   check_counts(directory / "out.csv", 200'000);
 }
 
-TEST_CASE("a job runs on after a savepoint, from which another begins meanwhile, and both give every row once" * weir::testing::long_only()) {
+TEST_CASE("a job runs on after a savepoint, from which another begins meanwhile, and both give every row once" *
+          weir::testing::long_only()) {
   const TemporaryDirectory directory;
   Daemons nodes(directory / "cluster", 3, kQuick);
   const std::uint64_t first = nodes.submit("slow_count", count_job(directory / "first.csv", 300'000));

@@ -150,7 +150,8 @@ TEST_CASE("nodes that are started again at other addresses find each other, also
   CHECK(nodes.await_ids(0, 3) == ids);
 }
 
-TEST_CASE("the node that began the cluster joins it again when it has lost its data, even when it is the first to be back" * testing::long_only()) {
+TEST_CASE("the node that began the cluster joins it again when it has lost its data, even when it is the first to be back" *
+          testing::long_only()) {
   Trio nodes;
   for (std::size_t node = 0; node < 3; ++node) nodes.start(node);
   const auto before = nodes.await_ids(1, 3);

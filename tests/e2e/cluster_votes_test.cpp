@@ -73,7 +73,8 @@ TEST_CASE("a cluster of three of which two are told to end goes on with the last
   check_finished(nodes, job, directory / "out.csv");
 }
 
-TEST_CASE("a node that has the only vote gives it to the other one when it is told to end, and gets it back the same way" * weir::testing::long_only()) {
+TEST_CASE("a node that has the only vote gives it to the other one when it is told to end, and gets it back the same way" *
+          weir::testing::long_only()) {
   const TemporaryDirectory directory;
   Daemons nodes(directory / "cluster", 2, kQuick);
   const std::uint64_t job = submit(nodes, directory / "out.csv");

@@ -220,7 +220,8 @@ TEST_CASE("a query that has to wait for a lock names the process that holds it")
   CHECK(trial.take<Account>(1).size() == 1);
 }
 
-TEST_CASE("tables with keys of text and uuid are copied without a sort, and a query that needs too much room fails" * weir::testing::long_only()) {
+TEST_CASE("tables with keys of text and uuid are copied without a sort, and a query that needs too much room fails" *
+          weir::testing::long_only()) {
   const std::string limited = database().connection() + " options='-c temp_file_limit=0 -c work_mem=64kB'";
   const auto copy_with_key = [&](const std::string& type) {
     const std::string table = "keyed_" + type;
