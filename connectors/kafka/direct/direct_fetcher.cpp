@@ -69,15 +69,23 @@ class DirectFetcher::Queue final : public PartitionQueue {
  private:
   void take() override {
     try {
-      while (added() == 0 && (!reader_.empty() || open_batch())) {
-        while (!reader_.empty() && added() < kTakenMessages) {
+      while (added() < kTakenMessages) {
+        if (!reader_.empty()) {
           const messaging::Message message = reader_.next();
           if (message.offset >= from_) add(message);
+        } else if ((added() > 0 && !next_batch_keeps_entries()) || !open_batch()) {
+          break;
         }
       }
     } catch (const Failure&) {
       add({}, kGaveUp);
     }
+  }
+
+  /// Decoders are faster on long runs, so one take() spans small record batches. Its entries point into the fetched bytes, which the next
+  /// fetch replaces, or into the reader's buffer, which the next compressed batch overwrites.
+  bool next_batch_keeps_entries() const {
+    return opened_ < fetched_.committed.batches.size() && !is_compressed(fetched_.committed.batches[opened_]);
   }
 
   /// False when there is none; then there may be an event.

@@ -43,7 +43,7 @@ std::int64_t wrapping_sum(std::int64_t one, std::int64_t other) {
   return static_cast<std::int64_t>(static_cast<std::uint64_t>(one) + static_cast<std::uint64_t>(other));
 }
 
-inline std::int64_t take_varint(std::string_view& bytes) {
+[[gnu::always_inline]] inline std::int64_t take_varint(std::string_view& bytes) {
   if (const auto bits = read_varint(bytes)) return from_zigzag(*bits);
   refuse("has a malformed number");
 }
@@ -170,6 +170,8 @@ CommittedBatches committed_batches(std::string_view bytes, std::int64_t from, Ab
   }
   return found;
 }
+
+bool is_compressed(std::string_view batch) { return (big_endian_at<std::uint16_t>(batch, kAttributesAt) & kCodecBits) != 0; }
 
 void BatchReader::open(std::string_view batch) {
   const auto attributes = big_endian_at<std::uint16_t>(batch, kAttributesAt);

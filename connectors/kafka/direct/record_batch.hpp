@@ -33,13 +33,16 @@ struct CommittedBatches {
 /// Verifies the batches that a fetch from offset `from` gave, and leaves out markers, aborted transactions and a last batch that is cut off.
 CommittedBatches committed_batches(std::string_view bytes, std::int64_t from, AbortedTransactions aborted);
 
+/// For a batch of committed_batches().
+bool is_compressed(std::string_view batch);
+
 /// Reads the messages of one batch after another.
 class BatchReader {
  public:
   /// Of committed_batches(). The bytes are borrowed until the next call.
   void open(std::string_view batch);
   bool empty() const { return records_.empty(); }
-  /// Valid until the next open().
+  /// Points into the batch. If that is compressed, the message is valid until another compressed batch is opened.
   messaging::Message next();
 
  private:
