@@ -7,6 +7,8 @@
 
 Both read the same topics of one broker, in turns, and take a checkpoint every second. They share the last core, and the broker has the
 first. A round reads a large and a small topic: the difference is free of start-up. Flink stays in one process, which two runs warm up.
+
+With --against, another build of Weir takes the place of Flink, to show whether a change has made the window or the copy job slower.
 """
 import argparse
 import hashlib
@@ -83,9 +85,9 @@ def fill(brokers, topic, bids, producer):
 
 
 class Weir:
-    def __init__(self, brokers, work):
+    def __init__(self, brokers, work, job=JOB):
         self.stats = work / "stats"
-        self.command = on_core(-1, [JOB, "--brokers", brokers, "--parallelism", 1, "--threads", 1])
+        self.command = on_core(-1, [job, "--brokers", brokers, "--parallelism", 1, "--threads", 1])
         self.command += ["--start-over", "--state-dir", work / "weir"]
 
     def window(self, topic, *more):
@@ -144,19 +146,34 @@ def content(brokers, topic):
     return count, digest.hexdigest()
 
 
-def measure(job, engines, brokers, options):
-    def run(engine, topic):
-        if job == "window":
-            return engine.window(topic)
-        to = new_topic(brokers)
-        return engine.copy(topic, to) | {"to": to}
+def run(job, engine, brokers, topic):
+    if job == "window":
+        return engine.window(topic)
+    to = new_topic(brokers)
+    return engine.copy(topic, to) | {"to": to}
 
+
+def compare_builds(job, builds, brokers, topic, rounds):
+    """The median ratio within pairs of runs is robust against a machine whose speed drifts. The builds take turns to run first."""
+    run(job, builds[0], brokers, topic)  # fills the page cache
+    ratios = []
+    for number in range(rounds):
+        runs = {build: run(job, build, brokers, topic) for build in (builds[::-1] if number % 2 else builds)}
+        this, other = (runs[build] for build in builds)
+        if this["rows"] != other["rows"]:
+            raise Failure("the builds gave different numbers of rows")
+        ratios.append(this["cpu_seconds"] / other["cpu_seconds"])
+    spread = f"{min(ratios):.2f} to {max(ratios):.2f}"
+    print(f"{job}: processor time, this build to the other: {statistics.median(ratios):.3f} ({spread})", flush=True)
+
+
+def measure(job, engines, brokers, options):
     for _ in range(2):
-        run(engines["Flink"], "large")
+        run(job, engines["Flink"], brokers, "large")
     rounds = {name: [] for name in engines}
     for _ in range(options.rounds):
         for name, engine in engines.items():
-            rounds[name].append((run(engine, "large"), run(engine, "small")))
+            rounds[name].append((run(job, engine, brokers, "large"), run(job, engine, brokers, "small")))
             print(job, name, json.dumps(rounds[name][-1]), flush=True)
     if job == "window" and len({(large["rows"], small["rows"]) for runs in rounds.values() for large, small in runs}) != 1:
         raise Failure("the runs gave different numbers of rows")
@@ -235,21 +252,27 @@ def main():
     parser.add_argument("--bids", type=int, default=5_000_000, help="in the large topic; the small one has a tenth")
     parser.add_argument("--rounds", type=int, default=5)
     parser.add_argument("--producer", nargs="+", metavar="NAME=VALUE", help="librdkafka's settings for writing the topics")
+    parser.add_argument("--against", type=Path, metavar="PROGRAM", help="compare with this auction_bids of another build, not with Flink")
     parser.add_argument("--rate", type=int, default=10_000, help="for latency: bids a second")
     parser.add_argument("--seconds", type=int, default=10, help="for latency: that count")
     parser.add_argument("--intervals", type=int, nargs="+", default=[1000, 100], metavar="MS", help="for latency: between checkpoints")
     options = parser.parse_args()
     call([ROOT / "deploy/build", "auction_bids"])
-    build_flink()
+    if not options.against:
+        build_flink()
+    throughput_jobs = [job for job in ("window", "copy") if job in options.jobs]
     with ExitStack() as stack:
         work = Path(stack.enter_context(tempfile.TemporaryDirectory()))
         brokers = start_broker(stack, work)
         fill(brokers, "large", options.bids, options.producer)
+        if options.against:
+            for job in throughput_jobs:
+                compare_builds(job, [Weir(brokers, work), Weir(brokers, work, options.against)], brokers, "large", options.rounds)
+            return
         fill(brokers, "small", options.bids // 10, options.producer)
         engines = {"Weir": Weir(brokers, work), "Flink": Flink(stack, brokers, work)}
-        for job in ("window", "copy"):
-            if job in options.jobs:
-                measure(job, engines, brokers, options)
+        for job in throughput_jobs:
+            measure(job, engines, brokers, options)
         if "latency" in options.jobs:
             measure_latency(engines, brokers, options)
 
