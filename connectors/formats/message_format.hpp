@@ -39,7 +39,7 @@ Row message_row(std::string_view bytes, std::uint64_t number);
 ValueType slot_of(const ValueType& value);
 
 /// Writes values of one type as messages. A value; any thread.
-class MessageEncoder final : public messaging::Encoder {
+class MessageEncoder : public messaging::Encoder {
  public:
   /// Throws PermanentFailure when such values cannot have that format.
   MessageEncoder(const ValueType& value, const MessageFormat& format);
