@@ -5,6 +5,8 @@
 #include <mutex>
 #include <thread>
 
+#include <weir/connectors/message_codec.hpp>
+#include <weir/connectors/message_format.hpp>
 #include <weir/connectors/retry.hpp>
 #include <weir/connectors/sending_socket.hpp>
 #include <weir/connectors/warning.hpp>
@@ -206,6 +208,18 @@ std::string SocketSender::unsent() const {
   for (const std::string& chunk : shared_->chunks)
     lines += lines.empty() ? chunk.substr(begin) : chunk;
   return lines;
+}
+
+detail::AppendLine detail::codec_line_writer(const SharedCodec& codec, const ValueType& type, const Notation& notation) {
+  const messaging::SharedEncoder encoder = make_encoder({"socket", type}, {.notation = notation}, codec);
+  if (!encoder->ready()) throw PermanentFailure("a socket sink does not support a codec that needs a schema registry");
+  return [encoder](std::string& lines, const void* record) {
+    const std::size_t begin = lines.size();
+    encoder->append(lines, record);
+    if (lines.find_first_of("\r\n", begin) != std::string::npos)
+      throw PermanentFailure("a socket sink needs a codec that writes one line of text, not " + quoted_excerpt(lines.substr(begin)));
+    lines += '\n';
+  };
 }
 
 }  // namespace weir

@@ -11,6 +11,7 @@
 // Every task has a connection of its own.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <string>
 
@@ -19,6 +20,8 @@
 #include <weir/dataflow/sink_writer.hpp>
 
 namespace weir {
+
+class MessageCodec;
 
 /// What becomes of rows while the server cannot be reached.
 enum class WhileAway : std::uint8_t {
@@ -92,6 +95,24 @@ class SocketWriter final : public SinkWriter<typename F::Record> {
   std::unique_ptr<SocketSender> sender_;
 };
 
+namespace detail {
+
+using AppendLine = std::function<void(std::string& lines, const void* record)>;
+
+/// Throws PermanentFailure if the codec needs a schema registry. The function throws it for a record whose encoding has a line break.
+AppendLine codec_line_writer(const std::shared_ptr<const MessageCodec>& codec, const ValueType& type, const Notation& notation);
+
+/// A codec as the format of a SocketWriter.
+template <class T>
+struct CodecLines {
+  using Record = T;
+  AppendLine append_line;
+
+  void append(std::string& lines, const T& record) const { append_line(lines, &record); }
+};
+
+}  // namespace detail
+
 /// Rows without a header.
 struct SocketSink {
   std::string host;
@@ -102,6 +123,7 @@ struct SocketSink {
   std::size_t buffer_bytes = 1 << 20;
   WhileAway while_away = WhileAway::Keep;
   Notation notation = {};  // names of fields, formats and zones of times; see notation.hpp
+  std::shared_ptr<const MessageCodec> codec = {};  // in place of the format; it must write text, as debezium_json() does
 
   static constexpr bool may_refuse = true;
 
@@ -109,12 +131,11 @@ struct SocketSink {
   std::unique_ptr<SinkWriter<T>> make() const {
     if (host.empty() || port == 0) throw Failure("a socket sink needs a host and a port");
     const SocketSinkOptions options{{host, port}, retry_for, buffer_bytes, while_away};
-    return with_format<T>(
-        format, times,
-        [&](auto made) -> std::unique_ptr<SinkWriter<T>> {
-          return std::make_unique<SocketWriter<decltype(made)>>(std::move(made), options);
-        },
-        notation);
+    const auto writer = [&](auto made) -> std::unique_ptr<SinkWriter<T>> {
+      return std::make_unique<SocketWriter<decltype(made)>>(std::move(made), options);
+    };
+    if (codec) return writer(detail::CodecLines<T>{detail::codec_line_writer(codec, value_type<T>(), notation)});
+    return with_format<T>(format, times, writer, notation);
   }
 };
 

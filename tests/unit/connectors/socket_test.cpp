@@ -5,6 +5,7 @@
 
 #include <sys/socket.h>
 
+#include <weir/connectors/changelog_json.hpp>
 #include <weir/connectors/connectors.hpp>
 #include <weir/connectors/retry.hpp>
 #include <weir/operators/operators.hpp>
@@ -209,6 +210,15 @@ TEST_CASE("a socket sink sends rows in its notation") {
   server.accept();
   task.push<EventTime>({{EventTime{978310020000}, 1}});
   CHECK(server.receive(19) == "\"01.01.2001 01:47\"\n");
+}
+
+TEST_CASE("a socket sink sends a line of its codec for each row") {
+  LoopbackServer server;
+  TaskHarness task(sink({.host = "127.0.0.1", .port = server.port(), .codec = maxwell_json()}));
+  server.accept();
+  task.push<std::string>({{"one\ntwo", 1}});
+  const std::string line = "{\"data\":\"one\\ntwo\",\"type\":\"insert\"}\n";
+  CHECK(server.receive(line.size()) == line);
 }
 
 TEST_CASE("after a connection broke, the row that was being sent is sent from its beginning") {
