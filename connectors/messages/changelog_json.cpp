@@ -144,12 +144,12 @@ class ChangeParser final : public CodecParser {
   std::optional<FormatError> read_row(const Row& message, Node row, Node unchanged, const ValuePart& side, void* change) {
     const std::string_view source = json_.source(row);
     if (unchanged != 0) merge(row, unchanged);
-    const auto error = rows_->parse({.text = unchanged != 0 ? merged_ : source, .begin = message.begin}, *side.type, side.of(change));
-    if (!error) return std::nullopt;
-    const std::size_t within_row = std::min<std::size_t>(std::max<std::uint64_t>(error->column, 1), source.size()) - 1;
-    const std::size_t reason = error->message.find(": ", place_.size());
-    return error_at(message, static_cast<std::size_t>(source.data() - message.text.data()) + within_row,
-                    reason == std::string::npos ? error->message : error->message.substr(reason + 2));
+    const std::string_view text = unchanged != 0 ? merged_ : source;
+    if (!rows_->parse({.text = text, .begin = message.begin}, *side.type, side.of(change))) return std::nullopt;
+    // A bad row is parsed again, on one line and indented to its position in the message, so that the error names the right byte.
+    std::string indented = std::string(static_cast<std::size_t>(source.data() - message.text.data()), ' ').append(text);
+    std::ranges::replace(indented, '\n', ' ');
+    return rows_->parse({.text = indented, .begin = message.begin}, *side.type, side.of(change));
   }
 
   /// Sets `merged_` to the old row, followed by the members of the new row that it lacks.

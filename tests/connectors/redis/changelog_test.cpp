@@ -78,6 +78,7 @@ TEST_CASE("a bad changelog message names its fault and adds no change") {
   };
   const std::string second_row_is_bad = R"({"type":"INSERT","data":[{"id":"1"},{"id":"x"}]})";
   CHECK(fault_of(second_row_is_bad, canal_json()).find("'x'") != std::string::npos);
+  CHECK(fault_of("{\"op\":\"c\",\"after\":{\n\"id\":\"x\"}}", debezium_json()).find(":26: ") != std::string::npos);
   CHECK(fault_of(R"({"after":{"id":1},"op":"u"})", debezium_json()).find("REPLICA IDENTITY FULL") != std::string::npos);
   const auto skipping = stream_with({second_row_is_bad, R"({"type":"DELETE","data":[{"id":"2"}]})"}, canal_json(), BadRows::Skip);
   CHECK(DrivenSource(skipping).read(1) == StockChanges{StockChange::remove({2, {}})});
