@@ -151,8 +151,6 @@ std::unique_ptr<RowParser> make_message_parser(std::string place, const ValueTyp
   return std::make_unique<TextParser>();
 }
 
-Row message_row(std::string_view bytes, std::uint64_t number) { return {.text = bytes, .begin = {number, number}}; }
-
 ValueType slot_of(const ValueType& value) {
   ValueType slot;
   slot.kind = Kind::Optional;

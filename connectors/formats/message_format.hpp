@@ -33,7 +33,10 @@ inline constexpr RowFormat kUsualFormat = std::is_same_v<T, std::string> ? RowFo
 std::unique_ptr<RowParser> make_message_parser(std::string place, const ValueType& value, const MessageFormat& format);
 
 /// A message as parsers take it. The bytes are borrowed. `number` is its offset, or whatever else errors should call it.
-Row message_row(std::string_view bytes, std::uint64_t number);
+/// `padding` bytes after the message are readable.
+inline Row message_row(std::string_view bytes, std::uint64_t number, std::size_t padding = 0) {
+  return {.text = bytes, .begin = {number, number}, .behind = padding};
+}
 
 /// Parsers add to containers. With this as the container's type they read into a single value.
 ValueType slot_of(const ValueType& value);

@@ -6,6 +6,7 @@
 #pragma once
 
 #include <weir/connectors/bad_rows.hpp>
+#include <weir/connectors/message_format.hpp>
 #include <weir/connectors/raw_message.hpp>
 
 namespace weir::messaging {
@@ -44,8 +45,7 @@ class Decoder {
 
 /// The value as parsers take it; empty if the message has none.
 inline Row value_row(const Message& message) {
-  const auto number = static_cast<std::uint64_t>(message.offset);
-  return {.text = message.value.value_or(std::string_view()), .begin = {number, number}, .behind = message.padding};
+  return message_row(message.value.value_or(std::string_view()), static_cast<std::uint64_t>(message.offset), message.padding);
 }
 
 }  // namespace weir::messaging

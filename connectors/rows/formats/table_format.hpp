@@ -44,7 +44,8 @@ class RowDecoder : public RowParser {
  public:
   /// False while the schema of this message is being fetched; the task is woken when it has come. decode() of the message comes next.
   virtual bool ready(std::string_view /*message*/) { return true; }
-  /// Adds the rows of one line or message, which may be none or several. After an error nothing was added.
+  /// Adds the rows of one line or message, which may be none or several. After an error nothing was added, except that a format
+  /// that ignores errors may keep the valid rows of a JSON array or of several CSV lines.
   virtual std::optional<FormatError> decode(const Row& row) = 0;
   /// The fast path for many lines at once; see RowParser::parse_usual_rows().
   virtual ParsedRows decode_lines(std::string_view /*text*/, std::size_t /*most*/) { return {}; }

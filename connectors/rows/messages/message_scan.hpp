@@ -17,7 +17,7 @@ namespace weir::rows {
 struct MessageScan {
   MessageShape shape;
   std::vector<MessageMetadata> metadata = {};
-  /// A format that ignores errors may make some rows of a message before it finds the fault.
+  /// A format that ignores errors may decode some rows of a message before it finds the error. Kafka tables drop them; all others keep them.
   bool keeps_rows_of_bad_messages = true;
 
   /// The metadata are the message's own, and then those of the value's format with the prefix "value.".
