@@ -29,7 +29,7 @@ class AvroReader final : public BodyReader {
     values_left_ = kValuesPerByte * (body.size() + schema_.size());
     depth_ = 0;
     field_ = {};
-    std::string text = "bytes follow behind the value";
+    std::string text = "extra bytes follow the value";
     try {
       read_value(schema_.at(0), {&type_, value}, Place::Branch);
       if (input_.rest.empty()) return std::nullopt;

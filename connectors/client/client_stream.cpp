@@ -26,7 +26,7 @@ void require_trust(SSL_CTX& context, const std::string& host, const std::string&
   X509_VERIFY_PARAM* wanted = SSL_CTX_get0_param(&context);
   const int named = is_ip_address(host) ? X509_VERIFY_PARAM_set1_ip_asc(wanted, host.c_str())
                                         : X509_VERIFY_PARAM_set1_host(wanted, host.data(), host.size());
-  if (named != 1) throw PermanentFailure("no certificate can be for the host " + host);
+  if (named != 1) throw PermanentFailure("a certificate cannot be verified for the host " + host);
 }
 
 ClientStream::ClientStream(std::string name, const TcpAddress& address, Duration timeout, const StopSignal& stop)
@@ -82,7 +82,7 @@ void ClientStream::encrypt(Tls tls, Duration timeout) {
   // OpenSSL writes to memory, since its own writes to a closed socket would raise SIGPIPE.
   SSL_set_bio(tls_.get(), BIO_new_socket(socket_.descriptor(), BIO_NOCLOSE), BIO_new(BIO_s_mem()));
   SSL_set_read_ahead(tls_.get(), 1);
-  if (!complete([this] { return SSL_connect(tls_.get()); }, timeout)) fail("it does not answer to TLS");
+  if (!complete([this] { return SSL_connect(tls_.get()); }, timeout)) fail("it does not answer the TLS handshake");
 }
 
 void ClientStream::write(std::string_view bytes, Duration timeout) {
@@ -90,7 +90,7 @@ void ClientStream::write(std::string_view bytes, Duration timeout) {
   if (!tls_) return write_plain(bytes, timeout);
   for (std::size_t written = 0; !bytes.empty(); bytes.remove_prefix(written)) {
     const auto step = [&] { return SSL_write_ex(tls_.get(), bytes.data(), std::min(bytes.size(), kStepBytes), &written); };
-    if (!complete(step, timeout)) fail("it takes nothing more");
+    if (!complete(step, timeout)) fail("it accepts no more data");
   }
 }
 
@@ -99,7 +99,7 @@ void ClientStream::write_plain(std::string_view bytes, Duration timeout) {
     const ssize_t sent = ::send(socket_.descriptor(), bytes.data(), bytes.size(), MSG_NOSIGNAL);
     if (sent >= 0) bytes.remove_prefix(static_cast<std::size_t>(sent));
     else if (errno != EAGAIN && errno != EINTR) fail_with_errno(errno);
-    else if (!wait(POLLOUT, timeout)) fail("it takes nothing more");
+    else if (!wait(POLLOUT, timeout)) fail("it accepts no more data");
   }
 }
 

@@ -19,8 +19,8 @@ std::string what_happened(const LostPosition& lost) { return lost.place + words_
 
 std::string to_text(const LostPosition& lost) {
   const std::string renamed =
-      "to read it anew and keep the job's other state, give the source another name and add --drop-state '" + lost.source + "'";
-  return "source '" + lost.source + "' cannot go on: " + what_happened(lost) + "; " + (lost.way_on.empty() ? renamed : lost.way_on) +
+      "to read it again and keep the job's other state, give the source another name and add --drop-state '" + lost.source + "'";
+  return "source '" + lost.source + "' cannot continue: " + what_happened(lost) + "; " + (lost.way_on.empty() ? renamed : lost.way_on) +
          "; or start over";
 }
 

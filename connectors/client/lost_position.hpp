@@ -5,8 +5,8 @@
 //   throw lost_position({.source = "bids", .place = "bids/3 of Kafka at kafka:9092", .cause = PositionLoss::Replaced,
 //                        .evidence = "the message at offset 1041 is not the one that was read"});
 //
-//   source 'bids' cannot go on: bids/3 of Kafka at kafka:9092 is no longer the same: the message at offset 1041 is not the one that was
-//   read; to read it anew and keep the job's other state, give the source another name and add --drop-state 'bids'; or start over
+//   source 'bids' cannot continue: bids/3 of Kafka at kafka:9092 is no longer the same: the message at offset 1041 is not the one that was
+//   read; to read it again and keep the job's other state, give the source another name and add --drop-state 'bids'; or start over
 #pragma once
 
 #include <cstdint>

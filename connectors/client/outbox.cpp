@@ -123,7 +123,7 @@ void Outbox::publish(Publisher& publisher, const Parcel& parcel) {
     if (const auto row = refused_row(refused.refusal(), staged_in_lane())) fail_for(*row);
     throw;
   }
-  WEIR_CHECK(marker > parcel.after, "a publisher neither wrote nor found the rows behind", parcel.after);
+  WEIR_CHECK(marker > parcel.after, "a publisher neither wrote nor found the rows after", parcel.after);
   std::vector<RefusedRow> refused;
   if (std::vector<Refusal> refusals = publisher.take_refusals(); !refusals.empty()) {
     std::ranges::sort(refusals, {}, [](const Refusal& refusal) { return std::pair(refusal.after, refusal.offset); });

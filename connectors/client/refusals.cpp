@@ -60,7 +60,7 @@ std::vector<Refusal> refusals_in(std::string_view note) {
 }
 
 void warn_of_lost_rows(const std::string& sink, const std::string& server) {
-  warn(sink, server + " has lost rows that it had taken, or their marker, and they are not written again; see to its persistence");
+  warn(sink, server + " has lost rows that it had accepted, or their marker, and they are not written again; check its persistence settings");
 }
 
 }  // namespace weir

@@ -25,7 +25,7 @@ std::string one_line(const RefusedRow& row) {
 }
 
 void fail_for(const RefusedRow& row) {
-  throw PermanentFailure(one_line(row) + "; to go on without it, give the sink .errors = {BadRows::Skip} and resume");
+  throw PermanentFailure(one_line(row) + "; to continue without it, give the sink .errors = {BadRows::Skip} and resume");
 }
 
 RefusedRows::RefusedRows(const std::string& place, BadRowOptions options, OperatorContext& context)

@@ -247,7 +247,7 @@ void StagedSink::end_batch() {
   context_->wake_at(next_batch_);
   if (++slowed_batches_ != kSlowedBatches) return;
   const std::string setting = buffer_bytes < options_.buffer_bytes ? "--worker-memory for a larger buffer" : ".buffer_bytes";
-  warn(context_->name(), "more rows come during a checkpoint than the sink may hold, which slows the job; raise " + setting + ", now " +
+  warn(context_->name(), "more rows arrive during a checkpoint than the sink may hold, which slows the job; raise " + setting + ", now " +
                              bytes_text(buffer_bytes));
 }
 

@@ -60,7 +60,7 @@ void keep_alive(int descriptor) {
 }  // namespace
 
 StopSignal::StopSignal() : descriptor_(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)) {
-  if (descriptor_ < 0) throw Failure(std::string("cannot make an event: ") + std::strerror(errno));
+  if (descriptor_ < 0) throw Failure(std::string("cannot create an eventfd: ") + std::strerror(errno));
 }
 
 StopSignal::~StopSignal() { ::close(descriptor_); }

@@ -75,7 +75,7 @@ void use_oauth(ClientSettings& settings, const KafkaSecurity& security) {
 void secure(ClientSettings& settings, const KafkaSecurity& security) {
   const bool oauth = security.login == KafkaLogin::OAuth;
   if (!oauth && (!security.token.empty() || !security.token_endpoint.empty()))
-    throw PermanentFailure("Kafka: a token is given, but no login by OAuth is asked for; set .security.login = KafkaLogin::OAuth");
+    throw PermanentFailure("Kafka: a token is given, but OAuth login is not enabled; set .security.login = KafkaLogin::OAuth");
   const bool login = oauth || !security.user.empty();
   settings.set("security.protocol", std::string(login ? "sasl_" : "") + (security.tls ? "ssl" : "plaintext"));
   if (security.tls) {
@@ -84,7 +84,7 @@ void secure(ClientSettings& settings, const KafkaSecurity& security) {
     settings.set_if_any("ssl.key.location", security.key);
     settings.set_if_any("ssl.key.password", security.key_password.read("the password of the Kafka client's key"));
   } else if (!security.authorities.empty() || !security.certificate.empty() || !security.key.empty()) {
-    throw PermanentFailure("Kafka: certificates are given, but no TLS is asked for; set .security.tls = true");
+    throw PermanentFailure("Kafka: certificates are given, but TLS is not enabled; set .security.tls = true");
   }
   if (!login) return;
   settings.set("sasl.mechanism", mechanism(security.login));

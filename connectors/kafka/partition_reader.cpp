@@ -235,7 +235,7 @@ void PartitionReader::take_event(int error, std::int64_t offset, const std::stri
   }
   if (passes(error)) return;
   if (error != RD_KAFKA_RESP_ERR__AUTO_OFFSET_RESET)
-    throw Failure("cannot read " + name_ + " behind offset " + std::to_string(next_) + ": " + text);
+    throw Failure("cannot read " + name_ + " at offset " + std::to_string(next_) + ": " + text);
   fetched_ = offset;
   await_bounds(Stage::OutOfRange);
 }
@@ -257,7 +257,7 @@ void PartitionReader::heed_watch() {
 void PartitionReader::take_deletion() {
   const std::string reached = "it was read up to offset " + std::to_string(std::max<std::int64_t>(next_, 0));
   if (!options_.may_be_deleted || !options_.view->is_read_to_end()) lose_position(PositionLoss::Gone, reached);
-  else if (next_ >= 0) warn(context_.name(), name_ + " was deleted: " + reached + ", where it ended when the job last looked");
+  else if (next_ >= 0) warn(context_.name(), name_ + " was deleted: " + reached + ", which was its last known end");
   queue_.reset();
   options_.view->written = next_ = options_.last.offset = -1;
   stage_ = bounded() ? Stage::Ended : Stage::Gone;
@@ -297,9 +297,9 @@ void PartitionReader::judge_bounds() {
   if (stage_ == Stage::OutOfRange) {
     if (next_ < 0) return fetch_from(next_);
     if (fetched_ < first && first <= next_ && next_ <= end) return fetch_from(first);  // only what was read has expired
-    const std::string reached = "the job goes on at offset " + std::to_string(next_);
+    const std::string reached = "the job continues at offset " + std::to_string(next_);
     if (next_ < first) lose_position(PositionLoss::Expired, reached + ", and its first message is at " + std::to_string(first));
-    else lose_position(PositionLoss::WentBack, reached + ", and it ended before that, as a topic does that is made again");
+    else lose_position(PositionLoss::WentBack, reached + ", but the partition ends before that; the topic may have been recreated");
   }
   next_ = options_.reset == KafkaReset::Latest ? end : first;
   fetch_from(next_);
@@ -308,10 +308,10 @@ void PartitionReader::judge_bounds() {
 void PartitionReader::lose_position(PositionLoss cause, const std::string& evidence) const {
   LostPosition lost{.source = context_.name(), .place = name_ + " of Kafka at " + options_.brokers, .cause = cause, .evidence = evidence};
   if (options_.reset == KafkaReset::Fail) {
-    lost.way_on = "to read on from its first message and keep the job's state, set auto.offset.reset to earliest in .settings";
+    lost.way_on = "to continue from its first message and keep the job's state, set auto.offset.reset to earliest in .settings";
     throw lost_position(lost);
   }
-  warn(context_.name(), what_happened(lost) + "; reading on from its " + (options_.reset == KafkaReset::Latest ? "end" : "first message") +
+  warn(context_.name(), what_happened(lost) + "; continuing from its " + (options_.reset == KafkaReset::Latest ? "end" : "first message") +
                             ", as auto.offset.reset says");
 }
 

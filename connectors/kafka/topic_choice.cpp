@@ -20,13 +20,13 @@ TopicChoice::TopicChoice(const KafkaReading& reading) : names_(reading.topics), 
   if (!reading.topic.empty()) names_.insert(names_.begin(), reading.topic);
   if (names_.empty() && pattern_.empty()) throw PermanentFailure("Kafka: no topic is named; set .topic");
   if (pattern_.empty()) return;
-  if (!names_.empty()) throw PermanentFailure("Kafka: topics are named beside a pattern; leave out .pattern, or .topic and .topics");
+  if (!names_.empty()) throw PermanentFailure("Kafka: both topics and a pattern are given; leave out .pattern, or .topic and .topics");
   matches_ = reading.matches_pattern;
   if (matches_) return;
   try {
     matches_ = [pattern = std::regex(pattern_)](const std::string& topic) { return std::regex_match(topic, pattern); };
   } catch (const std::regex_error& error) {
-    throw PermanentFailure("Kafka: .pattern is no regular expression, such as 'bids-.*': '" + pattern_ + "': " + error.what());
+    throw PermanentFailure("Kafka: .pattern is not a valid regular expression, such as 'bids-.*': '" + pattern_ + "': " + error.what());
   }
 }
 

@@ -24,11 +24,11 @@ KafkaReset take_reset(std::map<std::string, std::string>& settings) {
   if (value == "error") return KafkaReset::Fail;
   if (value == "earliest" || value == "smallest" || value == "beginning") return KafkaReset::Earliest;
   if (value == "latest" || value == "largest" || value == "end") return KafkaReset::Latest;
-  throw PermanentFailure("Kafka setting auto.offset.reset: it is error, earliest or latest, not '" + value + "'");
+  throw PermanentFailure("Kafka setting auto.offset.reset: it must be error, earliest or latest, not '" + value + "'");
 }
 
 KafkaOffsets told(const Result<KafkaOffsets>& offsets, const std::string& whose = {}) {
-  if (!offsets) throw Failure("Kafka does not tell the offsets of " + whose + offsets.error().message);
+  if (!offsets) throw Failure("Kafka does not return the offsets of " + whose + offsets.error().message);
   return *offsets;
 }
 
@@ -46,7 +46,7 @@ void require_partitions(const KafkaOffsets& offsets, const kafka::PartitionNames
 TopicReader::TopicReader(KafkaReading reading)
     : reading_(std::move(reading)), choice_(reading_), reset_(take_reset(reading_.cluster.settings)) {
   if (reading_.start.kind() == KafkaStart::Kind::Committed && reading_.group.empty())
-    throw PermanentFailure("Kafka: whose committed offsets? set .group");
+    throw PermanentFailure("Kafka: starting at committed offsets needs a consumer group; set .group");
 }
 
 TopicReader::~TopicReader() = default;
@@ -188,7 +188,7 @@ std::unique_ptr<PartitionReader> TopicReader::open_split(const std::string& spli
                                                          std::unique_ptr<messaging::Decoder> decoder, OperatorContext& context) {
   using Kind = KafkaStart::Kind;
   const Kind start = reading_.start.kind();
-  if (!choice_.has(kafka::topic_of(split))) warn(context.name(), split + " is no longer among the source's topics, and is not read on");
+  if (!choice_.has(kafka::topic_of(split))) warn(context.name(), split + " is no longer among the source's topics, and is no longer read");
   if (!at_start_.empty() && split == *at_start_.begin()) warn_if_time_has_ended(context);
   LastKafkaMessage& last = last_messages_[split];
   last.partition = split;

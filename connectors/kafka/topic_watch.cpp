@@ -112,7 +112,7 @@ void TopicWatch::look(const Views& views, KafkaClient& fetcher) {
   } else if (options_.client.lost()) {
     lose(views, options_.client.problem());
   } else if (failures_ > 2) {  // fewer are a partition that moves to another broker
-    lose(views, "Kafka at " + options_.brokers + " does not tell the offsets of " + measured.error().message);
+    lose(views, "Kafka at " + options_.brokers + " does not return the offsets of " + measured.error().message);
   }
 }
 

@@ -10,7 +10,7 @@ Connection::Connection(const QueueServer& server, Hello hello, const StopSignal&
   send(connect_packet(hello));
   welcome_ = read(read_welcome, expect(kGreetingLimit));
   if (welcome_.reason != 0) refused("the connection", welcome_.reason);
-  if (welcome_.greatest_qos == 0) throw PermanentFailure(name() + " has no QoS 1, so it may lose messages");
+  if (welcome_.greatest_qos == 0) throw PermanentFailure(name() + " does not support QoS 1, so it may lose messages");
 }
 
 Duration Connection::idle_limit() const {
@@ -21,13 +21,13 @@ Duration Connection::idle_limit() const {
 std::optional<Packet> Connection::next(Duration limit) {
   while (true) {
     if (const auto packet = read(first_packet, std::string_view(received_).substr(used_))) {
-      if (packet->type == Type::Disconnect) refused("to go on", farewell_ = read(read_receipt, *packet).reason);
+      if (packet->type == Type::Disconnect) refused("to continue", farewell_ = read(read_receipt, *packet).reason);
       used_ += packet->bytes;
       return packet;
     }
     const std::string_view bytes = socket_.receive(limit);
     silent_ = bytes.empty() ? silent_ + limit : Duration(0);
-    if (silent_ > idle_limit() + kAnswerLimit) socket_.fail("it does not answer to pings");
+    if (silent_ > idle_limit() + kAnswerLimit) socket_.fail("it does not answer pings");
     if (bytes.empty()) return std::nullopt;
     received_.erase(0, std::exchange(used_, 0)).append(bytes);
   }

@@ -98,7 +98,7 @@ class TopicOutput final : public QueueOutput {
     const bool fits = topic.size() <= UINT16_MAX && topic.size() + payload.size() < most;
     const std::string packet = fits ? publish_packet({topic, payload, id_, retain_ == MqttRetain::Last}) : "";
     if (!fits || packet.size() > most) {
-      unconfirmed_.push_back({0, connection_.name() + " takes packets of " + std::to_string(most) + " bytes, not a message of " +
+      unconfirmed_.push_back({0, connection_.name() + " accepts packets of at most " + std::to_string(most) + " bytes, not a message of " +
                                      std::to_string(topic.size() + payload.size())});
       return;
     }
@@ -165,7 +165,7 @@ void check_topic(std::string_view topic) {
   if (topic.empty()) throw PermanentFailure("MQTT: a message has no topic; set .topic");
   const auto is_forbidden = [](unsigned char byte) { return byte == '+' || byte == '#' || byte < ' '; };
   if (!is_utf8(topic) || std::ranges::any_of(topic, is_forbidden))
-    throw PermanentFailure("a topic of MQTT must be text without + and #, not " + quoted_excerpt(topic));
+    throw PermanentFailure("an MQTT topic must be text without + and #, not " + quoted_excerpt(topic));
 }
 
 ConnectQueueOutput publisher(QueueServer server, MqttRetain retain) {

@@ -60,11 +60,11 @@ constexpr auto kReasons = std::to_array<Reason>({
     {0x97, true, "a quota is exceeded"},
     {0x99, false, "the payload's format is not valid"},
     {0x9A, false, "it does not retain messages"},
-    {0x9E, false, "it has no shared subscriptions"},
-    {0xA2, false, "it has no wildcards"},
+    {0x9E, false, "it does not support shared subscriptions"},
+    {0xA2, false, "it does not support wildcards"},
 });
 
-[[noreturn]] void malformed() { throw Failure("it sends what is not MQTT 5"); }
+[[noreturn]] void malformed() { throw Failure("it sends data that is not MQTT 5"); }
 
 class Reader {
  public:

@@ -131,7 +131,7 @@ class ProtoReader final : public BodyReader {
     if (!message) message = file_->make(written);
     const pb::LogSilencer quiet;
     if (!message->ParsePartialFromArray(bytes.data(), static_cast<int>(bytes.size())))
-      throw Failure("the bytes are no " + written.full_name() + ", or one of its strings is not UTF-8");
+      throw Failure("the bytes are not a valid " + written.full_name() + ", or one of its strings is not UTF-8");
     if (!message->IsInitialized()) throw Failure("the message lacks required fields: " + message->InitializationErrorString());
     const Binding& bound = binding(written, *to.type);
     if (bound.choice == nullptr) return read_message(*message, to);

@@ -113,7 +113,7 @@ QueueSilence QueueInbox::judge_silence(const QueueInput& input, DeliveryWindow& 
   const QueueSilence silence = window.silent(steady_now());
   if (window.size() && !std::exchange(warned_, true)) {
     warn(source_, "the server holds messages back while " + std::to_string(*window.size()) +
-                      " are not acknowledged, so the job takes a checkpoint for each so many; raise the server's limit of messages in "
+                      " are not acknowledged, so the job takes a checkpoint whenever it has that many; raise the server's limit of messages in "
                       "flight, or set .acknowledge = MqttAcknowledge::OnReceipt (in SQL: 'acknowledge' = 'on-receipt')");
   }
   return silence;

@@ -169,7 +169,7 @@ class StreamConsumer final : public QueueInput {
     bool has_looked = false;  // a stream drops its oldest messages first, so one look covers all that have come
     for (QueueMessage& message : consumer_.receive()) {
       if (!message.place)
-        throw PermanentFailure("'" + queue_ + "' of " + peer() + " is no stream; read it with RabbitQueue, or in SQL as a 'queue'");
+        throw PermanentFailure("'" + queue_ + "' of " + peer() + " is not a stream; read it with RabbitQueue, or in SQL as a 'queue'");
       const std::uint64_t offset = message.place->offset;
       message.place->hash = hash_join(message.bytes.size(), hash_bytes(std::string_view(message.bytes).substr(0, kHashedBytes)));
       if (received_++ == 0 && last_) require_same_stream(*message.place, last_hash_);
@@ -201,14 +201,14 @@ class StreamConsumer final : public QueueInput {
       const std::vector<QueueMessage> found = look.receive();
       if (!found.empty() && found.front().place) return require_same_stream(*found.front().place, 0);
     }
-    throw Failure(peer() + " does not tell where '" + queue_ + "' begins");
+    throw Failure(peer() + " does not report where '" + queue_ + "' begins");
   }
 
   /// A stream that ends before the offset is silent until it has grown that far. So is a slow broker, so this is no failure yet.
   void await_last_message() {
     if (++silent_receives_ != kLastMessageWithin / kReceiveLimit) return;
     warn(source_, to_text(lost(PositionLoss::WentBack,
-                               "does not come again; unless the broker is slow, nothing is read until the job fails there")));
+                               "is not delivered again; unless the broker is slow, nothing is read until the job fails there")));
   }
 
   LostPosition lost(PositionLoss cause, const std::string& evidence) const {
@@ -220,7 +220,7 @@ class StreamConsumer final : public QueueInput {
     const std::string found = std::to_string(first.offset);
     if (first.offset < *last_) throw lost_position(lost(PositionLoss::WentBack, "its newest message is at " + found));
     if (first.offset > *last_ + 1)
-      throw lost_position(lost(PositionLoss::Expired, "it has no such message any more; its first is at " + found));
+      throw lost_position(lost(PositionLoss::Expired, "the stream no longer has that message; its first is at " + found));
     if (first.offset == *last_ && hash != 0 && first.hash != hash)
       throw lost_position(lost(PositionLoss::Replaced, "another message is there"));
   }

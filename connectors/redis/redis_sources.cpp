@@ -54,7 +54,7 @@ class StreamInput final : public QueueInput {
       const Reply found = connection_.ask({"XRANGE", options_.stream, last_text(), last_text()});
       lacks_last_ = found.elements.empty();
       if (!lacks_last_ && last_hash_ != 0 && hash_of(found[0][1]) != last_hash_)
-        throw lost(PositionLoss::Replaced, "entry " + last_text() + " is not the one that was read: it was deleted and made again");
+        throw lost(PositionLoss::Replaced, "entry " + last_text() + " is not the one that was read: it was deleted and recreated");
     } else if (options_.start == RedisStart::End && exists()) {
       const StreamInfo info = info_in(connection_.ask({"XINFO", "STREAM", options_.stream}));
       last_ = info.newest;
@@ -105,7 +105,7 @@ class StreamInput final : public QueueInput {
   StreamInfo info_in(const Reply& reply) const {
     const auto field = [&](std::string_view name) -> const Reply& {
       if (const Reply* found = reply.find(name)) return *found;
-      throw PermanentFailure(connection_.name() + " does not tell whether a stream has lost entries; that takes Redis 7");
+      throw PermanentFailure(connection_.name() + " does not report whether a stream has lost entries; that needs Redis 7");
     };
     const std::uint64_t length = number_in(field("length").text);
     const std::uint64_t added = number_in(field("entries-added").text);
@@ -126,11 +126,11 @@ class StreamInput final : public QueueInput {
     if (info.added < passed_ || (begins_later && info.removed < passed_)) {
       throw lost(PositionLoss::Replaced, "it had " + std::to_string(passed_) + " entries up to " + last_text() + " and knows of " +
                                              std::to_string(begins_later ? info.removed : info.added) +
-                                             " now: it was deleted and made again, or restored");
+                                             " now: it was deleted and recreated, or restored");
     }
     if (begins_later && info.removed > passed_) {
       throw lost(PositionLoss::Expired,
-                 "it has removed " + std::to_string(info.removed - passed_) + " entries that were not read, behind " + last_text());
+                 "it has removed " + std::to_string(info.removed - passed_) + " entries that were not read, after " + last_text());
     }
     if (lacks_last_ && !begins_later && info.deleted < last_) throw lost(PositionLoss::WentBack, "it has never had " + last);
   }

@@ -97,7 +97,7 @@ class JsonPlanner {
         return true;
       };
       documents_[name] = Json::parse(text, shallow, false);
-      if (documents_[name].is_discarded()) throw PermanentFailure("the schema is no JSON");
+      if (documents_[name].is_discarded()) throw PermanentFailure("the schema is not valid JSON");
     };
     for (const ImportedSchema& imported : schema.imports) add(imported.name, imported.text);
     add("", schema.text);
@@ -117,7 +117,7 @@ class JsonPlanner {
   /// The ways to satisfy `chosen` and all of `open`: one for each choice among the branches of oneOf and anyOf.
   void expand(AllOf chosen, AllOf open, std::vector<AllOf>& ways) {
     if (++steps_ > kMostPlanSteps || chosen.size() > kDeepestSchema)
-      throw PermanentFailure("the schema's references go round, or are too many");
+      throw PermanentFailure("the schema's references are circular, or too many");
     if (open.empty()) return ways.push_back(std::move(chosen));
     const Subschema schema = chosen.emplace_back(open.back());
     open.pop_back();

@@ -189,7 +189,7 @@ bool put_instant(Int128 nanos, ValueSlot to) {
   }
   if (!to.is(Kind::Timestamp)) return false;
   const Timestamp time = Timestamp::from_nanos(nanos);
-  if (time.nanos() != nanos) throw Failure("the time lies beyond those that a timestamp holds");
+  if (time.nanos() != nanos) throw Failure("the time is out of range for a timestamp");
   *static_cast<Timestamp*>(to.value) = time;
   return true;
 }
@@ -197,7 +197,7 @@ bool put_instant(Int128 nanos, ValueSlot to) {
 bool put_span(Int128 nanos, ValueSlot to) {
   if (to.is(Kind::Duration) || to.is(Kind::Time)) return put_narrowed<std::int64_t>(floor_of(nanos, kNanosPerMs), to);
   if (!to.is(Kind::TimeOfDay)) return false;
-  if (nanos < 0 || nanos > kNanosPerDay) throw Failure(digits_of({nanos, 9}) + " seconds are no time of day");
+  if (nanos < 0 || nanos > kNanosPerDay) throw Failure(digits_of({nanos, 9}) + " seconds are not a valid time of day");
   return put_narrowed<std::int64_t>(nanos, to);
 }
 

@@ -62,7 +62,7 @@ std::vector<std::string> registry_urls(const SchemaOptions& options) {
     urls.push_back(url);
   }
   if (!options.token.empty() && !(options.user.empty() && options.token_endpoint.empty()))
-    throw PermanentFailure("the schema registry takes one login: leave out .token, or .user and .token_endpoint");
+    throw PermanentFailure("the schema registry accepts one login method: leave out .token, or .user and .token_endpoint");
   if (!options.token_endpoint.empty() && options.user.empty())
     throw PermanentFailure("the schema registry's .token_endpoint needs a client id and secret: set .user and .password");
   return urls;

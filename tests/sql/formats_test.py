@@ -265,7 +265,7 @@ class Avro(FormatTest):
     def test_bad_messages_name_their_fault(self):
         columns = "id INT NOT NULL, name STRING"
         self.assert_fails(self.table(columns), b"\2\2\x08ab", "field 'name': the message ends too early")
-        self.assert_fails(self.table(columns), b"\2\0\0", "bytes follow behind the value")
+        self.assert_fails(self.table(columns), b"\2\0\0", "extra bytes follow the value")
         self.assert_fails(self.table(columns, {"encoding": "json"}), b'{"id":1,"name":"a"}', "is not Avro's union")
         self.assert_fails(self.table(columns, {"encoding": "json"}), b'{"id":1}', "the field 'name' is missing")
         self.refused(self.table("m MAP<INT, INT>") + "SELECT * FROM t;", "the format 'avro' does not support the type MAP<INT, INT>")
@@ -367,7 +367,7 @@ class Protobuf(ProtocTest):
 
     def test_damaged_messages(self):
         good = self.encode("shop.Order", self.FULL)
-        self.assert_fails(self.orders(), good[:-4], "the bytes are no shop.Order")
+        self.assert_fails(self.orders(), good[:-4], "the bytes are not a valid shop.Order")
         self.assert_fails(self.orders(columns="name INT"), good, "field 'name': Protobuf's string does not fit")
         table = self.orders({"ignore-parse-errors": "true"}, "id BIGINT, counts MAP<STRING, INT>, `at` TIMESTAMP(3), state STRING")
         self.assert_survives_damage(table, good, self.encode("shop.Order", "id: 987654321"), "+I[987654321, null, null, OPEN]")

@@ -121,7 +121,7 @@ class Reading(ScriptTest):
         broker.create("log-a", "log-b")
         logs = table("logs", "line STRING, topic STRING METADATA", "'format' = 'raw'", ALL, topic="log-a;log-b")
         self.sql(logs + "INSERT INTO logs VALUES ('one', 'log-a'), ('two', 'log-b'), (CAST(NULL AS STRING), 'log-b');")
-        self.assertIn("none of the table's: 'other'", self.sql(logs + "INSERT INTO logs VALUES ('three', 'other');", status=1))
+        self.assertIn("not one of the table's topics: 'other'", self.sql(logs + "INSERT INTO logs VALUES ('three', 'other');", status=1))
         for tables in (logs, logs.replace("'topic' = 'log-a;log-b'", "'topic-pattern' = 'log-.'")):
             self.assertCountEqual(self.rows(tables + "SELECT * FROM logs;"), ["+I[one, log-a]", "+I[two, log-b]", "+I[null, log-b]"])
 

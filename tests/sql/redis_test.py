@@ -91,7 +91,7 @@ class Streams(QueueTest):
         self.wait_for(job, lambda: len(rows_printed_by(job)) == 2, "the rows")
         redis.ask("MULTI", "DEL gone", "XADD gone 9-0 n 3", "EXEC")
         self.assertEqual(job.wait(SECONDS), 1)
-        self.assertIn("deleted and made again", printed_by(job))
+        self.assertIn("deleted and recreated", printed_by(job))
 
     def test_entries_and_hashes_are_written_once_through_kills(self):
         numbers = redis.table("numbers", "n INT", "'stream' = 'numbers'")

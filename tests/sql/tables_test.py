@@ -124,7 +124,7 @@ class Reading(TablesTest):
             ("csv", "1", {}, "t:9001:2: the table has 2 fields, but the row has 1"),
             ("csv", "1,2025-05-06 08:00:00,3", {}, "t:9001:23: the table has 2 fields, but the row has more"),
             ("csv", '1,"2025', {}, "t:9001:3: the quote is not closed"),
-            ("csv", '"1"2,', {}, "t:9001:4: there is text behind the closing quote"),
+            ("csv", '"1"2,', {}, "t:9001:4: there is text after the closing quote"),
         ]:
             with self.subTest(message):
                 self.put("t", good[form] * 9000 + row + "\n" + good[form] * 20)

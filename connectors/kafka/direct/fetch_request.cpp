@@ -57,7 +57,7 @@ FetchAnswer read_answer(const FetchRequest& request, Answer answer) {
     const std::string topic = answer.text();
     for (std::int32_t partitions = answer.count(); partitions > 0; --partitions) {
       const auto place = places.find({topic, answer.i32()});
-      if (place == places.end()) throw Failure("Kafka answers for a partition that was not fetched");
+      if (place == places.end()) throw Failure("Kafka's response has a partition that was not fetched");
       fetched.partitions[place->second] = read_partition(answer, request.partitions[place->second].offset, request);
     }
   }

@@ -10,11 +10,11 @@ void require_each(Answer& answer, Partitions asked, int more) {
     for (std::int32_t partitions = answer.count(); partitions > 0; --partitions) {
       const std::int32_t number = answer.i32();
       answer.require_no_error();
-      if (asked.erase({topic, number}) == 0) throw Failure("Kafka answers for a partition that it was not asked about");
+      if (asked.erase({topic, number}) == 0) throw Failure("Kafka's response has a partition that was not in the request");
       for (int left = more; left > 0; --left) answer.i64();
     }
   }
-  if (!asked.empty()) throw Failure("Kafka does not answer for each partition");
+  if (!asked.empty()) throw Failure("Kafka's response lacks a partition");
 }
 
 }  // namespace

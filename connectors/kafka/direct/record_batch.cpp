@@ -37,7 +37,7 @@ constexpr std::size_t kLz4BlockBytes = 64 << 10;    // with less room LZ4 goes t
 constexpr std::size_t kOpenBatchBytes = 256 << 10;  // so many are still in the cache when they are compressed
 constexpr int kZstdLevel = 3;                       // as Kafka's clients have it
 
-[[noreturn]] void refuse(const char* what) { throw Failure(std::string("a batch of Kafka ") + what); }
+[[noreturn]] void refuse(const char* what) { throw Failure(std::string("a Kafka record batch ") + what); }
 
 std::int64_t wrapping_sum(std::int64_t one, std::int64_t other) {
   return static_cast<std::int64_t>(static_cast<std::uint64_t>(one) + static_cast<std::uint64_t>(other));
@@ -98,7 +98,7 @@ std::string_view decompress(Codec codec, std::string_view packed, Block& plain) 
   if (codec == Codec::None) return packed;
   if (codec == Codec::Lz4) {
     LZ4F_dctx* made = nullptr;
-    if (LZ4F_isError(LZ4F_createDecompressionContext(&made, LZ4F_VERSION)) != 0) refuse("finds no memory");
+    if (LZ4F_isError(LZ4F_createDecompressionContext(&made, LZ4F_VERSION)) != 0) refuse("cannot be decompressed: out of memory");
     const std::unique_ptr<LZ4F_dctx, Destroyer<LZ4F_freeDecompressionContext>> context(made);
     return decompress_by(packed, plain, [&](std::string_view in, std::span<char> out) {
       Step step{in.size(), out.size()};
@@ -108,9 +108,9 @@ std::string_view decompress(Codec codec, std::string_view packed, Block& plain) 
       return step;
     });
   }
-  if (codec != Codec::Zstd) refuse("has another codec");
+  if (codec != Codec::Zstd) refuse("has an unsupported compression type");
   const std::unique_ptr<ZSTD_DCtx, Destroyer<ZSTD_freeDCtx>> context(ZSTD_createDCtx());
-  if (!context) refuse("finds no memory");
+  if (!context) refuse("cannot be decompressed: out of memory");
   return decompress_by(packed, plain, [&](std::string_view in, std::span<char> out) {
     ZSTD_inBuffer from{in.data(), in.size(), 0};
     ZSTD_outBuffer to{out.data(), out.size(), 0};
@@ -150,13 +150,13 @@ CommittedBatches committed_batches(std::string_view bytes, std::int64_t from, Ab
   std::set<std::int64_t> aborting;  // producers whose present transaction is an aborted one
   while (bytes.size() > kVersionAt) {
     const std::size_t size = kCountedFrom + big_endian_at<std::uint32_t>(bytes, kLengthAt);
-    if (bytes[kVersionAt] != 2 || size < kRecordsAt || size > kMostPlainBytes) refuse("has another format");
+    if (bytes[kVersionAt] != 2 || size < kRecordsAt || size > kMostPlainBytes) refuse("has an unsupported format version");
     if (size > bytes.size()) break;
     const std::string_view batch = bytes.substr(0, size);
     bytes.remove_prefix(size);
     if (crc32c(batch.substr(kAttributesAt)) != big_endian_at<std::uint32_t>(batch, kCrcAt)) refuse("has a wrong checksum");
     const auto first = big_endian_at<std::int64_t>(batch, 0);
-    if (first < 0 || first > INT64_MAX / 2) refuse("has an impossible offset");
+    if (first < 0 || first > INT64_MAX / 2) refuse("has an invalid offset");
     const std::int64_t last = first + big_endian_at<std::int32_t>(batch, kLastDeltaAt);
     const auto attributes = big_endian_at<std::uint16_t>(batch, kAttributesAt);
     const auto producer = big_endian_at<std::int64_t>(batch, kProducerAt);
@@ -189,7 +189,7 @@ messaging::Message BatchReader::next() {
   record.remove_prefix(1);
   const std::int64_t time_delta = take_varint(record);
   const std::int64_t offset_delta = take_varint(record);
-  if (offset_delta < 0 || offset_delta > INT32_MAX) refuse("has an impossible offset");
+  if (offset_delta < 0 || offset_delta > INT32_MAX) refuse("has an invalid offset");
   const messaging::Bytes key = take_field(record);
   const messaging::Bytes value = take_field(record);
   const std::int64_t time_ms = time_.clock == messaging::Timestamp::Clock::Writer ? wrapping_sum(time_.ms, time_delta) : time_.ms;

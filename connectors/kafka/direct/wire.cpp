@@ -6,7 +6,7 @@ namespace weir::kafka {
 namespace {
 
 constexpr std::size_t kAheadBytes = 4096;  // the fields of a hundred partitions
-constexpr const char* kCutShort = "an answer of Kafka ends too early";
+constexpr const char* kCutShort = "a response from Kafka is truncated";
 
 }  // namespace
 

@@ -156,7 +156,7 @@ PemTexts read_pkcs12(const JavaStore& store, std::string_view bytes) {
 
 PemTexts read_store(const JavaStore& store, StorePart wanted) {
   std::ifstream file(store.file, std::ios::binary);
-  if (!file) fail_store(store, "it is missing, or may not be read");
+  if (!file) fail_store(store, "it is missing or not readable");
   std::string bytes;
   for (char byte = 0; bytes.size() <= kLargestStore && file.get(byte);) bytes += byte;
   if (bytes.size() > kLargestStore) fail_store(store, "it has more than 16 MiB");

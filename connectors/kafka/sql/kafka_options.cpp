@@ -113,7 +113,7 @@ KafkaReading kafka_reading_of(KafkaTable kind, const TableOptions& options) {
     reading.matches_pattern = java_matcher(reading.pattern);
     const kafka::TopicChoice checked(reading);
   } catch (const PermanentFailure&) {
-    options.refuse("topic-pattern", "is no regular expression");
+    options.refuse("topic-pattern", "is not a valid regular expression");
   }
   reading.group = options.text(property("group.id")).value_or("");
   if (!options.enabled(property("commit.offsets.on.checkpoint"))) reading.commit = KafkaCommit::Never;

@@ -27,7 +27,7 @@ MessageSide key_side(const TableSpec& table, const ColumnList& columns) {
     field.name.erase(0, prefix.size());
   }
   MessageSide side = message_side(table.options, "key.format", columns, std::move(fields));
-  if (side.facts.changes != RowChanges::Appends) table.options.refuse("key.format", "must not be a format of changes");
+  if (side.facts.changes != RowChanges::Appends) table.options.refuse("key.format", "must not be a changelog format");
   return side;
 }
 
@@ -49,7 +49,7 @@ MessageShape message_shape_of(KafkaTable kind, const TableSpec& table) {
   MessageShape shape{.value = message_side(options, format, values, fields_of(table, values)), .upserts = upserts};
   if (!keys.empty()) shape.key = key_side(table, keys);
   const bool appends = shape.value.facts.changes == RowChanges::Appends;
-  if (upserts && !appends) options.refuse(format, "must not be a format of changes");
+  if (upserts && !appends) options.refuse(format, "must not be a changelog format");
   if (!upserts && appends && !table.primary_key.empty())
     throw TableError("the connector 'kafka' cannot keep a PRIMARY KEY with the format '" + options.required(format) +
                      "'; use 'upsert-kafka'");

@@ -49,7 +49,7 @@ void create(KafkaClient& client, const KafkaWriting& writing) {
   if (error == RD_KAFKA_RESP_ERR_NO_ERROR || error == RD_KAFKA_RESP_ERR_TOPIC_ALREADY_EXISTS) return;
   const char* words = count == 1 ? rd_kafka_topic_result_error_string(results[0]) : nullptr;  // they name the rule that was broken
   throw Failure(about(writing) +
-                "cannot be made; create it with cleanup.policy=compact: " + (words != nullptr ? words : rd_kafka_err2str(error)));
+                "cannot be created; create it with cleanup.policy=compact: " + (words != nullptr ? words : rd_kafka_err2str(error)));
 }
 
 void require_kept_for_ever(KafkaClient& client, const KafkaWriting& writing, const std::string& sink) {

@@ -61,7 +61,7 @@ kafka::Headers headers_to_send(std::string_view staged) {
 void ThrottleWatch::note(Duration time) {
   if (time < kNotableThrottle) return;
   if (!until_) {
-    warn(context_.sink, "Kafka at " + writing_.cluster.brokers + " throttles this sink, which is beyond its quota" +
+    warn(context_.sink, "Kafka at " + writing_.cluster.brokers + " throttles this sink, which exceeds its quota" +
                             (writing_.markers.empty() ? "" : "; a transaction must still end within transaction.timeout.ms"));
   }
   until_ = std::max(until_.value_or(Clock::time_point()), Clock::now() + time);
@@ -177,7 +177,7 @@ void MessageProducer::flush() {
   for (int waiting = 0; rd_kafka_flush(client_.handle(), kProducerStepMs) != RD_KAFKA_RESP_ERR_NO_ERROR;) {
     if (const int code = transaction_trouble().code; code != 0) return note_error(code);
     if (const int left = rd_kafka_outq_len(client_.handle()); std::exchange(waiting, left) != left) progress = Clock::now();
-    require_hope(progress, "it does not take the messages; it may lack replicas or disk space, or the topic was deleted");
+    require_hope(progress, "it does not accept the messages; it may lack replicas or disk space, or the topic was deleted");
   }
 }
 

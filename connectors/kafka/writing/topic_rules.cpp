@@ -77,7 +77,7 @@ void require_right_to_write(KafkaCluster cluster, const std::vector<std::string>
 }
 
 std::optional<RowFault> TopicRules::fault_of_content(const StagedKafkaMessage& message) const {
-  if (needs_keys && !message.key) return RowFault{"key", title + " is compacted, and takes no message without a key"};
+  if (needs_keys && !message.key) return RowFault{"key", title + " is compacted, and accepts no message without a key"};
   if (message.time_ms <= 0) return std::nullopt;
   const std::int64_t ahead =
       message.time_ms - std::chrono::duration_cast<Duration>(std::chrono::system_clock::now().time_since_epoch()).count();

@@ -105,7 +105,7 @@ RedisKeyTable redis_keys_of(const TableSpec& table) {
   if (!has_all && !options.has("format")) options.refuse("value.fields-include", "needs 'format'; a hash has all columns");
   RedisKeyTable keys{table, redis_database_of(options), options.required("prefix"),
                      redis_value_of(table, physical_columns(table, has_all ? ColumnList() : table.primary_key))};
-  if (keys.value.facts.changes != RowChanges::Appends) options.refuse("format", "must not be a format of changes");
+  if (keys.value.facts.changes != RowChanges::Appends) options.refuse("format", "must not be a changelog format");
   if (const auto life = options.duration("expire-after")) {
     if (*life <= Duration(0)) options.refuse("expire-after", "must be longer than 0");
     keys.expiry_ms = std::to_string(life->count());

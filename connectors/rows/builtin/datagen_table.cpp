@@ -50,7 +50,7 @@ class DatagenReader final : public AnySplitReader {
         made_(from.offset) {
     if (made_ > 0 && position() != from)
       throw PermanentFailure("'rows-per-second' of " + context.name() +
-                             " has crossed 1000000, so its rows are dealt out anew; set it back or start over");
+                             " has crossed 1000000, which changes how its rows are divided among splits; set it back or start over");
   }
 
   ReadResult read_any(AnyBatch& batch, std::size_t max_records) override {

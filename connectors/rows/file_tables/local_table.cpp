@@ -31,7 +31,7 @@ std::optional<Regex> path_pattern(const TableOptions& options) {
   const auto text = options.text("source.path.regex-pattern");
   if (!text) return std::nullopt;
   Regex whole("\\A(?:" + *text + ")\\z");
-  if (!whole.is_valid()) options.refuse("source.path.regex-pattern", "is no regular expression");
+  if (!whole.is_valid()) options.refuse("source.path.regex-pattern", "is not a valid regular expression");
   return whole;
 }
 

@@ -76,7 +76,7 @@ std::int64_t SuccessFiles::time_of(const std::string& folder) const {
   const auto moment = parsed ? std::optional(parsed->local) : formatter_ ? std::nullopt : timestamp_from(text);
   if (!moment) {
     throw PermanentFailure("the partition " + folder + " of " + table.name + " has no time: " + quoted_excerpt(text) +
-                           "; mend 'partition.time-extractor.timestamp-pattern'");
+                           "; correct 'partition.time-extractor.timestamp-pattern'");
   }
   return zone_.to_instant(moment->ms);
 }

@@ -340,7 +340,7 @@ class CsvDecoder final : public RowDecoder {
     if (at_ == end_) return fail(opening, kOpenQuote);
     ++at_;
     skip_blanks();
-    if (at_ < end_ && *at_ != dialect_.delimiter) return fail(at_, "there is text behind the closing quote");
+    if (at_ < end_ && *at_ != dialect_.delimiter) return fail(at_, "there is text after the closing quote");
     ++at_;
     return true;
   }

@@ -14,7 +14,7 @@ namespace {
 
 std::optional<char> character_of(const TableOptions& options, std::string_view key) {
   const auto text = options.text(key);
-  if (text && text->size() != 1) options.refuse(key, "must be one character of ASCII, not " + quoted_excerpt(*text));
+  if (text && text->size() != 1) options.refuse(key, "must be one ASCII character, not " + quoted_excerpt(*text));
   return text ? std::optional(text->front()) : std::nullopt;
 }
 
@@ -97,7 +97,7 @@ std::string csv_advice(const Row& row, const Fields& fields, const CsvDialect& d
   for (const char other : kUsualDelimiters) {
     if (fields_by(dialect.delimiter) >= fields.size() || fields_by(other) < fields.size()) continue;
     const std::string written = other == '\t' ? "\\t" : std::string(1, other);
-    return "; the delimiter seems to be another: set 'csv.field-delimiter' = '" + written + "'";
+    return "; the delimiter seems to be a different one: set 'csv.field-delimiter' = '" + written + "'";
   }
   if (row.begin.line != 1) return {};
   if (dialect.has_header) return !dialect.trims && is_padded(row.text, dialect.delimiter) ? "; set 'csv.trim-spaces' = 'true'" : "";

@@ -31,7 +31,7 @@ class FieldReader {
 
   /// False if the text is no value of the type. In Flink a decimal with too many digits is NULL, and no fault.
   bool read(std::string_view text, std::size_t row);
-  /// About a text that read() did not take: "'x' is no INT".
+  /// About a text that read() did not take: "'x' is not a valid INT".
   std::string complaint(std::string_view text) const;
 
   // Each of these reads a value in its usual form into the row's entry and returns its end, or else null. The caller checks what follows,

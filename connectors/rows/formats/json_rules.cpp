@@ -32,7 +32,7 @@ void require_json_types(const Fields& fields) {
   for (const Field& field : fields) {
     if (has_odd_keys(field.type))
       throw TableError({.column = field.name},
-                       "JSON has only texts as the keys of a MAP, but " + field.name + " is " + to_text(field.type));
+                       "JSON supports only strings as the keys of a MAP, but " + field.name + " is " + to_text(field.type));
   }
 }
 

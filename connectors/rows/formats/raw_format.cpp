@@ -32,7 +32,7 @@ std::size_t raw_width(const Fields& fields) {
     case TypeId::Float: return 4;
     case TypeId::BigInt:
     case TypeId::Double: return 8;
-    default: throw TableError({.column = fields.front().name}, "the format 'raw' has no " + to_text(fields.front().type.or_null()));
+    default: throw TableError({.column = fields.front().name}, "the format 'raw' does not support " + to_text(fields.front().type.or_null()));
   }
 }
 

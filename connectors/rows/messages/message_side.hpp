@@ -37,7 +37,7 @@ struct MessageShape {
 /// Throws TableError, since append-only messages may repeat a key.
 inline void refuse_key_of_appends(const TableSpec& table, const MessageSide& payload) {
   if (!table.primary_key.empty() && payload.facts.changes == RowChanges::Appends)
-    throw TableError("messages that only append cannot keep a PRIMARY KEY; leave it out, or set 'format' = 'debezium-json'");
+    throw TableError("append-only messages cannot keep a PRIMARY KEY; leave it out, or set 'format' = 'debezium-json'");
 }
 
 }  // namespace weir::rows

@@ -144,7 +144,7 @@ TEST_CASE("what does not fit or would never end is refused") {
   CHECK(read<Sale>(R"({"type":"record","name":"A","fields":[]})", "") ==
         "field 'day': the message's schema lacks it; make it a std::optional");
   CHECK(read<std::uint8_t>(R"("int")", "\1") == "-1 does not fit uint8");
-  CHECK(read<int>(R"("int")", "\2\2") == "bytes follow behind the value");
+  CHECK(read<int>(R"("int")", "\2\2") == "extra bytes follow the value");
   CHECK(read<std::string>(R"("string")", "\1") == "the message ends too early");
   CHECK(read<int>(R"("Other")", "").ends_with("does not define: \"Other\""));
   CHECK(read<int>(std::string(100'000, '[') + std::string(100'000, ']'), "").ends_with("nested too deeply"));

@@ -80,7 +80,7 @@ void names_a_replaced_place(ContractRun&& run) {
   run.feed(2 * kRuleRows);
   run.resume(1);
   CHECK(run.await_end() != 0);
-  for (const std::string& part : {std::string("source 'server' cannot go on: "), run.place, std::string("; or start over")})
+  for (const std::string& part : {std::string("source 'server' cannot continue: "), run.place, std::string("; or start over")})
     CHECK_MESSAGE(run.has_printed(part), run.printed());
 
   // The way on that every source has.

@@ -126,12 +126,12 @@ TEST_CASE_FIXTURE(ChangingTopics, "a topic that was made again fails the job, or
   delete_topic(broker(), "again");
   broker().create("again", 1);
   const Texts few = write("again", 100, 105);
-  WEIR_CHECK_REFUSED("has gone back: the job goes on at offset 10", DrivenSource(source, stored).read());
+  WEIR_CHECK_REFUSED("has gone back: the job continues at offset 10", DrivenSource(source, stored).read());
   CHECK(DrivenSource(reading_on(source), stored).read(5) == few);
   write("again", 105, 115);
   WEIR_CHECK_REFUSED("is no longer the same: the message at offset 9 is not", DrivenSource(source, stored).read());
   CHECK(DrivenSource(reading_on(source), stored).read(5) == few);
-  WEIR_CHECK_REFUSED("cannot go on: again/0 of Kafka at", running.read());
+  WEIR_CHECK_REFUSED("cannot continue: again/0 of Kafka at", running.read());
 }
 
 TEST_CASE_FIXTURE(ChangingTopics, "a bounded job notices a topic that was made again, also if that ends at its position or before it") {
@@ -144,7 +144,7 @@ TEST_CASE_FIXTURE(ChangingTopics, "a bounded job notices a topic that was made a
   delete_topic(broker(), "nightly");
   broker().create("nightly", 1);
   const Texts few = write("nightly", 100, 105);
-  WEIR_CHECK_REFUSED("has gone back: the job goes on at offset 10", DrivenSource(nightly, stored).read());
+  WEIR_CHECK_REFUSED("has gone back: the job continues at offset 10", DrivenSource(nightly, stored).read());
   CHECK(DrivenSource(reading_on(nightly), stored).read() == few);
   write("nightly", 105, 110);
   WEIR_CHECK_REFUSED("is no longer the same: the message at offset 9 is not", DrivenSource(nightly, stored).read());
@@ -182,7 +182,7 @@ TEST_CASE_FIXTURE(ChangingTopics, "messages that expire are missed also in a par
   write("expiring", 0, 10);
   expire_before(broker(), "expiring", 8);
   WEIR_CHECK_REFUSED(
-      "has dropped records that were not read: the job goes on at offset 0, and its first message is at 8; to read on from its first "
+      "has dropped records that were not read: the job continues at offset 0, and its first message is at 8; to continue from its first "
       "message and keep the job's state, set auto.offset.reset to earliest",
       DrivenSource(source, stored).read());
   CHECK(DrivenSource(reading_on(source), stored).read(2) == Texts{"8", "9"});
@@ -212,7 +212,7 @@ TEST_CASE_FIXTURE(ChangingTopics, "one source reads several topics, or those of 
   matching.pattern = "shop";
   WEIR_CHECK_REFUSED("has no topic whose whole name matches 'shop'", DrivenSource(matching).read());
   matching.pattern = "shop-(";
-  WEIR_CHECK_REFUSED(".pattern is no regular expression", matching.make());
+  WEIR_CHECK_REFUSED(".pattern is not a valid regular expression", matching.make());
 }
 
 TEST_CASE_FIXTURE(ChangingTopics, "a topic of a pattern may be deleted once it is read to its end, and is new when it comes again") {

@@ -140,7 +140,7 @@ TEST_CASE("a message that breaks a rule of its topic is named and left out") {
 TEST_CASE("a message without a key or from the future fails the job before a checkpoint has it") {
   WEIR_NEEDS_BROKER();
   DrivenSink<Whole> sink(sink_to(new_topic("team.", {{"cleanup.policy", "compact"}})));
-  WEIR_CHECK_REFUSED("takes no message without a key", sink.write({{.value = "1"}}));
+  WEIR_CHECK_REFUSED("accepts no message without a key", sink.write({{.value = "1"}}));
   WEIR_CHECK_REFUSED("more than 1h ahead", sink.write({{.key = "a", .time = kFarAhead}}));
 }
 

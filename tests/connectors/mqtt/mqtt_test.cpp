@@ -57,7 +57,7 @@ TEST_CASE_FIXTURE(WithMosquitto, "what the broker will never take fails the job"
   WEIR_CHECK_REFUSED("refuses a message: not authorized", publish({"forbidden", "x"}));
   WEIR_CHECK_REFUSED("without + and #, not 'a/#'", publish({"a/#", "x"}));
   WEIR_CHECK_REFUSED("not 'a/#'", MqttTopic{.server = server, .topic = "a/#"}.make<ContractRow>());  // before any checkpoint
-  WEIR_CHECK_REFUSED("takes packets of 1000000 bytes", publish({"a", std::string(1'000'000, 'x')}));
+  WEIR_CHECK_REFUSED("accepts packets of at most 1000000 bytes", publish({"a", std::string(1'000'000, 'x')}));
   WEIR_CHECK_REFUSED("set .client_id", Mqtt<Said>{.server = server, .topic = "a"}.make());
   WEIR_CHECK_REFUSED("refuses", DrivenSource(Mqtt<Said>{.server = server, .topic = "a/#/b", .client_id = "wrong"}).read());
 }

@@ -314,11 +314,11 @@ TEST_CASE("a note of refused rows is deleted when a checkpoint no longer needs i
   sink.await([&] { return sink.publish({{1, "good"}}), notes() == 0; });
 }
 
-TEST_CASE("the sink warns when the server has lost rows that it had taken") {
+TEST_CASE("the sink warns when the server has lost rows that it had accepted") {
   ContractDatabase server;
   const auto terms = ContractDatabase::sink_terms();
   ContractRun run(server, terms, "write");
-  const auto warned = [&] { return has(run.printed(), "has lost rows that it had taken"); };
+  const auto warned = [&] { return has(run.printed(), "has lost rows that it had accepted"); };
   const auto write_more = [&] { run.feed(10), run.await_all(); };
   run.feed(10);
   run.resume(1);

@@ -214,7 +214,7 @@ TEST_CASE("what does not fit a schema, and what is no schema or no message, is r
   const RegisteredSchema required{"message A { required int64 cents = 1; required int64 fee = 2; }"};
   CHECK(kProto.write(required, Move{}) == "schema: field 'fee': the record lacks it, and the schema requires it");
   CHECK(kProto.read<Move>(required, kFirst + "\10\2") == "the message lacks required fields: fee");
-  CHECK(kProto.read<Move>(kShop, kFirst + "\10").starts_with("the bytes are no shop.Deposit"));
+  CHECK(kProto.read<Move>(kShop, kFirst + "\10").starts_with("the bytes are not a valid shop.Deposit"));
   CHECK(kProto.read<Order>({kShop.text}, from_hex(kOrderBody)) ==
         "field 'address': the schema neither defines its type nor refers to it: geo.Address");
   CHECK(kProto.read<int>(proto3("message A { A a = 1; }"), kFirst).ends_with("make it a std::optional"));

@@ -92,7 +92,7 @@ class Queues(QueueTest):
 
         self.wait_until(has_ended, "the failure")
         self.assertEqual(job.poll(), 1)
-        self.assertIn("it has no such message any more", printed_by(job)[-2000:])
+        self.assertIn("the stream no longer has that message", printed_by(job)[-2000:])
 
     def test_a_missing_queue_is_named(self):
         table = rabbit.table("t", "n INT", "'queue' = 'nowhere', 'format' = 'json'")

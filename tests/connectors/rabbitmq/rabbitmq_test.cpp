@@ -114,7 +114,7 @@ TEST_CASE("a stream that has dropped unread messages fails the job") {
     broker.put("dropping", contract_rows(10, 110));
     return DrivenSource(stream).read(1)[0].n >= 10;
   });
-  WEIR_CHECK_REFUSED("has no such message any more", DrivenSource(stream, stored).read());
+  WEIR_CHECK_REFUSED("no longer has that message", DrivenSource(stream, stored).read());
 }
 
 TEST_CASE("a stream that was made again and is shorter is named before it has grown" * long_only()) {
@@ -131,7 +131,7 @@ TEST_CASE("a stream that was made again and is shorter is named before it has gr
   broker.put("shorter", contract_rows(0, 3));
   const PrintedErrors errors;
   DrivenSource resumed(stream, stored);
-  resumed.await([&] { return errors.has("has gone back: offset 9 was read last, and does not come again"); });
+  resumed.await([&] { return errors.has("has gone back: offset 9 was read last, and is not delivered again"); });
   broker.put("shorter", contract_rows(20, 30));
   WEIR_CHECK_REFUSED("offset 9 was read last", resumed.read());
 }

@@ -81,7 +81,7 @@ TEST_CASE("what a schema does not allow is refused") {
         "schema: field 'id': the record lacks it, and the schema has no default for it");
   CHECK(kJson.write({R"({"properties":{"city":{"type":"integer"}}})"}, Address{}) ==
         "schema: field 'city': the schema has no type that holds text");
-  CHECK(kJson.write({R"({"$ref":"#"})"}, Address{}) == "schema: the schema's references go round, or are too many");
+  CHECK(kJson.write({R"({"$ref":"#"})"}, Address{}) == "schema: the schema's references are circular, or too many");
   CHECK(kJson.write({kAgreed.text}, Order{}) == "schema: field 'address': the schema's references lack 'address.json'");
 }
 
