@@ -7,7 +7,7 @@
 namespace weir::kafka {
 namespace {
 
-constexpr Duration kLastCommitPatience{1'000};  // for each of two answers at the end of a task
+constexpr Duration kLastCommitTimeout{1'000};  // for each of two answers at the end of a task
 
 using CommitAnswer = std::unique_ptr<rd_kafka_event_t, Destroyer<rd_kafka_event_destroy>>;
 
@@ -53,9 +53,9 @@ GroupOffsets::GroupOffsets(const KafkaCluster& cluster, const TopicWatch& watch,
       answers_(rd_kafka_queue_new(client_.handle())) {}
 
 GroupOffsets::~GroupOffsets() {
-  if (watch_.away() || (under_way_ && !hear(kLastCommitPatience)) || !unsent_) return;
+  if (watch_.away() || (under_way_ && !hear(kLastCommitTimeout)) || !unsent_) return;
   send();
-  hear(kLastCommitPatience);
+  hear(kLastCommitTimeout);
 }
 
 void GroupOffsets::commit(KafkaOffsets offsets) {

@@ -41,11 +41,11 @@ std::uint64_t TopicChoice::turn_of(const std::string& partition) const {
   return first + static_cast<std::uint64_t>(number_in(partition));
 }
 
-Result<PartitionNames> TopicChoice::find(KafkaClient& client, Duration patience) const {
+Result<PartitionNames> TopicChoice::find(KafkaClient& client, Duration timeout) const {
   std::vector<std::string> topics = names_;
   std::map<std::string, std::int32_t> counts;
   if (matches_) {
-    const auto all = client.topics(patience);
+    const auto all = client.topics(timeout);
     if (!all) return all.error();
     for (const auto& [topic, count] : *all) {
       if (!has(topic)) continue;
@@ -54,7 +54,7 @@ Result<PartitionNames> TopicChoice::find(KafkaClient& client, Duration patience)
     }
   }
   for (const std::string& topic : topics) {
-    const auto count = client.partitions(topic, patience);
+    const auto count = client.partitions(topic, timeout);
     if (!count) return count.error();
     counts[topic] = *count;
   }

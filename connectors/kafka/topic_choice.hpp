@@ -27,7 +27,7 @@ class TopicChoice {
   /// The partitions of a topic are dealt out to tasks in turn, from a task that depends on the topic.
   std::uint64_t turn_of(const std::string& partition) const;
   /// The partitions that the cluster has now. Waits for the answer; the error says why none came.
-  Result<PartitionNames> find(KafkaClient& client, Duration patience) const;
+  Result<PartitionNames> find(KafkaClient& client, Duration timeout) const;
   /// For a new job: throws PermanentFailure when a topic is missing, or none matches.
   void require_in(const PartitionNames& found, const std::string& brokers) const;
 

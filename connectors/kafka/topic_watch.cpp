@@ -11,7 +11,7 @@ namespace {
 
 constexpr Duration kBetweenLooks{250};
 constexpr Duration kLookHolds{1'000};      // then the cluster is no longer known to answer, though no question has failed yet
-constexpr Duration kWatchPatience{2'000};  // for an answer, and so for the end of the task
+constexpr Duration kWatchTimeout{2'000};  // for an answer, and so for the end of the task
 constexpr Duration kMissingFor{3'000};     // until a partition counts as gone: a broker may hear late of a new one
 
 }  // namespace
@@ -117,7 +117,7 @@ void TopicWatch::look(const Views& views, KafkaClient& fetcher) {
 }
 
 Result<void> TopicWatch::search(const Views& views) {
-  const auto found = options_.choice.find(options_.client, kWatchPatience);
+  const auto found = options_.choice.find(options_.client, kWatchTimeout);
   if (!found) return found.error();
   const Clock::time_point now = Clock::now();
   next_search_ = now + options_.look_every;
@@ -141,9 +141,9 @@ Result<void> TopicWatch::measure(const Views& views, KafkaClient& fetcher) {
     if (view->bounds_wanted) wanted.insert(name);
   }
   if (Result<void> asked = ask_policies(views, wanted); !asked) return asked;
-  const auto firsts = first_offsets(options_.client, wanted, kWatchPatience);
+  const auto firsts = first_offsets(options_.client, wanted, kWatchTimeout);
   if (!firsts) return firsts.error();
-  const auto ends = end_offsets(options_.client, present, kWatchPatience);
+  const auto ends = end_offsets(options_.client, present, kWatchTimeout);
   if (!ends) return ends.error();
   for (const auto& [name, end] : *ends) {
     PartitionView& view = *views.at(name);
@@ -168,7 +168,7 @@ Result<void> TopicWatch::ask_policies(const Views& views, const PartitionNames& 
     if (!views.at(name)->policy_wanted) continue;
     const std::string topic = topic_of(name);
     if (!policies.contains(topic)) {
-      auto settings = options_.client.settings_of(topic, kWatchPatience);
+      auto settings = options_.client.settings_of(topic, kWatchTimeout);
       if (!settings) return settings.error();
       policies[topic] = (*settings)["cleanup.policy"];
     }

@@ -12,7 +12,7 @@ namespace weir::redis {
 namespace {
 
 constexpr std::size_t kLeastWordLimit = 1 << 20;    // bytes; the least that proto-max-bulk-len can be
-constexpr std::size_t kUsualWordLimit = 512 << 20;  // and its default
+constexpr std::size_t kDefaultWordLimit = 512 << 20;  // and its default
 
 /// Takes lane, after and number of a parcel and whether to stop at a refused row, then each command behind the offset of its row and the
 /// count of its words. A command whose first word is empty is refused for the reason in its second. Returns the marker as it was before,
@@ -109,9 +109,9 @@ class ScriptPublisher final : public Publisher {
   std::size_t word_limit() {
     try {
       const std::uint64_t limit = number_in(connection_.ask({"CONFIG", "GET", "proto-max-bulk-len"})[1].text);
-      return limit > 0 ? limit : kUsualWordLimit;
+      return limit > 0 ? limit : kDefaultWordLimit;
     } catch (const PermanentFailure&) {
-      return kUsualWordLimit;  // the user may not ask
+      return kDefaultWordLimit;  // the user may not ask
     }
   }
 

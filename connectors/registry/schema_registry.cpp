@@ -16,7 +16,7 @@ namespace {
 constexpr std::size_t kQuotedBytes = 300;      // of a refusal
 constexpr std::size_t kMostImports = 1'000;    // of one schema; bounds the stack
 constexpr Duration kFirstBusyPause{50};        // doubles with each try
-constexpr Duration kBusyPatience{5'000};       // then the caller hears of it, and tells that the job waits
+constexpr Duration kBusyTimeout{5'000};       // then the caller hears of it, and tells that the job waits
 constexpr std::int64_t kNoSuchSchema = 40403;  // the API's code
 
 struct RegistryReply {
@@ -98,7 +98,7 @@ SchemaRegistry::SchemaRegistry(const SchemaOptions& options) : options_(options)
 const std::string& SchemaRegistry::title() const { return link_->servers[link_->current].title; }
 
 StoreAnswer SchemaRegistry::send(const StoreRequest& request) {
-  const auto give_up = std::chrono::steady_clock::now() + kBusyPatience;
+  const auto give_up = std::chrono::steady_clock::now() + kBusyTimeout;
   for (Duration pause = kFirstBusyPause;; pause *= 2) {
     StoreAnswer answer = send_to_any(request);
     if (!is_busy(answer)) return answer;

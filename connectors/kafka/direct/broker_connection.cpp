@@ -11,15 +11,15 @@ namespace {
 constexpr Api kSaslHandshake{17, 1};
 constexpr Api kSaslAuthenticate{36, 1};
 
-constexpr Duration kConnectPatience{2'000};             // then librdkafka tries, which is more patient
+constexpr Duration kConnectTimeout{2'000};             // then librdkafka tries, which is more patient
 constexpr std::int32_t kMostAnswerBytes = 100'000'000;  // as librdkafka has it
 
 }  // namespace
 
-BrokerConnection::BrokerConnection(const KafkaCluster& cluster, const TcpAddress& address, Patience patience)
-    : timeout_(patience.silence),
+BrokerConnection::BrokerConnection(const KafkaCluster& cluster, const TcpAddress& address, WaitLimits limits)
+    : timeout_(limits.silence),
       client_id_(setting_of(cluster, "client.id", "weir")),
-      stream_("Kafka at " + to_text(address), address, std::min(kConnectPatience, timeout_), patience.stop) {
+      stream_("Kafka at " + to_text(address), address, std::min(kConnectTimeout, timeout_), limits.stop) {
   const KafkaSecurity& security = cluster.security;
   if (security.tls) {
     stream_.encrypt({.authorities = security.authorities,

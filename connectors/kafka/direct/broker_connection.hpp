@@ -18,13 +18,13 @@ struct Api {
 
 class BrokerConnection {
  public:
-  struct Patience {
+  struct WaitLimits {
     const StopSignal& stop;
     Duration silence;
   };
 
   /// Connects and logs in. The signal must outlive this.
-  BrokerConnection(const KafkaCluster& cluster, const TcpAddress& address, Patience patience);
+  BrokerConnection(const KafkaCluster& cluster, const TcpAddress& address, WaitLimits limits);
   BrokerConnection(const BrokerConnection&) = delete;
   BrokerConnection& operator=(const BrokerConnection&) = delete;
 

@@ -14,7 +14,7 @@ constexpr std::size_t kMostQueueBytes = 4 << 20;  // a longer queue makes readin
 constexpr std::size_t kFeedCost = 256;            // bytes that the answer for a partition needs beside its batches
 constexpr std::size_t kTakenMessages = 64;        // at once: so many are still in the cache when they are parsed
 constexpr std::size_t kMostInVain = 8;            // fetches; a new message may be counted before it is given out
-constexpr Duration kLeaderPatience{2'000};        // and so for the end of the task
+constexpr Duration kLeaderTimeout{2'000};        // and so for the end of the task
 constexpr Duration kFetchSilence{30'000};         // as long as the broker may take for any request
 constexpr Duration kLongPoll{100};                // a partition that is added meanwhile waits for its end
 constexpr Duration kShortPoll{25};                // between two fetches of partitions without messages, while another one is full
@@ -164,7 +164,7 @@ void DirectFetcher::find_leaders() {
   while (changed_.wait(lock, [&] { return stopping_ || !without_leader_.empty(); }), !stopping_) {
     const std::string topic = topic_of(without_leader_.front()->start.partition);
     lock.unlock();
-    const auto found = client_.leaders(topic, kLeaderPatience);
+    const auto found = client_.leaders(topic, kLeaderTimeout);
     lock.lock();
     std::erase_if(without_leader_, [&](const std::shared_ptr<Feed>& feed) {
       if (found && topic_of(feed->start.partition) != topic) return false;  // a cluster that is away is not asked for each topic
@@ -211,7 +211,7 @@ void DirectFetcher::fetch_from(const TcpAddress& address, Feeds& feeds) {
   for (Feeds wanted; !(wanted = await_room(feeds, request)).empty();) {
     FetchAnswer answer;
     try {
-      if (!connection) connection.emplace(cluster_, address, BrokerConnection::Patience{stop_, kFetchSilence});
+      if (!connection) connection.emplace(cluster_, address, BrokerConnection::WaitLimits{stop_, kFetchSilence});
       connection->send(kFetch, body_of(request));
       answer = read_answer(request, connection->receive());
       connection->allow_for_throttle(answer.throttle);

@@ -18,10 +18,10 @@ constexpr Api kAddPartitionsToTransaction{24, 1};
 constexpr Api kEndTransaction{26, 1};
 
 constexpr Duration kProduceSilence{10'000};       // then librdkafka goes on, and reports a longer one
-constexpr Duration kMetadataPatience{2'000};      // of a cluster that has just answered
-constexpr Duration kBusyPatience{5'000};          // for a coordinator that loads its log or ends a transaction
+constexpr Duration kMetadataTimeout{2'000};      // of a cluster that has just answered
+constexpr Duration kBusyTimeout{5'000};          // for a coordinator that loads its log or ends a transaction
 constexpr Duration kLongestBusyPause{50};         // the pauses double from a millisecond
-constexpr Duration kAbortPatience{1'000};         // and so for the end of the task
+constexpr Duration kAbortTimeout{1'000};         // and so for the end of the task
 constexpr Duration kLeadersHold{10'000};          // then they are asked for again, which finds new partitions
 constexpr Duration kConnectionsHold{60'000};      // without use; brokers and firewalls close idle ones
 constexpr std::size_t kRoundsInFlight = 5;        // as Kafka's own clients have it
@@ -84,7 +84,7 @@ DirectProducer::DirectProducer(const KafkaWriting& writing, ProducerOptions opti
       throttle_(writing, context),
       used_(Clock::now()),
       turn_(std::random_device()()) {
-  const KafkaClient::Leaders leaders = client_.leaders(writing_.markers, kMetadataPatience).or_throw();
+  const KafkaClient::Leaders leaders = client_.leaders(writing_.markers, kMetadataTimeout).or_throw();
   if (leaders.empty() || !leaders.front()) throw Failure("the topic of markers has no leader");
   ask(*leaders.front(), kFindCoordinator, Fields().text(options_.transactional_id).i8(1), [&](Answer& answer) {
     answer.require_no_error();
@@ -103,7 +103,7 @@ DirectProducer::~DirectProducer() {
   if (!open_) return;
   try {
     const StopSignal never;
-    BrokerConnection connection(writing_.cluster, coordinator_, {never, kAbortPatience});
+    BrokerConnection connection(writing_.cluster, coordinator_, {never, kAbortTimeout});
     connection.send(kInitProducerId, taking_id());
     connection.receive();
   } catch (const Failure&) {
@@ -136,7 +136,7 @@ void DirectProducer::transact(std::span<const StagedKafkaMessage> messages, std:
 DirectProducer::Topic& DirectProducer::topic_named(const std::string& name) {
   Topic& topic = topics_[name];
   if (!topic.leaders.empty() && topic.asked + kLeadersHold > Clock::now()) return topic;
-  topic.leaders = client_.leaders(name, kMetadataPatience).or_throw();
+  topic.leaders = client_.leaders(name, kMetadataTimeout).or_throw();
   topic.asked = Clock::now();
   if (topic.leaders.size() < std::max<std::size_t>(1, topic.writers.size())) throw Failure("topic '" + name + "' was deleted");
   while (topic.writers.size() < topic.leaders.size())
@@ -145,8 +145,8 @@ DirectProducer::Topic& DirectProducer::topic_named(const std::string& name) {
 }
 
 BrokerConnection& DirectProducer::connection_to(const TcpAddress& address) {
-  const BrokerConnection::Patience patience{context_.stop, kProduceSilence};
-  return connections_.try_emplace(to_text(address), writing_.cluster, address, patience).first->second;
+  const BrokerConnection::WaitLimits limits{context_.stop, kProduceSilence};
+  return connections_.try_emplace(to_text(address), writing_.cluster, address, limits).first->second;
 }
 
 DirectProducer::Loads DirectProducer::pack(std::span<const StagedKafkaMessage> messages, const std::string& prefix) {
@@ -238,7 +238,7 @@ void DirectProducer::hear_throttle(BrokerConnection& connection, Answer& answer)
 
 void DirectProducer::ask(const TcpAddress& address, Api api, const Fields& body, const std::function<void(Answer&)>& read) {
   BrokerConnection& connection = connection_to(address);
-  const Clock::time_point until = Clock::now() + kBusyPatience;
+  const Clock::time_point until = Clock::now() + kBusyTimeout;
   for (Duration pause(1);; pause = std::min(2 * pause, kLongestBusyPause)) {
     connection.send(api, body);
     Answer answer = connection.receive();

@@ -78,7 +78,7 @@ class TopicWriter final : public MessageWriter {
   }
 
  private:
-  static constexpr Duration kPatience{10'000};  // for an answer of the cluster
+  static constexpr Duration kTimeout{10'000};  // for an answer of the cluster
 
   /// For the sink's thread. A broker with auto.create.topics.enable makes a missing topic when a producer asks for it, as Java's does.
   /// Other brokers answer as if they were still at it, so a topic that does not come is left to the publisher to report.
@@ -88,15 +88,15 @@ class TopicWriter final : public MessageWriter {
     KafkaClient client(KafkaClient::Role::Writer, cluster_, {{"allow.auto.create.topics", "true"}});
     int tries = 0;
     for (const std::string& topic : topics_of(writing_.options)) {
-      auto count = client.partitions(topic, kPatience);
-      while (count && *count == 0 && ++tries < kTries && stop.sleep(kBetweenTries)) count = client.partitions(topic, kPatience);
+      auto count = client.partitions(topic, kTimeout);
+      while (count && *count == 0 && ++tries < kTries && stop.sleep(kBetweenTries)) count = client.partitions(topic, kTimeout);
       if (!count && (client.lost() || client.refused())) throw Failure(count.error().message);
     }
   }
 
   /// For the sink's thread.
   std::uint32_t count_partitions() const {
-    const auto count = KafkaClient(KafkaClient::Role::Writer, cluster_, {}).partitions(writing_.topic, kPatience);
+    const auto count = KafkaClient(KafkaClient::Role::Writer, cluster_, {}).partitions(writing_.topic, kTimeout);
     if (!count || *count == 0) throw Failure(count ? "Kafka has no topic '" + writing_.topic + "'" : count.error().message);
     return static_cast<std::uint32_t>(*count);
   }

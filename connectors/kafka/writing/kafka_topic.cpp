@@ -9,7 +9,7 @@
 namespace weir {
 namespace {
 
-constexpr std::size_t kUsualMessageLimit = 1'000'000;  // bytes; librdkafka's default
+constexpr std::size_t kDefaultMessageLimit = 1'000'000;  // bytes; librdkafka's default
 constexpr std::size_t kMessageOverhead = 36;           // bytes that librdkafka adds before it compares
 
 const char* codec_of(KafkaCompression compression) {
@@ -34,7 +34,7 @@ void require_writable(const KafkaTopic& options) {
 
 /// Finds what is wrong with the messages of a record before a checkpoint has them.
 auto message_check(const KafkaTopic& options, std::shared_ptr<const KnownRules> known, std::string layout) {
-  std::size_t limit = kUsualMessageLimit;
+  std::size_t limit = kDefaultMessageLimit;
   if (const auto given = options.settings.find("message.max.bytes"); given != options.settings.end())
     std::from_chars(given->second.data(), given->second.data() + given->second.size(), limit);
   return [limit, known = std::move(known), layout = std::move(layout)](std::string_view rows) -> std::optional<RowFault> {

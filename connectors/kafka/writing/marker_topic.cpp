@@ -14,7 +14,7 @@ namespace {
 constexpr int kAnswerMs = 8'000;  // of a cluster that has just answered
 constexpr int kStepMs = 100;      // between two looks at the stop signal
 
-constexpr int kUsualReplicas = 3;             // where the sink has no one topic to go by
+constexpr int kDefaultReplicas = 3;             // where the sink has no one topic to go by
 constexpr std::size_t kNoteBytes = 32 << 10;  // of one message, about: far below any limit that is in use
 
 std::string about(const KafkaWriting& writing) {
@@ -26,7 +26,7 @@ int replicas_of_rows(KafkaClient& client, const KafkaWriting& writing) {
   const struct rd_kafka_metadata* found = nullptr;
   if (rd_kafka_metadata(client.handle(), 0, topic.get(), &found, kAnswerMs) != RD_KAFKA_RESP_ERR_NO_ERROR) throw Failure(client.problem());
   const kafka::Metadata owned(found);
-  if (writing.by_record) return std::min(kUsualReplicas, found->broker_cnt);
+  if (writing.by_record) return std::min(kDefaultReplicas, found->broker_cnt);
   if (found->topic_cnt != 1 || found->topics[0].partition_cnt == 0) throw Failure(client.problem());
   return found->topics[0].partitions[0].replica_cnt;
 }

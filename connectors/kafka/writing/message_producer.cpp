@@ -6,8 +6,8 @@
 namespace weir {
 namespace {
 
-constexpr Duration kTopicPatience{8'000};      // a wrong address is told within ten seconds
-constexpr Duration kReconnectPatience{2'000};  // for a new connection when all are broken
+constexpr Duration kTopicTimeout{8'000};      // a wrong address is told within ten seconds
+constexpr Duration kReconnectTimeout{2'000};  // for a new connection when all are broken
 constexpr Duration kProducerSilence{20'000};   // without any progress; then the wait is reported and the transaction is tried anew
 constexpr Duration kNotableThrottle{1'000};    // worth a warning
 constexpr int kProducerStepMs = 200;           // between two looks at the stop signal
@@ -91,7 +91,7 @@ rd_kafka_topic_s* MessageProducer::topic_named(const std::string& name) {
   auto& topic = topics_[name];
   if (topic) return topic.get();
   topic.reset(rd_kafka_topic_new(client_.handle(), name.c_str(), nullptr));
-  client_.partitions(name, kTopicPatience).or_throw();
+  client_.partitions(name, kTopicTimeout).or_throw();
   return topic.get();
 }
 
@@ -199,7 +199,7 @@ void MessageProducer::require_hope(Clock::time_point progress, const std::string
   const bool lost = client_.lost();  // also hears of throttling
   if (!context_.stop.sleep(Duration(0)) || Clock::now() > std::max(progress, throttle_.until().value_or(progress)) + kProducerSilence)
     fail(writing_.topic, {RD_KAFKA_RESP_ERR__TIMED_OUT, otherwise});
-  if (lost) client_.partitions(topics_.begin()->first, kReconnectPatience).or_throw();
+  if (lost) client_.partitions(topics_.begin()->first, kReconnectTimeout).or_throw();
 }
 
 std::string MessageProducer::about(const std::string& topic) const {

@@ -17,7 +17,7 @@ namespace {
 
 using StagedMessages = std::vector<StagedKafkaMessage>;
 
-constexpr std::size_t kUsualBatchBytes = 1'000'000;  // librdkafka's default
+constexpr std::size_t kDefaultBatchBytes = 1'000'000;  // librdkafka's default
 constexpr std::size_t kLeastBatchBytes = 64;         // less than a batch of one empty message
 constexpr std::size_t kBatchOverhead = 128;          // bytes that a batch of one message has beside the staged ones, at the most
 
@@ -162,7 +162,7 @@ class TopicPublisher final : public Publisher {
   /// Whether it is too large unless it compresses well.
   bool is_oversized(const StagedKafkaMessage& message) const {
     const auto rules = rules_.find(message.topic);
-    return message.bytes + kBatchOverhead > std::min(kUsualBatchBytes, rules == rules_.end() ? SIZE_MAX : rules->second.batch_bytes);
+    return message.bytes + kBatchOverhead > std::min(kDefaultBatchBytes, rules == rules_.end() ? SIZE_MAX : rules->second.batch_bytes);
   }
 
   /// False when it must be tried again, with fewer messages or smaller batches.
@@ -238,9 +238,9 @@ class TopicPublisher final : public Publisher {
   void send_unmarked(const Parcel& parcel, StagedMessages& messages) {
     apply_rules(parcel, messages);
     for (std::span<const StagedKafkaMessage> rest = messages; !rest.empty();) {
-      const auto usual =
+      const auto fitting =
           std::ranges::find_if(rest, [&](const StagedKafkaMessage& message) { return is_oversized(message); }) - rest.begin();
-      const auto some = rest.first(std::max<std::size_t>(1, static_cast<std::size_t>(usual)));
+      const auto some = rest.first(std::max<std::size_t>(1, static_cast<std::size_t>(fitting)));
       rest = rest.subspan(some.size());
       const auto try_messages = [&](std::size_t first, std::size_t end) {
         return try_unmarked(parcel.lane, some.subspan(first, end - first));
@@ -264,7 +264,7 @@ class TopicPublisher final : public Publisher {
   KafkaClient client_;        // for questions about topics
   DeferredHeads heads_;
   std::map<std::string, TopicRules, std::less<>> rules_;
-  std::size_t batch_bytes_ = kUsualBatchBytes;
+  std::size_t batch_bytes_ = kDefaultBatchBytes;
   std::map<std::string, MessageProducer> producers_;     // by lane
   std::map<std::string, kafka::DirectProducer> direct_;  // in their place
   kafka::DirectRetry direct_retry_;

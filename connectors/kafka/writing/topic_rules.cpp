@@ -9,7 +9,7 @@
 namespace weir {
 namespace {
 
-constexpr Duration kRulesPatience{8'000};  // a wrong address is told within ten seconds
+constexpr Duration kRulesTimeout{8'000};  // a wrong address is told within ten seconds
 constexpr int kTrialMs = 1'000;            // for a leader's answer; a partition without one does not keep the job from starting
 
 bool is_topic_name(std::string_view name) {
@@ -21,7 +21,7 @@ bool is_topic_name(std::string_view name) {
 }  // namespace
 
 std::map<std::string, std::string> topic_settings(KafkaClient& client, const std::string& topic) {
-  return client.settings_of(topic, kRulesPatience).or_throw();
+  return client.settings_of(topic, kRulesTimeout).or_throw();
 }
 
 TopicRules read_topic_rules(KafkaClient& client, const std::string& brokers, const std::string& topic) {
@@ -31,7 +31,7 @@ TopicRules read_topic_rules(KafkaClient& client, const std::string& brokers, con
     rules.unusable = "Kafka: a topic's name has up to 249 letters, digits, dots, underscores and hyphens, not " + quoted_excerpt(topic);
     return rules;
   }
-  const Result<std::int32_t> partitions = client.partitions(topic, kRulesPatience);
+  const Result<std::int32_t> partitions = client.partitions(topic, kRulesTimeout);
   if (!partitions && !partitions.error().message.ends_with(rd_kafka_err2str(RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED)))
     throw Failure(partitions.error().message);
   if (!partitions || *partitions == 0) {
@@ -66,7 +66,7 @@ void require_right_to_write(KafkaCluster cluster, const std::vector<std::string>
   KafkaClient client(KafkaClient::Role::Writer, cluster, {}, {delivered, [](Duration) {}});
   for (const std::string& topic : topics) {
     const kafka::Topic handle(rd_kafka_topic_new(client.handle(), topic.c_str(), nullptr));
-    if (client.partitions(topic, kRulesPatience).or_throw() == 0) continue;
+    if (client.partitions(topic, kRulesTimeout).or_throw() == 0) continue;
     rd_kafka_produce(handle.get(), RD_KAFKA_PARTITION_UA, 0, nullptr, 0, nullptr, 0, nullptr);
     if (rd_kafka_flush(client.handle(), kTrialMs) != RD_KAFKA_RESP_ERR_NO_ERROR) return;
     if (is_denied) {

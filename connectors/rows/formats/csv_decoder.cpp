@@ -28,7 +28,7 @@ namespace {
 }
 
 /// Whether a value in its usual form can be taken for what it seems: it holds no delimiter, and is not the word for NULL.
-bool allows_usual_values(const CsvDialect& dialect) {
+bool allows_fast_path(const CsvDialect& dialect) {
   const auto may_be_part = [](std::optional<char> c) {
     return c && (ascii::is_letter_or_digit(*c) || std::string_view(".-: ").find(*c) != std::string_view::npos);
   };
@@ -50,7 +50,7 @@ class CsvDecoder final : public RowDecoder {
       Place& added = places_.emplace_back(Place{.name = reading.fields[i].name, .reader = reader_of(column)});
       if (column == nullptr) continue;
       ++wanted_;
-      if (allows_usual_values(dialect_)) added.usual = added.reader->usual();
+      if (allows_fast_path(dialect_)) added.fast_path = added.reader->fast_path();
       for (std::size_t part = 0; part < column->type().fields.size(); ++part) added.parts.push_back(reader_of(column->part(part)));
     }
   }
@@ -134,7 +134,7 @@ class CsvDecoder final : public RowDecoder {
   struct Place {
     std::string name;
     std::optional<FieldReader> reader;  // if it is wanted
-    FieldReader::Usual usual = FieldReader::Usual::None;
+    FieldReader::FastPath fast_path = FieldReader::FastPath::None;
     std::vector<std::optional<FieldReader>> parts = {};  // the fields of a ROW, or the element of an ARRAY
   };
   struct Fault {
@@ -214,7 +214,7 @@ class CsvDecoder final : public RowDecoder {
     for (Place& place : places_) {
       if (at_ > end_) break;
       ++count;
-      if (const char* const behind = place.reader ? usual_value(place, at_, row) : nullptr;
+      if (const char* const behind = place.reader ? fast_value(place, at_, row) : nullptr;
           behind == end_ || (behind != nullptr && behind < end_ && *behind == dialect_.delimiter)) {
         place.reader->column().mark(row);
         at_ = behind + 1;
@@ -233,12 +233,12 @@ class CsvDecoder final : public RowDecoder {
     Place& place = places_[index];
     ReadColumn& column = place.reader->column();
     const CsvCells::Column cells = cells_->column(index);
-    const bool is_text = place.reader->usual() == FieldReader::Usual::Text && !dialect_.null_literal;
+    const bool is_text = place.reader->fast_path() == FieldReader::FastPath::Text && !dialect_.null_literal;
     const auto carefully = [&](std::size_t row) {
       const std::string_view text = cells[row].text;
       const char* const at = text.data();
       if (is_text && !text.empty()) assign_padded(column.entry<Text>(first + row), text);
-      else if (text.starts_with(dialect_.quote.value_or('"')) || usual_value<Masks>(place, at, first + row) != at + text.size())
+      else if (text.starts_with(dialect_.quote.value_or('"')) || fast_value<Masks>(place, at, first + row) != at + text.size())
         return read_cell(place, text, first + row);
       column.mark(first + row);
       return true;
@@ -264,10 +264,10 @@ class CsvDecoder final : public RowDecoder {
         return text.size() - 1 < Text::kInside;
       });
     }
-    switch (place.usual) {
-      case FieldReader::Usual::Int: return each(std::type_identity<std::int32_t>(), counts);
-      case FieldReader::Usual::BigInt: return each(std::type_identity<std::int64_t>(), counts);
-      case FieldReader::Usual::Double:
+    switch (place.fast_path) {
+      case FieldReader::FastPath::Int: return each(std::type_identity<std::int32_t>(), counts);
+      case FieldReader::FastPath::BigInt: return each(std::type_identity<std::int64_t>(), counts);
+      case FieldReader::FastPath::Double:
         return each(std::type_identity<double>(), [](std::string_view text, double& entry) {
           const char* const at = text.data();
           return usual_json::read_short_real<Masks>(at, entry) == at + text.size();
@@ -283,18 +283,18 @@ class CsvDecoder final : public RowDecoder {
   }
 
   template <class Masks = PortableMasks>
-  [[gnu::always_inline]] const char* usual_value(Place& place, const char* at, std::size_t row) {
-    switch (place.usual) {
-      case FieldReader::Usual::Date: return place.reader->usual_date(at, row);
-      case FieldReader::Usual::Millis:
-      case FieldReader::Usual::Nanos: {
+  [[gnu::always_inline]] const char* fast_value(Place& place, const char* at, std::size_t row) {
+    switch (place.fast_path) {
+      case FieldReader::FastPath::Date: return place.reader->fast_date(at, row);
+      case FieldReader::FastPath::Millis:
+      case FieldReader::FastPath::Nanos: {
         const bool is_quoted = *at == dialect_.quote;
         at += int{is_quoted};
         const char* const behind =
-            place.usual == FieldReader::Usual::Millis ? place.reader->usual_millis(at, row) : place.reader->usual_nanos(at, row);
+            place.fast_path == FieldReader::FastPath::Millis ? place.reader->fast_millis(at, row) : place.reader->fast_nanos(at, row);
         return !is_quoted || behind == nullptr ? behind : *behind == dialect_.quote ? behind + 1 : nullptr;
       }
-      default: return place.reader->usual_unquoted<Masks>(place.usual, at, row);
+      default: return place.reader->fast_unquoted<Masks>(place.fast_path, at, row);
     }
   }
 
@@ -354,7 +354,7 @@ class CsvDecoder final : public RowDecoder {
   [[gnu::always_inline]] bool read_field(Place& place, std::string_view field, std::size_t row, const char* begin) {
     if (!place.parts.empty()) return read_elements(place, field, row, begin);
     if (is_null(field)) return true;
-    if (place.reader->usual() != FieldReader::Usual::Text)
+    if (place.reader->fast_path() != FieldReader::FastPath::Text)
       return place.reader->read(field, row) || refuse(place, *place.reader, field, row, begin);
     assign_padded(place.reader->column().entry<Text>(row), field);
     place.reader->column().mark(row);

@@ -10,8 +10,8 @@
 namespace weir::rows {
 namespace {
 
-FieldReader::Usual usual_form_of(const DataType& type) {
-  using enum FieldReader::Usual;
+FieldReader::FastPath fast_path_of(const DataType& type) {
+  using enum FieldReader::FastPath;
   if (type.is_text()) return Text;
   if (type.is_timestamp()) return type.storage() == Storage::Int64 ? Millis : Nanos;
   switch (type.id) {
@@ -42,7 +42,7 @@ FieldReader::FieldReader(ReadColumn& column, Dialect dialect, TimeStandard stand
     : column_(&column),
       dialect_(dialect),
       is_exact_(values == FieldValues::Exact),
-      usual_(usual_form_of(column.type())),
+      fast_path_(fast_path_of(column.type())),
       precision_(static_cast<unsigned>(column.type().precision)),
       scale_(static_cast<unsigned>(column.type().scale)),
       timestamps_(standard, column.type()) {
@@ -75,17 +75,17 @@ bool FieldReader::read(std::string_view text, std::size_t row) {
     case TypeId::Timestamp:
     case TypeId::TimestampLtz: {
       const auto moment = timestamps_.read(is_csv ? trimmed(text) : text);
-      if (moment) column_->put_integer(row, usual_ == Usual::Millis ? Int128{moment->ms} : moment->all_nanos());
+      if (moment) column_->put_integer(row, fast_path_ == FastPath::Millis ? Int128{moment->ms} : moment->all_nanos());
       return moment.has_value();
     }
     default: return !column_->type().is_nested() && read_integer(trimmed(text), row);
   }
 }
 
-const char* FieldReader::usual_date(const char* at, std::size_t row) {
-  const auto days = read_usual_date(at);
+const char* FieldReader::fast_date(const char* at, std::size_t row) {
+  const auto days = read_fast_date(at);
   column_->entry<std::int32_t>(row) = days.value_or(0);
-  return days ? at + kUsualDateBytes : nullptr;
+  return days ? at + kFastDateBytes : nullptr;
 }
 
 bool FieldReader::read_boolean(std::string_view text, std::size_t row) {

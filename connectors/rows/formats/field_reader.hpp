@@ -22,12 +22,12 @@ class FieldReader {
  public:
   enum class Dialect : std::uint8_t { Json, Csv };
   /// Which of the functions for usual values there is.
-  enum class Usual : std::uint8_t { None, Text, Int, BigInt, Double, Decimal, Date, Millis, Nanos, Boolean };
+  enum class FastPath : std::uint8_t { None, Text, Int, BigInt, Double, Decimal, Date, Millis, Nanos, Boolean };
 
   FieldReader(ReadColumn& column, Dialect dialect, TimeStandard standard, FieldValues values = FieldValues::AsFlink);
 
   ReadColumn& column() const { return *column_; }
-  Usual usual() const { return usual_; }
+  FastPath fast_path() const { return fast_path_; }
 
   /// False if the text is no value of the type. In Flink a decimal with too many digits is NULL, and no fault.
   bool read(std::string_view text, std::size_t row);
@@ -39,26 +39,26 @@ class FieldReader {
 
   /// A number or a boolean. `usual` is usual(), or None.
   template <class Masks>
-  [[gnu::always_inline]] const char* usual_unquoted(Usual usual, const char* at, std::size_t row) {
-    switch (usual) {
-      case Usual::BigInt: return usual_integer<std::int64_t, Masks>(at, row);
-      case Usual::Int: return usual_integer<std::int32_t, Masks>(at, row);
-      case Usual::Double: return usual_json::read_real<Masks>(at, column_->entry<double>(row));
-      case Usual::Decimal: return usual_decimal<Masks>(at, row);
-      case Usual::Boolean: return usual_json::read_boolean(at, &column_->entry<std::uint8_t>(row));
+  [[gnu::always_inline]] const char* fast_unquoted(FastPath fast_path, const char* at, std::size_t row) {
+    switch (fast_path) {
+      case FastPath::BigInt: return fast_integer<std::int64_t, Masks>(at, row);
+      case FastPath::Int: return fast_integer<std::int32_t, Masks>(at, row);
+      case FastPath::Double: return usual_json::read_real<Masks>(at, column_->entry<double>(row));
+      case FastPath::Decimal: return fast_decimal<Masks>(at, row);
+      case FastPath::Boolean: return usual_json::read_boolean(at, &column_->entry<std::uint8_t>(row));
       default: return nullptr;
     }
   }
-  [[gnu::always_inline]] const char* usual_millis(const char* at, std::size_t row) {
+  [[gnu::always_inline]] const char* fast_millis(const char* at, std::size_t row) {
     TimestampValue moment;
-    at = timestamps_.read_usual(at, moment);
+    at = timestamps_.read_fast(at, moment);
     column_->entry<std::int64_t>(row) = moment.ms;
     return at;
   }
-  const char* usual_date(const char* at, std::size_t row);
-  const char* usual_nanos(const char* at, std::size_t row) {
+  const char* fast_date(const char* at, std::size_t row);
+  const char* fast_nanos(const char* at, std::size_t row) {
     TimestampValue moment;
-    at = timestamps_.read_usual(at, moment);
+    at = timestamps_.read_fast(at, moment);
     column_->entry<Int128>(row) = moment.all_nanos();
     return at;
   }
@@ -71,12 +71,12 @@ class FieldReader {
   }();
 
   template <class Integer, class Masks>
-  [[gnu::always_inline]] const char* usual_integer(const char* at, std::size_t row) {
+  [[gnu::always_inline]] const char* fast_integer(const char* at, std::size_t row) {
     const char* const end = usual_json::read_integer<Integer, Masks>(at, &column_->entry<Integer>(row));
     return end == nullptr || *end == '.' || usual_json::has_exponent(end) ? nullptr : end;
   }
   template <class Masks>
-  [[gnu::always_inline]] const char* usual_decimal(const char* at, std::size_t row) {
+  [[gnu::always_inline]] const char* fast_decimal(const char* at, std::size_t row) {
     const usual_json::Digits digits = usual_json::digits_at<Masks>(at);
     if (digits.end == nullptr || digits.scale > scale_ || digits.units >= kTens[precision_ - scale_ + digits.scale]) return nullptr;
     const std::int64_t units = digits.units * kTens[scale_ - digits.scale];
@@ -94,7 +94,7 @@ class FieldReader {
   ReadColumn* column_;
   Dialect dialect_;
   bool is_exact_;
-  Usual usual_;
+  FastPath fast_path_;
   unsigned precision_;
   unsigned scale_;
   TimestampTexts timestamps_;

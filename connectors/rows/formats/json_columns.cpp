@@ -24,22 +24,22 @@ Fields wanted_fields(const Fields& fields, const std::vector<FieldPath>& wanted)
 }
 
 /// A time in its usual form, from behind its quote. Returns its end, or null.
-[[gnu::always_inline]] inline const char* usual_time(FieldReader& reader, const char* at, std::size_t row) {
-  switch (reader.usual()) {
-    case FieldReader::Usual::Millis: return reader.usual_millis(at, row);
-    case FieldReader::Usual::Nanos: return reader.usual_nanos(at, row);
-    case FieldReader::Usual::Date: return reader.usual_date(at, row);
+[[gnu::always_inline]] inline const char* fast_time(FieldReader& reader, const char* at, std::size_t row) {
+  switch (reader.fast_path()) {
+    case FieldReader::FastPath::Millis: return reader.fast_millis(at, row);
+    case FieldReader::FastPath::Nanos: return reader.fast_nanos(at, row);
+    case FieldReader::FastPath::Date: return reader.fast_date(at, row);
     default: return nullptr;
   }
 }
 
-const char* usual_quoted_time(FieldReader& reader, const char* at, std::size_t row) {
-  const char* const behind = usual_time(reader, at + 1, row);
+const char* fast_quoted_time(FieldReader& reader, const char* at, std::size_t row) {
+  const char* const behind = fast_time(reader, at + 1, row);
   return behind != nullptr && *behind == '"' ? behind + 1 : nullptr;
 }
 
-const char* usual_quoted(FieldReader& reader, const char* at, const char* end, std::size_t row) {
-  if (reader.usual() != FieldReader::Usual::Text) return usual_quoted_time(reader, at, row);
+const char* fast_quoted(FieldReader& reader, const char* at, const char* end, std::size_t row) {
+  if (reader.fast_path() != FieldReader::FastPath::Text) return fast_quoted_time(reader, at, row);
   return usual_json::read_text(at, end, reader.column().entry<Text>(row));
 }
 
@@ -95,7 +95,7 @@ class JsonColumns::Reading : public JsonScan {
     std::string message;
   };
 
-  Reading(JsonColumns& owner, std::string_view text) : JsonScan(text, owner.usual_.room()), owner_(owner) {}
+  Reading(JsonColumns& owner, std::string_view text) : JsonScan(text, owner.fast_rows_.room()), owner_(owner) {}
 
   /// Reads the value of a step, with which the text begins. Returns its end, or null to give up.
   const char* step(const JsonStep& step, std::size_t row) {
@@ -119,7 +119,7 @@ class JsonColumns::Reading : public JsonScan {
   /// The first value that did not fit its type.
   const std::optional<Fault>& first_fault() const { return fault_; }
   /// Whether another row of this shape may be read by following it.
-  bool is_usual() const { return is_usual_ && at_ == end_; }
+  bool is_fast() const { return is_fast_ && at_ == end_; }
   /// Goes behind the blanks that follow the row's value. Flink passes over whatever else follows.
   bool ends() {
     skip_whitespace();
@@ -149,14 +149,14 @@ class JsonColumns::Reading : public JsonScan {
     FieldReader& reader = *place.reader;
     const char* const begin = at_;
     const char* const behind =
-        peek() == '"' ? usual_quoted(reader, at_, end_, row) : reader.usual_unquoted<PortableMasks>(reader.usual(), at_, row);
+        peek() == '"' ? fast_quoted(reader, at_, end_, row) : reader.fast_unquoted<PortableMasks>(reader.fast_path(), at_, row);
     if (behind != nullptr && behind <= end_) {
       reader.column().mark(row);
       at_ = behind;
       return true;
     }
     const char first = peek();
-    const bool is_text = reader.usual() == FieldReader::Usual::Text;
+    const bool is_text = reader.fast_path() == FieldReader::FastPath::Text;
     std::string rewritten;
     if (first == '{' || first == '[') {
       if (!is_text) return misplaced(place);
@@ -177,7 +177,7 @@ class JsonColumns::Reading : public JsonScan {
       const double whole = std::trunc(double_from(number).value_or(0));
       const bool fits = owner_.rules_.values == FieldValues::AsFlink || double_from(number) == whole;
       if (fits && std::abs(whole) < 0x1p63) out = std::to_string(static_cast<std::int64_t>(whole));
-    } else if (owner_.rules_.as_tree && (number == "-0" || place.reader->usual() == FieldReader::Usual::Text)) {
+    } else if (owner_.rules_.as_tree && (number == "-0" || place.reader->fast_path() == FieldReader::FastPath::Text)) {
       append_tree_number(out, number, owner_.fractions_);
     }
     return !out.empty();
@@ -196,7 +196,7 @@ class JsonColumns::Reading : public JsonScan {
       if (part == nullptr) return member(nullptr, row);
       before = part;
       const bool is_repeated = std::exchange(part->seen_in, number) == number;
-      if (is_repeated) is_usual_ = false;
+      if (is_repeated) is_fast_ = false;
       if (part->column == nullptr) return member(part, row);
       if (count++ >= place.wanted) return member(nullptr, row);
       if (is_repeated) part->column->clear(row);
@@ -219,7 +219,7 @@ class JsonColumns::Reading : public JsonScan {
         place->column->mark(row);
       }
       if (peek() == '{') return object(*place, row);
-      is_usual_ = false;
+      is_fast_ = false;
     }
     const char* const begin = at_;
     auto* const found = std::exchange(found_, nullptr);
@@ -247,7 +247,7 @@ class JsonColumns::Reading : public JsonScan {
   std::vector<JsonShapes::Found>* found_ = nullptr;  // where values are noted, unless they are in a list
   std::optional<Fault> fault_;
   std::size_t row_ = 0;  // of the table; elements of arrays and maps have their own numbers
-  bool is_usual_ = true;
+  bool is_fast_ = true;
 };
 
 /// The rows of fast_json_rows.hpp, and their values.
@@ -276,7 +276,7 @@ class JsonColumns::Target {
       rows = lockstep.matching(rows);
     } else {
       nulls = lockstep.skip_nulls(rows);
-      rows = step.what == JsonStep::What::Simple ? read_usual(*place.reader, rows & ~nulls, lockstep, room) : 0;
+      rows = step.what == JsonStep::What::Simple ? read_fast(*place.reader, rows & ~nulls, lockstep, room) : 0;
     }
     for_rows(rows, [column = place.column, first = first_](std::size_t row) { column->mark(first + row); });
     return nulls | rows;
@@ -291,18 +291,18 @@ class JsonColumns::Target {
     Reading reading(*owner_, text);
     reading.skip_whitespace();
     if (!reading.look(first_ + row, &found) || !reading.ends() || (reading.first_fault() && !owner_->has_warned_)) return JsonLook::Refused;
-    return reading.is_usual() ? JsonLook::Usual : JsonLook::Read;
+    return reading.is_fast() ? JsonLook::Usual : JsonLook::Read;
   }
 
  private:
   template <class Masks>
-  RowSet read_usual(FieldReader& reader, RowSet rows, JsonLockstep<Masks> lockstep, char* room) const {
-    using enum FieldReader::Usual;
-    const auto unquoted = [&]<FieldReader::Usual Form>() {
+  RowSet read_fast(FieldReader& reader, RowSet rows, JsonLockstep<Masks> lockstep, char* room) const {
+    using enum FieldReader::FastPath;
+    const auto unquoted = [&]<FieldReader::FastPath Form>() {
       return lockstep.read_values(
-          rows, [&reader, first = first_](const char* at, std::size_t row) { return reader.usual_unquoted<Masks>(Form, at, first + row); });
+          rows, [&reader, first = first_](const char* at, std::size_t row) { return reader.fast_unquoted<Masks>(Form, at, first + row); });
     };
-    switch (reader.usual()) {
+    switch (reader.fast_path()) {
       case Text: {
         RowTexts texts;
         rows = lockstep.read_texts(rows, texts, room);
@@ -317,7 +317,7 @@ class JsonColumns::Target {
       case None: return 0;
       default:
         return lockstep.read_values(rows, [&reader, first = first_](const char* at, std::size_t row) {
-          return *at == '"' ? usual_quoted_time(reader, at, first + row) : nullptr;
+          return *at == '"' ? fast_quoted_time(reader, at, first + row) : nullptr;
         });
     }
   }
@@ -332,21 +332,21 @@ JsonColumns::JsonColumns(std::string place, const Fields& fields, const std::vec
       fractions_(has_decimal(wanted_fields(fields, wanted)) ? JsonScan::Fractions::Decimals : JsonScan::Fractions::Doubles),
       columns_(fields, wanted),
       root_(std::make_unique<Place>("", columns_.root().type(), &columns_.root(), rules_)),
-      usual_([this](auto members) { return root_->interest_in(members); }) {}
+      fast_rows_([this](auto members) { return root_->interest_in(members); }) {}
 
 JsonColumns::~JsonColumns() = default;
 
 std::optional<FormatError> JsonColumns::read(const Row& row) {
   if (row.cut) return row_too_long(place_, row);
   if (row.text.empty()) return std::nullopt;
-  const std::string_view text = usual_.padded(row);
+  const std::string_view text = fast_rows_.padded(row);
   Target target(*this);
-  return usual_.read(text, target) ? std::nullopt : read_with_care(row, text);
+  return fast_rows_.read(text, target) ? std::nullopt : read_with_care(row, text);
 }
 
 ParsedRows JsonColumns::read_lines(std::string_view text, std::size_t most) {
   Target target(*this);
-  return usual_.read_lines(text, most, target);
+  return fast_rows_.read_lines(text, most, target);
 }
 
 Vectors JsonColumns::take(std::size_t envelope_levels) {

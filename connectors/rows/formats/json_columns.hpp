@@ -50,7 +50,7 @@ class JsonColumns {
   const JsonScan::Fractions fractions_;
   ReadColumns columns_;
   std::unique_ptr<Place> root_;
-  FastJsonRows usual_;
+  FastJsonRows fast_rows_;
   BadFields bad_fields_;
   std::string warning_;
   bool has_warned_ = false;

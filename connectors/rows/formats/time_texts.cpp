@@ -43,7 +43,7 @@ char* write_second(char* to, std::uint32_t ms_of_minute, std::uint32_t nanos) {
 
 std::optional<std::int32_t> read_iso_date(std::string_view text) { return civil::parse_days(text, civil::kIsoStandard); }
 
-std::optional<std::int32_t> read_usual_date(const char* at) {
+std::optional<std::int32_t> read_fast_date(const char* at) {
   const int century = two_digits_at(at);
   const int year = two_digits_at(at + 2);
   const CivilDate date{century * 100 + year, two_digits_at(at + 5), two_digits_at(at + 8)};
@@ -72,7 +72,7 @@ std::optional<TimestampValue> TimestampTexts::read(std::string_view text) const 
 }
 
 bool TimestampTexts::learn_minute(const char* at) {
-  const auto days = read_usual_date(at);
+  const auto days = read_fast_date(at);
   const int hour = two_digits_at(at + 11);
   const int minute = two_digits_at(at + 14);
   const bool separated = at[10] == separator() || (at[10] == ' ' && standard_ == TimeStandard::Any);

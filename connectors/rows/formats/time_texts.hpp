@@ -24,8 +24,8 @@ enum class TimeStandard : std::uint8_t { Sql, Iso, Any };
 /// Days since 1970.
 std::optional<std::int32_t> read_iso_date(std::string_view text);
 /// The same of the first kUsualDateBytes: a date whose year has four digits.
-std::optional<std::int32_t> read_usual_date(const char* at);
-inline constexpr std::size_t kUsualDateBytes = 10;
+std::optional<std::int32_t> read_fast_date(const char* at);
+inline constexpr std::size_t kFastDateBytes = 10;
 /// As java.sql.Date reads it: 2025-5-6 will do, and 30 February is in March.
 std::optional<std::int32_t> read_lenient_date(std::string_view text);
 /// Milliseconds since midnight.
@@ -48,7 +48,7 @@ class TimestampTexts {
   std::optional<TimestampValue> read(std::string_view text) const;
 
   /// Reads a timestamp with seconds and a year of four digits, and returns its end; otherwise null. 48 bytes must be readable.
-  [[gnu::always_inline]] const char* read_usual(const char* at, TimestampValue& moment) {
+  [[gnu::always_inline]] const char* read_fast(const char* at, TimestampValue& moment) {
     if (std::memcmp(at, minute_.data(), minute_.size()) != 0 && !learn_minute(at)) return nullptr;
     const auto tens = static_cast<unsigned char>(at[17] - '0');
     const auto ones = static_cast<unsigned char>(at[18] - '0');
