@@ -75,7 +75,7 @@ void Outbox::serve() {
   thread_.wake();
   if (!looked_) look_for_lost_rows(*publisher);
   while (true) {
-    // Before there are rows to wait: once the server has lost a marker, nobody sets it again.
+    // Wait for older lanes before any rows are due: a marker that the server loses later is never set again.
     const bool has_only_own_rows = options_.others.empty() || lanes().size() == 1;
     if (has_only_own_rows && !await_older_lanes(*publisher, UINT64_MAX)) return;
     std::vector<SharedRows> due = await_due();

@@ -17,7 +17,7 @@ Refusal leave_out(const Parcel& parcel, std::size_t offset, RowFault fault) {
 void sift_rows(std::size_t rows, const TryRows& attempt, const std::function<void(std::size_t row, RowFault)>& refuse) {
   std::size_t size = rows;   // of the next try
   std::size_t suspects = 0;  // the end of the rows that were last refused together
-  std::size_t good = 0;      // the first row behind the last bad one
+  std::size_t good = 0;      // the first row after the last bad one
   for (std::size_t first = 0; first < rows;) {
     const std::size_t end = std::min(rows, first + size);
     std::optional<RowFault> fault = attempt(first, end);

@@ -2,7 +2,7 @@
 // do (bad_rows.hpp). The option of the running code counts, also for restored rows:
 //
 //   Fail     the job fails with the server's reason, the column and the row; the default
-//   Skip     the row is left out, counted and told by a warning
+//   Skip     the row is left out, counted and reported in a warning
 //   Collect  the row becomes a record of a dead-letter stream: orders.sink_with_bad_rows("orders", table).sink("refused", JsonFile{…})
 //
 // Each refused row is in that stream exactly once, across any restarts. It is refused when its checkpoint is complete, so the next
@@ -51,7 +51,7 @@ class RefusedRows {
   void add(RefusedRow row);
   /// Emits what was collected, and warns if it is time to.
   void flush();
-  /// Those that are not yet emitted.
+  /// The refused rows that are not yet emitted.
   const std::vector<RefusedRow>& collected() const { return collected_; }
 
  private:

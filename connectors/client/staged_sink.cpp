@@ -21,7 +21,7 @@ namespace weir {
 namespace {
 
 constexpr std::size_t kPieceBytes = 512 << 10;  // written to a snapshot in one step, as one chunk
-constexpr std::size_t kSpareBytes = 16 << 10;   // behind a piece, for the row that fills it
+constexpr std::size_t kSpareBytes = 16 << 10;   // after a piece, for the row that fills it
 constexpr Duration kBatchPause{20};             // of a full sink: a barrier gets through soon, and memory grows by little until then
 constexpr std::size_t kSlowedBatches = 250;     // five seconds of such pauses are worth a warning
 constexpr Duration kLookEvery{250};             // whether the thread has failed, while neither rows nor checkpoints come

@@ -83,7 +83,7 @@ bool GroupOffsets::hear(Duration limit) {
   if (!answer) return false;
   under_way_ = false;
   const rd_kafka_resp_err_t error = error_in(*answer);
-  if (error == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART) return true;  // the others are committed, and its reader tells of a deleted one
+  if (error == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART) return true;  // the others are committed, and its reader reports a deleted one
   if (commit_may_succeed_later(error)) {
     unsent_ = !newest_.empty();
     return true;

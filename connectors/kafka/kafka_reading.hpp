@@ -44,7 +44,7 @@ class KafkaStart {
   KafkaOffsets offsets_;
 };
 
-/// Where a job ends to read a topic. Now: with what is there when it begins, or when it begins anew after a failure.
+/// Where a job stops reading a topic. Now: at the end offsets at the time when the job starts, or restarts after a failure.
 enum class KafkaEnd : std::uint8_t { Never, Now };
 
 /// Whether a source with a group commits its offsets to it.

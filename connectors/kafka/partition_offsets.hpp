@@ -6,11 +6,11 @@
 namespace weir::kafka {
 
 Result<KafkaOffsets> first_offsets(KafkaClient& client, const PartitionNames& partitions, Duration timeout);
-/// Behind the last message, or before the first one of a transaction that is open.
+/// The offsets after the last message, or of the first message of an open transaction.
 Result<KafkaOffsets> end_offsets(KafkaClient& client, const PartitionNames& partitions, Duration timeout);
-/// Of the first messages that are not older. Partitions without such a message are left out.
+/// The offsets of the first messages at or after `time`. Partitions without such a message are left out.
 Result<KafkaOffsets> offsets_at(KafkaClient& client, const PartitionNames& partitions, EventTime time, Duration timeout);
-/// Of the client's group. Partitions for which it has none are left out.
+/// The offsets of the client's consumer group. Partitions for which it has none are left out.
 Result<KafkaOffsets> committed_offsets(KafkaClient& client, const PartitionNames& partitions, Duration timeout);
 
 }  // namespace weir::kafka

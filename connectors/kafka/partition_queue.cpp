@@ -88,7 +88,7 @@ class LibraryQueue final : public PartitionQueue {
   Start start_;
   Queue handle_;
   std::vector<Message> taken_;
-  std::size_t room_bytes_ = 0;  // taken since the client was last told
+  std::size_t room_bytes_ = 0;  // consumed since the last fetch_on()
 };
 
 LibraryQueue::LibraryQueue(const std::shared_ptr<Fetcher>& fetcher, Start start)

@@ -57,7 +57,7 @@ class PartitionQueue {
   /// The event code of a pending entry: an error code of librdkafka, kGaveUp, or 0 for a message.
   int event_at(std::size_t index) const { return events_[next_ + index]; }
   void pop(std::size_t count) { next_ += count; }
-  /// After a message was popped and pending() gave none: the offset behind the markers of transactions that followed it.
+  /// After a message was popped and pending() gave none: the offset after the transaction markers that followed it.
   virtual std::int64_t passed() const = 0;
   bool is_filled_by(const Fetcher& fetcher) const { return fetcher_.get() == &fetcher; }
 

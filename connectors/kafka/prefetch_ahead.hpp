@@ -6,7 +6,7 @@
 
 namespace weir::kafka {
 
-/// After a step of `stepped` bytes: asks for as many of those that lie some way into the rest.
+/// After a step of `stepped` bytes: prefetches as many bytes, at a fixed distance into the rest.
 inline void prefetch_ahead(std::string_view rest, std::size_t stepped) {
   constexpr std::size_t kDistance = 4096;  // bytes
   constexpr std::size_t kLineBytes = 64;

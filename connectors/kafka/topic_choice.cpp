@@ -50,7 +50,7 @@ Result<PartitionNames> TopicChoice::find(KafkaClient& client, Duration timeout) 
     for (const auto& [topic, count] : *all) {
       if (!has(topic)) continue;
       if (count > 0) counts[topic] = count;
-      else topics.push_back(topic);  // it is being made, or has a fault that a question by name tells
+      else topics.push_back(topic);  // it is being created, or has an error that a request by name reports
     }
   }
   for (const std::string& topic : topics) {

@@ -24,7 +24,7 @@ class TopicChoice {
 
   bool is_pattern() const { return !pattern_.empty(); }
   bool has(const std::string& topic) const;
-  /// The partitions of a topic are dealt out to tasks in turn, from a task that depends on the topic.
+  /// The partitions of a topic are assigned to tasks round-robin, starting at a task that depends on the topic.
   std::uint64_t turn_of(const std::string& partition) const;
   /// The partitions that the cluster has now. Waits for the answer; the error says why none came.
   Result<PartitionNames> find(KafkaClient& client, Duration timeout) const;

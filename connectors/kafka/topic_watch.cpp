@@ -11,7 +11,7 @@ namespace {
 
 constexpr Duration kBetweenLooks{250};
 constexpr Duration kLookHolds{1'000};      // then the cluster is no longer known to answer, though no question has failed yet
-constexpr Duration kWatchTimeout{2'000};  // for an answer, and so for the end of the task
+constexpr Duration kWatchTimeout{2'000};  // for a response; also bounds the time to stop the task
 constexpr Duration kMissingFor{3'000};     // until a partition counts as gone: a broker may hear late of a new one
 
 }  // namespace
@@ -148,7 +148,7 @@ Result<void> TopicWatch::measure(const Views& views, KafkaClient& fetcher) {
   for (const auto& [name, end] : *ends) {
     PartitionView& view = *views.at(name);
     std::int64_t fetched_first = -1;
-    std::int64_t fetched_end = view.fetched_end;  // as the last fetch has told it
+    std::int64_t fetched_end = view.fetched_end;  // as the last fetch reported it
     if (fetched_end < 0)
       rd_kafka_get_watermark_offsets(fetcher.handle(), topic_of(name).c_str(), number_in(name), &fetched_first, &fetched_end);
     if (view.end.exchange(end) > end) ++view.doubts;

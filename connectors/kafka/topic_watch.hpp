@@ -2,7 +2,7 @@
 // where the task's partitions end, four times a second. From the answers come idleness, the metric `lag_messages`, and the warning that the
 // cluster is away. The thread also looks for new partitions, and notices those that are gone.
 //
-// It has a client of its own, whose questions do not wait behind fetches. All functions are for the task's thread.
+// It has a client of its own, whose requests do not queue up after fetches. All functions are for the task's thread.
 #pragma once
 
 #include <atomic>
@@ -20,7 +20,7 @@ namespace weir::kafka {
 
 struct Fetcher;
 
-/// What the watch and the reader of a partition tell each other. Offsets but `written` are negative while they are not known.
+/// The state that the watch and the reader of a partition share. All offsets except `written` are negative while they are unknown.
 struct PartitionView {
   using Clock = std::chrono::steady_clock;
 
@@ -34,12 +34,12 @@ struct PartitionView {
   std::atomic<std::int64_t> first{-1};
   std::atomic<std::int64_t> end{-1};             // up to which it can be read
   std::atomic<std::int64_t> written{INT64_MAX};  // the same with open transactions; at first what the task knows otherwise
-  std::atomic<Clock::time_point> seen{};         // when the cluster last told these
+  std::atomic<Clock::time_point> seen{};         // when the cluster last reported these
   std::atomic<std::uint64_t> doubts{0};          // how often it may have been replaced since: after an outage, or when it has shrunk
   std::atomic<bool> gone{false};
   std::atomic<bool> has_no_gaps{false};  // the topic is known not to be compacted
 
-  /// Whether the cluster has told the offsets a moment ago.
+  /// Whether the cluster has reported the offsets recently.
   bool is_fresh() const;
   /// Whether the cluster has said a moment ago that nothing follows this offset.
   bool ends_at(std::int64_t offset) const;
@@ -68,7 +68,7 @@ class TopicWatch {
 
   /// All that were ever found.
   PartitionNames partitions() const;
-  /// Those that were found last.
+  /// The partitions that were found most recently.
   PartitionNames present() const;
   /// The partition is watched for as long as its reader holds the view.
   void add(const std::string& partition, std::shared_ptr<PartitionView> view);
@@ -94,7 +94,7 @@ class TopicWatch {
   std::shared_ptr<MetricCell> lag_;  // owned with the operator's metrics; may be null
   std::atomic<bool> away_{false};
 
-  // Of the thread.
+  // Used only by the watch's thread.
   ServerWait wait_;
   Clock::time_point next_search_;
   int failures_ = 0;                                  // of measure(), in a row

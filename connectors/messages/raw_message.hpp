@@ -10,7 +10,7 @@
 
 namespace weir::messaging {
 
-/// Kafka tells an absent key or value from an empty one.
+/// Kafka distinguishes an absent key or value from an empty one.
 using Bytes = std::optional<std::string_view>;
 
 struct Timestamp {

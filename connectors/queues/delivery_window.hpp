@@ -1,4 +1,4 @@
-// A server sends only so many messages that are not acknowledged, and an MQTT broker does not say how many: RabbitMQ sends 10 and EMQX 32.
+// A server limits its unacknowledged messages in flight, and an MQTT broker does not announce that limit, which may be as low as 10.
 // A source that acknowledges at checkpoints would read that many per interval, and take the silence in between for the end of its queue.
 //
 // So the window is learned. It can only be the greatest number of unacknowledged messages seen so far. Silence at that number is worth one

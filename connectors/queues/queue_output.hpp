@@ -1,4 +1,4 @@
-// Writing to a server that confirms messages but has no transactions, as MQTT and RabbitMQ do. A connector implements one connection, and
+// Writing to a server that confirms messages but has no transactions, as an MQTT broker does. A connector implements one connection, and
 // gets the two halves of a staged sink (staged_sink.hpp) from here. Rows count as published when all of them are confirmed: at least once.
 //
 //   row := topic:field payload:field        see staged_fields.hpp

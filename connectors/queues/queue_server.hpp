@@ -1,4 +1,4 @@
-// Where a server of Redis, MQTT or RabbitMQ is and how to get in:
+// The address and the credentials of a queue's server:
 //
 //   .server = {.address = "broker:8883", .user = "weir", .password = Secret::environment("MQTT_PASSWORD"), .tls = true}
 #pragma once

@@ -1,4 +1,4 @@
-// The source of Redis, MQTT and RabbitMQ. A queue is one split, so one task reads it, in order. A message is one record, and a bad one is
+// The source of all queue connectors. A queue is one split, so one task reads it, in order. A message is one record, and a bad one is
 // treated like a bad row of a file: "bids:1042:7: …" is byte 7 of the message at that place, or of the 1042nd where there are no places.
 // What a connector supplies: queue_input.hpp.
 #pragma once

@@ -1,4 +1,4 @@
-// A message with its topic: that of MQTT, a channel of Redis, or a routing key of RabbitMQ.
+// A message with its topic: an MQTT topic, a Redis channel or an AMQP routing key.
 //
 //   Mqtt<TopicMessage<Reading>>{.topic = "sensors/#", …}      each record says which sensor it is from
 //

@@ -25,7 +25,7 @@ void stage_command(std::string& rows, std::initializer_list<std::string_view> wo
 std::string entry_head(const std::string& stream, std::uint64_t keep_entries);
 
 /// Ends the value of a key that lies from `begin` on, when another follows: a backslash goes before its colons and backslashes, so that
-/// different rows get different keys, and a colon behind it.
+/// different rows get different keys, and a colon after it.
 void end_key_part(std::string& key, std::size_t begin);
 
 }  // namespace weir::redis

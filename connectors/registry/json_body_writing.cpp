@@ -263,7 +263,7 @@ class JsonPlanner {
     return members;
   }
 
-  /// Those of the record in its order, then those that the schema requires.
+  /// The fields of the record in its order, then the fields that the schema requires.
   std::vector<Member> matched_members(const AllOf& all, const ValueType& type) const {
     std::vector<Member> members = members_of(all);
     std::vector<SchemaField> fields;

@@ -88,7 +88,7 @@ Scaled decimal_of(const ValueType& type, const void* value);
 /// These two may use `room` for the result. A text is UTF-8; an enum gives its symbol.
 std::string_view text_of(const ValueType& type, const void* value, std::string& room);
 std::string_view bytes_of(const ValueType& type, const void* value, std::string& room);
-/// Of an instant, a day or a span: how many units of so many nanoseconds it has.
+/// A timestamp, date or duration as a count of units of the given number of nanoseconds.
 Int128 ticks_of(const ValueType& type, const void* value, std::int64_t unit_nanos);
 
 /// `what` names the schema's type for the message.

@@ -14,7 +14,7 @@ struct ImportedSchema {
 
 struct RegisteredSchema {
   std::string text;
-  std::vector<ImportedSchema> imports = {};  // each behind those that it refers to
+  std::vector<ImportedSchema> imports = {};  // each after the schemas that it refers to
   std::string type = {};                     // AVRO, PROTOBUF or JSON; empty: the registry does not say
   std::uint32_t id = 0;
 };

@@ -56,7 +56,7 @@ class DirectProducer {
   void produce(const Loads& loads);
   void hear_produced(BrokerConnection& connection, Partitions partitions);
   void hear_throttle(BrokerConnection& connection, Answer& answer);
-  /// Asks again while the coordinator is busy with the transaction before. `read` reads the answer behind its throttle time.
+  /// Retries while the coordinator is busy with the previous transaction. `read` parses the response after its throttle time.
   void ask(const TcpAddress& address, Api api, const Fields& body, const std::function<void(Answer&)>& read);
   Fields taking_id() const;
   Fields of_transaction() const;

@@ -3,7 +3,7 @@
 namespace weir::kafka {
 namespace {
 
-/// Behind each error code stand `more` numbers of eight bytes.
+/// Each error code is followed by `more` numbers of eight bytes.
 void require_each(Answer& answer, Partitions asked, int more) {
   for (std::int32_t topics = answer.count(); topics > 0; --topics) {
     const std::string topic = answer.text();

@@ -1,4 +1,4 @@
-// The answers that tell a producer what has become of each of its partitions. Nothing here knows of sockets or threads.
+// Parses the responses that give a producer the result for each of its partitions. No sockets or threads.
 //
 //   added    := throttle:i32 array(topic:text array(partition:i32 error:i16))                                  AddPartitionsToTxn, version 1
 //   produced := array(topic:text array(partition:i32 error:i16 offset:i64 time:i64 first:i64)) throttle:i32    Produce, version 7

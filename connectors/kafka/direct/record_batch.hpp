@@ -27,7 +27,7 @@ using AbortedTransactions = std::multimap<std::int64_t, std::int64_t>;
 
 struct CommittedBatches {
   std::vector<std::string_view> batches;
-  std::int64_t next = 0;  // the offset behind the last whole batch, also if that is left out
+  std::int64_t next = 0;  // the offset after the last complete batch, even if that batch is skipped
 };
 
 /// Verifies the batches that a fetch from offset `from` gave, and leaves out markers, aborted transactions and a last batch that is cut off.
@@ -39,7 +39,7 @@ bool is_compressed(std::string_view batch);
 /// Reads the messages of one batch after another.
 class BatchReader {
  public:
-  /// Of committed_batches(). The bytes are borrowed until the next call.
+  /// Takes a batch of committed_batches(). The bytes are borrowed until the next call.
   void open(std::string_view batch);
   bool empty() const { return records_.empty(); }
   /// Points into the batch. If that is compressed, the message is valid until another compressed batch is opened.

@@ -87,7 +87,7 @@ class Answer {
   std::int16_t i16() { return number<std::int16_t>(); }
   std::int32_t i32() { return number<std::int32_t>(); }
   std::int64_t i64() { return number<std::int64_t>(); }
-  /// Of an array; 0 for none.
+  /// The length of an array; 0 for a null array.
   std::int32_t count() { return std::max(i32(), 0); }
   std::string text() { return std::string(block(i16()).view()); }
   Block bytes() { return block(i32()); }

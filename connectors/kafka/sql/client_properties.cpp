@@ -16,7 +16,7 @@ constexpr std::initializer_list<const char*> kWriterProperties{"compression.type
 
 constexpr const char* kJaas = "properties.sasl.jaas.config";
 
-/// Of `name="value"` in a JAAS line.
+/// The value of `name="value"` in a JAAS line.
 std::optional<std::string> jaas_value(const std::string& line, const std::string& name) {
   for (std::size_t at = 0; (at = line.find('=', at)) != std::string::npos && at > 0;) {
     const std::size_t name_end = line.find_last_not_of(" \t\r\n", at - 1) + 1;
@@ -40,7 +40,7 @@ std::string pem_file_of(const TableOptions& options, const std::string& store) {
   return is_pem ? options.text(property("ssl." + store + ".location")).value_or("") : "";
 }
 
-/// PEM within an option may have blanks for its line ends, as Java's has.
+/// PEM within an option may have spaces in place of its line breaks, as in Java's client.
 std::string pem_in_lines(const std::string& text) {
   constexpr std::string_view kDashes = "-----";
   std::string lines;

@@ -17,9 +17,9 @@ struct PemTexts {
   std::string key = {};
 };
 
-/// These tell the kind of store by its content, as Java does. They throw PermanentFailure.
+/// These detect the type of the store from its content, as Java does. They throw PermanentFailure.
 std::string trusted_certificates(const JavaStore& store);
-/// Of the store's one key.
+/// The store must have exactly one key.
 PemTexts key_with_certificates(const JavaStore& store);
 
 }  // namespace weir::rows

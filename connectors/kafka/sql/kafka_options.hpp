@@ -8,7 +8,7 @@ namespace weir::rows {
 
 enum class KafkaTable : std::uint8_t { Plain, Upsert };
 
-/// Those that 'topic' names; none if there is a pattern.
+/// The topics that 'topic' names; none if there is a pattern.
 std::vector<std::string> topics_of(const TableOptions& options);
 /// Without the cluster and the rule for bad rows.
 KafkaReading kafka_reading_of(KafkaTable kind, const TableOptions& options);

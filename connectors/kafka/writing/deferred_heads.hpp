@@ -23,7 +23,7 @@ class DeferredHeads {
 
   /// The rows that the parcel's messages are to be taken from: its own, or a copy that lasts until the next call.
   std::string_view open(const Parcel& parcel);
-  /// Completes one of these messages where it lies. Blocks, and throws as a Publisher does.
+  /// Completes one of these messages in place. Blocks, and throws as a Publisher does.
   std::optional<RowFault> complete(const StagedKafkaMessage& message);
 
  private:

@@ -87,7 +87,7 @@ StagingOptions KafkaTopic::publishing(const std::string& deferred) const {
   require_writable(*this);
   const bool once = delivery == KafkaDelivery::ExactlyOnce;
   const bool by_record = !topic_field.empty();
-  // A job that would fail does so before a checkpoint has the message. Otherwise the publisher decides, which reads the rules anew.
+  // A job that would fail does so before a checkpoint has the message. Otherwise the publisher decides, which reads the rules again.
   const auto known = errors.rows == BadRows::Fail ? std::make_shared<KnownRules>() : nullptr;
   const KafkaWriting writing{{brokers, security, settings},
                              topic,

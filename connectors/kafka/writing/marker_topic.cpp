@@ -99,7 +99,7 @@ class MarkerReader {
     throw Failure(!halted_ || client_.lost() ? client_.problem() : about(writing_) + "another writer has left a transaction open");
   }
 
-  /// As the last fetch has told it; negative when none has.
+  /// As the last fetch reported it; negative before the first.
   std::int64_t end() const {
     std::int64_t first = 0;
     std::int64_t end = -1;

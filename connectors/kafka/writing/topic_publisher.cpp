@@ -96,7 +96,7 @@ class TopicPublisher final : public Publisher {
   bool has_producers() const { return !producers_.empty() || !direct_.empty(); }
   bool may_go_direct() const { return has_markers() && direct_retry_.is_due() && kafka::DirectProducer::suits(writing_); }
 
-  /// New producers take their ids anew, after which the markers must be read again.
+  /// New producers initialize their ids again, after which the markers must be read again.
   void drop_producers() {
     producers_.clear();
     direct_.clear();

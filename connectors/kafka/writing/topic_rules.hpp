@@ -1,4 +1,4 @@
-// A broker refuses a whole batch for one message, and does not say for which. The settings of the topic say it beforehand for the usual
+// A broker refuses a whole batch for one message, and does not say for which. The settings of the topic predict this for the common
 // faults: no key for a compacted topic, a time too far from now, a partition or a topic that is not there.
 #pragma once
 

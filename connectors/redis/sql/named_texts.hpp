@@ -2,7 +2,7 @@
 //
 //   message := (name:field text:field)*        see staged_fields.hpp; a column that is NULL has none
 //
-// Values are spelled as the format csv has them, decimals with all their digits.
+// Values are formatted as in the format csv, decimals with all their digits.
 #pragma once
 
 #include <array>
@@ -17,7 +17,7 @@ class ValueSpeller {
  public:
   ValueSpeller(const DataType& type, TimeStandard times) : is_bytes_(type.id == TypeId::Bytes), writer_(type, times, DecimalStyle::Plain) {}
 
-  /// Of an entry that is not NULL. Valid until the next call.
+  /// The text of an entry that is not NULL. Valid until the next call.
   std::string_view text_of(const Vector& vector, std::size_t row);
 
  private:

@@ -1,4 +1,4 @@
-// Rows that are made up. A sequence goes by the row's number, so it has each value once whatever happens; random values are drawn anew when
+// Rows that are made up. A sequence goes by the row's number, so it has each value once whatever happens; random values are drawn again when
 // a job is resumed.
 #include <algorithm>
 #include <limits>

@@ -14,7 +14,7 @@ using OpenGenerated =
 
 GraphNode generated_source(RowTypePtr type, std::uint32_t splits, OpenGenerated open);
 
-/// Of two rates, where 0 is no limit.
+/// The lower of two rates, where 0 is no limit.
 inline double slower_rate(double a, double b) { return a == 0 || b == 0 ? a + b : std::min(a, b); }
 
 }  // namespace weir::rows

@@ -15,7 +15,7 @@ struct PrintOptions {
   ColumnList key;
 };
 
-/// A row that is taken back is half of an update if the next one comes with its key. That may be in the next batch, so it waits a moment.
+/// A retraction is half of an update if the next one comes with its key. That may be in the next batch, so it waits a moment.
 class PrintWriter final : public RowWriter {
  public:
   explicit PrintWriter(PrintOptions options) : options_(std::move(options)) {}

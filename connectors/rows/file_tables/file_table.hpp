@@ -38,7 +38,7 @@ class FileTable {
   /// How often a source looks for new files. Empty if the table is bounded.
   std::optional<Duration> monitor_interval() const;
   Rolling rolling() const;
-  /// Of the files that are written.
+  /// Applies to the files that are written.
   Compression compression() const;
 
   /// The folders of a row's partition, without a slash at the end. `keys` has a vector for each partition column.

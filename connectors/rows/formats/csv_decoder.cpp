@@ -14,7 +14,7 @@
 namespace weir::rows {
 namespace {
 
-/// The first of a character before `end`, or `end`. 16 bytes behind that can be read.
+/// The first of a character before `end`, or `end`. 16 bytes after `end` must be readable.
 [[gnu::always_inline]] inline const char* find_padded(const char* at, const char* end, char c) {
 #ifdef __SSE2__
   for (; at < end; at += usual_json::kBlock) {
@@ -27,7 +27,7 @@ namespace {
 #endif
 }
 
-/// Whether a value in its usual form can be taken for what it seems: it holds no delimiter, and is not the word for NULL.
+/// Whether the fast path is safe: no value that it accepts can contain the delimiter or equal the NULL literal.
 bool allows_fast_path(const CsvDialect& dialect) {
   const auto may_be_part = [](std::optional<char> c) {
     return c && (ascii::is_letter_or_digit(*c) || std::string_view(".-: ").find(*c) != std::string_view::npos);
@@ -65,7 +65,7 @@ class CsvDecoder final : public RowDecoder {
     for (std::string_view name; at_ <= end_; names.emplace_back(name)) {
       if (!next_field(name)) return explained(format_error(place_, header, 0, fault_->message), header);
     }
-    // Texts below a header with a blank behind each delimiter would keep theirs.
+    // Texts below a header with a space after each delimiter would keep theirs.
     const Likeness least = !dialect_.trims && is_padded(header.text, dialect_.delimiter) ? Likeness::Exact : Likeness::Alike;
     std::vector<Place> named(names.size());
     for (const Place& place : places_) {
@@ -142,7 +142,7 @@ class CsvDecoder final : public RowDecoder {
     std::string message;
   };
 
-  /// A scanner leaves LFs in a row only within quotes or escaped. Rows with a quote behind their LF are not scanned once more.
+  /// A scanner leaves LFs in a row only within quotes or escaped. Rows with a quote after their LF are not scanned once more.
   bool may_have_parts(std::string_view text) const {
     const char* const begin = text.data();
     const char* const end = begin + text.size();
@@ -227,7 +227,7 @@ class CsvDecoder final : public RowDecoder {
     return (count == places_.size() && at_ > end_) || accepts_count(count);
   }
 
-  /// Of the rows that `cells_` has split, which begin at row `first`. Returns how many are right.
+  /// Reads one column of the rows that `cells_` has split, which begin at row `first`. Returns how many are right.
   template <class Masks>
   std::size_t read_column(std::size_t index, std::size_t first, std::size_t rows) {
     Place& place = places_[index];
@@ -402,7 +402,7 @@ class CsvDecoder final : public RowDecoder {
   const char* end_ = nullptr;
   std::optional<Fault> fault_;
   std::string scratch_;
-  std::string padded_;      // for a row behind which too little can be read
+  std::string padded_;      // a copy of a row that lacks padding
   std::string with_feeds_;  // a row whose CRs are LFs
   std::string warning_;
   BadFields bad_fields_;

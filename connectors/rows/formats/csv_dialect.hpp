@@ -1,4 +1,4 @@
-// CSV as Flink has it: the whole of csv_syntax.hpp, and what its fields mean. Blanks may follow a closing quote, an empty line is a row,
+// CSV as Flink has it: the whole of csv_syntax.hpp, and what its fields mean. Whitespace may follow a closing quote, an empty line is a row,
 // and a CR outside quotes ends one.
 #pragma once
 

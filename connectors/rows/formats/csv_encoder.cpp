@@ -90,7 +90,7 @@ class CsvEncoder final : public RowEncoder {
     return std::ranges::any_of(text, [&](char c) { return static_cast<unsigned char>(c) <= last_unsafe_ || c == escape; });
   }
 
-  /// Of a text with more bytes than kMostUnquoted: whether it has more characters, as Java counts them.
+  /// For a text with more bytes than kMostUnquoted: whether it has more characters, as Java counts them.
   static bool is_long(std::string_view text) {
     std::array<std::uint64_t, kMostUnquoted / 8> words;
     std::memcpy(words.data(), text.data(), sizeof words);

@@ -21,7 +21,7 @@ enum class FieldValues : std::uint8_t { AsFlink, Exact };
 class FieldReader {
  public:
   enum class Dialect : std::uint8_t { Json, Csv };
-  /// Which of the functions for usual values there is.
+  /// Which of the fast functions below applies to the column.
   enum class FastPath : std::uint8_t { None, Text, Int, BigInt, Double, Decimal, Date, Millis, Nanos, Boolean };
 
   FieldReader(ReadColumn& column, Dialect dialect, TimeStandard standard, FieldValues values = FieldValues::AsFlink);
@@ -34,10 +34,10 @@ class FieldReader {
   /// About a text that read() did not take: "'x' is not a valid INT".
   std::string complaint(std::string_view text) const;
 
-  // Each of these reads a value in its usual form into the row's entry and returns its end, or else null. The caller checks what follows,
-  // and marks the entry. usual_json::kPadding bytes behind the row must be readable.
+  // Each of these reads a value in its common form into the row's entry and returns its end, or else null. The caller checks what follows,
+  // and marks the entry. usual_json::kPadding bytes after the row must be readable.
 
-  /// A number or a boolean. `usual` is usual(), or None.
+  /// A number or a boolean. The first argument is fast_path(), or None.
   template <class Masks>
   [[gnu::always_inline]] const char* fast_unquoted(FastPath fast_path, const char* at, std::size_t row) {
     switch (fast_path) {

@@ -23,7 +23,7 @@ Fields wanted_fields(const Fields& fields, const std::vector<FieldPath>& wanted)
   return found;
 }
 
-/// A time in its usual form, from behind its quote. Returns its end, or null.
+/// Reads a time in its common form, starting after its quote. Returns its end, or null.
 [[gnu::always_inline]] inline const char* fast_time(FieldReader& reader, const char* at, std::size_t row) {
   switch (reader.fast_path()) {
     case FieldReader::FastPath::Millis: return reader.fast_millis(at, row);
@@ -45,7 +45,7 @@ const char* fast_quoted(FieldReader& reader, const char* at, const char* end, st
 
 }  // namespace
 
-/// Where a value of the row goes. A ROW that nobody wants has a place too, so that shapes go through it.
+/// Where a value of the row goes. A ROW that the query does not read has a place too, so that shapes go through it.
 struct JsonColumns::Place {
   Place(std::string its_path, const DataType& type, ReadColumn* its_column, const JsonRules& rules)
       : path(std::move(its_path)), id(type.id), column(its_column) {
@@ -120,7 +120,7 @@ class JsonColumns::Reading : public JsonScan {
   const std::optional<Fault>& first_fault() const { return fault_; }
   /// Whether another row of this shape may be read by following it.
   bool is_fast() const { return is_fast_ && at_ == end_; }
-  /// Goes behind the blanks that follow the row's value. Flink passes over whatever else follows.
+  /// Skips the whitespace that follows the row's value. Flink ignores whatever else follows.
   bool ends() {
     skip_whitespace();
     return at_ == end_ || owner_.rules_.values == FieldValues::AsFlink;

@@ -25,7 +25,7 @@ bool append_escaped(RowBytes& out, std::string_view text) {
   }
 }
 
-/// Flink escapes what takes two of Java's characters, and replaces what is no UTF-8.
+/// Flink escapes what takes two of Java's characters, and replaces invalid UTF-8.
 void append_beyond_ascii(RowBytes& out, std::string_view text) {
   while (!text.empty()) {
     const Utf8Prefix prefix = utf8_prefix(text);

@@ -28,7 +28,7 @@ struct JsonRules {
 
 JsonRules json_rules_of(const TableOptions& options);
 
-/// Throws TableError for a MAP whose keys are no texts.
+/// Throws TableError for a MAP whose keys are not strings.
 void require_json_types(const Fields& fields);
 
 }  // namespace weir::rows

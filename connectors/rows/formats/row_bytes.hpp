@@ -11,7 +11,7 @@ namespace weir::rows {
 
 class RowBytes {
  public:
-  /// Where the next bytes go; `most` may be written. They count once end_at() is told.
+  /// Where the next bytes go; `most` may be written. They count once end_at() is called.
   char* room(std::size_t most) {
     if (bytes_.size() - size_ < most) [[unlikely]]
       bytes_.resize(std::max(2 * bytes_.size(), size_ + most));

@@ -23,7 +23,7 @@ enum class TimeStandard : std::uint8_t { Sql, Iso, Any };
 
 /// Days since 1970.
 std::optional<std::int32_t> read_iso_date(std::string_view text);
-/// The same of the first kUsualDateBytes: a date whose year has four digits.
+/// The fast path for the first kFastDateBytes: a date whose year has four digits.
 std::optional<std::int32_t> read_fast_date(const char* at);
 inline constexpr std::size_t kFastDateBytes = 10;
 /// As java.sql.Date reads it: 2025-5-6 will do, and 30 February is in March.

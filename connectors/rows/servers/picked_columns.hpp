@@ -10,7 +10,7 @@ namespace weir::rows {
 
 class PickedColumns {
  public:
-  /// `also` are read though the query may not want them. Of no columns at all, `or_else` is read.
+  /// `also` are read though the query may not want them. If no column is needed, `or_else` is read.
   PickedColumns(std::vector<FieldPath> paths, const ColumnList& also, std::uint32_t or_else);
 
   /// In ascending order.

@@ -22,7 +22,7 @@ struct RowLayout::Node {
   /// Leaves zeros.
   void destroy(void* value) const;
   void clear_elements(void* container) const;
-  /// An empty one behind the last, which does not count yet.
+  /// An empty one after the last, which does not count yet.
   void* room_in(RowRecords::List& list) const;
   void load_from(const Vector& vector, std::size_t row, void* value) const;
   void append_to(Vector& vector, const void* value) const;

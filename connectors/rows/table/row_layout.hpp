@@ -33,7 +33,7 @@ class RowLayout {
 
   const Fields& fields() const;
   const ValueType& record() const;
-  /// Of such records: the type of RowRecords::list().
+  /// The type of RowRecords::list().
   const ValueType& list() const;
 
   /// Adds a record's values to a vector for each field.

@@ -83,13 +83,13 @@ struct ReadPlan {
   RowTypePtr type;  // of the batches: a field for each of `columns`, and signs unless the table appends
   /// A connector may leave such rows out, or not: the filter stays with the planner.
   std::vector<Restriction> restrictions = {};
-  /// Of a table of Changes with a primary key: an update gives its new row alone, unless it changes the key.
+  /// For a changelog table with a primary key: an update gives its new row alone, unless it changes the key.
   bool as_upserts = false;
   double rows_per_second = 0;  // of each split; 0: as many as it can
 };
 
 struct SinkProperties {
-  /// Every sink takes rows that append. Where it takes Upserts, or has a primary key, changing rows must be dealt by that key.
+  /// Every sink accepts append-only input. If it accepts Upserts or has a primary key, updating input must be partitioned by that key.
   RowChanges takes = RowChanges::Appends;
   bool takes_any = false;   // upserts will do for changes, by whatever key
   bool by_key = false;      // it takes Changes, but has one row for each primary key, as a sink of Upserts has

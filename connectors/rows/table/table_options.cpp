@@ -61,7 +61,7 @@ std::optional<Amount> amount_of(std::string_view text) {
 }
 
 struct Unit {
-  std::string_view names;  // each between blanks
+  std::string_view names;  // each between spaces
   std::int64_t times;
   std::int64_t per = 1;
 };
