@@ -122,7 +122,7 @@ struct SocketSink {
   Duration retry_for{30'000};
   std::size_t buffer_bytes = 1 << 20;
   WhileAway while_away = WhileAway::Keep;
-  Notation notation = {};  // names of fields, formats and zones of times; see notation.hpp
+  Notation notation = {};                          // names of fields, formats and zones of times; see notation.hpp
   std::shared_ptr<const MessageCodec> codec = {};  // in place of the format; it must write text, as debezium_json() does
 
   static constexpr bool may_refuse = true;

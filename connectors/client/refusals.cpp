@@ -60,7 +60,8 @@ std::vector<Refusal> refusals_in(std::string_view note) {
 }
 
 void warn_of_lost_rows(const std::string& sink, const std::string& server) {
-  warn(sink, server + " has lost rows that it had accepted, or their marker, and they are not written again; check its persistence settings");
+  warn(sink,
+       server + " has lost rows that it had accepted, or their marker, and they are not written again; check its persistence settings");
 }
 
 }  // namespace weir

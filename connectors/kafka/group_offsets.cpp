@@ -91,7 +91,8 @@ bool GroupOffsets::hear(Duration limit) {
   std::string cause = error == RD_KAFKA_RESP_ERR_NO_ERROR ? "" : rd_kafka_err2str(error);
   if (error == RD_KAFKA_RESP_ERR_UNKNOWN_MEMBER_ID) cause = "other consumers are members of it";
   if (std::exchange(warned_, cause) != cause && !cause.empty())
-    warn(source_, "cannot commit offsets to group '" + group_ + "': " + cause + "; the job continues, since its checkpoints store the offsets");
+    warn(source_,
+         "cannot commit offsets to group '" + group_ + "': " + cause + "; the job continues, since its checkpoints store the offsets");
   return true;
 }
 

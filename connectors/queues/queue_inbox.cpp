@@ -112,9 +112,10 @@ QueueSilence QueueInbox::judge_silence(const QueueInput& input, DeliveryWindow& 
   if (const auto known = input.window()) return window.unacknowledged() >= *known ? QueueSilence::HeldBack : QueueSilence::AtEnd;
   const QueueSilence silence = window.silent(steady_now());
   if (window.size() && !std::exchange(warned_, true)) {
-    warn(source_, "the server holds messages back while " + std::to_string(*window.size()) +
-                      " are not acknowledged, so the job takes a checkpoint whenever it has that many; raise the server's limit of messages in "
-                      "flight, or set .acknowledge = MqttAcknowledge::OnReceipt (in SQL: 'acknowledge' = 'on-receipt')");
+    warn(source_,
+         "the server holds messages back while " + std::to_string(*window.size()) +
+             " are not acknowledged, so the job takes a checkpoint whenever it has that many; raise the server's limit of messages in "
+             "flight, or set .acknowledge = MqttAcknowledge::OnReceipt (in SQL: 'acknowledge' = 'on-receipt')");
   }
   return silence;
 }

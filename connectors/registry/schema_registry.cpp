@@ -16,7 +16,7 @@ namespace {
 constexpr std::size_t kQuotedBytes = 300;      // of a refusal
 constexpr std::size_t kMostImports = 1'000;    // of one schema; bounds the stack
 constexpr Duration kFirstBusyPause{50};        // doubles with each try
-constexpr Duration kBusyTimeout{5'000};       // then the caller gets the error, and reports that the job waits
+constexpr Duration kBusyTimeout{5'000};        // then the caller gets the error, and reports that the job waits
 constexpr std::int64_t kNoSuchSchema = 40403;  // the API's code
 
 struct RegistryReply {

@@ -11,7 +11,7 @@ namespace {
 constexpr Api kSaslHandshake{17, 1};
 constexpr Api kSaslAuthenticate{36, 1};
 
-constexpr Duration kConnectTimeout{2'000};             // then librdkafka tries, with a longer timeout
+constexpr Duration kConnectTimeout{2'000};              // then librdkafka tries, with a longer timeout
 constexpr std::int32_t kMostAnswerBytes = 100'000'000;  // as librdkafka has it
 
 }  // namespace

@@ -14,7 +14,7 @@ constexpr std::size_t kMostQueueBytes = 4 << 20;  // a longer queue makes readin
 constexpr std::size_t kFeedCost = 256;            // bytes that the answer for a partition needs beside its batches
 constexpr std::size_t kTakenMessages = 64;        // at once: so many are still in the cache when they are parsed
 constexpr std::size_t kMostInVain = 8;            // fetches; a new message may be counted before it is given out
-constexpr Duration kLeaderTimeout{2'000};        // also bounds the time to stop the task
+constexpr Duration kLeaderTimeout{2'000};         // also bounds the time to stop the task
 constexpr Duration kFetchSilence{30'000};         // as long as the broker may take for any request
 constexpr Duration kLongPoll{100};                // a partition that is added meanwhile waits for its end
 constexpr Duration kShortPoll{25};                // between two fetches of partitions without messages, while another one is full

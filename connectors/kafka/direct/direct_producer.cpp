@@ -18,10 +18,10 @@ constexpr Api kAddPartitionsToTransaction{24, 1};
 constexpr Api kEndTransaction{26, 1};
 
 constexpr Duration kProduceSilence{10'000};       // then librdkafka goes on, and reports a longer one
-constexpr Duration kMetadataTimeout{2'000};      // of a cluster that has just answered
-constexpr Duration kBusyTimeout{5'000};          // for a coordinator that loads its log or ends a transaction
+constexpr Duration kMetadataTimeout{2'000};       // of a cluster that has just answered
+constexpr Duration kBusyTimeout{5'000};           // for a coordinator that loads its log or ends a transaction
 constexpr Duration kLongestBusyPause{50};         // the pauses double from a millisecond
-constexpr Duration kAbortTimeout{1'000};         // also bounds the time to stop the task
+constexpr Duration kAbortTimeout{1'000};          // also bounds the time to stop the task
 constexpr Duration kLeadersHold{10'000};          // then they are asked for again, which finds new partitions
 constexpr Duration kConnectionsHold{60'000};      // without use; brokers and firewalls close idle ones
 constexpr std::size_t kRoundsInFlight = 5;        // as Kafka's own clients have it

@@ -103,7 +103,8 @@ class TopicWriter final : public MessageWriter {
 
   void require_topic(std::string_view topic) {
     if (allowed_topics_.contains(topic)) return;
-    if (!topics_.has(std::string(topic))) throw PermanentFailure("its metadata 'topic' is not one of the table's topics: " + quoted_excerpt(topic));
+    if (!topics_.has(std::string(topic)))
+      throw PermanentFailure("its metadata 'topic' is not one of the table's topics: " + quoted_excerpt(topic));
     allowed_topics_.emplace(topic);
   }
 

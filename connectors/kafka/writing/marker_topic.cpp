@@ -14,7 +14,7 @@ namespace {
 constexpr int kAnswerMs = 8'000;  // of a cluster that has just answered
 constexpr int kStepMs = 100;      // between two looks at the stop signal
 
-constexpr int kDefaultReplicas = 3;             // where the sink has no one topic to go by
+constexpr int kDefaultReplicas = 3;           // where the sink has no one topic to go by
 constexpr std::size_t kNoteBytes = 32 << 10;  // of one message, about: far below any limit that is in use
 
 std::string about(const KafkaWriting& writing) {

@@ -6,8 +6,8 @@
 namespace weir {
 namespace {
 
-constexpr Duration kTopicTimeout{8'000};      // a wrong address is reported within ten seconds
-constexpr Duration kReconnectTimeout{2'000};  // for a new connection when all are broken
+constexpr Duration kTopicTimeout{8'000};       // a wrong address is reported within ten seconds
+constexpr Duration kReconnectTimeout{2'000};   // for a new connection when all are broken
 constexpr Duration kProducerSilence{20'000};   // without any progress; then the wait is reported and the transaction is retried
 constexpr Duration kNotableThrottle{1'000};    // worth a warning
 constexpr int kProducerStepMs = 200;           // between two looks at the stop signal

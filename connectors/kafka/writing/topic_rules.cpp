@@ -9,7 +9,7 @@
 namespace weir {
 namespace {
 
-constexpr Duration kRulesTimeout{8'000};  // a wrong address is reported within ten seconds
+constexpr Duration kRulesTimeout{8'000};   // a wrong address is reported within ten seconds
 constexpr int kTrialMs = 1'000;            // for a leader's answer; a partition without one does not keep the job from starting
 
 bool is_topic_name(std::string_view name) {

@@ -3,8 +3,8 @@
 #include <bit>
 #include <utility>
 
-#include <weir/connectors/text_lines.hpp>
 #include <weir/connectors/fast_lines.hpp>
+#include <weir/connectors/text_lines.hpp>
 #include <weir/encoding/utf8.hpp>
 #include <weir/tables/builtin_formats.hpp>
 #include <weir/tables/read_columns.hpp>
@@ -32,7 +32,8 @@ std::size_t raw_width(const Fields& fields) {
     case TypeId::Float: return 4;
     case TypeId::BigInt:
     case TypeId::Double: return 8;
-    default: throw TableError({.column = fields.front().name}, "the format 'raw' does not support " + to_text(fields.front().type.or_null()));
+    default:
+      throw TableError({.column = fields.front().name}, "the format 'raw' does not support " + to_text(fields.front().type.or_null()));
   }
 }
 

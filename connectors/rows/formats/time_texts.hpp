@@ -86,7 +86,8 @@ class TimestampTexts {
 
 /// The entry of a vector of timestamps.
 inline TimestampValue moment_at(const Vector& vector, std::size_t row) {
-  return vector.storage() == Storage::Int64 ? TimestampValue{vector.values<std::int64_t>()[row]} : TimestampValue::of_nanos(vector.values<Int128>()[row]);
+  return vector.storage() == Storage::Int64 ? TimestampValue{vector.values<std::int64_t>()[row]}
+                                            : TimestampValue::of_nanos(vector.values<Int128>()[row]);
 }
 
 }  // namespace weir::rows
