@@ -29,7 +29,7 @@ char* write_spread(char* to, std::uint64_t digits) {
   return to + sizeof digits;
 }
 
-/// Of up to eight digits.
+/// Writes a number of up to eight digits, without leading zeros.
 char* write_leading(char* to, std::uint64_t number) {
   const std::uint64_t digits = spread_digits(number);
   const int zeros = std::countr_zero(digits | std::uint64_t{1} << 56) / 8;

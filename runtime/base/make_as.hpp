@@ -1,5 +1,5 @@
-// Each type of std::unique_ptr takes g++ about 10 ms to instantiate. Templates that every job compiles therefore make an object
-// straight into the pointer to its interface.
+// Each type of std::unique_ptr takes g++ about 10 ms to instantiate. Templates that every job compiles therefore construct an object
+// directly into a pointer to its interface.
 #pragma once
 
 #include <memory>

@@ -12,10 +12,10 @@ namespace weir {
 
 class ZoneRules {
  public:
-  /// Of the IANA database. The name may come from data: no file outside of zoneinfo is opened.
+  /// Looks up a zone of the IANA database. The name may be untrusted: no file outside of zoneinfo is opened.
   static std::optional<ZoneRules> named(std::string_view name);
   static ZoneRules fixed(int offset_seconds);
-  /// Where the files are.
+  /// Returns the zoneinfo directory.
   static std::string directory();
 
   struct Offset {
@@ -36,7 +36,7 @@ class ZoneRules {
   struct Zone;
   explicit ZoneRules(std::shared_ptr<const Zone> zone) : zone_(std::move(zone)) {}
 
-  std::shared_ptr<const Zone> zone_;  // with its copies
+  std::shared_ptr<const Zone> zone_;  // shared with copies of this object
 };
 
 }  // namespace weir

@@ -1,5 +1,5 @@
-// A double cannot hold 0.10, so sums of money drift. Decimal<P, S> is SQL's DECIMAL(P, S): an exact number of P digits, S of them behind
-// the point. It takes 8 bytes up to 18 digits and 16 up to 38.
+// A double cannot hold 0.10, so sums of money drift. Decimal<P, S> is SQL's DECIMAL(P, S): an exact number of P digits, S of them after the
+// point. It takes 8 bytes up to 18 digits and 16 up to 38.
 //
 //   using Money = weir::Decimal<12, 2>;
 //   Money price("4.90");
@@ -34,7 +34,7 @@ inline constexpr bool kIsDecimal = false;
 template <int Precision, int Scale>
 inline constexpr bool kIsDecimal<Decimal<Precision, Scale>> = true;
 
-/// What mixes with a decimal without loss.
+/// The types that combine with a decimal without loss.
 template <class T>
 concept ExactNumber = kIsDecimal<T> || (std::integral<T> && !std::same_as<T, bool> && sizeof(T) <= sizeof(std::int64_t));
 
@@ -49,8 +49,8 @@ constexpr Scaled scaled(T number) {
   else return {number, 0};
 }
 
-/// The type of the result of an operator: '+', '*' or '/'. Where SQL's rule asks for more than 38 digits, the fraction gives way, but
-/// keeps 6 digits and as many as either operand has.
+/// Returns the result type of '+', '*' or '/'. If SQL's rule requires more than 38 digits, the scale is reduced, but not below 6 or the
+/// scale of either operand.
 constexpr DecimalType result_digits(DecimalType a, char sign, DecimalType b) {
   const auto larger = [](int x, int y) { return x > y ? x : y; };
   const auto smaller = [](int x, int y) { return x < y ? x : y; };
@@ -80,7 +80,7 @@ Int128 checked_units(Scaled a, char sign, Scaled b, DecimalType to);
 /// Stands for Result<Int128>, which every program would have to compile if this header used it.
 struct ParsedUnits {
   Int128 units = 0;
-  Error error;  // without a message when there is none
+  Error error;  // the message is empty on success
 };
 ParsedUnits parsed_units(std::string_view text, DecimalType to, Rounding rounding);
 
@@ -115,10 +115,10 @@ class Decimal {
   explicit Decimal(Real number) {
     set(detail::checked_units(number, kType));
   }
-  /// From "4.90" or "49e-1". Throws for a text that is no number of this type, which includes one that would have to be rounded.
+  /// Parses "4.90" or "49e-1". Throws if the text is not a number of this type, or would have to be rounded.
   explicit Decimal(std::string_view text) { set(detail::checked_units(text, kType)); }
 
-  /// The same for a text that may be wrong.
+  /// Like the constructor, but returns an Error for invalid text.
   static Result<Decimal> parse(std::string_view text, Rounding rounding = Rounding::Refuse) {
     detail::ParsedUnits parsed = detail::parsed_units(text, kType, rounding);
     if (!parsed.error.message.empty()) return std::move(parsed.error);
@@ -130,7 +130,7 @@ class Decimal {
     number.set(detail::checked_units(Scaled{units, Scale}, kType));
     return number;
   }
-  /// What the operators are made of: `a sign b`, rounded once, to this type.
+  /// Implements the operators: computes `a sign b`, and rounds once, to this type.
   static Decimal result_of(Scaled a, char sign, Scaled b) {
     Decimal number;
     number.set(detail::checked_units(a, sign, b, kType));

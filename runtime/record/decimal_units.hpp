@@ -1,8 +1,8 @@
 // Arithmetic, text and bytes of exact decimals whose precision and scale are known only at run time. A decimal is a whole number of
 // units and a type that says what a unit is: 490 units of decimal(10,2) are 4.90. Decimal<P, S> in decimal.hpp is the typed form.
 //
-// A result that has too many digits is an Error, never a wrapped number. Halves round away from zero. An Error's message goes on from
-// the name of the value: "has more than 2 digits after the point". Any thread.
+// A result that has too many digits is an Error, never a wrapped number. Halves round away from zero. An Error's message is meant to follow
+// the name of the value: "has more than 2 digits after the point". Thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -15,7 +15,7 @@ namespace weir {
 
 __extension__ using Int128 = __int128;
 
-/// The most digits that 16 bytes hold whatever they are, and that 8 bytes hold.
+/// The largest precisions that always fit 16 bytes and 8 bytes.
 inline constexpr int kMaxPrecision = 38;
 inline constexpr int kMaxShortPrecision = 18;
 
@@ -33,13 +33,13 @@ struct Scaled {
   int scale = 0;
 };
 
-/// What becomes of digits after the point for which a type has no room. Zeros are always dropped.
+/// How to handle fractional digits beyond a type's scale. Zeros are always dropped.
 enum class Rounding : std::uint8_t { Refuse, HalfAwayFromZero };
 
 /// "decimal(10,2)".
 std::string to_text(DecimalType type);
 
-/// The units of a number in another type. Any scale and any units are taken, also a negative scale.
+/// Converts a number to the units of another type. Accepts any units and any scale, including a negative one.
 Result<Int128> rescale(Scaled number, DecimalType to, Rounding rounding);
 
 /// Reads [+-] digits [. digits] [e [+-] digits] of any length, without going through a double. "5." and ".5" are numbers too.
@@ -50,7 +50,7 @@ void append_decimal(std::string& out, Scaled number);
 
 /// The nearest double.
 double decimal_to_double(Scaled number);
-/// Takes a double for the shortest digits that stand for it, so 0.1 is 0.1 and 2.675 rounds to 2.68. NaN and infinities are Errors.
+/// Converts the shortest decimal form of a double, so 0.1 is 0.1 and 2.675 rounds to 2.68. NaN and infinities are Errors.
 Result<Int128> decimal_from_double(double number, DecimalType to, Rounding rounding);
 
 /// Units as big-endian two's complement, as Avro and Parquet have them, in as few bytes as hold them and at least one.
@@ -66,7 +66,7 @@ Result<Int128> divide_decimals(Scaled a, Scaled b, DecimalType to);
 /// Below, at or above 0 as `a` is less than, equal to or greater than `b`.
 int compare_decimals(Scaled a, Scaled b);
 
-/// The same number without zeros at the end of its fraction. Keys and hashes are made of it, so that they outlive a change of scale.
+/// Removes trailing zeros from the fraction. Keys and hashes use this form, so that they survive a change of scale.
 Scaled without_trailing_zeros(Scaled number);
 /// Stable, as those of base/hash.hpp.
 std::uint64_t hash_decimal(Scaled number);

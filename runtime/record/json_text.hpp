@@ -1,9 +1,9 @@
-// Some members of JSON have no fixed shape: a payload, or labels whose values are of several kinds. A JsonText holds any one value as
-// its JSON text, without blanks between its parts and with numbers as they were written:
+// Some JSON members have no fixed shape, such as a payload, or labels with values of several types. A JsonText holds any one value as its
+// JSON text, without whitespace between tokens and with numbers as they were written:
 //
 //   struct Event { std::string kind; weir::JsonText payload; std::map<std::string, weir::JsonText> labels; };
 //
-// JSON has it in its place. Everywhere else, as in CSV, state and databases, it is a text, and a field may change from one to the other.
+// JSON formats embed the value. CSV, state and databases treat it as a string, so a field can change between JsonText and std::string.
 #pragma once
 
 #include <string>
@@ -11,7 +11,7 @@
 
 namespace weir {
 
-/// One that is empty is written as null, and one that is no JSON as a string.
+/// An empty JsonText is written as null, and one that is not valid JSON is written as a string.
 struct JsonText : std::string {
   using std::string::string;
   using std::string::operator=;

@@ -17,7 +17,7 @@ void store_decimal(const ValueType& type, void* value, Int128 units);
 
 /// Appends a value of a logical type as plain digits or ISO 8601. The text needs no escapes.
 void append_logical(std::string& out, const ValueType& type, const void* value);
-/// Reads that text, and never rounds. An Error leaves the value as it was; its message goes on from the text: "is not a date …".
+/// Parses that text, and never rounds. An Error leaves the value unchanged; its message is meant to follow the text: "is not a date …".
 Result<void> parse_logical(std::string_view text, const ValueType& type, void* value);
 
 /// The first symbol with an enum's value; empty when it has none.

@@ -1,5 +1,5 @@
-// To copy or move a std::string of a few characters calls memcpy, which branches on the length. In real data the processor cannot guess
-// that, and a wrong guess costs more than all the rest. These functions copy 15 characters, and then set the length.
+// Copying or moving a short std::string calls memcpy, which branches on the length. In real data the processor cannot predict that branch,
+// and a misprediction costs more than the copy. These functions always copy 15 characters, and then set the length.
 #pragma once
 
 #include <array>
@@ -16,7 +16,7 @@ namespace weir {
 /// Characters that every standard library holds without allocating, and so without throwing.
 inline constexpr std::size_t kShortStringBytes = 15;
 
-/// These two take a text from whose beginning 16 bytes can be read.
+/// Both functions require that 16 bytes are readable from the start of the text.
 [[gnu::always_inline, gnu::flatten]] inline void assign_padded(std::string& to, std::string_view text) {
   if (text.size() > kShortStringBytes) {
     std::string made(text);
@@ -33,7 +33,7 @@ inline constexpr std::size_t kShortStringBytes = 15;
 
 /// `a == b`. Up to 32 characters are compared as two blocks, without a branch on their number.
 [[gnu::always_inline]] inline bool strings_equal(const std::string& a, const std::string& b) {
-  using Block [[gnu::vector_size(kShortStringBytes + 1)]] = signed char;  // which every string has room for
+  using Block [[gnu::vector_size(kShortStringBytes + 1)]] = signed char;  // every string's buffer is at least this large
   constexpr Block kPlaces = {0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15};
   const std::size_t size = a.size();
   if (size != b.size() || size > 2 * sizeof(Block)) return a == b;

@@ -11,7 +11,7 @@ namespace weir::testing {
 namespace {
 
 using ByteMap = std::map<std::string, std::string, std::less<>>;
-using SharedBytes = std::shared_ptr<const ByteMap>;  // by a store, its scans and its copies, until the store changes
+using SharedBytes = std::shared_ptr<const ByteMap>;  // shared by a store, its scans and its copies; copied on write
 
 class MemoryScan final : public ColdScan {
  public:
@@ -68,14 +68,14 @@ class MemoryStore final : public ColdStore {
   }
 
   CopyId begin_copy() override {
-    static std::atomic<CopyId> last = 0;  // no two disks of a test have a copy of the same name
+    static std::atomic<CopyId> last = 0;  // ids are unique across all disks of a test
     own_.push_back(++last);
     copies_[own_.back()] = all_;
     is_copying_ = true;
     return own_.back();
   }
 
-  /// It takes a second call, as a real one takes time.
+  /// Succeeds at the second call, to imitate the delay of a real copy.
   bool await_copy(Duration) override { return !std::exchange(is_copying_, false); }
 
   void keep_copies(std::span<const CopyId> wanted) override {

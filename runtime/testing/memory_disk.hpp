@@ -1,5 +1,5 @@
-// A disk for state that lies in memory itself, for tests and the simulator: quick to open, and the same in every run. Its copies outlive the
-// tasks that made them, as those on a machine do. One thread.
+// An in-memory implementation of state on disk, for tests and the simulator. It opens quickly and is deterministic. As on a real disk, its
+// copies outlive the tasks that made them. Single-threaded.
 #pragma once
 
 #include <cstdint>
@@ -9,12 +9,12 @@
 
 namespace weir::testing {
 
-/// Less than a few rows take, so that nearly all of them leave memory after each step.
+/// A budget of only a few rows, so that nearly all rows are evicted after each step.
 inline constexpr std::uint64_t kRoomForEightRowsBytes = 512;
 
 std::shared_ptr<StateDisk> memory_disk(std::uint64_t rows_bytes = kRoomForEightRowsBytes);
 
-/// Such a disk if the environment has WEIR_TEST_STATE=disk, and otherwise null.
+/// Returns a memory_disk() if the environment has WEIR_TEST_STATE=disk, and null otherwise.
 std::shared_ptr<StateDisk> disk_of_tests();
 
 }  // namespace weir::testing

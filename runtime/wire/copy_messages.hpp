@@ -1,4 +1,4 @@
-// Between the leader and the stores, to give the parts of a complete checkpoint their copies back. From protocol 2 on. Values.
+// The messages between the leader and the stores that re-replicate the parts of a complete checkpoint. They require protocol 2. Values.
 #pragma once
 
 #include <weir/wire/part_messages.hpp>
@@ -17,7 +17,7 @@ struct PartsCounted {
 };
 WEIR_LAZY_RECORD(PartsCounted, round, held);
 
-/// The receiver reads them from other nodes and keeps them. Those that no node has any more are passed over.
+/// Tells the receiver to fetch these parts from other nodes and store them. Parts that no node has any more are skipped.
 struct CopyParts {
   std::uint64_t round = 0;
   std::vector<PartName> parts;
@@ -26,7 +26,7 @@ WEIR_LAZY_RECORD(CopyParts, round, parts);
 
 struct PartsCopied {
   std::uint64_t round = 0;
-  std::string error;  // of the receiver's disk; empty: they are durable
+  std::string error;  // the receiver's disk error; empty if the parts are durable
 };
 WEIR_LAZY_RECORD(PartsCopied, round, error);
 

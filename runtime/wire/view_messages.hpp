@@ -1,6 +1,6 @@
-// How the materialized views of running jobs are read. The question goes from the node that was asked to nodes, from these to their
-// workers, and from those to their tasks. Each of them answers once, and says how many more answers it has asked for. Answers go back the
-// way that the question came, so none overtakes its announcement.
+// The messages that read the materialized views of running jobs. A request fans out from the client's node to other nodes, their workers
+// and their tasks. Each recipient replies once, and announces how many further replies to expect. Replies return along the path of the
+// request, so none overtakes its announcement.
 //
 // Nodes ignore a message whose name they do not know. So a record that gets other fields gets another name.
 #pragma once
@@ -13,17 +13,17 @@
 
 namespace weir::wire {
 
-/// From the leader to the workers of a job with views, before Complete: the checkpoint has no rows in flight, so it is a cut through
-/// all views.
+/// Sent by the leader to the workers of a job with views, before Complete: the checkpoint has no in-flight rows, so it is a consistent
+/// snapshot (a cut) of all views.
 struct CutComplete {
   std::uint64_t checkpoint = 0;
 };
 WEIR_LAZY_RECORD(CutComplete, checkpoint);
 
-/// Without a view it is a survey of the tasks that keep views; otherwise a page is wanted of one task.
+/// Without `view`, lists the tasks that maintain views. With it, requests one page from one task.
 struct ViewQuestion {
   std::uint64_t request = 0;
-  std::uint64_t asker = 0;  // a node
+  std::uint64_t asker = 0;  // the requesting node
   std::uint64_t node = 0;   // 0: all nodes and tasks
   std::uint64_t job = 0;    // 0: all jobs
   std::uint64_t attempt = 0;
@@ -32,14 +32,14 @@ struct ViewQuestion {
   std::uint64_t checkpoint = 0;  // these three as in a PageWanted
   std::uint64_t from = 0;
   std::string filter = {};
-  bool wants_cut = false;  // the job is to take an aligned checkpoint; no task answers
+  bool wants_cut = false;  // requests an aligned checkpoint; no task replies
 };
 WEIR_LAZY_RECORD(ViewQuestion, request, asker, node, job, attempt, task, view, checkpoint, from, filter, wants_cut);
 
 struct ViewOutline {
   std::string name;
   std::string columns;
-  std::uint64_t cut = 0;  // the newest that it can show; 0: none
+  std::uint64_t cut = 0;  // the newest aligned checkpoint that it can serve; 0 if none
   std::uint64_t age_ms = 0;
 };
 WEIR_LAZY_RECORD(ViewOutline, name, columns, cut, age_ms);
@@ -51,7 +51,7 @@ struct TaskViews {
   std::uint64_t attempt = 0;
   std::uint32_t task = 0;
   std::uint32_t parallelism = 0;  // of its views
-  std::uint64_t complete = 0;     // the newest complete checkpoint that it knows of, cut or not
+  std::uint64_t complete = 0;     // the newest complete checkpoint that it knows of, aligned or not
   std::vector<ViewOutline> views = {};
   bool has_page = false;
   std::string rows = {};

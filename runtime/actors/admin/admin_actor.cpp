@@ -104,9 +104,9 @@ class AdminShell {
     watch_.poll();
   }
 
-  /// CAF would leave those who wait without an answer.
+  /// Replies to all pending requests first, because CAF would leave them unanswered.
   void on_exit(const caf::exit_msg& exit) {
-    if (!exit.reason) return;  // of a linked actor that has ended normally
+    if (!exit.reason) return;  // a linked actor has exited normally
     watch_.end_subscriptions(kAdminEnded);
     const admin::Refusal ended{{std::string(kAdminEnded) + " before it answered"}, admin::Refusal::Kind::Unknown};
     for (auto& [number, promise] : std::exchange(open_, {})) promise.deliver(error_of(ended));
@@ -222,7 +222,7 @@ AdminRuntime::~AdminRuntime() { stop(); }
 void AdminRuntime::start(AdminService& service, AdminActorOptions options) {
   if (options.system == nullptr) own_system_ = std::make_unique<OwnSystem>();
   caf::actor_system& system = own_system_ ? own_system_->system : *options.system;
-  const auto ended = std::make_shared<std::promise<void>>();  // owned with the actor
+  const auto ended = std::make_shared<std::promise<void>>();  // shared with the actor
   ended_ = ended->get_future();
   const std::lock_guard lock(door_->mutex);
   door_->actor = system.spawn(admin_behavior, &service, std::move(options));

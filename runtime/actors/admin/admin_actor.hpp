@@ -29,7 +29,7 @@ using AdminActor = caf::typed_actor<caf::replies_to<admin::Change>::with<api::Ch
 
 namespace admin {
 
-/// The refusal in the error that answers a request. An error of CAF's own, such as a timeout, is of the kind Unknown.
+/// Extracts the refusal from a request's error. CAF's own errors, such as a timeout, have the kind Unknown.
 Refusal refusal_of(const caf::error& error);
 
 }  // namespace admin

@@ -22,14 +22,14 @@ namespace weir::admin {
 struct Change {
   api::ChangeRequest request = {};
   std::uint64_t job = 0;
-  bool detach = false;  // answered as soon as it is accepted, with the state that it has then
+  bool detach = false;  // reply as soon as the change is accepted, with its state at that time
 };
 WEIR_LAZY_RECORD(Change, request, job, detach);
 
-/// Gives up a change that waits, or one that is under way and to which the job has not switched yet. If a cluster's leader is lost at
-/// that moment, the change may go on; the answer then says "done".
+/// Withdraws a change that is waiting, or that is in progress and to which the job has not switched yet. If the cluster's leader is lost at
+/// that moment, the change may continue; the reply then says "done".
 struct Withdraw {
-  std::uint64_t change = 0;  // 0: the one that is under way
+  std::uint64_t change = 0;  // 0 means the change in progress
   std::uint64_t job = 0;
   bool detach = false;
 };
@@ -40,8 +40,8 @@ struct List {
 };
 WEIR_LAZY_RECORD(List, job);
 
-/// From now on the sender is told every state that a change of the job enters, whoever asked for the change: each once, in order, and
-/// the last one before the outcome. It lasts until the sender unsubscribes or ends. Subscribing twice changes nothing.
+/// Subscribes the sender to the states that the job's changes enter, whoever requested them. Each state is sent once, in order, and the
+/// last one precedes the outcome. The subscription lasts until the sender unsubscribes or terminates. Subscribing twice has no effect.
 struct Subscribe {
   std::uint64_t job = 0;
 };
@@ -52,29 +52,29 @@ struct Unsubscribe {
 };
 WEIR_LAZY_RECORD(Unsubscribe, job);
 
-/// To a subscriber. `change.status` is the state that was entered.
+/// Sent to subscribers. `change.status` is the state that was entered.
 struct StateEntered {
   api::ChangeInfo change = {};
   std::uint64_t job = 0;
 };
 WEIR_LAZY_RECORD(StateEntered, change, job);
 
-/// To a subscriber: no more states will come, because the job was forgotten or the admin actor has ended.
+/// Sent to subscribers when no more states will follow, because the job was forgotten or the admin actor has terminated.
 struct SubscriptionEnded {
   std::string why = {};
   std::uint64_t job = 0;
 };
 WEIR_LAZY_RECORD(SubscriptionEnded, why, job);
 
-/// Why a request has no answer. The message is one line for people.
+/// The reason why a request failed. The message is one human-readable line.
 struct Refusal : Error {
   enum class Kind : std::uint8_t {
-    Refused = 1,  // nothing was done, and asking again will not help
+    Refused = 1,  // nothing was done, and a retry will not help
     NoSuchJob,
-    Unavailable,  // nothing was done, since no leader could be reached; ask again
-    Unknown,      // it may have been done; asking again with the same token does it at most once
+    Unavailable,  // nothing was done, because no leader could be reached; retry
+    Unknown,      // it may have been done; a retry with the same token applies it at most once
     Fault,        // a bug in Weir
-    NotReady,     // nothing was done, since no worker has told the leader the job's plan yet; ask again
+    NotReady,     // nothing was done, because no worker has reported the job's plan yet; retry
   } kind = Kind::Refused;
 };
 

@@ -1,7 +1,7 @@
-// An admin actor behind a plain class, so that HTTP, weir::Admin and the coordinator are its clients without including an actor. The
-// actor is the same on a node, in a program and as a handle to a cluster; they differ in the service that it is started with.
+// Wraps an admin actor in a plain class, so that the HTTP API, weir::Admin and the coordinator can use it without including CAF. Nodes,
+// standalone programs and remote clients run the same actor, each with a different AdminService.
 //
-// A resource; any thread. Replies come on a thread of the actor system, and must not block.
+// Thread-safe. Replies run on a thread of the actor system, and must not block.
 #pragma once
 
 #include <functional>
@@ -20,9 +20,9 @@ class actor_system;
 namespace weir {
 
 struct AdminActorOptions {
-  caf::actor_system* system = nullptr;  // outlives the actor; null: it gets a system of its own, with one thread
-  JobId job = 0;                        // that messages mean when they name none
-  std::optional<Duration> poll = {};    // between two looks at changes, for a service that never calls changed()
+  caf::actor_system* system = nullptr;  // must outlive the actor; if null, a single-threaded system is created
+  JobId job = 0;                        // the default job, for messages that name none
+  std::optional<Duration> poll = {};    // the polling interval, for a service that never calls changed()
   std::function<void(const std::string&)> warn = [](const std::string&) {};
 };
 
@@ -33,14 +33,14 @@ class AdminRuntime final : public AdminService {
   AdminRuntime(const AdminRuntime&) = delete;
   AdminRuntime& operator=(const AdminRuntime&) = delete;
 
-  /// Spawns the actor, once. The service is called on the actor's thread, replies on it, and lives until stop() has returned.
+  /// Spawns the actor; call it once. The service is called and replies on the actor's thread, and must live until stop() returns.
   void start(AdminService& service, AdminActorOptions options);
-  /// Ends the actor and waits for that, so not on one of its system's threads. Open and later requests are refused. May be called again.
+  /// Stops the actor and waits, so it must not run on the actor system's threads. Pending and later requests are refused. Idempotent.
   void stop();
 
-  /// How the service gets back to the actor's thread. It may outlive this.
+  /// Returns a function that posts work to the actor's thread. The function may outlive this object.
   AdminPost post() const;
-  /// A change of the job may have entered a state.
+  /// Signals that a change of the job may have entered a new state.
   void changed(JobId job);
 
   void change(const admin::Change& change, AdminReply<api::ChangeInfo> reply) override;
@@ -48,7 +48,7 @@ class AdminRuntime final : public AdminService {
   void list(const admin::List& list, AdminReply<api::ChangeList> reply) override;
   void propose(const command::ChangeJob& change, AdminReply<api::ChangeInfo> reply) override;
 
-  /// The actor's handle; admin_actor.cpp defines it.
+  /// Holds the actor's handle; defined in admin_actor.cpp.
   struct Door;
   Door& door() const { return *door_; }
 
@@ -56,14 +56,14 @@ class AdminRuntime final : public AdminService {
   struct OwnSystem;
 
   std::unique_ptr<OwnSystem> own_system_;
-  std::shared_ptr<Door> door_;  // owned with what post() returns
+  std::shared_ptr<Door> door_;  // shared with the functions that post() returns
   std::future<void> ended_;
 };
 
 /// Blocks until `ask` has had its reply, as in await_reply<api::ChangeList>([&](auto reply) { admin.list({}, reply); }).
 template <class T, class Ask>
 AdminResult<T> await_reply(Ask&& ask) {
-  // Owned with the reply, whose thread may still be setting it when this one wakes.
+  // Shared with the reply, whose thread may still be inside set_value() when this thread wakes.
   const auto answer = std::make_shared<std::promise<AdminResult<T>>>();
   ask(AdminReply<T>([answer](AdminResult<T> result) { answer->set_value(std::move(result)); }));
   return answer->get_future().get();

@@ -16,7 +16,7 @@ using AdminResult = Result<T, admin::Refusal>;
 template <class T>
 using AdminReply = std::function<void(AdminResult<T>)>;
 
-/// Has the admin actor's thread do something. Any thread; once the actor has ended, the work is dropped.
+/// Runs a function on the admin actor's thread. Thread-safe; once the actor has terminated, the work is dropped.
 using AdminPost = std::function<void(std::function<void()>)>;
 
 class AdminService {
@@ -26,7 +26,7 @@ class AdminService {
   virtual void change(const admin::Change& change, AdminReply<api::ChangeInfo> reply) = 0;
   virtual void withdraw(const admin::Withdraw& withdraw, AdminReply<api::ChangeInfo> reply) = 0;
   virtual void list(const admin::List& list, AdminReply<api::ChangeList> reply) = 0;
-  /// A change that the cluster has worked out itself, to autoscale a job or to drain a node. Answered when it is accepted.
+  /// Submits a change that the cluster generated itself, to autoscale a job or drain a node. Replies when the change is accepted.
   virtual void propose(const command::ChangeJob& change, AdminReply<api::ChangeInfo> reply) = 0;
 };
 

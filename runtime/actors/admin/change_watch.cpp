@@ -7,7 +7,7 @@
 namespace weir {
 namespace {
 
-/// The change as it was when it had entered so many states.
+/// Returns the change as it was after its first `states` states.
 api::ChangeInfo change_at(const api::ChangeInfo& change, std::size_t states) {
   if (states == change.states.size()) return change;
   api::ChangeInfo earlier{.id = change.id, .what = change.what, .asked_ms = change.asked_ms, .token = change.token, .notes = change.notes};
@@ -42,7 +42,7 @@ AdminReply<api::ChangeInfo> ChangeWatch::follow(JobId job, Until until, AdminRep
     tell(job, watched, *accepted);
     if (until == Until::Accepted) reply(accepted);
     forget_unwatched();
-    look(job);  // it may have gone on before anybody was watching
+    look(job);  // the change may have progressed before it was watched
   };
 }
 
@@ -130,7 +130,7 @@ void ChangeWatch::tell(JobId job, Watched& watched, const api::ChangeList& list)
   });
 }
 
-/// Subscribers outlast a time without a leader, since they miss nothing by it.
+/// Subscriptions survive a period without a leader, because they miss no states during it.
 void ChangeWatch::fail(JobId job, Watched& watched, const admin::Refusal& refusal) {
   using Kind = admin::Refusal::Kind;
   for (const auto& [change, reply] : std::exchange(watched.waiting, {})) {

@@ -1,7 +1,7 @@
-// Follows changes for the admin actor's clients: it answers a request once its change is over, and tells subscribers each state. A change
-// carries all states that it has entered, so the watch misses none however seldom it looks, and whichever leader it asks.
+// Tracks changes for the admin actor's clients: it replies to a request when its change ends, and notifies subscribers of each state. A
+// change lists all states that it has entered, so the watch misses none, however rarely it polls and whichever leader it asks.
 //
-// A plain class on the admin actor's thread. The service outlives it, replies on that thread, and answers lists in the order asked.
+// Runs on the admin actor's thread. The service must outlive it, reply on that thread, and answer list requests in order.
 #pragma once
 
 #include <cstdint>
@@ -28,27 +28,27 @@ class ChangeWatch {
   void withdraw(const admin::Withdraw& withdraw, AdminReply<api::ChangeInfo> reply);
   void subscribe(JobId job, Subscriber subscriber, AdminReply<api::ChangeList> reply);
   void unsubscribe(JobId job, std::uint64_t subscriber);
-  /// The subscriber has ended.
+  /// Removes all subscriptions of a subscriber that has terminated.
   void drop(std::uint64_t subscriber);
   void end_subscriptions(const std::string& why);
 
-  /// A change of the job may have entered a state.
+  /// Refreshes the job's changes, because one may have entered a new state.
   void look(JobId job);
-  /// For a service that does not say when to look: each call looks at the jobs with a pending change, and every tenth at all.
+  /// For a service without notifications: each call refreshes the jobs with a pending change, and every tenth call refreshes all jobs.
   void poll();
-  /// Whether anybody waits or subscribes.
+  /// True if any request or subscription is open.
   bool is_watching() const { return !jobs_.empty(); }
 
  private:
   struct Subscription {
     Subscriber subscriber;
-    bool started = false;                            // it has been given the changes so far
-    std::map<std::uint64_t, std::size_t> told = {};  // by change: how many of its states
+    bool started = false;                            // the initial list has been sent
+    std::map<std::uint64_t, std::size_t> told = {};  // by change: the number of states sent
   };
   struct Watched {
     std::map<std::uint64_t, Subscription> subscriptions;                // by subscriber
     std::multimap<std::uint64_t, AdminReply<api::ChangeInfo>> waiting;  // by change
-    bool changing = false;                                              // a change was pending at the last look
+    bool changing = false;                                              // a change was pending at the last refresh
     enum class Looking : std::uint8_t { No, Once, Again } looking = Looking::No;
   };
   enum class Until : std::uint8_t { Accepted, Over };

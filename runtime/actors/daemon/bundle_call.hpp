@@ -1,4 +1,4 @@
-// How a node's HTTP port asks the node's actor for a bundle that only other nodes have.
+// A request from a node's HTTP server to the node's actor to fetch a bundle from other nodes.
 #pragma once
 
 #include <functional>
@@ -8,7 +8,7 @@ namespace weir {
 
 struct BundleCall {
   std::string bundle;          // its hash
-  std::function<void()> done;  // called once, from any thread: the bundle is in this node's store, or no node gives it
+  std::function<void()> done;  // called once, on any thread, when the bundle is stored locally or no node has it
 };
 
 }  // namespace weir

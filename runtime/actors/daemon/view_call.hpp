@@ -1,4 +1,4 @@
-// How a question about materialized views gets from a node's ports to its actor, and the answers back.
+// A request about materialized views, from a node's client ports to its actor.
 #pragma once
 
 #include <functional>
@@ -9,9 +9,9 @@
 namespace weir {
 
 struct ViewCall {
-  wire::ViewQuestion wanted;  // its number and its asker are not used
-  /// Called once, from any thread, with the answers that came in time. If all nodes were asked and some answers are missing, one more has
-  /// job 0.
+  wire::ViewQuestion wanted;  // `request` and `asker` are ignored
+  /// Called once, on any thread, with the answers that arrived in time. If all nodes were asked and some answers are missing, an extra
+  /// answer with job 0 is appended.
   std::function<void(std::vector<wire::TaskViews>)> answer;
 };
 

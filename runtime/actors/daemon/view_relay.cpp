@@ -9,7 +9,7 @@
 namespace weir {
 namespace {
 
-constexpr Duration kViewPatience{2000};  // a task answers between two batches, and a person waits
+constexpr Duration kViewPatience{2000};  // tasks reply between two batches, and a user is waiting
 
 }  // namespace
 

@@ -1,5 +1,5 @@
-// A node's part in reading materialized views (wire/view_messages.hpp): it asks nodes for its own clients, and its workers for other
-// nodes. This needs no leader.
+// Routes reads of materialized views (wire/view_messages.hpp) without involving the leader. It forwards requests of local clients to the
+// nodes, and requests of nodes to the local workers.
 //
 // Part of the node's actor, whose thread it uses.
 #pragma once
@@ -19,7 +19,7 @@
 namespace weir {
 
 struct ViewRelayOptions {
-  const NodePeers* peers = nullptr;  // these outlive the relay
+  const NodePeers* peers = nullptr;  // these three must outlive the relay
   const Membership* membership = nullptr;
   NodeWorkers* workers = nullptr;
 };
@@ -31,11 +31,11 @@ class ViewRelay {
   ViewRelay& operator=(const ViewRelay&) = delete;
 
   void gather(const std::shared_ptr<ViewCall>& call);
-  /// Answers the calls that have waited long enough with what is there.
+  /// Completes the calls that have timed out, with the answers received so far.
   void tick(ProcessingTime now);
 
   void on_wanted(const message::Packet& packet);
-  /// From a worker here, or from another node.
+  /// Handles answers from a local worker or another node.
   void on_read(const message::Packet& packet);
 
  private:

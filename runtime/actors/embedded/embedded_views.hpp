@@ -1,5 +1,5 @@
-// How the materialized views of a job in this process are read. The job's actor does what a cluster's relays and workers do: it passes a
-// question on to the tasks that keep views, and gathers their answers.
+// Reads the materialized views of a standalone job. The job's actor takes the role of a cluster's relays and workers: it forwards each
+// request to the tasks that maintain views, and collects their answers.
 #pragma once
 
 #include <cstdint>
@@ -15,10 +15,10 @@ namespace weir {
 
 namespace message {
 
-/// To the job.
+/// Sent to the job's actor.
 struct AskViews {
   wire::ViewQuestion wanted;
-  /// Owned by who asks, for as long as they wait.
+  /// Owned by the caller for as long as it waits.
   std::weak_ptr<std::promise<std::vector<wire::TaskViews>>> answer;
 };
 

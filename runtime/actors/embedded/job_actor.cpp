@@ -31,8 +31,8 @@ class Job final : private ChangeEnvironment {
   Job(caf::event_based_actor* self, JobActorOptions options)
       : self_(self), options_(std::move(options)), supervisor_(JobShape::of(*options_.plan), supervisor_options(options_), kVersion) {}
 
-  /// Lets `act` tell the supervisor something, and does what follows from it. The one catch site of the job's own work: a bug
-  /// here must not leave the job standing.
+  /// Runs `act`, and executes the resulting effects of the supervisor. This is the job's only catch site: a bug here must fail the job
+  /// rather than hang it.
   template <class Act>
   void handle(Act&& act) {
     try {
@@ -102,7 +102,7 @@ class Job final : private ChangeEnvironment {
     supervisor_.set_interval(told.checkpoint_interval, steady_now());
     steer_ = told.steer;
     steer_tasks();
-    steer_->options.clear();  // they are set, and another plan has its own
+    steer_->options.clear();  // they have been applied, and a later plan has its own
     told.then();
   }
 
@@ -141,7 +141,7 @@ class Job final : private ChangeEnvironment {
     if (supervisor_.running(stored.attempt)) supervisor_.stored(stored.task, stored.checkpoint, std::move(*stored.parts), steady_now());
   }
   void on_committed(const message::Committed& committed) { supervisor_.committed(committed.checkpoint, steady_now()); }
-  /// A commit, of whichever attempt, or a part.
+  /// Handles a failure to store a part, or to commit a checkpoint of any attempt.
   void on_store_failed(const message::StoreFailed& failed) {
     supervisor_.commit_failed(failed.checkpoint, failed.message, steady_now());
     if (failed.attempt == supervisor_.attempt()) supervisor_.store_failed(failed.checkpoint, failed.message, steady_now());
@@ -174,7 +174,7 @@ class Job final : private ChangeEnvironment {
 
   void on_stop(const message::StopJob&) { supervisor_.stop(steady_now()); }
 
-  /// The job runs on after it.
+  /// Takes a savepoint without stopping the job.
   void on_take_savepoint(const message::TakeSavepoint& take) {
     if (savepoint_)
       return options_.job.warn("cannot write a savepoint to " + take.directory.string() + ": another is being written to " +
@@ -188,7 +188,7 @@ class Job final : private ChangeEnvironment {
     if (outcome_) end();
   }
 
-  /// The job's owner goes away: so do all actors, at once.
+  /// The job's owner is shutting down, so all actors stop immediately.
   void on_quit(const message::Quit&) {
     quitting_ = true;
     if (supervisor_.phase() == Phase::Ended) return self_->quit();
@@ -200,14 +200,14 @@ class Job final : private ChangeEnvironment {
   using Stage = ChangeDriver::Stage;
   using Cause = ChangeDriver::Cause;
 
-  /// One after which the job runs on.
+  /// A savepoint of the running job.
   struct Savepoint {
     std::filesystem::path directory;
-    CheckpointId checkpoint = 0;  // that it is made of; 0: not triggered yet
+    CheckpointId checkpoint = 0;  // its checkpoint; 0 if not triggered yet
     bool writing = false;
   };
 
-  /// It is written when the job has published what it covers, so that who starts from it has nothing to do in this job's output.
+  /// The savepoint is written after the job has committed the output that it covers, so a job restored from it never touches that output.
   void pursue_savepoint() {
     if (!savepoint_ || savepoint_->writing) return;
     if (savepoint_->checkpoint == 0) return supervisor_.checkpoint(steady_now(), Barrier::Mode::Savepoint);
@@ -242,7 +242,7 @@ class Job final : private ChangeEnvironment {
     if (rate_shares_.observe(supervisor_.shape(), steer_->limits, tasks)) steer_tasks();
   }
 
-  /// The job has failed on probation. Its next attempt is the first of a change back to the old code.
+  /// Rolls back a job that failed during probation: its next attempt runs the old code.
   void fall_back(const std::string& failure) {
     change_.undo("the job failed first, and was rolled back to its old code", steady_now());
     const FallbackPlan fallback = *std::exchange(fallback_, std::nullopt);
@@ -255,7 +255,7 @@ class Job final : private ChangeEnvironment {
     supervisor_.start_again();
   }
 
-  /// What `act` throws costs the change, not the job.
+  /// An exception from `act` undoes the change, and does not fail the job.
   template <class Act>
   void with_change(Act&& act) {
     try {
@@ -326,7 +326,7 @@ class Job final : private ChangeEnvironment {
     if (steer_) steer_tasks();
     attempt_->tell_all(message::Go{});
     options_.began({attempt_->plan(), attempt_->board()});
-    if (savepoint_ && savepoint_->checkpoint > go.restored_from) savepoint_->checkpoint = 0;  // it did not become complete
+    if (savepoint_ && savepoint_->checkpoint > go.restored_from) savepoint_->checkpoint = 0;  // its checkpoint never completed
   }
   void carry_out(const effect::Trigger& trigger) {
     const Barrier& barrier = trigger.barrier;
@@ -347,7 +347,7 @@ class Job final : private ChangeEnvironment {
     self_->send(options_.writer, message::Commit{std::make_shared<Manifest>(std::move(commit.manifest))});
   }
   void carry_out(const effect::Complete& complete) {
-    if (options_.writer) {  // otherwise it ends the job and is kept nowhere
+    if (options_.writer) {  // otherwise this is the final checkpoint, which is not stored
       options_.board->checkpoints.fetch_add(1);
       options_.board->last_checkpoint.store(complete.checkpoint);
       options_.board->last_checkpoint_ms.store(complete.took.count());
@@ -385,7 +385,7 @@ class Job final : private ChangeEnvironment {
     change_.undo("the job ended first", steady_now());
     end();
   }
-  /// A savepoint that is being written at that moment is waited for.
+  /// Waits for a savepoint that is being written.
   void end() {
     if (savepoint_ && savepoint_->writing && !quitting_) return;
     if (savepoint_) on_savepoint_written({savepoint_->directory, "the job ended first"});
@@ -393,7 +393,7 @@ class Job final : private ChangeEnvironment {
     if (quitting_) self_->quit();
   }
 
-  /// What a job without a checkpoint of its own starts with.
+  /// Returns the initial state of a job that has no checkpoint of its own.
   Result<StoredState> initial_state() const {
     if (!options_.job.savepoint) return StoredState{};
     const std::filesystem::path& directory = *options_.job.savepoint;
@@ -405,8 +405,8 @@ class Job final : private ChangeEnvironment {
     return state;
   }
 
-  /// What this run has stored itself names files where they are, and has the tables that the job names.
-  /// Returns whether it has renewed them.
+  /// Applies moved paths and renewed lookup tables to state from an earlier run or before an upgrade; this run's own state needs neither.
+  /// Returns true if it renewed the tables.
   bool adapt(StoredState& stored) {
     const CheckpointId checkpoint = stored.manifest ? stored.manifest->checkpoint : 0;
     if (!found_) found_ = checkpoint;
@@ -490,16 +490,16 @@ class Job final : private ChangeEnvironment {
   JobSupervisor supervisor_;
   std::unique_ptr<Attempt> attempt_;                                 // empty before the first
   bool isolating_ = false;                                           // the attempt runs record by record
-  std::optional<CheckpointId> found_;                                // the checkpoint of a run before this one; 0: none
+  std::optional<CheckpointId> found_;                                // the checkpoint of an earlier run; 0 if none
   std::optional<StoredState> restoring_;                             // while its pieces go to the tasks
   Reading reading_ = Reading::Pieces;                                // for the next attempt
-  std::shared_ptr<MemoryLimit> memory_ = MemoryLimit::of_process();  // owned with the tasks
+  std::shared_ptr<MemoryLimit> memory_ = MemoryLimit::of_process();  // shared with the tasks
   bool quitting_ = false;
   std::optional<Savepoint> savepoint_;
-  std::optional<JobOutcome> outcome_;  // once it has ended, until that is told
+  std::optional<JobOutcome> outcome_;  // set from the job's end until it is reported
   Alarms alarms_;
   std::shared_ptr<const Plan> plan_ = options_.plan;  // after the last change that is done
-  std::optional<Manifest> newest_;                    // the checkpoint of this run that was committed last, or is being
+  std::optional<Manifest> newest_;                    // this run's latest checkpoint, committed or being committed
   ChangeDriver change_{supervisor_, *this};
   message::Replan wanted_;         // the driver's change, or its last
   std::unique_ptr<Attempt> next_;  // its successors, until they take over
@@ -510,7 +510,7 @@ class Job final : private ChangeEnvironment {
   ProcessingTime shared_at_;
   std::optional<FallbackPlan> fallback_;
   ProcessingTime probation_until_;
-  std::uint32_t fallbacks_ = 0;  // that were taken
+  std::uint32_t fallbacks_ = 0;  // the number of rollbacks so far
 };
 
 template <class Message>

@@ -15,7 +15,7 @@ void ClusterChange::follow_log() {
                  .drops_state = !change_.step.drop_state.empty(),
                  .shadow = change_.step.shadow.has_value(),
                  .patient = true});
-  if (change_.attempt != 0) driver_.settle();  // a leader before this one has switched to it
+  if (change_.attempt != 0) driver_.settle();  // a previous leader has already switched to it
 }
 
 void ClusterChange::pursue() {
@@ -50,13 +50,13 @@ Result<std::vector<ClusterNodeId>> ClusterChange::would_take(const PlanStep& ste
 Result<std::vector<ClusterNodeId>> ClusterChange::place() {
   follow_log();
   if (tries_revival()) driver_.start_over();  // its attempt was lost
-  // A job that begins anew anyway, perhaps again and again, is mended by new code, unless that is to be compared first.
+  // A job that is restarting anyway, perhaps repeatedly, switches to the change at once, unless it needs a shadow run first.
   const PlanStep& step = change_.step;
   const bool mends = (job_.waits_for_slots || step.revives || step.options_are_read == PlanStep::Read::Anew) && !step.shadow;
   if (job_.record().wish == JobWish::Run && (switches() || (driver_.stage() == Stage::Due && mends))) {
     auto slots = find_slots(new_plan(), prepared_ ? prepared_->slots : std::vector<ClusterNodeId>());
     if (slots) {
-      if (prepared_ && *slots != prepared_->slots) drop();  // others have taken what was free a moment ago
+      if (prepared_ && *slots != prepared_->slots) drop();  // other jobs have taken the slots meanwhile
       driver_.settle();
       return slots;
     }
@@ -121,7 +121,7 @@ Result<std::uint64_t> ClusterChange::prepare(Handover::Copying copying) {
   return prepared_->attempt;
 }
 
-/// Of the prepared attempt.
+/// Returns the Deploy messages of the prepared attempt.
 std::map<ClusterNodeId, wire::Deploy> ClusterChange::deployments() const {
   auto all = job_.deployments(prepared_->workers, prepared_->node_of_task);
   for (auto& [node, deploy] : all) deploy.upgraded = change_.step.is_upgrade();

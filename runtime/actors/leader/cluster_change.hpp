@@ -1,5 +1,5 @@
-// What people change about a job on a cluster. The log has the pending changes; this class hands the first one to a ChangeDriver, and
-// gives that workers as successors. It also knows the plan by which an attempt runs, and where. Part of a JobRun.
+// Applies changes, such as rescaling and upgrades, to a job on a cluster. It passes the log's first pending change to a ChangeDriver, and
+// starts the successor workers for it. It also determines the plan and the placement of each attempt. Part of a JobRun.
 //
 //   StartWorker -> WorkerUp  (Follow -> CaughtUp)*  [tasks hold]  Retire -> WorkerGone  [BeginAttempt logged]  Deploy ... Go
 //   as a shadow:                                    [tasks hold]  Release, Deploy ... Go -> SeenRows*  KillWorker
@@ -16,39 +16,39 @@ class ClusterChange final : private ChangeEnvironment {
   explicit ClusterChange(JobRunContext& job) : job_(job), driver_(job.supervisor, *this) {}
 
   ChangeDriver& driver() { return driver_; }
-  /// Whether there is a change that the log has not ended, nor been told to.
+  /// True if a change is pending in the log, and its end has not been proposed yet.
   bool is_due() const { return !job_.record().pending.empty() && (driver_.stage() != Stage::Idle || !is_pending(change_.id)); }
-  /// The pending change under whose plan the attempt runs; 0: none.
+  /// Returns the pending change whose plan the attempt runs, or 0.
   std::uint64_t tried() const { return driver_.stage() == Stage::Settling && is_pending(change_.id) ? change_.id : 0; }
-  /// The plan by which the attempt runs.
+  /// Returns the plan that the attempt runs.
   JobPlan plan() const { return tried() != 0 ? new_plan() : job_.record().plan; }
   /// Whether the attempt is the first of new code or options.
   bool tries_upgrade() const { return tried() != 0 && change_.step.is_upgrade(); }
-  /// Whether it is the way on from a plan that has failed. Only a failure of its own code gives that up; a lost node or leader does not.
+  /// True if the attempt replaces a failed plan. Only a failure of the new code undoes such a change; a lost node or leader does not.
   bool tries_revival() const { return tried() != 0 && change_.step.revives; }
-  /// Whether the workers of that attempt were started ahead, and have not taken over.
+  /// True if the workers of that attempt were started in advance, and have not taken over yet.
   bool is_prepared(std::uint64_t attempt) const { return prepared_ && prepared_->attempt == attempt; }
   bool switches() const { return driver_.stage() == Stage::Switching; }
   std::optional<ProcessingTime> next_event() const { return driver_.next_event(); }
   Result<std::vector<ClusterNodeId>> would_take(const PlanStep& step) const;
 
-  /// Gives the driver the log's first pending change, and takes away one that is over.
+  /// Passes the log's first pending change to the driver, after removing one that has ended.
   void follow_log();
-  /// Does that, and all else that is due. To be called after each event.
+  /// Calls follow_log(), and advances the change. Call it after each event.
   void pursue();
-  /// Decides whether the attempt that begins tries the change, and returns its slots.
+  /// Decides whether the new attempt applies the change, and returns the node of each slot.
   Result<std::vector<ClusterNodeId>> place();
-  /// The workers that are up already for the attempt that begins, by node.
+  /// Returns the workers that are already running for the new attempt, by node.
   std::map<ClusterNodeId, wire::WorkerUp> take_prepared();
-  /// Tells running workers what they take in at once: rates, live options, taps.
+  /// Sends the settings that apply without a restart to the running workers: rate limits, live options and taps.
   void steer();
   Result<void> withdraw();
 
-  /// A packet of the prepared attempt.
+  /// Handles a packet of the prepared attempt.
   void on_packet(ClusterNodeId from, const message::Packet& packet);
-  /// The node is gone, or messages to it may be lost.
+  /// Call it when the node is gone, or messages to it may have been lost.
   void on_node_lost(ClusterNodeId node);
-  /// Rows of the running attempt, to compare a shadow's with.
+  /// Receives rows of the running attempt, for comparison with those of the shadow.
   void on_seen(const SeenRows& rows);
   void judge_shadow();
 
@@ -60,10 +60,10 @@ class ClusterChange final : private ChangeEnvironment {
     std::vector<ClusterNodeId> slots;
     AttemptWorkers workers{slots};
     std::map<ClusterNodeId, wire::WorkerUp> up = {};
-    std::vector<ClusterNodeId> node_of_task = {};           // once all are up
-    std::map<ClusterNodeId, std::uint64_t> caught_up = {};  // in this round, and with how many bytes in all
+    std::vector<ClusterNodeId> node_of_task = {};           // set once all workers are up
+    std::map<ClusterNodeId, std::uint64_t> caught_up = {};  // workers done in this round, with their total bytes
     std::optional<ShadowTrial> trial = {};                  // once the shadow is deployed
-    std::size_t ready = 0;                                  // its tasks
+    std::size_t ready = 0;                                  // the shadow's tasks that are ready
   };
 
   Result<std::uint64_t> prepare(Handover::Copying copying) override;
@@ -86,7 +86,7 @@ class ClusterChange final : private ChangeEnvironment {
 
   JobRunContext& job_;
   ChangeDriver driver_;
-  PendingChange change_;  // that the driver has, or had last
+  PendingChange change_;  // the driver's current or last change
   std::optional<Prepared> prepared_;
 };
 

@@ -25,7 +25,7 @@ std::string status_of(const JobRecord& record, const LiveJob* live) {
   return live->phase;
 }
 
-/// The first figures are the first mark: a worker's time begins before that of its tasks.
+/// The first report is the baseline, because a worker's clock starts before its tasks do.
 void LiveJob::note(std::uint32_t task, const wire::TaskFigures& now) {
   figures[task] = now;
   const TaskWork work = work_of(now);

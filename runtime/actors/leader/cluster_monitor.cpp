@@ -11,9 +11,9 @@ namespace weir {
 namespace {
 
 constexpr std::size_t kEndedHistories = 100;
-constexpr Duration kHearAllNodes{1500};       // after the first one, for a node that has started
-constexpr Duration kAskAgain{5000};           // for a history
-constexpr Duration kLossMargin{2000};         // beyond the timeout, until the leader has heard of a loss
+constexpr Duration kHearAllNodes{1500};       // how long a new node waits to hear from all others
+constexpr Duration kAskAgain{5000};           // the retry interval of a history request
+constexpr Duration kLossMargin{2000};         // added to the node timeout, for the leader to learn of a loss
 constexpr std::int64_t kSameLossMs = 30'000;  // two nodes notice the same loss within this
 
 bool has_noted(const JobHistory& history, const api::EventInfo& loss) {
@@ -140,7 +140,7 @@ void ClusterMonitor::look_at_nodes(Moment now) {
   for (const ClusterMember& member : cluster_.members()) {
     if (member.status == ClusterMember::Status::Up) up.insert(member.node.node.id);
   }
-  std::set<std::string> names;  // a node that was set up anew may have the name of one that is away
+  std::set<std::string> names;  // a reinstalled node may reuse the name of an absent one
   for (const ClusterNodeId node : up) names.insert(name_of(node));
   for (const auto& [id, node] : cluster_.state().nodes()) {
     if (!names.contains(node.name) && !cluster_.has_left(id)) miss(id, now);
@@ -161,7 +161,7 @@ void ClusterMonitor::on_steps(ClusterNodeId leader, JobId job, const std::vector
   }
 }
 
-/// The figures of the other nodes are its clock.
+/// Driven by the arrival of other nodes' metrics, instead of a timer.
 void ClusterMonitor::copy_on(Moment now) {
   if (!copying_ || !may_lead(cluster_.self())) return;
   if (!copying_->due) copying_->due = now.steady + kHearAllNodes;
@@ -192,7 +192,7 @@ void ClusterMonitor::on_copy(ClusterNodeId from, JobId job, const std::vector<Hi
 }
 
 void ClusterMonitor::forget_outdated(Moment now) {
-  std::multimap<std::int64_t, JobId> ended;  // by their ends
+  std::multimap<std::int64_t, JobId> ended;  // by end time
   std::erase_if(jobs_, [&](const auto& job) {
     const JobRecord* record = cluster_.state().job(job.first);
     if (record != nullptr && record->ended()) ended.emplace(record->ended_ms, job.first);

@@ -1,7 +1,7 @@
-// Health and history of a cluster's jobs and nodes. Every node has one, and it outlives leaderships. While its node leads, it looks at all
-// jobs once a second and sends each step of their histories to the other nodes that may lead; otherwise it takes those steps in. It
-// always hears of nodes' figures and of nodes that are lost, so a new leader can say that its predecessor was. A node that has
-// started copies all histories from the node that has been up longest, which need not lead; one that has missed steps, from the leader.
+// Tracks the health and history of a cluster's jobs and nodes. Every node has a monitor, which survives leader changes. On the leader, it
+// samples all jobs once a second and replicates each history step to the other nodes that may lead. Every monitor receives node metrics and
+// node failures, so a new leader can report the loss of its predecessor. A node that has just started copies all histories from the node
+// with the longest uptime, and a node that has missed steps copies them from the leader.
 //
 // Memory: a history for each job that has not ended, and for the last 100 that ended within the hour.
 // Part of the coordinator's actor, whose thread it uses; no clock of its own.
@@ -20,7 +20,7 @@
 namespace weir {
 
 struct ClusterMonitorOptions {
-  Duration node_timeout{5000};  // after which a silent node is lost
+  Duration node_timeout{5000};  // the time after which a silent node counts as lost
   std::function<void(ClusterNodeId, message::Packet)> send;
 };
 
@@ -31,19 +31,19 @@ class ClusterMonitor {
 
   void on_leads(Moment now);
   void on_follows() { due_.reset(); }
-  /// A command about this job was applied.
+  /// Call it after a log command for this job was applied.
   void on_applied(JobId job, Moment now);
-  /// The members have changed already, and no job has acted on that yet.
+  /// Call it after the membership has changed, and before any job reacts to the change.
   void on_members(const std::vector<MembershipEvent>& events, Moment now);
-  /// Whether the packet was for the monitor alone.
+  /// Returns true if the packet needs no further handling.
   bool on_packet(ClusterNodeId from, const message::Packet& packet, Moment now);
   void tick(Moment now);
-  /// Absent while its node does not lead.
+  /// Returns nothing unless this node is the leader.
   std::optional<ProcessingTime> next_event() const { return due_; }
 
-  /// Null when the job ended long ago, or under another leader.
+  /// Returns null if the job ended long ago, or under another leader.
   const WatchedJob* job(JobId job) const;
-  /// Absent while the node is missing.
+  /// Returns nothing while the node is unreachable.
   std::optional<api::MachineInfo> machine(ClusterNodeId node) const;
   std::optional<api::HealthInfo> problem(ClusterNodeId node, std::int64_t now_ms) const;
 
@@ -54,18 +54,18 @@ class ClusterMonitor {
   };
   struct Job {
     WatchedJob watched;
-    std::set<ClusterNodeId> nodes;                      // of its attempt
-    std::uint64_t restarts = 0;                         // before that attempt
-    std::map<ClusterNodeId, ProcessingTime> ran_until;  // nodes of attempts that failed, maybe because the node was lost
-    std::vector<Loss> losses;                           // that this node saw while it did not lead
-    std::int64_t step_ms = 0;                           // of the last step that it made, or that a leader sent
-    bool ended = false;                                 // at the last look
+    std::set<ClusterNodeId> nodes;                      // the nodes of the current attempt
+    std::uint64_t restarts = 0;                         // restarts before that attempt
+    std::map<ClusterNodeId, ProcessingTime> ran_until;  // nodes of failed attempts, whose loss may be the cause
+    std::vector<Loss> losses;                           // node losses seen while this node was a follower
+    std::int64_t step_ms = 0;                           // the time of the last step, made here or received
+    bool ended = false;                                 // as of the last sample
   };
-  /// Of all histories, one after the other.
+  /// The progress of copying all histories, one job at a time.
   struct Copying {
-    ClusterNodeId from = 0;  // 0: yet to be chosen
+    ClusterNodeId from = 0;  // 0 if not chosen yet
     JobId next = 0;
-    std::optional<ProcessingTime> due = {};  // to ask, or ask again
+    std::optional<ProcessingTime> due = {};  // when to send or repeat the request
   };
   struct Node {
     std::string name;

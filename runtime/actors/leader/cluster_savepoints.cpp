@@ -47,7 +47,7 @@ void ClusterSavepoints::failed(const std::string& why) {
   else try_later();
 }
 
-/// If the log does not take it, the next try finds the directory to be there.
+/// If the log rejects the command, the retry finds that the directory already exists.
 void ClusterSavepoints::log_outcome(const std::string& error) {
   waits_ = true;
   const std::string directory = wanted()->directory;
@@ -69,7 +69,7 @@ std::uint32_t ClusterSavepoints::retained() const {
   const JobRecord& job = job_.record();
   if (!is_to_be_written()) return job.spec.retained;
   constexpr std::uint64_t kMost = 1'000'000;
-  const std::uint64_t since = job.newest_checkpoint() - wanted()->manifest->checkpoint + 1;  // there may be fewer
+  const std::uint64_t since = job.newest_checkpoint() - wanted()->manifest->checkpoint + 1;  // an upper bound
   return static_cast<std::uint32_t>(std::clamp<std::uint64_t>(since, job.spec.retained, kMost));
 }
 

@@ -1,9 +1,9 @@
-// The savepoints of a job on a cluster: one after which it runs on, and the one that it ends with. The leader's node writes them from
-// all nodes' parts. The log says how far each is, so another attempt or another leader carries on. Part of a JobRun.
+// Takes the savepoints of a job on a cluster, both while it runs and when it stops. The leader's node assembles a savepoint from the parts
+// on all nodes. The log records the progress, so another attempt or another leader can continue. Part of a JobRun.
 //
 //   [TakeSavepoint logged]  checkpoint -> TaskPublished from each -> ExportSavepoint -> SavepointWritten  [SavepointTaken logged]
 //
-// The job publishes what a savepoint covers before that is written, so a job that starts from it has nothing to do in this job's output.
+// The job commits all output that a savepoint covers before it is written, so a job that starts from it never touches this job's output.
 #pragma once
 
 #include <weir/actors/job_run_context.hpp>
@@ -12,19 +12,19 @@ namespace weir {
 
 class ClusterSavepoints {
  public:
-  /// Gets the reason why a savepoint is not there; empty: it is.
+  /// Receives the error message, which is empty on success.
   using Written = std::function<void(const std::string&)>;
 
   explicit ClusterSavepoints(JobRunContext& job) : job_(job) {}
 
-  /// Does what is due for the savepoint after which the job runs on. To be called after each event.
+  /// Advances the savepoint that was requested of the running job. Call it after each event.
   void pursue();
-  /// Whether the checkpoint of that savepoint is complete, and its directory is still to come.
+  /// True if that savepoint's checkpoint is complete, but its directory has not been written yet.
   bool is_to_be_written() const { return wanted() && wanted()->manifest; }
   bool newest_is_one() const { return !job_.record().manifests.empty() && job_.record().manifests.front().kind == ManifestKind::Savepoint; }
-  /// Writes the savepoint that the job was to end with.
+  /// Writes the final savepoint of a job that stops.
   void write_last(JobOutcome::State state, Written then);
-  /// How many complete checkpoints nodes are to keep the parts of: also those since a savepoint that is still being written.
+  /// Returns how many complete checkpoints the nodes must retain, including all since a savepoint that is still being written.
   std::uint32_t retained() const;
 
   void observe(const JobEffect& effect);
@@ -41,7 +41,7 @@ class ClusterSavepoints {
   CheckpointId taking_ = 0;   // the last checkpoint that was triggered for the savepoint
   CheckpointId writing_ = 0;  // the checkpoint that this node writes
   Written written_;
-  bool waits_ = false;  // for the directory, the log, or the next try
+  bool waits_ = false;  // waiting for the export, the log or a retry
   std::uint32_t failures_ = 0;
 };
 

@@ -9,10 +9,10 @@
 namespace weir {
 namespace {
 
-constexpr std::uint32_t kMostCopyRounds = 3;  // one does it, unless a disk fails or a part is damaged
+constexpr std::uint32_t kMostCopyRounds = 3;  // one suffices, unless a disk fails or a part is corrupt
 constexpr std::uint32_t kMostRecounts = 8;    // a checkpoint drops parts only when a sweep ends
-constexpr Duration kCountPatience{5000};      // a node drops what a leader says before it has heard who leads
-constexpr Duration kCopyPatience{60'000};     // a lot at 1 Mbit/s
+constexpr Duration kCountPatience{5000};      // a node drops a leader's messages until it learns of that leader
+constexpr Duration kCopyPatience{60'000};     // enough for one batch at 1 Mbit/s
 
 }  // namespace
 

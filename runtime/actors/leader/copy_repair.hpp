@@ -1,11 +1,10 @@
-// When nodes come, go or are to end, the parts of a job's checkpoints may lack copies. A small job writes its next checkpoint whole. With
-// large state that would keep its sinks from publishing for minutes, so its checkpoints go on as increments while nodes copy what is missing:
+// Restores the replication of a job's checkpoints after nodes join, leave or drain. A small job simply takes a full checkpoint. With large
+// state that would delay the sinks' commits for minutes, so checkpoints stay incremental while the nodes copy the missing parts:
 //
 //   repair := doubt  [a checkpoint that began since is complete]  count (copy count)*
-//   count  := CountParts -> PartsCounted, of each node            copy := CopyParts -> PartsCopied, a lot at a time
+//   count  := CountParts -> PartsCounted, of each node            copy := CopyParts -> PartsCopied, in batches
 //
-// A whole checkpoint is still the way out when a part is on no node, when copying gets nowhere, and beside nodes of protocol 1. Part of a
-// JobRun.
+// A full checkpoint is the fallback if a part is on no node, if copying makes no progress, or if a node uses protocol 1. Part of a JobRun.
 #pragma once
 
 #include <functional>
@@ -18,19 +17,19 @@ namespace weir {
 
 class CopyRepair {
  public:
-  /// `repaired` gets the nodes that have enough copies of all parts between them.
+  /// `repaired` receives the nodes that together hold enough replicas of all parts.
   CopyRepair(JobRunContext& job, std::function<void(const std::set<ClusterNodeId>&)> repaired)
       : job_(job), repaired_(std::move(repaired)) {}
 
-  /// Copies may be missing.
+  /// Starts a repair, because replicas may be missing.
   void doubt();
-  /// Whether it gets on without another checkpoint.
+  /// True if the repair can progress without another checkpoint.
   bool is_at_work() const { return stage_ == Stage::Counting || stage_ == Stage::Copying; }
-  /// Whether a checkpoint would start its work.
+  /// True if the repair is waiting for a checkpoint.
   bool awaits_checkpoint() const { return stage_ == Stage::AwaitsCheckpoint; }
 
   void observe(const JobEffect& effect);
-  /// False when the packet is for somebody else.
+  /// Returns false if the packet is not for this class.
   bool take(ClusterNodeId from, const message::Packet& packet);
 
  private:
@@ -47,13 +46,13 @@ class CopyRepair {
   JobRunContext& job_;
   std::function<void(const std::set<ClusterNodeId>&)> repaired_;
   Stage stage_ = Stage::Idle;
-  CheckpointId first_ = 0;  // the first checkpoint that has begun since the doubt
+  CheckpointId first_ = 0;  // the first checkpoint triggered since doubt()
   std::uint64_t round_ = 0;
   PartCensus census_;
   std::string encoded_manifest_;
   CopyPlan plan_;
-  std::map<ClusterNodeId, ProcessingTime> asked_;  // who has not answered, and since when
-  std::uint32_t copy_rounds_ = 0;                  // this and the next: since the doubt
+  std::map<ClusterNodeId, ProcessingTime> asked_;  // nodes that have not replied, and when they were asked
+  std::uint32_t copy_rounds_ = 0;                  // both counters are reset by doubt()
   std::uint32_t recounts_ = 0;
   bool has_copied_ = false;
   bool will_ask_again_ = false;

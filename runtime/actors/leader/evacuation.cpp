@@ -9,8 +9,8 @@ bool Evacuation::needs(ClusterNodeId node) const {
   return std::ranges::any_of(job_.workers, runs) || (has_checkpoint && !departures_.released(node));
 }
 
-/// Whether a worker is on a node that is to end, another node could take its place, and no change is about to move it. Any change
-/// will do, since none places tasks on such nodes.
+/// True if a worker is on a draining node, another node could replace it, and no change is about to move it. Any change will do, because
+/// none places tasks on draining nodes.
 bool Evacuation::is_to_move() const {
   const std::set<ClusterNodeId> draining = job_.environment.nodes_draining();
   const auto moves = [&](const AttemptWorker& worker) { return !worker.gone && draining.contains(worker.node); };

@@ -1,5 +1,5 @@
-// Gets a job off nodes that are to end. First other nodes get copies of all parts of its checkpoint (copy_repair.hpp), so that these do
-// not take the only ones along. Then what runs on them moves: by a change, or by a restart where there is no room for one or it fails. Part of a JobRun.
+// Moves a job off draining nodes. First its checkpoint is replicated to other nodes (copy_repair.hpp), so that no part is lost. Then its
+// tasks move, by a live change if possible, or by a restart if there is no room for the change or it fails. Part of a JobRun.
 #pragma once
 
 #include <weir/actors/cluster_change.hpp>
@@ -14,7 +14,7 @@ class Evacuation {
 
   /// Whether the job runs on the node, or its newest checkpoint may need the copies there.
   bool needs(ClusterNodeId node) const;
-  /// Takes a checkpoint if one is needed. To be called when the nodes, the free slots or the job's pending changes have changed.
+  /// Triggers a checkpoint if one is needed. Call it when the nodes, the free slots or the job's pending changes have changed.
   void pursue();
   void observe(const JobEffect& effect);
   CopyRepair& copies() { return copies_; }
@@ -30,7 +30,7 @@ class Evacuation {
   const ClusterChange& change_;
   Departures departures_;
   CopyRepair copies_{job_, [this](const std::set<ClusterNodeId>& keepers) { on_repaired(keepers); }};
-  enum class Vacating : std::uint8_t { No, Asked, Tried } vacating_ = Vacating::No;  // by a change, in this attempt
+  enum class Vacating : std::uint8_t { No, Asked, Tried } vacating_ = Vacating::No;  // the live change, in this attempt
   std::optional<ProcessingTime> restarts_since_;
 };
 

@@ -14,7 +14,7 @@ namespace weir {
 
 JobRun::JobRun(JobId job, JobRunEnvironment& environment) : job_(job, environment, [this] { advance(); }) {}
 
-// ---- what happens ----
+// ---- events ----
 
 void JobRun::start() {
   // An earlier leader may have numbered checkpoints that never completed, and their parts may still lie on disks.
@@ -32,7 +32,7 @@ void JobRun::start() {
 
 void JobRun::take_over(ProcessingTime deadline) { take_over_.emplace(job_, change_, deadline); }
 
-/// Does all that follows from an event. Wishes, savepoints and changes are in the log, so they can wait for a take-over to end.
+/// Advances the job after an event. Stop requests, savepoints and changes are in the log, so they can wait for a takeover to end.
 void JobRun::advance() {
   if (take_over_) {
     if (!take_over_->decide()) return;
@@ -83,7 +83,7 @@ void JobRun::heed(JobWish wish) {
   if (!job_.waits_for_slots) job_.show("stopping");
 }
 
-/// Whether what an attempt covers may not be published in full. Of one that continued from a savepoint another leader may know more.
+/// True if the sinks may have uncommitted output. For an attempt restored from a savepoint, only an earlier leader may have known.
 bool JobRun::owes() const {
   const JobRecord& job = job_.record();
   return job_.supervisor.owes() || (job.attempt != 0 && job.manifests.empty() && !job.spec.from_savepoint.empty());
@@ -121,7 +121,7 @@ void JobRun::on_packet(ClusterNodeId from, const message::Packet& packet) {
   try {
     take_over_ ? take_over_->on_packet(from, packet) : take(from, packet);
     advance();
-  } catch (...) {  // what a worker says may be anything; it costs its own job only
+  } catch (...) {  // a worker's message may be invalid, which must fail only its own job
     failed(FailedBy::Surroundings, {"", "", "a worker sent an invalid message: " + current_exception_text()});
     advance();
   }
@@ -137,7 +137,7 @@ void JobRun::take(ClusterNodeId from, const message::Packet& packet) {
   message::on<wire::WorkerUp>(packet, [&](const wire::WorkerUp& m) { on_worker_up(from, m); });
   message::on<wire::WorkerGone>(packet, [&](const wire::WorkerGone& m) {
     job_.on_worker_gone(from, m);
-    // Its node may have ended it, too, for a reason of its own; where this run did, the attempt is over anyway.
+    // The node may have stopped the worker on its own. If this run stopped it, the attempt has ended anyway.
     failed(m.crashed ? FailedBy::Code : FailedBy::Surroundings, {"", "", "a worker ended: " + m.how});
     end_if_gone();
   });
@@ -177,7 +177,7 @@ void JobRun::take(ClusterNodeId from, const message::Packet& packet) {
 
 void JobRun::failed(FailedBy by, const TaskFailure& failure) {
   if (take_over_) return take_over_->give_up(describe(failure));
-  change_.follow_log();  // a change's checkpoint may be logged although this leader was told otherwise
+  change_.follow_log();  // a change's checkpoint may be in the log although this leader saw the proposal fail
   const bool tries_again = by == FailedBy::Surroundings && change_.tries_revival();
   if (!tries_again && change_.driver().absorbs(failure, job_.now())) return;
   switch (by) {
@@ -201,7 +201,7 @@ void JobRun::on_node_returned(ClusterNodeId node) {
   change_.on_node_lost(node);
   if (const AttemptWorker* worker = job_.workers.on(node); worker != nullptr && !worker->gone) {
     const bool told_to_end = take_over_ ? take_over_->given_up() : job_.supervisor.phase() == JobSupervisor::Phase::Stopping;
-    if (told_to_end) job_.send(node, job_.attempt, wire::KillWorker{});  // which may be lost
+    if (told_to_end) job_.send(node, job_.attempt, wire::KillWorker{});  // the first KillWorker may have been lost
     failed(FailedBy::Surroundings, {"", "", "the connection to its node broke"});
   }
   advance();
@@ -210,7 +210,7 @@ void JobRun::on_node_returned(ClusterNodeId node) {
 void JobRun::on_nodes_changed() {
   if (take_over_) return take_over_->ask();
   spread_bundle();
-  evacuation_.copies().doubt();  // some may have been on a node that is gone
+  evacuation_.copies().doubt();  // replicas may have been on a node that is gone
   on_slots_free();
 }
 
@@ -247,7 +247,7 @@ void JobRun::place() {
     return spread_bundle();
   }
   job_.live.slots = *placed;
-  job_.workers = AttemptWorkers(*placed);  // from now on: what becomes of a node before its worker is started counts, too
+  job_.workers = AttemptWorkers(*placed);  // from now on, losing one of these nodes fails the attempt
   if (!change_.is_prepared(job_.attempt)) job_.show("starting");
   const command::BeginAttempt begin{job_.id, job_.attempt, *placed, job_.supervisor.checkpoints().newest_used(), change_.tried()};
   job_.log(begin, [this, attempt = job_.attempt](const Logged& applied) {
@@ -269,7 +269,7 @@ void JobRun::start_workers() {
   spread_bundle();
 }
 
-/// To as many nodes as keep copies of a checkpoint: those with workers have it already, or fetch it to run; a job that waits has none.
+/// Replicates the bundle to as many nodes as a checkpoint. Nodes with workers fetch it anyway, but a waiting job has no workers.
 void JobRun::spread_bundle() {
   const ClusterNodeId owner = job_.workers.size() == 0 ? job_.environment.self().node.id : job_.workers.begin()->node;
   const std::set<ClusterNodeId> up = job_.environment.nodes_up();
@@ -357,7 +357,7 @@ void JobRun::carry_out(effect::Commit& commit) {
   const bool is_cut = is_cut_through_views(commit.manifest);
   command::CommitCheckpoint command{job_.id, std::move(commit.manifest), commit.afterwards, {}, change_.driver().moved_bytes()};
   if (const auto pause = change_.driver().pause()) command.pause_ms = pause->count();
-  // Whatever attempt it is by then: what is complete is to be published.
+  // A complete checkpoint must be published, even if the attempt has changed by then.
   job_.log(std::move(command), [this, checkpoint = committing_, is_cut](const Logged& applied) {
     if (applied && is_cut) job_.tell_workers(wire::CutComplete{checkpoint});
     if (applied) job_.supervisor.committed(checkpoint, job_.now());
@@ -368,7 +368,7 @@ void JobRun::carry_out(effect::Commit& commit) {
 void JobRun::carry_out(const effect::Complete& complete) {
   job_.live.checkpoint_took_ms = complete.took.count();
   job_.tell_workers(wire::Complete{complete.checkpoint});
-  if (change_.driver().hold() != complete.checkpoint) keep_parts();  // otherwise disks have what successors wait for
+  if (change_.driver().hold() != complete.checkpoint) keep_parts();  // otherwise the disks are left to the successors' reads
 }
 
 void JobRun::keep_parts() {
@@ -377,13 +377,13 @@ void JobRun::keep_parts() {
 
 void JobRun::carry_out(const effect::GiveUp& given_up) {
   job_.tell_workers(wire::GiveUp{given_up.checkpoint});
-  const bool may_be_logged = given_up.checkpoint == committing_;  // though this leader was told that it is not
+  const bool may_be_logged = given_up.checkpoint == committing_;  // even if this leader saw the proposal fail
   if (!may_be_logged) job_.tell_nodes(wire::DropParts{given_up.checkpoint});
 }
 
 // ---- the end ----
 
-/// A savepoint after which the job was to run on, and whose checkpoint is complete, is written first.
+/// A requested savepoint whose checkpoint is complete is written first.
 void JobRun::end(const JobOutcome& outcome) {
   if (savepoints_.is_to_be_written()) return job_.show("writing the savepoint");
   ending_ = true;
@@ -404,7 +404,7 @@ void JobRun::log_end(const JobOutcome& outcome) {
   });
 }
 
-// ---- taps and the autoscaler, whose clock is the workers' figures, twice a second ----
+// ---- taps and the autoscaler, which are driven by the workers' metrics, twice a second ----
 
 void JobRun::tap(const std::string& stream, double rate) {
   if (job_.live.taps[stream].renew(rate, job_.now())) change_.steer();

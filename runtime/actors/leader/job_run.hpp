@@ -1,12 +1,11 @@
-// One job that has not ended, as the cluster's coordinator runs it. Carries the supervisor's effects out by messages to nodes and
-// commands for the log; changes, savepoints, the take-over from another leader and the move off nodes that end are classes of their
-// own. Part of the coordinator's actor, whose thread it uses.
+// Runs one job on the cluster's leader. It executes the supervisor's effects as messages to nodes and commands for the log. Changes,
+// savepoints, leader takeover and node draining are delegated to their own classes. Runs on the coordinator actor's thread.
 //
 //   Begin -> place -> [BeginAttempt logged] -> StartWorker to each node -> WorkerUp from each -> Deploy
 //   Commit -> [CommitCheckpoint logged] -> Complete, KeepParts          Kill -> KillWorker -> WorkerGone from each
 //
-// What it waits for is always a word of a node, of the log, or the time; a node that cannot say it is gone or has returned, and a node
-// counts from the moment it was chosen, before anything is said to it. tests/sim/cluster_job_test holds it to that.
+// It waits only for a node's message, the log or a timeout. A node that cannot reply is reported as gone or as reconnected, and it is
+// tracked from the moment of placement, before any message is sent to it. tests/sim/cluster_job_test checks this.
 #pragma once
 
 #include <weir/actors/cluster_change.hpp>
@@ -25,29 +24,29 @@ class JobRun {
 
   /// Begins the attempt after the last one that was logged.
   void start();
-  /// Goes on with the attempt that was logged last, if all of its workers answer by then and run.
+  /// Adopts the last logged attempt, if all of its workers report before the deadline that they are running.
   void take_over(ProcessingTime deadline);
   void on_packet(ClusterNodeId from, const message::Packet& packet);
-  /// Everything on that node is over.
+  /// Call it when everything that ran on the node has ended.
   void on_node_gone(ClusterNodeId node, const std::string& why);
-  /// It was away for a moment and is back with all that it ran; what was on its way to it or from it may be lost, and nobody would
-  /// say it again. So the attempt is over, and its worker there is told to end.
+  /// Call it when a node reconnects with its workers intact. Messages in transit may have been lost and are not resent, so the attempt
+  /// fails and its worker on that node is stopped.
   void on_node_returned(ClusterNodeId node);
-  /// There may be more slots, or other nodes for copies.
+  /// Call it when nodes have joined or left, which changes the free slots and the replica targets.
   void on_nodes_changed();
-  /// Another job has ended, or waits and takes none meanwhile.
+  /// Call it when another job has released its slots.
   void on_slots_free();
   void on_wish(JobWish wish);
-  /// A savepoint is wanted, after which the job runs on.
+  /// Call it when a savepoint of the running job is requested.
   void on_savepoint_wanted() { advance(); }
-  /// Its plan was changed, a change is wanted, or one is over.
+  /// Call it when the plan has changed, or a change was requested or has ended.
   void on_change();
-  /// The node of each slot if it were changed so. An Error when too few are free.
+  /// Returns the node of each slot after this change, or an Error if too few slots are free.
   Result<std::vector<ClusterNodeId>> would_take(const PlanStep& step) const { return change_.would_take(step); }
   /// See ClusterControl.
   void tap(const std::string& stream, double rate);
   Result<void> withdraw();
-  /// Whether something of it runs on a node, or its newest checkpoint may have copies there that are not to be missed.
+  /// True if the job has a worker on the node, or its newest checkpoint may need the replicas there.
   bool needs(ClusterNodeId node) const { return evacuation_.needs(node); }
   void tick();
 
@@ -93,14 +92,14 @@ class JobRun {
   ClusterSavepoints savepoints_{job_};
   Evacuation evacuation_{job_, change_};
   std::optional<TakeOver> take_over_;
-  std::uint64_t shaped_in_ = 0;       // the attempt of the job's shape,
-  std::uint64_t shaped_records_ = 0;  // and its WorkerUp::records
+  std::uint64_t shaped_in_ = 0;       // the attempt that reported the job's shape
+  std::uint64_t shaped_records_ = 0;  // the WorkerUp::records of that report
   bool isolating_ = false;
-  CheckpointId committing_ = 0;  // the newest of which the log was told
+  CheckpointId committing_ = 0;  // the newest checkpoint proposed to the log
   Autoscaler autoscaler_;
   ProcessingTime autoscale_at_;
-  std::optional<JobOutcome> outcome_;  // once it is over
-  bool ending_ = false;                // only its last savepoint and the log's answer are still to come
+  std::optional<JobOutcome> outcome_;  // set when the job has ended
+  bool ending_ = false;                // only the final savepoint and the log's reply are outstanding
 };
 
 }  // namespace weir

@@ -81,7 +81,7 @@ void JobRunContext::log(ClusterCommand command, std::function<void(const Logged&
 }
 
 void JobRunContext::retry(std::function<void()> again) {
-  constexpr Duration kBetweenTries{1000};  // what a disk or the log refuses, it refuses for a while
+  constexpr Duration kBetweenTries{1000};  // failures of a disk or the log tend to last a while
   retries_.push_back(std::move(again));
   if (!retry_at_) retry_at_ = now() + kBetweenTries;
 }

@@ -1,4 +1,4 @@
-// What the parts of a JobRun share: the job's supervisor, its attempt, and the ways to the nodes and the log. Owned by the run.
+// The state that the parts of a JobRun share: the job's supervisor, its attempt, and access to the nodes and the log. Owned by the run.
 #pragma once
 
 #include <memory>
@@ -14,7 +14,7 @@
 
 namespace weir {
 
-/// What a run needs of the coordinator.
+/// The coordinator's services for a JobRun.
 class JobRunEnvironment {
  public:
   virtual ~JobRunEnvironment() = default;
@@ -34,9 +34,9 @@ class JobRunEnvironment {
   virtual std::int64_t wall_clock_ms() const = 0;
   virtual void warn(JobId job, const std::string& text) = 0;
   virtual void inform(JobId job, const std::string& text) = 0;
-  /// A job that took slots waits for others now.
+  /// Reports that a job has released its slots and is waiting for others.
   virtual void slots_are_free() = 0;
-  /// Why more tasks would not help the job, by its diagnosis; empty: nothing is known against them.
+  /// Returns the diagnosis's reason why more tasks would not help the job, or an empty string if there is none.
   virtual std::string against_scaling(JobId) const { return ""; }
   /// Whether all nodes that are up speak this protocol.
   virtual bool all_speak(std::uint32_t) const { return false; }
@@ -46,34 +46,34 @@ inline constexpr const char* kReleasesPlanApart = "two releases of Weir plan the
 
 class JobRunContext {
  public:
-  /// `answered` is called after each answer of the log.
+  /// `answered` is called after each reply from the log.
   JobRunContext(JobId job, JobRunEnvironment& coordinator, std::function<void()> answered);
 
   const JobRecord& record() const { return *environment.state().job(id); }
   ProcessingTime now() const { return environment.now(); }
   bool runs() const { return supervisor.phase() == JobSupervisor::Phase::Running; }
-  /// As text; empty when there is none.
+  /// Returns the encoded manifest, or an empty string if there is none.
   std::string newest_manifest() const;
-  /// Nodes that are up and not to end; if all are to end, those.
+  /// Returns the nodes that are up and not draining, or all that are up if every node is draining.
   std::set<ClusterNodeId> staying() const;
   /// The staying nodes that may keep copies of the next checkpoint.
   std::set<ClusterNodeId> usable() const { return failed_disks.usable(staying(), now()); }
   std::string node_named(ClusterNodeId node) const;
   /// The nodes that take tasks of this code.
   std::vector<PlacementNode> nodes_for(const JobPlan& plan) const { return releases.fitting(plan.bundle, environment.placement_nodes(id)); }
-  /// Whether the failure only means that other nodes must run this code, and there are such. Then it is placed on those from now on.
+  /// True if the failure only means that the code needs nodes of another release, and such nodes exist. Later placements use them.
   bool runs_elsewhere(const JobPlan& plan, const wire::WorkerFailed& failed);
-  /// The same when two workers have planned it differently.
+  /// Like runs_elsewhere(), for workers of two releases that planned the job differently.
   bool runs_apart(const JobPlan& plan) { return has_several_series(environment.placement_nodes(id)) && releases.keep_apart(plan.bundle); }
   wire::StartWorker start_message(const JobPlan& plan) const;
-  /// What each of these workers is told, to continue from the newest checkpoint.
+  /// Returns the Deploy message for each worker, to restore from the newest checkpoint.
   std::map<ClusterNodeId, wire::Deploy> deployments(const AttemptWorkers& to, const std::vector<ClusterNodeId>& node_of_task) const;
 
   void show(std::string phase, std::string why = {}) { std::tie(live.phase, live.why) = std::pair(std::move(phase), std::move(why)); }
   void on_worker_gone(ClusterNodeId from, const wire::WorkerGone& gone);
   /// Proposes `command`; `then` gets the answer unless the run is gone by then.
   void log(ClusterCommand command, std::function<void(const Logged&)> then = nullptr);
-  /// Has tick() call `again` within a second, together with all else that is to be tried again.
+  /// Schedules `again` to be called by tick() within a second, together with all other retries.
   void retry(std::function<void()> again);
   void tick();
   std::optional<ProcessingTime> next_event() const { return earliest({supervisor.next_event(), retry_at_}); }
@@ -110,7 +110,7 @@ class JobRunContext {
   ReleaseFit releases;
 
  private:
-  std::shared_ptr<std::function<void()>> answered_;  // the only owner: answers of the log look whether it is still there
+  std::shared_ptr<std::function<void()>> answered_;  // the only owner; log callbacks hold a weak_ptr to it
   std::vector<std::function<void()>> retries_;
   std::optional<ProcessingTime> retry_at_;
 };

@@ -1,4 +1,4 @@
-// The latest rows of a stream that somebody looks at. All its viewers share one tap, which runs at the highest of their rates. A value.
+// Buffers the latest rows of a tapped stream. All viewers share one tap, which samples at the highest of their rates. A value.
 #pragma once
 
 #include <cstdint>
@@ -12,22 +12,22 @@
 namespace weir {
 
 struct LiveTap {
-  static constexpr Duration kLease{3000};             // many times as long as between two looks of `weir tap`
+  static constexpr Duration kLease{3000};             // many polling intervals of `weir tap`
   static constexpr std::size_t kKeptRows = 2000;      // two seconds at the highest rate
-  static constexpr std::size_t kKeptBytes = 2 << 20;  // which one answer may have
+  static constexpr std::size_t kKeptBytes = 2 << 20;  // the maximum size of one response
 
-  /// Keeps it open for a viewer. True if the tasks are to be told another rate.
+  /// Extends the lease for a viewer. Returns true if the tasks must be sent a new rate.
   bool renew(double wanted_rate, ProcessingTime now);
   void add(std::string row);
-  /// The rows from this number on, or none, thinned out to the viewer's rate.
+  /// Returns the rows from number `from` on, sampled down to the viewer's rate. Returns none without `from`.
   std::vector<std::string> read(std::optional<std::uint64_t> from, double wanted_rate) const;
 
-  double rate = 0;            // rows a second
-  ProcessingTime rate_until;  // when a lower one may take its place
-  ProcessingTime until;       // when it is closed, unless it is asked for again
+  double rate = 0;            // rows per second
+  ProcessingTime rate_until;  // when a lower rate may replace it
+  ProcessingTime until;       // when the tap closes unless it is renewed
   std::deque<std::string> rows;
-  std::size_t bytes = 0;   // of the rows
-  std::uint64_t next = 0;  // rows so far
+  std::size_t bytes = 0;   // the total size of `rows`
+  std::uint64_t next = 0;  // the number of the next row
 };
 
 }  // namespace weir

@@ -35,7 +35,7 @@ void TakeOver::on_packet(ClusterNodeId from, const message::Packet& packet) {
   });
 }
 
-/// Nodes of the attempt that are not up: a worker that lost its link to one of theirs does not know that its node is gone.
+/// Lists the attempt's nodes that are down, because a worker that lost a link does not know that the other node is gone.
 std::string TakeOver::away() const {
   const std::set<ClusterNodeId> up = job_.environment.nodes_up();
   std::string names;
@@ -68,7 +68,7 @@ void TakeOver::on_report(ClusterNodeId from, const wire::WorkerReport& report) {
   for (const std::uint32_t task : finished_) job_.supervisor.finished(task, job_.now());
   job_.show("running");
   change_.steer();
-  job_.tell_workers(wire::Release{newest_used_});  // they may hold for a change, which is prepared anew
+  job_.tell_workers(wire::Release{newest_used_});  // they may be paused for a change, which is prepared again
 }
 
 void TakeOver::give_up(const std::string& why) {

@@ -1,7 +1,7 @@
-// A new leader finds out whether the attempt that was logged last can go on. Part of a JobRun, until that is decided.
+// Lets a new leader decide whether the last logged attempt can continue. A JobRun owns it until the decision is made.
 //
 //   ReportWorker -> WorkerReport from each: the supervisor adopts the attempt
-//   otherwise KillWorker -> WorkerGone from each, or the end of the lease, after which a worker that cannot answer opens nothing
+//   otherwise KillWorker -> WorkerGone from each, or the lease expires, after which an unreachable worker opens no sources or sinks
 #pragma once
 
 #include <weir/actors/cluster_change.hpp>
@@ -15,11 +15,11 @@ class TakeOver {
 
   /// Asks the workers whose nodes are up by now, each once.
   void ask();
-  /// From a worker of the attempt. Throws when it makes no sense.
+  /// Handles a packet from a worker of the attempt. Throws if the packet is invalid.
   void on_packet(ClusterNodeId from, const message::Packet& packet);
-  /// Ends the attempt, unless that was done before.
+  /// Aborts the attempt. Idempotent.
   void give_up(const std::string& why);
-  /// Whether the attempt runs under this leader, or the next may begin. To be asked after each event, and at the deadline.
+  /// Returns true once the attempt runs under this leader, or the next attempt may start. Call it after each event and at the deadline.
   bool decide();
 
   bool given_up() const { return given_up_; }

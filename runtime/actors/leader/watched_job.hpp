@@ -1,7 +1,7 @@
-// Feeds a job's JobMonitor from what a cluster's leader, or a program's admin port, knows of the job: its record and its LiveJob. It finds
-// the events for the job's history in both, and collects how long the phases of recent checkpoints took.
+// Feeds a job's JobMonitor from its JobRecord and LiveJob, on a cluster's leader or behind a program's admin port. It derives the events of
+// the job's history from both, and collects the phase durations of recent checkpoints.
 //
-// Pure. Events that follow from the record have the record's times, so the history takes them once, whichever leaders note them.
+// It does no I/O. Events derived from the record carry the record's timestamps, so the history deduplicates them across leaders.
 #pragma once
 
 #include <cstdint>
@@ -17,7 +17,7 @@
 
 namespace weir {
 
-/// One moment by both clocks.
+/// One point in time, by both the steady clock and the wall clock.
 struct Moment {
   ProcessingTime steady;
   std::int64_t wall_ms = 0;
@@ -29,10 +29,10 @@ struct Moment {
 struct JobWhereabouts {
   const NodeMonitor* nodes = nullptr;
   std::function<std::string(ClusterNodeId)> name_of;
-  Duration node_timeout{0};  // within which a node that has fallen silent is known to be lost
+  Duration node_timeout{0};  // the time within which a silent node is declared lost
 };
 
-/// The longest that any task took.
+/// The maximum duration of each checkpoint phase over all tasks.
 struct LongestPhases {
   std::int64_t align_ms = 0;
   std::int64_t write_ms = 0;
@@ -40,18 +40,18 @@ struct LongestPhases {
 
 class WatchedJob {
  public:
-  /// About once a second, and when the job begins or ends. `live` may be null.
+  /// Call it about once a second, and when the job starts or ends. `live` may be null.
   void observe(const JobRecord& record, const LiveJob* live, const JobWhereabouts& where, Moment now);
-  /// A node that ran tasks of this attempt is lost. The restart that follows is no event of its own.
+  /// Records the loss of a node that ran tasks of this attempt. The resulting restart is not reported as a separate event.
   void lost_node(api::EventInfo event, std::uint64_t attempt);
 
   JobMonitor& monitor() { return monitor_; }
   const JobMonitor& monitor() const { return monitor_; }
-  /// This and the next two: of the last observe(). Absent before the first.
+  /// These three functions describe the last observe(). This one returns nothing before the first.
   const std::optional<Moment>& observed() const { return observed_; }
   const std::vector<WorkerSight>& workers() const { return workers_; }
   std::size_t tasks() const { return tasks_; }
-  /// Records read a second in the last ten minutes.
+  /// Returns the records read per second over the last ten minutes.
   const std::vector<std::optional<double>>& trend() const { return trend_; }
   /// Null unless all tasks have reported their part in that checkpoint.
   const LongestPhases* phases(CheckpointId checkpoint) const;
@@ -69,14 +69,14 @@ class WatchedJob {
   std::vector<std::optional<double>> trend_;
   ProcessingTime trend_due_;
   std::map<CheckpointId, LongestPhases> phases_;
-  std::uint64_t newest_change_ = 0;  // that is noted
+  std::uint64_t newest_change_ = 0;  // the newest change that is in the history
   bool savepoint_open_ = false;
-  std::uint64_t explained_attempt_ = 0;  // the newest whose end is noted, or due to a lost node
+  std::uint64_t explained_attempt_ = 0;  // the newest attempt whose end is recorded, or due to a lost node
 };
 
 MachineLoad load_of(const api::MachineInfo& machine);
 
-/// Of a job that has ended and that nobody watches any more.
+/// Returns the health of an ended job that is no longer monitored.
 api::HealthInfo health_of_ended(const JobRecord& record);
 
 }  // namespace weir

@@ -15,14 +15,14 @@ class ActorLoads {
   void begin_turn(const void* actor, Time now);
   void end_turn(const void* actor, Time now);
 
-  /// Whether one actor ran for most of the last period, and all others together for less than two thirds of its time.
+  /// True if one actor ran for most of the last period, and all others together ran for less than two thirds of its time.
   bool has_dominant_actor() const { return has_dominant_actor_; }
 
  private:
   struct Load {
     Time::duration busy{};  // in this period, up to `counted`
     Time counted;
-    int turns = 0;  // that are running; an actor's next one may begin before the end of the last is told
+    int turns = 0;  // turns in progress; an actor's next turn may begin before end_turn() of the last
 
     void count(Time now);
   };
@@ -30,7 +30,7 @@ class ActorLoads {
   void end_period_if_due(Time now);
 
   std::unordered_map<const void*, Load> loads_;
-  Time began_;  // the period
+  Time began_;  // the start of the period
   bool has_dominant_actor_ = false;
 };
 

@@ -1,11 +1,10 @@
-// The actors that have messages and wait for a thread, in one queue for all threads.
+// The queue of runnable actors, which all scheduler threads share.
 //
-// A batch that goes to another core costs a wake-up, and its records travel from one cache to the other. Where one task has most of the work,
-// a second thread wins little time for much work. So while one actor is dominant (actor_loads.hpp), an actor that gets a message from another
-// one may wait for the sender's thread, as in Tokio's LIFO slot or Go's runnext. That thread may be held up in user code, so one idle thread
-// watches, and takes whatever has waited for kPatience.
+// Passing a batch to another core costs a wake-up and cache misses. If one task has most of the work, a second thread gains little for that
+// cost. So while one actor is dominant (actor_loads.hpp), an actor that receives a message may wait for the sender's thread, as with
+// Tokio's LIFO slot or Go's runnext. That thread may block in user code, so one idle thread takes any actor that has waited for kPatience.
 //
-// Owns no actor. All functions are for any thread.
+// Does not own the actors. Thread-safe.
 #pragma once
 
 #include <chrono>
@@ -26,7 +25,7 @@ class RunQueue {
   using Actor = caf::resumable*;
   enum class Aim : std::uint8_t {
     Speed,    // every actor gets an idle thread at once
-    Economy,  // as above
+    Economy,  // actors may wait for the sender's thread, as described above
   };
 
   /// Longer than most tasks take to use up their credit.
@@ -34,34 +33,34 @@ class RunQueue {
 
   void aim_at(Aim aim);
 
-  /// Wakes a thread for it.
+  /// Enqueues the actor, and wakes a thread for it.
   void add(Actor actor);
-  /// From within another actor's turn.
+  /// Enqueues the actor from within another actor's turn.
   void hand_on(Actor actor);
-  /// After its own turn, by a thread that calls take() next.
+  /// Enqueues the actor again after its own turn. The calling thread must call take() next.
   void put_back(Actor actor);
 
   /// Blocks until there is an actor, whose turn then begins.
   Actor take();
   void end_turn(Actor actor);
 
-  /// A thread that runs actors while another one waits within a turn (stand_in.hpp). Nothing is left for the sender's thread meanwhile.
+  /// Registers a thread that runs actors while another blocks within a turn (stand_in.hpp). Meanwhile no actor waits for its sender.
   struct StandInPlace {
     bool is_open = false;  // guarded by the queue
   };
   void open(StandInPlace& place);
   void close(StandInPlace& place);
-  /// Null once the place is closed.
+  /// Returns null once the place is closed.
   Actor take(const StandInPlace& place);
 
-  /// When all threads have ended.
+  /// Call it after all threads have ended.
   std::vector<Actor> take_all();
 
  private:
   using Clock = std::chrono::steady_clock;
   struct Entry {
     Actor actor;
-    Clock::time_point due;  // for a thread that was idle
+    Clock::time_point due;  // when an idle thread may take it
   };
 
   Actor begin_turn(const std::deque<Entry>::iterator& entry);
@@ -74,7 +73,7 @@ class RunQueue {
   Aim aim_ = Aim::Speed;
   int stand_ins_ = 0;
   bool is_watched_ = false;     // an idle thread will look again within kPatience
-  bool was_handed_on_ = false;  // since the watch began
+  bool was_handed_on_ = false;  // since the last timed wait began
 };
 
 }  // namespace weir

@@ -1,5 +1,5 @@
-// Drives the exports of a job's savepoints on one node, one at a time. When another is asked for meanwhile, this node has come to lead again:
-// nobody waits for the first any more, so it is given up at its next step. One thread.
+// Exports a job's savepoints on one node, one at a time. A second request during an export means that this node has become leader again,
+// and that nobody waits for the first export, which is therefore abandoned at its next step. Single-threaded.
 #pragma once
 
 #include <functional>
@@ -16,7 +16,7 @@ class ExportQueue {
   struct Request {
     Manifest manifest;
     std::filesystem::path directory;
-    std::function<void(std::vector<wire::PartName>)> read;  // from any node; answered by on_parts()
+    std::function<void(std::vector<wire::PartName>)> read;  // requests parts from any node; see on_parts()
     std::function<void(const wire::SavepointWritten&)> answer;
   };
   /// Does the work on another thread, and then calls `then` on this one.
@@ -35,7 +35,7 @@ class ExportQueue {
   std::filesystem::path scratch_;
   Background background_;
   std::optional<Request> running_;
-  std::shared_ptr<SavepointExport> export_;  // of that; owned with the background's work
+  std::shared_ptr<SavepointExport> export_;  // the running export; shared with the background work
   std::optional<Request> next_;
 };
 

@@ -1,4 +1,4 @@
-// How much memory and processor time this process takes. Any thread.
+// Measures the memory and processor time of this process. Thread-safe.
 #pragma once
 
 #include <optional>
@@ -7,7 +7,7 @@
 
 namespace weir {
 
-/// Empty where the system does not say.
+/// Returns nothing if the system does not provide the metrics.
 std::optional<wire::ProcessFigures> process_figures();
 
 }  // namespace weir

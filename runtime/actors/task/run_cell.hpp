@@ -1,4 +1,4 @@
-// What goes between a task's actor and those who measure the task, beside its figures.
+// Data that a task's actor shares with the threads that measure the task, in addition to its metrics.
 #pragma once
 
 #include <atomic>
@@ -8,15 +8,15 @@
 
 namespace weir {
 
-/// Which thread runs a task. That thread writes, any reads.
+/// Records which thread is running a task. That thread writes, and any thread may read.
 class RunCell {
  public:
   void begin();
   void end() { current_.store(0, std::memory_order_release); }
 
-  /// Differs from one run to the next; 0 between them.
+  /// Returns an id that differs between runs, or 0 while the task is not running.
   std::uint64_t current() const { return current_.load(std::memory_order_acquire); }
-  /// As the system numbers threads.
+  /// Returns the operating system's thread id.
   static int thread_of(std::uint64_t run) { return static_cast<int>(run >> 32); }
 
  private:
@@ -24,13 +24,13 @@ class RunCell {
   std::uint32_t runs_ = 0;
 };
 
-/// Some figures take work that only the task's thread can do, and a task that waits does nothing. So whoever looks at a task asks it to
-/// measure, for the next look; a job that nobody looks at measures nothing. Any thread.
+/// Asks a task to update the metrics that only its own thread can compute. Each reader triggers the update for the next read, so idle tasks
+/// stay current, and a job that nobody monitors measures nothing. Thread-safe.
 class MeasureBell {
  public:
   /// `ring` makes the task call answer() and measure.
   void connect(std::function<void()> ring);
-  /// Does nothing while a request is unanswered, or was made a moment ago.
+  /// Does nothing if a request is pending or was made very recently.
   void ring(std::int64_t now_ns);
   void answer();
 

@@ -1,8 +1,8 @@
-// Tables know the memory of their entries, but not what these own on the heap, such as texts and lists, and that is often most of it.
-// Snapshots show it. So this estimates the encoded size of each operator's state: that of the last full snapshot, and what deltas have
-// brought since, as far as the tables have grown enough for that to be new entries and not changed ones.
+// Estimates the encoded size of each operator's state from its snapshots, because tables do not count the heap memory that their entries
+// own. The estimate is the size of the last full snapshot plus the later deltas. A delta counts only as far as the tables have grown, since
+// the rest of it must be updates of existing entries.
 //
-// Pure: one thread.
+// Single-threaded.
 #pragma once
 
 #include <cstdint>
@@ -16,10 +16,10 @@ namespace weir {
 class StoredSizes {
  public:
   void add(CheckpointId checkpoint, std::uint32_t node, const StateChunk& chunk);
-  /// All chunks of the checkpoint were added. `table_bytes` is the memory that the task's tables know of.
+  /// Call it after all chunks of the checkpoint were added. `table_bytes` is the memory that the task's tables report.
   void finish(CheckpointId checkpoint, SnapshotMode mode, std::uint64_t table_bytes);
 
-  /// By operator; those at the end that have stored nothing are left out.
+  /// Returns the sizes by operator. Trailing operators without stored state are omitted.
   const std::vector<std::uint64_t>& bytes() const { return bytes_; }
 
  private:
@@ -30,9 +30,9 @@ class StoredSizes {
   };
 
   CheckpointId checkpoint_ = 0;
-  std::vector<Stored> open_;         // of that checkpoint
-  std::vector<std::uint64_t> full_;  // bytes of entries
-  std::vector<Stored> deltas_;       // since then
+  std::vector<Stored> open_;         // the checkpoint in progress
+  std::vector<std::uint64_t> full_;  // entry bytes in the last full snapshot
+  std::vector<Stored> deltas_;       // the deltas since that snapshot
   std::uint64_t table_bytes_ = 0;    // at the full snapshot
   std::vector<std::uint64_t> bytes_;
 };

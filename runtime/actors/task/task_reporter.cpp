@@ -9,7 +9,7 @@ namespace weir {
 namespace {
 
 constexpr std::uint64_t kReportsPerStateSample = 64;
-constexpr Duration kBetweenStateSamples{500};  // at the most, for a task that is held back and seldom runs
+constexpr Duration kBetweenStateSamples{500};  // the maximum, for a backpressured task that rarely runs
 
 TaskLayout layout_of_task(const Plan& plan, const TaskWiring& wiring, const Task& task) {
   TaskLayout layout{task.operator_metrics(), wiring.input_edges};

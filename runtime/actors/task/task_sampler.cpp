@@ -13,12 +13,12 @@
 namespace weir {
 namespace {
 
-constexpr std::uint64_t kBetweenSamplesUs = 20'000;  // on average; uneven, so that no rhythm of the job is always met at the same point
-constexpr std::uint64_t kQuietRounds = 25;           // without a running task, after which rounds are five times as far apart
+constexpr std::uint64_t kBetweenSamplesUs = 20'000;  // on average; jittered, to avoid aliasing with periodic work
+constexpr std::uint64_t kQuietRounds = 25;           // idle rounds, after which sampling is five times slower
 constexpr std::uint64_t kRoundsPerCrowding = 10;
 constexpr std::size_t kMostThreadsKnown = 1024;  // stand-ins come and go
 
-/// The beginning of what the system says of a thread of this process; empty when it says nothing.
+/// Returns the start of a thread's file in /proc, or an empty string if it cannot be read.
 std::string about_thread(int thread, const char* file) {
   const std::string path = "/proc/self/task/" + std::to_string(thread) + "/" + file;
   const int descriptor = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
@@ -65,7 +65,7 @@ void TaskSampler::loop() {
       for (const std::uint32_t task : tasks_) {
         if (sample(board_->tasks[task])) last_busy = round_;
       }
-    } catch (const std::bad_alloc&) {  // at the memory limit it is for a task to fail, and to say which operator wanted more
+    } catch (const std::bad_alloc&) {  // at the memory limit a task should fail instead, and name its operator
       threads_.clear();
     }
   }
@@ -79,7 +79,7 @@ bool TaskSampler::sample(TaskCell& cell) {
   TimeSample found{activity.node.load(std::memory_order_relaxed)};
   const SleepCause cause = activity.cause.load(std::memory_order_relaxed);
   const char state = state_of_thread(thread);
-  // A thread that has gone on meanwhile may sleep for another reason.
+  // If the thread has moved on meanwhile, it may be sleeping for another reason.
   const bool is_same = cell.run.current() == run && activity.node.load(std::memory_order_relaxed) == found.node &&
                        activity.cause.load(std::memory_order_relaxed) == cause;
   if (is_same && state == 'S') found.asleep = cause;

@@ -1,6 +1,6 @@
-// Finds out which operator of a chain takes its task's time, and whether it computes or sleeps, also within one long call. A thread looks
-// at the running tasks of an attempt some fifty times a second, and asks the system what their threads are doing. Processor time alone
-// would not do: on a crowded machine code that computes would look like code that blocks.
+// A sampling profiler that finds which operator of a chain uses its task's time, and whether it computes or blocks, even within one long
+// call. A thread samples the running tasks of an attempt about fifty times a second, and reads the state of their threads from the system.
+// Processor time alone is not enough: on an overloaded machine, code that computes would look like code that blocks.
 #pragma once
 
 #include <condition_variable>
@@ -17,27 +17,27 @@ namespace weir {
 
 class TaskSampler {
  public:
-  /// `here` tells of each task of the board whether it is in this process.
+  /// `here` says for each task of the board whether it runs in this process.
   TaskSampler(std::shared_ptr<JobBoard> board, const std::vector<bool>& here);
   ~TaskSampler();
   TaskSampler(const TaskSampler&) = delete;
   TaskSampler& operator=(const TaskSampler&) = delete;
 
  private:
-  /// How much of the time in which a thread was awake it has had to wait for a processor of late.
+  /// The recent share of a thread's runnable time that it spent waiting for a processor.
   struct Crowding {
-    std::uint64_t ran_ns = 0;  // this and the next as the system last told them
+    std::uint64_t ran_ns = 0;  // both times as the system last reported them
     std::uint64_t waited_ns = 0;
-    std::uint64_t round = 0;  // in which it did
+    std::uint64_t round = 0;  // the round of that report
     double share = 0;
   };
 
   void loop();
-  /// False unless the task runs.
+  /// Returns false if the task is not running.
   bool sample(TaskCell& cell);
   double share_without_core(int thread);
 
-  const std::shared_ptr<JobBoard> board_;  // shared with the tasks and whoever watches the job
+  const std::shared_ptr<JobBoard> board_;  // shared with the tasks and the job's monitors
   std::vector<std::uint32_t> tasks_;
   std::map<int, Crowding> threads_;
   std::uint64_t round_ = 0;

@@ -6,8 +6,8 @@
 namespace weir {
 namespace {
 
-constexpr Duration kWaitForCut{20'000};       // for which a reader may delay a checkpoint, and with it what sinks publish
-constexpr Duration kRestWithoutCut{300'000};  // so a job whose backlog is longer than that is seldom delayed in vain
+constexpr Duration kWaitForCut{20'000};       // how long a reader may delay a checkpoint, and so the sinks' commits
+constexpr Duration kRestWithoutCut{300'000};  // the backoff, so that a job with a longer backlog is rarely delayed
 
 }  // namespace
 

@@ -1,6 +1,6 @@
-// What a task answers to those who read materialized views. A checkpoint whose barriers overtook rows is no cut through the views, since
-// some have seen a row that is still in flight to others. So under back pressure a reader may ask all tasks of the job to wait longer for
-// barriers, until the leader reports a cut.
+// Serves reads of a task's materialized views. Only an aligned checkpoint (a "cut") gives a consistent snapshot of all views: in an
+// unaligned one, some views have seen a row that is still in flight to others. Under backpressure, a reader can therefore ask all tasks of
+// the job to wait longer for barriers, until the leader reports an aligned checkpoint.
 //
 // Part of the task's actor, whose thread it uses.
 #pragma once
@@ -26,7 +26,7 @@ struct WantCut {};
 struct CutComplete {
   CheckpointId checkpoint = 0;
 };
-/// Back to the worker that asked.
+/// The reply to the worker.
 struct ViewsRead {
   wire::ViewAnswers read;
 };
@@ -41,12 +41,12 @@ class TaskViewReader {
   void on_cut(CheckpointId checkpoint);
   void on_complete(CheckpointId checkpoint);
 
-  /// False for a while after waiting has brought no cut.
+  /// Returns false for a while after waiting has failed to produce an aligned checkpoint.
   bool begin_to_wait_for_cut(ProcessingTime now);
-  /// For the next checkpoint.
+  /// Returns the alignment timeout for the next checkpoint.
   Duration alignment_limit(Duration of_job, ProcessingTime now) const;
 
-  /// Without the fields that say which task this is.
+  /// The caller fills in the fields that identify the task.
   wire::TaskViews answer(const wire::ViewQuestion& wanted);
 
  private:

@@ -1,4 +1,4 @@
-// Which checkpoints the readers of materialized views may see. A cluster's leader and a job in one process decide it alike.
+// Decides which checkpoints the readers of materialized views may see, both on a cluster's leader and in a standalone job.
 #pragma once
 
 #include <algorithm>
@@ -8,7 +8,7 @@
 
 namespace weir {
 
-/// Whether the job has views, and the checkpoint no rows in flight.
+/// True if the job has views, and the checkpoint has no in-flight rows.
 inline bool is_cut_through_views(const Manifest& manifest) {
   const auto is_view = [](const OperatorParts& one) { return one.name.starts_with(kViewPrefix); };
   const auto has_rows_in_flight = [](const OperatorParts& one) {

@@ -1,5 +1,5 @@
-// A task that waits does not run, so it cannot count that time itself. It notes here what it begins to wait for, and a reader adds the
-// wait that is still going on. The task's thread writes, any thread reads. Times are nanoseconds of the steady clock.
+// Accounts for the time that a task spends waiting. A waiting task cannot count that time itself, so it records when each wait starts, and
+// readers add the wait in progress. The task's thread writes, and any thread may read. Times are nanoseconds of the steady clock.
 #pragma once
 
 #include <cstdint>
@@ -9,12 +9,12 @@
 
 namespace weir {
 
-/// How a task has spent the time in which it did not run. No value ever falls.
+/// The time during which a task was not running, by cause. All values are monotonic.
 struct WaitTimes {
   std::uint64_t held_back_ns = 0;
   std::uint64_t idle_ns = 0;
   std::uint64_t refusing_ns = 0;
-  std::uint64_t capacity_used_ns = 0;  // each moment counts by the share of its capacity that an asynchronous step used then
+  std::uint64_t capacity_used_ns = 0;  // time weighted by the share of an asynchronous operator's capacity in use
 };
 
 class WaitBoard {

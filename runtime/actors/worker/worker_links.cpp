@@ -9,7 +9,7 @@
 namespace weir {
 
 void WorkerLinks::open(const wire::Deploy& deploy, std::vector<caf::actor> tasks) {
-  const auto shared = std::make_shared<const std::vector<caf::actor>>(std::move(tasks));  // by the links
+  const auto shared = std::make_shared<const std::vector<caf::actor>>(std::move(tasks));  // shared by the links
   const auto self = caf::actor_cast<caf::actor>(worker_);
   for (std::uint32_t peer = 0; peer < deploy.workers.size(); ++peer) {
     if (peer == deploy.self) continue;
@@ -24,7 +24,7 @@ void WorkerLinks::open(const wire::Deploy& deploy, std::vector<caf::actor> tasks
 void WorkerLinks::on_connected(std::uint32_t peer, const caf::actor& other) { worker_->send(links_.at(peer), message::Call{other}); }
 
 void WorkerLinks::on_hello(std::uint32_t peer, caf::actor link) {
-  constexpr std::size_t kMostWaiting = 1024;  // whatever strangers say before the attempt is known
+  constexpr std::size_t kMostWaiting = 1024;  // bounds the connections that arrive before the attempt is known
   if (hellos_.size() >= kMostWaiting) return;
   hellos_.emplace_back(peer, std::move(link));
   if (opened_) hand_over_hellos();

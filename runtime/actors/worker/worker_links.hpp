@@ -1,5 +1,5 @@
-// A worker's links to the other workers of its attempt, one to each. Of two workers the one with the lower number calls, and its call may
-// come before this one knows the attempt. Belongs to the worker's actor; one thread.
+// Manages a worker's links to the other workers of its attempt, one to each. The worker with the lower number connects, and may do so
+// before the other one knows the attempt. Owned by the worker's actor; single-threaded.
 #pragma once
 
 #include <cstdint>
@@ -18,17 +18,17 @@ class WorkerLinks {
   /// Borrows both.
   WorkerLinks(caf::event_based_actor* worker, const WorkerOptions& options) : worker_(worker), options_(options) {}
 
-  /// Once. `tasks` are those of the plan, and null where they are not here.
+  /// Call it once. `tasks` has an element for each task of the plan, which is null for remote tasks.
   void open(const wire::Deploy& deploy, std::vector<caf::actor> tasks);
-  /// Worker `peer` was reached, and `other` is its door.
+  /// Call it when the connection to worker `peer` is established. `other` is that worker's listener.
   void on_connected(std::uint32_t peer, const caf::actor& other);
-  /// Worker `peer` has called, and `link` is its end.
+  /// Call it when worker `peer` has connected. `link` is its end of the link.
   void on_hello(std::uint32_t peer, caf::actor link);
   void on_linked(std::uint32_t peer) { linked_.insert(peer); }
   void close();
 
   bool all_stand() const { return linked_.size() >= links_.size(); }
-  /// By task; null where the task is here.
+  /// Returns the link for each task, or null for local tasks.
   const std::vector<caf::actor>& of_tasks() const { return of_tasks_; }
 
  private:
@@ -39,8 +39,8 @@ class WorkerLinks {
   bool opened_ = false;
   std::map<std::uint32_t, caf::actor> links_;  // by the worker at the other end
   std::vector<caf::actor> of_tasks_;
-  std::set<std::uint32_t> linked_;                            // workers whose links stand
-  std::vector<std::pair<std::uint32_t, caf::actor>> hellos_;  // that came before open()
+  std::set<std::uint32_t> linked_;                            // workers whose links are established
+  std::vector<std::pair<std::uint32_t, caf::actor>> hellos_;  // connections that arrived before open()
 };
 
 }  // namespace weir

@@ -1,11 +1,11 @@
-// Connections and the files of stores are many, and the usual limit of 1,024 descriptors is few.
+// Connections and the files of state on disk easily exceed the default limit of 1,024 file descriptors.
 #pragma once
 
 #include <sys/resource.h>
 
 namespace weir {
 
-/// To the hard limit. If that fails, the old limit stays.
+/// Raises the soft limit to the hard limit. If that fails, the old limit stays.
 inline void raise_descriptor_limit() {
   rlimit limit{};
   if (::getrlimit(RLIMIT_NOFILE, &limit) != 0) return;

@@ -1,4 +1,4 @@
-// In a file that is mapped into memory, a sector that cannot be read ends the process. So the system is asked to read it first.
+// An unreadable sector in a memory-mapped file kills the process on access. Populating the pages first turns that into an error.
 #pragma once
 
 #include <cerrno>
@@ -9,7 +9,7 @@
 
 namespace weir {
 
-/// False when the disk cannot read them. Before Linux 5.14 it cannot tell, and says true.
+/// Returns false if the disk cannot read the bytes. Before Linux 5.14 it always returns true.
 inline bool load_mapped_bytes(const void* first, std::size_t bytes) {
   const auto begin = reinterpret_cast<std::uintptr_t>(first);
   const std::uintptr_t before = begin % static_cast<std::uintptr_t>(::getpagesize());

@@ -8,13 +8,13 @@
 namespace weir::detail {
 namespace {
 
-/// Ordinary ones: a limit on memory would count all of a last huge page.
+/// Rounds up to normal pages, because a memory limit would count all of a partly used huge page.
 std::size_t whole_pages(std::size_t bytes) {
   const auto page = static_cast<std::size_t>(::getpagesize());
   return (bytes + page - 1) / page * page;
 }
 
-// Under a limit on memory, the heap may have room that the system counts as taken. What comes from there is told by its odd alignment.
+// Under a memory limit, the heap may have free space that the system counts as used. Blocks from the heap are recognized by this offset.
 constexpr std::size_t kHeapOffset = 4096;
 constexpr std::align_val_t kHeapAlignment{2 * kHeapOffset};
 
@@ -32,7 +32,7 @@ void* map_pages(std::size_t bytes) {
   char* const memory = static_cast<char*>(mapped) + before;
   if (before > 0) munmap(mapped, before);
   if (before < kHugePage) munmap(memory + size, kHugePage - before);
-  madvise(memory, size, MADV_HUGEPAGE);  // a wish: without huge pages all is the same, only slower
+  madvise(memory, size, MADV_HUGEPAGE);  // only a hint: without huge pages, access is just slower
   return memory;
 }
 

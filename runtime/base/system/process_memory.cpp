@@ -28,7 +28,7 @@ std::uint64_t data_bytes() {
   return file ? pages * static_cast<std::uint64_t>(::getpagesize()) : 0;
 }
 
-/// The first thread's stack is not counted. The folder has a link for each thread, and the usual two.
+/// Counts all threads but the first, whose stack the limit ignores. The directory has one link per thread, plus two.
 std::uint64_t later_threads() {
   struct stat tasks{};
   return ::stat("/proc/self/task", &tasks) == 0 && tasks.st_nlink > 3 ? tasks.st_nlink - 3 : 0;
@@ -63,7 +63,7 @@ std::uint64_t within_memory_limit(std::uint64_t bytes) {
 }
 
 std::uint64_t limit_with_stacks(std::uint64_t bytes, std::uint64_t task_threads) {
-  constexpr std::uint64_t kOtherThreads = 9;  // than those that run tasks
+  constexpr std::uint64_t kOtherThreads = 9;  // threads that do not run tasks
   if (task_threads == 0) task_threads = std::max(1U, std::thread::hardware_concurrency());
   return bytes + (task_threads + kOtherThreads) * stack_bytes();
 }

@@ -1,4 +1,4 @@
-// From a host and a port to the addresses that the system's socket calls take, and to a TCP socket that listens at one.
+// Resolves a host and port to socket addresses, and opens TCP sockets for them.
 #pragma once
 
 #include <cstdint>
@@ -21,7 +21,7 @@ struct SocketAddress {
 /// Decides what the host "*" means: this machine to connect to, or all of its addresses to listen at.
 enum class AddressUse : std::uint8_t { Connect, Listen };
 
-/// All addresses of a host, at least one, the best first. May wait for a name service. The Error gives only the reason.
+/// Returns at least one address, in order of preference. May block on DNS. The Error contains only the reason.
 Result<std::vector<SocketAddress>> look_up(const Address& address, AddressUse use = AddressUse::Connect);
 
 /// A TCP socket of the address's family that does not block and is not inherited. If it is not valid, errno says why.

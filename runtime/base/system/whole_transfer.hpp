@@ -1,5 +1,5 @@
-// A read or write at an offset may be interrupted, or do only a part. These go on until all is done, and otherwise return false with errno
-// set: to ENODATA if the file ends first. Any thread.
+// Positional reads and writes that retry after interruptions and partial transfers. On failure they return false and set errno, to ENODATA
+// if the file ends early. Thread-safe.
 #pragma once
 
 #include <cerrno>

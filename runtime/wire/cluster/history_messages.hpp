@@ -1,4 +1,4 @@
-// How jobs' histories get from node to node. The packet names the job. Values.
+// The messages that replicate job histories between nodes. The packet identifies the job. Values.
 //
 //   leader -> all that may lead    HistorySteps                     as they are made
 //   node   -> another              HistoryWanted -> HistoryCopy     job after job, when it has started or has missed steps
@@ -16,11 +16,11 @@ struct HistorySteps {
 };
 WEIR_LAZY_RECORD(HistorySteps, steps);
 
-/// Of the first job from the packet's on.
+/// Requests the history of the first job whose id is at least the packet's.
 struct HistoryWanted {};
 WEIR_LAZY_RECORD(HistoryWanted);
 
-/// All that the sender keeps of a job; job 0: it has no further one.
+/// The sender's whole history of a job. Job 0 means that it has no further jobs.
 struct HistoryCopy {
   std::vector<HistoryStep> steps;
 };
