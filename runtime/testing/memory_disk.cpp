@@ -13,7 +13,7 @@ namespace {
 using ByteMap = std::map<std::string, std::string, std::less<>>;
 using SharedBytes = std::shared_ptr<const ByteMap>;  // shared by a store, its scans and its copies; copied on write
 
-class MemoryScan final : public ColdScan {
+class MemoryScan final : public StoreScan {
  public:
   MemoryScan(SharedBytes all, const std::string& first, const std::string& end)
       : all_(std::move(all)), at_(all_->lower_bound(first)), end_(all_->lower_bound(end)) {}
@@ -30,7 +30,7 @@ class MemoryScan final : public ColdScan {
   ByteMap::const_iterator end_;
 };
 
-class MemoryLog final : public ColdLog {
+class MemoryLog final : public BlockLog {
  public:
   void append(std::span<const std::byte> block) override { blocks_.emplace_back(block.begin(), block.end()); }
   std::vector<std::byte> read(std::size_t number) override { return blocks_.at(number); }
@@ -39,7 +39,7 @@ class MemoryLog final : public ColdLog {
   std::vector<std::vector<std::byte>> blocks_;
 };
 
-class MemoryStore final : public ColdStore {
+class MemoryStore final : public KeyValueStore {
  public:
   MemoryStore(std::map<CopyId, SharedBytes>& copies, std::optional<CopyId> from)
       : copies_(copies), all_(from ? std::make_shared<ByteMap>(*copies.at(*from)) : std::make_shared<ByteMap>()) {}
@@ -52,7 +52,7 @@ class MemoryStore final : public ColdStore {
     }
   }
 
-  std::unique_ptr<ColdScan> scan(std::string first, std::string end) override { return std::make_unique<MemoryScan>(all_, first, end); }
+  std::unique_ptr<StoreScan> scan(std::string first, std::string end) override { return std::make_unique<MemoryScan>(all_, first, end); }
   void change(Change change, std::string_view key, std::string_view value) override {
     waiting_.emplace_back(change, std::string(key), std::string(value));
   }
@@ -83,8 +83,8 @@ class MemoryStore final : public ColdStore {
   }
 
   std::uint64_t bytes() const override {
-    constexpr std::uint64_t kUsualPageBytes = 50;
-    return all_->size() * kUsualPageBytes;
+    constexpr std::uint64_t kTypicalPageBytes = 50;
+    return all_->size() * kTypicalPageBytes;
   }
   bool is_stalled() const override { return false; }
 
@@ -96,13 +96,13 @@ class MemoryStore final : public ColdStore {
   bool is_copying_ = false;
 };
 
-class MemoryDisk final : public ColdDisk {
+class MemoryDisk final : public StoreFactory {
  public:
-  std::unique_ptr<ColdStore> open_store() override { return std::make_unique<MemoryStore>(copies_, std::nullopt); }
-  std::unique_ptr<ColdStore> open_copy(CopyId copy) override {
+  std::unique_ptr<KeyValueStore> open_store() override { return std::make_unique<MemoryStore>(copies_, std::nullopt); }
+  std::unique_ptr<KeyValueStore> open_copy(CopyId copy) override {
     return copies_.contains(copy) ? std::make_unique<MemoryStore>(copies_, copy) : nullptr;
   }
-  std::unique_ptr<ColdLog> open_log() override { return std::make_unique<MemoryLog>(); }
+  std::unique_ptr<BlockLog> open_log() override { return std::make_unique<MemoryLog>(); }
   void drop_abandoned_copies() override {}
   std::string why_full() override { return {}; }
 

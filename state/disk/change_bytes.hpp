@@ -9,7 +9,7 @@
 
 #include <weir/base/check.hpp>
 #include <weir/state/big_endian.hpp>
-#include <weir/state/cold_store.hpp>
+#include <weir/state/key_value_store.hpp>
 #include <weir/state/schema_rows.hpp>
 
 namespace weir {
@@ -17,28 +17,28 @@ namespace weir {
 inline constexpr std::size_t kLongestStoreKeyBytes = 254;
 
 /// Returns an upper bound on the encoded size.
-inline std::size_t stored_bytes_of(const ColdStore::Changed& changed) {
+inline std::size_t stored_bytes_of(const KeyValueStore::ChangeEntry& entry) {
   constexpr std::size_t kFrameBytes = 12;
-  return kFrameBytes + changed.key.size() + changed.value.size();
+  return kFrameBytes + entry.key.size() + entry.value.size();
 }
 
-inline void append_change(std::string& bytes, const ColdStore::Changed& changed) {
-  WEIR_CHECK(changed.key.size() <= kLongestStoreKeyBytes, "a store's key is too long:", changed.key.size());
-  bytes += static_cast<char>(changed.change);
-  bytes += static_cast<char>(changed.key.size());
-  bytes += changed.key;
-  append_length(bytes, changed.value.size());
-  bytes += changed.value;
+inline void append_change(std::string& bytes, const KeyValueStore::ChangeEntry& entry) {
+  WEIR_CHECK(entry.key.size() <= kLongestStoreKeyBytes, "a store's key is too long:", entry.key.size());
+  bytes += static_cast<char>(entry.change);
+  bytes += static_cast<char>(entry.key.size());
+  bytes += entry.key;
+  append_length(bytes, entry.value.size());
+  bytes += entry.value;
 }
 
 /// These two functions do not validate their input, which must come from append_change().
 inline std::string_view key_of_change(std::string_view bytes) { return bytes.substr(2, static_cast<unsigned char>(bytes[1])); }
 
-inline ColdStore::Changed take_change(std::string_view& bytes) {
-  ColdStore::Changed changed{static_cast<ColdStore::Change>(bytes[0]), key_of_change(bytes), {}};
-  bytes.remove_prefix(2 + changed.key.size());
-  changed.value = take_bytes(bytes, take_length(bytes));
-  return changed;
+inline KeyValueStore::ChangeEntry take_change(std::string_view& bytes) {
+  KeyValueStore::ChangeEntry entry{static_cast<KeyValueStore::Change>(bytes[0]), key_of_change(bytes), {}};
+  bytes.remove_prefix(2 + entry.key.size());
+  entry.value = take_bytes(bytes, take_length(bytes));
+  return entry;
 }
 
 /// Returns the first eight bytes of a key as an integer, which decides most comparisons.

@@ -6,7 +6,7 @@
 #include <memory>
 #include <optional>
 
-#include <weir/state/cold_store.hpp>
+#include <weir/state/key_value_store.hpp>
 #include <weir/state/page_codec.hpp>
 
 namespace weir {
@@ -14,7 +14,7 @@ namespace weir {
 class ChangeLog {
  public:
   /// Borrows both arguments.
-  ChangeLog(ColdDisk& disk, const PageCodec& codec) : disk_(disk), codec_(codec) {}
+  ChangeLog(StoreFactory& disk, const PageCodec& codec) : disk_(disk), codec_(codec) {}
 
   void add(const StateChunk& chunk);
   /// Ends the current segment at this checkpoint's barrier. next() then reads from the start of the log up to here.
@@ -27,13 +27,13 @@ class ChangeLog {
 
  private:
   struct Part {
-    std::unique_ptr<ColdLog> blocks;
+    std::unique_ptr<BlockLog> blocks;
     std::vector<ChunkKind> kinds = {};
     std::uint64_t bytes = 0;
     std::uint64_t checkpoint = 0;  // the checkpoint that ended the segment; 0 while it is open
   };
 
-  ColdDisk& disk_;
+  StoreFactory& disk_;
   const PageCodec& codec_;
   std::deque<Part> parts_;
   std::size_t part_ = 0;  // with block_, the read position of next()

@@ -31,12 +31,12 @@ std::uint32_t at_most_32_bits(std::size_t bytes) {
 
 }  // namespace
 
-ColdPages::ColdPages(HotTable& table, const PageCodec& codec, std::unique_ptr<ColdStore> store)
+ColdPages::ColdPages(HotTable& table, const PageCodec& codec, std::unique_ptr<KeyValueStore> store)
     : table_(table),
       unpacked_(dynamic_cast<UnpackedPages*>(&table)),
       codec_(codec),
       store_(std::move(store)),
-      dues_(*store_),
+      deadlines_(*store_),
       loaded_(codec.empty_chunk(ChunkKind::Entries)) {
   table_.page_through(*this);
 }
@@ -101,7 +101,7 @@ void ColdPages::load_missing() {
 }
 
 std::span<const PageId> ColdPages::wake(DueLane lane, std::int64_t until) {
-  woken_ = dues_.take(lane, until, std::clamp<std::size_t>(kWokenBytes / (page_bytes_ + 1), 1, kWokenTogether));
+  woken_ = deadlines_.take(lane, until, std::clamp<std::size_t>(kWokenBytes / (page_bytes_ + 1), 1, kWokenTogether));
   fetch_pages(woken_);
   for (const PageId id : woken_) resident_[resident_.find(id)].pinned_in = next_flush_;
   return woken_;
@@ -113,7 +113,7 @@ void ColdPages::index(std::uint32_t slot, const Dues& dues) {
     const std::optional<std::int64_t> time = dues.times[static_cast<std::size_t>(lane)];
     std::optional<std::int64_t>& indexed = known.times[static_cast<std::size_t>(lane)];
     if (!time || (indexed && DueAt{*indexed, known.order} <= DueAt{*time, dues.order})) continue;
-    dues_.add(lane, {*time, dues.order}, resident_[slot].id);
+    deadlines_.add(lane, {*time, dues.order}, resident_[slot].id);
     indexed = time;
     known.order = dues.order;
     uncommitted_ = true;
@@ -121,7 +121,7 @@ void ColdPages::index(std::uint32_t slot, const Dues& dues) {
 }
 
 void ColdPages::begin_flush(SnapshotMode mode) {
-  const auto woken = dues_.erase_taken();
+  const auto woken = deadlines_.erase_taken();
   uncommitted_ = uncommitted_ || !woken.empty();
   for (const auto& [lane, id] : woken) indexed_[resident_.find(id)].times[static_cast<std::size_t>(lane)].reset();
   for (const auto& [lane, id] : woken) index(resident_.find(id), table_.dues_of(id));
@@ -163,7 +163,7 @@ void ColdPages::write(const StateChunk& chunk) {
     if (run_.records.empty() || run_.page != record.page) {
       write_run();
       run_.page = record.page;
-      run_.change = is_alone ? ColdStore::Change::Put : ColdStore::Change::Merge;
+      run_.change = is_alone ? KeyValueStore::Change::Put : KeyValueStore::Change::Merge;
     }
     run_.records += record.bytes;
     page.stored = is_alone ? fingerprint : Page::kSeveral;
@@ -183,15 +183,15 @@ void ColdPages::erase_record(std::uint32_t slot, const PageCodec::Record& record
   Page& page = resident_[slot];
   if (page.stored == Page::kSeveral) {
     page.stored_bytes -= std::min(page.stored_bytes, at_most_32_bits(record.bytes.size()));
-    return store_->change(ColdStore::Change::Merge, key_of_page(page.id), record.bytes);
+    return store_->change(KeyValueStore::Change::Merge, key_of_page(page.id), record.bytes);
   }
   if (page.stored != fingerprint_of(record.key)) return;
-  store_->change(ColdStore::Change::Erase, key_of_page(page.id), {});
+  store_->change(KeyValueStore::Change::Erase, key_of_page(page.id), {});
   page.stored = Page::kEmpty;
   if (!table_.paging.has_dues) return;
   const Dues known = std::exchange(indexed_[slot], {});
   for (const DueLane lane : {DueLane::First, DueLane::Second}) {
-    if (const auto time = known.times[static_cast<std::size_t>(lane)]) dues_.erase(lane, {*time, known.order}, page.id);
+    if (const auto time = known.times[static_cast<std::size_t>(lane)]) deadlines_.erase(lane, {*time, known.order}, page.id);
   }
 }
 
@@ -246,9 +246,9 @@ void ColdPages::restore(const StateChunk& chunk, const std::function<void()>& in
   restoring_ = false;
 }
 
-std::unique_ptr<ColdScan> ColdPages::scan(PageId first) { return store_->scan(key_of_page(first), {static_cast<char>(kPagePrefix + 1)}); }
+std::unique_ptr<StoreScan> ColdPages::scan(PageId first) { return store_->scan(key_of_page(first), {static_cast<char>(kPagePrefix + 1)}); }
 
-PageId ColdPages::page_at(const ColdScan::Entry& entry) {
+PageId ColdPages::page_at(const StoreScan::Entry& entry) {
   std::string_view id = entry.key.substr(1);
   return take_big_endian<PageId>(id);
 }
@@ -256,7 +256,7 @@ PageId ColdPages::page_at(const ColdScan::Entry& entry) {
 std::size_t ColdPages::held_bytes() const {
   constexpr std::size_t kIndexBytes = 32;  // an upper bound per page, or per taken index entry
   const std::size_t page_bytes = sizeof(Page) + kIndexBytes + (table_.paging.has_dues ? sizeof(Dues) : 0);
-  return resident_.size() * page_bytes + dues_.taken() * kIndexBytes;
+  return resident_.size() * page_bytes + deadlines_.taken() * kIndexBytes;
 }
 
 }  // namespace weir

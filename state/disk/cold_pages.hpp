@@ -25,10 +25,10 @@ class ColdPages final : public Pager {
   static constexpr std::size_t kFlushedPerStep = 8192;  // rows; far more than one batch changes, so that a flush terminates
 
   /// Becomes the table's pager. Either the table must be empty, or the store, in which case the first flush must be a full one.
-  ColdPages(HotTable& table, const PageCodec& codec, std::unique_ptr<ColdStore> store);
+  ColdPages(HotTable& table, const PageCodec& codec, std::unique_ptr<KeyValueStore> store);
 
   void fetch(PageHashes hashes) override;
-  std::optional<DueAt> next_due(DueLane lane) const override { return dues_.next(lane); }
+  std::optional<DueAt> next_due(DueLane lane) const override { return deadlines_.next(lane); }
   std::span<const PageId> wake(DueLane lane, std::int64_t until) override;
 
   void begin_flush(SnapshotMode mode);
@@ -50,10 +50,10 @@ class ColdPages final : public Pager {
   void restore(const StateChunk& chunk, const std::function<void()>& into_table);
 
   /// Scans the pages in id order, starting at `first`.
-  std::unique_ptr<ColdScan> scan(PageId first);
-  static PageId page_at(const ColdScan::Entry& entry);
+  std::unique_ptr<StoreScan> scan(PageId first);
+  static PageId page_at(const StoreScan::Entry& entry);
 
-  ColdStore& store() const { return *store_; }
+  KeyValueStore& store() const { return *store_; }
   std::size_t resident() const { return resident_.size(); }
   std::size_t held_bytes() const;
   /// Returns the number of commits that have changed the store.
@@ -74,8 +74,8 @@ class ColdPages final : public Pager {
   HotTable& table_;
   UnpackedPages* unpacked_;  // the table, if it implements this interface
   const PageCodec& codec_;
-  std::unique_ptr<ColdStore> store_;
-  DueIndex dues_;
+  std::unique_ptr<KeyValueStore> store_;
+  DueIndex deadlines_;
   ResidentPages resident_;
   std::vector<Dues> indexed_;  // by slot, if the table has deadlines: the page has index entries at or before these times
 
@@ -90,7 +90,7 @@ class ColdPages final : public Pager {
   /// Consecutive records of one page in a chunk.
   struct Run {
     PageId page = 0;
-    ColdStore::Change change = ColdStore::Change::Put;
+    KeyValueStore::Change change = KeyValueStore::Change::Put;
     std::string records;
   };
   Run run_;

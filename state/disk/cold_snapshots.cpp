@@ -9,17 +9,17 @@ namespace {
 constexpr std::uint64_t kSweptChunkBytes = 2 << 20;  // larger than other chunks, because the manifest lists every chunk
 constexpr std::uint64_t kLongestRound = 4096;        // checkpoints with changes; each adds to the manifest until the sweep completes
 constexpr std::uint64_t kLogSlackBytes = 64 << 20;
-constexpr Duration kCopyPatience{2};
+constexpr Duration kCopyTimeout{2};
 
 }  // namespace
 
-ColdSnapshots::ColdSnapshots(ColdPages& pages, const PageCodec& codec, ColdDisk& disk, StoreCopy copy)
+ColdSnapshots::ColdSnapshots(ColdPages& pages, const PageCodec& codec, StoreFactory& disk, StoreCopy copy)
     : pages_(pages), codec_(codec), log_(disk, codec), copy_(std::move(copy)) {}
 
 void ColdSnapshots::continue_chain(std::optional<CopyId> copy) {
   first_base_ = 0;
   if (!copy) return;
-  taken_[0].copy = copy_.id = *copy;
+  checkpoints_[0].copy = copy_.id = *copy;
   copied_version_ = pages_.version();
 }
 
@@ -38,16 +38,16 @@ void ColdSnapshots::log(const StateChunk& chunk) {
 
 void ColdSnapshots::begin(const SnapshotTerms& terms) {
   snapshot_ = Snapshot{terms, terms.base != 0 && first_base_ && terms.base >= *first_base_};
-  if (const auto base = taken_.find(terms.base); snapshot_->continues && base != taken_.end()) snapshot_->sweep = base->second.sweep;
+  if (const auto base = checkpoints_.find(terms.base); snapshot_->continues && base != checkpoints_.end()) snapshot_->sweep = base->second.sweep;
   log_.drop_until(terms.base);
   // Only the newest complete checkpoint or this one can be restored, so other copies are not needed.
-  const auto after = taken_.upper_bound(terms.complete);
-  const auto newest = after == taken_.begin() ? taken_.end() : std::prev(after);
-  std::map<std::uint64_t, Taken> kept;
-  if (newest != taken_.end()) kept.insert(*newest);
-  taken_ = std::move(kept);
+  const auto after = checkpoints_.upper_bound(terms.complete);
+  const auto newest = after == checkpoints_.begin() ? checkpoints_.end() : std::prev(after);
+  std::map<std::uint64_t, CheckpointInfo> kept;
+  if (newest != checkpoints_.end()) kept.insert(*newest);
+  checkpoints_ = std::move(kept);
   std::vector<CopyId> wanted{copy_.id};
-  if (!taken_.empty()) wanted.push_back(taken_.begin()->second.copy.value_or(copy_.id));
+  if (!checkpoints_.empty()) wanted.push_back(checkpoints_.begin()->second.copy.value_or(copy_.id));
   pages_.store().keep_copies(wanted);
 }
 
@@ -71,7 +71,7 @@ void ColdSnapshots::at_barrier() {
 bool ColdSnapshots::is_behind() const { return snapshot_ && snapshot_->later_bytes > snapshot_->written_bytes / 4 + kLogSlackBytes; }
 
 bool ColdSnapshots::await_copy() {
-  if (copying_) copying_ = !pages_.store().await_copy(kCopyPatience);
+  if (copying_) copying_ = !pages_.store().await_copy(kCopyTimeout);
   return !copying_;
 }
 
@@ -86,7 +86,7 @@ bool ColdSnapshots::write_some(const ChunkSink& sink) {
   if (snapshot_->scan) sweep_some(sink);
   if (snapshot_->scan || !await_copy()) return false;
   sink(chunk_of(copy_));
-  taken_[snapshot_->terms.checkpoint] = {snapshot_->sweep, copy_.id};
+  checkpoints_[snapshot_->terms.checkpoint] = {snapshot_->sweep, copy_.id};
   snapshot_.reset();
   return true;
 }
@@ -99,21 +99,21 @@ void ColdSnapshots::announce(const ChunkSink& sink) {
 void ColdSnapshots::sweep_some(const ChunkSink& sink) {
   Snapshot& snapshot = *snapshot_;
   StateChunk chunk = codec_.empty_chunk(ChunkKind::Entries);
-  bool has_gone_round = false;
-  while (!has_gone_round && chunk.block.size_bytes() < std::min(kSweptChunkBytes, snapshot.sweep_bytes)) {
+  bool is_round_complete = false;
+  while (!is_round_complete && chunk.block.size_bytes() < std::min(kSweptChunkBytes, snapshot.sweep_bytes)) {
     const auto page = snapshot.scan->next();
     if (page) codec_.add_rows(page->value, chunk.block);
     snapshot.sweep.next = page ? ColdPages::page_at(*page) + 1 : 0;
-    has_gone_round = snapshot.sweep.next == 0;
+    is_round_complete = snapshot.sweep.next == 0;
   }
   snapshot.sweep_bytes -= std::min<std::uint64_t>(snapshot.sweep_bytes, chunk.block.size_bytes());
   snapshot.written_bytes += chunk.block.size_bytes();
   if (chunk.block.rows > 0) sink(std::move(chunk));
-  if (has_gone_round) {
+  if (is_round_complete) {
     sink(codec_.empty_chunk(ChunkKind::RoundEnds));
     snapshot.sweep = {};
   }
-  if (has_gone_round || snapshot.sweep_bytes == 0) snapshot.scan.reset();
+  if (is_round_complete || snapshot.sweep_bytes == 0) snapshot.scan.reset();
 }
 
 }  // namespace weir

@@ -21,7 +21,7 @@ namespace weir {
 class ColdSnapshots {
  public:
   /// `copy` must be filled in except for its id.
-  ColdSnapshots(ColdPages& pages, const PageCodec& codec, ColdDisk& disk, StoreCopy copy);
+  ColdSnapshots(ColdPages& pages, const PageCodec& codec, StoreFactory& disk, StoreCopy copy);
 
   /// Declares that the store matches the restored checkpoint. `copy` is the local copy that the store was opened from, if any.
   void continue_chain(std::optional<CopyId> copy);
@@ -46,23 +46,23 @@ class ColdSnapshots {
 
  private:
   /// The progress of the sweep at a checkpoint.
-  struct SweepPlace {
+  struct SweepPosition {
     bool has_begun = false;
     PageId next = 0;
   };
   /// Kept for each checkpoint until a later one completes.
-  struct Taken {
-    SweepPlace sweep;
+  struct CheckpointInfo {
+    SweepPosition sweep;
     std::optional<CopyId> copy;
   };
   struct Snapshot {
     SnapshotTerms terms;
     bool continues = false;
-    SweepPlace sweep = {};
+    SweepPosition sweep = {};
     bool is_cut = false;
     bool is_announced = false;
     std::uint64_t sweep_bytes = 0;  // still to be written
-    std::unique_ptr<ColdScan> scan = {};
+    std::unique_ptr<StoreScan> scan = {};
     std::uint64_t written_bytes = 0;
     std::uint64_t later_bytes = 0;  // flushed since its barrier
   };
@@ -78,7 +78,7 @@ class ColdSnapshots {
   std::uint64_t copied_bytes_ = 0;               // the store's size at the last barrier
   bool copying_ = false;
   std::optional<std::uint64_t> first_base_;  // the oldest checkpoint that a delta can be based on; empty if there is none
-  std::map<std::uint64_t, Taken> taken_;     // by checkpoint
+  std::map<std::uint64_t, CheckpointInfo> checkpoints_;     // by checkpoint
   std::optional<Snapshot> snapshot_;
 };
 

@@ -13,7 +13,7 @@ constexpr std::uint64_t kSignBit = std::uint64_t{1} << 63;
 
 }  // namespace
 
-DueIndex::DueIndex(ColdStore& store) : store_(store) {
+DueIndex::DueIndex(KeyValueStore& store) : store_(store) {
   for (const DueLane lane : {DueLane::First, DueLane::Second}) {
     next_[static_cast<std::size_t>(lane)] = next_of(*scan_from({lane, {std::numeric_limits<std::int64_t>::min(), 0}, 0}));
   }
@@ -26,11 +26,11 @@ std::string DueIndex::key_of(const Entry& entry) {
   return key;
 }
 
-std::unique_ptr<ColdScan> DueIndex::scan_from(const Entry& first) {
+std::unique_ptr<StoreScan> DueIndex::scan_from(const Entry& first) {
   return store_.scan(key_of(first), {kDuePrefix, static_cast<char>(static_cast<int>(first.lane) + 1)});
 }
 
-std::optional<DueIndex::Entry> DueIndex::next_of(ColdScan& scan) {
+std::optional<DueIndex::Entry> DueIndex::next_of(StoreScan& scan) {
   const auto found = scan.next();
   if (!found) return std::nullopt;
   Entry entry{static_cast<DueLane>(found->key[1]), {}, 0};
@@ -43,12 +43,12 @@ std::optional<DueIndex::Entry> DueIndex::next_of(ColdScan& scan) {
 
 void DueIndex::add(DueLane lane, DueAt at, PageId page) {
   const Entry entry{lane, at, page};
-  store_.change(ColdStore::Change::Put, key_of(entry), "!");
+  store_.change(KeyValueStore::Change::Put, key_of(entry), "!");
   std::optional<Entry>& next = next_[static_cast<std::size_t>(lane)];
   if (!next || entry < *next) next = entry;
 }
 
-void DueIndex::erase(DueLane lane, DueAt at, PageId page) { store_.change(ColdStore::Change::Erase, key_of({lane, at, page}), {}); }
+void DueIndex::erase(DueLane lane, DueAt at, PageId page) { store_.change(KeyValueStore::Change::Erase, key_of({lane, at, page}), {}); }
 
 std::optional<DueAt> DueIndex::next(DueLane lane) const {
   const std::optional<Entry>& next = next_[static_cast<std::size_t>(lane)];
@@ -59,7 +59,7 @@ std::vector<PageId> DueIndex::take(DueLane lane, std::int64_t until, std::size_t
   std::optional<Entry>& next = next_[static_cast<std::size_t>(lane)];
   std::vector<PageId> pages;
   if (!next) return pages;
-  const std::unique_ptr<ColdScan> scan = scan_from(*next);
+  const std::unique_ptr<StoreScan> scan = scan_from(*next);
   for (next = next_of(*scan); next && next->at.time <= until && pages.size() < most; next = next_of(*scan)) {
     pages.push_back(next->page);
     taken_.push_back(*next);

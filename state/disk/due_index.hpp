@@ -10,7 +10,7 @@
 #include <optional>
 #include <vector>
 
-#include <weir/state/cold_store.hpp>
+#include <weir/state/key_value_store.hpp>
 #include <weir/state/hot_table.hpp>
 
 namespace weir {
@@ -18,7 +18,7 @@ namespace weir {
 class DueIndex {
  public:
   /// Borrows the store, which may already contain entries.
-  explicit DueIndex(ColdStore& store);
+  explicit DueIndex(KeyValueStore& store);
 
   /// These two functions write to the store, and the caller must commit.
   void add(DueLane lane, DueAt at, PageId page);
@@ -41,10 +41,10 @@ class DueIndex {
   };
 
   static std::string key_of(const Entry& entry);
-  std::unique_ptr<ColdScan> scan_from(const Entry& first);
-  static std::optional<Entry> next_of(ColdScan& scan);
+  std::unique_ptr<StoreScan> scan_from(const Entry& first);
+  static std::optional<Entry> next_of(StoreScan& scan);
 
-  ColdStore& store_;
+  KeyValueStore& store_;
   std::array<std::optional<Entry>, 2> next_;  // by lane: the earliest entry that may not have been taken yet
   std::vector<Entry> taken_;
 };

@@ -90,17 +90,17 @@ std::optional<std::string_view> PageCodec::add_rows(std::string_view page, Colum
 std::string merge_pages(std::span<const std::string_view> oldest_first) {
   if (const auto last = last_of_only_key(oldest_first)) return last->value ? std::string(last->bytes) : std::string();
   std::vector<StoredRecord> records;
-  SlotIndex places;
+  SlotIndex slots;
   for (std::string_view page : oldest_first) {
     while (!page.empty()) {
       const StoredRecord record = take_record(page);
       const std::uint64_t hash = hash_bytes(record.key);
-      const std::uint32_t place = places.find(hash, [&](std::uint32_t other) { return records[other].key == record.key; });
-      if (place != SlotIndex::kNone) {
-        records[place] = record;
-        if (!record.value) places.erase(hash, place);
+      const std::uint32_t slot = slots.find(hash, [&](std::uint32_t other) { return records[other].key == record.key; });
+      if (slot != SlotIndex::kNone) {
+        records[slot] = record;
+        if (!record.value) slots.erase(hash, slot);
       } else if (record.value) {
-        places.insert(hash, static_cast<std::uint32_t>(records.size()));
+        slots.insert(hash, static_cast<std::uint32_t>(records.size()));
         records.push_back(record);
       }
     }

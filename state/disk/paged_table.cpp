@@ -38,7 +38,7 @@ PagedTable::PagedTable(std::string name, std::unique_ptr<HotTable> table, const 
       copy_{std::move(name), form_of(*table_, scope.ownership)},
       is_checkpointed_(scope.checkpointed) {}
 
-void PagedTable::use_store(std::unique_ptr<ColdStore> store) {
+void PagedTable::use_store(std::unique_ptr<KeyValueStore> store) {
   auto restoring = std::make_unique<RestoringStore>(std::move(store), *disk_.stores);
   store_ = restoring.get();
   pages_.emplace(*table_, codec_, std::move(restoring));

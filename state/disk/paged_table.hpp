@@ -45,7 +45,7 @@ class PagedTable final : public Table {
  private:
   std::size_t paging_bytes() const { return pages_ ? pages_->held_bytes() + store_->held_bytes() : 0; }
   Pressure pressure();
-  void use_store(std::unique_ptr<ColdStore> store);
+  void use_store(std::unique_ptr<KeyValueStore> store);
   void spill();
   void log_some();
   void begin_flush(SnapshotMode mode);

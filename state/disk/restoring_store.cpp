@@ -4,7 +4,7 @@
 
 namespace weir {
 
-RestoringStore::RestoringStore(std::unique_ptr<ColdStore> store, ColdDisk& disk) : store_(std::move(store)), sorter_(disk) {}
+RestoringStore::RestoringStore(std::unique_ptr<KeyValueStore> store, StoreFactory& disk) : store_(std::move(store)), sorter_(disk) {}
 
 void RestoringStore::gather(const std::function<void()>& restore) {
   gathers_ = true;

@@ -9,10 +9,10 @@
 
 namespace weir {
 
-class RestoringStore final : public ColdStore {
+class RestoringStore final : public KeyValueStore {
  public:
   /// Borrows the disk.
-  RestoringStore(std::unique_ptr<ColdStore> store, ColdDisk& disk);
+  RestoringStore(std::unique_ptr<KeyValueStore> store, StoreFactory& disk);
 
   /// Runs `restore`, and buffers the changes that it makes.
   void gather(const std::function<void()>& restore);
@@ -23,7 +23,7 @@ class RestoringStore final : public ColdStore {
   void finish();
 
   void read(std::span<const std::string_view> keys, std::vector<std::string>& values) override { finished().read(keys, values); }
-  std::unique_ptr<ColdScan> scan(std::string first, std::string end) override { return finished().scan(std::move(first), std::move(end)); }
+  std::unique_ptr<StoreScan> scan(std::string first, std::string end) override { return finished().scan(std::move(first), std::move(end)); }
   void change(Change change, std::string_view key, std::string_view value) override;
   void commit() override;
 
@@ -34,12 +34,12 @@ class RestoringStore final : public ColdStore {
   bool is_stalled() const override { return store_->is_stalled(); }
 
  private:
-  ColdStore& finished() {
+  KeyValueStore& finished() {
     finish();
     return *store_;
   }
 
-  std::unique_ptr<ColdStore> store_;
+  std::unique_ptr<KeyValueStore> store_;
   ChangeSorter sorter_;
   bool gathers_ = false;
 };

@@ -8,10 +8,10 @@
 namespace weir {
 
 std::uint64_t state_memory_bytes(const StateBackend& backend) {
-  constexpr std::uint64_t kUsualBytes = std::uint64_t{1} << 30;
+  constexpr std::uint64_t kDefaultBytes = std::uint64_t{1} << 30;
   constexpr std::uint64_t kOtherBytes = std::uint64_t{512} << 20;  // for checkpoints in progress, batches and thread stacks
   const std::uint64_t all = memory_limit_bytes();
-  if (all == 0) return backend.memory_bytes != 0 ? backend.memory_bytes : kUsualBytes;
+  if (all == 0) return backend.memory_bytes != 0 ? backend.memory_bytes : kDefaultBytes;
   if (backend.memory_bytes != 0) return std::min(backend.memory_bytes, all / 4 * 3);
   return std::clamp(all - std::min(all, kOtherBytes), all / 8, all / 2);
 }

@@ -5,7 +5,7 @@
 #include <memory>
 
 #include <weir/base/result.hpp>
-#include <weir/state/cold_store.hpp>
+#include <weir/state/key_value_store.hpp>
 #include <weir/state/memory_budget.hpp>
 #include <weir/state/state_backend.hpp>
 
@@ -13,9 +13,9 @@ namespace weir {
 
 struct StateDisk {
   /// `rows_bytes`: the memory for rows.
-  StateDisk(std::unique_ptr<ColdDisk> disk, std::uint64_t rows_bytes) : stores(std::move(disk)), memory(rows_bytes) {}
+  StateDisk(std::unique_ptr<StoreFactory> disk, std::uint64_t rows_bytes) : stores(std::move(disk)), memory(rows_bytes) {}
 
-  std::unique_ptr<ColdDisk> stores;
+  std::unique_ptr<StoreFactory> stores;
   MemoryBudget memory;
 };
 

@@ -25,10 +25,10 @@ std::string PendingMerges::as_one_merge() {
 MergedCursor::MergedCursor(std::vector<std::unique_ptr<ChangeCursor>> newest_first, std::optional<std::string> end)
     : cursors_(std::move(newest_first)), end_(std::move(end)), changes_(cursors_.size()) {
   for (std::size_t cursor = 0; cursor < cursors_.size(); ++cursor) {
-    const std::optional<Changed> changed = cursors_[cursor]->next();
-    if (!changed) continue;
-    changes_[cursor] = *changed;
-    heap_.push_back({head_of_key(changed->key), cursor});
+    const std::optional<ChangeEntry> entry = cursors_[cursor]->next();
+    if (!entry) continue;
+    changes_[cursor] = *entry;
+    heap_.push_back({head_of_key(entry->key), cursor});
   }
   std::ranges::sort(heap_, [this](const Front& one, const Front& other) { return comes_before(one, other); });
 }
@@ -42,9 +42,9 @@ bool MergedCursor::comes_before(const Front& one, const Front& other) const {
 /// Sifts down in place: the oldest run has most of the changes, so the top of the heap often does not move.
 void MergedCursor::advance() {
   Front front = heap_.front();
-  if (const std::optional<Changed> changed = cursors_[front.cursor]->next()) {
-    changes_[front.cursor] = *changed;
-    front.head = head_of_key(changed->key);
+  if (const std::optional<ChangeEntry> entry = cursors_[front.cursor]->next()) {
+    changes_[front.cursor] = *entry;
+    front.head = head_of_key(entry->key);
   } else {
     front = heap_.back();
     heap_.pop_back();
@@ -59,14 +59,14 @@ void MergedCursor::advance() {
   heap_[at] = front;
 }
 
-std::optional<Changed> MergedCursor::next() {
+std::optional<ChangeEntry> MergedCursor::next() {
   while (key_ && is_at_same_key()) advance();
   if (heap_.empty() || (end_ && first().key >= *end_)) return std::nullopt;
   key_ = first().key;
   return first().change == Change::Merge ? gather_merges() : first();
 }
 
-Changed MergedCursor::gather_merges() {
+ChangeEntry MergedCursor::gather_merges() {
   PendingMerges merges;
   for (; is_at_same_key() && first().change == Change::Merge; advance()) merges.add_older(first().value);
   if (!is_at_same_key()) return {Change::Merge, *key_, value_ = merges.as_one_merge()};

@@ -6,18 +6,19 @@
 #include <string>
 #include <vector>
 
-#include <weir/state/cold_store.hpp>
+#include <weir/state/key_value_store.hpp>
 
 namespace weir::lsm {
 
-using Change = ColdStore::Change;
-using Changed = ColdStore::Changed;
+using Change = KeyValueStore::Change;
+using ChangeEntry = KeyValueStore::ChangeEntry;
+using Changed = ChangeEntry;  // its name up to release 0.13
 
 class ChangeCursor {
  public:
   virtual ~ChangeCursor() = default;
   /// Returns the next change, valid until the next call, or nothing at the end. Changes of the same key come newest first.
-  virtual std::optional<Changed> next() = 0;
+  virtual std::optional<ChangeEntry> next() = 0;
 };
 
 /// Collects the merge operands of one key until its base value is found.
@@ -38,7 +39,7 @@ class MergedCursor final : public ChangeCursor {
  public:
   /// Stops before the key `end`, if given.
   explicit MergedCursor(std::vector<std::unique_ptr<ChangeCursor>> newest_first, std::optional<std::string> end = {});
-  std::optional<Changed> next() override;
+  std::optional<ChangeEntry> next() override;
 
  private:
   struct Front {
@@ -47,14 +48,14 @@ class MergedCursor final : public ChangeCursor {
   };
 
   bool comes_before(const Front& one, const Front& other) const;
-  const Changed& first() const { return changes_[heap_.front().cursor]; }
+  const ChangeEntry& first() const { return changes_[heap_.front().cursor]; }
   bool is_at_same_key() const { return !heap_.empty() && first().key == *key_; }
   void advance();
-  Changed gather_merges();
+  ChangeEntry gather_merges();
 
   std::vector<std::unique_ptr<ChangeCursor>> cursors_;
   std::optional<std::string> end_;
-  std::vector<Changed> changes_;  // the current change of each cursor
+  std::vector<ChangeEntry> changes_;  // the current change of each cursor
   std::vector<Front> heap_;
   std::optional<std::string> key_;  // the key that was returned last
   std::string value_;

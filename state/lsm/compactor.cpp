@@ -10,12 +10,12 @@ namespace {
 constexpr std::uint64_t kFilesOfCompaction = 16;  // keeps the files small, so that partly compacted ones waste little space
 
 /// Returns the idle time that counts as long. A full compaction takes a few percent of it.
-std::chrono::seconds long_rest_of(std::uint64_t bytes) {
+std::chrono::seconds long_idle_time(std::uint64_t bytes) {
   constexpr std::uint64_t kBytesPerSecond = 4 << 20;
   return std::chrono::seconds(10 + bytes / kBytesPerSecond);
 }
 
-std::size_t place_of(const Runs& runs, std::uint64_t id) {
+std::size_t index_of(const Runs& runs, std::uint64_t id) {
   return static_cast<std::size_t>(std::ranges::find(runs, id, &SortedRun::id) - runs.begin());
 }
 
@@ -26,16 +26,16 @@ bool Compactor::plan(std::chrono::steady_clock::time_point now) {
   std::vector<ChangeCounts> counts;
   counts.reserve(version->runs.size());
   for (const SortedRun& run : version->runs) counts.push_back(run.counts());
-  if (!rests_since_) rests_since_ = now;
-  const Rest rest = now - *rests_since_ >= long_rest_of(versions_.bytes()) ? Rest::Long : Rest::Short;
-  if (under_way_.empty() && wants_full_compaction(counts, rest)) {
-    rests_since_ = now;
+  if (!idle_since_) idle_since_ = now;
+  const Rest rest = now - *idle_since_ >= long_idle_time(versions_.bytes()) ? Rest::Long : Rest::Short;
+  if (in_progress_.empty() && wants_full_compaction(counts, rest)) {
+    idle_since_ = now;
     begin({0, counts.size()}, counts);
     return true;
   }
-  const std::size_t taken = under_way_.empty() ? 0 : place_of(version->runs, under_way_.back().output) + 1 + under_way_.back().inputs;
+  const std::size_t taken = in_progress_.empty() ? 0 : index_of(version->runs, in_progress_.back().output) + 1 + in_progress_.back().inputs;
   if (const auto tier = full_tier(std::span(counts).subspan(taken))) begin({taken + tier->first, tier->count}, counts);
-  return !under_way_.empty();
+  return !in_progress_.empty();
 }
 
 void Compactor::begin(RunRange inputs, std::span<const ChangeCounts> counts) {
@@ -44,27 +44,27 @@ void Compactor::begin(RunRange inputs, std::span<const ChangeCounts> counts) {
   const SortedRun output;
   versions_.change(
       [&](TreeVersion& version) { version.runs.insert(version.runs.begin() + static_cast<std::ptrdiff_t>(inputs.first), output); });
-  under_way_.push_back({output.id, inputs.count, std::clamp(all.bytes / kFilesOfCompaction, least_file_bytes_, kLargestFileBytes)});
+  in_progress_.push_back({output.id, inputs.count, std::clamp(all.bytes / kFilesOfCompaction, least_file_bytes_, kLargestFileBytes)});
 }
 
 void Compactor::step() {
-  const auto compaction = under_way_.begin() + static_cast<std::ptrdiff_t>(turn_++ % under_way_.size());
+  const auto compaction = in_progress_.begin() + static_cast<std::ptrdiff_t>(turn_++ % in_progress_.size());
   const auto before = versions_.newest();
-  const std::size_t place = place_of(before->runs, compaction->output);
+  const std::size_t index = index_of(before->runs, compaction->output);
   std::vector<std::unique_ptr<ChangeCursor>> cursors;
-  add_cursors(std::span(before->runs).subspan(place + 1, compaction->inputs), {}, cursors);
+  add_cursors(std::span(before->runs).subspan(index + 1, compaction->inputs), {}, cursors);
   MergedCursor changes(std::move(cursors));
-  RunWriter writer(folder_, std::span(before->runs).first(place), [&] { return changes.next(); });
+  RunWriter writer(folder_, std::span(before->runs).first(index), [&] { return changes.next(); });
   const auto file = writer.write_file(compaction->file_bytes);
 
   versions_.change([&](TreeVersion& version) {
-    const auto output = version.runs.begin() + static_cast<std::ptrdiff_t>(place);
+    const auto output = version.runs.begin() + static_cast<std::ptrdiff_t>(index);
     const auto end = output + 1 + static_cast<std::ptrdiff_t>(compaction->inputs);
     if (file) output->files.push_back(file);
     if (writer.is_done()) version.runs.erase(output->files.empty() ? output : output + 1, end);
     else std::for_each(output + 1, end, [&](SortedRun& input) { input.drop_below(file->last_key() + '\0'); });
   });
-  if (writer.is_done()) under_way_.erase(compaction);
+  if (writer.is_done()) in_progress_.erase(compaction);
 }
 
 }  // namespace weir::lsm

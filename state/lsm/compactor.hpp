@@ -37,9 +37,9 @@ class Compactor {
   StoreFolder& folder_;
   TreeVersions& versions_;
   std::uint64_t least_file_bytes_;
-  std::vector<Compaction> under_way_;  // compactions of older runs come first
+  std::vector<Compaction> in_progress_;  // compactions of older runs come first
   std::size_t turn_ = 0;
-  std::optional<std::chrono::steady_clock::time_point> rests_since_;
+  std::optional<std::chrono::steady_clock::time_point> idle_since_;
 };
 
 }  // namespace weir::lsm

@@ -35,14 +35,14 @@ class alignas(64) FilterLine {
     return has_all != 0;
   }
 
-  /// `place` seeds the checksum, so that a valid line at the wrong position is detected.
-  void seal(std::uint64_t place) { check_ = check_at(place); }
-  bool is_intact(std::uint64_t place) const { return check_ == check_at(place); }
+  /// The seed depends on the position, so that a valid line at the wrong position is detected.
+  void seal(std::uint64_t seed) { check_ = check_at(seed); }
+  bool is_intact(std::uint64_t seed) const { return check_ == check_at(seed); }
 
  private:
-  std::uint64_t check_at(std::uint64_t place) const {
-    for (const std::uint64_t word : words_) place = std::rotl((place ^ word) * 0x9e3779b97f4a7c15, 29);
-    return place;
+  std::uint64_t check_at(std::uint64_t seed) const {
+    for (const std::uint64_t word : words_) seed = std::rotl((seed ^ word) * 0x9e3779b97f4a7c15, 29);
+    return seed;
   }
 
   std::array<std::uint64_t, 7> words_{};

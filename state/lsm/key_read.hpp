@@ -17,10 +17,10 @@ class KeyRead {
   std::uint64_t hash() const { return hash_; }
   bool is_done() const { return is_done_; }
 
-  void take_older(const Changed& changed) {
-    if (changed.change == Change::Merge) return merges_.add_older(changed.value);
-    if (merges_.empty()) value_->assign(changed.value);
-    else *value_ = merges_.applied_to(changed.value);
+  void take_older(const ChangeEntry& entry) {
+    if (entry.change == Change::Merge) return merges_.add_older(entry.value);
+    if (merges_.empty()) value_->assign(entry.value);
+    else *value_ = merges_.applied_to(entry.value);
     is_done_ = true;
   }
 

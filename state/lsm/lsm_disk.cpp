@@ -14,7 +14,7 @@ namespace weir::lsm {
 namespace {
 
 /// A log in an unlinked temporary file.
-class FileLog final : public ColdLog {
+class FileLog final : public BlockLog {
  public:
   explicit FileLog(ScratchDirectory& directory) : directory_(directory) {
     std::string name = (directory.path() / "log-XXXXXX").string();
@@ -42,7 +42,7 @@ class FileLog final : public ColdLog {
   std::vector<std::uint64_t> checksums_;
 };
 
-class Disk final : public ColdDisk {
+class Disk final : public StoreFactory {
  public:
   explicit Disk(const DiskOptions& options)
       : directory_(options.directory), memory_(options.memory_bytes), least_file_bytes_(options.least_file_bytes) {
@@ -51,14 +51,14 @@ class Disk final : public ColdDisk {
     threads_.front().compactions.run([this] { directory_.drop_abandoned_stores(); });  // in the background: it can be gigabytes
   }
 
-  std::unique_ptr<ColdStore> open_store() override { return std::make_unique<Store>(make_tree(), memory_); }
+  std::unique_ptr<KeyValueStore> open_store() override { return std::make_unique<Store>(make_tree(), memory_); }
 
-  std::unique_ptr<ColdStore> open_copy(CopyId copy) override {
+  std::unique_ptr<KeyValueStore> open_copy(CopyId copy) override {
     auto tree = make_tree();
     return tree->open_copy(copy) ? std::make_unique<Store>(std::move(tree), memory_) : nullptr;
   }
 
-  std::unique_ptr<ColdLog> open_log() override { return std::make_unique<FileLog>(directory_); }
+  std::unique_ptr<BlockLog> open_log() override { return std::make_unique<FileLog>(directory_); }
 
   /// Rate-limited, because every task calls it at every checkpoint, and each call lists the copies of all tasks.
   void drop_abandoned_copies() override {
@@ -94,6 +94,6 @@ class Disk final : public ColdDisk {
 
 }  // namespace
 
-std::unique_ptr<ColdDisk> open_disk(const DiskOptions& options) { return std::make_unique<Disk>(options); }
+std::unique_ptr<StoreFactory> open_disk(const DiskOptions& options) { return std::make_unique<Disk>(options); }
 
 }  // namespace weir::lsm

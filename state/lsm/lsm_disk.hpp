@@ -5,7 +5,7 @@
 #include <filesystem>
 #include <memory>
 
-#include <weir/state/cold_store.hpp>
+#include <weir/state/key_value_store.hpp>
 
 namespace weir::lsm {
 
@@ -16,6 +16,6 @@ struct DiskOptions {
 };
 
 /// Creates the directory if necessary, and deletes the stores that killed processes left there. Throws Failure.
-std::unique_ptr<ColdDisk> open_disk(const DiskOptions& options);
+std::unique_ptr<StoreFactory> open_disk(const DiskOptions& options);
 
 }  // namespace weir::lsm

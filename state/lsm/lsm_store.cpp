@@ -8,20 +8,20 @@
 namespace weir::lsm {
 namespace {
 
-class Scan final : public ColdScan {
+class Scan final : public StoreScan {
  public:
-  struct Of {
+  struct Inputs {
     std::shared_ptr<const WriteBuffer> buffer;
     std::shared_ptr<const TreeVersion> version;
   };
 
-  Scan(Of of, std::string_view first, std::string end) : of_(std::move(of)), changes_(cursors_from(first), std::move(end)) {}
+  Scan(Inputs inputs, std::string_view first, std::string end) : inputs_(std::move(inputs)), changes_(cursors_from(first), std::move(end)) {}
 
   std::optional<Entry> next() override {
-    while (const std::optional<Changed> changed = changes_.next()) {
-      std::string_view value = changed->value;
-      if (changed->change == Change::Merge) value = merged_ = merge_pages(std::array{value});
-      if (!value.empty()) return Entry{changed->key, value};
+    while (const std::optional<ChangeEntry> entry = changes_.next()) {
+      std::string_view value = entry->value;
+      if (entry->change == Change::Merge) value = merged_ = merge_pages(std::array{value});
+      if (!value.empty()) return Entry{entry->key, value};
     }
     return std::nullopt;
   }
@@ -29,13 +29,13 @@ class Scan final : public ColdScan {
  private:
   std::vector<std::unique_ptr<ChangeCursor>> cursors_from(std::string_view first) const {
     std::vector<std::unique_ptr<ChangeCursor>> cursors;
-    of_.buffer->add_cursors(first, cursors);
-    for (auto sealed = of_.version->sealed.rbegin(); sealed != of_.version->sealed.rend(); ++sealed) (*sealed)->add_cursors(first, cursors);
-    add_cursors(of_.version->runs, first, cursors);
+    inputs_.buffer->add_cursors(first, cursors);
+    for (auto sealed = inputs_.version->sealed.rbegin(); sealed != inputs_.version->sealed.rend(); ++sealed) (*sealed)->add_cursors(first, cursors);
+    add_cursors(inputs_.version->runs, first, cursors);
     return cursors;
   }
 
-  Of of_;
+  Inputs inputs_;
   MergedCursor changes_;
   std::string merged_;
 };
@@ -57,8 +57,8 @@ void Store::read(std::span<const std::string_view> keys, std::vector<std::string
   reader_.read(version->runs, reads_);
 }
 
-std::unique_ptr<ColdScan> Store::scan(std::string first, std::string end) {
-  return std::make_unique<Scan>(Scan::Of{buffer_, tree_->versions().newest()}, first, std::move(end));
+std::unique_ptr<StoreScan> Store::scan(std::string first, std::string end) {
+  return std::make_unique<Scan>(Scan::Inputs{buffer_, tree_->versions().newest()}, first, std::move(end));
 }
 
 void Store::change(Change change, std::string_view key, std::string_view value) {

@@ -1,4 +1,4 @@
-// A ColdStore implemented as a log-structured merge tree (O'Neil, Cheng, Gawlick and O'Neil, 1996). Changes go to a write buffer, full
+// A KeyValueStore implemented as a log-structured merge tree (O'Neil, Cheng, Gawlick and O'Neil, 1996). Changes go to a write buffer, full
 // buffers are flushed to the tree, and reads search from newest to oldest. Scans must not outlive the store.
 #pragma once
 
@@ -11,14 +11,14 @@
 
 namespace weir::lsm {
 
-class Store final : public ColdStore {
+class Store final : public KeyValueStore {
  public:
   /// Borrows the memory.
   Store(std::shared_ptr<Tree> tree, BufferMemory& memory) : tree_(std::move(tree)), share_(memory) {}
   ~Store() override;
 
   void read(std::span<const std::string_view> keys, std::vector<std::string>& values) override;
-  std::unique_ptr<ColdScan> scan(std::string first, std::string end) override;
+  std::unique_ptr<StoreScan> scan(std::string first, std::string end) override;
   void change(Change change, std::string_view key, std::string_view value) override;
   void commit() override;
   void load(const SortedChanges& next) override;

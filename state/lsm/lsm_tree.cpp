@@ -81,9 +81,9 @@ void Tree::flush() {
   }
 }
 
-void Tree::load(const ColdStore::SortedChanges& changes) { write_run(changes, nullptr); }
+void Tree::load(const KeyValueStore::SortedChanges& changes) { write_run(changes, nullptr); }
 
-void Tree::write_run(const ColdStore::SortedChanges& changes, const WriteBuffer* flushed) {
+void Tree::write_run(const KeyValueStore::SortedChanges& changes, const WriteBuffer* flushed) {
   const auto before = versions_.newest();
   SortedRun run;
   for (RunWriter writer(folder_, before->runs, changes); !writer.is_done();) {
@@ -93,23 +93,23 @@ void Tree::write_run(const ColdStore::SortedChanges& changes, const WriteBuffer*
     std::erase_if(version.sealed, [&](const auto& buffer) { return buffer.get() == flushed; });
     if (!run.files.empty()) version.runs.push_back(std::move(run));
   });
-  ask_for_compaction();
+  request_compaction();
 }
 
-void Tree::ask_for_compaction() {
-  if (!is_compaction_asked_for_.exchange(true)) post(threads_.compactions, [this] { compact(); });
+void Tree::request_compaction() {
+  if (!is_compaction_requested_.exchange(true)) post(threads_.compactions, [this] { compact(); });
 }
 
 /// Runs a single step, so that the stores that share a thread take turns.
 void Tree::compact() {
   constexpr std::chrono::milliseconds kWaitForRoom{10};
-  is_compaction_asked_for_ = false;
+  is_compaction_requested_ = false;
   is_compacting_ = compactor_.plan(std::chrono::steady_clock::now());
   if (!is_compacting_) return;
   try {
     if (has_room_to_compact()) compactor_.step();
     else std::this_thread::sleep_for(kWaitForRoom);
-    ask_for_compaction();
+    request_compaction();
   } catch (const NoSpace&) {
     is_compacting_ = false;
   }
@@ -136,7 +136,7 @@ void Tree::keep_copies(std::span<const CopyId> wanted) {
   std::vector<CopyId> unwanted = folder_.copies();
   std::erase_if(unwanted, [&](CopyId copy) { return std::ranges::find(wanted, copy) != wanted.end(); });
   if (!unwanted.empty()) post(threads_.compactions, [this, unwanted] { folder_.drop_copies(unwanted); });
-  ask_for_compaction();  // so that idle stores are compacted too
+  request_compaction();  // so that idle stores are compacted too
 }
 
 }  // namespace weir::lsm

@@ -45,7 +45,7 @@ class Tree : public std::enable_shared_from_this<Tree> {
   /// Waits until all sealed buffers have been flushed.
   void await_flushes();
   /// Writes the changes as the newest run, on the calling thread. There must be no sealed buffers.
-  void load(const ColdStore::SortedChanges& changes);
+  void load(const KeyValueStore::SortedChanges& changes);
 
   /// The copy includes the runs and the sealed buffers.
   std::future<void> begin_copy(CopyId copy);
@@ -54,8 +54,8 @@ class Tree : public std::enable_shared_from_this<Tree> {
  private:
   std::future<void> post(SerialThread& thread, std::function<void()> work);
   void flush();
-  void write_run(const ColdStore::SortedChanges& changes, const WriteBuffer* flushed);
-  void ask_for_compaction();
+  void write_run(const KeyValueStore::SortedChanges& changes, const WriteBuffer* flushed);
+  void request_compaction();
   void compact();
   bool has_room_to_compact();
 
@@ -67,7 +67,7 @@ class Tree : public std::enable_shared_from_this<Tree> {
 
   std::shared_mutex working_;  // running work holds it in shared mode
   std::atomic<bool> is_closed_ = false;
-  std::atomic<bool> is_compaction_asked_for_ = false;
+  std::atomic<bool> is_compaction_requested_ = false;
   std::atomic<bool> is_compacting_ = false;
   mutable std::mutex failure_mutex_;
   std::exception_ptr failure_;

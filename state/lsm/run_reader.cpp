@@ -5,7 +5,7 @@
 namespace weir::lsm {
 
 void RunReader::read(std::span<const SortedRun> runs, std::span<KeyRead> reads) {
-  constexpr std::size_t kKeptRoomBytes = 1 << 20;
+  constexpr std::size_t kKeptBufferBytes = 1 << 20;
   searches_.clear();
   for (KeyRead& read : reads) {
     if (!read.is_done()) searches_.push_back({&read, runs.size()});
@@ -18,7 +18,7 @@ void RunReader::read(std::span<const SortedRun> runs, std::span<KeyRead> reads) 
     std::erase_if(searches_, [](const Search& search) { return search.read->is_done(); });
   }
   for (KeyRead& read : reads) read.finish();
-  if (room_.size() > kKeptRoomBytes) room_ = std::vector<char>();
+  if (buffer_.size() > kKeptBufferBytes) buffer_ = std::vector<char>();
 }
 
 /// Probes one run at a time, so that the filter lines of all keys are prefetched together.
@@ -41,44 +41,44 @@ void RunReader::find_files(std::span<const SortedRun> runs) {
 }
 
 void RunReader::read_blocks() {
-  asked_for_.clear();
-  const Search* in_room = nullptr;
+  prefetched_.clear();
+  const Search* in_buffer = nullptr;
   for (Search& search : searches_) {
     search.block = search.file->block_of(search.read->key());
-    if (in_room != nullptr && in_room->file == search.file && in_room->block == search.block) {
-      look_into_changes(search);
+    if (in_buffer != nullptr && in_buffer->file == search.file && in_buffer->block == search.block) {
+      search_changes(search);
       continue;
     }
-    in_room = search.file->read_or_ask_for(search.block, room_for(search)) ? &search : nullptr;
-    if (in_room != nullptr) look_into_room(search);
-    else asked_for_.push_back(&search);
+    in_buffer = search.file->read_or_ask_for(search.block, buffer_for(search)) ? &search : nullptr;
+    if (in_buffer != nullptr) search_buffer(search);
+    else prefetched_.push_back(&search);
   }
   // In reverse order: when the last block has arrived, most others have too, so the thread blocks only once.
-  for (auto search = asked_for_.rbegin(); search != asked_for_.rend(); ++search) {
-    (*search)->file->read((*search)->block, room_for(**search));
-    look_into_room(**search);
+  for (auto search = prefetched_.rbegin(); search != prefetched_.rend(); ++search) {
+    (*search)->file->read((*search)->block, buffer_for(**search));
+    search_buffer(**search);
   }
 }
 
-std::span<char> RunReader::room_for(const Search& search) {
+std::span<char> RunReader::buffer_for(const Search& search) {
   const std::size_t bytes = search.file->bytes_of(search.block, search.block + 1);
-  if (bytes > room_.size()) room_ = std::vector<char>(bytes);
-  return std::span(room_).first(bytes);
+  if (bytes > buffer_.size()) buffer_ = std::vector<char>(bytes);
+  return std::span(buffer_).first(bytes);
 }
 
-void RunReader::look_into_room(const Search& search) {
-  std::string_view room(room_.data(), room_.size());
-  changes_ = search.file->take_block(search.block, room);
-  look_into_changes(search);
+void RunReader::search_buffer(const Search& search) {
+  std::string_view block(buffer_.data(), buffer_.size());
+  changes_ = search.file->take_block(search.block, block);
+  search_changes(search);
 }
 
-void RunReader::look_into_changes(const Search& search) const {
+void RunReader::search_changes(const Search& search) const {
   const std::uint64_t head = head_of_key(search.read->key());
   for (std::string_view rest = changes_; !rest.empty();) {
-    const Changed changed = take_change(rest);
-    const std::uint64_t found = head_of_key(changed.key);
+    const ChangeEntry entry = take_change(rest);
+    const std::uint64_t found = head_of_key(entry.key);
     if (found > head) return;
-    if (found == head && changed.key == search.read->key()) return search.read->take_older(changed);
+    if (found == head && entry.key == search.read->key()) return search.read->take_older(entry);
   }
 }
 

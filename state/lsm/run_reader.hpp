@@ -27,14 +27,14 @@ class RunReader {
 
   void find_files(std::span<const SortedRun> runs);
   void read_blocks();
-  std::span<char> room_for(const Search& search);
-  void look_into_room(const Search& search);
-  void look_into_changes(const Search& search) const;
+  std::span<char> buffer_for(const Search& search);
+  void search_buffer(const Search& search);
+  void search_changes(const Search& search) const;
 
   std::vector<Search> searches_;
   std::vector<Search*> probed_;
-  std::vector<Search*> asked_for_;
-  std::vector<char> room_;
+  std::vector<Search*> prefetched_;
+  std::vector<char> buffer_;
   std::string_view changes_;  // the contents of the block that was read last
 };
 

@@ -7,26 +7,26 @@ namespace weir::lsm {
 std::shared_ptr<const SortedFile> RunWriter::write_file(std::uint64_t bytes) {
   std::optional<SortedFileWriter> file;
   while (!is_done_ && !(file && file->has_reached(bytes))) {
-    std::optional<Changed> changed = changes_();
-    is_done_ = !changed;
-    if (changed && changed->change != Change::Put) changed = settled(*changed);
-    if (!changed) continue;
+    std::optional<ChangeEntry> entry = changes_();
+    is_done_ = !entry;
+    if (entry && entry->change != Change::Put) entry = simplified(*entry);
+    if (!entry) continue;
     if (!file) file.emplace(folder_);
-    file->add(*changed);
+    file->add(*entry);
   }
   return file ? file->finish() : nullptr;
 }
 
-std::optional<Changed> RunWriter::settled(const Changed& changed) {
-  KeyRead read(changed.key, value_);
+std::optional<ChangeEntry> RunWriter::simplified(const ChangeEntry& entry) {
+  KeyRead read(entry.key, value_);
   const std::uint64_t older = older_bytes(read);
-  if (changed.change == Change::Merge) {
-    if (changed.value.size() < older) return changed;
-    read.take_older(changed);
+  if (entry.change == Change::Merge) {
+    if (entry.value.size() < older) return entry;
+    read.take_older(entry);
     reader_.read(older == 0 ? older_.first(0) : older_, {&read, 1});
-    if (!value_.empty()) return Changed{Change::Put, changed.key, value_};
+    if (!value_.empty()) return ChangeEntry{Change::Put, entry.key, value_};
   }
-  return older == 0 ? std::nullopt : std::optional(Changed{Change::Erase, changed.key, {}});
+  return older == 0 ? std::nullopt : std::optional(ChangeEntry{Change::Erase, entry.key, {}});
 }
 
 /// Returns the size of the largest older block that may contain the key, or 0 if there is none.

@@ -17,7 +17,7 @@ inline constexpr std::uint64_t kLargestFileBytes = 64 << 20;  // takes about a t
 
 class RunWriter {
  public:
-  RunWriter(StoreFolder& folder, std::span<const SortedRun> older, ColdStore::SortedChanges changes)
+  RunWriter(StoreFolder& folder, std::span<const SortedRun> older, KeyValueStore::SortedChanges changes)
       : folder_(folder), older_(older), changes_(std::move(changes)) {}
 
   /// Writes a file of about `bytes` bytes. Returns null if no changes were left.
@@ -26,12 +26,12 @@ class RunWriter {
   bool is_done() const { return is_done_; }
 
  private:
-  std::optional<Changed> settled(const Changed& changed);
+  std::optional<ChangeEntry> simplified(const ChangeEntry& entry);
   std::uint64_t older_bytes(const KeyRead& read) const;
 
   StoreFolder& folder_;
   std::span<const SortedRun> older_;
-  ColdStore::SortedChanges changes_;
+  KeyValueStore::SortedChanges changes_;
   RunReader reader_;
   std::string value_;
   bool is_done_ = false;

@@ -37,7 +37,7 @@ void ScratchDirectory::drop_abandoned(const char* kind) const {
   for (const std::filesystem::path& path : found) HeldDirectory::drop_unless_held(path);
 }
 
-void ScratchDirectory::look() {
+void ScratchDirectory::measure_free_space() {
   constexpr std::uint64_t kLargestReserveBytes = 1 << 30;  // or a tenth of a small disk
   struct statvfs disk{};
   const bool is_known = ::statvfs(path_.c_str(), &disk) == 0 && disk.f_blocks > 0;
@@ -48,11 +48,11 @@ void ScratchDirectory::look() {
 }
 
 std::uint64_t ScratchDirectory::spare_bytes() {
-  constexpr std::chrono::milliseconds kBetweenLooks{20};
+  constexpr std::chrono::milliseconds kMeasureInterval{20};
   const auto now = std::chrono::steady_clock::now();
-  if (now - looked_at_.load() < kBetweenLooks) return spare_bytes_;
-  looked_at_ = now;
-  look();
+  if (now - measured_at_.load() < kMeasureInterval) return spare_bytes_;
+  measured_at_ = now;
+  measure_free_space();
   if (spare_bytes_ == 0) drop_abandoned_copies();
   return spare_bytes_;
 }

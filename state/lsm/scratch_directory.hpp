@@ -42,12 +42,12 @@ class ScratchDirectory {
   [[noreturn]] void fail(int code) const;
 
  private:
-  void look();
+  void measure_free_space();
   void drop_abandoned(const char* kind) const;
 
   std::filesystem::path path_;
   mutable std::mutex dropping_;  // a thread that needs the space waits until the deletion is complete
-  std::atomic<std::chrono::steady_clock::time_point> looked_at_;
+  std::atomic<std::chrono::steady_clock::time_point> measured_at_;
   std::atomic<std::uint64_t> reserve_bytes_ = 0;
   std::atomic<std::uint64_t> spare_bytes_ = UINT64_MAX;
 };

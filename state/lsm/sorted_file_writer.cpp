@@ -30,14 +30,14 @@ SortedFileWriter::~SortedFileWriter() {
   if (file_.valid()) folder_.remove(id_, 0);
 }
 
-void SortedFileWriter::add(const Changed& changed) {
-  if (fences_.empty() || offset() - fences_.back().first + stored_bytes_of(changed) > kBlockBytes) add_fence(changed.key);
-  append_change(unwritten_, changed);
-  hashes_.push_back(hash_bytes(changed.key));
-  last_key_ = changed.key;
+void SortedFileWriter::add(const ChangeEntry& entry) {
+  if (fences_.empty() || offset() - fences_.back().first + stored_bytes_of(entry) > kBlockBytes) add_fence(entry.key);
+  append_change(unwritten_, entry);
+  hashes_.push_back(hash_bytes(entry.key));
+  last_key_ = entry.key;
   ++trailer_.counts.changes;
-  if (changed.change == Change::Erase) ++trailer_.counts.erasures;
-  if (changed.change == Change::Merge) ++trailer_.counts.merges;
+  if (entry.change == Change::Erase) ++trailer_.counts.erasures;
+  if (entry.change == Change::Merge) ++trailer_.counts.merges;
 }
 
 bool SortedFileWriter::has_reached(std::uint64_t bytes) const { return offset() >= bytes || hashes_.size() >= kMostKeysInFile; }

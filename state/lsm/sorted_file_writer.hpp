@@ -21,7 +21,7 @@ class SortedFileWriter {
   SortedFileWriter& operator=(const SortedFileWriter&) = delete;
 
   /// Keys must be added in ascending order.
-  void add(const Changed& changed);
+  void add(const ChangeEntry& entry);
   /// True if the file has reached this size, or the maximum number of keys.
   bool has_reached(std::uint64_t bytes) const;
   /// Requires at least one change.

@@ -20,11 +20,11 @@ class RunCursor final : public ChangeCursor {
     if (file_ != end_) block_ = (*file_)->block_of(first_);
   }
 
-  std::optional<Changed> next() override {
+  std::optional<ChangeEntry> next() override {
     while (!changes_.empty() || take_block()) {
-      const Changed changed = take_change(changes_);
-      has_begun_ = has_begun_ || changed.key >= first_;
-      if (has_begun_) return changed;
+      const ChangeEntry entry = take_change(changes_);
+      has_begun_ = has_begun_ || entry.key >= first_;
+      if (has_begun_) return entry;
     }
     return std::nullopt;
   }

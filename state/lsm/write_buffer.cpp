@@ -11,35 +11,35 @@ namespace weir::lsm {
 
 class WriteBuffer::Cursor final : public ChangeCursor {
  public:
-  Cursor(Sorted places, std::string_view first)
-      : places_(std::move(places)),
-        at_(std::ranges::lower_bound(*places_, first, {}, [](const Place& place) { return key_of_change(place.bytes); })) {}
+  Cursor(Sorted sort_keys, std::string_view first)
+      : sort_keys_(std::move(sort_keys)),
+        at_(std::ranges::lower_bound(*sort_keys_, first, {}, [](const SortKey& sort_key) { return key_of_change(sort_key.bytes); })) {}
 
-  std::optional<Changed> next() override {
+  std::optional<ChangeEntry> next() override {
     constexpr std::ptrdiff_t kAhead = 8;  // the prefetch distance
-    if (at_ == places_->end()) return std::nullopt;
-    if (places_->end() - at_ > kAhead) __builtin_prefetch(at_[kAhead].bytes.data());
+    if (at_ == sort_keys_->end()) return std::nullopt;
+    if (sort_keys_->end() - at_ > kAhead) __builtin_prefetch(at_[kAhead].bytes.data());
     std::string_view bytes = at_++->bytes;
     return take_change(bytes);
   }
 
  private:
-  Sorted places_;
-  std::vector<Place>::const_iterator at_;
+  Sorted sort_keys_;
+  std::vector<SortKey>::const_iterator at_;
 };
 
-void WriteBuffer::add(const Changed& changed) {
+void WriteBuffer::add(const ChangeEntry& entry) {
   constexpr std::uint64_t kLeastBlockBytes = 16 << 10;
   constexpr std::uint64_t kLargestBlockBytes = 1 << 20;
-  constexpr std::size_t kOverheadBytes = 2 * sizeof(Slot) + sizeof(Place) + SlotIndex::kBytesPerSlot;
-  const std::size_t bytes = stored_bytes_of(changed);
+  constexpr std::size_t kOverheadBytes = 2 * sizeof(Slot) + sizeof(SortKey) + SlotIndex::kBytesPerSlot;
+  const std::size_t bytes = stored_bytes_of(entry);
   if (blocks_.empty() || blocks_.back().capacity() - blocks_.back().size() < bytes) {
     blocks_.emplace_back().reserve(std::max<std::uint64_t>(bytes, std::clamp(memory_bytes_ / 8, kLeastBlockBytes, kLargestBlockBytes)));
     memory_bytes_ += blocks_.back().capacity();
   }
   std::string& block = blocks_.back();
   const std::size_t at = block.size();
-  append_change(block, changed);
+  append_change(block, entry);
   slots_.push_back({std::string_view(block).substr(at)});
   memory_bytes_ += kOverheadBytes;
 }
@@ -68,23 +68,23 @@ void WriteBuffer::read(std::span<KeyRead> reads) const {
   }
 }
 
-bool WriteBuffer::comes_before(const Place& one, const Place& other) {
+bool WriteBuffer::comes_before(const SortKey& one, const SortKey& other) {
   return one.head != other.head ? one.head < other.head : key_of_change(one.bytes) < key_of_change(other.bytes);
 }
 
 void WriteBuffer::sort_newest() const {
-  const auto order = [](const Place& one, const Place& other) { return comes_before(one, other); };
-  std::vector<Place> places;
-  places.reserve(committed_ - sorted_);
+  const auto order = [](const SortKey& one, const SortKey& other) { return comes_before(one, other); };
+  std::vector<SortKey> sort_keys;
+  sort_keys.reserve(committed_ - sorted_);
   for (std::size_t slot = committed_; slot-- > sorted_;)
-    places.push_back({head_of_key(key_of_change(slots_[slot].bytes)), slots_[slot].bytes});
-  std::ranges::stable_sort(places, order);
-  for (; !parts_.empty() && parts_.back()->size() <= 2 * places.size(); parts_.pop_back()) {
-    std::vector<Place> both(places.size() + parts_.back()->size());
-    std::ranges::merge(places, *parts_.back(), both.begin(), order);
-    places = std::move(both);
+    sort_keys.push_back({head_of_key(key_of_change(slots_[slot].bytes)), slots_[slot].bytes});
+  std::ranges::stable_sort(sort_keys, order);
+  for (; !parts_.empty() && parts_.back()->size() <= 2 * sort_keys.size(); parts_.pop_back()) {
+    std::vector<SortKey> both(sort_keys.size() + parts_.back()->size());
+    std::ranges::merge(sort_keys, *parts_.back(), both.begin(), order);
+    sort_keys = std::move(both);
   }
-  parts_.push_back(std::make_shared<const std::vector<Place>>(std::move(places)));
+  parts_.push_back(std::make_shared<const std::vector<SortKey>>(std::move(sort_keys)));
   sorted_ = committed_;
 }
 

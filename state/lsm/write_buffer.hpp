@@ -18,7 +18,7 @@ namespace weir::lsm {
 class WriteBuffer {
  public:
   /// The change becomes visible at commit().
-  void add(const Changed& changed);
+  void add(const ChangeEntry& entry);
   void commit();
   bool is_committed() const { return committed_ == slots_.size(); }
   /// Includes the memory for the index and for sorting.
@@ -34,13 +34,13 @@ class WriteBuffer {
     std::string_view bytes;
     std::uint32_t older = SlotIndex::kNone;  // the previous slot with the same 32-bit hash
   };
-  struct Place {
+  struct SortKey {
     std::uint64_t head = 0;
     std::string_view bytes;
   };
-  using Sorted = std::shared_ptr<const std::vector<Place>>;  // shared by the buffer and its cursors
+  using Sorted = std::shared_ptr<const std::vector<SortKey>>;  // shared by the buffer and its cursors
 
-  static bool comes_before(const Place& one, const Place& other);
+  static bool comes_before(const SortKey& one, const SortKey& other);
   void sort_newest() const;
 
   std::vector<std::string> blocks_;  // never reallocated, so views into them stay valid

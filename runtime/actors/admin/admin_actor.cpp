@@ -67,15 +67,15 @@ class AdminShell {
   }
 
   Answer<api::ChangeInfo> on_change(admin::Change change) {
-    change.job = meant(change.job);
+    change.job = job_or_default(change.job);
     return answer<api::ChangeInfo>([&](const auto& reply) { watch_.change(change, reply); });
   }
   Answer<api::ChangeInfo> on_withdraw(admin::Withdraw withdraw) {
-    withdraw.job = meant(withdraw.job);
+    withdraw.job = job_or_default(withdraw.job);
     return answer<api::ChangeInfo>([&](const auto& reply) { watch_.withdraw(withdraw, reply); });
   }
   Answer<api::ChangeList> on_list(const admin::List& list) {
-    return answer<api::ChangeList>([&](const auto& reply) { service_.list({meant(list.job)}, reply); });
+    return answer<api::ChangeList>([&](const auto& reply) { service_.list({job_or_default(list.job)}, reply); });
   }
   Answer<api::ChangeInfo> on_propose(const admin::Propose& propose) {
     return answer<api::ChangeInfo>([&](const auto& reply) { service_.propose(propose.change, reply); });
@@ -87,11 +87,11 @@ class AdminShell {
       if (!sender) return reply(admin::Refusal{{"a subscription needs a sender; send it from an actor"}});
       if (monitored_.insert(sender.id()).second) self_->monitor(sender);
       const auto tell = [sender](auto news) { caf::anon_send(sender, std::move(news)); };
-      watch_.subscribe(meant(subscribe.job), {sender.id(), tell, tell}, reply);
+      watch_.subscribe(job_or_default(subscribe.job), {sender.id(), tell, tell}, reply);
     });
   }
   void on_unsubscribe(const admin::Unsubscribe& unsubscribe) {
-    if (const auto& sender = self_->current_sender()) watch_.unsubscribe(meant(unsubscribe.job), sender->id());
+    if (const auto& sender = self_->current_sender()) watch_.unsubscribe(job_or_default(unsubscribe.job), sender->id());
   }
   void on_down(const caf::down_msg& down) {
     monitored_.erase(down.source.id());
@@ -130,7 +130,7 @@ class AdminShell {
     return promise;
   }
 
-  JobId meant(JobId job) const { return job == 0 ? options_.job : job; }
+  JobId job_or_default(JobId job) const { return job == 0 ? options_.job : job; }
 
   WholeAdminActor::pointer self_;
   AdminService& service_;

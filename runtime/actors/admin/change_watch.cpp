@@ -39,7 +39,7 @@ AdminReply<api::ChangeInfo> ChangeWatch::follow(JobId job, Until until, AdminRep
     if (!accepted) return reply(accepted);
     Watched& watched = jobs_[job];
     if (until == Until::Over) watched.waiting.emplace(accepted->id, reply);
-    tell(job, watched, *accepted);
+    notify(job, watched, *accepted);
     if (until == Until::Accepted) reply(accepted);
     forget_unwatched();
     look(job);  // the change may have progressed before it was watched
@@ -55,7 +55,7 @@ void ChangeWatch::subscribe(JobId job, Subscriber subscriber, AdminReply<api::Ch
     if (found != subscriptions.end() && !std::exchange(found->second.started, true)) {
       if (!list) subscriptions.erase(found);
       else
-        for (const api::ChangeInfo& change : list->changes) found->second.told[change.id] = change.states.size();
+        for (const api::ChangeInfo& change : list->changes) found->second.sent[change.id] = change.states.size();
     }
     forget_unwatched();
     reply(list);
@@ -99,28 +99,28 @@ void ChangeWatch::poll() {
 
 void ChangeWatch::on_list(JobId job, const AdminResult<api::ChangeList>& list) {
   Watched& watched = jobs_.at(job);
-  if (list) tell(job, watched, *list);
+  if (list) notify(job, watched, *list);
   else fail(job, watched, list.error());
   const bool again = std::exchange(watched.looking, Watched::Looking::No) == Watched::Looking::Again;
   forget_unwatched();
   if (again) look(job);
 }
 
-void ChangeWatch::tell(JobId job, Watched& watched, const api::ChangeInfo& change) {
+void ChangeWatch::notify(JobId job, Watched& watched, const api::ChangeInfo& change) {
   for (auto& [id, subscription] : watched.subscriptions) {
     if (!subscription.started) continue;
-    std::size_t& told = subscription.told[change.id];
-    while (told < change.states.size()) subscription.subscriber.entered({change_at(change, ++told), job});
+    std::size_t& sent = subscription.sent[change.id];
+    while (sent < change.states.size()) subscription.subscriber.entered({change_at(change, ++sent), job});
   }
   if (!change.ended_ms) return;
   while (const auto waiter = watched.waiting.extract(change.id)) waiter.mapped()(change);
 }
 
-void ChangeWatch::tell(JobId job, Watched& watched, const api::ChangeList& list) {
-  std::for_each(list.changes.rbegin(), list.changes.rend(), [&](const api::ChangeInfo& change) { tell(job, watched, change); });
+void ChangeWatch::notify(JobId job, Watched& watched, const api::ChangeList& list) {
+  std::for_each(list.changes.rbegin(), list.changes.rend(), [&](const api::ChangeInfo& change) { notify(job, watched, change); });
   watched.changing = std::ranges::any_of(list.changes, [](const api::ChangeInfo& change) { return !change.ended_ms; });
   for (auto& [id, subscription] : watched.subscriptions) {
-    std::erase_if(subscription.told, [&](const auto& entry) { return has_forgotten(list, entry.first); });
+    std::erase_if(subscription.sent, [&](const auto& entry) { return has_forgotten(list, entry.first); });
   }
   std::erase_if(watched.waiting, [&](const auto& waiter) {
     if (!has_forgotten(list, waiter.first)) return false;

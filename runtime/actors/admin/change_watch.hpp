@@ -43,7 +43,7 @@ class ChangeWatch {
   struct Subscription {
     Subscriber subscriber;
     bool started = false;                            // the initial list has been sent
-    std::map<std::uint64_t, std::size_t> told = {};  // by change: the number of states sent
+    std::map<std::uint64_t, std::size_t> sent = {};  // by change: the number of states sent
   };
   struct Watched {
     std::map<std::uint64_t, Subscription> subscriptions;                // by subscriber
@@ -55,8 +55,8 @@ class ChangeWatch {
 
   AdminReply<api::ChangeInfo> follow(JobId job, Until until, AdminReply<api::ChangeInfo> reply);
   void on_list(JobId job, const AdminResult<api::ChangeList>& list);
-  static void tell(JobId job, Watched& watched, const api::ChangeInfo& change);
-  static void tell(JobId job, Watched& watched, const api::ChangeList& list);
+  static void notify(JobId job, Watched& watched, const api::ChangeInfo& change);
+  static void notify(JobId job, Watched& watched, const api::ChangeList& list);
   static void fail(JobId job, Watched& watched, const admin::Refusal& refusal);
   void forget_unwatched();
 

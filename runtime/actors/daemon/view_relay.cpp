@@ -9,7 +9,7 @@
 namespace weir {
 namespace {
 
-constexpr Duration kViewPatience{2000};  // tasks reply between two batches, and a user is waiting
+constexpr Duration kViewTimeout{2000};  // tasks reply between two batches, and a user is waiting
 
 }  // namespace
 
@@ -18,17 +18,17 @@ void ViewRelay::gather(const std::shared_ptr<ViewCall>& call) {
   wanted.request = ++last_request_;
   wanted.asker = id();
   const message::Packet packet = message::make_packet(0, 0, wanted);
-  const auto is_meant = [&](ClusterNodeId node) { return wanted.node == 0 || wanted.node == node; };
-  std::size_t asked = is_meant(id()) ? 1 : 0;
+  const auto is_target = [&](ClusterNodeId node) { return wanted.node == 0 || wanted.node == node; };
+  std::size_t asked = is_target(id()) ? 1 : 0;
   for (const auto& [node, member] : options_.membership->members()) {
     const caf::actor* other = options_.peers->find(node);
-    if (node == id() || other == nullptr || !is_meant(node)) continue;
+    if (node == id() || other == nullptr || !is_target(node)) continue;
     node_->send(*other, packet);
     ++asked;
   }
   if (asked == 0) return call->answer({});
-  under_way_.emplace(wanted.request, Gathering{call, steady_now() + kViewPatience, asked});
-  if (is_meant(id())) on_wanted(packet);
+  under_way_.emplace(wanted.request, Gathering{call, steady_now() + kViewTimeout, asked});
+  if (is_target(id())) on_wanted(packet);
 }
 
 void ViewRelay::tick(ProcessingTime now) {

@@ -91,8 +91,8 @@ class Job final : private ChangeEnvironment {
     with_change([&] { next_->preload((*read.state)->job); });
   }
   void on_preloaded(const message::Preloaded& preloaded) {
-    if (next_ && next_->sent_by(preloaded.task) && next_->on_preloaded(preloaded)) copy_on();
-    if (restoring_ && sent_by(preloaded.task) && attempt_->on_preloaded(preloaded)) restore_on();
+    if (next_ && next_->sent_by(preloaded.task) && next_->on_preloaded(preloaded)) continue_copying();
+    if (restoring_ && sent_by(preloaded.task) && attempt_->on_preloaded(preloaded)) continue_restoring();
   }
   void on_retired(const message::Retired& retired) {
     if (sent_by(retired.task) && attempt_->on_down(attempt_->tasks()[retired.task].address()) && attempt_->gone())
@@ -243,7 +243,7 @@ class Job final : private ChangeEnvironment {
   }
 
   /// Rolls back a job that failed during probation: its next attempt runs the old code.
-  void fall_back(const std::string& failure) {
+  void roll_back(const std::string& failure) {
     change_.undo("the job failed first, and was rolled back to its old code", steady_now());
     const FallbackPlan fallback = *std::exchange(fallback_, std::nullopt);
     ++fallbacks_;
@@ -275,9 +275,9 @@ class Job final : private ChangeEnvironment {
   }
   void copy(const Manifest& checkpoint) override {
     next_->follow(checkpoint);
-    copy_on();
+    continue_copying();
   }
-  void copy_on() {
+  void continue_copying() {
     if (const Manifest* piece = next_->piece()) self_->send(options_.writer, message::ReadPiece{next_->number(), *piece});
     else change_.copied(next_->preloaded_bytes(), steady_now());
   }
@@ -380,7 +380,7 @@ class Job final : private ChangeEnvironment {
   }
   void carry_out(const effect::Ended& ended) {
     const bool on_probation = fallback_ && steady_now() <= probation_until_ && !quitting_ && !supervisor_.stop_requested();
-    if (on_probation && ended.outcome.state == JobOutcome::State::Failed) return fall_back(ended.outcome.message);
+    if (on_probation && ended.outcome.state == JobOutcome::State::Failed) return roll_back(ended.outcome.message);
     outcome_ = ended.outcome;
     change_.undo("the job ended first", steady_now());
     end();
@@ -417,7 +417,7 @@ class Job final : private ChangeEnvironment {
     return true;
   }
 
-  void tell_kept_tables() const {
+  void report_kept_tables() const {
     const Plan& plan = *attempt_->plan();
     for (const auto& [lookup, kept] : lookup_tables(plan.graph, plan.options.drop_state).kept) {
       options_.job.inform(kept_table_text(plan.graph.nodes[lookup].name, kept.why));
@@ -427,18 +427,18 @@ class Job final : private ChangeEnvironment {
   void deploy(Result<StoredState> read) {
     if (!read) return supervisor_.fail(read.error().message);
     StoredState stored = std::move(read).or_throw();
-    if (adapt(stored)) tell_kept_tables();
+    if (adapt(stored)) report_kept_tables();
     supervisor_.restored(stored.manifest ? stored.manifest->checkpoint : 0);
     if (stored.manifest) options_.job.inform("continuing from " + describe(*stored.manifest) + " in " + stored.place);
     if (attempt_->tasks().empty()) spawn_tasks(*attempt_, {});
     if (!stored.is_in_pieces) return hand_to_tasks(stored.job);
     restoring_ = std::move(stored);
     attempt_->restore(*restoring_->manifest);
-    restore_on();
+    continue_restoring();
   }
 
   /// Reads the next piece, or at last the rest.
-  void restore_on() {
+  void continue_restoring() {
     Manifest wanted = attempt_->piece() != nullptr ? *attempt_->piece() : attempt_->rest(*restoring_->manifest);
     if (restoring_->savepoint) take_piece(load(*restoring_->savepoint, std::move(wanted)));
     else self_->send(options_.writer, message::ReadPiece{attempt_->number(), std::move(wanted)});

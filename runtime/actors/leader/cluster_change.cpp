@@ -52,8 +52,8 @@ Result<std::vector<ClusterNodeId>> ClusterChange::place() {
   if (tries_revival()) driver_.start_over();  // its attempt was lost
   // A job that is restarting anyway, perhaps repeatedly, switches to the change at once, unless it needs a shadow run first.
   const PlanStep& step = change_.step;
-  const bool mends = (job_.waits_for_slots || step.revives || step.options_are_read == PlanStep::Read::Anew) && !step.shadow;
-  if (job_.record().wish == JobWish::Run && (switches() || (driver_.stage() == Stage::Due && mends))) {
+  const bool may_repair = (job_.waits_for_slots || step.revives || step.options_are_read == PlanStep::Read::Anew) && !step.shadow;
+  if (job_.record().wish == JobWish::Run && (switches() || (driver_.stage() == Stage::Due && may_repair))) {
     auto slots = find_slots(new_plan(), prepared_ ? prepared_->slots : std::vector<ClusterNodeId>());
     if (slots) {
       if (prepared_ && *slots != prepared_->slots) drop();  // other jobs have taken the slots meanwhile

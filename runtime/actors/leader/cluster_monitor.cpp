@@ -12,7 +12,7 @@ namespace {
 
 constexpr std::size_t kEndedHistories = 100;
 constexpr Duration kHearAllNodes{1500};       // how long a new node waits to hear from all others
-constexpr Duration kAskAgain{5000};           // the retry interval of a history request
+constexpr Duration kRetryInterval{5000};           // the retry interval of a history request
 constexpr Duration kLossMargin{2000};         // added to the node timeout, for the leader to learn of a loss
 constexpr std::int64_t kSameLossMs = 30'000;  // two nodes notice the same loss within this
 
@@ -91,7 +91,7 @@ bool ClusterMonitor::on_packet(ClusterNodeId from, const message::Packet& packet
     std::string name = name_of(from);
     node_monitor_.observe(now.wall_ms, name, load_of(machine));
     nodes_[from] = {std::move(name), machine};
-    if (from != cluster_.self().node.id) copy_on(now);
+    if (from != cluster_.self().node.id) continue_copying(now);
   });
   message::on<wire::HistorySteps>(packet, [&](const wire::HistorySteps& sent) { on_steps(from, packet.job, sent.steps); });
   message::on<wire::HistoryWanted>(packet, [&](const wire::HistoryWanted&) { send_copy(from, packet.job); });
@@ -114,7 +114,7 @@ void ClusterMonitor::adopt(JobId id, const std::vector<HistoryStep>& steps) {
 void ClusterMonitor::tick(Moment now) {
   if (!due_ || now.steady < *due_) return;
   due_ = now.steady + JobMonitor::kInterval;
-  look_at_nodes(now);
+  check_nodes(now);
   for (auto& [id, job] : jobs_) {
     const JobRecord* record = cluster_.state().job(id);
     if (record != nullptr && !(record->ended() && job.ended)) observe(*record, job, now);
@@ -135,7 +135,7 @@ void ClusterMonitor::observe(const JobRecord& record, Job& job, Moment now) {
   }
 }
 
-void ClusterMonitor::look_at_nodes(Moment now) {
+void ClusterMonitor::check_nodes(Moment now) {
   std::set<ClusterNodeId> up{cluster_.self().node.id};
   for (const ClusterMember& member : cluster_.members()) {
     if (member.status == ClusterMember::Status::Up) up.insert(member.node.node.id);
@@ -162,7 +162,7 @@ void ClusterMonitor::on_steps(ClusterNodeId leader, JobId job, const std::vector
 }
 
 /// Driven by the arrival of other nodes' metrics, instead of a timer.
-void ClusterMonitor::copy_on(Moment now) {
+void ClusterMonitor::continue_copying(Moment now) {
   if (!copying_ || !may_lead(cluster_.self())) return;
   if (!copying_->due) copying_->due = now.steady + kHearAllNodes;
   if (now.steady < *copying_->due) return;
@@ -173,7 +173,7 @@ void ClusterMonitor::copy_on(Moment now) {
   }
   if (by_start.empty()) return;
   if (!machine(copying_->from)) copying_->from = by_start.begin()->second;
-  copying_->due = now.steady + kAskAgain;
+  copying_->due = now.steady + kRetryInterval;
   options_.send(copying_->from, message::make_packet(copying_->next, 0, wire::HistoryWanted{}));
 }
 
@@ -188,7 +188,7 @@ void ClusterMonitor::on_copy(ClusterNodeId from, JobId job, const std::vector<Hi
   if (job == 0) return copying_.reset();
   adopt(job, steps);
   copying_ = Copying{from, job + 1, now.steady};
-  copy_on(now);
+  continue_copying(now);
 }
 
 void ClusterMonitor::forget_outdated(Moment now) {

@@ -79,10 +79,10 @@ class ClusterMonitor {
   void on_lost(const membership::NodeDead& dead, Moment now);
   void miss(ClusterNodeId node, Moment now);
   void adopt(JobId job, const std::vector<HistoryStep>& steps);
-  void look_at_nodes(Moment now);
+  void check_nodes(Moment now);
   void on_steps(ClusterNodeId leader, JobId job, const std::vector<HistoryStep>& steps);
   void on_copy(ClusterNodeId from, JobId job, const std::vector<HistoryStep>& steps, Moment now);
-  void copy_on(Moment now);
+  void continue_copying(Moment now);
   void send_copy(ClusterNodeId to, JobId first) const;
   void forget_outdated(Moment now);
 

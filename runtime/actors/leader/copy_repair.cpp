@@ -11,8 +11,8 @@ namespace {
 
 constexpr std::uint32_t kMostCopyRounds = 3;  // one suffices, unless a disk fails or a part is corrupt
 constexpr std::uint32_t kMostRecounts = 8;    // a checkpoint drops parts only when a sweep ends
-constexpr Duration kCountPatience{5000};      // a node drops a leader's messages until it learns of that leader
-constexpr Duration kCopyPatience{60'000};     // enough for one batch at 1 Mbit/s
+constexpr Duration kCountTimeout{5000};      // a node drops a leader's messages until it learns of that leader
+constexpr Duration kCopyTimeout{60'000};     // enough for one batch at 1 Mbit/s
 
 }  // namespace
 
@@ -22,14 +22,14 @@ bool CopyRepair::is_worth_it() const {
 }
 
 void CopyRepair::doubt() {
-  if (!is_worth_it()) return write_whole();
+  if (!is_worth_it()) return require_full_checkpoint();
   stage_ = Stage::AwaitsCheckpoint;
   first_ = 0;
   copy_rounds_ = recounts_ = 0;
   asked_.clear();
 }
 
-void CopyRepair::write_whole() {
+void CopyRepair::require_full_checkpoint() {
   stage_ = Stage::Idle;
   asked_.clear();
   job_.supervisor.require_full();
@@ -68,7 +68,7 @@ void CopyRepair::on_counted(ClusterNodeId from, const wire::PartsCounted& counte
   if (may_be_dropped && ++recounts_ <= kMostRecounts) return count();
   if (plan_.lacks_parts || (!plan_.lots.empty() && ++copy_rounds_ > kMostCopyRounds)) {
     job_.environment.warn(job_.id, "parts of its checkpoint cannot be copied; the next checkpoint will be a full one");
-    write_whole();
+    require_full_checkpoint();
     return job_.supervisor.checkpoint(job_.now());
   }
   if (plan_.lots.empty()) {
@@ -109,7 +109,7 @@ void CopyRepair::ask_again_later() {
   job_.retry([this] {
     will_ask_again_ = false;
     for (const auto& [node, since] : asked_) {
-      if (job_.now() - since >= (stage_ == Stage::Counting ? kCountPatience : kCopyPatience)) ask(node);
+      if (job_.now() - since >= (stage_ == Stage::Counting ? kCountTimeout : kCopyTimeout)) ask(node);
     }
     ask_again_later();
   });

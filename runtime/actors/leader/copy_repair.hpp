@@ -36,7 +36,7 @@ class CopyRepair {
   enum class Stage : std::uint8_t { Idle, AwaitsCheckpoint, Counting, Copying };
 
   bool is_worth_it() const;
-  void write_whole();
+  void require_full_checkpoint();
   void count();
   void on_counted(ClusterNodeId from, const wire::PartsCounted& counted);
   void on_copied(ClusterNodeId from, const wire::PartsCopied& copied);

@@ -40,7 +40,7 @@ void JobRun::advance() {
     if (!job_.runs()) return start();
     evacuation_.copies().doubt();
     evacuation_.pursue();
-    heed(job_.record().wish);
+    apply_wish(job_.record().wish);
   }
   carry_out();
   if (ending_) return;
@@ -71,11 +71,11 @@ std::optional<ProcessingTime> JobRun::next_event() const {
 }
 
 void JobRun::on_wish(JobWish wish) {
-  if (!take_over_) heed(wish);
+  if (!take_over_) apply_wish(wish);
   advance();
 }
 
-void JobRun::heed(JobWish wish) {
+void JobRun::apply_wish(JobWish wish) {
   if (wish == JobWish::Run) return;
   if (wish == JobWish::Cancel || (wish == JobWish::Stop && job_.waits_for_slots && !owes())) job_.supervisor.quit();
   else if (wish == JobWish::Savepoint) job_.supervisor.stop_with(ManifestKind::Savepoint, job_.now());
@@ -122,7 +122,7 @@ void JobRun::on_packet(ClusterNodeId from, const message::Packet& packet) {
     take_over_ ? take_over_->on_packet(from, packet) : take(from, packet);
     advance();
   } catch (...) {  // a worker's message may be invalid, which must fail only its own job
-    failed(FailedBy::Surroundings, {"", "", "a worker sent an invalid message: " + current_exception_text()});
+    failed(FailedBy::Environment, {"", "", "a worker sent an invalid message: " + current_exception_text()});
     advance();
   }
 }
@@ -138,11 +138,11 @@ void JobRun::take(ClusterNodeId from, const message::Packet& packet) {
   message::on<wire::WorkerGone>(packet, [&](const wire::WorkerGone& m) {
     job_.on_worker_gone(from, m);
     // The node may have stopped the worker on its own. If this run stopped it, the attempt has ended anyway.
-    failed(m.crashed ? FailedBy::Code : FailedBy::Surroundings, {"", "", "a worker ended: " + m.how});
+    failed(m.crashed ? FailedBy::Code : FailedBy::Environment, {"", "", "a worker ended: " + m.how});
     end_if_gone();
   });
   message::on<wire::WorkerFailed>(packet, [&](const wire::WorkerFailed& m) {
-    failed(m.permanent && !job_.runs_elsewhere(change_.plan(), m) ? FailedBy::Nature : FailedBy::Surroundings, {"", "", m.message});
+    failed(m.permanent && !job_.runs_elsewhere(change_.plan(), m) ? FailedBy::PermanentError : FailedBy::Environment, {"", "", m.message});
   });
   message::on<wire::ReadyToOpen>(packet, [&](const wire::ReadyToOpen&) {
     if (supervisor.phase() == JobSupervisor::Phase::Deploying) job_.send(from, job_.attempt, wire::Open{});
@@ -170,7 +170,7 @@ void JobRun::take(ClusterNodeId from, const message::Packet& packet) {
   message::on<wire::Figures>(packet, [&](const wire::Figures& m) {
     for (const wire::TaskFigures& task : m.tasks) job_.live.note(known(task.task), task);
     if (m.process) job_.live.processes[from] = *m.process;
-    on_figures();
+    on_metrics();
   });
   message::on<SeenRows>(packet, [&](const SeenRows& rows) { on_seen(rows); });
 }
@@ -178,12 +178,12 @@ void JobRun::take(ClusterNodeId from, const message::Packet& packet) {
 void JobRun::failed(FailedBy by, const TaskFailure& failure) {
   if (take_over_) return take_over_->give_up(describe(failure));
   change_.follow_log();  // a change's checkpoint may be in the log although this leader saw the proposal fail
-  const bool tries_again = by == FailedBy::Surroundings && change_.tries_revival();
+  const bool tries_again = by == FailedBy::Environment && change_.tries_revival();
   if (!tries_again && change_.driver().absorbs(failure, job_.now())) return;
   switch (by) {
     case FailedBy::Code: return job_.supervisor.failed(failure, job_.now());
-    case FailedBy::Surroundings: return job_.supervisor.lost(failure, job_.now());
-    case FailedBy::Nature: return job_.supervisor.fail(describe(failure));
+    case FailedBy::Environment: return job_.supervisor.lost(failure, job_.now());
+    case FailedBy::PermanentError: return job_.supervisor.fail(describe(failure));
   }
 }
 
@@ -191,7 +191,7 @@ void JobRun::on_node_gone(ClusterNodeId node, const std::string& why) {
   change_.on_node_lost(node);
   if (AttemptWorker* worker = job_.workers.on(node); worker != nullptr && !worker->gone) {
     worker->gone = true;
-    failed(FailedBy::Surroundings, {"", "", why});
+    failed(FailedBy::Environment, {"", "", why});
     end_if_gone();
   }
   advance();
@@ -200,9 +200,9 @@ void JobRun::on_node_gone(ClusterNodeId node, const std::string& why) {
 void JobRun::on_node_returned(ClusterNodeId node) {
   change_.on_node_lost(node);
   if (const AttemptWorker* worker = job_.workers.on(node); worker != nullptr && !worker->gone) {
-    const bool told_to_end = take_over_ ? take_over_->given_up() : job_.supervisor.phase() == JobSupervisor::Phase::Stopping;
-    if (told_to_end) job_.send(node, job_.attempt, wire::KillWorker{});  // the first KillWorker may have been lost
-    failed(FailedBy::Surroundings, {"", "", "the connection to its node broke"});
+    const bool kill_was_sent = take_over_ ? take_over_->given_up() : job_.supervisor.phase() == JobSupervisor::Phase::Stopping;
+    if (kill_was_sent) job_.send(node, job_.attempt, wire::KillWorker{});  // the first KillWorker may have been lost
+    failed(FailedBy::Environment, {"", "", "the connection to its node broke"});
   }
   advance();
 }
@@ -253,7 +253,7 @@ void JobRun::place() {
   job_.log(begin, [this, attempt = job_.attempt](const Logged& applied) {
     if (attempt != job_.attempt) return;
     if (applied) start_workers();
-    else failed(FailedBy::Surroundings, {"", "", applied.error().message});  // such as a node that was forgotten meanwhile
+    else failed(FailedBy::Environment, {"", "", applied.error().message});  // such as a node that was forgotten meanwhile
   });
 }
 
@@ -284,9 +284,9 @@ void JobRun::on_worker_up(ClusterNodeId from, const wire::WorkerUp& up) {
   job_.releases.needs(change_.plan().bundle, up.series);
   const bool is_first = std::exchange(shaped_in_, job_.attempt) != job_.attempt;  // the attempt before may have been another release's
   if (!is_first && (job_.live.shape != shape || shaped_records_ != up.records)) {
-    if (job_.runs_apart(change_.plan())) return failed(FailedBy::Surroundings, {"", "", kReleasesPlanApart});
+    if (job_.runs_apart(change_.plan())) return failed(FailedBy::Environment, {"", "", kReleasesPlanApart});
     if (job_.supervisor.phase() != JobSupervisor::Phase::Beginning) return;
-    return failed(FailedBy::Nature, {"", "", "the job has different plans on different nodes; its plan must not depend on the machine"});
+    return failed(FailedBy::PermanentError, {"", "", "the job has different plans on different nodes; its plan must not depend on the machine"});
   }
   job_.live.shape = shape;
   shaped_records_ = up.records;
@@ -309,7 +309,7 @@ void JobRun::carry_out(const effect::Go& go) {
   change_.steer();
   job_.tell_workers(wire::Go{go.restored_from});
   if (change_.tried() != 0) keep_parts();
-  heed(job_.record().wish);
+  apply_wish(job_.record().wish);
 }
 
 void JobRun::carry_out(const effect::Kill&) {
@@ -415,7 +415,7 @@ void JobRun::on_seen(const SeenRows& rows) {
   job_.live.add_tapped(rows.tapped);
 }
 
-void JobRun::on_figures() {
+void JobRun::on_metrics() {
   if (!job_.runs()) return;
   if (std::erase_if(job_.live.taps, [&](const auto& tap) { return tap.second.until < job_.now(); }) > 0) change_.steer();
   change_.judge_shadow();

@@ -54,7 +54,7 @@ class JobRun {
   const LiveJob& live() const { return job_.live; }
 
  private:
-  enum class FailedBy : std::uint8_t { Code, Surroundings, Nature };
+  enum class FailedBy : std::uint8_t { Code, Environment, PermanentError };
 
   void advance();
   void carry_out();
@@ -72,7 +72,7 @@ class JobRun {
 
   void take(ClusterNodeId from, const message::Packet& packet);
   void failed(FailedBy by, const TaskFailure& failure);
-  void heed(JobWish wish);
+  void apply_wish(JobWish wish);
   bool owes() const;
   void place();
   void start_workers();
@@ -83,7 +83,7 @@ class JobRun {
   void end(const JobOutcome& outcome);
   void log_end(const JobOutcome& outcome);
   void on_seen(const SeenRows& rows);
-  void on_figures();
+  void on_metrics();
   void share_limits();
   void autoscale();
 

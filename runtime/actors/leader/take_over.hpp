@@ -1,7 +1,7 @@
 // Lets a new leader decide whether the last logged attempt can continue. A JobRun owns it until the decision is made.
 //
 //   ReportWorker -> WorkerReport from each: the supervisor adopts the attempt
-//   otherwise KillWorker -> WorkerGone from each, or the lease expires, after which an unreachable worker opens no sources or sinks
+//   otherwise KillWorker -> WorkerGone from each, or the lease expires, after which an unreachable worker opens no operator
 #pragma once
 
 #include <weir/actors/cluster_change.hpp>

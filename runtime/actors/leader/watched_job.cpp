@@ -10,7 +10,7 @@ namespace weir {
 namespace {
 
 constexpr std::size_t kTrendPoints = 60;
-constexpr Duration kTrendStretch{10'000};
+constexpr Duration kTrendInterval{10'000};
 
 api::EventInfo event_of_change(const EndedChange& change) {
   if (!change.undone.empty()) return {change.ended_ms, "change", change.what + ": undone, since " + change.undone};
@@ -82,7 +82,7 @@ void WatchedJob::observe(const JobRecord& record, const LiveJob* live, const Job
   tasks_ = seen.shape != nullptr ? seen.shape->tasks.size() : 0;
   workers_ = std::move(seen.workers);
   if (!observed_ || trend_due_ <= now.steady) {
-    trend_ = monitor_.kept().trend("read_per_s", kTrendPoints, kTrendStretch);
+    trend_ = monitor_.kept().trend("read_per_s", kTrendPoints, kTrendInterval);
     trend_due_ = now.steady + JobHistory::kStep;
   }
   observed_ = now;

@@ -15,7 +15,7 @@ namespace {
 
 constexpr std::uint64_t kBetweenSamplesUs = 20'000;  // on average; jittered, to avoid aliasing with periodic work
 constexpr std::uint64_t kQuietRounds = 25;           // idle rounds, after which sampling is five times slower
-constexpr std::uint64_t kRoundsPerCrowding = 10;
+constexpr std::uint64_t kRoundsPerContention = 10;
 constexpr std::size_t kMostThreadsKnown = 1024;  // stand-ins come and go
 
 /// Returns the start of a thread's file in /proc, or an empty string if it cannot be read.
@@ -92,9 +92,9 @@ bool TaskSampler::sample(TaskCell& cell) {
 double TaskSampler::share_without_core(int thread) {
   if (threads_.size() > kMostThreadsKnown) threads_.clear();
   const auto [entry, is_new] = threads_.try_emplace(thread);
-  Crowding& known = entry->second;
-  if (!is_new && round_ - known.round < kRoundsPerCrowding) return known.share;
-  Crowding now{.round = round_};
+  Contention& known = entry->second;
+  if (!is_new && round_ - known.round < kRoundsPerContention) return known.share;
+  Contention now{.round = round_};
   std::istringstream(about_thread(thread, "schedstat")) >> now.ran_ns >> now.waited_ns;
   if (!is_new && now.ran_ns > known.ran_ns && now.waited_ns >= known.waited_ns) {
     const auto waited = static_cast<double>(now.waited_ns - known.waited_ns);

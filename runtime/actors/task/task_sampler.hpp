@@ -25,7 +25,7 @@ class TaskSampler {
 
  private:
   /// The recent share of a thread's runnable time that it spent waiting for a processor.
-  struct Crowding {
+  struct Contention {
     std::uint64_t ran_ns = 0;  // both times as the system last reported them
     std::uint64_t waited_ns = 0;
     std::uint64_t round = 0;  // the round of that report
@@ -39,7 +39,7 @@ class TaskSampler {
 
   const std::shared_ptr<JobBoard> board_;  // shared with the tasks and the job's monitors
   std::vector<std::uint32_t> tasks_;
-  std::map<int, Crowding> threads_;
+  std::map<int, Contention> threads_;
   std::uint64_t round_ = 0;
   std::mutex mutex_;
   std::condition_variable woken_;

@@ -7,7 +7,7 @@ namespace weir {
 namespace {
 
 constexpr Duration kWaitForCut{20'000};       // how long a reader may delay a checkpoint, and so the sinks' commits
-constexpr Duration kRestWithoutCut{300'000};  // the backoff, so that a job with a longer backlog is rarely delayed
+constexpr Duration kCutBackoff{300'000};  // the backoff, so that a job with a longer backlog is rarely delayed
 
 }  // namespace
 
@@ -27,7 +27,7 @@ void TaskViewReader::on_cut(CheckpointId checkpoint) {
 void TaskViewReader::on_complete(CheckpointId checkpoint) { complete_ = std::max(complete_, checkpoint); }
 
 bool TaskViewReader::begin_to_wait_for_cut(ProcessingTime now) {
-  if (!cut_wanted_since_ || now - *cut_wanted_since_ > kRestWithoutCut) cut_wanted_since_ = now;
+  if (!cut_wanted_since_ || now - *cut_wanted_since_ > kCutBackoff) cut_wanted_since_ = now;
   return now - *cut_wanted_since_ < kWaitForCut;
 }
 

@@ -22,10 +22,10 @@ using namespace std::chrono_literals;
 namespace {
 
 namespace fs = std::filesystem;
-using Change = ColdStore::Change;
+using Change = KeyValueStore::Change;
 using Pages = std::map<std::string, std::string>;
 
-Pages pages_of(ColdScan& scan) {
+Pages pages_of(StoreScan& scan) {
   Pages pages;
   while (const auto entry = scan.next()) {
     REQUIRE((pages.empty() || pages.rbegin()->first < entry->key));
@@ -34,7 +34,7 @@ Pages pages_of(ColdScan& scan) {
   return pages;
 }
 
-Pages all_pages(ColdStore& store) { return pages_of(*store.scan("", "\xff")); }
+Pages all_pages(KeyValueStore& store) { return pages_of(*store.scan("", "\xff")); }
 
 std::string page_with(char row, const std::string& value) {
   std::string bytes{'\1', row};
@@ -42,7 +42,7 @@ std::string page_with(char row, const std::string& value) {
   return bytes + value;
 }
 
-CopyId copy_of(ColdStore& store) {
+CopyId copy_of(KeyValueStore& store) {
   const CopyId copy = store.begin_copy();
   while (!store.await_copy(1s)) {}
   return copy;
@@ -103,12 +103,12 @@ class BesideMemory {
   void load_some() {
     std::map<std::string, std::pair<Change, std::string>> changes;
     for (std::uint64_t count = random_() % 500; count > 0; --count) changes[key()] = change();
-    for (ColdStore* store : {store_.get(), plain_.get()}) {
+    for (KeyValueStore* store : {store_.get(), plain_.get()}) {
       auto next = changes.begin();
-      store->load([&]() -> std::optional<ColdStore::Changed> {
+      store->load([&]() -> std::optional<KeyValueStore::ChangeEntry> {
         if (next == changes.end()) return std::nullopt;
         const auto& [changed, how] = *next++;
-        return ColdStore::Changed{how.first, changed, how.second};
+        return KeyValueStore::ChangeEntry{how.first, changed, how.second};
       });
     }
   }
@@ -151,13 +151,13 @@ class BesideMemory {
   std::uint64_t keys_;
   std::size_t widest_bytes_;
   testing::TemporaryDirectory directory_;
-  std::unique_ptr<ColdDisk> disk_ = lsm::open_disk({.directory = directory_.path(), .least_file_bytes = 8 << 10});
+  std::unique_ptr<StoreFactory> disk_ = lsm::open_disk({.directory = directory_.path(), .least_file_bytes = 8 << 10});
   std::shared_ptr<StateDisk> memory_ = testing::memory_disk();
-  std::unique_ptr<ColdStore> store_ = disk_->open_store();
-  std::unique_ptr<ColdStore> plain_ = memory_->stores->open_store();
+  std::unique_ptr<KeyValueStore> store_ = disk_->open_store();
+  std::unique_ptr<KeyValueStore> plain_ = memory_->stores->open_store();
   std::optional<std::pair<CopyId, CopyId>> copies_;
   std::vector<std::string> found_;
-  std::unique_ptr<ColdScan> scan_;
+  std::unique_ptr<StoreScan> scan_;
   Pages scanned_;
 };
 
@@ -175,8 +175,8 @@ struct OnDisk {
   }
 
   testing::TemporaryDirectory directory;
-  std::unique_ptr<ColdDisk> disk = lsm::open_disk({.directory = directory.path(), .memory_bytes = 1 << 20, .least_file_bytes = 64 << 10});
-  std::unique_ptr<ColdStore> store = disk->open_store();
+  std::unique_ptr<StoreFactory> disk = lsm::open_disk({.directory = directory.path(), .memory_bytes = 1 << 20, .least_file_bytes = 64 << 10});
+  std::unique_ptr<KeyValueStore> store = disk->open_store();
 };
 
 }  // namespace

@@ -32,8 +32,8 @@ class TwoStores {
   void change_some() {
     for (std::uint64_t count = random_() % 40; count > 0; --count) {
       const std::string page = (random_() % 2 == 0 ? "p" : "p with a long beginning") + std::to_string(random_() % pages_);
-      const auto change = random_() % 4 != 0 ? ColdStore::Change::Merge : static_cast<ColdStore::Change>(random_() % 3);
-      const std::string value = change == ColdStore::Change::Erase ? "" : record(change);
+      const auto change = random_() % 4 != 0 ? KeyValueStore::Change::Merge : static_cast<KeyValueStore::Change>(random_() % 3);
+      const std::string value = change == KeyValueStore::Change::Erase ? "" : record(change);
       sorting_.change(change, page, value);
       plain_->change(change, page, value);
     }
@@ -44,15 +44,15 @@ class TwoStores {
   bool are_equal() { return pages_of(sorting_) == pages_of(*plain_); }
 
  private:
-  std::string record(ColdStore::Change change) {
+  std::string record(KeyValueStore::Change change) {
     std::string bytes{'\1', static_cast<char>('a' + random_() % 3)};
-    if (change == ColdStore::Change::Merge && random_() % 4 == 0) return bytes + '\0';
+    if (change == KeyValueStore::Change::Merge && random_() % 4 == 0) return bytes + '\0';
     const std::string value = std::to_string(random_()) + std::string(random_() % widest_bytes_, '.');
     append_length(bytes, value.size() + 1);
     return bytes + value;
   }
 
-  static std::map<std::string, std::string> pages_of(ColdStore& store) {
+  static std::map<std::string, std::string> pages_of(KeyValueStore& store) {
     std::map<std::string, std::string> pages;
     const auto scan = store.scan("p", "q");
     while (const auto entry = scan->next()) pages.emplace(entry->key, entry->value);
@@ -63,7 +63,7 @@ class TwoStores {
   std::uint64_t pages_;
   std::size_t widest_bytes_;
   std::shared_ptr<StateDisk> disk_ = testing::memory_disk();
-  std::unique_ptr<ColdStore> plain_ = disk_->stores->open_store();
+  std::unique_ptr<KeyValueStore> plain_ = disk_->stores->open_store();
   RestoringStore sorting_{disk_->stores->open_store(), *disk_->stores};
 };
 
