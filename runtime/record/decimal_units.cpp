@@ -6,6 +6,7 @@
 #include <optional>
 
 #include <weir/base/hash.hpp>
+#include <weir/base/text_input.hpp>
 
 namespace weir {
 namespace {
@@ -119,32 +120,22 @@ struct WrittenNumber {
 };
 
 std::optional<WrittenNumber> split_written(std::string_view text) {
-  const auto take_one = [&text](std::string_view signs) {
-    const char sign = !text.empty() && signs.find(text.front()) != std::string_view::npos ? text.front() : '\0';
-    if (sign != '\0') text.remove_prefix(1);
-    return sign;
-  };
-  const auto take_digits = [&text] {
-    std::size_t count = 0;
-    while (count < text.size() && text[count] >= '0' && text[count] <= '9') ++count;
-    const std::string_view digits = text.substr(0, count);
-    text.remove_prefix(count);
-    return digits;
-  };
+  TextInput in{text};
+  const auto take_sign = [&in] { return !in.take('+') && in.take('-'); };  // true for a minus sign
   WrittenNumber number;
-  number.negative = take_one("+-") == '-';
-  number.whole = take_digits();
-  if (take_one(".") != '\0') number.fraction = take_digits();
+  number.negative = take_sign();
+  number.whole = in.digits();
+  if (in.take('.')) number.fraction = in.digits();
   if (number.whole.empty() && number.fraction.empty()) return std::nullopt;
-  if (take_one("eE") != '\0') {
+  if (in.take_one_of("eE")) {
     constexpr std::int64_t kFar = std::int64_t{1} << 48;  // more places than any text has digits
-    const bool down = take_one("+-") == '-';
-    const std::string_view digits = take_digits();
+    const bool down = take_sign();
+    const std::string_view digits = in.digits();
     if (digits.empty()) return std::nullopt;
     for (const char digit : digits) number.exponent = std::min(number.exponent * 10 + (digit - '0'), kFar);
     if (down) number.exponent = -number.exponent;
   }
-  if (!text.empty()) return std::nullopt;
+  if (!in.rest.empty()) return std::nullopt;
   return number;
 }
 
