@@ -26,9 +26,10 @@ void require_same_field_order(OperatorState& state, const Schema& key) {
   state.setting("key", text, "its fields may be renamed or widened, but not reordered");
   const auto before = state.label(annotation_name("key"), text);
   if (const auto field = before ? moved_key_field(parse_schema(*before).or_throw(), key) : std::nullopt) {
-    throw Failure("operator '" + state.scope().operator_name + "' cannot restore its state: the field '" + *field +
-                  "' of its key has another position; keep the order of the fields, or give the operator another name to start with empty state. " +
-                  "The key was " + *before + " and is now " + text);
+    throw Failure(
+        "operator '" + state.scope().operator_name + "' cannot restore its state: the field '" + *field +
+        "' of its key has another position; keep the order of the fields, or give the operator another name to start with empty state. " +
+        "The key was " + *before + " and is now " + text);
   }
 }
 

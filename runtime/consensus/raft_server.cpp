@@ -73,8 +73,7 @@ Result<void> RaftServer::join(std::uint64_t cluster) {
 Result<void> RaftServer::start(std::uint64_t now_ms) {
   WEIR_CHECK(!running_ && !raft_->initialized, "a log is started once");
   if (kUntried) return Error{"the cluster's log is untested with this version of libraft: build Weir with 0.15 to 0.18, or 0.22"};
-  if (identity().cluster == 0)
-    return Error{options_.directory.string() + " does not belong to a cluster yet: bootstrap one, or join one"};
+  if (identity().cluster == 0) return Error{options_.directory.string() + " does not belong to a cluster yet: bootstrap one, or join one"};
   now_ms_ = now_ms;
   Callbacks::install(*this);
   ::raft& server = raft_->server;
@@ -256,9 +255,8 @@ void RaftServer::propose(std::uint64_t now_ms, std::vector<Proposal> proposals) 
       } else if (raft_->server.transfer != nullptr) {
         answer(std::move(proposal.done), {Fate::Refused, "the cluster is changing its leader; try again"});
       } else if (proposal.command.size() > options_.max_command_bytes) {
-        answer(std::move(proposal.done), {Fate::Refused, "the command has " + std::to_string(proposal.command.size()) +
-                                                             " bytes, at most " + std::to_string(options_.max_command_bytes) +
-                                                             " are allowed"});
+        answer(std::move(proposal.done), {Fate::Refused, "the command has " + std::to_string(proposal.command.size()) + " bytes, at most " +
+                                                             std::to_string(options_.max_command_bytes) + " are allowed"});
       } else {
         commands.push_back({vote_.term, EntryKind::Command, std::move(proposal.command)});
         waiting.push_back(std::move(proposal.done));

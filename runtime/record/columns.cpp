@@ -63,9 +63,9 @@ Result<std::vector<std::byte>> pack(const Columns& block) {
   for (std::size_t i = 0; i < block.columns.size(); ++i) {
     const std::size_t longest = std::max(block.columns[i].data.size(), block.columns[i].ends.size() / sizeof(std::uint32_t));
     if (longest <= kLongestList) continue;
-    return Error{"a block of columns is too large to be stored or sent: column " + std::to_string(i) + " has " +
-                 std::to_string(longest) + " bytes in " + std::to_string(block.rows) + " rows, at most " +
-                 std::to_string(kLongestList) + " are allowed; make the values, or the batches of them, smaller"};
+    return Error{"a block of columns is too large to be stored or sent: column " + std::to_string(i) + " has " + std::to_string(longest) +
+                 " bytes in " + std::to_string(block.rows) + " rows, at most " + std::to_string(kLongestList) +
+                 " are allowed; make the values, or the batches of them, smaller"};
   }
   // One segment of just this size: the root, the block, its list of columns, and what each of them holds in whole words.
   std::size_t words = 1 + (1 + 1) + 1;

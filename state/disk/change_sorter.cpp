@@ -76,7 +76,9 @@ void ChangeSorter::sort(const std::function<void(std::string_view)>& take) {
   const std::string added = std::exchange(added_, {});
   std::vector<SortKey> sort_keys = std::exchange(sort_keys_, {});
   // Among the changes of one key, the newest comes first.
-  const auto key_at = [&](const SortKey& sort_key) { return std::pair(key_of_change(std::string_view(added).substr(sort_key.at)), ~sort_key.at); };
+  const auto key_at = [&](const SortKey& sort_key) {
+    return std::pair(key_of_change(std::string_view(added).substr(sort_key.at)), ~sort_key.at);
+  };
   std::ranges::sort(sort_keys, [&](const SortKey& one, const SortKey& other) {
     return one.head != other.head ? one.head < other.head : key_at(one) < key_at(other);
   });

@@ -38,7 +38,8 @@ void ColdSnapshots::log(const StateChunk& chunk) {
 
 void ColdSnapshots::begin(const SnapshotTerms& terms) {
   snapshot_ = Snapshot{terms, terms.base != 0 && first_base_ && terms.base >= *first_base_};
-  if (const auto base = checkpoints_.find(terms.base); snapshot_->continues && base != checkpoints_.end()) snapshot_->sweep = base->second.sweep;
+  if (const auto base = checkpoints_.find(terms.base); snapshot_->continues && base != checkpoints_.end())
+    snapshot_->sweep = base->second.sweep;
   log_.drop_until(terms.base);
   // Only the newest complete checkpoint or this one can be restored, so other copies are not needed.
   const auto after = checkpoints_.upper_bound(terms.complete);

@@ -77,8 +77,8 @@ class ColdSnapshots {
   std::optional<std::uint64_t> copied_version_;  // the version of the pages in that copy
   std::uint64_t copied_bytes_ = 0;               // the store's size at the last barrier
   bool copying_ = false;
-  std::optional<std::uint64_t> first_base_;  // the oldest checkpoint that a delta can be based on; empty if there is none
-  std::map<std::uint64_t, CheckpointInfo> checkpoints_;     // by checkpoint
+  std::optional<std::uint64_t> first_base_;              // the oldest checkpoint that a delta can be based on; empty if there is none
+  std::map<std::uint64_t, CheckpointInfo> checkpoints_;  // by checkpoint
   std::optional<Snapshot> snapshot_;
 };
 

@@ -10,8 +10,8 @@
 #include <optional>
 #include <vector>
 
-#include <weir/state/key_value_store.hpp>
 #include <weir/state/hot_table.hpp>
+#include <weir/state/key_value_store.hpp>
 
 namespace weir {
 

@@ -15,7 +15,8 @@ class Scan final : public StoreScan {
     std::shared_ptr<const TreeVersion> version;
   };
 
-  Scan(Inputs inputs, std::string_view first, std::string end) : inputs_(std::move(inputs)), changes_(cursors_from(first), std::move(end)) {}
+  Scan(Inputs inputs, std::string_view first, std::string end)
+      : inputs_(std::move(inputs)), changes_(cursors_from(first), std::move(end)) {}
 
   std::optional<Entry> next() override {
     while (const std::optional<ChangeEntry> entry = changes_.next()) {
@@ -30,7 +31,8 @@ class Scan final : public StoreScan {
   std::vector<std::unique_ptr<ChangeCursor>> cursors_from(std::string_view first) const {
     std::vector<std::unique_ptr<ChangeCursor>> cursors;
     inputs_.buffer->add_cursors(first, cursors);
-    for (auto sealed = inputs_.version->sealed.rbegin(); sealed != inputs_.version->sealed.rend(); ++sealed) (*sealed)->add_cursors(first, cursors);
+    for (auto sealed = inputs_.version->sealed.rbegin(); sealed != inputs_.version->sealed.rend(); ++sealed)
+      (*sealed)->add_cursors(first, cursors);
     add_cursors(inputs_.version->runs, first, cursors);
     return cursors;
   }

@@ -16,8 +16,8 @@
 #include <string>
 #include <vector>
 
-#include <weir/state/key_value_store.hpp>
 #include <weir/state/held_directory.hpp>
+#include <weir/state/key_value_store.hpp>
 #include <weir/state/scratch_directory.hpp>
 #include <weir/state/sorted_file_format.hpp>
 

@@ -118,8 +118,7 @@ class PageCheck {
     }
     if (transaction != 0 && transaction % 2 != number)
       return wrong(number, "is of transaction " + std::to_string(transaction));
-    return file_bytes_ >= 2 * std::uint64_t{page_bytes} ||
-           wrong("it is truncated at " + std::to_string(file_bytes_) + " bytes");
+    return file_bytes_ >= 2 * std::uint64_t{page_bytes} || wrong("it is truncated at " + std::to_string(file_bytes_) + " bytes");
   }
 
   bool walk_tree(Tree tree, const std::byte* stored) {
@@ -243,8 +242,7 @@ class PageCheck {
     std::uint64_t previous = kNoPage;
     for (std::uint64_t i = 1; i <= count; ++i) {
       const auto page = load<std::uint64_t>(list + 8 * i);
-      if (page < 2 || page > last_page_ || page >= previous)
-        return wrong(number, "has an invalid list of free pages");
+      if (page < 2 || page > last_page_ || page >= previous) return wrong(number, "has an invalid list of free pages");
       previous = page;
       if (page < seen_.size() && !visit(page))
         return false;  // pages never written may lie behind the end

@@ -82,8 +82,7 @@ template <class Root, class T>
 Result<T> parse(std::span<const std::byte> bytes, const std::string& what,
                 const std::function<Result<T>(typename Root::Reader)>& read) {
   if (bytes.empty() || bytes.size() % sizeof(capnp::word) != 0) {
-    return Error{what + " is truncated: " + std::to_string(bytes.size()) +
-                 " bytes are not whole words"};
+    return Error{what + " is truncated: " + std::to_string(bytes.size()) + " bytes are not whole words"};
   }
   std::vector<capnp::word> words(bytes.size() /
                                  sizeof(capnp::word));  // the reader wants aligned words

@@ -48,12 +48,10 @@ Result<void> check_savepoint(const fs::path& directory) {
     return Error{"there is no savepoint at " + directory.string() + ": no such directory"};
   }
   if (!fs::is_directory(status)) {
-    return Error{directory.string() + " is not a savepoint: " +
-                 (error ? error.message() : "it is not a directory")};
+    return Error{directory.string() + " is not a savepoint: " + (error ? error.message() : "it is not a directory")};
   }
   if (fs::exists(directory / "data.mdb", error)) return {};
-  return Error{directory.string() + " is not a savepoint: " +
-               (error ? error.message() : "it has no file data.mdb")};
+  return Error{directory.string() + " is not a savepoint: " + (error ? error.message() : "it has no file data.mdb")};
 }
 
 /// A state without a manifest is none to go back to.
@@ -79,9 +77,7 @@ Result<void> make_store(const fs::path& directory, const StoreOptions& options) 
     if (!written.ok()) return written;
   }
   fs::rename(unfinished, directory / "data.mdb", error);
-  if (error)
-    return Error{"cannot create a checkpoint store in " + directory.string() + ": " +
-                 error.message()};
+  if (error) return Error{"cannot create a checkpoint store in " + directory.string() + ": " + error.message()};
   return sync_directory(directory);
 }
 
@@ -141,20 +137,18 @@ Result<void> CheckpointStore::load(const StoreOptions& options) {
   });
   if (!looked.ok()) return looked;
   if (identity_.format > kStoreFormat) {
-    return Error{directory_.string() + " has store format " + std::to_string(identity_.format) +
-                 ", made" + made_by(identity_) + "; this Weir " + options.weir_version +
-                 " reads up to format " + std::to_string(kStoreFormat) +
+    return Error{directory_.string() + " has store format " + std::to_string(identity_.format) + ", made" + made_by(identity_) +
+                 "; this Weir " + options.weir_version + " reads up to format " + std::to_string(kStoreFormat) +
                  ": run a newer Weir, or use another state directory"};
   }
   if (access_ == StoreAccess::ReadOnly) return {};
   if (identity_.kind == ManifestKind::Savepoint) {
-    return Error{
-        directory_.string() + " is a savepoint of job " + identity_.job +
-        " and is read-only: use another state directory and start from the savepoint"};
+    return Error{directory_.string() + " is a savepoint of job " + identity_.job +
+                 " and is read-only: use another state directory and start from the savepoint"};
   }
   if (identity_.job != options.job) {
-    return Error{directory_.string() + " holds the checkpoints of job " + identity_.job +
-                 ", not of " + options.job + ": use another state directory"};
+    return Error{directory_.string() + " holds the checkpoints of job " + identity_.job + ", not of " + options.job +
+                 ": use another state directory"};
   }
   return {};
 }

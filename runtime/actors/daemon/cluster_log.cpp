@@ -168,8 +168,8 @@ std::vector<std::byte> ClusterLog::snapshot() {
   std::vector<std::byte> state = wire::encode(state_);
   const std::uint64_t kMost = LogOptions().max_message_bytes;  // one message carries it
   if (state.size() > kMost / 2) {
-    options_.services->log(NodeServices::Level::Warning, "the cluster's job metadata has grown to " + bytes_text(state.size()) + "; once it reaches " +
-                                                             bytes_text(kMost) +
+    options_.services->log(NodeServices::Level::Warning, "the cluster's job metadata has grown to " + bytes_text(state.size()) +
+                                                             "; once it reaches " + bytes_text(kMost) +
                                                              ", no node can join: remove ended jobs with 'weir forget'");
   }
   return state;

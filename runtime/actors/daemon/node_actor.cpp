@@ -81,7 +81,8 @@ class Node {
 
   void on_start(const message::Start&) {
     if (options_.cluster.empty() && founders_.begins_here()) {
-      options_.services->log(Level::Info, "waiting to create a cluster until " + joined(founders_.awaited(), ", ") + " answer and are not in a cluster");
+      options_.services->log(Level::Info,
+                             "waiting to create a cluster until " + joined(founders_.awaited(), ", ") + " answer and are not in a cluster");
     }
     tick();
   }
@@ -231,7 +232,10 @@ class Node {
   /// Said once, until a node there has answered.
   void no_answer(const std::string& address) {
     if (!silent_.insert(address).second) return;
-    options_.services->log(Level::Warning, "no node answers at " + address + "; trying again. Check that a node is running there, and that this is its --listen address, not its --http address");
+    options_.services->log(
+        Level::Warning,
+        "no node answers at " + address +
+            "; trying again. Check that a node is running there, and that this is its --listen address, not its --http address");
   }
 
   void on_node_hello(const Packet& packet, const caf::actor& other) {
@@ -239,7 +243,9 @@ class Node {
     const auto hello = content<wire::NodeHello>(packet);
     if (!options_.cluster.empty() && !hello.cluster.empty() && hello.cluster != options_.cluster) {
       const std::string name = "node '" + options_.self.node.name + "'";
-      return tell(other, wire::Refused{name + " belongs to another cluster than the connecting node; to add the connecting node, start it with an empty --data and --join", 0});
+      return tell(other, wire::Refused{name + " belongs to another cluster than the connecting node; to add the connecting node, start it "
+                                              "with an empty --data and --join",
+                                       0});
     }
     if (auto joined = membership_.join(from_hello(hello), steady_now()); !joined) {
       options_.services->log(Level::Warning, joined.error().message);

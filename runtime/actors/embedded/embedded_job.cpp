@@ -48,8 +48,8 @@ void require_threads(std::uint32_t workers) {
   over.set_value();
   for (std::thread& thread : started) thread.join();
   if (refusal.empty()) return;
-  throw Failure("cannot start " + std::to_string(workers + kOthers) + " threads: " + refusal + " after " +
-                std::to_string(started.size()) + "; raise the process and memory limits (ulimit -u, -v) or lower --threads");
+  throw Failure("cannot start " + std::to_string(workers + kOthers) + " threads: " + refusal + " after " + std::to_string(started.size()) +
+                "; raise the process and memory limits (ulimit -u, -v) or lower --threads");
 }
 
 caf::actor_system_config make_config(std::uint32_t threads) {

@@ -12,7 +12,7 @@ namespace {
 
 constexpr std::size_t kEndedHistories = 100;
 constexpr Duration kHearAllNodes{1500};       // how long a new node waits to hear from all others
-constexpr Duration kRetryInterval{5000};           // the retry interval of a history request
+constexpr Duration kRetryInterval{5000};      // the retry interval of a history request
 constexpr Duration kLossMargin{2000};         // added to the node timeout, for the leader to learn of a loss
 constexpr std::int64_t kSameLossMs = 30'000;  // two nodes notice the same loss within this
 

@@ -11,8 +11,8 @@ namespace {
 
 constexpr std::uint32_t kMostCopyRounds = 3;  // one suffices, unless a disk fails or a part is corrupt
 constexpr std::uint32_t kMostRecounts = 8;    // a checkpoint drops parts only when a sweep ends
-constexpr Duration kCountTimeout{5000};      // a node drops a leader's messages until it learns of that leader
-constexpr Duration kCopyTimeout{60'000};     // enough for one batch at 1 Mbit/s
+constexpr Duration kCountTimeout{5000};       // a node drops a leader's messages until it learns of that leader
+constexpr Duration kCopyTimeout{60'000};      // enough for one batch at 1 Mbit/s
 
 }  // namespace
 

@@ -47,7 +47,8 @@ JobLeader::JobLeader(LeaderSurroundings& surroundings, LeaderOptions options) : 
 
 JobLeader::~JobLeader() {
   for (const auto& [job, exporting] : exporting_) {
-    for (const auto& done : exporting.waiting) done(Error{"the node that was writing the savepoint is no longer the leader; check whether it exists, and try again"});
+    for (const auto& done : exporting.waiting)
+      done(Error{"the node that was writing the savepoint is no longer the leader; check whether it exists, and try again"});
   }
 }
 

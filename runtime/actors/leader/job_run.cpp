@@ -286,7 +286,8 @@ void JobRun::on_worker_up(ClusterNodeId from, const wire::WorkerUp& up) {
   if (!is_first && (job_.live.shape != shape || shaped_records_ != up.records)) {
     if (job_.runs_apart(change_.plan())) return failed(FailedBy::Environment, {"", "", kReleasesPlanApart});
     if (job_.supervisor.phase() != JobSupervisor::Phase::Beginning) return;
-    return failed(FailedBy::PermanentError, {"", "", "the job has different plans on different nodes; its plan must not depend on the machine"});
+    return failed(FailedBy::PermanentError,
+                  {"", "", "the job has different plans on different nodes; its plan must not depend on the machine"});
   }
   job_.live.shape = shape;
   shaped_records_ = up.records;

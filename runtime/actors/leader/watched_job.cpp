@@ -110,7 +110,8 @@ void WatchedJob::note_record(const JobRecord& record, Moment now) {
   if (!record.changes.empty()) newest_change_ = record.changes.front().id;
   if (record.live_savepoint) {
     const LiveSavepoint& savepoint = *record.live_savepoint;
-    const std::string text = savepoint.error.empty() ? "savepoint written to " + savepoint.directory : "savepoint failed: " + savepoint.error;
+    const std::string text =
+        savepoint.error.empty() ? "savepoint written to " + savepoint.directory : "savepoint failed: " + savepoint.error;
     if (std::exchange(savepoint_open_, !savepoint.over) && savepoint.over) monitor_.note({now.wall_ms, "savepoint", text});
   }
 }

@@ -25,7 +25,8 @@ Result<void> PartStore::write(const std::vector<wire::PartBytes>& parts) {
   if (!opened) return opened.error();
   const auto complete = (*opened)->checkpoints();
   for (const wire::PartBytes& part : parts) {
-    if (!complete.empty() && part.checkpoint <= complete.front()) return Error{"checkpoint " + std::to_string(part.checkpoint) + " has already ended"};
+    if (!complete.empty() && part.checkpoint <= complete.front())
+      return Error{"checkpoint " + std::to_string(part.checkpoint) + " has already ended"};
   }
   return (*opened)->write(chunks_of_parts(parts), Durability::Now);
 }

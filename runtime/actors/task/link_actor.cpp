@@ -48,8 +48,10 @@ class Link {
     auto parsed = wire::parse_frame(*bytes);
     if (!parsed) return lose(parsed.error().message);
     const wire::FrameHeader& header = parsed->header;
-    if (header.attempt != options_.attempt) return lose("a frame of attempt " + std::to_string(header.attempt) + " arrived at attempt " + std::to_string(options_.attempt));
-    if (header.sequence != received_) return lose("frame " + std::to_string(header.sequence) + " arrived where " + std::to_string(received_) + " was expected");
+    if (header.attempt != options_.attempt)
+      return lose("a frame of attempt " + std::to_string(header.attempt) + " arrived at attempt " + std::to_string(options_.attempt));
+    if (header.sequence != received_)
+      return lose("frame " + std::to_string(header.sequence) + " arrived where " + std::to_string(received_) + " was expected");
     ++received_;
     for (std::size_t i = 0; i < header.items.size(); ++i) {
       if (!deal_out(header.items[i], bytes, parsed->blobs[i])) return lose("a frame names a task that is not here");

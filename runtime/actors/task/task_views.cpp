@@ -6,7 +6,7 @@
 namespace weir {
 namespace {
 
-constexpr Duration kWaitForCut{20'000};       // how long a reader may delay a checkpoint, and so the sinks' commits
+constexpr Duration kWaitForCut{20'000};   // how long a reader may delay a checkpoint, and so the sinks' commits
 constexpr Duration kCutBackoff{300'000};  // the backoff, so that a job with a longer backlog is rarely delayed
 
 }  // namespace

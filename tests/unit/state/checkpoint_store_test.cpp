@@ -65,7 +65,8 @@ TEST_CASE("a checkpoint does not complete in a directory that was deleted or rep
   auto store = open_orders(directory / "state");
   complete_sample(*store, 1, 5, 3000);
   std::filesystem::remove_all(directory / "state");
-  const std::string expected = (directory / "state/data.mdb").string() + " was removed or replaced while it was in use, so nothing can be stored there: stop the job";
+  const std::string expected = (directory / "state/data.mdb").string() +
+                               " was removed or replaced while it was in use, so nothing can be stored there: stop the job";
   CHECK(store->commit(sample_manifest(2, {})).error().message == expected);
   const auto other = open_orders(directory / "state");
   CHECK(store->commit(sample_manifest(3, {})).error().message == expected);
@@ -163,8 +164,7 @@ TEST_CASE("the store of another job is refused and both jobs are named") {
   StoreOptions other = orders();
   other.job = "payments";
   CHECK(refusal(directory.path(), other) ==
-        directory.path().string() +
-            " holds the checkpoints of job orders, not of payments: use another state directory");
+        directory.path().string() + " holds the checkpoints of job orders, not of payments: use another state directory");
   CHECK(open_orders(directory.path())->checkpoints() == Checkpoints{1});
   CHECK(CheckpointStore::open(directory.path(), reading()).value()->job() == "orders");
 }
@@ -206,10 +206,8 @@ TEST_CASE("what is to be read must be a savepoint") {
   std::filesystem::create_directory(directory / "empty");
   CHECK(refusal(directory / "absent", reading()) ==
         "there is no savepoint at " + (directory / "absent").string() + ": no such directory");
-  CHECK(refusal(directory / "file", reading()) ==
-        (directory / "file").string() + " is not a savepoint: it is not a directory");
-  CHECK(refusal(directory / "empty", reading()) ==
-        (directory / "empty").string() + " is not a savepoint: it has no file data.mdb");
+  CHECK(refusal(directory / "file", reading()) == (directory / "file").string() + " is not a savepoint: it is not a directory");
+  CHECK(refusal(directory / "empty", reading()) == (directory / "empty").string() + " is not a savepoint: it has no file data.mdb");
 }
 
 TEST_CASE("a store is open once in a process and in one process at a time") {
@@ -344,18 +342,16 @@ TEST_CASE("a savepoint is a whole copy of one checkpoint that outlives its store
     store->commit(second).or_throw();
     REQUIRE(store->export_savepoint(second, directory / "savepoints/first/").ok());
     const auto again = store->export_savepoint(second, directory / "savepoints/first");
-    CHECK(again.error().message == "cannot write savepoint " +
-                                       (directory / "savepoints/first").string() +
-                                       ": it exists already; specify a new directory");
+    CHECK(again.error().message ==
+          "cannot write savepoint " + (directory / "savepoints/first").string() + ": it exists already; specify a new directory");
   }
   std::filesystem::remove_all(directory / "state");
   std::filesystem::rename(directory / "savepoints/first", directory / "moved");
   CHECK(std::filesystem::is_empty(directory / "savepoints"));
 
-  CHECK(refusal(directory / "moved", orders()) ==
-        (directory / "moved").string() +
-            " is a savepoint of job orders and is read-only: use another state directory and "
-            "start from the savepoint");
+  CHECK(refusal(directory / "moved", orders()) == (directory / "moved").string() +
+                                                      " is a savepoint of job orders and is read-only: use another state directory and "
+                                                      "start from the savepoint");
   auto savepoint = CheckpointStore::open(directory / "moved", reading()).or_throw();
   CHECK(savepoint->kind() == ManifestKind::Savepoint);
   CHECK(savepoint->job() == "orders");

@@ -71,7 +71,9 @@ TEST_CASE("a value belongs to the current key") {
 
 TEST_CASE("a handle that was not bound, or is used without a key, says what to do") {
   Value<double> unbound;
-  CHECK_THROWS_WITH_AS(unbound.set(1), "a state handle was used that open() has not bound; write handle = state.value<T>(\"name\") or similar there", Failure);
+  CHECK_THROWS_WITH_AS(unbound.set(1),
+                       "a state handle was used that open() has not bound; write handle = state.value<T>(\"name\") or similar there",
+                       Failure);
   Host host;
   auto last = host.state.value<double>("last");
   CHECK_THROWS_WITH_AS(last.set(1), "keyed state was used where there is no key; use it in process() and on_timer(), not in open()", Failure);
@@ -355,7 +357,8 @@ TEST_CASE("state with keys of another type is refused when it is restored") {
   other.state.value<std::int64_t>("value");
   CHECK_THROWS_WITH_AS(other.state.opened(Codec<std::pair<std::int32_t, double>>::schema()),
                        "operator 'op' was keyed by text and is now keyed by (integer, float): its state cannot be restored; "
-                       "give it another name to start with empty state", Failure);
+                       "give it another name to start with empty state",
+                       Failure);
 }
 
 TEST_CASE("a key whose fields have changed places is refused, and one whose fields were renamed is not") {

@@ -175,7 +175,8 @@ struct OnDisk {
   }
 
   testing::TemporaryDirectory directory;
-  std::unique_ptr<StoreFactory> disk = lsm::open_disk({.directory = directory.path(), .memory_bytes = 1 << 20, .least_file_bytes = 64 << 10});
+  std::unique_ptr<StoreFactory> disk =
+      lsm::open_disk({.directory = directory.path(), .memory_bytes = 1 << 20, .least_file_bytes = 64 << 10});
   std::unique_ptr<KeyValueStore> store = disk->open_store();
 };
 
