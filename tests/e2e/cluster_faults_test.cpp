@@ -199,7 +199,8 @@ TEST_CASE("a record that is too large to go to another worker fails its job, wit
   const JobStatus end = nodes.await_end(job);
   CHECK(end.status == "failed");
   CHECK_MESSAGE(end.message.find("samples") != std::string::npos, end.message);
-  CHECK_MESSAGE(end.message.find("has 257.5 MiB, and at most 255 MiB can be sent to another worker at once") != std::string::npos, end.message);
+  CHECK_MESSAGE(end.message.find("has 257.5 MiB, and at most 255 MiB can be sent to another worker at once") != std::string::npos,
+                end.message);
 }
 
 TEST_CASE("a node whose data directory was deleted is used again, and nothing is lost, also when another one goes then") {
