@@ -89,7 +89,7 @@ void ClusterChange::steer() {
 
 Result<void> ClusterChange::withdraw() {
   follow_log();
-  if (!is_due()) return Error{"no change of job " + std::to_string(job_.id) + " is under way"};
+  if (!is_due()) return Error{"no change of job " + std::to_string(job_.id) + " is in progress"};
   if (driver_.stage() >= Stage::Switching) {
     return Error{"the job has switched to " + driver_.wanted().name + "; change it back when that is done"};
   }
