@@ -13,6 +13,13 @@
 namespace weir::rows {
 namespace {
 
+/// Returns the count with which a stored value begins.
+std::int64_t count_in(std::string_view value) {
+  std::int64_t count = 0;
+  std::memcpy(&count, value.data(), sizeof count);
+  return count;
+}
+
 /// Buffers packed rows until they are emitted as a batch.
 class PendingChanges {
  public:
@@ -198,11 +205,7 @@ class RowsAsTheyCame final : public KeyedRows {
  private:
   using Count = std::int64_t;
 
-  Count earlier_count(Slot slot) {
-    Count count = 0;
-    std::memcpy(&count, table().value(slot).data(), sizeof count);
-    return count;
-  }
+  Count earlier_count(Slot slot) { return count_in(table().value(slot)); }
   std::string_view newest(Slot slot) { return table().value(slot).substr(sizeof(Count)); }
   void set_newest(Slot slot, Count earlier, std::string_view row) {
     char* const to = table().resize(slot, sizeof earlier + row.size()).data();
@@ -282,11 +285,6 @@ class FinalRows final : public KeyedRows {
     return kNoSlot;
   }
 
-  static std::int64_t count_in(std::string_view value) {
-    std::int64_t count = 0;
-    std::memcpy(&count, value.data(), sizeof count);
-    return count;
-  }
   std::int64_t count_of(Slot slot) { return count_in(table().value(slot)); }
   void count(Slot slot, std::int64_t more) {
     const std::int64_t sum = count_of(slot) + more;

@@ -1,28 +1,19 @@
 #include <weir/sql/join_text.hpp>
 
-#include <array>
 #include <utility>
 
 #include <weir/rows/calls.hpp>
 #include <weir/sql/determinism.hpp>
 #include <weir/sql/join_operators.hpp>
 #include <weir/sql/window_extreme.hpp>
+#include <weir/sql/windowing.hpp>
 
 namespace weir::sql {
 namespace {
 
-std::string text_of_span(std::int64_t ms) {
-  constexpr std::array<std::pair<std::int64_t, const char*>, 4> kUnits{
-      {{86'400'000, " d"}, {3'600'000, " h"}, {60'000, " min"}, {1000, " s"}}};
-  for (const auto& [length, unit] : kUnits) {
-    if (ms % length == 0) return std::to_string(ms / length) + unit;
-  }
-  return std::to_string(ms) + " ms";
-}
-
 std::string text_of_time(const Relation& side, std::uint32_t column, std::int64_t offset_ms) {
   const std::string& time = side.columns()[column].origin;
-  return offset_ms == 0 ? time : time + (offset_ms > 0 ? " + " + text_of_span(offset_ms) : " - " + text_of_span(-offset_ms));
+  return offset_ms == 0 ? time : time + (offset_ms > 0 ? " + " + duration_text(offset_ms) : " - " + duration_text(-offset_ms));
 }
 
 std::string verb_of_join(const JoinClause& clause, const JoinPlan& plan) {
@@ -58,7 +49,7 @@ StateNote note_on_side(const JoinClause& clause, const JoinPlan& plan, std::uint
 }  // namespace
 
 std::string text_of_ttl(const std::optional<Duration>& time_to_live) {
-  return time_to_live ? "until " + text_of_span(time_to_live->count()) + " after it arrived" : "";
+  return time_to_live ? "until " + duration_text(time_to_live->count()) + " after it arrived" : "";
 }
 
 Description describe_join(const JoinClause& clause, const JoinPlan& plan) {

@@ -4,6 +4,7 @@
 #include <set>
 
 #include <weir/base/text.hpp>
+#include <weir/rows/characters.hpp>
 #include <weir/rows/function.hpp>
 #include <weir/sql/lexer.hpp>
 #include <weir/sql/syntax_text.hpp>
@@ -16,23 +17,20 @@ using ListedRow = std::vector<std::string>;
 
 constexpr const char* kHiddenValue = "******";
 
-std::size_t cell_width(std::string_view cell) {
-  return static_cast<std::size_t>(std::ranges::count_if(cell, [](char c) { return (static_cast<unsigned char>(c) & 0xC0) != 0x80; }));
-}
-
 std::string boxed(const ListedRow& heading, const std::vector<ListedRow>& rows) {
   if (rows.empty()) return "Empty set\n";
   std::vector<std::size_t> widths;
   std::string rule;
   for (std::size_t i = 0; i < heading.size(); ++i) {
-    std::size_t& width = widths.emplace_back(cell_width(heading[i]));
-    for (const ListedRow& row : rows) width = std::max(width, cell_width(row[i]));
+    std::size_t& width = widths.emplace_back(rows::characters::count(heading[i]));
+    for (const ListedRow& row : rows) width = std::max(width, rows::characters::count(row[i]));
     rule += "+" + std::string(width + 2, '-');
   }
   rule += "+\n";
   const auto line = [&](const ListedRow& row) {
     std::string text;
-    for (std::size_t i = 0; i < widths.size(); ++i) text += "| " + std::string(widths[i] - cell_width(row[i]), ' ') + row[i] + " ";
+    for (std::size_t i = 0; i < widths.size(); ++i)
+      text += "| " + std::string(widths[i] - rows::characters::count(row[i]), ' ') + row[i] + " ";
     return text + "|\n";
   };
   std::string text = rule + line(heading) + rule;
