@@ -208,8 +208,7 @@ TEST_CASE("a file that is gone before it was read is missed, although another on
   CHECK(task.read_for(1s) == Lines{"a1"});
   std::filesystem::rename(directory / "b.log", elsewhere / "b.log");
   put(directory / "b.log", "b3\n");
-  CHECK_THROWS_WITH_AS(task.read_for(20s), doctest::Contains("b.log after record 0, but it is gone; bring it back or start over"),
-                       Failure);
+  CHECK_THROWS_WITH_AS(task.read_for(20s), doctest::Contains("b.log after record 0, but it is gone; bring it back or start over"), Failure);
 }
 
 TEST_CASE("a resumed job knows files that were renamed while it stood still") {

@@ -388,5 +388,6 @@ TEST_CASE("a loop that is fed by something else is refused") {
   Pipeline pipeline("laps");
   const auto source = script_source(pipeline, "laps", std::make_shared<Script<Lap>>());
   CHECK_THROWS_WITH_AS(source.iterate("loop", [&](const Stream<Lap>& loop) { return Loop{source, loop}; }),
-                       "loop 'loop': the feedback stream does not come from the loop's stream; derive it from the body's argument", Failure);
+                       "loop 'loop': the feedback stream does not come from the loop's stream; derive it from the body's argument",
+                       Failure);
 }

@@ -40,8 +40,7 @@ TEST_CASE("what waits is in the checkpoint") {
 
 TEST_CASE("a record without event time is refused") {
   TaskHarness task(sort(), {.ports = 2});
-  CHECK_THROWS_WITH_AS(task.push<Step>({{{"a", 1}}}), "sorted: a record has no event time; call .event_time(...) first",
-                       Failure);
+  CHECK_THROWS_WITH_AS(task.push<Step>({{{"a", 1}}}), "sorted: a record has no event time; call .event_time(...) first", Failure);
 }
 
 /// Tells of records that come before an earlier one of their key.

@@ -124,10 +124,11 @@ TEST_CASE("state of another window is refused") {
   TaskHarness before(sums(Duration(10)));
   before.push<Pair>({{{"a", 1}, 0}});
   const Snapshot stored = before.snapshot();
-  CHECK_THROWS_WITH_AS(TaskHarness(sums(Duration(20)), {}, {&stored}),
-                       "operator 'operator': the checkpoint holds windows of size 10ms, slide 10ms, offset 0ms, but the job now has windows "
-                       "of size 20ms, slide 20ms, offset 0ms; give the operator another name or start without the checkpoint",
-                       Failure);
+  CHECK_THROWS_WITH_AS(
+      TaskHarness(sums(Duration(20)), {}, {&stored}),
+      "operator 'operator': the checkpoint holds windows of size 10ms, slide 10ms, offset 0ms, but the job now has windows "
+      "of size 20ms, slide 20ms, offset 0ms; give the operator another name or start without the checkpoint",
+      Failure);
 }
 
 TEST_CASE("a function makes records of a window's key, bounds and result") {
