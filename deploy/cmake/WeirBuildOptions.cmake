@@ -2,6 +2,7 @@
 
 option(WEIR_BUILD_TESTS "Build the tests" ${PROJECT_IS_TOP_LEVEL})
 option(WEIR_BUILD_EXAMPLES "Build the examples" ${PROJECT_IS_TOP_LEVEL})
+option(WEIR_QUICK_EXAMPLES "Compile the examples with -O1, which is faster to build and slower to run" OFF)
 option(WEIR_BUILD_BENCHMARKS "Define the target 'bench' (built only when asked for)" ${PROJECT_IS_TOP_LEVEL})
 option(WEIR_INSTALL "Install Weir's libraries, headers and CMake package" ${PROJECT_IS_TOP_LEVEL})
 set(WEIR_SANITIZE off CACHE STRING "off, address (with undefined behaviour) or thread")
@@ -15,6 +16,7 @@ set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
+set(CMAKE_OPTIMIZE_DEPENDENCIES ON)  # a static library is compiled without waiting for the libraries below it
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}/bin")
 set(CMAKE_ARCHIVE_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}/lib")
 set(CMAKE_LIBRARY_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}/lib")
@@ -78,8 +80,10 @@ mark_as_advanced(WEIR_CCACHE)
 if(WEIR_CCACHE AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
   # With a base directory ccache makes paths relative, so that clones in other folders share what they have compiled.
   # In its depend mode it runs no preprocessor of its own. That, and huge pages for the compiler's heap, save a few per cent each.
+  # It needs the sloppiness to cache compilations that use precompiled headers.
   set(CMAKE_CXX_COMPILER_LAUNCHER
-    env "CCACHE_BASEDIR=${PROJECT_SOURCE_DIR}" CCACHE_DEPEND=1 GLIBC_TUNABLES=glibc.malloc.hugetlb=1 "${WEIR_CCACHE}")
+    env "CCACHE_BASEDIR=${PROJECT_SOURCE_DIR}" CCACHE_DEPEND=1 CCACHE_SLOPPINESS=pch_defines,time_macros
+    GLIBC_TUNABLES=glibc.malloc.hugetlb=1 "${WEIR_CCACHE}")
 endif()
 
 # mold and lld link a binary of tests in a second; GNU ld takes seven.

@@ -7,11 +7,12 @@ import shlex
 
 BUILD = pathlib.Path("build")
 ONLY_GXX = {"-fno-gnu-unique", "-Wno-subobject-linkage", "-Wno-restrict", "-mstringop-strategy=libcall"}
+PRECOMPILED_HEADER = re.compile(r' -Winvalid-pch -include ("[^"]*"|\S+)')
 
 
 def options_of(command: str) -> list[str]:
-    """Without the compiler, its input and its output."""
-    words = shlex.split(command)
+    """Without the compiler, its input, its output and its precompiled header, which only g++ can read."""
+    words = shlex.split(PRECOMPILED_HEADER.sub("", command))
     return [word for word in words[1 : words.index("-o")] if word not in ONLY_GXX and not word.startswith("--param=")]
 
 
