@@ -89,6 +89,8 @@ target_link_libraries(weir PRIVATE weir_shell weir_admin Weir::weir)
 target_link_options(weir PRIVATE LINKER:--undefined=weir_admin_port)  # for weir sql --dashboard
 weir_hold_runtime(weir rows tables)
 weir_add_modules()
+add_executable(sql_demo runtime/shell/demo/main.cpp)
+target_link_libraries(sql_demo PRIVATE weir_sql Weir::weir)
 
 # Bounds are checked in all layers but those with the inner loops over records: see deploy/README.md.
 foreach(layer graph coordination coordination_cluster wire wire_cluster consensus actors actors_cluster node node_cluster testing cli admin
@@ -105,7 +107,7 @@ if(WEIR_BUILD_TESTS OR WEIR_BUILD_BENCHMARKS)
 endif()
 get_property(folders DIRECTORY PROPERTY SUBDIRECTORIES)
 weir_precompile_headers(FOLDERS . ${folders}
-  STANDARD "^(weir.*|unit_(base|record|state|consensus|dataflow|graph|coordination|wire|cli|support)|sim_sql|fuzz)$")
+  STANDARD "^(weir.*|unit_(base|record|state|consensus|dataflow|graph|coordination|wire|cli|support)|sim_sql|sql_demo|fuzz)$")
 if(WEIR_INSTALL)
   include(WeirInstall)
 endif()

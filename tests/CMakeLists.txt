@@ -207,7 +207,7 @@ if(WEIR_BUILD_TESTS)
   add_test(NAME protocol COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/protocol_test.py")
   set_tests_properties(protocol PROPERTIES LABELS layering TIMEOUT 60)
   # SQL's tests are scripts, one entry for each folder of them, and programs that run the binary.
-  add_custom_target(sql DEPENDS weir visits_bundle)
+  add_custom_target(sql DEPENDS weir sql_demo visits_bundle)
   add_executable(model_steps sql/model_steps.cpp)  # sql/models_test.py runs it, with the libraries and models that it needs
   target_link_libraries(model_steps PRIVATE Weir::weir doctest::doctest)
   weir_optimize_less(model_steps -O0)
