@@ -1,10 +1,12 @@
 #include <weir/operators/source.hpp>
 
 #include <algorithm>
+#include <cstring>
 #include <utility>
 
 #include <weir/dataflow/checkpoint_listener.hpp>
 #include <weir/dataflow/checkpoint_request.hpp>
+#include <weir/dataflow/ordered_splits.hpp>
 #include <weir/operators/lag_meter.hpp>
 
 namespace weir {
@@ -21,6 +23,10 @@ bool has_just_lost_name(const SplitRecord& record, AnySource& source, const Oper
   if (files == nullptr || record.inode == 0 || context.attempt().job != 0) return false;
   const auto now = files->look_at(record.split);
   return !now || now->device != record.device || now->inode != record.inode;
+}
+
+bool has_earlier_name(const TaskSplits::Split* a, const TaskSplits::Split* b) {
+  return ::strverscmp(a->record.split.c_str(), b->record.split.c_str()) < 0;
 }
 
 }  // namespace
@@ -151,9 +157,11 @@ void ReadSplits::end_idleness() {
 }
 
 void ReadSplits::announce() {
-  const auto& waiting = task_splits_.waiting();
+  auto& waiting = task_splits_.waiting();
   if (announced_ == waiting.size()) return;
-  const std::size_t places = source_->can_pause() ? waiting.size() : source_->concurrent_splits() - open_;
+  const bool in_order = reads_in_order(*source_);
+  if (in_order) std::sort(waiting.begin() + static_cast<std::ptrdiff_t>(announced_), waiting.end(), has_earlier_name);
+  const std::size_t places = in_order || source_->can_pause() ? waiting.size() : source_->concurrent_splits() - open_;
   for (; announced_ < std::min(places, waiting.size()); ++announced_) {
     context_->forward({SplitEvent::Kind::Opened, waiting[announced_]->title, nullptr, input()});
   }
@@ -253,6 +261,7 @@ void ReadSplits::close(Split split) {
   task_splits_.end(*split.known);
   split.reader.reset();
   --open_;
+  if (reads_in_order(*source_)) announce();  // sorts the splits that were found since
   // The next split begins first, so that the watermark never stands without a split that holds it.
   begin_next();
   context_->forward({SplitEvent::Kind::Closed, split.name});

@@ -5,6 +5,7 @@
 
 #include <weir/base/hash.hpp>
 #include <weir/dataflow/log_splits.hpp>
+#include <weir/dataflow/ordered_splits.hpp>
 #include <weir/operators/lost_logs.hpp>
 #include <weir/operators/split_files.hpp>
 #include <weir/operators/split_names.hpp>
@@ -139,6 +140,7 @@ std::string TaskSplits::id_of(const std::string& name, std::uint64_t device, std
 }
 
 bool TaskSplits::mine(const std::string& id) const {
+  if (reads_in_order(source_)) return context_->task() == 0;
   const LogSplits* log = log_of(source_);
   const std::uint64_t number = log != nullptr ? log->number_of(id) : number_of_name(id);
   return number % context_->parallelism() == context_->task();

@@ -5,11 +5,18 @@
 namespace weir {
 
 std::string label_before_insertion(const Plan& plan, std::size_t graph_edge) {
+  const std::vector<GraphNode>& nodes = plan.graph.nodes;
+  const auto is_inserted = [&](NodeId node) {
+    return nodes[node].name.find(kCompactionSuffix) != std::string::npos || nodes[node].name.find(kMetadataSuffix) != std::string::npos;
+  };
   const NodeId sender = plan.graph.edges[graph_edge].from;
-  const std::string& name = plan.graph.nodes[sender].name;
-  const auto input = std::ranges::find(plan.graph.edges, sender, &GraphEdge::to);
-  if (name.find(kCompactionSuffix) == std::string::npos || input == plan.graph.edges.end()) return {};
-  return plan.graph.nodes[input->from].name + plan.labels[graph_edge].substr(name.size());
+  NodeId former = sender;
+  while (is_inserted(former)) {
+    const auto input = std::ranges::find(plan.graph.edges, former, &GraphEdge::to);
+    if (input == plan.graph.edges.end()) return {};
+    former = input->from;
+  }
+  return former == sender ? "" : nodes[former].name + plan.labels[graph_edge].substr(nodes[sender].name.size());
 }
 
 }  // namespace weir

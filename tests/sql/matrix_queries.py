@@ -68,11 +68,25 @@ class Copy(Query):
 class Metadata(Copy):
     @staticmethod
     def suits(combination):
-        """As in Flink, a retraction has the metadata of its own message. It then matches the row that it retracts only by a key."""
+        """In a plain copy, a retraction has the metadata of its own message, so only a sink with a key can match it."""
         return not combination.encoding.has_changes or (combination.key == "primary" and combination.writer.takes == "upserts")
 
     def selected(self):
         return ["shop", *self.metadata]
+
+
+class GroupedMetadata(Query):
+    """A retraction must remove the metadata of the row that it retracts, and not that of its own message."""
+
+    key = ["region"]
+
+    def define(self):
+        self.columns = {"region": "STRING"} | self.metadata
+        self.sql = f"SELECT region, {', '.join(f'MIN({name})' for name in self.metadata)} FROM sales GROUP BY region"
+
+    def expected(self, table):
+        for region, rows in groups_of(table.rows(), lambda row: row["region"]):
+            yield region, *(aggregate(min, rows, name) for name in self.metadata)
 
 
 class Filter(Query):
@@ -215,6 +229,7 @@ class TemporalJoin(Query):
 QUERIES = {
     "copy": Copy,
     "metadata": Metadata,
+    "grouped-metadata": GroupedMetadata,
     "filter": Filter,
     "other-key": OtherKey,
     "group-by": GroupBy,

@@ -2,6 +2,7 @@
 // and written by ObjectParts, so exactly once.
 #include <utility>
 
+#include <weir/dataflow/ordered_splits.hpp>
 #include <weir/objects/object_sink.hpp>
 #include <weir/objects_tables/table_store.hpp>
 #include <weir/tables/file_lines.hpp>
@@ -13,14 +14,15 @@
 namespace weir::rows {
 namespace {
 
-class TableObjects final : public AnySource, public ObjectSplits {
+class TableObjects final : public AnySource, public ObjectSplits, public OrderedSplits {
  public:
   explicit TableObjects(FileScan scan)
       : ObjectSplits(object_reading_of(scan.table(), scan.table().format().facts().bad_rows)), scan_(std::move(scan)) {}
 
   std::vector<std::string> discover() override { return scanned_objects(scan_, reading(), found()); }
   std::optional<Duration> rediscover() const override { return reading().look_every; }
-  std::size_t concurrent_splits() const override { return reading().side_by_side; }
+  std::size_t concurrent_splits() const override { return in_order_ ? 1 : reading().side_by_side; }
+  bool reads_in_order() const override { return in_order_; }
   SplitLag split_lag_at(const std::string& split, const SplitPosition& at) const override { return unread_bytes(split, at); }
   const RecordType& any_type() const override { return *scan_.plan().type; }
 
@@ -33,6 +35,7 @@ class TableObjects final : public AnySource, public ObjectSplits {
 
  private:
   const FileScan scan_;
+  const bool in_order_ = scan_.table().reads_in_order();
 };
 
 /// Leaves `server` empty, because it depends on the environment where the task runs.

@@ -115,6 +115,10 @@ FileTable::FileTable(TableSpec table, TableFormatPtr format)
   }
 }
 
+bool FileTable::reads_in_order() const {
+  return format().facts().changes != RowChanges::Appends && table_.options.text("scan.parallelism").value_or("1") == "1";
+}
+
 std::optional<Duration> FileTable::monitor_interval() const {
   const auto interval = table_.options.duration("source.monitor-interval");
   if (interval == Duration(0)) table_.options.refuse("source.monitor-interval", "must be longer than 0");

@@ -33,6 +33,8 @@ class FileTable {
   const TableFormat& format() const { return *format_; }
   /// The columns that are in the files.
   const ColumnList& stored() const { return stored_; }
+  /// Returns true for a changelog, since the changes of a row must stay in order, unless 'scan.parallelism' asks for several tasks.
+  bool reads_in_order() const;
 
   // These three throw TableError.
   /// How often a source looks for new files. Empty if the table is bounded.

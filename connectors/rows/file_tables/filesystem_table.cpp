@@ -2,6 +2,7 @@
 #include <utility>
 
 #include <weir/connectors/file_rows.hpp>
+#include <weir/dataflow/ordered_splits.hpp>
 #include <weir/tables/builtin_tables.hpp>
 #include <weir/tables/file_lines.hpp>
 #include <weir/tables/local_table.hpp>
@@ -20,7 +21,7 @@ FileOptions file_options_for(const FileScan& scan) {
           .max_row_bytes = kMaxRowBytes};
 }
 
-class TableFileSource final : public AnySource, public FileRows {
+class TableFileSource final : public AnySource, public FileRows, public OrderedSplits {
  public:
   explicit TableFileSource(FileScan scan) : FileRows(file_options_for(scan)), scan_(std::move(scan)), local_(scan_) {}
 
@@ -37,8 +38,9 @@ class TableFileSource final : public AnySource, public FileRows {
   }
   std::string own_name(std::string file) const override { return own_name_of(std::move(file)); }
   std::optional<Duration> rediscover() const override { return look_every(); }
-  std::size_t concurrent_splits() const override { return options().side_by_side; }
-  bool can_pause() const override { return true; }
+  std::size_t concurrent_splits() const override { return in_order_ ? 1 : options().side_by_side; }
+  bool can_pause() const override { return !in_order_; }
+  bool reads_in_order() const override { return in_order_; }
   SplitLag split_lag_at(const std::string& split, const SplitPosition& at) const override { return unread_bytes(split, at); }
   const RecordType& any_type() const override { return *scan_.plan().type; }
 
@@ -52,6 +54,7 @@ class TableFileSource final : public AnySource, public FileRows {
 
  private:
   const FileScan scan_;
+  const bool in_order_ = scan_.table().reads_in_order();
   LocalScan local_;
 };
 

@@ -195,7 +195,8 @@ class UpsertsOfChanges final : public KeyedRows {
 ///   "earlier":  (number from 0, key) -> row
 class RowsAsTheyCame final : public KeyedRows {
  public:
-  using KeyedRows::KeyedRows;
+  RowsAsTheyCame(RowTypePtr type, KeyColumns key, UnknownRetractions unknown)
+      : KeyedRows(std::move(type), std::move(key)), unknown_(unknown) {}
 
   void open(OperatorContext& context) override {
     KeyedRows::open(context);
@@ -225,8 +226,9 @@ class RowsAsTheyCame final : public KeyedRows {
     set_newest(slot, earlier, row);
     send(row, 1);
   }
-  void retract(const RowKey& key, std::string_view) override {
+  void retract(const RowKey& key, std::string_view row) override {
     const Slot slot = table().find(key);
+    if (slot == kNoSlot && unknown_ == UnknownRetractions::Forward) send(row, -1);
     if (slot == kNoSlot) return;
     send(newest(slot), -1);
     const Count earlier = earlier_count(slot);
@@ -236,6 +238,7 @@ class RowsAsTheyCame final : public KeyedRows {
     earlier_->erase(before);
   }
 
+  const UnknownRetractions unknown_;
   RowTable* earlier_ = nullptr;
   std::string numbered_;
 };
@@ -310,8 +313,8 @@ OperatorFactory upserts_of_changes(RowTypePtr type, KeyColumns key, std::optiona
       [type = std::move(type), key = std::move(key), time_to_live] { return std::make_unique<UpsertsOfChanges>(type, key, time_to_live); };
 }
 
-OperatorFactory rows_as_they_came(RowTypePtr type, KeyColumns key) {
-  return [type = std::move(type), key = std::move(key)] { return std::make_unique<RowsAsTheyCame>(type, key); };
+OperatorFactory rows_as_they_came(RowTypePtr type, KeyColumns key, UnknownRetractions unknown) {
+  return [type = std::move(type), key = std::move(key), unknown] { return std::make_unique<RowsAsTheyCame>(type, key, unknown); };
 }
 
 OperatorFactory final_rows(RowTypePtr type, ColumnList partitioned_by) {

@@ -22,9 +22,12 @@ OperatorFactory changes_of_upserts(RowTypePtr type, KeyColumns key, std::optiona
 /// changes of a key may be reordered. A key's row is the latest one that has not been retracted. State: all current rows.
 OperatorFactory upserts_of_changes(RowTypePtr type, KeyColumns key, std::optional<Duration> time_to_live);
 
+/// What happens to a retraction whose key has no stored row.
+enum class UnknownRetractions : std::uint8_t { Drop, Forward };
+
 /// For changes whose non-key columns were recomputed non-deterministically for the retraction: replaces each retraction by that of the
 /// newest row with the same key. Any number of rows may share a key. State: all current rows.
-OperatorFactory rows_as_they_came(RowTypePtr type, KeyColumns key);
+OperatorFactory rows_as_they_came(RowTypePtr type, KeyColumns key, UnknownRetractions unknown = UnknownRetractions::Drop);
 
 /// Reduces changes to the rows that remain, and emits them as append-only rows when event time ends. The key is all columns. State: all
 /// current rows.

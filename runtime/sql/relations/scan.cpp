@@ -1,6 +1,7 @@
 #include <weir/sql/scan.hpp>
 
 #include <algorithm>
+#include <iterator>
 
 #include <weir/operators/typed_operator.hpp>
 #include <weir/rows/calls.hpp>
@@ -9,6 +10,7 @@
 #include <weir/rows/simplify.hpp>
 #include <weir/sql/calc.hpp>
 #include <weir/sql/changelog_compaction.hpp>
+#include <weir/sql/changelog_metadata.hpp>
 #include <weir/sql/graph_builder.hpp>
 #include <weir/sql/partitions.hpp>
 
@@ -133,6 +135,20 @@ ScannedStream add_event_time(GraphBuilder& builder, const Scan::Spec& spec, Scan
   return {builder.add(std::move(node), {forwarded(read.stream)}, read.stream.type), read.numbers};
 }
 
+/// Also drops the columns that were read only to identify the rows.
+ScannedStream restore_metadata(GraphBuilder& builder, const Scan::Spec& spec, const ScannedStream& read) {
+  const ScannedTable& table = *spec.table;
+  ColumnList kept = spec.columns;
+  if (table.watermark && spec.timed) {
+    kept.push_back(number_of_time(table));
+    add_columns(kept, watermark_of_time(table));
+  }
+  kept = as_set(std::move(kept));
+  const ColumnList mapping = inverse_mapping(read.numbers, table.paths.size() + 1);
+  const std::string& name = table.table.connected.spec().name;
+  return {add_metadata_restore(builder, read.stream, name, renumbered(row_identity(table), mapping), renumbered(kept, mapping)), kept};
+}
+
 /// Returns true if a monitored directory must hold back the watermark while it has no new files. Normally a task that has read all its
 /// files becomes idle, so that the table's other tasks can proceed. Flink by default reads such a table in one task, which never becomes
 /// idle, so a join with the table waits for its next file. To match that, Weir also reads it in one task and hides that task's idleness.
@@ -159,6 +175,14 @@ void describe_watermark(const ScannedTable& table, Description& description) {
   if (is_remote || reading.late_per_split == std::optional(false)) description.depends_on(ArrivalOrder, "late rows of " + spec.name);
   else if (!reading.bounded && !reading.late_per_split)
     description.depends_on(ArrivalOrder, "late rows of " + spec.name + " if it has several splits");
+}
+
+/// The files of a changelog are read in the order of their names, unless they are read in parallel or appear later.
+void describe_file_order(const ScannedTable& table, Description& description) {
+  const rows::TableSpec& spec = table.table.connected.spec();
+  if (table.table.connected.connector() != "filesystem" || table.reading.changes == RowChanges::Appends) return;
+  if (!table.reading.bounded || spec.options.text("scan.parallelism").value_or("1") != "1")
+    description.depends_on(Dependency::Kind::ArrivalOrder, "changes of one row in several files of " + spec.name);
 }
 
 /// Forwards rows and watermarks, but not idleness. It declares itself a watermark generator so that the task leaves idleness to it.
@@ -263,6 +287,7 @@ ColumnList Scan::paths_to_read() const {
   ColumnList numbers = spec_.columns;
   const ColumnList& key = table().table.connected.spec().primary_key;
   if (normalises() || spec_.as_upserts) numbers.insert(numbers.end(), key.begin(), key.end());
+  if (restores_metadata()) std::ranges::copy(row_identity(table()), std::back_inserter(numbers));
   if (table().watermark && spec_.timed) {
     add_columns(numbers, table().watermark->time);
     add_columns(numbers, table().watermark->value);
@@ -285,8 +310,10 @@ Description Scan::describe() const {
   if (!spec_.pushed_filters.empty()) description.text += " where " + rows::to_text(rows::all_of(spec_.pushed_filters), names);
   if (table().watermark && spec_.timed) description.text += ", watermark " + rows::to_text(watermark_of_time(table()), names);
   if (normalises()) description.states.push_back({"a row per " + listed(described.primary_key), until_unused_for(table().time_to_live)});
+  if (restores_metadata()) description.states.push_back({"the metadata of all current rows"});
   if (spec_.compacted) description.states.push_back({"all current rows", "until the input ends"});
   if (normalises()) description.expires_after(table().time_to_live);
+  describe_file_order(table(), description);
   if (table().watermark && spec_.timed) describe_watermark(table(), description);
   return description;
 }
@@ -311,6 +338,7 @@ RowStream Scan::build(GraphBuilder& builder) const {
   ColumnList needed = spec_.columns;
   const ColumnList& primary_key = connected.spec().primary_key;
   if (normalises()) needed.insert(needed.end(), primary_key.begin(), primary_key.end());
+  if (restores_metadata()) std::ranges::copy(row_identity(table()), std::back_inserter(needed));
   if (table().watermark && spec_.timed) read = add_event_time(builder, spec_, std::move(read), needed);
   if (holds_watermark) {
     GraphNode node;
@@ -327,6 +355,7 @@ RowStream Scan::build(GraphBuilder& builder) const {
                                .type = read.stream.type,
                                .partitioned_by = {key}});
   }
+  if (restores_metadata()) read = restore_metadata(builder, spec_, read);
   const RowStream stream = select_numbers(builder, table(), read, spec_.columns).stream;
   return spec_.compacted ? add_compaction(builder, stream, connected.spec().name) : stream;
 }

@@ -68,6 +68,7 @@ class Scan final : public Relation {
     bool timed = true;           // false if no reader uses the watermark
     Duration watermark_grid{0};  // see RowEventTimeSpec
     bool compacted = false;      // a changelog in batch mode: only the rows that remain are emitted, at its end
+    bool metadata_matched = false;  // see changelog_metadata.hpp
   };
 
   Scan(Spec spec, const Location& location);
@@ -80,6 +81,8 @@ class Scan final : public Relation {
   Expression with_fields_as_columns(const Expression& expression) const;
   /// Returns the scan with these conjuncts pushed into the connector, or null if it can use none. All readers must apply the conjuncts.
   RelationPtr with_pushed_filters(const Expressions& conjuncts) const;
+  /// Returns true if the scan stores its current rows, so that a retraction has the metadata of the row that it retracts.
+  bool restores_metadata() const { return spec_.metadata_matched && !spec_.as_upserts; }
 
   std::string identity() const override;
   std::vector<ColumnList> needs(const ColumnList&) const override { return {}; }

@@ -9,6 +9,7 @@
 #include <weir/dataflow/premises.hpp>
 #include <weir/rows/aggregator.hpp>
 #include <weir/sql/calc.hpp>
+#include <weir/sql/changelog_metadata.hpp>
 #include <weir/sql/group_by.hpp>
 #include <weir/sql/join.hpp>
 #include <weir/sql/pattern_match.hpp>
@@ -76,9 +77,10 @@ std::string whole_rows_of(const Relation& relation) {
   }
   if (const auto* scan = dynamic_cast<const Scan*>(&relation)) {
     const ScannedTable& table = scan->table();
-    const ColumnList& key = table.table.connected.spec().primary_key;
+    const ColumnList key = scan->restores_metadata() ? row_identity(table) : table.table.connected.spec().primary_key;
     ColumnList numbers = scan->spec().columns;
     numbers.insert(numbers.end(), key.begin(), key.end());
+    if (scan->restores_metadata() && scan->spec().timed && table.watermark) add_columns(numbers, table.watermark->value);
     for (const std::uint32_t number : as_set(std::move(numbers))) {
       const auto field =
           number < table.fields.size() ? table.fields[number] : rows::Field{table.watermark->name, table.watermark->time.type()};
@@ -295,7 +297,8 @@ class SignatureBuilder {
       if (below->properties().append_only() || !seen.insert(below.get()).second) continue;
       if (const std::vector<std::string> states = states_of(*below); !states.empty()) found_.retracted_by.push_back(states.back());
       // The state that normalizes it may be new.
-      if (drops_repeated_changes(*below)) found_.retracted_by.push_back(states_of(*below).front());
+      const auto* scan = dynamic_cast<const Scan*>(below.get());
+      if (drops_repeated_changes(*below) || (scan != nullptr && scan->restores_metadata())) found_.retracted_by.push_back(states_of(*below).front());
       open.insert(open.end(), below->inputs().begin(), below->inputs().end());
     }
   }
