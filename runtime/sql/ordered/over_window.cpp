@@ -216,6 +216,7 @@ Description OverWindow::describe() const {
     return description;
   }
   description.states = {state_by_time()};
+  description.forwards_late_rows = spec_.frame.from && !spec_.partitions.by_arrival;
   if (!spec_.partitions.by_arrival) description.states.push_back({"all rows", "until the watermark reaches them"});
   return description;
 }

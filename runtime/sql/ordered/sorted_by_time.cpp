@@ -25,7 +25,9 @@ class SortedByTime final : public Relation {
             inputs.front().mapping};
   }
 
-  Description describe() const override { return {"sort" + order_.text(input()), {{"all rows", "until the watermark reaches them"}}}; }
+  Description describe() const override {
+    return {.text = "sort" + order_.text(input()), .states = {{"all rows", "until the watermark reaches them"}}, .forwards_late_rows = true};
+  }
 
   RowStream build(GraphBuilder& builder) const override {
     if (!input().properties().append_only())

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <map>
+#include <set>
 #include <string_view>
 
 #include <weir/rows/function.hpp>
@@ -21,12 +22,23 @@ std::string text_of_causes(const std::vector<std::string>& causes) {
   return causes.size() > kMostCauses ? text + ", and more" : text;
 }
 
+bool has_event_time(const Relation& relation) {
+  return std::ranges::any_of(relation.columns(), [](const Attribute& column) { return column.time == TimeKind::Event || column.window; });
+}
+
 }  // namespace
 
 std::string determinism_of(const Relations& sinks) {
   std::map<Dependency::Kind, std::vector<std::string>> found;
+  std::set<const Relation*> with_late_rows;
   for (const RelationPtr& relation : inputs_first(sinks)) {
-    for (Dependency& dependency : relation->describe().dependencies) {
+    Description description = relation->describe();
+    const auto has_late_rows = [&](const RelationPtr& input) { return with_late_rows.contains(input.get()) && has_event_time(*input); };
+    const bool gets_late_rows = std::ranges::any_of(relation->inputs(), has_late_rows);
+    if (gets_late_rows || description.forwards_late_rows) with_late_rows.insert(relation.get());
+    if (gets_late_rows && !description.states.empty() && std::ranges::count(sinks, relation) == 0)
+      description.depends_on(Dependency::Kind::ArrivalOrder, "late rows after OVER or ORDER BY");
+    for (Dependency& dependency : description.dependencies) {
       std::vector<std::string>& causes = found[dependency.kind];
       if (causes.size() <= kMostCauses && std::ranges::count(causes, dependency.cause) == 0) causes.push_back(std::move(dependency.cause));
     }

@@ -61,6 +61,7 @@ struct Description {
   std::string text;  // "aggregate MAX(bid.price) by bid.auction"
   std::vector<StateNote> states = {};
   std::vector<Dependency> dependencies = {};
+  bool forwards_late_rows = false;  // it accepts some late rows, and which of them the next operator drops depends on timing
 
   void depends_on(Dependency::Kind kind, std::string cause) { dependencies.push_back({kind, std::move(cause)}); }
   /// Does nothing without a time to live.
