@@ -9,7 +9,7 @@
 
 namespace weir {
 
-Result<CheckpointStore*> PartStore::store() {
+Result<CheckpointStore*> JobPartStore::store() {
   if (!store_) {
     StoreOptions options{.job = name(), .weir_version = kVersion};
     if (limit_bytes_ > 0) options.limit_bytes = limit_bytes_;
@@ -20,7 +20,7 @@ Result<CheckpointStore*> PartStore::store() {
   return store_.get();
 }
 
-Result<void> PartStore::write(const std::vector<wire::PartBytes>& parts) {
+Result<void> JobPartStore::write(const std::vector<wire::PartBytes>& parts) {
   auto opened = store();
   if (!opened) return opened.error();
   const auto complete = (*opened)->checkpoints();
@@ -31,12 +31,12 @@ Result<void> PartStore::write(const std::vector<wire::PartBytes>& parts) {
   return (*opened)->write(chunks_of_parts(parts), Durability::Now);
 }
 
-Result<void> PartStore::write_copies(const std::vector<wire::PartBytes>& parts) {
+Result<void> JobPartStore::write_copies(const std::vector<wire::PartBytes>& parts) {
   auto opened = store();
   return opened ? (*opened)->write_copies(chunks_of_parts(parts)) : opened.error();
 }
 
-Result<std::string> PartStore::held(const Manifest& manifest) {
+Result<std::string> JobPartStore::held(const Manifest& manifest) {
   auto opened = store();
   if (!opened) return opened.error();
   const Result<Manifest> share = (*opened)->share_of(manifest);
@@ -47,7 +47,7 @@ Result<std::string> PartStore::held(const Manifest& manifest) {
   return marks;
 }
 
-PartStore::Found PartStore::read(const std::vector<wire::PartName>& names) {
+JobPartStore::Found JobPartStore::read(const std::vector<wire::PartName>& names) {
   auto opened = store();
   if (!opened) return {{}, names};
   Found found;
@@ -59,7 +59,7 @@ PartStore::Found PartStore::read(const std::vector<wire::PartName>& names) {
   return found;
 }
 
-Result<void> PartStore::keep(const Manifest& manifest, std::uint32_t retained) {
+Result<void> JobPartStore::keep(const Manifest& manifest, std::uint32_t retained) {
   auto opened = store();
   if (!opened) return opened.error();
   const auto complete = (*opened)->checkpoints();
@@ -71,12 +71,12 @@ Result<void> PartStore::keep(const Manifest& manifest, std::uint32_t retained) {
   return (*opened)->retain(std::max(1U, retained));
 }
 
-Result<void> PartStore::drop(CheckpointId checkpoint) {
+Result<void> JobPartStore::drop(CheckpointId checkpoint) {
   auto opened = store();
   return opened ? (*opened)->drop(checkpoint) : opened.error();
 }
 
-Result<void> PartStore::rewind(const Manifest& manifest, std::uint32_t retained) {
+Result<void> JobPartStore::rewind(const Manifest& manifest, std::uint32_t retained) {
   (void)keep(manifest, retained);  // it may have become complete while this node was away
   auto opened = store();
   if (!opened) return opened.error();
@@ -85,18 +85,18 @@ Result<void> PartStore::rewind(const Manifest& manifest, std::uint32_t retained)
   return (*opened)->rewind_to(manifest.checkpoint);
 }
 
-Result<void> PartStore::clear() {
+Result<void> JobPartStore::clear() {
   auto opened = store();
   return opened ? (*opened)->clear() : opened.error();
 }
 
-void PartStore::close() {
+void JobPartStore::close() {
   store_.reset();
   std::error_code ignored;  // what is left goes with the directory
   std::filesystem::remove_all(directory_ / kScratchDirectory, ignored);
 }
 
-void PartStore::remove() {
+void JobPartStore::remove() {
   store_.reset();
   std::error_code ignored;  // what is left takes room and does no harm
   std::filesystem::remove_all(directory_, ignored);

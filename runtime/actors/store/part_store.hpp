@@ -19,10 +19,10 @@
 
 namespace weir {
 
-class PartStore {
+class JobPartStore {
  public:
   /// `limit_bytes`: the most that it may take; 0: what the disk holds.
-  PartStore(JobId job, std::filesystem::path directory, std::uint64_t limit_bytes = 0)
+  JobPartStore(JobId job, std::filesystem::path directory, std::uint64_t limit_bytes = 0)
       : job_(job), directory_(std::move(directory)), limit_bytes_(limit_bytes) {}
 
   /// Durable when it returns. Refused: parts of checkpoints that are complete.

@@ -40,7 +40,7 @@ constexpr const char* kKeeperGone = "a node that was to store a replica is gone"
 class Store {
  public:
   Store(caf::event_based_actor* self, StoreActorOptions options)
-      : self_(self), options_(std::move(options)), parts_(std::make_shared<PartStore>(options_.job, options_.directory, options_.limit_bytes)) {}
+      : self_(self), options_(std::move(options)), parts_(std::make_shared<JobPartStore>(options_.job, options_.directory, options_.limit_bytes)) {}
 
   /// The one catch site of the store: what one request brings about costs that request.
   void on_packet(const message::Packet& packet) {
@@ -65,13 +65,13 @@ class Store {
     dispatch<wire::DropParts>(packet, [&](const auto& m) { on_drop(m); });
     dispatch<wire::RewindParts>(packet, [&](const auto& m) { on_rewind(packet.attempt, m); });
     dispatch<wire::ExportSavepoint>(packet, [&](const auto& m) { on_export(packet.attempt, m); });
-    dispatch<wire::CloseParts>(packet, [&](const auto&) { on_disk([](PartStore& store) { store.close(); }); });
+    dispatch<wire::CloseParts>(packet, [&](const auto&) { on_disk([](JobPartStore& store) { store.close(); }); });
     dispatch<wire::PacketPiece>(packet, [&](const auto& m) { on_piece(packet, m); });
     dispatch<wire::PieceTaken>(packet, [&](const auto& m) { on_piece_taken(m); });
   }
 
   void on_forget() {
-    on_disk([](PartStore& store) { store.remove(); });
+    on_disk([](JobPartStore& store) { store.remove(); });
     self_->quit();
   }
 
@@ -204,7 +204,7 @@ class Store {
     }
     if (waiting.empty()) return finish_storing(one, request.parts.empty() ? "" : "no node was assigned to store the checkpoint parts");
     if (!waiting.contains(options_.node)) return;
-    with_disk([parts = request.parts](PartStore& store) { return store.write(parts); },
+    with_disk([parts = request.parts](JobPartStore& store) { return store.write(parts); },
               [this, number](const Result<void>& written) { on_written(number, written); });
   }
 
@@ -241,11 +241,11 @@ class Store {
   void on_read(const message::Packet& packet, const wire::ReadParts& request) {
     const std::uint64_t number = ++last_number_;
     reading_.emplace(number, Reading{asker(), packet.attempt, request.request, !request.ask_others, {}, false, {}, {}});
-    with_disk([names = request.parts](PartStore& store) -> Result<PartStore::Found> { return store.read(names); },
-              [this, number, ask_others = request.ask_others](Result<PartStore::Found> found) { on_read_here(number, std::move(found), ask_others); });
+    with_disk([names = request.parts](JobPartStore& store) -> Result<JobPartStore::Found> { return store.read(names); },
+              [this, number, ask_others = request.ask_others](Result<JobPartStore::Found> found) { on_read_here(number, std::move(found), ask_others); });
   }
 
-  void on_read_here(std::uint64_t number, Result<PartStore::Found> result, bool ask_others) {
+  void on_read_here(std::uint64_t number, Result<JobPartStore::Found> result, bool ask_others) {
     const auto one = reading_.find(number);
     if (one == reading_.end()) return;
     Reading& reading = one->second;
@@ -253,7 +253,7 @@ class Store {
       tell(reading.asker, reading.attempt, wire::PartsRead{reading.request, {}, result.error().message});
       return (void)reading_.erase(one);
     }
-    PartStore::Found found = std::move(result).or_throw();
+    JobPartStore::Found found = std::move(result).or_throw();
     reading.found = std::move(found.parts);
     if (ask_others && !found.missing.empty()) {
       reading.missing.insert(found.missing.begin(), found.missing.end());
@@ -295,7 +295,7 @@ class Store {
   void on_count(std::uint64_t attempt, const wire::CountParts& count) {
     const auto manifest = decode(count.manifest);
     if (!manifest) return tell(asker(), attempt, wire::PartsCounted{count.round, ""});
-    with_disk([manifest = *manifest](PartStore& store) { return store.held(manifest); },
+    with_disk([manifest = *manifest](JobPartStore& store) { return store.held(manifest); },
               [this, leader = asker(), attempt, round = count.round](const Result<std::string>& held) {
                 tell(leader, attempt, wire::PartsCounted{round, held ? *held : ""});
               });
@@ -310,7 +310,7 @@ class Store {
   void on_own_parts(const wire::PartsRead& read) {
     auto one = copying_.extract(read.request);
     if (one.empty()) return exports_.on_parts(read);
-    with_disk([parts = read.parts](PartStore& store) { return store.write_copies(parts); },
+    with_disk([parts = read.parts](JobPartStore& store) { return store.write_copies(parts); },
               [this, copying = one.mapped()](const Result<void>& written) {
                 tell(copying.asker, copying.attempt, wire::PartsCopied{copying.round, written ? "" : written.error().message});
               });
@@ -321,20 +321,20 @@ class Store {
   void on_keep(const wire::KeepParts& keep) {
     const auto manifest = decode(keep.manifest);
     if (!manifest) return;
-    on_disk([manifest = *manifest, retained = keep.retained](PartStore& store) { (void)store.keep(manifest, retained); });
+    on_disk([manifest = *manifest, retained = keep.retained](JobPartStore& store) { (void)store.keep(manifest, retained); });
   }
 
   void on_drop(const wire::DropParts& drop) {
-    on_disk([checkpoint = drop.checkpoint](PartStore& store) { (void)store.drop(checkpoint); });
+    on_disk([checkpoint = drop.checkpoint](JobPartStore& store) { (void)store.drop(checkpoint); });
   }
 
   void on_rewind(std::uint64_t attempt, const wire::RewindParts& rewind) {
     if (attempt <= attempt_) return;  // parts of this attempt may be here already
     attempt_ = attempt;
-    if (rewind.manifest.empty()) return on_disk([](PartStore& store) { (void)store.clear(); });
+    if (rewind.manifest.empty()) return on_disk([](JobPartStore& store) { (void)store.clear(); });
     const auto manifest = decode(rewind.manifest);
     if (!manifest) return;
-    on_disk([manifest = *manifest, retained = rewind.retained](PartStore& store) { (void)store.rewind(manifest, retained); });
+    on_disk([manifest = *manifest, retained = rewind.retained](JobPartStore& store) { (void)store.rewind(manifest, retained); });
   }
 
   void on_export(std::uint64_t attempt, const wire::ExportSavepoint& request) {
@@ -363,7 +363,7 @@ class Store {
 
   caf::event_based_actor* self_;
   StoreActorOptions options_;
-  std::shared_ptr<PartStore> parts_;        // used by the disk's thread alone
+  std::shared_ptr<JobPartStore> parts_;        // used by the disk's thread alone
   std::uint64_t attempt_ = 0;               // parts of older ones are refused
   std::uint64_t last_number_ = 0;           // of requests to other nodes
   std::map<std::uint64_t, Storing> storing_;
