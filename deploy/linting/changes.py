@@ -11,6 +11,7 @@ class Change:
     path: str
     is_new: bool
     ranges: list[tuple[int, int]]  # the first and the last line of each run of added lines, counted from 1
+    removed_lines: list[str] = dataclasses.field(default_factory=list)
 
     def added_lines(self) -> list[str]:
         lines = pathlib.Path(self.path).read_text(encoding="utf-8").split("\n")
@@ -34,7 +35,7 @@ def of_diff(diff: str) -> list[Change]:
         hunks = [(int(first), int(count or 1)) for first, count in re.findall(r"^@@ -\S+ \+(\d+)(?:,(\d+))? @@", part, re.MULTILINE)]
         ranges = [(first, first + count - 1) for first, count in hunks if count > 0]
         if name and ranges:
-            changes.append(Change(name[1], part.startswith("new file"), ranges))
+            changes.append(Change(name[1], part.startswith("new file"), ranges, re.findall(r"^-(?!-- )(.*)", part, re.MULTILINE)))
     return changes
 
 

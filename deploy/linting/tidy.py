@@ -1,6 +1,6 @@
 """clang-tidy for added lines. It takes seconds a file, so .ci/tidy-passed remembers which contents have passed:
 
-line := digest " " path       the digest is of .clang-tidy and of the file without its comment lines
+line := digest " " path       the digest is of .clang-tidy and of the file's code without comments, layout and the text of strings
 
 A recorded file can get a finding through a header that it includes, so each run also rechecks a sample, which the commit selects.
 """
@@ -20,14 +20,21 @@ from .changes import Change, git
 
 PASSED = pathlib.Path(".ci/tidy-passed")
 NO_CODE = re.compile(r"\s*(//.*|#include .*)?")  # none of the checks has anything to say of such a line
-COMMENT_LINE = re.compile(rb"^[ \t]*//(?!.*NOLINT).*\n", re.MULTILINE)
+TOKEN = re.compile(r"""R"(\w*)\(.*?\)\1"|//[^\n]*|"(?:\\.|[^"\\\n])*"|'(?:\\.|[^'\\\n])*'|\d[\w']*|\w+|\S""", re.DOTALL)
 ONLY_IN_MAIN_FILE = re.compile(r"^\s*(using [\w:]+|namespace \w+ = .*);", re.MULTILINE)  # misc-unused-* skips included files
 SAMPLED_FILES = 8
 
 
+def code_of(text: str) -> str:
+    """The tokens that the checks depend on, so that rewording a comment or a message needs no new run."""
+    tokens = (match[0] for match in TOKEN.finditer(text))
+    kept = (token for token in tokens if not token.startswith("//") or "NOLINT" in token)
+    return re.sub('"text"( "text")+', '"text"', " ".join('"text"' if token.startswith('"') and len(token) > 4 else token for token in kept))
+
+
 def entry_of(path: str) -> str:
-    code = COMMENT_LINE.sub(b"", pathlib.Path(path).read_bytes())
-    digest = hashlib.sha256(pathlib.Path(".clang-tidy").read_bytes() + code)
+    code = code_of(pathlib.Path(path).read_text(encoding="utf-8"))
+    digest = hashlib.sha256(pathlib.Path(".clang-tidy").read_bytes() + code.encode())
     return f"{digest.hexdigest()[:16]} {path}"
 
 
@@ -84,8 +91,14 @@ def sample_of(entries: set[str]) -> set[str]:
     return set(random.Random(git("rev-parse", "HEAD")).sample(sorted(entries), min(SAMPLED_FILES, len(entries))))
 
 
+def changes_code(change: Change) -> bool:
+    if all(NO_CODE.fullmatch(line) for line in change.added_lines()):
+        return False
+    return change.is_new or code_of("\n".join(change.added_lines())) != code_of("\n".join(change.removed_lines))
+
+
 def check(changes: list[Change]) -> bool:
-    changes = [change for change in changes if not all(NO_CODE.fullmatch(line) for line in change.added_lines())]
+    changes = [change for change in changes if changes_code(change)]
     entries = {change.path: entry_of(change.path) for change in changes}
     known = still_passed()
     known -= sample_of(known.intersection(entries.values()))
