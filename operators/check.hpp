@@ -58,8 +58,9 @@ concept NoName = !std::convertible_to<F, std::string>;
 /// In the place of a name that was not given.
 template <class F>
 std::string missing_name() {
-  static_assert(!sizeof(F*), "this operation begins with a name, as in .count(\"clicks\") or .sink(\"report\", Console{}): "
-                             "the name identifies it in checkpoints, messages and upgrades");
+  static_assert(!sizeof(F*),
+                "this operation begins with a name, as in .count(\"clicks\") or .sink(\"report\", Console{}): "
+                "the name identifies it in checkpoints, messages and upgrades");
   return {};
 }
 

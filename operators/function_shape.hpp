@@ -18,8 +18,9 @@ concept EmittingFunction = std::copy_constructible<F> && std::is_class_v<F> && r
 template <class F>
 struct RequireOut {
   static constexpr bool told() {
-    static_assert(!sizeof(F), "process: pass a struct that declares its output type, `using Out = Type;`, and has the functions that are "
-                              "called with records; lambdas are accepted by map, filter and flat_map<Out>");
+    static_assert(!sizeof(F),
+                  "process: pass a struct that declares its output type, `using Out = Type;`, and has the functions that are "
+                  "called with records; lambdas are accepted by map, filter and flat_map<Out>");
     return false;
   }
   static constexpr bool value = told();

@@ -39,7 +39,8 @@ class WindowCore : public ContextOperator {
   void open(OperatorContext& context) override {
     ContextOperator::open(context);
     if constexpr (requires { assigner_.grid.to_text(); }) {
-      context.state().setting("window", assigner_.grid.to_text(), "open windows keep their bounds, and new windows do not include earlier records");
+      context.state().setting("window", assigner_.grid.to_text(),
+                              "open windows keep their bounds, and new windows do not include earlier records");
     }
     if (kEventAligned) declare_lateness(context, lateness_);
     panes_.open(context, {.evicted = [this] { drop_stale_timers(); }, .form = std::to_string(lateness_.count())},

@@ -129,8 +129,9 @@ class Windowed {
     if constexpr (valid) {
       using Result = typename A::Result;
       constexpr bool makes = WindowMake<Make, K, Result>;
-      static_assert(makes, "aggregate: the function after the aggregate must take (const Key&, const Window&, Result) and "
-                           "return a record");
+      static_assert(makes,
+                    "aggregate: the function after the aggregate must take (const Key&, const Window&, Result) and "
+                    "return a record");
       using Out = ResultOf<makes, const Make, const K&, const Window&, Result>;
       if constexpr (makes) return add<Out>("aggregate", name, options, aggregate_operator<Out>(aggregate, make));
       else return nothing<Out>();
@@ -155,8 +156,9 @@ class Windowed {
   WindowStream<RecordOr<Yield>, T> process(const std::string& name, F function, StepOptions options = {}) const {
     using Out = RecordOr<Yield>;
     constexpr bool valid = WindowFunction<F, K, T, WindowState, KeyState, Out>;
-    static_assert(valid, "process: the function must take (auto& window, auto&& out); specify the output type as "
-                         "process<Out>, or process<Out, WindowState, KeyState>");
+    static_assert(valid,
+                  "process: the function must take (auto& window, auto&& out); specify the output type as "
+                  "process<Out>, or process<Out, WindowState, KeyState>");
     if constexpr (valid) {
       using Apply = ApplyFunction<T, K, F, WindowState, KeyState, Out>;
       return add<Out>("process", name, options, elements_operator<Out, WindowState>(Apply{function}));
