@@ -54,10 +54,10 @@ int run_script(std::vector<std::string> words, std::optional<sql::Script> script
       run_prompt(words, [&](const sql::Script& typed) { return run_script(words, typed, python); });
       return kDone;
     }
-    if (python.connectors().by_name.contains("python")) script = script_for_stored_state({*script, unsorted_text}, words, python);
-    ScriptRun run(*script, std::move(words), python);
+    const auto run = python.connectors().by_name.contains("python") ? plan_for_stored_state({*script, unsorted_text}, words, python)
+                                                                    : std::make_unique<ScriptRun>(*script, std::move(words), python);
     status_of_failure = kFailed;
-    return std::move(run).run();
+    return std::move(*run).run();
   } catch (const sql::ScriptErrors& errors) {
     std::cerr << cli::printable_lines(errors.what()) << '\n';
     return kMisused;

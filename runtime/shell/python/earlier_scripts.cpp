@@ -3,19 +3,22 @@
 #include <iostream>
 #include <utility>
 
-#include <weir/shell/script_run.hpp>
 #include <weir/shell/script_source.hpp>
 
 namespace weir::shell {
 
-sql::Script script_for_stored_state(const PythonScript& given, const std::vector<std::string>& words, const PythonJob& python) {
-  const auto count_changes = [&](const sql::Script& script) { return ScriptRun(script, words, python).state_changes().size(); };
+std::unique_ptr<ScriptRun> plan_for_stored_state(const PythonScript& given, const std::vector<std::string>& words,
+                                                 const PythonJob& python) {
   sql::Script best = given.script;
+  auto planned = std::make_unique<ScriptRun>(best, words, python);
   const auto prefer_if_closer = [&](sql::Script earlier, const std::string& warning) {
-    const std::size_t changes = count_changes(best);
-    if (changes == 0 || count_changes(earlier) >= changes) return;
+    const std::size_t changes = planned->state_changes().size();
+    if (changes == 0) return;
+    auto other = std::make_unique<ScriptRun>(earlier, words, python);
+    if (other->state_changes().size() >= changes) return;
     std::cerr << "weir: warning: " << warning << '\n';
     best = std::move(earlier);
+    planned = std::move(other);
   };
   if (!given.unsorted_text.empty()) {
     prefer_if_closer({best.name, given.unsorted_text, best.time_zone},
@@ -26,7 +29,7 @@ sql::Script script_for_stored_state(const PythonScript& given, const std::vector
         {best.name, best.text, zone},
         "the job keeps this machine's time zone, with which its state was stored; set time_zone=\"" + zone + "\" to make that explicit");
   }
-  return best;
+  return planned;
 }
 
 }  // namespace weir::shell

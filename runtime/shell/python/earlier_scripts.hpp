@@ -2,11 +2,11 @@
 // a plan keeps that plan, with a warning.
 #pragma once
 
+#include <memory>
 #include <string>
 #include <vector>
 
-#include <weir/shell/python_job.hpp>
-#include <weir/sql/script.hpp>
+#include <weir/shell/script_run.hpp>
 
 namespace weir::shell {
 
@@ -15,7 +15,7 @@ struct PythonScript {
   std::string unsorted_text;  // the script without its final ORDER BY clauses; empty if it has none
 };
 
-/// Returns the form of the script that differs least from the state which the command line `words` restores. Throws as ScriptRun does.
-sql::Script script_for_stored_state(const PythonScript& given, const std::vector<std::string>& words, const PythonJob& python);
+/// Plans the form of the script that differs least from the state which the command line `words` restores. Throws as ScriptRun does.
+std::unique_ptr<ScriptRun> plan_for_stored_state(const PythonScript& given, const std::vector<std::string>& words, const PythonJob& python);
 
 }  // namespace weir::shell
