@@ -19,12 +19,6 @@ const T& content_as(const Content& content) {
   return *value;
 }
 
-std::string quoted_text(std::string_view text) {
-  std::string out = "'";
-  for (const char c : text) out.append(c == '\'' ? 2 : 1, c);
-  return out + "'";
-}
-
 template <class Real>
 std::string shortest_digits(Real number) {
   std::array<char, 32> digits{};
@@ -117,10 +111,16 @@ int compare(const Datum& a, const Datum& b) {
   return sign_of(a.parts().size() <=> b.parts().size());
 }
 
+std::string text_literal(std::string_view text) {
+  std::string out = "'";
+  for (const char c : text) out.append(c == '\'' ? 2 : 1, c);
+  return out + "'";
+}
+
 std::string to_text(const Datum& value, const DataType& type) {
   if (value.is_null()) return "NULL";
   if (type.is_nested()) return text_of_parts(value, type);
-  if (type.is_text()) return quoted_text(value.text());
+  if (type.is_text()) return text_literal(value.text());
   if (type.is_timestamp()) return text_of_timestamp(value.integer(), type);
   switch (type.id) {
     case TypeId::Boolean: return value.integer() != 0 ? "TRUE" : "FALSE";

@@ -43,6 +43,8 @@ class Datum {
   Content content_;
 };
 
+/// Encloses a text in single quotes, and doubles those within it.
+std::string text_literal(std::string_view text);
 /// Formats a value for messages and plans, much like a SQL literal: 17, 4.90, 'Oslo', NULL, 2025-05-06 08:00:26.500, [1, 2].
 std::string to_text(const Datum& value, const DataType& type);
 

@@ -9,6 +9,7 @@
 #include <weir/base/result.hpp>
 #include <weir/base/text.hpp>
 #include <weir/base/version.hpp>
+#include <weir/rows/datum.hpp>
 #include <weir/shell/information_schema.hpp>
 #include <weir/shell/postgres_text.hpp>
 #include <weir/shell/postgres_values.hpp>
@@ -71,7 +72,7 @@ std::optional<std::string> query_of_psql(const std::string& query) {
   if (query.starts_with("SELECT c.relchecks, c.relkind,"))
     return "SELECT 0, 'v', 'f', 'f', 'f', 'f', 'f', 'f', 'f', '', 0, '', 'p', 'n', ''";
   if (query.starts_with("SELECT pg_catalog.pg_get_viewdef(") || has("FROM pg_catalog.pg_rewrite r")) return without_rows("name definition");
-  if (has("d.datname as \"Name\"")) return "SELECT " + text_literal(kCatalogName) + " AS `Name`, 'UTF8' AS `Encoding`";
+  if (has("d.datname as \"Name\"")) return "SELECT " + rows::text_literal(kCatalogName) + " AS `Name`, 'UTF8' AS `Encoding`";
   if (query.starts_with("SELECT n.nspname AS \"Name\"")) {
     return "SELECT table_schema AS `Name` FROM (SELECT schema_name AS table_schema FROM information_schema.schemata)" + name_filter(query) +
            " ORDER BY 1";
@@ -101,7 +102,7 @@ std::optional<std::string> query_of_jdbc(const std::string& query) {
            " AS description, 0 AS typbasetype, 'b' AS typtype FROM information_schema.`columns`" + name_filter(query) +
            " ORDER BY 2, 3, 10";
   }
-  if (query.starts_with("SELECT datname AS TABLE_CAT")) return "SELECT " + text_literal(kCatalogName) + " AS table_cat";
+  if (query.starts_with("SELECT datname AS TABLE_CAT")) return "SELECT " + rows::text_literal(kCatalogName) + " AS table_cat";
   if (has("pg_catalog.pg_get_keywords()")) return "SELECT '' AS keywords";
   if (!query.starts_with("SELECT nspname AS TABLE_SCHEM,")) return std::nullopt;
   return "SELECT * FROM (SELECT schema_name AS table_schem, " + none +
@@ -158,7 +159,7 @@ std::optional<std::string> query_of_session(const std::string& query, const Sess
   if (found == answers.end() || query.find('\'') != kNowhere) return std::nullopt;
   std::string name = words.back();
   std::ranges::transform(name, name.begin(), [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
-  return "SELECT " + text_literal(found->second) + " AS `" + name + "`";
+  return "SELECT " + rows::text_literal(found->second) + " AS `" + name + "`";
 }
 
 }  // namespace

@@ -8,6 +8,7 @@
 #include <map>
 
 #include <weir/base/hex.hpp>
+#include <weir/rows/datum.hpp>
 #include <weir/rows/value_text.hpp>
 #include <weir/shell/information_schema.hpp>
 #include <weir/shell/postgres_channel.hpp>
@@ -230,10 +231,10 @@ std::string parameter_literal(const std::optional<std::string>& value, std::uint
   if (!value) return type == kOpen ? "NULL" : "CAST(NULL AS " + name + ")";
   std::string text = *value;
   if (format == PostgresFormat::Binary) text = element ? text_of_binary_array(*value, *element) : text_of_binary(*value, type);
-  if (name == "STRING") return text_literal(text);
-  if (!name.ends_with("INT")) return "CAST(" + text_literal(text) + " AS " + name + ")";
+  if (name == "STRING") return rows::text_literal(text);
+  if (!name.ends_with("INT")) return "CAST(" + rows::text_literal(text) + " AS " + name + ")";
   if (text.empty() || text.find_first_not_of("0123456789.", text.size() > 1 && text[0] == '-' ? 1 : 0) != std::string::npos) {
-    throw Failure("a parameter is not a valid number: " + text_literal(text));
+    throw Failure("a parameter is not a valid number: " + rows::text_literal(text));
   }
   return type == kInt8 ? "CAST(" + text + " AS BIGINT)" : " " + text + " ";
 }
@@ -242,12 +243,6 @@ std::string parameter_literal(const std::optional<std::string>& value, std::uint
 std::string sample_literal(std::uint32_t type) {
   if (type == kInt2 || type == kInt4 || type == kInt8) return type == kInt8 ? "CAST(1 AS BIGINT)" : "1";
   return parameter_literal(std::nullopt, type, PostgresFormat::Text);
-}
-
-std::string text_literal(const std::string& text) {
-  std::string literal = "'";
-  for (const char c : text) literal.append(c == '\'' ? 2 : 1, c);
-  return literal + "'";
 }
 
 }  // namespace weir::shell

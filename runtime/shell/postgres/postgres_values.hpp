@@ -22,6 +22,4 @@ std::string parameter_literal(const std::optional<std::string>& value, std::uint
 /// Returns a placeholder literal, for planning a statement whose parameters are not bound yet.
 std::string sample_literal(std::uint32_t type);
 
-std::string text_literal(const std::string& text);
-
 }  // namespace weir::shell

@@ -5,6 +5,7 @@
 
 #include <weir/dataflow/premises.hpp>
 #include <weir/sql/explain.hpp>
+#include <weir/sql/expression_binder.hpp>
 #include <weir/sql/insert_binder.hpp>
 #include <weir/sql/scan.hpp>
 #include <weir/sql/signature_operator.hpp>
@@ -53,17 +54,6 @@ std::vector<PlannedState> planned_states(const Relations& sinks, GraphBuilder& b
     }
   }
   return states;
-}
-
-/// Locates a CallError at `location`. Planning creates calls that the script does not contain, so one that grows too large has no location of
-/// its own.
-template <class Work>
-auto at_location(const Location& location, const Work& work) {
-  try {
-    return work();
-  } catch (const rows::CallError& error) {
-    throw SqlError(location, error.what());
-  }
 }
 
 }  // namespace

@@ -290,20 +290,12 @@ rows::Expression bind_constant(const syntax::Expr& expression, const ExpressionC
 }
 
 rows::Expression bind_call(std::string_view name, rows::Expressions arguments, const Location& location, const ExpressionContext& context) {
-  try {
-    return call_in_dialect(name, std::move(arguments), context);
-  } catch (const rows::CallError& error) {
-    throw SqlError(location, error.what());
-  }
+  return at_location(location, [&] { return call_in_dialect(name, std::move(arguments), context); });
 }
 
 rows::Expression bind_cast(const rows::Expression& value, const rows::DataType& type, const Location& location,
                            const ExpressionContext& context) {
-  try {
-    return rows::cast_to(value, type, context.session);
-  } catch (const rows::CallError& error) {
-    throw SqlError(location, error.what());
-  }
+  return at_location(location, [&] { return rows::cast_to(value, type, context.session); });
 }
 
 rows::Expression bind_field(const rows::Expression& row, const syntax::Name& name) {

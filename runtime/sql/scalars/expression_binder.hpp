@@ -52,6 +52,16 @@ rows::Expression bind_condition(const syntax::Expr& expression, ExpressionScope&
 /// Binds an expression that must fold to a constant. `what` names it in messages, such as "the size of a window".
 rows::Expression bind_constant(const syntax::Expr& expression, const ExpressionContext& context, std::string_view what);
 
+/// Returns work(), and converts a CallError to a SqlError at `location`.
+template <class Work>
+auto at_location(const Location& location, const Work& work) {
+  try {
+    return work();
+  } catch (const rows::CallError& error) {
+    throw SqlError(location, error.what());
+  }
+}
+
 /// Like make_call() and cast_to(), but errors are located at `location`.
 rows::Expression bind_call(std::string_view name, rows::Expressions arguments, const Location& location, const ExpressionContext& context);
 rows::Expression bind_cast(const rows::Expression& value, const rows::DataType& type, const Location& location,
