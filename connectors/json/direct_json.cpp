@@ -2,12 +2,12 @@
 
 #include <algorithm>
 
+#include <weir/connectors/fast_json_rows.hpp>
 #include <weir/connectors/field_names.hpp>
 #include <weir/connectors/json_document.hpp>
 #include <weir/connectors/json_reading.hpp>
 #include <weir/connectors/json_values.hpp>
 #include <weir/connectors/put_texts.hpp>
-#include <weir/connectors/fast_json_rows.hpp>
 
 namespace weir {
 

@@ -21,11 +21,11 @@
 #include <string_view>
 #include <vector>
 
+#include <weir/connectors/fast_lines.hpp>
 #include <weir/connectors/format.hpp>
 #include <weir/connectors/json_lockstep.hpp>
 #include <weir/connectors/json_projection.hpp>
 #include <weir/connectors/json_shapes.hpp>
-#include <weir/connectors/fast_lines.hpp>
 
 namespace weir {
 

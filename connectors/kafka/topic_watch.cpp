@@ -10,9 +10,9 @@ namespace weir::kafka {
 namespace {
 
 constexpr Duration kBetweenLooks{250};
-constexpr Duration kLookHolds{1'000};      // then the cluster is no longer known to answer, though no question has failed yet
-constexpr Duration kWatchTimeout{2'000};   // for a response; also bounds the time to stop the task
-constexpr Duration kMissingFor{3'000};     // until a partition counts as gone: a broker may hear late of a new one
+constexpr Duration kLookHolds{1'000};     // then the cluster is no longer known to answer, though no question has failed yet
+constexpr Duration kWatchTimeout{2'000};  // for a response; also bounds the time to stop the task
+constexpr Duration kMissingFor{3'000};    // until a partition counts as gone: a broker may hear late of a new one
 
 }  // namespace
 

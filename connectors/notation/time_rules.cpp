@@ -5,8 +5,8 @@
 #include <utility>
 
 #include <weir/base/result.hpp>
-#include <weir/connectors/format.hpp>
 #include <weir/connectors/common_times.hpp>
+#include <weir/connectors/format.hpp>
 #include <weir/encoding/ascii.hpp>
 
 namespace weir {

@@ -18,7 +18,7 @@
 namespace weir {
 namespace {
 
-constexpr std::uint64_t kTrailerBytes = 8;           // the footer's length and the magic
+constexpr std::uint64_t kTrailerBytes = 8;             // the footer's length and the magic
 constexpr std::uint64_t kTailRequestBytes = 64 << 10;  // holds most footers, so that one request gets them
 
 void require_ok(const arrow::Status& status) {

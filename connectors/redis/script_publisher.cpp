@@ -11,7 +11,7 @@
 namespace weir::redis {
 namespace {
 
-constexpr std::size_t kLeastWordLimit = 1 << 20;    // bytes; the least that proto-max-bulk-len can be
+constexpr std::size_t kLeastWordLimit = 1 << 20;      // bytes; the least that proto-max-bulk-len can be
 constexpr std::size_t kDefaultWordLimit = 512 << 20;  // and its default
 
 /// Takes lane, after and number of a parcel and whether to stop at a refused row, then each command behind the offset of its row and the

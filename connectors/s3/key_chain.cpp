@@ -9,10 +9,10 @@
 namespace weir {
 namespace {
 
-constexpr Duration kRenewAhead{300'000};   // services have new keys by then, and clocks differ by less
-constexpr Duration kLookUpEvery{10'000};   // for keys of a profile, and after a renewal that failed or brought nothing newer
+constexpr Duration kRenewAhead{300'000};      // services have new keys by then, and clocks differ by less
+constexpr Duration kLookUpEvery{10'000};      // for keys of a profile, and after a renewal that failed or brought nothing newer
 constexpr Duration kRotationTimeout{60'000};  // more than it takes to replace three files
-constexpr int kMostSourceProfiles = 8;     // more are a circle
+constexpr int kMostSourceProfiles = 8;        // more are a circle
 
 EventTime system_time() { return {SystemClock().now().ms}; }
 

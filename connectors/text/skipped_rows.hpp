@@ -39,12 +39,12 @@ class SkippedRows {
 
   const std::string place_;
   OperatorContext& context_;
-  const std::string operator_;          // its name, which outlives the context
-  std::shared_ptr<MetricCell> metric_;  // owned with the operator's metrics
-  std::uint64_t unreported_ = 0;        // rows
-  std::string first_;                   // why the first of them was skipped
+  const std::string operator_;              // its name, which outlives the context
+  std::shared_ptr<MetricCell> metric_;      // owned with the operator's metrics
+  std::uint64_t unreported_ = 0;            // rows
+  std::string first_;                       // why the first of them was skipped
   std::optional<ProcessingTime> deadline_;  // of the next warning
-  Duration pause_{0};                   // before that one; 0: none was given yet
+  Duration pause_{0};                       // before that one; 0: none was given yet
 };
 
 }  // namespace weir

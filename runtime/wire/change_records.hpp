@@ -38,17 +38,17 @@ struct ChangeRequest {
   std::vector<std::string> resume = {};                     // sources
   std::optional<std::uint32_t> checkpoint_interval_ms = {};
   std::optional<std::uint32_t> alignment_limit_ms = {};
-  std::vector<std::string> writes = {};            // files that the new code writes; set by the receiving node
-  bool alone = false;                              // fail instead of waiting if another change is in progress
-  bool dry_run = false;                            // only report what would happen
-  bool spread_keys = false;                        // redistribute hot key ranges
-  std::map<std::string, std::string> attach = {};  // from a sink, in the syntax of branches.hpp, to its input operator
-  std::vector<std::string> detach = {};            // sinks that were attached
-  std::optional<std::uint32_t> autoscale = {};     // the autoscaler's maximum parallelism; 0 disables it
-  std::optional<std::uint32_t> shadow_ms = {};     // how long the new code first runs beside the old, with equal output
-  std::optional<std::string> token = {};           // idempotency key: a repeated request returns the original change
-  std::optional<std::uint32_t> probation_ms = {};  // how long a failure rolls back to the old code; five minutes by default
-  std::optional<StateEffects> effects = {};        // set by the receiving node
+  std::vector<std::string> writes = {};                 // files that the new code writes; set by the receiving node
+  bool alone = false;                                   // fail instead of waiting if another change is in progress
+  bool dry_run = false;                                 // only report what would happen
+  bool spread_keys = false;                             // redistribute hot key ranges
+  std::map<std::string, std::string> attach = {};       // from a sink, in the syntax of branches.hpp, to its input operator
+  std::vector<std::string> detach = {};                 // sinks that were attached
+  std::optional<std::uint32_t> autoscale = {};          // the autoscaler's maximum parallelism; 0 disables it
+  std::optional<std::uint32_t> shadow_ms = {};          // how long the new code first runs beside the old, with equal output
+  std::optional<std::string> token = {};                // idempotency key: a repeated request returns the original change
+  std::optional<std::uint32_t> probation_ms = {};       // how long a failure rolls back to the old code; five minutes by default
+  std::optional<StateEffects> effects = {};             // set by the receiving node
   std::optional<std::vector<std::string>> accept = {};  // states of a script to keep although their signatures change
 };
 WEIR_LAZY_RECORD(ChangeRequest, parallelism, operators, moves, rebalance, bundle, drop_state, restart, options, unset, limits, unlimited,

@@ -515,7 +515,8 @@ TEST_CASE("a node of another version is refused, with both versions in the messa
   const auto port = [] { return "127.0.0.1:" + std::to_string(weir::testing::free_port()); };
   weir::testing::Process node(changed, {"node", "--listen", port(), "--http", port(), "--data", (directory / "other").string(), "--join", nodes.address(0)}, log);
   std::string told;
-  while (told.find("cannot join the cluster") == std::string::npos && !node.wait_for(std::chrono::milliseconds(50))) told = weir::testing::content_of(log);
+  while (told.find("cannot join the cluster") == std::string::npos && !node.wait_for(std::chrono::milliseconds(50)))
+    told = weir::testing::content_of(log);
   CHECK_MESSAGE(told.find(version) != std::string::npos, told);
   CHECK_MESSAGE(told.find(other) != std::string::npos, told);
 }

@@ -126,7 +126,8 @@ TEST_CASE("a mistyped command or option is told in one line, with the one that w
   refused({"--node", "a:1", "jobs"}, "--node must follow the command: 'weir jobs --node ...'");
   refused({"jobs", "all"}, "unexpected argument 'all'; 'weir jobs --help' lists them");
   refused({"jobs", "--nod", "a:1"}, "there is no option --nod (did you mean --node?); 'weir jobs --help' lists them");
-  refused({"nodes", "--node", "a"}, "--node: 'a' is not an address: it has no port; write HOST:PORT, as in 127.0.0.1:7071, [::1]:7071 or node-a:7071");
+  refused({"nodes", "--node", "a"},
+          "--node: 'a' is not an address: it has no port; write HOST:PORT, as in 127.0.0.1:7071, [::1]:7071 or node-a:7071");
   refused({"submit", "/none.so"}, "bundle /none.so does not exist");
   refused({"submit", kBundle, "--set", "=1"}, "--set expects NAME=VALUE, not '=1'");
   refused({"submit", kBundle, "--set", "input"}, "--set expects NAME=VALUE, not 'input'; set a flag with input=true");

@@ -10,7 +10,7 @@ namespace weir {
 namespace {
 
 constexpr std::size_t kDefaultMessageLimit = 1'000'000;  // bytes; librdkafka's default
-constexpr std::size_t kMessageOverhead = 36;           // bytes that librdkafka adds before it compares
+constexpr std::size_t kMessageOverhead = 36;             // bytes that librdkafka adds before it compares
 
 const char* codec_of(KafkaCompression compression) {
   switch (compression) {

@@ -6,11 +6,11 @@
 namespace weir {
 namespace {
 
-constexpr Duration kTopicTimeout{8'000};       // a wrong address is reported within ten seconds
-constexpr Duration kReconnectTimeout{2'000};   // for a new connection when all are broken
-constexpr Duration kProducerSilence{20'000};   // without any progress; then the wait is reported and the transaction is retried
-constexpr Duration kNotableThrottle{1'000};    // worth a warning
-constexpr int kProducerStepMs = 200;           // between two looks at the stop signal
+constexpr Duration kTopicTimeout{8'000};      // a wrong address is reported within ten seconds
+constexpr Duration kReconnectTimeout{2'000};  // for a new connection when all are broken
+constexpr Duration kProducerSilence{20'000};  // without any progress; then the wait is reported and the transaction is retried
+constexpr Duration kNotableThrottle{1'000};   // worth a warning
+constexpr int kProducerStepMs = 200;          // between two looks at the stop signal
 
 bool says_too_large(int error) { return error == RD_KAFKA_RESP_ERR_MSG_SIZE_TOO_LARGE || error == RD_KAFKA_RESP_ERR_RECORD_LIST_TOO_LARGE; }
 

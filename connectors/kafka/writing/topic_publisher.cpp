@@ -18,8 +18,8 @@ namespace {
 using StagedMessages = std::vector<StagedKafkaMessage>;
 
 constexpr std::size_t kDefaultBatchBytes = 1'000'000;  // librdkafka's default
-constexpr std::size_t kLeastBatchBytes = 64;         // less than a batch of one empty message
-constexpr std::size_t kBatchOverhead = 128;          // bytes that a batch of one message has beside the staged ones, at the most
+constexpr std::size_t kLeastBatchBytes = 64;           // less than a batch of one empty message
+constexpr std::size_t kBatchOverhead = 128;            // bytes that a batch of one message has beside the staged ones, at the most
 
 class TopicPublisher final : public Publisher {
  public:

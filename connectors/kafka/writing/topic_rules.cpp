@@ -9,8 +9,8 @@
 namespace weir {
 namespace {
 
-constexpr Duration kRulesTimeout{8'000};   // a wrong address is reported within ten seconds
-constexpr int kTrialMs = 1'000;            // for a leader's answer; a partition without one does not keep the job from starting
+constexpr Duration kRulesTimeout{8'000};  // a wrong address is reported within ten seconds
+constexpr int kTrialMs = 1'000;           // for a leader's answer; a partition without one does not keep the job from starting
 
 bool is_topic_name(std::string_view name) {
   constexpr std::size_t kLongestName = 249;  // Kafka's limit

@@ -33,7 +33,7 @@ class CatalogWatch {
 
   CaptureSession& session_;
   std::vector<TableShape> shapes_;
-  std::vector<Lsn> awaited_;    // by table: the log before this may explain its drift; 0: nothing is in question
+  std::vector<Lsn> awaited_;        // by table: the log before this may explain its drift; 0: nothing is in question
   std::set<std::string> reported_;  // the persistent problems that were reported
 };
 

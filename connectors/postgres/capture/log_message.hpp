@@ -33,9 +33,9 @@ struct LogMessage {
   enum class Kind : std::uint8_t { Other, Keepalive, Begin, Commit, Columns, Insert, Update, Delete, Truncate };
 
   Kind kind = Kind::Other;
-  Lsn lsn = 0;            // Keepalive: how far the log was sent; Begin: where the commit begins; Commit: where it ends
+  Lsn lsn = 0;               // Keepalive: how far the log was sent; Begin: where the commit begins; Commit: where it ends
   EventTime committed = {};  // of Begin
-  std::uint32_t xid = 0;  // of Begin
+  std::uint32_t xid = 0;     // of Begin
   std::vector<std::uint32_t> tables = {};
 
   // Of Columns.
@@ -45,7 +45,7 @@ struct LogMessage {
 
   // Of a change.
   std::optional<Tuple> before = {};  // an update may have none
-  bool whole_before = false;    // otherwise it has NULL outside the replica identity
+  bool whole_before = false;         // otherwise it has NULL outside the replica identity
   std::optional<Tuple> after = {};
   std::vector<std::size_t> unchanged = {};  // the columns that neither tuple has a value of; they are NULL in `after`
 };

@@ -40,7 +40,9 @@ constexpr const char* kKeeperGone = "a node that was to store a replica is gone"
 class Store {
  public:
   Store(caf::event_based_actor* self, StoreActorOptions options)
-      : self_(self), options_(std::move(options)), parts_(std::make_shared<JobPartStore>(options_.job, options_.directory, options_.limit_bytes)) {}
+      : self_(self),
+        options_(std::move(options)),
+        parts_(std::make_shared<JobPartStore>(options_.job, options_.directory, options_.limit_bytes)) {}
 
   /// The one catch site of the store: what one request brings about costs that request.
   void on_packet(const message::Packet& packet) {
@@ -242,7 +244,9 @@ class Store {
     const std::uint64_t number = ++last_number_;
     reading_.emplace(number, Reading{asker(), packet.attempt, request.request, !request.ask_others, {}, false, {}, {}});
     with_disk([names = request.parts](JobPartStore& store) -> Result<JobPartStore::Found> { return store.read(names); },
-              [this, number, ask_others = request.ask_others](Result<JobPartStore::Found> found) { on_read_here(number, std::move(found), ask_others); });
+              [this, number, ask_others = request.ask_others](Result<JobPartStore::Found> found) {
+                on_read_here(number, std::move(found), ask_others);
+              });
   }
 
   void on_read_here(std::uint64_t number, Result<JobPartStore::Found> result, bool ask_others) {
@@ -363,7 +367,7 @@ class Store {
 
   caf::event_based_actor* self_;
   StoreActorOptions options_;
-  std::shared_ptr<JobPartStore> parts_;        // used by the disk's thread alone
+  std::shared_ptr<JobPartStore> parts_;     // used by the disk's thread alone
   std::uint64_t attempt_ = 0;               // parts of older ones are refused
   std::uint64_t last_number_ = 0;           // of requests to other nodes
   std::map<std::uint64_t, Storing> storing_;

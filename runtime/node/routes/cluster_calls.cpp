@@ -12,7 +12,7 @@ namespace weir {
 namespace {
 
 constexpr std::chrono::milliseconds kAbortPollInterval{50};  // for a closed client socket or node shutdown
-constexpr std::chrono::seconds kHalfCloseGrace{2};     // some clients close their half of the connection, and wait
+constexpr std::chrono::seconds kHalfCloseGrace{2};           // some clients close their half of the connection, and wait
 
 /// A slot for one reply. Later replies are ignored.
 template <class T>

@@ -14,7 +14,9 @@ weir::JobGraph plan(const weir::Options& options) {
   std::ifstream file(path);
   if (!file) throw weir::Failure("cannot read the script " + path);
   const weir::sql::Script script{.name = path, .text = {std::istreambuf_iterator<char>(file), {}}};
-  const auto placeholder = [&](const std::string& name) { return options.get(name, {.help = "the value of ${" + name + "} in the script"}); };
+  const auto placeholder = [&](const std::string& name) {
+    return options.get(name, {.help = "the value of ${" + name + "} in the script"});
+  };
   const weir::sql::PlannedScript planned = weir::sql::plan_script(script, placeholder, weir::rows::builtin_connectors());
   if (planned.jobs().size() != 1) throw weir::Failure("the script must have exactly one job; run other scripts with 'weir sql'");
   weir::JobGraph graph = planned.jobs().front()->planned.graph;

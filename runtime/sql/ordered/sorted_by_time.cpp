@@ -26,7 +26,8 @@ class SortedByTime final : public Relation {
   }
 
   Description describe() const override {
-    return {.text = "sort" + order_.text(input()), .states = {{"all rows", "until the watermark reaches them"}}, .forwards_late_rows = true};
+    return {
+        .text = "sort" + order_.text(input()), .states = {{"all rows", "until the watermark reaches them"}}, .forwards_late_rows = true};
   }
 
   RowStream build(GraphBuilder& builder) const override {

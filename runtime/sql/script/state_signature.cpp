@@ -298,7 +298,8 @@ class SignatureBuilder {
       if (const std::vector<std::string> states = states_of(*below); !states.empty()) found_.retracted_by.push_back(states.back());
       // The state that normalizes it may be new.
       const auto* scan = dynamic_cast<const Scan*>(below.get());
-      if (drops_repeated_changes(*below) || (scan != nullptr && scan->restores_metadata())) found_.retracted_by.push_back(states_of(*below).front());
+      if (drops_repeated_changes(*below) || (scan != nullptr && scan->restores_metadata()))
+        found_.retracted_by.push_back(states_of(*below).front());
       open.insert(open.end(), below->inputs().begin(), below->inputs().end());
     }
   }

@@ -61,7 +61,7 @@ struct ContractTerms {
   std::chrono::seconds outage{0};  // how long the server stays away once the job has noticed; a minute in the long set
   bool can_start_now = false;      // the job's source heeds ContractJob::starts_now()
   std::size_t refused_bytes = 0;   // of a text that the server refuses only when a checkpoint has it; 0: it takes any row
-  std::string refused_column = {};  // how the sink's message then names the column
+  std::string refused_column = {};   // how the sink's message then names the column
   bool all_clauses = in_long_set();  // false: only those about crashes, broken connections, bad rows and wrong settings
 };
 

@@ -77,7 +77,10 @@ TEST_CASE("an attempt goes on from its checkpoint, and what came after it is dro
 
 TEST_CASE("a store outlives its process, and is gone when it is removed") {
   const TemporaryDirectory directory;
-  { JobPartStore store(7, directory / "7"); complete(store, 1); }
+  {
+    JobPartStore store(7, directory / "7");
+    complete(store, 1);
+  }
   JobPartStore store(7, directory / "7");
   CHECK(has(store, 1));
   REQUIRE(store.clear());
@@ -90,7 +93,10 @@ TEST_CASE("a store outlives its process, and is gone when it is removed") {
 
 TEST_CASE("a directory that cannot be used fails what is written and has nothing to read") {
   const TemporaryDirectory directory;
-  { JobPartStore other(8, directory / "7"); complete(other, 1); }
+  {
+    JobPartStore other(8, directory / "7");
+    complete(other, 1);
+  }
   JobPartStore store(7, directory / "7");
   CHECK(!store.write({part(here(1))}));
   CHECK(store.read({name(here(1))}).missing.size() == 1);
