@@ -6,7 +6,7 @@ import re
 import shlex
 
 BUILD = pathlib.Path("build")
-ONLY_GXX = {"-fno-gnu-unique", "-Wno-subobject-linkage", "-Wno-restrict", "-mstringop-strategy=libcall"}
+ONLY_GXX = {"-fno-gnu-unique", "-Wno-subobject-linkage", "-Wno-restrict", "-Wno-stringop-overflow", "-mstringop-strategy=libcall"}
 PRECOMPILED_HEADER = re.compile(r' -Winvalid-pch -include ("[^"]*"|\S+)')
 
 
