@@ -49,9 +49,15 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 29> kRegexPr
 /// Java's \w under (?U), inside a class. That of PCRE2 depends on its version.
 constexpr const char* kUnicodeWordCharacters = R"(\p{Alphabetic}\p{M}\p{Nd}\p{Pc}\x{200c}\x{200d})";
 
+/// What the properties of one case match under (?i).
+constexpr const char* kCasedCharacters = R"(\p{Lowercase}\p{Uppercase}\p{Lt})";
+
 /// \X. That of PCRE2 10.42 takes a run of emoji for one grapheme, although only a zero-width joiner connects them.
 constexpr const char* kGrapheme =
     R"((?>\p{Extended_Pictographic}(?:[\p{Grapheme_Extend}\p{Emoji_Modifier}\p{Mc}]|\x{200d}\p{Extended_Pictographic}?)*|\X))";
+
+/// In Java no line begins or ends between CR and LF.
+constexpr const char* kOutsideCrLf = R"((?!(?<=\r)\n))";
 
 class RegexTranslator {
  public:
@@ -61,6 +67,8 @@ class RegexTranslator {
     while (!rest_.empty() && valid_) translate_next();
     end_run();
     if (!has_required_literals_) result_.required_literal.clear();
+    // Unless a pattern mentions CR or LF, PCRE2 starts no match between the two.
+    result_.pattern = (has_unix_lines_ ? "(*LF)" : "") + result_.pattern + "\\r{0}";
     return valid_ ? std::optional(std::move(result_)) : std::nullopt;
   }
 
@@ -94,14 +102,16 @@ class RegexTranslator {
       out += escape();
     } else if (c == '[') {
       out += class_of(1);
-    } else if ((c == '^' || c == '$') && !rest_.empty() && std::string_view("*+?{").find(rest_[0]) != std::string_view::npos) {
-      out += {'(', '?', ':', c, ')'};
+    } else if (c == '^') {
+      out += has_flag('m') ? line_anchor(R"(^(?!\z))") : "(?:^)";
+    } else if (c == '$') {
+      out += line_anchor("$");
     } else {
       if (c == '{' && !follows_atom) out += "(?:)";  // Java repeats nothing there
       out += c;
       if (c == '(') open_group();
-      if (c == ')') --depth_;
-      if (c == '|' && depth_ == 0) has_required_literals_ = false;
+      if (c == ')' && flags_.size() > 1) flags_.pop_back();
+      if (c == '|' && flags_.size() == 1) has_required_literals_ = false;
       if (c == '*' || c == '+' || c == '{') is_bounded_ = false;
       if (c == '{') valid_ = !rest_.empty() && characters::is_digit(rest_[0]) && rest_.find('}') != std::string_view::npos;
       if (c == '{') out.append(take_until("}")) += '}';
@@ -112,7 +122,7 @@ class RegexTranslator {
     const std::size_t before = whole_.size() - rest_.size();
     const std::string_view character = take_bytes(characters::next(rest_, 0));
     result_.pattern += character;
-    if (depth_ > 0 || rest_.starts_with('?') || rest_.starts_with('*') || rest_.starts_with('{')) return;
+    if (flags_.size() > 1 || rest_.starts_with('?') || rest_.starts_with('*') || rest_.starts_with('{')) return;
     // Without repetition, no byte of a pattern matches more than a character.
     if (run_.empty()) most_before_run_ = is_bounded_ ? std::optional(before) : std::nullopt;
     run_ += character;
@@ -127,23 +137,33 @@ class RegexTranslator {
   }
 
   void open_group() {
-    ++depth_;
+    flags_.push_back(flags_.back());
     if (rest_.starts_with('*')) valid_ = false;
     if (!take("?")) return;
     result_.pattern += '?';
     if (!rest_.empty() && std::string_view(":=!<>").find(rest_[0]) != std::string_view::npos) return;
     has_required_literals_ = false;
+    bool clears = false;
     for (const char flag : take_bytes(rest_.find_first_not_of("idmsuxU-"))) {
+      clears = clears || flag == '-';
+      std::erase(flags_.back(), flag);
+      if (!clears) flags_.back() += flag;
       if (flag == 'U') result_.unicode_classes = true;
-      else if (flag != 'u' && flag != 'd') result_.pattern += flag;
+      else if (flag == 'd') has_unix_lines_ = !clears;
+      else if (flag != 'u') result_.pattern += flag;
     }
     if (take(")")) {
       result_.pattern += ')';
-      --depth_;
+      flags_.erase(flags_.end() - 2);  // the flags apply to the rest of the enclosing group
     } else if (!rest_.starts_with(':')) {
       valid_ = false;
     }
   }
+
+  bool has_flag(char flag) const { return flags_.back().find(flag) != std::string::npos; }
+
+  /// Anchors are enclosed in a group because PCRE2 cannot quantify them otherwise.
+  std::string line_anchor(const std::string& anchor) const { return "(?:" + anchor + (has_unix_lines_ ? "" : kOutsideCrLf) + ')'; }
 
   /// As in Java 17, letters and digits of all scripts form words, with the combining marks that follow them (here up to three).
   std::string word_boundary() const {
@@ -162,6 +182,8 @@ class RegexTranslator {
     if (take("P")) return "[^" + property() + ']';
     if (rest_.empty() || std::string_view("123456789kAGZzRX").find(rest_[0]) == std::string_view::npos) return plain_escape();
     has_required_literals_ = false;
+    if (take("Z")) return line_anchor("\\Z");
+    if (rest_.find_first_of("AGz") == 0) return "(?:\\" + std::string(take_bytes(1)) + ')';
     return take("X") ? kGrapheme : '\\' + std::string(take_bytes(1));
   }
 
@@ -208,11 +230,16 @@ class RegexTranslator {
 
   std::string property() {
     std::string_view name = take("{") ? take_until("}") : take_bytes(1);
+    if (has_flag('i') && (name == "Lower" || name == "Upper")) return result_.unicode_classes ? kCasedCharacters : "[:alpha:]";
+    if (has_flag('i') && (name == "javaLowerCase" || name == "javaUpperCase")) return kCasedCharacters;
+    if (result_.unicode_classes && name == "Punct") return "\\p{P}";
     for (const auto& [java, pcre] : kRegexProperties) {
       if (name == java) return std::string(pcre);
     }
     if (name.starts_with("Is")) name.remove_prefix(2);
     if (name.starts_with("gc=") || name.starts_with("sc=") || name.starts_with("script=")) name.remove_prefix(name.find('=') + 1);
+    if (has_flag('i') && (name == "Lowercase" || name == "Uppercase")) return kCasedCharacters;
+    if (has_flag('i') && (name == "Ll" || name == "Lu" || name == "Lt")) return "\\p{L&}";
     // A bare script would take in the characters that it shares with others.
     const bool is_script = name.size() > 2 && name != "Alphabetic" && name != "Ideographic" && name != "Lowercase" && name != "Uppercase" &&
                            name != "White_Space" && !name.starts_with("Emoji");
@@ -222,6 +249,8 @@ class RegexTranslator {
   /// Translates a character class. PCRE2 has no nested classes, so these become alternatives and lookaheads.
   std::string class_of(int depth) {
     const bool negated = take("^");
+    // Above U+00FF, PCRE2 mishandles \D, \S and \W in a class that also has a property.
+    const bool may_have_property = whole_.find("\\p") != std::string_view::npos;
     std::string conditions;
     std::vector<std::string> inner;
     std::string members;
@@ -233,11 +262,14 @@ class RegexTranslator {
     for (bool is_first = true; is_first || !take("]"); is_first = false) {
       if (rest_.empty() || depth > kDeepestRegexClass) valid_ = false;
       if (!valid_) return {};
+      if (has_flag('x') && (take(" ") || take("\t") || take("\n"))) continue;
       if (take("[")) inner.push_back(class_of(depth + 1));
       else if (take("&&")) conditions += "(?=" + any_of_them() + ')';
       else if (take("\\P")) inner.push_back("[^" + property() + ']');
       else if (result_.unicode_classes && take("\\w")) members += kUnicodeWordCharacters;
       else if (result_.unicode_classes && take("\\W")) inner.push_back(std::string("[^") + kUnicodeWordCharacters + ']');
+      else if (may_have_property && (rest_.starts_with("\\D") || rest_.starts_with("\\S") || rest_.starts_with("\\W")))
+        inner.emplace_back(take_bytes(2));
       else members += class_member();
     }
     if (conditions.empty() && inner.empty()) return (negated ? "[^" : "[") + members + ']';
@@ -264,7 +296,8 @@ class RegexTranslator {
   std::string_view rest_;
   TranslatedRegex result_;
   bool valid_ = true;
-  int depth_ = 0;  // of parentheses
+  std::vector<std::string> flags_{""};  // the flags of the whole pattern and of each open group
+  bool has_unix_lines_ = false;         // (?d)
   bool after_atom_ = false;
   bool has_required_literals_ = true;
   bool is_bounded_ = true;  // nothing so far may repeat
