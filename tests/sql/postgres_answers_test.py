@@ -19,6 +19,10 @@ ROWS = [
     (2**62, "NULL", 7, -1, -2.5, 0.506, True, "2026-07-01 00:00:00", "2026-07-01", "00:00:01", "2026-07-01 23:30:00Z"),
     (2**62 + 1, None, None, None, None, None, None, None, None, None, None),
 ]
+EDGES = [
+    (3, "ärB_x% 😀\n.", -7, 0, 0, "NaN", False, "1969-07-01 10:20:30.5", "1969-07-01", "23:59:59.5", "2026-03-28 12:00:00Z"),
+    (4, "", 0, 1, 1, 1e-7, True, "2026-10-25 02:30:00", "2026-10-25", "00:00:10", "2026-10-25 00:30:00Z"),
+]
 
 # Reads cases from its input, runs each in a session of its own, and prints the text of their last results.
 CLIENT = """
@@ -31,7 +35,7 @@ for options, statements, parameters in json.load(sys.stdin):
             for statement in statements:
                 result = connection.execute(statement, eval(parameters) if "%" in statement else None).pgresult
             rows = [[result.get_value(row, i) for i in range(result.nfields)] for row in range(result.ntuples)]
-            print(json.dumps([[value and value.decode() for value in row] for row in rows]))
+            print(json.dumps([[None if value is None else value.decode() for value in row] for row in rows]))
     except psycopg.Error as error:
         print(json.dumps(str(error)))
 """
@@ -120,7 +124,57 @@ VALUES = [
     session("SELECT paid, sum(cents), avg(qty) FROM orders WHERE qty > 0 GROUP BY paid ORDER BY paid"),
     ("", ["SELECT id FROM orders ORDER BY id LIMIT %s"], "[psycopg.types.numeric.Int8(2)]"),
 ]
+# Functions and operators that Flink defines differently. They run over ROWS and EDGES.
+FUNCTIONS = [
+    *(where(f"shop {test} %s", repr([pattern])) for test in ("LIKE", "ILIKE") for pattern in (r"%\_x\%%", r"%\\_", r"\C%k", "Ä%😀_.", "%_")),
+    *(where("shop SIMILAR TO %s", repr([pattern])) for pattern in ("C.rk", r"%\_x%😀_.", "(C|N)[[:alpha:]]+", r"\w{4}")),
+    where(r"shop LIKE '_ \"b\", \c' ESCAPE '', shop LIKE 'C_r!k' ESCAPE '!'"),
+    *(where(f"substr(shop, {n}), substring(shop FROM {n} FOR 3), left(shop, {n}), right(shop, {n})") for n in ("0", "-1", "2", "qty")),
+    where("lpad(shop, 12, '*😀'), rpad(shop, qty, 'ab'), lpad(shop, 7, ''), replace(shop, '', 'x'), replace(shop, '', NULL)"),
+    where("overlay(shop PLACING '😀' FROM 3), overlay(shop PLACING 'x' FROM 9 FOR 0), translate(shop, 'o', NULL), initcap(shop)"),
+    where("ascii(shop), chr(8364 + qty), concat(shop, NULL, qty, paid, part, ts), upper(shop), position('' IN shop), reverse(shop)"),
+    where(r"regexp_replace(shop, '[a-z]', 'X'), regexp_replace(shop, '(O)|(\w)$', '<\1\2\&\\\x>', 'gi')"),
+    where(r"regexp_count(shop, '.'), regexp_count(shop, 'o*'), regexp_instr(shop, '\.'), regexp_substr(shop, '[[:upper:]&]\D|\yb')"),
+    where("greatest(qty, 1), least(qty, NULL, 2), greatest(ts, '2026-03-02'), least(shop, 'D'), greatest(part, 1), least(NULL, NULL)"),
+    where("round(part), floor(qty) / 2, sign(qty) / 2, round(qty, -1) / 4, log(abs(part)), sqrt(abs(qty)), 1 / part, power(qty, 2)"),
+    where("part > 1, part = part, part < 'NaN', part IN ('NaN', 2.5), part = 2.5, part::real = part, part::real * 3, part BETWEEN 0 AND NULL"),
+    where("least(d, ts), coalesce(d, sent), greatest(ts, sent), nullif(part::real, 0.506), coalesce(qty, price), least(qty, part)"),
+    where("(qty, price) <> (4, NULL), (part * 1234567)::real::text, (cents + 0.5)::real::numeric"),
+    where("array_position(ARRAY[qty, 5], 4), array_position(ARRAY[1, qty], NULL), (array_append(ARRAY['a'], 'bc'))[2]"),
+    where("first_value(qty) OVER (ORDER BY id DESC), last_value(shop) OVER (ORDER BY id), lag(qty, 1, 0.5) OVER (ORDER BY id)"),
+    where("last_value(qty) OVER (ORDER BY id ROWS 1 PRECEDING), first_value(shop) OVER (ORDER BY id DESC ROWS 1 PRECEDING)"),
+    session("SELECT qty, rank() OVER (ORDER BY qty DESC), stddev(price) OVER () FROM orders ORDER BY qty"),
+    *(
+        where(items, options=f"-c timezone={zone}")
+        for zone in ("Europe/Berlin", "Asia/Tokyo")
+        for items in (
+            *(
+                ", ".join(f"extract({unit} FROM {column})" for unit in units.split())
+                for column in ("ts", "sent")
+                for units in ("epoch hour minute second millisecond microsecond", "day dow isodow doy week quarter year decade century")
+            ),
+            "extract(epoch FROM d), extract(second FROM t), extract(hour FROM ts) / 4",
+            "d + interval '12 hours', d - interval '1 minute', interval '1 month' + d, ts::timestamptz, ts = sent",
+            "sent + interval '1 day', sent + interval '24 hours', sent - interval '1 month', sent - qty * interval '1 week'",
+            "ts::text || '|', sent::text || '|', t::text || '|', part::text || '|'",
+        )
+    ),
+]
+# Weir rejects these with a message that has the given words, although PostgreSQL answers.
+UNSUPPORTED = {
+    "SELECT shop::char(6) = 'Cork' FROM orders": "padding",
+    "SELECT sha256('a')": "bytea",
+    "SELECT to_date('2026-03-01', 'YYYY-MM-DD')": "other patterns",
+    "SELECT (d, d) OVERLAPS (d, d) FROM orders": "end of a period",
+    "SELECT (qty, shop) IS NULL FROM orders": "fields of a row",
+    "SELECT regexp_substr('ab', 'a|ab')": "longest match",
+    "SELECT regexp_substr('ab', 'a.*?')": "non-greedy",
+    r"SELECT regexp_count('a b', '\b')": r"support \b",
+    "SELECT extract(hour FROM interval '36 hours')": "from an interval",
+    "SELECT ts + interval '1 month' * 1.5 FROM orders": "fraction of a month",
+}
 REFUSED = [
+    *map(select, ("sqrt(-qty)", "ln(qty - 4)", "part / 0", "substr(shop, 1, -1)", "chr(0)", "regexp_count(shop, '(')")),
     select("cents + cents"),
     select("id::int"),
     select("'4.5'::int"),
@@ -140,7 +194,7 @@ def comparable(value):
         return int(value.partition(".")[0])
     if re.fullmatch(r"-?\d+(\.\d+)?(e[+-]\d+)?", value):
         return float(value)
-    return re.sub(r"(:\d\d)(?:\.0+|(\.\d*[1-9])0*)\b", r"\1\2", value)
+    return value if value.endswith("|") else re.sub(r"(:\d\d)(?:\.0+|(\.\d*[1-9])0*)\b", r"\1\2", value)
 
 
 def agree(found, expected):
@@ -179,10 +233,17 @@ class PostgresAnswers(ClusterTest):
 
     def test_weir_answers_as_postgresql_does(self):
         database = Database()
-        values = ", ".join("(" + ", ".join("NULL" if value is None else f"'{value}'" for value in row) + ")" for row in ROWS)
-        columns = COLUMNS.replace("STRING", "text").replace("DOUBLE", "float8")
-        database.run(f"CREATE TABLE orders ({columns} sent timestamptz(3)); INSERT INTO orders VALUES {values}")
-        cases = [*LISTS, *UNTYPED, *TIMES, *ZONES, *VALUES, *REFUSED]
+        columns = COLUMNS.replace("STRING", 'text COLLATE "C.utf8"').replace("DOUBLE", "float8")
+        database.run(f"CREATE TABLE orders ({columns} sent timestamptz(3))")
+        self.insert_and_compare(database, ROWS, [*LISTS, *UNTYPED, *TIMES, *ZONES, *VALUES, *REFUSED])
+        self.submit_orders("second", ROWS + EDGES)
+        self.insert_and_compare(database, EDGES, [(f"{options} -c search_path=job_2,public", *rest) for options, *rest in FUNCTIONS])
+        for found, words in zip(answers(self.url, [session(query, options="-c search_path=job_2") for query in UNSUPPORTED]), UNSUPPORTED.values(), strict=True):
+            self.assertIn(words, found)
+
+    def insert_and_compare(self, database, rows, cases):
+        values = ", ".join("(" + ", ".join("NULL" if value is None else f"'{value}'" for value in row) + ")" for row in rows)
+        database.run(f"INSERT INTO orders VALUES {values}")
         reference = answers(f"postgresql://weir:{PASSWORD}@127.0.0.1:{database.port}/postgres", cases)
         for case, found, expected in zip(cases, answers(self.url, cases), reference, strict=True):
             with self.subTest(case):

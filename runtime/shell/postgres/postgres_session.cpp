@@ -8,6 +8,7 @@
 #include <weir/shell/postgres_dialect.hpp>
 #include <weir/shell/postgres_text.hpp>
 #include <weir/shell/postgres_values.hpp>
+#include <weir/sql/postgres_output.hpp>
 
 namespace weir::shell {
 namespace {
@@ -261,7 +262,7 @@ class PostgresSession {
         const rows::DataType& type = result.fields[i].type;
         std::string value;
         if (text && format_at(portal.formats, i) == PostgresFormat::Binary) value = binary_value(*text, type);
-        else if (text) value = text_value(*text, type, state_.settings().zone);
+        else if (text) value = sql::postgres_output(*text, type, state_.settings().zone);
         body.append(big_endian(text ? static_cast<std::int64_t>(value.size()) : -1, 4)).append(value);
       }
       channel_.send('D', body);

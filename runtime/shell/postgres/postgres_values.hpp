@@ -1,4 +1,4 @@
-// Converts values for the PostgreSQL protocol: results to its text and binary formats, and parameters to literals of Weir's SQL. The
+// Converts values for the PostgreSQL protocol: results to its binary format, and parameters to literals of Weir's SQL. The
 // functions throw Failure.
 #pragma once
 
@@ -7,14 +7,12 @@
 #include <string>
 
 #include <weir/rows/data_type.hpp>
-#include <weir/rows/time_zone.hpp>
 
 namespace weir::shell {
 
 enum class PostgresFormat : std::uint8_t { Text, Binary };
 
-/// `text` is a value of a query's result. `zone` is the session's.
-std::string text_value(const std::string& text, const rows::DataType& type, const rows::TimeZone& zone);
+/// `text` is a value of a query's result.
 std::string binary_value(const std::string& text, const rows::DataType& type);
 
 /// Type 0 (unspecified by the client) produces a string literal, which takes its type from its context.

@@ -99,7 +99,9 @@ class AggregateBinder {
     bound.call.distinct = is_distinct() && kind != AggregateKind::Min && kind != AggregateKind::Max;
     bound.call.overflow_fails = context_.session.overflow_fails;
     if (function_.name == kWideSum && bound.call.type.is_integer()) bound.call.type = rows::DataType::of(rows::TypeId::BigInt).or_null();
-    if (kind == AggregateKind::ArrayAgg) bound.call.keeps_nulls = !call_.ignore_nulls;
+    const bool is_frame_end = call_.over && (kind == AggregateKind::FirstValue || kind == AggregateKind::LastValue);
+    if (kind == AggregateKind::ArrayAgg || (is_frame_end && context_.dialect == Dialect::Postgres))
+      bound.call.keeps_nulls = !call_.ignore_nulls;
     if (kind == AggregateKind::ListAgg && written_.size() == 2) take_separator(bound);
     if (kind == AggregateKind::JsonObject) make_member(bound);
     if (kind == AggregateKind::Percentile) take_fractions(bound);
@@ -118,9 +120,10 @@ class AggregateBinder {
     const auto as = [&](rows::TypeId id) { return rows::cast_to(number, rows::DataType::of(id), context_.session); };
     const bool is_sum = function_.kind == AggregateKind::Sum || function_.kind == AggregateKind::Sum0;
     if (type.id == rows::TypeId::Float && !is_sum) return as(rows::TypeId::Double);
+    const bool is_spread = !is_sum && function_.kind != AggregateKind::Avg;
+    if (is_spread && (type.is_integer() || context_.dialect == Dialect::Postgres)) return as(rows::TypeId::Double);
     if (!type.is_integer()) return number;
     if (is_sum && (type.id != rows::TypeId::BigInt || context_.dialect != Dialect::Postgres)) return as(rows::TypeId::BigInt);
-    if (!is_sum && function_.kind != AggregateKind::Avg) return as(rows::TypeId::Double);
     return rows::cast_to(number, rows::as_decimal(type), context_.session);
   }
 
@@ -163,7 +166,8 @@ class AggregateBinder {
   void make_member(BoundAggregate& bound) const {
     // A key is always a plain string.
     if (rows::builds_json(bound.arguments[0])) bound.arguments[0] = called("JSON_STRING", {bound.arguments[0]});
-    bound.arguments[1] = called("CONCAT", {called("JSON_STRING", {bound.arguments[0]}), rows::text_of(":"), as_json(bound.arguments[1])});
+    bound.arguments[1] = rows::make_call(
+        "CONCAT", {called("JSON_STRING", {bound.arguments[0]}), rows::text_of(":"), as_json(bound.arguments[1])}, context_.session);
   }
 
   void take_separator(BoundAggregate& bound) const {

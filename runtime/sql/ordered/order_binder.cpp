@@ -4,6 +4,7 @@
 #include <utility>
 
 #include <weir/sql/clauses.hpp>
+#include <weir/sql/postgres_calls.hpp>
 #include <weir/sql/ranked_rows.hpp>
 #include <weir/sql/row_counts.hpp>
 #include <weir/sql/sorted_by_time.hpp>
@@ -26,7 +27,8 @@ RelationPtr bind_order(QueryBinder& binder, const syntax::Query& query, OrderCla
   const Properties& known = input->properties();
   const Location location =
       query.order_by.empty() ? (query.limit ? *query.limit : *query.offset).location : query.order_by.front().value.location;
-  RankedRows::Spec spec{.partitions = Partitions::of(*input, clause.correlation, query.order_by, clause.keys),
+  const auto order = binder.context().dialect == Dialect::Postgres ? in_postgres_order(query.order_by) : query.order_by;
+  RankedRows::Spec spec{.partitions = Partitions::of(*input, clause.correlation, order, clause.keys),
                         .ranks = bind_limits(query, binder.context()),
                         .settings = RankSettings::of(binder.settings(), binder.session())};
   const bool limited = query.limit || query.offset;

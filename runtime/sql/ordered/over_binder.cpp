@@ -10,6 +10,7 @@
 #include <weir/sql/calc.hpp>
 #include <weir/sql/clauses.hpp>
 #include <weir/sql/over_window.hpp>
+#include <weir/sql/postgres_calls.hpp>
 #include <weir/sql/row_counts.hpp>
 
 namespace weir::sql {
@@ -62,6 +63,7 @@ class OverBinder {
 
   static bool is_number(const OverWindow::Call& call) { return call.call.kind == Kind::RowNumber; }
 
+  bool is_postgres() const { return binder_.context().dialect == Dialect::Postgres; }
   Expression value_of(const syntax::Expr& expression) { return binder_.bind(expression, block_, "a window function"); }
   std::uint32_t add_value(Expression value) {
     values_.push_back(std::move(value));
@@ -104,7 +106,11 @@ class OverBinder {
         throw SqlError(call.location, "Weir does not support IGNORE NULLS for " + call.text);
       binder_.notice(call.location, "IGNORE NULLS has no effect on LAG, as in Flink; LAST_VALUE skips NULLs");
     }
-    const Expression value = value_of(call.arguments[0]);
+    Expression value = value_of(call.arguments[0]);
+    if (is_postgres() && call.arguments.size() == 3) {  // PostgreSQL widens the value, whereas Flink narrows the default
+      const rows::DataType common = rows::common_type(value.type(), value_of(call.arguments[2]).type()).value_or(value.type());
+      value = bind_cast(value, common, call.location, binder_.context());
+    }
     const Expression offset = call.arguments.size() > 1 ? value_of(call.arguments[1]) : rows::integer_of(1);
     if (!offset.type().is_exact() || offset.type().scale != 0)
       throw SqlError(call.arguments[1].location, "the offset of " + call.text + " must be an integer");
@@ -223,7 +229,9 @@ class OverBinder {
     if (bound.offset) call.call.offset = columns_[*bound.offset];
     ColumnList keys = block_.correlation;
     std::ranges::copy(renumbered(bound.keys, columns_), std::back_inserter(keys));
-    const Partitions partitions = Partitions::of(input, keys, bound.syntax->over->order_by, renumbered(bound.order, columns_));
+    const std::vector<syntax::SortKey>& order = bound.syntax->over->order_by;
+    const Partitions partitions =
+        Partitions::of(input, keys, is_postgres() ? in_postgres_order(order) : order, renumbered(bound.order, columns_));
     const rows::OverFrame frame = bind_frame(bound);
     auto window = std::ranges::find_if(windows_, [&](const Window& one) {
       return one.spec.partitions == partitions && one.spec.frame == frame && is_number(one.spec.calls.front()) == is_number(call);

@@ -9,6 +9,7 @@
 #include <weir/rows/type_rules.hpp>
 #include <weir/sql/literals.hpp>
 #include <weir/sql/postgres_calls.hpp>
+#include <weir/sql/postgres_functions.hpp>
 #include <weir/sql/type_names.hpp>
 
 namespace weir::sql {
@@ -153,6 +154,7 @@ class ExpressionBinder {
     try {
       if (own && own->body) return inline_function(*own, std::move(arguments), call.location);
       const std::string name = own ? function_of_class(*own, call.location) : call.text;
+      if (is_postgres_time_sum(call, arguments)) return postgres_time_sum(call, std::move(arguments), context_.session);
       if (!call.type) return call_in_dialect(name, std::move(arguments), context_);
       const rows::Expression value = is_postgres_cast(call)
                                          ? postgres_cast(arguments.front(), *call.type, context_.session)
@@ -164,6 +166,11 @@ class ExpressionBinder {
       const bool written = argument < call.arguments.size() && call.arguments[argument].location.script != nullptr;
       throw SqlError(written ? call.arguments[argument].location : call.location, error.what());
     }
+  }
+
+  bool is_postgres_time_sum(const syntax::Expr& call, const rows::Expressions& operands) const {
+    return context_.dialect == Dialect::Postgres && (call.is_call("+") || call.is_call("-")) && operands.size() == 2 &&
+           operands[0].type().is_interval() != operands[1].type().is_interval();
   }
 
   bool is_postgres_cast(const syntax::Expr& call) const {

@@ -2,11 +2,13 @@
 
 #include <algorithm>
 #include <array>
+#include <cmath>
 #include <utility>
 
 #include <weir/rows/calls.hpp>
 #include <weir/rows/characters.hpp>
 #include <weir/rows/type_rules.hpp>
+#include <weir/sql/postgres_functions.hpp>
 #include <weir/sql/postgres_input.hpp>
 #include <weir/sql/type_names.hpp>
 
@@ -20,10 +22,39 @@ using rows::TypeId;
 
 bool is_arithmetic(std::string_view name) { return name == "+" || name == "-" || name == "*" || name == "/" || name == "%"; }
 
-bool has_operands_of_one_type(std::string_view name) {
-  constexpr std::array<std::string_view, 14> kNames = {
-      "=", "<>", "<", "<=", ">", ">=", "IS DISTINCT FROM", "BETWEEN", "BETWEEN SYMMETRIC", "IN", "NULLIF", "COALESCE", "GREATEST", "LEAST"};
+bool is_comparison(std::string_view name) {
+  constexpr std::array<std::string_view, 10> kNames = {"=", "<>", "<", "<=", ">", ">=", "IS DISTINCT FROM", "BETWEEN", "BETWEEN SYMMETRIC",
+                                                       "IN"};
   return std::ranges::find(kNames, name) != kNames.end();
+}
+
+bool has_operands_of_one_type(std::string_view name) {
+  return is_comparison(name) || name == "NULLIF" || name == "COALESCE" || name == "GREATEST" || name == "LEAST";
+}
+
+/// Applies PostgreSQL's implicit casts where Flink's differ: from FLOAT to DOUBLE, and from DATE to TIMESTAMP to TIMESTAMP_LTZ.
+void cast_operands(std::string_view name, Expressions& operands, const rows::Session& session) {
+  if (!has_operands_of_one_type(name) && !is_arithmetic(name) && name != "CASE") return;
+  const auto has = [&](TypeId id) { return std::ranges::any_of(operands, [&](const Expression& one) { return one.type().id == id; }); };
+  const bool has_exact = std::ranges::any_of(operands, [](const Expression& one) { return one.type().is_exact(); });
+  const bool widens = has(TypeId::Double) || (has_exact && name != "IN" && (is_comparison(name) || is_arithmetic(name)));
+  const bool has_real = has(TypeId::Double) || has(TypeId::Float);
+  const bool has_instant = has(TypeId::TimestampLtz);
+  const bool has_timestamp = has_instant || has(TypeId::Timestamp);
+  for (Expression& operand : operands) {
+    if (has_real && operand.type().is_number())
+      operand = rows::cast_to(operand, DataType::of(widens ? TypeId::Double : TypeId::Float), session);
+    if (has_timestamp && operand.type().id == TypeId::Date) operand = rows::cast_to(operand, DataType::of(TypeId::Timestamp, 0), session);
+    if (has_instant && operand.type().id == TypeId::Timestamp) operand = postgres_function("AS INSTANT", {operand}, session);
+  }
+}
+
+/// Whether a comparison of floating-point numbers could be affected by NaN. Equality with constant numbers stays as it is, for indexes.
+bool may_compare_nan(std::string_view name, const Expressions& operands) {
+  const auto is_real = [](const Expression& one) { return one.type().is_real() || one.type().id == TypeId::Null; };
+  const auto may_be_nan = [](const Expression& one) { return !one.is_constant() || (!one.is_null() && std::isnan(one.value().real())); };
+  if (!is_comparison(name) || !std::ranges::all_of(operands, is_real)) return false;
+  return (name != "=" && name != "IN") || std::any_of(operands.begin() + 1, operands.end(), may_be_nan);
 }
 
 /// Gives string literals the type of the first non-constant operand, or else of the first operand that has a type.
@@ -83,21 +114,8 @@ Expression compare_rows(std::string_view name, const Expressions& operands, cons
   return result;
 }
 
-/// PostgreSQL rounds a decimal half away from zero, and a floating-point number half to even.
-Expression rounded_to_integer(const Expression& number, const rows::Session& session) {
-  const auto call = [&](std::string_view name, Expressions arguments) { return rows::make_call(name, std::move(arguments), session); };
-  if (!number.type().is_real()) return call("ROUND", {number});
-  const Expression two = rows::integer_of(2);
-  const Expression is_half = call("=", {call("*", {call("-", {number, call("FLOOR", {number})}), two}), rows::integer_of(1)});
-  return rows::if_else(is_half, call("*", {call("ROUND", {call("/", {number, two})}), two}), call("ROUND", {number}));
-}
-
-Expression as_numeric(const Expression& value, const rows::Session& session) {
-  const DataType& type = value.type();
-  if (type.is_exact()) return rows::cast_to(value, rows::as_decimal(type), session);
-  // The shortest text of a FLOAT lacks the digits that widening it to a DOUBLE would add.
-  const Expression digits = type.id == TypeId::Float ? rows::cast_to(value, DataType::of(TypeId::VarChar), session) : value;
-  return rows::cast_to(digits, DataType::of(TypeId::Decimal, kMaxPrecision, kNumericScale), session);
+bool is_row_constructor(const Expression& value) {
+  return value.is_call("ROW") || (value.type().id == TypeId::Row && value.is_constant() && !value.is_null());
 }
 
 Expression array_from_text(std::string_view text, const syntax::TypeName& name, const rows::Session& session) {
@@ -124,7 +142,17 @@ std::optional<Expressions> elements_of(const Expression& array) {
 }  // namespace
 
 Expression postgres_call(std::string_view name, Expressions arguments, const rows::Session& session) {
+  if (arguments.empty()) return postgres_function(name, {}, session);
   type_text_constants(name, arguments, session);
+  if (name == "NULLIF" && arguments.size() == 2)
+    return rows::if_else(postgres_call("=", arguments, session), rows::null_of(arguments[0].type()), arguments[0], session);
+  cast_operands(name, arguments, session);
+  if (may_compare_nan(name, arguments)) {
+    for (Expression& argument : arguments) argument = postgres_function("SORT KEY", {argument}, session);
+  }
+  if (name == "IS NULL" && is_row_constructor(arguments[0]))
+    throw rows::CallError("PostgreSQL tests the fields of a row for NULL and Weir the row itself; test each field instead");
+  if (name == "<>" && is_row_constructor(arguments[0])) return rows::negation_of(postgres_call("=", std::move(arguments), session));
   if (orders_rows(name, arguments)) return compare_rows(name, arguments, session);
   const auto rounds = [&](const Expression& other) { return equality_rounds(arguments[0].type(), other.type()); };
   if ((name == "=" || name == "<>" || name == "IN") && std::ranges::any_of(arguments, rounds)) {
@@ -135,7 +163,7 @@ Expression postgres_call(std::string_view name, Expressions arguments, const row
   const auto is_decimal = [](const Expression& one) { return one.type().id == TypeId::Decimal; };
   const bool of_decimals = arguments.size() == 2 && std::ranges::all_of(arguments, is_exact) && std::ranges::any_of(arguments, is_decimal);
   if (of_decimals && is_arithmetic(name) && name != "%") return decimal_arithmetic(name, std::move(arguments), session);
-  return rows::make_call(name, std::move(arguments), session);
+  return postgres_function(name, std::move(arguments), session);
 }
 
 Expression postgres_cast(const Expression& value, const syntax::TypeName& name, const rows::Session& session) {
@@ -144,14 +172,20 @@ Expression postgres_cast(const Expression& value, const syntax::TypeName& name, 
   if (text && type.id == TypeId::Array) return array_from_text(*text, name, session);
   if (type.id == TypeId::Float && equal_but_for_case(name.location.words().substr(0, 5), "FLOAT")) type = DataType::of(TypeId::Double);
   if (type.id == TypeId::Time && name.numbers.empty()) type.precision = rows::kMillisPrecision;
-  const Expression input = postgres_input(value, type, session);
-  if (type.id == TypeId::Decimal && name.numbers.empty()) return as_numeric(input, session);
-  if (type.is_integer() && input.type().is_number() && !input.type().is_integer()) {
+  if (type.id == TypeId::Char) throw rows::CallError("PostgreSQL ignores the padding of a CHAR(n) and Weir does not; cast to VARCHAR(n)");
+  Expression input = postgres_input(value, type, session);
+  const DataType from = input.type();
+  if (type.id == TypeId::Decimal && name.numbers.empty())
+    type = from.is_exact() ? rows::as_decimal(from) : DataType::of(TypeId::Decimal, kMaxPrecision, kNumericScale);
+  if (type.id == TypeId::Decimal && from.is_real()) input = postgres_function("SIGNIFICANT DIGITS", {input}, session);
+  if (type.id == TypeId::TimestampLtz && from.id == TypeId::Timestamp) input = postgres_function("AS INSTANT", {input}, session);
+  if (type.id == TypeId::VarChar && from.id != TypeId::Boolean) input = postgres_function("AS TEXT", {input}, session);
+  if (type.is_integer() && from.is_number() && !from.is_integer()) {
     if (text) throw rows::CallError("invalid input for type integer: '" + std::string(*text) + "'");
-    return rows::cast_to(rounded_to_integer(input, session), type, session);
+    input = postgres_function("ROUND", {input}, session);
   }
   const Expression cast = rows::cast_to(input, type, session);
-  return type.id == TypeId::VarChar && input.type().id == TypeId::Boolean ? rows::make_call("LOWER", {cast}, session) : cast;
+  return type.id == TypeId::VarChar && from.id == TypeId::Boolean ? rows::make_call("LOWER", {cast}, session) : cast;
 }
 
 std::optional<Expression> compared_with_elements(std::string_view name, const Expression& value, const Expression& array,
@@ -165,6 +199,14 @@ std::optional<Expression> compared_with_elements(std::string_view name, const Ex
   }
   for (Expression& element : *elements) element = postgres_call(name.substr(0, name.find(' ')), {value, element}, session);
   return name.ends_with("ALL") ? rows::all_of(std::move(*elements)) : rows::any_of(std::move(*elements));
+}
+
+std::vector<syntax::SortKey> in_postgres_order(std::vector<syntax::SortKey> keys) {
+  using enum syntax::SortKey::Nulls;
+  for (syntax::SortKey& key : keys) {
+    if (key.nulls == Unspecified) key.nulls = key.descending ? First : Last;
+  }
+  return keys;
 }
 
 }  // namespace weir::sql
