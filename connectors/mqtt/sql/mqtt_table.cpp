@@ -1,7 +1,6 @@
 // The connector mqtt.
 #include <weir/mqtt/mqtt.hpp>
-#include <weir/queues_tables/queue_scan.hpp>
-#include <weir/queues_tables/queue_sink.hpp>
+#include <weir/queues_tables/queue_connector.hpp>
 #include <weir/queues_tables/queue_table.hpp>
 
 namespace weir::rows {
@@ -16,17 +15,15 @@ QueueScan mqtt_scan_of(const TableSpec& table) {
                                         .client_id = options.required(one_option_of(options, {"client-id"})),
                                         .keep_session = *options.duration("keep-session")};
   const bool on_receipt = options.is("acknowledge", "on-receipt");
-  QueueScan scan{.queue = subscription.filter,
-                 .connect = mqtt::subscriber(subscription),
-                 .payload = payload_of(table),
-                 .metadata = {{"topic", MessageField::Topic}},
-                 .acknowledging = on_receipt ? Acknowledging::OnReceipt : Acknowledging::AfterCheckpoints,
-                 .consumes = "the 'client-id' '" + subscription.client_id + "' of " + subscription.server.address};
-  refuse_key_of_appends(table, scan.payload);
-  return scan;
+  return {.queue = subscription.filter,
+          .connect = mqtt::subscriber(subscription),
+          .payload = payload_of(table),
+          .metadata = {{"topic", MessageField::Topic}},
+          .acknowledging = on_receipt ? Acknowledging::OnReceipt : Acknowledging::AfterCheckpoints,
+          .consumes = "the 'client-id' '" + subscription.client_id + "' of " + subscription.server.address};
 }
 
-MessageSink mqtt_sink_of(const TableSpec& table) {
+QueueSink mqtt_sink_of(const TableSpec& table) {
   const TableOptions& options = table.options;
   const bool rows_name_topics = written_metadata(table, "topic").has_value();
   const std::string topic = rows_name_topics ? options.text("topic").value_or("") : options.required("topic");
@@ -42,22 +39,13 @@ MessageSink mqtt_sink_of(const TableSpec& table) {
   writing.connect = mqtt::publisher(queue_server_of(options, kMqttTlsPort), retain);
   writing.check_topic = mqtt::check_topic;
   writing.place = "topic '" + topic + "'";
-  const QueueSink sink{payload_of(table), topic, "topic", [writing] { return confirmed_staging(writing); }};
-  refuse_key_of_appends(table, sink.payload);
-  return queue_sink(sink);
+  return {payload_of(table), topic, "topic", [writing] { return confirmed_staging(writing); }};
 }
-
-class MqttConnector final : public TableConnector {
- public:
-  SourceProperties reading(const TableSpec& table) const override { return queue_facts(mqtt_scan_of(table)); }
-  GraphNode source(const TableSpec& table, const ReadPlan& plan) const override { return queue_source(table, mqtt_scan_of(table), plan); }
-  SinkProperties writing(const TableSpec& table) const override { return message_sink_facts(mqtt_sink_of(table)); }
-  GraphNode sink(const TableSpec& table, const WritePlan& plan) const override { return message_sink(table, mqtt_sink_of(table), plan); }
-};
 
 }  // namespace
-}  // namespace weir::rows
 
-extern "C" void weir_mqtt_connector(const std::string& /*name*/, weir::rows::TableConnectorPtr& connector) {
-  connector = std::make_shared<weir::rows::MqttConnector>();
+extern "C" void weir_mqtt_connector(const std::string& /*name*/, TableConnectorPtr& connector) {
+  connector = std::make_shared<QueueConnector>(mqtt_scan_of, mqtt_sink_of);
 }
+
+}  // namespace weir::rows

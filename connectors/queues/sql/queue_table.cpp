@@ -43,7 +43,9 @@ void refuse_beside(const TableOptions& options, const std::string& chosen, std::
 
 MessageSide payload_of(const TableSpec& table) {
   const ColumnList columns = physical_columns(table);
-  return message_side(table.options, "format", columns, fields_of(table, columns));
+  MessageSide payload = message_side(table.options, "format", columns, fields_of(table, columns));
+  refuse_key_of_appends(table, payload);
+  return payload;
 }
 
 }  // namespace weir::rows

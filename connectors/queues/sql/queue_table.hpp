@@ -15,7 +15,7 @@ std::string one_option_of(const TableOptions& options, const std::vector<std::st
 /// Refuses these options, which have no meaning together with `chosen`.
 void refuse_beside(const TableOptions& options, const std::string& chosen, std::initializer_list<const char*> keys);
 
-/// All physical columns, in 'format'.
+/// All physical columns, in 'format'. Refuses a primary key unless the format is a changelog.
 MessageSide payload_of(const TableSpec& table);
 
 }  // namespace weir::rows

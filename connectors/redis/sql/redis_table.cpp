@@ -2,8 +2,7 @@
 #include <utility>
 
 #include <weir/connectors/staged_fields.hpp>
-#include <weir/queues_tables/queue_scan.hpp>
-#include <weir/queues_tables/queue_sink.hpp>
+#include <weir/queues_tables/queue_connector.hpp>
 #include <weir/queues_tables/queue_table.hpp>
 #include <weir/redis/redis_sources.hpp>
 #include <weir/redis/staged_commands.hpp>
@@ -13,18 +12,17 @@
 namespace weir::rows {
 namespace {
 
-enum class RedisTable : std::uint8_t { Stream, Channel, Keys };
-
-RedisTable redis_table_of(const TableOptions& options) {
+/// False for a stream or a channel. Refuses the options that do not apply to this kind of table.
+bool is_key_table(const TableOptions& options) {
   if (options.has("format")) refuse_beside(options, "format", {"fields.timestamp-format.standard", "fields.ignore-parse-errors"});
   if (options.has("prefix")) {
     refuse_beside(options, "prefix", {"stream", "channel", "field", "keep-entries", "scan.startup.mode"});
-    return RedisTable::Keys;
+    return true;
   }
   const std::string chosen = one_option_of(options, {"stream", "channel", "prefix"});
   refuse_beside(options, chosen, {"expire-after", "value.fields-include"});
   if (chosen == "channel") refuse_beside(options, chosen, {"database", "field", "keep-entries", "scan.startup.mode"});
-  return chosen == "stream" ? RedisTable::Stream : RedisTable::Channel;
+  return false;
 }
 
 redis::Database redis_database_of(const TableOptions& options) {
@@ -45,8 +43,8 @@ std::string entry_field_of(const TableOptions& options) {
   return options.has("format") ? options.required("field") : "";
 }
 
-MessageSide redis_payload_of(const TableSpec& table) {
-  MessageSide payload = table.options.has("channel") ? payload_of(table) : redis_value_of(table, physical_columns(table));
+MessageSide entry_payload_of(const TableSpec& table) {
+  MessageSide payload = redis_value_of(table, physical_columns(table));
   refuse_key_of_appends(table, payload);
   return payload;
 }
@@ -56,16 +54,19 @@ QueueScan redis_scan_of(const TableSpec& table) {
   const TableOptions& options = table.options;
   const redis::Database database = redis_database_of(options);
   if (const auto channel = options.text("channel"))
-    return {*channel, redis::subscriber(database.server, *channel), redis_payload_of(table), {{"channel", Topic}}};
+    return {*channel, redis::subscriber(database.server, *channel), payload_of(table), {{"channel", Topic}}};
   const auto start = static_cast<RedisStart>(*options.choice("scan.startup.mode"));
   const redis::StreamOptions stream{database, options.required("stream"), entry_field_of(options), start};
-  return {stream.stream, redis::entry_reader(stream), redis_payload_of(table), {{"id", OffsetAndSequence}, {"timestamp", OffsetAsTime}}};
+  QueueScan scan{
+      stream.stream, redis::entry_reader(stream), entry_payload_of(table), {{"id", OffsetAndSequence}, {"timestamp", OffsetAsTime}}};
+  scan.rereadable = true;
+  return scan;
 }
 
 QueueSink redis_channel_sink_of(const TableSpec& table) {
   const std::string name = table.options.required("channel");
   const redis::Writing writing{.database = redis_database_of(table.options), .place = "channel '" + name + "'"};
-  return {redis_payload_of(table), name, "channel", [writing] { return redis::scripted_staging(writing, {}); },
+  return {payload_of(table), name, "channel", [writing] { return redis::scripted_staging(writing, {}); },
           [](std::string& staged, std::string_view channel, std::string_view payload) {
             redis::stage_command(staged, {"PUBLISH", channel, payload});
           }};
@@ -88,11 +89,11 @@ QueueSink redis_stream_sink_of(const TableSpec& table) {
     else redis::stage_words(staged, {field, payload});
     redis::end_command(staged);
   };
-  return {redis_payload_of(table), writing.stream, {}, [writing] { return redis::scripted_staging(writing, {}); }, std::move(stage)};
+  return {entry_payload_of(table), writing.stream, {}, [writing] { return redis::scripted_staging(writing, {}); }, std::move(stage)};
 }
 
-MessageSink redis_sink_of(const TableSpec& table) {
-  return queue_sink(table.options.has("channel") ? redis_channel_sink_of(table) : redis_stream_sink_of(table));
+QueueSink redis_sink_of(const TableSpec& table) {
+  return table.options.has("channel") ? redis_channel_sink_of(table) : redis_stream_sink_of(table);
 }
 
 RedisKeyTable redis_keys_of(const TableSpec& table) {
@@ -113,32 +114,30 @@ RedisKeyTable redis_keys_of(const TableSpec& table) {
   return keys;
 }
 
-class RedisConnector final : public TableConnector {
+class RedisConnector final : public QueueConnector {
  public:
+  RedisConnector() : QueueConnector(redis_scan_of, redis_sink_of) {}
+
   SourceProperties reading(const TableSpec& table) const override {
-    if (redis_table_of(table.options) != RedisTable::Keys) return queue_facts(redis_scan_of(table));
+    if (!is_key_table(table.options)) return QueueConnector::reading(table);
     redis_keys_of(table);
     return {.bounded = true, .has_lookup = true};
   }
   GraphNode source(const TableSpec& table, const ReadPlan& plan) const override {
-    const RedisTable kind = redis_table_of(table.options);
-    if (kind == RedisTable::Keys)
+    if (is_key_table(table.options))
       throw TableError("keys in Redis cannot be scanned; look them up by JOIN … FOR SYSTEM_TIME AS OF a PROCTIME()");
-    GraphNode node = queue_source(table, redis_scan_of(table), plan);
-    node.rereadable = kind == RedisTable::Stream;
-    return node;
+    return QueueConnector::source(table, plan);
   }
   LookupFactory lookup(const TableSpec& table, const LookupPlan& plan) const override { return redis_lookup(redis_keys_of(table), plan); }
 
   SinkProperties writing(const TableSpec& table) const override {
-    if (redis_table_of(table.options) != RedisTable::Keys) return message_sink_facts(redis_sink_of(table));
+    if (!is_key_table(table.options)) return QueueConnector::writing(table);
     const RedisKeyTable keys = redis_keys_of(table);
     keys.value.format->check_writing(keys.value.fields, keys.prefix);
     return {.takes = RowChanges::Upserts};
   }
   GraphNode sink(const TableSpec& table, const WritePlan& plan) const override {
-    if (redis_table_of(table.options) == RedisTable::Keys) return redis_key_sink(redis_keys_of(table), plan);
-    return message_sink(table, redis_sink_of(table), plan);
+    return is_key_table(table.options) ? redis_key_sink(redis_keys_of(table), plan) : QueueConnector::sink(table, plan);
   }
 };
 
