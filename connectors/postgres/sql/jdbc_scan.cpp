@@ -9,11 +9,11 @@
 #include <weir/connectors/warning.hpp>
 #include <weir/postgres/postgres_query.hpp>
 #include <weir/postgres_tables/padded_columns.hpp>
+#include <weir/tables/fixed_splits.hpp>
 #include <weir/tables/paced_reader.hpp>
 #include <weir/tables/picked_columns.hpp>
 #include <weir/tables/row_layout.hpp>
 #include <weir/tables/table_advice.hpp>
-#include <weir/tables/table_nodes.hpp>
 
 namespace weir::rows {
 namespace {
@@ -127,28 +127,6 @@ class QueryBatches final : public AnySplitReader {
   std::unique_ptr<postgres::Rows> rows_;  // its thread uses the members above
 };
 
-class JdbcSource final : public AnySource {
- public:
-  explicit JdbcSource(JdbcScan scan) : scan_(std::move(scan)) {}
-
-  std::vector<std::string> discover() override {
-    std::vector<std::string> numbers;
-    while (numbers.size() < scan_.conditions.size()) numbers.push_back(std::to_string(numbers.size()));
-    return numbers;
-  }
-  const RecordType& any_type() const override { return *scan_.plan.type; }
-
-  std::unique_ptr<AnySplitReader> open_any(const std::string& split, const SplitPosition& from, OperatorContext& context) override {
-    const std::size_t number = std::stoul(split);
-    if (number >= scan_.conditions.size())
-      throw PermanentFailure("the checkpoint has read more ranges than 'scan.partition.num' gives now");
-    return paced(std::make_unique<QueryBatches>(scan_, number, from, context), scan_.plan.rows_per_second, context);
-  }
-
- private:
-  const JdbcScan scan_;
-};
-
 }  // namespace
 
 Fields server_fields_of(const TableSpec& table, const ColumnList& columns) {
@@ -164,9 +142,12 @@ GraphNode jdbc_scan(const TableSpec& table, const ReadPlan& plan) {
   JdbcScan scan{address.server, address.from, {}, fields, picked, std::make_shared<RowLayout>(fields), plan};
   const std::string restrictions = restricting_conditions(table, plan);
   for (const std::string& range : range_conditions(table.options)) scan.conditions.push_back(range + restrictions);
-  GraphNode node = source_node([scan = std::move(scan)] { return std::make_unique<JdbcSource>(scan); });
-  node.rereadable = true;
-  return node;
+  const auto open = [scan](const std::string& split, const SplitPosition& from, OperatorContext& context) {
+    const std::size_t number = std::stoul(split);
+    if (number >= scan.conditions.size()) throw PermanentFailure("the checkpoint has read more ranges than 'scan.partition.num' gives now");
+    return paced(std::make_unique<QueryBatches>(scan, number, from, context), scan.plan.rows_per_second, context);
+  };
+  return fixed_splits_node({plan.type, numbered_splits(scan.conditions.size()), open});
 }
 
 }  // namespace weir::rows

@@ -9,7 +9,7 @@
 #include <weir/connectors/generator.hpp>
 #include <weir/tables/builtin_tables.hpp>
 #include <weir/tables/field_generator.hpp>
-#include <weir/tables/generated_source.hpp>
+#include <weir/tables/fixed_splits.hpp>
 
 namespace weir::rows {
 namespace {
@@ -103,10 +103,10 @@ class DatagenConnector final : public TableConnector {
 
   GraphNode source(const TableSpec& table, const ReadPlan& plan) const override {
     const Generating generating(table);
-    GraphNode node = generated_source(plan.type, generating.splits,
-                                      [generating, plan](std::uint32_t split, const SplitPosition& from, OperatorContext& context) {
-                                        return std::make_unique<DatagenReader>(generating, plan, split, from, context);
-                                      });
+    const auto open = [generating, plan](const std::string& split, const SplitPosition& from, OperatorContext& context) {
+      return std::make_unique<DatagenReader>(generating, plan, static_cast<std::uint32_t>(std::stoul(split)), from, context);
+    };
+    GraphNode node = fixed_splits_node({plan.type, numbered_splits(generating.splits), open, generating.splits});
     node.rereadable = false;
     return node;
   }

@@ -10,7 +10,7 @@
 #include <weir/connectors/generator.hpp>
 #include <weir/connectors/nexmark_generator.hpp>
 #include <weir/tables/builtin_tables.hpp>
-#include <weir/tables/generated_source.hpp>
+#include <weir/tables/fixed_splits.hpp>
 #include <weir/tables/read_columns.hpp>
 #include <weir/tables/table_nodes.hpp>
 
@@ -204,11 +204,11 @@ class NexmarkConnector final : public TableConnector {
   }
 
   GraphNode source(const TableSpec& table, const ReadPlan& plan) const override {
-    return generated_source(
-        plan.type, kEventSplits,
-        [reading = event_reading(table, plan)](std::uint32_t split, const SplitPosition& from, OperatorContext& context) {
-          return std::make_unique<EventReader>(reading, split, from.offset, context);
-        });
+    const auto open = [reading = event_reading(table, plan)](const std::string& split, const SplitPosition& from,
+                                                             OperatorContext& context) {
+      return std::make_unique<EventReader>(reading, std::stoul(split), from.offset, context);
+    };
+    return fixed_splits_node({plan.type, numbered_splits(kEventSplits), open, kEventSplits});
   }
 };
 

@@ -13,7 +13,7 @@
 #include <utility>
 
 #include <weir/state/operator_state.hpp>
-#include <weir/tables/table_nodes.hpp>
+#include <weir/tables/fixed_splits.hpp>
 
 namespace weir::rows {
 namespace {
@@ -49,24 +49,6 @@ class PythonReader final : public AnySplitReader {
   std::int64_t next_;
   OperatorContext& context_;
   PythonChannel channel_;
-};
-
-/// Its one split has the table's name, which messages show before a row's number.
-class PythonSource final : public AnySource {
- public:
-  PythonSource(std::string name, RowTypePtr type, PythonReader::Spec spec)
-      : name_(std::move(name)), type_(std::move(type)), spec_(std::move(spec)) {}
-
-  std::vector<std::string> discover() override { return {name_}; }
-  const RecordType& any_type() const override { return *type_; }
-  std::unique_ptr<AnySplitReader> open_any(const std::string& /*split*/, const SplitPosition& from, OperatorContext& context) override {
-    return std::make_unique<PythonReader>(spec_, from, context);
-  }
-
- private:
-  std::string name_;
-  RowTypePtr type_;
-  PythonReader::Spec spec_;
 };
 
 class PythonWriter final : public RowWriter {
@@ -115,9 +97,11 @@ SinkProperties PythonConnector::writing(const TableSpec& /*table*/) const { retu
 
 GraphNode PythonConnector::source(const TableSpec& table, const ReadPlan& plan) const {
   const PythonReader::Spec spec{{program_, table.options.required("code")}, fields_of(table, physical_columns(table)), plan.columns};
-  GraphNode node = source_node([name = table.name, type = plan.type, spec] { return std::make_unique<PythonSource>(name, type, spec); });
-  node.rereadable = true;
-  return node;
+  const auto open = [spec](const std::string& /*split*/, const SplitPosition& from, OperatorContext& context) {
+    return std::make_unique<PythonReader>(spec, from, context);
+  };
+  // Its one split has the table's name, which messages show before a row's number.
+  return fixed_splits_node({plan.type, {table.name}, open});
 }
 
 GraphNode PythonConnector::sink(const TableSpec& table, const WritePlan& plan) const {
