@@ -4,17 +4,11 @@
 #include <utility>
 
 #include <weir/connectors/staged_fields.hpp>
-#include <weir/encoding/base64.hpp>
 #include <weir/encoding/text_scan.hpp>
 #include <weir/tables/field_reader.hpp>
 
 namespace weir::rows {
 namespace {
-
-struct NamedTextRules {
-  TimeStandard times = TimeStandard::Sql;
-  BadRows bad_rows = BadRows::Fail;
-};
 
 /// Passes over the names that the table lacks.
 class NamedTextsDecoder final : public RowDecoder {
@@ -56,7 +50,7 @@ class NamedTextsDecoder final : public RowDecoder {
 class NamedTextsEncoder final : public RowEncoder {
  public:
   NamedTextsEncoder(const Fields& fields, TimeStandard times) : fields_(fields) {
-    for (const Field& field : fields) spellers_.emplace_back(field.type, times);
+    for (const Field& field : fields) writers_.emplace_back(field.type, times, DecimalStyle::Plain);
   }
 
   void bind(const Vectors& columns) override { columns_ = &columns; }
@@ -66,51 +60,43 @@ class NamedTextsEncoder final : public RowEncoder {
       const Vector& column = *(*columns_)[i];
       if (column.is_null(row)) continue;
       stage_field(words_, fields_[i].name);
-      stage_field(words_, spellers_[i].text_of(column, row));
+      stage_field(words_, writers_[i].text_of(column, row));
     }
     out.append(words_);
   }
 
  private:
   const Fields fields_;
-  std::vector<ValueSpeller> spellers_;
+  std::vector<FieldWriter> writers_;
   const Vectors* columns_ = nullptr;
   std::string words_;
 };
 
 class NamedTextsFormat final : public TableFormat {
  public:
-  explicit NamedTextsFormat(NamedTextRules rules) : rules_(rules) {}
+  explicit NamedTextsFormat(const TableOptions& options)
+      : times_(static_cast<TimeStandard>(*options.choice("fields.timestamp-format.standard"))),
+        bad_rows_(options.enabled("fields.ignore-parse-errors") ? BadRows::Skip : BadRows::Fail) {}
 
-  Facts facts() const override { return {.extension = {}, .bad_rows = rules_.bad_rows}; }
+  Facts facts() const override { return {.extension = {}, .bad_rows = bad_rows_}; }
   std::unique_ptr<RowDecoder> decoder(std::string place, const FormatReading& reading) const override {
-    return std::make_unique<NamedTextsDecoder>(std::move(place), reading, rules_.times);
+    return std::make_unique<NamedTextsDecoder>(std::move(place), reading, times_);
   }
-  std::unique_ptr<RowEncoder> encoder(const Fields& fields) const override {
-    return std::make_unique<NamedTextsEncoder>(fields, rules_.times);
-  }
+  std::unique_ptr<RowEncoder> encoder(const Fields& fields) const override { return std::make_unique<NamedTextsEncoder>(fields, times_); }
 
  private:
-  NamedTextRules rules_;
+  TimeStandard times_;
+  BadRows bad_rows_;
 };
 
 }  // namespace
-
-std::string_view ValueSpeller::text_of(const Vector& vector, std::size_t row) {
-  if (vector.storage() != Storage::Text) return {room_.data(), writer_.write(room_.data(), vector, row)};
-  if (!is_bytes_) return vector.values<Text>()[row];
-  base64_.clear();
-  append_base64(base64_, vector.values<Text>()[row]);
-  return base64_;
-}
 
 TableFormatPtr named_texts_format(const TableOptions& options, const Fields& fields) {
   for (const Field& field : fields) {
     if (field.type.is_nested())
       throw TableError({.column = field.name}, "a field in Redis cannot hold " + to_text(field.type.or_null()) + "; set 'format' = 'json'");
   }
-  return std::make_shared<NamedTextsFormat>(NamedTextRules{static_cast<TimeStandard>(*options.choice("fields.timestamp-format.standard")),
-                                                           options.enabled("fields.ignore-parse-errors") ? BadRows::Skip : BadRows::Fail});
+  return std::make_shared<NamedTextsFormat>(options);
 }
 
 }  // namespace weir::rows

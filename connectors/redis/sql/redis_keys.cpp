@@ -70,7 +70,8 @@ class KeyStager final : public RowStager {
 }  // namespace
 
 RedisKeyMaker::RedisKeyMaker(const RedisKeyTable& keys) : prefix_(keys.prefix) {
-  for (const Field& field : fields_of(keys.table, keys.table.primary_key)) spellers_.emplace_back(field.type, TimeStandard::Iso);
+  for (const Field& field : fields_of(keys.table, keys.table.primary_key))
+    writers_.emplace_back(field.type, TimeStandard::Iso, DecimalStyle::Plain);
 }
 
 std::optional<std::string> RedisKeyMaker::key_of(const Vectors& columns, std::size_t row) {
@@ -78,7 +79,7 @@ std::optional<std::string> RedisKeyMaker::key_of(const Vectors& columns, std::si
   for (std::size_t i = 0; i < columns.size(); ++i) {
     if (columns[i]->is_null(row)) return std::nullopt;
     const std::size_t begin = key.size();
-    key += spellers_[i].text_of(*columns[i], row);
+    key += writers_[i].text_of(*columns[i], row);
     if (i + 1 < columns.size()) redis::end_key_part(key, begin);
   }
   return key;

@@ -29,7 +29,7 @@ class RedisKeyMaker {
 
  private:
   std::string prefix_;
-  std::vector<ValueSpeller> spellers_;
+  std::vector<FieldWriter> writers_;
 };
 
 GraphNode redis_key_sink(const RedisKeyTable& keys, const WritePlan& plan);

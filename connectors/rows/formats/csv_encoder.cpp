@@ -4,7 +4,6 @@
 #include <cstring>
 #include <utility>
 
-#include <weir/encoding/base64.hpp>
 #include <weir/tables/csv_dialect.hpp>
 #include <weir/tables/inside_text.hpp>
 
@@ -34,7 +33,7 @@ class CsvEncoder final : public RowEncoder {
       if (vector.is_null(row)) out.append(null_);
       else if (part.is_bare) out.end_at(part.writer.write(out.room(FieldWriter::kRoom), vector, row));
       else if (part.id != TypeId::VarChar || !append_short(out, vector.values<Text>()[row]))
-        append_text(out, part.parts.empty() ? text_of(part, vector, row) : elements_of(part, vector, row));
+        append_text(out, part.parts.empty() ? part.writer.text_of(vector, row) : elements_of(part, vector, row));
     }
   }
 
@@ -53,15 +52,6 @@ class CsvEncoder final : public RowEncoder {
     return {type.id, is_bare, FieldWriter(type, dialect_.times, dialect_.decimals)};
   }
 
-  /// Valid until the next call.
-  std::string_view text_of(Part& part, const Vector& vector, std::size_t row) {
-    if (vector.storage() != Storage::Text) return {value_.data(), part.writer.write(value_.data(), vector, row)};
-    if (part.id != TypeId::Bytes) return vector.values<Text>()[row];
-    base64_.clear();
-    append_base64(base64_, vector.values<Text>()[row]);
-    return base64_;
-  }
-
   std::string_view elements_of(Part& part, const Vector& vector, std::size_t row) {
     const bool is_array = part.id == TypeId::Array;
     elements_.clear();
@@ -69,7 +59,7 @@ class CsvEncoder final : public RowEncoder {
       const Vector& child = vector.child(is_array ? 0 : i);
       const std::size_t its_row = is_array ? vector.begin_of(row) + i : row;
       if (i > 0) elements_ += dialect_.between_elements;
-      elements_ += child.is_null(its_row) ? std::string_view(null_) : text_of(part.parts[is_array ? 0 : i], child, its_row);
+      elements_ += child.is_null(its_row) ? std::string_view(null_) : part.parts[is_array ? 0 : i].writer.text_of(child, its_row);
     }
     return elements_;
   }
@@ -120,8 +110,6 @@ class CsvEncoder final : public RowEncoder {
   const unsigned char last_unsafe_;
   std::vector<Part> parts_;
   const Vectors* columns_ = nullptr;
-  std::array<char, FieldWriter::kRoom> value_{};
-  std::string base64_;
   std::string elements_;
 };
 

@@ -5,6 +5,7 @@
 #include <charconv>
 
 #include <weir/base/digits.hpp>
+#include <weir/encoding/base64.hpp>
 #include <weir/rows/value_text.hpp>
 
 namespace weir::rows {
@@ -98,6 +99,14 @@ char* FieldWriter::write(char* to, const Vector& vector, std::size_t row) {
     case TypeId::Double: return write_real(to, vector.values<double>()[row], scratch_);
     default: return write_digits(to, vector.values<std::int32_t>()[row]);
   }
+}
+
+std::string_view FieldWriter::text_of(const Vector& vector, std::size_t row) {
+  if (vector.storage() != Storage::Text) return {room_.data(), write(room_.data(), vector, row)};
+  if (id_ != TypeId::Bytes) return vector.values<Text>()[row];
+  scratch_.clear();
+  append_base64(scratch_, vector.values<Text>()[row]);
+  return scratch_;
 }
 
 char* FieldWriter::write_decimal(char* to, Int128 units) {

@@ -1,6 +1,7 @@
 // Writes the values that hold no others and are no texts, as JSON and CSV both spell them. One thread.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <string>
 #include <string_view>
@@ -26,6 +27,8 @@ class FieldWriter {
 
   /// The entry is not NULL.
   char* write(char* to, const Vector& vector, std::size_t row);
+  /// The same, but also for a text, and for bytes, which are encoded in base64. Valid until the next call.
+  std::string_view text_of(const Vector& vector, std::size_t row);
 
  private:
   char* write_decimal(char* to, Int128 units);
@@ -35,6 +38,7 @@ class FieldWriter {
   DecimalStyle decimals_;
   TimestampTexts timestamps_;
   std::string scratch_;
+  std::array<char, kRoom> room_{};
 };
 
 /// An entry of any type as toString() of its Java object gives it, for the print sink and the names of partitions: true, null, 4.90,
