@@ -1,30 +1,16 @@
 #include <weir/tables/codec_format.hpp>
 
 #include <algorithm>
-#include <array>
 #include <utility>
 
 #include <weir/tables/picked_columns.hpp>
 #include <weir/tables/row_layout.hpp>
+#include <weir/tables/table_advice.hpp>
 
 namespace weir::rows {
 namespace {
 
 enum EnvelopeField : std::uint8_t { OldRow, NewRow, OperationWord };
-
-/// Replaces the advice that codecs give to the authors of C++ jobs.
-std::string in_table_terms(std::string message) {
-  constexpr auto kAdvice = std::to_array<std::pair<std::string_view, std::string_view>>({
-      {"make it a std::optional", "declare the column without NOT NULL"},
-      {"; to leave it out, set .extra_fields = ExtraFields::Omit", ""},
-      {"as .name says", "as 'message-name' says"},
-      {"the source's .time_unit", "milliseconds"},
-  });
-  for (const auto& [of_jobs, of_tables] : kAdvice) {
-    if (const std::size_t at = message.rfind(of_jobs); at != std::string::npos) message.replace(at, of_jobs.size(), of_tables);
-  }
-  return message;
-}
 
 /// The layout of the columns that a query reads, and the codec's parsers for it. The decoders of one task share it.
 struct SharedReading {
@@ -150,11 +136,11 @@ class CodecRowEncoder final : public RowEncoder {
  public:
   CodecRowEncoder(const CodecFormat& format, const Fields& fields, const std::string& topic, MessagePart part)
       : format_(format), row_type_(DataType::row(fields)), layout_(writing_layout(format, fields)) {
-    with_table_terms([&] { encoder_ = format.codec()->encoder({topic, layout_->record(), part}); });
+    with_table_advice([&] { encoder_ = format.codec()->encoder({topic, layout_->record(), part}); });
   }
 
   void prepare(const StopSignal& stop) override {
-    with_table_terms([&] { encoder_->prepare(stop); });
+    with_table_advice([&] { encoder_->prepare(stop); });
   }
   bool ready() const override { return encoder_->ready(); }
 
@@ -180,17 +166,6 @@ class CodecRowEncoder final : public RowEncoder {
   }
 
  private:
-  template <class Work>
-  static void with_table_terms(const Work& work) {
-    try {
-      work();
-    } catch (const PermanentFailure& failure) {
-      const std::string message = in_table_terms(failure.what());
-      if (message == failure.what()) throw;
-      throw PermanentFailure(message);
-    }
-  }
-
   const CodecFormat format_;
   const DataType row_type_;
   const RowLayoutPtr layout_;

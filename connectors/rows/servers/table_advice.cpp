@@ -22,16 +22,24 @@ constexpr auto kAdviceWords = std::to_array<AdviceWords>({
     {"remove or rename its field", "remove or rename it in the script"},
     {"message.max.bytes in .settings", "'properties.max.request.size'"},
     {"set .user and .password", "set 'username' and 'password'"},
+    {"make it a std::optional", "declare the column without NOT NULL"},
+    {"; to leave it out, set .extra_fields = ExtraFields::Omit", ""},
+    {"as .name says", "as 'message-name' says"},
+    {"the source's .time_unit", "milliseconds"},
 });
 
 }  // namespace
 
-void fail_with_table_advice(const Failure& failure) {
-  std::string message = failure.what();
+std::string in_table_terms(std::string message) {
   for (const AdviceWords& words : kAdviceWords) {
     if (const std::size_t at = message.rfind(words.of_jobs); at != std::string::npos)
       message.replace(at, words.of_jobs.size(), words.of_tables);
   }
+  return message;
+}
+
+void fail_with_table_advice(const Failure& failure) {
+  const std::string message = in_table_terms(failure.what());
   if (message == failure.what()) throw;
   if (dynamic_cast<const PermanentFailure*>(&failure) != nullptr) throw PermanentFailure(message);
   throw Failure(message);

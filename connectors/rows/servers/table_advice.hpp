@@ -5,6 +5,9 @@
 
 namespace weir::rows {
 
+/// Replaces the advice that connectors and codecs give to the authors of C++ jobs.
+std::string in_table_terms(std::string message);
+
 /// Throws the failure with the advice for a table. Call it where the failure is caught; if there is no advice, it throws that again.
 [[noreturn]] void fail_with_table_advice(const Failure& failure);
 
