@@ -1,12 +1,13 @@
 #include <weir/kafka_tables/kafka_options.hpp>
 
 #include <algorithm>
-#include <charconv>
 #include <memory>
 #include <mutex>
 #include <utility>
 
 #include <weir/base/text.hpp>
+#include <weir/base/text_input.hpp>
+#include <weir/connectors/number_text.hpp>
 #include <weir/kafka/topic_choice.hpp>
 #include <weir/kafka_tables/client_properties.hpp>
 #include <weir/rows/regex.hpp>
@@ -21,15 +22,10 @@ KafkaOffsets specific_offsets(const TableOptions& options, const std::string& ke
   if (topics.size() != 1) options.refuse(key, "needs a table of one topic");
   KafkaOffsets offsets;
   for (const std::string& pair : options.list(key)) {
-    std::string_view rest = pair;
-    const auto number_behind = [&](std::string_view word) {
-      std::int64_t number = -1;
-      if (rest.starts_with(word)) rest = {std::from_chars(rest.data() + word.size(), rest.data() + rest.size(), number).ptr, rest.end()};
-      return number;
-    };
-    const std::int64_t partition = number_behind("partition:");
-    const std::int64_t offset = number_behind(",offset:");
-    if (partition < 0 || offset < 0 || !rest.empty())
+    TextInput in{pair};
+    const std::int64_t partition = in.take("partition:") ? take_number<std::int64_t>(in.rest).value_or(-1) : -1;
+    const std::int64_t offset = in.take(",offset:") ? take_number<std::int64_t>(in.rest).value_or(-1) : -1;
+    if (partition < 0 || offset < 0 || !in.rest.empty())
       options.refuse(key, "must be like 'partition:0,offset:42;partition:1,offset:300', not " + quoted_excerpt(pair));
     offsets[topics.front() + "/" + std::to_string(partition)] = offset;
   }

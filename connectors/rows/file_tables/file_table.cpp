@@ -1,9 +1,9 @@
 #include <weir/tables/file_table.hpp>
 
 #include <algorithm>
-#include <charconv>
 #include <utility>
 
+#include <weir/connectors/number_text.hpp>
 #include <weir/connectors/partition_name.hpp>
 #include <weir/encoding/percent.hpp>
 #include <weir/rows/calendar.hpp>
@@ -29,15 +29,9 @@ constexpr std::int32_t kLeastSignedDays = 10'000'000;
 
 std::string days_text(std::int32_t days) { return (days >= kLeastSignedDays ? "+" : "") + std::to_string(days); }
 
-std::optional<std::int32_t> number_in(std::string_view text) {
-  std::int32_t number = 0;
-  const std::from_chars_result read = std::from_chars(text.data(), text.data() + text.size(), number);
-  return read.ec == std::errc() && read.ptr == text.data() + text.size() ? std::optional(number) : std::nullopt;
-}
-
 /// Reads what days_text() writes.
 std::optional<std::int32_t> days_in(std::string_view text) {
-  const auto days = number_in(text.substr(text.starts_with('+') ? 1 : 0));
+  const auto days = number_from<std::int32_t>(text.substr(text.starts_with('+') ? 1 : 0));
   return days && days_text(*days) == text ? days : std::nullopt;
 }
 
@@ -60,7 +54,7 @@ std::string folder_value(const Vector& key, std::size_t row, const DataType& typ
 std::string spelled_value(std::string text, const DataType& type) {
   constexpr std::int32_t kFirstDay = -719'528;  // 0000-01-01
   constexpr std::int32_t kLastDay = 2'932'896;  // 9999-12-31
-  const auto number = number_in(text);
+  const auto number = number_from<std::int32_t>(text);
   if (!number) return text;
   std::string spelled;
   if (type.id == TypeId::Date && *number >= kFirstDay && *number <= kLastDay) append_date(spelled, *number);

@@ -9,6 +9,7 @@
 
 #include <weir/base/check.hpp>
 #include <weir/base/nearest_word.hpp>
+#include <weir/connectors/number_text.hpp>
 #include <weir/connectors/value_texts.hpp>
 #include <weir/encoding/ascii.hpp>
 
@@ -46,20 +47,6 @@ std::string advice_on_key(std::string_view key, const OptionRules& rules) {
   return nearest ? "; did you mean '" + *nearest + "'?" : "";
 }
 
-struct Amount {
-  std::int64_t number = 0;
-  std::string unit;
-};
-
-std::optional<Amount> amount_of(std::string_view text) {
-  text = without_blanks(text);
-  Amount amount;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), amount.number);
-  if (error != std::errc() || amount.number < 0) return std::nullopt;
-  amount.unit = in_small_letters(without_blanks(text.substr(static_cast<std::size_t>(end - text.data()))));
-  return amount;
-}
-
 struct Unit {
   std::string_view names;  // each between spaces
   std::int64_t times;
@@ -81,12 +68,14 @@ constexpr std::array<Unit, 5> kSizeUnits{{{"  b bytes ", 1},
 
 template <std::size_t N>
 std::optional<std::int64_t> in_least_unit(std::string_view text, const std::array<Unit, N>& units) {
-  const auto amount = amount_of(text);
-  if (!amount || amount->unit.find(' ') != std::string::npos) return std::nullopt;
+  text = without_blanks(text);
+  const auto number = take_number<std::int64_t>(text);
+  const std::string name = in_small_letters(without_blanks(text));
+  if (!number || *number < 0 || name.find(' ') != std::string::npos) return std::nullopt;
   for (const Unit& unit : units) {
-    if (unit.names.find(" " + amount->unit + " ") == std::string_view::npos) continue;
-    if (amount->number > std::numeric_limits<std::int64_t>::max() / 4 / unit.times) return std::nullopt;
-    return amount->number * unit.times / unit.per;
+    if (unit.names.find(" " + name + " ") == std::string_view::npos) continue;
+    if (*number > std::numeric_limits<std::int64_t>::max() / 4 / unit.times) return std::nullopt;
+    return *number * unit.times / unit.per;
   }
   return std::nullopt;
 }
