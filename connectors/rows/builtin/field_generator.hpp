@@ -14,9 +14,6 @@ namespace weir::rows {
 /// Random numbers that are cheap and need not be good. Source: Steele, Lea and Flood's SplitMix.
 class RandomBits {
  public:
-  /// Only a column can be a sequence.
-  enum class Level : std::uint8_t { Column, Nested };
-
   explicit RandomBits(std::uint64_t seed) : state_(seed) {}
 
   std::uint64_t next() { return hash_integer(state_ += 0x9e3779b97f4a7c15); }

@@ -31,8 +31,6 @@ std::optional<std::int32_t> read_lenient_date(std::string_view text);
 /// Milliseconds since midnight.
 std::optional<std::int32_t> read_time_of_day(std::string_view text, TimeStandard standard);
 
-/// What the functions that write need at the most.
-inline constexpr std::size_t kTimeTextBytes = 48;
 using civil::write_date;
 char* write_time_of_day(char* to, std::int32_t ms);
 
