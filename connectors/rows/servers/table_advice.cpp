@@ -21,6 +21,8 @@ constexpr auto kAdviceWords = std::to_array<AdviceWords>({
     {"make the list's elements std::optional", "declare the elements without NOT NULL"},
     {"remove or rename its field", "remove or rename it in the script"},
     {"message.max.bytes in .settings", "'properties.max.request.size'"},
+    {"auto.offset.reset to earliest in .settings", "'properties.auto.offset.reset' = 'earliest'"},
+    {".use = SchemaUse::Newest", "the format's option 'use-latest-version' = 'true'"},
     {"set .user and .password", "set 'username' and 'password'"},
     {"make it a std::optional", "declare the column without NOT NULL"},
     {"; to leave it out, set .extra_fields = ExtraFields::Omit", ""},
