@@ -32,7 +32,8 @@ class Subscriber final : public QueueInput {
     const auto kept = connection_.welcome().session_seconds;
     if (kept && *kept < hello_of(subscription).session_seconds) {
       warn(start.source, connection_.name() + " keeps the session for only " + std::to_string(*kept) +
-                             " s, so a job that is down for longer loses messages; raise the broker's limit, or lower .keep_session (in SQL: 'keep-session')");
+                             " s, so a job that is down for longer loses messages; raise the broker's limit, or lower .keep_session (in "
+                             "SQL: 'keep-session')");
     }
     // The answer comes behind the messages that the session has kept.
     connection_.send(subscribe_packet(filter_));
