@@ -44,6 +44,7 @@ nav:
           - Interactive client: sql/client.md
           - Settings: sql/settings.md
           - Batch mode: sql/batch-mode.md
+          - Testing: sql/testing.md
           - Upgrading a job: sql/upgrading.md
           - HTTP API: sql/http.md
       - Statements:
@@ -84,6 +85,7 @@ nav:
       - State and timers: python/state.md
       - Machine learning: python/machine-learning.md
       - Running jobs: python/running.md
+      - Testing: python/testing.md
 
   - C++:
       - Overview: cpp/index.md
