@@ -48,7 +48,7 @@ TEST_CASE("a program warns of late records also when it is quiet, and writes its
   const auto run = [&](std::vector<std::string> words) {
     words.insert(words.end(), {"--count", "1000", "--rate", "1000", "--parallelism", "2", "--output", directory / "out.csv", "--stats",
                                directory / "stats.json"});
-    Process program(std::filesystem::path(bin_dir()) / "own_metrics", words, directory / "printed");
+    testing::Process program(std::filesystem::path(bin_dir()) / "own_metrics", words, directory / "printed");
     REQUIRE(program.wait_for(kPatience) == 0);
     return content_of(directory / "printed");
   };
@@ -100,7 +100,7 @@ TEST_CASE("a cluster shows late records and a job's metrics by operator, in Prom
   REQUIRE(running.operators.size() == 2);
   CHECK(running.operators[0].metrics.size() == 4);  // a gauge for each task
   CHECK(running.operators[1].records_late.value_or(0) > 0);
-  Process command(std::filesystem::path(bin_dir()) / "weir", {"job", id, "--node", "127.0.0.1:" + std::to_string(port)},
+  testing::Process command(std::filesystem::path(bin_dir()) / "weir", {"job", id, "--node", "127.0.0.1:" + std::to_string(port)},
                   directory / "shown");
   REQUIRE(command.wait_for(kPatience) == 0);
   const std::string shown = content_of(directory / "shown");
