@@ -218,8 +218,8 @@ TEST_CASE("a new leader begins the next attempt when a worker is gone, or its no
 TEST_CASE("why an attempt is not taken over is told as the worker said it, and of which node that is") {
   const std::pair<message::Packet, std::string> said[] = {
       {message::make_packet(0, 1, wire::WorkerGone{"killed by signal 11", {}, false, true}), "ended: killed by signal 11"},
-      {message::make_packet(0, 1, wire::TaskFailed{0, "read", "", "no good", false}), "said: operator 'read' failed: no good"},
-      {message::make_packet(0, 1, wire::WorkerFailed{"the link to worker 1 failed", false}), "said: the link to worker 1 failed"},
+      {message::make_packet(0, 1, wire::TaskFailed{0, "read", "", "no good", false}), "reported: operator 'read' failed: no good"},
+      {message::make_packet(0, 1, wire::WorkerFailed{"the link to worker 1 failed", false}), "reported: the link to worker 1 failed"},
   };
   for (const auto& [packet, told] : said) {
     const auto kind = packet.kind;

@@ -80,7 +80,7 @@ TEST_CASE("the first screen has the worst job first, with its sentence and its o
   TopTrial trial;
   trial.view.resize({80, 16});
   CHECK(trial.press("") ==
-        "weir top  2 jobs, 1 unhealthy; 1 ended; 1 of 2 nodes up              22:13:20 UTC\n"
+        "weir top  2 jobs, 1 unhealthy; 1 ended; 1 of 2 nodes up             22:13:20 UTC\n"
         "! node  Node 'f' is lost\n"
         "  JOB            HEALTH               LAG   IN/S  OUT/S CHECKPOINT\n"
         "> 2 orders     ~ slow 14min           43s  8,120  96.2k     6s ago\n"
@@ -199,7 +199,7 @@ TEST_CASE("figures that are old say so") {
 
 TEST_CASE("the report for a pipe has each sentence whole") {
   CHECK(top_report(top_sample()) ==
-        "weir top  2 jobs, 1 unhealthy; 1 ended; 1 of 2 nodes up              22:13:20 UTC\n"
+        "weir top  2 jobs, 1 unhealthy; 1 ended; 1 of 2 nodes up             22:13:20 UTC\n"
         "! node  Node 'f' is lost\n"
         "  JOB            HEALTH               LAG   IN/S  OUT/S CHECKPOINT\n"
         "  2 orders     ~ slow 14min           43s  8,120  96.2k     6s ago\n"

@@ -290,7 +290,7 @@ TEST_CASE("a submission that cannot run is refused with the field that is wrong"
   CHECK(refused(submission(R"(, "checkpoint_interval_ms": 0)")).find("checkpoint interval") != std::string::npos);
   CHECK(refused(submission(R"(, "restart": {"factor": 0.5})")).find("factor") != std::string::npos);
   CHECK(refused(submission(R"(, "restart": {"factor": 1e999})")).size() > 0);
-  CHECK(refused(submission(R"(, "from_savepoint": "savepoints/1")")).starts_with("from_savepoint: an absolute path"));
+  CHECK(refused(submission(R"(, "from_savepoint": "savepoints/1")")).starts_with("from_savepoint: expected an absolute path"));
   CHECK(refused(submission(R"(, "token": "")")).starts_with("token: "));
   CHECK(refused(submission(R"(, "colour": "red")")) == "colour: there is no such field");
   CHECK(control.state().jobs().empty());

@@ -57,7 +57,7 @@ TEST_CASE("a function of two records serves an inner join, and is refused for an
   task.push<Right>({{{"a", 0.5}, 100}}, 1);
   CHECK(task.take<double>() == rows<double>({{1.5, 100}}));
   CHECK_THROWS_WITH_AS(build(JoinKind::Left),
-                       "interval_join: an outer join has records without a partner; its function must take (const Left*, const Right*)",
+                       "interval_join: an outer join has records without a match; its function must take (const Left*, const Right*)",
                        Failure);
 }
 
