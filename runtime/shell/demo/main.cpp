@@ -1,5 +1,6 @@
 // The program `sql_demo`, which runs a script that has one job. `deploy/demo --sql` uses it because it compiles in about half the time of
 // the binary `weir`: it has no cluster, no dashboard and no connectors to servers.
+#include <filesystem>
 #include <fstream>
 #include <iterator>
 #include <string>
