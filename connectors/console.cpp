@@ -224,7 +224,7 @@ void ConsoleScreen::write(std::string_view text) {
   const std::string shown = is_terminal(out_) ? lines_for_terminal(text) : std::string();
   if (!shown.empty()) text = shown;
   flockfile(out_);  // the progress line must not come between pieces of a line
-  const bool written = std::fwrite(text.data(), 1, text.size(), out_) == text.size() && std::fflush(out_) == 0;
+  const bool written = (text.empty() || std::fwrite(text.data(), 1, text.size(), out_) == text.size()) && std::fflush(out_) == 0;
   const int code = errno;
   funlockfile(out_);
   if (!written) throw Failure(std::string("cannot write to the console: ") + std::strerror(code));
