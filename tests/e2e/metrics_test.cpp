@@ -101,7 +101,7 @@ TEST_CASE("a cluster shows late records and a job's metrics by operator, in Prom
   CHECK(running.operators[0].metrics.size() == 4);  // a gauge for each task
   CHECK(running.operators[1].records_late.value_or(0) > 0);
   testing::Process command(std::filesystem::path(bin_dir()) / "weir", {"job", id, "--node", "127.0.0.1:" + std::to_string(port)},
-                  directory / "shown");
+                           directory / "shown");
   REQUIRE(command.wait_for(kPatience) == 0);
   const std::string shown = content_of(directory / "shown");
   CHECK_MESSAGE(shown.find("late records of 'by \"ten\"' were dropped: in SQL, ") != shown.npos, shown);

@@ -41,14 +41,14 @@ ExpiringTable::ExpiringTable(OperatorContext& context, const std::string& name, 
 void ExpiringTable::declare_last_uses(const std::string& name) {
   constexpr std::size_t kInlineBytes = 24;  // a short key and the time
   OperatorState& state = context_.state();
-  const auto& stored = StoredTimeToLive::declare(state, name, {time_to_live_, [this] { return context_.now(); }, add_last_uses});
-  RowTable::OnDisk on_disk{.due = [this](std::string_view, std::string_view value) { return deadline_of(value); }, .form = stored.form()};
+  const auto* stored = &StoredTimeToLive::declare(state, name, {time_to_live_, [this] { return context_.now(); }, add_last_uses});
+  RowTable::OnDisk on_disk{.due = [this](std::string_view, std::string_view value) { return deadline_of(value); }, .form = stored->form()};
   last_uses_ = &RowTable::declare(state, last_uses_of(name),
                                   {.inline_bytes = kInlineBytes,
                                    .forgetting = [this](const RowTable&, Slot use) { deadlines_.cancel(use); },
                                    .restored = [this](const RowTable& table, Slot use) { set_timer(table, use); },
                                    .on_disk = std::move(on_disk)});
-  if (stored.has_changed()) last_uses_->note_rewritten();
+  if (stored->has_changed()) last_uses_->note_rewritten();
   deadlines_.follow(*last_uses_);
   if (const auto next = deadlines_.earliest()) context_.wake_at({*next});
 }
