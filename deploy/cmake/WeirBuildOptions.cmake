@@ -23,7 +23,7 @@ set(CMAKE_LIBRARY_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}/lib")
 
 add_compile_options(-Wall -Wextra)
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 13)
-  add_compile_options(-Wno-restrict -Wno-stringop-overflow)  # g++ 12 warns of overlap or overflow in every "text" + std::string
+  add_compile_options(-Wno-restrict)  # g++ 12 warns of overlap in every "text" + std::string
 endif()
 
 # g++ collects its garbage from 128 MiB on, which takes a tenth of its time. Where each core has 3 GiB, it waits until 1.5 GiB.

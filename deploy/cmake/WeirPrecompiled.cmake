@@ -83,5 +83,7 @@ function(weir_share_precompiled_header owner headers targets)
   target_precompile_headers(${owner} PRIVATE ${headers})
   foreach(target IN LISTS targets)
     target_precompile_headers(${target} REUSE_FROM ${owner})
+    # g++ forgets the pragmas of a precompiled header, with which the standard library suppresses these false warnings.
+    target_compile_options(${target} PRIVATE "$<$<CXX_COMPILER_ID:GNU>:-Wno-array-bounds;-Wno-stringop-overflow>")
   endforeach()
 endfunction()
