@@ -98,10 +98,15 @@ class LatenessTest(WeirTest):
 
 class Explain(WeirTest):
     def test_a_window_after_a_bounded_over_depends_on_arrival_order(self):
-        plan = self.weir("sql", "-e", """
-            CREATE TABLE t (v INT, ts TIMESTAMP(3), WATERMARK FOR ts AS ts) WITH ('connector' = 'filesystem', 'path' = '.', 'format' = 'csv');
+        plan = self.weir(
+            "sql",
+            "-e",
+            """
+            CREATE TABLE t (v INT, ts TIMESTAMP(3), WATERMARK FOR ts AS ts)
+            WITH ('connector' = 'filesystem', 'path' = '.', 'format' = 'csv');
             CREATE VIEW sums AS SELECT ts, SUM(v) OVER (ORDER BY ts RANGE INTERVAL '1' MINUTE PRECEDING) AS s FROM t;
-            EXPLAIN SELECT MAX(s) FROM TUMBLE(TABLE sums, DESCRIPTOR(ts), INTERVAL '1' HOUR) GROUP BY window_start, window_end""")
+            EXPLAIN SELECT MAX(s) FROM TUMBLE(TABLE sums, DESCRIPTOR(ts), INTERVAL '1' HOUR) GROUP BY window_start, window_end""",
+        )
         self.assertIn("depends on arrival order (late rows after OVER or ORDER BY)", plan)
 
 

@@ -126,7 +126,11 @@ VALUES = [
 ]
 # Functions and operators that Flink defines differently. They run over ROWS and EDGES.
 FUNCTIONS = [
-    *(where(f"shop {test} %s", repr([pattern])) for test in ("LIKE", "ILIKE") for pattern in (r"%\_x\%%", r"%\\_", r"\C%k", "Ä%😀_.", "%_")),
+    *(
+        where(f"shop {test} %s", repr([pattern]))
+        for test in ("LIKE", "ILIKE")
+        for pattern in (r"%\_x\%%", r"%\\_", r"\C%k", "Ä%😀_.", "%_")
+    ),
     *(where("shop SIMILAR TO %s", repr([pattern])) for pattern in ("C.rk", r"%\_x%😀_.", "(C|N)[[:alpha:]]+", r"\w{4}")),
     where(r"shop LIKE '_ \"b\", \c' ESCAPE '', shop LIKE 'C_r!k' ESCAPE '!'"),
     *(where(f"substr(shop, {n}), substring(shop FROM {n} FOR 3), left(shop, {n}), right(shop, {n})") for n in ("0", "-1", "2", "qty")),
@@ -137,7 +141,9 @@ FUNCTIONS = [
     where(r"regexp_count(shop, '.'), regexp_count(shop, 'o*'), regexp_instr(shop, '\.'), regexp_substr(shop, '[[:upper:]&]\D|\yb')"),
     where("greatest(qty, 1), least(qty, NULL, 2), greatest(ts, '2026-03-02'), least(shop, 'D'), greatest(part, 1), least(NULL, NULL)"),
     where("round(part), floor(qty) / 2, sign(qty) / 2, round(qty, -1) / 4, log(abs(part)), sqrt(abs(qty)), 1 / part, power(qty, 2)"),
-    where("part > 1, part = part, part < 'NaN', part IN ('NaN', 2.5), part = 2.5, part::real = part, part::real * 3, part BETWEEN 0 AND NULL"),
+    where(
+        "part > 1, part = part, part < 'NaN', part IN ('NaN', 2.5), part = 2.5, part::real = part, part::real * 3, part BETWEEN 0 AND NULL"
+    ),
     where("least(d, ts), coalesce(d, sent), greatest(ts, sent), nullif(part::real, 0.506), coalesce(qty, price), least(qty, part)"),
     where("(qty, price) <> (4, NULL), (part * 1234567)::real::text, (cents + 0.5)::real::numeric"),
     where("array_position(ARRAY[qty, 5], 4), array_position(ARRAY[1, qty], NULL), (array_append(ARRAY['a'], 'bc'))[2]"),
@@ -238,7 +244,9 @@ class PostgresAnswers(ClusterTest):
         self.insert_and_compare(database, ROWS, [*LISTS, *UNTYPED, *TIMES, *ZONES, *VALUES, *REFUSED])
         self.submit_orders("second", ROWS + EDGES)
         self.insert_and_compare(database, EDGES, [(f"{options} -c search_path=job_2,public", *rest) for options, *rest in FUNCTIONS])
-        for found, words in zip(answers(self.url, [session(query, options="-c search_path=job_2") for query in UNSUPPORTED]), UNSUPPORTED.values(), strict=True):
+        for found, words in zip(
+            answers(self.url, [session(query, options="-c search_path=job_2") for query in UNSUPPORTED]), UNSUPPORTED.values(), strict=True
+        ):
             self.assertIn(words, found)
 
     def insert_and_compare(self, database, rows, cases):
