@@ -42,7 +42,7 @@ class TimeNumbers {
   std::optional<EventTime> read(std::int64_t number) { return is_milliseconds(number) ? EventTime{number} : read_closely(number); }
   /// Only seconds may have a fraction.
   std::optional<EventTime> read(double number);
-  /// A usual form (common_times.hpp), or a number.
+  /// A common form (common_times.hpp), or a number.
   std::optional<EventTime> read(std::string_view text);
 
   /// What the number that was read last is likely to count, if it is in doubt.

@@ -1,4 +1,4 @@
-// Takes the parts of a time off the front of a text, for formats (time_pattern.hpp) and the usual forms (common_times.hpp). The parsers of
+// Takes the parts of a time off the front of a text, for formats (time_pattern.hpp) and the common forms (common_times.hpp). The parsers of
 // libc and cctz cannot serve: they do not say where in a line a time ends, and skip the names of zones.
 //
 // A function that returns false has consumed nothing. A value: to backtrack, keep a copy.
