@@ -80,10 +80,7 @@ class ObjectConnector final : public TableConnector {
  public:
   OptionRules options(const TableSpec& table) const override { return store_options(table.options); }
 
-  SourceProperties reading(const TableSpec& table) const override {
-    const FileTable files(table);
-    return {.changes = files.format().facts().changes, .bounded = !files.monitor_interval(), .metadata = object_metadata()};
-  }
+  SourceProperties reading(const TableSpec& table) const override { return FileTable(table).properties(object_metadata()); }
   GraphNode source(const TableSpec& table, const ReadPlan& plan) const override {
     GraphNode node = source_node([scan = FileScan(FileTable(table), plan)] { return std::make_unique<TableObjects>(scan); });
     node.rereadable = true;

@@ -128,8 +128,7 @@ class ParquetConnector final : public TableConnector {
   }
 
   SourceProperties reading(const TableSpec& table) const override {
-    return {.bounded = !FileTable(table, nullptr).monitor_interval(),
-            .metadata = is_elsewhere(table.options) ? object_metadata() : FileScan::metadata()};
+    return FileTable(table, nullptr).properties(is_elsewhere(table.options) ? object_metadata() : FileScan::metadata());
   }
 
   GraphNode source(const TableSpec& table, const ReadPlan& plan) const override {

@@ -109,8 +109,16 @@ FileTable::FileTable(TableSpec table, TableFormatPtr format)
   }
 }
 
+SourceProperties FileTable::properties(std::vector<MetadataKey> metadata) const {
+  return {.changes = has_lines() ? format().facts().changes : RowChanges::Appends,
+          .bounded = !monitor_interval(),
+          .metadata = std::move(metadata),
+          .file_order = table_.options.text("scan.parallelism").value_or("1") == "1" ? FileOrder::Sequential : FileOrder::Parallel};
+}
+
 bool FileTable::reads_in_order() const {
-  return format().facts().changes != RowChanges::Appends && table_.options.text("scan.parallelism").value_or("1") == "1";
+  const SourceProperties source = properties({});
+  return source.changes != RowChanges::Appends && source.file_order == FileOrder::Sequential;
 }
 
 std::optional<Duration> FileTable::monitor_interval() const {

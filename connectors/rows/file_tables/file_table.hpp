@@ -33,7 +33,8 @@ class FileTable {
   const TableFormat& format() const { return *format_; }
   /// The columns that are in the files.
   const ColumnList& stored() const { return stored_; }
-  /// Returns true for a changelog, since the changes of a row must stay in order, unless 'scan.parallelism' asks for several tasks.
+  SourceProperties properties(std::vector<MetadataKey> metadata) const;
+  /// Returns true for a changelog whose files are sequential, since the changes of a row must stay in order.
   bool reads_in_order() const;
 
   // These three throw TableError.

@@ -98,8 +98,7 @@ class FilesystemConnector final : public TableConnector {
   SourceProperties reading(const TableSpec& table) const override {
     local_path(table.options);
     path_pattern(table.options);
-    const FileTable files(table);
-    return {.changes = files.format().facts().changes, .bounded = !files.monitor_interval(), .metadata = FileScan::metadata()};
+    return FileTable(table).properties(FileScan::metadata());
   }
 
   GraphNode source(const TableSpec& table, const ReadPlan& plan) const override {

@@ -48,6 +48,9 @@ const DataType& type_at(const TableSpec& table, const FieldPath& path);
 /// How rows change; see newest_rows.hpp. Upserts go by the table's primary key.
 enum class RowChanges : std::uint8_t { Appends, Upserts, Changes };
 
+/// The files of a table form one sequence in the order of their names, unless 'scan.parallelism' asks for several tasks.
+enum class FileOrder : std::uint8_t { NoFiles, Sequential, Parallel };
+
 struct MetadataKey {
   std::string key;
   DataType type;
@@ -69,6 +72,7 @@ struct SourceProperties {
   std::optional<bool> late_per_split = {};    // 'scan.watermark.lateness'
   /// What reading uses up, so that a job can have only one source of it: "the slot 'orders' of db:5432". Mostly empty.
   std::string consumes = {};
+  FileOrder file_order = FileOrder::NoFiles;
 };
 
 /// Every reader of the rows drops those in which this column has none of these values.

@@ -153,9 +153,7 @@ ScannedStream restore_metadata(GraphBuilder& builder, const Scan::Spec& spec, co
 /// files becomes idle, so that the table's other tasks can proceed. Flink by default reads such a table in one task, which never becomes
 /// idle, so a join with the table waits for its next file. To match that, Weir also reads it in one task and hides that task's idleness.
 bool must_hold_watermark(const ScannedTable& table) {
-  const rows::ConnectedTable& connected = table.table.connected;
-  return connected.connector() == "filesystem" && !table.reading.bounded && !table.reading.idle_timeout &&
-         connected.spec().options.text("scan.parallelism").value_or("1") == "1";
+  return table.reading.file_order == rows::FileOrder::Sequential && !table.reading.bounded && !table.reading.idle_timeout;
 }
 
 /// Adds what, besides the data itself, decides which rows of a table are late.
@@ -179,10 +177,9 @@ void describe_watermark(const ScannedTable& table, Description& description) {
 
 /// The files of a changelog are read in the order of their names, unless they are read in parallel or appear later.
 void describe_file_order(const ScannedTable& table, Description& description) {
-  const rows::TableSpec& spec = table.table.connected.spec();
-  if (table.table.connected.connector() != "filesystem" || table.reading.changes == RowChanges::Appends) return;
-  if (!table.reading.bounded || spec.options.text("scan.parallelism").value_or("1") != "1")
-    description.depends_on(Dependency::Kind::ArrivalOrder, "changes of one row in several files of " + spec.name);
+  if (table.reading.file_order == rows::FileOrder::NoFiles || table.reading.changes == RowChanges::Appends) return;
+  if (!table.reading.bounded || table.reading.file_order == rows::FileOrder::Parallel)
+    description.depends_on(Dependency::Kind::ArrivalOrder, "changes of one row in several files of " + table.table.connected.spec().name);
 }
 
 /// Forwards rows and watermarks, but not idleness. It declares itself a watermark generator so that the task leaves idleness to it.
