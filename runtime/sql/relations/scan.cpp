@@ -280,11 +280,17 @@ RelationPtr Scan::as_upserts(const ColumnList& key) const {
 
 bool Scan::normalises() const { return table().reading.changes == RowChanges::Upserts && !spec_.as_upserts; }
 
-ColumnList Scan::paths_to_read() const {
+ColumnList Scan::columns_with_keys() const {
   ColumnList numbers = spec_.columns;
   const ColumnList& key = table().table.connected.spec().primary_key;
-  if (normalises() || spec_.as_upserts) numbers.insert(numbers.end(), key.begin(), key.end());
+  if (normalises()) numbers.insert(numbers.end(), key.begin(), key.end());
   if (restores_metadata()) std::ranges::copy(row_identity(table()), std::back_inserter(numbers));
+  return as_set(std::move(numbers));
+}
+
+ColumnList Scan::paths_to_read() const {
+  ColumnList numbers = columns_with_keys();
+  if (spec_.as_upserts) std::ranges::copy(table().table.connected.spec().primary_key, std::back_inserter(numbers));
   if (table().watermark && spec_.timed) {
     add_columns(numbers, table().watermark->time);
     add_columns(numbers, table().watermark->value);
@@ -332,10 +338,7 @@ RowStream Scan::build(GraphBuilder& builder) const {
   } catch (const rows::TableError& error) {
     table().table.fail(error, location());
   }
-  ColumnList needed = spec_.columns;
-  const ColumnList& primary_key = connected.spec().primary_key;
-  if (normalises()) needed.insert(needed.end(), primary_key.begin(), primary_key.end());
-  if (restores_metadata()) std::ranges::copy(row_identity(table()), std::back_inserter(needed));
+  const ColumnList needed = columns_with_keys();
   if (table().watermark && spec_.timed) read = add_event_time(builder, spec_, std::move(read), needed);
   if (holds_watermark) {
     GraphNode node;
@@ -344,8 +347,8 @@ RowStream Scan::build(GraphBuilder& builder) const {
     read.stream = builder.add(std::move(node), {forwarded(read.stream)}, read.stream.type);
   }
   if (normalises()) {
-    read = select_numbers(builder, table(), read, as_set(std::move(needed)));
-    const ColumnList key = renumbered(primary_key, inverse_mapping(read.numbers, table().paths.size()));
+    read = select_numbers(builder, table(), read, needed);
+    const ColumnList key = renumbered(connected.spec().primary_key, inverse_mapping(read.numbers, table().paths.size()));
     read.stream = builder.add({.name = connected.spec().name + "/newest rows",
                                .make = rows::changes_of_upserts(read.stream.type, {key, key}, table().time_to_live),
                                .inputs = {partitioned_by(read.stream, key)},

@@ -93,6 +93,8 @@ class Scan final : public Relation {
 
  private:
   bool normalises() const;
+  /// Returns the scan's columns and those by which its own operators identify a row.
+  ColumnList columns_with_keys() const;
   ColumnList paths_to_read() const;
 
   Spec spec_;
