@@ -8,7 +8,7 @@ namespace weir {
 namespace {
 
 constexpr std::size_t kMostHeldBytes = 2 * kObjectPieceBytes;  // one piece is on its way while the next one waits
-constexpr Duration kIdle{60'000};                              // between two wakes of a thread that has nothing to do
+constexpr Duration kUploaderIdle{60'000};                              // between two wakes of a thread that has nothing to do
 
 }  // namespace
 
@@ -97,7 +97,7 @@ void ObjectUploader::serve() {
     checked_ = true;
     thread_.answered();
   }
-  for (auto lock = thread_.lock(); thread_.await(lock, kIdle, [&] { return next_work() != parts_.end(); });) {
+  for (auto lock = thread_.lock(); thread_.await(lock, kUploaderIdle, [&] { return next_work() != parts_.end(); });) {
     const auto part = next_work();
     if (part == parts_.end()) continue;
     const bool due = part->is_covered_by(released_);

@@ -11,7 +11,7 @@
 namespace weir::rows {
 namespace {
 
-constexpr std::uint64_t kSignBit = std::uint64_t{1} << 63U;
+constexpr std::uint64_t kSignMask = std::uint64_t{1} << 63U;
 
 void append_ordered_word(std::uint64_t word, std::string& out) {
   const std::uint64_t swapped = __builtin_bswap64(word);
@@ -22,12 +22,12 @@ std::uint64_t ordered_word(std::string_view bytes) { return __builtin_bswap64(lo
 
 void append_ordered_real(double value, std::string& out) {
   const auto bits = std::bit_cast<std::uint64_t>(std::isnan(value) ? std::numeric_limits<double>::quiet_NaN() : value);
-  append_ordered_word((bits & kSignBit) != 0 ? ~bits : bits ^ kSignBit, out);
+  append_ordered_word((bits & kSignMask) != 0 ? ~bits : bits ^ kSignMask, out);
 }
 
 double ordered_real(std::string_view bytes) {
   const std::uint64_t word = ordered_word(bytes);
-  return std::bit_cast<double>((word & kSignBit) != 0 ? word ^ kSignBit : ~word);
+  return std::bit_cast<double>((word & kSignMask) != 0 ? word ^ kSignMask : ~word);
 }
 
 void append_ordered(const Vector& values, std::size_t row, std::string& out) {
@@ -36,14 +36,14 @@ void append_ordered(const Vector& values, std::size_t row, std::string& out) {
     case Storage::Float: return append_ordered_real(values.values<float>()[row], out);
     case Storage::Double: return append_ordered_real(values.values<double>()[row], out);
     case Storage::Int128:
-      append_ordered_word(static_cast<std::uint64_t>(values.integer(row) >> 64U) ^ kSignBit, out);
+      append_ordered_word(static_cast<std::uint64_t>(values.integer(row) >> 64U) ^ kSignMask, out);
       return append_ordered_word(static_cast<std::uint64_t>(values.integer(row)), out);
-    default: return append_ordered_word(static_cast<std::uint64_t>(values.integer(row)) ^ kSignBit, out);
+    default: return append_ordered_word(static_cast<std::uint64_t>(values.integer(row)) ^ kSignMask, out);
   }
 }
 
 void push_ordered(std::string_view bytes, Vector& out) {
-  const auto first = [&] { return static_cast<std::int64_t>(ordered_word(bytes) ^ kSignBit); };
+  const auto first = [&] { return static_cast<std::int64_t>(ordered_word(bytes) ^ kSignMask); };
   switch (out.storage()) {
     case Storage::Text: return out.push(Text(bytes));
     case Storage::Float: return out.push(static_cast<float>(ordered_real(bytes)));

@@ -12,15 +12,15 @@
 namespace weir::rows {
 namespace {
 
-constexpr std::size_t kWordBytes = 8;
-constexpr std::size_t kMessageHeadBytes = 2 * kWordBytes;
+constexpr std::size_t kFieldBytes = 8;
+constexpr std::size_t kMessageHeadBytes = 2 * kFieldBytes;
 constexpr std::uint64_t kLongestMessageBytes = std::uint64_t{1} << 31;  // offsets within a column have 31 bits
 
-std::size_t in_whole_words(std::size_t bytes) { return (bytes + kWordBytes - 1) / kWordBytes * kWordBytes; }
+std::size_t in_whole_words(std::size_t bytes) { return (bytes + kFieldBytes - 1) / kFieldBytes * kFieldBytes; }
 
 std::uint64_t message_word(std::string_view message, std::size_t number) {
   std::uint64_t word = 0;
-  std::memcpy(&word, message.data() + number * kWordBytes, kWordBytes);
+  std::memcpy(&word, message.data() + number * kFieldBytes, kFieldBytes);
   return word;
 }
 
@@ -43,20 +43,20 @@ MessageWriter& MessageWriter::add(std::string_view bytes) {
 }
 
 std::string MessageWriter::bytes() const {
-  const std::array<std::uint64_t, 2> head{sizes_.size(), sizes_.size() * kWordBytes + parts_.size()};
+  const std::array<std::uint64_t, 2> head{sizes_.size(), sizes_.size() * kFieldBytes + parts_.size()};
   if (head[1] >= kLongestMessageBytes) throw PermanentFailure("a batch for Python, with the state of its keys, must be smaller than 2 GiB");
   std::string message;
   message.reserve(kMessageHeadBytes + head[1]);
   message.append(reinterpret_cast<const char*>(head.data()), kMessageHeadBytes);
-  message.append(reinterpret_cast<const char*>(sizes_.data()), sizes_.size() * kWordBytes).append(parts_);
+  message.append(reinterpret_cast<const char*>(sizes_.data()), sizes_.size() * kFieldBytes).append(parts_);
   return message;
 }
 
 MessageReader::MessageReader(std::string message) : message_(std::move(message)) {
-  if (message_.size() < kMessageHeadBytes || message_.size() % kWordBytes != 0) fail_python_message();
+  if (message_.size() < kMessageHeadBytes || message_.size() % kFieldBytes != 0) fail_python_message();
   count_ = message_word(message_, 0);
-  if (count_ > (message_.size() - kMessageHeadBytes) / kWordBytes) fail_python_message();
-  at_ = kMessageHeadBytes + count_ * kWordBytes;
+  if (count_ > (message_.size() - kMessageHeadBytes) / kFieldBytes) fail_python_message();
+  at_ = kMessageHeadBytes + count_ * kFieldBytes;
 }
 
 std::string_view MessageReader::take() {

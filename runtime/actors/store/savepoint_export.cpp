@@ -9,7 +9,7 @@
 namespace weir {
 namespace {
 
-constexpr std::uint64_t kRequestBytes = 8 << 20;
+constexpr std::uint64_t kExportBytes = 8 << 20;
 
 void remove_directory(const std::filesystem::path& directory) {
   std::error_code ignored;  // what is left takes room and does no harm
@@ -34,7 +34,7 @@ SavepointExport::~SavepointExport() {
 
 std::vector<wire::PartName> SavepointExport::next() {
   std::vector<wire::PartName> names;
-  for (std::uint64_t bytes = 0; asked_ < parts_.size() && bytes < kRequestBytes; ++asked_) {
+  for (std::uint64_t bytes = 0; asked_ < parts_.size() && bytes < kExportBytes; ++asked_) {
     names.push_back(name_of_part(parts_[asked_].chunk));
     bytes += parts_[asked_].bytes;
   }

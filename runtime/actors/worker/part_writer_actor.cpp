@@ -16,9 +16,9 @@
 namespace weir {
 namespace {
 
-constexpr std::size_t kRequestBytes = 8 << 20;  // of parts that go to the store together
+constexpr std::size_t kWriteBytes = 8 << 20;  // of parts that go to the store together
 constexpr std::size_t kLeastRequestBytes = 512 << 10;  // while none is under way; less than any task may have waiting here
-constexpr std::size_t kLargestPart = BoundedStream::kLongestMessage - 2 * kRequestBytes;  // in one message with others
+constexpr std::size_t kLargestPart = BoundedStream::kLongestMessage - 2 * kWriteBytes;  // in one message with others
 
 class PartWriter {
  public:
@@ -157,7 +157,7 @@ class PartWriter {
   }
 
   void flush_if_due() {
-    if (waiting_bytes_ >= (requests_.empty() ? kLeastRequestBytes : kRequestBytes)) flush();
+    if (waiting_bytes_ >= (requests_.empty() ? kLeastRequestBytes : kWriteBytes)) flush();
   }
 
   void flush() {

@@ -14,7 +14,7 @@ namespace weir {
 namespace {
 
 constexpr std::uintmax_t kMostBytesRead = kMostLogBytes;  // that are read
-constexpr std::size_t kLongestLine = 4000;  // bytes
+constexpr std::size_t kMaxLogLine = 4000;  // bytes
 constexpr std::size_t kLineCost = 16;       // bytes that a line takes on its way, beside its own
 constexpr std::size_t kMostAttempts = 20;   // as a rule logs of ten are kept
 constexpr std::string_view kEnding = ".log";
@@ -78,7 +78,7 @@ std::vector<std::string> last_lines(std::string_view text, Room& room) {
   std::size_t bytes = 0;
   while (!text.empty()) {
     const std::size_t end = std::min(text.find('\n'), text.size());
-    lines.emplace_back(text.substr(0, std::min(end, kLongestLine)));
+    lines.emplace_back(text.substr(0, std::min(end, kMaxLogLine)));
     bytes += cost(lines.back());
     while (!lines.empty() && (lines.size() > room.lines || bytes > room.bytes)) {
       bytes -= cost(lines.front());
@@ -94,7 +94,7 @@ std::vector<std::string> last_lines(std::string_view text, Room& room) {
 /// Empty when it was told to end, or nothing is known.
 std::string end_told_in(const std::filesystem::path& file) {
   std::string text = last_bytes(file, kMostBytesRead).value_or("");
-  text.resize(std::min({text.size(), text.find('\n'), kLongestLine}));
+  text.resize(std::min({text.size(), text.find('\n'), kMaxLogLine}));
   return text;
 }
 

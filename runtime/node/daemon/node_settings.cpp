@@ -12,7 +12,7 @@ namespace weir {
 namespace {
 
 constexpr std::uint32_t kMost = 100'000;  // of slots, threads, checkpoints: beyond it a number is a mistake
-constexpr std::size_t kLongestName = 64;
+constexpr std::size_t kLongestNodeName = 64;
 const std::vector<std::string> kLevels = {"debug", "info", "warning", "error"};
 
 using Kind = NodeSetting::Kind;
@@ -115,9 +115,9 @@ Result<std::optional<Address>> parse_postgres(const std::string& text) {
 
 Result<std::string> parse_name(const std::string& text) {
   const auto fits = [](char c) { return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '-' || c == '_' || c == '.'; };
-  if (text.size() <= kLongestName && std::all_of(text.begin(), text.end(), fits)) return text;
+  if (text.size() <= kLongestNodeName && std::all_of(text.begin(), text.end(), fits)) return text;
   return Error{"'" + text + "' is not a valid name: it may contain letters, digits, '-', '_' and '.', and its maximum length is " +
-               std::to_string(kLongestName)};
+               std::to_string(kLongestNodeName)};
 }
 
 Result<LogLevel> parse_level(const std::string& text) {

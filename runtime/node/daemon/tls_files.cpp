@@ -17,7 +17,7 @@ namespace {
 
 using openssl::Certificate;
 
-constexpr std::uintmax_t kMostBytes = 1 << 20;  // of a PEM file
+constexpr std::uintmax_t kMaxPemBytes = 1 << 20;  // of a PEM file
 constexpr std::size_t kLeastToken = 16;         // characters
 
 Result<std::string> content(const std::filesystem::path& file, const std::string& what) {
@@ -26,7 +26,7 @@ Result<std::string> content(const std::filesystem::path& file, const std::string
   const auto status = std::filesystem::status(file, error);
   if (!std::filesystem::exists(status)) return failed(error && error != std::errc::no_such_file_or_directory ? error.message() : "it does not exist");
   if (!std::filesystem::is_regular_file(status)) return failed("it is not a file");
-  if (std::filesystem::file_size(file, error) > kMostBytes) return failed("it is larger than 1 MiB");
+  if (std::filesystem::file_size(file, error) > kMaxPemBytes) return failed("it is larger than 1 MiB");
   std::ifstream in(file, std::ios::binary);
   if (!in) return failed(std::strerror(errno));
   return std::string(std::istreambuf_iterator<char>(in), {});

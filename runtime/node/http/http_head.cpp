@@ -10,7 +10,7 @@ namespace weir {
 namespace {
 
 constexpr std::size_t kLongestTarget = 2048;
-constexpr std::size_t kLongestLine = 8000;  // the library takes 8192
+constexpr std::size_t kMaxHeaderLine = 8000;  // the library takes 8192
 constexpr std::size_t kMostHeaders = 64;
 constexpr std::size_t kMostLengthDigits = 18;
 constexpr std::string_view kLineEnd = "\r\n";
@@ -63,7 +63,7 @@ class HeadReader {
 
   std::optional<HttpRefusal> header(std::string_view line) {
     if (++headers_ > kMostHeaders) return HttpRefusal{http::kHeadersTooLarge, "there are more than " + std::to_string(kMostHeaders) + " headers"};
-    if (line.size() > kLongestLine) return HttpRefusal{http::kHeadersTooLarge, "a header is longer than " + std::to_string(kLongestLine) + " bytes"};
+    if (line.size() > kMaxHeaderLine) return HttpRefusal{http::kHeadersTooLarge, "a header is longer than " + std::to_string(kMaxHeaderLine) + " bytes"};
     const std::size_t colon = std::min(line.find(':'), line.size());
     if (colon == line.size() || !is_name(line.substr(0, colon)) || !is_value(line.substr(colon + 1)))
       return HttpRefusal{http::kBadRequest, "a header is malformed"};
