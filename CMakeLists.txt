@@ -83,6 +83,10 @@ foreach(layer coordination coordination_cluster wire_cluster consensus actors_cl
   weir_optimize_less(weir_${layer} -O1)
 endforeach()
 weir_optimize_less(weir_actors -O1 GROUP runtime/actors/embedded)
+if(WEIR_QUICK)  # of the layers that records pass through, these take the longest to compile
+  weir_optimize_less(weir_actors -Og)
+  weir_optimize_less(weir_operators -Og)
+endif()
 
 add_executable(weir runtime/shell/main.cpp)
 target_link_libraries(weir PRIVATE weir_shell weir_admin Weir::weir)

@@ -3,7 +3,7 @@
 # --source-file filter, and a file of which no test case runs fails. Files ending in _long.cpp carry the
 # label 'long' and are left out of the fast set. README.md explains how the other tests do less work in the fast set.
 #
-# Most tests take longer to compile than to run, so they are not optimised; those that run thousands of cases are, a little.
+# Most tests take longer to compile than to run, so they are compiled with -Og; those that run thousands of cases use -O1.
 
 # Nexmark's events and what its queries must give, for tests and benchmarks alike.
 file(GLOB nexmark_sources CONFIGURE_DEPENDS "support/nexmark/*.cpp")
@@ -52,13 +52,13 @@ function(weir_add_tests folder)
   target_link_libraries(${binary} PRIVATE weir_test_support ${tests_LINK})
   if(NOT binary MATCHES "^(unit_actors|e2e)$")  # CAF 0.17 violates a precondition when these spawn actors without arguments
     weir_check_bounds(${binary})
-  elseif(NOT WEIR_SANITIZE STREQUAL "off")
+  elseif(WEIR_QUICK OR NOT WEIR_SANITIZE STREQUAL "off")
     target_compile_options(${binary} PRIVATE -U_GLIBCXX_ASSERTIONS)
   endif()
   if(kind MATCHES "^(property|golden|sim)$")
     weir_optimize_less(${binary} -O1)
   else()
-    weir_optimize_less(${binary} -O0)
+    weir_optimize_less(${binary} -Og)
   endif()
 
   foreach(source IN LISTS sources)
@@ -93,7 +93,7 @@ if(WEIR_BUILD_TESTS)
     cmake_path(GET source STEM name)
     weir_add_job(${name} "${source}" ${${name}_options})
     if(name MATCHES "^(kept_state|own_metrics|paced_lines|troubles)$")  # few records
-      weir_optimize_less(${name} -O0)
+      weir_optimize_less(${name} -Og)
     else()
       weir_optimize_less(${name} -O1)
     endif()
@@ -105,13 +105,13 @@ if(WEIR_BUILD_TESTS)
   add_library(weir_contract STATIC EXCLUDE_FROM_ALL ${contract_sources})
   target_link_libraries(weir_contract PUBLIC weir_test_support)
   target_include_directories(weir_contract PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}/connectors")
-  weir_optimize_less(weir_contract -O0)
+  weir_optimize_less(weir_contract -Og)
   weir_group_sources(weir_contract)
   # What the connectors' contract jobs share. Bundles contain it, so it is compiled like a job and links none of Weir's libraries.
   add_library(weir_contract_job OBJECT EXCLUDE_FROM_ALL connectors/contract/jobs/contract_job.cpp)
   target_include_directories(weir_contract_job PUBLIC "${WEIR_INCLUDE_DIR}" "${CMAKE_CURRENT_SOURCE_DIR}" connectors)
   target_compile_options(weir_contract_job PRIVATE -fPIC $<$<CXX_COMPILER_ID:GNU>:-fno-gnu-unique>)
-  weir_optimize_less(weir_contract_job -O0)
+  weir_optimize_less(weir_contract_job -Og)
 
   # What needs a connector to another system: tests/connectors/NAME is a binary of that name, and runs the jobs in its folder jobs.
   get_property(connectors GLOBAL PROPERTY WEIR_BUILT_CONNECTORS)
@@ -122,7 +122,7 @@ if(WEIR_BUILD_TESTS)
       cmake_path(GET source STEM name)
       weir_add_job(${name} "${source}" CONNECTORS ${connector})
       target_link_libraries(${name} PRIVATE weir_contract_job)
-      weir_optimize_less(${name} -O0)
+      weir_optimize_less(${name} -Og)
       add_dependencies(${connector} weir ${name} ${name}_bundle)
     endforeach()
   endforeach()
@@ -133,7 +133,7 @@ if(WEIR_BUILD_TESTS)
       LINK weir_contract Weir::kafka Weir::avro Weir::protobuf PkgConfig::weir_kafka_client PkgConfig::weir_postgres_client)
     target_sources(servers PRIVATE connectors/kafka/broker.cpp connectors/kafka/topic.cpp connectors/kafka/topic_events.cpp)
     weir_add_job(shop_totals connectors/servers/jobs/shop_totals.cpp CONNECTORS kafka postgres)
-    weir_optimize_less(shop_totals -O0)
+    weir_optimize_less(shop_totals -Og)
     add_dependencies(servers weir auction_bids auction_bids_bundle order_changes shop_totals_bundle)
   endif()
 
@@ -210,11 +210,11 @@ if(WEIR_BUILD_TESTS)
   add_custom_target(sql DEPENDS weir sql_demo visits_bundle)
   add_executable(model_steps sql/model_steps.cpp)  # sql/models_test.py runs it, with the libraries and models that it needs
   target_link_libraries(model_steps PRIVATE Weir::weir doctest::doctest)
-  weir_optimize_less(model_steps -O0)
+  weir_optimize_less(model_steps -Og)
   add_dependencies(sql model_steps)
   if(TARGET Weir::lake)
     weir_add_job(parquet_copy sql/parquet_copy.cpp CONNECTORS lake)
-    weir_optimize_less(parquet_copy -O0)
+    weir_optimize_less(parquet_copy -Og)
     add_dependencies(sql parquet_copy parquet_copy_bundle)
   endif()
   file(GLOB sql_folders CONFIGURE_DEPENDS RELATIVE "${CMAKE_CURRENT_SOURCE_DIR}/sql/cases" "sql/cases/*/*.sql")

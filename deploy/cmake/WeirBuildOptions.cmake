@@ -2,7 +2,7 @@
 
 option(WEIR_BUILD_TESTS "Build the tests" ${PROJECT_IS_TOP_LEVEL})
 option(WEIR_BUILD_EXAMPLES "Build the examples" ${PROJECT_IS_TOP_LEVEL})
-option(WEIR_QUICK_EXAMPLES "Compile the examples with -O1, which is faster to build and slower to run" OFF)
+option(WEIR_QUICK "Optimise less and compile each library as one source, which is faster to build and slower to run" OFF)
 option(WEIR_BUILD_BENCHMARKS "Define the target 'bench' (built only when asked for)" ${PROJECT_IS_TOP_LEVEL})
 option(WEIR_INSTALL "Install Weir's libraries, headers and CMake package" ${PROJECT_IS_TOP_LEVEL})
 set(WEIR_SANITIZE off CACHE STRING "off, address (with undefined behaviour) or thread")
@@ -51,20 +51,26 @@ if(WEIR_SANITIZE STREQUAL "address" AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   add_compile_options(-Og --param=asan-instrumentation-with-call-threshold=0)
 endif()
 
+if(WEIR_QUICK)
+  add_compile_options(-O1 $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
+  add_compile_definitions(_GLIBCXX_ASSERTIONS)
+endif()
+
 # weir_check_bounds(<target>...): the standard library checks indexes and other preconditions, and aborts the process if one is violated.
 function(weir_check_bounds)
   foreach(target IN LISTS ARGN)
-    if(TARGET ${target})
+    if(TARGET ${target} AND NOT WEIR_QUICK)
       target_compile_definitions(${target} PRIVATE _GLIBCXX_ASSERTIONS)
     endif()
   endforeach()
 endfunction()
 
 # weir_optimize_less(<target> <level> [GROUP <folder>]): in a release build; with GROUP, only that group of the target's sources.
+# -Og compiles faster than -O0, because it emits far fewer functions. A quick build uses it for all of these targets.
 # At -O1 g++ takes the unused alternatives of a std::variant or std::optional for uninitialised variables.
 function(weir_optimize_less target level)
   cmake_parse_arguments(PARSE_ARGV 2 less "" "GROUP" "")
-  if(WEIR_SANITIZE STREQUAL "address" AND level STREQUAL "-O1")
+  if(WEIR_QUICK OR WEIR_SANITIZE STREQUAL "address")
     set(level -Og)
   endif()
   set(options $<$<CONFIG:Release>:${level}> $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)

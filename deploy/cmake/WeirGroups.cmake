@@ -1,5 +1,6 @@
 # Unity builds. Most of the time that a source takes goes to parsing headers and instantiating their templates, so the sources of a folder
 # are compiled together in groups, cut where groups.txt says. A new source changes one group.
+# A quick build (WEIR_QUICK) compiles all sources of a target together, which halves its time and takes up to 4 GiB of memory.
 #
 # CMake's own UNITY_BUILD is not used: it includes sources by absolute paths, so clones could not share a compiler cache, and it cannot
 # give each test a namespace.
@@ -24,7 +25,7 @@ function(weir_group_sources target)
   set(compiled "")
   set(written "")
   foreach(source IN LISTS sources)
-    weir_find_group("${source}" group)
+    weir_find_group(${target} "${source}" group)
     if(group)
       list(APPEND groups ${group})
       list(APPEND members_${group} "${source}")
@@ -58,8 +59,8 @@ function(weir_group_sources target)
   target_compile_options(${target} PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)
 endfunction()
 
-# The name of a source's group: its folder, and the last cut before it. Empty for a source that is compiled alone.
-function(weir_find_group source result)
+# The name of a source's group: its folder (in a quick build, its target), and the last cut before it. Empty for a source that is compiled alone.
+function(weir_find_group target source result)
   set(${result} "" PARENT_SCOPE)
   cmake_path(RELATIVE_PATH source BASE_DIRECTORY "${PROJECT_SOURCE_DIR}" OUTPUT_VARIABLE path)
   if(NOT path MATCHES "^((runtime|state|operators|connectors|tests|examples)(/.+)?)/([^/]+)\\.cpp$")
@@ -72,6 +73,11 @@ function(weir_find_group source result)
   if("!${name}" IN_LIST cuts OR (WEIR_APART AND path MATCHES "${WEIR_APART}"))
     return()
   endif()
+  if(WEIR_QUICK)
+    set(group ${target})
+    list(FILTER cuts INCLUDE REGEX "^\\*")
+  endif()
+  list(TRANSFORM cuts REPLACE "^\\*" "")
   foreach(cut IN LISTS cuts)
     if(NOT cut MATCHES "^!" AND name STRGREATER_EQUAL cut)
       set(group "${folder}/from_${cut}")

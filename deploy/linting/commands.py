@@ -5,7 +5,7 @@ import pathlib
 import re
 import shlex
 
-BUILD = pathlib.Path("build")
+BUILDS = [pathlib.Path("build"), pathlib.Path("build-quick")]
 ONLY_GXX = {"-fno-gnu-unique", "-Wno-subobject-linkage", "-Wno-restrict", "-Wno-stringop-overflow", "-mstringop-strategy=libcall"}
 PRECOMPILED_HEADER = re.compile(r' -Winvalid-pch -include ("[^"]*"|\S+)')
 
@@ -16,13 +16,19 @@ def options_of(command: str) -> list[str]:
     return [word for word in words[1 : words.index("-o")] if word not in ONLY_GXX and not word.startswith("--param=")]
 
 
+def latest_build() -> pathlib.Path:
+    logs = [log for build in BUILDS if (log := build / ".ninja_log").exists()]
+    return max(logs, key=lambda log: log.stat().st_mtime).parent if logs else BUILDS[0]
+
+
 def compilations() -> dict[str, dict[str, str]]:
     """The entry of compile_commands.json that compiles each source, by the source's path from the project's root."""
     root = pathlib.Path.cwd()
+    build = latest_build()
     found = {}
-    for entry in json.loads((BUILD / "compile_commands.json").read_text(encoding="utf-8")):
+    for entry in json.loads((build / "compile_commands.json").read_text(encoding="utf-8")):
         file = pathlib.Path(entry["file"])
-        if not file.is_relative_to(root / BUILD):
+        if not file.is_relative_to(root / build):
             sources = [file.relative_to(root).as_posix()]
         elif file.exists():
             sources = re.findall(r'^#include "(.*\.cpp)"', file.read_text(encoding="utf-8"), re.MULTILINE)
