@@ -12,7 +12,7 @@ namespace {
 MessageScan topic_scan_of(KafkaTable kind, const TableSpec& table) {
   using enum MessageField;
   return {.shape = message_shape_of(kind, table),
-          .metadata = {{"topic", Topic},
+          .metadata = {{.key = "topic", .field = Topic, .is_stable = true},
                        {"headers", Headers},
                        {"timestamp", Timestamp},
                        {"partition", Partition},

@@ -18,7 +18,7 @@ QueueScan mqtt_scan_of(const TableSpec& table) {
   return {.queue = subscription.filter,
           .connect = mqtt::subscriber(subscription),
           .payload = payload_of(table),
-          .metadata = {{"topic", MessageField::Topic}},
+          .metadata = {{.key = "topic", .field = MessageField::Topic, .is_stable = true}},
           .acknowledging = on_receipt ? Acknowledging::OnReceipt : Acknowledging::AfterCheckpoints,
           .consumes = "the 'client-id' '" + subscription.client_id + "' of " + subscription.server.address};
 }

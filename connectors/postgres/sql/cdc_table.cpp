@@ -179,9 +179,9 @@ class CdcConnector final : public TableConnector {
   SourceProperties reading(const TableSpec& table) const override {
     const DataType text = DataType::of(TypeId::VarChar).not_null();
     return {.changes = capture_of(table).tables.front().identity == PostgresIdentity::Key ? RowChanges::Upserts : RowChanges::Changes,
-            .metadata = {{"table_name", text},
-                         {"schema_name", text},
-                         {"database_name", text},
+            .metadata = {{.key = "table_name", .type = text, .is_stable = true},
+                         {.key = "schema_name", .type = text, .is_stable = true},
+                         {.key = "database_name", .type = text, .is_stable = true},
                          {"op_ts", DataType::of(TypeId::TimestampLtz, kMillisPrecision).not_null()},
                          {"row_kind", text}},
             .consumes = "the slot '" + table.options.required("slot.name") + "' of " + table.options.required("hostname") + ":" +

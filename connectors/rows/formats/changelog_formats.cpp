@@ -68,25 +68,26 @@ class ChangelogFormat final : public TableFormat {
 };
 
 DataType string_metadata() { return DataType::of(TypeId::VarChar); }
+MetadataKey stable_string(std::string key) { return {.key = std::move(key), .type = string_metadata(), .is_stable = true}; }
 DataType time_metadata() { return DataType::of(TypeId::TimestampLtz, kMillisPrecision); }
 
 }  // namespace
 
 TableFormatPtr debezium_format(const TableOptions& options) {
   using enum EnvelopeMetadata::Form;
-  std::vector<EnvelopeMetadata> metadata{{{"schema", string_metadata()}, "schema", BesidePayload},
+  std::vector<EnvelopeMetadata> metadata{{stable_string("schema"), "schema", BesidePayload},
                                          {{"ingestion-timestamp", time_metadata()}, "ts_ms"},
                                          {{"source.timestamp", time_metadata()}, "source", Value, "ts_ms"},
-                                         {{"source.database", string_metadata()}, "source", Value, "db"},
-                                         {{"source.schema", string_metadata()}, "source", Value, "schema"},
-                                         {{"source.table", string_metadata()}, "source", Value, "table"},
+                                         {stable_string("source.database"), "source", Value, "db"},
+                                         {stable_string("source.schema"), "source", Value, "schema"},
+                                         {stable_string("source.table"), "source", Value, "table"},
                                          {{"source.properties", DataType::map(string_metadata(), string_metadata())}, "source"}};
   return std::make_shared<ChangelogFormat>(options, debezium_envelope(), std::move(metadata));
 }
 
 TableFormatPtr canal_format(const TableOptions& options) {
-  std::vector<EnvelopeMetadata> metadata{{{"database", string_metadata()}, "database"},
-                                         {{"table", string_metadata()}, "table"},
+  std::vector<EnvelopeMetadata> metadata{{stable_string("database"), "database"},
+                                         {stable_string("table"), "table"},
                                          {{"sql-type", DataType::map(string_metadata(), DataType::of(TypeId::Int))}, "sqlType"},
                                          {{"pk-names", DataType::array(string_metadata())}, "pkNames"},
                                          {{"ingestion-timestamp", time_metadata()}, "ts"},
@@ -95,8 +96,8 @@ TableFormatPtr canal_format(const TableOptions& options) {
 }
 
 TableFormatPtr maxwell_format(const TableOptions& options) {
-  std::vector<EnvelopeMetadata> metadata{{{"database", string_metadata()}, "database"},
-                                         {{"table", string_metadata()}, "table"},
+  std::vector<EnvelopeMetadata> metadata{{stable_string("database"), "database"},
+                                         {stable_string("table"), "table"},
                                          {{"primary-key-columns", DataType::array(string_metadata())}, "primary_key_columns"},
                                          {{"ingestion-timestamp", time_metadata()}, "ts", EnvelopeMetadata::Form::Seconds}};
   return std::make_shared<ChangelogFormat>(options, maxwell_envelope(), std::move(metadata));

@@ -21,6 +21,7 @@ enum class MessageField : std::uint8_t {
 struct MessageMetadata {
   std::string key;
   MessageField field;
+  bool is_stable = false;  // see MetadataKey
 };
 
 DataType metadata_type(MessageField field);

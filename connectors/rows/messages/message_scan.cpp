@@ -191,8 +191,8 @@ class ColumnDecoders::ColumnDecoder final : public messaging::Decoder {
 
 SourceProperties MessageScan::facts() const {
   SourceProperties facts{.changes = shape.changes()};
-  for (const MessageMetadata& own : metadata) facts.metadata.push_back({own.key, metadata_type(own.field)});
-  for (const MetadataKey& key : shape.value.facts.metadata) facts.metadata.push_back({"value." + key.key, key.type});
+  for (const MessageMetadata& own : metadata) facts.metadata.push_back({own.key, metadata_type(own.field), own.is_stable});
+  for (const MetadataKey& key : shape.value.facts.metadata) facts.metadata.push_back({"value." + key.key, key.type, key.is_stable});
   return facts;
 }
 

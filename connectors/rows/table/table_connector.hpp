@@ -54,6 +54,7 @@ enum class FileOrder : std::uint8_t { NoFiles, Sequential, Parallel };
 struct MetadataKey {
   std::string key;
   DataType type;
+  bool is_stable = false;  // the same in all changes of a row, as the name of its table is; it then helps to identify the row
 };
 
 struct SourceProperties {

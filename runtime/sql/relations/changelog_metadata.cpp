@@ -1,7 +1,6 @@
 #include <weir/sql/changelog_metadata.hpp>
 
 #include <algorithm>
-#include <array>
 #include <map>
 
 #include <weir/graph/inserted_operators.hpp>
@@ -15,11 +14,9 @@
 namespace weir::sql {
 namespace {
 
-/// Returns true for metadata other than the name of the row's topic, database, schema or table.
-bool varies_by_message(const rows::TableColumn& column) {
-  if (!column.metadata) return false;
-  constexpr std::array kNames{"topic", "database", "schema", "table", "database_name", "schema_name", "table_name"};
-  return std::ranges::count(kNames, column.metadata->substr(column.metadata->rfind('.') + 1)) == 0;
+bool varies_by_message(const ScannedTable& table, std::uint32_t number) {
+  const std::optional<std::string>& key = table.table.connected.spec().columns[number].metadata;
+  return key && !std::ranges::find(table.reading.metadata, *key, &rows::MetadataKey::key)->is_stable;  // reading() has checked the key
 }
 
 ColumnList varying_columns(const Scan& scan) {
@@ -27,9 +24,7 @@ ColumnList varying_columns(const Scan& scan) {
   for (std::uint32_t column = 0; column < scan.width(); ++column) {
     const rows::FieldPath* path = scan.path_of(column);
     const ColumnList numbers = path != nullptr ? ColumnList{scan.spec().columns[column]} : rows::columns_of(scan.table().watermark->time);
-    const auto varies = [&](std::uint32_t number) {
-      return varies_by_message(scan.table().table.connected.spec().columns[scan.table().paths[number].front()]);
-    };
+    const auto varies = [&](std::uint32_t number) { return varies_by_message(scan.table(), scan.table().paths[number].front()); };
     if (std::ranges::any_of(numbers, varies)) columns.push_back(column);
   }
   return columns;
@@ -78,8 +73,7 @@ ColumnList row_identity(const ScannedTable& table) {
   const rows::TableSpec& spec = table.table.connected.spec();
   ColumnList key = spec.primary_key;
   for (std::uint32_t number = 0; number < spec.columns.size(); ++number) {
-    const rows::TableColumn& column = spec.columns[number];
-    if (column.metadata ? !varies_by_message(column) : spec.primary_key.empty()) key.push_back(number);
+    if (spec.columns[number].metadata ? !varies_by_message(table, number) : spec.primary_key.empty()) key.push_back(number);
   }
   return as_set(std::move(key));
 }
