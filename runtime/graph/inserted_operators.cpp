@@ -6,12 +6,9 @@ namespace weir {
 
 std::string label_before_insertion(const Plan& plan, std::size_t graph_edge) {
   const std::vector<GraphNode>& nodes = plan.graph.nodes;
-  const auto is_inserted = [&](NodeId node) {
-    return nodes[node].name.find(kCompactionSuffix) != std::string::npos || nodes[node].name.find(kMetadataSuffix) != std::string::npos;
-  };
   const NodeId sender = plan.graph.edges[graph_edge].from;
   NodeId former = sender;
-  while (is_inserted(former)) {
+  while (nodes[former].inserted) {
     const auto input = std::ranges::find(plan.graph.edges, former, &GraphEdge::to);
     if (input == plan.graph.edges.end()) return {};
     former = input->from;

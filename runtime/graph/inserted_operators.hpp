@@ -3,16 +3,10 @@
 #pragma once
 
 #include <string>
-#include <string_view>
 
 #include <weir/graph/plan.hpp>
 
 namespace weir {
-
-/// Ends the name of the operator that compacts a changelog in batch mode, which release 0.12 has inserted after the scan.
-inline constexpr std::string_view kCompactionSuffix = "/remaining rows";
-/// Ends the name of the operator that restores the metadata of retractions, which release 0.14 has inserted after the scan.
-inline constexpr std::string_view kMetadataSuffix = "/metadata of current rows";
 
 /// Returns the label that an edge had before operators were inserted at its start. Empty for any other edge.
 std::string label_before_insertion(const Plan& plan, std::size_t graph_edge);

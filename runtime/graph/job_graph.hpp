@@ -71,6 +71,7 @@ struct GraphNode {
   Times times = Times::Passed;
   std::optional<std::uint32_t> most_parallelism = {};  // more tasks would write one file, or see parts of one whole
   bool rereadable = false;                             // of a source: a second reader gets the same records, and takes none from the first
+  bool inserted = false;                               // earlier releases planned the job without it; see inserted_operators.hpp
 };
 
 struct GraphEdge {

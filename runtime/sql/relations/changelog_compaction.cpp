@@ -1,6 +1,5 @@
 #include <weir/sql/changelog_compaction.hpp>
 
-#include <weir/graph/inserted_operators.hpp>
 #include <weir/rows/compacted_changes.hpp>
 #include <weir/sql/join.hpp>
 #include <weir/sql/optimiser.hpp>
@@ -24,11 +23,12 @@ std::set<const Relation*> scans_to_compact(const Relations& roots) {
 RowStream add_compaction(GraphBuilder& builder, const RowStream& changes, const std::string& table) {
   // Rows that are not partitioned yet go to a single task, which preserves their order for LAST_VALUE and similar aggregates.
   const RowInput in = partitioned_by(changes, changes.partitioned_by.empty() ? ColumnList() : changes.partitioned_by.front());
-  return builder.add({.name = table + std::string(kCompactionSuffix),
+  return builder.add({.name = table + "/remaining rows",
                       .make = rows::compacted_changes(changes.type, in.partitioned_by),
                       .inputs = {in},
                       .type = changes.type,
-                      .partitioned_by = changes.partitioned_by});
+                      .partitioned_by = changes.partitioned_by,
+                      .inserted = true});  // by release 0.12
 }
 
 }  // namespace weir::sql

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <map>
 
-#include <weir/graph/inserted_operators.hpp>
 #include <weir/rows/calc_operator.hpp>
 #include <weir/rows/calls.hpp>
 #include <weir/rows/newest_rows.hpp>
@@ -80,11 +79,12 @@ ColumnList row_identity(const ScannedTable& table) {
 
 RowStream add_metadata_restore(GraphBuilder& builder, const RowStream& changes, const std::string& table, const ColumnList& key,
                                const ColumnList& kept) {
-  const std::string name = table + std::string(kMetadataSuffix);
+  const std::string name = table + "/metadata of current rows";
   RowStream restored = builder.add({.name = name,
                                     .make = rows::rows_as_they_came(changes.type, {key, key}, rows::UnknownRetractions::Forward),
                                     .inputs = {partitioned_by(changes, key)},
-                                    .type = changes.type});
+                                    .type = changes.type,
+                                    .inserted = true});  // by release 0.14
   if (kept.size() == changes.type->fields().size()) return restored;
   // This is not an ordinary Calc, since that would renumber the names of the job's other Calcs, which checkpoints store.
   rows::Fields fields;
@@ -96,6 +96,7 @@ RowStream add_metadata_restore(GraphBuilder& builder, const RowStream& changes, 
   const rows::RowTypePtr type = rows::make_row_type(std::move(fields), rows::RowType::Signs::Some);
   GraphNode node;
   node.name = name + ", projected";
+  node.inserted = true;
   node.make = rows::calc_operator({rows::boolean_of(true), results, type});
   return builder.add(std::move(node), {forwarded(std::move(restored))}, type);
 }

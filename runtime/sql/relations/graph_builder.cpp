@@ -64,6 +64,7 @@ RowStream GraphBuilder::add(NewOperator spec) {
   }
   node.make = std::move(spec.make);
   node.starts_task = spec.starts_task;
+  node.inserted = spec.inserted;
   const bool keyed = std::ranges::count(spec.inputs, RowInput::Kind::Hash, &RowInput::kind) > 0;
   if (keyed && in_one_task_.contains(building_)) {
     node.parallelism = 1;

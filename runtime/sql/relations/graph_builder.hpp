@@ -62,6 +62,7 @@ struct NewOperator {
   /// As in RowStream: the output columns that hold the values by which the input was partitioned.
   std::vector<ColumnList> partitioned_by = {};
   bool starts_task = false;  // see GraphNode
+  bool inserted = false;     // see GraphNode
 };
 
 class GraphBuilder {
