@@ -36,8 +36,8 @@ struct Origin {
 /// "flights.csv:1042", or "unknown position".
 std::string to_text(const Origin& origin);
 
-/// What the engine can do with records of a type without knowing it. A C++ type has one static object; rows whose columns are told at run
-/// time have one that their operators and batches own.
+/// What the engine can do with records of a type without knowing it. A C++ type has one static object; dynamically typed rows
+/// have one that their operators and batches own.
 class RecordType {
  public:
   virtual Schema schema() const = 0;

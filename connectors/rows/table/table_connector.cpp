@@ -42,12 +42,6 @@ std::string connector_of(const TableSpec& table) { return "the connector '" + ta
 
 }  // namespace
 
-const DataType& type_at(const TableSpec& table, const FieldPath& path) {
-  const DataType* type = &table.columns.at(path.at(0)).type;
-  for (std::size_t depth = 1; depth < path.size(); ++depth) type = &type->fields.at(path[depth]).type;
-  return *type;
-}
-
 SourceProperties TableConnector::reading(const TableSpec& table) const {
   throw TableError({.option = "connector"}, connector_of(table) + " can only be written to");
 }

@@ -43,7 +43,6 @@ struct TableSpec {
 
 /// A column's number, then those of fields within ROWs.
 using FieldPath = std::vector<std::uint32_t>;
-const DataType& type_at(const TableSpec& table, const FieldPath& path);
 
 /// How rows change; see newest_rows.hpp. Upserts go by the table's primary key.
 enum class RowChanges : std::uint8_t { Appends, Upserts, Changes };
