@@ -22,19 +22,21 @@ void add_with_downstream(const JobGraph& graph, NodeId node, std::set<NodeId>& n
   }
 }
 
-/// Windows and joins store their progress in a list of ranges of key groups, each with a time.
-bool lists_key_ranges(const StateChunk& chunk) {
+/// A checkpoint does not record what a list is for. The schemas keep a user's own list of a similar name from being taken for progress.
+bool lists_progress(const StateChunk& chunk) {
   const Schema schema = parse_schema(chunk.schema).or_throw();
-  if (schema == Codec<std::tuple<std::uint32_t, std::uint32_t, std::int64_t>>::schema()) return true;  // of SQL's joins
-  return !schema.fields.empty() && schema.fields.front().first == "first_group";
+  if (chunk.table == "passed" && schema == Codec<std::vector<std::int64_t>>::schema()) return true;     // PassedTime
+  if (schema == Codec<std::tuple<std::uint32_t, std::uint32_t, std::int64_t>>::schema()) return true;  // GoneUntil
+  // FiredUpTo, DoneWith and ClosedWindows: a range of key groups with a time
+  return schema.fields.size() > 2 && schema.fields[0].first == "first_group" && schema.fields[1].first == "end_group";
 }
 
 bool stores_progress(const StateChunk& chunk, const GraphNode& node) {
   if (chunk.kind == ChunkKind::InFlight) return is_watermark(chunk);
   if (chunk.kind != ChunkKind::Union) return false;
-  if (chunk.table == kTaskTable || chunk.table == "passed") return true;
+  if (chunk.table == kTaskTable) return true;
   if (node.times == GraphNode::Times::Given && (chunk.table == "progress" || chunk.table == "watermark")) return true;
-  return chunk.block.rows > 0 && lists_key_ranges(chunk);
+  return chunk.block.rows > 0 && lists_progress(chunk);
 }
 
 }  // namespace
