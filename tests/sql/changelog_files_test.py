@@ -3,30 +3,65 @@
 
 import json
 import unittest
+from collections import Counter
 
 from harness import WeirTest
+from written_rows import rows_in, text_of
 
 FILES, CHANGES_PER_FILE, KEYS = 12, 300, 40
+
+
+def changelog_files(chance):
+    """Returns the text of each file by its name, and the last row of each remaining id with the name of its file."""
+    files, rows = {}, {}
+    for number in range(FILES):
+        name, lines = f"part-{number}.json", []
+        for step in range(CHANGES_PER_FILE):
+            key = chance.randrange(KEYS)
+            before, _ = rows.pop(key, (None, None))
+            after = {"id": key, "v": number * CHANGES_PER_FILE + step} if not before or chance.random() < 0.8 else None
+            lines.append(json.dumps({"op": "c" if not before else "u" if after else "d", "before": before, "after": after}))
+            if after:
+                rows[key] = after, name
+        files[name] = "\n".join(lines) + "\n"
+    return files, rows
+
+
+def check_order_through_kills(test, place, rows):
+    """Reads changelog_files() from the options `place`, with two kills and rescales. Each change must be written once, and in order."""
+    script = f"""SET 'table.exec.source.cdc-events-duplicate' = 'true';
+        CREATE TABLE t (id INT PRIMARY KEY NOT ENFORCED, v INT) WITH ('connector' = 'filesystem', {place}, 'format' = 'debezium-json');
+        CREATE TABLE copied (id INT, v INT) WITH ('connector' = 'filesystem', 'path' = 'out', 'format' = 'debezium-json',
+                                                  'auto-compaction' = 'true');
+        INSERT INTO copied SELECT id, v FROM t;"""
+    options = ["--quiet", "--state-dir=state", "--checkpoint-interval=20ms"]
+
+    def written():
+        """Returns the value of each insertion and update, which is its position in the changelog."""
+        changes = [json.loads(line) for file in test.folder.glob("out/part-*") for line in file.read_text().splitlines()]
+        return sorted(change["after"]["v"] for change in changes if change["after"])
+
+    for parallelism, files, words in [(3, 1, []), (2, 3, ["--resume"])]:
+        paced = "SET 'weir.source.rows-per-second' = '1000';" + script
+        job = test.start("sql", "-e", paced, *options, f"--parallelism={parallelism}", *words)
+        test.wait_for(job, lambda files=files: max(written(), default=0) > files * CHANGES_PER_FILE, f"{files} files")
+        test.kill(job)
+    published = written()
+    test.assertLess(published[-1], (FILES - 1) * CHANGES_PER_FILE, "the job was not killed in the middle")
+    test.weir("sql", "-e", script, *options, "--parallelism=4", "--resume")
+    test.assertEqual(written(), sorted(set(written())))
+    test.assertEqual(written()[: len(published)], published)
+    current = Counter({row: count for (_, row), count in rows_in(test.folder / "out").items() if count})
+    test.assertEqual(current, Counter(text_of(row) for row, _ in rows.values()))
 
 
 class ChangelogFiles(WeirTest):
     def setUp(self):
         super().setUp()
-        self.rows = {}  # the current rows by their id
+        files, self.rows = changelog_files(self.chance)
         (self.folder / "changes").mkdir()
-        for number in range(FILES):
-            self.write_file(number)
-
-    def write_file(self, number):
-        name, lines = f"part-{number}.json", []
-        for step in range(CHANGES_PER_FILE):
-            key = self.chance.randrange(KEYS)
-            before, _ = self.rows.pop(key, (None, None))
-            after = {"id": key, "v": number * CHANGES_PER_FILE + step} if not before or self.chance.random() < 0.8 else None
-            lines.append(json.dumps({"op": "c" if not before else "u" if after else "d", "before": before, "after": after}))
-            if after:
-                self.rows[key] = after, name
-        (self.folder / "changes" / name).write_text("\n".join(lines) + "\n")
+        for name, text in files.items():
+            (self.folder / "changes" / name).write_text(text)
 
     @staticmethod
     def table(key="PRIMARY KEY NOT ENFORCED", options=""):
@@ -43,6 +78,9 @@ class ChangelogFiles(WeirTest):
         table = "SET 'table.exec.source.cdc-events-duplicate' = 'true';" + self.table()
         for parallelism in (1, 3):
             self.assertEqual(self.final_rows(table, "SELECT id, v FROM t", parallelism), expected)
+
+    def test_the_order_of_the_files_survives_kills(self):
+        check_order_through_kills(self, "'path' = 'changes'", self.rows)
 
     def test_retractions_remove_rows_that_have_other_metadata(self):
         expected = sorted(f"[{row['v'] % 2}, {name}]" for row, name in self.rows.values())

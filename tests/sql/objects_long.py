@@ -6,6 +6,7 @@ import subprocess
 import unittest
 import urllib.request
 
+from changelog_files_test import changelog_files, check_order_through_kills
 from nodes import free_ports
 from run import SECONDS
 from servers import SERVER_SCRIPTS, ScriptTest, Server, has_module, require, skip
@@ -199,6 +200,12 @@ class InS3(Tables, ScriptTest):
     def setUpClass(cls):
         require("objects")
         cls.store = S3()
+
+    def test_a_changelog_is_read_in_the_order_of_its_objects_through_kills(self):
+        files, rows = changelog_files(self.chance)
+        for name, text in reversed(files.items()):
+            self.assertIsNotNone(ask("PUT", f"{self.store.url}/shop/changes/{name}", text.encode(), {"Content-Type": "application/json"}))
+        check_order_through_kills(self, self.store.options("changes"), rows)
 
 
 class InHdfs(Tables, ScriptTest):
