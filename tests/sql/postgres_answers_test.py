@@ -149,6 +149,16 @@ FUNCTIONS = [
     where("array_position(ARRAY[qty, 5], 4), array_position(ARRAY[1, qty], NULL), (array_append(ARRAY['a'], 'bc'))[2]"),
     where("first_value(qty) OVER (ORDER BY id DESC), last_value(shop) OVER (ORDER BY id), lag(qty, 1, 0.5) OVER (ORDER BY id)"),
     where("last_value(qty) OVER (ORDER BY id ROWS 1 PRECEDING), first_value(shop) OVER (ORDER BY id DESC ROWS 1 PRECEDING)"),
+    *(
+        session(f"SELECT {first} FROM orders {operation} SELECT {second} FROM orders ORDER BY 1", options="-c timezone=Europe/Berlin")
+        for operation, first, second in (
+            *((operation, "part::real", "part") for operation in ("UNION", "UNION ALL", "INTERSECT", "EXCEPT")),
+            ("UNION", "price", "part::real"),
+            ("UNION", "ts", "sent"),
+        )
+    ),
+    session("SELECT x FROM (VALUES (0.506::real), (0.123456789012::float8)) AS v (x) ORDER BY x"),
+    where("lag(part::real, 1, part) OVER (ORDER BY id), (array_append(ARRAY[part::real], part / 3))[2]"),
     session("SELECT qty, rank() OVER (ORDER BY qty DESC), stddev(price) OVER () FROM orders ORDER BY qty"),
     *(
         where(items, options=f"-c timezone={zone}")
@@ -170,6 +180,8 @@ FUNCTIONS = [
 UNSUPPORTED = {
     "SELECT shop::char(6) = 'Cork' FROM orders": "padding",
     "SELECT sha256('a')": "bytea",
+    "SELECT json_object('{a,b}', '{1,2}')": "json_object of arrays",
+    "SELECT json_object(ARRAY['a'], ARRAY[shop]) FROM orders": "json_object of arrays",
     "SELECT to_date('2026-03-01', 'YYYY-MM-DD')": "other patterns",
     "SELECT (d, d) OVERLAPS (d, d) FROM orders": "end of a period",
     "SELECT (qty, shop) IS NULL FROM orders": "fields of a row",

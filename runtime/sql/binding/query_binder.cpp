@@ -7,6 +7,7 @@
 #include <weir/sql/calc.hpp>
 #include <weir/sql/clauses.hpp>
 #include <weir/sql/named_relations.hpp>
+#include <weir/sql/postgres_functions.hpp>
 #include <weir/sql/select_binder.hpp>
 #include <weir/sql/union_all.hpp>
 #include <weir/sql/unnest.hpp>
@@ -60,8 +61,8 @@ Block named_block(const syntax::From& from, const RelationPtr& relation, const B
 }
 
 /// Widens `type` so that it holds a further value of a column of VALUES or of a UNION.
-void widen(rows::DataType& type, const rows::DataType& other, const std::string& column, const Location& location) {
-  const std::optional<rows::DataType> common = rows::common_type(type, other);
+void widen(rows::DataType& type, const rows::DataType& other, const std::string& column, const Location& location, Dialect dialect) {
+  const auto common = dialect == Dialect::Postgres ? postgres_common_type(type, other) : rows::common_type(type, other);
   if (!common) {
     throw SqlError(location, column + " is " + rows::to_text(other.or_null()) + " here, and " + rows::to_text(type.or_null()) + " before");
   }
@@ -70,6 +71,8 @@ void widen(rows::DataType& type, const rows::DataType& other, const std::string&
 
 /// Casts a value unless only its nullability differs, so that a time attribute stays one.
 Expression in_type(const Expression& value, const rows::DataType& type, const Location& location, const ExpressionContext& context) {
+  if (context.dialect == Dialect::Postgres && value.type().id == rows::TypeId::Timestamp && type.id == rows::TypeId::TimestampLtz)
+    return bind_cast(bind_call("AS INSTANT", {value}, location, context), type, location, context);
   return value.type().or_null() == type.or_null() ? value : bind_cast(value, type, location, context);
 }
 
@@ -187,7 +190,7 @@ BoundQuery QueryBinder::bind_values(const syntax::Query& query) {
       const std::size_t column = values.size();
       values.push_back(bind(cell, nothing, "VALUES"));
       if (column == fields.size()) fields.push_back({"EXPR$" + std::to_string(column), values.back().type()});
-      else widen(fields[column].type, values.back().type(), "column " + std::to_string(column + 1) + " of VALUES", cell.location);
+      else widen(fields[column].type, values.back().type(), "column " + std::to_string(column + 1) + " of VALUES", cell.location, context_.dialect);
     }
   }
   for (std::size_t row = 0; row < listed.size(); ++row) {
@@ -210,7 +213,7 @@ BoundQuery QueryBinder::bind_set(const syntax::Query& query, const Block* outer)
                                          std::to_string(fields.size()));
     }
     for (std::size_t i = 0; i < fields.size(); ++i) {
-      widen(fields[i].type, bound.columns()[i].type, "column '" + fields[i].name + "' of " + verb, input.location);
+      widen(fields[i].type, bound.columns()[i].type, "column '" + fields[i].name + "' of " + verb, input.location, context_.dialect);
     }
   }
   std::vector<std::string> names;

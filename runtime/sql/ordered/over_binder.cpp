@@ -11,6 +11,7 @@
 #include <weir/sql/clauses.hpp>
 #include <weir/sql/over_window.hpp>
 #include <weir/sql/postgres_calls.hpp>
+#include <weir/sql/postgres_functions.hpp>
 #include <weir/sql/row_counts.hpp>
 
 namespace weir::sql {
@@ -108,7 +109,7 @@ class OverBinder {
     }
     Expression value = value_of(call.arguments[0]);
     if (is_postgres() && call.arguments.size() == 3) {  // PostgreSQL widens the value, whereas Flink narrows the default
-      const rows::DataType common = rows::common_type(value.type(), value_of(call.arguments[2]).type()).value_or(value.type());
+      const rows::DataType common = postgres_common_type(value.type(), value_of(call.arguments[2]).type()).value_or(value.type());
       value = bind_cast(value, common, call.location, binder_.context());
     }
     const Expression offset = call.arguments.size() > 1 ? value_of(call.arguments[1]) : rows::integer_of(1);

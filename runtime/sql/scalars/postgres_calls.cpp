@@ -118,6 +118,12 @@ bool is_row_constructor(const Expression& value) {
   return value.is_call("ROW") || (value.type().id == TypeId::Row && value.is_constant() && !value.is_null());
 }
 
+/// Whether the first key of a JSON_OBJECT is an array, or the text of one.
+bool has_array_of_keys(const Expressions& arguments) {
+  if (arguments.size() < 2) return false;
+  return arguments[1].type().id == TypeId::Array || constant_text(arguments[1]).value_or("").find('{') != std::string_view::npos;
+}
+
 Expression array_from_text(std::string_view text, const syntax::TypeName& name, const rows::Session& session) {
   Expressions elements = postgres_array_elements(text);
   if (elements.empty()) return Expression::constant(rows::Datum::of_parts({}), type_of(name));
@@ -152,6 +158,8 @@ Expression postgres_call(std::string_view name, Expressions arguments, const row
   }
   if (name == "IS NULL" && is_row_constructor(arguments[0]))
     throw rows::CallError("PostgreSQL tests the fields of a row for NULL and Weir the row itself; test each field instead");
+  if (name == "JSON_OBJECT" && has_array_of_keys(arguments))
+    throw rows::CallError("Weir does not support PostgreSQL's json_object of arrays; write JSON_OBJECT('key' VALUE value, ...)");
   if (name == "<>" && is_row_constructor(arguments[0])) return rows::negation_of(postgres_call("=", std::move(arguments), session));
   if (orders_rows(name, arguments)) return compare_rows(name, arguments, session);
   const auto rounds = [&](const Expression& other) { return equality_rounds(arguments[0].type(), other.type()); };

@@ -41,7 +41,7 @@ Vector value_text(const Operands& in) {
 
 /// Flink would truncate or round the value to the type of the elements.
 Call& unify_elements(Call& call) {
-  const std::optional<DataType> common = common_type(call.count(2, 2).take(0, Array).type(0).element(), call.type(1));
+  const std::optional<DataType> common = postgres_common_type(call.count(2, 2).take(0, Array).type(0).element(), call.type(1));
   if (!common) call.refuse(1, "a value of the array's element type");
   return call.cast(0, DataType::array(*common)).cast(1, *common);
 }
@@ -94,6 +94,17 @@ const Function* find_override(std::string_view name) {
 
 }  // namespace
 }  // namespace of_postgres
+
+std::optional<rows::DataType> postgres_common_type(const rows::DataType& a, const rows::DataType& b) {
+  using enum rows::TypeId;
+  std::optional<rows::DataType> common = rows::common_type(a, b);
+  if (!common) return common;
+  if (common->is_real()) common->id = a.id == Double || b.id == Double ? Double : Float;
+  if (common->is_timestamp() && (a.id == TimestampLtz || b.id == TimestampLtz)) common->id = TimestampLtz;
+  for (std::size_t i = 0; i < std::min(a.fields.size(), b.fields.size()); ++i)
+    common->fields[i].type = *postgres_common_type(a.fields[i].type, b.fields[i].type);
+  return common;
+}
 
 rows::Expression postgres_function(std::string_view name, rows::Expressions arguments, const rows::Session& session) {
   for (const auto& [rejected, difference] : of_postgres::kRejected) {

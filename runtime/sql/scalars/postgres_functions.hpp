@@ -2,6 +2,7 @@
 // or is rejected. The functions here throw rows::CallError.
 #pragma once
 
+#include <optional>
 #include <string_view>
 
 #include <weir/rows/expression.hpp>
@@ -16,6 +17,10 @@ namespace weir::sql {
 ///   SIGNIFICANT DIGITS (real)     the text of the 6 or 15 digits that a cast to numeric keeps
 ///   SORT KEY (real)               a BIGINT in the same order, in which NaN equals itself and is the greatest value
 rows::Expression postgres_function(std::string_view name, rows::Expressions arguments, const rows::Session& session);
+
+/// Like rows::common_type(), but the order of the two does not matter: DOUBLE is preferred to FLOAT, FLOAT to exact numbers, and
+/// TIMESTAMP_LTZ to TIMESTAMP.
+std::optional<rows::DataType> postgres_common_type(const rows::DataType& a, const rows::DataType& b);
 
 /// Binds a `+` or `-` with an interval. It needs the syntax because `INTERVAL '1' DAY` and `INTERVAL '24' HOUR` are the same value, but
 /// only the first follows the calendar across a daylight saving transition.
