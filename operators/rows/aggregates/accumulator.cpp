@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <array>
 
+#include <weir/base/text.hpp>
 #include <weir/base/result.hpp>
 #include <weir/rows/aggregates.hpp>
 
@@ -94,9 +95,7 @@ Accumulator Accumulators::load(std::string_view& bytes) const {
 }
 
 std::string Accumulators::shape() const {
-  std::string shape;
-  for (const Aggregates::Part& part : aggregates_->parts()) shape += (shape.empty() ? "" : ", ") + part.identity + " as " + part.shape;
-  return shape;
+  return joined(mapped(aggregates_->parts(), [](const Aggregates::Part& part) { return part.identity + " as " + part.shape; }), ", ");
 }
 
 }  // namespace weir::rows

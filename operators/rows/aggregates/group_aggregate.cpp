@@ -281,9 +281,7 @@ class GroupAggregate final : public ContextOperator {
 }  // namespace
 
 Fields AggregateSpec::key_fields() const {
-  Fields fields;
-  for (const std::uint32_t column : key.key) fields.push_back(input->fields()[column]);
-  return fields;
+  return items_at(input->fields(), key.key);
 }
 
 OperatorFactory group_aggregate(GroupAggregateSpec spec) {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include <weir/base/text.hpp>
 #include <weir/base/operator_warning.hpp>
 #include <weir/dataflow/premises.hpp>
 
@@ -86,8 +87,7 @@ GroupTable::GroupTable(OperatorContext& context, Aggregates& aggregates, Options
     state.setting(std::string(premises::kFormOf) + part.identity, part.shape, "the aggregate restarts from empty state");
   }
   std::ranges::sort(identities);
-  std::string all;
-  for (const std::string& identity : identities) all += (all.empty() ? "" : ", ") + identity;
+  const std::string all = joined(identities, ", ");
   state.setting(premises::kAggregates, all.empty() ? "none" : all,
                 "unchanged aggregates keep their values, and new ones count only future rows");
   catch_up();

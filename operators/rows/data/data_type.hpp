@@ -20,6 +20,7 @@
 #include <vector>
 
 #include <weir/record/decimal_units.hpp>
+#include <weir/rows/mapped.hpp>
 
 namespace weir::rows {
 

@@ -43,9 +43,7 @@ ColumnList JoinSpec::kept_columns(std::uint32_t side) const {
 }
 
 Fields JoinSpec::kept_fields(std::uint32_t side) const {
-  Fields fields;
-  for (const std::uint32_t column : kept_columns(side)) fields.push_back(sides[side].type->fields()[column]);
-  return fields;
+  return items_at(sides[side].type->fields(), kept_columns(side));
 }
 
 std::string JoinSpec::state_of(std::uint32_t side) const {

@@ -3,9 +3,7 @@
 namespace weir::rows {
 
 Fields FunctionLayout::argument_fields() const {
-  Fields fields;
-  for (const std::uint32_t column : arguments) fields.push_back(partitioning.input->fields()[column]);
-  return fields;
+  return items_at(partitioning.input->fields(), arguments);
 }
 
 Fields FunctionLayout::added_fields() const {

@@ -58,8 +58,7 @@ const AggregateName* find_aggregate(std::string_view name) {
 
 std::string aggregate_text(const BoundAggregate& aggregate, const std::function<std::string(const Expression&)>& text_of) {
   const rows::AggregateCall& call = aggregate.call;
-  std::string arguments;
-  for (const Expression& argument : aggregate.arguments) arguments += (arguments.empty() ? "" : ", ") + text_of(argument);
+  std::string arguments = weir::joined(mapped(aggregate.arguments, text_of), ", ");
   if (call.separator != ",") arguments += ", " + text_of(rows::text_of(call.separator));
   for (const double fraction : call.fractions) rows::append_real(arguments += ", ", fraction);
   if (call.kind == AggregateKind::ArrayAgg && !call.keeps_nulls) arguments += " IGNORE NULLS";

@@ -171,8 +171,7 @@ class GroupBinder {
 
   /// Returns an expression that selects from `values` by the row's grouping set.
   Expression by_set(const std::vector<std::int64_t>& values) const {
-    Expressions constants;
-    for (const std::int64_t value : values) constants.push_back(rows::integer_of(value, rows::TypeId::BigInt));
+    Expressions constants = mapped(values, [&](std::int64_t value) { return rows::integer_of(value, rows::TypeId::BigInt); });
     if (std::ranges::count(values, values.front()) == std::ssize(values)) return constants.front();
     const rows::DataType type = constants.front().type();
     const Expression all = rows::make_call("ARRAY", std::move(constants), binder_.session());

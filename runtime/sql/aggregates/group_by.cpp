@@ -11,9 +11,7 @@ namespace weir::sql {
 namespace {
 
 ColumnList input_columns_of(const BoundAggregate& call) {
-  ColumnList columns;
-  for (const Expression& value : call.inputs()) columns.push_back(value.index());
-  return columns;
+  return mapped(call.inputs(), &Expression::index);
 }
 
 /// Adds the window columns and the unique keys that they form with the group key. The end always identifies a window. The start does so
@@ -133,8 +131,7 @@ std::string GroupBy::grouping_text() const {
 }
 
 Description GroupBy::describe() const {
-  std::string calls;
-  for (const BoundAggregate& call : spec_.calls) calls += (calls.empty() ? "" : ", ") + call.text(input());
+  const std::string calls = weir::joined(mapped(spec_.calls, [&](const BoundAggregate& call) { return call.text(input()); }), ", ");
   const std::string verb = spec_.windowing ? "window aggregate " : "aggregate ";
   Description description{(calls.empty() ? "distinct" : verb + calls) + grouping_text()};
 

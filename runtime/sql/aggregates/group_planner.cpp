@@ -147,8 +147,7 @@ class GroupPlanner {
         .calls = {aggregate_of(rows::AggregateKind::Count, {}, location_)}, .has_row_for_no_rows = true, .at_end = true};
     const RelationPtr counted = std::make_shared<GroupBy>(rows, count, location_);
     const RelationPtr none = filtered(counted, rows::equals(counted->column(0), rows::integer_of(0)), location_);
-    std::vector<std::string> names;
-    for (const Attribute& column : groups->columns()) names.push_back(column.name);
+    const std::vector<std::string> names = mapped(groups->columns(), &Attribute::name);
     Relations parts = {groups};
     for (std::int64_t set = 1; set <= std::ssize(sets_); ++set) {
       Expressions values = {rows::integer_of(set)};

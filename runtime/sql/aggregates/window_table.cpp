@@ -86,8 +86,7 @@ RowStream WindowTable::build(GraphBuilder& builder) const {
 RowStream WindowTable::build_sessions(GraphBuilder& builder) const {
   const RowStream stream = builder.stream_of(input());
   const Expression whole = rows::make_call("ROW", input().all_columns(), {});
-  Expressions values;
-  for (const std::uint32_t column : partition_) values.push_back(input().column(column));
+  Expressions values = mapped(partition_, [&](std::uint32_t column) { return input().column(column); });
   rows::Windows windows = windowing_.windows();
   windows.time_column = static_cast<std::uint32_t>(values.size());
   if (windowing_.time_column != kNoColumn) values.push_back(input().column(windowing_.time_column));
@@ -119,8 +118,7 @@ RelationPtr bind_window_table(QueryBinder& binder, const syntax::From& from, Blo
   if (!from.partition_by.empty() && shape.kind != WindowShape::Kind::Session) {
     throw SqlError(from.partition_by.front().location, "only SESSION takes PARTITION BY; name the column in GROUP BY");
   }
-  Expressions keys;
-  for (const syntax::Expr& key : from.partition_by) keys.push_back(binder.bind(key, input, "PARTITION BY"));
+  const Expressions keys = mapped(from.partition_by, [&](const syntax::Expr& key) { return binder.bind(key, input, "PARTITION BY"); });
   const Extended keyed = extended(input.relation, keys, from.location);
   input.relation = keyed.relation;
   const syntax::Expr time{.kind = syntax::Expr::Kind::Name, .location = from.time_column.location, .path = {from.time_column}};

@@ -53,8 +53,7 @@ class InsertBinder {
     const ColumnList targets = target_columns();
     const RelationPtr rows = binder_.bind_query(*insert_.query);
     if (rows->width() != targets.size()) {
-      std::string names;
-      for (const std::uint32_t column : targets) names += (names.empty() ? "" : ", ") + declared_[column].name;
+      const std::string names = weir::joined(mapped(targets, [&](std::uint32_t column) { return declared_[column].name; }), ", ");
       throw SqlError(insert_.query->location, "the query has " + std::to_string(rows->width()) +
                                                   (rows->width() == 1 ? " column" : " columns") + ", but " + name_ + " takes " +
                                                   std::to_string(targets.size()) + ": " + shortened(names, 300));
@@ -79,8 +78,7 @@ class InsertBinder {
     const auto is_alike = [&](const rows::Field& field) { return equal_but_for_case(field.name, name.text); };
     if (found == declared_.end() && std::ranges::count_if(declared_, is_alike) == 1) found = std::ranges::find_if(declared_, is_alike);
     if (found != declared_.end()) return static_cast<std::uint32_t>(found - declared_.begin());
-    std::vector<std::string> names;
-    for (const rows::Field& field : declared_) names.push_back(field.name);
+    const std::vector<std::string> names = mapped(declared_, &rows::Field::name);
     throw SqlError(name.location, name_ + " has no column '" + name.text + "' that can be written" + did_you_mean(name.text, names));
   }
 

@@ -217,8 +217,7 @@ RelationPtr NamedRelations::table(const Use& use, const ScriptSettings& settings
     table->rows_per_second = std::strtod(pace->second.c_str(), nullptr);
   }
   TableColumns columns = bind_table_columns(*use.table, add_stored_columns(*table, use.location, context), context);
-  std::vector<std::string> names;
-  for (const syntax::Column& column : use.table->table.columns) names.push_back(column.name.text);
+  std::vector<std::string> names = mapped(use.table->table.columns, [&](const syntax::Column& column) { return column.name.text; });
   ColumnList numbers = first_columns(table->paths.size());
   if (columns.time) {
     Expression& time = columns.values[*columns.time];

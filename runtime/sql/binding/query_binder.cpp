@@ -216,8 +216,7 @@ BoundQuery QueryBinder::bind_set(const syntax::Query& query, const Block* outer)
       widen(fields[i].type, bound.columns()[i].type, "column '" + fields[i].name + "' of " + verb, input.location, context_.dialect);
     }
   }
-  std::vector<std::string> names;
-  for (const rows::Field& field : fields) names.push_back(field.name);
+  const std::vector<std::string> names = mapped(fields, &rows::Field::name);
   for (std::size_t i = 0; i < inputs.size(); ++i) {
     Expressions values = inputs[i]->all_columns();
     for (std::size_t column = 0; column < values.size(); ++column) {

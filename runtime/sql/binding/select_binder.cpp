@@ -123,9 +123,7 @@ void SelectBinder::apply(const Expression& condition, const Location& location) 
 }
 
 std::vector<const syntax::Expr*> SelectBinder::late_expressions() const {
-  std::vector<const syntax::Expr*> expressions;
-  expressions.reserve(query_.items.size());
-  for (const syntax::Item& item : query_.items) expressions.push_back(&item.value);
+  std::vector<const syntax::Expr*> expressions = mapped(query_.items, [&](const syntax::Item& item) { return &item.value; });
   expressions.insert(expressions.end(), qualifying_.begin(), qualifying_.end());
   for (const syntax::SortKey& key : query_.order_by) expressions.push_back(&key.value);
   return expressions;
@@ -274,16 +272,14 @@ ColumnList SelectBinder::project(const Expressions& extra) {
   }
   for (Expression& conjunct : correlation_.waiting()) conjunct = carried(conjunct);
   for (std::uint32_t& column : block_.correlation) column = index_of(block_.relation->column(column));
-  ColumnList extra_indexes;
-  for (const Expression& value : extra) extra_indexes.push_back(index_of(value));
+  ColumnList extra_indexes = mapped(extra, [&](const Expression& value) { return index_of(value); });
   block_.relation = projected(block_.relation, std::move(results), std::move(names), query_.location);
   return extra_indexes;
 }
 
 /// Projects to the select list, and applies DISTINCT, ORDER BY and LIMIT.
 BoundQuery SelectBinder::finish() {
-  Expressions sort_keys;
-  for (const syntax::SortKey& key : query_.order_by) sort_keys.push_back(bind_sort_key(key.value));
+  const Expressions sort_keys = mapped(query_.order_by, [&](const syntax::SortKey& key) { return bind_sort_key(key.value); });
   for (const Expression& value : query_.distinct ? result_.values : sort_keys) {
     if (has_outer_columns(value)) throw OuterColumnsWanted(query_.location, "DISTINCT or ORDER BY", outer_, outer_columns_of(value));
   }

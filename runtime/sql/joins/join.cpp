@@ -20,10 +20,8 @@ Relations inputs_of_join(const JoinClause& clause) {
 }
 
 Properties properties_of_results(Properties all, const ColumnList& results) {
-  Attributes columns;
-  for (const std::uint32_t column : results) columns.push_back(all.columns[column]);
   all.unique_keys = surviving_keys(all.unique_keys, inverse_mapping(results, all.columns.size()));
-  all.columns = std::move(columns);
+  all.columns = items_at(all.columns, results);
   return all;
 }
 
@@ -151,8 +149,7 @@ Rebuilt Join::rebuilt(const ColumnList& wanted, const std::vector<Rebuilt>& inpu
 }
 
 std::optional<Absorbed> Join::absorb(const Expressions& conjuncts) const {
-  Expressions over_sides;
-  for (const Expression& conjunct : conjuncts) over_sides.push_back(rows::renumber(conjunct, results_));
+  const Expressions over_sides = mapped(conjuncts, [&](const Expression& conjunct) { return rows::renumber(conjunct, results_); });
   JoinClause clause = clause_;
   clause.type = type_below(clause_, rows::all_of(over_sides));
 

@@ -112,9 +112,7 @@ class MatchBinder {
   }
 
   std::uint32_t variable_called(const syntax::Name& name) const {
-    std::vector<std::string> names;
-    names.reserve(spec_.pattern.variables.size());
-    for (const rows::PatternVariable& variable : spec_.pattern.variables) names.push_back(variable.name);
+    const std::vector<std::string> names = mapped(spec_.pattern.variables, &rows::PatternVariable::name);
     const auto found = std::ranges::find(names, name.text);
     if (found == names.end())
       throw SqlError(name.location, "the pattern has no variable '" + name.text + "'" + did_you_mean(name.text, names));

@@ -18,9 +18,7 @@ ExpressionScope::Resolved MatchScope::resolve(const syntax::Path& path) {
   const syntax::Path rest(path.begin() + (variable ? 1 : 0), path.end());
   const std::optional<Scope::Found> found = shared_.input.scope.find(rest);
   if (!found && !variable && path.size() > 1) {
-    std::vector<std::string> names;
-    names.reserve(shared_.variables.size());
-    for (const rows::PatternVariable& one : shared_.variables) names.push_back(one.name);
+    const std::vector<std::string> names = mapped(shared_.variables, &rows::PatternVariable::name);
     throw SqlError(path.front().location,
                    "the pattern has no variable '" + path.front().text + "'" + did_you_mean(path.front().text, names));
   }
@@ -96,8 +94,7 @@ Expression MatchScope::aggregate(const syntax::Expr& call) {
   const BoundAggregate bound = bind_aggregate(
       plain, [&](const syntax::Expr& argument) { return bind_expression(argument, *this, shared_.context); }, shared_.context);
   in_aggregate_ = false;
-  ColumnList inputs;
-  for (const Expression& value : bound.inputs()) inputs.push_back(add_input(value));
+  const ColumnList inputs = mapped(bound.inputs(), [&](const Expression& value) { return add_input(value); });
   rows::AggregateCall made = bound.call;
   made.rounds_steps = true;
   made.identity = bound.identity();

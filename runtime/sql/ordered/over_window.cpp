@@ -176,9 +176,7 @@ std::vector<InputFilter> OverWindow::filters_below(const Expression& conjunct) c
 }
 
 std::string OverWindow::text_of_calls() const {
-  std::string text;
-  for (const Call& call : spec_.calls) text += (text.empty() ? "" : ", ") + call.result.origin;
-  return text;
+  return weir::joined(mapped(spec_.calls, [&](const Call& call) { return call.result.origin; }), ", ");
 }
 
 std::string OverWindow::text_of_window() const {
@@ -249,10 +247,7 @@ RowStream OverWindow::build_sorted(GraphBuilder& builder, const PartitionedStep&
 }
 
 std::vector<rows::OverCall> OverWindow::calls() const {
-  std::vector<rows::OverCall> calls;
-  calls.reserve(spec_.calls.size());
-  for (const Call& call : spec_.calls) calls.push_back(call.call);
-  return calls;
+  return mapped(spec_.calls, &Call::call);
 }
 
 }  // namespace weir::sql

@@ -15,8 +15,7 @@ std::string packed_form_of(const rows::DataType& type) {
   if (type.id == rows::TypeId::Decimal) return "decimal of scale " + std::to_string(type.scale);
   if (type.is_timestamp()) return type.storage() == rows::Storage::Int64 ? "milliseconds" : "nanoseconds";
   if (!type.is_nested()) return rows::to_text(type.or_null());
-  std::string parts;
-  for (const rows::Field& field : type.fields) parts += (parts.empty() ? "" : ", ") + packed_form_of(field.type);
+  const std::string parts = weir::joined(mapped(type.fields, [&](const rows::Field& field) { return packed_form_of(field.type); }), ", ");
   return (type.id == rows::TypeId::Row ? "row of " : "list of ") + parts;
 }
 

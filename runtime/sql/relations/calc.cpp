@@ -134,8 +134,7 @@ RelationPtr projected(RelationPtr input, Expressions results, std::vector<std::s
 
 RelationPtr with_columns(RelationPtr input, const ColumnList& columns) {
   if (columns == first_columns(input->width())) return input;
-  Expressions results;
-  for (const std::uint32_t column : columns) results.push_back(input->column(column));
+  Expressions results = mapped(columns, [&](std::uint32_t column) { return input->column(column); });
   const Location location = input->location();
   return projected(std::move(input), std::move(results), {}, location);
 }

@@ -100,9 +100,7 @@ class FilterPusher {
 
 void push_filters(LogicalPlan& plan) {
   FilterPusher pusher(plan);
-  Relations sinks;
-  for (const RelationPtr& sink : plan.sinks) sinks.push_back(pusher.filter(sink, {}));
-  plan.sinks = std::move(sinks);
+  plan.sinks = mapped(plan.sinks, [&](const RelationPtr& sink) { return pusher.filter(sink, {}); });
 }
 
 }  // namespace weir::sql

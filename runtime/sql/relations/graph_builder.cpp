@@ -13,9 +13,7 @@ namespace {
 constexpr std::size_t kLongestName = 200;  // bytes; names go into metrics and messages
 
 std::string names_of_columns(const RowStream& stream, const ColumnList& columns) {
-  std::string names;
-  for (const std::uint32_t column : columns) names += (names.empty() ? "" : ", ") + stream.type->fields()[column].name;
-  return names;
+  return weir::joined(mapped(columns, [&](std::uint32_t column) { return stream.type->fields()[column].name; }), ", ");
 }
 
 /// An edge only borrows its row type. The routing owns the type, and is copied together with the edge.
@@ -106,8 +104,7 @@ RowStream GraphBuilder::add(GraphNode node, const std::vector<RowInput>& inputs,
 }
 
 RowStream GraphBuilder::add_calc(const RowStream& input, const Expression& condition, const Expressions& results, rows::RowTypePtr type) {
-  ColumnList sources;
-  for (const Expression& result : results) sources.push_back(result.is_column() ? result.index() : kNoColumn);
+  const ColumnList sources = mapped(results, [&](const Expression& result) { return result.is_column() ? result.index() : kNoColumn; });
   return add({.name = "calc",
               .make = rows::calc_operator({condition, results, type}),
               .inputs = {forwarded(input)},

@@ -165,8 +165,7 @@ class Optimiser {
     std::unordered_map<const Relation*, RelationPtr> made;
     Owners owners;
     for (const RelationPtr& old : inputs_first(plan_.sinks)) {
-      Relations inputs;
-      for (const RelationPtr& input : old->inputs()) inputs.push_back(made.at(input.get()));
+      const Relations inputs = mapped(old->inputs(), [&](const RelationPtr& input) { return made.at(input.get()); });
       const RelationPtr& now = made[old.get()] = step(*old, with_inputs(*old, inputs));
       pass_owner(old, now, owners);
     }

@@ -40,10 +40,7 @@ Relation::Relation(Relations inputs, Properties properties, const Location& loca
 }
 
 rows::Fields Relation::fields() const {
-  rows::Fields fields;
-  fields.reserve(width());
-  for (const Attribute& column : columns()) fields.push_back({column.name, column.type});
-  return fields;
+  return mapped(columns(), [](const Attribute& column) { return rows::Field{column.name, column.type}; });
 }
 
 rows::RowTypePtr Relation::row_type() const {
@@ -55,9 +52,7 @@ Expression Relation::column(std::uint32_t index) const { return Expression::colu
 Expressions Relation::all_columns() const { return rows::all_columns(fields()); }
 
 std::string Relation::text_of(const ColumnList& columns) const {
-  std::string text;
-  for (const std::uint32_t column : columns) text += (text.empty() ? "" : ", ") + properties_.columns[column].origin;
-  return text;
+  return weir::joined(mapped(columns, [&](std::uint32_t column) { return properties_.columns[column].origin; }), ", ");
 }
 
 std::string Relation::text_of(const Expression& expression) const {
@@ -91,9 +86,7 @@ std::string shortened(std::string text, std::size_t most) {
 }
 
 std::string identity_of(const ColumnList& columns) {
-  std::string text;
-  for (const std::uint32_t column : columns) text += (text.empty() ? "" : ",") + std::to_string(column);
-  return text;
+  return weir::joined(mapped(columns, [&](std::uint32_t column) { return std::to_string(column); }), ",");
 }
 
 }  // namespace weir::sql

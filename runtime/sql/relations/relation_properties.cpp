@@ -44,10 +44,7 @@ void add_columns(ColumnList& columns, const Expression& expression) {
 }
 
 ColumnList renumbered(const ColumnList& columns, const ColumnList& mapping) {
-  ColumnList moved;
-  moved.reserve(columns.size());
-  for (const std::uint32_t column : columns) moved.push_back(column < mapping.size() ? mapping[column] : kNoColumn);
-  return moved;
+  return mapped(columns, [&](std::uint32_t column) { return column < mapping.size() ? mapping[column] : kNoColumn; });
 }
 
 std::vector<ColumnList> surviving_keys(const std::vector<ColumnList>& keys, const ColumnList& mapping) {

@@ -75,8 +75,7 @@ std::optional<rows::Restriction> restriction_of(const Expression& conjunct, cons
 }
 
 rows::RowTypePtr scanned_type(const ScannedTable& table, const ColumnList& numbers) {
-  rows::Fields fields;
-  for (const std::uint32_t number : numbers) fields.push_back(scanned_field(table, number));
+  rows::Fields fields = mapped(numbers, [&](std::uint32_t number) { return scanned_field(table, number); });
   const bool append_only = table.reading.changes == RowChanges::Appends;
   return rows::make_row_type(std::move(fields), append_only ? rows::RowType::Signs::None : rows::RowType::Signs::Some);
 }
@@ -301,14 +300,9 @@ ColumnList Scan::paths_to_read() const {
 
 Description Scan::describe() const {
   const rows::TableSpec& described = table().table.connected.spec();
-  std::vector<std::string> names;
-  for (const rows::Field& field : table().fields) names.push_back(field.name);
+  std::vector<std::string> names = mapped(table().fields, &rows::Field::name);
   if (table().watermark) names.push_back(table().watermark->name);
-  const auto listed = [&](const ColumnList& numbers) {
-    std::string list;
-    for (const std::uint32_t number : numbers) list += (list.empty() ? "" : ", ") + names[number];
-    return list;
-  };
+  const auto listed = [&](const ColumnList& numbers) { return weir::joined(items_at(names, numbers), ", "); };
   Description description{"scan " + described.name + " (" + listed(paths_to_read()) + ")"};
   if (!spec_.pushed_filters.empty()) description.text += " where " + rows::to_text(rows::all_of(spec_.pushed_filters), names);
   if (table().watermark && spec_.timed) description.text += ", watermark " + rows::to_text(watermark_of_time(table()), names);

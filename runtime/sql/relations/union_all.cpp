@@ -57,8 +57,7 @@ class UnionAll final : public Relation {
   Description describe() const override { return {"union all"}; }
 
   RowStream build(GraphBuilder& builder) const override {
-    std::vector<RowInput> streams;
-    for (const RelationPtr& input : inputs()) streams.push_back(forwarded(builder.stream_of(*input)));
+    std::vector<RowInput> streams = mapped(inputs(), [&](const RelationPtr& input) { return forwarded(builder.stream_of(*input)); });
     const rows::RowTypePtr type = row_type();
     return builder.add({.name = "union", .make = rows::pass_rows({.output = type}), .inputs = std::move(streams), .type = type});
   }

@@ -315,9 +315,7 @@ rows::Expression bind_field(const rows::Expression& row, const syntax::Name& nam
   auto found = std::ranges::find(fields, name.text, &rows::Field::name);
   if (found == fields.end() && std::ranges::count_if(fields, alike) == 1) found = std::ranges::find_if(fields, alike);
   if (found != fields.end()) return rows::field_of(row, static_cast<std::size_t>(found - fields.begin()));
-  std::vector<std::string> names;
-  names.reserve(fields.size());
-  for (const rows::Field& field : fields) names.push_back(field.name);
+  const std::vector<std::string> names = mapped(fields, &rows::Field::name);
   throw SqlError(name.location, to_text(row) + " has no field '" + name.text + "'" + did_you_mean(name.text, names));
 }
 

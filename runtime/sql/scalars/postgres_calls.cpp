@@ -140,9 +140,7 @@ std::optional<Expressions> elements_of(const Expression& array) {
   if (array.is_call("ARRAY")) return array.arguments();
   if (array.type().id != TypeId::Array || !array.is_constant()) return std::nullopt;
   if (array.is_null()) return Expressions{Expression()};
-  Expressions elements;
-  for (const rows::Datum& part : array.value().parts()) elements.push_back(Expression::constant(part, array.type().element()));
-  return elements;
+  return mapped(array.value().parts(), [&](const rows::Datum& part) { return Expression::constant(part, array.type().element()); });
 }
 
 }  // namespace

@@ -16,9 +16,7 @@ namespace {
 using StatementKind = syntax::Statement::Kind;
 
 std::string lines_of_errors(const std::vector<SqlError>& errors) {
-  std::string text;
-  for (const SqlError& error : errors) text += (text.empty() ? "" : "\n") + std::string(error.what());
-  return text;
+  return weir::joined(mapped(errors, [&](const SqlError& error) { return std::string(error.what()); }), "\n");
 }
 
 /// The storage locations of tables whose contents a statement reads when it starts, as paths that end in a slash.
@@ -190,10 +188,7 @@ class ScriptPlanner {
 
   static std::vector<const syntax::Statement*> parts_of(const syntax::Statement& statement) {
     if (statement.kind != StatementKind::StatementSet) return {&statement};
-    std::vector<const syntax::Statement*> parts;
-    parts.reserve(statement.statements.size());
-    for (const syntax::Statement& insert : statement.statements) parts.push_back(&insert);
-    return parts;
+    return mapped(statement.statements, [&](const syntax::Statement& insert) { return &insert; });
   }
 
   void add_part(JobPlanner& planner, const syntax::Statement& part) {

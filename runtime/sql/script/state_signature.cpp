@@ -231,9 +231,7 @@ class SignatureBuilder {
 
   void add_definitions(const Scan& scan, const ColumnList& columns) {
     const ScannedTable& table = scan.table();
-    std::vector<std::string> names;
-    names.reserve(table.fields.size());
-    for (const rows::Field& field : table.fields) names.push_back(field.name);
+    const std::vector<std::string> names = mapped(table.fields, &rows::Field::name);
     for (const std::uint32_t column : columns) {
       const std::string name = "definition of " + scan.columns()[column].origin;
       if (const rows::FieldPath* path = scan.path_of(column)) {
@@ -247,9 +245,7 @@ class SignatureBuilder {
   }
 
   void add_zones(const Calc& calc, const ColumnList& columns) {
-    std::vector<std::string> origins;
-    origins.reserve(calc.input().width());
-    for (const Attribute& column : calc.input().columns()) origins.push_back(column.origin);
+    const std::vector<std::string> origins = mapped(calc.input().columns(), &Attribute::origin);
     add_zones(calc.condition(), origins);
     for (const std::uint32_t column : columns) add_zones(calc.results()[column], origins);
   }

@@ -26,9 +26,7 @@ syntax::Column& defined_column(TableDefinition& table, const syntax::Name& name)
   if (syntax::Column* exact = find_defined_column(table, name.text)) return *exact;
   const auto similar = [&](const syntax::Column& column) { return equal_but_for_case(column.name.text, name.text); };
   if (std::ranges::count_if(table.columns, similar) == 1) return *std::ranges::find_if(table.columns, similar);
-  std::vector<std::string> names;
-  names.reserve(table.columns.size());
-  for (const syntax::Column& column : table.columns) names.push_back(column.name.text);
+  const std::vector<std::string> names = mapped(table.columns, [&](const syntax::Column& column) { return column.name.text; });
   throw SqlError(name.location, "the table has no column '" + name.text + "'" + did_you_mean(name.text, names));
 }
 

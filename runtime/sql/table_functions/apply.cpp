@@ -45,9 +45,7 @@ class Apply final : public Relation {
     for (const std::uint32_t column : columns) {
       if (column < spec_.kept.size()) spec.kept.push_back(mapping[spec_.kept[column]]);
     }
-    Relations relations;
-    for (const Rebuilt& input : inputs) relations.push_back(input.relation);
-    return {std::make_shared<Apply>(relations, std::move(spec), location()), inverse_mapping(columns, width())};
+    return {std::make_shared<Apply>(mapped(inputs, &Rebuilt::relation), std::move(spec), location()), inverse_mapping(columns, width())};
   }
 
   Description describe() const override {

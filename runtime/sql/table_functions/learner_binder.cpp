@@ -142,8 +142,7 @@ std::string meaning_of_columns(const Relation& input, const ColumnList& columns)
 RelationPtr apply_learner(FunctionCall& call, const BoundLearner& bound) {
   ColumnList arguments = bound.features;
   arguments.insert(arguments.end(), bound.label.begin(), bound.label.end());
-  std::vector<DataType> types;
-  for (const std::uint32_t column : arguments) types.push_back(call.input().columns()[column].type);
+  const std::vector<DataType> types = mapped(arguments, [&](std::uint32_t column) { return call.input().columns()[column].type; });
   rows::LearnerSpec spec{.learner = bound.learner,
                          .features = bound.features.size(),
                          .description = "the features " + meaning_of_columns(call.input(), bound.features),
