@@ -8,7 +8,7 @@ namespace weir {
 namespace {
 
 constexpr std::size_t kMostHeldBytes = 2 * kObjectPieceBytes;  // one piece is on its way while the next one waits
-constexpr Duration kUploaderIdle{60'000};                              // between two wakes of a thread that has nothing to do
+constexpr Duration kUploaderIdle{60'000};                      // between two wakes of a thread that has nothing to do
 
 }  // namespace
 

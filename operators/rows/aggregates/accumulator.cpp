@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <array>
 
-#include <weir/base/text.hpp>
 #include <weir/base/result.hpp>
+#include <weir/base/text.hpp>
 #include <weir/rows/aggregates.hpp>
 
 namespace weir::rows {
@@ -95,7 +95,7 @@ Accumulator Accumulators::load(std::string_view& bytes) const {
 }
 
 std::string Accumulators::shape() const {
-  return joined(mapped(aggregates_->parts(), [](const Aggregates::Part& part) { return part.identity + " as " + part.shape; }), ", ");
+  return weir::joined(mapped(aggregates_->parts(), [](const Aggregates::Part& part) { return part.identity + " as " + part.shape; }), ", ");
 }
 
 }  // namespace weir::rows

@@ -280,9 +280,7 @@ class GroupAggregate final : public ContextOperator {
 
 }  // namespace
 
-Fields AggregateSpec::key_fields() const {
-  return items_at(input->fields(), key.key);
-}
+Fields AggregateSpec::key_fields() const { return items_at(input->fields(), key.key); }
 
 OperatorFactory group_aggregate(GroupAggregateSpec spec) {
   return [spec = std::move(spec)] { return std::make_unique<GroupAggregate>(spec); };

@@ -20,7 +20,7 @@ struct AggregateSpec {
   RowTypePtr output = {};
 
   Fields key_fields() const;
-  RowType::Signs signs() const { return input->has_signs() ? RowType::Signs::Some : RowType::Signs::None; }
+  RowType::Signs signs() const { return input->signs(); }
 };
 
 struct GroupAggregateSpec {

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include <weir/base/text.hpp>
 #include <weir/base/operator_warning.hpp>
+#include <weir/base/text.hpp>
 #include <weir/dataflow/premises.hpp>
 
 namespace weir::rows {
@@ -87,7 +87,7 @@ GroupTable::GroupTable(OperatorContext& context, Aggregates& aggregates, Options
     state.setting(std::string(premises::kFormOf) + part.identity, part.shape, "the aggregate restarts from empty state");
   }
   std::ranges::sort(identities);
-  const std::string all = joined(identities, ", ");
+  const std::string all = weir::joined(identities, ", ");
   state.setting(premises::kAggregates, all.empty() ? "none" : all,
                 "unchanged aggregates keep their values, and new ones count only future rows");
   catch_up();

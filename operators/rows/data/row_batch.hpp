@@ -39,6 +39,7 @@ class RowType final : public RecordType, public std::enable_shared_from_this<Row
   virtual ~RowType() = default;
 
   const Fields& fields() const { return fields_; }
+  Signs signs() const { return signs_; }
   bool has_signs() const { return signs_ == Signs::Some; }
 
   Schema schema() const override;

@@ -72,10 +72,8 @@ class BoundedLookup final : public ContextOperator {
     ContextOperator::open(context);
     output_.open(context);
     OperatorState& state = context.state();
-    const JoinSide& table = spec_.join.sides[kRightSide];
-    Fields fields = spec_.join.kept_fields(kRightSide);
-    for (const std::uint32_t column : table.key.key) fields.push_back(table.type->fields()[column]);
-    table_ = &state.declare(LookedUpRows::kName, std::make_unique<LookedUpRows>(state.scope(), layout_of(fields))).bucket();
+    const std::uint32_t layout = spec_.join.stored_layout(kRightSide);
+    table_ = &state.declare(LookedUpRows::kName, std::make_unique<LookedUpRows>(state.scope(), layout)).bucket();
     progress_ = &state.list<LookupProgress>("progress", ChunkKind::Union);
     waiting_.open(state, spec_.join.sides[kLeftSide].type, spec_.stream_partitioned_by);
     surplus_.open(context);

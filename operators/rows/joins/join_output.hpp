@@ -44,6 +44,10 @@ class JoinOutput {
   enum class Matched : std::uint8_t { No, Yes };
   /// Adds a left row of a semi, anti or mark join, if the join type emits it.
   void add_left(std::uint32_t probe, std::string_view stored, Sign sign, Matched matched);
+  /// Adds the result of a row that has no match: NULLs for the other side, or what add_left() adds.
+  void add_unmatched(std::uint32_t probe, std::string_view stored) {
+    makes_pairs(type_) ? add(probe, stored, 1) : add_left(probe, stored, 1, Matched::No);
+  }
   /// Adds all results of a left probe whose matches will never change.
   void add_final(std::uint32_t probe, Sign sign, std::span<const JoinMatch> matches);
   void flush();

@@ -42,15 +42,15 @@ ColumnList JoinSpec::kept_columns(std::uint32_t side) const {
   return kept;
 }
 
-Fields JoinSpec::kept_fields(std::uint32_t side) const {
-  return items_at(sides[side].type->fields(), kept_columns(side));
+std::uint32_t JoinSpec::stored_layout(std::uint32_t side) const {
+  ColumnList columns = kept_columns(side);
+  columns.insert(columns.end(), sides[side].key.key.begin(), sides[side].key.key.end());
+  return layout_of(items_at(sides[side].type->fields(), columns));
 }
 
 std::string JoinSpec::state_of(std::uint32_t side) const {
   const JoinSide& of = sides[side];
-  Fields fields = kept_fields(side);
-  for (const std::uint32_t column : of.key.key) fields.push_back(of.type->fields()[column]);
-  std::uint64_t hash = layout_of(fields);
+  std::uint64_t hash = stored_layout(side);
   for (const std::uint32_t column : of.key.partitioned_by)
     hash = hash_join(hash, static_cast<std::uint64_t>(std::ranges::find(of.key.key, column) - of.key.key.begin()));
   return of.state + " #" + std::to_string(static_cast<std::uint32_t>(hash));

@@ -57,7 +57,8 @@ struct JoinSpec {
   ColumnList tested_columns(std::uint32_t side) const;
   /// Returns the columns of a side that are stored with the key: those that the condition reads, then those of the results.
   ColumnList kept_columns(std::uint32_t side) const;
-  Fields kept_fields(std::uint32_t side) const;
+  /// Returns layout_of() for a side's kept columns, followed by its key.
+  std::uint32_t stored_layout(std::uint32_t side) const;
 
   /// Returns the name of a side's table. It changes whenever packed keys or rows would mean something else, so old state is never misread.
   std::string state_of(std::uint32_t side) const;

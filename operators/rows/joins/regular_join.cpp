@@ -218,10 +218,7 @@ class RegularJoin final : public ContextOperator {
     for (const std::uint32_t side : {kLeftSide, kRightSide}) {
       const auto emit = [&](std::span<const std::string_view> rows) {
         output_.begin_with_stored(side);
-        for (const std::string_view row : rows) {
-          if (makes_pairs(spec_.type)) output_.add(kNoRow, row, 1);
-          else output_.add_left(kNoRow, row, 1, JoinOutput::Matched::No);
-        }
+        for (const std::string_view row : rows) output_.add_unmatched(kNoRow, row);
         output_.flush();
       };
       if (unmatched_[side] && unmatched_[side]->release(context().batch_records(), emit) == Progress::More) return Progress::More;

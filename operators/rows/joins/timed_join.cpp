@@ -170,13 +170,8 @@ class TimedJoin final : public ContextOperator {
       const JoinMatch kept = log.add(input.key(probe.row), probe.time, input.packed(probe.row));
       if (!matches.empty() && preserves(type(), side)) log.mark(kept);
     } else if (matches.empty() && emits_unmatched_rows(side)) {
-      add_unmatched(probe.row, {});
+      output_.add_unmatched(probe.row, {});
     }
-  }
-
-  void add_unmatched(std::uint32_t probe, std::string_view stored) {
-    if (makes_pairs(type())) output_.add(probe, stored, 1);
-    else output_.add_left(probe, stored, 1, JoinOutput::Matched::No);
   }
 
   /// Returns the latest time of rows that can no longer match at `now`. Like Flink's, an interval join waits one more millisecond.
@@ -200,7 +195,7 @@ class TimedJoin final : public ContextOperator {
       const std::optional<JoinMatch> lone = logs_[side]->first_unmarked(until);
       if (!lone) break;
       logs_[side]->mark(*lone);
-      add_unmatched(kNoRow, lone->row);
+      output_.add_unmatched(kNoRow, lone->row);
     }
     output_.flush();
     return room == 0 || logs_[side]->has_paused() ? Progress::More : Progress::Done;

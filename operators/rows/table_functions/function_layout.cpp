@@ -2,9 +2,7 @@
 
 namespace weir::rows {
 
-Fields FunctionLayout::argument_fields() const {
-  return items_at(partitioning.input->fields(), arguments);
-}
+Fields FunctionLayout::argument_fields() const { return items_at(partitioning.input->fields(), arguments); }
 
 Fields FunctionLayout::added_fields() const {
   const Fields& all = partitioning.output->fields();

@@ -16,7 +16,7 @@
 namespace weir {
 namespace {
 
-constexpr std::size_t kWriteBytes = 8 << 20;  // of parts that go to the store together
+constexpr std::size_t kWriteBytes = 8 << 20;           // of parts that go to the store together
 constexpr std::size_t kLeastRequestBytes = 512 << 10;  // while none is under way; less than any task may have waiting here
 constexpr std::size_t kLargestPart = BoundedStream::kLongestMessage - 2 * kWriteBytes;  // in one message with others
 

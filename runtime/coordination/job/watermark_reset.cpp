@@ -25,7 +25,7 @@ void add_with_downstream(const JobGraph& graph, NodeId node, std::set<NodeId>& n
 /// A checkpoint does not record what a list is for. The schemas keep a user's own list of a similar name from being taken for progress.
 bool lists_progress(const StateChunk& chunk) {
   const Schema schema = parse_schema(chunk.schema).or_throw();
-  if (chunk.table == "passed" && schema == Codec<std::vector<std::int64_t>>::schema()) return true;     // PassedTime
+  if (chunk.table == "passed" && schema == Codec<std::vector<std::int64_t>>::schema()) return true;    // PassedTime
   if (schema == Codec<std::tuple<std::uint32_t, std::uint32_t, std::int64_t>>::schema()) return true;  // GoneUntil
   // FiredUpTo, DoneWith and ClosedWindows: a range of key groups with a time
   return schema.fields.size() > 2 && schema.fields[0].first == "first_group" && schema.fields[1].first == "end_group";

@@ -14,7 +14,7 @@ namespace weir {
 namespace {
 
 constexpr std::uintmax_t kMostBytesRead = kMostLogBytes;  // that are read
-constexpr std::size_t kMaxLogLine = 4000;  // bytes
+constexpr std::size_t kMaxLogLine = 4000;                 // bytes
 constexpr std::size_t kLineCost = 16;       // bytes that a line takes on its way, beside its own
 constexpr std::size_t kMostAttempts = 20;   // as a rule logs of ten are kept
 constexpr std::string_view kEnding = ".log";

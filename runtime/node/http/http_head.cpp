@@ -63,7 +63,8 @@ class HeadReader {
 
   std::optional<HttpRefusal> header(std::string_view line) {
     if (++headers_ > kMostHeaders) return HttpRefusal{http::kHeadersTooLarge, "there are more than " + std::to_string(kMostHeaders) + " headers"};
-    if (line.size() > kMaxHeaderLine) return HttpRefusal{http::kHeadersTooLarge, "a header is longer than " + std::to_string(kMaxHeaderLine) + " bytes"};
+    if (line.size() > kMaxHeaderLine)
+      return HttpRefusal{http::kHeadersTooLarge, "a header is longer than " + std::to_string(kMaxHeaderLine) + " bytes"};
     const std::size_t colon = std::min(line.find(':'), line.size());
     if (colon == line.size() || !is_name(line.substr(0, colon)) || !is_value(line.substr(colon + 1)))
       return HttpRefusal{http::kBadRequest, "a header is malformed"};

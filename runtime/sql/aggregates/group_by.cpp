@@ -10,9 +10,7 @@
 namespace weir::sql {
 namespace {
 
-ColumnList input_columns_of(const BoundAggregate& call) {
-  return mapped(call.inputs(), &Expression::index);
-}
+ColumnList input_columns_of(const BoundAggregate& call) { return mapped(call.inputs(), &Expression::index); }
 
 /// Adds the window columns and the unique keys that they form with the group key. The end always identifies a window. The start does so
 /// except for CUMULATE, and window_time does so in a time zone with a fixed offset.

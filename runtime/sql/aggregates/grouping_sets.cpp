@@ -57,19 +57,11 @@ class SetCopies final : public Relation {
     return text;
   }
 
-  std::vector<ColumnList> needs(const ColumnList& wanted) const override {
-    ColumnList needed = keys_;
-    for (const std::uint32_t column : wanted) {
-      if (column < input().width()) needed.push_back(column);
-    }
-    return {needed};
-  }
+  std::vector<ColumnList> needs(const ColumnList& wanted) const override { return {with_input_columns(keys_, wanted)}; }
 
   Rebuilt rebuilt(const ColumnList& /*wanted*/, const std::vector<Rebuilt>& inputs) const override {
     const auto& [source, moved] = inputs.front();
-    ColumnList mapping = moved;
-    for (std::size_t added = 0; added <= keys_.size(); ++added) mapping.push_back(static_cast<std::uint32_t>(source->width() + added));
-    return {copied_for_sets(source, renumbered(keys_, moved), sets_, location()), std::move(mapping)};
+    return {copied_for_sets(source, renumbered(keys_, moved), sets_, location()), mapping_with_added(inputs.front(), keys_.size() + 1)};
   }
 
   std::vector<InputFilter> filters_below(const Expression& conjunct) const override {

@@ -40,10 +40,7 @@ WindowTable::WindowTable(const RelationPtr& input, Windowing windowing, ColumnLi
 std::string WindowTable::identity() const { return "windows " + windowing_.identity() + " by " + identity_of(partition_); }
 
 std::vector<ColumnList> WindowTable::needs(const ColumnList& wanted) const {
-  ColumnList needed = partition_;
-  for (const std::uint32_t column : wanted) {
-    if (column < input().width()) needed.push_back(column);
-  }
+  ColumnList needed = with_input_columns(partition_, wanted);
   if (windowing_.time_column != kNoColumn) needed.push_back(windowing_.time_column);
   if (needed.empty() && has_sessions()) needed.push_back(0);  // a ROW needs at least one field
   return {needed};
@@ -51,10 +48,8 @@ std::vector<ColumnList> WindowTable::needs(const ColumnList& wanted) const {
 
 Rebuilt WindowTable::rebuilt(const ColumnList& /*wanted*/, const std::vector<Rebuilt>& inputs) const {
   const auto& [source, moved] = inputs.front();
-  ColumnList mapping = moved;
-  for (std::uint32_t bound = 0; bound < kWindowColumns; ++bound) mapping.push_back(static_cast<std::uint32_t>(source->width()) + bound);
   return {std::make_shared<WindowTable>(source, windowing_.renumbered(moved), renumbered(partition_, moved), location()),
-          std::move(mapping)};
+          mapping_with_added(inputs.front(), kWindowColumns)};
 }
 
 std::vector<InputFilter> WindowTable::filters_below(const Expression& conjunct) const {
@@ -93,7 +88,7 @@ RowStream WindowTable::build_sessions(GraphBuilder& builder) const {
   values.push_back(whole);
   rows::Fields fields;
   for (const Expression& value : values) fields.push_back({value.is_column() ? std::string(value.name()) : "$row", value.type()});
-  const auto collected = rows::make_row_type(fields, stream.type->has_signs() ? rows::RowType::Signs::Some : rows::RowType::Signs::None);
+  const auto collected = rows::make_row_type(fields, stream.type->signs());
 
   const ColumnList key = first_columns(partition_.size());
   const RowInput in = partitioned_by(builder.add_calc(stream, rows::boolean_of(true), values, collected), key);

@@ -190,7 +190,9 @@ BoundQuery QueryBinder::bind_values(const syntax::Query& query) {
       const std::size_t column = values.size();
       values.push_back(bind(cell, nothing, "VALUES"));
       if (column == fields.size()) fields.push_back({"EXPR$" + std::to_string(column), values.back().type()});
-      else widen(fields[column].type, values.back().type(), "column " + std::to_string(column + 1) + " of VALUES", cell.location, context_.dialect);
+      else
+        widen(fields[column].type, values.back().type(), "column " + std::to_string(column + 1) + " of VALUES", cell.location,
+              context_.dialect);
     }
   }
   for (std::size_t row = 0; row < listed.size(); ++row) {

@@ -76,8 +76,8 @@ BuiltSide build_side(GraphBuilder& builder, const JoinToBuild& join, std::uint32
   if (join.plan.strategy == JoinPlan::Strategy::Lookup) built.key.partitioned_by.clear();
   else if (built.key.partitioned_by.empty()) built.key.partitioned_by = built.key.key;
   if (values.size() != relation.width() || columns.size() != relation.width()) {
-    const auto signs = built.stream.type->has_signs() ? rows::RowType::Signs::Some : rows::RowType::Signs::None;
-    built.stream = builder.add_calc(built.stream, rows::boolean_of(true), values, rows::make_row_type(std::move(fields), signs));
+    const rows::RowTypePtr type = rows::make_row_type(std::move(fields), built.stream.type->signs());
+    built.stream = builder.add_calc(built.stream, rows::boolean_of(true), values, type);
   }
   return built;
 }

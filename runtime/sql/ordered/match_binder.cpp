@@ -18,9 +18,7 @@ class MatchBinder {
 
   RelationPtr bind() && {
     if (match_.all_rows) throw SqlError(match_.location, "Weir does not support ALL ROWS PER MATCH; use ONE ROW PER MATCH");
-    const Properties& known = input_.relation->properties();
-    if (!known.append_only())
-      throw SqlError(match_.location, "MATCH_RECOGNIZE needs append-only input, but this input is updating (" + known.update_cause + ")");
+    input_.relation->require_append_only("MATCH_RECOGNIZE", match_.location);
     bind_partitions();
     bind_pattern();
     bind_skip();

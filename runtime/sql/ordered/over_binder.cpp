@@ -4,6 +4,7 @@
 #include <cmath>
 #include <utility>
 
+#include <weir/rows/calendar.hpp>
 #include <weir/rows/calls.hpp>
 #include <weir/rows/type_rules.hpp>
 #include <weir/sql/bound_aggregate.hpp>
@@ -189,8 +190,7 @@ class OverBinder {
     }
     Int128 units = given.value().integer();
     if (units < 0) throw SqlError(distance.location, "the offset of a RANGE cannot be negative");
-    constexpr std::int64_t kMsOfDay = 86'400'000;
-    if (sorted.id == rows::TypeId::Date) return static_cast<std::int64_t>(units / kMsOfDay);
+    if (sorted.id == rows::TypeId::Date) return static_cast<std::int64_t>(units / rows::kMsPerDay);
     for (int scale = given.type().scale; scale > sorted.scale; --scale) units /= 10;
     for (int scale = given.type().scale; scale < sorted.scale && units < kMostRowsCounted; ++scale) units *= 10;
     return static_cast<std::int64_t>(std::min<Int128>(units, kMostRowsCounted));

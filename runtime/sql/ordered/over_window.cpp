@@ -246,8 +246,6 @@ RowStream OverWindow::build_sorted(GraphBuilder& builder, const PartitionedStep&
   return step.add(builder, "sorted " + text_of_window(), rows::over_sorted(std::move(spec), spec_.partitions.order));
 }
 
-std::vector<rows::OverCall> OverWindow::calls() const {
-  return mapped(spec_.calls, &Call::call);
-}
+std::vector<rows::OverCall> OverWindow::calls() const { return mapped(spec_.calls, &Call::call); }
 
 }  // namespace weir::sql

@@ -131,10 +131,4 @@ std::string until_unused_for(const std::optional<Duration>& time_to_live) {
   return time_to_live ? "until its key has not been updated for " + to_text(*time_to_live) : "";
 }
 
-ColumnList mapping_with_added(const Rebuilt& input, std::size_t added) {
-  ColumnList mapping = input.mapping;
-  for (std::size_t index = 0; index < added; ++index) mapping.push_back(static_cast<std::uint32_t>(input.relation->width() + index));
-  return mapping;
-}
-
 }  // namespace weir::sql

@@ -60,7 +60,5 @@ std::string stored_columns(const Relation& relation, const ColumnList& columns);
 /// Formats a TTL for StateNote::until.
 std::string until_unused_for(const std::optional<Duration>& time_to_live);
 
-/// Returns the column mapping of a rebuilt relation that has its input's columns followed by `added` more, none of which is pruned.
-ColumnList mapping_with_added(const Rebuilt& input, std::size_t added);
 
 }  // namespace weir::sql

@@ -104,10 +104,7 @@ Description PatternMatch::describe() const {
 }
 
 RowStream PatternMatch::build(GraphBuilder& builder) const {
-  if (!input().properties().append_only()) {
-    throw SqlError(location(),
-                   "MATCH_RECOGNIZE needs append-only input, but this input is updating (" + input().properties().update_cause + ")");
-  }
+  input().require_append_only("MATCH_RECOGNIZE", location());
   PartitionedStep step = PartitionedStep::of(builder, *this, spec_.partitions);
   std::int64_t back = 0;
   for_each_match_value(spec_.pattern, [&](const rows::MatchValue& value) { back = std::max(back, value.back); });

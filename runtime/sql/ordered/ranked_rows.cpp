@@ -117,8 +117,7 @@ std::string RankedRows::identity() const {
 }
 
 std::vector<ColumnList> RankedRows::needs(const ColumnList& wanted) const {
-  ColumnList needed = spec_.partitions.columns();
-  std::ranges::copy_if(wanted, std::back_inserter(needed), [&](std::uint32_t column) { return column < input().width(); });
+  ColumnList needed = with_input_columns(spec_.partitions.columns(), wanted);
   // The unique key is needed to retract the right one among rows that tie in ORDER BY.
   const Properties& known = input().properties();
   if (!known.append_only() && !known.unique_keys.empty())

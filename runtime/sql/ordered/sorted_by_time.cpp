@@ -31,9 +31,7 @@ class SortedByTime final : public Relation {
   }
 
   RowStream build(GraphBuilder& builder) const override {
-    if (!input().properties().append_only())
-      throw SqlError(location(), "ORDER BY a time attribute needs append-only input, but this input is updating (" +
-                                     input().properties().update_cause + ")");
+    input().require_append_only("ORDER BY a time attribute", location());
     const PartitionedStep step = PartitionedStep::of(builder, *this, order_);
     const std::vector<rows::SortColumn>& sorted = order_.order.columns;
     return step.add(builder, describe().text,

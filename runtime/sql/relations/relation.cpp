@@ -1,6 +1,7 @@
 #include <weir/sql/relation.hpp>
 
 #include <algorithm>
+#include <iterator>
 
 #include <weir/base/hash.hpp>
 #include <weir/base/hex.hpp>
@@ -51,6 +52,11 @@ Expression Relation::column(std::uint32_t index) const { return Expression::colu
 
 Expressions Relation::all_columns() const { return rows::all_columns(fields()); }
 
+void Relation::require_append_only(const std::string& reader, const Location& location) const {
+  if (properties_.append_only()) return;
+  throw SqlError(location, reader + " needs append-only input, but this input is updating (" + properties_.update_cause + ")");
+}
+
 std::string Relation::text_of(const ColumnList& columns) const {
   return weir::joined(mapped(columns, [&](std::uint32_t column) { return properties_.columns[column].origin; }), ", ");
 }
@@ -62,6 +68,11 @@ std::string Relation::text_of(const Expression& expression) const {
   }));
 }
 
+ColumnList Relation::with_input_columns(ColumnList needed, const ColumnList& wanted) const {
+  std::ranges::copy_if(wanted, std::back_inserter(needed), [&](std::uint32_t column) { return column < input().width(); });
+  return needed;
+}
+
 RelationPtr with_inputs(const Relation& relation, const Relations& inputs) {
   if (inputs == relation.inputs()) return relation.shared_from_this();
   std::vector<Rebuilt> unmoved;
@@ -71,6 +82,12 @@ RelationPtr with_inputs(const Relation& relation, const Relations& inputs) {
   WEIR_CHECK(made.mapping == all && made.relation->width() == all.size(),
              "a relation changed its column order when it was rebuilt:", relation.describe().text);
   return std::move(made.relation);
+}
+
+ColumnList mapping_with_added(const Rebuilt& input, std::size_t added) {
+  ColumnList mapping = input.mapping;
+  for (std::size_t index = 0; index < added; ++index) mapping.push_back(static_cast<std::uint32_t>(input.relation->width() + index));
+  return mapping;
 }
 
 std::string shortened(std::string text, std::size_t most) {

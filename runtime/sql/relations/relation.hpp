@@ -91,6 +91,8 @@ class Relation : public std::enable_shared_from_this<Relation> {
   rows::RowTypePtr row_type() const;
   Expression column(std::uint32_t index) const;
   Expressions all_columns() const;
+  /// Throws an SqlError that names `reader` and the cause of updates, unless the relation is append-only.
+  void require_append_only(const std::string& reader, const Location& location) const;
   /// Formats columns or an expression by the columns' origins: "sales.shop, sales.item", "sales.price > 3".
   std::string text_of(const ColumnList& columns) const;
   std::string text_of(const Expression& expression) const;
@@ -126,6 +128,8 @@ class Relation : public std::enable_shared_from_this<Relation> {
  protected:
   /// A column without an origin gets its name as its origin. Throws SqlError if the plan becomes too deep.
   Relation(Relations inputs, Properties properties, const Location& location);
+  /// For needs() of a relation whose first columns are those of its input: appends the wanted ones among them.
+  ColumnList with_input_columns(ColumnList needed, const ColumnList& wanted) const;
 
  private:
   Relations inputs_;
@@ -136,6 +140,9 @@ class Relation : public std::enable_shared_from_this<Relation> {
 
 /// Returns the same relation over other inputs that have the same columns.
 RelationPtr with_inputs(const Relation& relation, const Relations& inputs);
+
+/// Returns the column mapping of a rebuilt relation that has its input's columns followed by `added` more, none of which is pruned.
+ColumnList mapping_with_added(const Rebuilt& input, std::size_t added);
 
 /// Truncates a text to at most `most` bytes. A truncated text ends in a hash of the whole, so that it stays unique.
 std::string shortened(std::string text, std::size_t most);

@@ -128,10 +128,7 @@ ColumnList kept_by(const TableFunction& function, const Relation& input, const C
 
 RelationPtr apply_table_function(const RelationPtr& input, ColumnList keys, TableFunction function, const Location& location) {
   const bool takes_changes = function.deterministic && !function.by_key && function.gives != Gives::OwnRows;
-  if (!input->properties().append_only() && !takes_changes) {
-    throw SqlError(location,
-                   function.name + " needs append-only input, but this input is updating (" + input->properties().update_cause + ")");
-  }
+  if (!takes_changes) input->require_append_only(function.name, location);
   Relations inputs = std::exchange(function.tables, {});
   inputs.insert(inputs.begin(), input);
   ColumnList kept = kept_by(function, *input, keys);

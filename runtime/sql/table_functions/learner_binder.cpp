@@ -136,7 +136,7 @@ std::string meaning_of_columns(const Relation& input, const ColumnList& columns)
     const Attribute& column = input.columns()[index];
     each.push_back(column.origin + (column.type.is_text() ? " (text)" : column.type.id == TypeId::Boolean ? " (boolean)" : ""));
   }
-  return joined(each, ", ");
+  return weir::joined(each, ", ");
 }
 
 RelationPtr apply_learner(FunctionCall& call, const BoundLearner& bound) {
@@ -175,13 +175,15 @@ RelationPtr bind_learner(FunctionCall& call) {
 
 }  // namespace
 
-RelationPtr bind_standard_scaler(FunctionCall& call) { return bind_learner<learning::StandardScaler>(call); }
-RelationPtr bind_linear_regression(FunctionCall& call) { return bind_learner<learning::LinearRegression>(call); }
-RelationPtr bind_logistic_regression(FunctionCall& call) { return bind_learner<learning::LogisticRegression>(call); }
-RelationPtr bind_k_means(FunctionCall& call) { return bind_learner<learning::KMeans>(call); }
-RelationPtr bind_hoeffding_tree(FunctionCall& call) { return bind_learner<learning::HoeffdingTree>(call); }
-RelationPtr bind_half_space_trees(FunctionCall& call) { return bind_learner<learning::HalfSpaceTrees>(call); }
-RelationPtr bind_adwin(FunctionCall& call) { return bind_learner<learning::Adwin>(call); }
-RelationPtr bind_matrix_factorization(FunctionCall& call) { return bind_learner<learning::MatrixFactorization>(call); }
+std::vector<TableFunctionBinder> learner_binders() {
+  return {{"STANDARD_SCALER", bind_learner<learning::StandardScaler>},
+          {"LINEAR_REGRESSION", bind_learner<learning::LinearRegression>},
+          {"LOGISTIC_REGRESSION", bind_learner<learning::LogisticRegression>},
+          {"K_MEANS", bind_learner<learning::KMeans>},
+          {"HOEFFDING_TREE", bind_learner<learning::HoeffdingTree>},
+          {"HALF_SPACE_TREES", bind_learner<learning::HalfSpaceTrees>},
+          {"ADWIN", bind_learner<learning::Adwin>},
+          {"MATRIX_FACTORIZATION", bind_learner<learning::MatrixFactorization>}};
+}
 
 }  // namespace weir::sql
