@@ -6,7 +6,8 @@ namespace weir {
 namespace {
 
 // A large page stays resident for one access to other pages per kBytesPerUse of its size, which amortizes the cost of reloading it.
-constexpr std::uint32_t kLargePageBytes = 64 * 1024;
+// Otherwise every batch would reload it, and a slow task, whose batches are small, would pay that for each row.
+constexpr std::uint32_t kLargePageBytes = 4 * 1024;
 constexpr std::uint32_t kBytesPerUse = 16;
 
 }  // namespace
