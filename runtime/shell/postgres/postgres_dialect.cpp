@@ -84,12 +84,20 @@ std::optional<std::string> query_of_psql(const std::string& query) {
          std::string(kViewId) + " = " + literal_after(query, "a.attrelid =") + " ORDER BY ordinal_position";
 }
 
+/// Newer JDBC drivers quote the names of result columns, and older ones do not.
+std::string without_double_quotes(std::string query) {
+  std::erase(query, '"');
+  return query;
+}
+
 std::optional<std::string> query_of_jdbc(const std::string& query) {
-  const auto has = [&](const char* words) { return query.find(words) != kNowhere; };
+  const std::string unquoted = without_double_quotes(query);
+  const auto has = [&](const char* words) { return unquoted.find(words) != kNowhere; };
   const std::string none = kNoText;
+  const std::string catalog = has("current_database() AS TABLE_CAT") ? rows::text_literal(kCatalogName) : none;
   if (has("n.nspname AS TABLE_SCHEM, c.relname AS TABLE_NAME,") && has("AS TABLE_TYPE")) {
     const bool wanted = !has("AND (false") || has("c.relkind = 'v'");
-    return "SELECT " + none + " AS table_cat, table_schema AS table_schem, table_name, table_type, " + none +
+    return "SELECT " + catalog + " AS table_cat, table_schema AS table_schem, table_name, table_type, " + none +
            " AS remarks, '' AS type_cat, '' AS type_schem, '' AS type_name, '' AS self_referencing_col_name, '' AS ref_generation "
            "FROM information_schema.views" +
            name_filter(query) + (wanted ? "" : " AND FALSE") + " ORDER BY 2, 3";
@@ -102,10 +110,10 @@ std::optional<std::string> query_of_jdbc(const std::string& query) {
            " AS description, 0 AS typbasetype, 'b' AS typtype FROM information_schema.`columns`" + name_filter(query) +
            " ORDER BY 2, 3, 10";
   }
-  if (query.starts_with("SELECT datname AS TABLE_CAT")) return "SELECT " + rows::text_literal(kCatalogName) + " AS table_cat";
+  if (unquoted.starts_with("SELECT datname AS TABLE_CAT")) return "SELECT " + rows::text_literal(kCatalogName) + " AS table_cat";
   if (has("pg_catalog.pg_get_keywords()")) return "SELECT '' AS keywords";
-  if (!query.starts_with("SELECT nspname AS TABLE_SCHEM,")) return std::nullopt;
-  return "SELECT * FROM (SELECT schema_name AS table_schem, " + none +
+  if (!unquoted.starts_with("SELECT nspname AS TABLE_SCHEM,")) return std::nullopt;
+  return "SELECT * FROM (SELECT schema_name AS table_schem, " + catalog +
          " AS table_catalog FROM (SELECT *, schema_name AS table_schema FROM information_schema.schemata)" + name_filter(query) +
          ") ORDER BY 1";
 }
@@ -172,7 +180,7 @@ std::string in_weir_sql(const std::string& query, const SessionSettings& setting
     if (auto known = query_of_grafana(query)) return *known;
   }
   if (!names("pg_catalog")) return translated(query);
-  if (auto known = query_about_keys(query)) return *known;
+  if (auto known = query_about_keys(without_double_quotes(query))) return *known;
   if (auto known = query_of_psql(query)) return *known;
   if (auto known = query_of_jdbc(query)) return *known;
   throw Failure("Weir does not support this query of pg_catalog; information_schema has schemata, tables, views and columns");
