@@ -251,7 +251,7 @@ class FolderCatalog(wheel("pyiceberg.catalog.noop").NoopCatalog):
 
 
 class Iceberg(Appending, ParquetTest):
-    options = "'connector' = 'iceberg', 'catalog-type' = 'hadoop', 'warehouse' = 'out', 'catalog-database' = 'lake'"
+    options = "'connector' = 'iceberg', 'catalog-type' = 'Hadoop', 'warehouse' = 'out', 'catalog-database' = 'lake'"
     log = "metadata"
     lacks = ()
     frequent_upkeep = (

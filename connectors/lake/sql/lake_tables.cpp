@@ -1,4 +1,7 @@
 // The connectors delta and iceberg, which append to a table. Their options are those of the two projects' connectors for Flink.
+#include <algorithm>
+
+#include <weir/encoding/ascii.hpp>
 #include <weir/lake/table_sink.hpp>
 #include <weir/objects_tables/table_store.hpp>
 #include <weir/parquet_tables/parquet_options.hpp>
@@ -15,7 +18,8 @@ class LakeConnector final : public TableConnector {
   explicit LakeConnector(LakeFormat format) : format_(format) {}
 
   OptionRules options(const TableSpec& table) const override {
-    if (format_ == LakeFormat::Iceberg && table.options.text("catalog-type") != "hadoop")
+    const std::string catalog = table.options.text("catalog-type").value_or("");
+    if (format_ == LakeFormat::Iceberg && !std::ranges::equal(catalog, std::string_view("hadoop"), {}, ascii::lower))
       table.options.refuse("catalog-type", "must be 'hadoop'; Hive, REST and other catalogs are not supported");
     const std::string path = table.options.required(path_key());
     return path.starts_with("s3://") || path.starts_with("s3a://") ? option_group("s3") : OptionRules();
