@@ -97,7 +97,16 @@ class RestartPolicy {
   bool recurs(const TaskFailure& failure, ProcessingTime now) const {
     if (!last_ || failure.operator_name != last_->operator_name) return false;
     if (!failure.position.empty() && failure.position == last_->position) return true;
-    return failure.message == last_->message && now - last_time_ < options_.forget_after;
+    return without_hidden_files(failure.message) == without_hidden_files(last_->message) && now - last_time_ < options_.forget_after;
+  }
+
+  /// Removes the names of hidden files from the paths in a message. Sinks write to such files, and each attempt gives them new names.
+  static std::string without_hidden_files(std::string message) {
+    for (std::size_t at = message.find("/."); at != std::string::npos; at = message.find("/.", at + 1)) {
+      const std::size_t end = std::min(message.find_first_of("/: ", at + 1), message.size());
+      if (message[end] != '/') message.erase(at + 1, end - at - 1);
+    }
+    return message;
   }
 
   RestartOptions options_;

@@ -51,6 +51,14 @@ TEST_CASE("a failure at the same position of another operator is another failure
   CHECK(policy.failed({"write", "in:17", "no good"}, {0}).restart);
 }
 
+TEST_CASE("failures are the same if they differ only in the name of a temporary file") {
+  RestartPolicy policy(RestartOptions{.attempts = 2});
+  CHECK(policy.failed({"write", "in:17", "cannot write /.a/.part-0.1.inprogress: File too large"}, {0}).restart);
+  CHECK(policy.failed({"write", "in:18", "cannot write /.b/.part-0.2.inprogress: File too large"}, {0}).restart);
+  CHECK(policy.failed({"write", "in:19", "cannot write /.b/.part-0.3.inprogress: Input/output error"}, {0}).restart);
+  CHECK(!policy.failed({"write", "in:20", "cannot write /.b/.part-1.10.inprogress: Input/output error"}, {0}).restart);
+}
+
 TEST_CASE("the same message long after is a new failure") {
   RestartPolicy policy(RestartOptions{.attempts = 2, .forget_after = Duration(1000)});
   const TaskFailure lost{"sink", "", "connection lost"};
