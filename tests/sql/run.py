@@ -4,7 +4,8 @@
   NAME.rows   the rows that Flink wrote below ${OUT} (written_rows.py). Weir runs the script at parallelism 1 and 3, with its state on
               disk, and then slowly, while it is killed and resumed at changing parallelisms and backends. A script that sets
               'parallelism.default' keeps that. Only the long set (effort.py) has both runs at parallelism 1.
-  NAME.out    all that Weir prints at parallelism 1, and then its exit status unless that is 0: for messages and plans.
+  NAME.out    all that Weir prints at parallelism 1, and then its exit status unless that is 0: for messages and plans. A query that
+              fails must have no result rows before the failing row, since how many of them are printed depends on timing.
 
 ${IN} is cases/in and ${HERE} the script's folder. A line "-- modes: 1 3" names the only modes of a script, and "-- options: ..." gives
 `weir sql` further options.
