@@ -16,9 +16,10 @@ from collections.abc import Callable
 from typing import NamedTuple
 
 from cluster import Cluster, bundle
+from harness import worker_memory
 from mounts import enter_mount_namespace
 
-NODE_OPTIONS = ("--worker-memory", "256MiB")
+NODE_OPTIONS = worker_memory("256MiB")
 RARE_CHECKPOINTS = ("--checkpoint-interval", "10min")  # large state would keep the disk from the nodes
 
 

@@ -9,12 +9,14 @@ from collections import defaultdict
 from browser import Browser, require_browser
 from cluster import SECONDS
 from effort import effort, long_only
+from harness import is_sanitized
 from troubles import FULL_DISK, LOST_NODE, SIDE_BY_SIDE, Stage, datagen, discarded, enter_mount_namespace
 
 # While others keep the machine busy a healthy job may really fall behind. No load gives it one of these causes.
 NOT_BY_LOAD = {"silent_partition", "late_data", "exploding_join", "hot_key", "full_disk", "memory_limit"}
 FAST_CASES = {"sql-silent-partition", "sql-windowed", "slow-sink", "hot-key", "late-data", "sql-full-disk"}
 CASES = effort([case for case in SIDE_BY_SIDE if case.name in FAST_CASES], SIDE_BY_SIDE)
+CASES = [case for case in CASES if case.cause != "memory_limit" or not is_sanitized()]
 
 
 def squeezed(text):

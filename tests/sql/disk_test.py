@@ -15,7 +15,7 @@ from pathlib import Path
 import every_state
 import written_rows
 from effort import effort, long_only
-from harness import WeirTest, printed_by
+from harness import WeirTest, is_sanitized, printed_by, worker_memory
 from mounts import enter_mount_namespace
 from nodes import ClusterTest
 from run import ON_DISK
@@ -153,10 +153,11 @@ class ManyKeys(WeirTest):
             CREATE TABLE sizes (n BIGINT, bytes BIGINT) WITH ('connector' = 'filesystem', 'path' = 'sizes', 'format' = 'debezium-json');
             INSERT INTO sizes SELECT COUNT(*), SUM(CAST(CHAR_LENGTH(text) AS BIGINT))
             FROM (SELECT MAX(REPEAT(CAST(id AS STRING), 1000)) AS text FROM t GROUP BY id)"""
-        limited = ["sql", "--parallelism", "2", "--worker-memory", "256MiB", "--max-failures", "1"]
+        limited = ["sql", "--parallelism", "2", *worker_memory("256MiB"), "--max-failures", "1"]
         self.weir(*limited, "--state", "disk", "--state-scratch", "scratch", stdin=script)
         self.assertEqual([row for _, row in +written_rows.rows_in(self.folder / "sizes")], ['{"bytes":360000000,"n":60000}'])
-        self.assertIn("memory", self.weir(*limited, stdin=script.replace("'sizes'", "'other'"), status=1))
+        if not is_sanitized():
+            self.assertIn("memory", self.weir(*limited, stdin=script.replace("'sizes'", "'other'"), status=1))
 
     @long_only
     def test_many_large_partitions_leave_memory_too(self):
@@ -165,7 +166,7 @@ class ManyKeys(WeirTest):
               'fields.id.kind' = 'sequence', 'fields.id.start' = '10000', 'fields.id.end' = '14999');
             SELECT COUNT(*), SUM(CHAR_LENGTH(later)) FROM (SELECT LEAD(text) OVER (PARTITION BY k ORDER BY id) AS later
               FROM (SELECT id, MOD(id, 1500) AS k, REPEAT(CAST(id AS STRING), 10000) AS text FROM t))"""
-        limited = ["--parallelism", "2", "--worker-memory", "256MiB", "--max-failures", "1"]
+        limited = ["--parallelism", "2", *worker_memory("256MiB"), "--max-failures", "1"]
         self.assertIn("5000, 175000000", self.weir("sql", *limited, "--state", "disk", "--state-scratch", "scratch", stdin=script))
 
     @long_only

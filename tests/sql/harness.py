@@ -1,5 +1,6 @@
 """The base of tests that run the program weir: a folder for each test, processes that end with it, and waits that have an end."""
 
+import functools
 import os
 import random
 import subprocess
@@ -11,6 +12,16 @@ from pathlib import Path
 from run import SECONDS, SEED
 
 WEIR = os.path.abspath(os.environ.get("WEIR", Path(__file__).resolve().parents[2] / "build/bin/weir"))
+
+
+@functools.cache
+def is_sanitized():
+    return b"san.so" in subprocess.run(["ldd", WEIR], capture_output=True, check=False).stdout
+
+
+def worker_memory(size):
+    """The options that limit the memory of a job. A sanitizer's shadow memory exceeds any limit, so it gets none."""
+    return [] if is_sanitized() else ["--worker-memory", size]
 
 
 def printed_by(process):

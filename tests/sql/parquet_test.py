@@ -10,7 +10,7 @@ import unittest
 from decimal import Decimal
 from pathlib import Path
 
-from harness import WEIR, printed_by
+from harness import WEIR, is_sanitized, printed_by
 from parquet_rows import ParquetTest, files, pa, pq
 from run import SECONDS
 from wheels import wheel
@@ -64,7 +64,7 @@ class Parquet(ParquetTest):
         self.write("t", {"s": ["x" * 200_000] * 1000}, use_dictionary=False, compression="zstd", write_batch_size=1)
         job = self.follow(files("t", "s STRING", ", 'source.monitor-interval' = '1h'") + "SELECT CHAR_LENGTH(s) FROM t;")
         self.wait_for(job, lambda: printed_by(job).count("+I[200000]") == 1000, "all rows")
-        if "san.so" not in Path(f"/proc/{job.pid}/maps").read_text():  # a sanitizer keeps freed memory
+        if not is_sanitized():  # a sanitizer keeps freed memory
             self.assertLess(int(re.search(r"VmHWM:\s*(\d+) kB", Path(f"/proc/{job.pid}/status").read_text())[1]), 200_000)
 
     def test_only_wanted_columns_are_read(self):

@@ -4,7 +4,7 @@
 import unittest
 
 from changelogs import check_versions
-from harness import printed_by
+from harness import printed_by, worker_memory
 from queue_servers import QueueTest, Redis
 from run import SECONDS
 from servers import rows_printed_by
@@ -45,7 +45,7 @@ class Streams(QueueTest):
                       'fields.id.kind' = 'sequence', 'fields.id.start' = '100000', 'fields.id.end' = '159999');"""
         script += redis.table("wide", "text STRING", "'stream' = 'wide', 'keep-entries' = '100'")
         script += "INSERT INTO wide SELECT REPEAT(CAST(id AS STRING), 1000) FROM (SELECT DISTINCT id FROM ids);"
-        self.weir("sql", "--parallelism", "6", "--state-dir", "state", "--worker-memory", "256MiB", "--max-failures", "1", stdin=script)
+        self.weir("sql", "--parallelism", "6", "--state-dir", "state", *worker_memory("256MiB"), "--max-failures", "1", stdin=script)
         info = redis.ask("XINFO STREAM wide")
         self.assertEqual(info[info.index("entries-added") + 1], "60000")
 
