@@ -121,7 +121,7 @@ class CsvRowParser final : public RowParser {
   CsvOptions options_;
   bool may_change_delimiter_;
   bool is_plain_;                          // no option needs read_unusual()
-  bool is_usual_;                          // nor does a field
+  bool has_fast_path_;                     // nor does a field
   std::vector<const ValuePart*> columns_;  // the field of each column of the file, or null
   std::size_t least_width_ = 0;            // without columns at the end that have no name
   CsvBlanks blanks_ = CsvBlanks::Keep;

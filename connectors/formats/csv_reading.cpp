@@ -79,7 +79,7 @@ CsvRowParser::CsvRowParser(std::string file, const ValueType& record, const CsvO
       options_(with_notation(options, notation)),
       may_change_delimiter_(options_.delimiter == ',' && !notation.delimiter),
       is_plain_(options_.decimal_point == '.' && options_.formulas == CsvFormulas::Keep),
-      is_usual_(is_plain_ && std::ranges::all_of(record_->parts, is_fast_path_field)),
+      has_fast_path_(is_plain_ && std::ranges::all_of(record_->parts, is_fast_path_field)),
       least_width_(record.parts.size()),
       times_(options.time_unit) {
   if (expects_header()) return;
@@ -236,7 +236,7 @@ CsvRowParser::Fault CsvRowParser::read(const CsvField& field, const Row& row, co
 }
 
 CsvRowParser::Fault CsvRowParser::read_plain(std::string_view text, const char* row_end, const ValueType& type, void* value) {
-  if (is_usual_) [[likely]]
+  if (has_fast_path_) [[likely]]
     return read_forms(text, row_end, type, value);
   return read_unusual(text, row_end, type, value);
 }
