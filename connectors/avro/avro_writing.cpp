@@ -207,7 +207,7 @@ class AvroPlanner {
     return [branches = std::move(branches), null = null_of(written)](std::string& out, const void* record) {
       int present = 0;
       for (const auto& branch : branches) {
-        const void* value = present_in(*branch.first->type, branch.first->of(record));
+        const void* value = present_in(*branch.first, record);
         if (value != nullptr && ++present == 1) in_field(branch.first->name, [&] { branch.second(out, value); });
       }
       if (present == 0 && null) out += *null;

@@ -18,16 +18,10 @@ class ChangeSides {
   const ValueType& change_type() const { return *change_; }
   const ValueType& row_type() const { return *after_->type->element; }
   /// Null when the change has none.
-  const void* before(const void* change) const { return row_in(*before_, change); }
-  const void* after(const void* change) const { return row_in(*after_, change); }
+  const void* before(const void* change) const { return present_in(*before_, change); }
+  const void* after(const void* change) const { return present_in(*after_, change); }
 
  private:
-  static const void* row_in(const ValuePart& side, const void* change) {
-    const void* row = nullptr;
-    side.type->each(side.of(change), [&](const void* present) { row = present; });
-    return row;
-  }
-
   const ValueType* change_;
   const ValuePart* before_;
   const ValuePart* after_;

@@ -159,7 +159,7 @@ class DirectJson::Reading : private JsonValues {
       found_->push_back({at_ + 1, at_ + 1, JsonStep::What::Object, offset_of(value), nullptr, &place});
       return put(place, value, [&](void* inner) { return record(place, inner); });
     }
-    if (is_record && !holds(*place.optional, value)) return maybe(place, value);  // it stays without one: null is like a bracket
+    if (is_record && present_in(*place.optional, value) == nullptr) return maybe(place, value);  // it stays absent: null is like a bracket
     const char* const begin = at_;
     auto* const found = std::exchange(found_, nullptr);
     const bool read = part(place, value);
@@ -173,11 +173,6 @@ class DirectJson::Reading : private JsonValues {
   }
   static bool is_converted(Kind kind, char first) { return first == '"' ? is_integer(kind) || is_real(kind) : kind == Kind::Text; }
   std::uint32_t offset_of(void* value) const { return static_cast<std::uint32_t>(static_cast<std::byte*>(value) - record_); }
-  static bool holds(const ValueType& optional, const void* value) {
-    bool any = false;
-    optional.each(value, [&](const void*) { any = true; });
-    return any;
-  }
 
   [[gnu::noinline]] bool record(Place& place, void* record) {
     const std::uint64_t object = ++place.objects;

@@ -30,11 +30,7 @@ void append_json_real(std::string& out, Number number, JsonStyle style) {
 }
 
 std::vector<ValuePart> present_by_name(std::vector<ValuePart> parts, const void* record) {
-  std::erase_if(parts, [&](const ValuePart& part) {
-    bool absent = part.type->kind == Kind::Optional;
-    if (absent) part.type->each(part.of(record), [&](const void*) { absent = false; });
-    return absent;
-  });
+  std::erase_if(parts, [&](const ValuePart& part) { return present_in(part, record) == nullptr; });
   std::ranges::sort(parts, {}, &ValuePart::name);
   return parts;
 }
@@ -119,15 +115,10 @@ void append_styled(std::string& out, const ValueType& type, const void* value, J
     case Kind::Tuple: return append_parts(out, type, value, style);
     case Kind::List:
     case Kind::Map: return append_elements(out, type, value, style);
-    case Kind::Optional: {
-      bool absent = true;
-      type.each(value, [&](const void* inner) {
-        absent = false;
-        append_styled(out, *type.element, inner, style);
-      });
-      if (absent) out += "null";
+    case Kind::Optional:
+      if (const void* inner = present_in(type, value)) append_styled(out, *type.element, inner, style);
+      else out += "null";
       return;
-    }
     case Kind::Text: return type.is_json ? append_any_json(out, type.text(value)) : append_json_text(out, type.text(value));
     case Kind::Bool: out += *static_cast<const bool*>(value) ? "true" : "false"; return;
     case Kind::Time: {

@@ -257,8 +257,7 @@ RowFinder::RowFinder(LookupOptions options) : options_(std::move(options)), metr
 RowFinder::~RowFinder() = default;
 
 void RowFinder::find(const ValueType& type, const void* key, Found found) {
-  const void* present = type.kind == Kind::Optional ? nullptr : key;
-  if (present == nullptr) type.each(key, [&](const void* value) { present = value; });
+  const void* const present = present_in(type, key);
   if (present == nullptr) return found(present);
   if (!running_) running_ = std::make_unique<Running>(options_, type.kind == Kind::Optional ? *type.element : type, metrics_);
   running_->find(present, std::move(found));

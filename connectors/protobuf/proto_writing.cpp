@@ -255,7 +255,7 @@ BodyWriter choice_writer(const std::shared_ptr<File>& file, const ValueType& typ
   return [writers = std::move(writers)](std::string& out, const void* record) {
     int present = 0;
     for (const auto& [part, write] : writers) {
-      const void* value = present_in(*part->type, part->of(record));
+      const void* value = present_in(*part, record);
       if (value != nullptr && ++present == 1) write(out, value);
     }
     if (present != 1) throw PermanentFailure("a message takes one of the fields, and the record has " + std::to_string(present));

@@ -13,12 +13,6 @@ using redis::end_command;
 using redis::stage_command;
 using redis::stage_words;
 
-bool is_absent(const ValuePart& part, const void* row) {
-  bool absent = part.type->kind == Kind::Optional;
-  if (absent) part.type->each(part.of(row), [&](const void*) { absent = false; });
-  return absent;
-}
-
 /// Stages the fields of records as a notation has them.
 class FieldStager {
  public:
@@ -37,7 +31,7 @@ class FieldStager {
   /// Names and values in turn.
   void stage_present(std::string& rows, const void* row) const {
     for (const ValuePart& part : fields()) {
-      if (is_absent(part, row)) continue;
+      if (present_in(part, row) == nullptr) continue;
       stage_field(rows, part.name);
       stage_field_by(rows, [&] { append_value(rows, part, row); });
     }
@@ -145,7 +139,7 @@ StagingOptions RedisHashes::staging(const redis::RowAccess& access) const {
     fields.stage_present(rows, row);
     end_command(rows);
     for (const ValuePart& part : fields.fields()) {
-      if (is_absent(part, row)) stage_command(rows, {"HDEL", name, part.name});
+      if (present_in(part, row) == nullptr) stage_command(rows, {"HDEL", name, part.name});
     }
     if (!expiry.empty()) stage_command(rows, {"PEXPIRE", name, expiry});
   };

@@ -83,7 +83,7 @@ void put_name(const FieldMatch& match, std::string_view name, void* record) {
 }
 
 std::string_view name_in(const ValuePart& part, const void* record) {
-  const void* text = part.type->kind == Kind::Optional ? present_in(*part.type, part.of(record)) : part.of(record);
+  const void* text = present_in(part, record);
   return text == nullptr ? std::string_view() : held_type(part).text(text);
 }
 

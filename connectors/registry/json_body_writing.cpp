@@ -302,7 +302,7 @@ class JsonPlanner {
     return [members = std::move(members)](std::string& out, const void* record) {
       const std::size_t first = (out += '{').size();
       for (const Member& member : members) {
-        if (member.is_left_out && present_in(*member.part->type, member.part->of(record)) == nullptr) continue;
+        if (member.is_left_out && present_in(*member.part, record) == nullptr) continue;
         out.append(out.size() > first ? "," : "").append(member.text);
         if (member.part != nullptr) in_field(member.name, [&] { member.write(out, member.part->of(record)); });
       }

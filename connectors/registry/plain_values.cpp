@@ -342,12 +342,6 @@ void refuse_integer(Int128 number, std::string_view what) {
   throw PermanentFailure(std::string(what) + " cannot hold " + digits_of({number}));
 }
 
-const void* present_in(const ValueType& optional, const void* value) {
-  const void* present = nullptr;
-  optional.each(value, [&](const void* element) { present = element; });
-  return present;
-}
-
 std::string uuid_text(std::string_view bytes) {
   std::string text;
   for (std::size_t i = 0; i < bytes.size(); ++i) {

@@ -8,6 +8,7 @@
 #include <string_view>
 #include <utility>
 
+#include <weir/connectors/format.hpp>
 #include <weir/connectors/time_numbers.hpp>
 #include <weir/record/value_type.hpp>
 
@@ -98,9 +99,6 @@ Number narrowed(Int128 number, std::string_view what) {
   if (static_cast<Number>(number) != number) refuse_integer(number, what);
   return static_cast<Number>(number);
 }
-
-/// The value in an optional; null if there is none.
-const void* present_in(const ValueType& optional, const void* value);
 
 /// Between 16 bytes and "123e4567-e89b-12d3-a456-426614174000".
 std::string uuid_text(std::string_view bytes);

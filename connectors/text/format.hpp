@@ -28,6 +28,15 @@
 
 namespace weir {
 
+/// Returns the value within an optional, or null if it is absent. A value of any other type is returned as it is.
+inline const void* present_in(const ValueType& type, const void* value) {
+  if (type.kind != Kind::Optional) return value;
+  const void* present = nullptr;
+  type.each(value, [&](const void* element) { present = element; });
+  return present;
+}
+inline const void* present_in(const ValuePart& part, const void* whole) { return present_in(*part.type, part.of(whole)); }
+
 /// The place of a byte in a file. Store it in a checkpoint; seek to `offset` and start a scanner there.
 struct FilePosition {
   std::uint64_t offset = 0;  // bytes

@@ -7,16 +7,9 @@
 namespace weir {
 namespace {
 
-/// Null for an optional value that is absent.
-const void* present_part(const ValuePart& part, const void* whole) {
-  const void* present = part.type->kind == Kind::Optional ? nullptr : part.of(whole);
-  if (present == nullptr) part.type->each(part.of(whole), [&](const void* element) { present = element; });
-  return present;
-}
-
 /// A field that is absent if the value is, or if there is no such part.
 void stage_bare(std::string& rows, const ValuePart* part, const void* whole) {
-  if (part == nullptr || whole == nullptr || present_part(*part, whole) == nullptr) stage_field(rows, std::nullopt);
+  if (part == nullptr || whole == nullptr || present_in(*part, whole) == nullptr) stage_field(rows, std::nullopt);
   else stage_field_by(rows, [&] { append_bare(rows, *part->type, part->of(whole)); });
 }
 
@@ -74,7 +67,7 @@ void MessageStager::operator()(std::string& rows, const void* record, EventTime 
 }
 
 void MessageStager::stage_key(std::string& rows, const void* whole) const {
-  const void* key = key_ && key_codec_ ? present_part(*key_, whole) : nullptr;
+  const void* key = key_ && key_codec_ ? present_in(*key_, whole) : nullptr;
   if (key == nullptr) stage_bare(rows, key_ ? &*key_ : nullptr, whole);
   else stage_field_by(rows, [&] { key_codec_->append(rows, key); });
 }
@@ -114,7 +107,7 @@ void MessageStager::stage_change(std::string& rows, const void* change, std::int
 
 void MessageStager::stage_message(std::string& rows, const void* record, std::int64_t time_ms) const {
   const std::vector<ValuePart>& parts = message_->parts;  // in the order in which KafkaMessage names them
-  const void* value = present_part(parts[1], record);
+  const void* value = present_in(parts[1], record);
   if (topic_ != nullptr && value == nullptr) throw PermanentFailure("Kafka: a message without a value has no field to name its topic");
   stage_key(rows, record);
   stage_value(rows, value);
