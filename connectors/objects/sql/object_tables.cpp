@@ -7,9 +7,9 @@
 #include <weir/objects_tables/table_store.hpp>
 #include <weir/tables/file_lines.hpp>
 #include <weir/tables/file_scan.hpp>
-#include <weir/tables/paced_reader.hpp>
 #include <weir/tables/table_modules.hpp>
 #include <weir/tables/table_nodes.hpp>
+#include <weir/tables/table_reader.hpp>
 
 namespace weir::rows {
 namespace {
@@ -30,7 +30,7 @@ class TableObjects final : public AnySource, public ObjectSplits, public Ordered
     const auto open = [&](std::unique_ptr<AnyScanner> scanner, std::unique_ptr<RowParser> parser) {
       return open_object(split, from, std::move(scanner), std::move(parser));
     };
-    return paced(scan_.reader({split, split}, open), scan_.plan().rows_per_second, context);
+    return table_reader(scan_.reader({split, split}, open), scan_.plan().rows_per_second, context);
   }
 
  private:

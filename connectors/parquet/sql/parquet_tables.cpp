@@ -9,9 +9,9 @@
 #include <weir/parquet_tables/vector_columns.hpp>
 #include <weir/tables/file_lines.hpp>
 #include <weir/tables/local_table.hpp>
-#include <weir/tables/paced_reader.hpp>
 #include <weir/tables/table_modules.hpp>
 #include <weir/tables/table_nodes.hpp>
+#include <weir/tables/table_reader.hpp>
 
 namespace weir::rows {
 namespace {
@@ -99,7 +99,7 @@ class ParquetTableSource final : public ParquetSource<AnySource, Place> {
   std::unique_ptr<AnySplitReader> open_any(const std::string& split, const SplitPosition& from, OperatorContext& context) override {
     const ScannedFile file = Place::kIsLocal ? scanned_file(split) : ScannedFile{split, split};
     auto batches = std::make_unique<ParquetBatches>(this->open_split(split, from, context), scan_, file);
-    return paced(std::move(batches), scan_.files.plan().rows_per_second, context);
+    return table_reader(std::move(batches), scan_.files.plan().rows_per_second, context);
   }
 
  private:

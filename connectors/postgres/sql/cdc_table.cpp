@@ -8,11 +8,10 @@
 #include <weir/postgres/postgres_event.hpp>
 #include <weir/postgres_tables/postgres_address.hpp>
 #include <weir/postgres_tables/postgres_connectors.hpp>
-#include <weir/tables/paced_reader.hpp>
 #include <weir/tables/picked_columns.hpp>
 #include <weir/tables/row_layout.hpp>
-#include <weir/tables/table_advice.hpp>
 #include <weir/tables/table_nodes.hpp>
+#include <weir/tables/table_reader.hpp>
 
 namespace weir::rows {
 namespace {
@@ -70,7 +69,7 @@ class EventBatches final : public AnySplitReader {
       : scan_(scan), rows_(rows), source_(std::move(source)), records_(scan.events) {}
 
   ReadResult read_any(AnyBatch& batch, std::size_t max_records) override {
-    const ReadResult result = with_table_advice([&] { return rows_.read(scan_.events->list(), records_.list(), max_records); });
+    const ReadResult result = rows_.read(scan_.events->list(), records_.list(), max_records);
     const Vectors events = records_.take();
     const EventRows rows = rows_of_events(events);
     const Vectors values = scan_.picked.pick(values_of(*events[kEventChange], rows)->children());
@@ -163,7 +162,7 @@ class CdcSource final : public AnySource, public LogSplits, public CheckpointLis
   const RecordType& any_type() const override { return *scan_.plan.type; }
   std::unique_ptr<AnySplitReader> open_any(const std::string& split, const SplitPosition& from, OperatorContext& context) override {
     rows_->open(split, from, context);
-    return paced(std::make_unique<EventBatches>(scan_, *rows_, context.name()), scan_.plan.rows_per_second, context);
+    return table_reader(std::make_unique<EventBatches>(scan_, *rows_, context.name()), scan_.plan.rows_per_second, context);
   }
   void on_snapshot(CheckpointId checkpoint, const SplitPositions& /*positions*/) override { rows_->on_snapshot(checkpoint); }
   void on_complete(CheckpointId checkpoint) override { rows_->on_complete(checkpoint); }

@@ -10,10 +10,9 @@
 #include <weir/postgres/postgres_query.hpp>
 #include <weir/postgres_tables/padded_columns.hpp>
 #include <weir/tables/fixed_splits.hpp>
-#include <weir/tables/paced_reader.hpp>
 #include <weir/tables/picked_columns.hpp>
 #include <weir/tables/row_layout.hpp>
-#include <weir/tables/table_advice.hpp>
+#include <weir/tables/table_reader.hpp>
 
 namespace weir::rows {
 namespace {
@@ -97,7 +96,7 @@ class QueryBatches final : public AnySplitReader {
   }
 
   ReadResult read_any(AnyBatch& batch, std::size_t max_records) override {
-    const ReadResult result = with_table_advice([&] { return rows_->read(scan_.layout->list(), records_.list(), max_records); });
+    const ReadResult result = rows_->read(scan_.layout->list(), records_.list(), max_records);
     const std::size_t size = records_.size();
     const Vectors columns = records_.take();
     if (size > 0) warn_of_padding(columns);
@@ -145,7 +144,7 @@ GraphNode jdbc_scan(const TableSpec& table, const ReadPlan& plan) {
   const auto open = [scan](const std::string& split, const SplitPosition& from, OperatorContext& context) {
     const std::size_t number = std::stoul(split);
     if (number >= scan.conditions.size()) throw PermanentFailure("the checkpoint has read more ranges than 'scan.partition.num' gives now");
-    return paced(std::make_unique<QueryBatches>(scan, number, from, context), scan.plan.rows_per_second, context);
+    return table_reader(std::make_unique<QueryBatches>(scan, number, from, context), scan.plan.rows_per_second, context);
   };
   return fixed_splits_node({plan.type, numbered_splits(scan.conditions.size()), open});
 }

@@ -4,8 +4,6 @@
 #include <utility>
 
 #include <weir/base/check.hpp>
-#include <weir/tables/paced_reader.hpp>
-#include <weir/tables/table_advice.hpp>
 
 namespace weir::rows {
 namespace {
@@ -30,20 +28,6 @@ std::optional<std::size_t> want(FormatReading& reading, FieldPath path, std::opt
   reading.columns.push_back(std::move(path));
   return reading.columns.size() - 1;
 }
-
-class AdvisedReader final : public AnySplitReader {
- public:
-  explicit AdvisedReader(std::unique_ptr<AnySplitReader> reader) : reader_(std::move(reader)) {}
-
-  ReadResult read_any(AnyBatch& batch, std::size_t max_records) override {
-    return with_table_advice([&] { return reader_->read_any(batch, max_records); });
-  }
-  SplitPosition position() const override { return reader_->position(); }
-  SplitLag split_lag() const override { return reader_->split_lag(); }
-
- private:
-  std::unique_ptr<AnySplitReader> reader_;
-};
 
 /// The format's decoder of keys or of values, and which of its rows go into the batch.
 struct SideRows {
@@ -231,10 +215,6 @@ std::unique_ptr<messaging::Decoder> ColumnDecoders::make(const messaging::Origin
   if (!make_values_) make_values_ = scan_.shape.value.format->decoders(value_, context);
   if (!make_keys_ && scan_.shape.key) make_keys_ = scan_.shape.key->format->decoders(key_, context);
   return std::make_unique<ColumnDecoder>(*this, origin);
-}
-
-std::unique_ptr<AnySplitReader> ColumnDecoders::wrap(std::unique_ptr<AnySplitReader> reader, OperatorContext& context) const {
-  return paced(std::make_unique<AdvisedReader>(std::move(reader)), plan_.rows_per_second, context);
 }
 
 }  // namespace weir::rows

@@ -10,6 +10,7 @@
 #include <weir/tables/message_metadata.hpp>
 #include <weir/tables/message_side.hpp>
 #include <weir/tables/table_nodes.hpp>
+#include <weir/tables/table_reader.hpp>
 
 namespace weir::rows {
 
@@ -33,8 +34,6 @@ class ColumnDecoders {
 
   const ReadPlan& plan() const { return plan_; }
   std::unique_ptr<messaging::Decoder> make(const messaging::Origin& origin, OperatorContext& context);
-  /// Gives a transport's reader the plan's rate limit, and SQL's words in its errors.
-  std::unique_ptr<AnySplitReader> wrap(std::unique_ptr<AnySplitReader> reader, OperatorContext& context) const;
 
  private:
   class ColumnDecoder;
@@ -65,7 +64,8 @@ class MessageTableSource final : public messaging::TransportSource<AnySource, Tr
 
   const RecordType& any_type() const override { return *decoders_.plan().type; }
   std::unique_ptr<AnySplitReader> open_any(const std::string& split, const SplitPosition& from, OperatorContext& context) override {
-    return decoders_.wrap(this->open_split(split, from, decoders_.make(this->origin_of(split), context), context), context);
+    auto reader = this->open_split(split, from, decoders_.make(this->origin_of(split), context), context);
+    return table_reader(std::move(reader), decoders_.plan().rows_per_second, context);
   }
 
  private:

@@ -1,17 +1,26 @@
-#include <weir/tables/paced_reader.hpp>
+#include <weir/tables/table_reader.hpp>
 
 #include <algorithm>
 #include <utility>
 
+#include <weir/tables/table_advice.hpp>
+
 namespace weir::rows {
 namespace {
 
-class PacedReader final : public AnySplitReader {
+class TableSplitReader final : public AnySplitReader {
  public:
-  PacedReader(std::unique_ptr<AnySplitReader> reader, double rows_per_second, OperatorContext& context)
+  TableSplitReader(std::unique_ptr<AnySplitReader> reader, double rows_per_second, OperatorContext& context)
       : reader_(std::move(reader)), rows_per_ms_(rows_per_second / 1000), context_(context), looked_(context.now()) {}
 
   ReadResult read_any(AnyBatch& batch, std::size_t max_records) override {
+    return with_table_advice([&] { return rows_per_ms_ > 0 ? read_paced(batch, max_records) : reader_->read_any(batch, max_records); });
+  }
+  SplitPosition position() const override { return reader_->position(); }
+  SplitLag split_lag() const override { return reader_->split_lag(); }
+
+ private:
+  ReadResult read_paced(AnyBatch& batch, std::size_t max_records) {
     constexpr double kLongestSavingMs = 100;  // a split that was silent does not make up for it
     const ProcessingTime now = context_.now();
     const auto passed_ms = static_cast<double>((now - std::exchange(looked_, now)).count());
@@ -21,10 +30,7 @@ class PacedReader final : public AnySplitReader {
     allowed_ -= static_cast<double>(batch.size());
     return result;
   }
-  SplitPosition position() const override { return reader_->position(); }
-  SplitLag split_lag() const override { return reader_->split_lag(); }
 
- private:
   std::unique_ptr<AnySplitReader> reader_;
   double rows_per_ms_;
   OperatorContext& context_;
@@ -34,8 +40,8 @@ class PacedReader final : public AnySplitReader {
 
 }  // namespace
 
-std::unique_ptr<AnySplitReader> paced(std::unique_ptr<AnySplitReader> reader, double rows_per_second, OperatorContext& context) {
-  return rows_per_second > 0 ? std::make_unique<PacedReader>(std::move(reader), rows_per_second, context) : std::move(reader);
+std::unique_ptr<AnySplitReader> table_reader(std::unique_ptr<AnySplitReader> reader, double rows_per_second, OperatorContext& context) {
+  return std::make_unique<TableSplitReader>(std::move(reader), rows_per_second, context);
 }
 
 }  // namespace weir::rows
