@@ -36,10 +36,7 @@ class NamedTextsDecoder final : public RowDecoder {
     return std::nullopt;
   }
   std::size_t size() const override { return columns_.size(); }
-  DecodedRows take() override {
-    const std::size_t rows = size();
-    return {.columns = columns_.take(), .signs = {}, .size = rows};
-  }
+  DecodedRows take() override { return {size(), columns_.take()}; }
 
  private:
   const std::string place_;

@@ -84,11 +84,10 @@ class ChangelogDecoder final : public RowDecoder {
   }
   std::size_t size() const override { return changes_.size(); }
   std::string take_warning() override { return json_.take_warning(); }
-  bool checks_utf8() const override { return true; }
 
   DecodedRows take() override {
     const Vectors read = json_.take(changelog_.is_in_payload ? 2 : 1);
-    DecodedRows rows{.columns = {}, .signs = {}, .size = changes_.size()};
+    DecodedRows rows{.size = changes_.size()};
     RowNumbers messages;
     for (const Change& change : changes_) {
       messages.push_back(change.message);

@@ -49,10 +49,7 @@ class CodecRowDecoder final : public CodecDecoder {
 
   std::optional<FormatError> decode(const Row& row) override { return parse_into(row, reading().layout->list(), records_.list()); }
   std::size_t size() const override { return records_.size(); }
-  DecodedRows take() override {
-    const std::size_t rows = size();
-    return {reading().picked.pick(records_.take()), {}, rows};
-  }
+  DecodedRows take() override { return {size(), reading().picked.pick(records_.take())}; }
 
  private:
   RowRecords records_{reading().layout};
@@ -83,7 +80,7 @@ class CodecChangeDecoder final : public CodecDecoder {
   DecodedRows take() override {
     messages_ = vectors_for(reading().layout->fields());
     const Vector rows = std::exchange(rows_, rows_.empty_copy());
-    return {reading().picked.pick(rows.children()), std::exchange(signs_, {}), rows.size()};
+    return {rows.size(), reading().picked.pick(rows.children()), std::exchange(signs_, {})};
   }
 
  private:

@@ -118,13 +118,11 @@ class CsvDecoder final : public RowDecoder {
     });
   }
 
-  bool checks_utf8() const override { return true; }
   bool reads_rows_apart() const override { return true; }
   std::size_t size() const override { return columns_.size(); }
   DecodedRows take() override {
-    const std::size_t rows = size();
-    bad_fields_.publish(rows);
-    return {.columns = columns_.take(), .signs = {}, .size = rows};
+    bad_fields_.publish(size());
+    return {size(), columns_.take()};
   }
   std::string take_warning() override { return std::exchange(warning_, {}); }
 

@@ -19,13 +19,11 @@ class JsonDecoder final : public RowDecoder {
   ParsedRows decode_lines(std::string_view text, std::size_t most) override { return json_.read_lines(text, most); }
   std::size_t size() const override { return json_.columns().size(); }
   DecodedRows take() override {
-    DecodedRows rows{.columns = {}, .signs = {}, .size = size()};
-    rows.columns = json_.take();
+    DecodedRows rows{size(), json_.take()};
     rows.columns.resize(columns_);
     return rows;
   }
   std::string take_warning() override { return json_.take_warning(); }
-  bool checks_utf8() const override { return true; }
   bool reads_rows_apart() const override { return true; }
 
  private:

@@ -72,11 +72,7 @@ class RawDecoder final : public RowDecoder {
     return for_fast_lines(text, most, [this](const Row& row) { return !decode(row); });
   }
   std::size_t size() const override { return columns_.size(); }
-  DecodedRows take() override {
-    const std::size_t rows = size();
-    return {.columns = columns_.take(), .signs = {}, .size = rows};
-  }
-  bool checks_utf8() const override { return true; }  // any bytes will do
+  DecodedRows take() override { return {size(), columns_.take()}; }
 
  private:
   void put(ReadColumn& column, std::size_t row, std::string_view bytes) const {

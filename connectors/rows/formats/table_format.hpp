@@ -33,9 +33,9 @@ struct FormatReading {
 };
 
 struct DecodedRows {
-  Vectors columns;
-  std::vector<Sign> signs;  // empty where all rows came
   std::size_t size = 0;
+  Vectors columns = {};
+  std::vector<Sign> signs = {};  // empty where all rows came
 };
 
 /// Collects rows in columns. It is a RowParser, so that the readers of files, topics and queues can drive it; the records that they
@@ -54,6 +54,7 @@ class RowDecoder : public RowParser {
   virtual std::size_t size() const = 0;
   virtual DecodedRows take() = 0;
 
+  bool checks_utf8() const final { return true; }  // each format has its own rule for invalid text
   std::optional<FormatError> parse(const Row& row, const ValueType& /*type*/, void* /*records*/) final { return decode(row); }
   ParsedRows parse_usual_rows(std::string_view text, std::size_t most, const ValueType& /*type*/, void* /*records*/) override {
     return decode_lines(text, most);
