@@ -1,7 +1,8 @@
 #include <weir/parquet_tables/vector_columns.hpp>
 
 #include <algorithm>
-#include <set>
+
+#include <weir/tables/read_columns.hpp>
 
 namespace weir::rows {
 namespace {
@@ -92,29 +93,15 @@ Vector timestamps_from(const ParquetColumn& column, const DataType& type, const 
   return numbers_from(counts, type);
 }
 
-/// Of equal keys the last one stays.
-Vector maps_from(const ParquetColumn& column, const Vector& entries) {
-  const auto less = [&keys = entries.child(0)](std::size_t a, std::size_t b) { return compare(keys, a, keys, b) < 0; };
-  RowNumbers kept;
-  std::vector<std::uint32_t> ends;
-  for (std::size_t row = 0; row < column.size(); ++row) {
-    std::set<std::size_t, decltype(less)> seen(less);
-    for (std::size_t entry = column.ends[row]; entry > column.begin_of(row); --entry) seen.insert(entry - 1);
-    const auto first = kept.insert(kept.end(), seen.begin(), seen.end());
-    std::sort(first, kept.end());
-    ends.push_back(kept.size());
-  }
-  return Vector::lists_of(gather(entries, kept), ends);
-}
-
 Vector values_from(const ParquetColumn& column, const DataType& type, const TimeZone& int96_zone) {
   if (type.is_timestamp()) return timestamps_from(column, type, int96_zone);
   if (type.is_nested()) {
     Vectors parts;
     for (const Field& field : type.fields) parts.push_back(share(from_parquet(column.children[parts.size()], field.type, int96_zone)));
     if (type.id == TypeId::Row) return Vector::rows_of(std::move(parts), column.size());
-    if (type.id != TypeId::Array) return maps_from(column, *parts[0]);
-    return Vector::lists_of(parts[0], std::vector<std::uint32_t>(column.ends.begin(), column.ends.end()));
+    std::vector<std::uint32_t> ends(column.ends.begin(), column.ends.end());
+    const VectorPtr elements = type.id == TypeId::Array ? parts[0] : without_repeated_keys(parts[0], ends);
+    return Vector::lists_of(elements, ends);
   }
   if (type.storage() == Storage::Text) return texts_from(column);
   return column.reals.empty() ? numbers_from(column.integers, type) : numbers_from(column.reals, type);

@@ -10,7 +10,8 @@ namespace {
 
 constexpr std::size_t kLeastRoom = 8;  // rows
 
-/// Leaves out the entries of maps whose key comes again. `ends` follow.
+}  // namespace
+
 VectorPtr without_repeated_keys(VectorPtr entries, std::vector<std::uint32_t>& ends) {
   const Vector& keys = entries->child(0);
   std::vector<std::uint8_t> repeated;
@@ -38,8 +39,6 @@ VectorPtr without_repeated_keys(VectorPtr entries, std::vector<std::uint32_t>& e
   }
   return gather(*entries, kept);
 }
-
-}  // namespace
 
 ReadColumn::ReadColumn(DataType type) : type_(std::move(type)), storage_(type_.storage()), parts_(type_.fields.size()) {}
 

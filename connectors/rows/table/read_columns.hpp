@@ -19,6 +19,9 @@
 
 namespace weir::rows {
 
+/// Leaves out the entries of maps whose key comes again later in the same map, and adjusts `ends`, the offsets at which the maps end.
+VectorPtr without_repeated_keys(VectorPtr entries, std::vector<std::uint32_t>& ends);
+
 /// A column, a field within one, or the elements of lists. Stays at its address.
 class ReadColumn {
  public:
