@@ -129,11 +129,10 @@ class RedisLookup final : public TableLookup {
     if (!values_) values_ = finder_->answer();
     if (!values_ || !decode_values()) return std::nullopt;
     const Vectors decoded = decoder_->take().columns;
-    const ColumnList& key = plan_.keys.table.primary_key;
     Answer answer{{}, std::exchange(ends_, {})};
     for (std::size_t next = 0; const FieldPath& path : plan_.columns) {
-      const auto place = static_cast<std::size_t>(std::ranges::find(key, path.front()) - key.begin());
-      answer.columns.push_back(place < key.size() ? gather(*questions_.front().key[place], askers_) : decoded[next++]);
+      const auto index = index_among(plan_.keys.table.primary_key, path.front());
+      answer.columns.push_back(index ? gather(*questions_.front().key[*index], askers_) : decoded[next++]);
     }
     askers_.clear();
     values_.reset();
@@ -187,15 +186,15 @@ LookupFactory redis_lookup(const RedisKeyTable& keys, const LookupPlan& plan) {
   const ColumnList& key = keys.table.primary_key;
   RedisLookupPlan planned{keys, plan.columns, {}, {.fields = keys.value.fields, .columns = {}}};
   for (const std::uint32_t column : key) {
-    const auto found = std::ranges::find(plan.key, column);
-    if (found == plan.key.end())
+    const auto index = index_among(plan.key, column);
+    if (!index)
       throw TableError("a lookup in Redis needs an equality for each column of the PRIMARY KEY, and has none for '" +
                        keys.table.columns[column].name + "'");
-    planned.key_places.push_back(static_cast<std::uint32_t>(found - plan.key.begin()));
+    planned.key_places.push_back(*index);
   }
   for (FieldPath path : plan.columns) {
-    if (std::ranges::find(key, path.front()) != key.end()) continue;
-    path.front() = *keys.value.index_of(path.front());
+    if (index_among(key, path.front())) continue;
+    path.front() = *index_among(keys.value.columns, path.front());
     planned.value.columns.push_back(std::move(path));
   }
   keys.value.format->check_reading(planned.value);

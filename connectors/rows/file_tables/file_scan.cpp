@@ -9,11 +9,6 @@
 namespace weir::rows {
 namespace {
 
-std::optional<std::uint32_t> place_among(const ColumnList& columns, std::uint32_t column) {
-  const auto found = std::ranges::find(columns, column);
-  return found == columns.end() ? std::nullopt : std::optional(static_cast<std::uint32_t>(found - columns.begin()));
-}
-
 bool is_hidden_path(std::string_view path) {
   while (!path.empty()) {
     const std::string_view name = path.substr(0, path.find('/'));
@@ -73,7 +68,7 @@ std::vector<MetadataKey> FileScan::metadata() {
 FileScan::FileScan(FileTable table, ReadPlan plan) : table_(std::move(table)), plan_(std::move(plan)) {
   reading_.fields = fields_of(table_.spec(), table_.stored());
   for (FieldPath path : plan_.columns) {
-    const auto place = place_among(table_.stored(), path.front());
+    const auto place = index_among(table_.stored(), path.front());
     if (!place) continue;
     path.front() = *place;
     reading_.columns.push_back(std::move(path));
@@ -81,7 +76,7 @@ FileScan::FileScan(FileTable table, ReadPlan plan) : table_(std::move(table)), p
   if (plan_.as_upserts) {
     ColumnList& key = reading_.upsert_key.emplace();
     for (const std::uint32_t column : table_.spec().primary_key) {
-      if (const auto place = place_among(table_.stored(), column)) key.push_back(*place);
+      if (const auto place = index_among(table_.stored(), column)) key.push_back(*place);
     }
   }
   if (table_.has_lines()) table_.format().decoder({}, reading_);
@@ -92,7 +87,7 @@ bool FileScan::reads(const std::string& path, std::string_view below) const {
   const auto partition = table_.partition_of(std::string_view(path).substr(0, path.rfind('/')));
   if (!partition) warn_of_stray_file(path);
   return partition && std::ranges::all_of(plan_.restrictions, [&](const Restriction& restriction) {
-           const auto key = place_among(table_.spec().partition_keys, restriction.column.front());
+           const auto key = index_among(table_.spec().partition_keys, restriction.column.front());
            return !key ||
                   std::ranges::any_of(restriction.values, [&](const Datum& value) { return compare(value, (*partition)[*key]) == 0; });
          });
@@ -112,7 +107,7 @@ std::vector<FileConstant> FileScan::constants(const ScannedFile& file) const {
   std::vector<FileConstant> constants;
   for (std::size_t place = 0; place < plan_.columns.size(); ++place) {
     const std::uint32_t column = plan_.columns[place].front();
-    if (const auto key = place_among(table_.spec().partition_keys, column)) constants.push_back({place, (*partition)[*key]});
+    if (const auto key = index_among(table_.spec().partition_keys, column)) constants.push_back({place, (*partition)[*key]});
     else if (const auto& metadata = table_.spec().columns[column].metadata) constants.push_back({place, metadata_of(file, *metadata)});
   }
   return constants;

@@ -189,8 +189,8 @@ ColumnDecoders::ColumnDecoders(const TableSpec& table, MessageScan scan, ReadPla
     ColumnOrigin& origin = origins_.emplace_back();
     const auto& name = table.columns[path.front()].metadata;
     if (!name) {
-      origin.value = want(value_, path, shape.value.index_of(path.front()));
-      if (shape.key && (!origin.value || shape.upserts)) origin.key = want(key_, path, shape.key->index_of(path.front()));
+      origin.value = want(value_, path, index_among(shape.value.columns, path.front()));
+      if (shape.key && (!origin.value || shape.upserts)) origin.key = want(key_, path, index_among(shape.key->columns, path.front()));
       continue;
     }
     const auto number = static_cast<std::size_t>(std::ranges::find(keys, *name, &MetadataKey::key) - keys.begin());
@@ -204,7 +204,7 @@ ColumnDecoders::ColumnDecoders(const TableSpec& table, MessageScan scan, ReadPla
   if (plan_.as_upserts && !shape.upserts) {
     ColumnList& key = value_.upsert_key.emplace();
     for (const std::uint32_t column : table.primary_key) {
-      if (const auto index = shape.value.index_of(column)) key.push_back(*index);
+      if (const auto index = index_among(shape.value.columns, column)) key.push_back(*index);
     }
   }
   shape.value.format->check_reading(value_);

@@ -1,7 +1,6 @@
 // Which columns of a table the key and the value of a message have, and in which formats. Values.
 #pragma once
 
-#include <algorithm>
 #include <optional>
 
 #include <weir/tables/table_format.hpp>
@@ -14,12 +13,6 @@ struct MessageSide {
   ColumnList columns;  // of the table
   Fields fields;       // the same columns, as the format calls them
   PayloadFormat::Facts facts = format->facts();
-
-  /// Where a column of the table is among `columns`.
-  std::optional<std::uint32_t> index_of(std::uint32_t column) const {
-    const auto found = std::ranges::find(columns, column);
-    return found == columns.end() ? std::nullopt : std::optional(static_cast<std::uint32_t>(found - columns.begin()));
-  }
 };
 
 /// `key` is the option that names the format: "format", "key.format" or "value.format". Loads the format's module, if it has one. Throws

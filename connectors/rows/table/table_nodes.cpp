@@ -57,6 +57,11 @@ Fields fields_of(const TableSpec& table, const ColumnList& columns) {
   return fields;
 }
 
+std::optional<std::uint32_t> index_among(const ColumnList& columns, std::uint32_t column) {
+  const auto found = std::ranges::find(columns, column);
+  return found == columns.end() ? std::nullopt : std::optional(static_cast<std::uint32_t>(found - columns.begin()));
+}
+
 ColumnList written_places(const TableSpec& table, const ColumnList& columns) {
   ColumnList places;
   std::uint32_t next = 0;

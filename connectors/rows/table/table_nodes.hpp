@@ -26,6 +26,7 @@ VectorPtr field_at(VectorPtr column, const FieldPath& path);
 /// The columns that are not METADATA, except some.
 ColumnList physical_columns(const TableSpec& table, const ColumnList& except = {});
 Fields fields_of(const TableSpec& table, const ColumnList& columns);
+std::optional<std::uint32_t> index_among(const ColumnList& columns, std::uint32_t column);
 /// Where columns of the table are in the batches of a sink, which lack the virtual ones.
 ColumnList written_places(const TableSpec& table, const ColumnList& columns);
 
