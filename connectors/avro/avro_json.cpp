@@ -5,6 +5,7 @@
 #include <limits>
 
 #include <weir/connectors/json_writing.hpp>
+#include <weir/encoding/utf8.hpp>
 
 namespace weir {
 namespace {
@@ -141,11 +142,7 @@ class AvroToJson {
 
   void append_bytes(std::string_view bytes) {
     std::string characters;
-    for (const char c : bytes) {
-      const auto byte = static_cast<unsigned char>(c);
-      if (byte >= 0x80) characters += static_cast<char>(0xc0 | byte >> 6);
-      characters += static_cast<char>(byte < 0x80 ? byte : 0x80 | (byte & 0x3f));
-    }
+    for (const char c : bytes) append_utf8(characters, static_cast<unsigned char>(c));
     append_json_text(out_, characters);
   }
 

@@ -17,9 +17,7 @@ void require_types(LakeFormat format, const ParquetField& field) {
   std::set<std::string> names;
   for (const ParquetField& child : field.children) {
     require_types(format, child);
-    std::string name = child.name;
-    std::ranges::transform(name, name.begin(), ascii::lower);
-    if (format == LakeFormat::Delta && !names.insert(name).second)
+    if (format == LakeFormat::Delta && !names.insert(ascii::lowercase(child.name)).second)
       throw PermanentFailure("Delta ignores the case of names, so it would have two columns '" + child.name + "'");
   }
 }

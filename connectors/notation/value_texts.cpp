@@ -225,11 +225,7 @@ NumberFault read_number_text(std::string_view text, Kind kind, void* value) {
 std::string as_usual(std::string_view text, Kind kind) {
   constexpr std::size_t kThousands = 3;  // digits: 1.000 may be a thousand
   text = without_blanks(text);
-  if (kind == Kind::Bool) {
-    std::string lower(text);
-    std::ranges::transform(lower, lower.begin(), ascii::lower);
-    return lower;
-  }
+  if (kind == Kind::Bool) return ascii::lowercase(text);
   if (kind == Kind::Time) return std::string(text);
   if (text.starts_with('+') && !text.starts_with("+-")) text.remove_prefix(1);
   if (const std::size_t point = text.find('.'); is_integer(kind) && point != 0 && point != std::string_view::npos) {

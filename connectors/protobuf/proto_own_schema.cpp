@@ -8,13 +8,11 @@
 namespace weir {
 namespace {
 
-char upper_letter(char c) { return c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c; }
-
 /// PostCodeType of post_code.
 std::string type_name_for(std::string_view field) {
   std::string name = field.starts_with('_') ? "Part" : "";
   for (std::size_t i = 0; i < field.size(); ++i) {
-    if (field[i] != '_') name += i == 0 || field[i - 1] == '_' ? upper_letter(field[i]) : field[i];
+    if (field[i] != '_') name += i == 0 || field[i - 1] == '_' ? ascii::upper(field[i]) : field[i];
   }
   return name + "Type";
 }
@@ -24,7 +22,7 @@ std::string constant_for(std::string_view name) {
   std::string constant;
   for (std::size_t i = 0; i < name.size(); ++i) {
     if (i > 0 && ascii::is_upper(name[i]) && !ascii::is_upper(name[i - 1]) && name[i - 1] != '_') constant += '_';
-    constant += upper_letter(name[i]);
+    constant += ascii::upper(name[i]);
   }
   return constant;
 }

@@ -1,6 +1,9 @@
 // The classes of <cctype> depend on the locale, which a user's program may set. These do not.
 #pragma once
 
+#include <string>
+#include <string_view>
+
 namespace weir::ascii {
 
 constexpr bool is_blank(char c) { return c == ' ' || c == '\t'; }
@@ -11,6 +14,12 @@ constexpr bool is_letter(char c) { return is_upper(c) || is_lower(c); }
 constexpr bool is_letter_or_digit(char c) { return is_letter(c) || is_digit(c); }
 constexpr char lower(char c) { return is_upper(c) ? static_cast<char>(c - 'A' + 'a') : c; }
 constexpr char upper(char c) { return is_lower(c) ? static_cast<char>(c - 'a' + 'A') : c; }
+
+inline std::string lowercase(std::string_view text) {
+  std::string result(text);
+  for (char& c : result) c = lower(c);
+  return result;
+}
 
 /// The value of a hexadecimal digit, or -1.
 constexpr int hex_value(char c) { return is_digit(c) ? c - '0' : lower(c) >= 'a' && lower(c) <= 'f' ? lower(c) - 'a' + 10 : -1; }

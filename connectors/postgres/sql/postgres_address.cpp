@@ -153,9 +153,7 @@ postgres::Server server_of(Keywords keywords, const TableOptions& options) {
 
 std::string server_name_of(std::string_view written) {
   if (written.size() > 2 && written.starts_with('"') && written.ends_with('"')) return std::string(written.substr(1, written.size() - 2));
-  std::string name(written);
-  for (char& c : name) c = ascii::lower(c);
-  return name;
+  return ascii::lowercase(written);
 }
 
 PostgresAddress jdbc_address(const TableOptions& options) {

@@ -168,20 +168,15 @@ OptionRules selected_format_rules(const OptionRules& rules, const TableOptions& 
 }
 
 bool is_secret_option(std::string_view key, std::string_view value) {
-  const auto lowercase = [](std::string_view text) {
-    std::string lower(text);
-    for (char& c : lower) c = ascii::lower(c);
-    return lower;
-  };
   if (secret_key_of(key) != key) return false;
-  const std::string name = lowercase(key);
+  const std::string name = ascii::lowercase(key);
   if (name.starts_with("fields.")) return false;  // the rest of the key contains a column's name
   if (is_declared_secret(name)) return true;
   for (const std::string_view word :
        {"passw", "pasw", "pwd", "secret", "token", "jaas", "user-info", "user.info", "credential", "keystore.key"}) {
     if (name.find(word) != std::string::npos) return true;
   }
-  const std::string text = lowercase(value);
+  const std::string text = ascii::lowercase(value);
   const std::size_t scheme = text.find("://");
   if (scheme == std::string::npos) return false;
   const std::size_t at = text.find('@', scheme);

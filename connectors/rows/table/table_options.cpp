@@ -19,12 +19,6 @@ namespace {
 constexpr std::string_view kFromEnvironment = ".from-environment";
 constexpr std::string_view kFromFile = ".from-file";
 
-std::string in_small_letters(std::string_view text) {
-  std::string small(text);
-  for (char& c : small) c = ascii::lower(c);
-  return small;
-}
-
 /// An exact key comes before those with a star.
 const OptionRule* rule_for(std::string_view key, const OptionRules& rules) {
   for (const OptionRule& rule : rules) {
@@ -70,7 +64,7 @@ template <std::size_t N>
 std::optional<std::int64_t> in_least_unit(std::string_view text, const std::array<Unit, N>& units) {
   text = without_blanks(text);
   const auto number = take_number<std::int64_t>(text);
-  const std::string name = in_small_letters(without_blanks(text));
+  const std::string name = ascii::lowercase(without_blanks(text));
   if (!number || *number < 0 || name.find(' ') != std::string::npos) return std::nullopt;
   for (const Unit& unit : units) {
     if (unit.names.find(" " + name + " ") == std::string_view::npos) continue;
@@ -82,7 +76,7 @@ std::optional<std::int64_t> in_least_unit(std::string_view text, const std::arra
 
 /// iso := "P" (number "D")? ("T" (number "H")? (number "M")? (number ("." digits)? "S")?)?        in any case, with at least one number
 std::optional<std::int64_t> iso_milliseconds(std::string_view written) {
-  const std::string small = in_small_letters(without_blanks(written));
+  const std::string small = ascii::lowercase(without_blanks(written));
   std::string_view text = small;
   if (!text.starts_with('p') || text.size() < 3 || text.ends_with('t')) return std::nullopt;
   text.remove_prefix(1);
@@ -236,7 +230,7 @@ std::optional<std::size_t> TableOptions::choice(std::string_view key, const std:
   if (!value) return std::nullopt;
   std::string all;
   for (std::size_t i = 0; i < words.size(); ++i) {
-    if (in_small_letters(words[i]) == in_small_letters(without_blanks(*value))) return i;
+    if (ascii::lowercase(words[i]) == ascii::lowercase(without_blanks(*value))) return i;
     all.append(i == 0 ? "'" : i + 1 < words.size() ? ", '" : " or '").append(words[i]).append("'");
   }
   refuse(key, "must be " + all + ", not " + quoted_excerpt(*value));
