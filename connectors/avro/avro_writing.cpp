@@ -267,9 +267,8 @@ class AvroPlanner {
 }  // namespace
 
 BodyWriter avro_body_writer(const RegisteredSchema& registered, const ValueType& type, const SchemaOptions& options) {
-  const Result<AvroSchema> schema = parse_avro_schema(registered.text, registered.imports);
-  if (!schema) throw PermanentFailure(schema.error().message);
-  return AvroPlanner(*schema, options).whole(type);
+  const AvroSchema schema = or_fail_permanently(parse_avro_schema(registered.text, registered.imports));
+  return AvroPlanner(schema, options).whole(type);
 }
 
 void append_avro(std::string& out, const ValueType& type, const void* value) {

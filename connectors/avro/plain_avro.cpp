@@ -10,11 +10,10 @@ namespace {
 /// The schema as text and as parsed.
 std::pair<RegisteredSchema, AvroSchema> plain_schema_for(const PlainAvroOptions& options, const ValueType& type) {
   RegisteredSchema given{options.schema.empty() ? avro_schema_text(type, SchemaOptions().name) : options.schema};
-  Result<AvroSchema> parsed = parse_avro_schema(given.text);
-  if (!parsed) throw PermanentFailure(parsed.error().message);
+  AvroSchema parsed = or_fail_permanently(parse_avro_schema(given.text));
   // The reader and the writer frame such a value as Confluent's serializers do, without its size.
-  if (parsed->front().kind == AvroType::Kind::Bytes) throw PermanentFailure("a schema of bare bytes is not supported without a registry");
-  return {std::move(given), std::move(*parsed)};
+  if (parsed.front().kind == AvroType::Kind::Bytes) throw PermanentFailure("a schema of bare bytes is not supported without a registry");
+  return {std::move(given), std::move(parsed)};
 }
 
 class AvroJsonReader final : public BodyReader {

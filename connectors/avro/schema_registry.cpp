@@ -9,9 +9,7 @@ Result<AvroSchema> SchemaRegistry::fetch(std::uint32_t id, const StopSignal& sto
 }
 
 std::uint32_t SchemaRegistry::add(const std::string& subject, const std::string& schema, const StopSignal& stop) const {
-  const Result<std::uint32_t> id = SchemaRegistry(options_, stop).add(subject, registration_of("AVRO", schema, {}));
-  if (!id) throw PermanentFailure(id.error().message);
-  return *id;
+  return or_fail_permanently(SchemaRegistry(options_, stop).add(subject, registration_of("AVRO", schema, {})));
 }
 
 }  // namespace weir

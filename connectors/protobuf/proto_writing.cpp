@@ -289,9 +289,7 @@ BodyWriter first_message_writer(std::shared_ptr<File> file, const ValueType& typ
 }  // namespace proto
 
 BodyWriter proto_writer(const RegisteredSchema& schema, const ValueType& type, const SchemaOptions& options) {
-  auto parsed = proto::File::parse(schema);
-  if (!parsed) throw PermanentFailure(parsed.error().message);
-  const std::shared_ptr<proto::File> file = std::move(*parsed);
+  const std::shared_ptr<proto::File> file = or_fail_permanently(proto::File::parse(schema));
   for (std::size_t i = 0; i < file->messages().size(); ++i) {
     const auto& written = *file->messages()[i].second;
     if (written.full_name() == options.name || written.name() == options.name) return proto::MessageWriter(file, i, type, options);

@@ -19,12 +19,6 @@ Result<std::uint32_t> id_of(const SchemaOptions& options, SchemaRegistry& regist
   return registry.add(subject, registration);
 }
 
-template <class T>
-T or_fail_for_good(Result<T> result) {
-  if (!result) throw PermanentFailure(result.error().message);
-  return std::move(*result);
-}
-
 class SchemaEncoder final : public CodecEncoder {
  public:
   SchemaEncoder(std::shared_ptr<CodecSetup> setup, const CodecWriting& writing)
@@ -48,11 +42,11 @@ class SchemaEncoder final : public CodecEncoder {
     const SchemaOptions& options = setup_->options;
     SchemaRegistry registry(options, stop);
     const bool is_fetched = options.use == SchemaUse::Newest;
-    const RegisteredSchema schema = is_fetched ? or_fail_for_good(registry.fetch(subject_, options.version))
-                                               : RegisteredSchema{text_, or_fail_for_good(registry.imports(options.references))};
+    const RegisteredSchema schema = is_fetched ? or_fail_permanently(registry.fetch(subject_, options.version))
+                                               : RegisteredSchema{text_, or_fail_permanently(registry.imports(options.references))};
     make_writer(schema);  // first, so that no schema is registered that the records do not fit
     if (defers_) head_ = head_of(0);
-    else head_ = head_of(is_fetched ? schema.id : or_fail_for_good(id_of(options, registry, subject_, registration_)));
+    else head_ = head_of(is_fetched ? schema.id : or_fail_permanently(id_of(options, registry, subject_, registration_)));
     ready_ = true;
   }
   bool ready() const override { return ready_; }

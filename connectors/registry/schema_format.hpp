@@ -49,6 +49,13 @@ struct SchemaFormat {
   BodyWriter (*writer)(const RegisteredSchema& schema, const ValueType& type, const SchemaOptions& options);
 };
 
+/// As or_throw(), for an error that a restart would meet again.
+template <class T>
+T or_fail_permanently(Result<T> result) {
+  if (!result) throw PermanentFailure(result.error().message);
+  return std::move(*result);
+}
+
 SharedCodec registry_codec(SchemaOptions options, const SchemaFormat& format);
 
 }  // namespace weir
