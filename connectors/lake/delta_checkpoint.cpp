@@ -36,26 +36,6 @@ ParquetField checkpoint_schema(Actions wanted) {
   return schema;
 }
 
-Json json_at(const ParquetColumn& column, const ParquetField& field, std::size_t row) {
-  if (column.nulls[row] != 0) return nullptr;
-  if (field.type == ParquetType::Text) return column.text(row);
-  if (field.type == ParquetType::Boolean) return column.integers[row] != 0;
-  if (field.type == ParquetType::Integer) return static_cast<std::int64_t>(column.integers[row]);
-  Json whole = field.type == ParquetType::List ? Json::array() : Json::object();
-  if (field.type == ParquetType::Struct) {
-    for (std::size_t i = 0; i < field.children.size(); ++i) {
-      if (column.children[i].nulls[row] == 0) whole[field.children[i].name] = json_at(column.children[i], field.children[i], row);
-    }
-    return whole;
-  }
-  for (std::size_t index = column.begin_of(row); index < column.ends[row]; ++index) {
-    const Json element = json_at(column.children[0], field.children[0], index);
-    if (whole.is_array()) whole.push_back(element);
-    else whole[element.at("key").get<std::string>()] = member(element, "value");
-  }
-  return whole;
-}
-
 void add_json(ParquetColumn& column, const ParquetField& field, const Json& value) {
   if (value.is_null()) return column.add_null(field);
   column.nulls.push_back(0);
@@ -74,6 +54,26 @@ void add_json(ParquetColumn& column, const ParquetField& field, const Json& valu
 }
 
 }  // namespace
+
+Json json_at(const ParquetColumn& column, const ParquetField& field, std::size_t row) {
+  if (column.nulls[row] != 0) return nullptr;
+  if (field.type == ParquetType::Text) return column.text(row);
+  if (field.type == ParquetType::Boolean) return column.integers[row] != 0;
+  if (!field.is_nested()) return static_cast<std::int64_t>(column.integers[row]);
+  Json whole = field.type == ParquetType::List ? Json::array() : Json::object();
+  if (field.type == ParquetType::Struct) {
+    for (std::size_t i = 0; i < field.children.size(); ++i) {
+      if (column.children[i].nulls[row] == 0) whole[field.children[i].name] = json_at(column.children[i], field.children[i], row);
+    }
+    return whole;
+  }
+  for (std::size_t index = column.begin_of(row); index < column.ends[row]; ++index) {
+    const Json element = json_at(column.children[0], field.children[0], index);
+    if (whole.is_array()) whole.push_back(element);
+    else whole[element.at("key").get<std::string>()] = member(element, "value");
+  }
+  return whole;
+}
 
 void read_checkpoint(TableFolder& folder, const std::string& name, Actions wanted, const ActionVisitor& visit) {
   const ParquetField schema = checkpoint_schema(wanted);

@@ -43,6 +43,8 @@ std::string table_type(LakeFormat format, const ParquetField& field);
 ParquetField conformed(LakeFormat format, ParquetField field, const TableField& table, const std::string& path = {});
 void require_partitions(const TableShape& shape, const std::vector<std::string>& of_table);
 std::size_t column_index(const ParquetField& schema, const std::string& name);
+/// Supports strings, booleans and integers, and nested types of these. A date is its number of days.
+Json json_at(const ParquetColumn& column, const ParquetField& field, std::size_t row);
 
 // Delta's log checkpoints: Parquet files with an action in each row.
 

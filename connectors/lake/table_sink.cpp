@@ -228,12 +228,6 @@ class LakePartStore final : public PartStore {
   std::optional<TableCommitter> committer_;
 };
 
-Json partition_value(const ParquetColumn& column, const ParquetField& field, std::size_t row) {
-  if (column.nulls[row] != 0) return nullptr;
-  if (field.type == ParquetType::Text) return column.text(row);
-  return field.type == ParquetType::Boolean ? Json(column.integers[row] != 0) : Json(static_cast<std::int64_t>(column.integers[row]));
-}
-
 /// Delta keeps the value as a text, and one that readers cannot parse breaks every query.
 void require_delta_partition(const ParquetField& field, const Json& value) {
   constexpr std::int64_t kFirstDay = -719'162;  // 0001-01-01
@@ -264,7 +258,7 @@ void write_table_rows(const ParquetColumn& rows, const LakeWriting& writing, Par
     lake::Json values;
     for (const std::size_t key : keys) {
       const ParquetField& field = parts.schema().children[key];
-      values.push_back(lake::partition_value(rows.children[key], field, row));
+      values.push_back(lake::json_at(rows.children[key], field, row));
       if (writing.format == LakeFormat::Delta) lake::require_delta_partition(field, values.back());
     }
     return values.dump(-1, ' ', false, lake::Json::error_handler_t::replace);  // the file's writer refuses what is not UTF-8
