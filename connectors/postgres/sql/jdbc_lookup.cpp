@@ -1,5 +1,3 @@
-#include <weir/postgres_tables/jdbc_lookup.hpp>
-
 #include <algorithm>
 #include <atomic>
 #include <deque>
@@ -7,6 +5,7 @@
 #include <utility>
 
 #include <weir/postgres/postgres_lookup.hpp>
+#include <weir/postgres_tables/postgres_connectors.hpp>
 #include <weir/tables/row_layout.hpp>
 
 namespace weir::rows {

@@ -2,11 +2,10 @@
 #include <utility>
 
 #include <weir/postgres/postgres_table.hpp>
-#include <weir/postgres_tables/jdbc_lookup.hpp>
-#include <weir/postgres_tables/jdbc_scan.hpp>
 #include <weir/postgres_tables/postgres_connectors.hpp>
 #include <weir/tables/row_layout.hpp>
 #include <weir/tables/row_stager.hpp>
+#include <weir/tables/table_modules.hpp>
 #include <weir/tables/table_nodes.hpp>
 
 namespace weir::rows {
@@ -84,6 +83,8 @@ class JdbcConnector final : public TableConnector {
 
 }  // namespace
 
-TableConnectorPtr jdbc_connector() { return std::make_shared<JdbcConnector>(); }
+extern "C" void weir_postgres_connector(const std::string& name, TableConnectorPtr& connector) {
+  connector = name == "jdbc" ? std::make_shared<JdbcConnector>() : postgres_cdc_connector();
+}
 
 }  // namespace weir::rows
