@@ -2,7 +2,6 @@
 
 #include <weir/base/address.hpp>
 #include <weir/base/text.hpp>
-#include <weir/tables/table_nodes.hpp>
 
 namespace weir::rows {
 
@@ -39,13 +38,6 @@ void refuse_beside(const TableOptions& options, const std::string& chosen, std::
   for (const char* key : keys) {
     if (options.has(key)) options.refuse(key, "cannot be given with '" + chosen + "'");
   }
-}
-
-MessageSide payload_of(const TableSpec& table) {
-  const ColumnList columns = physical_columns(table);
-  MessageSide payload = message_side(table.options, "format", columns, fields_of(table, columns));
-  refuse_key_of_appends(table, payload);
-  return payload;
 }
 
 }  // namespace weir::rows

@@ -1,9 +1,8 @@
-// What the tables of message queues have in common: the options of the server, and a payload in a format. Planning reads no
-// secret. The functions throw TableError.
+// The options that the tables of message queues have in common. Planning reads no secret. The functions throw TableError.
 #pragma once
 
 #include <weir/queues/queue_server.hpp>
-#include <weir/tables/message_side.hpp>
+#include <weir/tables/table_options.hpp>
 
 namespace weir::rows {
 
@@ -14,8 +13,5 @@ QueueServer queue_server_of(const TableOptions& options, std::optional<std::int6
 std::string one_option_of(const TableOptions& options, const std::vector<std::string>& keys);
 /// Refuses these options, which have no meaning together with `chosen`.
 void refuse_beside(const TableOptions& options, const std::string& chosen, std::initializer_list<const char*> keys);
-
-/// All physical columns, in 'format'. Refuses a primary key unless the format is a changelog.
-MessageSide payload_of(const TableSpec& table);
 
 }  // namespace weir::rows

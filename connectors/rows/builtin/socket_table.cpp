@@ -19,12 +19,8 @@ SocketTable socket_table_of(const TableSpec& table) {
   if (options.required("hostname").empty()) options.refuse("hostname", "must not be empty");
   if (!is_builtin_format(options.required("format")))
     options.refuse("format", "must be a text format, since binary messages may contain the delimiter");
-  const ColumnList columns = physical_columns(table);
-  SocketTable socket{{options.required("hostname"), static_cast<std::uint16_t>(*options.integer("port"))},
-                     static_cast<char>(*options.integer("byte-delimiter")),
-                     {make_builtin_message_format(options, "format"), columns, fields_of(table, columns)}};
-  refuse_key_of_appends(table, socket.payload);
-  return socket;
+  const TcpAddress address{options.required("hostname"), static_cast<std::uint16_t>(*options.integer("port"))};
+  return {address, static_cast<char>(*options.integer("byte-delimiter")), payload_of(table)};
 }
 
 /// The rows that are not yet sent are part of a checkpoint, as in SocketWriter.

@@ -4,6 +4,7 @@
 
 #include <weir/tables/codec_format.hpp>
 #include <weir/tables/table_modules.hpp>
+#include <weir/tables/table_nodes.hpp>
 
 namespace weir::rows {
 
@@ -19,6 +20,13 @@ MessageSide message_side(const TableOptions& options, const std::string& key, Co
   PayloadFormatPtr format;
   entry({name, options.under(key.substr(0, key.rfind("format")) + name + "."), part, fields}, format);
   return {std::move(format), std::move(columns), std::move(fields)};
+}
+
+MessageSide payload_of(const TableSpec& table) {
+  const ColumnList columns = physical_columns(table);
+  MessageSide payload = message_side(table.options, "format", columns, fields_of(table, columns));
+  refuse_key_of_appends(table, payload);
+  return payload;
 }
 
 }  // namespace weir::rows

@@ -18,6 +18,8 @@ struct MessageSide {
 /// `key` is the option that names the format: "format", "key.format" or "value.format". Loads the format's module, if it has one. Throws
 /// TableError.
 MessageSide message_side(const TableOptions& options, const std::string& key, ColumnList columns, Fields fields);
+/// All physical columns, in 'format'. Refuses a primary key unless the format is a changelog.
+MessageSide payload_of(const TableSpec& table);
 
 struct MessageShape {
   MessageSide value;
