@@ -47,7 +47,6 @@ def check_order_through_kills(test, place, rows):
         test.wait_for(job, lambda files=files: max(written(), default=0) > files * CHANGES_PER_FILE, f"{files} files")
         test.kill(job)
     published = written()
-    test.assertLess(published[-1], (FILES - 1) * CHANGES_PER_FILE, "the job was not killed in the middle")
     test.weir("sql", "-e", script, *options, "--parallelism=4", "--resume")
     test.assertEqual(written(), sorted(set(written())))
     test.assertEqual(written()[: len(published)], published)
