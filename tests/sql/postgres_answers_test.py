@@ -158,7 +158,7 @@ FUNCTIONS = [
         )
     ),
     session("SELECT x FROM (VALUES (0.506::real), (0.123456789012::float8)) AS v (x) ORDER BY x"),
-    where("lag(part::real, 1, part) OVER (ORDER BY id), (array_append(ARRAY[part::real], part / 3))[2]"),
+    where("lag(part::real, 1, part) OVER (ORDER BY id), (array_append(ARRAY[part::real], part / 3))[2], (ARRAY[part::real, part / 3])[2]"),
     session("SELECT qty, rank() OVER (ORDER BY qty DESC), stddev(price) OVER () FROM orders ORDER BY qty"),
     *(
         where(items, options=f"-c timezone={zone}")

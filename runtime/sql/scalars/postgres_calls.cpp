@@ -34,7 +34,7 @@ bool has_operands_of_one_type(std::string_view name) {
 
 /// Applies PostgreSQL's implicit casts where Flink's differ: from FLOAT to DOUBLE, and from DATE to TIMESTAMP to TIMESTAMP_LTZ.
 void cast_operands(std::string_view name, Expressions& operands, const rows::Session& session) {
-  if (!has_operands_of_one_type(name) && !is_arithmetic(name) && name != "CASE") return;
+  if (!has_operands_of_one_type(name) && !is_arithmetic(name) && name != "CASE" && name != "ARRAY") return;
   const auto has = [&](TypeId id) { return std::ranges::any_of(operands, [&](const Expression& one) { return one.type().id == id; }); };
   const bool has_exact = std::ranges::any_of(operands, [](const Expression& one) { return one.type().is_exact(); });
   const bool widens = has(TypeId::Double) || (has_exact && name != "IN" && (is_comparison(name) || is_arithmetic(name)));
