@@ -134,12 +134,13 @@ nav:
       - Security: operations/security.md
       - Rescaling and upgrading jobs: operations/changes.md
       - Changing jobs from a program: operations/admin-api.md
-      - Autoscaling and data skew: operations/autoscaling.md
+      - Autoscaling: operations/autoscaling.md
       - Savepoints: operations/savepoints.md
       - Large state: operations/large-state.md
       - Dashboard: operations/dashboard.md
       - weir top: operations/top.md
       - Diagnosis: operations/diagnosis.md
+      - Performance tuning: operations/tuning.md
       - Metrics: operations/metrics.md
       - Prometheus and Grafana: operations/monitoring.md
       - High availability: operations/failures.md
