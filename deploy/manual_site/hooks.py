@@ -22,6 +22,7 @@ GENERATORS: dict[str, Callable[..., str]] = {
     "python": python_api.modules,
     "settings": command_line.settings,
 }
+PAGES: dict[str, str] = {}  # the HTML of each page by its address, for the search index
 
 
 def github_anchor(heading: str, separator: str) -> str:
@@ -41,12 +42,13 @@ def on_page_markdown(markdown: str, **_: Any) -> str:
     )
 
 
-def on_page_content(html: str, **_: Any) -> str:
-    """Gives the output of examples a class of its own."""
+def on_page_content(html: str, page: Any, **_: Any) -> str:
+    """Keeps the page for the search index, and gives the output of examples a class of its own."""
+    PAGES[page.url] = html
     return re.sub(r'<!-- output[^>]*-->(?:</p>)?\s*<div class="codehilite', '<div class="output codehilite', html)
 
 
 def on_post_build(config: Any) -> None:
-    search_index.rewrite(Path(config.site_dir) / "search")
+    search_index.write(Path(config.site_dir) / "search", PAGES)
     for sitemap in Path(config.site_dir).glob("sitemap.xml*"):  # it is empty, because the site has no fixed address
         sitemap.unlink()

@@ -1,23 +1,60 @@
-"""Converts the index of mkdocs' search plugin to the entries that theme/ranking.js reads."""
+"""Divides the pages into the sections that theme/ranking.js searches."""
 
 import html
 import json
 import re
+from collections import defaultdict
+from collections.abc import Iterator
 from pathlib import Path
+from urllib.parse import urldefrag, urljoin
+
+HEADING = re.compile(r'<h(\d) id="([^"]*)">(.*?)</h\1>', re.DOTALL)
+CODE_BLOCK = re.compile(r"<pre>.*?</pre>", re.DOTALL)
+LINK = re.compile(r'<a href="([^"]*)">(.*?)</a>', re.DOTALL)
+PASSAGE_END = re.compile(r"</(?:p|li|tr)>")
 
 
-def rewrite(folder: Path) -> None:
-    """Writes one entry per section. The result is a script and not JSON, so that search also works in pages opened as files."""
-    entries = []
-    page_titles: dict[str, str] = {}
-    for section in json.loads((folder / "search_index.json").read_text(encoding="utf-8"))["docs"]:
-        url, _, anchor = section["location"].partition("#")
-        if anchor:  # the plugin also lists each page as a whole
-            is_introduction = url not in page_titles
-            title = html.unescape(section["title"])
-            page = page_titles.setdefault(url, title)
-            text = re.sub(r" (?=[.,;:)]+( |$))", "", section["text"])
-            entries.append({"url": url, "anchor": "" if is_introduction else anchor, "page": page, "title": title, "text": text})
+def plain(markup: str) -> str:
+    return " ".join(html.unescape(re.sub(r"<!--.*?-->|<[^>]*>", "", markup)).split())
+
+
+def sections_of(url: str, markup: str) -> Iterator[dict[str, str]]:
+    """Each line of `text` is a passage: a paragraph, a list item or a table row. `parents` has the headings above the section's own."""
+    parts = HEADING.split(markup)[1:]
+    if parts[5:6] == ["example"]:  # a reader who opens the page sees the first example together with the introduction
+        parts[3:8] = [parts[3] + parts[7]]
+    headings: dict[int, str] = {}
+    for level, anchor, title, body in zip(map(int, parts[::4]), parts[1::4], parts[2::4], parts[3::4], strict=True):
+        headings = {above: heading for above, heading in headings.items() if above < level} | {level: plain(title)}
+        yield {
+            "url": url,
+            "anchor": anchor if level > 1 else "",
+            "page": headings[1],
+            "parents": " ".join(heading for above, heading in headings.items() if 1 < above < level),
+            "title": headings[level],
+            "text": "\n".join(filter(None, map(plain, PASSAGE_END.split(CODE_BLOCK.sub("", body))))),
+            "code": plain(" ".join(CODE_BLOCK.findall(body))),
+        }
+
+
+def link_texts(pages: dict[str, str]) -> dict[tuple[str, str], list[str]]:
+    """The words with which the manual refers to each page and anchor."""
+    texts = defaultdict(list)
+    for url, markup in pages.items():
+        for address, text in LINK.findall(markup):
+            target, anchor = urldefrag(urljoin(url, address))
+            texts[target, anchor].append(plain(text))
+    return texts
+
+
+def write(folder: Path, pages: dict[str, str]) -> None:
+    """Takes the HTML of each page by its address. The result is a script and not JSON, so that search also works in local files."""
+    links = link_texts(pages)
+    entries = [
+        {**section, "links": links.get((url, section["anchor"]), [])}
+        for url, markup in pages.items()
+        for section in sections_of(url, markup)
+    ]
     (folder / "entries.js").write_text(f"globalThis.manual_entries = {json.dumps(entries, separators=(',', ':'))};\n", encoding="utf-8")
-    for unused in ("search_index.json", "main.js", "worker.js"):
+    for unused in ("search_index.json", "main.js", "worker.js"):  # of the files of mkdocs' search plugin, only lunr.js is needed
         (folder / unused).unlink(missing_ok=True)

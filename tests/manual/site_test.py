@@ -170,8 +170,12 @@ class Reading(DashboardTest):
         self.assertGreater(len(questions), 25)
         self.open("docs/search.html")
         self.browser.find("#count", "Type a term")
-        hits = self.browser.run("return arguments[0].map((question) => search.find(question)[0]?.[0].url ?? '')", list(questions))
-        wrong = [f"{question}: {hit}" for (question, pages), hit in zip(questions.items(), hits, strict=True) if hit[:-5] not in pages]
+        hits = self.browser.run("return arguments[0].map((question) => search.find(question)[0][0])", list(questions))
+        wrong = []
+        for (question, answers), hit in zip(questions.items(), hits, strict=True):
+            page = hit["url"].removesuffix(".html")
+            if page not in answers and f"{page}#{hit['anchor']}" not in answers:
+                wrong.append(f"{question}: {page}#{hit['anchor']}")
         self.assertEqual([], wrong, "\n".join(wrong))
 
 

@@ -1,109 +1,139 @@
-// Ranks the pages of the manual for a query. lunr stems the words and scores each section for each word (BM25). This class combines
-// those scores so that a question in plain English works as well as a keyword. It uses no DOM, so a test can run it in Node.js.
-/* global lunr */
+// Ranks the sections of the manual for a query, so that a question in plain English works as well as a keyword. The score is BM25 with
+// additions for headings and for words that occur together; lunr supplies the stemmer. No DOM is used, so this also runs in Node.js.
+/* global lunr, manual_vocabulary */
 globalThis.ManualSearch = class ManualSearch {
-  /** Words that phrase a question without naming its subject, in addition to lunr's stop words. */
-  static FILLERS = new Set(['weir', 'use', 'using', 'work', 'works', 'need', 'want', 'way', 'make', 'happen', 'happens', 'possible',
-    'handle', 'handled', 'handles', 'support', 'supports', 'configure', 'enable', 'mean', 'means', 'called', 'please', 's', 't']);
-
-  /** Spellings and synonyms of the field's terms. They are applied to the pages and to the query. */
-  static SPELLINGS = [
-    [/\bpostgres\b/g, 'postgresql'], [/\btime[ -]to[ -]live\b/g, 'ttl'], [/\bback[ -]pressure/g, 'backpressure'],
-    [/\bchange data capture\b/g, 'cdc'], [/\bcomplex event processing\b/g, 'cep'], [/\buser[ -]defined functions?\b/g, 'udf function'],
-    [/\bk8s\b/g, 'kubernetes'], [/\bdedupe?\b|\bduplicat\w+/g, 'deduplicate'], [/\bc\+\+/g, 'cpp'], [/\bexpir\w+/g, 'ttl'],
-    [/\basync\b/g, 'asynchronous'], [/\bi\/o\b/g, 'io'], [/\bmax\b/g, 'maximum'], [/\btimezone/g, 'time zone'],
-  ];
-
   /**
    * Concepts hold for all languages, so they come first. Overviews, tutorials and the generated reference mention many subjects that
    * another page explains. A chapter that the query names, such as Python, has no penalty.
    */
   static WEIGHTS = {
-    concepts: 1.2, cpp: 0.7, python: 0.7, flink: 0.8, tutorials: 0.5, index: 0.5, reference: 0.25, 'reference/functions.html': 0.45,
+    concepts: 1.1, cpp: 0.7, python: 0.8, flink: 0.8, tutorials: 0.5, index: 0.5, reference: 0.25, 'reference/functions.html': 0.55,
   };
+
+  /** Headings of sections that list exceptions. Most readers look for the ordinary case. */
+  static EXCEPTIONS = /\b(limits|limitations|differences|differ|release notes)\b/i;
 
   static #stems = new Map();
 
-  /** Splits a text into stemmed words. Keys such as `table.exec.state.ttl` are split too. */
+  /** Splits a text into stemmed words. Keys such as `state.ttl` are split, and a name such as `keyBy` is followed by its parts. */
   static terms_of(text) {
-    const spelled = this.SPELLINGS.reduce((result, [from, to]) => result.replace(from, to), text.toLowerCase());
+    const with_parts = text.replace(/\b[A-Za-z][a-z]+(?:[A-Z][a-z]+)+\b/g, (name) => `${name} ${name.replace(/[A-Z]/g, ' $&').trim()}`);
+    const spelled = manual_vocabulary.spellings.reduce((result, [from, to]) => result.replace(from, to), with_parts.toLowerCase());
     return (spelled.match(/[\p{L}\p{N}]+/gu) ?? []).map((word) => {
       if (!this.#stems.has(word)) {
-        const token = !this.FILLERS.has(word) && lunr.stopWordFilter(new lunr.Token(word));
+        const token = !manual_vocabulary.fillers.has(word) && lunr.stopWordFilter(new lunr.Token(word));
         this.#stems.set(word, token ? lunr.stemmer(token).toString() : '');
       }
       return this.#stems.get(word);
     }).filter(Boolean);
   }
 
-  /** @param {{url: string, anchor: string, page: string, title: string, text: string}[]} entries one for each section */
+  /** For each term, its weight in each section that has it. */
+  #index = new Map();
+  #synonyms = new Map();
+  #weak = new Set(ManualSearch.terms_of(manual_vocabulary.weak.join(' ')));
+
+  /** @param {object[]} entries one for each section, as search_index.py writes them */
   constructor(entries) {
+    const terms_of = (text) => ManualSearch.terms_of(text);
     this.sections = entries.map((entry) => ({
       entry,
-      page: ManualSearch.terms_of(`${entry.page} ${entry.url.replace(/(index)?\.html$/, '')}`),
-      title: ManualSearch.terms_of(entry.title),
-      text: ManualSearch.terms_of(entry.text),
+      context: terms_of(`${entry.page} ${entry.parents} ${entry.url.replace(/(index)?\.html$/, '')}`),
+      title: terms_of(entry.title),
+      passages: entry.text.split('\n').map(terms_of),
     }));
-    const builder = new lunr.Builder();
-    builder.field('page', { boost: 1.5 });
-    builder.field('title', { boost: 2 });
-    builder.field('text');
-    builder.b(0.4);
-    this.sections.forEach(({ page, title, text }, id) => builder.add({ id, page: [...new Set(page)], title, text }));
-    this.index = builder.build();
+    for (const section of this.sections) this.#add(section);
+    this.words = lunr.TokenSet.fromArray([...this.#index.keys()].sort());
+    for (const line of manual_vocabulary.synonyms.trim().split('\n')) {
+      const [words, synonyms] = line.split(':').map(terms_of);
+      for (const word of words) this.#synonyms.set(word, [...this.#synonyms.get(word) ?? [], ...synonyms]);
+    }
   }
 
   /** Returns the matching pages, best first. Each is the list of its matching entries, best first. */
   find(query) {
     const terms = ManualSearch.terms_of(query);
     const scores = this.#section_scores(terms);
-    this.#favor_exact_text(query.trim().toLowerCase(), scores);
+    this.#favor_exact_text(query.trim().toLowerCase(), terms, scores);
+    const weighted = [...scores].map(([section, score]) => [section.entry, score * ManualSearch.#weight(section.entry, query, terms)]);
     const pages = new Map();
-    for (const [{ entry }, score] of [...scores].sort((a, b) => b[1] - a[1])) {
+    for (const [entry, score] of weighted.sort((a, b) => b[1] - a[1])) {
       if (!pages.has(entry.url)) pages.set(entry.url, { entries: [], score: 0 });
       const page = pages.get(entry.url);
-      const [chapter] = entry.url.split(/[/.]/);
-      const is_named = terms.includes(ManualSearch.terms_of(chapter)[0]);
-      const weight = is_named ? 1.2 : ManualSearch.WEIGHTS[entry.url] ?? ManualSearch.WEIGHTS[chapter] ?? 1;
-      page.score += weight * score * 0.4 ** page.entries.length;  // further sections count less and less
+      page.score += score * 0.35 ** page.entries.length;  // further sections count less and less
       page.entries.push(entry);
     }
     return [...pages.values()].sort((a, b) => b.score - a.score).map((page) => page.entries);
   }
 
-  /** A word that no page has is tried as the start of a word, and then as a typo. */
-  #matches(term) {
-    const variants = [{}, { wildcard: lunr.Query.wildcard.TRAILING }, ...(term.length > 3 ? [{ editDistance: 1 }] : [])];
-    for (const variant of variants) {
-      const matches = this.index.query((query) => query.term(term, variant));
-      if (matches.length > 0) return matches;
-    }
-    return [];
+  /** How likely the section is to be the answer, apart from its words. A section that many links lead to is a main one. */
+  static #weight(entry, query, terms) {
+    const headings = `${entry.parents} ${entry.anchor && entry.title}`;
+    const chapter = headings.includes('C++') ? 'cpp' : entry.url.split(/[/.]/)[0];
+    const is_named = terms.includes(this.terms_of(chapter)[0]);
+    const is_unwanted = this.EXCEPTIONS.test(headings) && !this.EXCEPTIONS.test(query);
+    const weight = is_named ? 1.15 : this.WEIGHTS[entry.url] ?? this.WEIGHTS[chapter] ?? 1;
+    return weight * (is_unwanted ? 0.65 : 1) * (1 + 0.04 * Math.log1p(entry.links.length));
   }
 
-  #section_scores(terms) {
-    const sums = new Map();
-    let all_rarity = 0;
-    for (const term of new Set(terms)) {
-      const matches = this.#matches(term);
-      const rarity = matches.length && Math.log(1 + this.sections.length / matches.length);
-      all_rarity += rarity;
-      for (const { ref, score } of matches) {
-        const sum = sums.get(this.sections[ref]) ?? { score: 0, rarity: 0 };
-        sums.set(this.sections[ref], { score: sum.score + score, rarity: sum.rarity + rarity });
-      }
+  /** Repetitions of a word count less and less, and more so in a long section. The first paragraph states the subject. */
+  #add(section) {
+    const text = section.passages.flat();
+    const counts = new Map();
+    const count = (terms, amount) => terms.forEach((term) => counts.set(term, (counts.get(term) ?? 0) + amount));
+    count(text, 1);
+    count([...new Set(section.passages[0])], 1);
+    count([...new Set(ManualSearch.terms_of(section.entry.code))], 0.4);
+    count([...new Set(ManualSearch.terms_of(section.entry.links.join(' ')))], 1);
+    count([...section.title, ...section.context], 0);
+    for (const [term, frequency] of counts) {
+      const in_headings = section.title.includes(term) ? 1 : section.context.includes(term) ? 0.45 : 0;
+      if (!this.#index.has(term)) this.#index.set(term, new Map());
+      this.#index.get(term).set(section, in_headings + frequency / (frequency + 1 + text.length / 200));
     }
-    // A section gains if it has the query's rare words, has them next to each other, and has a title that says little else.
-    const has_pair = (words, i) => words.some((word, at) => word === terms[i] && words[at + 1] === terms[i + 1]);
-    return new Map([...sums].map(([section, { score, rarity }]) => {
-      const pairs = terms.slice(1).filter((_, i) => has_pair(section.title, i) || has_pair(section.text, i)).length;
-      const title_share = section.title.filter((word) => terms.includes(word)).length / (section.title.length || 1);
-      return [section, score * (rarity / all_rarity) * (1 + 1.5 * pairs / terms.length) * (1 + title_share / 2)];
+  }
+
+  /** The words that stand for a term, with their weights. A word that no page has is tried as the start of a word, and then as a typo. */
+  #variants(term) {
+    const synonyms = this.#synonyms.get(term) ?? [];
+    const similar = (pattern) => this.words.intersect(pattern).toArray();
+    let words = this.#index.has(term) ? [term] : [];
+    if (words.length + synonyms.length === 0) words = similar(lunr.TokenSet.fromString(`${term}*`));
+    if (words.length + synonyms.length === 0 && term.length > 4) words = similar(lunr.TokenSet.fromFuzzyString(term, 1));
+    return new Map([...synonyms.map((word) => [word, 0.7]), ...words.map((word) => [word, 1])]);
+  }
+
+  /** Returns the variants of a term, its weight in each section, and its importance, which is higher for a rare word. */
+  #look_up(term) {
+    const variants = this.#variants(term);
+    const weights = new Map();
+    for (const [word, factor] of variants)
+      for (const [section, weight] of this.#index.get(word) ?? []) weights.set(section, Math.max(weights.get(section) ?? 0, factor * weight));
+    const rarity = weights.size && Math.log(1 + this.sections.length / (this.#index.get(term) ?? weights).size);
+    return { variants, weights, importance: rarity * (this.#weak.has(term) ? 0.5 : 1) };
+  }
+
+  /** A section gains if one passage or its headings have the query's words, if they are adjacent, and if its title says little else. */
+  #section_scores(terms) {
+    const sought = [...new Set(terms)].map((term) => this.#look_up(term)).filter(({ importance }) => importance > 0);
+    const sum = (value) => sought.reduce((total, term) => total + term.importance * value(term), 0);
+    const share = (value) => sum(value) / sum(() => 1);
+    return new Map([...new Set(sought.flatMap(({ weights }) => [...weights.keys()]))].map((section) => {
+      const { title, context, passages } = section;
+      const found_in = (words) => share(({ variants }) => words.some((word) => variants.has(word)));
+      const together = Math.max(...passages.map((passage) => found_in([...title, ...context, ...passage])));
+      const anywhere = share(({ weights }) => weights.has(section));
+      const pairs_in = (lists) => sought.slice(1).filter((next, i) => lists.some((words) => words.some(
+        (word, at) => sought[i].variants.has(word) && next.variants.has(words[at + 1])))).length / sought.length;
+      const title_share = title.filter((word) => sought.some(({ variants }) => variants.has(word))).length / (title.length || 1);
+      const adjacency = 1 + pairs_in([title, ...passages]) + 0.4 * pairs_in([title]);
+      const gain = (together + anywhere) ** 1.6 * adjacency * (1 + 0.5 * found_in([...title, ...context])) * (1 + 0.35 * title_share);
+      return [section, gain * sum(({ weights }) => weights.get(section) ?? 0)];
     }));
   }
 
   /** Finds what stemming and stop words would lose: the title LIKE, a title that the query rephrases, or a key like `sink.parallelism`. */
-  #favor_exact_text(query, scores) {
+  #favor_exact_text(query, terms, scores) {
     const is_key = /^\S*[._-]\w+$/.test(query);
     const words = new Set(query.split(/\W+/));
     for (const section of this.sections) {
@@ -111,8 +141,9 @@ globalThis.ManualSearch = class ManualSearch {
       const title_words = title.split(/\W+/);
       const shared = title_words.filter((word) => words.has(word)).length;
       const is_rephrased = shared >= 3 && shared >= 0.75 * title_words.length;
-      if (title === query || is_rephrased || (is_key && section.entry.text.toLowerCase().includes(query)))
-        scores.set(section, 1.5 * (scores.get(section) ?? 1));
+      const is_title = title === query || (terms.length > 0 && section.title.join() === terms.join());
+      const has_key = is_key && section.entry.text.toLowerCase().includes(query);
+      if (is_title || is_rephrased || has_key) scores.set(section, (is_rephrased || has_key ? 1.5 : 1.25) * (scores.get(section) ?? 1));
     }
   }
 };

@@ -15,7 +15,7 @@ function element(tag, properties, ...children) {
 
 /** The passage that has the most words of the query, with those marked. */
 function excerpt(text, terms) {
-  const words = text.split(' ');
+  const words = text.split(/\s/);
   const found = words.map((word) => ManualSearch.terms_of(word).find((term) => terms.includes(term)));
   const variety = (start) => new Set(found.slice(start, start + EXCERPT_WORDS - 8).filter(Boolean)).size;
   const best = found.reduce((most, term, at) => (term && variety(at) > variety(most) ? at : most), 0);
@@ -30,7 +30,7 @@ function hit(sections, terms) {
   return element('li', {},
     element('h2', {}, link(best, best.anchor ? `${best.page} › ${best.title}` : best.page)),
     element('small', {}, best.url.replace('.html', '')),
-    excerpt(best.text, terms),
+    excerpt(best.text || best.code, terms),
     element('div', {}, ...others.map((section) => link(section, section.title))));
 }
 
