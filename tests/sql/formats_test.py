@@ -134,6 +134,19 @@ class FormatTest(QueueTest):
         self.assertIn("skipped; the first:", printed_by(job))
 
 
+class Debezium(FormatTest):
+    format = "debezium-json"
+
+    def test_a_retraction_after_a_schema_change_removes_its_row(self):
+        self.send(
+            {"schema": {"name": "v1"}, "payload": {"op": "c", "after": {"id": 1}}},
+            {"schema": {"name": "v2"}, "payload": {"op": "d", "before": {"id": 1}}},
+            {"schema": {"name": "v1"}, "payload": {"op": "c", "after": {"id": 1}}},
+        )
+        table = self.table("id INT, s STRING METADATA FROM 'value.schema' VIRTUAL", {"schema-include": "true"})
+        self.assert_reads(table, ["+I[1]", "-D[1]", "+I[1]"], "SELECT id FROM t WHERE s LIKE '%v1%'")
+
+
 class Canal(FormatTest):
     format = "canal-json"
 

@@ -75,7 +75,7 @@ DataType time_metadata() { return DataType::of(TypeId::TimestampLtz, kMillisPrec
 
 TableFormatPtr debezium_format(const TableOptions& options) {
   using enum EnvelopeMetadata::Form;
-  std::vector<EnvelopeMetadata> metadata{{stable_string("schema"), "schema", BesidePayload},
+  std::vector<EnvelopeMetadata> metadata{{{"schema", string_metadata()}, "schema", BesidePayload},
                                          {{"ingestion-timestamp", time_metadata()}, "ts_ms"},
                                          {{"source.timestamp", time_metadata()}, "source", Value, "ts_ms"},
                                          {stable_string("source.database"), "source", Value, "db"},
