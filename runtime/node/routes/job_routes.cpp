@@ -55,6 +55,15 @@ api::SubmitRequest after_change(api::SubmitRequest job, const api::ChangeRequest
   return job;
 }
 
+api::StateEffects outlined_effects(const Result<JobOutline>& old_outline, const Result<JobOutline>& new_outline,
+                                   const std::vector<std::string>& drop_state) {
+  if (old_outline && new_outline) return effects_of_upgrade(*old_outline, *new_outline, drop_state);
+  api::StateEffects unknown = unknown_effects((old_outline ? new_outline : old_outline).error().message, drop_state);
+  const auto has_signature = [](const auto& entry) { return entry.second.tables.contains(premises::kTable); };
+  if (new_outline && std::ranges::any_of(new_outline->operators, has_signature)) unknown.notes.back() += premises::wants_accept("unknown");
+  return unknown;
+}
+
 Error of_bundle(const Error& error) { return {"bundle: " + error.message}; }
 
 }  // namespace
@@ -109,12 +118,14 @@ HttpAnswer JobRoutes::change(const HttpCall& call) {
     auto made = bundles_.check(*now.file, now.job);
     if (!made) return bad_request(made.error());
     request->writes = std::move(made->writes);
-    const auto mark = bundles_.mark(*now.file);
-    const auto old = options_.outline && mark && is_of_script(*mark) ? outline(before) : Result<JobOutline>(JobOutline());
-    if (const auto joins = old ? stored_joins_for(now, operators_of(*old)) : std::nullopt)
-      request->options[kStoredJoinsOption] = now.job.options[kStoredJoinsOption] = *joins;
   }
-  if (options_.outline) request->effects = effects(before, now, request->drop_state.value_or(std::vector<std::string>()));
+  if (options_.outline) {
+    const auto old = outline(before);
+    const auto mark = now.file ? bundles_.mark(*now.file) : Result<BundleMark>(now.file.error());
+    if (const auto joins = old && mark && is_of_script(*mark) ? stored_joins_for(now, operators_of(*old)) : std::nullopt)
+      request->options[kStoredJoinsOption] = now.job.options[kStoredJoinsOption] = *joins;
+    request->effects = outlined_effects(old, outline(now), request->drop_state.value_or(std::vector<std::string>()));
+  }
   return cluster_.ask({.method = "POST", .path = call.path, .body = api::to_json(*request), .socket = call.socket});
 }
 
@@ -135,16 +146,6 @@ std::optional<std::string> JobRoutes::stored_joins_for(Version script, const std
 Result<JobOutline> JobRoutes::outline(const Version& version) const {
   if (!version.file) return Error{"node '" + options_.node + "' does not have the job's bundle, and could not fetch it from another node"};
   return bundles_.outline(*version.file, version.job);
-}
-
-api::StateEffects JobRoutes::effects(const Version& before, const Version& now, const std::vector<std::string>& drop_state) const {
-  const auto old_outline = outline(before);
-  const auto new_outline = outline(now);
-  if (old_outline && new_outline) return effects_of_upgrade(*old_outline, *new_outline, drop_state);
-  api::StateEffects unknown = unknown_effects((old_outline ? new_outline : old_outline).error().message, drop_state);
-  const auto has_signature = [](const auto& entry) { return entry.second.tables.contains(premises::kTable); };
-  if (new_outline && std::ranges::any_of(new_outline->operators, has_signature)) unknown.notes.back() += premises::wants_accept("unknown");
-  return unknown;
 }
 
 HttpAnswer JobRoutes::savepoint(const HttpCall& call) {

@@ -25,7 +25,6 @@ class JobRoutes {
   /// Returns a value of kStoredJoinsOption with which the script keeps more of the stored state, or nothing if it makes no difference.
   std::optional<std::string> stored_joins_for(Version script, const std::set<std::string>& stored) const;
   Result<JobOutline> outline(const Version& version) const;
-  api::StateEffects effects(const Version& before, const Version& now, const std::vector<std::string>& drop_state) const;
 
   const HttpRoutesOptions& options_;
   ClusterCalls& cluster_;
