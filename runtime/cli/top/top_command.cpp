@@ -8,6 +8,7 @@
 
 #include <CLI/CLI.hpp>
 
+#include <weir/base/clock.hpp>
 #include <weir/cli/full_screen.hpp>
 #include <weir/cli/top_poller.hpp>
 #include <weir/cli/top_view.hpp>
@@ -26,7 +27,7 @@ void watch_on_screen(ApiClient client, const TopData& first) {
   while (!view.quit()) {
     poller.want(view.subject());
     view.resize(terminal.size());
-    terminal.draw(view.screen(top_clock_ms()));
+    terminal.draw(view.screen(SystemClock().now().ms));
     const auto typed = terminal.wait(poller.descriptor());
     if (!typed) break;
     for (const TopKey key : parse_keys(*typed)) view.press(key);

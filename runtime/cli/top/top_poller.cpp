@@ -7,11 +7,10 @@
 #include <sys/eventfd.h>
 
 #include <weir/base/backtrace_line.hpp>
+#include <weir/base/clock.hpp>
 #include <weir/cli/answer.hpp>
 
 namespace weir::cli {
-
-std::int64_t top_clock_ms() { return std::chrono::duration_cast<Duration>(std::chrono::system_clock::now().time_since_epoch()).count(); }
 
 void fetch_lists(ApiClient& client, TopData& data) {
   data.jobs = answer<api::JobList>(client.get("/jobs"));
@@ -20,7 +19,7 @@ void fetch_lists(ApiClient& client, TopData& data) {
   } catch (const NotFound&) {  // a program of an earlier release has none
     data.nodes = {};
   }
-  data.answered_ms = top_clock_ms();
+  data.answered_ms = SystemClock().now().ms;
   data.failure.clear();
 }
 

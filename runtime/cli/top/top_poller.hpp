@@ -14,9 +14,6 @@
 
 namespace weir::cli {
 
-/// Milliseconds since 1970 by this machine's clock.
-std::int64_t top_clock_ms();
-
 /// Replaces the lists of jobs and nodes. Throws what the client throws.
 void fetch_lists(ApiClient& client, TopData& data);
 
