@@ -9,6 +9,7 @@ from pathlib import Path
 
 import cluster_test
 from effort import long_only
+from harness import is_sanitized
 from run import SECONDS
 
 VIEWS = """
@@ -204,6 +205,8 @@ class Limits(ViewTest):
                 "memory limit of 1 GiB",
             ),
         ]:
+            if "memory limit" in refusal and is_sanitized():  # a sanitizer aborts where an allocation would throw
+                continue
             status, answer = self.post({"sql": sql})
             self.assertEqual(status, 400)
             self.assertIn(refusal, answer["error"])
