@@ -19,8 +19,8 @@
 #include <string>
 #include <vector>
 
+#include <weir/base/mapped.hpp>
 #include <weir/record/decimal_units.hpp>
-#include <weir/rows/mapped.hpp>
 
 namespace weir::rows {
 
