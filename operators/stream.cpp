@@ -30,6 +30,18 @@ NodeId add_node(JobGraph& graph, GraphNode::Kind kind, const std::string& verb, 
   return static_cast<NodeId>(graph.nodes.size() - 1);
 }
 
+std::set<NodeId> detail::reachable(const JobGraph& graph, NodeId start, Direction direction) {
+  std::set<NodeId> found{start};
+  for (std::size_t before = 0; before != found.size();) {
+    before = found.size();
+    for (const GraphEdge& edge : graph.edges) {
+      const auto [from, to] = direction == Direction::Downstream ? std::pair(edge.from, edge.to) : std::pair(edge.to, edge.from);
+      if (found.contains(from)) found.insert(to);
+    }
+  }
+  return found;
+}
+
 void add_edge(const StreamBase& from, const RecordType& type, NodeId node, std::uint32_t input) {
   const bool copies = from.routing().kind == Routing::Kind::Broadcast;
   from.graph().edges.push_back(

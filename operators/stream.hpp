@@ -9,6 +9,7 @@
 #include <array>
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -56,6 +57,12 @@ class StreamBase {
 
 /// Adds a node with the default name `verb`, numbered when taken, unless the options name it.
 NodeId add_node(JobGraph& graph, GraphNode::Kind kind, const std::string& verb, const StepOptions& options, OperatorFactory make);
+
+namespace detail {
+enum class Direction : std::uint8_t { Downstream, Upstream };
+/// Returns `start` and all nodes that can be reached from it.
+std::set<NodeId> reachable(const JobGraph& graph, NodeId start, Direction direction);
+}  // namespace detail
 
 /// Adds the edge from a stream of such records to an input of a node.
 void add_edge(const StreamBase& from, const RecordType& type, NodeId node, std::uint32_t input);

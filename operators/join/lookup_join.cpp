@@ -1,23 +1,9 @@
 #include <weir/operators/lookup_join.hpp>
 
-#include <set>
-
 #include <weir/base/operator_warning.hpp>
 
 namespace weir {
 namespace {
-
-/// Returns the node and all nodes upstream of it.
-std::set<NodeId> upstream_of(const JobGraph& graph, NodeId node) {
-  std::set<NodeId> found{node};
-  for (std::size_t before = 0; before != found.size();) {
-    before = found.size();
-    for (const GraphEdge& edge : graph.edges) {
-      if (found.contains(edge.to)) found.insert(edge.from);
-    }
-  }
-  return found;
-}
 
 /// A marker table that only a restore creates. It is never written to a snapshot.
 struct InheritedMark final : Table {
@@ -45,8 +31,8 @@ void SurplusRows::refuse(const OperatorContext& context) {
 
 void refuse_common_source(const std::string& name, const StreamBase& stream, const StreamBase& table) {
   const JobGraph& graph = stream.graph();
-  const auto of_table = upstream_of(graph, table.node());
-  for (const NodeId node : upstream_of(graph, stream.node())) {
+  const auto of_table = detail::reachable(graph, table.node(), detail::Direction::Upstream);
+  for (const NodeId node : detail::reachable(graph, stream.node(), detail::Direction::Upstream)) {
     if (graph.nodes[node].kind != GraphNode::Kind::Source || !of_table.contains(node)) continue;
     throw Failure("lookup '" + name + "': the stream and its table both come from '" + graph.nodes[node].name +
                   "', which would deadlock; give the table a source of its own");

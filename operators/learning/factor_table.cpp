@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include <weir/base/mapped.hpp>
+
 namespace weir::learning {
 
 std::optional<std::size_t> FactorTable::find(const std::string& id) const {
@@ -20,9 +22,7 @@ std::size_t FactorTable::add(const std::string& id, std::size_t width) {
 std::size_t FactorTable::make_room(std::size_t most) {
   if (members.size() < most) return 0;
   const std::size_t forgotten = members.size() - most + std::max<std::size_t>(most / 8, 1);
-  std::vector<std::int64_t> times;
-  times.reserve(members.size());
-  for (const FactorMember& member : members) times.push_back(member.used_at);
+  std::vector<std::int64_t> times = mapped(members, &FactorMember::used_at);
   const auto last = times.begin() + static_cast<std::ptrdiff_t>(forgotten) - 1;
   std::ranges::nth_element(times, last);
 

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include <weir/base/hash.hpp>
+#include <weir/base/mapped.hpp>
 #include <weir/base/result.hpp>
 
 namespace weir::learning {
@@ -84,10 +85,7 @@ std::vector<RatedItem> MatrixFactorization::recommend(const std::optional<std::s
     best.pop_back();
   }
   std::ranges::sort_heap(best);
-  std::vector<RatedItem> top;
-  top.reserve(best.size());
-  for (const auto& [negated, item] : best) top.push_back({items.members[item].id, -negated});
-  return top;
+  return mapped(best, [&](const auto& rated) { return RatedItem{items.members[rated.second].id, -rated.first}; });
 }
 
 double MatrixFactorization::draw() { return static_cast<double>(hash_join(options.seed, draws++) >> 11) * 0x1p-53; }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <vector>
 
+#include <weir/base/mapped.hpp>
 #include <weir/base/text.hpp>
 #include <weir/operators/accuracy.hpp>
 
@@ -21,10 +22,8 @@ std::string option_text(bool value) { return value ? "true" : "false"; }
 std::string option_text(double value) { return setting_text(value); }
 std::string option_text(std::uint32_t value) { return std::to_string(value); }
 std::string option_text(const std::vector<FeatureRange>& ranges) {
-  std::vector<std::string> each;
-  each.reserve(ranges.size());
-  for (const FeatureRange& range : ranges) each.push_back(setting_text(range.least) + " to " + setting_text(range.most));
-  return each.empty() ? "none" : joined(each, ", ");
+  const auto text_of = [](const FeatureRange& range) { return setting_text(range.least) + " to " + setting_text(range.most); };
+  return ranges.empty() ? "none" : joined(mapped(ranges, text_of), ", ");
 }
 
 template <class L>
@@ -54,13 +53,6 @@ void require_same_shape(const std::vector<OptionText>& before, const std::vector
 
 void declare_fixed(OperatorState& state, const std::string& name, const std::string& text) {
   if (const auto before = state.label(name, text)) refuse_change("the learner '" + state.scope().operator_name + "'", *before, text);
-}
-
-void declare_options(OperatorState& state, const std::vector<OptionText>& options) {
-  for (const OptionText& option : options) {
-    if (option.fixed) declare_fixed(state, option.name, option.text());
-    else state.setting(option.name, option.value, "it keeps what it has learned");
-  }
 }
 
 std::uint64_t missing_in(double value) { return is_present(value) ? 0 : 1; }
@@ -246,7 +238,10 @@ template <Learner L>
 void Trainer<L>::declare(OperatorState& state, const std::string& features) const {
   declare_fixed(state, "algorithm", "the algorithm " + std::string(L::kName));
   declare_fixed(state, "features", features);
-  declare_options(state, options_of(first_));
+  for (const OptionText& option : options_of(first_)) {
+    if (option.fixed) declare_fixed(state, option.name, option.text());
+    else state.setting(option.name, option.value, "it keeps what it has learned");
+  }
 }
 
 template class Trainer<StandardScaler>;

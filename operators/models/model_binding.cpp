@@ -4,6 +4,7 @@
 
 #include <strings.h>
 
+#include <weir/base/mapped.hpp>
 #include <weir/base/text.hpp>
 
 namespace weir {
@@ -91,11 +92,6 @@ std::string plural_of(ModelColumn::Kind kind) {
   return kind == ModelColumn::Kind::Real ? "real numbers" : kind == ModelColumn::Kind::Integer ? "integers" : "strings";
 }
 
-std::string names_of(const std::vector<ModelColumn>& columns) {
-  std::vector<std::string> names;
-  names.reserve(columns.size());
-  for (const ModelColumn& column : columns) names.push_back(column.name);
-  return joined(names, ", ");
-}
+std::string names_of(const std::vector<ModelColumn>& columns) { return joined(mapped(columns, &ModelColumn::name), ", "); }
 
 }  // namespace weir

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include <weir/base/mapped.hpp>
+
 namespace weir {
 
 using StoredVersion = std::pair<std::string, std::uint64_t>;  // its name, and the digest of its bytes
@@ -26,9 +28,7 @@ std::optional<ModelSettings> ModelState::restore(ModelShelf& shelf, ModelVersion
   });
   if (whole == roles_.end()) throw Failure("the state of the model is corrupt: the bytes of a version are missing");
   const auto kept = [&](const StoredVersion& version) { return KeptVersion{version.first, shelf.share(bytes.at(version.second))}; };
-  std::vector<KeptVersion> served;
-  std::ranges::transform(whole->served, std::back_inserter(served), kept);
-  versions.restore(std::move(served), whole->shadow ? std::optional(kept(*whole->shadow)) : std::nullopt);
+  versions.restore(mapped(whole->served, kept), whole->shadow ? std::optional(kept(*whole->shadow)) : std::nullopt);
   return whole->settings;
 }
 
@@ -38,8 +38,7 @@ void ModelState::store(const ModelSettings& settings, const ModelVersions& versi
     if (std::ranges::count(models, version.model) == 0) models.push_back(version.model);
     return StoredVersion{version.name, version.model->digest()};
   };
-  Roles roles{settings, {}, {}};
-  std::ranges::transform(versions.served(), std::back_inserter(roles.served), stored);
+  Roles roles{settings, mapped(versions.served(), stored), {}};
   if (versions.shadow()) roles.shadow = stored(*versions.shadow());
   roles_ = {std::move(roles)};
   table_.hold(std::move(models));

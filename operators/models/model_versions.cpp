@@ -4,6 +4,8 @@
 #include <iomanip>
 #include <sstream>
 
+#include <weir/encoding/ascii.hpp>
+
 namespace weir {
 namespace {
 
@@ -47,8 +49,7 @@ void ModelVersions::restore(std::vector<KeptVersion> served, std::optional<KeptV
 void ModelVersions::follow(ModelVersion order) {
   if (order.version.size() > kLongestVersionName)
     refuse_version({}, "its name is longer than " + std::to_string(kLongestVersionName) + " bytes");
-  std::string action = order.action;
-  std::ranges::transform(action, action.begin(), [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
+  const std::string action = ascii::lowercase(order.action);
   if (action.empty() || action == "serve") {
     serve(version_of(std::move(order)));
   } else if (action == "shadow") {

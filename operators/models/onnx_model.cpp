@@ -4,6 +4,7 @@
 #include <limits>
 #include <numeric>
 
+#include <weir/base/mapped.hpp>
 #include <weir/base/text.hpp>
 #include <weir/operators/model_binding.hpp>
 #include <weir/operators/onnx_session.hpp>
@@ -18,13 +19,11 @@ using RowSpan = std::span<const std::uint32_t>;
 constexpr std::int64_t kMostFixedRows = 65536;  // the limit for a fixed batch size, to which batches are padded
 
 std::string inputs_text(const std::vector<Port>& inputs) {
-  std::vector<std::string> texts;
-  texts.reserve(inputs.size());
-  for (const Port& input : inputs) {
+  const auto text_of = [](const Port& input) {
     const std::string count = input.open_sizes() == 0 && input.fixed_width() != 1 ? std::to_string(input.fixed_width()) + " " : "";
-    texts.push_back(input.name + " (" + count + plural_of(*kind_of(input.element)) + ")");
-  }
-  return joined(texts, ", ");
+    return input.name + " (" + count + plural_of(*kind_of(input.element)) + ")";
+  };
+  return joined(mapped(inputs, text_of), ", ");
 }
 
 bool is_list(const ModelColumn& column) { return column.shape == ModelColumn::Shape::List; }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <limits>
 
+#include <weir/base/mapped.hpp>
 #include <weir/base/result.hpp>
 
 namespace weir::onnx {
@@ -123,19 +124,13 @@ Session::Session(std::string_view bytes) : session_(open_session(bytes)) {
 
 std::vector<Owned> Session::run(const std::vector<Owned>& values, const std::vector<std::size_t>& wanted) const {
   const Runtime& runtime = Runtime::get();
-  std::vector<const char*> input_names(inputs_.size());
-  std::vector<Object> given(inputs_.size());
-  std::vector<const char*> output_names(wanted.size());
+  const auto input_names = mapped(inputs_, [](const Port& port) { return port.name.c_str(); });
+  const auto given = mapped(values, [](const Owned& value) { return value.get(); });
+  const auto output_names = mapped(wanted, [&](std::size_t output) { return outputs_[output].name.c_str(); });
   std::vector<Object> made(wanted.size());
-  std::ranges::transform(inputs_, input_names.begin(), [](const Port& port) { return port.name.c_str(); });
-  std::ranges::transform(values, given.begin(), [](const Owned& value) { return value.get(); });
-  std::ranges::transform(wanted, output_names.begin(), [&](std::size_t output) { return outputs_[output].name.c_str(); });
   runtime.call(kRun, session_.get(), nullptr, input_names.data(), given.data(), given.size(), output_names.data(), made.size(),
                made.data());
-  std::vector<Owned> results;
-  results.reserve(made.size());
-  for (Object value : made) results.push_back(runtime.own(Release::Value, value));
-  return results;
+  return mapped(made, [&](Object value) { return runtime.own(Release::Value, value); });
 }
 
 Owned make_tensor(const Port& port, std::span<const std::int64_t> shape, const ModelValues& values) {
@@ -143,8 +138,7 @@ Owned make_tensor(const Port& port, std::span<const std::int64_t> shape, const M
   Owned tensor = runtime.make(Release::Value, kCreateTensorAsOrtValue, runtime.allocator(), shape.data(), shape.size(),
                               static_cast<int>(port.element));
   if (port.element == Element::String) {
-    std::vector<const char*> texts(values.texts.size());
-    std::ranges::transform(values.texts, texts.begin(), [](const std::string& text) { return text.c_str(); });
+    const auto texts = mapped(values.texts, [](const std::string& text) { return text.c_str(); });
     runtime.call(kFillStringTensor, tensor.get(), texts.data(), texts.size());
     return tensor;
   }

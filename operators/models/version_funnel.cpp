@@ -1,8 +1,8 @@
 #include <weir/operators/version_funnel.hpp>
 
 #include <algorithm>
-#include <set>
 
+#include <weir/operators/stream.hpp>
 #include <weir/operators/typed_operator.hpp>
 
 namespace weir {
@@ -30,13 +30,7 @@ GraphNode version_funnel() {
 }
 
 void narrow_before_funnel(JobGraph& graph, NodeId funnel) {
-  std::set<NodeId> feeding{funnel};
-  for (std::size_t before = 0; before != feeding.size();) {
-    before = feeding.size();
-    for (const GraphEdge& edge : graph.edges) {
-      if (feeding.contains(edge.to)) feeding.insert(edge.from);
-    }
-  }
+  const auto feeding = detail::reachable(graph, funnel, detail::Direction::Upstream);
   const auto leaves = [&](const GraphEdge& edge) {
     return edge.from != funnel && feeding.contains(edge.from) && !feeding.contains(edge.to);
   };

@@ -8,6 +8,7 @@
 #include <weir/dataflow/checkpoint_request.hpp>
 #include <weir/dataflow/ordered_splits.hpp>
 #include <weir/operators/lag_meter.hpp>
+#include <weir/operators/split_files.hpp>
 
 namespace weir {
 namespace {
@@ -20,9 +21,7 @@ constexpr int kMostOpenings = 16;             // attempts to open a split that i
 /// A followed split is opened by name, and may be rotated during that call. In a cluster, the name is its only identity.
 bool has_just_lost_name(const SplitRecord& record, AnySource& source, const OperatorContext& context) {
   auto* files = source.rediscover() ? dynamic_cast<FollowedSplits*>(&source) : nullptr;
-  if (files == nullptr || record.inode == 0 || context.attempt().job != 0) return false;
-  const auto now = files->look_at(record.split);
-  return !now || now->device != record.device || now->inode != record.inode;
+  return files != nullptr && context.attempt().job == 0 && has_lost_name(*files, {record.split, record.device, record.inode});
 }
 
 bool has_earlier_name(const TaskSplits::Split* a, const TaskSplits::Split* b) {

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include <weir/base/hash.hpp>
+#include <weir/base/mapped.hpp>
 #include <weir/dataflow/log_splits.hpp>
 #include <weir/dataflow/ordered_splits.hpp>
 #include <weir/operators/lost_logs.hpp>
@@ -26,10 +27,7 @@ LogSplits* log_of(AnySource& source) { return dynamic_cast<LogSplits*>(&source);
 /// The records of a map of splits.
 template <class Splits>
 std::vector<const SplitRecord*> records_of(const Splits& splits) {
-  std::vector<const SplitRecord*> records;
-  records.reserve(splits.size());
-  for (const auto& [id, split] : splits) records.push_back(&split.record);
-  return records;
+  return mapped(splits, [](const auto& entry) { return &entry.second.record; });
 }
 
 /// Earlier releases treated marker files such as _SUCCESS as data. An empty file can be dropped without loss.
@@ -71,7 +69,7 @@ TaskSplits::TaskSplits(AnySource& source) : source_(source) {}
 void TaskSplits::open(OperatorContext& context) {
   context_ = &context;
   if (FollowedSplits* files = files_of(source_)) files->begin(context);
-  if (source_.rediscover()) followed_ = dynamic_cast<FollowedSplits*>(&source_);
+  if (source_.rediscover()) followed_ = files_of(source_);
   stored_ = &context.state().list<SplitRecord>("splits", ChunkKind::Union);
   for (SplitRecord& split : *stored_) {
     split.split = own_name(split.split);
@@ -80,9 +78,7 @@ void TaskSplits::open(OperatorContext& context) {
   }
   restore_last_look();
   if (LogSplits* log = log_of(source_)) {
-    std::vector<std::string> names;
-    for (const auto& [id, split] : known_) names.push_back(split.record.split);
-    log->begin(context, std::move(names));
+    log->begin(context, mapped(records_of(known_), &SplitRecord::split));
     for (auto& [id, split] : known_) split.record.ended = split.record.ended && !log->goes_on(split.record.split);
   }
   if (followed_ && context.task() == 0) warn_of_empty_logs(records_of(known_), context.name(), *followed_);
@@ -329,12 +325,10 @@ void TaskSplits::keep_renamed(Splits& gone) {
     keep(gone.extract(known), now);
     deal_unread(id);
   };
-  std::vector<std::string> names;
-  for (const auto& [id, split] : gone) names.push_back(split.record.split);
-  for (const std::string& name : names) {
+  for (const std::string& name : mapped(records_of(gone), &SplitRecord::split)) {
     if (const auto now = followed_->look_at(name)) keep_if_known(*now);
   }
-  names.clear();
+  std::vector<std::string> names;
   for (const auto& [id, split] : gone) {
     if (id != split.record.split) names.push_back(split.record.split);
   }
