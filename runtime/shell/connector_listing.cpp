@@ -2,12 +2,13 @@
 
 #include <algorithm>
 
+#include <weir/base/mapped.hpp>
 #include <weir/base/nearest_word.hpp>
 #include <weir/base/text.hpp>
 #include <weir/cli/invocation.hpp>
 #include <weir/cli/text_table.hpp>
 #include <weir/cli/text_width.hpp>
-#include <weir/connectors/json_writing.hpp>
+#include <weir/encoding/json_strings.hpp>
 #include <weir/tables/option_tables.hpp>
 
 namespace weir::shell {
@@ -89,8 +90,7 @@ std::string json_string(std::string_view text) {
 
 std::string json_strings(std::vector<std::string> texts) {
   std::erase(texts, "");
-  for (std::string& text : texts) text = json_string(text);
-  return "[" + joined(texts, ",") + "]";
+  return "[" + joined(mapped(texts, json_string), ",") + "]";
 }
 
 std::string options_json(const rows::OptionRules& rules) {

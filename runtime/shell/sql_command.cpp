@@ -10,6 +10,7 @@
 #include <weir/cli/printable.hpp>
 #include <weir/cli/script_support.hpp>
 #include <weir/node/exit_status.hpp>
+#include <weir/shell/earlier_scripts.hpp>
 #include <weir/shell/script_run.hpp>
 #include <weir/shell/script_source.hpp>
 #include <weir/shell/sql_prompt.hpp>
@@ -44,9 +45,11 @@ int sql_ended(int status, const std::string& message) {
   return status;
 }
 
-/// The one catch site. Without a script it is taken from the words.
+}  // namespace
+
+/// The one catch site.
 int run_script(std::vector<std::string> words, std::optional<sql::Script> script, const PythonJob& python,
-               const std::string& unsorted_text = {}) {
+               const std::string& unsorted_text) {
   int status_of_failure = kMisused;
   try {
     if (!script) script = take_script(words);
@@ -54,7 +57,7 @@ int run_script(std::vector<std::string> words, std::optional<sql::Script> script
       run_prompt(words, [&](const sql::Script& typed) { return run_script(words, typed, python); });
       return kDone;
     }
-    const auto run = python.connectors().by_name.contains("python") ? plan_for_stored_state({*script, unsorted_text}, words, python)
+    const auto run = python.connectors().by_name.contains("python") ? plan_for_stored_state(*script, unsorted_text, words, python)
                                                                     : std::make_unique<ScriptRun>(*script, std::move(words), python);
     status_of_failure = kFailed;
     return std::move(*run).run();
@@ -71,12 +74,6 @@ int run_script(std::vector<std::string> words, std::optional<sql::Script> script
   }
 }
 
-}  // namespace
-
 int run_sql(int argc, char** argv) { return run_script({argv + 1, argv + argc}, std::nullopt, PythonJob("")); }
-
-int run_python_script(std::vector<std::string> words, const PythonScript& script, const PythonJob& python) {
-  return run_script(std::move(words), script.script, python, script.unsorted_text);
-}
 
 }  // namespace weir::shell

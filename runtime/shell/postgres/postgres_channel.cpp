@@ -35,10 +35,20 @@ std::string PostgresFields::text() {
   return taken;
 }
 
+std::optional<std::string> PostgresFields::value() {
+  const std::int64_t size = number(4);
+  return size < 0 ? std::nullopt : std::optional(std::string(bytes(static_cast<std::size_t>(size))));
+}
+
 std::string big_endian(std::int64_t number, std::size_t size) {
   std::string bytes(size, '\0');
   for (std::size_t i = size; i > 0; --i, number >>= 8) bytes[i - 1] = static_cast<char>(number & 0xff);
   return bytes;
+}
+
+void append_value_field(std::string& out, const std::optional<std::string>& value) {
+  out += big_endian(value ? static_cast<std::int64_t>(value->size()) : -1, 4);
+  if (value) out += *value;
 }
 
 void PostgresChannel::FreeTls::operator()(ssl_st* tls) const { SSL_free(tls); }

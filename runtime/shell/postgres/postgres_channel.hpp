@@ -35,6 +35,8 @@ class PostgresFields {
   std::int64_t number(std::size_t size);
   std::size_t count() { return static_cast<std::uint16_t>(number(2)); }
   std::string text();
+  /// Reads `size:4 bytes`. A negative size stands for NULL.
+  std::optional<std::string> value();
   bool empty() const { return rest_.empty(); }
 
  private:
@@ -42,6 +44,8 @@ class PostgresFields {
 };
 
 std::string big_endian(std::int64_t number, std::size_t size);
+/// Appends what PostgresFields::value() reads.
+void append_value_field(std::string& out, const std::optional<std::string>& value);
 inline std::string terminated(const std::string& text) { return text.substr(0, text.find('\0')) + '\0'; }
 
 /// All functions throw ConnectionOver.

@@ -4,6 +4,7 @@
 #include <map>
 #include <utility>
 
+#include <weir/base/mapped.hpp>
 #include <weir/shell/information_schema.hpp>
 #include <weir/shell/postgres_dialect.hpp>
 #include <weir/shell/postgres_text.hpp>
@@ -52,9 +53,7 @@ PostgresFormat format_at(const Formats& formats, std::size_t index) {
 std::string count_field(std::size_t count) { return big_endian(static_cast<std::int64_t>(count), 2); }
 
 std::vector<std::uint32_t> oids_of(const rows::Fields& fields) {
-  std::vector<std::uint32_t> oids;
-  for (const rows::Field& field : fields) oids.push_back(postgres_type(field.type).oid);
-  return oids;
+  return mapped(fields, [](const rows::Field& field) { return postgres_type(field.type).oid; });
 }
 
 /// The state machine of one session. It holds the prepared statements and the portals. Parameters are substituted into the text as literals
@@ -180,11 +179,8 @@ class PostgresSession {
     std::vector<std::string> literals(fields.count());
     if (literals.size() != prepared.parameters.size())
       throw Failure("the statement has " + std::to_string(prepared.parameters.size()) + " parameters");
-    for (std::size_t i = 0; i < literals.size(); ++i) {
-      const std::int64_t size = fields.number(4);
-      const auto value = size < 0 ? std::nullopt : std::optional(std::string(fields.bytes(static_cast<std::size_t>(size))));
-      literals[i] = parameter_literal(value, prepared.parameters[i], format_at(formats, i));
-    }
+    for (std::size_t i = 0; i < literals.size(); ++i)
+      literals[i] = parameter_literal(fields.value(), prepared.parameters[i], format_at(formats, i));
     if (portals_.size() == kMostPortals && !portals_.contains(name)) throw Failure("a session can have at most 8 open portals");
     portals_[name] = {with_parameters(prepared.text, literals), take_formats(fields), statement};
     channel_.send('2');
@@ -258,12 +254,11 @@ class PostgresSession {
       if (count == most && most > 0) return channel_.send('s');
       std::string body = count_field(result.fields.size());
       for (std::size_t i = 0; i < result.fields.size(); ++i) {
-        const std::optional<std::string> text = take_text(portal.unsent);
+        std::optional<std::string> value = portal.unsent.value();
         const rows::DataType& type = result.fields[i].type;
-        std::string value;
-        if (text && format_at(portal.formats, i) == PostgresFormat::Binary) value = binary_value(*text, type);
-        else if (text) value = sql::postgres_output(*text, type, state_.settings().zone);
-        body.append(big_endian(text ? static_cast<std::int64_t>(value.size()) : -1, 4)).append(value);
+        if (value && format_at(portal.formats, i) == PostgresFormat::Binary) value = binary_value(*value, type);
+        else if (value) value = sql::postgres_output(*value, type, state_.settings().zone);
+        append_value_field(body, value);
       }
       channel_.send('D', body);
     }

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include <weir/base/text.hpp>
+#include <weir/encoding/ascii.hpp>
 #include <weir/rows/characters.hpp>
 #include <weir/rows/value_text.hpp>
 #include <weir/shell/postgres_channel.hpp>
@@ -22,11 +23,6 @@ struct Assignment {
   bool is_local = false;
 };
 
-std::string in_lower_case(std::string text) {
-  std::ranges::transform(text, text.begin(), [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
-  return text;
-}
-
 std::string unquoted(std::string_view text) {
   const bool is_quoted = text.size() >= 2 && (text.front() == '\'' || text.front() == '"') && text.back() == text.front();
   return std::string(is_quoted ? text.substr(1, text.size() - 2) : text);
@@ -34,7 +30,7 @@ std::string unquoted(std::string_view text) {
 
 /// A number without a unit is in milliseconds, and 0 requests no timeout.
 Duration statement_timeout_of(const std::string& value) {
-  std::string text = in_lower_case(value);
+  std::string text = ascii::lowercase(value);
   const std::size_t unit = text.find_first_not_of("0123456789");
   if (unit == std::string::npos) text += "ms";
   else if (text[unit] == ' ' && std::isalpha(static_cast<unsigned char>(text[unit + 1])) != 0) text.erase(unit, 1);
@@ -57,7 +53,7 @@ void set_time_zone(SessionSettings& settings, const std::string& name) {
     if (digits.find(':') == 1) digits.insert(0, "0");
     zone = rows::TimeZone::named((name[offset] == '-' ? "+" : "-") + digits);
   } else {
-    std::string capitalised = in_lower_case(name);
+    std::string capitalised = ascii::lowercase(name);
     for (std::size_t i = 0; i < name.size(); ++i) {
       if (i == 0 || name[i - 1] == '/' || name[i - 1] == '_') capitalised[i] = sql::in_capitals(name.substr(i, 1))[0];
     }
@@ -76,7 +72,7 @@ std::vector<std::string> search_path_of(std::string_view list) {
   std::vector<std::string> path;
   for (std::size_t begin = 0; begin < list.size();) {
     const std::size_t end = std::min(list.find(',', begin), list.size());
-    path.push_back(in_lower_case(unquoted(rows::characters::trimmed(list.substr(begin, end - begin)))));
+    path.push_back(ascii::lowercase(unquoted(rows::characters::trimmed(list.substr(begin, end - begin)))));
     begin = end + 1;
   }
   if (std::ranges::none_of(path, may_be_schema))
@@ -146,7 +142,7 @@ Assignment assignment_in(const std::string& statement) {
   if (!has_value) ++at;
   Assignment assignment{.name = "timezone", .is_local = !skip("SESSION") && skip("LOCAL")};
   if (at >= pieces.size()) throw Failure("the statement needs the name of a setting");
-  if (!skip("TIME") || !skip("ZONE")) assignment.name = at < pieces.size() ? in_lower_case(unquoted(pieces[at++])) : "";
+  if (!skip("TIME") || !skip("ZONE")) assignment.name = at < pieces.size() ? ascii::lowercase(unquoted(pieces[at++])) : "";
   if (const auto synonym = synonyms.find(assignment.name); synonym != synonyms.end()) assignment.name = synonym->second;
   if (!skip("TO")) skip("=");
   if (!has_value || skip("DEFAULT") || (assignment.name == "timezone" && skip("LOCAL"))) return assignment;
@@ -168,7 +164,7 @@ std::vector<Assignment> assignments_in_options(std::string_view options) {
     if (word.starts_with("-c") || word.starts_with("--")) word.erase(0, 2);
     const std::size_t equals = word.find('=');
     if (equals == std::string::npos) continue;
-    assignments.push_back({in_lower_case(word.substr(0, equals)), unquoted(word.substr(equals + 1))});
+    assignments.push_back({ascii::lowercase(word.substr(0, equals)), unquoted(word.substr(equals + 1))});
     std::ranges::replace(assignments.back().name, '-', '_');
   }
   return assignments;
@@ -188,7 +184,7 @@ StartupSettings startup_settings(const std::string& startup) {
       const std::vector<Assignment> options = assignments_in_options(value);
       assignments.insert(assignments.begin(), options.begin(), options.end());  // the other parameters override them
     } else if (name != "user" && name != "database") {
-      assignments.push_back({in_lower_case(name), unquoted(value)});
+      assignments.push_back({ascii::lowercase(name), unquoted(value)});
     }
   }
   StartupSettings start;

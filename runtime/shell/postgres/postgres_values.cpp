@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <bit>
 #include <cstdlib>
-#include <map>
 
 #include <weir/base/hex.hpp>
 #include <weir/rows/datum.hpp>
@@ -80,15 +79,30 @@ std::string text_of_numeric(const std::string& bytes) {
   return (sign == 0 ? "" : "-") + digits.erase(0, std::min(digits.find_first_not_of('0'), point - 1));
 }
 
-/// Returns the element type of an array type, or nullopt for any other type.
-std::optional<std::uint32_t> element_type(std::uint32_t type) {
-  static const std::map<std::uint32_t, std::uint32_t> elements = {{1000, kBool}, {1001, kBytea},  {1003, kName},        {1005, kInt2},
-                                                                  {1007, kInt4}, {1009, kText},   {1014, kChar},        {1015, kVarChar},
-                                                                  {1016, kInt8}, {1021, kFloat4}, {1022, kFloat8},      {1115, kTimestamp},
-                                                                  {1182, kDate}, {1183, kTime},   {1185, kTimestampTz}, {1231, kNumeric}};
-  const auto found = elements.find(type);
-  return found == elements.end() ? std::nullopt : std::optional(found->second);
-}
+struct ParameterType {
+  std::uint32_t oid;
+  std::optional<std::uint32_t> array_oid;
+  const char* name;  // in Weir's SQL
+};
+
+constexpr ParameterType kParameterTypes[] = {{kOpen, std::nullopt, "STRING"},
+                                             {kUnknown, std::nullopt, "STRING"},
+                                             {kText, 1009, "STRING"},
+                                             {kName, 1003, "STRING"},
+                                             {kChar, 1014, "STRING"},
+                                             {kVarChar, 1015, "STRING"},
+                                             {kBool, 1000, "BOOLEAN"},
+                                             {kInt2, 1005, "INT"},
+                                             {kInt4, 1007, "INT"},
+                                             {kInt8, 1016, "BIGINT"},
+                                             {kFloat4, 1021, "REAL"},
+                                             {kFloat8, 1022, "DOUBLE"},
+                                             {kNumeric, 1231, "DECIMAL"},
+                                             {kDate, 1182, "DATE"},
+                                             {kTime, 1183, "TIME(3)"},
+                                             {kTimestamp, 1115, "TIMESTAMP(6)"},
+                                             {kTimestampTz, 1185, "TIMESTAMP_LTZ(6)"},
+                                             {kBytea, 1001, "BYTES"}};
 
 std::string text_of_binary(const std::string& bytes, std::uint32_t type) {
   const auto number = [&](std::size_t size) {
@@ -126,13 +140,13 @@ std::string text_of_binary_array(const std::string& bytes, std::uint32_t element
   std::string text = "{";
   while (!fields.empty()) {
     if (text.size() > 1) text += ',';
-    const std::int64_t size = fields.number(4);
-    if (size < 0) {
+    const std::optional<std::string> value = fields.value();
+    if (!value) {
       text += "NULL";
       continue;
     }
     text += '"';
-    for (const char c : text_of_binary(std::string(fields.bytes(static_cast<std::size_t>(size))), element)) {
+    for (const char c : text_of_binary(*value, element)) {
       if (c == '"' || c == '\\') text += '\\';
       text += c;
     }
@@ -166,32 +180,15 @@ std::string binary_value(const std::string& text, const rows::DataType& type) {
 }
 
 std::string parameter_literal(const std::optional<std::string>& value, std::uint32_t type, PostgresFormat format) {
-  static const std::map<std::uint32_t, std::string> names = {{kOpen, "STRING"},
-                                                             {kUnknown, "STRING"},
-                                                             {kText, "STRING"},
-                                                             {kName, "STRING"},
-                                                             {kChar, "STRING"},
-                                                             {kVarChar, "STRING"},
-                                                             {kBool, "BOOLEAN"},
-                                                             {kInt2, "INT"},
-                                                             {kInt4, "INT"},
-                                                             {kInt8, "BIGINT"},
-                                                             {kFloat4, "REAL"},
-                                                             {kFloat8, "DOUBLE"},
-                                                             {kNumeric, "DECIMAL"},
-                                                             {kDate, "DATE"},
-                                                             {kTime, "TIME(3)"},
-                                                             {kTimestamp, "TIMESTAMP(6)"},
-                                                             {kTimestampTz, "TIMESTAMP_LTZ(6)"},
-                                                             {kBytea, "BYTES"}};
-  const std::optional<std::uint32_t> element = element_type(type);
-  const auto found = names.find(element.value_or(type));
-  if (found == names.end())
+  const auto* const found =
+      std::ranges::find_if(kParameterTypes, [&](const ParameterType& known) { return known.oid == type || known.array_oid == type; });
+  if (found == std::end(kParameterTypes))
     throw Failure("Weir does not support parameters of the type " + std::to_string(type) + "; send it as text, and CAST it");
-  const std::string name = found->second + (element ? " ARRAY" : "");
+  const bool is_array = found->oid != type;
+  const std::string name = std::string(found->name) + (is_array ? " ARRAY" : "");
   if (!value) return type == kOpen ? "NULL" : "CAST(NULL AS " + name + ")";
   std::string text = *value;
-  if (format == PostgresFormat::Binary) text = element ? text_of_binary_array(*value, *element) : text_of_binary(*value, type);
+  if (format == PostgresFormat::Binary) text = is_array ? text_of_binary_array(*value, found->oid) : text_of_binary(*value, type);
   if (name == "STRING") return rows::text_literal(text);
   if (!name.ends_with("INT")) return "CAST(" + rows::text_literal(text) + " AS " + name + ")";
   if (text.empty() || text.find_first_not_of("0123456789.", text.size() > 1 && text[0] == '-' ? 1 : 0) != std::string::npos) {

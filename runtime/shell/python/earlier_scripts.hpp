@@ -10,12 +10,9 @@
 
 namespace weir::shell {
 
-struct PythonScript {
-  sql::Script script;
-  std::string unsorted_text;  // the script without its final ORDER BY clauses; empty if it has none
-};
-
 /// Plans the form of the script that differs least from the state which the command line `words` restores. Throws as ScriptRun does.
-std::unique_ptr<ScriptRun> plan_for_stored_state(const PythonScript& given, const std::vector<std::string>& words, const PythonJob& python);
+/// `unsorted_text` is the script without its final ORDER BY clauses, or empty if it has none.
+std::unique_ptr<ScriptRun> plan_for_stored_state(sql::Script script, const std::string& unsorted_text,
+                                                 const std::vector<std::string>& words, const PythonJob& python);
 
 }  // namespace weir::shell

@@ -64,7 +64,7 @@ int run_python_job(int socket, int argc, char** argv) {
   const sql::Script script{std::string(message->take()), std::string(message->take()), kPythonTimeZone};
   const PythonJob job(std::string(message->take()), std::make_shared<PythonProgram>(socket));
   const std::string unsorted_text(message->at_end() ? std::string_view() : message->take());  // the package of 0.12.0 sends none
-  return run_python_script({argv, argv + argc}, {script, unsorted_text}, job);
+  return run_script({argv, argv + argc}, script, job, unsorted_text);
 }
 
 }  // namespace weir::shell

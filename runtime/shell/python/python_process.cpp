@@ -11,6 +11,8 @@
 #include <sys/socket.h>
 #include <sys/wait.h>
 
+#include <weir/shell/limited_process.hpp>
+
 namespace weir::shell {
 namespace {
 
@@ -82,10 +84,8 @@ rows::MessageReader PythonProcess::ask(const rows::MessageWriter& question) cons
   return rows::receive_answer(socket());
 }
 
-bool PythonProcess::has_ended() const {
-  pollfd watched{socket(), POLLIN, 0};  // it sends nothing unprompted, so readable means closed
-  return ::poll(&watched, 1, 0) > 0;
-}
+/// The process sends nothing unprompted, so a readable socket is closed.
+bool PythonProcess::has_ended() const { return becomes_readable(socket(), {}); }
 
 PythonPool::~PythonPool() {
   for (const auto& [task, process] : processes_) {

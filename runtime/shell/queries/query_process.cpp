@@ -22,10 +22,7 @@ constexpr unsigned kOrphanLifeSeconds = rows::kLongestQuery.count() + 5;  // end
 std::string packed_texts(const std::vector<sql::TextRow>& rows) {
   std::string bytes;
   for (const sql::TextRow& row : rows) {
-    for (const std::optional<std::string>& text : row) {
-      bytes += big_endian(text ? static_cast<std::int64_t>(text->size()) : -1, 4);
-      if (text) bytes += *text;
-    }
+    for (const std::optional<std::string>& text : row) append_value_field(bytes, text);
   }
   return bytes;
 }
@@ -64,11 +61,6 @@ Message read_message(PostgresChannel& channel) {
 }
 
 }  // namespace
-
-std::optional<std::string> take_text(PostgresFields& rows) {
-  const std::int64_t size = rows.number(4);
-  return size < 0 ? std::nullopt : std::optional(std::string(rows.bytes(static_cast<std::size_t>(size))));
-}
 
 bool QueryProcess::has_ended() const { return becomes_readable(process_.socket(), {}); }
 

@@ -8,7 +8,6 @@
 
 #include <cstdint>
 #include <functional>
-#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -43,9 +42,6 @@ struct QueryReport {
   bool may_succeed_later = false;
 };
 WEIR_LAZY_RECORD(QueryReport, columns, cuts, notices, error, may_succeed_later);
-
-/// Removes and returns the next value of the packed rows.
-std::optional<std::string> take_text(PostgresFields& rows);
 
 /// The node's handle of a query process. The constructor throws Failure, and the destructor kills the process. Not thread-safe.
 class QueryProcess {

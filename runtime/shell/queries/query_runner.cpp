@@ -44,7 +44,7 @@ api::QueryResult api_result(QueryRows found) {
   api::QueryResult result{.cuts = std::move(found.cuts), .notices = std::move(found.notices)};
   for (const auto& [name, type] : found.fields) result.columns.push_back({name, rows::to_text(type.or_null())});
   for (PostgresFields values(*found.rows); !values.empty();) {
-    for (std::optional<std::string>& text : result.rows.emplace_back(found.fields.size())) text = take_text(values);
+    for (std::optional<std::string>& text : result.rows.emplace_back(found.fields.size())) text = values.value();
   }
   return result;
 }

@@ -1,6 +1,7 @@
 #include <weir/shell/preview.hpp>
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include <weir/base/exception_text.hpp>
@@ -15,11 +16,6 @@ namespace {
 constexpr std::chrono::seconds kPreviewKept{15};  // after the last request; the dashboard polls about twice a second
 constexpr std::chrono::milliseconds kLookAtPreview{50};
 constexpr std::size_t kMostRowsInAnswer = 2000;
-
-template <class T>
-void move_behind(std::vector<T>& all, std::vector<T>& more) {
-  for (T& one : more) all.push_back(std::move(one));
-}
 
 }  // namespace
 
@@ -106,10 +102,10 @@ void Preview::add(api::PreviewInfo news) {
   const std::lock_guard lock(mutex_);
   all_.status = std::move(news.status);
   all_.message = std::move(news.message);
-  move_behind(all_.errors, news.errors);
-  move_behind(all_.notices, news.notices);
-  move_behind(all_.outputs, news.outputs);
-  move_behind(all_.rows, news.rows);
+  std::ranges::move(news.errors, std::back_inserter(all_.errors));
+  std::ranges::move(news.notices, std::back_inserter(all_.notices));
+  std::ranges::move(news.outputs, std::back_inserter(all_.outputs));
+  std::ranges::move(news.rows, std::back_inserter(all_.rows));
   std::ranges::sort(all_.outputs, {}, &api::PreviewOutput::id);
   if (!std::exchange(planned_, true)) asked_at_ = Clock::now();
   changed_.notify_all();

@@ -6,6 +6,7 @@
 
 #include <weir/base/hex.hpp>
 #include <weir/dataflow/kept_view.hpp>
+#include <weir/rows/characters.hpp>
 #include <weir/rows/value_text.hpp>
 #include <weir/rows/view_rows.hpp>
 #include <weir/shell/script_source.hpp>
@@ -25,9 +26,7 @@ struct PreviewedSink {
 
 std::string cut_for_preview(std::string text) {
   if (text.size() <= kLongestPreviewValue) return text;
-  std::size_t end = kLongestPreviewValue;
-  while (end > 0 && (static_cast<unsigned char>(text[end]) & 0xC0) == 0x80) --end;
-  return text.substr(0, end) + "…";
+  return text.substr(0, rows::characters::previous(text, kLongestPreviewValue + 1)) + "…";
 }
 
 /// Labels rows with their kind as the connector 'print' does. A retraction is held briefly, in case it is the first half of an update.
