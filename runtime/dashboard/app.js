@@ -73,10 +73,7 @@ const head = (current) => h('header.head', null,
 function token_form() {
   set_title('Token');
   /** @param {SubmitEvent & { target: HTMLFormElement }} event */
-  const onsubmit = (event) => {
-    event.preventDefault();
-    set_token(String(new FormData(event.target).get('token')).trim());
-  };
+  const onsubmit = (event) => set_token(String(new FormData(event.target).get('token')).trim());
   return h('main', null, h('form.empty.card.stack', { onsubmit }, h('h1', null, 'This server requires a token'),
     token.text && h('p.note.wrong', { role: 'alert' }, 'The token was not accepted.'),
     labelled('Token', h('input', {

@@ -20,11 +20,6 @@ function ActionForm(action, gone) {
   let focused = null;
   action.shown = true;
   gone.addEventListener('abort', () => { action.shown = false; });
-  /** @param {Event} event */
-  const onsubmit = (event) => {
-    event.preventDefault();
-    action.start();
-  };
   /** Fields lose the focus while they are disabled, and get it back when the work ends. @param {HTMLFormElement} element */
   const drawn = (element) => {
     if (action.busy || !focused) return;
@@ -35,7 +30,7 @@ function ActionForm(action, gone) {
   return ({ busy, outcome, progress, error }) => {
     if (busy) focused ??= document.activeElement;
     else action.seen();
-    return h('form.stack.action', { onsubmit, drawn, onkeydown: ignore_repeat },
+    return h('form.stack.action', { onsubmit: () => action.start(), drawn, onkeydown: ignore_repeat },
       !outcome && h('fieldset.stack', { disabled: busy }, form(action)),
       h('div', { role: 'status' }, busy ? h('p.note.busy', null, progress) : outcome && h('div.note.outcome', null, outcome)),
       error && h('p.note.wrong', { role: 'alert', appeared: reveal }, error),

@@ -5,7 +5,7 @@
  * Attributes by their HTML names; `false`, `null` and `undefined` leave one out (`aria-*` takes booleans). These are special:
  * - `key` identifies an entry of a list.
  * - `style` is an object with CSS names: `{ 'flex-grow': 2, left: '3px' }`.
- * - `onclick` and the like get the event. A redraw follows, and another when a returned promise settles.
+ * - `onclick` and the like get the event. A redraw follows, and another when a returned promise settles. A form never navigates.
  * - `value` of a text field is written only when it differs from the previous draw.
  * - `drawn(element)` is called after each draw, and `appeared(element)` after the first.
  * @typedef {Record<string, unknown>} Props
@@ -88,6 +88,7 @@ function set_prop(live, name, value, old) {
   if (name.startsWith('on')) {
     if (value && old) return;
     node[name] = value ? (/** @type {Event} */ event) => {
+      if (name === 'onsubmit') event.preventDefault();
       const result = live.props[name](event);
       if (result instanceof Promise) result.finally(redraw);
       redraw();

@@ -1,8 +1,8 @@
 // A job's history: one metric per row on a common time axis, with its events marked through all rows.
 import { bytes, clock, count, dropdown, h, mount, percent, place, quiet, rate, set_query, sized, span } from '../base/base.js';
 import { SHARES, own_share, swatch } from '../graph/shares.js';
-import { time_axis } from '../results/axis.js';
-import { curve, nice_top } from './curve.js';
+import { round_up, time_axis } from '../results/axis.js';
+import { curve } from './curve.js';
 import { diagnosis } from './health.js';
 import { end_of, length_of, watch_history } from './history.js';
 
@@ -53,7 +53,8 @@ const row = (title, values, plot, top) => h('div.row', null,
 function line_row({ title, series: labels, format, least, noise = -1 }, { history: { series }, first, box, plots }, at) {
   const names = Object.keys(labels).filter((name) => series[name]);
   if (!plots.has(title)) {
-    const most = Math.max(0, ...names.flatMap((name) => series[name].slice(first).map(Number))), top = nice_top(Math.max(least, most));
+    const most = Math.max(0, ...names.flatMap((name) => series[name].slice(first).map(Number)));
+    const top = round_up(Math.max(least, most), [1, 1.5, 2, 3, 4, 5, 6, 8]);
     const curves = names.map((name) => curve(series[name], top, first));
     plots.set(title, names.length > 0 && most > noise && [
       h('svg', box, h('path.under', { d: curves[0].area }), curves.map(({ line }, i) => h('path.line', { d: line, class: i && 'second' }))),
@@ -151,7 +152,7 @@ const heading = ({ minutes, from, end }) => h('header', null,
   }, `${one} min`))));
 
 /** @type {Component<{ job: Api.Job, plan: Api.Flow, now: number }>} */
-function Charts() {
+export function Charts() {
   /** @type {{ picked?: number, followed?: number, shown?: Shown }} the cursor's time, the vertex shown by default, the last window */
   const state = {};
   return ({ job, plan, now }) => {
@@ -182,6 +183,3 @@ function Charts() {
     }));
   };
 }
-
-/** @param {{ job: Api.Job, plan: Api.Flow, now: number }} props */
-export const charts = (props) => mount(Charts, props, props.job.id);

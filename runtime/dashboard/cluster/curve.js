@@ -1,11 +1,5 @@
 // A series of a job's history as SVG paths.
 
-/** Returns a round number of at least `value`, for the top of an axis. @param {number} value */
-export function nice_top(value) {
-  const unit = 10 ** Math.floor(Math.log10(value > 0 ? value : 1));
-  return unit * ([1, 1.5, 2, 3, 4, 5, 6, 8].find((step) => step * unit >= value) ?? 10);
-}
-
 /**
  * SVG paths for values from `first` on, with x as the index and y from 100 (zero) to 0 (`top`). A null leaves a gap; a lone value is a dot.
  * @param {(number | null)[]} values @param {number} top @param {number} [first]

@@ -1,13 +1,13 @@
 // The job page: the diagnosis, the graph, the history and the detail tabs.
 import { job_actions } from '../actions/actions.js';
 import {
-  NONE, age, ago, bullets, bytes, can, clock, count, exact, h, link, not_found, number, pending, place, rate, sentence, set_query,
-  set_title, span, watch,
+  NONE, age, ago, bullets, bytes, can, clock, count, exact, h, link, mount, not_found, number, pending, place, rate, sentence,
+  set_query, set_title, span, watch,
 } from '../base/base.js';
 import { graph } from '../graph/graph.js';
 import { SHARES, swatch } from '../graph/shares.js';
-import { records_panel } from '../results/records.js';
-import { charts } from './charts.js';
+import { Records } from '../results/records.js';
+import { Charts } from './charts.js';
 import { details } from './details.js';
 import { badge, diagnosis, health_of, lag_text, shape_and_word } from './health.js';
 
@@ -67,7 +67,7 @@ function records(job, { vertices, edges }) {
   const { records: stream } = place().query;
   const streams = vertices.map(({ id, operators }) => [...new Set([...operators.map(({ name }) => name),
     ...edges.flatMap((edge) => (edge.from === id && edge.stream ? [edge.stream] : []))])]).find((names) => names.includes(stream ?? ''));
-  return stream && streams && records_panel({ job, stream, streams, choose: (name) => set_query({ records: name }) });
+  return stream && streams && mount(Records, { job, stream, streams, choose: (name) => set_query({ records: name }) });
 }
 
 /** @param {string} id from the URL */
@@ -91,7 +91,7 @@ export function job_page(id) {
     flow && [
       h('div.river', null, graph({ plan, health: job.health, chosen, choose }), plan.vertices.some(({ time }) => time) && legend()),
       tappable && records(job, plan),
-      charts({ job, plan, now }),
+      mount(Charts, { job, plan, now }, job.id),
       details({ job, plan, now }),
     ],
   ];

@@ -11,10 +11,10 @@ export const range = (values) => values.reduce(([low, high], one) => [Math.min(l
 /** @param {number} value */
 const finite = (value) => Math.max(-Number.MAX_VALUE, Math.min(value, Number.MAX_VALUE));
 
-/** 1, 2 or 5 times a power of ten. @param {number} least */
-function round_step(least) {
+/** Rounds up to one of the `factors` times a power of ten. @param {number} least a positive number */
+export function round_up(least, factors = [1, 2, 5]) {
   const unit = 10 ** Math.floor(Math.log10(least));
-  return finite(unit * ([1, 2, 5].find((one) => one * unit >= least) ?? 10));
+  return finite(unit * (factors.find((one) => one * unit >= least) ?? 10));
 }
 
 /**
@@ -32,7 +32,7 @@ function with_ticks([low, high], step, text) {
 export function number_axis([low, high], wanted) {
   const least = Math.abs(high) > 1e-280 ? Math.abs(high) * 1e-3 : 1;
   if (high - low <= Math.abs(high) * 1e-14 + 1e-300) [low, high] = [finite(low - least), finite(high + least)];
-  const step = round_step(high / wanted - low / wanted);
+  const step = round_up(high / wanted - low / wanted);
   const ends = [Math.floor(low / step), Math.ceil(high / step)].map((i) => finite(i * step));
   const size = Math.max(-ends[0], ends[1]), short = (size / step < 200 && (size >= 1e6 || size < 1e-3)) || size >= 1e21 || size < 1e-6;
   return with_ticks(ends, step, (value) => (short ? number(value) : exact(Number(value.toPrecision(15)))));
@@ -41,7 +41,7 @@ export function number_axis([low, high], wanted) {
 /** @param {number[]} range in milliseconds @param {number} wanted approximate tick count */
 export function time_axis([low, high], wanted) {
   if (low === high) [low, high] = [low - 1000, high + 1000];
-  const rough = (high - low) / wanted, step = TIME_STEPS.find((one) => one >= rough) ?? DAY_MS * round_step(rough / DAY_MS);
+  const rough = (high - low) / wanted, step = TIME_STEPS.find((one) => one >= rough) ?? DAY_MS * round_up(rough / DAY_MS);
   const part = step >= DAY_MS ? [0, 10] : high - low > DAY_MS ? [5, 16] : [11, step >= 60_000 ? 16 : step >= 1000 ? 19 : 23];
   return with_ticks([low, high], step, (value) => new Date(value).toISOString().slice(...part).replace('T', ' '));
 }

@@ -1,5 +1,5 @@
 // The line chart of results.
-import { NONE, h, mount, sized } from '../base/base.js';
+import { NONE, h, sized } from '../base/base.js';
 import { number_axis, range, time_axis } from './axis.js';
 import { cell_text } from './row_table.js';
 
@@ -57,7 +57,7 @@ const series_key = (series, points, at) => h('ul.series-key', null, h('li.quiet'
   h('b', null, points[i] ? cell_text(points[i].text) : NONE))));
 
 /** The pointer or the arrow keys move a cursor. @type {Component<{ series: Rows.Series[], x: Rows.Column }>} */
-function Lines() {
+export function LineChart() {
   /** @type {ReturnType<typeof lay_out>} */
   let laid;
   /** @type {number | undefined} */
@@ -87,6 +87,3 @@ function Lines() {
     ];
   });
 }
-
-/** @param {Rows.Series[]} series @param {Rows.Column} x */
-export const line_chart = (series, x) => mount(Lines, { series, x });

@@ -1,9 +1,9 @@
 // Rows as a table, a line chart or a bar chart, with the controls that choose among them.
 import { capital, checkbox, dropdown, h, labelled, mount, nothing, quiet } from '../base/base.js';
 import { bar_chart } from './bar_chart.js';
-import { line_chart } from './line_chart.js';
+import { LineChart } from './line_chart.js';
 import { FOLDS, GROUPING, PICTURES, bars_of, choose_columns, columns_of, lines_of } from './plot.js';
-import { filter_box, row_table } from './row_table.js';
+import { RowTable, filter_box } from './row_table.js';
 import { filtered, sorted } from './rows.js';
 
 /**
@@ -16,7 +16,8 @@ function draw({ table: all, settings: { find, sort }, set, page = 25, hold }, ch
   const table = { ...all, rows: filtered(all, find) }, { columns } = table;
   if (table.rows.length === 0) return { body: nothing(all.rows.length > 0 ? 'No row matches the filter.' : 'There are no rows.') };
   if (choice.as === 'table') {
-    return { body: row_table({ table: { ...table, rows: sorted(table, sort) }, page, sort, hold, set_sort: (by) => set({ sort: by }) }) };
+    const rows = sorted(table, sort);
+    return { body: mount(RowTable, { table: { ...table, rows }, page, sort, hold, set_sort: (by) => set({ sort: by }) }) };
   }
   if (choice.y.length === 0) return { body: nothing('A chart needs a numeric column.') };
   if (choice.as === 'bar') {
@@ -25,7 +26,7 @@ function draw({ table: all, settings: { find, sort }, set, page = 25, hold }, ch
   }
   if (choice.x < 0) return { body: nothing('Choose a time or numeric column for the x axis.') };
   const { series, notes } = lines_of(table, choice);
-  return { notes, body: series.length > 0 ? line_chart(series, columns[choice.x]) : nothing('No row can be plotted.') };
+  return { notes, body: series.length > 0 ? mount(LineChart, { series, x: columns[choice.x] }) : nothing('No row can be plotted.') };
 }
 
 /** @param {Props} props @param {Rows.Choice} choice @param {Drawing} drawing */
@@ -42,7 +43,7 @@ function axes({ table, set }, { as, x, y, by, fold }, { folded }) {
 }
 
 /** Recomputes the chart only when the rows or the settings have changed. @type {Component<Props>} */
-function Picture() {
+export function Picture() {
   /** @type {{ table: Rows.Table, key: string, choice: Rows.Choice } & Drawing | undefined} */
   let last;
   return (props) => {
@@ -59,6 +60,3 @@ function Picture() {
       choice.as !== 'table' && choice.y.length > 0 && axes(props, choice, last), body, notes.map((note) => note && quiet(note)));
   };
 }
-
-/** @param {Props} props */
-export const picture = (props) => mount(Picture, props);

@@ -1,5 +1,5 @@
 // Reads materialized views, and runs the user's queries over them.
-import { field, go, h, link, message_of, mount, place, request, watch } from '../base/base.js';
+import { field, go, h, link, message_of, place, request, watch } from '../base/base.js';
 import { choose_columns, is_time } from './plot.js';
 import { sort_order, sql_table } from './rows.js';
 
@@ -42,8 +42,8 @@ export async function read_view(from, previous, signal) {
   return { answer, cut, table: table_of(answer, 'none', MAX_ROWS) };
 }
 
-/** A query is put in the URL only after it has succeeded, so an accidentally pasted script never is. @type {Component<string>} */
-function QueryBox(first) {
+/** Opens with the query `first`. Only a query that succeeds is put in the URL, so a pasted script never is. @type {Component<string>} */
+export function QueryBox(first) {
   const values = new Map([['query', first]]);
   let error = '';
   /** @param {Event} event */
@@ -58,6 +58,3 @@ function QueryBox(first) {
     field('Query the views with SELECT', values, 'query', { tag: 'textarea', rows: 3, required: true, onkeydown }),
     error && h('pre.note.wrong', { role: 'alert' }, error), h('div', null, h('button.primary', null, 'Run query')));
 }
-
-/** @param {string} first the query that it opens with */
-export const query_box = (first) => mount(QueryBox, first);

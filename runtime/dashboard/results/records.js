@@ -1,15 +1,13 @@
 // The panel with a stream's live records on a job's page.
 import { count, dropdown, h, link, mount, nothing, pause_button, quiet, warning } from '../base/base.js';
-import { filter_box, row_table } from './row_table.js';
+import { RowTable, filter_box } from './row_table.js';
 import { filtered } from './rows.js';
 import { Sample } from './sample.js';
 
 const FILTER_RATE = 200;  // records per second; higher, because a filter discards most of them
 
-/** @typedef {{ job: Api.Job, stream: string, streams: string[], choose: (stream?: string) => void }} RecordsProps */
-
-/** @type {Component<RecordsProps>} */
-function Records() {
+/** @type {Component<{ job: Api.Job, stream: string, streams: string[], choose: (stream?: string) => void }>} */
+export function Records() {
   let sample = new Sample(''), paused = false, filter = '', revealed = '';
   /** @param {Element} panel */
   const drawn = (panel) => {
@@ -28,10 +26,7 @@ function Records() {
       quiet(sample.notes(), paused && ' Paused.', !runs && ` The job is ${job.status}.`,
         filter && ` ${count(rows.length, 'match', 'matches')}.`),
       error && warning(error.message),
-      rows.length > 0 ? row_table({ table: { ...table, rows }, page: 10, hold: () => { paused = true; } })
+      rows.length > 0 ? mount(RowTable, { table: { ...table, rows }, page: 10, hold: () => { paused = true; } })
         : table.rows.length === 0 && runs && !error && nothing('No records since this panel was opened.'));
   };
 }
-
-/** @param {RecordsProps} props */
-export const records_panel = (props) => mount(Records, props);

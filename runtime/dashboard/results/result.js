@@ -3,8 +3,8 @@ import {
   can, checkbox, exact, h, job_label, link, live_jobs, mount, pause_button, pending, place, quiet, refresh, set_query, set_title, span,
   watch,
 } from '../base/base.js';
-import { picture } from './picture.js';
-import { query_box, quoted, read_query, read_view, watch_views } from './queries.js';
+import { Picture } from './picture.js';
+import { QueryBox, quoted, read_query, read_view, watch_views } from './queries.js';
 import { Sample } from './sample.js';
 
 /** @typedef {'view' | 'stream' | 'query'} Kind */
@@ -86,10 +86,10 @@ function Result([kind, name]) {
         h('div.buttons', null,
           kind !== 'stream' && checkbox('Read uncommitted', settings.live, (on) => set({ live: on ? '1' : undefined })),
           pause_button(paused, () => { paused = !paused; }))),
-      h('div.stack', null, kind === 'query' && query_box(name),
+      h('div.stack', null, kind === 'query' && mount(QueryBox, name),
         trouble && h('p.note.wrong', { role: 'status' }, trouble, Boolean(table?.rows.length) && '\nShowing the last rows received.'),
         !table ? !trouble && pending(watch('jobs')) : h('div.card.stack', null,
-          picture({ table, settings, set, hold: feed.sample && (() => { paused = true; }) }), quiet(feed.notes()))),
+          mount(Picture, { table, settings, set, hold: feed.sample && (() => { paused = true; }) }), quiet(feed.notes()))),
     ];
   };
 }

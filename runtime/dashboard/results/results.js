@@ -1,9 +1,9 @@
 // The read-only results page: lists the views and streams, or shows the one that the URL selects.
 import { unseen_actions } from '../actions/action_dialog.js';
 import {
-  can, dropdown, h, job_label, labelled, link, live_jobs, pending, place, quiet, set_query, set_title, watch,
+  can, dropdown, h, job_label, labelled, link, live_jobs, mount, pending, place, quiet, set_query, set_title, watch,
 } from '../base/base.js';
-import { query_box, quoted, watch_views } from './queries.js';
+import { QueryBox, quoted, watch_views } from './queries.js';
 import { result } from './result.js';
 
 /** @param {'view' | 'stream'} kind @param {string} name @param {Api.Job} job @param {string} note */
@@ -19,7 +19,7 @@ function view_list(jobs) {
   const views = jobs.flatMap((job) => rows.filter(([, id]) => Number(id) === job.id).map(([name]) => ({ name: name ?? '', job })));
   if (views.length === 0) return quiet('No running job has a view. Define one with CREATE MATERIALIZED VIEW.');
   return [h('ul.tiles', null, views.map(({ name, job }) => tile('view', name, job, job_label(job)))),
-    query_box(`SELECT * FROM ${quoted(views[0].name)} LIMIT 100`)];
+    mount(QueryBox, `SELECT * FROM ${quoted(views[0].name)} LIMIT 100`)];
 }
 
 /** @param {Api.Job[]} jobs @param {Api.Job} job */

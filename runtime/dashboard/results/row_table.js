@@ -1,5 +1,5 @@
 // A table of rows, its filter field, and the dialog with one row in full.
-import { exact, h, mount, open_dialog, pairs } from '../base/base.js';
+import { exact, h, open_dialog, pairs } from '../base/base.js';
 import { RECEIVED, json_text, sort_order } from './rows.js';
 
 const LONGEST_CELL = 200;  // characters
@@ -19,10 +19,9 @@ const data = (cell, { name, kind }) => (name === RECEIVED ? h('td.quiet', null, 
 
 /**
  * `table` is already sorted; with `set_sort`, headers are clickable. `hold` is called when the user presses or focuses a row.
- * @typedef {{ table: Rows.Table, page: number, sort?: string, set_sort?: (sort: string) => void, hold?: () => void }} RowTableProps
- * @type {Component<RowTableProps>}
+ * @type {Component<{ table: Rows.Table, page: number, sort?: string, set_sort?: (sort: string) => void, hold?: () => void }>}
  */
-function RowTable() {
+export function RowTable() {
   let pages = 1;
   return ({ table, page, sort, set_sort, hold }) => {
     const { columns, rows } = table, [at, way] = sort_order(table, sort), shown = rows.slice(0, pages * page);
@@ -43,9 +42,6 @@ function RowTable() {
     ];
   };
 }
-
-/** @param {RowTableProps} props */
-export const row_table = (props) => mount(RowTable, props);
 
 /** @param {string | undefined} value @param {(text: string) => void} set */
 export const filter_box = (value, set) => h('input.filter', { type: 'search', 'aria-label': 'Filter', placeholder: 'Filter: text, a=x, a>5',

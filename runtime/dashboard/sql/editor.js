@@ -1,5 +1,5 @@
 // A SQL editor: a plain textarea, so that keys, undo and phones work as everywhere, above a copy of its text with colours and marks.
-import { VERBATIM, h, mount, printable } from '../base/base.js';
+import { VERBATIM, h, printable } from '../base/base.js';
 
 const KEYWORDS = new Set(
   `ALL AND AS ASC BEGIN BETWEEN BY CASE CAST CREATE CROSS DEFINE DESC DESCRIBE DESCRIPTOR DISTINCT DROP ELSE END EXCEPT EXECUTE EXISTS
@@ -52,11 +52,8 @@ function painted(text, errors) {
   });
 }
 
-/**
- * @typedef {{ text: string, errors: Api.Message[], edit: (text: string) => void, run: () => void }} EditorProps
- * @type {Component<EditorProps>}
- */
-function Editor() {
+/** @type {Component<{ text: string, errors: Api.Message[], edit: (text: string) => void, run: () => void }>} */
+export function Editor() {
   /** @type {{ text: string, errors: Api.Message[], lines: Child } | undefined} */
   let last;
   return ({ text, errors, edit, run }) => {
@@ -76,9 +73,6 @@ function Editor() {
     })));
   };
 }
-
-/** @param {EditorProps} props */
-export const editor = (props) => mount(Editor, props);
 
 /** Selects the text that a message refers to. @param {Api.Message} message */
 export function select_message(message) {

@@ -1,6 +1,6 @@
 // A script's preview: the server runs it without its sinks, and the page applies the changelog of each output.
-import { bullets, count, h, message_of, redraw, request, sleep } from '../base/base.js';
-import { picture } from '../results/picture.js';
+import { bullets, count, h, message_of, mount, redraw, request, sleep } from '../base/base.js';
+import { Picture } from '../results/picture.js';
 import { sql_table } from '../results/rows.js';
 
 const MAX_CHANGES = 10_000;  // of each output, which is the server's limit
@@ -42,7 +42,7 @@ function output_card(output) {
     h('h3', null, name, ' ', h('small', null, count(table.rows.length, 'row'),
       append_only ? table.order === 'newest' && ', newest first' : ` after ${count(changes, 'change')}`,
       changes >= MAX_CHANGES && ', which is the limit')),
-    picture({ table, settings, page: 10, set: (changed) => { output.settings = { ...settings, ...changed }; } }));
+    mount(Picture, { table, settings, page: 10, set: (changed) => { output.settings = { ...settings, ...changed }; } }));
 }
 
 export class Preview {

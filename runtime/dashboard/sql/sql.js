@@ -7,7 +7,7 @@ import {
 } from '../base/base.js';
 import { graph } from '../graph/graph.js';
 import { draft, open_file, open_job, save_file, script_request, watch_check } from './draft.js';
-import { editor, select_message } from './editor.js';
+import { Editor, select_message } from './editor.js';
 import { Preview } from './preview.js';
 
 /** @typedef {ReturnType<typeof watch_check>} Check */
@@ -69,7 +69,7 @@ function SqlPage(id, gone) {
       heading(),
       h('div.workbench', null,
         h('div.stack', null, notice && warning(notice),
-          editor({ text: draft.script, errors, run, edit: (script) => { draft.script = script; } }), problems(check),
+          mount(Editor, { text: draft.script, errors, run, edit: (script) => { draft.script = script; } }), problems(check),
           option_fields(info?.placeholders.map((name) => ({ name })) ?? [], draft.options)),
         h('div.stack.preview', null,
           h('div.buttons', null,

@@ -16,6 +16,7 @@ from typing import Any
 from weir._embedded import EmbeddedRun
 from weir._serving import Server
 from weir._wire import Part, Reader
+from weir.batches import Batch
 from weir.column_types import Columns
 from weir.errors import JobFailed
 
@@ -130,12 +131,10 @@ class _SinkTask(Server):
         self._results, self._fields = results, fields
 
     def answer(self, request: Reader) -> list[Part]:
-        import pyarrow
-
         from weir._columns import read_columns
 
-        columns = read_columns(request, self._fields, request.number())
-        self._results.put(self, pyarrow.record_batch({name: each.arrow() for name, each in columns.items()}))
+        size = request.number()
+        self._results.put(self, Batch(read_columns(request, self._fields, size), size).to_arrow())
         return ["ok"]
 
     def on_event(self, event: str, request: Reader) -> list[Part]:
