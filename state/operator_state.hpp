@@ -65,7 +65,7 @@ class OperatorState {
   /// Declares keyed state. Throws Failure when the name is taken or the stored state cannot be read.
   template <Key K, Record V>
   StateTable<K, V>& table(const std::string& name) {
-    return static_cast<StateTable<K, V>&>(add(name, make_state_table<K, V>(name, scope_.ownership, tracking())));
+    return static_cast<StateTable<K, V>&>(declare(name, make_state_table<K, V>(name, scope_.ownership, tracking())));
   }
 
   /// The same for state that may go to disk: see hot_table.hpp. prepare(table) is called before that has entries, if it may.
@@ -81,13 +81,13 @@ class OperatorState {
   /// As table(), for state that comes and goes by the bucket.
   template <Key K, Record V>
   BucketTable<K, V>& buckets(const std::string& name) {
-    return add(name, std::make_unique<BucketTable<K, V>>(name, scope_.ownership, tracking()));
+    return declare(name, std::make_unique<BucketTable<K, V>>(name, scope_.ownership, tracking()));
   }
 
   /// Declares state of the task: ChunkKind::Split or ChunkKind::Union.
   template <Record T>
   std::vector<T>& list(const std::string& name, ChunkKind kind) {
-    return add(name, std::make_unique<ListState<T>>(name, kind, scope_.task, scope_.parallelism)).items;
+    return declare(name, std::make_unique<ListState<T>>(name, kind, scope_.task, scope_.parallelism)).items;
   }
 
   /// Declares a text that says how other state is to be read, such as the size of windows. Returns what the checkpoint has instead, if
@@ -96,7 +96,11 @@ class OperatorState {
 
   /// Declares state that is neither, under the name it writes into its chunks.
   template <class Made>
-  Made& declare(const std::string& name, std::unique_ptr<Made> made) { return add(name, std::move(made)); }
+  Made& declare(const std::string& name, std::unique_ptr<Made> made) {
+    Made& table = *made;
+    insert(name, std::move(made));
+    return table;
+  }
 
   /// The same of a HotTable, which may go to disk.
   template <class Made>
@@ -108,7 +112,7 @@ class OperatorState {
   /// Declares a list whose chunks have the name of a keyed table. Before that table.
   template <class Made>
   Made& declare_beside(const std::string& table, std::unique_ptr<Made> made) {
-    return add(name_beside(table), std::move(made));
+    return declare(name_beside(table), std::move(made));
   }
   /// The same of a plain Union list.
   template <Record T>
@@ -151,12 +155,6 @@ class OperatorState {
  private:
   SlotMarks::Tracking tracking() const { return scope_.checkpointed ? SlotMarks::Tracking::On : SlotMarks::Tracking::Off; }
 
-  template <class Made>
-  Made& add(const std::string& name, std::unique_ptr<Made> made) {
-    Made& table = *made;
-    insert(name, std::move(made));
-    return table;
-  }
   void insert(const std::string& name, std::unique_ptr<Table> table);
   void insert_large(const std::string& name, std::unique_ptr<Table> table);
   static std::string name_beside(const std::string& table) { return table + '\n'; }

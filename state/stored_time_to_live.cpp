@@ -1,10 +1,10 @@
 #include <weir/state/stored_time_to_live.hpp>
 
 #include <algorithm>
-#include <cstring>
 #include <memory>
 #include <utility>
 
+#include <weir/record/value_type.hpp>
 #include <weir/state/annotations.hpp>
 #include <weir/state/time_to_live.hpp>
 
@@ -21,8 +21,7 @@ void convert_kept_rows(const StateChunk& chunk, const TimeToLiveChange& change, 
     ByteBuffer& deadlines = converted.block.columns.back().data;
     deadlines.clear();
     for (std::size_t row = 0; row < chunk.block.rows; ++row) {
-      std::int64_t deadline = 0;
-      std::memcpy(&deadline, stored + row * sizeof deadline, sizeof deadline);
+      const auto deadline = load<std::int64_t>(stored + row * sizeof(std::int64_t));
       // Without a time to live, a write does not read the clock, so the time of the last write would become outdated.
       deadlines.append(change.wanted ? change.moved(deadline) : Kept<Nothing>::kForEver);
     }

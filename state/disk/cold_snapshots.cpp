@@ -42,11 +42,8 @@ void ColdSnapshots::begin(const SnapshotTerms& terms) {
     snapshot_->sweep = base->second.sweep;
   log_.drop_until(terms.base);
   // Only the newest complete checkpoint or this one can be restored, so other copies are not needed.
-  const auto after = checkpoints_.upper_bound(terms.complete);
-  const auto newest = after == checkpoints_.begin() ? checkpoints_.end() : std::prev(after);
-  std::map<std::uint64_t, CheckpointInfo> kept;
-  if (newest != checkpoints_.end()) kept.insert(*newest);
-  checkpoints_ = std::move(kept);
+  checkpoints_.erase(checkpoints_.upper_bound(terms.complete), checkpoints_.end());
+  while (checkpoints_.size() > 1) checkpoints_.erase(checkpoints_.begin());
   std::vector<CopyId> wanted{copy_.id};
   if (!checkpoints_.empty()) wanted.push_back(checkpoints_.begin()->second.copy.value_or(copy_.id));
   pages_.store().keep_copies(wanted);

@@ -24,10 +24,7 @@ constexpr std::size_t kSeal = sizeof(std::uint64_t);  // bytes of a stored value
 
 bool share_nothing(const Manifest& one, const Manifest& other) {
   const auto chunks = chunks_of({&one, 1});
-  const auto others = chunks_of({&other, 1});
-  std::vector<ChunkId> shared;
-  std::set_intersection(chunks.begin(), chunks.end(), others.begin(), others.end(), std::back_inserter(shared));
-  return shared.empty();
+  return std::ranges::none_of(chunks_of({&other, 1}), [&](const ChunkId& id) { return std::ranges::binary_search(chunks, id); });
 }
 
 /// Whether the newer has dropped keyed chunks of the older, as the sweep of a table on disk does. In time it will have none of them.
@@ -170,17 +167,14 @@ Result<void> CheckpointStore::check(const Manifest& manifest) const {
   std::size_t number = 0;
   for (const OperatorParts& operator_parts : manifest.operators) {
     for (const PartReference& part : operator_parts.parts) {
-      Result<std::string> problem = std::string();
-      auto looked = environment_->read([&](const LmdbTransaction& transaction) -> Result<void> {
-        problem = check_part(transaction, part);
-        return {};
+      auto checked = environment_->read([&](const LmdbTransaction& transaction) -> Result<void> {
+        const Result<std::string> problem = check_part(transaction, part);
+        if (!problem.ok()) return problem.error();
+        if (problem->empty()) return {};
+        return Error{"part " + std::to_string(number) + " (chunk " + to_text(part.chunk) + " of operator " + operator_parts.name + "), " +
+                     *problem};
       });
-      if (!looked.ok()) return looked;
-      if (!problem.ok()) return problem.error();
-      if (!problem->empty()) {
-        return Error{"part " + std::to_string(number) + " (chunk " + to_text(part.chunk) +
-                     " of operator " + operator_parts.name + "), " + *problem};
-      }
+      if (!checked.ok()) return checked;
       ++number;
     }
   }
@@ -268,7 +262,7 @@ Result<void> CheckpointStore::rewind_to(std::uint64_t checkpoint) {
 }
 
 Result<void> CheckpointStore::clear() {
-  if (auto done = drop_manifests(complete_); !done.ok()) return done;
+  if (auto done = drop_manifests(checkpoints()); !done.ok()) return done;
   return drop_chunks(0, kLast, {});
 }
 
@@ -282,14 +276,8 @@ Result<void> CheckpointStore::drop_manifests(const std::vector<std::uint64_t>& d
     }
     return {};
   });
-  if (!done.ok()) return done;
-  std::vector<std::uint64_t> left;
-  for (const std::uint64_t checkpoint : complete_) {
-    if (std::find(dropped.begin(), dropped.end(), checkpoint) == dropped.end())
-      left.push_back(checkpoint);
-  }
-  complete_ = std::move(left);
-  return {};
+  if (done.ok()) std::erase_if(complete_, [&](std::uint64_t checkpoint) { return std::ranges::count(dropped, checkpoint) > 0; });
+  return done;
 }
 
 Result<void> CheckpointStore::drop_chunks(std::uint64_t first, std::uint64_t last,

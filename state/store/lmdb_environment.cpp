@@ -59,12 +59,7 @@ bool means_full_disk(int code) { return code == ENOSPC || code == EDQUOT || code
   std::abort();
 }
 
-struct AbortOnExit {
-  MDB_txn* transaction;
-  ~AbortOnExit() {
-    if (transaction != nullptr) mdb_txn_abort(transaction);
-  }
-};
+using OpenTransaction = std::unique_ptr<MDB_txn, decltype(&mdb_txn_abort)>;
 
 }  // namespace
 
@@ -205,7 +200,7 @@ Result<void> LmdbEnvironment::read(const Look& look) const {
     if (code == MDB_PANIC) stop(file_, code, when_failed_);
     return Error{"cannot read " + file_ + ": " + mdb_strerror(code)};
   }
-  const AbortOnExit guard{started};
+  const OpenTransaction guard(started, mdb_txn_abort);
   MDB_dbi tree = 0;
   if (const int code = mdb_dbi_open(started, nullptr, 0, &tree); code != 0) {
     return Error{"cannot read " + file_ + ": " + mdb_strerror(code)};
@@ -230,7 +225,7 @@ Result<void> LmdbEnvironment::attempt(Durability durability, const Change& chang
   MDB_txn* started = nullptr;
   if (const int code = mdb_txn_begin(environment_, nullptr, 0, &started); code != 0)
     return failed_commit(code, 0);
-  AbortOnExit guard{started};
+  OpenTransaction guard(started, mdb_txn_abort);
   LmdbTransaction transaction(started, file_);
   MDB_dbi tree = 0;
   if (const int code = mdb_dbi_open(started, nullptr, 0, &tree); code != 0)
@@ -240,8 +235,7 @@ Result<void> LmdbEnvironment::attempt(Durability durability, const Change& chang
     if (transaction.failure_ == 0) return changed;  // the change itself refused
     return failed_commit(transaction.failure_, transaction.reserved_bytes_);
   }
-  guard.transaction = nullptr;  // a commit ends the transaction, also when it fails
-  const int code = mdb_txn_commit(started);
+  const int code = mdb_txn_commit(guard.release());  // a commit ends the transaction, also when it fails
   return code == 0 ? Result<void>() : failed_commit(code, transaction.reserved_bytes_);
 }
 

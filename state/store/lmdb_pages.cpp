@@ -26,6 +26,9 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <weir/base/descriptor.hpp>
+#include <weir/record/value_type.hpp>
+
 namespace weir {
 namespace {
 
@@ -39,13 +42,6 @@ constexpr std::uint64_t kSmallestPage = 512, kLargestPage = 64 << 10;  // bytes
 constexpr std::uint64_t kNoPage = ~std::uint64_t{0};
 constexpr unsigned kMaxDepth = 32;  // LMDB's cursors go no deeper
 constexpr std::uint16_t kBranch = 1, kLeaf = 2, kLarge = 4;
-
-template <class T>
-T load(const std::byte* bytes) {
-  T value;
-  std::memcpy(&value, bytes, sizeof value);
-  return value;
-}
 
 using Meta = std::array<std::byte, kMetaBytes>;
 
@@ -197,11 +193,7 @@ class PageCheck {
                                                           << 16;
   }
 
-  static std::uint64_t child_of(const std::byte* node) {
-    return std::uint64_t{load<std::uint16_t>(node)} |
-           std::uint64_t{load<std::uint16_t>(node + 2)} << 16 |
-           std::uint64_t{load<std::uint16_t>(node + 4)} << 32;
-  }
+  static std::uint64_t child_of(const std::byte* node) { return size_of_value(node) | std::uint64_t{load<std::uint16_t>(node + 4)} << 32; }
 
   bool check_value(Tree tree, std::uint64_t number, const std::byte* node) {
     const std::uint64_t bytes = size_of_value(node);
@@ -265,25 +257,20 @@ class DataFile {
  public:
   DataFile(const std::filesystem::path& file, int flags) : descriptor_(open(file.c_str(), flags | O_CLOEXEC)) {
     struct stat status {};
-    if (descriptor_ < 0 || fstat(descriptor_, &status) != 0) problem_ = std::strerror(errno);
+    if (!descriptor_.valid() || fstat(descriptor_.get(), &status) != 0) problem_ = std::strerror(errno);
     else bytes_ = static_cast<std::uint64_t>(status.st_size);
   }
-  ~DataFile() {
-    if (descriptor_ >= 0) close(descriptor_);
-  }
-  DataFile(const DataFile&) = delete;
-  DataFile& operator=(const DataFile&) = delete;
 
   const std::string& problem() const { return problem_; }
-  PageCheck check(std::string_view vital = {}) const { return PageCheck(descriptor_, bytes_, vital); }
+  PageCheck check(std::string_view vital = {}) const { return PageCheck(descriptor_.get(), bytes_, vital); }
 
   bool write(std::uint64_t offset, const Meta& meta) const {
-    return pwrite(descriptor_, meta.data(), meta.size(), static_cast<off_t>(offset)) == ssize_t{kMetaBytes} &&
-           fdatasync(descriptor_) == 0;
+    return pwrite(descriptor_.get(), meta.data(), meta.size(), static_cast<off_t>(offset)) == ssize_t{kMetaBytes} &&
+           fdatasync(descriptor_.get()) == 0;
   }
 
  private:
-  int descriptor_;
+  Descriptor descriptor_;
   std::uint64_t bytes_ = 0;
   std::string problem_;
 };

@@ -1,6 +1,7 @@
 #include <weir/state/manifest.hpp>
 
 #include <algorithm>
+#include <array>
 #include <cstring>
 #include <functional>
 #include <map>
@@ -22,50 +23,30 @@ schema::ManifestKind to_stored(ManifestKind kind) {
 }
 
 std::optional<ManifestKind> from_stored(schema::ManifestKind kind) {
-  switch (kind) {
-    case schema::ManifestKind::CHECKPOINT:
-      return ManifestKind::Checkpoint;
-    case schema::ManifestKind::SAVEPOINT:
-      return ManifestKind::Savepoint;
-  }
-  return std::nullopt;
+  if (kind == schema::ManifestKind::CHECKPOINT) return ManifestKind::Checkpoint;
+  return kind == schema::ManifestKind::SAVEPOINT ? std::optional(ManifestKind::Savepoint) : std::nullopt;
 }
 
+/// A kind is stored as its first entry.
+constexpr std::array<std::pair<ChunkKind, schema::ChunkKind>, 7> kStoredChunkKinds{{
+    {ChunkKind::Entries, schema::ChunkKind::ENTRIES},
+    {ChunkKind::Tombstones, schema::ChunkKind::TOMBSTONES},
+    {ChunkKind::Split, schema::ChunkKind::SPLIT},
+    {ChunkKind::Union, schema::ChunkKind::UNION},
+    {ChunkKind::InFlight, schema::ChunkKind::IN_FLIGHT},
+    {ChunkKind::Entries, schema::ChunkKind::INHERITED_ENTRIES},
+    {ChunkKind::Tombstones, schema::ChunkKind::INHERITED_TOMBSTONES},
+}};
+
 schema::ChunkKind to_stored(ChunkKind kind) {
-  switch (kind) {
-    case ChunkKind::Entries:
-      return schema::ChunkKind::ENTRIES;
-    case ChunkKind::Tombstones:
-      return schema::ChunkKind::TOMBSTONES;
-    case ChunkKind::Split:
-      return schema::ChunkKind::SPLIT;
-    case ChunkKind::Union:
-      return schema::ChunkKind::UNION;
-    case ChunkKind::InFlight:
-      return schema::ChunkKind::IN_FLIGHT;
-    case ChunkKind::Own:
-    case ChunkKind::Continues:
-    case ChunkKind::RoundBegins:
-    case ChunkKind::RoundEnds: break;
-  }
-  WEIR_CHECK(false, "a chunk of this kind is never stored", static_cast<int>(kind));
-  return {};
+  const auto* found = std::ranges::find(kStoredChunkKinds, kind, &std::pair<ChunkKind, schema::ChunkKind>::first);
+  WEIR_CHECK(found != kStoredChunkKinds.end(), "a chunk of this kind is never stored", static_cast<int>(kind));
+  return found->second;
 }
 
 std::optional<ChunkKind> from_stored(schema::ChunkKind kind) {
-  switch (kind) {
-    case schema::ChunkKind::ENTRIES:
-    case schema::ChunkKind::INHERITED_ENTRIES: return ChunkKind::Entries;
-    case schema::ChunkKind::TOMBSTONES:
-    case schema::ChunkKind::INHERITED_TOMBSTONES: return ChunkKind::Tombstones;
-    case schema::ChunkKind::SPLIT:
-      return ChunkKind::Split;
-    case schema::ChunkKind::UNION:
-      return ChunkKind::Union;
-    case schema::ChunkKind::IN_FLIGHT:
-      return ChunkKind::InFlight;
-  }
-  return std::nullopt;
+  const auto* found = std::ranges::find(kStoredChunkKinds, kind, &std::pair<ChunkKind, schema::ChunkKind>::second);
+  return found == kStoredChunkKinds.end() ? std::nullopt : std::optional(found->first);
 }
 
 std::string text(capnp::Text::Reader stored) { return {stored.begin(), stored.size()}; }

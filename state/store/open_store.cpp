@@ -1,7 +1,5 @@
 // How a checkpoint store is made and opened.
 #include <algorithm>
-#include <cerrno>
-#include <cstring>
 #include <system_error>
 #include <utility>
 

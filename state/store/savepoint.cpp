@@ -4,13 +4,13 @@
 #include <random>
 #include <string>
 #include <system_error>
-#include <utility>
 #include <vector>
 
 #include <fcntl.h>
 #include <sys/file.h>
 #include <unistd.h>
 
+#include <weir/base/descriptor.hpp>
 #include <weir/base/durable_file.hpp>
 #include <weir/state/checkpoint_store.hpp>
 #include <weir/state/lmdb_environment.hpp>
@@ -68,18 +68,13 @@ class DirectoryLock {
  public:
   explicit DirectoryLock(const fs::path& directory)
       : descriptor_(::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)),
-        failure_(::flock(descriptor_, LOCK_EX | LOCK_NB) == 0 ? 0 : errno) {}
-  ~DirectoryLock() {
-    if (descriptor_ >= 0) ::close(descriptor_);
-  }
-  DirectoryLock(const DirectoryLock&) = delete;
-  DirectoryLock& operator=(const DirectoryLock&) = delete;
+        failure_(::flock(descriptor_.get(), LOCK_EX | LOCK_NB) == 0 ? 0 : errno) {}
 
   bool held() const { return failure_ == 0; }
   bool held_by_another() const { return failure_ == EWOULDBLOCK; }
 
  private:
-  int descriptor_;
+  Descriptor descriptor_;
   int failure_;
 };
 

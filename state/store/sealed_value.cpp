@@ -4,6 +4,7 @@
 #include <cstdio>
 #include <cstring>
 
+#include <weir/base/bytes.hpp>
 #include <weir/base/hash.hpp>
 #include <weir/base/mapped_bytes.hpp>
 #include <weir/state/big_endian.hpp>
@@ -19,15 +20,14 @@ bool can_be_read(std::span<const std::byte> value) { return value.size() <= kBes
 }  // namespace
 
 std::uint64_t checksum(std::string_view key, std::span<const std::byte> content) {
-  const std::string_view text(reinterpret_cast<const char*>(content.data()), content.size());
-  return hash_join(hash_bytes(key), hash_bytes(text));
+  return hash_join(hash_bytes(key), hash_bytes(as_text(content)));
 }
 
 Sealed open_sealed(std::string_view key, std::span<const std::byte> value) {
   if (value.size() < kChecksumBytes)
     return {.content = {}, .expected = ~checksum(key, {}), .found = checksum(key, {})};
   if (!can_be_read(value)) return {.content = {}, .readable = false};
-  std::string_view stored(reinterpret_cast<const char*>(value.data()), kChecksumBytes);
+  std::string_view stored = as_text(value);
   const auto content = value.subspan(kChecksumBytes);
   return {.content = content,
           .expected = take_big_endian<std::uint64_t>(stored),

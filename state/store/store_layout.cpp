@@ -22,12 +22,8 @@ std::string manifest_key(std::uint64_t checkpoint) {
 std::optional<ChunkId> chunk_of(std::string_view key) {
   if (!key.starts_with(kChunkPrefix) || key.size() != kChunkPrefix.size() + 20) return std::nullopt;
   key.remove_prefix(kChunkPrefix.size());
-  ChunkId id;
-  id.checkpoint = take_big_endian<std::uint64_t>(key);
-  id.operator_index = take_big_endian<std::uint32_t>(key);
-  id.task = take_big_endian<std::uint32_t>(key);
-  id.sequence = take_big_endian<std::uint32_t>(key);
-  return id;
+  return ChunkId{take_big_endian<std::uint64_t>(key), take_big_endian<std::uint32_t>(key), take_big_endian<std::uint32_t>(key),
+                 take_big_endian<std::uint32_t>(key)};
 }
 
 std::optional<std::uint64_t> manifest_of(std::string_view key) {

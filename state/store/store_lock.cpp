@@ -47,12 +47,11 @@ Error cannot_lock(const std::filesystem::path& directory, int error) {
   return {"cannot lock " + path_of(directory) + ": " + std::strerror(error)};
 }
 
-/// Zero, or errno.
-int lock(int descriptor, int operation) {
+Result<void> take_lock(const std::filesystem::path& directory, int descriptor, int operation, const std::string& otherwise) {
   while (flock(descriptor, operation | LOCK_NB) != 0) {
-    if (errno != EINTR) return errno;
+    if (errno != EINTR) return errno == EWOULDBLOCK ? in_use(directory, descriptor, otherwise) : cannot_lock(directory, errno);
   }
-  return 0;
+  return {};
 }
 
 }  // namespace
@@ -61,9 +60,7 @@ Result<std::unique_ptr<StoreLock>> StoreLock::exclusive(const std::filesystem::p
   const int descriptor = open(path_of(directory).c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0644);
   if (descriptor < 0) return cannot_lock(directory, errno);
   std::unique_ptr<StoreLock> held(new StoreLock(descriptor));
-  if (const int error = lock(descriptor, LOCK_EX); error != 0) {
-    return error == EWOULDBLOCK ? in_use(directory, descriptor, otherwise) : cannot_lock(directory, error);
-  }
+  if (auto locked = take_lock(directory, descriptor, LOCK_EX, otherwise); !locked.ok()) return locked.error();
   const std::string told = this_process() + '\n';
   // The lock holds without it too, so a full disk does not matter here.
   if (ftruncate(descriptor, 0) == 0 && pwrite(descriptor, told.data(), told.size(), 0) < 0) return held;
@@ -77,12 +74,8 @@ Result<std::unique_ptr<StoreLock>> StoreLock::shared(const std::filesystem::path
     return cannot_lock(directory, errno);
   }
   std::unique_ptr<StoreLock> held(new StoreLock(descriptor));
-  if (const int error = lock(descriptor, LOCK_SH); error != 0) {
-    return error == EWOULDBLOCK ? in_use(directory, descriptor, "use another state directory") : cannot_lock(directory, error);
-  }
+  if (auto locked = take_lock(directory, descriptor, LOCK_SH, "use another state directory"); !locked.ok()) return locked.error();
   return held;
 }
-
-StoreLock::~StoreLock() { close(descriptor_); }
 
 }  // namespace weir

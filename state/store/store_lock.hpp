@@ -7,6 +7,7 @@
 #include <memory>
 #include <string>
 
+#include <weir/base/descriptor.hpp>
 #include <weir/base/result.hpp>
 
 namespace weir {
@@ -22,14 +23,10 @@ class StoreLock {
   /// means that no writer ever came: a savepoint.
   static Result<std::unique_ptr<StoreLock>> shared(const std::filesystem::path& directory);
 
-  ~StoreLock();
-  StoreLock(const StoreLock&) = delete;
-  StoreLock& operator=(const StoreLock&) = delete;
-
  private:
   explicit StoreLock(int descriptor) : descriptor_(descriptor) {}
 
-  int descriptor_;
+  Descriptor descriptor_;
 };
 
 }  // namespace weir
