@@ -14,14 +14,12 @@ namespace {
 
 std::string storable(std::string_view text) {
   if (text.find('\0') == std::string_view::npos && is_utf8(text)) return std::string(text);
-  constexpr std::size_t kLongestLetter = 4;  // bytes
   std::string out;
   while (!text.empty()) {
-    std::size_t bytes = 1;
-    while (bytes <= kLongestLetter && !is_utf8(text.substr(0, bytes))) ++bytes;
-    const bool good = bytes <= kLongestLetter && text.front() != '\0';
-    out += good ? text.substr(0, bytes) : "\uFFFD";
-    text.remove_prefix(good ? bytes : 1);
+    const Utf8Prefix next = utf8_prefix(text);
+    const bool good = next.is_character && text.front() != '\0';
+    out += good ? text.substr(0, next.size) : "\uFFFD";
+    text.remove_prefix(good ? next.size : 1);
   }
   return out;
 }
@@ -34,18 +32,16 @@ bool read_number(std::string_view text, void* value) {
   return number && (text.empty() || (text.front() == '.' && text.find_first_not_of('0', 1) == std::string_view::npos));
 }
 
-bool read_time(std::string_view text, void* value) {
-  std::optional<EventTime> time = parse_event_time(text);
-  if (text == "infinity") time = EventTime::max();
-  if (text == "-infinity") time = EventTime::min();
-  if (time) *static_cast<EventTime*>(value) = *time;
-  return time.has_value();
-}
-
 template <class T>
 bool store_if_read(const std::optional<T>& read, void* value) {
   if (read) *static_cast<T*>(value) = *read;
   return read.has_value();
+}
+
+std::optional<EventTime> event_time_in(std::string_view text) {
+  if (text == "infinity") return EventTime::max();
+  if (text == "-infinity") return EventTime::min();
+  return parse_event_time(text);
 }
 
 bool read_bytes(std::string_view text, const ValueType& list, void* value) {
@@ -84,7 +80,7 @@ bool read_plain(std::string_view text, const ValueType& type, void* value) {
   switch (type.kind) {
     case Kind::Bool: store(value, text == "t"); return text == "t" || text == "f";
     case Kind::Duration: return read_number<std::int64_t>(text, value) || store_if_read(interval_in(text), value);
-    case Kind::Time: return read_time(text, value);
+    case Kind::Time: return store_if_read(event_time_in(text), value);
     case Kind::Date: return store_if_read(date_in(text), value);
     case Kind::TimeOfDay: return store_if_read(time_of_day_in(text), value);
     case Kind::Timestamp: return store_if_read(timestamp_in(text), value);

@@ -110,7 +110,7 @@ Connection::Connection(const Server& server, const StopSignal& stop, Mode mode) 
   }
   PQsetnonblocking(handle_.get(), 1);
   if (mode != Mode::Transactions) run(text_form_statements("SET ") + kKeepAlive);
-  else if (run("SELECT pg_backend_pid()").at(0).at(0) == std::to_string(PQbackendPID(handle_.get()))) run(kKeepAlive);  // no pooler
+  else if (value("SELECT pg_backend_pid()") == std::to_string(PQbackendPID(handle_.get()))) run(kKeepAlive);  // no pooler
   // Such a database holds any bytes, and would end the whole query or stream at a value that is not UTF-8.
   if (mode != Mode::Transactions && or_empty(PQparameterStatus(handle_.get(), "server_encoding")) == "SQL_ASCII")
     run("SET client_encoding = SQL_ASCII");
@@ -266,7 +266,7 @@ void Connection::each_row(const std::string& sql, const std::function<void(Tuple
 
 std::string Connection::find_table(const std::string& table) {
   if (table.empty()) throw PermanentFailure("PostgreSQL: no table is named; set .table");
-  const auto number = run("SELECT to_regclass(" + quote_text(quote_table(table)) + ")::oid").at(0).at(0);
+  const auto number = value("SELECT to_regclass(" + quote_text(quote_table(table)) + ")::oid");
   if (!number) throw PermanentFailure(title_ + " has no table '" + table + "'; create it or correct its name");
   return *number;
 }

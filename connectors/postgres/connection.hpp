@@ -36,10 +36,10 @@ std::string quote_name(std::string_view name);
 std::string quote_table(std::string_view table);
 /// "a", "b"
 std::string quote_names(const std::vector<std::string>& names);
-/// Joins `text_of(item)` for each item, with commas between them.
-std::string comma_list(const auto& items, const auto& text_of) {
+/// Joins `text_of(item)` for each item, in order, with a separator between them.
+std::string comma_list(const auto& items, const auto& text_of, const char* separator = ", ") {
   std::string list;
-  for (const char* comma = ""; const auto& item : items) list.append(std::exchange(comma, ", ")).append(text_of(item));
+  for (const char* before = ""; const auto& item : items) list.append(std::exchange(before, separator)).append(text_of(item));
   return list;
 }
 /// A text as a constant of SQL.
@@ -94,6 +94,10 @@ class Connection {
 
   /// Runs statements and returns their rows. Returns early when one of them begins to copy.
   std::vector<Tuple> run(const std::string& sql);
+  /// Runs a query that has one row, and returns its first column.
+  std::optional<std::string> value(const std::string& sql) { return run(sql).at(0).at(0); }
+  /// Whether a query has a row.
+  bool exists(const std::string& sql) { return !run(sql).empty(); }
   /// run() in steps, for a statement that may take long.
   void ask(const std::string& sql);
   bool answers_within(Duration patience);

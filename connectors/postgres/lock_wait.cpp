@@ -1,6 +1,5 @@
 #include <weir/postgres/lock_wait.hpp>
 
-#include <weir/base/text.hpp>
 #include <weir/connectors/warning.hpp>
 
 namespace weir::postgres {
@@ -30,14 +29,12 @@ std::string LockWait::blockers_of(const Connection& waiting, const StopSignal& s
   const std::vector<Tuple> rows =
       second.run("SELECT DISTINCT pid, usename, application_name FROM unnest(pg_blocking_pids(" + std::to_string(waiting.process()) +
                  ")) pid LEFT JOIN pg_stat_activity USING (pid) ORDER BY pid");
-  std::vector<std::string> blockers;
-  blockers.reserve(rows.size());
-  for (const Tuple& row : rows) {
+  const auto blocker = [](const Tuple& row) {
     const auto text = [&](std::size_t column) { return row.at(column).value_or(""); };
-    blockers.push_back(text(0) == "0" ? "a two-phase commit (see pg_prepared_xacts)"
-                                      : "process " + text(0) + " (user '" + text(1) + "', application '" + text(2) + "')");
-  }
-  return joined(blockers, " and ");
+    return text(0) == "0" ? "a two-phase commit (see pg_prepared_xacts)"
+                          : "process " + text(0) + " (user '" + text(1) + "', application '" + text(2) + "')";
+  };
+  return comma_list(rows, blocker, " and ");
 }
 
 }  // namespace weir::postgres

@@ -83,7 +83,7 @@ class TablePublisher final : public Publisher {
     try {
       postgres::Connection second(address(), stop_, postgres::Connection::Mode::Transactions);
       second.expect_answers_within(kInquirySilence);
-      return !second.run(query).empty();
+      return second.exists(query);
     } catch (const Failure&) {  // also a refusal, which must not pass for one of the rows
       return false;
     }
@@ -99,16 +99,16 @@ class TablePublisher final : public Publisher {
     }
     const std::string may_write = "SELECT bool_and(has_any_column_privilege(" + quote_text(markers_) +
                                   ", privilege)) FROM unnest(ARRAY['SELECT', 'INSERT', 'UPDATE']) privilege";
-    if (server_.run(may_write).at(0).at(0) != "t") {
+    if (server_.value(may_write) != "t") {
       throw PermanentFailure(server_.title() + ": permission denied for table " + options_.markers + purpose +
                              "Grant SELECT, INSERT, UPDATE and DELETE on it" + other);
     }
-    may_delete_notes_ = server_.run("SELECT has_table_privilege(" + quote_text(markers_) + ", 'DELETE')").at(0).at(0) == "t";
+    may_delete_notes_ = server_.value("SELECT has_table_privilege(" + quote_text(markers_) + ", 'DELETE')") == "t";
   }
 
   /// Looks first, since the user may not be allowed to make tables. The lock keeps tasks from making it at the same time.
   void create_markers() {
-    if (!server_.run("SELECT to_regclass(" + quote_text(markers_) + ")").at(0).at(0)) {
+    if (!server_.value("SELECT to_regclass(" + quote_text(markers_) + ")")) {
       server_.run(begin_ + "SELECT pg_advisory_xact_lock(hashtext('weir markers')); CREATE TABLE IF NOT EXISTS " + markers_ +
                   " (lane text PRIMARY KEY, number bigint NOT NULL, sink text NOT NULL, written timestamptz NOT NULL); COMMIT");
     }

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <array>
 
-#include <weir/base/text.hpp>
 #include <weir/connectors/json_writing.hpp>
 
 namespace weir::postgres {
@@ -19,11 +18,8 @@ std::string_view take_copy_field(std::string_view& line) {
 }
 
 /// For each name: left"name" = right"name".
-std::vector<std::string> equations(const std::vector<std::string>& names, const std::string& left, std::string_view right) {
-  std::vector<std::string> terms;
-  terms.reserve(names.size());
-  for (const std::string& name : names) terms.push_back((left + quote_name(name)).append(" = ").append(right).append(quote_name(name)));
-  return terms;
+std::string equations(const std::vector<std::string>& names, const char* left, const char* right, const char* separator = ", ") {
+  return comma_list(names, [&](const std::string& name) { return left + quote_name(name) + " = " + right + quote_name(name); }, separator);
 }
 
 }  // namespace
@@ -127,7 +123,7 @@ std::string TableWriter::merge_statements() const {
 
   const std::string key = quote_names(writing_.key);
   const std::string last = "(SELECT DISTINCT ON (" + key + ") * FROM pg_temp.weir_staged ORDER BY " + key + ", weir_order DESC) weir_last";
-  const std::string same_key = joined(equations(writing_.key, "weir_old.", "weir_last."), " AND ");
+  const std::string same_key = equations(writing_.key, "weir_old.", "weir_last.", " AND ");
   const auto updated = names([](const Field& field) { return !field.is_key && !field.column.is_identity; });
   std::string statements = "DELETE FROM " + table + " weir_old USING " + last + " WHERE weir_gone AND " + same_key + "; ";
   std::string is_new = "NOT weir_gone";
@@ -137,14 +133,14 @@ std::string TableWriter::merge_statements() const {
   };
   const bool has_others = !std::ranges::all_of(writing_.found.columns, is_written);
   if (has_others && !updated.empty()) {
-    statements += "WITH weir_updated AS (UPDATE " + table + " weir_old SET " + joined(equations(updated, "", "weir_last."), ", ") +
-                  " FROM " + last + " WHERE NOT weir_gone AND " + same_key + " RETURNING weir_order) ";
+    statements += "WITH weir_updated AS (UPDATE " + table + " weir_old SET " + equations(updated, "", "weir_last.") + " FROM " + last +
+                  " WHERE NOT weir_gone AND " + same_key + " RETURNING weir_order) ";
     is_new += " AND weir_order NOT IN (TABLE weir_updated)";
   } else if (has_others) {
     is_new += " AND NOT EXISTS (SELECT FROM " + table + " weir_old WHERE " + same_key + ")";
   }
   return statements + insert + last + " WHERE " + is_new + " ON CONFLICT (" + key + ") DO " +
-         (updated.empty() ? "NOTHING" : "UPDATE SET " + joined(equations(updated, "", "excluded."), ", ")) + "; ";
+         (updated.empty() ? "NOTHING" : "UPDATE SET " + equations(updated, "", "excluded.")) + "; ";
 }
 
 void TableWriter::try_without_rows() {

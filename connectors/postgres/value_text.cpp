@@ -4,6 +4,7 @@
 #include <charconv>
 
 #include <weir/base/hex.hpp>
+#include <weir/base/text_input.hpp>
 #include <weir/connectors/number_text.hpp>
 
 namespace weir::postgres {
@@ -48,9 +49,7 @@ std::optional<std::int64_t> clock_milliseconds(std::string_view text) {
   const auto seconds = skip_prefix(text, ":") ? take_number<std::uint8_t>(text) : std::nullopt;
   if (!hours || !minutes || !seconds) return std::nullopt;
   if (!text.empty() && (!skip_prefix(text, ".") || text.find_first_not_of("0123456789") != std::string_view::npos)) return std::nullopt;
-  std::int64_t ms = (std::int64_t{*hours} * 60 + *minutes) * 60 + *seconds;
-  for (std::size_t digit = 0; digit < 3; ++digit) ms = 10 * ms + (digit < text.size() ? text[digit] - '0' : 0);
-  return ms;
+  return ((std::int64_t{*hours} * 60 + *minutes) * 60 + *seconds) * 1000 + nanos_of_fraction(text) / 1'000'000;
 }
 
 constexpr std::string_view kBeforeChrist = " BC";

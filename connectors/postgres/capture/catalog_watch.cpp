@@ -94,7 +94,7 @@ void CatalogWatch::require_key(std::size_t index, const TableShape& shape) const
 }
 
 std::vector<TableShape> CatalogWatch::inspect(Connection& server) {
-  if (server.run("SHOW wal_level").at(0).at(0) != "logical")
+  if (server.value("SHOW wal_level") != "logical")
     throw PermanentFailure(server.title() + " does not log changes; set wal_level = logical and restart it");
   const SlotProgress& progress = session_.progress();
   const auto first_begun = std::ranges::find_if(progress, &CaptureProgress::begun);

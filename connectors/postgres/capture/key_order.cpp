@@ -1,7 +1,5 @@
 #include <weir/postgres/key_order.hpp>
 
-#include <weir/base/text.hpp>
-
 namespace weir::postgres {
 namespace {
 
@@ -19,13 +17,12 @@ std::string KeyOrder::columns() const {
 }
 
 std::string KeyOrder::row_of(const RowKey& key) const {
-  std::vector<std::string> values;
-  values.reserve(key_.size());
-  for (const KeyColumn& column : key_) {
+  std::size_t next = 0;
+  const auto constant = [&](const KeyColumn& column) {
     const std::string collate = column.collation.empty() ? "" : " COLLATE " + column.collation;
-    values.push_back(comparable(column, quote_text(key.at(values.size())) + "::" + column.type + collate));
-  }
-  return "ROW(" + joined(values, ", ") + ")";
+    return comparable(column, quote_text(key.at(next++)) + "::" + column.type + collate);
+  };
+  return "ROW(" + comma_list(key_, constant) + ")";
 }
 
 bool KeyOrder::is_behind(const RowKey& key, const RowKey& bound, const Connect& connect) const {
@@ -33,7 +30,7 @@ bool KeyOrder::is_behind(const RowKey& key, const RowKey& bound, const Connect& 
     if (key.at(i) == bound[i]) continue;
     if (key_.at(i).is_integer()) return std::stoll(key[i]) > std::stoll(bound[i]);
     if (order_ == CopyOrder::Text || is_ordered_like_its_text(key_[i])) return key[i] > bound[i];
-    return connect().run("SELECT " + row_of(key) + " > " + row_of(bound)).at(0).at(0) == "t";
+    return connect().value("SELECT " + row_of(key) + " > " + row_of(bound)) == "t";
   }
   return bound.empty();
 }

@@ -4,6 +4,8 @@
 #include <charconv>
 #include <cstdio>
 
+#include <weir/state/big_endian.hpp>
+
 namespace weir::postgres {
 namespace {
 
@@ -143,9 +145,7 @@ LogMessage parse_log_message(std::string_view bytes) {
 
 std::string status_message(Lsn received, Lsn confirmed) {
   std::string message = "r";
-  for (const std::uint64_t number : {received, confirmed, confirmed, std::uint64_t{0}}) {
-    for (int shift = 56; shift >= 0; shift -= 8) message += static_cast<char>(number >> shift);
-  }
+  for (const std::uint64_t number : {received, confirmed, confirmed, std::uint64_t{0}}) append_big_endian(message, number);
   return message + '\1';
 }
 

@@ -70,7 +70,7 @@ Connection& LogReader::queries() {
 
 /// Confirms only what this connection has received, so that the slot retains the evidence of a diverged WAL.
 void LogReader::send_status() {
-  const Lsn end = parse_lsn(queries().run(std::string("SELECT ") + kLogEnd).at(0).at(0).value_or(""));
+  const Lsn end = parse_lsn(queries().value(std::string("SELECT ") + kLogEnd).value_or(""));
   session_.feed().caught_up_for(received_ >= log_end_ ? kCaughtUpFor : Duration(0));
   places_.log_end = log_end_ = end;
   const Lsn confirmed = std::min(places_.confirmed.load(), received_);

@@ -31,7 +31,7 @@ std::optional<SlotState> find_slot(Connection& server, const std::string& name) 
 
 /// Throws a retryable Failure on a standby, which may still catch up or be replaced by the primary.
 void wait_if_standby(Connection& server, const std::string& lack) {
-  if (server.run("SELECT pg_is_in_recovery()").at(0).at(0) == "t") throw Failure(server.title() + " is a standby, and " + lack);
+  if (server.value("SELECT pg_is_in_recovery()") == "t") throw Failure(server.title() + " is a standby, and " + lack);
 }
 
 /// Returns the position at which the server's history left a timeline, or nothing if it never was on that timeline.
@@ -65,11 +65,6 @@ void require_place(Connection& server, const CaptureSession& session, const Capt
     wait_if_standby(server, "its log ends before the job's position");
     session.lose(server.title(), PositionLoss::WentBack, "its log ends before the job's position, at " + lsn_text(end) + job_is);
   }
-}
-
-void make_slot(Connection& server, CaptureSession& session) {
-  session.run_telling_waits(server,
-                            "CREATE_REPLICATION_SLOT " + quote_name(session.options().slot) + " LOGICAL pgoutput NOEXPORT_SNAPSHOT");
 }
 
 void require_unread_log(Connection& server, const CaptureSession& session, const std::optional<SlotState>& slot) {
@@ -137,7 +132,7 @@ Lsn require_slot(Connection& server, CaptureSession& session) {
       server.run("DROP_REPLICATION_SLOT " + quote_name(name));
       session.hand_on({{0, CaptureStep::Notice{CaptureStep::Notice::Kind::Caution, about + "was invalidated, and is recreated"}}});
     }
-    make_slot(server, session);
+    session.run_telling_waits(server, "CREATE_REPLICATION_SLOT " + quote_name(name) + " LOGICAL pgoutput NOEXPORT_SNAPSHOT");
     slot = find_slot(server, name);
     if (!slot) throw Failure(about + "was dropped as soon as it was created");
   }

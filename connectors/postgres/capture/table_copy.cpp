@@ -11,8 +11,8 @@ Transaction take_snapshot(Connection& server, CaptureSession& session, const std
   server.run("BEGIN READ ONLY ISOLATION LEVEL REPEATABLE READ");
   const Tuple made =
       session.run_telling_waits(server, "CREATE_REPLICATION_SLOT " + slot + " TEMPORARY LOGICAL pgoutput USE_SNAPSHOT").at(0);
-  const Tuple now = server.run("SELECT floor(extract(epoch FROM clock_timestamp()) * 1000)::bigint").at(0);
-  return {parse_lsn(made.at(1).value_or("")), 0, {std::stoll(now.at(0).value_or("0"))}};
+  const auto now = server.value("SELECT floor(extract(epoch FROM clock_timestamp()) * 1000)::bigint");
+  return {parse_lsn(made.at(1).value_or("")), 0, {std::stoll(now.value_or("0"))}};
 }
 
 /// To a snapshot, a table that was rewritten later looks empty. The lock of a query keeps that from happening from now on.
@@ -24,7 +24,7 @@ void hold_table(Connection& server, CaptureSession& session, CatalogWatch& watch
   for (const LeafShape& leaf : watch.shape(index).leaves) {
     files.push_back("pg_relation_filenode(" + std::to_string(leaf.number) + "::oid) = " + std::to_string(leaf.file) + "::oid");
   }
-  if (server.run("SELECT " + joined(files, " AND ")).at(0).at(0) != "t")
+  if (server.value("SELECT " + joined(files, " AND ")) != "t")
     throw Failure(session.title_of(index) + " was rewritten while its snapshot was taken");
   for (Captured& captured : found) session.hand_on(std::move(captured));
 }

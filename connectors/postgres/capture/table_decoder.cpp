@@ -1,6 +1,7 @@
 #include <weir/postgres/table_decoder.hpp>
 
 #include <algorithm>
+#include <ranges>
 #include <utility>
 
 #include <weir/base/text.hpp>
@@ -19,11 +20,10 @@ bool identifies(const LogMessage& leaf, const std::string& column) {
 
 /// The log sends a commit before queries see it, under synchronous replication long before. It has the lower half of the xid.
 bool is_visible(Connection& server, std::uint32_t xid) {
-  return server
-             .run("SELECT txid_visible_in_snapshot(m + (" + std::to_string(xid) +
-                  " - m % 4294967296 + 6442450944) % 4294967296 - 2147483648, s) FROM txid_current_snapshot() s, txid_snapshot_xmax(s) m")
-             .at(0)
-             .at(0) == "t";
+  return server.value(
+             "SELECT txid_visible_in_snapshot(m + (" + std::to_string(xid) +
+             " - m % 4294967296 + 6442450944) % 4294967296 - 2147483648, s) FROM txid_current_snapshot() s, txid_snapshot_xmax(s) m") ==
+         "t";
 }
 
 }  // namespace
@@ -48,19 +48,15 @@ void TableDecoder::await_visible(const Transaction& transaction) const {
 bool TableDecoder::has_vanished(std::uint32_t partition, const Transaction& transaction) const {
   if (shape().leaf(partition) != nullptr || transaction.lsn < std::max(progress().place.lsn, progress().ranges.back().lsn)) return false;
   await_visible(transaction);
-  return connect_()
-      .run("SELECT FROM pg_partition_ancestors(" + std::to_string(partition) + "::oid) WHERE relid = " + std::to_string(shape().number) +
-           "::oid")
-      .empty();
+  return !connect_().exists("SELECT FROM pg_partition_ancestors(" + std::to_string(partition) +
+                            "::oid) WHERE relid = " + std::to_string(shape().number) + "::oid");
 }
 
 std::optional<std::size_t> TableDecoder::find_logged(const std::string& column) const {
-  const auto found = std::ranges::find(logged_, column, &LoggedColumn::name);
-  if (found != logged_.end()) return static_cast<std::size_t>(found - logged_.begin());
-  if (shape().column(column) == nullptr) return std::nullopt;
-  const auto former = std::ranges::find_first_of(logged_, shape().column(column)->former_names, {}, &LoggedColumn::name);
-  if (former != logged_.end()) return static_cast<std::size_t>(former - logged_.begin());
-  return std::nullopt;
+  auto found = std::ranges::find(logged_, column, &LoggedColumn::name);
+  if (found == logged_.end() && shape().column(column) != nullptr)
+    found = std::ranges::find_first_of(logged_, shape().column(column)->former_names, {}, &LoggedColumn::name);
+  return found == logged_.end() ? std::nullopt : std::optional(static_cast<std::size_t>(found - logged_.begin()));
 }
 
 /// Whether a column that the WAL lacks was added after this change. The last check found the column, but may have missed a commit that was
@@ -68,10 +64,8 @@ std::optional<std::size_t> TableDecoder::find_logged(const std::string& column) 
 bool TableDecoder::was_added_later(const std::string& column) const {
   if (transaction_.lsn >= shape().seen_at) return false;
   await_visible(transaction_);
-  return !connect_()
-              .run("SELECT FROM pg_attribute WHERE attrelid = " + std::to_string(shape().number) +
-                   " AND attnum = " + std::to_string(shape().column(column)->number) + " AND attname = " + quote_text(column))
-              .empty();
+  return connect_().exists("SELECT FROM pg_attribute WHERE attrelid = " + std::to_string(shape().number) +
+                           " AND attnum = " + std::to_string(shape().column(column)->number) + " AND attname = " + quote_text(column));
 }
 
 void TableDecoder::bind() {
@@ -155,15 +149,13 @@ std::optional<Tuple> TableDecoder::whole_row(const LogMessage& change, const Row
   if (change.unchanged.empty() || std::ranges::none_of(binding_->fields, is_omitted)) return fields;
   if (!std::exchange(visible_, true)) await_visible(transaction_);
   const std::vector<std::string>& columns = session_.columns(index_);
-  std::vector<std::string> same_key;
-  same_key.reserve(key.size());
-  for (std::size_t i = 0; i < key.size(); ++i) same_key.push_back(quote_name(shape().key.at(i).name) + " = " + quote_text(key[i]));
-  std::vector<std::string> selected;
-  selected.reserve(columns.size());
-  for (std::size_t i = 0; i < columns.size(); ++i)
-    selected.push_back(binding_->fields[i] || shape().column(columns[i]) != nullptr ? quote_name(columns[i]) : "NULL");
-  auto rows = connect_().run("SELECT " + joined(selected, ", ") + " FROM " + shape().in_query(table().name) + " WHERE " +
-                             joined(same_key, " AND "));
+  const auto same_key = [&](std::size_t i) { return quote_name(shape().key.at(i).name) + " = " + quote_text(key[i]); };
+  const auto selected = [&](std::size_t i) {
+    return binding_->fields[i] || shape().column(columns[i]) != nullptr ? quote_name(columns[i]) : "NULL";
+  };
+  auto rows = connect_().run("SELECT " + comma_list(std::views::iota(std::size_t{0}, columns.size()), selected) + " FROM " +
+                             shape().in_query(table().name) + " WHERE " +
+                             comma_list(std::views::iota(std::size_t{0}, key.size()), same_key, " AND "));
   if (rows.empty()) return std::nullopt;
   for (std::size_t i = 0; i < fields.size(); ++i) {
     const auto& index = binding_->fields[i];

@@ -127,11 +127,9 @@ class DriftFinder {
   /// Asks through the table, since the user may have no rights on its partitions. The bounds keep the server from reading the others.
   bool has_row(const LeafShape& leaf, const std::string& condition) {
     const std::string number = std::to_string(leaf.number) + "::oid";
-    const std::string bounds = server_.run("SELECT pg_get_partition_constraintdef(" + number + ")").at(0).at(0).value_or("true");
-    return !server_
-                .run("SELECT FROM " + now_.in_query(table_.name) + " WHERE " + bounds + " AND tableoid = " + number + " AND (" + condition +
-                     ") LIMIT 1")
-                .empty();
+    const std::string bounds = server_.value("SELECT pg_get_partition_constraintdef(" + number + ")").value_or("true");
+    return server_.exists("SELECT FROM " + now_.in_query(table_.name) + " WHERE " + bounds + " AND tableoid = " + number + " AND (" +
+                          condition + ") LIMIT 1");
   }
 
   /// "partition 'low' was", "partitions 'a', 'b' were"

@@ -110,7 +110,7 @@ const LeafShape* TableShape::leaf(std::uint32_t leaf_number) const {
 }
 
 std::optional<TableShape> read_table_shape(Connection& server, const std::string& table, const std::string& publication) {
-  const auto number = server.run("SELECT to_regclass(" + quote_text(quote_table(table)) + ")::oid").at(0).at(0);
+  const auto number = server.value("SELECT to_regclass(" + quote_text(quote_table(table)) + ")::oid");
   if (!number) return std::nullopt;
   const std::vector<std::string> queries{table_query(*number),  columns_query(*number, publication),
                                          labels_query(*number), key_query(*number),
