@@ -76,17 +76,7 @@ bool ObjectFetcher::has_fetched(const ObjectBlock& block) const {
   return block.fetched;
 }
 
-void ObjectFetcher::serve() {
-  try {
-    serve_until_failure();
-  } catch (const Failure&) {
-    const auto lock = thread_.lock();
-    next_look_.reset();
-    throw;
-  }
-}
-
-void ObjectFetcher::serve_until_failure() {
+void ObjectFetcher::serve() try {
   while (true) {
     if (reading_.look_every && (!next_look_ || std::chrono::steady_clock::now() >= *next_look_)) look();
     auto lock = thread_.lock();
@@ -102,6 +92,10 @@ void ObjectFetcher::serve_until_failure() {
     lock.unlock();
     if (!abandoned) thread_.answered();
   }
+} catch (const Failure&) {
+  const auto lock = thread_.lock();
+  next_look_.reset();
+  throw;
 }
 
 void ObjectFetcher::look() {

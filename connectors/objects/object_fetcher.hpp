@@ -44,7 +44,6 @@ class ObjectFetcher {
 
  private:
   void serve();
-  void serve_until_failure();
   void look();
   void load(ObjectBlock& block);
 

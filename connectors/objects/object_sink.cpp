@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include <weir/base/clock.hpp>
 #include <weir/dataflow/late_publishing.hpp>
 #include <weir/dataflow/snapshot_context.hpp>
 #include <weir/objects/object_names.hpp>
@@ -70,10 +71,9 @@ void ObjectParts::pack(OpenPart& part) {
 
 ObjectParts::OpenParts::iterator ObjectParts::open_part(const std::string& partition) {
   const std::string folder = partition_path(partition, {.not_first = "_", .nowhere = writing_.server.not_in_names});
-  const auto now = std::chrono::duration_cast<Duration>(std::chrono::system_clock::now().time_since_epoch());
   const RowFormat format = writing_.format.format;
   std::string name = writing_.directory + folder + (folder.empty() ? "" : "/") + writing_.prefix +
-                     utc_text(EventTime{now.count()}, "-%Y%m%dT%H%M%S-") + random_name() + ".";
+                     utc_text(EventTime{SystemClock().now().ms}, "-%Y%m%dT%H%M%S-") + random_name() + ".";
   if (writing_.extension.empty()) name += format == RowFormat::Text ? "txt" : name_of(format);
   else name += writing_.extension;
   name += extension_of(writing_.compression);

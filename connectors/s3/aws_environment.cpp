@@ -6,6 +6,8 @@
 
 #include <unistd.h>
 
+#include <weir/encoding/ascii.hpp>
+
 namespace weir {
 namespace {
 
@@ -51,8 +53,7 @@ std::map<std::string, AwsProfile> parse_aws_profiles(std::string_view text, AwsF
       last_indent = std::string_view::npos;
     } else if (profile != nullptr && equals != std::string_view::npos && indent <= last_indent) {
       last_indent = indent;
-      std::string key(trimmed_setting(line.substr(0, equals)));
-      for (char& c : key) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+      const std::string key = ascii::lowercase(trimmed_setting(line.substr(0, equals)));
       const std::string_view value = trimmed_setting(line.substr(equals + 1));
       if (!key.empty() && !value.empty()) (*profile)[key] = value;
     }

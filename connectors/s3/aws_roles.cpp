@@ -61,16 +61,10 @@ AwsKeys AwsRoles::ask_sts(const std::string& action, const AwsRole& role, const 
                      "&RoleSessionName=" + percent_encoded(role.session_name.empty() ? "weir" : role.session_name) + parameters;
   if (!role.duration_seconds.empty()) form += "&DurationSeconds=" + percent_encoded(role.duration_seconds);
 
-  S3SignedParts parts{"POST", "/", "", {{"host", origin.host}, {"content-type", "application/x-www-form-urlencoded"}}};
-  if (!keys.access_key.empty()) {
-    parts.headers["x-amz-date"] = s3_time_of_request();
-    parts.headers["x-amz-content-sha256"] = s3_content_hash(form);
-    if (!keys.session_token.empty()) parts.headers["x-amz-security-token"] = keys.session_token;
-    parts.headers.emplace("authorization", s3_authorization({keys.access_key, keys.secret_key, region_, "sts"}, parts));
-  }
+  const S3SignedParts parts{"POST", "/", "", {{"host", origin.host}, {"content-type", "application/x-www-form-urlencoded"}}};
   StoreRequest request{.method = "POST", .url = origin.scheme + origin.host + "/", .body = form, .limit = kKeyRequestLimit};
   request.direct = is_loopback_host(plain_host(request.url));
-  for (const auto& [name, value] : parts.headers) request.headers.emplace_back(name).append(": ").append(value);
+  request.headers = s3_signed_headers({keys.access_key, keys.secret_key, region_, "sts", keys.session_token}, parts, form);
 
   const std::string service = "STS at " + origin.host;
   const StoreAnswer answer = send_(request);

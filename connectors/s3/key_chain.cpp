@@ -1,7 +1,6 @@
 #include <weir/s3/key_chain.hpp>
 
 #include <algorithm>
-#include <chrono>
 #include <utility>
 
 #include <weir/base/clock.hpp>

@@ -155,13 +155,11 @@ class S3Store final : public ObjectStore, public WholeObjects {
   }
 
   std::string add(const ObjectUpload& upload, std::string_view piece) override {
-    Call call{.purpose = "write",
-              .method = "PUT",
-              .key = upload.name,
-              .query = {{"partNumber", std::to_string(upload.tags.size() + 1)}, {"uploadId", upload.id}},
-              .body = piece};
-    // Buckets with Object Lock take no piece without it.
-    if (std::string digest = s3_content_md5(piece); !digest.empty()) call.headers["content-md5"] = std::move(digest);
+    const Call call{.purpose = "write",
+                    .method = "PUT",
+                    .key = upload.name,
+                    .query = {{"partNumber", std::to_string(upload.tags.size() + 1)}, {"uploadId", upload.id}},
+                    .body = piece};
     const StoreAnswer answer = send(call);
     if (answer.status != 200 || answer.tag.empty()) fail(call, answer);
     return answer.tag;
@@ -192,8 +190,7 @@ class S3Store final : public ObjectStore, public WholeObjects {
  private:
   /// False if a condition does not hold.
   bool put(const std::string& name, std::string_view bytes, const std::map<std::string, std::string>& conditions) {
-    Call call{.purpose = "write", .method = "PUT", .key = name, .headers = conditions, .body = bytes};
-    if (std::string digest = s3_content_md5(bytes); !digest.empty()) call.headers["content-md5"] = std::move(digest);
+    const Call call{.purpose = "write", .method = "PUT", .key = name, .headers = conditions, .body = bytes};
     const StoreAnswer answer = send(call);
     if (answer.status != 200 && (answer.status != 412 || conditions.empty())) fail(call, answer);
     return answer.status == 200;
@@ -235,15 +232,12 @@ class S3Store final : public ObjectStore, public WholeObjects {
       parts.query.append(parts.query.empty() ? "" : "&").append(name).append("=").append(percent_encoded(value));
     parts.headers["host"] = origin_.host;
     if (call.method == "PUT" || call.method == "POST") parts.headers["content-type"] = "application/octet-stream";
-    if (!keys.access_key.empty()) {
-      parts.headers["x-amz-date"] = s3_time_of_request();
-      parts.headers["x-amz-content-sha256"] = s3_content_hash(call.body);
-      if (!keys.session_token.empty()) parts.headers["x-amz-security-token"] = keys.session_token;
-      parts.headers.emplace("authorization", s3_authorization({keys.access_key, keys.secret_key, keys_.region()}, parts));
-    }
+    // Buckets with Object Lock accept no upload without this header.
+    if (std::string digest = call.method == "PUT" ? s3_content_md5(call.body) : ""; !digest.empty())
+      parts.headers["content-md5"] = std::move(digest);
     StoreRequest request{.method = call.method, .url = origin_.scheme + origin_.host + parts.path, .body = call.body, .limit = call.limit};
     if (!parts.query.empty()) request.url += "?" + parts.query;
-    for (const auto& [name, value] : parts.headers) request.headers.emplace_back(name).append(": ").append(value);
+    request.headers = s3_signed_headers({keys.access_key, keys.secret_key, keys_.region(), "s3", keys.session_token}, parts, call.body);
     return http_.send(request);
   }
 

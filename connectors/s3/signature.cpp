@@ -1,14 +1,15 @@
 #include <weir/s3/signature.hpp>
 
 #include <array>
-#include <ctime>
 
 #include <openssl/err.h>
 #include <openssl/evp.h>
 #include <openssl/hmac.h>
 #include <openssl/sha.h>
 
+#include <weir/base/clock.hpp>
 #include <weir/base/hex.hpp>
+#include <weir/connectors/file_sink.hpp>
 
 namespace weir {
 namespace {
@@ -41,12 +42,7 @@ std::string s3_content_md5(std::string_view bytes) {
   return {text.begin(), text.begin() + EVP_EncodeBlock(text.data(), digest.data(), static_cast<int>(size))};
 }
 
-std::string s3_time_of_request() {
-  const std::time_t now = std::time(nullptr);
-  std::tm parts{};
-  std::array<char, 32> text{};
-  return {text.data(), std::strftime(text.data(), text.size(), "%Y%m%dT%H%M%SZ", gmtime_r(&now, &parts))};
-}
+std::string s3_time_of_request() { return utc_text(EventTime{SystemClock().now().ms}, "%Y%m%dT%H%M%SZ"); }
 
 std::string s3_authorization(const S3Signer& signer, const S3SignedParts& request) {
   std::string names;
@@ -64,6 +60,18 @@ std::string s3_authorization(const S3Signer& signer, const S3SignedParts& reques
   for (const char* part : {signer.region.c_str(), signer.service.c_str(), "aws4_request"}) key = keyed_hash(key, part);
   const Digest signature = keyed_hash(key, "AWS4-HMAC-SHA256\n" + time + "\n" + scope + "\n" + s3_content_hash(canonical));
   return "AWS4-HMAC-SHA256 Credential=" + signer.access_key + "/" + scope + ",SignedHeaders=" + names + ",Signature=" + hex_text(signature);
+}
+
+std::vector<std::string> s3_signed_headers(const S3Signer& signer, S3SignedParts request, std::string_view body) {
+  if (!signer.access_key.empty()) {
+    request.headers["x-amz-date"] = s3_time_of_request();
+    request.headers["x-amz-content-sha256"] = s3_content_hash(body);
+    if (!signer.session_token.empty()) request.headers["x-amz-security-token"] = signer.session_token;
+    request.headers.emplace("authorization", s3_authorization(signer, request));
+  }
+  std::vector<std::string> lines;
+  for (const auto& [name, value] : request.headers) lines.emplace_back(name).append(": ").append(value);
+  return lines;
 }
 
 }  // namespace weir

@@ -4,6 +4,7 @@
 #include <map>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace weir {
 
@@ -12,6 +13,7 @@ struct S3Signer {
   std::string secret_key;
   std::string region;
   std::string service = "s3";
+  std::string session_token = {};
 };
 
 /// The parts of a request that are signed, as they are sent.
@@ -24,6 +26,9 @@ struct S3SignedParts {
 
 /// The value of the header Authorization.
 std::string s3_authorization(const S3Signer& signer, const S3SignedParts& request);
+
+/// Returns the request's headers as "name: value". If the signer has an access key, the headers of the signature are added.
+std::vector<std::string> s3_signed_headers(const S3Signer& signer, S3SignedParts request, std::string_view body);
 
 /// The value of the header x-amz-content-sha256.
 std::string s3_content_hash(std::string_view bytes);
