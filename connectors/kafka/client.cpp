@@ -5,6 +5,7 @@
 #include <chrono>
 #include <span>
 
+#include <weir/base/clock.hpp>
 #include <weir/kafka/library.hpp>
 
 namespace weir {
@@ -163,8 +164,8 @@ KafkaClient::KafkaClient(Role role, const KafkaCluster& cluster, const Settings&
 void KafkaClient::renew_token(rd_kafka_s* client) const {
   std::array<char, 512> reason{};
   try {
-    const auto until = std::chrono::duration_cast<Duration>(std::chrono::system_clock::now().time_since_epoch()) + kTokenLife;
-    const auto error = rd_kafka_oauthbearer_set_token(client, token_.read(kTokenPurpose).c_str(), until.count(), "weir", nullptr, 0,
+    const ProcessingTime until = SystemClock().now() + kTokenLife;
+    const auto error = rd_kafka_oauthbearer_set_token(client, token_.read(kTokenPurpose).c_str(), until.ms, "weir", nullptr, 0,
                                                       reason.data(), reason.size());
     if (error != RD_KAFKA_RESP_ERR_NO_ERROR) rd_kafka_oauthbearer_set_token_failure(client, reason.data());
   } catch (const Failure& missing) {  // no exception may pass through librdkafka
@@ -263,8 +264,7 @@ Result<std::map<std::string, std::string>> KafkaClient::settings_of(const std::s
   const kafka::Queue answers(rd_kafka_queue_new(handle()));
   rd_kafka_ConfigResource_t* list = wanted.get();
   rd_kafka_DescribeConfigs(handle(), &list, 1, nullptr, answers.get());
-  const std::unique_ptr<rd_kafka_event_t, kafka::Destroyer<rd_kafka_event_destroy>> answer(
-      rd_kafka_queue_poll(answers.get(), static_cast<int>(patience.count())));
+  const kafka::Event answer(rd_kafka_queue_poll(answers.get(), static_cast<int>(patience.count())));
   std::map<std::string, std::string> settings;
   if (answer && rd_kafka_event_error(answer.get()) == RD_KAFKA_RESP_ERR__UNSUPPORTED_FEATURE) return settings;
   if (!answer || rd_kafka_event_error(answer.get()) != RD_KAFKA_RESP_ERR_NO_ERROR) return Error{problem()};

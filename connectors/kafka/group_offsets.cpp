@@ -9,8 +9,6 @@ namespace {
 
 constexpr Duration kLastCommitTimeout{1'000};  // for each of two answers at the end of a task
 
-using CommitAnswer = std::unique_ptr<rd_kafka_event_t, Destroyer<rd_kafka_event_destroy>>;
-
 KafkaCluster for_commits(KafkaCluster cluster, const std::string& group) {
   cluster.settings["group.id"] = group;
   cluster.settings["enable.auto.commit"] = "false";
@@ -79,7 +77,7 @@ void GroupOffsets::send() {
 }
 
 bool GroupOffsets::hear(Duration limit) {
-  const CommitAnswer answer(rd_kafka_queue_poll(answers_.get(), static_cast<int>(limit.count())));
+  const Event answer(rd_kafka_queue_poll(answers_.get(), static_cast<int>(limit.count())));
   if (!answer) return false;
   under_way_ = false;
   const rd_kafka_resp_err_t error = error_in(*answer);

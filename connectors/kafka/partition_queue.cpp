@@ -72,16 +72,63 @@ KafkaClient::Settings fetcher_settings(const std::string& group, std::size_t byt
 
 class LibraryQueue final : public PartitionQueue {
  public:
-  LibraryQueue(const std::shared_ptr<Fetcher>& fetcher, Start start);
-  ~LibraryQueue() override;
+  LibraryQueue(const std::shared_ptr<Fetcher>& fetcher, Start start)
+      : PartitionQueue(fetcher),
+        client_(fetcher->client),
+        share_bytes_(fetcher->share_bytes),
+        start_(std::move(start)),
+        handle_(rd_kafka_queue_get_partition(client_.handle(), topic_of(start_.partition).c_str(), number_in(start_.partition))) {
+    rd_kafka_queue_forward(handle_.get(), nullptr);  // not into the client's common queue
+    const Places from = place(start_.offset < 0 ? RD_KAFKA_OFFSET_BEGINNING : start_.offset);
+    rd_kafka_queue_cb_event_enable(handle_.get(), [](rd_kafka_t*, void* waker) { (*static_cast<const Waker*>(waker))(); }, &start_.waker);
+    if (const Fault fault{rd_kafka_incremental_assign(client_.handle(), from.get())}) {
+      rd_kafka_queue_cb_event_enable(handle_.get(), nullptr, nullptr);
+      throw Failure("cannot read " + start_.partition + ": " + rd_kafka_error_string(fault.get()));
+    }
+  }
+
+  ~LibraryQueue() override {
+    taken_.clear();
+    rd_kafka_queue_cb_event_enable(handle_.get(), nullptr, nullptr);
+    const Fault ignored(rd_kafka_incremental_unassign(client_.handle(), place(RD_KAFKA_OFFSET_INVALID).get()));
+    // Stopping leaves events in the queue, which refer to their partition. If that is deleted, librdkafka 2.0 no longer finds them, and its
+    // client never ends. The same thread answers this question when it has stopped, and a destroyed queue drops all that it gets.
+    rd_kafka_topic_partition_list_t* assigned = nullptr;
+    rd_kafka_assignment(client_.handle(), &assigned);
+    const Places answer(assigned);
+    rd_kafka_queue_forward(handle_.get(), Queue(rd_kafka_queue_new(client_.handle())).get());
+  }
+
   LibraryQueue(const LibraryQueue&) = delete;
   LibraryQueue& operator=(const LibraryQueue&) = delete;
 
-  std::int64_t passed() const override;
+  std::int64_t passed() const override {
+    const Places asked = place(RD_KAFKA_OFFSET_INVALID);
+    rd_kafka_position(client_.handle(), asked.get());
+    return asked->elems[0].offset;
+  }
 
  private:
-  void take() override;
-  Places place(std::int64_t offset) const;
+  void take() override {
+    taken_.clear();
+    std::array<rd_kafka_message_t*, kTaken> messages{};
+    const auto count = std::max<ssize_t>(0, rd_kafka_consume_batch_queue(handle_.get(), 0, messages.data(), kTaken));
+    for (rd_kafka_message_t* message : std::span(messages).first(static_cast<std::size_t>(count))) {
+      prefetch(*message);
+      add(entry_of(*taken_.emplace_back(message)), message->err);
+      room_bytes_ += std::max(message->len, kMessageCost);
+    }
+    if (room_bytes_ >= std::min(queue_limit(share_bytes_), kLargestQueue) / 4) {
+      room_bytes_ = 0;
+      client_.fetch_on();
+    }
+  }
+
+  Places place(std::int64_t offset) const {
+    Places places(rd_kafka_topic_partition_list_new(1));
+    rd_kafka_topic_partition_list_add(places.get(), topic_of(start_.partition).c_str(), number_in(start_.partition))->offset = offset;
+    return places;
+  }
 
   KafkaClient& client_;
   const std::size_t share_bytes_;
@@ -90,60 +137,6 @@ class LibraryQueue final : public PartitionQueue {
   std::vector<Message> taken_;
   std::size_t room_bytes_ = 0;  // consumed since the last fetch_on()
 };
-
-LibraryQueue::LibraryQueue(const std::shared_ptr<Fetcher>& fetcher, Start start)
-    : PartitionQueue(fetcher),
-      client_(fetcher->client),
-      share_bytes_(fetcher->share_bytes),
-      start_(std::move(start)),
-      handle_(rd_kafka_queue_get_partition(client_.handle(), topic_of(start_.partition).c_str(), number_in(start_.partition))) {
-  rd_kafka_queue_forward(handle_.get(), nullptr);  // not into the client's common queue
-  const Places from = place(start_.offset < 0 ? RD_KAFKA_OFFSET_BEGINNING : start_.offset);
-  rd_kafka_queue_cb_event_enable(handle_.get(), [](rd_kafka_t*, void* waker) { (*static_cast<const Waker*>(waker))(); }, &start_.waker);
-  if (const Fault fault{rd_kafka_incremental_assign(client_.handle(), from.get())}) {
-    rd_kafka_queue_cb_event_enable(handle_.get(), nullptr, nullptr);
-    throw Failure("cannot read " + start_.partition + ": " + rd_kafka_error_string(fault.get()));
-  }
-}
-
-LibraryQueue::~LibraryQueue() {
-  taken_.clear();
-  rd_kafka_queue_cb_event_enable(handle_.get(), nullptr, nullptr);
-  const Fault ignored(rd_kafka_incremental_unassign(client_.handle(), place(RD_KAFKA_OFFSET_INVALID).get()));
-  // Stopping leaves events in the queue, which refer to their partition. If that is deleted, librdkafka 2.0 no longer finds them, and its
-  // client never ends. The same thread answers this question when it has stopped, and a destroyed queue drops all that it gets.
-  rd_kafka_topic_partition_list_t* assigned = nullptr;
-  rd_kafka_assignment(client_.handle(), &assigned);
-  const Places answer(assigned);
-  rd_kafka_queue_forward(handle_.get(), Queue(rd_kafka_queue_new(client_.handle())).get());
-}
-
-Places LibraryQueue::place(std::int64_t offset) const {
-  Places places(rd_kafka_topic_partition_list_new(1));
-  rd_kafka_topic_partition_list_add(places.get(), topic_of(start_.partition).c_str(), number_in(start_.partition))->offset = offset;
-  return places;
-}
-
-void LibraryQueue::take() {
-  taken_.clear();
-  std::array<rd_kafka_message_t*, kTaken> messages{};
-  const auto count = std::max<ssize_t>(0, rd_kafka_consume_batch_queue(handle_.get(), 0, messages.data(), kTaken));
-  for (rd_kafka_message_t* message : std::span(messages).first(static_cast<std::size_t>(count))) {
-    prefetch(*message);
-    add(entry_of(*taken_.emplace_back(message)), message->err);
-    room_bytes_ += std::max(message->len, kMessageCost);
-  }
-  if (room_bytes_ >= std::min(queue_limit(share_bytes_), kLargestQueue) / 4) {
-    room_bytes_ = 0;
-    client_.fetch_on();
-  }
-}
-
-std::int64_t LibraryQueue::passed() const {
-  const Places asked = place(RD_KAFKA_OFFSET_INVALID);
-  rd_kafka_position(client_.handle(), asked.get());
-  return asked->elems[0].offset;
-}
 
 }  // namespace
 

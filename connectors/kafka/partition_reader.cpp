@@ -1,7 +1,6 @@
 #include <weir/kafka/partition_reader.hpp>
 
 #include <algorithm>
-#include <limits>
 #include <utility>
 
 #include <weir/base/hash.hpp>

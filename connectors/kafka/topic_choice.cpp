@@ -1,19 +1,18 @@
 #include <weir/kafka/topic_choice.hpp>
 
 #include <algorithm>
-#include <charconv>
 #include <regex>
 
 #include <weir/base/hash.hpp>
+#include <weir/connectors/number_text.hpp>
 
 namespace weir::kafka {
 
 std::string topic_of(const std::string& partition) { return partition.substr(0, partition.rfind('/')); }
 
 std::int32_t number_in(const std::string& partition) {
-  std::int32_t number = 0;
-  std::from_chars(partition.data() + (partition.rfind('/') + 1), partition.data() + partition.size(), number);
-  return number;
+  std::string_view number = std::string_view(partition).substr(partition.rfind('/') + 1);
+  return take_number<std::int32_t>(number).value_or(0);
 }
 
 TopicChoice::TopicChoice(const KafkaReading& reading) : names_(reading.topics), pattern_(reading.pattern) {

@@ -5,6 +5,7 @@
 #include <deque>
 #include <random>
 
+#include <weir/base/clock.hpp>
 #include <weir/kafka/direct_choice.hpp>
 #include <weir/kafka/library.hpp>
 
@@ -150,7 +151,7 @@ BrokerConnection& DirectProducer::connection_to(const TcpAddress& address) {
 }
 
 DirectProducer::Loads DirectProducer::pack(std::span<const StagedKafkaMessage> messages, const std::string& prefix) {
-  const std::int64_t now_ms = std::chrono::duration_cast<Duration>(std::chrono::system_clock::now().time_since_epoch()).count();
+  const std::int64_t now_ms = SystemClock().now().ms;
   std::map<std::string_view, Topic*> written;  // by what follows the prefix
   Topic* topic = nullptr;
   std::string_view suffix;

@@ -1,7 +1,6 @@
 #include <weir/kafka/record_batch.hpp>
 
 #include <algorithm>
-#include <bit>
 #include <set>
 
 #include <lz4frame.h>

@@ -41,7 +41,7 @@ void create(KafkaClient& client, const KafkaWriting& writing) {
   const kafka::Queue answers(rd_kafka_queue_new(client.handle()));
   rd_kafka_NewTopic_t* list = topic.get();
   rd_kafka_CreateTopics(client.handle(), &list, 1, nullptr, answers.get());
-  const std::unique_ptr<rd_kafka_event_t, kafka::Destroyer<rd_kafka_event_destroy>> answer(rd_kafka_queue_poll(answers.get(), kAnswerMs));
+  const kafka::Event answer(rd_kafka_queue_poll(answers.get(), kAnswerMs));
   if (!answer || rd_kafka_event_error(answer.get()) != RD_KAFKA_RESP_ERR_NO_ERROR) throw Failure(client.problem());
   std::size_t count = 0;
   const auto** results = rd_kafka_CreateTopics_result_topics(rd_kafka_event_CreateTopics_result(answer.get()), &count);

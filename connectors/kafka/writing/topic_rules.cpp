@@ -1,9 +1,11 @@
 #include <weir/kafka/topic_rules.hpp>
 
 #include <algorithm>
-#include <charconv>
 
+#include <weir/base/clock.hpp>
 #include <weir/base/text.hpp>
+#include <weir/connectors/number_text.hpp>
+#include <weir/encoding/ascii.hpp>
 #include <weir/kafka/library.hpp>
 
 namespace weir {
@@ -14,7 +16,7 @@ constexpr int kTrialMs = 1'000;           // for a leader's answer; a partition 
 
 bool is_topic_name(std::string_view name) {
   constexpr std::size_t kLongestName = 249;  // Kafka's limit
-  const auto is_allowed = [](unsigned char c) { return (c < 0x80 && std::isalnum(c) != 0) || c == '.' || c == '_' || c == '-'; };
+  const auto is_allowed = [](char c) { return ascii::is_letter_or_digit(c) || c == '.' || c == '_' || c == '-'; };
   return !name.empty() && name.size() <= kLongestName && name != "." && name != ".." && std::ranges::all_of(name, is_allowed);
 }
 
@@ -41,10 +43,8 @@ TopicRules read_topic_rules(KafkaClient& client, const std::string& brokers, con
   rules.partitions = *partitions;
   std::map<std::string, std::string> settings = topic_settings(client, topic);
   const auto limit_by = [&](const char* name, auto& limit) {
-    const std::string& text = settings[name];
-    auto number = limit;
-    std::from_chars(text.data(), text.data() + text.size(), number);
-    limit = std::min(limit, number);
+    std::string_view text = settings[name];
+    limit = std::min(limit, take_number<std::decay_t<decltype(limit)>>(text).value_or(limit));
   };
   rules.needs_keys = settings["cleanup.policy"].find("compact") != std::string::npos;
   limit_by("max.message.bytes", rules.batch_bytes);
@@ -79,8 +79,7 @@ void require_right_to_write(KafkaCluster cluster, const std::vector<std::string>
 std::optional<RowFault> TopicRules::fault_of_content(const StagedKafkaMessage& message) const {
   if (needs_keys && !message.key) return RowFault{"key", title + " is compacted, and accepts no message without a key"};
   if (message.time_ms <= 0) return std::nullopt;
-  const std::int64_t ahead =
-      message.time_ms - std::chrono::duration_cast<Duration>(std::chrono::system_clock::now().time_since_epoch()).count();
+  const std::int64_t ahead = message.time_ms - SystemClock().now().ms;
   if (ahead <= after_ms && -ahead <= before_ms) return std::nullopt;
   std::string reason = title + ": Invalid timestamp, more than " +
                        (ahead > 0 ? to_text(Duration(after_ms)) + " ahead (message.timestamp.after.max.ms): "
