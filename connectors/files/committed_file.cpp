@@ -1,7 +1,6 @@
 #include <weir/connectors/committed_file.hpp>
 
 #include <algorithm>
-#include <numeric>
 #include <optional>
 
 #include <weir/base/hash.hpp>
@@ -171,15 +170,10 @@ void CommittedFile::on_complete(CheckpointId checkpoint) {
   for (; published < staged.size() && staged[published].checkpoint <= checkpoint; ++published) {
     publish(path_, staged[published]);
   }
-  if (std::exchange(to_cut_, false) && published == 0) files_.open(path_, state_->front().bytes - staged_bytes())->sync();
+  if (std::exchange(to_cut_, false) && published == 0)
+    files_.open(path_, staged.empty() ? state_->front().bytes : staged.front().begin)->sync();
   staged.erase(staged.begin(), staged.begin() + static_cast<std::ptrdiff_t>(published));
   claim_.on_complete(checkpoint);
-}
-
-/// That wait to be published.
-std::uint64_t CommittedFile::staged_bytes() const {
-  const auto& staged = state_->front().staged;
-  return std::accumulate(staged.begin(), staged.end(), std::uint64_t{0}, [](std::uint64_t sum, const StagedSegment& one) { return sum + one.bytes; });
 }
 
 /// Whether a segment's rows are in their place. A checkpoint of an older Weir tells only how many bytes they are.

@@ -88,7 +88,6 @@ class CommittedFile {
   bool is_in(const std::filesystem::path& path, const StagedSegment& segment) const;
   void publish(const std::filesystem::path& path, const StagedSegment& segment);
   void remove_leftovers();
-  std::uint64_t staged_bytes() const;
 
   std::filesystem::path path_;
   std::string header_;

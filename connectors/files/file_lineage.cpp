@@ -36,21 +36,15 @@ void FileLineage::forget_old(Clock::time_point now) {
   constexpr std::size_t kFew = 1024;        // a cleanup does not pay for fewer new files
   constexpr std::chrono::hours kUnseen{1};  // by then every task has noticed that a file is gone
   if (files_.size() < kept_ + present_ + kFew) return;
+  const auto mark = [&](Entry& entry, bool exists) { entry.missed = exists ? std::nullopt : std::optional(entry.missed.value_or(now)); };
   struct stat status{};
   present_ = 0;
   for (auto& [identity, file] : files_) {
     auto& [name, entry] = file;
-    if (::stat(name.c_str(), &status) == 0 && status.st_ino == std::get<1>(identity)) {
-      entry.missed.reset();
-      ++present_;
-    } else if (!entry.missed) {
-      entry.missed = now;
-    }
+    mark(entry, ::stat(name.c_str(), &status) == 0 && status.st_ino == std::get<1>(identity));
+    if (!entry.missed) ++present_;
   }
-  for (auto& [name, entry] : names_) {
-    if (::stat(name.c_str(), &status) == 0) entry.missed.reset();
-    else if (!entry.missed) entry.missed = now;
-  }
+  for (auto& [name, entry] : names_) mark(entry, ::stat(name.c_str(), &status) == 0);
   const auto is_old = [&](const Entry& entry) { return entry.missed && now - *entry.missed > kUnseen; };
   std::erase_if(files_, [&](const auto& file) { return is_old(file.second.second); });
   std::erase_if(names_, [&](const auto& name) { return is_old(name.second); });

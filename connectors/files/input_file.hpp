@@ -9,15 +9,14 @@
 
 #include <sys/stat.h>
 
+#include <weir/base/descriptor.hpp>
+
 namespace weir {
 
 class InputFile {
  public:
   /// Throws Failure when there is no such file, or it cannot be read, or is a directory, a pipe or a device.
   explicit InputFile(std::string path);
-  ~InputFile();
-  InputFile(const InputFile&) = delete;
-  InputFile& operator=(const InputFile&) = delete;
 
   /// Fills as much of `block` as the file has from `offset` on; 0 bytes: its end.
   std::size_t read(std::uint64_t offset, std::span<char> block) const;
@@ -44,7 +43,7 @@ class InputFile {
   InputFile(std::string path, int descriptor);
 
   std::string path_;
-  int descriptor_;
+  Descriptor descriptor_;
 };
 
 }  // namespace weir

@@ -1,10 +1,10 @@
 #include <weir/connectors/part_files.hpp>
 
 #include <algorithm>
-#include <span>
 #include <utility>
 
 #include <weir/base/moved_paths.hpp>
+#include <weir/base/text_input.hpp>
 #include <weir/connectors/input_file.hpp>
 #include <weir/connectors/number_text.hpp>
 #include <weir/connectors/partition_name.hpp>
@@ -28,7 +28,7 @@ std::optional<AttemptId> take_attempt(std::string_view& text) {
   AttemptId id;
   for (std::uint64_t* number : {&id.attempt, &id.job}) {
     const std::size_t dot = text.rfind('.');
-    if (dot == std::string_view::npos || dot + 1 == text.size()) return std::nullopt;
+    if (dot == std::string_view::npos) return std::nullopt;
     std::string_view digits = text.substr(dot + 1);
     const auto taken = take_index<std::uint64_t>(digits);
     if (!taken || !digits.empty()) return std::nullopt;
@@ -109,9 +109,7 @@ void PartFiles::take_lanes() {
   }
   std::erase_if(*lanes_,
                 [&](const PartLane& lane) { return lane.directory != options_.directory; });
-  const auto own = std::find_if(lanes_->begin(), lanes_->end(), [&](const PartLane& lane) {
-    return lane.lane == context_->task();
-  });
+  const auto own = std::ranges::find(*lanes_, context_->task(), &PartLane::lane);
   if (own == lanes_->end()) {
     lanes_->insert(lanes_->begin(), {context_->task(), options_.directory.string(), 0, {}, {}, 0});
   } else {
@@ -162,8 +160,7 @@ void PartFiles::remove_leftovers() {
     const bool is_hidden = part->hidden_by.has_value();
     const AttemptId self = context_->attempt();
     if (is_hidden && self.job != 0 && *part->hidden_by > self) continue;  // this task belongs to an attempt that is over
-    const auto lane = std::find_if(lanes_->begin(), lanes_->end(),
-                                   [&](const PartLane& known) { return known.lane == part->lane; });
+    const auto lane = std::ranges::find(*lanes_, part->lane, &PartLane::lane);
     const bool known = lane != lanes_->end();
     if (begin_ == Begin::Fresh && !is_hidden) {
       outdated_.push_back(path);
@@ -213,22 +210,15 @@ std::optional<PartFiles::PartName> PartFiles::parse(std::string_view name) const
     part.hidden_by = take_attempt(name);
     if (!part.hidden_by) return std::nullopt;
   }
-  const std::string prefix = options_.prefix + "-";
-  if (!name.starts_with(prefix)) return std::nullopt;
-  name.remove_prefix(prefix.size());
+  TextInput in{name};
+  if (!in.take(options_.prefix + "-")) return std::nullopt;
   // A hidden part is this sink's whatever format it had then. Another visible one may be a user's, who has compressed a part.
-  const std::string_view suffix = part.hidden_by ? name.substr(std::min(name.find('.'), name.size())) : suffix_;
-  if (!name.ends_with(suffix)) return std::nullopt;
-  name.remove_suffix(suffix.size());
-  if (name.empty()) return std::nullopt;
-  const auto lane = take_index<std::uint32_t>(name);
-  if (!lane || name.size() < 2 || name.front() != '-') return std::nullopt;
-  name.remove_prefix(1);
-  const auto number = take_index<std::uint64_t>(name);
-  if (!number || !name.empty()) return std::nullopt;
-  part.lane = *lane;
-  part.number = *number;
-  return part;
+  const std::string_view suffix = part.hidden_by ? in.rest.substr(std::min(in.rest.find('.'), in.rest.size())) : suffix_;
+  if (!in.rest.ends_with(suffix)) return std::nullopt;
+  in.rest.remove_suffix(suffix.size());
+  const auto lane = take_index<std::uint32_t>(in.rest);
+  const auto number = lane && in.take('-') ? take_index<std::uint64_t>(in.rest) : std::nullopt;
+  return number && in.rest.empty() ? std::optional(PartName{*lane, *number, part.hidden_by}) : std::nullopt;
 }
 
 void PartFiles::write(const std::string& bucket, std::string_view rows) {
@@ -324,11 +314,8 @@ void PartFiles::on_processing_time(ProcessingTime now) {
   for (auto part = open_.begin(); part != open_.end();) {
     const auto current = part++;
     const ProcessingTime due = current->second.since + options_.roll_after;
-    if (due <= now) {
-      roll(current);
-    } else {
-      next = next ? std::min(*next, due) : due;
-    }
+    if (due <= now) roll(current);
+    else next = earliest({next, due});
   }
   if (next) context_->wake_at(*next);
 }

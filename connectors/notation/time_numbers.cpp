@@ -7,6 +7,7 @@
 
 #include <weir/base/civil_date.hpp>
 #include <weir/connectors/format.hpp>
+#include <weir/connectors/number_text.hpp>
 #include <weir/connectors/time_rules.hpp>
 #include <weir/encoding/text_scan.hpp>
 
@@ -134,9 +135,8 @@ std::optional<EventTime> TimeNumbers::read(std::string_view text) {
   constexpr std::size_t kYear = 4;  // digits
   const bool date = text.size() > kYear && (text[kYear] == '-' || text[kYear] == '/');
   if (!date) {
+    if (const auto whole = number_from<std::int64_t>(text)) return read(*whole);
     const char* const end = text.data() + text.size();
-    std::int64_t whole = 0;
-    if (const auto [at, error] = std::from_chars(text.data(), end, whole); at == end && error == std::errc()) return read(whole);
     double number = 0;  // without an exponent, which would have cost digits
     if (const auto [at, error] = std::from_chars(text.data(), end, number, std::chars_format::fixed); at == end && error == std::errc())
       return read(number);

@@ -1,7 +1,6 @@
 #include <weir/connectors/value_texts.hpp>
 
 #include <algorithm>
-#include <charconv>
 
 #include <weir/base/text.hpp>
 #include <weir/connectors/common_times.hpp>
