@@ -2,9 +2,10 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 
 #include <hiredis/hiredis.h>
+
+#include <weir/connectors/number_text.hpp>
 
 namespace weir::redis {
 namespace {
@@ -45,11 +46,7 @@ const Reply* Reply::find(std::string_view name) const {
   return nullptr;
 }
 
-std::uint64_t number_in(std::string_view text) {
-  std::uint64_t number = 0;
-  std::from_chars(text.data(), text.data() + text.size(), number);
-  return number;
-}
+std::uint64_t number_in(std::string_view text) { return take_number<std::uint64_t>(text).value_or(0); }
 
 Connection::Connection(const Database& database, const StopSignal& stop)
     : socket_("Redis", database.server, stop), reader_(redisReaderCreate(), redisReaderFree) {

@@ -7,6 +7,7 @@
 #include <weir/base/hex.hpp>
 #include <weir/base/text.hpp>
 #include <weir/connectors/json_writing.hpp>
+#include <weir/connectors/number_kinds.hpp>
 #include <weir/connectors/value_texts.hpp>
 #include <weir/encoding/text_scan.hpp>
 #include <weir/record/logical_value.hpp>
@@ -19,8 +20,6 @@ constexpr std::size_t kMostDecimalBytes = 256;     // their digits take quadrati
 constexpr std::int64_t kMostScale = 1'000;         // each place is a byte of text
 constexpr std::int64_t kMostBareDays = 3'000'000;  // beyond the year 9999; larger numbers are the digits of a date, or seconds
 
-bool is_whole(Kind kind) { return kind >= Kind::Int8 && kind <= Kind::UInt64; }
-bool is_floating(Kind kind) { return kind == Kind::Float32 || kind == Kind::Float64; }
 bool is_byte_list(const ValueType& type) {
   return type.kind == Kind::List && (type.element->kind == Kind::UInt8 || type.element->kind == Kind::Int8);
 }
@@ -60,7 +59,7 @@ bool put_parsed_real(std::string_view digits, ValueSlot to) {
 
 bool put_units(const Result<Int128>& units, const std::string& digits, ValueSlot to) {
   if (!units) throw Failure(quoted_excerpt(digits) + " " + units.error().message);
-  if (is_whole(to.type->kind)) return put_integer(*units, to);
+  if (is_integer(to.type->kind)) return put_integer(*units, to);
   store_decimal(*to.type, to.value, *units);
   return true;
 }
@@ -73,7 +72,7 @@ bool put_digits(const std::string& digits, ValueSlot to) {
   if (to.is(Kind::Float64)) return put_parsed_real<double>(digits, to);
   if (to.is(Kind::Float32)) return put_parsed_real<float>(digits, to);
   if (to.is(Kind::Text)) return put_text(digits, to);
-  if (!is_whole(to.type->kind) && !is_decimal(to.type->kind)) return false;
+  if (!is_integer(to.type->kind) && !is_decimal(to.type->kind)) return false;
   return put_units(parse_decimal(digits, room_of(*to.type), rounding_of(*to.type)), digits, to);
 }
 
@@ -114,32 +113,22 @@ bool put_flag(bool flag, ValueSlot to) {
 }
 
 bool put_integer(Int128 number, ValueSlot to) {
-  switch (to.type->kind) {
-    case Kind::Int8: return put_narrowed<std::int8_t>(number, to);
-    case Kind::Int16: return put_narrowed<std::int16_t>(number, to);
-    case Kind::Int32: return put_narrowed<std::int32_t>(number, to);
-    case Kind::Int64: return put_narrowed<std::int64_t>(number, to);
-    case Kind::UInt8: return put_narrowed<std::uint8_t>(number, to);
-    case Kind::UInt16: return put_narrowed<std::uint16_t>(number, to);
-    case Kind::UInt32: return put_narrowed<std::uint32_t>(number, to);
-    case Kind::UInt64: return put_narrowed<std::uint64_t>(number, to);
-    case Kind::Decimal64:
-    case Kind::Decimal128: return put_decimal({number}, to);
-    default: return put_real(static_cast<double>(number), to);
-  }
+  if (is_integer(to.type->kind))
+    return visit_integer(to.type->kind, [&]<class Number>(Number) { return put_narrowed<Number>(number, to); });
+  return is_decimal(to.type->kind) ? put_decimal({number}, to) : put_real(static_cast<double>(number), to);
 }
 
 bool put_real(double number, ValueSlot to) {
   if (to.is(Kind::Float64)) store(to.value, number);
   if (to.is(Kind::Float32)) store(to.value, rounded_to_float(number));
-  if (!is_decimal(to.type->kind)) return is_floating(to.type->kind);
+  if (!is_decimal(to.type->kind)) return is_real(to.type->kind);
   const Result<Int128> units = decimal_from_double(number, to.type->digits, Rounding::HalfAwayFromZero);
   return put_units(units, units ? "" : std::to_string(number), to);
 }
 
 bool put_decimal(Scaled number, ValueSlot to) {
   if (to.is(Kind::Float64)) return put_real(decimal_to_double(number), to);
-  if (!is_whole(to.type->kind) && !is_decimal(to.type->kind)) return put_digits(digits_of(number), to);
+  if (!is_integer(to.type->kind) && !is_decimal(to.type->kind)) return put_digits(digits_of(number), to);
   const Result<Int128> units = rescale(number, room_of(*to.type), rounding_of(*to.type));
   return put_units(units, units ? "" : digits_of(number), to);
 }
@@ -224,8 +213,8 @@ Int128 BareIntegers::instant_of(std::int64_t number) {
 
 ValueSort sort_of(const ValueType& type) {
   if (!type.symbols.empty()) return ValueSort::Symbol;
-  if (is_whole(type.kind)) return ValueSort::Integer;
-  if (is_floating(type.kind)) return ValueSort::Real;
+  if (is_integer(type.kind)) return ValueSort::Integer;
+  if (is_real(type.kind)) return ValueSort::Real;
   if (is_decimal(type.kind)) return ValueSort::Decimal;
   if (is_byte_list(type)) return ValueSort::Bytes;
   switch (type.kind) {
@@ -244,7 +233,7 @@ bool converts_to(ValueSort sort, const ValueType& type) {
   using enum ValueSort;
   const ValueSort own = sort_of(type);
   switch (sort) {
-    case Integer: return is_whole(type.kind) || own == Decimal || own == Instant || own == Day || type.kind == Kind::Duration;
+    case Integer: return is_integer(type.kind) || own == Decimal || own == Instant || own == Day || type.kind == Kind::Duration;
     case Real: return own == Real || own == Integer || own == Decimal;
     case Decimal: return own == Decimal || own == Integer || own == Real || own == Text;
     case Text: return own == Text || own == Symbol || own == Instant || is_logical(type.kind);
@@ -260,20 +249,10 @@ bool converts_to(ValueSort sort, const ValueType& type) {
 }
 
 Int128 integer_of(const ValueType& type, const void* value) {
-  switch (type.kind) {
-    case Kind::Int8: return load<std::int8_t>(value);
-    case Kind::Int16: return load<std::int16_t>(value);
-    case Kind::Int32:
-    case Kind::Date: return load<std::int32_t>(value);
-    case Kind::UInt8: return load<std::uint8_t>(value);
-    case Kind::UInt16: return load<std::uint16_t>(value);
-    case Kind::UInt32: return load<std::uint32_t>(value);
-    case Kind::UInt64: return load<std::uint64_t>(value);
-    case Kind::Decimal64:
-    case Kind::Decimal128: return decimal_of(type, value, {kMaxPrecision, 0});
-    case Kind::Timestamp: return ticks_of(type, value, kNanosPerMs);
-    default: return load<std::int64_t>(value);
-  }
+  if (is_integer(type.kind)) return visit_integer(type.kind, [&]<class Number>(Number) { return Int128{load<Number>(value)}; });
+  if (is_decimal(type.kind)) return decimal_of(type, value, {kMaxPrecision, 0});
+  if (type.kind == Kind::Timestamp) return ticks_of(type, value, kNanosPerMs);
+  return type.kind == Kind::Date ? load<std::int32_t>(value) : load<std::int64_t>(value);
 }
 
 double real_of(const ValueType& type, const void* value) {
@@ -292,7 +271,7 @@ Int128 decimal_of(const ValueType& type, const void* value, DecimalType digits) 
     throw PermanentFailure(quoted_excerpt(shown) + " " + units.error().message);
   };
   if (type.kind == Kind::Text) return checked(parse_decimal(type.text(value), digits, Rounding::Refuse));
-  if (!is_floating(type.kind)) return checked(rescale(decimal_of(type, value), digits, Rounding::Refuse));
+  if (!is_real(type.kind)) return checked(rescale(decimal_of(type, value), digits, Rounding::Refuse));
   std::string shortest;
   if (type.kind == Kind::Float32) detail::append_number(shortest, load<float>(value));
   else detail::append_number(shortest, load<double>(value));
@@ -301,7 +280,7 @@ Int128 decimal_of(const ValueType& type, const void* value, DecimalType digits) 
 
 Scaled decimal_of(const ValueType& type, const void* value) {
   if (is_decimal(type.kind)) return load_decimal(type, value);
-  if (is_whole(type.kind)) return {integer_of(type, value)};
+  if (is_integer(type.kind)) return {integer_of(type, value)};
   constexpr int kFreeScale = 18;  // leaves 20 digits before the point
   return without_trailing_zeros({decimal_of(type, value, {kMaxPrecision, kFreeScale}), kFreeScale});
 }
