@@ -23,10 +23,6 @@ static_assert(static_cast<int>(ClusterNode::Role::WorkerOnly) == static_cast<int
 
 using Afterwards = Barrier::Afterwards;
 
-std::string text(capnp::Text::Reader stored) { return {stored.begin(), stored.size()}; }
-capnp::Text::Reader text(const std::string& ours) { return {ours.data(), ours.size()}; }
-capnp::uint size_of(const auto& list) { return static_cast<capnp::uint>(list.size()); }
-
 capnp::Data::Reader data(const std::vector<std::byte>& bytes) {
   return {reinterpret_cast<const capnp::byte*>(bytes.data()), bytes.size()};
 }
@@ -79,10 +75,8 @@ void write(const JobSpec& ours, schema::JobSpec::Builder stored) {
   stored.setRetained(ours.retained);
   stored.setReplication(ours.replication);
   stored.setFromSavepoint(text(ours.from_savepoint));
-  auto writes = stored.initWrites(size_of(ours.writes));
-  for (capnp::uint i = 0; i < writes.size(); ++i) writes.set(i, text(ours.writes[i]));
-  auto drop_state = stored.initDropState(size_of(ours.drop_state));
-  for (capnp::uint i = 0; i < drop_state.size(); ++i) drop_state.set(i, text(ours.drop_state[i]));
+  write_texts(ours.writes, stored.initWrites(size_of(ours.writes)));
+  write_texts(ours.drop_state, stored.initDropState(size_of(ours.drop_state)));
   write(ours.moved, stored.initMoved(size_of(ours.moved)));
 }
 
@@ -99,8 +93,8 @@ JobSpec read(schema::JobSpec::Reader stored) {
   spec.retained = stored.getRetained();
   spec.replication = stored.getReplication();
   spec.from_savepoint = text(stored.getFromSavepoint());
-  for (const auto file : stored.getWrites()) spec.writes.push_back(text(file));
-  for (const auto name : stored.getDropState()) spec.drop_state.push_back(text(name));
+  spec.writes = read_texts(stored.getWrites());
+  spec.drop_state = read_texts(stored.getDropState());
   spec.moved = read(stored.getMoved());
   return spec;
 }

@@ -19,9 +19,33 @@
 namespace capnp {
 class MessageBuilder;
 class MessageReader;
+struct Text;
 }  // namespace capnp
 
 namespace weir::wire {
+
+/// Converts between stored text and ours. Templates, because only the codecs' sources include Cap'n Proto.
+template <class Text = capnp::Text>
+std::string text(typename Text::Reader stored) {
+  return {stored.begin(), stored.size()};
+}
+template <class Text = capnp::Text>
+typename Text::Reader text(const std::string& ours) {
+  return {ours.data(), ours.size()};
+}
+
+unsigned size_of(const auto& list) { return static_cast<unsigned>(list.size()); }
+
+void write_texts(const auto& ours, auto stored) {
+  unsigned next = 0;
+  for (const auto& one : ours) stored.set(next++, text(one));
+}
+
+std::vector<std::string> read_texts(const auto& stored) {
+  std::vector<std::string> ours;
+  for (const auto one : stored) ours.push_back(text(one));
+  return ours;
+}
 
 std::vector<std::byte> flat_bytes(capnp::MessageBuilder& message);
 

@@ -11,22 +11,6 @@ namespace {
 
 using Numbers = capnp::List<schema::Number>;
 using Places = capnp::List<schema::Place>;
-using Texts = capnp::List<capnp::Text>;
-
-std::string text(capnp::Text::Reader stored) { return {stored.begin(), stored.size()}; }
-capnp::Text::Reader text(const std::string& ours) { return {ours.data(), ours.size()}; }
-capnp::uint size_of(const auto& list) { return static_cast<capnp::uint>(list.size()); }
-
-void write_texts(const auto& ours, Texts::Builder stored) {
-  capnp::uint next = 0;
-  for (const std::string& one : ours) stored.set(next++, text(one));
-}
-
-std::vector<std::string> read_texts(Texts::Reader stored) {
-  std::vector<std::string> ours;
-  for (const auto one : stored) ours.push_back(text(one));
-  return ours;
-}
 
 /// A map from names to what `number` makes of its values.
 template <class Map, class Number>

@@ -12,10 +12,6 @@
 namespace weir::wire {
 namespace {
 
-std::string text(capnp::Text::Reader stored) { return {stored.begin(), stored.size()}; }
-capnp::Text::Reader text(const std::string& ours) { return {ours.data(), ours.size()}; }
-capnp::uint size_of(const auto& list) { return static_cast<capnp::uint>(list.size()); }
-
 ShapeVertex read_vertex(schema::ShapeVertex::Reader stored) {
   ShapeVertex vertex;
   vertex.parallelism = stored.getParallelism();
@@ -63,7 +59,7 @@ JobShape read_shape(schema::JobShape::Reader stored) {
   for (const auto task : stored.getTasks()) shape.tasks.push_back({task.getVertex(), task.getIndex()});
   for (const auto option : stored.getLive()) {
     shape.live.push_back({text(option.getName()), enumerator(option.getKind(), DeclaredOption::Kind::Flag, "kind of option")});
-    for (const auto choice : option.getChoices()) shape.live.back().choices.push_back(text(choice));
+    shape.live.back().choices = read_texts(option.getChoices());
   }
   check(shape);
   return shape;
@@ -104,8 +100,7 @@ std::string encode(const JobShape& shape) {
   for (capnp::uint i = 0; i < live.size(); ++i) {
     live[i].setName(text(shape.live[i].name));
     live[i].setKind(static_cast<schema::OptionKind>(shape.live[i].kind));
-    auto choices = live[i].initChoices(size_of(shape.live[i].choices));
-    for (capnp::uint choice = 0; choice < choices.size(); ++choice) choices.set(choice, text(shape.live[i].choices[choice]));
+    write_texts(shape.live[i].choices, live[i].initChoices(size_of(shape.live[i].choices)));
   }
   return std::string(as_text(flat_bytes(message)));
 }
