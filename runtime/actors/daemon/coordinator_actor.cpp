@@ -8,6 +8,7 @@
 
 #include <weir/actors/alarms.hpp>
 #include <weir/actors/cluster_monitor.hpp>
+#include <weir/actors/guarded_handlers.hpp>
 #include <weir/actors/job_leader.hpp>
 #include <weir/base/exception_text.hpp>
 #include <weir/coordination/cluster_view.hpp>
@@ -50,12 +51,7 @@ class Coordinator final : public ChangeControl, public LeaderSurroundings {
   void on_apply(const message::Apply& apply) {
     const LoggedCommand& logged = *apply.logged;
     const Result<Applied> applied = state_.apply(logged.command);
-    const auto mine = logged.proposer == options_.self.node.id ? proposed_.find(logged.number) : proposed_.end();
-    if (mine != proposed_.end()) {
-      const Done done = std::move(mine->second);
-      proposed_.erase(mine);
-      done(to_logged(applied));
-    }
+    if (logged.proposer == options_.self.node.id) answer(logged.number, to_logged(applied));
     if (!applied) return;
     const bool admitted = std::holds_alternative<command::AdmitNode>(logged.command);
     if (admitted || std::holds_alternative<command::ForgetNode>(logged.command)) tell_known_nodes();
@@ -71,13 +67,7 @@ class Coordinator final : public ChangeControl, public LeaderSurroundings {
     tell_known_nodes();
   }
 
-  void on_not_logged(const message::NotLogged& lost) {
-    const auto mine = proposed_.find(lost.number);
-    if (mine == proposed_.end()) return;
-    const Done done = std::move(mine->second);
-    proposed_.erase(mine);
-    done(NotApplied{{lost.why}, lost.fate, NotApplied::By::Log});
-  }
+  void on_not_logged(const message::NotLogged& lost) { answer(lost.number, NotApplied{{lost.why}, lost.fate, NotApplied::By::Log}); }
 
   void on_leads(const message::Leads& leads) {
     if (leads.self == leading_.has_value()) return;
@@ -188,6 +178,10 @@ class Coordinator final : public ChangeControl, public LeaderSurroundings {
  private:
   Moment moment() const { return {now(), wall_clock_ms()}; }
 
+  void answer(std::uint64_t proposal, const Logged& logged) {
+    if (const auto mine = proposed_.extract(proposal)) mine.mapped()(logged);
+  }
+
   /// For the autoscaler, and for a job that moves off a node that drains.
   void ask_admin(const command::ChangeJob& change, Done done) {
     const auto self = caf::actor_cast<caf::actor>(self_);
@@ -279,24 +273,13 @@ class Coordinator final : public ChangeControl, public LeaderSurroundings {
                           {options_.patience, [this](ClusterNodeId node, message::Packet packet) { send(node, std::move(packet)); }}};
 };
 
-template <class Message>
-auto handler(const std::shared_ptr<Coordinator>& coordinator, void (Coordinator::*on)(const Message&)) {
-  return [coordinator, on](const Message& message) { coordinator->guarded([&] { ((*coordinator).*on)(message); }); };
-}
-
 }  // namespace
 
 caf::behavior coordinator_actor(caf::event_based_actor* self, CoordinatorOptions options) {
-  // Owned by the behaviour's handlers; gone when the actor is.
   const auto coordinator = std::make_shared<Coordinator>(self, std::move(options));
-  return {
-      handler(coordinator, &Coordinator::on_meet),          handler(coordinator, &Coordinator::on_apply),
-      handler(coordinator, &Coordinator::on_not_logged),    handler(coordinator, &Coordinator::on_leads),
-      handler(coordinator, &Coordinator::on_from_node),     handler(coordinator, &Coordinator::on_members),
-      handler(coordinator, &Coordinator::on_ask),           handler(coordinator, &Coordinator::on_tick),
-      handler(coordinator, &Coordinator::on_restored),      handler(coordinator, &Coordinator::on_ends_soon),
-      handler(coordinator, &Coordinator::on_votes_changed), handler(coordinator, &Coordinator::on_visit),
-  };
+  return guarded_handlers(coordinator, &Coordinator::on_meet, &Coordinator::on_apply, &Coordinator::on_not_logged, &Coordinator::on_leads,
+                          &Coordinator::on_from_node, &Coordinator::on_members, &Coordinator::on_ask, &Coordinator::on_tick,
+                          &Coordinator::on_restored, &Coordinator::on_ends_soon, &Coordinator::on_votes_changed, &Coordinator::on_visit);
 }
 
 }  // namespace weir

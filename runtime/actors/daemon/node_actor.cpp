@@ -7,6 +7,7 @@
 #include <caf/all.hpp>
 
 #include <weir/actors/admin_relay.hpp>
+#include <weir/actors/guarded_handlers.hpp>
 #include <weir/actors/log_relay.hpp>
 #include <weir/actors/node_bundles.hpp>
 #include <weir/actors/node_messages.hpp>
@@ -84,7 +85,7 @@ class Node {
       options_.services->log(Level::Info,
                              "waiting to create a cluster until " + joined(founders_.awaited(), ", ") + " answer and are not in a cluster");
     }
-    tick();
+    on_tick({});
   }
 
   /// The one catch site of the node's own work: what one message brings about must not end the daemon.
@@ -187,7 +188,7 @@ class Node {
   void on_want_bundle(const message::WantBundle& want) { bundles_.fetch(*want.call); }
   void on_bundle_kept(const message::BundleKept& kept) { bundles_.on_kept(kept); }
 
-  void tick() {
+  void on_tick(const NodeTick&) {
     self_->delayed_send(self_, options_.heartbeat / kTicksPerHeartbeat, NodeTick{});  // first: the next one comes whatever this one brings
     membership_.tick(steady_now());
     workers_.tick(steady_now());
@@ -556,36 +557,15 @@ class Node {
   std::string last_refusal_;
 };
 
-template <class Message>
-auto handler(const std::shared_ptr<Node>& node, void (Node::*on)(const Message&)) {
-  return [node, on](const Message& message) { node->guarded([&] { ((*node).*on)(message); }); };
-}
-
 }  // namespace
 
 caf::behavior node_actor(caf::event_based_actor* self, NodeActorOptions options) {
-  // Owned by the behaviour's handlers; gone when the actor is.
   const auto node = std::make_shared<Node>(self, std::move(options));
-  self->set_down_handler([node](const caf::down_msg& down) { node->guarded([&] { node->on_down(down); }); });
-  return {
-      handler(node, &Node::on_start),
-      handler(node, &Node::on_bundle_kept),
-      handler(node, &Node::on_packet),
-      handler(node, &Node::on_connected),
-      handler(node, &Node::on_worker_ended),
-      handler(node, &Node::on_to_node),
-      handler(node, &Node::on_leads),
-      handler(node, &Node::on_ask),
-      handler(node, &Node::on_known_nodes),
-      handler(node, &Node::on_log_post),
-      handler(node, &Node::on_leave),
-      handler(node, &Node::on_drain),
-      handler(node, &Node::on_gather_logs),
-      handler(node, &Node::on_logs_due),
-      handler(node, &Node::on_gather_views),
-      handler(node, &Node::on_want_bundle),
-      [node](const NodeTick&) { node->guarded([&] { node->tick(); }); },
-  };
+  self->set_down_handler(guarded_handler(node, &Node::on_down));
+  return guarded_handlers(node, &Node::on_start, &Node::on_bundle_kept, &Node::on_packet, &Node::on_connected, &Node::on_worker_ended,
+                          &Node::on_to_node, &Node::on_leads, &Node::on_ask, &Node::on_known_nodes, &Node::on_log_post, &Node::on_leave,
+                          &Node::on_drain, &Node::on_gather_logs, &Node::on_logs_due, &Node::on_gather_views, &Node::on_want_bundle,
+                          &Node::on_tick);
 }
 
 }  // namespace weir

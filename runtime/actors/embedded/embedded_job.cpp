@@ -1,7 +1,6 @@
 #include <weir/actors/embedded_job.hpp>
 
 #include <algorithm>
-#include <condition_variable>
 #include <future>
 #include <mutex>
 #include <system_error>
@@ -24,13 +23,12 @@ namespace {
 
 /// Batches are large and short-lived: without these, glibc maps and unmaps memory for every one of them.
 void tune_allocator() {
-  static const bool done = [] {
+  static std::once_flag once;
+  std::call_once(once, [] {
     mallopt(M_MMAP_THRESHOLD, 32 << 20);
     mallopt(M_TRIM_THRESHOLD, 256 << 20);
     mallopt(M_TOP_PAD, 64 << 20);
-    return true;
-  }();
-  (void)done;
+  });
 }
 
 /// Where the system refuses a thread, CAF ends the process without a word: so as many are asked for beforehand.
@@ -62,13 +60,6 @@ caf::actor_system_config make_config(std::uint32_t threads) {
   return config;
 }
 
-/// Where the outcome arrives.
-struct Outcome {
-  std::mutex mutex;
-  std::condition_variable arrived;
-  std::optional<JobOutcome> value;
-};
-
 }  // namespace
 
 struct EmbeddedJob::Parts {
@@ -85,7 +76,8 @@ struct EmbeddedJob::Parts {
   std::mutex tasks_mutex;
   PlannedTasks tasks{plan, board};
   SystemClock clock;
-  Outcome outcome;
+  std::promise<JobOutcome> ended;
+  std::shared_future<JobOutcome> outcome = ended.get_future();
   caf::actor_system_config config;
   caf::actor_system system;  // its destructor waits for every actor, so it goes first
   caf::actor writer;
@@ -110,11 +102,7 @@ EmbeddedJob::EmbeddedJob(Plan plan, EmbeddedJobOptions options, std::unique_ptr<
     const std::lock_guard lock(parts.tasks_mutex);
     parts.tasks = std::move(tasks);
   };
-  job.ended = [&outcome = parts.outcome](JobOutcome value) {
-    const std::lock_guard lock(outcome.mutex);
-    outcome.value = std::move(value);
-    outcome.arrived.notify_all();
-  };
+  job.ended = [&parts](JobOutcome outcome) { parts.ended.set_value(std::move(outcome)); };
   parts.job = parts.system.spawn(job_actor, std::move(job));
   caf::anon_send(parts.job, message::StartJob{});
 }
@@ -175,9 +163,8 @@ std::vector<wire::TaskViews> EmbeddedJob::ask_views(const wire::ViewQuestion& wa
 
 std::optional<JobOutcome> EmbeddedJob::wait_for(Duration limit) {
   constexpr Duration kForEver = 24h * 36'500;  // the library counts nanoseconds, of which there are 292 years
-  std::unique_lock lock(parts_->outcome.mutex);
-  parts_->outcome.arrived.wait_for(lock, std::min(limit, kForEver), [&] { return parts_->outcome.value.has_value(); });
-  return parts_->outcome.value;
+  const std::shared_future<JobOutcome> outcome = parts_->outcome;  // a copy for each thread that waits
+  return outcome.wait_for(std::min(limit, kForEver)) == std::future_status::ready ? std::optional(outcome.get()) : std::nullopt;
 }
 
 }  // namespace weir

@@ -1,18 +1,13 @@
 #include <weir/actors/embedded_views.hpp>
 
-#include <algorithm>
 #include <utility>
+
+#include <weir/actors/task_views.hpp>
 
 namespace weir {
 namespace {
 
 constexpr std::uint64_t kOnlyOne = 1;  // the number of the job, and of its node
-
-bool keeps_views(const Plan& plan, const Vertex& vertex) {
-  return std::ranges::any_of(vertex.nodes, [&](NodeId id) {
-    return plan.graph.nodes[id].kind == GraphNode::Kind::Sink && plan.graph.nodes[id].name.starts_with(kViewPrefix);
-  });
-}
 
 }  // namespace
 

@@ -1,6 +1,5 @@
 #include <weir/actors/job_actor.hpp>
 
-#include <algorithm>
 #include <optional>
 #include <utility>
 
@@ -9,6 +8,7 @@
 #include <weir/actors/alarms.hpp>
 #include <weir/actors/attempt.hpp>
 #include <weir/actors/embedded_views.hpp>
+#include <weir/actors/guarded_handlers.hpp>
 #include <weir/actors/messages.hpp>
 #include <weir/actors/view_cut.hpp>
 #include <weir/base/exception_text.hpp>
@@ -34,7 +34,7 @@ class Job final : private ChangeEnvironment {
   /// Runs `act`, and executes the resulting effects of the supervisor. This is the job's only catch site: a bug here must fail the job
   /// rather than hang it.
   template <class Act>
-  void handle(Act&& act) {
+  void guarded(Act&& act) {
     try {
       act();
       carry_out();
@@ -513,45 +513,16 @@ class Job final : private ChangeEnvironment {
   std::uint32_t fallbacks_ = 0;  // the number of rollbacks so far
 };
 
-template <class Message>
-auto handler(const std::shared_ptr<Job>& job, void (Job::*on)(const Message&)) {
-  return [job, on](const Message& message) { job->handle([&] { ((*job).*on)(message); }); };
-}
-
 }  // namespace
 
 caf::behavior job_actor(caf::event_based_actor* self, JobActorOptions options) {
-  // Owned by the behaviour's handlers; gone when the actor is.
   const auto job = std::make_shared<Job>(self, std::move(options));
-  self->set_down_handler([job](const caf::down_msg& down) { job->handle([&] { job->on_down(down); }); });
-  return {
-      handler(job, &Job::on_start),
-      handler(job, &Job::on_read),
-      handler(job, &Job::on_ready),
-      handler(job, &Job::on_failed),
-      handler(job, &Job::on_finished),
-      handler(job, &Job::on_stored),
-      handler(job, &Job::on_committed),
-      handler(job, &Job::on_store_failed),
-      handler(job, &Job::on_completed),
-      handler(job, &Job::on_tick),
-      handler(job, &Job::on_stop),
-      handler(job, &Job::on_ask_views),
-      handler(job, &Job::on_views_read),
-      handler(job, &Job::on_quit),
-      handler(job, &Job::on_take_savepoint),
-      handler(job, &Job::on_savepoint_written),
-      handler(job, &Job::on_replan),
-      handler(job, &Job::on_piece),
-      handler(job, &Job::on_preloaded),
-      handler(job, &Job::on_retired),
-      handler(job, &Job::on_steer),
-      handler(job, &Job::on_withdraw),
-      handler(job, &Job::on_checkpoint_wanted),
-      handler(job, &Job::on_follow),
-      handler(job, &Job::on_tap),
-      handler(job, &Job::on_seen),
-  };
+  self->set_down_handler(guarded_handler(job, &Job::on_down));
+  return guarded_handlers(job, &Job::on_start, &Job::on_read, &Job::on_ready, &Job::on_failed, &Job::on_finished, &Job::on_stored,
+                          &Job::on_committed, &Job::on_store_failed, &Job::on_completed, &Job::on_tick, &Job::on_stop, &Job::on_ask_views,
+                          &Job::on_views_read, &Job::on_quit, &Job::on_take_savepoint, &Job::on_savepoint_written, &Job::on_replan,
+                          &Job::on_piece, &Job::on_preloaded, &Job::on_retired, &Job::on_steer, &Job::on_withdraw,
+                          &Job::on_checkpoint_wanted, &Job::on_follow, &Job::on_tap, &Job::on_seen);
 }
 
 }  // namespace weir

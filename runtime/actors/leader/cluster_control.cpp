@@ -1,7 +1,5 @@
 #include <weir/actors/cluster_control.hpp>
 
-#include <algorithm>
-
 namespace weir {
 namespace {
 

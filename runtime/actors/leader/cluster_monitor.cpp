@@ -4,6 +4,7 @@
 #include <cstdlib>
 #include <utility>
 
+#include <weir/coordination/cluster_view.hpp>
 #include <weir/wire/history_messages.hpp>
 #include <weir/wire/routes.hpp>
 
@@ -136,10 +137,7 @@ void ClusterMonitor::observe(const JobRecord& record, Job& job, Moment now) {
 }
 
 void ClusterMonitor::check_nodes(Moment now) {
-  std::set<ClusterNodeId> up{cluster_.self().node.id};
-  for (const ClusterMember& member : cluster_.members()) {
-    if (member.status == ClusterMember::Status::Up) up.insert(member.node.node.id);
-  }
+  const std::set<ClusterNodeId> up = nodes_up(cluster_.self().node.id, cluster_.members());
   std::set<std::string> names;  // a reinstalled node may reuse the name of an absent one
   for (const ClusterNodeId node : up) names.insert(name_of(node));
   for (const auto& [id, node] : cluster_.state().nodes()) {

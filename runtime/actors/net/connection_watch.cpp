@@ -121,8 +121,7 @@ void ConnectionWatch::accept_from(const Door& door) {
       if (full && !make_room()) accept_again_ = Clock::now() + kNoDescriptors;
       return;
     }
-    if (std::count_if(guests_.begin(), guests_.end(), [](const Guest& guest) { return guest.side == Side::Called; }) >= kMostStrangers)
-      make_room();
+    if (std::ranges::count(guests_, Side::Called, &Guest::side) >= kMostStrangers) make_room();
     const auto then = [&door](Result<PeerConnection> peer) {
       if (peer) door.then(std::move(*peer));
     };
@@ -132,7 +131,7 @@ void ConnectionWatch::accept_from(const Door& door) {
 }
 
 bool ConnectionWatch::make_room() {
-  const auto oldest = std::find_if(guests_.begin(), guests_.end(), [](const Guest& guest) { return guest.side == Side::Called; });
+  const auto oldest = std::ranges::find(guests_, Side::Called, &Guest::side);
   if (oldest == guests_.end()) return false;
   guests_.erase(oldest);
   return true;

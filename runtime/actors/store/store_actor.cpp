@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <functional>
-#include <optional>
 #include <set>
 #include <utility>
 
@@ -77,8 +76,6 @@ class Store {
     self_->quit();
   }
 
-  void on_disk_done(const DiskDone& done) { done.then(); }
-
   void on_others(const message::OtherNodes& others) {
     options_.others = others.others;
     const auto is_gone = [&](const caf::node_id& process) {
@@ -91,11 +88,8 @@ class Store {
     std::erase_if(reading_, [&](const auto& entry) { return entry.second.for_store && is_gone(entry.second.asker.node()); });
     for (auto next = storing_.begin(); next != storing_.end();) {
       auto one = next++;
-      for (const ClusterNodeId node : one->second.waiting) {
-        if (node == options_.node || options_.others->contains(node)) continue;
-        finish_storing(one, kKeeperGone);
-        break;
-      }
+      const auto has_left = [&](ClusterNodeId node) { return node != options_.node && !options_.others->contains(node); };
+      if (std::ranges::any_of(one->second.waiting, has_left)) finish_storing(one, kKeeperGone);
     }
     for (auto next = reading_.begin(); next != reading_.end();) {
       auto one = next++;
@@ -389,7 +383,7 @@ caf::behavior store_actor(caf::event_based_actor* self, StoreActorOptions option
       [store](const message::Packet& packet) { store->on_packet(packet); },
       [store](const message::OtherNodes& others) { store->on_others(others); },
       [store](const message::ForgetParts&) { store->on_forget(); },
-      [store](const DiskDone& done) { store->on_disk_done(done); },
+      [](const DiskDone& done) { done.then(); },
   };
 }
 

@@ -6,13 +6,6 @@
 #include <weir/base/signal_stack.hpp>
 
 namespace weir {
-namespace {
-
-std::int64_t steady_ns() {
-  return std::chrono::duration_cast<std::chrono::nanoseconds>(std::chrono::steady_clock::now().time_since_epoch()).count();
-}
-
-}  // namespace
 
 void CallCell::begin() { began_ns.store(steady_ns(), std::memory_order_release); }
 
@@ -27,11 +20,7 @@ HangGuard::HangGuard(Duration limit, Hung hung) : limit_(limit), hung_(std::move
 }
 
 HangGuard::~HangGuard() {
-  {
-    const std::lock_guard lock(mutex_);
-    stopping_ = true;
-  }
-  woken_.notify_one();
+  stop_.set_value();
   if (thread_.joinable()) thread_.join();
 }
 
@@ -42,8 +31,8 @@ void HangGuard::watch(std::string what, std::shared_ptr<const CallCell> cell) {
 
 void HangGuard::loop() {
   const Duration every = std::clamp(limit_ / 4, Duration(1), Duration(1000));
-  std::unique_lock lock(mutex_);
-  while (!woken_.wait_for(lock, every, [this] { return stopping_; })) {
+  while (stopped_.wait_for(every) == std::future_status::timeout) {
+    std::unique_lock lock(mutex_);
     const Watched* hung = find_hung();
     if (hung == nullptr) continue;
     const Watched found = *hung;

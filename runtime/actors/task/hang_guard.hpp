@@ -4,9 +4,10 @@
 #pragma once
 
 #include <atomic>
-#include <condition_variable>
+#include <chrono>
 #include <cstdint>
 #include <functional>
+#include <future>
 #include <memory>
 #include <mutex>
 #include <string>
@@ -18,6 +19,9 @@
 #include <weir/base/time.hpp>
 
 namespace weir {
+
+/// The steady clock in nanoseconds, by which tasks are timed.
+inline std::int64_t steady_ns() { return std::chrono::nanoseconds(std::chrono::steady_clock::now().time_since_epoch()).count(); }
 
 struct CallCell {
   std::atomic<std::int64_t> began_ns{0};  // of the steady clock; 0: none is under way
@@ -64,9 +68,9 @@ class HangGuard {
   const Duration limit_;
   const Hung hung_;
   std::mutex mutex_;
-  std::condition_variable woken_;
   std::vector<Watched> watched_;
-  bool stopping_ = false;
+  std::promise<void> stop_;
+  std::future<void> stopped_ = stop_.get_future();
   std::thread thread_;
 };
 

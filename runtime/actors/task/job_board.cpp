@@ -1,16 +1,11 @@
 #include <weir/actors/job_board.hpp>
 
 namespace weir {
-namespace {
 
-std::int64_t board_clock_ns() { return std::chrono::nanoseconds(std::chrono::steady_clock::now().time_since_epoch()).count(); }
-
-}  // namespace
-
-void TaskCell::stored(CheckpointId checkpoint) { meter.reach(checkpoint, wire::CheckpointPhase::Done, board_clock_ns()); }
+void TaskCell::stored(CheckpointId checkpoint) { meter.reach(checkpoint, wire::CheckpointPhase::Done, steady_ns()); }
 
 wire::TaskFigures TaskCell::figures(std::uint32_t task, std::uint64_t ran_ns) {
-  const std::int64_t now_ns = board_clock_ns();
+  const std::int64_t now_ns = steady_ns();
   const WaitTimes waited = waits.look(now_ns);
   wire::TaskFigures figures{.task = task,
                             .records_in = records_in,

@@ -1,6 +1,5 @@
 #include <weir/actors/stored_state.hpp>
 
-#include <algorithm>
 #include <cstring>
 
 #include <weir/base/version.hpp>

@@ -267,9 +267,7 @@ class TaskShell final : public TaskEnvironment, public LatePublishing, public Ch
     self_->send(options_.job, message::Completed{options_.number, checkpoint});
   }
   ProcessingTime now() const override { return options_.clock->now(); }
-  std::int64_t ticks_ns() const override {
-    return std::chrono::duration_cast<std::chrono::nanoseconds>(std::chrono::steady_clock::now().time_since_epoch()).count();
-  }
+  std::int64_t ticks_ns() const override { return steady_ns(); }
   void wake_at(ProcessingTime time) override {
     if (!alarms_.set(time)) return;
     self_->delayed_send(self_, delay_until(time, now()), message::Tick{time});

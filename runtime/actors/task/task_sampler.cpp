@@ -46,21 +46,16 @@ TaskSampler::TaskSampler(std::shared_ptr<JobBoard> board, const std::vector<bool
 }
 
 TaskSampler::~TaskSampler() {
-  {
-    const std::lock_guard lock(mutex_);
-    stopping_ = true;
-  }
-  woken_.notify_one();
+  stop_.set_value();
   thread_.join();
 }
 
 void TaskSampler::loop() {
   std::uint64_t last_busy = 0;  // round
-  std::unique_lock lock(mutex_);
   for (;; ++round_) {
     const std::uint64_t pause_us = kBetweenSamplesUs / 2 + hash_join(0, round_) % kBetweenSamplesUs;
     const std::chrono::microseconds pause(round_ - last_busy > kQuietRounds ? 5 * pause_us : pause_us);
-    if (woken_.wait_for(lock, pause, [this] { return stopping_; })) return;
+    if (stopped_.wait_for(pause) == std::future_status::ready) return;
     try {
       for (const std::uint32_t task : tasks_) {
         if (sample(board_->tasks[task])) last_busy = round_;

@@ -3,11 +3,10 @@
 // Processor time alone is not enough: on an overloaded machine, code that computes would look like code that blocks.
 #pragma once
 
-#include <condition_variable>
 #include <cstdint>
+#include <future>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <thread>
 #include <vector>
 
@@ -41,9 +40,8 @@ class TaskSampler {
   std::vector<std::uint32_t> tasks_;
   std::map<int, Contention> threads_;
   std::uint64_t round_ = 0;
-  std::mutex mutex_;
-  std::condition_variable woken_;
-  bool stopping_ = false;
+  std::promise<void> stop_;
+  std::future<void> stopped_ = stop_.get_future();
   std::thread thread_;
 };
 

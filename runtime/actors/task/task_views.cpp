@@ -11,6 +11,12 @@ constexpr Duration kCutBackoff{300'000};  // the backoff, so that a job with a l
 
 }  // namespace
 
+bool keeps_views(const Plan& plan, const Vertex& vertex) {
+  return std::ranges::any_of(vertex.nodes, [&](NodeId id) {
+    return plan.graph.nodes[id].kind == GraphNode::Kind::Sink && plan.graph.nodes[id].name.starts_with(kViewPrefix);
+  });
+}
+
 void TaskViewReader::find_views(const std::vector<TaskNode>& nodes) {
   views_.clear();
   for (const TaskNode& node : nodes) {

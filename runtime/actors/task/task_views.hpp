@@ -12,9 +12,13 @@
 
 #include <weir/dataflow/kept_view.hpp>
 #include <weir/dataflow/task_parts.hpp>
+#include <weir/graph/plan.hpp>
 #include <weir/wire/view_messages.hpp>
 
 namespace weir {
+
+/// Whether the tasks of a vertex hold a materialized view.
+bool keeps_views(const Plan& plan, const Vertex& vertex);
 
 namespace message {
 

@@ -1,5 +1,6 @@
 #include <weir/actors/part_writer_actor.hpp>
 
+#include <algorithm>
 #include <map>
 #include <set>
 
@@ -145,10 +146,8 @@ class PartWriter {
   }
 
   bool under_way(std::uint32_t task) const {
-    for (const auto& [number, request] : requests_) {
-      if (request.checkpoint == checkpoint_ && request.tasks.contains(task)) return true;
-    }
-    return false;
+    const auto has_it = [&](const auto& entry) { return entry.second.checkpoint == checkpoint_ && entry.second.tasks.contains(task); };
+    return std::ranges::any_of(requests_, has_it);
   }
 
   /// Whatever still comes in answer is ignored.

@@ -5,6 +5,7 @@
 #include <caf/all.hpp>
 
 #include <weir/actors/attempt.hpp>
+#include <weir/actors/guarded_handlers.hpp>
 #include <weir/actors/link_actor.hpp>
 #include <weir/actors/messages.hpp>
 #include <weir/actors/part_reader.hpp>
@@ -434,16 +435,12 @@ class Worker {
 
   void on_read_views(const message::Packet& packet) {
     const auto wanted = wire::decode<wire::ViewQuestion>(packet.bytes).or_throw();
-    const auto is_view = [&](NodeId id) {
-      const GraphNode& node = plan_->graph.nodes[id];
-      return node.kind == GraphNode::Kind::Sink && node.name.starts_with(kViewPrefix);
-    };
     wire::ViewAnswers read{wanted.request, wanted.asker};
     const bool shows = attempt_ && running_ && !retiring_ && !shadow_;
     if (shows && wanted.wants_cut) attempt_->tell_all(message::WantCut{});
     for (std::uint32_t task = 0; shows && !wanted.wants_cut && task < here_.size(); ++task) {
       if (!attempt_->tasks()[task] || (wanted.node != 0 && wanted.task != task)) continue;
-      if (std::ranges::none_of(plan_->vertices[plan_->tasks[task].vertex].nodes, is_view)) continue;
+      if (!keeps_views(*plan_, plan_->vertices[plan_->tasks[task].vertex])) continue;
       self_->send(attempt_->tasks()[task], message::ReadViews{wanted});
       ++read.announced;
     }
@@ -508,37 +505,17 @@ class Worker {
   std::vector<caf::actor> staying_;  // and the tasks that this keeps
 };
 
-template <class Message>
-auto handler(const std::shared_ptr<Worker>& worker, void (Worker::*on)(const Message&)) {
-  return [worker, on](const Message& message) { worker->guarded([&] { ((*worker).*on)(message); }); };
-}
-
 }  // namespace
 
 caf::behavior worker_actor(caf::event_based_actor* self, WorkerOptions options) {
-  // Owned by the behaviour's handlers; gone when the actor is.
   const auto worker = std::make_shared<Worker>(self, std::move(options));
-  self->set_down_handler([worker](const caf::down_msg& down) { worker->guarded([&] { worker->on_down(down); }); });
+  self->set_down_handler(guarded_handler(worker, &Worker::on_down));
   worker->start();
-  return {
-      handler(worker, &Worker::on_packet),
-      handler(worker, &Worker::on_connected),
-      handler(worker, &Worker::on_ready),
-      handler(worker, &Worker::on_failed),
-      handler(worker, &Worker::on_finished),
-      handler(worker, &Worker::on_completed),
-      handler(worker, &Worker::on_too_late),
-      handler(worker, &Worker::on_preloaded),
-      handler(worker, &Worker::on_keep),
-      handler(worker, &Worker::on_retired),
-      handler(worker, &Worker::on_seen),
-      handler(worker, &Worker::on_views_read),
-      handler(worker, &Worker::on_link_lost),
-      handler(worker, &Worker::on_linked),
-      handler(worker, &Worker::on_report_link),
-      [worker](ReportFigures) { worker->on_figures(); },
-      handler(worker, &Worker::on_checkpoint_wanted),
-  };
+  return guarded_handlers(worker, &Worker::on_packet, &Worker::on_connected, &Worker::on_ready, &Worker::on_failed, &Worker::on_finished,
+                          &Worker::on_completed, &Worker::on_too_late, &Worker::on_preloaded, &Worker::on_keep, &Worker::on_retired,
+                          &Worker::on_seen, &Worker::on_views_read, &Worker::on_link_lost, &Worker::on_linked, &Worker::on_report_link,
+                          &Worker::on_checkpoint_wanted)
+      .or_else([worker](ReportFigures) { worker->on_figures(); });
 }
 
 }  // namespace weir
