@@ -1,6 +1,5 @@
 #include <weir/consensus/log_storage.hpp>
 
-#include <cstring>
 #include <random>
 #include <string>
 #include <string_view>
@@ -102,14 +101,6 @@ std::optional<LogSnapshot> decode_snapshot(std::string_view text) {
   return snapshot;
 }
 
-std::uint64_t random_id() {
-  std::random_device device;
-  std::uint64_t id = 0;
-  // Positive as a signed number too: people and JSON read it.
-  while (id == 0) id = (static_cast<std::uint64_t>(device()) << 32 | device()) >> 1;
-  return id;
-}
-
 /// Makes data.mdb, with an identity from its first moment on.
 Result<void> make_file(const fs::path& directory) {
   const fs::path unfinished = directory / "data.mdb.new";
@@ -119,7 +110,7 @@ Result<void> make_file(const fs::path& directory) {
     auto environment = LmdbEnvironment::open(unfinished, lmdb_options());
     if (!environment.ok()) return environment.error();
     auto written = (*environment)->write(Durability::Now, [](LmdbTransaction& transaction) {
-      return put_sealed(transaction, kIdentityKey, as_span(encode(LogIdentity{.self = random_id()})));
+      return put_sealed(transaction, kIdentityKey, as_span(encode(LogIdentity{.self = draw_id()})));
     });
     if (!written.ok()) return written;
   }
@@ -143,6 +134,13 @@ Result<void> erase_entries(LmdbTransaction& transaction, std::uint64_t from, std
 constexpr std::uint64_t kNoEnd = ~std::uint64_t{0};
 
 }  // namespace
+
+std::uint64_t draw_id() {
+  std::random_device device;
+  std::uint64_t id = 0;
+  while (id == 0) id = (std::uint64_t{device()} << 32 | device()) >> 1;
+  return id;
+}
 
 Error LogStorage::damaged(const std::string& what) const {
   return {"the cluster's log in " + directory_.string() + " is damaged: " + what +

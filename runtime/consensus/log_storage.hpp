@@ -28,6 +28,9 @@
 
 namespace weir {
 
+/// Returns a random id for a member, a cluster or a node. It is never 0, and is positive as a signed number too: people and JSON read it.
+std::uint64_t draw_id();
+
 /// All that was stored, as a member starts with it. Entries are those from first_index on; with a snapshot some of them may
 /// be before its end.
 struct StoredLog {

@@ -55,10 +55,7 @@ Result<void> RaftServer::bootstrap() {
   if (!pristine.ok()) return pristine.error();
   if (identity().cluster != 0 || !*pristine)
     return Error{options_.directory.string() + " belongs to a cluster already: start it, or use an empty directory"};
-  std::random_device device;
-  std::uint64_t cluster = 0;
-  while (cluster == 0) cluster = (static_cast<std::uint64_t>(device()) << 32 | device()) >> 1;
-  return storage_->begin(cluster, encode_configuration({{identity().self, options_.address, Role::Voter}}));
+  return storage_->begin(draw_id(), encode_configuration({{identity().self, options_.address, Role::Voter}}));
 }
 
 Result<void> RaftServer::join(std::uint64_t cluster) {

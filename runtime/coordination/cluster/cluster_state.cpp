@@ -111,6 +111,12 @@ Result<ClusterState> ClusterState::of(Content content) {
   return state;
 }
 
+template <class Command>
+Result<Applied> ClusterState::on(const Command& command) {
+  const auto found = live_job(command.job);
+  return found ? on(**found, command) : found.error();
+}
+
 Result<Applied> ClusterState::apply(const ClusterCommand& command) {
   return std::visit([this](const auto& one) { return on(one); }, command);
 }
@@ -162,10 +168,7 @@ Result<Applied> ClusterState::on(const command::Submit& submit) {
   return Applied{Effect::Changed, id, {}};
 }
 
-Result<Applied> ClusterState::on(const command::BeginAttempt& begin) {
-  const auto found = live_job(begin.job);
-  if (!found) return found.error();
-  JobRecord& job = **found;
+Result<Applied> ClusterState::on(JobRecord& job, const command::BeginAttempt& begin) {
   const auto refused = [&](const std::string& why) {
     return Error{"attempt " + std::to_string(begin.attempt) + " of " + name_of(job) + why};
   };
@@ -190,10 +193,7 @@ Result<Applied> ClusterState::on(const command::BeginAttempt& begin) {
   return Applied{Effect::Changed, begin.job, {}};
 }
 
-Result<Applied> ClusterState::on(const command::CommitCheckpoint& commit) {
-  const auto found = live_job(commit.job);
-  if (!found) return found.error();
-  JobRecord& job = **found;
+Result<Applied> ClusterState::on(JobRecord& job, const command::CommitCheckpoint& commit) {
   const Manifest& manifest = commit.manifest;
   const std::string what = "checkpoint " + std::to_string(manifest.checkpoint) + " of " + name_of(job);
   if (manifest.attempt != job.attempt || job.attempt == 0) {
@@ -217,10 +217,7 @@ Result<Applied> ClusterState::on(const command::CommitCheckpoint& commit) {
   return Applied{Effect::Changed, commit.job, {}};
 }
 
-Result<Applied> ClusterState::on(const command::Wish& wish) {
-  const auto found = live_job(wish.job);
-  if (!found) return found.error();
-  JobRecord& job = **found;
+Result<Applied> ClusterState::on(JobRecord& job, const command::Wish& wish) {
   const std::string savepoint = wish.wish == JobWish::Savepoint ? wish.savepoint : "";
   if (wish.wish == job.wish && savepoint == job.savepoint) return Applied{Effect::Nothing, wish.job, {}};
   if (wish.wish == JobWish::Savepoint && savepoint.empty()) return Error{name_of(job) + " needs a directory for its savepoint"};
@@ -235,10 +232,7 @@ Result<Applied> ClusterState::on(const command::Wish& wish) {
   return Applied{Effect::Changed, wish.job, {}};
 }
 
-Result<Applied> ClusterState::on(const command::EndJob& end) {
-  const auto found = live_job(end.job);
-  if (!found) return found.error();
-  JobRecord& job = **found;
+Result<Applied> ClusterState::on(JobRecord& job, const command::EndJob& end) {
   if (end.attempt != job.attempt) {
     return Error{"attempt " + std::to_string(end.attempt) + " cannot end " + name_of(job) + ", which is at attempt " + std::to_string(job.attempt)};
   }
@@ -289,10 +283,7 @@ Result<Applied> ClusterState::on(const command::ForgetNode& forget) {
   return Applied{Effect::Changed, 0, {forget.node}};
 }
 
-Result<Applied> ClusterState::on(const command::TakeSavepoint& take) {
-  const auto found = live_job(take.job);
-  if (!found) return found.error();
-  JobRecord& job = **found;
+Result<Applied> ClusterState::on(JobRecord& job, const command::TakeSavepoint& take) {
   if (take.directory.empty()) return Error{name_of(job) + " needs a directory for its savepoint"};
   if (job.wish != JobWish::Run)
     return Error{name_of(job) + " is already " + std::string(text_of(job.wish)) + ", and will not keep running"};
@@ -305,11 +296,9 @@ Result<Applied> ClusterState::on(const command::TakeSavepoint& take) {
   return Applied{Effect::Changed, take.job, {}};
 }
 
-Result<Applied> ClusterState::on(const command::SavepointTaken& taken) {
-  const auto found = live_job(taken.job);
-  if (!found) return found.error();
-  std::optional<LiveSavepoint>& savepoint = (*found)->live_savepoint;
-  if (!savepoint || savepoint->directory != taken.directory) return Error{name_of(**found) + " has no savepoint in " + taken.directory};
+Result<Applied> ClusterState::on(JobRecord& job, const command::SavepointTaken& taken) {
+  std::optional<LiveSavepoint>& savepoint = job.live_savepoint;
+  if (!savepoint || savepoint->directory != taken.directory) return Error{name_of(job) + " has no savepoint in " + taken.directory};
   if (savepoint->over) return Applied{Effect::Nothing, taken.job, {}};
   savepoint = LiveSavepoint{taken.directory, {}, true, taken.error};
   return Applied{Effect::Changed, taken.job, {}};
@@ -342,14 +331,8 @@ Result<Applied> ClusterState::change_job(JobRecord& job, const command::ChangeJo
   return add_change(job, change);
 }
 
-Result<Applied> ClusterState::on(const command::EndChange& end) {
-  const auto found = live_job(end.job);
-  return found ? undo_change(**found, end) : found.error();
-}
+Result<Applied> ClusterState::on(JobRecord& job, const command::EndChange& end) { return undo_change(job, end); }
 
-Result<Applied> ClusterState::on(const command::EnterStage& enter) {
-  const auto found = live_job(enter.job);
-  return found ? enter_stage(**found, enter) : found.error();
-}
+Result<Applied> ClusterState::on(JobRecord& job, const command::EnterStage& enter) { return enter_stage(job, enter); }
 
 }  // namespace weir

@@ -279,18 +279,21 @@ class ClusterState {
 
  private:
   Result<Applied> on(const command::Submit& submit);
-  Result<Applied> on(const command::BeginAttempt& begin);
-  Result<Applied> on(const command::CommitCheckpoint& commit);
-  Result<Applied> on(const command::Wish& wish);
-  Result<Applied> on(const command::EndJob& end);
   Result<Applied> on(const command::ForgetJob& forget);
   Result<Applied> on(const command::AdmitNode& admit);
   Result<Applied> on(const command::ForgetNode& forget);
-  Result<Applied> on(const command::TakeSavepoint& take);
-  Result<Applied> on(const command::SavepointTaken& taken);
   Result<Applied> on(const command::ChangeJob& change);
-  Result<Applied> on(const command::EndChange& end);
-  Result<Applied> on(const command::EnterStage& enter);
+  /// All other commands apply to a job that has not ended.
+  template <class Command>
+  Result<Applied> on(const Command& command);
+  Result<Applied> on(JobRecord& job, const command::BeginAttempt& begin);
+  Result<Applied> on(JobRecord& job, const command::CommitCheckpoint& commit);
+  Result<Applied> on(JobRecord& job, const command::Wish& wish);
+  Result<Applied> on(JobRecord& job, const command::EndJob& end);
+  Result<Applied> on(JobRecord& job, const command::TakeSavepoint& take);
+  Result<Applied> on(JobRecord& job, const command::SavepointTaken& taken);
+  Result<Applied> on(JobRecord& job, const command::EndChange& end);
+  Result<Applied> on(JobRecord& job, const command::EnterStage& enter);
 
   Result<JobRecord*> live_job(JobId id);
   Result<Applied> change_job(JobRecord& job, const command::ChangeJob& change) const;

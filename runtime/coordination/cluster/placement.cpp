@@ -1,7 +1,6 @@
 #include <weir/coordination/placement.hpp>
 
 #include <algorithm>
-#include <optional>
 #include <tuple>
 
 #include <weir/base/hash.hpp>

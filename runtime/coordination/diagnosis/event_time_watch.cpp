@@ -1,7 +1,6 @@
 #include <weir/coordination/event_time_watch.hpp>
 
 #include <algorithm>
-#include <utility>
 
 #include <weir/coordination/phrases.hpp>
 

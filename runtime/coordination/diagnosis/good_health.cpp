@@ -1,7 +1,6 @@
 #include <weir/coordination/good_health.hpp>
 
 #include <algorithm>
-#include <cmath>
 
 #include <weir/coordination/bad_field_watch.hpp>
 #include <weir/coordination/phrases.hpp>

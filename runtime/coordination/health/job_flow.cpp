@@ -1,7 +1,6 @@
 #include <weir/coordination/job_flow.hpp>
 
 #include <algorithm>
-#include <cmath>
 #include <functional>
 #include <limits>
 
@@ -76,7 +75,7 @@ api::TaskFlow task_flow(const JobPicture& picture, const TaskSpan& span) {
 
 api::OperatorFlow operator_flow(const ShapeOperator& op, const OperatorSum& sum) {
   using Kind = GraphNode::Kind;
-  api::OperatorFlow flow{op.name, op.kind == Kind::Source ? "source" : op.kind == Kind::Sink ? "sink" : "operator"};
+  api::OperatorFlow flow{op.name, kind_name(op.kind)};
   if (!sum.known) return flow;
   if (op.kind != Kind::Source) flow.in_per_s = sum.in_per_s;
   if (op.kind != Kind::Sink) flow.out_per_s = sum.out_per_s;

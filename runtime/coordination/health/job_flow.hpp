@@ -22,4 +22,9 @@ std::optional<api::LagInfo> lag_of(const JobPicture& picture);
 /// Fills in a step's vertices and values.
 void put_values(HistoryStep& step, const JobFlow& flow, const JobObservation& job);
 
+/// The name of a kind of operator in the HTTP API.
+inline std::string kind_name(GraphNode::Kind kind) {
+  return kind == GraphNode::Kind::Source ? "source" : kind == GraphNode::Kind::Sink ? "sink" : "operator";
+}
+
 }  // namespace weir::diagnosis

@@ -6,6 +6,7 @@
 #include <set>
 
 #include <weir/base/operator_warning.hpp>
+#include <weir/base/text_input.hpp>
 #include <weir/state/state_key.hpp>
 
 namespace weir {
@@ -21,36 +22,30 @@ bool holds_reals(const Schema& schema) {
          std::ranges::any_of(schema.fields, [](const auto& field) { return holds_reals(field.second); });
 }
 
-bool skip_word(std::string_view& text, std::string_view word) {
-  if (!text.starts_with(word)) return false;
-  text.remove_prefix(word.size());
-  return true;
-}
-
 /// Parses and consumes a shape that key_shape() wrote.
-Schema take_shape(std::string_view& text) {
+Schema take_shape(TextInput& text) {
   Schema shape;
   const auto take_part = [&](Kind kind) {
     shape.kind = kind;
     shape.fields.emplace_back("", take_shape(text));
   };
-  if (skip_word(text, "text")) {
+  if (text.take("text")) {
     shape.kind = Kind::Text;
-  } else if (skip_word(text, "float")) {
+  } else if (text.take("float")) {
     shape.kind = Kind::Float64;
-  } else if (skip_word(text, "integer")) {
+  } else if (text.take("integer")) {
     shape.kind = Kind::UInt64;
-  } else if (skip_word(text, "optional ")) {
+  } else if (text.take("optional ")) {
     take_part(Kind::Optional);
-  } else if (skip_word(text, "list of ")) {
+  } else if (text.take("list of ")) {
     take_part(Kind::List);
-  } else if (skip_word(text, "map of ")) {
+  } else if (text.take("map of ")) {
     take_part(Kind::Map);
-    if (skip_word(text, " to ")) take_part(Kind::Map);
-  } else if (skip_word(text, "(")) {
-    for (; !skip_word(text, ")"); skip_word(text, ", ")) take_part(Kind::Tuple);
+    if (text.take(" to ")) take_part(Kind::Map);
+  } else if (text.take("(")) {
+    for (; !text.take(")"); text.take(", ")) take_part(Kind::Tuple);
   } else {
-    throw Failure("the checkpoint is corrupt: invalid key type: " + std::string(text));
+    throw Failure("the checkpoint is corrupt: invalid key type: " + std::string(text.rest));
   }
   return shape;
 }
@@ -172,7 +167,7 @@ void unite_nan_keys(const std::string& name, StoredOperator& op) {
   }
   const auto is_real = [](const StateChunk* chunk) { return has_real_keys(chunk->kind, chunk->schema); };
   op.scattered = !shape.empty() || std::ranges::any_of(keyed, is_real);
-  if (std::string_view text = shape; !text.empty()) rewrite_state_keys(name, keyed, take_shape(text));
+  if (TextInput text{shape}; !shape.empty()) rewrite_state_keys(name, keyed, take_shape(text));
 }
 
 }  // namespace weir
