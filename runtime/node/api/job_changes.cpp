@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <charconv>
 #include <cmath>
-#include <set>
 
 #include <weir/base/nearest_word.hpp>
 #include <weir/base/text.hpp>

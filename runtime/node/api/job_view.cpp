@@ -4,22 +4,15 @@
 #include <array>
 #include <map>
 
+#include <weir/base/hex.hpp>
 #include <weir/base/text.hpp>
+#include <weir/coordination/job_flow.hpp>
 #include <weir/coordination/part_chains.hpp>
 
 #include <weir/node/operator_report.hpp>
 
 namespace weir {
 namespace {
-
-std::string text_of(GraphNode::Kind kind) {
-  switch (kind) {
-    case GraphNode::Kind::Source: return "source";
-    case GraphNode::Kind::Operator: return "operator";
-    case GraphNode::Kind::Sink: return "sink";
-  }
-  return "operator";
-}
 
 api::CheckpointInfo checkpoint_info(const Manifest& manifest) {
   api::CheckpointInfo info;
@@ -109,9 +102,8 @@ std::vector<api::LiveOptionInfo> live_options_of(const JobShape& shape, const Jo
 }  // namespace
 
 std::string text_of_node(ClusterNodeId id) {
-  constexpr std::string_view kDigits = "0123456789abcdef";
   std::string text(16, '0');
-  for (auto digit = text.rbegin(); digit != text.rend(); ++digit, id >>= 4) *digit = kDigits[id & 15];
+  for (auto digit = text.rbegin(); digit != text.rend(); ++digit, id >>= 4) *digit = kHexDigits[id & 15];
   return text;
 }
 
@@ -172,7 +164,7 @@ api::PlanInfo plan_info(const LiveJob* live) {
   const JobShape& shape = *live->shape;
   for (std::uint32_t id = 0; id < shape.vertices.size(); ++id) {
     api::VertexInfo vertex{id, shape.vertex_name(id), shape.vertices[id].parallelism, {}};
-    for (const ShapeOperator& one : shape.vertices[id].operators) vertex.operators.push_back({one.name, text_of(one.kind)});
+    for (const ShapeOperator& one : shape.vertices[id].operators) vertex.operators.push_back({one.name, diagnosis::kind_name(one.kind)});
     plan.vertices.push_back(std::move(vertex));
   }
   for (const ShapeEdge& edge : shape.edges) plan.edges.push_back({edge.from, edge.to, std::string(name_of(edge.routing))});

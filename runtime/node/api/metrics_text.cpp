@@ -4,6 +4,8 @@
 #include <charconv>
 #include <cmath>
 
+#include <weir/encoding/utf8.hpp>
+
 namespace weir {
 namespace {
 
@@ -18,28 +20,12 @@ void append_escaped(std::string& out, std::string_view value) {
   }
 }
 
-/// The length of the UTF-8 sequence that the text begins with; 0 when it begins with none.
-std::size_t sequence_length(std::string_view text) {
-  const auto byte = [&](std::size_t i) { return static_cast<unsigned char>(text[i]); };
-  const unsigned char first = byte(0);
-  if (first < 0x80) return 1;
-  const std::size_t length = first >= 0xf0 ? 4 : first >= 0xe0 ? 3 : 2;
-  if (first < 0xc2 || first > 0xf4 || text.size() < length) return 0;
-  for (std::size_t i = 1; i < length; ++i) {
-    if ((byte(i) & 0xc0) != 0x80) return 0;
-  }
-  const bool overlong = (first == 0xe0 && byte(1) < 0xa0) || (first == 0xf0 && byte(1) < 0x90);
-  const bool beyond = (first == 0xed && byte(1) >= 0xa0) || (first == 0xf4 && byte(1) >= 0x90);
-  return overlong || beyond ? 0 : length;
-}
-
 std::string as_utf8(std::string_view text) {
   std::string out;
   while (!text.empty()) {
-    const std::size_t length = sequence_length(text);
-    if (length == 0) out += '?';
-    else out += text.substr(0, length);
-    text.remove_prefix(length == 0 ? 1 : length);
+    const auto [size, is_character] = utf8_prefix(text);
+    out += is_character ? text.substr(0, size) : "?";
+    text.remove_prefix(is_character ? size : 1);
   }
   return out;
 }

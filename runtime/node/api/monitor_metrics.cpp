@@ -1,6 +1,7 @@
 #include <weir/node/monitor_metrics.hpp>
 
 #include <deque>
+#include <map>
 #include <optional>
 #include <string>
 
@@ -127,6 +128,38 @@ Sampled bytes_of_edges(const std::vector<Edge>& edges) {
   return sum;
 }
 
+void write_task_totals(const Measured<wire::TaskFigures>& tasks, std::int64_t now_ms) {
+  using Figures = wire::TaskFigures;
+  const auto number = [&](std::string_view name, std::string_view help, std::uint64_t Figures::* member) {
+    tasks.one(name, help, [member](const Figures& task) { return Sampled(task.*member); });
+  };
+  const auto seconds = [&](std::string_view name, std::string_view help, std::uint64_t Figures::* ns) {
+    tasks.one(name, help, [ns](const Figures& task) { return Sampled(seconds_of_ns(task.*ns)); });
+  };
+  number("weir_task_records_in_total", "Records that the task received from other tasks.", &Figures::records_in);
+  number("weir_task_records_out_total", "Records that the task sent to other tasks.", &Figures::records_out);
+  number("weir_task_records_read_total", "Records that the task's source read.", &Figures::records_read);
+  number("weir_task_records_written_total", "Records that the task's sinks wrote.", &Figures::records_written);
+  number("weir_task_records_dropped_total", "Records that were dropped on unconsumed outputs of the task, excluding late records.",
+         &Figures::records_dropped);
+  seconds("weir_task_busy_seconds_total", "Time that the task was busy.", &Figures::busy_ns);
+  seconds("weir_task_held_back_seconds_total", "Time that the task was backpressured.", &Figures::held_back_ns);
+  seconds("weir_task_idle_seconds_total", "Time that the task waited for input.", &Figures::idle_ns);
+  seconds("weir_task_full_seconds_total", "Time that the task accepted no input because its asynchronous operator or its sink was full.",
+          &Figures::refusing_ns);
+  seconds("weir_task_async_used_seconds_total", "Time weighted by the fraction of capacity that the task's asynchronous operator used.",
+          &Figures::capacity_used_ns);
+  seconds("weir_task_longest_pause_seconds", "The longest single step of a snapshot, in this attempt.", &Figures::longest_pause_ns);
+  tasks.one("weir_task_blocked", "Whether the task is backpressured.", [](const Figures& task) { return Sampled(task.blocked ? 1 : 0); });
+  number("weir_task_state_bytes", "Size of the task's state.", &Figures::state_bytes);
+  tasks.one("weir_task_watermark_lag_seconds",
+            "How far the task's watermark is behind the clock; absent while it has none and after the end.",
+            [now_ms](const Figures& task) -> Sampled {
+              if (task.watermark_ms == EventTime::min().ms || task.watermark_ms == EventTime::max().ms) return {};
+              return (static_cast<double>(now_ms) - static_cast<double>(task.watermark_ms)) / 1e3;
+            });
+}
+
 void write_task_flow(MetricsText& text, const Measured<wire::TaskFigures>& tasks) {
   using Task = const wire::TaskFigures&;
   tasks.each("weir_task_time_seconds_total", "The task's time, broken down by activity.", [&](const Labels& labels, Task task) {
@@ -200,9 +233,30 @@ void write_operator_flow(const Measured<OperatorProfile>& operators) {
                 [](One one) { return one.calls ? Sampled(one.calls->under_way) : std::nullopt; });
 }
 
+/// The metrics that job code defines: one family for all of a kind and name.
+using OwnMetrics = std::map<std::pair<MetricKind, std::string>, std::vector<std::pair<Labels, const MetricFigures*>>>;
+
+/// The kind is part of the family's name, since two jobs may each give the same name to another kind.
+void write_own_metrics(MetricsText& text, const OwnMetrics& families) {
+  using Type = MetricsText::Type;
+  for (const auto& [family, samples] : families) {
+    const auto& [kind, name] = family;
+    const std::string help = "The " + std::string(name_of(kind)) + " '" + name + "', which is defined by job code.";
+    switch (kind) {
+      case MetricKind::Counter: text.family("weir_counter_" + name + "_total", Type::Counter, help); break;
+      case MetricKind::Gauge: text.family("weir_gauge_" + name, Type::Gauge, help); break;
+      case MetricKind::Histogram: text.family("weir_histogram_" + name, Type::Histogram, help); break;
+    }
+    for (const auto& [labels, metric] : samples) {
+      if (kind == MetricKind::Histogram) text.sample(labels, {metric->bounds, metric->buckets, metric->value});
+      else text.sample(labels, kind == MetricKind::Gauge ? metric->value : static_cast<double>(metric->count));
+    }
+  }
+}
+
 /// The jobs, workers, tasks and operators that have samples, and the storage for their labels.
 struct MeasuredJobs {
-  explicit MeasuredJobs(MetricsText& text) : jobs(text), workers(text), tasks(text), task_rates(text), operators(text) {}
+  explicit MeasuredJobs(MetricsText& text) : jobs(text), workers(text), tasks(text), task_rates(text), operators(text), late(text) {}
 
   void add(JobReadings read) {
     const JobReadings& job = readings.emplace_back(std::move(read));
@@ -221,6 +275,11 @@ struct MeasuredJobs {
       tasks.add(labels, task);
       if (job.watched != nullptr) task_rates.add(labels, flows.emplace_back(job.watched->monitor().task(number)));
       for (const OperatorProfile& one : task.chain) operators.add(with_label(labels, "operator", one.name), one);
+      for (const OperatorFigures& one : task.operators) {
+        const Labels of_operator = with_label(labels, "operator", one.name);
+        if (one.late) late.add(of_operator, *one.late);
+        for (const MetricFigures& metric : one.metrics) own[{metric.kind, metric.name}].emplace_back(of_operator, &metric);
+      }
     }
   }
   std::string_view keep(std::string text) { return texts.emplace_back(std::move(text)); }
@@ -233,6 +292,8 @@ struct MeasuredJobs {
   Measured<wire::TaskFigures> tasks;
   Measured<api::TaskFlow> task_rates;
   Measured<OperatorProfile> operators;
+  Measured<std::uint64_t> late;
+  OwnMetrics own;
 };
 
 }  // namespace
@@ -277,12 +338,16 @@ void write_monitor_metrics(MetricsText& text, const JobHost& host) {
     }
     all.add(std::move(job));
   }
+  write_task_totals(all.tasks, host.now_ms());
   write_job_health(text, all.jobs);
   write_job_checkpoints(all.jobs, host.now_ms());
   write_workers(all.workers);
   write_task_flow(text, all.tasks);
   write_task_rates(text, all.task_rates);
   write_operator_flow(all.operators);
+  all.late.one("weir_operator_records_late_total", "Late records that the operator dropped because nothing reads them.",
+               [](std::uint64_t records) { return Sampled(records); });
+  write_own_metrics(text, all.own);
 }
 
 }  // namespace weir

@@ -1,4 +1,4 @@
-// The part of /metrics that is about health, lag, time by state, operators and machines. Pure.
+// The part of /metrics that is about health, lag, tasks, operators and machines. Pure.
 #pragma once
 
 #include <cstdint>

@@ -6,6 +6,8 @@
 #include <tuple>
 #include <utility>
 
+#include <weir/encoding/ascii.hpp>
+
 namespace weir {
 namespace {
 
@@ -14,16 +16,13 @@ constexpr std::size_t kMostKindsOfJob = 200;
 constexpr std::size_t kLinesOfKind = 3;
 constexpr std::size_t kRecentLineBytes = 500;
 
-bool is_ascii_digit(char c) { return c >= '0' && c <= '9'; }
-bool is_ascii_letter(char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z'); }
-
 /// Returns the level and the text with '#' for each number. Digits after a letter belong to a name, as in node 'n2'.
 std::string pattern_of(const wire::RecentLine& line) {
   std::string pattern = line.level + ' ';
   bool in_name = false;
   for (const char c : line.text) {
-    in_name = is_ascii_letter(c) || (in_name && is_ascii_digit(c));
-    if (in_name || !is_ascii_digit(c)) pattern += c;
+    in_name = ascii::is_letter(c) || (in_name && ascii::is_digit(c));
+    if (in_name || !ascii::is_digit(c)) pattern += c;
     else if (pattern.back() != '#') pattern += '#';
   }
   return pattern;

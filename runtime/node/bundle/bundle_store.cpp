@@ -21,8 +21,6 @@ Error no_id(std::string_view id) {
   return Error{"'" + std::string(id.substr(0, 80)) + "' is not a bundle id: expected a SHA-256 hash of 64 lower-case hex digits"};
 }
 
-Error failed(const std::string& what, const std::filesystem::path& file) { return Error{what + " " + file.string() + ": " + std::strerror(errno)}; }
-
 BundleError wrong(std::string why) { return {{std::move(why)}, BundleError::Fault::Bundle}; }
 
 /// `error` as errno has it; a limit to the size of files is a want of room too.
@@ -140,7 +138,7 @@ Result<std::string> BundleStore::read(std::string_view id, std::uint64_t offset,
   std::string piece(offset < *whole ? static_cast<std::size_t>(std::min<std::uint64_t>(bytes, *whole - offset)) : 0, '\0');
   std::ifstream in(file(id), std::ios::binary);
   if (!in.seekg(static_cast<std::streamoff>(std::min(offset, *whole))) || !in.read(piece.data(), static_cast<std::streamsize>(piece.size()))) {
-    return failed("cannot read bundle", file(id));
+    return Error{"cannot read bundle " + file(id).string() + ": " + std::strerror(errno)};
   }
   return piece;
 }

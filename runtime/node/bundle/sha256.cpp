@@ -1,19 +1,20 @@
 #include <weir/node/sha256.hpp>
 
-#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <cstring>
 #include <fstream>
+#include <span>
 #include <vector>
 
 #include <openssl/evp.h>
+
+#include <weir/base/hex.hpp>
 
 namespace weir {
 namespace {
 
 constexpr std::size_t kPieceBytes = 256 << 10;
-constexpr std::string_view kDigits = "0123456789abcdef";
 
 }  // namespace
 
@@ -31,12 +32,7 @@ std::string Sha256::text() {
   std::array<unsigned char, EVP_MAX_MD_SIZE> bytes{};
   unsigned int size = 0;
   WEIR_CHECK(EVP_DigestFinal_ex(context_, bytes.data(), &size) == 1, "a hash is finished once");
-  std::string text;
-  for (unsigned int i = 0; i < size; ++i) {
-    text += kDigits[bytes[i] >> 4];
-    text += kDigits[bytes[i] & 15];
-  }
-  return text;
+  return hex_text(std::span(bytes.data(), size));
 }
 
 Result<std::string> sha256_of(const std::filesystem::path& file) {
@@ -55,8 +51,6 @@ Result<std::string> sha256_of(const std::filesystem::path& file) {
   return hash.text();
 }
 
-bool is_sha256(std::string_view text) {
-  return text.size() == 64 && std::all_of(text.begin(), text.end(), [](char c) { return kDigits.find(c) != std::string_view::npos; });
-}
+bool is_sha256(std::string_view text) { return text.size() == 64 && text.find_first_not_of(kHexDigits) == std::string_view::npos; }
 
 }  // namespace weir

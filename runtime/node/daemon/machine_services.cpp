@@ -26,7 +26,7 @@ MachineServices::MachineServices(MachineServicesOptions options, BundleStore bun
 void MachineServices::start_worker(JobId job, std::uint64_t attempt, const std::string& name) {
   if (const auto secret = machine_secret(); !secret) options_.log->error("{}", secret.error().message);  // which the worker needs
   std::vector<std::string> command = options_.worker;
-  for (const std::string& word : {std::string("--job"), std::to_string(job), std::string("--attempt"), std::to_string(attempt)}) command.push_back(word);
+  command.insert(command.end(), {"--job", std::to_string(job), "--attempt", std::to_string(attempt)});
   log(Level::Info, "job " + std::to_string(job) + " (" + name + "): starting a worker for attempt " + std::to_string(attempt));
   workers_.start(job, attempt, std::move(command), [this, job, name](const std::string& line) {
     if (!line.empty()) recent_.add({SystemClock().now().ms, job, name, std::string(level_of_output(line)), line});
@@ -38,11 +38,8 @@ void MachineServices::kill_worker(JobId job, std::uint64_t attempt, const std::s
 }
 
 Result<void> MachineServices::keep_bundle(const std::string& sha256, std::string_view bytes) {
-  bool given = false;
-  const BundlePieces whole = [&]() -> Result<std::optional<std::string>> {
-    if (std::exchange(given, true)) return std::optional<std::string>();
-    return std::optional<std::string>(bytes);
-  };
+  std::optional<std::string> piece(bytes);
+  const BundlePieces whole = [&]() -> Result<std::optional<std::string>> { return std::exchange(piece, std::nullopt); };
   auto kept = bundles_.put(whole, {.expected = sha256});
   if (!kept) return kept.error();
   return {};
@@ -64,14 +61,9 @@ void MachineServices::set_log_level(const std::string& level) {
 }
 
 void MachineServices::log(Level level, const std::string& line) {
-  const char* name = level == Level::Error ? "error" : level == Level::Warning ? "warning" : "info";
+  const char* name = level == Level::Error ? "error" : level == Level::Warning ? "warning" : level == Level::Info ? "info" : "debug";
   if (level != Level::Debug) recent_.add(line_of_node(SystemClock().now().ms, name, line));
-  switch (level) {
-    case Level::Debug: return options_.log->debug("{}", line);
-    case Level::Info: return options_.log->info("{}", line);
-    case Level::Warning: return options_.log->warn("{}", line);
-    case Level::Error: return options_.log->error("{}", line);
-  }
+  options_.log->log(spdlog::level::from_str(name), "{}", line);
 }
 
 }  // namespace weir

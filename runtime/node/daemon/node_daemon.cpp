@@ -80,9 +80,7 @@ ActorProcessOptions process_options(const NodeOptions& options) {
 std::vector<std::string> worker_command(const NodeOptions& options, const std::string& program) {
   std::vector<std::string> command{program, "worker", "--node", to_text(options.listen)};
   const auto add = [&](const char* option, const std::string& value) {
-    if (value.empty()) return;
-    command.emplace_back(option);
-    command.push_back(value);
+    if (!value.empty()) command.insert(command.end(), {option, value});
   };
   add("--tls-certificate", options.tls.certificate.string());
   add("--tls-key", options.tls.key.string());

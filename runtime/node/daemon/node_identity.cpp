@@ -3,27 +3,18 @@
 #include <algorithm>
 #include <fstream>
 #include <iomanip>
-#include <random>
 #include <set>
 #include <sstream>
 
 #include <weir/base/clock.hpp>
 #include <weir/base/durable_file.hpp>
+#include <weir/consensus/log_storage.hpp>
 
 namespace weir {
 namespace {
 
 Error cannot(const std::filesystem::path& file, const std::string& what, const std::string& why) {
   return Error{file.string() + " cannot be " + what + ": " + why};
-}
-
-/// Random and never 0; below 2^63, for those who count with signed numbers.
-ClusterNodeId draw_id() {
-  std::random_device random;
-  for (;;) {
-    const std::uint64_t id = (std::uint64_t{random()} << 32 | random()) >> 1;
-    if (id != 0) return id;
-  }
 }
 
 Result<void> write_identity(const std::filesystem::path& data, const NodeIdentity& identity) {

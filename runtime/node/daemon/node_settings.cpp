@@ -130,37 +130,29 @@ std::vector<NodeSetting> make_settings() {
   using O = NodeOptions;
   const auto text = [](const std::string& value) { return value; };
   return {
-      address("listen", kNodePort, "cluster address, for other nodes and workers", [](O& o) -> auto& { return o.listen; }),
-      address("http", kHttpPort, "address of the HTTP API", [](O& o) -> auto& { return o.http; }),
-      setting<std::optional<Address>>(
-          "postgres", "HOST:PORT", "address at which PostgreSQL clients read materialized views; empty: none",
-          [](O& o) -> auto& { return o.postgres; }, parse_postgres,
-          [](const std::optional<Address>& value) { return value ? to_text(*value) : ""; }),
-      path("data", "DIR", "directory of the node's identity, bundles, checkpoints and logs", [](O& o) -> auto& { return o.data; }),
+      address("listen", kNodePort, "cluster address, for other nodes and workers", &O::listen),
+      address("http", kHttpPort, "address of the HTTP API", &O::http),
+      setting<std::optional<Address>>("postgres", "HOST:PORT", "address at which PostgreSQL clients read materialized views; empty: none",
+                                      &O::postgres, parse_postgres,
+                                      [](const std::optional<Address>& value) { return value ? to_text(*value) : ""; }),
+      path("data", "DIR", "directory of the node's identity, bundles, checkpoints and logs", &O::data),
       setting<std::vector<std::string>>(
           "join", "HOST:PORT,...",
           "seed nodes, of which one is enough; empty: start a new cluster; with this node first: start one if the others have none",
-          [](O& o) -> auto& { return o.join; }, parse_addresses, [](const std::vector<std::string>& value) { return joined(value, ","); },
-          Kind::List),
-      setting<std::string>(
-          "name", "NAME", "node name; empty: its cluster address", [](O& o) -> auto& { return o.name; }, parse_name, text),
-      number(
-          "slots", "task slots; each holds one task of every operator of a job; 0: one per core", [](O& o) -> auto& { return o.slots; }, 0),
+          &O::join, parse_addresses, [](const std::vector<std::string>& value) { return joined(value, ","); }, Kind::List),
+      setting<std::string>("name", "NAME", "node name; empty: its cluster address", &O::name, parse_name, text),
+      number("slots", "task slots; each holds one task of every operator of a job; 0: one per core", &O::slots, 0),
       setting<bool>(
-          "coordinator", "true|false", "whether the node may lead the cluster", [](O& o) -> auto& { return o.eligible; }, parse_flag,
+          "coordinator", "true|false", "whether the node may lead the cluster", &O::eligible, parse_flag,
           [](bool value) { return value ? "true" : "false"; }, Kind::Flag),
-      number(
-          "replication", "copies of each checkpoint part, at most one per node", [](O& o) -> auto& { return o.replication; }, 1),
-      time("heartbeat", "time between heartbeats to other nodes", [](O& o) -> auto& { return o.heartbeat; }),
-      time("node_timeout", "time without a heartbeat after which a node is considered dead", [](O& o) -> auto& { return o.node_timeout; }),
-      time(
-          "drain_timeout", "time to hand over jobs, checkpoint copies, leadership and vote at shutdown; 0: exit at once",
-          [](O& o) -> auto& { return o.drain_timeout; }, Duration(0)),
-      path("token_file", "FILE", "file with the access token for HTTP requests; empty: no token is required",
-           [](O& o) -> auto& { return o.token_file; }),
-      setting<LogLevel>(
-          "log_level", joined(kLevels, "|"), "lowest level that is logged", [](O& o) -> auto& { return o.log_level; }, parse_level,
-          [](LogLevel value) { return kLevels[static_cast<std::size_t>(value)]; }),
+      number("replication", "copies of each checkpoint part, at most one per node", &O::replication, 1),
+      time("heartbeat", "time between heartbeats to other nodes", &O::heartbeat),
+      time("node_timeout", "time without a heartbeat after which a node is considered dead", &O::node_timeout),
+      time("drain_timeout", "time to hand over jobs, checkpoint copies, leadership and vote at shutdown; 0: exit at once",
+           &O::drain_timeout, Duration(0)),
+      path("token_file", "FILE", "file with the access token for HTTP requests; empty: no token is required", &O::token_file),
+      setting<LogLevel>("log_level", joined(kLevels, "|"), "lowest level that is logged", &O::log_level, parse_level,
+                        [](LogLevel value) { return kLevels[static_cast<std::size_t>(value)]; }),
       path("tls.certificate", "FILE", "the node's certificate, PEM", [](O& o) -> auto& { return o.tls.certificate; }),
       path("tls.key", "FILE", "the node's private key, PEM", [](O& o) -> auto& { return o.tls.key; }),
       path("tls.ca", "FILE", "the cluster's CA certificate, PEM", [](O& o) -> auto& { return o.tls.ca; }),

@@ -1,9 +1,8 @@
 // Runs a function on a dedicated thread, immediately and again after each pause. The destructor waits for the current call.
 #pragma once
 
-#include <condition_variable>
 #include <functional>
-#include <mutex>
+#include <future>
 #include <thread>
 #include <utility>
 
@@ -16,11 +15,7 @@ class RepeatingThread {
   /// `work` must not throw.
   RepeatingThread(Duration pause, std::function<void()> work) : pause_(pause), work_(std::move(work)), thread_([this] { loop(); }) {}
   ~RepeatingThread() {
-    {
-      const std::lock_guard lock(mutex_);
-      stopped_ = true;
-    }
-    woken_.notify_all();
+    stop_.set_value();
     thread_.join();
   }
   RepeatingThread(const RepeatingThread&) = delete;
@@ -28,18 +23,15 @@ class RepeatingThread {
 
  private:
   void loop() {
-    for (;;) {
+    do {
       work_();
-      std::unique_lock lock(mutex_);
-      if (woken_.wait_for(lock, pause_, [this] { return stopped_; })) return;
-    }
+    } while (stopped_.wait_for(pause_) == std::future_status::timeout);
   }
 
   Duration pause_;
   std::function<void()> work_;
-  std::mutex mutex_;
-  std::condition_variable woken_;
-  bool stopped_ = false;
+  std::promise<void> stop_;
+  std::future<void> stopped_ = stop_.get_future();
   std::thread thread_;
 };
 

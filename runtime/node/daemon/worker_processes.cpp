@@ -101,8 +101,7 @@ class WorkerProcesses::Thread {
       const std::lock_guard lock(mutex_);
       tasks_.push_back(std::move(task));
     }
-    const std::uint64_t one = 1;
-    (void)!::write(wake_.get(), &one, sizeof one);
+    ::eventfd_write(wake_.get(), 1);
   }
 
   void start(JobId job, std::uint64_t attempt, const std::vector<std::string>& command, const Wrote& wrote) {
@@ -242,10 +241,7 @@ class WorkerProcesses::Thread {
       watched.push_back({worker.output.get(), POLLIN, 0});
     }
     if (::poll(watched.data(), watched.size(), -1) < 0) return;  // interrupted
-    if (watched[0].revents != 0) {
-      std::uint64_t count = 0;
-      (void)!::read(wake_.get(), &count, sizeof count);
-    }
+    if (eventfd_t wakes = 0; watched[0].revents != 0) ::eventfd_read(wake_.get(), &wakes);
     std::size_t at = 1;
     for (auto worker = running_.begin(); worker != running_.end(); at += 2) {
       if (watched[at + 1].revents != 0) read_output(*worker);

@@ -2,7 +2,6 @@
 
 #include <weir/base/http_status.hpp>
 #include <algorithm>
-#include <array>
 
 #include <httplib.h>
 
@@ -30,18 +29,13 @@ class HeadStream final : public httplib::Stream {
     failed_ = failed_ || !connection_.write({from, size});
     return failed_ ? -1 : static_cast<ssize_t>(size);
   }
-  void get_remote_ip_and_port(std::string& ip, int& port) const override { nowhere(ip, port); }
-  void get_local_ip_and_port(std::string& ip, int& port) const override { nowhere(ip, port); }
+  void get_remote_ip_and_port(std::string&, int&) const override {}
+  void get_local_ip_and_port(std::string&, int&) const override {}
   socket_t socket() const override { return 0; }  // the library would use no other
 
   bool failed() const { return failed_; }
 
  private:
-  static void nowhere(std::string& ip, int& port) {
-    ip.clear();
-    port = 0;
-  }
-
   std::string head_;
   std::size_t taken_ = 0;
   HttpConnection& connection_;

@@ -5,6 +5,7 @@
 #include <optional>
 
 #include <weir/base/http_status.hpp>
+#include <weir/encoding/ascii.hpp>
 
 namespace weir {
 namespace {
@@ -16,17 +17,9 @@ constexpr std::size_t kMostLengthDigits = 18;
 constexpr std::string_view kLineEnd = "\r\n";
 constexpr std::string_view kContinue = "100-continue";
 
-char lower(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; }
-
-std::string lower(std::string_view text) {
-  std::string out(text);
-  std::transform(out.begin(), out.end(), out.begin(), [](char c) { return lower(c); });
-  return out;
-}
-
 bool is_name(std::string_view name) {
   constexpr std::string_view kMarks = "!#$%&'*+-.^_`|~";
-  const auto fits = [&](char c) { return (c >= '0' && c <= '9') || (lower(c) >= 'a' && lower(c) <= 'z') || kMarks.find(c) != kMarks.npos; };
+  const auto fits = [&](char c) { return ascii::is_letter_or_digit(c) || kMarks.find(c) != kMarks.npos; };
   return !name.empty() && std::all_of(name.begin(), name.end(), fits);
 }
 
@@ -68,7 +61,7 @@ class HeadReader {
     const std::size_t colon = std::min(line.find(':'), line.size());
     if (colon == line.size() || !is_name(line.substr(0, colon)) || !is_value(line.substr(colon + 1)))
       return HttpRefusal{http::kBadRequest, "a header is malformed"};
-    return header(lower(line.substr(0, colon)), trimmed(line.substr(colon + 1)));
+    return header(ascii::lowercase(line.substr(0, colon)), trimmed(line.substr(colon + 1)));
   }
 
   HttpHead take() { return std::move(head_); }
@@ -76,11 +69,12 @@ class HeadReader {
  private:
   std::optional<HttpRefusal> header(const std::string& name, std::string_view value) {
     if (name == "transfer-encoding") return HttpRefusal{http::kLengthRequired, "a body needs a Content-Length and cannot be chunked"};
-    if (name == "content-encoding" && lower(value) != "identity") return HttpRefusal{http::kWrongKind, "a body cannot be compressed"};
+    if (name == "content-encoding" && ascii::lowercase(value) != "identity")
+      return HttpRefusal{http::kWrongKind, "a body cannot be compressed"};
     if (name == "range") return HttpRefusal{http::kBadRequest, "range requests are not supported"};
     if (name == "content-length") return length(value);
-    if (name == "connection") head_.closes = head_.closes || has_word(lower(value), "close");
-    if (name == "expect") head_.expects_in_caps = value != kContinue && lower(value) == kContinue;
+    if (name == "connection") head_.closes = head_.closes || has_word(ascii::lowercase(value), "close");
+    if (name == "expect") head_.expects_in_caps = value != kContinue && ascii::lowercase(value) == kContinue;
     if (name == "authorization") return once(head_.authorization, name, value);
     if (name == "content-type") return once(head_.content_type, name, value);
     if (name == "host") return once(head_.host, name, value);

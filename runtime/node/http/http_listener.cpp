@@ -1,7 +1,6 @@
 #include <weir/node/http_listener.hpp>
 
 #include <algorithm>
-#include <array>
 #include <cerrno>
 #include <charconv>
 #include <condition_variable>
@@ -14,12 +13,12 @@
 #include <thread>
 #include <vector>
 
-#include <netinet/in.h>
 #include <poll.h>
 #include <sys/eventfd.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include <weir/actors/tcp_socket.hpp>
 #include <weir/base/socket_address.hpp>
 
 namespace weir {
@@ -47,7 +46,7 @@ struct Returned {
   Then then = Then::Close;
 };
 
-Result<int> listen_at(const std::string& address) {
+Result<Descriptor> listen_at(const std::string& address) {
   const auto refused = [&](const std::string& why) { return Error{"cannot listen at " + address + " for HTTP: " + why}; };
   const std::size_t colon = address.rfind(':');
   std::uint16_t port = 0;
@@ -62,15 +61,18 @@ Result<int> listen_at(const std::string& address) {
   if (!found) return refused(found.error().message);
   Descriptor listening = listening_socket(found->front(), kBacklog);
   if (!listening.valid()) return refused(std::strerror(errno));
-  return listening.release();
+  return listening;
 }
 
 }  // namespace
 
 class HttpListener::Threads {
  public:
-  Threads(HttpListenerOptions options, int listening)
-      : options_(std::move(options)), listening_(listening), wake_(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)), pools_(options_.pools.size()) {
+  Threads(HttpListenerOptions options, Descriptor listening)
+      : options_(std::move(options)),
+        listening_(std::move(listening)),
+        wake_(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)),
+        pools_(options_.pools.size()) {
     for (std::size_t i = 0; i < pools_.size(); ++i) {
       for (std::size_t k = 0; k < options_.pools[i]; ++k) servers_.emplace_back([this, &pool = pools_[i]] { serve(pool); });
     }
@@ -87,17 +89,9 @@ class HttpListener::Threads {
     wake();
     watcher_.join();
     for (std::thread& server : servers_) server.join();
-    ::close(listening_);
-    ::close(wake_);
   }
 
-  std::uint16_t port() const {
-    sockaddr_storage address{};
-    socklen_t size = sizeof address;
-    ::getsockname(listening_, reinterpret_cast<sockaddr*>(&address), &size);
-    if (address.ss_family == AF_INET6) return ntohs(reinterpret_cast<const sockaddr_in6&>(address).sin6_port);
-    return ntohs(reinterpret_cast<const sockaddr_in&>(address).sin_port);
-  }
+  std::uint16_t port() const { return port_of(listening_); }
 
  private:
   /// Requests whose heads are there, and the threads that wait for them.
@@ -136,10 +130,11 @@ class HttpListener::Threads {
   void watch() {
     std::vector<pollfd> polled;
     while (take_returned()) {
-      polled.assign({{wake_, POLLIN, 0}, {listening_, static_cast<short>(may_accept() ? POLLIN : 0), 0}});
+      polled.assign({{wake_.get(), POLLIN, 0}, {listening_.get(), static_cast<short>(may_accept() ? POLLIN : 0), 0}});
       for (const Waiting& one : waiting_) polled.push_back({one.connection->socket(), one.events, 0});
       if (::poll(polled.data(), polled.size(), timeout()) < 0 && errno != EINTR) std::this_thread::sleep_for(kAcceptPause);
-      drain_wake();
+      eventfd_t wakes = 0;
+      ::eventfd_read(wake_.get(), &wakes);
       auto one = waiting_.begin();
       for (std::size_t i = 2; i < polled.size(); ++i) {
         const auto next = std::next(one);
@@ -211,7 +206,7 @@ class HttpListener::Threads {
 
   void accept_some() {
     for (std::size_t i = 0; i < kAcceptedAtOnce && may_accept(); ++i) {
-      const int socket = ::accept4(listening_, nullptr, nullptr, SOCK_CLOEXEC | SOCK_NONBLOCK);
+      const int socket = ::accept4(listening_.get(), nullptr, nullptr, SOCK_CLOEXEC | SOCK_NONBLOCK);
       if (socket < 0 && (errno == EMFILE || errno == ENFILE || errno == ENOBUFS || errno == ENOMEM)) return pause();
       if (socket < 0) return;
       std::unique_ptr<HttpConnection> connection;
@@ -236,8 +231,7 @@ class HttpListener::Threads {
       options_.turn_away(*request);
       return request->end_sending();
     }
-    const auto sooner = [](const Waiting& a, const Waiting& b) { return a.deadline < b.deadline; };
-    const auto longest_waited = std::min_element(waiting_.begin(), waiting_.end(), sooner);
+    const auto longest_waited = std::ranges::min_element(waiting_, {}, &Waiting::deadline);
     if (longest_waited != waiting_.end()) waiting_.erase(longest_waited);
   }
 
@@ -263,18 +257,11 @@ class HttpListener::Threads {
     return static_cast<int>(std::max<std::int64_t>(0, std::chrono::ceil<std::chrono::milliseconds>(*next - now).count()));
   }
 
-  void wake() const {
-    const std::uint64_t one = 1;
-    (void)!::write(wake_, &one, sizeof one);
-  }
-  void drain_wake() const {
-    std::uint64_t count = 0;
-    (void)!::read(wake_, &count, sizeof count);
-  }
+  void wake() const { ::eventfd_write(wake_.get(), 1); }
 
   const HttpListenerOptions options_;
-  const int listening_;
-  const int wake_;
+  const Descriptor listening_;
+  const Descriptor wake_;
 
   // The watching thread's.
   std::list<Waiting> waiting_;
@@ -295,9 +282,9 @@ HttpListener::HttpListener(std::unique_ptr<Threads> threads) : threads_(std::mov
 HttpListener::~HttpListener() = default;
 
 Result<std::unique_ptr<HttpListener>> HttpListener::open(HttpListenerOptions options) {
-  const auto listening = listen_at(options.address);
+  auto listening = listen_at(options.address);
   if (!listening) return listening.error();
-  return std::unique_ptr<HttpListener>(new HttpListener(std::make_unique<Threads>(std::move(options), *listening)));
+  return std::unique_ptr<HttpListener>(new HttpListener(std::make_unique<Threads>(std::move(options), std::move(*listening))));
 }
 
 std::uint16_t HttpListener::port() const { return threads_->port(); }

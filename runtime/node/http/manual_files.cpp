@@ -5,6 +5,8 @@
 #include <fstream>
 #include <sstream>
 
+#include <weir/encoding/ascii.hpp>
+
 namespace weir {
 namespace {
 
@@ -27,9 +29,7 @@ std::string_view manual_content_type(std::string_view name) {
 
 /// True for a relative path of plain characters that cannot leave the folder to which it is appended.
 bool stays_in_folder(std::string_view name) {
-  const auto is_plain = [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-' || c == '_' || c == '.' || c == '/';
-  };
+  const auto is_plain = [](char c) { return ascii::is_letter_or_digit(c) || c == '-' || c == '_' || c == '.' || c == '/'; };
   return std::ranges::all_of(name, is_plain) && !name.starts_with('/') && name.find("..") == std::string_view::npos;
 }
 

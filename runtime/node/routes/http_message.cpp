@@ -1,7 +1,8 @@
 #include <weir/node/http_message.hpp>
 
-#include <algorithm>
 #include <utility>
+
+#include <weir/encoding/ascii.hpp>
 
 namespace weir {
 
@@ -30,9 +31,7 @@ HttpAnswer try_again(std::string why, std::chrono::seconds after) {
 
 bool has_content_type(const HttpHead& head, std::string_view type) {
   const std::string_view found = std::string_view(head.content_type).substr(0, head.content_type.find(';'));
-  const auto same = [](char a, char b) { return a == (b >= 'A' && b <= 'Z' ? b - 'A' + 'a' : b); };
-  return found.size() >= type.size() && std::equal(type.begin(), type.end(), found.begin(), same) &&
-         found.find_first_not_of(' ', type.size()) == found.npos;
+  return ascii::lowercase(found).starts_with(type) && found.find_first_not_of(' ', type.size()) == found.npos;
 }
 
 }  // namespace weir

@@ -6,13 +6,12 @@
 #include <arpa/inet.h>
 #include <netinet/in.h>
 
+#include <weir/encoding/ascii.hpp>
+
 namespace weir {
 namespace {
 
-bool same_but_for_case(std::string_view a, std::string_view b) {
-  const auto lower = [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; };
-  return std::equal(a.begin(), a.end(), b.begin(), b.end(), [&](char x, char y) { return lower(x) == lower(y); });
-}
+bool same_but_for_case(std::string_view a, std::string_view b) { return std::ranges::equal(a, b, {}, ascii::lower, ascii::lower); }
 
 /// The same work wherever two texts differ.
 bool same_secret(std::string_view given, std::string_view secret) {
