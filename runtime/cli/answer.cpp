@@ -13,7 +13,7 @@ constexpr std::size_t kLongestNumber = 19;  // digits that a 64-bit number surel
 constexpr std::int64_t kSecond = 1000;      // ms; nobody who reads a list wants more precise times
 
 bool is_number(const std::string& text) {
-  return !text.empty() && text.size() <= kLongestNumber && std::all_of(text.begin(), text.end(), [](char c) { return c >= '0' && c <= '9'; });
+  return !text.empty() && text.size() <= kLongestNumber && text.find_first_not_of("0123456789") == std::string::npos;
 }
 
 }  // namespace

@@ -6,12 +6,12 @@
 #include <iostream>
 #include <iterator>
 #include <memory>
-#include <optional>
 #include <random>
 #include <string_view>
 
 #include <httplib.h>
 
+#include <weir/base/hex.hpp>
 #include <weir/base/http_status.hpp>
 #include <weir/base/ignored_signal.hpp>
 #include <weir/base/text.hpp>
@@ -135,10 +135,9 @@ void ask_why_refused(httplib::ClientImpl& client, const Address& node, Token tok
 
 std::string new_token() {
   constexpr int kDigits = 32;  // 128 bits
-  constexpr std::string_view kHexadecimal = "0123456789abcdef";
   std::random_device random;
   std::string token;
-  for (int digit = 0; digit < kDigits; ++digit) token += kHexadecimal[random() % kHexadecimal.size()];
+  for (int digit = 0; digit < kDigits; ++digit) token += kHexDigits[random() % kHexDigits.size()];
   return token;
 }
 

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <optional>
 #include <thread>
-#include <utility>
 
 #include <weir/base/clock.hpp>
 #include <weir/cli/answer.hpp>

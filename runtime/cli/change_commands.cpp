@@ -2,7 +2,6 @@
 // `attach`, `detach`, `autoscale`; `changes`, which lists it all, and `withdraw`.
 #include <weir/cli/invocation.hpp>
 
-#include <algorithm>
 #include <charconv>
 #include <cmath>
 #include <functional>
@@ -86,10 +85,7 @@ void withdraw(Invocation& invocation, const ChangeLine& line) {
 void list_changes(const Invocation& invocation, const ChangeLine& line) {
   ApiClient client(invocation.connection);
   const std::string json = client.get(job_path(client, line.job) + "/changes");
-  if (invocation.json) {
-    std::cout << json << '\n';
-    return;
-  }
+  if (invocation.json) return print_json(json);
   TextTable table(
       {{"CHANGE", kRight}, {"REQUESTED"}, {"ACTION"}, {"STATUS"}, {"ELAPSED", kRight}, {"PAUSE", kRight}, {"MOVED", kRight}, {"MESSAGE"}});
   for (const api::ChangeInfo& one : answer<api::ChangeList>(json).changes) {
@@ -206,25 +202,14 @@ class Commands {
     command->callback([&invocation = invocation_, line = line_, fill] {
       ChangeClient client(invocation.connection);
       api::ChangeRequest request = line->request;
-      try {
-        fill(request, *line, client);
-      } catch (const Unreachable&) {
-        throw;
-      } catch (const ScriptRefused&) {
-        throw;
-      } catch (const Failure& failure) {
-        throw Misuse(failure.what());
-      }
+      or_misuse([&] { fill(request, *line, client); });
       ask(invocation, *line, request, client);
     });
     return command;
   }
 
   CLI::App* add_plain(const std::string& name, const std::string& help) {
-    CLI::App* command = app_.add_subcommand(name, help);
-    command->add_option("JOB", line_->job, "job id, or job name: the newest running job of that name")->required();
-    add_connection_options(*command, invocation_);
-    return command;
+    return add_job_command(app_, invocation_, name, help, line_->job);
   }
 
   const std::shared_ptr<ChangeLine>& line() const { return line_; }

@@ -36,9 +36,9 @@ std::vector<CommandGroup> command_groups(const CLI::App& app) {
       {"Change a running job", {"upgrade", "set", "pause", "resume", "limit", "tune", "attach", "detach", "changes", "withdraw"}},
       {"Manage the cluster", {"node", "nodes", "drain", "log", "cert"}},
       {"Other", {}}};
-  for (const CLI::App* command : app.get_subcommands({})) {
-    const auto lists = [&](const CommandGroup& group) { return std::ranges::find(group.names, command->get_name()) != group.names.end(); };
-    if (!command->get_group().empty() && std::ranges::none_of(groups, lists)) groups.back().names.push_back(command->get_name());
+  for (const std::string& name : command_names(app)) {
+    const auto lists = [&](const CommandGroup& group) { return std::ranges::find(group.names, name) != group.names.end(); };
+    if (std::ranges::none_of(groups, lists)) groups.back().names.push_back(name);
   }
   return groups;
 }
@@ -79,14 +79,6 @@ std::string typed_name(const CLI::App& command) {
   return (parent == nullptr ? "" : typed_name(*parent) + " ") + command.get_name();
 }
 
-std::vector<std::string> option_names(const CLI::App& command) {
-  std::vector<std::string> names;
-  for (const CLI::Option* option : command.get_options()) {
-    for (const std::string& name : option->get_lnames()) names.push_back("--" + name);
-  }
-  return names;
-}
-
 std::string did_you_mean(const std::string& typed, const std::vector<std::string>& names) {
   const auto meant = nearest_word(typed, names);
   return meant ? " (did you mean " + *meant + "?)" : "";
@@ -118,10 +110,7 @@ std::string unknown_option(const CLI::App& app, const std::string& word, const s
 std::string unknown(const CLI::App& app, const std::string& word, const std::vector<std::string>& words) {
   if (word.starts_with("-")) return unknown_option(app, word, words);
   const CLI::App& command = chosen(app);
-  std::vector<std::string> names;
-  for (const CLI::App* sub : command.get_subcommands({})) {
-    if (!sub->get_group().empty()) names.push_back(sub->get_name());
-  }
+  const std::vector<std::string> names = command_names(command);
   const std::string what = names.empty() ? "unexpected argument '" + word + "'" : "there is no command '" + word + "'";
   return what + did_you_mean(word, names) + "; '" + typed_name(command) + " --help' lists them";
 }
@@ -160,6 +149,31 @@ void add_connection_options(CLI::App& command, Invocation& invocation) {
       ->group("Connection");
   command.add_flag("--json", invocation.json, "print the node's response as JSON")->group("Connection");
 }
+
+CLI::App* add_job_command(CLI::App& app, Invocation& invocation, const std::string& name, const std::string& help, std::string& job) {
+  CLI::App* command = app.add_subcommand(name, help);
+  command->add_option("JOB", job, "job id, or job name: the newest running job of that name")->required();
+  add_connection_options(*command, invocation);
+  return command;
+}
+
+std::vector<std::string> command_names(const CLI::App& command) {
+  std::vector<std::string> names;
+  for (const CLI::App* sub : command.get_subcommands({})) {
+    if (!sub->get_group().empty()) names.push_back(sub->get_name());
+  }
+  return names;
+}
+
+std::vector<std::string> option_names(const CLI::App& command) {
+  std::vector<std::string> names;
+  for (const CLI::Option* option : command.get_options()) {
+    for (const std::string& name : option->get_lnames()) names.push_back("--" + name);
+  }
+  return names;
+}
+
+void print_json(const std::string& json) { std::cout << json << '\n'; }
 
 void add_repeatable_option(CLI::App& command, const std::string& name, std::vector<std::string>& values, const std::string& value_name,
                            const std::string& help) {

@@ -14,13 +14,8 @@ namespace {
 
 /// The words that may follow a command: its subcommands and its options.
 std::vector<std::string> words(const CLI::App& command) {
-  std::vector<std::string> words;
-  for (const CLI::App* sub : command.get_subcommands({})) {
-    if (!sub->get_group().empty()) words.push_back(sub->get_name());
-  }
-  for (const CLI::Option* option : command.get_options()) {
-    for (const std::string& name : option->get_lnames()) words.push_back("--" + name);
-  }
+  std::vector<std::string> words = command_names(command);
+  for (const std::string& option : option_names(command)) words.push_back(option);
   return words;
 }
 

@@ -54,6 +54,30 @@ using NodeProgram = std::function<int(const NodeOptions& options, const std::str
 /// --node, --token-file, --ca and --json.
 void add_connection_options(CLI::App& command, Invocation& invocation);
 
+/// Adds a command about one job, with the argument JOB and the connection options.
+CLI::App* add_job_command(CLI::App& app, Invocation& invocation, const std::string& name, const std::string& help, std::string& job);
+
+/// The names of the commands under a command, except the hidden ones.
+std::vector<std::string> command_names(const CLI::App& command);
+/// The long names of a command's options, with their dashes.
+std::vector<std::string> option_names(const CLI::App& command);
+
+void print_json(const std::string& json);
+
+/// Runs work on what the user has typed or named, and throws its Failure as a Misuse.
+template <class Work>
+auto or_misuse(const Work& work) {
+  try {
+    return work();
+  } catch (const Unreachable&) {
+    throw;
+  } catch (const ScriptRefused&) {
+    throw;
+  } catch (const Failure& failure) {
+    throw Misuse(failure.what());
+  }
+}
+
 /// Adds an option that takes one value each time that it occurs.
 void add_repeatable_option(CLI::App& command, const std::string& name, std::vector<std::string>& values, const std::string& value_name,
                            const std::string& help);

@@ -25,8 +25,6 @@ namespace {
 
 constexpr std::size_t kValues = 16;  // the column in which a job's values begin
 
-void print_json(const std::string& json) { std::cout << json << '\n'; }
-
 /// Why the job waits or has failed, and its diagnosis where that says more.
 std::string job_message(const api::JobInfo& job) {
   if (!job.health || job.health->level == "ended" || job.health->cause == "failed") return job.message;
@@ -230,20 +228,12 @@ void ask(Invocation& invocation, const JobLine& line, const std::string& what, c
   }
 }
 
-/// A command about one job.
-CLI::App* add(CLI::App& app, Invocation& invocation, const std::string& name, const std::string& help, const std::shared_ptr<JobLine>& line) {
-  CLI::App* command = app.add_subcommand(name, help);
-  command->add_option("JOB", line->job, "job id, or job name: the newest running job of that name")->required();
-  add_connection_options(*command, invocation);
-  return command;
-}
-
 void add_asking(CLI::App& app, Invocation& invocation) {
   const auto line = std::make_shared<JobLine>();  // owned by the commands
-  CLI::App* cancel = add(app, invocation, "cancel", "Cancel a job without a final checkpoint", line);
-  CLI::App* savepoint = add(app, invocation, "savepoint", "Write a savepoint and stop the job, or keep it running", line);
+  CLI::App* cancel = add_job_command(app, invocation, "cancel", "Cancel a job without a final checkpoint", line->job);
+  CLI::App* savepoint = add_job_command(app, invocation, "savepoint", "Write a savepoint and stop the job, or keep it running", line->job);
   savepoint->footer("For a job that has ended, the savepoint is made from its last checkpoint.\n" + app.get_footer());
-  CLI::App* stop = add(app, invocation, "stop", "Stop a job with a final checkpoint", line);
+  CLI::App* stop = add_job_command(app, invocation, "stop", "Stop a job with a final checkpoint", line->job);
   savepoint->add_option("DIRECTORY", line->directory, "absolute path on the leader's node; it must not exist yet")
       ->required()
       ->check(absolute_path);
@@ -271,22 +261,22 @@ void add_job_commands(CLI::App& app, Invocation& invocation) {
   add_connection_options(*jobs, invocation);
   jobs->callback([&invocation] { list_jobs(invocation); });
 
-  CLI::App* job = add(app, invocation, "job", "Show a job's status and diagnosis, its tasks or its plan", line);
+  CLI::App* job = add_job_command(app, invocation, "job", "Show a job's status and diagnosis, its tasks or its plan", line->job);
   CLI::Option* tasks = job->add_flag("--tasks", line->tasks, "list its tasks with their nodes and time breakdown");
   job->add_flag("--plan", line->plan, "show its execution plan")->excludes(tasks);
   job->callback([line, &invocation] { show_job(invocation, *line); });
 
   add_asking(app, invocation);
 
-  CLI::App* checkpoints = add(app, invocation, "checkpoints", "List a job's completed checkpoints", line);
+  CLI::App* checkpoints = add_job_command(app, invocation, "checkpoints", "List a job's completed checkpoints", line->job);
   checkpoints->callback([line, &invocation] { list_checkpoints(invocation, *line); });
 
-  CLI::App* logs = add(app, invocation, "logs", "Print the last log lines of a job from all nodes", line);
+  CLI::App* logs = add_job_command(app, invocation, "logs", "Print the last log lines of a job from all nodes", line->job);
   CLI::Option* lines = logs->add_option("--lines", line->lines, "lines per node");
   lines->option_text("N [" + std::to_string(line->lines) + "]")->check(whole_number(1, kMostLogLines));
   logs->callback([line, &invocation] { print_logs(invocation, *line); });
 
-  CLI::App* forgets = add(app, invocation, "forget", "Delete an ended job and its checkpoints", line);
+  CLI::App* forgets = add_job_command(app, invocation, "forget", "Delete an ended job and its checkpoints", line->job);
   forgets->get_option("JOB")->description("job id, or job name: the newest ended job of that name");
   forgets->callback([line, &invocation] { forget(invocation, *line); });
 }

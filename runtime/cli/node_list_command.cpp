@@ -19,10 +19,7 @@ namespace {
 
 void list(const Invocation& invocation) {
   const std::string json = ApiClient(invocation.connection).get("/nodes");
-  if (invocation.json) {
-    std::cout << json << '\n';
-    return;
-  }
+  if (invocation.json) return print_json(json);
   const auto nodes = answer<api::NodeList>(json).nodes;
   const bool has_problems = std::ranges::any_of(nodes, [](const api::NodeInfo& node) { return node.problem.has_value(); });
   TextTable table({{"NAME"},

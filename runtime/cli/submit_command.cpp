@@ -47,18 +47,6 @@ std::optional<std::uint32_t> milliseconds(const std::string& option, const std::
   return static_cast<std::uint32_t>(duration->count());
 }
 
-/// Whatever fails before a node is asked is the user's to mend.
-template <class Work>
-auto or_misuse(const Work& work) {
-  try {
-    return work();
-  } catch (const ScriptRefused&) {
-    throw;
-  } catch (const Failure& failure) {
-    throw Misuse(failure.what());
-  }
-}
-
 /// What --set takes; the bundle tells it here, without a node.
 void print_options(const Invocation& invocation, const SubmitLine& line) {
   const ScriptSupport& scripts = invocation.scripts;

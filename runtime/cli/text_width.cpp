@@ -1,6 +1,5 @@
 #include <weir/cli/text_width.hpp>
 
-#include <algorithm>
 #include <clocale>
 #include <cwchar>
 

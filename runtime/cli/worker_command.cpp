@@ -2,7 +2,6 @@
 #include <weir/cli/invocation.hpp>
 
 #include <iostream>
-#include <map>
 #include <memory>
 #include <string>
 

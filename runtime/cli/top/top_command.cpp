@@ -40,10 +40,7 @@ void watch_on_screen(ApiClient client, const TopData& first) {
 
 void top(const Invocation& invocation) {
   ApiClient client(invocation.connection);
-  if (invocation.json) {
-    std::cout << client.get("/jobs") << '\n';
-    return;
-  }
+  if (invocation.json) return print_json(client.get("/jobs"));
   TopData data;
   if (!FullScreen::possible()) {
     fetch_lists(client, data);
