@@ -1,6 +1,5 @@
 #include <weir/admin/local_changes.hpp>
 
-#include <algorithm>
 #include <utility>
 
 #include <weir/base/exception_text.hpp>
