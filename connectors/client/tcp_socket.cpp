@@ -2,6 +2,7 @@
 
 #include <array>
 #include <cerrno>
+#include <chrono>
 #include <cstring>
 
 #include <netinet/in.h>
@@ -73,7 +74,13 @@ void StopSignal::raise() {
 
 bool StopSignal::sleep(Duration time) const {
   pollfd watched{descriptor_, POLLIN, 0};
-  return ::poll(&watched, 1, static_cast<int>(time.count())) == 0;
+  const auto end = std::chrono::steady_clock::now() + time;
+  while (true) {
+    const int ready = ::poll(&watched, 1, static_cast<int>(time.count()));
+    if (ready >= 0 || errno != EINTR) return ready == 0;
+    time = std::chrono::ceil<Duration>(end - std::chrono::steady_clock::now());
+    if (time < Duration(0)) time = Duration(0);
+  }
 }
 
 std::string to_text(const TcpAddress& address) {
