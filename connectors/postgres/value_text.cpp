@@ -1,7 +1,6 @@
 #include <weir/postgres/value_text.hpp>
 
 #include <algorithm>
-#include <charconv>
 
 #include <weir/base/hex.hpp>
 #include <weir/base/text_input.hpp>
@@ -109,17 +108,7 @@ void append_array_item(std::string& out, std::string_view text) {
   out += '"';
 }
 
-std::optional<std::string> bytes_in(std::string_view text) {
-  if (!skip_prefix(text, "\\x") || text.size() % 2 != 0) return std::nullopt;
-  std::string bytes;
-  for (; !text.empty(); text.remove_prefix(2)) {
-    std::uint8_t byte = 0;
-    const std::string_view digits = text.substr(0, 2);
-    if (std::from_chars(digits.data(), digits.data() + digits.size(), byte, 16).ptr != digits.data() + digits.size()) return std::nullopt;
-    bytes += static_cast<char>(byte);
-  }
-  return bytes;
-}
+std::optional<std::string> bytes_in(std::string_view text) { return skip_prefix(text, "\\x") ? parse_hex(text) : std::nullopt; }
 
 std::string bytea_text(std::string_view bytes) { return "\\x" + hex_text(bytes); }
 

@@ -333,18 +333,12 @@ std::string uuid_text(std::string_view bytes) {
 std::optional<std::string> uuid_bytes(std::string_view text) {
   constexpr std::size_t kUuidLetters = 36;
   if (text.size() != kUuidLetters) return std::nullopt;
-  std::string bytes;
-  for (std::size_t at = 0; at < text.size(); at += 2) {
-    if (at == 8 || at == 13 || at == 18 || at == 23) {
-      if (text[at] != '-') return std::nullopt;
-      ++at;
-    }
-    unsigned byte = 0;
-    const std::string_view pair = text.substr(at, 2);
-    if (std::from_chars(pair.data(), pair.data() + pair.size(), byte, 16).ptr != pair.data() + pair.size()) return std::nullopt;
-    bytes += static_cast<char>(byte);
+  std::string digits(text);
+  for (const std::size_t dash : {23U, 18U, 13U, 8U}) {
+    if (digits[dash] != '-') return std::nullopt;
+    digits.erase(dash, 1);
   }
-  return bytes;
+  return parse_hex(digits);
 }
 
 }  // namespace weir

@@ -1,12 +1,12 @@
 #include <weir/operators/model_operator.hpp>
 
-#include <charconv>
 #include <cmath>
 #include <filesystem>
 #include <map>
 
 #include <weir/base/hash.hpp>
 #include <weir/base/operator_warning.hpp>
+#include <weir/base/parse_whole.hpp>
 #include <weir/dataflow/metric.hpp>
 #include <weir/operators/model_comparison.hpp>
 #include <weir/operators/model_state.hpp>
@@ -28,11 +28,7 @@ struct ModelMetrics {
 };
 
 /// Returns -1 if the name is not a number.
-double version_number(const std::string& name) {
-  std::int64_t number = 0;
-  const auto read = std::from_chars(name.data(), name.data() + name.size(), number);
-  return read.ec == std::errc{} && read.ptr == name.data() + name.size() ? static_cast<double>(number) : -1;
-}
+double version_number(const std::string& name) { return static_cast<double>(parse_whole<std::int64_t>(name).value_or(-1)); }
 
 using FileStamp = std::pair<std::filesystem::file_time_type, std::uintmax_t>;
 

@@ -1,10 +1,10 @@
 #include <weir/operators/xgboost_outline.hpp>
 
 #include <algorithm>
-#include <charconv>
 
 #include <nlohmann/json.hpp>
 
+#include <weir/base/parse_whole.hpp>
 #include <weir/base/result.hpp>
 
 namespace weir {
@@ -31,11 +31,8 @@ struct KeyedValues {
   /// XGBoost writes its parameters as strings.
   std::int64_t parameter(const std::string& key, std::int64_t fallback) {
     if (texts[key].empty()) return fallback;
-    const std::string& digits = texts[key].back();
-    std::int64_t number = 0;
-    const auto read = std::from_chars(digits.data(), digits.data() + digits.size(), number);
-    if (read.ec != std::errc{} || read.ptr != digits.data() + digits.size() || number < 0 || number > INT32_MAX)
-      refuse_damaged("'" + key + "' is not a count");
+    const std::int64_t number = parse_whole<std::int64_t>(texts[key].back()).value_or(-1);
+    if (number < 0 || number > INT32_MAX) refuse_damaged("'" + key + "' is not a count");
     return number;
   }
 };

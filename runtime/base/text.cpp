@@ -6,6 +6,7 @@
 #include <cstdio>
 
 #include <weir/base/iso_time.hpp>
+#include <weir/base/parse_whole.hpp>
 
 namespace weir {
 namespace {
@@ -81,9 +82,7 @@ std::string bytes_text(std::uint64_t bytes) {
 }
 
 std::optional<EventTime> parse_event_time(std::string_view text) {
-  std::int64_t number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (error == std::errc{} && end == text.data() + text.size()) return EventTime{number};
+  if (const auto ms = parse_whole<std::int64_t>(text)) return EventTime{*ms};
   const auto time = civil::parse_date_time(text, kEventTimeDialect);
   return time ? std::optional(EventTime{time->ms()}) : std::nullopt;
 }

@@ -2,7 +2,6 @@
 // `attach`, `detach`, `autoscale`; `changes`, which lists it all, and `withdraw`.
 #include <weir/cli/invocation.hpp>
 
-#include <charconv>
 #include <cmath>
 #include <functional>
 #include <iostream>
@@ -11,6 +10,7 @@
 
 #include <CLI/CLI.hpp>
 
+#include <weir/base/parse_whole.hpp>
 #include <weir/base/text.hpp>
 #include <weir/cli/answer.hpp>
 #include <weir/cli/change_client.hpp>
@@ -97,9 +97,7 @@ void list_changes(const Invocation& invocation, const ChangeLine& line) {
 }
 
 std::uint32_t tasks_of(const std::string& text) {
-  std::uint32_t tasks = 0;
-  const auto read = std::from_chars(text.data(), text.data() + text.size(), tasks);
-  if (read.ec == std::errc() && read.ptr == text.data() + text.size() && tasks >= 1 && tasks <= kMaxKeyGroups) return tasks;
+  if (const auto tasks = parse_whole<std::uint32_t>(text); tasks && *tasks >= 1 && *tasks <= kMaxKeyGroups) return *tasks;
   throw Misuse("the parallelism must be from 1 to " + std::to_string(kMaxKeyGroups) + ", not '" + text + "'");
 }
 
@@ -115,11 +113,9 @@ std::vector<std::string> sources(ChangeClient& client, const ChangeLine& line) {
 
 void set_limit(api::ChangeRequest& request, const std::string& source, const std::string& rate) {
   if (rate == "none") return request.unlimited.push_back(source);
-  double number = 0;
-  const auto read = std::from_chars(rate.data(), rate.data() + rate.size(), number);
-  if (read.ec != std::errc() || read.ptr != rate.data() + rate.size() || !std::isfinite(number))
-    throw Misuse("RATE must be a number of records per second or 'none', not '" + rate + "'");
-  request.limits[source] = number;
+  const auto number = parse_whole<double>(rate);
+  if (!number || !std::isfinite(*number)) throw Misuse("RATE must be a number of records per second or 'none', not '" + rate + "'");
+  request.limits[source] = *number;
 }
 
 std::uint32_t time_of(const std::string& name, const std::string& text) {

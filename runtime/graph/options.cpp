@@ -1,9 +1,9 @@
 #include <weir/graph/options.hpp>
 
 #include <algorithm>
-#include <charconv>
 #include <cmath>
 
+#include <weir/base/parse_whole.hpp>
 #include <weir/base/text.hpp>
 
 namespace weir {
@@ -11,12 +11,8 @@ namespace {
 
 template <class Number>
 Number parse_number(const std::string& name, const std::string& text, const char* what) {
-  Number number{};
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (error != std::errc{} || end != text.data() + text.size()) {
-    throw Failure("option --" + name + ": '" + text + "' is not " + what);
-  }
-  return number;
+  if (const auto number = parse_whole<Number>(text)) return *number;
+  throw Failure("option --" + name + ": '" + text + "' is not " + what);
 }
 
 /// Stands for a value that nobody gave.

@@ -1,9 +1,9 @@
 #include <weir/tables/csv_dialect.hpp>
 
 #include <algorithm>
-#include <charconv>
 #include <utility>
 
+#include <weir/base/parse_whole.hpp>
 #include <weir/connectors/csv_columns.hpp>
 #include <weir/connectors/csv_row.hpp>
 #include <weir/connectors/field_names.hpp>
@@ -28,9 +28,8 @@ char delimiter_of(const TableOptions& options) {
   }
   if (text.size() > 1 && text[0] == '\\') {
     const bool is_hex = text[1] == 'u' && text.size() == 6;
-    unsigned code = 0;
-    const auto [end, error] = std::from_chars(&text[is_hex ? 2 : 1], text.data() + text.size(), code, is_hex ? 16 : 8);
-    if (error == std::errc() && end == text.data() + text.size() && code < 0x80 && code != '\n') return static_cast<char>(code);
+    const auto code = parse_whole<unsigned>(std::string_view(text).substr(is_hex ? 2 : 1), is_hex ? 16 : 8);
+    if (code && *code < 0x80 && *code != '\n') return static_cast<char>(*code);
   }
   return *character_of(options, "field-delimiter");
 }

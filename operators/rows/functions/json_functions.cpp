@@ -4,6 +4,7 @@
 #include <numeric>
 #include <utility>
 
+#include <weir/base/parse_whole.hpp>
 #include <weir/rows/calls.hpp>
 #include <weir/rows/characters.hpp>
 #include <weir/rows/function_families.hpp>
@@ -117,10 +118,9 @@ class ValueKernel final : public PathKernel {
 
   template <class T>
   static bool add_number(Vector& out, const Json& value) {
-    T number = 0;
-    const auto [end, error] = std::from_chars(value.text.data(), value.text.data() + value.text.size(), number);
-    if (value.kind == JsonKind::String || error != std::errc() || end != value.text.data() + value.text.size()) return false;
-    out.push(number);
+    const auto number = parse_whole<T>(value.text);
+    if (value.kind == JsonKind::String || !number) return false;
+    out.push(*number);
     return true;
   }
 

@@ -1,6 +1,5 @@
 #include <weir/actors/cluster_log.hpp>
 
-#include <charconv>
 #include <cstring>
 #include <sstream>
 
@@ -8,6 +7,7 @@
 
 #include <weir/actors/node_messages.hpp>
 #include <weir/base/bytes.hpp>
+#include <weir/base/parse_whole.hpp>
 #include <weir/base/text.hpp>
 #include <weir/wire/cluster_state_codec.hpp>
 
@@ -69,12 +69,11 @@ void ClusterLog::meet(caf::actor node, caf::actor coordinator) {
 }
 
 Result<void> ClusterLog::start_in(const std::string& cluster) {
-  std::uint64_t number = 0;
-  const auto [end, error] = std::from_chars(cluster.data(), cluster.data() + cluster.size(), number, 16);
-  if (error != std::errc{} || end != cluster.data() + cluster.size()) return Error{"'" + cluster + "' is not a cluster id"};
+  const auto number = parse_whole<std::uint64_t>(cluster, 16);
+  if (!number) return Error{"'" + cluster + "' is not a cluster id"};
   const std::lock_guard lock(starting_);
   if (started_) return {};
-  if (auto joined = log_->join(number); !joined) return joined;
+  if (auto joined = log_->join(*number); !joined) return joined;
   started_ = true;
   return log_->start();
 }

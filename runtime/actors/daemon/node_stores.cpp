@@ -1,6 +1,5 @@
 #include <weir/actors/node_stores.hpp>
 
-#include <charconv>
 #include <set>
 #include <string>
 #include <utility>
@@ -8,6 +7,7 @@
 
 #include <caf/all.hpp>
 
+#include <weir/base/parse_whole.hpp>
 #include <weir/wire/control.hpp>
 
 namespace weir {
@@ -17,10 +17,7 @@ std::set<JobId> stored_jobs(const std::filesystem::path& directory) {
   std::set<JobId> jobs;
   std::error_code none;
   for (const auto& entry : std::filesystem::directory_iterator(directory, none)) {
-    const std::string name = entry.path().filename();
-    JobId job = 0;
-    const auto [end, error] = std::from_chars(name.data(), name.data() + name.size(), job);
-    if (error == std::errc{} && end == name.data() + name.size()) jobs.insert(job);
+    if (const auto job = parse_whole<JobId>(entry.path().filename().string())) jobs.insert(*job);
   }
   return jobs;
 }

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
-#include <charconv>
 #include <cstring>
 #include <filesystem>
 #include <optional>
@@ -15,6 +14,7 @@
 
 #include <weir/actors/cluster_monitor.hpp>
 #include <weir/base/clock.hpp>
+#include <weir/base/parse_whole.hpp>
 #include <weir/base/version.hpp>
 #include <weir/node/api_handlers.hpp>
 #include <weir/node/cluster_metrics.hpp>
@@ -351,10 +351,7 @@ api::TaskList LeaderJobs::tasks(JobId job) const { return task_list(live(job), c
 
 std::optional<JobId> parse_job_id(std::string_view text) {
   if (text.size() > 1 && text.front() == '0') return {};
-  JobId id = 0;
-  const auto end = std::from_chars(text.data(), text.data() + text.size(), id);
-  if (end.ec != std::errc() || end.ptr != text.data() + text.size()) return {};
-  return id;
+  return parse_whole<JobId>(text);
 }
 
 Result<JobSpec> job_spec(const api::SubmitRequest& request) {

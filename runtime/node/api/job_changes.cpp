@@ -1,10 +1,10 @@
 #include <weir/node/job_changes.hpp>
 
 #include <algorithm>
-#include <charconv>
 #include <cmath>
 
 #include <weir/base/nearest_word.hpp>
+#include <weir/base/parse_whole.hpp>
 #include <weir/base/text.hpp>
 #include <weir/node/branches.hpp>
 #include <weir/node/script_edits.hpp>
@@ -166,12 +166,10 @@ class ChangeBuilder {
   /// Of a task by its number or its name.
   std::uint32_t slot_of(const std::string& task) const {
     std::vector<std::string> names;
-    std::uint32_t number = 0;
-    const auto end = std::from_chars(task.data(), task.data() + task.size(), number);
-    const bool is_number = end.ec == std::errc() && end.ptr == task.data() + task.size();
+    const auto number = parse_whole<std::uint32_t>(task);
     for (std::uint32_t one = 0; one < shape().tasks.size(); ++one) {
       names.push_back(shape().task_name(one));
-      if (is_number ? one == number : names.back() == task) return shape().tasks[one].index % job_.plan.slots();
+      if (number ? one == *number : names.back() == task) return shape().tasks[one].index % job_.plan.slots();
     }
     refuse_unknown("task", task, names);
   }

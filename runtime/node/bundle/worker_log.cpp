@@ -1,7 +1,6 @@
 #include <weir/node/worker_log.hpp>
 
 #include <algorithm>
-#include <charconv>
 #include <deque>
 #include <fstream>
 #include <functional>
@@ -9,6 +8,8 @@
 #include <optional>
 #include <set>
 #include <string>
+
+#include <weir/base/parse_whole.hpp>
 
 namespace weir {
 namespace {
@@ -21,11 +22,7 @@ constexpr std::string_view kEnding = ".log";
 
 std::optional<std::uint64_t> attempt_of(const std::string& file, const std::string& beginning) {
   if (!file.starts_with(beginning) || !file.ends_with(kEnding) || file.size() <= beginning.size() + kEnding.size()) return {};
-  const char* first = file.data() + beginning.size();
-  const char* last = file.data() + file.size() - kEnding.size();
-  std::uint64_t attempt = 0;
-  const auto end = std::from_chars(first, last, attempt);
-  return end.ec == std::errc() && end.ptr == last ? std::optional(attempt) : std::nullopt;
+  return parse_whole<std::uint64_t>(file.substr(beginning.size(), file.size() - beginning.size() - kEnding.size()));
 }
 
 /// Of which there are logs, the newest first.
@@ -124,10 +121,9 @@ void remove_worker_logs(const std::filesystem::path& directory, const wire::Know
   for (auto entry = std::filesystem::directory_iterator(directory, error); !error && entry != std::filesystem::directory_iterator();
        entry.increment(error)) {
     const std::string name = entry->path().filename().string();
-    JobId job = 0;
-    const auto end = std::from_chars(name.data(), name.data() + name.size(), job);
-    const bool of_job = end.ec == std::errc() && end.ptr != name.data() + name.size() && *end.ptr == '-';
-    if (of_job && job < known.next && !wanted.contains(job)) outdated.push_back(entry->path());
+    const std::size_t dash = name.find('-');
+    const auto job = parse_whole<JobId>(name.substr(0, dash));
+    if (dash != std::string::npos && job && *job < known.next && !wanted.contains(*job)) outdated.push_back(entry->path());
   }
   for (const auto& file : outdated) std::filesystem::remove(file, error);
 }

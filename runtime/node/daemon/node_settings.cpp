@@ -2,9 +2,9 @@
 
 #include <algorithm>
 #include <cctype>
-#include <charconv>
 
 #include <weir/base/nearest_word.hpp>
+#include <weir/base/parse_whole.hpp>
 #include <weir/base/text.hpp>
 #include <weir/coordination/cluster_state.hpp>
 
@@ -79,10 +79,7 @@ NodeSetting number(std::string key, std::string help, Member<std::uint32_t> memb
   return setting<std::uint32_t>(
       std::move(key), "N", std::move(help), std::move(member),
       [least, most](const std::string& text) -> Result<std::uint32_t> {
-        std::uint32_t value = 0;
-        const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-        const bool whole = error == std::errc{} && end == text.data() + text.size();
-        if (whole && value >= least && value <= most) return value;
+        if (const auto value = parse_whole<std::uint32_t>(text); value && *value >= least && *value <= most) return *value;
         return Error{"'" + text + "' is not a number from " + std::to_string(least) + " to " + std::to_string(most)};
       },
       [](std::uint32_t value) { return std::to_string(value); }, Kind::Number);

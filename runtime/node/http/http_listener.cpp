@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <charconv>
 #include <condition_variable>
 #include <cstring>
 #include <deque>
@@ -19,6 +18,7 @@
 #include <unistd.h>
 
 #include <weir/actors/tcp_socket.hpp>
+#include <weir/base/parse_whole.hpp>
 #include <weir/base/socket_address.hpp>
 
 namespace weir {
@@ -49,15 +49,12 @@ struct Returned {
 Result<Descriptor> listen_at(const std::string& address) {
   const auto refused = [&](const std::string& why) { return Error{"cannot listen at " + address + " for HTTP: " + why}; };
   const std::size_t colon = address.rfind(':');
-  std::uint16_t port = 0;
-  const char* end = address.data() + address.size();
-  const char* digits = colon == std::string::npos ? end : address.data() + colon + 1;
-  const auto read = std::from_chars(digits, end, port);
-  if (read.ec != std::errc() || read.ptr != end) return refused("expected HOST:PORT");
+  const auto port = colon == std::string::npos ? std::nullopt : parse_whole<std::uint16_t>(address.substr(colon + 1));
+  if (!port) return refused("expected HOST:PORT");
   std::string host = address.substr(0, colon);
   if (host.size() > 2 && host.front() == '[' && host.back() == ']') host = host.substr(1, host.size() - 2);
 
-  const auto found = look_up({host, port}, AddressUse::Listen);
+  const auto found = look_up({host, *port}, AddressUse::Listen);
   if (!found) return refused(found.error().message);
   Descriptor listening = listening_socket(found->front(), kBacklog);
   if (!listening.valid()) return refused(std::strerror(errno));

@@ -1,11 +1,11 @@
 #include <weir/node/usage_text.hpp>
 
 #include <algorithm>
-#include <charconv>
 #include <string_view>
 
 #include <CLI/CLI.hpp>
 
+#include <weir/base/parse_whole.hpp>
 #include <weir/base/text.hpp>
 
 namespace weir {
@@ -70,10 +70,7 @@ std::optional<MissingValue> missing_value(const CLI::App& app, const std::vector
 
 ValueCheck whole_number(std::uint64_t least, std::uint64_t most) {
   return [=](const std::string& text) -> std::string {
-    std::uint64_t number = 0;
-    const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-    const bool read = error == std::errc{} && end == text.data() + text.size();
-    if (read && number >= least && number <= most) return "";
+    if (const auto number = parse_whole<std::uint64_t>(text); number && *number >= least && *number <= most) return "";
     return "expects a number from " + std::to_string(least) + " to " + std::to_string(most) + ", not '" + text + "'";
   };
 }

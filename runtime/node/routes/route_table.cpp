@@ -1,8 +1,7 @@
 #include <weir/node/route_table.hpp>
 
-#include <charconv>
-
 #include <weir/base/exception_text.hpp>
+#include <weir/base/parse_whole.hpp>
 #include <weir/node/admin_api.hpp>
 #include <weir/node/job_view.hpp>
 #include <weir/node/recent_log.hpp>
@@ -22,10 +21,8 @@ constexpr Route::Response kScriptsBusy{503, "this node has reached its limit of 
 
 /// As text_of_node() makes it.
 std::optional<ClusterNodeId> parse_node_id(std::string_view text) {
-  ClusterNodeId id = 0;
-  const auto end = std::from_chars(text.data(), text.data() + text.size(), id, 16);
-  const bool whole = end.ec == std::errc() && end.ptr == text.data() + text.size();
-  return whole && text == text_of_node(id) ? std::optional(id) : std::nullopt;
+  const auto id = parse_whole<ClusterNodeId>(text, 16);
+  return id && text == text_of_node(*id) ? id : std::nullopt;
 }
 
 /// Whether the path is the pattern's; then with what is in the place of "{id}" or "{node}", or 0.

@@ -6,6 +6,8 @@
 #include <optional>
 #include <utility>
 
+#include <weir/base/hex.hpp>
+#include <weir/base/parse_whole.hpp>
 #include <weir/encoding/utf8.hpp>
 #include <weir/sql/password_masking.hpp>
 
@@ -29,9 +31,7 @@ std::size_t number_size(std::string_view text) {
 }
 
 std::optional<std::uint32_t> hex_number(std::string_view text, std::size_t digits) {
-  std::uint32_t number = 0;
-  if (text.size() < digits || std::from_chars(text.begin(), text.begin() + digits, number, 16).ptr != text.begin() + digits) return {};
-  return number;
+  return text.size() < digits ? std::nullopt : parse_whole<std::uint32_t>(text.substr(0, digits), 16);
 }
 
 /// Appends a code point as UTF-8. The second half of a surrogate pair is merged with the first.
@@ -90,16 +90,6 @@ std::optional<std::string> with_c_escapes(std::string_view text) {
     }
   }
   return out;
-}
-
-std::optional<std::string> bytes_of_hex(std::string_view text) {
-  std::string bytes;
-  for (std::size_t at = 0; at < text.size(); at += 2) {
-    const auto byte = hex_number(text.substr(at), 2);
-    if (!byte) return {};
-    bytes += static_cast<char>(*byte);
-  }
-  return bytes;
 }
 
 /// Returns the upper-case prefix before the quote of a literal at the beginning of `text`, or an empty string if there is no such literal.
@@ -274,7 +264,7 @@ class Lexer {
     std::optional<std::string> text = read_between_quotes(prefix == "E" ? '\\' : '\'');
     if (!text) return;
     if (prefix == "X") {
-      text = bytes_of_hex(*text);
+      text = parse_hex(*text);
       return text ? add(Token::Kind::Bytes, *text) : add(Token::Kind::Fault, "bytes are written as pairs of hexadecimal digits");
     }
     if (prefix == "E") text = with_c_escapes(*text);

@@ -1,9 +1,9 @@
 #include <weir/sql/view_query.hpp>
 
-#include <charconv>
 #include <utility>
 
 #include <weir/base/clock.hpp>
+#include <weir/base/parse_whole.hpp>
 #include <weir/rows/packed_rows.hpp>
 #include <weir/sql/deep_stack.hpp>
 #include <weir/sql/job_planner.hpp>
@@ -19,10 +19,7 @@ std::optional<std::size_t> written_limit(const syntax::Query& query) {
   if (!query.limit) return std::nullopt;
   const syntax::Expr& count = query.limit->is_call("CAST") ? query.limit->arguments.front() : *query.limit;  // a BIGINT parameter is cast
   if (count.kind != syntax::Expr::Kind::Number) return std::nullopt;
-  const std::string_view digits = count.text;
-  std::size_t limit = 0;
-  const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), limit);
-  return error == std::errc() && end == digits.data() + digits.size() ? std::optional(limit) : std::nullopt;
+  return parse_whole<std::size_t>(count.text);
 }
 
 Reading reading_set_by(const syntax::Option& option) {

@@ -5,6 +5,7 @@
 #include <compare>
 #include <limits>
 
+#include <weir/base/parse_whole.hpp>
 #include <weir/rows/characters.hpp>
 #include <weir/rows/kernel.hpp>
 
@@ -17,12 +18,6 @@ constexpr std::size_t kMostPickedJsonValues = 10'000'000;
 
 void check_picked(std::size_t count) {
   if (count > kMostPickedJsonValues) throw ValueError("a JSON path picks more than 10,000,000 values");
-}
-
-std::optional<double> json_number_in(std::string_view text) {
-  double number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  return error == std::errc() && end == text.data() + text.size() ? std::optional(number) : std::nullopt;
 }
 
 std::int64_t count_inside(const JsonDocument::Value& value) {
@@ -169,7 +164,7 @@ class JsonPath::Parser {
     test.scalar = is_string ? quoted() : word(" )&|");
     if (is_string) test.kind = Kind::String;
     else if (test.scalar == "true" || test.scalar == "false") test.kind = Kind::Boolean;
-    else if (json_number_in(test.scalar)) test.kind = Kind::Fraction;
+    else if (parse_whole<double>(test.scalar)) test.kind = Kind::Fraction;
     else expect(test.scalar == "null");
     return test;
   }
@@ -294,8 +289,8 @@ bool JsonPath::holds(const Test& test, const JsonDocument::Value& value) {
   if (kind == test.kind && (kind == Kind::String || (asks_equality && kind != Kind::Fraction))) {
     order = characters::compare_as_utf16(found[0]->text, test.scalar) <=> 0;
   } else if (kind == test.kind || (asks_equality && (kind == Kind::Fraction || test.kind == Kind::Fraction))) {
-    const std::optional<double> a = json_number_in(found[0]->text);
-    const std::optional<double> b = json_number_in(test.scalar);
+    const std::optional<double> a = parse_whole<double>(found[0]->text);
+    const std::optional<double> b = parse_whole<double>(test.scalar);
     if (a && b) order = *a <=> *b;
   }
   if (test.comparison == "!=") return order != 0;

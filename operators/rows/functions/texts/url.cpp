@@ -1,8 +1,8 @@
 #include <weir/rows/url.hpp>
 
 #include <algorithm>
-#include <charconv>
 
+#include <weir/base/parse_whole.hpp>
 #include <weir/encoding/percent.hpp>
 #include <weir/rows/characters.hpp>
 
@@ -26,9 +26,8 @@ std::optional<std::string_view> host_before_port(std::string_view text) {
   if (text[end] == ']') ++end;
   const std::string_view port = text.substr(end);
   if (port.empty() || port == ":") return text.substr(0, end);
-  int number = 0;
-  const auto [stop, error] = std::from_chars(port.data() + 1, port.data() + port.size(), number);
-  const bool is_number = port[0] == ':' && error == std::errc() && stop == port.data() + port.size() && number >= -1;
+  const auto number = parse_whole<int>(port.substr(1));
+  const bool is_number = port[0] == ':' && number && *number >= -1;
   return is_number ? std::optional(text.substr(0, end)) : std::nullopt;
 }
 
