@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <iterator>
 
+#include <weir/base/mapped.hpp>
 #include <weir/connectors/refusals.hpp>
 
 namespace weir {
@@ -36,10 +37,7 @@ void Outbox::release(CheckpointId checkpoint) {
 
 std::vector<SharedRows> Outbox::unpublished() const {
   const auto lock = thread_.lock_despite_failure();
-  std::vector<SharedRows> all;
-  all.reserve(entries_.size());
-  for (const Entry& entry : entries_) all.push_back(entry.staged);
-  return all;
+  return mapped(entries_, &Entry::staged);
 }
 
 std::vector<RefusedRow> Outbox::take_refused() {
@@ -151,8 +149,7 @@ std::optional<RefusedRow> Outbox::refused_row(const Refusal& refusal, const std:
 }
 
 std::vector<std::string> Outbox::lanes() const {
-  std::vector<std::string> names;
-  for (const SharedRows& staged : unpublished()) names.push_back(staged->place.lane);
+  auto names = mapped(unpublished(), [](const SharedRows& staged) { return staged->place.lane; });
   names.push_back(options_.lane);
   names.erase(std::unique(names.begin(), names.end()), names.end());
   return names;

@@ -2,6 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include <weir/base/mapped.hpp>
 #include <weir/objects/http_client.hpp>
 #include <weir/objects/object_names.hpp>
 
@@ -65,11 +66,7 @@ class HdfsStore final : public ObjectStore {
 
   void check(const std::string& prefix) override { status({.operation = "GETFILESTATUS", .path = prefix, .limit = kFirstRequestLimit}); }
 
-  std::vector<std::string> list(const std::string& path) override {
-    std::vector<std::string> names;
-    for (ListedObject& file : list_versions(path)) names.push_back(std::move(file.name));
-    return names;
-  }
+  std::vector<std::string> list(const std::string& path) override { return mapped(list_versions(path), &ListedObject::name); }
 
   std::vector<ListedObject> list_versions(const std::string& path) override {
     std::vector<ListedObject> files;

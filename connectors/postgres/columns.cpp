@@ -2,6 +2,7 @@
 
 #include <cmath>
 
+#include <weir/base/mapped.hpp>
 #include <weir/base/text.hpp>
 #include <weir/connectors/number_kinds.hpp>
 #include <weir/connectors/number_text.hpp>
@@ -94,10 +95,7 @@ bool read_plain(std::string_view text, const ValueType& type, void* value) {
 std::vector<std::string> column_names(const ValueType& record) {
   if (record.kind != Kind::Record || record.parts.empty())
     throw PermanentFailure("PostgreSQL: rows must be records whose fields are named like the columns; see WEIR_RECORD");
-  std::vector<std::string> names;
-  names.reserve(record.parts.size());
-  for (const ValuePart& part : record.parts) names.emplace_back(part.name);
-  return names;
+  return mapped(record.parts, [](const ValuePart& part) { return std::string(part.name); });
 }
 
 std::optional<std::string> column_text(const ValueType& type, const void* value) {

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include <weir/base/mapped.hpp>
 #include <weir/base/text.hpp>
 #include <weir/connectors/change_sides.hpp>
 #include <weir/connectors/warning.hpp>
@@ -240,9 +241,7 @@ StagingOptions PostgresTable::staging_of_changes(const ValueType& change) const 
   const ChangeSides sides(change);
   const ValueType& row = sides.row_type();
   StagingOptions staging = staging_of_rows(row);
-  std::vector<const ValuePart*> parts;
-  parts.reserve(key.size());
-  for (const std::string& column : key) parts.push_back(&field_named(row, column));
+  const auto parts = mapped(key, [&](const std::string& column) { return &field_named(row, column); });
   staging.encode = [&row, parts, sides](std::string& rows, const void* record) {
     const void* before = sides.before(record);
     const void* after = sides.after(record);

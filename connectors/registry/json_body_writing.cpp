@@ -4,6 +4,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include <weir/base/mapped.hpp>
 #include <weir/connectors/json_writing.hpp>
 #include <weir/registry/field_matching.hpp>
 #include <weir/registry/json_bodies.hpp>
@@ -266,9 +267,7 @@ class JsonPlanner {
   /// The fields of the record in its order, then the fields that the schema requires.
   std::vector<Member> matched_members(const AllOf& all, const ValueType& type) const {
     std::vector<Member> members = members_of(all);
-    std::vector<SchemaField> fields;
-    fields.reserve(members.size());
-    for (const Member& member : members) fields.push_back({member.name});
+    const auto fields = mapped(members, [](const Member& member) { return SchemaField{member.name}; });
     const FieldMatch match = match_fields(fields, type, options_.name_field);
     for (std::size_t i = 0; i < members.size(); ++i) members[i].part = match.parts[i];
     const AllOf others = under(all, "additionalProperties");

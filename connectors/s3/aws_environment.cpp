@@ -13,10 +13,7 @@ namespace {
 
 constexpr std::string_view kProfileBlanks = " \t\r";
 
-std::string_view trimmed_setting(std::string_view text) {
-  text.remove_prefix(std::min(text.find_first_not_of(kProfileBlanks), text.size()));
-  return text.substr(0, text.find_last_not_of(kProfileBlanks) + 1);
-}
+std::string_view trimmed_setting(std::string_view text) { return ascii::trimmed(text, kProfileBlanks); }
 
 std::string_view before_comment(std::string_view line) {
   for (std::size_t at = 0; (at = line.find_first_of("#;", at)) != std::string_view::npos; ++at) {

@@ -3,6 +3,7 @@
 #include <cstdlib>
 #include <map>
 
+#include <weir/base/mapped.hpp>
 #include <weir/connectors/number_text.hpp>
 #include <weir/objects/http_client.hpp>
 #include <weir/s3/key_chain.hpp>
@@ -87,11 +88,7 @@ class S3Store final : public ObjectStore, public WholeObjects {
         "ListBucketResult");
   }
 
-  std::vector<std::string> list(const std::string& prefix) override {
-    std::vector<std::string> names;
-    for (ListedObject& object : list_versions(prefix)) names.push_back(std::move(object.name));
-    return names;
-  }
+  std::vector<std::string> list(const std::string& prefix) override { return mapped(list_versions(prefix), &ListedObject::name); }
 
   std::vector<ListedObject> list_versions(const std::string& prefix) override {
     std::vector<ListedObject> objects;

@@ -18,6 +18,18 @@ auto mapped(const Items& items, const Convert& convert) {
   return results;
 }
 
+/// Returns the keys of a map, in its order.
+template <class Map>
+std::vector<typename Map::key_type> map_keys(const Map& map) {
+  return mapped(map, &Map::value_type::first);
+}
+
+/// Returns the values of a map, in its order.
+template <class Map>
+std::vector<typename Map::mapped_type> map_values(const Map& map) {
+  return mapped(map, &Map::value_type::second);
+}
+
 /// Returns items[index] for each index.
 template <class Item>
 std::vector<Item> items_at(const std::vector<Item>& items, const std::vector<std::uint32_t>& indexes) {

@@ -7,6 +7,7 @@
 
 #include <CLI/CLI.hpp>
 
+#include <weir/base/mapped.hpp>
 #include <weir/cli/answer.hpp>
 #include <weir/cli/printable.hpp>
 #include <weir/cli/query_text.hpp>
@@ -23,12 +24,7 @@ void print_result(const api::QueryResult& result) {
     columns.push_back({printable(column.name), is_number ? kRight : TextTable::Align::Left});
   }
   TextTable table(std::move(columns));
-  for (const auto& row : result.rows) {
-    std::vector<std::string> cells;
-    cells.reserve(row.size());
-    for (const auto& value : row) cells.push_back(printable(value.value_or("NULL")));
-    table.add(std::move(cells));
-  }
+  for (const auto& row : result.rows) table.add(mapped(row, [](const auto& value) { return printable(value.value_or("NULL")); }));
   std::cout << table.text();
 }
 

@@ -21,6 +21,12 @@ inline std::string lowercase(std::string_view text) {
   return result;
 }
 
+/// Removes the characters of `blanks` from both ends.
+constexpr std::string_view trimmed(std::string_view text, std::string_view blanks = " \t") {
+  const std::size_t first = text.find_first_not_of(blanks);
+  return first == std::string_view::npos ? text.substr(text.size()) : text.substr(first, text.find_last_not_of(blanks) + 1 - first);
+}
+
 /// The value of a hexadecimal digit, or -1.
 constexpr int hex_value(char c) { return is_digit(c) ? c - '0' : lower(c) >= 'a' && lower(c) <= 'f' ? lower(c) - 'a' + 10 : -1; }
 

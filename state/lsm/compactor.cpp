@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include <weir/base/mapped.hpp>
 #include <weir/state/run_writer.hpp>
 
 namespace weir::lsm {
@@ -23,9 +24,7 @@ std::size_t index_of(const Runs& runs, std::uint64_t id) {
 
 bool Compactor::plan(std::chrono::steady_clock::time_point now) {
   const auto version = versions_.newest();
-  std::vector<ChangeCounts> counts;
-  counts.reserve(version->runs.size());
-  for (const SortedRun& run : version->runs) counts.push_back(run.counts());
+  const auto counts = mapped(version->runs, [](const SortedRun& run) { return run.counts(); });
   if (!idle_since_) idle_since_ = now;
   const Rest rest = now - *idle_since_ >= long_idle_time(versions_.bytes()) ? Rest::Long : Rest::Short;
   if (in_progress_.empty() && wants_full_compaction(counts, rest)) {

@@ -6,6 +6,7 @@
 #include <iterator>
 #include <random>
 
+#include <weir/base/mapped.hpp>
 #include <weir/state/big_endian.hpp>
 
 namespace weir::lsm {
@@ -98,10 +99,7 @@ void StoreFolder::make_copy(CopyId copy, std::span<const FileId> files, std::str
 
 std::vector<CopyId> StoreFolder::copies() const {
   const std::lock_guard lock(mutex_);
-  std::vector<CopyId> ids;
-  ids.reserve(copies_.size());
-  for (const auto& [id, copy] : copies_) ids.push_back(id);
-  return ids;
+  return map_keys(copies_);
 }
 
 void StoreFolder::drop_copies(std::span<const CopyId> unwanted) {

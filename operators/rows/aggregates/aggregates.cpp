@@ -4,6 +4,8 @@
 #include <bit>
 #include <numeric>
 
+#include <weir/base/mapped.hpp>
+
 namespace weir::rows {
 namespace {
 
@@ -242,9 +244,7 @@ Vectors Aggregates::columns_of_values(const Gate& gate, std::span<std::string_vi
   Vectors columns(input_.size());
   if (std::ranges::all_of(gate.calls, [&](std::size_t call) { return aggregators_[call]->call.kind == AggregateKind::Count; }))
     return columns;
-  std::vector<Vector> arguments;
-  arguments.reserve(gate.arguments.size());
-  for (const std::uint32_t column : gate.arguments) arguments.emplace_back(input_[column].type);
+  auto arguments = mapped(gate.arguments, [&](std::uint32_t column) { return Vector(input_[column].type); });
   unpack_rows(values, arguments);
   for (std::size_t i = 0; i < arguments.size(); ++i) columns[gate.arguments[i]] = share(std::move(arguments[i]));
   return columns;
@@ -255,10 +255,7 @@ void Aggregates::append_results(std::span<const Group> groups, std::span<Vector>
 }
 
 std::vector<Vector> Aggregates::make_results() const {
-  std::vector<Vector> results;
-  results.reserve(size());
-  for (const auto& aggregator : aggregators_) results.emplace_back(aggregator->call.type);
-  return results;
+  return mapped(aggregators_, [](const auto& aggregator) { return Vector(aggregator->call.type); });
 }
 
 }  // namespace weir::rows

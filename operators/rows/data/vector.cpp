@@ -5,6 +5,8 @@
 #include <cmath>
 #include <cstring>
 
+#include <weir/base/mapped.hpp>
+
 namespace weir::rows {
 namespace {
 
@@ -314,10 +316,7 @@ Vectors share(std::vector<Vector> vectors) {
 }
 
 std::vector<Vector> vectors_for(const Fields& fields) {
-  std::vector<Vector> vectors;
-  vectors.reserve(fields.size());
-  for (const Field& field : fields) vectors.emplace_back(field.type);
-  return vectors;
+  return mapped(fields, [](const Field& field) { return Vector(field.type); });
 }
 
 VectorPtr gather(const Vector& vector, std::span<const std::uint32_t> rows) {

@@ -5,6 +5,7 @@
 #include <limits>
 #include <utility>
 
+#include <weir/encoding/ascii.hpp>
 #include <weir/rows/calendar.hpp>
 #include <weir/rows/characters.hpp>
 #include <weir/rows/column_loops.hpp>
@@ -58,11 +59,7 @@ T entry_of_timestamp(TimestampValue timestamp, const DataType& type) {
   }
 }
 
-std::string_view without_blank_ends(std::string_view text) {
-  constexpr std::string_view kWhitespace = " \n\t";
-  text.remove_prefix(std::min(text.size(), text.find_first_not_of(kWhitespace)));
-  return text.substr(0, text.find_last_not_of(kWhitespace) + 1);
-}
+std::string_view without_blank_ends(std::string_view text) { return ascii::trimmed(text, " \n\t"); }
 
 /// Converts by way of the digits that Java prints for the number.
 Result<Int128> units_of_real(double real, DecimalType digits) {

@@ -9,6 +9,7 @@
 #include <map>
 #include <utility>
 
+#include <weir/base/mapped.hpp>
 #include <weir/rows/accumulator.hpp>
 #include <weir/rows/frame_magnitudes.hpp>
 #include <weir/rows/over_frames.hpp>
@@ -248,9 +249,7 @@ class OverSorted final : public PartitionedOperator {
   void compute(std::span<const RowRange> row_ranges) {
     for (const Slot row : loaded_) rows_.push_back(sorted_.row(row));
     const Vectors columns = unpacked_columns(partitioning().input->fields(), rows_);
-    std::vector<Vector> sums;
-    sums.reserve(aggregates_.size());
-    for (const AggregateCall& call : aggregates_) sums.emplace_back(call.type);
+    auto sums = mapped(aggregates_, [](const AggregateCall& call) { return Vector(call.type); });
     std::vector<Vector> results = vectors_for(result_fields_);
     for (const RowRange& range : row_ranges) {
       if (!sums.empty()) aggregate(range, columns, sums);

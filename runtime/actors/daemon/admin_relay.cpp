@@ -7,6 +7,7 @@
 
 #include <weir/actors/remote_messages.hpp>
 #include <weir/base/http_status.hpp>
+#include <weir/base/mapped.hpp>
 
 namespace weir {
 namespace {
@@ -55,11 +56,7 @@ void AdminRelay::pass_to(ClusterNodeId leader, const caf::actor& actor, Processi
   }
 }
 
-std::vector<std::shared_ptr<AdminCall>> AdminRelay::take_held() {
-  std::vector<std::shared_ptr<AdminCall>> calls;
-  for (Held& held : std::exchange(held_, {})) calls.push_back(std::move(held.call));
-  return calls;
-}
+std::vector<std::shared_ptr<AdminCall>> AdminRelay::take_held() { return mapped(std::exchange(held_, {}), &Held::call); }
 
 void AdminRelay::on_reply(const wire::AdminReply& reply) {
   const auto found = asked_.find(reply.request);

@@ -6,6 +6,7 @@
 
 #include <weir/actors/remote_messages.hpp>
 #include <weir/base/exception_text.hpp>
+#include <weir/base/mapped.hpp>
 
 namespace weir {
 namespace {
@@ -26,11 +27,7 @@ void NodeBundles::copy(const wire::KeepBundle& wanted) {
   if (!options_.services->has_bundle(wanted.sha256)) fetches_.copy(wanted);
 }
 
-void NodeBundles::fetch(const BundleCall& call) {
-  std::vector<std::uint64_t> holders;
-  for (const auto& [node, actor] : options_.peers->actors()) holders.push_back(node);
-  fetches_.fetch(call, std::move(holders));
-}
+void NodeBundles::fetch(const BundleCall& call) { fetches_.fetch(call, map_keys(options_.peers->actors())); }
 
 void NodeBundles::forget_others(const wire::KnownJobs& known) {
   options_.services->forget_bundles({known.bundles.begin(), known.bundles.end()});

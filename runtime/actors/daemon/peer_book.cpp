@@ -5,6 +5,7 @@
 #include <utility>
 
 #include <weir/base/address.hpp>
+#include <weir/base/mapped.hpp>
 
 namespace weir {
 
@@ -16,11 +17,7 @@ PeerBook::PeerBook(std::filesystem::path data, SerialThread& disk) : file_(std::
   }
 }
 
-std::vector<std::string> PeerBook::addresses() const {
-  std::vector<std::string> all;
-  for (const auto& [node, address] : known_) all.push_back(address);
-  return all;
-}
+std::vector<std::string> PeerBook::addresses() const { return map_values(known_); }
 
 void PeerBook::note(ClusterNodeId node, const std::string& address) {
   std::string& known = known_[node];

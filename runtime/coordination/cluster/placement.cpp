@@ -4,6 +4,7 @@
 #include <tuple>
 
 #include <weir/base/hash.hpp>
+#include <weir/base/mapped.hpp>
 #include <weir/base/text.hpp>
 
 namespace weir {
@@ -176,9 +177,7 @@ Result<std::vector<ClusterNodeId>> place(const PlacementRequest& request, const 
 
 std::vector<ClusterNodeId> nodes_of_tasks(const JobShape& shape, const std::vector<ClusterNodeId>& slots) {
   WEIR_CHECK(!slots.empty(), "a placed job has slots");
-  std::vector<ClusterNodeId> nodes;
-  for (const ShapeTask& task : shape.tasks) nodes.push_back(slots[task.index % slots.size()]);
-  return nodes;
+  return mapped(shape.tasks, [&](const ShapeTask& task) { return slots[task.index % slots.size()]; });
 }
 
 std::vector<ClusterNodeId> replicas(JobId job, ClusterNodeId node, const std::set<ClusterNodeId>& alive, std::uint32_t copies) {

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include <weir/base/check.hpp>
+#include <weir/base/mapped.hpp>
 
 namespace weir {
 namespace {
@@ -26,10 +27,7 @@ std::vector<const PartReference*> keyed_in_turn(const OperatorParts& op) {
     std::uint64_t& before = lane_bytes[static_cast<std::size_t>(std::ranges::upper_bound(firsts, part.groups.first) - firsts.begin()) - 1];
     by_bytes_before.emplace(std::exchange(before, before + part.bytes), &part);
   }
-  std::vector<const PartReference*> parts;
-  parts.reserve(by_bytes_before.size());
-  for (const auto& [before, part] : by_bytes_before) parts.push_back(part);
-  return parts;
+  return map_values(by_bytes_before);
 }
 
 }  // namespace

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include <weir/base/mapped.hpp>
 #include <weir/dataflow/in_flight.hpp>
 #include <weir/dataflow/pause_listener.hpp>
 #include <weir/state/state_disk.hpp>
@@ -54,8 +55,7 @@ void Task::connect_outputs(std::vector<TaskOutput> outputs) {
 
 void Task::connect_inputs(std::vector<TaskInput> inputs) {
   input_specs_ = std::move(inputs);
-  std::vector<InputChannel> channels;
-  for (const TaskInput& input : input_specs_) channels.push_back(input.channel);
+  auto channels = mapped(input_specs_, &TaskInput::channel);
   InputGate gate(std::move(channels), [this](std::uint32_t channel, const Element& element, InputGate::Age age) {
     if (!options_.checkpointed || !belongs_to_state(element)) return;
     recorded_.push_back(in_flight_chunk((age == InputGate::Age::Dealt ? "dealt:" : "in:") + input_specs_[channel].label, element));
@@ -438,9 +438,7 @@ std::string Task::watermark_holder() const {
 }
 
 std::vector<std::shared_ptr<const OperatorMetrics>> Task::operator_metrics() const {
-  std::vector<std::shared_ptr<const OperatorMetrics>> all;
-  for (const TaskNode& node : nodes_) all.push_back(node.metrics);
-  return all;
+  return mapped(nodes_, [](const TaskNode& node) -> std::shared_ptr<const OperatorMetrics> { return node.metrics; });
 }
 
 TaskPosition Task::position() const { return {nodes_[active_].name, origin_}; }

@@ -14,6 +14,7 @@
 
 #include <weir/actors/cluster_monitor.hpp>
 #include <weir/base/clock.hpp>
+#include <weir/base/mapped.hpp>
 #include <weir/base/parse_whole.hpp>
 #include <weir/base/version.hpp>
 #include <weir/node/api_handlers.hpp>
@@ -328,9 +329,7 @@ void tap(const JobsCall& asked) {
 }  // namespace handlers
 
 std::vector<const JobRecord*> LeaderJobs::records() const {
-  std::vector<const JobRecord*> all;
-  for (const auto& [id, record] : control_.state().jobs()) all.push_back(&record);
-  return all;
+  return mapped(control_.state().jobs(), [](const auto& job) { return &job.second; });
 }
 
 const WatchedJob* LeaderJobs::watched(JobId job) const { return control_.monitor() != nullptr ? control_.monitor()->job(job) : nullptr; }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include <weir/base/mapped.hpp>
 #include <weir/base/nearest_word.hpp>
 #include <weir/base/parse_whole.hpp>
 #include <weir/base/text.hpp>
@@ -135,9 +136,7 @@ class ChangeBuilder {
   }
 
   void detach(const std::string& sink) {
-    std::vector<std::string> known;
-    for (const auto& [attached, stream] : job_.plan.branches) known.push_back(attached);
-    if (!job_.plan.branches.contains(sink)) refuse_unknown("attached sink", sink, known);
+    if (!job_.plan.branches.contains(sink)) refuse_unknown("attached sink", sink, map_keys(job_.plan.branches));
     step().branches[sink] = std::nullopt;
     step().drop_state.push_back(sink);
     say("detach " + sink);
@@ -215,9 +214,7 @@ class ChangeBuilder {
   }
 
   void unset(const std::string& name) {
-    std::vector<std::string> given;
-    for (const auto& [option, value] : job_.plan.options) given.push_back(option);
-    if (!job_.plan.options.contains(name)) refuse_unknown("given option", name, given);
+    if (!job_.plan.options.contains(name)) refuse_unknown("given option", name, map_keys(job_.plan.options));
     step().options[name] = std::nullopt;
   }
 
@@ -238,9 +235,7 @@ class ChangeBuilder {
       throw Failure("option '" + name + "' is read when the job starts; weir upgrade " + std::to_string(job_.id) + " --set " + name +
                     "=VALUE restarts it from its state");
     }
-    std::vector<std::string> known;
-    for (const ShapeOption& one : shape().live) known.push_back(one.name);
-    refuse_unknown("live option", name, known);
+    refuse_unknown("live option", name, mapped(shape().live, &ShapeOption::name));
   }
 
   void limit(const std::string& name, double rate) {

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include <weir/base/exception_text.hpp>
+#include <weir/base/mapped.hpp>
 #include <weir/node/change_desk.hpp>
 #include <weir/node/job_changes.hpp>
 #include <weir/node/job_view.hpp>
@@ -76,9 +77,7 @@ class LeaderChanges final : public ChangeHost {
       const auto slots =
           change.step.is_live() || change.step.revives ? std::vector<ClusterNodeId>() : control.would_take(change.job, change.step);
       if (!slots) return done(admin::Refusal{slots.error()});
-      std::vector<std::string> names;
-      for (const ClusterNodeId node : *slots) names.push_back(name_of_node(node, control));
-      done(std::move(names));
+      done(mapped(*slots, [&](ClusterNodeId node) { return name_of_node(node, control); }));
     });
   }
 

@@ -6,6 +6,7 @@
 #include <tuple>
 #include <utility>
 
+#include <weir/base/mapped.hpp>
 #include <weir/encoding/ascii.hpp>
 
 namespace weir {
@@ -40,10 +41,7 @@ using NumberedLine = std::pair<std::uint64_t, wire::RecentLine>;
 std::vector<wire::RecentLine> newest_lines(std::vector<const NumberedLine*> all, std::uint32_t most) {
   std::ranges::sort(all, std::greater(), &NumberedLine::first);
   all.resize(std::min<std::size_t>({all.size(), most, kMostRecentLines}));
-  std::vector<wire::RecentLine> lines;
-  lines.reserve(all.size());
-  for (const NumberedLine* line : all) lines.push_back(line->second);
-  return lines;
+  return mapped(all, &NumberedLine::second);
 }
 
 template <class Info>

@@ -12,6 +12,7 @@
 #define TOML_EXCEPTIONS 0
 #include <toml++/toml.h>
 
+#include <weir/base/mapped.hpp>
 #include <weir/base/nearest_word.hpp>
 #include <weir/base/text.hpp>
 
@@ -20,11 +21,7 @@ namespace {
 
 std::string at(const std::string& file, const toml::source_region& region) { return file + ":" + std::to_string(region.begin.line) + ": "; }
 
-std::vector<std::string> keys() {
-  std::vector<std::string> keys;
-  for (const NodeSetting& setting : node_settings()) keys.push_back(setting.key);
-  return keys;
-}
+std::vector<std::string> keys() { return mapped(node_settings(), &NodeSetting::key); }
 
 bool is_section(const std::string& name) {
   const auto& settings = node_settings();

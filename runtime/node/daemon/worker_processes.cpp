@@ -21,6 +21,7 @@
 
 #include <weir/base/backtrace_line.hpp>
 #include <weir/base/descriptor.hpp>
+#include <weir/base/mapped.hpp>
 #include <weir/node/child_process.hpp>
 #include <weir/node/worker_process.hpp>
 
@@ -60,9 +61,7 @@ class LastLines {
   }
   std::vector<std::string> take() {
     if (!line_.empty()) end_line();
-    std::vector<std::string> taken;
-    for (const std::string& line : lines_) taken.push_back(readable_backtrace_line(line));
-    return taken;
+    return mapped(lines_, readable_backtrace_line);
   }
   /// What it said of its end; empty if it did not. Many lines of a backtrace may follow that.
   const std::string& last_words() const { return last_words_; }
@@ -197,8 +196,7 @@ class WorkerProcesses::Thread {
     const Descriptor input(pipe[1]);
     ::fcntl(worker.output.get(), F_SETFL, O_NONBLOCK);
 
-    std::vector<char*> arguments;
-    for (const std::string& word : command) arguments.push_back(const_cast<char*>(word.c_str()));
+    auto arguments = mapped(command, [](const std::string& word) { return const_cast<char*>(word.c_str()); });
     arguments.push_back(nullptr);
     const pid_t daemon = ::getpid();
     worker.process = ::fork();

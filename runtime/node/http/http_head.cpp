@@ -27,13 +27,6 @@ bool is_value(std::string_view value) {
   return std::all_of(value.begin(), value.end(), [](char c) { return c == '\t' || (static_cast<unsigned char>(c) >= ' ' && c != '\x7f'); });
 }
 
-std::string_view trimmed(std::string_view text) {
-  constexpr std::string_view kBlanks = " \t";
-  const std::size_t first = text.find_first_not_of(kBlanks);
-  if (first == text.npos) return {};
-  return text.substr(first, text.find_last_not_of(kBlanks) - first + 1);
-}
-
 /// Whether a list with commas has a word.
 bool has_word(std::string list, const std::string& word) {
   std::erase_if(list, [](char c) { return c == ' ' || c == '\t'; });
@@ -61,7 +54,7 @@ class HeadReader {
     const std::size_t colon = std::min(line.find(':'), line.size());
     if (colon == line.size() || !is_name(line.substr(0, colon)) || !is_value(line.substr(colon + 1)))
       return HttpRefusal{http::kBadRequest, "a header is malformed"};
-    return header(ascii::lowercase(line.substr(0, colon)), trimmed(line.substr(colon + 1)));
+    return header(ascii::lowercase(line.substr(0, colon)), ascii::trimmed(line.substr(colon + 1)));
   }
 
   HttpHead take() { return std::move(head_); }
@@ -79,7 +72,7 @@ class HeadReader {
     if (name == "content-type") return once(head_.content_type, name, value);
     if (name == "host") return once(head_.host, name, value);
     if (name == "origin") return once(head_.origin, name, value);
-    if (name == "x-forwarded-host" && head_.forwarded_host.empty()) head_.forwarded_host = trimmed(value.substr(0, value.find(',')));
+    if (name == "x-forwarded-host" && head_.forwarded_host.empty()) head_.forwarded_host = ascii::trimmed(value.substr(0, value.find(',')));
     if (name == "sec-fetch-site") return once(head_.fetch_site, name, value);
     if (name == "sec-fetch-dest") return once(head_.fetch_destination, name, value);
     return {};

@@ -4,6 +4,7 @@
 #include <array>
 #include <string_view>
 
+#include <weir/base/mapped.hpp>
 #include <weir/base/nearest_word.hpp>
 #include <weir/base/text.hpp>
 
@@ -16,8 +17,7 @@ constexpr std::array<std::string_view, 10> kOfSubmit = {"name",         "paralle
                                                         "state",        "state-memory"};
 
 void refuse_unknown(const Options& described, const std::map<std::string, std::string>& given) {
-  std::vector<std::string> names;
-  for (const DeclaredOption& option : described.declared()) names.push_back("--" + option.name);
+  const auto names = mapped(described.declared(), [](const DeclaredOption& option) { return "--" + option.name; });
   for (const auto& [name, value] : given) {
     const std::string option = "--" + name;
     if (std::find(names.begin(), names.end(), option) != names.end()) continue;
@@ -62,9 +62,7 @@ std::string missing_options(const Options& described, const std::map<std::string
 }
 
 void check_state_backend(const StateBackend& backend, const JobGraph& graph) {
-  std::vector<std::string> names;
-  names.reserve(graph.nodes.size());
-  for (const GraphNode& node : graph.nodes) names.push_back(node.name);
+  const auto names = mapped(graph.nodes, &GraphNode::name);
   for (const std::string& name : backend.operators) {
     const auto is_meant = [&](const std::string& whole) {
       const std::string parts = "," + whole + ",";

@@ -3,6 +3,7 @@
 #include <map>
 #include <unordered_map>
 
+#include <weir/base/mapped.hpp>
 #include <weir/rows/calls.hpp>
 #include <weir/sql/clauses.hpp>
 #include <weir/sql/former_time.hpp>
@@ -147,10 +148,7 @@ class GroupBinder {
   std::vector<std::int64_t> ordinals_of_sets(const syntax::Expr& call) const {
     if (!call.arguments.empty()) throw SqlError(call.location, "GROUP_ID takes no arguments");
     std::map<ColumnList, std::int64_t> seen;
-    std::vector<std::int64_t> ordinals;
-    ordinals.reserve(request_.sets.size());
-    for (const ColumnList& set : request_.sets) ordinals.push_back(seen[set]++);
-    return ordinals;
+    return mapped(request_.sets, [&](const ColumnList& set) -> std::int64_t { return seen[set]++; });
   }
 
   /// Returns GROUPING for each grouping set: one bit for each argument that the set lacks. The last argument has the lowest bit.

@@ -4,6 +4,7 @@
 #include <array>
 #include <utility>
 
+#include <weir/base/mapped.hpp>
 #include <weir/rows/calls.hpp>
 #include <weir/rows/function.hpp>
 #include <weir/rows/type_rules.hpp>
@@ -31,9 +32,7 @@ class ParameterScope final : public ExpressionScope {
   ParameterScope(const CatalogEntry& function, rows::Expressions values) : function_(function), values_(std::move(values)) {}
 
   Resolved resolve(const syntax::Path& path) override {
-    std::vector<std::string> names;
-    names.reserve(function_.table.columns.size());
-    for (const auto& parameter : function_.table.columns) names.push_back(parameter.name.text);
+    const auto names = mapped(function_.table.columns, [](const auto& parameter) { return parameter.name.text; });
     const std::string& name = path.front().text;
     auto found = std::ranges::find(names, name);
     if (found == names.end())

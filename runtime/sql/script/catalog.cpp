@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include <weir/base/mapped.hpp>
+
 namespace weir::sql {
 namespace {
 
@@ -46,8 +48,7 @@ std::vector<CatalogEntryPtr> Catalog::entries_named(const Database& database, co
 }
 
 std::vector<CatalogEntryPtr> Catalog::entries(const Database& database) const {
-  std::vector<CatalogEntryPtr> all;
-  for (const auto& [name, entry] : databases_.at(database)) all.push_back(entry);
+  auto all = map_values(databases_.at(database));
   std::ranges::sort(all, [](const CatalogEntryPtr& a, const CatalogEntryPtr& b) {
     return a->name.text != b->name.text ? a->name.text < b->name.text : a->temporary && !b->temporary;
   });
@@ -120,11 +121,6 @@ void Catalog::remove(const CatalogEntry& entry) {
   entries.erase(at);
 }
 
-std::vector<Database> Catalog::databases() const {
-  std::vector<Database> all;
-  all.reserve(databases_.size());
-  for (const auto& [database, entries] : databases_) all.push_back(database);
-  return all;
-}
+std::vector<Database> Catalog::databases() const { return map_keys(databases_); }
 
 }  // namespace weir::sql

@@ -5,6 +5,7 @@
 #include <set>
 #include <utility>
 
+#include <weir/base/mapped.hpp>
 #include <weir/base/text.hpp>
 #include <weir/dataflow/premises.hpp>
 #include <weir/rows/aggregator.hpp>
@@ -54,9 +55,7 @@ std::string rules_of_match(const PatternMatch& match) {
   const rows::RowPattern& pattern = match.spec().pattern;
   std::string text;
   for (const rows::PatternVariable& variable : pattern.variables) {
-    std::vector<std::string> values;
-    values.reserve(variable.condition.values.size());
-    for (const rows::MatchValue& value : variable.condition.values) values.push_back(text_of_match_value(value, match));
+    const auto values = mapped(variable.condition.values, [&](const auto& value) { return text_of_match_value(value, match); });
     for (const Expression& condition : variable.condition.expressions)
       text += variable.name + " AS " + rows::to_text(condition, values) + ", ";
   }
