@@ -152,7 +152,8 @@ class WorkerProcesses::Thread {
   static bool ends_by_itself(const Running& worker) {
     constexpr int kMomentMs = 50;
     pollfd end{worker.end.get(), POLLIN, 0};
-    return ::poll(&end, 1, kMomentMs) > 0;
+    while (::poll(&end, 1, kMomentMs) < 0 && errno == EINTR) {}
+    return end.revents != 0;
   }
   static void tell_to_end(Running& worker, const std::string& why = "") {
     if (!std::exchange(worker.told_to_end, true)) worker.why = why;
