@@ -9,7 +9,7 @@ namespace weir {
 namespace {
 
 using Then = HttpListenerOptions::Then;
-using Clock = HttpConnection::Clock;
+using HttpClock = HttpConnection::Clock;
 
 constexpr std::size_t kPiece = 64 * 1024;  // bytes of a body at once
 
@@ -138,7 +138,7 @@ void refuse(HttpConnection& connection, const HttpRefusal& refusal, const std::s
 }
 
 Then exchange_or_throw(HttpConnection& connection, HttpRoutes& routes, const HttpExchangeOptions& options) {
-  connection.set_deadline(Clock::now() + options.body_timeout);
+  connection.set_deadline(HttpClock::now() + options.body_timeout);
   std::string text = connection.take_head();
   if (text.empty()) {
     refuse(connection, {http::kHeadersTooLarge, "the headers must not exceed " + std::to_string(HttpConnection::kLongestHead) + " bytes"});
@@ -155,14 +155,14 @@ Then exchange_or_throw(HttpConnection& connection, HttpRoutes& routes, const Htt
   std::optional<UnsentBytes::Share> unsent;
   const Library::Answer answer = [&](const httplib::Request& request) {
     probes = is_probe(request.path);
-    if (is_upload(request.path)) connection.set_deadline(Clock::now() + options.upload_timeout);
+    if (is_upload(request.path)) connection.set_deadline(HttpClock::now() + options.upload_timeout);
     HttpAnswer found = routes.answer({request.method,
                                       request.path,
                                       {request.params.begin(), request.params.end()},
                                       head,
                                       [&body] { return body.next(); },
                                       connection.socket()});
-    connection.set_deadline(Clock::now() + (probes ? options.probe_timeout : options.body_timeout));
+    connection.set_deadline(HttpClock::now() + (probes ? options.probe_timeout : options.body_timeout));
     if (probes || unsent.emplace(options.unsent, found.body.size()).fits()) return found;
     unsent.reset();
     return try_again("this node holds too many large responses that clients have not read yet; try again", std::chrono::seconds(1));
@@ -188,7 +188,7 @@ Then exchange(HttpConnection& connection, HttpRoutes& routes, const HttpExchange
 
 void turn_away(HttpConnection& connection) {
   try {
-    connection.set_deadline(Clock::now());
+    connection.set_deadline(HttpClock::now());
     refuse(connection, {http::kUnavailable, "this node has more connections than it can serve; try again"}, "Retry-After: 1\r\n");
   } catch (...) {  // memory: then it is not told
   }

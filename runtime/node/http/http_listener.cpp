@@ -24,7 +24,7 @@
 namespace weir {
 namespace {
 
-using Clock = HttpConnection::Clock;
+using HttpClock = HttpConnection::Clock;
 using Then = HttpListenerOptions::Then;
 
 constexpr int kBacklog = 128;
@@ -37,7 +37,7 @@ struct Waiting {
 
   std::unique_ptr<HttpConnection> connection;
   For what = For::FirstHead;
-  Clock::time_point deadline;
+  HttpClock::time_point deadline;
   short events = POLLIN;
 };
 
@@ -160,7 +160,7 @@ class HttpListener::Threads {
   }
 
   void wait_for(std::unique_ptr<HttpConnection> connection, Waiting::For what, std::chrono::milliseconds timeout) {
-    waiting_.push_back({std::move(connection), what, Clock::now() + timeout, POLLIN});
+    waiting_.push_back({std::move(connection), what, HttpClock::now() + timeout, POLLIN});
     advance(std::prev(waiting_.end()));  // TLS may have read already what the socket then does not show
   }
 
@@ -179,7 +179,7 @@ class HttpListener::Threads {
     }
     if (one->what == Waiting::For::NextHead && one->connection->begun()) {
       one->what = Waiting::For::RestOfHead;
-      one->deadline = Clock::now() + options_.head_timeout;
+      one->deadline = HttpClock::now() + options_.head_timeout;
     }
   }
 
@@ -195,11 +195,11 @@ class HttpListener::Threads {
   }
 
   void expire() {
-    const auto now = Clock::now();
+    const auto now = HttpClock::now();
     std::erase_if(waiting_, [&](const Waiting& one) { return one.deadline <= now; });
   }
 
-  bool may_accept() const { return Clock::now() >= accept_again_; }
+  bool may_accept() const { return HttpClock::now() >= accept_again_; }
 
   void accept_some() {
     for (std::size_t i = 0; i < kAcceptedAtOnce && may_accept(); ++i) {
@@ -220,7 +220,7 @@ class HttpListener::Threads {
 
   void pause() {
     make_room();
-    accept_again_ = Clock::now() + kAcceptPause;
+    accept_again_ = HttpClock::now() + kAcceptPause;
   }
 
   void make_room() {
@@ -246,8 +246,8 @@ class HttpListener::Threads {
 
   /// For poll: until the next deadline.
   int timeout() const {
-    const auto now = Clock::now();
-    std::optional<Clock::time_point> next;
+    const auto now = HttpClock::now();
+    std::optional<HttpClock::time_point> next;
     if (accept_again_ > now) next = accept_again_;
     for (const Waiting& one : waiting_) next = next ? std::min(*next, one.deadline) : one.deadline;
     if (!next) return -1;
@@ -263,7 +263,7 @@ class HttpListener::Threads {
   // The watching thread's.
   std::list<Waiting> waiting_;
   std::size_t handed_over_ = 0;  // and not taken back yet
-  Clock::time_point accept_again_;
+  HttpClock::time_point accept_again_;
 
   std::mutex mutex_;
   bool stopping_ = false;
