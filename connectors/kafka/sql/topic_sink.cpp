@@ -42,7 +42,7 @@ kafka::TopicChoice topic_choice_of(const TableOptions& options) {
   return kafka::TopicChoice(named);
 }
 
-class TopicWriter final : public MessageWriter {
+class TopicWriter final : public StagingWriter {
  public:
   explicit TopicWriter(TopicWriting writing)
       : writing_(std::move(writing)), topics_(topic_choice_of(writing_.options)), cluster_(cluster_for_writing(writing_.options)) {}

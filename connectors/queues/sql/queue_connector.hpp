@@ -35,7 +35,7 @@ struct QueueSink {
   std::function<void(std::string& staged, std::string_view topic, std::string_view payload)> stage = stage_confirmed;
 };
 
-class QueueWriter final : public MessageWriter {
+class QueueWriter final : public StagingWriter {
  public:
   explicit QueueWriter(QueueSink sink) : sink_(std::move(sink)) {}
 

@@ -41,7 +41,7 @@ class MessageRowStager final : public RowStager {
   }
 
  private:
-  const std::unique_ptr<MessageWriter> writer_;
+  const std::unique_ptr<StagingWriter> writer_;
   const bool upserts_;
   std::shared_ptr<ColumnEncoder> value_;  // both are owned with the staging options
   std::shared_ptr<ColumnEncoder> key_;

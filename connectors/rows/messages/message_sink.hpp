@@ -1,4 +1,4 @@
-// Writes a table as messages to any server. Each row is encoded here, and the connector's MessageWriter stages it in the form that the
+// Writes a table as messages to any server. Each row is encoded here, and the connector's StagingWriter stages it in the form that the
 // connector's publisher reads (staged_sink.hpp).
 #pragma once
 
@@ -22,9 +22,9 @@ struct OutgoingMessage {
 };
 
 /// A transport's half of a sink. Lives in the task's thread.
-class MessageWriter {
+class StagingWriter {
  public:
-  virtual ~MessageWriter() = default;
+  virtual ~StagingWriter() = default;
   /// Its encoder is not used. The result may borrow the writer.
   virtual StagingOptions open(OperatorContext& context, const BadRowOptions& errors) = 0;
   /// A PermanentFailure refuses the row.
@@ -36,7 +36,7 @@ struct MessageSink {
   MessageShape shape;
   std::string topic;                                       // empty if rows choose their topics
   std::vector<MessageMetadata> metadata;                   // that can be written: the topic, the timestamp and the headers
-  std::function<std::unique_ptr<MessageWriter>()> writer;  // called once for each task, when it starts
+  std::function<std::unique_ptr<StagingWriter>()> writer;  // called once for each task, when it starts
 };
 
 /// Where the batches of a sink have the METADATA column of this key.
