@@ -20,7 +20,7 @@
 namespace weir::testing {
 namespace {
 
-constexpr std::chrono::seconds kPatience(60);  // bounds a hung run; no test waits for it to pass
+constexpr std::chrono::seconds kClusterTimeout(60);  // bounds a hung run; no test waits for it to pass
 
 /// What a test wants done at the leader travels in the place of a request of a person.
 using Visit = std::function<void(ClusterControl&)>;
@@ -75,7 +75,7 @@ TestCluster::~TestCluster() {
 }
 
 void TestCluster::with_leader(const Visit& act) {
-  const auto deadline = std::chrono::steady_clock::now() + kPatience;
+  const auto deadline = std::chrono::steady_clock::now() + kClusterTimeout;
   for (std::size_t i = 0;; i = (i + 1) % nodes_.size()) {
     REQUIRE_MESSAGE(std::chrono::steady_clock::now() < deadline, "no node finds a leader");
     if (!nodes_[i]->runtime) continue;
@@ -85,14 +85,14 @@ void TestCluster::with_leader(const Visit& act) {
     call->answer = [answered](std::uint32_t status, const std::string&) { answered->set_value(status); };
     nodes_[i]->runtime->ask(call);
     auto future = answered->get_future();
-    REQUIRE_MESSAGE(future.wait_for(kPatience) == std::future_status::ready, "the leader hangs");
+    REQUIRE_MESSAGE(future.wait_for(kClusterTimeout) == std::future_status::ready, "the leader hangs");
     if (future.get() == 200) return;
     std::this_thread::sleep_for(std::chrono::milliseconds(5));
   }
 }
 
 void TestCluster::await(const std::string& what, const std::function<bool(ClusterControl&)>& true_now) {
-  const auto deadline = std::chrono::steady_clock::now() + kPatience;
+  const auto deadline = std::chrono::steady_clock::now() + kClusterTimeout;
   bool is_true = false;
   while (!is_true) {
     with_leader([&](ClusterControl& control) { is_true = true_now(control); });

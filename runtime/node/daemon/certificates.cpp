@@ -24,7 +24,6 @@ namespace weir {
 namespace {
 
 using openssl::Certificate;
-using openssl::Key;
 
 constexpr int kSerialBytes = 16;
 constexpr std::size_t kLongestSubject = 64;  // what a certificate's subject may have
@@ -100,7 +99,7 @@ std::string pem(const Certificate& certificate) {
   return text_of(out);
 }
 
-std::string pem(const Key& key) {
+std::string pem(const openssl::Key& key) {
   const openssl::Bio out(BIO_new(BIO_s_mem()));
   WEIR_CHECK(PEM_write_bio_PKCS8PrivateKey(out.get(), key.get(), nullptr, nullptr, 0, nullptr, nullptr) == 1, "OpenSSL cannot write a key:",
              openssl::last_error());
@@ -151,7 +150,7 @@ Result<std::vector<std::filesystem::path>> make_authority(const AuthorityOptions
   const auto certificate_file = options.directory / "ca.pem";
   const auto key_file = options.directory / "ca.key";
   if (auto fresh = require_new(options.directory, {certificate_file, key_file}); !fresh) return fresh.error();
-  const Key key(EVP_EC_gen("P-256"));
+  const openssl::Key key(EVP_EC_gen("P-256"));
   if (!key) return Error{"the CA's key cannot be created: " + openssl::last_error()};
   const auto certificate = make_certificate(key.get(), "Weir cluster authority", options.validity, {},
                                             {{NID_basic_constraints, "critical,CA:TRUE,pathlen:0"},
@@ -180,7 +179,7 @@ Result<std::vector<std::filesystem::path>> make_node_certificate(const NodeCerti
   const auto ca_key_text = read(options.authority / "ca.key");
   if (!ca_key_text) return ca_key_text.error();
   const Certificate ca = openssl::read_certificate(*ca_text);
-  const Key ca_key = openssl::read_key(*ca_key_text);
+  const openssl::Key ca_key = openssl::read_key(*ca_key_text);
   if (!ca || !ca_key || X509_check_private_key(ca.get(), ca_key.get()) != 1) {
     return Error{options.authority.string() + " does not contain a CA: ca.pem and ca.key are not a certificate and its key"};
   }
@@ -193,7 +192,7 @@ Result<std::vector<std::filesystem::path>> make_node_certificate(const NodeCerti
   const bool has_ca = std::filesystem::exists(ca_file, error);
   if (has_ca && read(ca_file).or_throw() != *ca_text) return Error{ca_file.string() + " belongs to a different CA; it is not overwritten"};
 
-  const Key key(EVP_EC_gen("P-256"));
+  const openssl::Key key(EVP_EC_gen("P-256"));
   if (!key) return Error{"the key of " + options.name + " cannot be created: " + openssl::last_error()};
   const auto certificate = make_certificate(key.get(), options.name, options.validity, {ca.get(), ca_key.get()},
                                             {{NID_basic_constraints, "critical,CA:FALSE"},

@@ -15,7 +15,7 @@ constexpr std::uint32_t kMost = 100'000;  // of slots, threads, checkpoints: bey
 constexpr std::size_t kLongestNodeName = 64;
 const std::vector<std::string> kLevels = {"debug", "info", "warning", "error"};
 
-using Kind = NodeSetting::Kind;
+using SettingKind = NodeSetting::Kind;
 
 /// A member of the options, or of a struct in them.
 template <class T>
@@ -28,7 +28,8 @@ const T& read(const Member<T>& member, const NodeOptions& options) {
 
 /// A setting whose value a pair of functions reads and writes.
 template <class T, class Parse, class Print>
-NodeSetting setting(std::string key, std::string takes, std::string help, Member<T> member, Parse parse, Print print, Kind kind = Kind::Text) {
+NodeSetting setting(std::string key, std::string takes, std::string help, Member<T> member, Parse parse, Print print,
+                    SettingKind kind = SettingKind::Text) {
   return {std::move(key), kind, std::move(takes), std::move(help),
           [member, print](const NodeOptions& options) -> std::string { return print(read<T>(member, options)); },
           [member, parse](NodeOptions& options, const std::string& text) -> Result<void> {
@@ -82,7 +83,7 @@ NodeSetting number(std::string key, std::string help, Member<std::uint32_t> memb
         if (const auto value = parse_whole<std::uint32_t>(text); value && *value >= least && *value <= most) return *value;
         return Error{"'" + text + "' is not a number from " + std::to_string(least) + " to " + std::to_string(most)};
       },
-      [](std::uint32_t value) { return std::to_string(value); }, Kind::Number);
+      [](std::uint32_t value) { return std::to_string(value); }, SettingKind::Number);
 }
 
 Result<bool> parse_flag(const std::string& text) {
@@ -136,12 +137,12 @@ std::vector<NodeSetting> make_settings() {
       setting<std::vector<std::string>>(
           "join", "HOST:PORT,...",
           "seed nodes, of which one is enough; empty: start a new cluster; with this node first: start one if the others have none",
-          &O::join, parse_addresses, [](const std::vector<std::string>& value) { return joined(value, ","); }, Kind::List),
+          &O::join, parse_addresses, [](const std::vector<std::string>& value) { return joined(value, ","); }, SettingKind::List),
       setting<std::string>("name", "NAME", "node name; empty: its cluster address", &O::name, parse_name, text),
       number("slots", "task slots; each holds one task of every operator of a job; 0: one per core", &O::slots, 0),
       setting<bool>(
           "coordinator", "true|false", "whether the node may lead the cluster", &O::eligible, parse_flag,
-          [](bool value) { return value ? "true" : "false"; }, Kind::Flag),
+          [](bool value) { return value ? "true" : "false"; }, SettingKind::Flag),
       number("replication", "copies of each checkpoint part, at most one per node", &O::replication, 1),
       time("heartbeat", "time between heartbeats to other nodes", &O::heartbeat),
       time("node_timeout", "time without a heartbeat after which a node is considered dead", &O::node_timeout),

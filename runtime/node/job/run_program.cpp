@@ -15,16 +15,16 @@
 namespace weir {
 namespace {
 
-using Clock = std::chrono::steady_clock;
+using SteadyClock = std::chrono::steady_clock;
 
 constexpr std::size_t kMostOutput = 1 << 20;
 
 /// Until the program closes its output. Nothing when that takes too long.
-std::optional<std::string> read_all(int output, Clock::time_point end) {
+std::optional<std::string> read_all(int output, SteadyClock::time_point end) {
   std::string text;
   std::array<char, 4096> piece{};
   for (;;) {
-    const auto left = std::chrono::duration_cast<std::chrono::milliseconds>(end - Clock::now());
+    const auto left = std::chrono::duration_cast<std::chrono::milliseconds>(end - SteadyClock::now());
     if (left.count() <= 0) return std::nullopt;
     pollfd readable{output, POLLIN, 0};
     if (::poll(&readable, 1, static_cast<int>(left.count())) <= 0) continue;
@@ -51,7 +51,7 @@ Result<ProgramRun> run_program(const std::vector<std::string>& command, const Pr
     ::close(pipe[0]);
     return Error{std::string("cannot start a process: ") + std::strerror(errno)};
   }
-  auto output = read_all(pipe[0], Clock::now() + limits.time);
+  auto output = read_all(pipe[0], SteadyClock::now() + limits.time);
   ::close(pipe[0]);
   if (!output) ::kill(child, SIGKILL);
   int status = 0;

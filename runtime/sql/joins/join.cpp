@@ -12,10 +12,10 @@
 namespace weir::sql {
 namespace {
 
-using Reading = JoinClause::Reading;
+using JoinReading = JoinClause::Reading;
 
 Relations inputs_of_join(const JoinClause& clause) {
-  if (clause.reading == Reading::Lookup) return {clause.sides[kLeftSide]};
+  if (clause.reading == JoinReading::Lookup) return {clause.sides[kLeftSide]};
   return {clause.sides[kLeftSide], clause.sides[kRightSide]};
 }
 
@@ -33,7 +33,7 @@ RelationPtr make_join(JoinClause clause, ColumnList results) {
 /// Returns true if rows of `side` that fail a conjunct of the join condition can be filtered out before the join.
 bool may_filter_first(const JoinClause& clause, const JoinPlan& plan, std::uint32_t side) {
   if (rows::counts_matches(clause.type, side) && clause.type != JoinType::Semi) return false;
-  if (side == kRightSide && clause.reading == Reading::Versions) return false;  // an older version would become current instead
+  if (side == kRightSide && clause.reading == JoinReading::Versions) return false;  // an older version would become current instead
   // Rows of the other side leave the state when they find their unique match on this side. If that match were filtered out, they would stay
   // forever.
   return !plan.retention[1 - side].other_key_is_unique || plan.retention[side].other_key_is_unique || plan.keys.empty();
@@ -99,8 +99,8 @@ std::string Join::identity() const {
                      identity_of(results_) + " " + clause_.zone.name() + (clause_.single_match ? " single" : "");
   for (const auto& ttl : clause_.time_to_live) text += " " + std::to_string(ttl.value_or(Duration(0)).count());
   if (clause_.batch) text += " batch";
-  if (clause_.reading == Reading::Versions) text += " as of " + identity_of({clause_.times[0], clause_.times[1]});
-  if (clause_.reading == Reading::Lookup) text += " in " + identity_of_table(clause_.side(kRightSide));
+  if (clause_.reading == JoinReading::Versions) text += " as of " + identity_of({clause_.times[0], clause_.times[1]});
+  if (clause_.reading == JoinReading::Lookup) text += " in " + identity_of_table(clause_.side(kRightSide));
   if (clause_.retry.times > 0) text += " again " + std::to_string(clause_.retry.times) + " " + std::to_string(clause_.retry.delay.count());
   return text;
 }
@@ -115,7 +115,7 @@ std::array<ColumnList, 2> Join::needs_of_sides(const ColumnList& wanted) const {
     if (column < first_right) sides[kLeftSide].push_back(column);
     else sides[kRightSide].push_back(column - first_right);
   }
-  if (clause_.reading == Reading::Versions) {
+  if (clause_.reading == JoinReading::Versions) {
     for (const std::uint32_t side : {kLeftSide, kRightSide}) sides[side].push_back(clause_.times[side]);
     sides[kRightSide].insert(sides[kRightSide].end(), clause_.version_key.begin(), clause_.version_key.end());
   }
@@ -129,14 +129,14 @@ std::vector<ColumnList> Join::needs(const ColumnList& wanted) const {
 
 Rebuilt Join::rebuilt(const ColumnList& wanted, const std::vector<Rebuilt>& inputs) const {
   const Rebuilt& left = inputs.front();
-  const bool looks_up = clause_.reading == Reading::Lookup;
+  const bool looks_up = clause_.reading == JoinReading::Lookup;
   const Rebuilt right = looks_up ? pruned_table(clause_.side(kRightSide), as_set(needs_of_sides(wanted)[kRightSide])) : inputs.back();
   JoinClause clause = clause_;
   clause.sides = {left.relation, right.relation};
   ColumnList mapping = left.mapping;
   for (const std::uint32_t index : right.mapping) mapping.push_back(index == kNoColumn ? index : index + clause.first_column(kRightSide));
   clause.condition = rows::renumber(clause.condition, mapping);
-  if (clause.reading == Reading::Versions) {
+  if (clause.reading == JoinReading::Versions) {
     clause.times = {left.mapping[clause.times[kLeftSide]], right.mapping[clause.times[kRightSide]]};
     clause.version_key = renumbered(clause.version_key, right.mapping);
   }

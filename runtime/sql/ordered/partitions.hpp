@@ -60,5 +60,4 @@ std::string stored_columns(const Relation& relation, const ColumnList& columns);
 /// Formats a TTL for StateNote::until.
 std::string until_unused_for(const std::optional<Duration>& time_to_live);
 
-
 }  // namespace weir::sql

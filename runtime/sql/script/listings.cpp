@@ -108,11 +108,11 @@ std::string create_statement_of(const CatalogEntry& entry) {
   for (const auto& [key, value] : table.options) options.push_back(text_of(syntax::Option{key, {shown_value(key.text, value.text)}}));
   if (entry.kind == CatalogEntry::Kind::Model) {
     return create + "MODEL " + name + clause_of("\nINPUT (", entry.model_inputs, ")") + clause_of("\nOUTPUT (", table.columns, ")") +
-           comment + "\nWITH (\n  " + joined(options, ",\n  ") + "\n)\n";
+           comment + "\nWITH (\n  " + weir::joined(options, ",\n  ") + "\n)\n";
   }
-  return create + "TABLE " + name + " (\n  " + joined(elements, ",\n  ") + "\n)" + comment +
+  return create + "TABLE " + name + " (\n  " + weir::joined(elements, ",\n  ") + "\n)" + comment +
          clause_of("\nPARTITIONED BY (", table.partitioned_by, ")") +
-         (options.empty() ? "" : "\nWITH (\n  " + joined(options, ",\n  ") + "\n)") + "\n";
+         (options.empty() ? "" : "\nWITH (\n  " + weir::joined(options, ",\n  ") + "\n)") + "\n";
 }
 
 std::string show_entries(const Catalog& catalog, const syntax::Statement& show) {
