@@ -55,7 +55,8 @@ class MessageProducer {
   MessageProducer& operator=(const MessageProducer&) = delete;
 
   void begin();
-  /// After a refusal a transaction can only be aborted, and no other can follow: librdkafka leaves a gap in its sequence numbers.
+  /// After a refusal, destroy the producer, which aborts the transaction. librdkafka leaves a gap in its sequence numbers then, and abort()
+  /// fails if the broker has registered no partition of the transaction.
   std::optional<SendRefusal> send(std::span<const StagedKafkaMessage> messages);
   /// To the topic of markers.
   void send_markers(std::span<const StagedKafkaMessage> messages);

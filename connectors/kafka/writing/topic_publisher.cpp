@@ -187,8 +187,7 @@ class TopicPublisher final : public Publisher {
     MessageProducer& producer = producers_.at(parcel.lane);
     producer.begin();
     if (const auto refusal = producer.send(messages)) {
-      producer.abort();
-      drop_producers();
+      drop_producers();  // aborts the transaction
       find_cause(parcel, messages, *refusal);
       return false;
     }
@@ -222,8 +221,8 @@ class TopicPublisher final : public Publisher {
       if (!producer) producer.emplace(writing_, ProducerOptions{writing_.transactional_prefix + parcel.lane, batch_bytes_}, context_);
       producer->begin();
       const auto refusal = producer->send(suspects.subspan(first, end - first));
-      producer->abort();
       if (refusal) producer.reset();
+      else producer->abort();
       return refusal ? std::optional(refusal->fault) : std::nullopt;
     };
     std::set<std::size_t> refused;  // offsets
