@@ -146,10 +146,14 @@ TEST_CASE("a log is not taken for another one while no file can be opened") {
   FollowedFiles files(directory.path());
   rlimit before{};
   REQUIRE(::getrlimit(RLIMIT_NOFILE, &before) == 0);
-  const rlimit none{0, before.rlim_max};
-  ::setrlimit(RLIMIT_NOFILE, &none);
-  CHECK_THROWS_WITH_AS(files.hash_of_head(directory / "app.log", 4), doctest::Contains("app.log: Too many open files"), Failure);
-  ::setrlimit(RLIMIT_NOFILE, &before);
+  const auto hash_without_descriptors = [&] {
+    // The limit is restored before the exception is examined, because UBSan needs a pipe for that.
+    const std::unique_ptr<rlimit, void (*)(rlimit*)> restore(&before, [](rlimit* limit) { ::setrlimit(RLIMIT_NOFILE, limit); });
+    const rlimit none{0, before.rlim_max};
+    ::setrlimit(RLIMIT_NOFILE, &none);
+    files.hash_of_head(directory / "app.log", 4);
+  };
+  CHECK_THROWS_WITH_AS(hash_without_descriptors(), doctest::Contains("app.log: Too many open files"), Failure);
 }
 
 TEST_CASE("a log is read once, whatever step of its source a longer copy replaces it before") {
