@@ -11,7 +11,7 @@
 namespace weir::testing {
 namespace {
 
-constexpr std::chrono::minutes kPatience(4);  // bounds a run that hangs; Java starts slowly on a loaded machine
+constexpr std::chrono::minutes kServerTimeout(4);  // bounds a run that hangs; Java starts slowly on a loaded machine
 
 }  // namespace
 
@@ -36,7 +36,7 @@ std::uint16_t new_port() {
   return port;
 }
 
-bool is_open(std::uint16_t port) { return TcpSocket::connect({"127.0.0.1", port}, kPatience, StopSignal()).ok(); }
+bool is_open(std::uint16_t port) { return TcpSocket::connect({"127.0.0.1", port}, kServerTimeout, StopSignal()).ok(); }
 
 std::string loopback(std::uint16_t port) { return "127.0.0.1:" + std::to_string(port); }
 
@@ -44,7 +44,7 @@ std::string output_of(std::vector<std::string> command, const std::string& input
   const TemporaryDirectory directory;
   std::ofstream(directory / "input") << input;
   command.insert(command.begin(), {"-c", R"(exec env "$@" <"$0")", directory / "input"});
-  const auto status = Process("/bin/sh", command, directory / "output").wait_for(kPatience);
+  const auto status = Process("/bin/sh", command, directory / "output").wait_for(kServerTimeout);
   std::string output = content_of(directory / "output");
   if (status != 0) throw std::runtime_error(command[3] + " has failed: " + output);
   if (output.ends_with('\n')) output.pop_back();
@@ -52,7 +52,7 @@ std::string output_of(std::vector<std::string> command, const std::string& input
 }
 
 void eventually(const std::string& what, const std::function<bool()>& holds) {
-  for (const auto until = std::chrono::steady_clock::now() + kPatience; !holds();
+  for (const auto until = std::chrono::steady_clock::now() + kServerTimeout; !holds();
        std::this_thread::sleep_for(std::chrono::milliseconds(5))) {
     if (std::chrono::steady_clock::now() > until) throw std::runtime_error("waited in vain for " + what);
   }
