@@ -150,7 +150,7 @@ std::string free_text(const std::vector<PlacementNode>& nodes) {
   std::vector<std::string> texts;
   for (const PlacementNode& node : nodes) {
     if (texts.size() == kNodesInMessage) {
-      texts.push_back("…");
+      texts.emplace_back("…");
       break;
     }
     const std::uint32_t free = node.slots - std::min(node.slots, node.taken);
