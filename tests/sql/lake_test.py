@@ -346,7 +346,7 @@ class Iceberg(Appending, ParquetTest):
         self.fails(self.insert(2, parts="k"), "truncated or corrupt")
         file.rename(file.with_name("00002-a.metadata.json"))
         self.fails(self.insert(2, parts="k"), "its versions are managed by a catalog")
-        self.refused(self.insert(2).replace("hadoop", "rest"), "must be 'hadoop'")
+        self.refused(self.insert(2).replace("Hadoop", "rest"), "must be 'hadoop'")
 
 
 if __name__ == "__main__":
