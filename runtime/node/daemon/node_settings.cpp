@@ -30,9 +30,12 @@ const T& read(const Member<T>& member, const NodeOptions& options) {
 template <class T, class Parse, class Print>
 NodeSetting setting(std::string key, std::string takes, std::string help, Member<T> member, Parse parse, Print print,
                     SettingKind kind = SettingKind::Text) {
-  return {std::move(key), kind, std::move(takes), std::move(help),
+  return {std::move(key),
+          kind,
+          std::move(takes),
+          std::move(help),
           [member, print](const NodeOptions& options) -> std::string { return print(read<T>(member, options)); },
-          [member, parse](NodeOptions& options, const std::string& text) -> Result<void> {
+          [member = std::move(member), parse](NodeOptions& options, const std::string& text) -> Result<void> {
             Result<T> value = parse(text);
             if (!value) return value.error();
             member(options) = std::move(*value);

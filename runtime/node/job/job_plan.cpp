@@ -22,7 +22,7 @@ void refuse_unknown(const Options& described, const std::map<std::string, std::s
     const std::string option = "--" + name;
     if (std::find(names.begin(), names.end(), option) != names.end()) continue;
     if (std::find(kOfSubmit.begin(), kOfSubmit.end(), name) != kOfSubmit.end()) {
-      throw Failure("the job has no option " + option + ", but weir submit does; pass " + option + " " + value + ", without --set");
+      throw Failure(joined({"the job has no option", option + ", but weir submit does; pass", option, value + ", without --set"}, " "));
     }
     const auto meant = nearest_word(option, names);
     throw Failure("there is no option " + option + (meant ? " (did you mean " + *meant + "?)" : "") +
