@@ -49,6 +49,8 @@ endif()
 if(WEIR_SANITIZE STREQUAL "address" AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   # -Og and out-of-line checks reduce the compile time by more than a third.
   add_compile_options(-Og --param=asan-instrumentation-with-call-threshold=0)
+  # The sanitizers' data has millions of pointers, and relocating them takes a third of the time that `weir` needs to start.
+  add_link_options($<$<STREQUAL:$<TARGET_PROPERTY:TYPE>,EXECUTABLE>:-no-pie>)
 endif()
 
 if(WEIR_QUICK)
@@ -66,7 +68,7 @@ function(weir_check_bounds)
 endfunction()
 
 # weir_optimize_less(<target> <level> [GROUP <folder>]): in a release build; with GROUP, only that group of the target's sources.
-# -Og compiles faster than -O0, because it emits far fewer functions. A quick build uses it for all of these targets.
+# -Og compiles about as fast as -O0, and its code runs faster. A quick build uses it for all of these targets.
 # At -O1 g++ takes the unused alternatives of a std::variant or std::optional for uninitialised variables.
 function(weir_optimize_less target level)
   cmake_parse_arguments(PARSE_ARGV 2 less "" "GROUP" "")

@@ -1,6 +1,6 @@
 # Unity builds. Most of the time that a source takes goes to parsing headers and instantiating their templates, so the sources of a folder
 # are compiled together in groups, cut where groups.txt says. A new source changes one group.
-# A quick build (WEIR_QUICK) compiles all sources of a target together, which halves its time and takes up to 4 GiB of memory.
+# A quick build (WEIR_QUICK) compiles all sources of a target together, so that they share the work on their headers. That needs more memory.
 #
 # CMake's own UNITY_BUILD is not used: it includes sources by absolute paths, so clones could not share a compiler cache, and it cannot
 # give each test a namespace.
