@@ -258,13 +258,13 @@ Result<KafkaClient::Leaders> KafkaClient::leaders(const std::string& topic, Dura
   return leaders;
 }
 
-Result<std::map<std::string, std::string>> KafkaClient::settings_of(const std::string& topic, Duration patience) {
+Result<std::map<std::string, std::string>> KafkaClient::settings_of(const std::string& topic, Duration timeout) {
   const std::unique_ptr<rd_kafka_ConfigResource_t, kafka::Destroyer<rd_kafka_ConfigResource_destroy>> wanted(
       rd_kafka_ConfigResource_new(RD_KAFKA_RESOURCE_TOPIC, topic.c_str()));
   const kafka::Queue answers(rd_kafka_queue_new(handle()));
   rd_kafka_ConfigResource_t* list = wanted.get();
   rd_kafka_DescribeConfigs(handle(), &list, 1, nullptr, answers.get());
-  const kafka::Event answer(rd_kafka_queue_poll(answers.get(), static_cast<int>(patience.count())));
+  const kafka::Event answer(rd_kafka_queue_poll(answers.get(), static_cast<int>(timeout.count())));
   std::map<std::string, std::string> settings;
   if (answer && rd_kafka_event_error(answer.get()) == RD_KAFKA_RESP_ERR__UNSUPPORTED_FEATURE) return settings;
   if (!answer || rd_kafka_event_error(answer.get()) != RD_KAFKA_RESP_ERR_NO_ERROR) return Error{problem()};

@@ -47,7 +47,7 @@ class KafkaClient {
   /// Where a topic's partitions are led; none if it is missing or hidden. Asks once.
   Result<Leaders> leaders(const std::string& topic, Duration patience);
   /// A topic's settings by name; none when this client may not see them.
-  Result<std::map<std::string, std::string>> settings_of(const std::string& topic, Duration patience);
+  Result<std::map<std::string, std::string>> settings_of(const std::string& topic, Duration timeout);
 
   /// Tells a reader that its queues have room. Otherwise it fetches nothing for a second after one was full.
   void fetch_on();
