@@ -62,6 +62,7 @@ weir_add_layer(node runtime/node ON actors connectors PRIVATE spdlog::spdlog
   CLUSTER api bundle daemon http routes CLUSTER_ON actors_cluster operators)
 weir_embed_page(weir_node_cluster runtime/dashboard)
 weir_add_layer(operators operators ON graph HEADERS nlohmann_json::nlohmann_json)
+weir_add_layer(instantiations operators/instantiations ON operators)
 # Only client_stream.cpp calls OpenSSL, for connectors that need it anyway. An installed Weir does without it where it is missing.
 weir_add_layer(connectors connectors ON graph PRIVATE ZLIB::ZLIB Zstandard::zstd $<TARGET_NAME_IF_EXISTS:OpenSSL::SSL>
   HEADERS nlohmann_json::nlohmann_json)
@@ -72,7 +73,7 @@ weir_add_layer(rows operators/rows ON operators PRIVATE PCRE2::pcre2 OpenSSL::Cr
 weir_add_layer(tables connectors/rows ON rows connectors PRIVATE ${CMAKE_DL_LIBS} APART)
 weir_add_layer(sql runtime/sql ON tables testing APART)
 weir_add_layer(shell runtime/shell ON cli sql HEADERS CLI11::CLI11 Httplib::httplib OpenSSL::SSL Editline::edit APART)
-weir_add_umbrella(operators connectors node testing)
+weir_add_umbrella(instantiations operators connectors node testing)
 get_property(connectors GLOBAL PROPERTY WEIR_CONNECTORS)
 foreach(connector IN LISTS connectors)
   weir_add_connector(${connector})
@@ -86,6 +87,7 @@ weir_optimize_less(weir_actors -O1 GROUP runtime/actors/embedded)
 if(WEIR_QUICK)  # of the layers that records pass through, these take the longest to compile
   weir_optimize_less(weir_actors -Og)
   weir_optimize_less(weir_operators -Og)
+  weir_optimize_less(weir_instantiations -Og)
 endif()
 
 add_executable(weir runtime/shell/main.cpp)
@@ -94,7 +96,7 @@ target_link_options(weir PRIVATE LINKER:--undefined=weir_admin_port)  # for weir
 weir_hold_runtime(weir rows tables)
 weir_add_modules()
 add_executable(sql_demo runtime/shell/demo/main.cpp)
-target_link_libraries(sql_demo PRIVATE weir_sql Weir::weir)
+target_link_libraries(sql_demo PRIVATE weir_sql weir_node)
 
 # Bounds are checked in all layers but those with the inner loops over records: see deploy/README.md.
 foreach(layer graph coordination coordination_cluster wire wire_cluster consensus actors actors_cluster node node_cluster testing cli admin

@@ -32,13 +32,13 @@ function(weir_add_layer name folder)
 endfunction()
 
 # The sources, headers and schemas of a layer and its parts. A main.cpp is a program's, and the folders of connectors, their sql folders and the
-# folders of rows are layers of their own.
+# folders `rows` and `instantiations` are layers of their own.
 function(weir_find_layer_files folder result)
   set(top "${PROJECT_SOURCE_DIR}/${folder}")
   file(GLOB_RECURSE files CONFIGURE_DEPENDS "${top}/*.cpp" "${top}/*.hpp" "${top}/*.capnp")
   list(FILTER files EXCLUDE REGEX "/main\\.cpp$")
   if(folder MATCHES "^(operators|connectors)$")
-    list(FILTER files EXCLUDE REGEX "/${folder}/rows/([^/]+/)*[^/]+$")
+    list(FILTER files EXCLUDE REGEX "/${folder}/(rows|instantiations)/([^/]+/)*[^/]+$")
   endif()
   if(folder MATCHES "^connectors/[^/]+$")
     list(FILTER files EXCLUDE REGEX "/${folder}/sql/[^/]+$")

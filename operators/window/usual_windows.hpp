@@ -1,5 +1,5 @@
-// Precompiled windows that count, sum or average by a string or integer key (see usual_results.hpp). The library instantiates them in
-// usual_windows_by_*.cpp, so a job compiles only the loop that reads its records.
+// Precompiled windows that count, sum or average by a string or integer key (see usual_results.hpp). The library instantiates them
+// in ../instantiations, so a job compiles only the loop that reads its records.
 #pragma once
 
 #include <concepts>
