@@ -1,8 +1,9 @@
-"""Divides the pages into the sections that theme/ranking.js searches."""
+"""Divides the pages into the sections that theme/ranking.js searches, and adds the index terms of keywords.toml."""
 
 import html
 import json
 import re
+import tomllib
 from collections import defaultdict
 from collections.abc import Iterator
 from pathlib import Path
@@ -12,6 +13,7 @@ HEADING = re.compile(r'<h(\d) id="([^"]*)">(.*?)</h\1>', re.DOTALL)
 CODE_BLOCK = re.compile(r"<pre>.*?</pre>", re.DOTALL)
 LINK = re.compile(r'<a href="([^"]*)">(.*?)</a>', re.DOTALL)
 PASSAGE_END = re.compile(r"</(?:p|li|tr)>")
+KEYWORDS = Path(__file__).with_name("keywords.toml")
 
 
 def plain(markup: str) -> str:
@@ -47,14 +49,26 @@ def link_texts(pages: dict[str, str]) -> dict[tuple[str, str], list[str]]:
     return texts
 
 
+def keywords_of(places: set[tuple[str, str]]) -> dict[tuple[str, str], list[str]]:
+    """The keyword phrases of each page and anchor. `places` has the address and the anchor of every section."""
+    keywords = {
+        (f"{page}.html", "" if anchor == "page" else anchor): [phrase.strip() for phrase in phrases.split(",")]
+        for page, table in tomllib.loads(KEYWORDS.read_text(encoding="utf-8")).items()
+        for anchor, phrases in table.items()
+    }
+    if unknown := keywords.keys() - places:
+        raise ValueError(f"{KEYWORDS} names sections that do not exist: {', '.join(sorted(map('#'.join, unknown)))}")
+    if missing := {url for url, _ in places} - {url for url, _ in keywords}:
+        raise ValueError(f"{KEYWORDS} has no keywords for the pages {', '.join(sorted(missing))}")
+    return keywords
+
+
 def write(folder: Path, pages: dict[str, str]) -> None:
     """Takes the HTML of each page by its address. The result is a script and not JSON, so that search also works in local files."""
+    sections = [((url, section["anchor"]), section) for url, markup in pages.items() for section in sections_of(url, markup)]
     links = link_texts(pages)
-    entries = [
-        {**section, "links": links.get((url, section["anchor"]), [])}
-        for url, markup in pages.items()
-        for section in sections_of(url, markup)
-    ]
+    keywords = keywords_of({place for place, _ in sections})
+    entries = [{**section, "links": links.get(place, []), "keywords": keywords.get(place, [])} for place, section in sections]
     (folder / "entries.js").write_text(f"globalThis.manual_entries = {json.dumps(entries, separators=(',', ':'))};\n", encoding="utf-8")
     for unused in ("search_index.json", "main.js", "worker.js"):  # of the files of mkdocs' search plugin, only lunr.js is needed
         (folder / unused).unlink(missing_ok=True)

@@ -41,6 +41,7 @@ globalThis.ManualSearch = class ManualSearch {
       context: terms_of(`${entry.page} ${entry.parents} ${entry.url.replace(/(index)?\.html$/, '')}`),
       title: terms_of(entry.title),
       passages: entry.text.split('\n').map(terms_of),
+      keywords: entry.keywords.map(terms_of),
     }));
     for (const section of this.sections) this.#add(section);
     this.words = lunr.TokenSet.fromArray([...this.#index.keys()].sort());
@@ -85,6 +86,7 @@ globalThis.ManualSearch = class ManualSearch {
     count([...new Set(section.passages[0])], 1);
     count([...new Set(ManualSearch.terms_of(section.entry.code))], 0.4);
     count([...new Set(ManualSearch.terms_of(section.entry.links.join(' ')))], 1);
+    count([...new Set(section.keywords.flat())], 2);
     count([...section.title, ...section.context], 0);
     for (const [term, frequency] of counts) {
       const in_headings = section.title.includes(term) ? 1 : section.context.includes(term) ? 0.45 : 0;
@@ -103,14 +105,24 @@ globalThis.ManualSearch = class ManualSearch {
     return new Map([...synonyms.map((word) => [word, 0.7]), ...words.map((word) => [word, 1])]);
   }
 
-  /** Returns the variants of a term, its weight in each section, and its importance, which is higher for a rare word. */
+  /** Returns the variants of a term, its weight in each section, and its importance. */
   #look_up(term) {
     const variants = this.#variants(term);
     const weights = new Map();
     for (const [word, factor] of variants)
       for (const [section, weight] of this.#index.get(word) ?? []) weights.set(section, Math.max(weights.get(section) ?? 0, factor * weight));
-    const rarity = weights.size && Math.log(1 + this.sections.length / (this.#index.get(term) ?? weights).size);
-    return { variants, weights, importance: rarity * (this.#weak.has(term) ? 0.5 : 1) };
+    return { variants, weights, importance: this.#importance(term, this.#index.get(term) ?? weights) };
+  }
+
+  /** A term is more important the fewer sections have it. */
+  #importance(term, sections) {
+    return sections.size && Math.log(1 + this.sections.length / sections.size) * (this.#weak.has(term) ? 0.5 : 1);
+  }
+
+  /** How much of a keyword phrase the query has, from 0 to 1. Rare words count more. */
+  #share_sought(phrase, sought) {
+    const total = (words) => words.reduce((sum, word) => sum + this.#importance(word, this.#index.get(word)), 0);
+    return total(phrase.filter((word) => sought.some(({ variants }) => variants.has(word)))) / (total(phrase) || 1);
   }
 
   /** A section gains if one passage or its headings have the query's words, if they are adjacent, and if its title says little else. */
@@ -119,7 +131,8 @@ globalThis.ManualSearch = class ManualSearch {
     const sum = (value) => sought.reduce((total, term) => total + term.importance * value(term), 0);
     const share = (value) => sum(value) / sum(() => 1);
     return new Map([...new Set(sought.flatMap(({ weights }) => [...weights.keys()]))].map((section) => {
-      const { title, context, passages } = section;
+      const { title, context, keywords } = section;
+      const passages = [...section.passages, ...keywords];
       const found_in = (words) => share(({ variants }) => words.some((word) => variants.has(word)));
       const together = Math.max(...passages.map((passage) => found_in([...title, ...context, ...passage])));
       const anywhere = share(({ weights }) => weights.has(section));
@@ -128,7 +141,8 @@ globalThis.ManualSearch = class ManualSearch {
       const title_share = title.filter((word) => sought.some(({ variants }) => variants.has(word))).length / (title.length || 1);
       const adjacency = 1 + pairs_in([title, ...passages]) + 0.4 * pairs_in([title]);
       const gain = (together + anywhere) ** 1.6 * adjacency * (1 + 0.5 * found_in([...title, ...context])) * (1 + 0.35 * title_share);
-      return [section, gain * sum(({ weights }) => weights.get(section) ?? 0)];
+      const phrase = Math.max(0, ...keywords.map((words) => found_in(words) * this.#share_sought(words, sought) ** 2));
+      return [section, gain * (1 + 4 * phrase) * sum(({ weights }) => weights.get(section) ?? 0)];
     }));
   }
 
