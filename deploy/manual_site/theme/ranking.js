@@ -1,5 +1,6 @@
-// Ranks the sections of the manual for a query, so that a question in plain English works as well as a keyword. The score is BM25 with
-// additions for headings and for words that occur together; lunr supplies the stemmer. No DOM is used, so this also runs in Node.js.
+// Ranks the sections of the manual for a query, so that a question in plain English works as well as a single term. The score is BM25 with
+// additions for headings, for words that occur together, and for the phrases of keywords.toml. lunr supplies the stemmer. No DOM is used,
+// so this also runs in Node.js.
 /* global lunr, manual_vocabulary */
 globalThis.ManualSearch = class ManualSearch {
   /**
@@ -7,17 +8,15 @@ globalThis.ManualSearch = class ManualSearch {
    * another page explains. A chapter that the query names, such as Python, has no penalty.
    */
   static WEIGHTS = {
-    concepts: 1.1, cpp: 0.7, python: 0.8, flink: 0.8, tutorials: 0.5, index: 0.5, reference: 0.25, 'reference/functions.html': 0.55,
+    concepts: 1.1, cpp: 0.8, python: 0.85, flink: 0.85, tutorials: 0.6, index: 0.6, reference: 0.3, 'reference/functions.html': 0.7,
   };
-
-  /** Headings of sections that list exceptions. Most readers look for the ordinary case. */
-  static EXCEPTIONS = /\b(limits|limitations|differences|differ|release notes)\b/i;
 
   static #stems = new Map();
 
-  /** Splits a text into stemmed words. Keys such as `state.ttl` are split, and a name such as `keyBy` is followed by its parts. */
+  /** Splits a text into stemmed words. A name such as `keyBy`, `to_date` or `state.ttl` is a term too, and is followed by its parts. */
   static terms_of(text) {
-    const with_parts = text.replace(/\b[A-Za-z][a-z]+(?:[A-Z][a-z]+)+\b/g, (name) => `${name} ${name.replace(/[A-Z]/g, ' $&').trim()}`);
+    const with_parts = text.replace(/\b[A-Za-z][a-z]+(?:[A-Z][a-z]+)+\b/g, (name) => `${name} ${name.replace(/[A-Z]/g, ' $&').trim()}`)
+      .replace(/\b[a-z][a-z\d-]*(?:[._][a-z][a-z\d-]*)+/gi, (name) => `${name.replace(/[._-]/g, '')} ${name}`);
     const spelled = manual_vocabulary.spellings.reduce((result, [from, to]) => result.replace(from, to), with_parts.toLowerCase());
     return (spelled.match(/[\p{L}\p{N}]+/gu) ?? []).map((word) => {
       if (!this.#stems.has(word)) {
@@ -55,43 +54,41 @@ globalThis.ManualSearch = class ManualSearch {
   find(query) {
     const terms = ManualSearch.terms_of(query);
     const scores = this.#section_scores(terms);
-    this.#favor_exact_text(query.trim().toLowerCase(), terms, scores);
-    const weighted = [...scores].map(([section, score]) => [section.entry, score * ManualSearch.#weight(section.entry, query, terms)]);
+    this.#favor_exact_text(query.trim(), terms, scores);
+    const weighted = [...scores].map(([{ entry }, score]) => [entry, score * ManualSearch.#weight(entry, terms)]);
     const pages = new Map();
     for (const [entry, score] of weighted.sort((a, b) => b[1] - a[1])) {
       if (!pages.has(entry.url)) pages.set(entry.url, { entries: [], score: 0 });
       const page = pages.get(entry.url);
-      page.score += score * 0.35 ** page.entries.length;  // further sections count less and less
+      page.score += score * 0.45 ** page.entries.length;  // further sections count less and less
       page.entries.push(entry);
     }
     return [...pages.values()].sort((a, b) => b.score - a.score).map((page) => page.entries);
   }
 
-  /** How likely the section is to be the answer, apart from its words. A section that many links lead to is a main one. */
-  static #weight(entry, query, terms) {
-    const headings = `${entry.parents} ${entry.anchor && entry.title}`;
-    const chapter = headings.includes('C++') ? 'cpp' : entry.url.split(/[/.]/)[0];
+  /** How likely the section is to be the answer, judged by its chapter. */
+  static #weight(entry, terms) {
+    const chapter = `${entry.parents} ${entry.anchor && entry.title}`.includes('C++') ? 'cpp' : entry.url.split(/[/.]/)[0];
     const is_named = terms.includes(this.terms_of(chapter)[0]);
-    const is_unwanted = this.EXCEPTIONS.test(headings) && !this.EXCEPTIONS.test(query);
-    const weight = is_named ? 1.15 : this.WEIGHTS[entry.url] ?? this.WEIGHTS[chapter] ?? 1;
-    return weight * (is_unwanted ? 0.65 : 1) * (1 + 0.04 * Math.log1p(entry.links.length));
+    return is_named ? 1.15 : this.WEIGHTS[entry.url] ?? this.WEIGHTS[chapter] ?? 1;
   }
 
   /** Repetitions of a word count less and less, and more so in a long section. The first paragraph states the subject. */
   #add(section) {
     const text = section.passages.flat();
+    const keywords = new Set(section.keywords.flat());
     const counts = new Map();
     const count = (terms, amount) => terms.forEach((term) => counts.set(term, (counts.get(term) ?? 0) + amount));
     count(text, 1);
     count([...new Set(section.passages[0])], 1);
     count([...new Set(ManualSearch.terms_of(section.entry.code))], 0.4);
     count([...new Set(ManualSearch.terms_of(section.entry.links.join(' ')))], 1);
-    count([...new Set(section.keywords.flat())], 2);
+    count([...keywords], 2);
     count([...section.title, ...section.context], 0);
     for (const [term, frequency] of counts) {
       const in_headings = section.title.includes(term) ? 1 : section.context.includes(term) ? 0.45 : 0;
       if (!this.#index.has(term)) this.#index.set(term, new Map());
-      this.#index.get(term).set(section, in_headings + frequency / (frequency + 1 + text.length / 200));
+      this.#index.get(term).set(section, in_headings + (keywords.has(term) ? 0.5 : 0) + frequency / (frequency + 1 + text.length / 200));
     }
   }
 
@@ -110,7 +107,8 @@ globalThis.ManualSearch = class ManualSearch {
     const variants = this.#variants(term);
     const weights = new Map();
     for (const [word, factor] of variants)
-      for (const [section, weight] of this.#index.get(word) ?? []) weights.set(section, Math.max(weights.get(section) ?? 0, factor * weight));
+      for (const [section, weight] of this.#index.get(word) ?? [])
+        weights.set(section, Math.max(weights.get(section) ?? 0, factor * weight));
     return { variants, weights, importance: this.#importance(term, this.#index.get(term) ?? weights) };
   }
 
@@ -125,39 +123,37 @@ globalThis.ManualSearch = class ManualSearch {
     return total(phrase.filter((word) => sought.some(({ variants }) => variants.has(word)))) / (total(phrase) || 1);
   }
 
-  /** A section gains if one passage or its headings have the query's words, if they are adjacent, and if its title says little else. */
+  /** A section gains if one passage, its headings or its keywords have the query's words, and most if a keyword phrase is the query. */
   #section_scores(terms) {
     const sought = [...new Set(terms)].map((term) => this.#look_up(term)).filter(({ importance }) => importance > 0);
     const sum = (value) => sought.reduce((total, term) => total + term.importance * value(term), 0);
     const share = (value) => sum(value) / sum(() => 1);
+    const found_in = (words) => share(({ variants }) => words.some((word) => variants.has(word)));
     return new Map([...new Set(sought.flatMap(({ weights }) => [...weights.keys()]))].map((section) => {
       const { title, context, keywords } = section;
-      const passages = [...section.passages, ...keywords];
-      const found_in = (words) => share(({ variants }) => words.some((word) => variants.has(word)));
-      const together = Math.max(...passages.map((passage) => found_in([...title, ...context, ...passage])));
+      const headings = [...title, ...context];
+      const passages = [title, ...section.passages, ...keywords];
+      const together = Math.max(...passages.map((passage) => found_in([...headings, ...passage])));
       const anywhere = share(({ weights }) => weights.has(section));
-      const pairs_in = (lists) => sought.slice(1).filter((next, i) => lists.some((words) => words.some(
+      const adjacent = sought.slice(1).filter((next, i) => passages.some((words) => words.some(
         (word, at) => sought[i].variants.has(word) && next.variants.has(words[at + 1])))).length / sought.length;
-      const title_share = title.filter((word) => sought.some(({ variants }) => variants.has(word))).length / (title.length || 1);
-      const adjacency = 1 + pairs_in([title, ...passages]) + 0.4 * pairs_in([title]);
-      const gain = (together + anywhere) ** 1.6 * adjacency * (1 + 0.5 * found_in([...title, ...context])) * (1 + 0.35 * title_share);
-      const phrase = Math.max(0, ...keywords.map((words) => found_in(words) * this.#share_sought(words, sought) ** 2));
-      return [section, gain * (1 + 4 * phrase) * sum(({ weights }) => weights.get(section) ?? 0)];
+      const subject = (1 + 0.5 * found_in(headings)) * (1 + 2 * found_in([...headings, ...keywords.flat()]) ** 2);
+      const phrase = Math.max(0, ...keywords.map((words) => found_in(words) * this.#share_sought(words, sought))) ** 2;
+      const gain = (together + anywhere) * (1 + adjacent) * subject * (1 + 4 * phrase);
+      return [section, gain * sum(({ weights }) => weights.get(section) ?? 0)];
     }));
   }
 
-  /** Finds what stemming and stop words would lose: the title LIKE, a title that the query rephrases, or a key like `sink.parallelism`. */
+  /**
+   * Finds a title that is a stop word, such as IF. If the query is written like a name, as `REPLACE` or `sink.parallelism` is, a section
+   * with that title comes first. Sections that contain such a key follow, even those of the reference.
+   */
   #favor_exact_text(query, terms, scores) {
-    const is_key = /^\S*[._-]\w+$/.test(query);
-    const words = new Set(query.split(/\W+/));
+    const is_key = /^\S+[._]\S+$/.test(query);
+    const multiply = (section, factor) => scores.set(section, factor * (scores.get(section) ?? 1));
     for (const section of this.sections) {
-      const title = section.entry.title.toLowerCase();
-      const title_words = title.split(/\W+/);
-      const shared = title_words.filter((word) => words.has(word)).length;
-      const is_rephrased = shared >= 3 && shared >= 0.75 * title_words.length;
-      const is_title = title === query || (terms.length > 0 && section.title.join() === terms.join());
-      const has_key = is_key && section.entry.text.toLowerCase().includes(query);
-      if (is_title || is_rephrased || has_key) scores.set(section, (is_rephrased || has_key ? 1.5 : 1.25) * (scores.get(section) ?? 1));
+      if (section.entry.title.toLowerCase() === query.toLowerCase()) multiply(section, is_key || /^[A-Z\d]+$/.test(query) ? 100 : 1.25);
+      if (is_key && this.#index.get(terms[0])?.has(section)) multiply(section, 10);
     }
   }
 };

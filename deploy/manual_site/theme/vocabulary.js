@@ -3,10 +3,11 @@ globalThis.manual_vocabulary = {
   /** Words that phrase a question without naming its subject, in addition to lunr's stop words. */
   fillers: new Set(`weir use using used work works need want way make happen happens possible handle handled handles handling support
     supports supported mean means called please s t m doesn isn don won vs versus best recommended example examples
-    specify define implement do doing keeps never really just`.split(/\s+/)),
+    specify define implement do doing keeps never really just gets getting goes much via instead already`.split(/\s+/)),
 
   /** Words that often occur in a question without being its subject. They count less. */
-  weak: 'flink job data set run running add see find new one two value apache stream create change configure enable view available'.split(' '),
+  weak: `flink job data set run running add see find new one two value apache stream create change configure enable view
+    available`.split(/\s+/),
 
   /** Different spellings of one term. They are replaced in the pages and in the query. */
   spellings: [
@@ -20,23 +21,24 @@ globalThis.manual_vocabulary = {
     [/\blate[ -](arriving )?(event|record|row|element|message)s?\b/g, 'late data'], [/\bset up\b|\bsetup\b/g, 'start'],
     [/\b(never|not|\w+n't) (fir|trigger|emit|clos|produc)\w*|\bno (output|results)\b/g, '$& nooutput'],
     [/\bconf(ig)?\b/g, 'configuration'], [/\borderness\b/g, 'order'], [/\bwritten\b/g, 'write'], [/\bkept\b/g, 'keep'],
+    [/\bnot (to )?use\b/g, 'drawbacks'],
+    // The stemmer would confuse these words with EXCEPT and with "custom".
+    [/\bexceptions?\b/g, 'error'], [/\bcustomers?\b/g, 'buyer'],
   ],
 
   /** A word on the left also finds the words on the right, which count less than the word itself. */
   synonyms: `
     expire expiry retention cleanup clean purge: ttl
-    duplicate: deduplicate
     event message element: record row
     record: row message
     row: record
     field: column
     multiple many: several
-    ssl https encrypt encryption: tls
+    ssl mtls https encrypt encryption: tls
     auth login: authentication
     pyflink: python
     datastream: cpp
-    regex: regexp
-    corrupt invalid poison malformed unparsable unparseable: bad malformed
+    corrupt broken invalid poison malformed unparsable unparseable: bad malformed
     ignore discard: skip drop
     consume consumer load ingest: read source
     produce producer publish send save: write sink
@@ -50,17 +52,15 @@ globalThis.manual_vocabulary = {
     scale: rescale
     kill terminate: cancel stop
     remove delete: drop delete remove
-    exception: error
-    throughput: performance
-    enrich enrichment dimension: lookup
     hop hopping: sliding
-    explode flatten: unnest
     big bigger huge: large larger
-    latest: last
+    tiny: small
+    latest newest: last latest
+    folder: directory
+    ram: memory
+    machine: node
+    db: database
     update: upsert
-    often frequency: interval
-    beginning: earliest
-    custom: udf
     increase decrease: change rescale
     stuck stall: stuck advance`,
 };
