@@ -38,8 +38,6 @@ if(WEIR_SANITIZE STREQUAL "address")
   target_compile_definitions(xxHash::xxhash INTERFACE XXH_NO_INLINE_HINTS=1)  # g++ cannot honour them at -Og
   # CAF's headers bind a reference to a null shared_ptr<tuple<>> when an actor is spawned without arguments.
   target_compile_options(CAF::core INTERFACE -fno-sanitize=null)
-  # Its mailbox casts the head of its list to a message, which it never uses as one.
-  set_source_files_properties(runtime/actors/task/credit_wait.cpp PROPERTIES COMPILE_OPTIONS -fno-sanitize=vptr)
 endif()
 
 # One library per layer, from the bottom up. ON names the layers below; a layer sees nothing else of Weir.

@@ -82,7 +82,7 @@ endfunction()
 
 if(WEIR_BUILD_TESTS)
   set(WEIR_TEST_ENVIRONMENT
-    "UBSAN_OPTIONS=print_stacktrace=1"
+    "UBSAN_OPTIONS=suppressions=${CMAKE_CURRENT_SOURCE_DIR}/support/sanitizers/ubsan.supp:print_stacktrace=1"
     "LSAN_OPTIONS=suppressions=${CMAKE_CURRENT_SOURCE_DIR}/support/sanitizers/lsan.supp:print_suppressions=0"
     "TSAN_OPTIONS=suppressions=${CMAKE_CURRENT_SOURCE_DIR}/support/sanitizers/tsan.supp second_deadlock_stack=1")
 
