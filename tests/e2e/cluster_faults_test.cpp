@@ -38,6 +38,8 @@ namespace {
 using Words = std::vector<std::string>;
 
 const Words kQuick{"--slots", "3", "--node-timeout", "2s", "--heartbeat", "200ms"};
+// For a job that must not finish before a command reaches it, even on a slow machine. `weir set JOB work-us=0` releases it.
+const Words kThrottled{"--set", "work-us=3000"};
 
 bool mentions(const std::vector<std::string>& lines, const std::string& text) {
   return std::any_of(lines.begin(), lines.end(), [&](const std::string& line) { return line.find(text) != std::string::npos; });
@@ -65,9 +67,10 @@ TEST_CASE("a job that would write what it reads, or what another job writes, is 
   CHECK(weir::testing::content_of(text) == "one two two\n");
 
   const auto output = directory / "out.csv";
-  const std::uint64_t job = nodes.submit("slow_count", count_job(output, 60'000));
+  const std::uint64_t job = nodes.submit("slow_count", count_job(output, 60'000, kThrottled));
   const std::string twice = nodes.refusal(submit("slow_count", count_job(directory / "." / "out.csv", 60'000)));
   CHECK_MESSAGE(twice.find("is writing " + output.string() + "; stop it first, or name another file") != std::string::npos, twice);
+  nodes.ask({"set", std::to_string(job), "work-us=0"});
   check_finished(nodes, job);
   check_counts(output, 60'000);
 }
@@ -455,7 +458,7 @@ TEST_CASE("a savepoint of a job on three nodes is one directory, from which a jo
   const TemporaryDirectory directory;
   Daemons nodes(directory / "cluster", 3, kQuick);
   const auto savepoint = directory / "savepoint";
-  const std::uint64_t first = nodes.submit("slow_count", count_job(directory / "out.csv", 200'000));
+  const std::uint64_t first = nodes.submit("slow_count", count_job(directory / "out.csv", 200'000, kThrottled));
   (void)nodes.await_checkpoint(first, 2);
   nodes.ask({"savepoint", std::to_string(first), savepoint.string()});
   const JobStatus stopped = nodes.await_end(first);
