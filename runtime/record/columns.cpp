@@ -153,7 +153,7 @@ Result<ColumnsView> unpack_in_place(std::span<const std::byte> bytes) {
 
 Result<Columns> unpack(std::span<const std::byte> bytes) {
   // The reader wants aligned words; a copy also keeps it off memory that may change.
-  std::vector<std::uint64_t> words((bytes.size() + sizeof(std::uint64_t) - 1) / sizeof(std::uint64_t));
+  std::vector<std::uint64_t> words((bytes.size() / sizeof(std::uint64_t)) + 1);
   if (!bytes.empty()) std::memcpy(words.data(), bytes.data(), bytes.size());
   const auto view = unpack_in_place(std::as_bytes(std::span(words)).first(bytes.size()));
   if (!view) return view.error();
