@@ -128,7 +128,9 @@ class ParquetConnector final : public TableConnector {
   }
 
   SourceProperties reading(const TableSpec& table) const override {
-    return FileTable(table, nullptr).properties(is_elsewhere(table.options) ? object_metadata() : FileScan::metadata());
+    SourceProperties found = FileTable(table, nullptr).properties(is_elsewhere(table.options) ? object_metadata() : FileScan::metadata());
+    found.columnar = true;
+    return found;
   }
 
   GraphNode source(const TableSpec& table, const ReadPlan& plan) const override {

@@ -4,8 +4,8 @@
 //   const SourceProperties facts = table.reading();
 //   GraphNode node = table.source({.columns = {{0}, {3, 2}}, .type = type});     the planner names it
 //
-// All functions throw TableError for what cannot run. None looks at a file or a server: that begins when the job does. Connectors have
-// no state and serve any thread.
+// All functions throw TableError for what cannot run. Only statistics() looks at a file or a server; the others leave that to the job.
+// Connectors have no state and serve any thread.
 #pragma once
 
 #include <cstdint>
@@ -23,6 +23,9 @@
 #include <weir/tables/option_tables.hpp>
 
 namespace weir::rows {
+
+struct ScanFilters;
+struct TableStatistics;
 
 struct TableColumn {
   std::string name;
@@ -73,6 +76,7 @@ struct SourceProperties {
   /// What reading uses up, so that a job can have only one source of it: "the slot 'orders' of db:5432". Mostly empty.
   std::string consumes = {};
   FileOrder file_order = FileOrder::NoFiles;
+  bool columnar = false;  // a second scan is cheap, since it reads only its own columns, and gets the same rows
 };
 
 /// Every reader of the rows drops those in which this column has none of these values.
@@ -90,6 +94,7 @@ struct ReadPlan {
   /// For a changelog table with a primary key: an update gives its new row alone, unless it changes the key.
   bool as_upserts = false;
   double rows_per_second = 0;  // of each split; 0: as many as it can
+  std::shared_ptr<const ScanFilters> filters = {};  // null if there are none; shared by the copies of this value
 };
 
 struct SinkProperties {
@@ -139,6 +144,8 @@ class TableConnector {
   /// The other functions get tables whose options have all these rules and their defaults.
   virtual OptionRules options(const TableSpec& /*table*/) const { return {}; }
   virtual SourceProperties reading(const TableSpec& table) const;
+  /// Returns null if nothing is known, also if the files cannot be read. Takes a bounded time.
+  virtual std::shared_ptr<const TableStatistics> statistics(const TableSpec& /*table*/) const { return nullptr; }
   virtual GraphNode source(const TableSpec& table, const ReadPlan& plan) const;
   virtual LookupFactory lookup(const TableSpec& table, const LookupPlan& plan) const;
   virtual SinkProperties writing(const TableSpec& table) const;
@@ -170,6 +177,7 @@ class ConnectedTable {
   const std::vector<OptionNotice>& notices() const { return notices_; }
 
   SourceProperties reading() const;
+  std::shared_ptr<const TableStatistics> statistics() const { return connector_->statistics(table_); }
   /// Without a name. Its operator is a ReadSplits, whose batches have no event times.
   GraphNode source(const ReadPlan& plan) const;
   LookupFactory lookup(const LookupPlan& plan) const;

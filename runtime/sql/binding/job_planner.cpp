@@ -6,6 +6,7 @@
 #include <weir/dataflow/premises.hpp>
 #include <weir/sql/explain.hpp>
 #include <weir/sql/expression_binder.hpp>
+#include <weir/sql/hash_join_links.hpp>
 #include <weir/sql/insert_binder.hpp>
 #include <weir/sql/scan.hpp>
 #include <weir/sql/signature_operator.hpp>
@@ -71,6 +72,7 @@ struct JobPlanner::Parts {
       if (key.starts_with(premises::kNameSetting)) state_names[key.substr(premises::kNameSetting.size())] = value;
     }
     sets_parallelism = sets_parallelism || settings.parallelism.has_value();
+    plan.batch_operators = (plan.sinks.empty() || plan.batch_operators) && settings.batch && settings.batch_operators;
     claim(plan.owners, sink, sink->name());
     plan.sinks.push_back(sink);
   }
@@ -142,7 +144,8 @@ PlannedJob JobPlanner::plan(std::set<std::string> stored_states) {
   const Location location = empty() ? Location() : parts_->plan.sinks.front()->location();
   return at_location(location, [&] {
     const LogicalPlan plan = optimise(parts_->plan);
-    GraphBuilder builder;
+    const HashJoinLinks links = link_hash_joins(plan.sinks);
+    GraphBuilder builder(links);
     for (const auto& [planned, stored] : parts_->state_names) stored_states.insert(planned);
     builder.set_stored_states(std::move(stored_states));
     for (const auto& [relation, owner] : plan.owners) builder.set_owner(*relation, owner);

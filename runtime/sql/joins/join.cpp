@@ -99,6 +99,7 @@ std::string Join::identity() const {
                      identity_of(results_) + " " + clause_.zone.name() + (clause_.single_match ? " single" : "");
   for (const auto& ttl : clause_.time_to_live) text += " " + std::to_string(ttl.value_or(Duration(0)).count());
   if (clause_.batch) text += " batch";
+  if (clause_.hashed) text += " builds " + std::to_string(clause_.build_side);
   if (clause_.reading == JoinReading::Versions) text += " as of " + identity_of({clause_.times[0], clause_.times[1]});
   if (clause_.reading == JoinReading::Lookup) text += " in " + identity_of_table(clause_.side(kRightSide));
   if (clause_.retry.times > 0) text += " again " + std::to_string(clause_.retry.times) + " " + std::to_string(clause_.retry.delay.count());
@@ -177,7 +178,7 @@ RowStream Join::build(GraphBuilder& builder) const {
   ColumnList results = results_;
   if (clause_.type == JoinType::Mark) std::ranges::replace(results, clause_.first_column(kRightSide), clause_.width());
   const NamedJoinPlan named = in_stored_order(builder, clause_, plan_);
-  return add_join(builder, {clause_, named.plan, std::move(results), row_type(), named.name});
+  return add_join(builder, {*this, clause_, named.plan, std::move(results), row_type(), named.name});
 }
 
 }  // namespace weir::sql

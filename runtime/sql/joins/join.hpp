@@ -18,6 +18,7 @@ class Join final : public Relation {
 
   const JoinClause& clause() const { return clause_; }
   const JoinPlan& plan() const { return plan_; }
+  const ColumnList& results() const { return results_; }
 
   std::string identity() const override;
   std::vector<ColumnList> needs(const ColumnList& wanted) const override;

@@ -4,10 +4,12 @@
 
 #include <weir/rows/bounded_lookup.hpp>
 #include <weir/rows/calls.hpp>
+#include <weir/rows/hash_join.hpp>
 #include <weir/rows/temporal_join.hpp>
 #include <weir/rows/timed_join.hpp>
 #include <weir/rows/type_rules.hpp>
 #include <weir/sql/calc.hpp>
+#include <weir/sql/hash_join_links.hpp>
 #include <weir/sql/join_text.hpp>
 #include <weir/sql/server_lookup.hpp>
 #include <weir/sql/window_extreme.hpp>
@@ -129,6 +131,18 @@ OperatorFactory operator_of_streams(const JoinToBuild& join, const rows::JoinSpe
   if (plan.strategy == JoinPlan::Strategy::Window)
     return rows::window_join({spec, times, left_time.window->shape.local ? join.clause.zone : rows::TimeZone()});
   return rows::interval_join({spec, left_time.time == TimeKind::Event ? std::optional(times) : std::nullopt, plan.lower_ms, plan.upper_ms});
+}
+
+OperatorFactory operator_of_hash_join(const HashJoinLinks& links, const JoinToBuild& join, const rows::JoinSpec& spec,
+                                      const BuiltSide& build) {
+  rows::HashJoinSpec hashed{spec, join.clause.build_side, links.holding_probe_side.contains(&join.relation)};
+  if (const auto filters = links.filters_of_joins.find(&join.relation); filters != links.filters_of_joins.end()) {
+    for (const auto& [key, filter] : filters->second) {
+      const auto is_key = [&, &wanted = key](const JoinKey& other) { return other.values[join.clause.build_side] == wanted; };
+      hashed.filters.push_back({build.key.key[std::ranges::find_if(join.plan.keys, is_key) - join.plan.keys.begin()], filter});
+    }
+  }
+  return rows::hash_join_operator(std::move(hashed));
 }
 
 void check_join(const JoinClause& clause, const JoinPlan& plan) {
@@ -264,7 +278,8 @@ RowStream add_join(GraphBuilder& builder, const JoinToBuild& join) {
     made.starts_task = true;
   } else {
     for (const BuiltSide& side : sides) made.inputs.push_back(partitioned_by(side.stream, side.key.partitioned_by));
-    made.make = operator_of_streams(join, spec, sides);
+    made.make = join.plan.is_hash_join ? operator_of_hash_join(builder.links(), join, spec, sides[clause.build_side])
+                                       : operator_of_streams(join, spec, sides);
     made.partitioned_by = partitioning_of_results(spec);
   }
   return builder.add(std::move(made));

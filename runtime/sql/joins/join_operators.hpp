@@ -8,8 +8,9 @@
 
 namespace weir::sql {
 
-/// Borrows the clause and the plan.
+/// Borrows the relation, the clause and the plan.
 struct JoinToBuild {
+  const Relation& relation;
   const JoinClause& clause;
   const JoinPlan& plan;
   ColumnList results;  // as in rows::JoinSpec

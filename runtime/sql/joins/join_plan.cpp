@@ -231,6 +231,8 @@ JoinPlan plan_join(const JoinClause& clause) {
       return plan;
     }
   }
+  plan.is_hash_join = clause.hashed && both_append_only;
+  if (plan.is_hash_join) return plan;
   for (const std::uint32_t side : {kLeftSide, kRightSide}) {
     rows::Retention& retention = plan.retention[side];
     if (!clause.batch) retention.time_to_live = clause.time_to_live[side];

@@ -33,6 +33,8 @@ struct JoinClause {
   std::array<std::optional<Duration>, 2> time_to_live = {};
   bool single_match = false;  // for a scalar subquery that is not known to be unique: a second match fails the job
   bool batch = false;         // only final rows are emitted, and no row expires
+  bool hashed = false;        // in batch mode: a regular join of append-only sides is a hash join
+  std::uint32_t build_side = kRightSide;  // the side that a hash join stores
 
   Reading reading = Reading::Stream;
   std::array<std::uint32_t, 2> times = {};  // for Versions: the time column of each side
@@ -62,6 +64,7 @@ struct JoinPlan {
   enum class Strategy : std::uint8_t { Regular, Interval, Window, Temporal, Lookup };
 
   Strategy strategy = Strategy::Regular;
+  bool is_hash_join = false;  // for Regular
   std::vector<JoinKey> keys = {};
   Expressions rest = {};  // the residual conjuncts, which are neither keys nor time bounds
 

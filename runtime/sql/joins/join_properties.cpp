@@ -70,7 +70,7 @@ std::string update_cause_of_join(const JoinClause& clause, const JoinPlan& plan)
   const Properties& left = clause.side(kLeftSide).properties();
   const Properties& right = clause.side(kRightSide).properties();
   if (!left.append_only()) return left.update_cause;
-  if (plan.strategy != JoinPlan::Strategy::Regular) return {};
+  if (plan.strategy != JoinPlan::Strategy::Regular || plan.is_hash_join) return {};
   if (!right.append_only()) return right.update_cause;
   switch (clause.type) {
     case JoinType::Inner:

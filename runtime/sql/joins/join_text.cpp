@@ -19,7 +19,8 @@ std::string text_of_time(const Relation& side, std::uint32_t column, std::int64_
 std::string verb_of_join(const JoinClause& clause, const JoinPlan& plan) {
   constexpr std::array kTypes{"", "left ", "right ", "full ", "semi ", "anti ", "mark "};
   constexpr std::array kStrategies{"", "interval ", "window ", "temporal ", "lookup "};
-  return std::string(kTypes[static_cast<std::size_t>(clause.type)]) + kStrategies[static_cast<std::size_t>(plan.strategy)] + "join";
+  const char* const strategy = plan.is_hash_join ? "hash " : kStrategies[static_cast<std::size_t>(plan.strategy)];
+  return std::string(kTypes[static_cast<std::size_t>(clause.type)]) + strategy + "join";
 }
 
 StateNote note_on_side(const JoinClause& clause, const JoinPlan& plan, std::uint32_t side) {
@@ -65,6 +66,10 @@ Description describe_join(const JoinClause& clause, const JoinPlan& plan) {
     return description;
   }
   describe_varying_calls(clause.condition, description);
+  if (plan.is_hash_join) {
+    description.states.push_back({clause.build_side == kLeftSide ? "each left row" : "each right row", "until the input ends"});
+    return description;
+  }
   if (plan.strategy == JoinPlan::Strategy::Regular) {
     for (const rows::Retention& retention : plan.retention) description.expires_after(retention.time_to_live);
   } else if (plan.strategy == JoinPlan::Strategy::Temporal) {

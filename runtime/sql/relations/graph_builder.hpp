@@ -21,6 +21,8 @@
 
 namespace weir::sql {
 
+struct HashJoinLinks;
+
 /// The output of an operator.
 struct RowStream {
   NodeId node = 0;
@@ -67,6 +69,10 @@ struct NewOperator {
 
 class GraphBuilder {
  public:
+  /// Borrows the links.
+  explicit GraphBuilder(const HashJoinLinks& links) : links_(&links) {}
+
+  const HashJoinLinks& links() const { return *links_; }
   /// Returns the output of a relation, and builds the relation on first use.
   RowStream stream_of(const Relation& relation);
 
@@ -100,6 +106,8 @@ class GraphBuilder {
   /// Sets the names of the states from which the job may be restored. Call it before building.
   void set_stored_states(std::set<std::string> names) { stored_states_ = std::move(names); }
   const std::set<std::string>& stored_states() const { return stored_states_; }
+  /// For EXPLAIN: adds a note on the relation that is being built.
+  void add_note(std::string note) { exchanges_[building_].push_back(std::move(note)); }
   /// For EXPLAIN: describes how the inputs of a relation that has been built are partitioned.
   std::vector<std::string> exchanges_of(const Relation& relation) const;
   /// Returns the sources and the stateful operators, by the relation that added them.
@@ -112,6 +120,7 @@ class GraphBuilder {
   /// `fusable` is true if the node has no other input and may be chained to this input's task.
   Routing routing_of(const RowInput& input, const GraphNode& node, bool fusable);
 
+  const HashJoinLinks* links_;
   JobGraph graph_;
   std::map<const Relation*, RowStream> streams_;
   std::map<const Relation*, std::string> owners_;

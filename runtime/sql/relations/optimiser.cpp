@@ -9,6 +9,7 @@
 #include <weir/rows/calls.hpp>
 #include <weir/rows/json_writer.hpp>
 #include <weir/rows/simplify.hpp>
+#include <weir/sql/batch_rewriter.hpp>
 #include <weir/sql/calc.hpp>
 #include <weir/sql/changelog_compaction.hpp>
 #include <weir/sql/changelog_metadata.hpp>
@@ -145,6 +146,7 @@ class Optimiser {
     share_equals();
     push_filters(plan_);
     merge_calcs();
+    if (plan_.batch_operators) use_batch_operators();
     prune_columns();
     merge_calcs();
     prune_columns();
@@ -214,6 +216,12 @@ class Optimiser {
     }
     auto made = std::make_shared<Calc>(input, std::move(spec), calc.location());
     return passes_all(*made) ? input : made;
+  }
+
+  void use_batch_operators() {
+    BatchRewriter rewriter(plan_.sinks);
+    rewrite([&](const Relation& old, const RelationPtr& now) { return rewriter.rewrite(old, now); });
+    merge_calcs();
   }
 
   void prune_columns() {

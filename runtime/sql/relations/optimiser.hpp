@@ -17,6 +17,7 @@ using Owners = std::map<RelationPtr, std::string>;
 struct LogicalPlan {
   Relations sinks;
   Owners owners = {};
+  bool batch_operators = false;  // all statements are in batch mode, and operators may rely on the end of their input
 };
 
 LogicalPlan optimise(LogicalPlan plan);

@@ -5,6 +5,7 @@
 
 #include <weir/operators/typed_operator.hpp>
 #include <weir/rows/calls.hpp>
+#include <weir/rows/filtered_scan.hpp>
 #include <weir/rows/newest_rows.hpp>
 #include <weir/rows/row_event_time.hpp>
 #include <weir/rows/simplify.hpp>
@@ -12,7 +13,9 @@
 #include <weir/sql/changelog_compaction.hpp>
 #include <weir/sql/changelog_metadata.hpp>
 #include <weir/sql/graph_builder.hpp>
+#include <weir/sql/hash_join_links.hpp>
 #include <weir/sql/partitions.hpp>
+#include <weir/tables/scan_filters.hpp>
 
 namespace weir::sql {
 namespace {
@@ -244,10 +247,14 @@ std::uint32_t number_of_field(const ScannedTable& table, const Expression& value
   return found == table.paths.end() || *found != path ? kNoColumn : static_cast<std::uint32_t>(found - table.paths.begin());
 }
 
-RelationPtr Scan::with_pushed_filters(const Expressions& conjuncts) const {
+bool Scan::may_skip_rows() const {
   // Rows that the connector skips would not advance the watermark, which would change which other rows are late.
   const bool moves_watermark = table().watermark && spec_.timed && !table().never_late;
-  if (moves_watermark || !properties().append_only()) return nullptr;
+  return !moves_watermark && properties().append_only();
+}
+
+RelationPtr Scan::with_pushed_filters(const Expressions& conjuncts) const {
+  if (!may_skip_rows()) return nullptr;
   Spec spec = spec_;
   spec.pushed_filters.clear();
   for (const Expression& conjunct : conjuncts) {
@@ -260,7 +267,7 @@ RelationPtr Scan::with_pushed_filters(const Expressions& conjuncts) const {
 std::string Scan::identity() const {
   std::string text = "scan " + table().identity + " " + identity_of(spec_.columns) + (spec_.as_upserts ? " upserts" : "");
   for (const Expression& filter : spec_.pushed_filters) text += ";" + rows::identity_of(filter);
-  return text + (spec_.timed ? "" : " untimed");
+  return text + (spec_.timed ? "" : " untimed") + " copy " + std::to_string(spec_.copy);
 }
 
 Rebuilt Scan::rebuilt(const ColumnList& wanted, const std::vector<Rebuilt>&) const {
@@ -315,23 +322,42 @@ Description Scan::describe() const {
   return description;
 }
 
-RowStream Scan::build(GraphBuilder& builder) const {
+RowStream Scan::add_source(GraphBuilder& builder, const ColumnList& numbers, bool in_one_task) const {
   const rows::ConnectedTable& connected = table().table.connected;
-  ScannedStream read{{}, paths_to_read()};
-  rows::ReadPlan plan{.columns = {}, .type = scanned_type(table(), read.numbers)};
-  for (const std::uint32_t number : read.numbers) plan.columns.push_back(table().paths[number]);
+  rows::ReadPlan plan{.columns = items_at(table().paths, numbers), .type = scanned_type(table(), numbers)};
   for (const Expression& filter : spec_.pushed_filters) plan.restrictions.push_back(*restriction_of(filter, table()));
   plan.as_upserts = (spec_.as_upserts || normalises()) && connected.reading().changes == RowChanges::Changes;
   plan.rows_per_second = table().rows_per_second;
-  const bool holds_watermark = table().watermark && spec_.timed && builder.watermarks_meet() && must_hold_watermark(table());
+
+  rows::ScanFilters filters;
+  const ColumnList among_read = inverse_mapping(numbers, table().paths.size());
+  if (const auto linked = builder.links().filters_of_scans.find(this); linked != builder.links().filters_of_scans.end()) {
+    for (const auto& [column, filter] : linked->second) {
+      filters.runtime_filters.push_back({among_read[spec_.columns[column]], filter});
+      builder.add_note("runtime filter on " + columns()[column].name);
+    }
+  }
+  plan.filters = std::make_shared<const rows::ScanFilters>(filters);
+
+  GraphNode source;
   try {
-    GraphNode source = connected.source(plan);
-    source.name = connected.spec().name;
-    if (holds_watermark) source.parallelism = source.most_parallelism = 1;
-    read.stream = builder.add(std::move(source), {}, plan.type);
+    source = connected.source(plan);
   } catch (const rows::TableError& error) {
     table().table.fail(error, location());
   }
+  source.name = connected.spec().name;
+  if (in_one_task) source.parallelism = source.most_parallelism = 1;
+  if (filters.runtime_filters.empty()) return builder.add(std::move(source), {}, plan.type);
+  source.make = rows::waiting_for_filters(std::move(source.make), filters.runtime_filters);
+  const RowInput read = forwarded(builder.add(std::move(source), {}, plan.type));
+  return builder.add({.name = "filter", .make = rows::apply_runtime_filters(filters.runtime_filters), .inputs = {read}, .type = plan.type});
+}
+
+RowStream Scan::build(GraphBuilder& builder) const {
+  const rows::ConnectedTable& connected = table().table.connected;
+  const bool holds_watermark = table().watermark && spec_.timed && builder.watermarks_meet() && must_hold_watermark(table());
+  ScannedStream read{{}, paths_to_read()};
+  read.stream = add_source(builder, read.numbers, holds_watermark);
   const ColumnList needed = columns_with_keys();
   if (table().watermark && spec_.timed) read = add_event_time(builder, spec_, std::move(read), needed);
   if (holds_watermark) {

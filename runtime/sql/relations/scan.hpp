@@ -69,6 +69,7 @@ class Scan final : public Relation {
     Duration watermark_grid{0};     // see RowEventTimeSpec
     bool compacted = false;         // a changelog in batch mode: only the rows that remain are emitted, at its end
     bool metadata_matched = false;  // see changelog_metadata.hpp
+    std::uint32_t copy = 0;         // scans with different numbers are not shared
   };
 
   Scan(Spec spec, const Location& location);
@@ -81,6 +82,8 @@ class Scan final : public Relation {
   Expression with_fields_as_columns(const Expression& expression) const;
   /// Returns the scan with these conjuncts pushed into the connector, or null if it can use none. All readers must apply the conjuncts.
   RelationPtr with_pushed_filters(const Expressions& conjuncts) const;
+  /// Returns true if rows may be skipped by the value of this column.
+  bool takes_runtime_filter(std::uint32_t column) const { return may_skip_rows() && path_of(column) != nullptr; }
   /// Returns true if the scan stores its current rows, so that a retraction has the metadata of the row that it retracts.
   bool restores_metadata() const { return spec_.metadata_matched && !spec_.as_upserts; }
 
@@ -93,6 +96,8 @@ class Scan final : public Relation {
 
  private:
   bool normalises() const;
+  bool may_skip_rows() const;
+  RowStream add_source(GraphBuilder& builder, const ColumnList& numbers, bool in_one_task) const;
   /// Returns the scan's columns and those by which its own operators identify a row.
   ColumnList columns_with_keys() const;
   ColumnList paths_to_read() const;

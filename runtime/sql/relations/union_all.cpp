@@ -65,6 +65,8 @@ class UnionAll final : public Relation {
 
 }  // namespace
 
+bool is_union_all(const Relation& relation) { return dynamic_cast<const UnionAll*>(&relation) != nullptr; }
+
 RelationPtr union_all(Relations inputs, const Location& location) {
   return inputs.size() == 1 ? std::move(inputs.front()) : std::make_shared<UnionAll>(inputs, location);
 }

@@ -7,5 +7,6 @@ namespace weir::sql {
 
 /// The inputs must have the same types, apart from nullability. The columns are named as in the first input.
 RelationPtr union_all(Relations inputs, const Location& location);
+bool is_union_all(const Relation& relation);
 
 }  // namespace weir::sql

@@ -61,7 +61,7 @@ struct Setting {
 using S = ScriptSettings;
 using V = SettingValue;
 
-constexpr std::array<Setting, 21> kSettings = {{
+constexpr std::array<Setting, 22> kSettings = {{
     {"table.local-time-zone", set_time_zone},
     {"table.exec.state.ttl", [](S& s, const V& v) { s.state_ttl = v.duration(); }},
     {"table.exec.source.idle-timeout", [](S& s, const V& v) { s.idle_timeout = v.duration(); }},
@@ -81,6 +81,7 @@ constexpr std::array<Setting, 21> kSettings = {{
     {"pipeline.name", [](S& s, const V& v) { s.job_name = v.text(); }},
     {"overflow", [](S& s, const V& v) { s.overflow_fails = v.choice({"wrap", "fail"}) == 1; }},
     {"late-rows", [](S& s, const V& v) { s.no_late_rows = v.choice({"possible", "none"}) == 1; }},
+    {"weir.batch.operators", [](S& s, const V& v) { s.batch_operators = v.flag(); }},
     {"weir.sort-top-n", [](S&, const V& v) { v.flag(); }},
     {"weir.source.rows-per-second", [](S&, const V& v) { v.integer(1, std::numeric_limits<std::int32_t>::max()); }},
 }};

@@ -28,6 +28,7 @@ struct ScriptSettings {
   std::optional<Milliseconds> idle_timeout = {};  // table.exec.source.idle-timeout
   Milliseconds watermark_step{200};               // pipeline.auto-watermark-interval
   bool batch = false;                             // execution.runtime-mode: the input is bounded, and sinks get only the final rows
+  bool batch_operators = true;                    // weir.batch.operators: in batch mode, operators rely on the end of their input
   bool overflow_fails = false;                    // overflow: 'wrap' or 'fail'
   bool drop_nulls = false;                        // table.exec.sink.not-null-enforcer: 'ERROR' or 'DROP'
   bool trim_and_pad = false;                      // table.exec.sink.type-length-enforcer: 'IGNORE' or 'TRIM_PAD'

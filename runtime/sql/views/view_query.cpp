@@ -77,8 +77,9 @@ void ViewQuery::plan(const QuerySettings& settings) {
   }
   check_expansion(*statement.query, catalog_);
   JobPlanner planner(query_connectors(tables_));
-  planner.add_select(*statement.query, catalog_,
-                     {.time_zone = settings.time_zone, .batch = true, .overflow_fails = true, .dialect = settings.dialect});
+  planner.add_select(
+      *statement.query, catalog_,
+      {.time_zone = settings.time_zone, .batch = true, .batch_operators = false, .overflow_fails = true, .dialect = settings.dialect});
   graph_ = planner.plan().graph;
   graph_.name = "query";
   limit_ = written_limit(*statement.query);

@@ -1,0 +1,17 @@
+// The conditions that all readers of a scan apply to its rows. A connector may use them to skip rows early, but need not.
+#pragma once
+
+#include <vector>
+
+#include <weir/rows/expression.hpp>
+#include <weir/rows/runtime_filter.hpp>
+
+namespace weir::rows {
+
+/// Columns are indexes into ReadPlan::columns.
+struct ScanFilters {
+  Expressions conjuncts = {};
+  std::vector<ColumnFilter> runtime_filters = {};
+};
+
+}  // namespace weir::rows
