@@ -43,6 +43,11 @@ void InputEnd::open(OperatorState& state, const std::string& name, ColumnList pa
   partitioned_by_ = std::move(partitioned_by);
   ownership_ = state.scope().ownership;
   ranges_ = &state.list<std::tuple<std::uint32_t, std::uint32_t>>(name, ChunkKind::Union);
+  catch_up();
+}
+
+void InputEnd::catch_up() {
+  ended_groups_.clear();
   for (auto [first, end] : std::exchange(*ranges_, {})) {
     first = std::max(first, ownership_.range.first);
     end = std::min(end, ownership_.range.end);

@@ -21,6 +21,8 @@ class InputEnd {
  public:
   /// Declares its state. `partitioned_by` are the columns by which the input is hash-partitioned.
   void open(OperatorState& state, const std::string& name, ColumnList partitioned_by);
+  /// Call it from the Operator function of the same name.
+  void catch_up();
   void reach();
   /// Returns true if it was reached, for some key group, before the job was restored.
   bool was_reached() const { return !ended_groups_.empty(); }

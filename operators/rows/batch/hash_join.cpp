@@ -26,7 +26,11 @@ class HashJoin final : public ContextOperator {
     build_end_.open(context.state(), "end of the build side", spec_.join.sides[spec_.build_side].key.partitioned_by);
     probe_end_.open(context.state(), "end of the probe side", spec_.join.sides[1 - spec_.build_side].key.partitioned_by);
   }
-  bool opens_dry() const override { return true; }
+  bool opens_ahead() const override { return true; }
+  void catch_up() override {
+    build_end_.catch_up();
+    probe_end_.catch_up();
+  }
 
   bool accepts(std::uint32_t input) const override {
     return input == spec_.build_side || phase_ != Phase::Building || !spec_.holds_probe_side || context().aligning();

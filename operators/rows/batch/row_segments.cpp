@@ -80,10 +80,7 @@ Schema tuple_of_fields(const Fields& fields) {
 RowSegments& RowSegments::declare(OperatorState& state, Options options) {
   const std::string name = options.name;
   std::vector<Listed>& listed = state.list<Listed>(name + ", segments", ChunkKind::Union);
-  RowSegments& store = state.declare(name, std::unique_ptr<RowSegments>(new RowSegments(state.scope(), std::move(options), listed)));
-  store.restored_marks_.clear();
-  listed.clear();
-  return store;
+  return state.declare(name, std::unique_ptr<RowSegments>(new RowSegments(state.scope(), std::move(options), listed)));
 }
 
 RowSegments::RowSegments(const StateScope& scope, Options options, std::vector<Listed>& listed)
@@ -95,10 +92,17 @@ RowSegments::RowSegments(const StateScope& scope, Options options, std::vector<L
       open_(vectors_for(options_.fields)),
       next_id_(std::uint64_t{scope.task} << kSegmentNumberBits) {
   stored_schema_.fields.emplace(stored_schema_.fields.begin(), "", Schema{Kind::UInt64, {}, {}});
-  for (const auto& [id, marks] : listed_) restored_marks_[id] = marks;
 }
 
-void RowSegments::add(const Vectors& columns, std::size_t size) { append({columns, size, {}}); }
+void RowSegments::add(const Vectors& columns, std::size_t size) {
+  add_restored_rows();
+  append({columns, size, {}});
+}
+
+bool RowSegments::has_spilled() {
+  add_restored_rows();
+  return file_ != nullptr;
+}
 
 /// `rows.marks` may be empty.
 void RowSegments::append(const MarkedRows& rows) {
@@ -119,6 +123,7 @@ void RowSegments::append(const MarkedRows& rows) {
 }
 
 void RowSegments::close_open_segment() {
+  add_restored_rows();
   if (open_marks_.empty()) return;
   Segment segment{.id = next_id_++, .size = open_marks_.size(), .bytes = std::exchange(open_bytes_, 0)};
   for (Vector& column : open_) {
@@ -181,12 +186,14 @@ void RowSegments::write_parts(HashPartition partition, const MarkedRows& rows) {
   }
 }
 
-std::optional<HashPartition> RowSegments::any_partition() const {
+std::optional<HashPartition> RowSegments::any_partition() {
+  add_restored_rows();
   if (!partitions_.empty()) return partitions_.rbegin()->first;
   return open_marks_.empty() ? std::nullopt : std::optional(kAllHashes);
 }
 
-std::size_t RowSegments::bytes_of(HashPartition partition) const {
+std::size_t RowSegments::bytes_of(HashPartition partition) {
+  add_restored_rows();
   const auto found = partitions_.find(partition);
   return found == partitions_.end() ? 0 : found->second.bytes;
 }
@@ -299,25 +306,38 @@ bool RowSegments::write_some(std::size_t /*budget*/, const ChunkSink& sink) {
   return unwritten_.empty();
 }
 
-void RowSegments::restore(const StateChunk& chunk) {
+Cursors RowSegments::cursors_of(const StateChunk& chunk) const {
   auto bound = bind(stored_schema_, parse_schema(chunk.schema).or_throw());
   if (!bound) throw Failure("state '" + options_.name + "' cannot be restored: " + bound.error().message);
-  Cursors in(chunk.block, std::move(bound).or_throw());
-  const auto marks = restored_marks_.find(in.next<std::uint64_t>(0, Kind::UInt64));
-  if (marks == restored_marks_.end()) return;
-  const std::size_t size = chunk.block.rows;
-  const MarkedRows rows{decode(in, size, 1), size, marks_of_bits(marks->second, size)};
+  return {chunk.block, std::move(bound).or_throw()};
+}
+
+void RowSegments::restore(const StateChunk& chunk) {
+  if (!restored_) restored_ = std::make_unique<StagedChunks>(scope_);
+  restored_->add(cursors_of(chunk).next<std::uint64_t>(0, Kind::UInt64), chunk);
+}
+
+void RowSegments::add_restored_rows() {
+  const std::unique_ptr<StagedChunks> restored = std::move(restored_);
+  if (!restored) return;
   std::vector<std::uint64_t> hashes;
-  hash_rows(items_at(rows.columns, options_.partitioned_by), size, hashes);
-  RowNumbers own;
-  for (std::uint32_t row = 0; row < size; ++row) {
-    if (scope_.ownership.owns(hashes[row]) && (options_.restores_marked || rows.marks[row] == 0)) own.push_back(row);
+  for (const auto& [id, marks] : std::exchange(listed_, {})) {
+    const std::optional<StateChunk> chunk = restored->take(id);
+    if (!chunk) continue;  // of a task that had none of this task's key groups
+    Cursors in = cursors_of(*chunk);
+    const std::size_t size = chunk->block.rows;
+    const MarkedRows rows{decode(in, size, 1), size, marks_of_bits(marks, size)};
+    hash_rows(items_at(rows.columns, options_.partitioned_by), size, hashes);
+    RowNumbers own;
+    for (std::uint32_t row = 0; row < size; ++row) {
+      if (scope_.ownership.owns(hashes[row]) && (options_.restores_marked || rows.marks[row] == 0)) own.push_back(row);
+    }
+    append(selected_rows(rows, own));
   }
-  append(selected_rows(rows, own));
 }
 
 std::size_t RowSegments::memory_bytes() const {
-  std::size_t bytes = open_bytes_ + bytes_of(kAllHashes);
+  std::size_t bytes = open_bytes_ + (partitions_.contains(kAllHashes) ? partitions_.at(kAllHashes).bytes : 0);
   for (const Segment& segment : loaded_segments_) bytes += segment.bytes;
   return bytes;
 }

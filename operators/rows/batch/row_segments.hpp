@@ -21,6 +21,7 @@
 
 #include <weir/rows/row_batch.hpp>
 #include <weir/rows/spill_file.hpp>
+#include <weir/rows/staged_chunks.hpp>
 #include <weir/state/operator_state.hpp>
 
 namespace weir::rows {
@@ -45,21 +46,21 @@ class RowSegments final : public Table {
     bool restores_marked = true;  // otherwise a mark means that the row has been consumed
   };
 
-  /// Creates a store that the state owns, and restores its rows.
+  /// Creates a store that the state owns. The operator may be opened ahead: restored rows are added when the store is first used.
   static RowSegments& declare(OperatorState& state, Options options);
 
   /// Rows join kAllHashes, and are spilled when memory is short. Nothing may be loaded meanwhile, except by load_segment().
   void add(const Vectors& columns, std::size_t size);
   /// Returns true if any partition was split. From then on, added rows are only buffered.
-  bool has_spilled() const { return file_ != nullptr; }
+  bool has_spilled();
   /// Moves the rows of a partition to its 64 parts on disk.
   void split(HashPartition partition);
   static bool can_split(HashPartition partition);
 
   /// Returns a partition that has rows which are not loaded.
-  std::optional<HashPartition> any_partition() const;
+  std::optional<HashPartition> any_partition();
   /// Returns about the memory that the partition's rows need.
-  std::size_t bytes_of(HashPartition partition) const;
+  std::size_t bytes_of(HashPartition partition);
 
   /// These make some rows available in loaded(), where their marks may be set. The rows stay in the state until drop_loaded().
   void load_partition(HashPartition partition);
@@ -96,6 +97,8 @@ class RowSegments final : public Table {
 
   RowSegments(const StateScope& scope, Options options, std::vector<Listed>& listed);
 
+  void add_restored_rows();
+  Cursors cursors_of(const StateChunk& chunk) const;
   void append(const MarkedRows& rows);
   void close_open_segment();
   void insert(HashPartition partition, Segment segment);
@@ -113,7 +116,7 @@ class RowSegments final : public Table {
   Schema spilled_schema_;
   Schema stored_schema_;
   std::vector<Listed>& listed_;
-  std::map<std::uint64_t, std::string_view> restored_marks_;  // an index of listed_, during the restore
+  std::unique_ptr<StagedChunks> restored_;
 
   std::vector<Vector> open_;  // the rows of the next segment
   std::vector<std::uint8_t> open_marks_;
