@@ -40,6 +40,8 @@ OTHERS = [
     "SELECT a.id AS x, b.id AS y FROM {a} a LEFT JOIN {b} b ON a.id < 4 AND a.v > b.id",
     "SELECT a.id, c FROM {a} a JOIN (SELECT dense, COUNT(*) AS c FROM {b} GROUP BY dense) b ON a.sparse = b.dense WHERE a.v = 1",
     "SELECT a.id, b.v FROM {a} a JOIN {b} b ON a.dense = b.id LEFT JOIN {a} c ON b.dense = c.id WHERE c.v IS NULL",
+    "SELECT COUNT(*) AS c FROM {a} a, (SELECT * FROM {b} WHERE id < 5) b",
+    "SELECT a.id FROM {a} a JOIN {b} b ON a.id = b.id",
     "SELECT COUNT(*) AS c FROM {a} a FULL JOIN (SELECT * FROM {b} WHERE id < 0) b ON a.id = b.id",
 ]
 
@@ -123,7 +125,7 @@ class HashJoin(WeirTest):
         for setting, status, said in ("true", 1, "has grown after it was read to its end"), ("false", 0, "+I[2]"):
             for grown in "ab":
                 script = f"{BATCH} SET 'weir.batch.operators' = '{setting}'; {tables} SELECT a.id FROM a JOIN b ON a.id = b.id"
-                options = ["--quiet", f"--state-dir=state-{setting}-{grown}", "--resume"]
+                options = ["--quiet", "--parallelism=1", f"--state-dir=state-{setting}-{grown}", "--resume"]
                 for name in "ab":
                     (self.folder / name).mkdir(exist_ok=True)
                     (self.folder / name / "later").unlink(missing_ok=True)

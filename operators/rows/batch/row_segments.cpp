@@ -16,7 +16,8 @@ namespace {
 constexpr std::size_t kSegmentBytes = std::size_t{256} << 10;  // large enough for efficient I/O, small enough for a checkpoint's chunk
 constexpr unsigned kBitsPerSplit = 6;
 constexpr unsigned kMostSplits = 3;  // 262,144 partitions; what is still too large then is a single key
-constexpr unsigned kSegmentNumberBits = 40;
+constexpr unsigned kSegmentNumberBits = 32;
+constexpr std::size_t kIdColumns = 2;  // of a stored entry
 
 unsigned bits_of_partition(HashPartition partition) { return static_cast<unsigned>(std::bit_width(partition)) - 1; }
 
@@ -87,12 +88,10 @@ RowSegments::RowSegments(const StateScope& scope, Options options, std::vector<L
     : scope_(scope),
       options_(std::move(options)),
       spilled_schema_(tuple_of_fields(options_.fields)),
-      stored_schema_(spilled_schema_),
+      stored_schema_{Kind::Tuple, {}, {{"", {Kind::UInt32, {}, {}}}, {"", {Kind::UInt32, {}, {}}}, {"", spilled_schema_}}},
       listed_(listed),
       open_(vectors_for(options_.fields)),
-      next_id_(std::uint64_t{scope.task} << kSegmentNumberBits) {
-  stored_schema_.fields.emplace(stored_schema_.fields.begin(), "", Schema{Kind::UInt64, {}, {}});
-}
+      next_id_(std::uint64_t{scope.task} << kSegmentNumberBits) {}
 
 void RowSegments::add(const Vectors& columns, std::size_t size) {
   add_restored_rows();
@@ -282,10 +281,11 @@ Vectors RowSegments::decode(Cursors& in, std::size_t size, std::size_t first_col
 void RowSegments::before_snapshot() {
   close_open_segment();
   listed_.clear();
+  const auto [first, end] = scope_.ownership.range;
   for (const Segment& segment : loaded_segments_)
-    listed_.emplace_back(segment.id, bits_of_marks(std::span(loaded_.marks).subspan(segment.first, segment.size)));
+    listed_.emplace_back(segment.id, first, end, bits_of_marks(std::span(loaded_.marks).subspan(segment.first, segment.size)));
   for (const auto& [number, partition] : partitions_) {
-    for (const Segment& segment : partition.segments) listed_.emplace_back(segment.id, bits_of_marks(segment.marks));
+    for (const Segment& segment : partition.segments) listed_.emplace_back(segment.id, first, end, bits_of_marks(segment.marks));
   }
 }
 
@@ -299,8 +299,11 @@ void RowSegments::freeze(SnapshotMode mode) {
 bool RowSegments::write_some(std::size_t /*budget*/, const ChunkSink& sink) {
   if (unwritten_.empty()) return true;
   const Segment& segment = unwritten_.front();
-  Columns block = encode(columns_of(segment), segment.size, 1);
-  for (std::size_t row = 0; row < segment.size; ++row) block.columns.front().data.append(segment.id);
+  Columns block = encode(columns_of(segment), segment.size, kIdColumns);
+  for (std::size_t row = 0; row < segment.size; ++row) {
+    block.columns[0].data.append(static_cast<std::uint32_t>(segment.id >> kSegmentNumberBits));
+    block.columns[1].data.append(static_cast<std::uint32_t>(segment.id));
+  }
   sink({options_.name, ChunkKind::Entries, to_text(stored_schema_), std::move(block)});
   unwritten_.pop_front();
   return unwritten_.empty();
@@ -314,19 +317,22 @@ Cursors RowSegments::cursors_of(const StateChunk& chunk) const {
 
 void RowSegments::restore(const StateChunk& chunk) {
   if (!restored_) restored_ = std::make_unique<StagedChunks>(scope_);
-  restored_->add(cursors_of(chunk).next<std::uint64_t>(0, Kind::UInt64), chunk);
+  Cursors in = cursors_of(chunk);
+  const std::uint64_t task = in.next<std::uint32_t>(0, Kind::UInt32);
+  restored_->add(task << kSegmentNumberBits | in.next<std::uint32_t>(1, Kind::UInt32), chunk);
 }
 
 void RowSegments::add_restored_rows() {
   const std::unique_ptr<StagedChunks> restored = std::move(restored_);
   if (!restored) return;
   std::vector<std::uint64_t> hashes;
-  for (const auto& [id, marks] : std::exchange(listed_, {})) {
+  for (const auto& [id, first, end, marks] : std::exchange(listed_, {})) {
+    if (end <= scope_.ownership.range.first || first >= scope_.ownership.range.end) continue;
     const std::optional<StateChunk> chunk = restored->take(id);
-    if (!chunk) continue;  // of a task that had none of this task's key groups
+    if (!chunk) throw PermanentFailure("state '" + options_.name + "' cannot be restored: some of its rows are missing");
     Cursors in = cursors_of(*chunk);
     const std::size_t size = chunk->block.rows;
-    const MarkedRows rows{decode(in, size, 1), size, marks_of_bits(marks, size)};
+    const MarkedRows rows{decode(in, size, kIdColumns), size, marks_of_bits(marks, size)};
     hash_rows(items_at(rows.columns, options_.partitioned_by), size, hashes);
     RowNumbers own;
     for (std::uint32_t row = 0; row < size; ++row) {

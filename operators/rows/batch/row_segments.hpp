@@ -3,10 +3,11 @@
 //
 // A segment is a few thousand rows that never change. A checkpoint writes the segments that are new, and lists those that still exist:
 //
-//   entries := (segment, column*)*          one chunk per segment
-//   union   := (segment, marks)*            one bit per row, the first row in the lowest bit; missing bytes are 0
+//   entries := (task, number, (column*))*                  one chunk per segment, which `task` and `number` identify
+//   union   := (segment, first group, end group, marks)*   segment: task << 32 | number; the key groups of that task
+//   marks   := one bit per row, the first row in the lowest bit; missing bytes are 0
 //
-// Segments are numbered within a task, whose index is in the upper 24 bits. Partitions are not stored: a restore adds the rows of the
+// An entry has three fields, since the engine takes a pair for a key and a value. Partitions are not stored: a restore adds the rows of the
 // task's key groups again. Not thread-safe.
 #pragma once
 
@@ -76,10 +77,11 @@ class RowSegments final : public Table {
   bool write_some(std::size_t budget, const ChunkSink& sink) override;
   void discard() override { unwritten_.clear(); }
   void restore(const StateChunk& chunk) override;
+  std::string row_schema() const override { return to_text(stored_schema_); }
   std::size_t memory_bytes() const override;
 
  private:
-  using Listed = std::tuple<std::uint64_t, std::string>;
+  using Listed = std::tuple<std::uint64_t, std::uint32_t, std::uint32_t, std::string>;
 
   struct Segment {
     std::uint64_t id = 0;
