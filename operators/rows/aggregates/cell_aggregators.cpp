@@ -151,9 +151,21 @@ class ExactSumCell final : public Aggregator {
   }
   template <class T>
   void add_all(const WeightedRows& rows, const T* values) {
-    for (std::size_t i = 0; i < rows.weights.size(); ++i) {
-      const Sign weight = rows.weights[i];
-      if (weight != 0) add_one(rows.groups[i].cells + offset, weight, weight > 0 ? Int128{values[i]} : -Int128{values[i]});
+    const std::size_t at = offset;
+    const Group* group = rows.groups;
+    if constexpr (!std::is_same_v<T, Int128>) {
+      if (rows.of_one_group) {
+        Int128 sum = 0;  // too few values to overflow
+        for (const Sign weight : rows.weights) sum += Int128{*values++} * std::int64_t{weight};
+        return add_one(group->cells + at, total_weight(rows), sum);
+      }
+    }
+    for (const Sign weight : rows.weights) {
+      char* const cell = (group++)->cells + at;
+      const Int128 value = *values++;
+      if (weight > 0) [[likely]]
+        add_one(cell, 1, value);
+      else if (weight < 0) add_one(cell, -1, -value);
     }
   }
 
@@ -388,8 +400,11 @@ class KeptValueCell final : public Aggregator {
     for (const Sign weight : rows.weights) {
       char* const cell = (group++)->cells + at;
       const Kept value = *next++;
-      if (weight == 0 || (count_in(cell) != 0 && !better(value, load_cell<Kept>(cell + kWordBytes)))) continue;
-      store_cell(cell + kWordBytes, value);
+      if (weight == 0) continue;
+      // In a small group a branch on the comparison would be unpredictable.
+      const auto kept = load_cell<Kept>(cell + kWordBytes);
+      const Kept best = better(value, kept) ? value : kept;
+      store_cell(cell + kWordBytes, count_in(cell) == 0 ? value : best);
       store_cell<std::int64_t>(cell, 1);
     }
   }

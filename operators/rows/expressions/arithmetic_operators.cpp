@@ -41,6 +41,42 @@ Entries<T> widened_operand(const Operand& operand, int zeros, std::optional<Vect
   return {(room ? *room : vector).template values<T>().data(), operand.mask};
 }
 
+/// Returns a decimal or integer operand in 64 bits, or nullopt if one of its entries needs more. `room` is as above.
+std::optional<Entries<std::int64_t>> short_operand(const Operand& operand, std::optional<Vector>& room) {
+  if (operand.vector().storage() != Storage::Int128) return widened_operand<std::int64_t>(operand, 0, room);
+  const std::span<const Int128> values = operand.vector().values<Int128>();
+  std::int64_t* __restrict const out = room.emplace(Storage::Int64, values.size()).edit<std::int64_t>().data();
+  std::int64_t lost = 0;
+  for (std::size_t row = 0; row < values.size(); ++row) {
+    const auto low = static_cast<std::int64_t>(values[row]);
+    out[row] = low;
+    lost |= static_cast<std::int64_t>(values[row] >> 64) ^ (low >> 63);
+  }
+  if (lost != 0) return std::nullopt;
+  return Entries<std::int64_t>{out, operand.mask};
+}
+
+/// The fast path for a sum, difference or product in 128 bits whose operands all fit in 64. The result then has at most 38 digits, and one
+/// machine multiplication per operand suffices. Returns nullopt for other values, and if the result must be rounded.
+std::optional<Vector> compute_from_short_operands(const Operands& in) {
+  const Expression& call = in.call();
+  const char sign = sign_of_call(call);
+  const int a_zeros = call.type().scale - call.argument(0).type().scale;
+  const int b_zeros = call.type().scale - call.argument(1).type().scale;
+  const bool adds = (sign == '+' || sign == '-') && std::min(a_zeros, b_zeros) >= 0 && std::max(a_zeros, b_zeros) <= kMaxShortPrecision;
+  const bool multiplies = sign == '*' && a_zeros == call.argument(1).type().scale;
+  if (call.type().storage() != Storage::Int128 || !(adds || multiplies)) return std::nullopt;
+  std::optional<Vector> left;
+  std::optional<Vector> right;
+  const auto a = short_operand(in[0], left);
+  const auto b = a ? short_operand(in[1], right) : std::nullopt;
+  if (!a || !b) return std::nullopt;
+  if (multiplies) return map_pairs<Int128>(*a, *b, in.size(), [](std::int64_t x, std::int64_t y) { return Int128{x} * y; });
+  const auto a_factor = static_cast<std::int64_t>(units_of_one(a_zeros));
+  const auto b_factor = static_cast<std::int64_t>(units_of_one(b_zeros)) * (sign == '-' ? -1 : 1);
+  return map_pairs<Int128>(*a, *b, in.size(), [=](std::int64_t x, std::int64_t y) { return Int128{x} * a_factor + Int128{y} * b_factor; });
+}
+
 /// The fast path for operations that cannot fail: floating-point numbers, wrapping integers, and decimals whose type fits every result.
 template <class T>
 Vector compute_freely(const Operands& in) {
@@ -62,6 +98,7 @@ Vector compute_freely(const Operands& in) {
 
 KernelPtr free_arithmetic_kernel(const Expression&) {
   return kernel_of([](const Operands& in) {
+    if (std::optional<Vector> result = compute_from_short_operands(in)) return std::move(*result);
     const DataType& type = in.call().type();
     return wrapped_to_type(with_number_entries(type.storage(), [&]<class T>(std::type_identity<T>) { return compute_freely<T>(in); }),
                            type.id);
@@ -144,6 +181,7 @@ Result<Int128> exact_decimal_result(char sign, Scaled a, Scaled b, DecimalType t
 
 /// Computes each result exactly, and checks that it fits.
 Vector compute_checked(const Operands& in) {
+  if (std::optional<Vector> result = compute_from_short_operands(in)) return std::move(*result);
   const Expression& call = in.call();
   const DataType& type = call.type();
   const char sign = sign_of_call(call);

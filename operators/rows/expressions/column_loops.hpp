@@ -1,6 +1,7 @@
 // Loops over whole columns that the compiler can vectorize, for kernels that are Cheap. Only for this folder.
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <cstdint>
 #include <type_traits>
@@ -86,15 +87,17 @@ Vector map_entries(const Vector& in, F function) {
 }
 
 /// Applies the function to the two operands of each row.
-template <class Out, class In, class F>
-Vector map_pairs(Entries<In> a, Entries<In> b, std::size_t size, F function) {
+template <class Out, class A, class B, class F>
+Vector map_pairs(Entries<A> a, Entries<B> b, std::size_t size, F function) {
   Vector result(kStorageOf<Out>, size);
   Out* __restrict const out = result.edit<Out>().data();
-  if (a.mask == 0) {
-    const In constant = a[0];
-    for (std::size_t row = 0; row < size; ++row) out[row] = function(constant, b[row]);
+  if (a.mask == 0 && b.mask == 0) {
+    std::fill_n(out, size, function(a[0], b[0]));
+  } else if (a.mask == 0) {
+    const A constant = a[0];
+    for (std::size_t row = 0; row < size; ++row) out[row] = function(constant, b.data[row]);
   } else if (b.mask == 0) {
-    const In constant = b[0];
+    const B constant = b[0];
     for (std::size_t row = 0; row < size; ++row) out[row] = function(a.data[row], constant);
   } else {
     for (std::size_t row = 0; row < size; ++row) out[row] = function(a.data[row], b.data[row]);

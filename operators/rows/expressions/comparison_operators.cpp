@@ -8,6 +8,7 @@
 #include <weir/rows/calls.hpp>
 #include <weir/rows/column_loops.hpp>
 #include <weir/rows/operator_tables.hpp>
+#include <weir/rows/text_words.hpp>
 #include <weir/rows/type_rules.hpp>
 #include <weir/rows/value_text.hpp>
 
@@ -53,6 +54,19 @@ bool same_entries(const Vector& a, std::size_t a_row, const Vector& b, std::size
   return true;
 }
 
+/// Sets the flag of each entry that equals a constant.
+template <class T>
+void flag_equal_entries(std::span<const T> entries, const T& constant, std::uint8_t* __restrict flags) {
+  if constexpr (std::is_same_v<T, Text>) {
+    if (constant.size() <= Text::kInside) {
+      const TextWords words = words_of(constant);
+      for (std::size_t row = 0; row < entries.size(); ++row) flags[row] |= same_words(words_of(entries[row]), words) ? 1 : 0;
+      return;
+    }
+  }
+  for (std::size_t row = 0; row < entries.size(); ++row) flags[row] |= entries[row] == constant ? 1 : 0;
+}
+
 class ComparisonKernel final : public Kernel {
  public:
   explicit ComparisonKernel(std::string_view name)
@@ -85,6 +99,13 @@ class ComparisonKernel final : public Kernel {
   Vector test(const Operands& in) const {
     const Entries<T> a = in.entries<T>(left_);
     const Entries<T> b = in.entries<T>(1 - left_);
+    if constexpr (std::is_same_v<T, Text>) {
+      if (test_ == Test::Equal && a.mask != b.mask) {
+        Vector result = in.result();
+        flag_equal_entries<T>({a.mask != 0 ? a.data : b.data, in.size()}, a.mask != 0 ? b[0] : a[0], result.edit<std::uint8_t>().data());
+        return result;
+      }
+    }
     if (test_ == Test::Equal) return map_pairs<std::uint8_t>(a, b, in.size(), [](const T& x, const T& y) { return x == y; });
     if (test_ == Test::Less) return map_pairs<std::uint8_t>(a, b, in.size(), [](const T& x, const T& y) { return x < y; });
     return map_pairs<std::uint8_t>(a, b, in.size(), [](const T& x, const T& y) { return x <= y; });
@@ -128,11 +149,7 @@ class InListKernel final : public Kernel {
     const VectorPtr values = in.expanded(0);
     if (list_.size() > kShortList) return map_entries<std::uint8_t, T>(*values, [this](const T& value) { return contains(value); });
     Vector result = in.result();
-    std::uint8_t* __restrict const out = result.edit<std::uint8_t>().data();
-    const std::span<const T> entries = values->values<T>();
-    for (const T& constant : list_) {
-      for (std::size_t row = 0; row < entries.size(); ++row) out[row] |= entries[row] == constant ? 1 : 0;
-    }
+    for (const T& constant : list_) flag_equal_entries(values->values<T>(), constant, result.edit<std::uint8_t>().data());
     return result;
   }
 

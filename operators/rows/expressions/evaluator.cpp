@@ -36,6 +36,19 @@ void flag_failures(const Vector& tested, EvaluationPlan::Guard::Test test, std::
   for (std::size_t row = 0; row < size; ++row) failed[row] &= nulls[row] ^ 1;
 }
 
+/// Like gather(), for ascending rows with few gaps: copies each run of adjacent rows at once. `outside` flags the rows in the gaps.
+VectorPtr gather_runs(const Vector& vector, const std::uint8_t* outside, std::size_t count) {
+  Vector kept = vector.empty_copy();
+  kept.reserve(count);
+  for (std::size_t first = 0; first < vector.size();) {
+    const auto* const gap = static_cast<const std::uint8_t*>(std::memchr(outside + first, 1, vector.size() - first));
+    const std::size_t end = gap != nullptr ? static_cast<std::size_t>(gap - outside) : vector.size();
+    kept.append(vector, first, end - first);
+    first = end + 1;
+  }
+  return share(std::move(kept));
+}
+
 void make_null(Vector& vector, const std::uint8_t* flags) {
   if (vector.storage() != Storage::Row) return add_flags(vector.edit_nulls().data(), flags, vector.size());
   for (std::size_t row = 0; row < vector.size(); ++row) {
@@ -179,7 +192,10 @@ class Evaluator::Program {
     }
     passed_.resize(count);
     size_ = count;
-    for (const Slot slot : step.operands) slots_[slot] = count == 0 ? nullptr : gather(*slots_[slot], passed_);
+    constexpr std::size_t kLeastRowsPerRun = 16;  // a run costs about as much as gathering this many rows
+    const bool has_long_runs = (size - count) * kLeastRowsPerRun < count;
+    for (const Slot slot : step.operands)
+      slots_[slot] = count == 0 ? nullptr : has_long_runs ? gather_runs(*slots_[slot], outside, count) : gather(*slots_[slot], passed_);
   }
 
   VectorPtr output(std::size_t index) {
