@@ -161,13 +161,15 @@ class BatchMode(WeirTest):
         self.check(run, run.weir(WEIR, 2, "--state-dir=state", "--resume"), wanted)
 
     def test_streaming_mode_refuses_a_checkpoint_with_withheld_groups(self):
-        script, _ = self.script({"progress": ("SELECT id FROM numbers", []), "total": ("SELECT MAX(id) FROM numbers", [])})
-        run = Run(script, self.folder / "run")
-        self.stop_midway(run)
-        run.script.write_text(run.text.replace(BATCH, ""))
-        status, said = run.weir(WEIR, 2, "--state-dir=state", "--resume")
-        self.assertNotEqual(status, 0)
-        self.assertIn("results withheld in batch mode", said)
+        for setting, reason in ("true", "total/hash group"), ("false", "results withheld in batch mode"):
+            settings = f"{BATCH} SET 'weir.batch.operators' = '{setting}';"
+            script, _ = self.script({"progress": ("SELECT id FROM numbers", []), "total": ("SELECT MAX(id) FROM numbers", [])}, settings)
+            run = Run(script, self.folder / setting)
+            self.stop_midway(run)
+            run.script.write_text(run.text.replace(BATCH, ""))
+            status, said = run.weir(WEIR, 2, "--state-dir=state", "--resume")
+            self.assertNotEqual(status, 0)
+            self.assertIn(reason, said)
 
 
 if __name__ == "__main__":

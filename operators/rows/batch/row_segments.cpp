@@ -162,7 +162,7 @@ void RowSegments::split(HashPartition partition) {
 void RowSegments::write_parts(HashPartition partition, const MarkedRows& rows) {
   if (!file_) file_ = std::make_unique<SpillFile>();
   std::vector<std::uint64_t> hashes;
-  hash_rows(items_at(rows.columns, options_.partitioned_by), rows.size, hashes);
+  hash_rows(items_at(rows.columns, options_.split_by.empty() ? options_.partitioned_by : options_.split_by), rows.size, hashes);
   // The upper half of a hash chooses the task, so the lower half chooses the partition.
   std::array<RowNumbers, 1U << kBitsPerSplit> parts;
   const unsigned used_bits = bits_of_partition(partition);
@@ -284,8 +284,9 @@ void RowSegments::before_snapshot() {
   const auto [first, end] = scope_.ownership.range;
   for (const Segment& segment : loaded_segments_)
     listed_.emplace_back(segment.id, first, end, bits_of_marks(std::span(loaded_.marks).subspan(segment.first, segment.size)));
-  for (const auto& [number, partition] : partitions_) {
-    for (const Segment& segment : partition.segments) listed_.emplace_back(segment.id, first, end, bits_of_marks(segment.marks));
+  // The parts of a partition have older rows than the partition itself.
+  for (auto partition = partitions_.rbegin(); partition != partitions_.rend(); ++partition) {
+    for (const Segment& segment : partition->second.segments) listed_.emplace_back(segment.id, first, end, bits_of_marks(segment.marks));
   }
 }
 

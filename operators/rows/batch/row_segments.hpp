@@ -8,7 +8,7 @@
 //   marks   := one bit per row, the first row in the lowest bit; missing bytes are 0
 //
 // An entry has three fields, since the engine takes a pair for a key and a value. Partitions are not stored: a restore adds the rows of the
-// task's key groups again. Not thread-safe.
+// task's key groups again. The rows of a key keep their order. Not thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -45,6 +45,7 @@ class RowSegments final : public Table {
     ColumnList partitioned_by;  // as the operator's input is
     bool may_spill = true;
     bool restores_marked = true;  // otherwise a mark means that the row has been consumed
+    ColumnList split_by = {};     // the columns that choose a row's partition, if they are more than partitioned_by
   };
 
   /// Creates a store that the state owns. The operator may be opened ahead: restored rows are added when the store is first used.

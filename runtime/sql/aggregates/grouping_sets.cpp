@@ -49,19 +49,22 @@ GroupingSets sets_of_item(const syntax::Expr& item, const KeyNumberer& number_of
 class SetCopies final : public Relation {
  public:
   SetCopies(const RelationPtr& input, ColumnList keys, GroupingSets sets, const Location& location)
-      : Relation({input}, properties_of(*input, keys, sets), location), keys_(std::move(keys)), sets_(std::move(sets)) {}
+      : Relation({input}, properties_of(*input, keys, sets), location), spec_{std::move(keys), std::move(sets)} {}
+
+  const CopiedSets& spec() const { return spec_; }
 
   std::string identity() const override {
-    std::string text = "grouping sets of " + identity_of(keys_);
-    for (const ColumnList& set : sets_) text += ";" + identity_of(set);
+    std::string text = "grouping sets of " + identity_of(spec_.keys);
+    for (const ColumnList& set : spec_.sets) text += ";" + identity_of(set);
     return text;
   }
 
-  std::vector<ColumnList> needs(const ColumnList& wanted) const override { return {with_input_columns(keys_, wanted)}; }
+  std::vector<ColumnList> needs(const ColumnList& wanted) const override { return {with_input_columns(spec_.keys, wanted)}; }
 
   Rebuilt rebuilt(const ColumnList& /*wanted*/, const std::vector<Rebuilt>& inputs) const override {
     const auto& [source, moved] = inputs.front();
-    return {copied_for_sets(source, renumbered(keys_, moved), sets_, location()), mapping_with_added(inputs.front(), keys_.size() + 1)};
+    return {copied_for_sets(source, renumbered(spec_.keys, moved), spec_.sets, location()),
+            mapping_with_added(inputs.front(), spec_.keys.size() + 1)};
   }
 
   std::vector<InputFilter> filters_below(const Expression& conjunct) const override {
@@ -69,12 +72,12 @@ class SetCopies final : public Relation {
     return {{0, conjunct}};
   }
 
-  Description describe() const override { return {"each row for " + std::to_string(sets_.size()) + " grouping sets"}; }
+  Description describe() const override { return {"each row for " + std::to_string(spec_.sets.size()) + " grouping sets"}; }
 
   RowStream build(GraphBuilder& builder) const override {
-    rows::GroupingSetsSpec spec{keys_, {}, row_type()};
-    for (const ColumnList& set : sets_) {
-      std::vector<bool>& has = spec.sets.emplace_back(keys_.size());
+    rows::GroupingSetsSpec spec{spec_.keys, {}, row_type()};
+    for (const ColumnList& set : spec_.sets) {
+      std::vector<bool>& has = spec.sets.emplace_back(spec_.keys.size());
       for (const std::uint32_t key : set) has[key] = true;
     }
     const RowStream stream = builder.stream_of(input());
@@ -96,8 +99,7 @@ class SetCopies final : public Relation {
     return properties;
   }
 
-  ColumnList keys_;
-  GroupingSets sets_;
+  CopiedSets spec_;
 };
 
 }  // namespace
@@ -111,6 +113,11 @@ GroupingSets grouping_sets_of(const std::vector<const syntax::Expr*>& items, con
 
 RelationPtr copied_for_sets(const RelationPtr& input, ColumnList keys, GroupingSets sets, const Location& location) {
   return std::make_shared<SetCopies>(input, std::move(keys), std::move(sets), location);
+}
+
+const CopiedSets* copied_sets_of(const Relation& relation) {
+  const auto* copies = dynamic_cast<const SetCopies*>(&relation);
+  return copies != nullptr ? &copies->spec() : nullptr;
 }
 
 }  // namespace weir::sql

@@ -22,4 +22,12 @@ GroupingSets grouping_sets_of(const std::vector<const syntax::Expr*>& items,
 /// Here `sets` holds indexes into `keys`.
 RelationPtr copied_for_sets(const RelationPtr& input, ColumnList keys, GroupingSets sets, const Location& location);
 
+/// The arguments of copied_for_sets().
+struct CopiedSets {
+  ColumnList keys;
+  GroupingSets sets;
+};
+/// Returns null unless the relation was made by copied_for_sets().
+const CopiedSets* copied_sets_of(const Relation& relation);
+
 }  // namespace weir::sql

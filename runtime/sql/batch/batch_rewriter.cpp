@@ -7,6 +7,7 @@
 #include <weir/sql/changelog_compaction.hpp>
 #include <weir/sql/graph_builder.hpp>
 #include <weir/sql/group_by.hpp>
+#include <weir/sql/grouping_sets.hpp>
 #include <weir/sql/join_operators.hpp>
 #include <weir/sql/optimiser.hpp>
 #include <weir/sql/semi_join_reduction.hpp>
@@ -64,6 +65,7 @@ RelationPtr BatchRewriter::rewrite(const Relation& old, const RelationPtr& now) 
     return rewrite_join(*join);
   if (const auto* groups = dynamic_cast<const GroupBy*>(now.get()); groups != nullptr && !groups->spec().windowing)
     return with_inputs(*groups, {append_only(groups->inputs().front())});
+  if (copied_sets_of(*now) != nullptr) return with_inputs(*now, {append_only(now->inputs().front())});
   return now;
 }
 

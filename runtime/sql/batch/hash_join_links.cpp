@@ -5,6 +5,7 @@
 #include <weir/sql/batch_rewriter.hpp>
 #include <weir/sql/calc.hpp>
 #include <weir/sql/group_by.hpp>
+#include <weir/sql/hash_group_by.hpp>
 #include <weir/sql/optimiser.hpp>
 #include <weir/sql/union_all.hpp>
 
@@ -66,9 +67,12 @@ class HashJoinLinker {
       const bool may_fail = calc->condition().is_guarded() || std::ranges::any_of(calc->results(), &Expression::is_guarded);
       push(calc->input(), column_behind(calc->results()[column]), may_fail ? Partial::Forbidden : partial);
     } else if (const auto* groups = dynamic_cast<const GroupBy*>(&relation)) {
-      const GroupBy::Spec& spec = groups->spec();
-      const bool is_safe = spec.calls.empty() || (partial == Partial::Allowed && std::ranges::none_of(spec.calls, fails_on_overflow));
-      if (is_safe && !spec.windowing && column < spec.keys.size()) push(groups->input(), spec.keys[column], Partial::Forbidden);
+      push_below_groups(groups->input(), groups->spec(), column, partial);
+    } else if (const auto* hashed = dynamic_cast<const HashGroupBy*>(&relation)) {
+      const HashGroupBy::Spec& spec = hashed->spec();
+      if (spec.output == HashGroupBy::Output::Results) push_below_groups(hashed->input(), spec.groups, column, partial);
+      if (spec.output == HashGroupBy::Output::Partial && std::ranges::count(spec.groups.keys, column) > 0)
+        push(hashed->input(), column, partial);
     } else if (const Join* join = as_hash_join(relation)) {
       push_into_sides(*join, join->results()[column], join->plan().rest.empty() ? partial : Partial::Forbidden);
     } else if (is_final_rows(relation) || is_union_all(relation)) {
@@ -77,6 +81,11 @@ class HashJoinLinker {
   }
 
   static bool fails_on_overflow(const BoundAggregate& aggregate) { return aggregate.call.overflow_fails; }
+
+  void push_below_groups(const Relation& input, const GroupBy::Spec& spec, std::uint32_t column, Partial partial) {
+    const bool is_safe = spec.calls.empty() || (partial == Partial::Allowed && std::ranges::none_of(spec.calls, fails_on_overflow));
+    if (is_safe && !spec.windowing && column < spec.keys.size()) push(input, spec.keys[column], Partial::Forbidden);
+  }
 
   void push_into_sides(const Join& join, std::uint32_t column, Partial partial) {
     const JoinClause& clause = join.clause();

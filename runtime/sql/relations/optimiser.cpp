@@ -14,6 +14,7 @@
 #include <weir/sql/changelog_compaction.hpp>
 #include <weir/sql/changelog_metadata.hpp>
 #include <weir/sql/filter_pushdown.hpp>
+#include <weir/sql/hash_aggregation.hpp>
 #include <weir/sql/over_window.hpp>
 #include <weir/sql/sink.hpp>
 #include <weir/sql/updating_windows.hpp>
@@ -152,6 +153,7 @@ class Optimiser {
     prune_columns();
     merge_calcs();
     share_equals();
+    if (plan_.batch_operators) rewrite([](const Relation&, const RelationPtr& now) { return with_hash_aggregates(now); });
     limit_ranks();
     narrow_scans();
     send_upserts();
