@@ -125,15 +125,15 @@ class HashJoin(WeirTest):
         for setting, status, said in ("true", 1, "has grown after it was read to its end"), ("false", 0, "+I[2]"):
             for grown in "ab":
                 script = f"{BATCH} SET 'weir.batch.operators' = '{setting}'; {tables} SELECT a.id FROM a JOIN b ON a.id = b.id"
-                options = ["--quiet", "--parallelism=1", f"--state-dir=state-{setting}-{grown}", "--resume"]
+                command, saved = ["sql", "-e", script, "--quiet", "--parallelism=1"], f"saved-{setting}-{grown}"
                 for name in "ab":
                     (self.folder / name).mkdir(exist_ok=True)
                     (self.folder / name / "later").unlink(missing_ok=True)
                     (self.folder / name / "first").write_text("1\n" if name == grown else "1\n2\n")
-                self.assertEqual(self.weir("sql", "-e", script, *options), "+I[1]\n")
-                self.assertEqual(self.weir("sql", "-e", script, *options), "")
+                self.assertEqual(self.weir(*command, f"--state-dir={saved}-state", f"--savepoint={saved}"), "+I[1]\n")
+                self.assertEqual(self.weir(*command, f"--from-savepoint={saved}"), "")
                 (self.folder / grown / "later").write_text("2\n")
-                self.assertIn(said, self.weir("sql", "-e", script, *options, status=status))
+                self.assertIn(said, self.weir(*command, f"--from-savepoint={saved}", status=status))
 
 
 if __name__ == "__main__":

@@ -11,7 +11,7 @@ namespace {
 
 [[noreturn]] void refuse_grown_input() {
   throw PermanentFailure(
-      "the input of this batch job has grown after it was read to its end; pass --start-over to compute the result again. To resume such "
+      "the input of this batch job has grown after it was read to its end; run it again from the beginning. To restore such "
       "jobs with new input in future, SET 'weir.batch.operators' = 'false'");
 }
 
