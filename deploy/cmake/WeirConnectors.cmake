@@ -75,7 +75,21 @@ function(weir_find_client name)
   weir_connector_values(targets CLIENT_TARGET ${name})
   if(TARGET PkgConfig::weir_${name}_client)
     target_link_libraries(PkgConfig::weir_${name}_client INTERFACE ${targets})
+    weir_move_system_includes(PkgConfig::weir_${name}_client)
   endif()
+endfunction()
+
+# Given several modules, pkg_check_modules reports `-isystem FOLDER` as an include directory in its first run, but as compile options when
+# it reads its cache. The compile commands would then change with the second configuration, and the connector would be compiled again.
+function(weir_move_system_includes target)
+  get_property(options TARGET ${target} PROPERTY INTERFACE_COMPILE_OPTIONS)
+  string(REPLACE "-isystem;" "-isystem" options "${options}")
+  set(folders ${options})
+  list(FILTER folders INCLUDE REGEX "^-isystem")
+  list(TRANSFORM folders REPLACE "^-isystem" "")
+  list(FILTER options EXCLUDE REGEX "^-isystem")
+  set_property(TARGET ${target} PROPERTY INTERFACE_COMPILE_OPTIONS ${options})
+  set_property(TARGET ${target} APPEND PROPERTY INTERFACE_INCLUDE_DIRECTORIES ${folders})
 endfunction()
 
 # weir_require_connectors(<job> <connector>...): fails with one line that says what to install if a connector is missing.
