@@ -16,15 +16,14 @@ def options_of(command: str) -> list[str]:
     return [word for word in words[1 : words.index("-o")] if word not in ONLY_GXX and not word.startswith("--param=")]
 
 
-def latest_build() -> pathlib.Path:
-    logs = [log for build in BUILDS if (log := build / ".ninja_log").exists()]
-    return max(logs, key=lambda log: log.stat().st_mtime).parent if logs else BUILDS[0]
+def default_build() -> pathlib.Path:
+    """The first of BUILDS in which something has been built."""
+    return next((build for build in BUILDS if (build / ".ninja_log").exists()), BUILDS[0])
 
 
-def compilations() -> dict[str, dict[str, str]]:
+def compilations(build: pathlib.Path) -> dict[str, dict[str, str]]:
     """The entry of compile_commands.json that compiles each source, by the source's path from the project's root."""
     root = pathlib.Path.cwd()
-    build = latest_build()
     found = {}
     for entry in json.loads((build / "compile_commands.json").read_text(encoding="utf-8")):
         file = pathlib.Path(entry["file"])
@@ -38,14 +37,14 @@ def compilations() -> dict[str, dict[str, str]]:
     return found
 
 
-def of_sources() -> dict[str, list[str]]:
+def of_sources(build: pathlib.Path) -> dict[str, list[str]]:
     """The compiler's options for each source."""
-    return {source: options_of(entry["command"]) for source, entry in compilations().items()}
+    return {source: options_of(entry["command"]) for source, entry in compilations(build).items()}
 
 
-def groups_of_sources() -> dict[str, str]:
+def groups_of_sources(build: pathlib.Path) -> dict[str, str]:
     """The file that the compiler is given for each source."""
-    return {source: entry["file"] for source, entry in compilations().items()}
+    return {source: entry["file"] for source, entry in compilations(build).items()}
 
 
 def of_file(path: str, sources: dict[str, list[str]]) -> list[str]:

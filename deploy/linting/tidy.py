@@ -97,13 +97,13 @@ def changes_code(change: Change) -> bool:
     return change.is_new or code_of("\n".join(change.added_lines())) != code_of("\n".join(change.removed_lines))
 
 
-def check(changes: list[Change]) -> bool:
+def check(changes: list[Change], build: pathlib.Path) -> bool:
     changes = [change for change in changes if changes_code(change)]
     entries = {change.path: entry_of(change.path) for change in changes}
     known = still_passed()
     known -= sample_of(known.intersection(entries.values()))
-    runs = join_runs(plan_runs([change for change in changes if entries[change.path] not in known]), commands.groups_of_sources())
-    sources = commands.of_sources()
+    runs = join_runs(plan_runs([change for change in changes if entries[change.path] not in known]), commands.groups_of_sources(build))
+    sources = commands.of_sources(build)
     with concurrent.futures.ThreadPoolExecutor(int(os.environ.get("WEIR_JOBS") or os.cpu_count() or 1)) as pool:
         started = {pool.submit(run, together, commands.of_file(min(together), sources)): together for together in runs}
         for count, future in enumerate(concurrent.futures.as_completed(started), 1):
