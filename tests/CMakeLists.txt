@@ -293,18 +293,24 @@ if(WEIR_BUILD_TESTS)
     COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/e2e/containers_test.py" $<TARGET_FILE:weir>)
   set_tests_properties(e2e/containers PROPERTIES LABELS e2e TIMEOUT 60 ENVIRONMENT "${WEIR_TEST_ENVIRONMENT}")
 
-  # Without a sanitizer, deploy/test gives ctest three slots for each core. A test takes two, since even busy ones wait for a third of
-  # their time, or one if it mostly waits for nodes or servers. Long tests start first, so that none of them runs alone at the end.
+  # Without a sanitizer, deploy/test gives ctest five slots for each core. A test takes two, since those that start nodes, servers or a
+  # browser wait for about two thirds of their time, or three if it mostly computes. Long tests start first, so that none of them runs
+  # alone at the end.
   if(WEIR_SANITIZE STREQUAL "off")
     get_property(tests DIRECTORY PROPERTY TESTS)
     set_tests_properties(${tests} PROPERTIES PROCESSORS 2)
     foreach(name IN LISTS tests)
-      if(name MATCHES "^(e2e/(cluster_(faults|kill|partition|votes)|job_changes)|kafka/positions)_test$")
-        set_tests_properties(${name} PROPERTIES PROCESSORS 1 COST 1000)
-      elseif(name MATCHES "^(e2e/install|sql/python)$")
+      if(name MATCHES "^(fuzz|golden|property|sim|unit)/|^(e2e/install|sql/python)$|_long$")
+        set_tests_properties(${name} PROPERTIES PROCESSORS 3)
+      endif()
+      if(name MATCHES "^(e2e/install|sql/python)$")
         set_tests_properties(${name} PROPERTIES COST 2000)
+      elseif(name MATCHES "^(e2e/(cluster_(faults|partition|votes)|job_changes)|kafka/positions)_test$|^docs/(connectors|tutorials)$")
+        set_tests_properties(${name} PROPERTIES COST 1000)
       elseif(name MATCHES "^(dashboard|docs|sql)/")
         set_tests_properties(${name} PROPERTIES COST 100)
+      elseif(NOT name MATCHES "^(fuzz|unit)/" OR name MATCHES "^unit/state/")
+        set_tests_properties(${name} PROPERTIES COST 10)
       endif()
     endforeach()
   endif()
