@@ -30,7 +30,8 @@ log.cleaner.dedupe.buffer.size=8388608
 END
 printf '%s\n' "${@:4}" >>server.properties
 
-# A small heap and the quick compiler: this broker has little to do and should be there soon.
-java=(java -Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dorg.slf4j.simpleLogger.defaultLogLevel=warn -cp "$jars/*")
+# A small heap, the quick compiler and no bytecode verification: this broker has little to do and should be there soon.
+java=(java -Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote
+  -Dorg.slf4j.simpleLogger.defaultLogLevel=warn -cp "$jars/*")
 [[ -d data ]] || "${java[@]}" kafka.tools.StorageTool format --config server.properties --cluster-id d2Vpci10ZXN0LWJyb2tlcg
 exec setpriv --pdeathsig KILL "${java[@]}" kafka.Kafka server.properties

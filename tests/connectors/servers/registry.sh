@@ -12,5 +12,5 @@ if [[ ! -d $folder ]]; then
   rm ./*.tar.gz
   mv "$folder.part" "$folder"
 fi
-exec setpriv --pdeathsig KILL java -Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dquarkus.http.host=127.0.0.1 -Dquarkus.http.port="$1" \
-  -jar "$folder"/*-runner.jar
+exec setpriv --pdeathsig KILL java -Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions \
+  -XX:-BytecodeVerificationRemote -Dquarkus.http.host=127.0.0.1 -Dquarkus.http.port="$1" -jar "$folder"/*-runner.jar
