@@ -1,5 +1,7 @@
 """Encodes and decodes columns in messages. The grammar is in operators/rows/python/python_columns.hpp."""
 
+import contextlib
+import struct
 from typing import Any
 
 import numpy as np
@@ -8,6 +10,7 @@ from weir._wire import Part, Reader
 from weir.column_types import Columns, ColumnType
 
 _NUMBERS = {"BOOLEAN": np.bool_, "INT": np.int32, "BIGINT": np.int64, "FLOAT": np.float32, "DOUBLE": np.float64}
+_TYPE_CODES: dict[tuple[Any, ...], str] = {("BOOLEAN", bool): "B", ("BIGINT", int): "q", ("DOUBLE", float): "d"}  # for struct.pack
 
 
 class InvalidResult(Exception):
@@ -63,6 +66,10 @@ def write_column(parts: list[Part], name: str, type_: ColumnType, values: Any, s
         nulls = np.isnan(values) if values.dtype.kind == "f" else None
         parts += (nulls if nulls is not None and nulls.any() else b"", np.ascontiguousarray(values))
         return
+    if type(values) in (list, tuple) and type_.kind in _NUMBERS and (code := _TYPE_CODES.get((type_.kind, *set(map(type, values))))):
+        with contextlib.suppress(struct.error):  # a fast path: to convert a list, pyarrow imports pandas, which takes half a second
+            parts += (b"", struct.pack(f"{size}{code}", *values))
+            return
     from weir import _arrow
 
     try:
