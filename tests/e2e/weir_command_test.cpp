@@ -230,7 +230,9 @@ TEST_CASE("a job's last failure is told once, with the attempt that it was, belo
 }
 
 TEST_CASE("submit sends the bundle, then the job as the command line has it") {
-  const std::string sha256 = sha256_of(kBundle).value();
+  Sha256 of_file;
+  of_file.add(weir::testing::content_of(kBundle));
+  const std::string sha256 = of_file.text();
   const ApiServer node(answers({{"/api/v1/bundles", api::to_json(api::BundleInfo{.bundle = sha256, .job = "word_count"})}, {"/api/v1/jobs", api::to_json(job(7, "counts", "waiting"))}}));
   const Ended ended = weir_with(node, {"submit",
                                        kBundle,

@@ -1,12 +1,8 @@
 // Bundles are known by the SHA-256 of their bytes: the same on every node, and nobody can put another file in its place.
 #pragma once
 
-#include <filesystem>
-#include <memory>
 #include <string>
 #include <string_view>
-
-#include <weir/base/result.hpp>
 
 struct evp_md_ctx_st;
 
@@ -27,8 +23,6 @@ class Sha256 {
  private:
   evp_md_ctx_st* context_;
 };
-
-Result<std::string> sha256_of(const std::filesystem::path& file);
 
 /// Whether a text is 64 hex digits in lower case, and so a safe name of a file.
 bool is_sha256(std::string_view text);

@@ -224,8 +224,6 @@ int run(const NodeOptions& options, const std::string& program, const StartQueri
 
 }  // namespace
 
-int run_node_daemon(const NodeOptions& options, const std::string& program) { return run_node_with_queries(options, program, {}); }
-
 int run_node_with_queries(const NodeOptions& options, const std::string& program, const StartQueries& queries) {
   try {
     if (const auto checked = check_node_options(options); !checked) {

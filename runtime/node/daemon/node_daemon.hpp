@@ -11,9 +11,7 @@
 namespace weir {
 
 /// Runs until it is told to end by SIGINT or SIGTERM: then it leaves the cluster. `program` is this binary's file, which
-/// workers run as well. Returns the exit status; prints one line per error.
-int run_node_daemon(const NodeOptions& options, const std::string& program);
-/// The same, and it answers queries.
+/// workers run as well. `queries` starts the query service. Returns the exit status; prints one line per error.
 int run_node_with_queries(const NodeOptions& options, const std::string& program, const StartQueries& queries);
 
 }  // namespace weir

@@ -7,6 +7,7 @@
 #include <weir/node/sha256.hpp>
 
 #include "support/full_disk.hpp"
+#include "support/process.hpp"
 #include "support/temporary_directory.hpp"
 
 using namespace weir;
@@ -49,7 +50,7 @@ TEST_CASE("a bundle is found under the hash of its bytes, also by another store 
   CHECK(store.has(id));
   CHECK(store.list() == std::vector{id});
   CHECK(store.size(id).value() == kBytes.size());
-  CHECK(sha256_of(store.path(id).value()).value() == id);
+  CHECK(testing::content_of(store.path(id).value()) == kBytes);
 }
 
 TEST_CASE("a bundle is read in pieces") {
