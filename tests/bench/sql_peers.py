@@ -1,9 +1,10 @@
 #!/usr/bin/env python3
-"""Nexmark's scripts on Weir and on Flink SQL, beside Weir's C++ queries. Run by deploy/test --bench peers --sql.
+"""Nexmark's scripts on Weir and on Flink SQL, beside Weir's C++ queries and circuits for DBSP. Run by deploy/test --bench peers --sql.
 
-Each query is checked, tried and measured, from JSON lines at parallelism 1 with a checkpoint every second.
+Each query is checked, tried and measured, from JSON lines at parallelism 1 with a checkpoint every second. DBSP takes none.
 
 check    Weir and Flink write their rows for the same events, which must be equal. q6 and q12 have references in sql_references.py.
+         DBSP's rows must equal Weir's.
 trial    Both run on a million events. This warms Flink up, tells how many events it needs for --seconds, and gives the memory:
          of Weir the greatest resident size; of Flink what the JVM held after its first script (live heap, classes and compiled code)
          plus the greatest growth of its live heap, by full collections in this run. That is less than Flink could run in.
@@ -23,11 +24,13 @@ import subprocess
 import sys
 import time
 from collections import Counter
+from pathlib import Path
 from statistics import median
 
+import dbsp_peer
 import peers
 from peers import ROOT, WORK, Failure, call
-from peers_report import geometric_mean, markdown, nanoseconds
+from peers_report import geometric_mean, markdown, more_events, nanoseconds
 from sql_references import REFERENCES
 
 sys.path.append(str(ROOT / "tests/sql"))
@@ -40,9 +43,11 @@ JAR = WORK / "flink-sql/flink-sql.jar"
 OUT = WORK / "sql-out"
 SIDE = WORK / "side.csv"
 QUERIES = [f"q{number}" for number in range(24)]
+PEERS = ["Flink", "C++", "dbsp"]
 NOT_ON_FLINK = {"q6"}
 OTHER_IN_CPP = {"q6"}
 WINDOWED = {"q5", "q7", "q8", "q11"}  # their rows are compared over two windows; those of the others over a tenth of that
+EXPIRING_IN_DBSP = {"q4", "q6", "q9"}  # compared over two windows too, so that the waterline discards state
 MINI_BATCH = {"enabled": "true", "allow-latency": "2s", "size": "50000"}
 MINI_BATCHED = {"q4", "q9", "q15", "q16", "q17", "q18", "q19"}
 FLINK = ["Flink", "Flink with mini-batches"]
@@ -91,9 +96,9 @@ def checkpoints():
 
 
 def usage_of(command):
-    """Of a whole process."""
-    seconds, kilobytes = call([sys.executable, "-S", "-c", STARTER, *command]).split()[-2:]
-    return {"cpu_seconds": float(seconds), "memory_mb": int(kilobytes) / 1024}
+    """The CPU time and the memory of a whole process, and the words that it printed."""
+    *printed, seconds, kilobytes = call([sys.executable, "-S", "-c", STARTER, *command]).split()
+    return {"cpu_seconds": float(seconds), "memory_mb": int(kilobytes) / 1024}, printed
 
 
 class Flink:
@@ -139,19 +144,42 @@ def rows_written(query):
     return Counter(("q9", written_rows.text_of(row)) for row in {row["id"]: row for _, row, sign in changes if sign > 0}.values())
 
 
+def compare_with_reference(query, file, rows):
+    wanted, written = REFERENCES[query](file, [(json.loads(row), count) for (_, row), count in rows.items()])
+    return require_equal(wanted, written, "the reference")
+
+
+def require_equal(wanted, written, name):
+    if fault := written_rows.difference(+wanted, written):
+        raise Failure(f"the rows differ from {name}: {fault}")
+    return wanted.total()
+
+
 def check(query, options, flink):
-    file = events_file(options.weir, peers.CHECKED_EVENTS // (1 if query in WINDOWED else 10))
+    """Yields the name of each result that Weir's rows were compared with, and the number of equal rows."""
+    on_dbsp = runs_on_dbsp(query, options)
+    if not (flink or on_dbsp or query in REFERENCES):
+        return
+    is_long = query in WINDOWED or (on_dbsp and query in EXPIRING_IN_DBSP)
+    file = events_file(options.weir, peers.CHECKED_EVENTS // (1 if is_long else 10))
     source, sink = SCRIPTS / f"{query}.sql", f"'filesystem', 'path' = '{OUT}', 'format' = 'debezium-json'"
     call([options.weir, "sql", script_of(source, file, {}, sink), "--parallelism", "1"])
-    written = rows_written(query)
+    if on_dbsp:
+        rows = dbsp_peer.rows_of(query, file, SIDE)
+        if query == "q12":  # its windows depend on the clock
+            yield "dbsp", compare_with_reference(query, file, rows)
+        else:
+            yield "dbsp", require_equal(rows, written_rows.rows_in(OUT), "those of dbsp")
     if query in REFERENCES:
-        wanted, written = REFERENCES[query](file, [(json.loads(row), count) for (_, row), count in written.items()])
-    else:
+        yield "the reference", compare_with_reference(query, file, rows_written(query))
+    elif flink:
+        written = rows_written(query)
         flink.run(script_of(source, file, {}, sink))
-        wanted = rows_written(query)
-    if fault := written_rows.difference(+wanted, written):
-        raise Failure(f"the rows differ from {'the reference' if query in REFERENCES else 'those of Flink'}: {fault}")
-    return wanted.total()
+        yield "Flink", require_equal(rows_written(query), written, "those of Flink")
+
+
+def runs_on_dbsp(query, options):
+    return "dbsp" in options.engines and query not in dbsp_peer.MISSING_QUERIES
 
 
 def run_once(engine, query, events, options, flink):
@@ -160,11 +188,14 @@ def run_once(engine, query, events, options, flink):
         shutil.rmtree(OUT, ignore_errors=True)
         output = ["--output", OUT] if query == "q10" else ["--format", "none"]
         source = ["--input", peers.json_files(events, 1)[0], "--state-dir", WORK / "state", "--checkpoint-interval", "1s"]
-        return usage_of([options.cpp, "--query", query, *source, *output, "--parallelism", "1", "--quiet"])
+        return usage_of([options.cpp, "--query", query, *source, *output, "--parallelism", "1", "--quiet"])[0]
+    if engine == "dbsp":
+        usage, printed = usage_of(dbsp_peer.command_of(query, events_file(options.weir, events), SIDE, options.dbsp_batch))
+        return usage | {"reading_seconds": float(printed[-1])}
     settings = checkpoints() | ({f"table.exec.mini-batch.{key}": value for key, value in MINI_BATCH.items()} if "mini" in engine else {})
     script = script_of((NARROW_SCRIPTS if engine == NARROW else SCRIPTS) / f"{query}.sql", events_file(options.weir, events), settings)
     if engine not in FLINK:
-        return usage_of([options.weir, "sql", script, "--parallelism", "1", "--quiet"])
+        return usage_of([options.weir, "sql", script, "--parallelism", "1", "--quiet"])[0]
     said = flink.run(script)
     return {"cpu_seconds": said["cpu_s"], "seconds": said["wall_s"]}
 
@@ -191,8 +222,10 @@ def best_flink(runs, query):
     return min(FLINK, key=lambda engine: median(costs_of(runs, query, engine) or [math.inf]))
 
 
-def engines_of(query, runs, flink):
-    engines = ["Weir"] + ([NARROW] if (NARROW_SCRIPTS / f"{query}.sql").exists() else []) + ([] if query in OTHER_IN_CPP else ["C++"])
+def engines_of(query, runs, options, flink):
+    engines = ["Weir"] + (["dbsp"] if runs_on_dbsp(query, options) else [])
+    if "C++" in options.engines and query not in OTHER_IN_CPP:
+        engines += ([NARROW] if (NARROW_SCRIPTS / f"{query}.sql").exists() else []) + ["C++"]
     if not flink or query in NOT_ON_FLINK:
         return engines
     is_open = query in MINI_BATCHED and not all(costs_of(runs, query, engine) for engine in FLINK)
@@ -207,7 +240,8 @@ def round_of(query, number, runs, options, flink):
         print(f"  {query}: " + ", ".join(f"{engine} {size:.0f} MB" for engine, size in trial["memory_mb"].items()), flush=True)
         yield trial
     events = dict(zip(("small", "large"), options.sizes or (SMALL_EVENTS, trial["large"]), strict=True))
-    engines = engines_of(query, runs, flink)
+    engines = engines_of(query, runs, options, flink)
+    peers.into_page_cache(*(events_file(options.weir, count) for count in events.values()))
     for engine in engines if number % 2 == 0 else reversed(engines):
         run = {"query": query, "engine": engine, "round": number, "events": events}
         run |= {size: run_once(engine, query, count, options, flink) for size, count in events.items()}
@@ -215,11 +249,12 @@ def round_of(query, number, runs, options, flink):
         yield run
 
 
+def spread(costs):
+    return "" if not costs else f"{median(costs):.0f}" + (f" ({costs[0]:.0f} to {costs[-1]:.0f})" if len(costs) > 1 else "")
+
+
 def table_of(runs):
     ratios = {"Flink": [], "C++": [], NARROW: []}
-
-    def spread(costs):
-        return "" if not costs else f"{median(costs):.0f}" + (f" ({costs[0]:.0f} to {costs[-1]:.0f})" if len(costs) > 1 else "")
 
     def ratio(name, above, below):
         if not (above and below) or min(median(above), median(below)) <= 0:  # a short run may be lost in the noise
@@ -242,6 +277,33 @@ def table_of(runs):
     return markdown([*heads, "with C++'s columns", "Weir, MB", "Flink, MB at least"], rows)
 
 
+def dbsp_table_of(runs):
+    def reading_ns(run):
+        return (run["large"]["reading_seconds"] - run["small"]["reading_seconds"]) / more_events(run) * 1e9
+
+    def memory_mb(runs):
+        return f"{median(run['large']['memory_mb'] for run in runs):.0f}"
+
+    rows, ratios = [], []
+    for query in QUERIES:
+        weir, dbsp = (costs_of(runs, query, engine) for engine in ("Weir", "dbsp"))
+        if not (weir and dbsp) or min(median(weir), median(dbsp)) <= 0:  # a short run may be lost in the noise
+            continue
+        on_weir, on_dbsp = ([run for run in runs if (run["query"], run.get("engine")) == (query, name)] for name in ("Weir", "dbsp"))
+        ratios.append(median(dbsp) / median(weir))
+        reading = f"{median(map(reading_ns, on_dbsp)):.0f}"
+        rows.append([query, spread(weir), spread(dbsp), reading, f"{ratios[-1]:.2f}", memory_mb(on_weir), memory_mb(on_dbsp)])
+    rows.append(["geometric mean", "", "", "", f"{geometric_mean(ratios):.2f}" if ratios else "", "", ""])
+    return markdown(["From JSON lines", "Weir SQL, ns", "dbsp, ns", "of which reading, ns", "dbsp to Weir", "Weir, MB", "dbsp, MB"], rows)
+
+
+def peers_in(text):
+    names = text.split(",")
+    if not set(names) <= {"Weir", *PEERS}:
+        raise argparse.ArgumentTypeError(f"'{text}' is not a list of {', '.join(PEERS)}")
+    return names
+
+
 def read_options():
     parser = argparse.ArgumentParser(prog="deploy/test --bench peers --sql", description=__doc__.splitlines()[0])
     parser.add_argument(
@@ -254,10 +316,15 @@ def read_options():
         "--sizes", type=lambda text: sorted(map(int, text.split(","))), metavar="SMALL,LARGE", help="events, in place of --seconds"
     )
     parser.add_argument("--trial-events", type=int, default=TRIAL_EVENTS, help="of the run that gives the memory")
+    parser.add_argument(
+        "--engines", type=peers_in, default=["Flink", "C++"], help=f"to run beside Weir SQL: any of {','.join(PEERS)}; default: Flink,C++"
+    )
     parser.add_argument("--without-flink", action="store_true")
+    parser.add_argument("--dbsp-batch", type=int, default=dbsp_peer.BATCH_EVENTS, help="events in a transaction; default: %(default)s")
+    parser.add_argument("--weir", type=Path, help="the weir program to measure; default: that of this tree, which is built first")
     parser.add_argument("--unchecked", action="store_true", help="do not compare the rows")
     parser.add_argument("--add", action="store_true", help="keep the trials and runs of earlier calls, and add to them")
-    parser.set_defaults(weir=ROOT / "build/bin/weir", cpp=peers.NEXMARK)
+    parser.set_defaults(cpp=peers.NEXMARK)
     return parser.parse_args()
 
 
@@ -269,8 +336,8 @@ def measure(runs, file, options, flink):
             print(f"the time is over before round {number} of {query}", flush=True)
             break
         try:
-            if number == 0 and not options.unchecked and (flink or query in REFERENCES):
-                print(f"{query}: {check(query, options, flink)} equal {'counts' if query == 'q12' else 'rows'}", flush=True)
+            for name, count in check(query, options, flink) if number == 0 and not options.unchecked else []:
+                print(f"{query}: {count} {'counts' if query == 'q12' else 'rows'} equal to those of {name}", flush=True)
             for run in round_of(query, number, runs, options, flink) if options.rounds > 0 and query not in failed else []:
                 runs.append(run)
                 print(json.dumps(run), file=file, flush=True)
@@ -286,17 +353,24 @@ def measure(runs, file, options, flink):
 def main():
     options = read_options()
     options.deadline = time.monotonic() + 60 * options.minutes
-    call([ROOT / "deploy/build", "weir", "nexmark"])
+    if programs := ([] if options.weir else ["weir"]) + (["nexmark"] if "C++" in options.engines else []):
+        call([ROOT / "deploy/build", *programs])
+    options.weir = (options.weir or ROOT / "build/bin/weir").absolute()
+    if "dbsp" in options.engines:
+        dbsp_peer.build()
     WORK.mkdir(parents=True, exist_ok=True)
     SIDE.write_text("".join(f"{key},{key}\n" for key in range(10_000)))
-    flink = None if options.without_flink else Flink(options.weir)
+    flink = Flink(options.weir) if "Flink" in options.engines and not options.without_flink else None
     with open(WORK / "sql-runs.jsonl", "a+" if options.add else "w+") as file:
         file.seek(0)
         runs = [json.loads(line) for line in file]
         try:
             failed = measure(runs, file, options, flink)
         finally:  # also after Ctrl-C
-            print("\n" + table_of(runs))
+            if options.engines != ["dbsp"]:
+                print("\n" + table_of(runs))
+            if "dbsp" in options.engines:
+                print("\n" + dbsp_table_of(runs))
             if flink:
                 flink.stop()
     if failed:

@@ -1,0 +1,35 @@
+"""Builds and runs the Nexmark circuits in tests/bench/dbsp, for sql_peers.py."""
+
+import os
+import sys
+from collections import Counter
+from pathlib import Path
+
+from peers import ROOT, WORK, call
+
+sys.path.append(str(ROOT / "tests/sql"))
+import written_rows
+
+TARGET = Path(os.environ.get("CARGO_TARGET_DIR", WORK / "dbsp")).absolute()
+MISSING_QUERIES = {"q10"}
+BATCH_EVENTS = 10_000  # Feldera's default for one worker
+CHECKED_BATCH_EVENTS = 1000  # so that a small input takes many transactions
+
+
+def build():
+    call(["cargo", "build", "--release", "--locked", "--manifest-path", ROOT / "tests/bench/dbsp/Cargo.toml", "--target-dir", TARGET])
+
+
+def command_of(query, file, side, batch_events):
+    return [TARGET / "release/nexmark-dbsp", "--query", query, "--input", file, "--side", side, "--batch-events", str(batch_events)]
+
+
+def rows_of(query, file, side):
+    """The result after all changes, in the form of written_rows.rows_in."""
+    output = WORK / "dbsp-rows.jsonl"
+    call([*command_of(query, file, side, CHECKED_BATCH_EVENTS), "--output", output])
+    rows = Counter()
+    with open(output) as lines:
+        for row, weight in map(written_rows.parse, lines):
+            rows[". (debezium-json)", written_rows.text_of(row)] += int(weight)
+    return rows
