@@ -12,7 +12,7 @@ import written_rows
 
 TARGET = Path(os.environ.get("CARGO_TARGET_DIR", WORK / "dbsp")).absolute()
 MISSING_QUERIES = {"q10"}
-BATCH_EVENTS = 10_000  # Feldera's default for one worker
+BATCH_EVENTS = 40_000  # as in Feldera's own Nexmark benchmark
 CHECKED_BATCH_EVENTS = 1000  # so that a small input takes many transactions
 
 
