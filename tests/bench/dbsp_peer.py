@@ -24,10 +24,10 @@ def command_of(query, file, side, batch_events):
     return [TARGET / "release/nexmark-dbsp", "--query", query, "--input", file, "--side", side, "--batch-events", str(batch_events)]
 
 
-def rows_of(query, file, side):
+def rows_of(query, file, side, batch_events):
     """The result after all changes, in the form of written_rows.rows_in."""
     output = WORK / "dbsp-rows.jsonl"
-    call([*command_of(query, file, side, CHECKED_BATCH_EVENTS), "--output", output])
+    call([*command_of(query, file, side, batch_events), "--output", output])
     rows = Counter()
     with open(output) as lines:
         for row, weight in map(written_rows.parse, lines):

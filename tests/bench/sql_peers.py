@@ -155,6 +155,17 @@ def require_equal(wanted, written, name):
     return wanted.total()
 
 
+def compare_with_dbsp(query, file, options):
+    written = written_rows.rows_in(OUT)
+    for batch_events in (dbsp_peer.CHECKED_BATCH_EVENTS, options.dbsp_batch):
+        rows = dbsp_peer.rows_of(query, file, SIDE, batch_events)
+        if query == "q12":  # its windows depend on the clock
+            count = compare_with_reference(query, file, rows)
+        else:
+            count = require_equal(rows, written, f"those of dbsp with batches of {batch_events}")
+    return count
+
+
 def check(query, options, flink):
     """Yields the name of each result that Weir's rows were compared with, and the number of equal rows."""
     on_dbsp = runs_on_dbsp(query, options)
@@ -165,11 +176,7 @@ def check(query, options, flink):
     source, sink = SCRIPTS / f"{query}.sql", f"'filesystem', 'path' = '{OUT}', 'format' = 'debezium-json'"
     call([options.weir, "sql", script_of(source, file, {}, sink), "--parallelism", "1"])
     if on_dbsp:
-        rows = dbsp_peer.rows_of(query, file, SIDE)
-        if query == "q12":  # its windows depend on the clock
-            yield "dbsp", compare_with_reference(query, file, rows)
-        else:
-            yield "dbsp", require_equal(rows, written_rows.rows_in(OUT), "those of dbsp")
+        yield "dbsp", compare_with_dbsp(query, file, options)
     if query in REFERENCES:
         yield "the reference", compare_with_reference(query, file, rows_written(query))
     elif flink:

@@ -16,7 +16,7 @@ use std::fs::File;
 use std::io::BufReader;
 use tables::Tables;
 
-const USAGE: &str = "usage: nexmark-dbsp --query Q --input FILE [--side FILE] [--batch-events 10000] [--output FILE]
+const USAGE: &str = "usage: nexmark-dbsp --query Q --input FILE [--side FILE] [--batch-events 40000] [--output FILE]
 The input is JSON lines, and the side table of q13 is CSV. Without --output, the changes of the result are discarded.
 Prints the CPU time that reading and parsing took, in seconds.";
 
@@ -27,7 +27,7 @@ fn main() {
     let arguments: Vec<String> = std::env::args().skip(1).collect();
     let options: HashMap<&str, &str> = arguments.chunks_exact(2).map(|pair| (pair[0].trim_start_matches("--"), &*pair[1])).collect();
     let query = queries::ALL.iter().find(|(name, _)| options.get("query") == Some(name));
-    let batch_events = options.get("batch-events").map_or(Some(10_000), |text| text.parse().ok().filter(|&events| events > 0));
+    let batch_events = options.get("batch-events").map_or(Some(40_000), |text| text.parse().ok().filter(|&events| events > 0));
     let (Some(&(_, query)), Some(input), Some(batch_events)) = (query, options.get("input"), batch_events) else {
         eprintln!("{USAGE}\nqueries: {}", queries::ALL.map(|(name, _)| name).join(" "));
         std::process::exit(2);

@@ -15,9 +15,11 @@ pub type Waterline = Stream<RootCircuit, TypedBox<i64, DynData>>;
 /// The watermark delay of the scripts.
 const LATENESS: i64 = 4 * SECOND;
 
-/// A lower bound on the times of the table's future rows.
+/// A lower bound on the times of the table's rows in the current and all later transactions. It is delayed by one transaction, because
+/// DBSP may discard state before it has processed the current one.
 pub fn waterline<Row: DBData>(table: &Table<Row>, time_of: impl Fn(&Row) -> i64 + 'static) -> Waterline {
-    table.waterline(|| 0, move |row, ()| time_of(row) - LATENESS, |a, b| *a.max(b))
+    let latest = table.waterline(|| 0, move |row, ()| time_of(row) - LATENESS, |a, b| *a.max(b));
+    latest.transaction_delay_with_initial_value(TypedBox::new(0))
 }
 
 /// The tables while the worker builds the circuit.
