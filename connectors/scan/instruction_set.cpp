@@ -25,7 +25,8 @@ InstructionSet chosen_instruction_set() {
   constexpr std::array<std::string_view, 3> kNames = {"portable", "avx2", "avx512"};
   static const InstructionSet widest = supported_instruction_sets().back();
   const char* const name = std::getenv("WEIR_VECTORS");
-  if (name == nullptr || *name == '\0') return widest;
+  // AVX-512 must be asked for, until it has been tested and measured on a processor with VBMI2.
+  if (name == nullptr || *name == '\0') return std::min(widest, InstructionSet::Avx2);
   const auto named = std::ranges::find(kNames, name);
   if (named == kNames.end()) throw Failure("WEIR_VECTORS must be portable, avx2 or avx512, not " + quoted_excerpt(name));
   return std::min(widest, static_cast<InstructionSet>(named - kNames.begin()));

@@ -11,7 +11,7 @@ enum class InstructionSet : std::uint8_t { Portable, Avx2, Avx512 };
 /// Those that this processor has, the widest last.
 std::vector<InstructionSet> supported_instruction_sets();
 
-/// The widest, but none wider than the environment variable WEIR_VECTORS names: portable, avx2 or avx512. Throws Failure on other names.
+/// The widest up to the one that the environment variable WEIR_VECTORS names: portable, avx2 (default) or avx512. Others throw Failure.
 InstructionSet chosen_instruction_set();
 
 }  // namespace weir
