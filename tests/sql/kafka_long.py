@@ -172,6 +172,40 @@ class Reading(ScriptTest):
         batched = table("batched", "k INT, n INT, `offset` BIGINT METADATA VIRTUAL", ALL, fields, *formats)
         self.assertEqual(self.rows(batched + "SELECT * FROM batched;"), expected)
 
+    def test_changes_that_are_parsed_in_batches_stay_apart(self):
+        messages, expected = [], []
+        for n in range(5000):
+            operation = self.chance.choice("cud")
+            before, after = {"n": -n} if operation != "c" else None, {"n": n} if operation != "d" else None
+            change = {"before": before, "after": after, "source": {"lsn": n, "xmin": None}, "op": operation}
+            key, value = json.dumps({"k": n}), json.dumps(change)
+            same = [(key, value + value), (key, json.dumps(change, indent=1)), (key, json.dumps(change | {"source": [n]}))]
+            lost = [
+                (key, ""),
+                ("{broken", value),
+                ("", value),
+                (key, value[:20]),
+                (key, value[20:]),
+                (key, json.dumps(change | {"op": "?"})),
+            ]
+            message = self.chance.choices([(key, value), self.chance.choice(same), self.chance.choice(lost)], [94, 2, 4])[0]
+            messages.append("\t".join(message))
+            if message not in lost:
+                expected += [f"[{n}, {row['n']}, {n}]" for row in (before, after) if row]
+        broker.create("envelopes")
+        broker.kcat("-P", "-t", "envelopes", "-p", "0", "-K", "\t", "-D", "|", "-Z", stdin="|".join(messages).encode())
+        sides = {"key": "json", "value": "debezium-json"}
+        formats = [f"'{side}.format' = '{name}', '{side}.{name}.ignore-parse-errors' = 'true'" for side, name in sides.items()]
+        fields = "'key.fields' = 'k', 'value.fields-include' = 'EXCEPT_KEY'"
+        envelopes = table("envelopes", "k INT, n INT, `offset` BIGINT METADATA VIRTUAL", ALL, fields, *formats)
+        self.assertEqual([row[2:] for row in self.rows(envelopes + "SELECT * FROM envelopes;")], expected)
+
+    def test_a_bad_change_within_a_batch_fails_with_its_place(self):
+        broker.create("unknown")
+        broker.send("unknown", [{"after": {"n": n}, "op": "?" if n == 150 else "c"} for n in range(200)])
+        unknown = table("unknown", "n INT", "'format' = 'debezium-json'", ALL)
+        self.assertIn("unknown/0:150:1: ", self.sql(unknown + "SELECT * FROM unknown;", status=1))
+
     def test_a_bad_message_fails_with_its_place_or_is_skipped(self):
         broker.create("mixed")
         broker.send("mixed", [{"n": 1}, "{broken", {"n": 3}], partition=1)

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include <weir/rows/regex.hpp>
+#include <weir/tables/envelope_decoder.hpp>
 #include <weir/tables/json_columns.hpp>
 #include <weir/tables/row_faults.hpp>
 
@@ -59,7 +60,7 @@ class MemberReader {
   JsonColumns json_;
 };
 
-class ChangelogDecoder final : public RowDecoder {
+class ChangelogDecoder final : public RowDecoder, public EnvelopeDecoder {
  public:
   ChangelogDecoder(std::string place, FormatReading reading, ChangelogReading changelog)
       : reading_(std::move(reading)),
@@ -82,6 +83,16 @@ class ChangelogDecoder final : public RowDecoder {
     if (error) json_.columns().drop_rows(first);
     return error;
   }
+  /// Filters must run before the rows are parsed, and lists have no fast path.
+  bool parses_lines() const override { return filters_.empty() && !envelope_.has_row_arrays; }
+  std::size_t parse_lines(std::string_view text, std::size_t most) override {
+    first_parsed_ = json_.columns().size();
+    return json_.read_lines(text, most).rows;
+  }
+  std::optional<FormatError> decode_parsed(std::size_t line, const Row& row) override {
+    return read_json_row(json_.place(), row, [&](const Row& json) { return add_changes(first_parsed_ + line, json, true); });
+  }
+
   std::size_t size() const override { return changes_.size(); }
   std::string take_warning() override { return json_.take_warning(); }
 
@@ -132,11 +143,20 @@ class ChangelogDecoder final : public RowDecoder {
     return !changelog_.is_in_payload || metadata.form == EnvelopeMetadata::Form::BesidePayload;
   }
 
+  bool reads_member(std::string_view member) const {
+    return std::ranges::any_of(reading_.columns, [&](const FieldPath& path) {
+      const EnvelopeMetadata* const metadata = metadata_at(path);
+      return metadata != nullptr && metadata->member == member;
+    });
+  }
+
   Fields message_fields() const {
     const DataType rows = as_member(DataType::row(reading_.fields));
     Fields top{{std::string(envelope_.old_member), rows},
                {std::string(envelope_.new_member), rows},
                {std::string(envelope_.operation_member), DataType::of(TypeId::VarChar)}};
+    // The parser follows the shape of a ROW faster than it skips an unknown object.
+    if (&envelope_ == &debezium_envelope() && !reads_member("source")) top.push_back({"source", DataType::row({})});
     if (changelog_.is_in_payload) top = {{"payload", DataType::row(std::move(top))}};
     for (const EnvelopeMetadata& metadata : changelog_.metadata) {
       Fields& fields = is_at_top(metadata) ? top : top.front().type.fields;
@@ -181,10 +201,14 @@ class ChangelogDecoder final : public RowDecoder {
     if (is_included && !*is_included) return std::nullopt;
     const std::size_t message = json_.columns().size();
     if (auto error = json_.read(row)) return error;
-    const auto refuse = [&](const std::string& complaint) { return format_error(json_.place(), row, 0, complaint); };
     if (json_.columns().size() == message) return std::nullopt;
-    if (json_.columns().size() > message + 1) return refuse("an array holds several messages");
+    if (json_.columns().size() > message + 1) return format_error(json_.place(), row, 0, "an array holds several messages");
+    return add_changes(message, row, is_included);
+  }
 
+  /// Interprets the envelope that is row `message` of the columns.
+  std::optional<FormatError> add_changes(std::size_t message, const Row& row, const Result<bool>& is_included) {
+    const auto refuse = [&](const std::string& complaint) { return format_error(json_.place(), row, 0, complaint); };
     ReadColumn& operations = *members_.part(Operation);
     const auto operation = operations.has(message) ? std::optional(operations.entry<Text>(message).view()) : std::nullopt;
     const RowRange new_rows = rows_in(NewRows, message);
@@ -228,7 +252,7 @@ class ChangelogDecoder final : public RowDecoder {
 
   ReadColumn& rows_of(Member side) const { return envelope_.has_row_arrays ? *members_.part(side)->part() : *members_.part(side); }
 
-  /// Where the rows of the newest message are in rows_of(side).
+  /// Where the rows of a message are in rows_of(side). With arrays of rows it must be the newest message.
   RowRange rows_in(Member side, std::size_t message) const {
     const ReadColumn& member = *members_.part(side);
     if (!member.has(message)) return {};
@@ -295,6 +319,7 @@ class ChangelogDecoder final : public RowDecoder {
   std::unordered_map<std::string_view, std::size_t> field_numbers_;
   std::vector<Change> changes_;
   std::vector<bool> changed_;
+  std::size_t first_parsed_ = 0;  // the row of the columns at which parse_lines() began
 };
 
 }  // namespace

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include <weir/base/check.hpp>
+#include <weir/tables/envelope_decoder.hpp>
 
 namespace weir::rows {
 namespace {
@@ -45,8 +46,12 @@ struct SideRows {
     if (!bytes && facts.null_is_absent) newest.push_back(kNoRow);
     if (!bytes || (bytes->empty() && facts.changes != RowChanges::Appends)) return std::nullopt;  // the tombstone after a deletion
     auto error = decoder->decode(message_row(*bytes, static_cast<std::uint64_t>(offset)));
-    for (const std::size_t size = decoder->size(); decoded < size; ++decoded) newest.push_back(decoded);
+    note_newest();
     return error;
+  }
+  void note_newest() {
+    newest.clear();
+    for (const std::size_t size = decoder->size(); decoded < size; ++decoded) newest.push_back(decoded);
   }
   void keep(std::uint32_t row) {
     keeps_all = keeps_all && row == kept.size();
@@ -80,10 +85,14 @@ class ColumnDecoders::ColumnDecoder final : public messaging::Decoder {
     if (const auto& key = planned.scan_.shape.key)
       key_.emplace(SideRows{key->facts, planned.make_keys_("the key of " + split_, origin.topic)});
     for (const MessageField field : planned.metadata_) metadata_.emplace_back(field, origin);
+    auto* const envelopes = dynamic_cast<EnvelopeDecoder*>(value_.decoder.get());
+    if (envelopes != nullptr && envelopes->parses_lines()) envelopes_ = envelopes;
   }
 
   std::size_t decode(Messages messages, AnyBatch& /*batch*/, BadMessages& bad) override {
     const auto one = [&](const Message& message) { return decode_one(message, bad); };
+    if (envelopes_ != nullptr)
+      return joined_.decode(messages, [&](std::string_view text, Messages joined) { return decode_envelopes(text, joined, bad); }, one);
     if (!value_.facts.json_lines) return static_cast<std::size_t>(std::ranges::find_if_not(messages, one) - messages.begin());
     return joined_.decode(messages, [&](std::string_view text, Messages joined) { return decode_lines(text, joined, bad); }, one);
   }
@@ -123,16 +132,35 @@ class ColumnDecoders::ColumnDecoder final : public messaging::Decoder {
     return rows;
   }
 
+  /// The same for a changelog format.
+  std::size_t decode_envelopes(std::string_view text, Messages messages, BadMessages& bad) {
+    const std::size_t lines = envelopes_->parse_lines(text, messages.size());
+    for (std::size_t line = 0; line < lines; ++line) {
+      const Message& message = messages[line];
+      if (key_ && !key_->is_ready(message.key)) return line;
+      if (key_ && !decode_key(message, bad)) continue;
+      auto error = envelopes_->decode_parsed(line, message_row(message.value.value_or(""), static_cast<std::uint64_t>(message.offset)));
+      value_.note_newest();
+      add_newest(message, std::move(error), bad);
+    }
+    return lines;
+  }
+
   bool decode_one(const Message& message, BadMessages& bad) {
     if (!value_.is_ready(message.value) || (key_ && !key_->is_ready(message.key))) return false;
     if (key_ && !decode_key(message, bad)) return true;
     auto error = value_.decode(message.value, message.offset);
     if (!message.value && planned_.scan_.shape.upserts) value_.newest = {kNoRow};
+    add_newest(message, std::move(error), bad);
+    return true;
+  }
+
+  /// Adds the rows of the value that was decoded last, and reports its error.
+  void add_newest(const Message& message, std::optional<FormatError> error, BadMessages& bad) {
     if (!error || planned_.scan_.keeps_rows_of_bad_messages) {
       for (const std::uint32_t value : value_.newest) add_rows(message, value);
     }
     if (error) report(message, *std::move(error), value_, bad);
-    return true;
   }
 
   /// False if the key is bad.
@@ -166,6 +194,7 @@ class ColumnDecoders::ColumnDecoder final : public messaging::Decoder {
   const ColumnDecoders& planned_;
   const std::string split_;
   SideRows value_;
+  EnvelopeDecoder* envelopes_ = nullptr;  // the value's decoder, if it parses many envelopes together
   std::optional<SideRows> key_;
   std::vector<MetadataColumn> metadata_;
   messaging::JoinedValues joined_;
