@@ -7,8 +7,9 @@
 namespace weir::kafka {
 
 bool suits_direct_path(const KafkaCluster& cluster) {
-  constexpr std::array<std::string_view, 6> kHeeded = {"batch.size",      "client.id",         "group.id",
-                                                       "isolation.level", "message.max.bytes", "transaction.timeout.ms"};
+  // linger.ms has no effect on either path, since a sink sends the messages that it has and then waits for the answers.
+  constexpr std::array<std::string_view, 7> kHeeded = {
+      "batch.size", "client.id", "group.id", "isolation.level", "linger.ms", "message.max.bytes", "transaction.timeout.ms"};
   const auto is_heeded = [&](const auto& setting) { return std::ranges::count(kHeeded, setting.first) > 0; };
   const std::string isolation = setting_of(cluster, "isolation.level", "read_committed");  // librdkafka takes capitals too
   return has_crc32c() && cluster.security.login == KafkaLogin::Plain && std::ranges::all_of(cluster.settings, is_heeded) &&

@@ -22,10 +22,12 @@ constexpr Duration kProduceSilence{10'000};       // then librdkafka goes on, an
 constexpr Duration kMetadataTimeout{2'000};       // of a cluster that has just answered
 constexpr Duration kBusyTimeout{5'000};           // for a coordinator that loads its log or ends a transaction
 constexpr Duration kLongestBusyPause{50};         // the pauses double from a millisecond
+constexpr Duration kResendTimeout{15'000};        // longer than a cluster takes to replace a leader that has crashed
+constexpr Duration kLongestResendPause{500};      // these double from a millisecond too
 constexpr Duration kAbortTimeout{1'000};          // also bounds the time to stop the task
 constexpr Duration kLeadersHold{10'000};          // then they are asked for again, which finds new partitions
 constexpr Duration kConnectionsHold{60'000};      // without use; brokers and firewalls close idle ones
-constexpr std::size_t kRoundsInFlight = 5;        // as Kafka's own clients have it
+constexpr std::size_t kRoundsInFlight = 5;        // a broker recognizes duplicates of a producer's last five batches
 constexpr std::size_t kMostHeadBytes = 16;        // the numbers before a batch in a request
 constexpr std::size_t kKeylessBytes = 128 << 10;  // go to one partition in a row, so that they compress well
 
@@ -48,8 +50,17 @@ bool says_busy(const BrokerError& error) {
          error.code() == RD_KAFKA_RESP_ERR_COORDINATOR_NOT_AVAILABLE;
 }
 
+/// Whether the same batches may be accepted later, or by another leader. A failure that is no BrokerError is one of the connection.
+bool is_transient(const Failure& failure) {
+  constexpr std::array kTransient{RD_KAFKA_RESP_ERR_LEADER_NOT_AVAILABLE, RD_KAFKA_RESP_ERR_NOT_LEADER_FOR_PARTITION,
+                                  RD_KAFKA_RESP_ERR_REQUEST_TIMED_OUT,    RD_KAFKA_RESP_ERR_KAFKA_STORAGE_ERROR,
+                                  RD_KAFKA_RESP_ERR_NOT_ENOUGH_REPLICAS,  RD_KAFKA_RESP_ERR_NOT_ENOUGH_REPLICAS_AFTER_APPEND};
+  const auto* error = dynamic_cast<const BrokerError*>(&failure);
+  return error == nullptr || std::ranges::count(kTransient, static_cast<rd_kafka_resp_err_t>(error->code())) > 0;
+}
+
 template <class Load>
-Partitions partitions_of(const std::vector<const Load*>& loads) {
+Partitions partitions_of(const std::vector<Load*>& loads) {
   Partitions partitions;
   for (const Load* load : loads) partitions.emplace(load->topic, load->partition);
   return partitions;
@@ -57,7 +68,7 @@ Partitions partitions_of(const std::vector<const Load*>& loads) {
 
 /// An array of topics, each with an array of partitions.
 template <class Load, class AddRest>
-void add_partitions(Fields& body, const std::vector<const Load*>& loads, AddRest add_rest) {
+void add_partitions(Fields& body, const std::vector<Load*>& loads, AddRest add_rest) {
   std::map<std::string_view, std::vector<const Load*>> topics;
   for (const Load* load : loads) topics[load->topic].push_back(load);
   body.i32(std::ssize(topics));
@@ -85,6 +96,7 @@ DirectProducer::DirectProducer(const KafkaWriting& writing, ProducerOptions opti
       throttle_(writing, context),
       used_(Clock::now()),
       turn_(std::random_device()()) {
+  if (!is_transactional()) return;
   const KafkaClient::Leaders leaders = client_.leaders(writing_.markers, kMetadataTimeout).or_throw();
   if (leaders.empty() || !leaders.front()) throw Failure("the topic of markers has no leader");
   ask(*leaders.front(), kFindCoordinator, Fields().text(options_.transactional_id).i8(1), [&](Answer& answer) {
@@ -93,7 +105,11 @@ DirectProducer::DirectProducer(const KafkaWriting& writing, ProducerOptions opti
     answer.i32();   // the broker's number
     coordinator_ = {answer.text(), static_cast<std::uint16_t>(answer.i32())};
   });
-  ask(coordinator_, kInitProducerId, taking_id(), [&](Answer& answer) {
+  initialize(coordinator_);
+}
+
+void DirectProducer::initialize(const TcpAddress& broker) {
+  ask(broker, kInitProducerId, taking_id(), [&](Answer& answer) {
     answer.require_no_error();
     producer_ = {answer.i64(), answer.i16()};
   });
@@ -112,14 +128,16 @@ DirectProducer::~DirectProducer() {
   }
 }
 
-Fields DirectProducer::taking_id() const { return Fields().text(options_.transactional_id).i32(*transaction_timeout_ms(writing_.cluster)); }
+Fields DirectProducer::id_field() const { return is_transactional() ? Fields().text(options_.transactional_id) : Fields().i16(-1); }
 
-Fields DirectProducer::of_transaction() const { return Fields().text(options_.transactional_id).i64(producer_.id).i16(producer_.epoch); }
+Fields DirectProducer::taking_id() const { return id_field().i32(*transaction_timeout_ms(writing_.cluster)); }
+
+Fields DirectProducer::of_transaction() const { return id_field().i64(producer_.id).i16(producer_.epoch); }
 
 void DirectProducer::transact(std::span<const StagedKafkaMessage> messages, std::span<const StagedKafkaMessage> marks) {
   if (Clock::now() - used_ > kConnectionsHold) connections_.clear();
   try {
-    for (const Loads& loads : {pack(messages, writing_.topic), pack(marks, writing_.markers)}) {
+    for (Loads& loads : std::array{pack(messages, writing_.topic), pack(marks, writing_.markers)}) {
       if (loads.empty()) continue;
       open_ = true;
       add_to_transaction(loads);
@@ -134,14 +152,45 @@ void DirectProducer::transact(std::span<const StagedKafkaMessage> messages, std:
   used_ = Clock::now();
 }
 
+void DirectProducer::send(std::span<const StagedKafkaMessage> messages) {
+  if (Clock::now() - used_ > kConnectionsHold) connections_.clear();
+  Loads loads = pack(messages, writing_.topic);
+  std::optional<Clock::time_point> until;
+  for (Duration pause(1);; pause = std::min(2 * pause, kLongestResendPause)) {
+    try {
+      produce(loads);
+      break;
+    } catch (const Failure& failure) {
+      if (!until) until = Clock::now() + kResendTimeout;
+      if (!is_transient(failure) || Clock::now() > *until || !context_.stop.sleep(pause)) throw;
+    }
+    prepare_resending(loads);
+  }
+  used_ = Clock::now();
+}
+
+void DirectProducer::prepare_resending(Loads& loads) {
+  connections_.clear();  // they may still owe answers
+  for (auto& [name, topic] : topics_) topic.asked = Clock::time_point::min();
+  for (Load& load : loads) {
+    load.batches.erase(load.batches.begin(), load.batches.begin() + static_cast<std::ptrdiff_t>(std::exchange(load.acknowledged, 0)));
+    load.leader = topic_named(std::string(load.topic)).leaders[static_cast<std::size_t>(load.partition)].value_or(load.leader);
+  }
+}
+
 DirectProducer::Topic& DirectProducer::topic_named(const std::string& name) {
   Topic& topic = topics_[name];
   if (!topic.leaders.empty() && topic.asked + kLeadersHold > Clock::now()) return topic;
   topic.leaders = client_.leaders(name, kMetadataTimeout).or_throw();
   topic.asked = Clock::now();
   if (topic.leaders.size() < std::max<std::size_t>(1, topic.writers.size())) throw Failure("topic '" + name + "' was deleted");
+  if (producer_.id < 0) {
+    const auto leader = topic.leaders.front();
+    if (!leader) throw Failure("a partition of topic '" + name + "' has no leader");
+    initialize(*leader);
+  }
   while (topic.writers.size() < topic.leaders.size())
-    topic.writers.emplace_back(BatchWriter::Options{producer_, *codec_named(writing_.codec), options_.batch_bytes});
+    topic.writers.emplace_back(BatchWriter::Options{producer_, *codec_named(writing_.codec), options_.batch_bytes, is_transactional()});
   return topic;
 }
 
@@ -196,31 +245,33 @@ void DirectProducer::add_to_transaction(const Loads& loads) {
 }
 
 /// A request has at most one batch for a partition, so a round sends each leader the next batch of each of its partitions.
-void DirectProducer::produce(const Loads& loads) {
+void DirectProducer::produce(Loads& loads) {
   struct Awaited {
     std::size_t round;
     BrokerConnection* connection;
-    Partitions partitions;
+    std::vector<Load*> loads;
   };
   std::deque<Awaited> awaited;
   for (std::size_t round = 0; round == 0 || !awaited.empty(); ++round) {
-    std::map<std::string, std::vector<const Load*>> by_leader;
-    for (const Load& load : loads) {
+    std::map<std::string, std::vector<Load*>> by_leader;
+    for (Load& load : loads) {
       if (round < load.batches.size()) by_leader[to_text(load.leader)].push_back(&load);
     }
     for (const auto& [address, some] : by_leader) {
-      Fields body;
-      body.text(options_.transactional_id).i16(-1).i32(kProduceSilence.count());  // all replicas must have them
+      Fields body = id_field();
+      body.i16(-1).i32(kProduceSilence.count());  // all replicas must have them
       std::size_t bytes = kMostHeadBytes;
       for (const Load* load : some) bytes += kMostHeadBytes + load->topic.size() + load->batches[round].view().size();
       body.expect(bytes);
       add_partitions(body, some, [&](Fields& fields, const Load& load) { fields.bytes(load.batches[round].view()); });
       BrokerConnection& connection = connection_to(some.front()->leader);
       connection.send(kProduce, body);
-      awaited.push_back({round, &connection, partitions_of(some)});
+      awaited.push_back({round, &connection, some});
     }
-    for (; !awaited.empty() && awaited.front().round + kRoundsInFlight <= round + 1; awaited.pop_front())
-      hear_produced(*awaited.front().connection, std::move(awaited.front().partitions));
+    for (; !awaited.empty() && awaited.front().round + kRoundsInFlight <= round + 1; awaited.pop_front()) {
+      hear_produced(*awaited.front().connection, partitions_of(awaited.front().loads));
+      for (Load* load : awaited.front().loads) ++load->acknowledged;
+    }
   }
 }
 

@@ -250,7 +250,8 @@ void BatchWriter::close() {
   Fields& batch = closed_.emplace_back();
   batch.expect(kRecordsAt + records.size());
   batch.i64(0).i32(static_cast<std::int64_t>(kRecordsAt - kCountedFrom + records.size())).i32(-1).i8(2).i32(0);
-  batch.i16(kTransactional | (packed ? static_cast<unsigned>(options_.codec) : 0)).i32(count_ - 1).i64(first_ms_).i64(latest_ms_);
+  batch.i16((options_.is_transactional ? kTransactional : 0) | (packed ? static_cast<unsigned>(options_.codec) : 0));
+  batch.i32(count_ - 1).i64(first_ms_).i64(latest_ms_);
   batch.i64(options_.producer.id).i16(options_.producer.epoch).i32(sequence_).i32(count_).raw(records);
   batch.patch(kCrcAt, Fields().i32(crc32c(batch.view().substr(kAttributesAt))));
   sequence_ = (sequence_ + std::exchange(count_, 0)) % (std::int64_t{INT32_MAX} + 1);

@@ -60,13 +60,14 @@ struct ProducerId {
   std::int16_t epoch = -1;
 };
 
-/// Makes the batches of one partition for one transactional producer, and numbers their messages from 0 on.
+/// Makes the batches of one partition for one producer, and numbers their messages from 0 on.
 class BatchWriter {
  public:
   struct Options {
     ProducerId producer;
     Codec codec = Codec::None;
     std::size_t batch_bytes = 0;  // only a batch of one message is larger
+    bool is_transactional = true;
   };
 
   explicit BatchWriter(Options options) : options_(options) {}

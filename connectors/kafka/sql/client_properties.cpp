@@ -12,7 +12,7 @@ namespace {
 // Properties that librdkafka knows by the same name and meaning.
 constexpr std::initializer_list<const char*> kSharedProperties{"client.id", "client.rack", "metadata.max.age.ms"};
 constexpr std::initializer_list<const char*> kReaderProperties{"isolation.level", "check.crcs", "fetch.min.bytes"};
-constexpr std::initializer_list<const char*> kWriterProperties{"compression.type", "linger.ms"};
+constexpr std::initializer_list<const char*> kWriterProperties{"linger.ms"};
 
 constexpr const char* kJaas = "properties.sasl.jaas.config";
 

@@ -54,6 +54,9 @@ class TopicWriter final : public StagingWriter {
     sink.errors = errors;
     sink.topic_field = writing_.topic.empty() ? "topic" : "";
     sink.delivery = writing_.exactly_once ? KafkaDelivery::ExactlyOnce : KafkaDelivery::AtLeastOnce;
+    if (!writing_.exactly_once) sink.buffer_bytes = kUnsentBytes;
+    // The option lists its choices in the order of the enum.
+    if (const auto codec = writing_.options.choice(property("compression.type"))) sink.compression = static_cast<KafkaCompression>(*codec);
     StagingOptions options = sink.publishing();
     creates_topics_ = is_first_start(context) && writing_.options.enabled(property("allow.auto.create.topics"));
     options.connect = [this, task = context.task(), connect = options.connect](const PublisherContext& publishing) {
@@ -79,6 +82,9 @@ class TopicWriter final : public StagingWriter {
 
  private:
   static constexpr Duration kTimeout{10'000};  // for an answer of the cluster
+  /// At least once, messages wait for no checkpoint, and each checkpoint must store those that are unsent. So the buffer holds only the
+  /// parcel that is being sent and the next one.
+  static constexpr std::size_t kUnsentBytes = 8 << 20;
 
   /// For the sink's thread. A broker with auto.create.topics.enable makes a missing topic when a producer asks for it, as Java's does.
   /// Other brokers answer as if they were still at it, so a topic that does not come is left to the publisher to report.

@@ -94,7 +94,7 @@ class TopicPublisher final : public Publisher {
   }
 
   bool has_producers() const { return !producers_.empty() || !direct_.empty(); }
-  bool may_go_direct() const { return has_markers() && direct_retry_.is_due() && kafka::DirectProducer::suits(writing_); }
+  bool may_go_direct() const { return direct_retry_.is_due() && kafka::DirectProducer::suits(writing_); }
 
   /// New producers initialize their ids again, after which the markers must be read again.
   void drop_producers() {
@@ -110,7 +110,7 @@ class TopicPublisher final : public Publisher {
     } catch (const Failure& failure) {
       // Taking the id back at once would shut out a successor again and again.
       const auto* error = dynamic_cast<const kafka::BrokerError*>(&failure);
-      if (error != nullptr && kafka::says_fenced(*error)) {
+      if (has_markers() && error != nullptr && kafka::says_fenced(*error)) {
         throw Failure("cannot write topic '" + writing_.topic + "' of Kafka at " + writing_.cluster.brokers +
                       ": the transaction has timed out, or another producer has taken its id");
       }
@@ -251,7 +251,11 @@ class TopicPublisher final : public Publisher {
   }
 
   std::optional<RowFault> try_unmarked(const std::string& lane, std::span<const StagedKafkaMessage> messages) {
-    const auto refusal = producers_.try_emplace(lane, writing_, ProducerOptions{"", batch_bytes_}, context_).first->second.send(messages);
+    const ProducerOptions options{"", batch_bytes_};
+    const auto send_directly = [&] { direct_.try_emplace(lane, writing_, options, context_, client_).first->second.send(messages); };
+    const bool is_sent = producers_.empty() && may_go_direct() && try_direct(send_directly);
+    const auto refusal = is_sent ? std::nullopt : producers_.try_emplace(lane, writing_, options, context_).first->second.send(messages);
+    direct_retry_.count(messages.size());
     if (!refusal) return std::nullopt;
     const std::size_t largest = std::ranges::max(messages, {}, &StagedKafkaMessage::bytes).bytes;
     if (refusal->too_large && messages.size() > 1 && 2 * (largest + kBatchOverhead) <= batch_bytes_) limit_batches(batch_bytes_ / 2);

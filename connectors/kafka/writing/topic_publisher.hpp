@@ -4,7 +4,7 @@
 // Messages that break a rule of their topic (topic_rules.hpp) are left out before they are sent. What else the broker refuses is found by
 // sending fewer and fewer messages, in transactions that are aborted. Without transactions those that it takes meanwhile may come twice.
 //
-// Transactions take the direct path (direct_choice.hpp) until that gives up; then librdkafka takes the ids, as a successor would.
+// Messages take the direct path (direct_choice.hpp) until that gives up; then librdkafka takes the ids, as a successor would.
 #pragma once
 
 #include <weir/connectors/message_codec.hpp>

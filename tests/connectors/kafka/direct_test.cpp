@@ -229,6 +229,29 @@ TEST_CASE("each partition is written and read at its leader, and read on when th
   CHECK(reader.metric(kByLibrary) == 100);
 }
 
+TEST_CASE("without transactions the batches that a former leader refuses go to the new one" * doctest::skip(!kafka::has_crc32c())) {
+  const KafkaClient host(KafkaClient::Role::Writer, {"127.0.0.1:" + std::to_string(free_port())}, {});
+  const std::unique_ptr<rd_kafka_mock_cluster_t, kafka::Destroyer<rd_kafka_mock_cluster_destroy>> cluster(
+      rd_kafka_mock_cluster_new(host.handle(), 2));
+  rd_kafka_mock_topic_create(cluster.get(), "moving", 1, 2);
+  const std::string brokers = rd_kafka_mock_cluster_bootstraps(cluster.get());
+  const StopSignal stop;
+  const KafkaWriting writing{{brokers}, "moving", "", "lz4"};
+  const PublisherContext context{stop, "sink", {}};
+  KafkaClient client(KafkaClient::Role::Writer, writing.cluster, {});
+  kafka::DirectProducer producer(writing, ProducerOptions{"", 200}, context, client);
+  Texts values;
+  for (const int leader : {1, 2, 1}) {
+    rd_kafka_mock_partition_set_leader(cluster.get(), "moving", 0, leader);
+    const std::size_t first = values.size();
+    while (values.size() < first + 100) values.push_back(std::to_string(values.size()));
+    std::vector<StagedKafkaMessage> messages;
+    for (const std::string& value : std::span(values).subspan(first)) messages.push_back({.value = value});
+    producer.send(messages);
+  }
+  CHECK(DrivenSource(Kafka<std::string>{.brokers = brokers, .topic = "moving"}).read(values.size()) == values);
+}
+
 TEST_CASE("a connection needs a broker that it can trust, and the right password") {
   WEIR_NEEDS_BROKER();
   const StopSignal stop;
