@@ -1,5 +1,6 @@
 #include <weir/postgres/columns.hpp>
 
+#include <algorithm>
 #include <cmath>
 
 #include <weir/base/mapped.hpp>
@@ -150,11 +151,22 @@ std::string copy_field_text(std::string_view field) {
   return text;
 }
 
+void append_copy_value(std::string& out, const ValueType& type, const void* value) {
+  if (type.kind == Kind::Text) append_copy_text(out, type.text(value));
+  else if (const auto text = column_text(type, value)) append_copy_field(out, *text);
+  else out += "\\N";
+}
+
+void append_copy_text(std::string& out, std::string_view text) {
+  const auto is_plain_ascii = [](char c) { return static_cast<signed char>(c) >= ' ' && c != '\\'; };
+  if (std::ranges::all_of(text, is_plain_ascii)) out += text;
+  else append_copy_field(out, storable(text));
+}
+
 void append_copy_row(std::string& out, const ValueType& type, const void* record) {
   for (const ValuePart& part : type.parts) {
     if (&part != type.parts.data()) out += '\t';
-    if (const auto text = column_text(*part.type, part.of(record))) append_copy_field(out, *text);
-    else out += "\\N";
+    append_copy_value(out, *part.type, part.of(record));
   }
 }
 

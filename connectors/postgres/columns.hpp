@@ -26,6 +26,10 @@ std::optional<std::string> column_text(const ValueType& type, const void* value)
 void append_copy_field(std::string& out, std::string_view text);
 std::string copy_field_text(std::string_view field);
 
+/// These two append column_text() as a field of COPY's text format.
+void append_copy_value(std::string& out, const ValueType& type, const void* value);
+void append_copy_text(std::string& out, std::string_view text);
+
 /// Appends a record's fields in the text format of COPY, without a line end.
 void append_copy_row(std::string& out, const ValueType& type, const void* record);
 

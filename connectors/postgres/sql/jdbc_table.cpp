@@ -2,6 +2,7 @@
 #include <utility>
 
 #include <weir/postgres/postgres_table.hpp>
+#include <weir/postgres_tables/copy_fields.hpp>
 #include <weir/postgres_tables/postgres_connectors.hpp>
 #include <weir/tables/row_layout.hpp>
 #include <weir/tables/row_stager.hpp>
@@ -13,7 +14,8 @@ namespace {
 
 class TableStager final : public RowStager {
  public:
-  TableStager(PostgresTable table, RowLayoutPtr layout) : table_(std::move(table)), layout_(std::move(layout)), records_(layout_) {}
+  TableStager(PostgresTable table, RowLayoutPtr layout)
+      : table_(std::move(table)), layout_(std::move(layout)), fields_(layout_->fields()) {}
 
   StagingOptions open(OperatorContext& /*context*/, const BadRowOptions& errors) override {
     table_.errors = errors;
@@ -21,17 +23,17 @@ class TableStager final : public RowStager {
   }
   void bind(const RowBatch& batch) override {
     batch_ = &batch;
-    records_.assign(batch.columns, batch.size());
+    fields_.bind(batch.columns, batch.size());
   }
   void append(std::string& staged, std::size_t row) override {
-    postgres::append_copy_row(staged, layout_->record(), records_.at(row));
+    fields_.append(staged, row);
     staged += table_.key.empty() ? "\n" : batch_->sign(row) < 0 ? "\tt\n" : "\tf\n";
   }
 
  private:
   PostgresTable table_;
   const RowLayoutPtr layout_;
-  RowRecords records_;
+  CopyFields fields_;
   const RowBatch* batch_ = nullptr;
 };
 
