@@ -96,12 +96,16 @@ def usage_of(command):
     return {"cpu_seconds": float(seconds), "memory_mb": int(kilobytes) / 1024}
 
 
+def build_flink_sql():
+    if not JAR.exists() or any(JAR.stat().st_mtime < file.stat().st_mtime for file in FLINK_SOURCES.rglob("*.*")):
+        call(["mvn", "--quiet", "--file", FLINK_SOURCES / "pom.xml", f"-Dbuild={JAR.parent}", "package"])
+
+
 class Flink:
     """One process that is told which script to run."""
 
     def __init__(self, weir):
-        if not JAR.exists() or any(JAR.stat().st_mtime < file.stat().st_mtime for file in FLINK_SOURCES.rglob("*.*")):
-            call(["mvn", "--quiet", "--file", FLINK_SOURCES / "pom.xml", f"-Dbuild={JAR.parent}", "package"])
+        build_flink_sql()
         self.first_events = events_file(weir, peers.CHECKED_EVENTS // 10)
         self.start()
 
