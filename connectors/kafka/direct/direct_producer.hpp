@@ -1,4 +1,4 @@
-// Writes on the direct path (direct_choice.hpp): staged messages go straight into batches. After it has thrown Failure it is of no more use.
+// Writes on the direct path (direct_choice.hpp): staged messages go straight into batches. After throwing Failure it is of no more use.
 //
 // In a transaction it never sends a batch again, and throws at any trouble. The next producer that takes the transactional id ends what was
 // left open, and the markers tell the outcome. Without transactions it is an idempotent producer: after a lost connection or a leader
