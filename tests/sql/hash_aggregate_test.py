@@ -6,7 +6,7 @@ import unittest
 from collections import Counter
 
 import written_rows
-from effort import effort
+from effort import effort, long_only
 from harness import WEIR, WeirTest, worker_memory
 from run import ON_DISK, SEED, Run
 from wheels import wheel
@@ -155,6 +155,7 @@ class HashAggregate(WeirTest):
         self.assertEqual(run.weir(WEIR, 1, *options), (0, ""))
         self.assertEqual("".join(part.read_text() for part in (self.folder / "q").glob("part*")), "500\n")
 
+    @long_only
     def test_groups_may_exceed_the_memory_limit(self):
         groups = "SELECT COUNT(*) AS c FROM t GROUP BY REPEAT('x', 1000) || CAST(MOD(id, 150000) AS STRING)"
         script = BATCH + self.sequence(200_000) + f"SELECT COUNT(*), SUM(c * c) FROM ({groups})"
