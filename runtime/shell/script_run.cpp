@@ -87,8 +87,10 @@ ScriptRun::ScriptRun(const sql::Script& script, std::vector<std::string> words, 
     for (Job& job : jobs_) job.plan.live = options.live_options();
   };
   plan(script);
-  // The location of the state is known only after planning, so the script is planned again if stored joins matter.
+  // The location of the state is known only after planning, so the script is planned again if stored plans or joins matter.
   sql::Script restored = script;
+  restored.stored_plans = stored_plans_if_different();
+  if (!restored.stored_plans.empty()) plan(restored);
   restored.stored_states = stored_joins_if_edited();
   if (!restored.stored_states.empty()) plan(restored);
 }
@@ -174,6 +176,19 @@ std::filesystem::path ScriptRun::stored_state_of(const Job& job) {
   const RunOptions& options = job.options;
   const bool resumes = options.start == StartMode::Resume && !state_directory_of(job.plan, options).newest().empty();
   return resumes ? options.state_dir : options.from_savepoint;
+}
+
+std::map<std::size_t, std::string> ScriptRun::stored_plans_if_different() const {
+  std::map<std::size_t, std::string> records;
+  bool differs = false;
+  for (std::size_t i = 0; i < jobs_.size(); ++i) {
+    const std::filesystem::path stored = stored_state_of(jobs_[i]);
+    if (stored.empty()) continue;
+    records[i] = stored_plan_record(stored);
+    differs = differs || records[i] != planned_.jobs()[i]->planned.record;
+  }
+  if (!differs) records.clear();
+  return records;
 }
 
 std::set<std::string> ScriptRun::stored_joins_if_edited() const {

@@ -42,6 +42,8 @@ class ScriptRun {
   void prepare_jobs(const std::string& name);
   /// Returns the directory from which the job's state is restored, or an empty path if it starts without state.
   static std::filesystem::path stored_state_of(const Job& job);
+  /// Returns the plan records of the stored jobs if a job is planned differently, and otherwise an empty map.
+  std::map<std::size_t, std::string> stored_plans_if_different() const;
   /// Returns the names of the stored joins if a job lacks one of them, and otherwise an empty set.
   std::set<std::string> stored_joins_if_edited() const;
   static std::vector<std::string> state_changes(const Job& job);

@@ -6,6 +6,7 @@
 
 #include <weir/base/text.hpp>
 #include <weir/cli/printable.hpp>
+#include <weir/dataflow/plan_record.hpp>
 #include <weir/node/api_types.hpp>
 #include <weir/node/script_edits.hpp>
 #include <weir/shell/connector_listing.hpp>
@@ -22,6 +23,17 @@ sql::Script script_in(const ScriptBundle& bundle, const Options& options) {
   if (!options.has(kStoredJoinsOption)) return script;
   std::istringstream lines(options.get(kStoredJoinsOption, {.help = "set by the cluster: the joins whose key order is kept"}));
   for (std::string name; std::getline(lines, name);) script.stored_states.insert(name);
+  return script;
+}
+
+/// Returns the script as a node plans it. All nodes must derive the same job, so only the one that chooses its plan reads statistics.
+sql::Script script_for_node(const ScriptBundle& bundle, const Options& options) {
+  sql::Script script = script_in(bundle, options);
+  script.stored_plans[bundle.number] = options.has(plan_record::kOption)
+                                           ? options.get(plan_record::kOption, {.help = "set by the cluster: the job's join order"})
+                                           : plan_record::kWritten;
+  script.reads_statistics =
+      options.has(plan_record::kChooseOption) && options.flag(plan_record::kChooseOption, "set by the cluster while it plans the job");
   return script;
 }
 
@@ -75,7 +87,7 @@ JobDefinition job_of_bundle(const ScriptBundle& bundle) {
   const auto build = [bundle, python = PythonJob(bundle.python)](const Options& options) {
     try {
       python.declare(options);
-      const sql::PlannedScript planned = plan_with_options(script_in(bundle, options), options, python.connectors());
+      const sql::PlannedScript planned = plan_with_options(script_for_node(bundle, options), options, python.connectors());
       refuse_secrets(planned);
       python.check();
       if (bundle.number >= planned.jobs().size()) throw Failure(bundle.file + " has no job number " + std::to_string(bundle.number + 1));
@@ -97,6 +109,7 @@ void check_savepoint(const ScriptBundle& job, const api::SubmitRequest& request,
   const std::set<std::string> joins = joins_among(stored_operators(*request.from_savepoint));
   std::map<std::string, std::string> given = request.options;
   given[kStoredJoinsOption] = joined(std::vector<std::string>(joins.begin(), joins.end()), "\n");
+  given[plan_record::kOption] = stored_plan_record(*request.from_savepoint);
   const Plan plan = Plan::make(job_of_bundle(job).build(Options(given)), options);
   report_state_changes(changes_of_stored_state(*request.from_savepoint, plan), accepted);
 }

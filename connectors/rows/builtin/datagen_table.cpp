@@ -10,6 +10,7 @@
 #include <weir/tables/builtin_tables.hpp>
 #include <weir/tables/field_generator.hpp>
 #include <weir/tables/fixed_splits.hpp>
+#include <weir/tables/table_statistics.hpp>
 
 namespace weir::rows {
 namespace {
@@ -100,6 +101,13 @@ class DatagenConnector final : public TableConnector {
   }
 
   SourceProperties reading(const TableSpec& table) const override { return {.bounded = Generating(table).rows.has_value()}; }
+
+  std::shared_ptr<const TableStatistics> statistics(const TableSpec& table) const override {
+    const Generating generating(table);
+    if (!generating.rows) return nullptr;
+    const auto of_field = [&](const FieldGenerator& field) { return field.statistics(*generating.rows); };
+    return std::make_shared<TableStatistics>(TableStatistics{static_cast<double>(*generating.rows), mapped(generating.fields, of_field)});
+  }
 
   GraphNode source(const TableSpec& table, const ReadPlan& plan) const override {
     const Generating generating(table);

@@ -121,6 +121,16 @@ std::optional<std::int64_t> FieldGenerator::size() const {
   return static_cast<std::int64_t>(std::min<Int128>(Int128{most_} - least_ + 1, kMostInteger));
 }
 
+ColumnStatistics FieldGenerator::statistics(std::int64_t rows) const {
+  ColumnStatistics known{.null_share = null_rate_};
+  if (is_sequence_) known.distinct = static_cast<double>(rows);
+  if (!type_.is_integer()) return known;
+  known.min = static_cast<double>(least_);
+  known.max = is_sequence_ ? *known.min + static_cast<double>(rows) - 1 : static_cast<double>(most_);
+  known.distinct = std::min(static_cast<double>(rows), *known.max - *known.min + 1);
+  return known;
+}
+
 Vector FieldGenerator::make(const Rows& rows, RandomBits& random) const {
   if (is_sequence_) return sequence(rows);
   Vector values = random_values(rows, random);

@@ -8,6 +8,7 @@
 
 #include <weir/base/hash.hpp>
 #include <weir/tables/table_connector.hpp>
+#include <weir/tables/table_statistics.hpp>
 
 namespace weir::rows {
 
@@ -48,6 +49,8 @@ class FieldGenerator {
 
   /// How many values a sequence has; empty if they are random.
   std::optional<std::int64_t> size() const;
+  /// Describes the first `rows` values.
+  ColumnStatistics statistics(std::int64_t rows) const;
   Vector make(const Rows& rows, RandomBits& random) const;
 
  private:

@@ -7,6 +7,7 @@
 #include <weir/tables/file_lines.hpp>
 #include <weir/tables/local_table.hpp>
 #include <weir/tables/table_nodes.hpp>
+#include <weir/tables/text_statistics.hpp>
 
 namespace weir::rows {
 namespace {
@@ -100,6 +101,8 @@ class FilesystemConnector final : public TableConnector {
     path_pattern(table.options);
     return FileTable(table).properties(FileScan::metadata());
   }
+
+  std::shared_ptr<const TableStatistics> statistics(const TableSpec& table) const override { return statistics_of_text_files(table); }
 
   GraphNode source(const TableSpec& table, const ReadPlan& plan) const override {
     GraphNode node = source_node([scan = FileScan(FileTable(table), plan)] { return std::make_unique<TableFileSource>(scan); });

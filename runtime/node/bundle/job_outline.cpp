@@ -5,6 +5,7 @@
 #include <nlohmann/json.hpp>
 
 #include <weir/dataflow/kept_view.hpp>
+#include <weir/dataflow/plan_record.hpp>
 #include <weir/dataflow/premises.hpp>
 #include <weir/node/script_edits.hpp>
 #include <weir/operators/watermark_maker.hpp>
@@ -96,7 +97,8 @@ class OutlineComparison {
       else effects_.added.push_back(path_of(label));
     }
     for (const auto& [what, setting] : now.settings) {
-      if (before.settings.contains(what) && what != premises::kTakenBackBy) compare_setting(name, what, before.settings.at(what), setting);
+      const bool is_compared = what != premises::kTakenBackBy && what != plan_record::kSetting;
+      if (is_compared && before.settings.contains(what)) compare_setting(name, what, before.settings.at(what), setting);
     }
   }
 

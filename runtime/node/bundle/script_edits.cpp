@@ -7,6 +7,7 @@
 #include <weir/base/text.hpp>
 #include <weir/base/version.hpp>
 #include <weir/dataflow/kept_view.hpp>
+#include <weir/dataflow/plan_record.hpp>
 #include <weir/dataflow/premises.hpp>
 #include <weir/dataflow/task_parts.hpp>
 #include <weir/graph/inserted_operators.hpp>
@@ -118,6 +119,36 @@ std::set<std::string> stored_operators(const std::filesystem::path& directory) {
 std::set<std::string> joins_among(std::set<std::string> operators) {
   std::erase_if(operators, [](const std::string& name) { return name.find("join ") == std::string::npos; });
   return operators;
+}
+
+std::string stored_plan_record(const std::filesystem::path& directory) {
+  const auto store = open_to_read(directory);
+  JobOutline outline;
+  const auto take = [&](const Manifest& manifest) -> Result<void> {
+    try {
+      outline = {};
+      for (const OperatorParts& stored : manifest.operators) {
+        StateOutline& state = outline.operators[stored.name];
+        for (const PartReference& part : stored.parts) {
+          if (part.table == premises::kTable && part.rows > 0) state.settings = stored_settings(stored_texts(*store, part));
+        }
+      }
+      return {};
+    } catch (const Failure& damaged) {
+      return Error{damaged.what()};
+    }
+  };
+  store->newest(take).or_throw();
+  return plan_record_of(outline);
+}
+
+std::string plan_record_of(const JobOutline& outline) {
+  std::set<std::string> names;
+  for (const auto& [name, state] : outline.operators) {
+    if (state.settings.contains(plan_record::kSetting)) return setting_of(state, plan_record::kSetting);
+    names.insert(name);
+  }
+  return joins_among(std::move(names)).empty() ? plan_record::kStreaming : plan_record::kWritten;
 }
 
 std::string display_name(const std::string& stored) {

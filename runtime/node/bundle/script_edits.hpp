@@ -20,6 +20,12 @@ std::set<std::string> stored_operators(const std::filesystem::path& directory);
 /// The names of joins among those of operators.
 std::set<std::string> joins_among(std::set<std::string> operators);
 
+/// Returns the plan record (dataflow/plan_record.hpp) of the newest checkpoint of a state directory or savepoint. State without one was
+/// built by the streaming operators, with its joins as written. Throws Failure if it cannot be read.
+std::string stored_plan_record(const std::filesystem::path& directory);
+/// The same for the state that a job declares.
+std::string plan_record_of(const JobOutline& outline);
+
 /// Returns the quoted name of an operator or a state for a message. The stored names that SQL generates are reworded for reading, so
 /// a message that asks for --accept or --drop-state must give the stored name as the argument.
 std::string display_name(const std::string& stored);

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include <weir/base/text.hpp>
+#include <weir/dataflow/plan_record.hpp>
 #include <weir/dataflow/premises.hpp>
 #include <weir/node/admin_api.hpp>
 #include <weir/node/script_edits.hpp>
@@ -31,6 +32,34 @@ std::set<std::string> saved_operators(const std::filesystem::path& savepoint) {
   } catch (const Failure&) {
     return {};
   }
+}
+
+/// Returns the choices that a new job must keep. If only other nodes can read its savepoint, the request has to state them.
+std::string plan_to_keep(const api::SubmitRequest& request) {
+  if (!request.from_savepoint) return plan_record::kBatch;
+  try {
+    return stored_plan_record(*request.from_savepoint);
+  } catch (const Failure&) {
+    const auto given = request.options.find(plan_record::kOption);
+    return given != request.options.end() ? given->second : plan_record::kWritten;
+  }
+}
+
+void set_plan_option(api::SubmitRequest& job, const std::optional<std::string>& record) {
+  job.options.erase(plan_record::kChooseOption);
+  if (record) job.options[plan_record::kOption] = *record;
+  else job.options.erase(plan_record::kOption);
+}
+
+/// Makes the change give the job the plan option that `wanted` has.
+void change_plan_option(api::ChangeRequest& change, const api::SubmitRequest& before, const api::SubmitRequest& wanted) {
+  const auto old = before.options.find(plan_record::kOption);
+  const auto now = wanted.options.find(plan_record::kOption);
+  change.options.erase(plan_record::kChooseOption);
+  change.options.erase(plan_record::kOption);
+  std::erase(change.unset, plan_record::kOption);
+  if (now != wanted.options.end() && (old == before.options.end() || *old != *now)) change.options.insert(*now);
+  if (now == wanted.options.end() && old != before.options.end()) change.unset.emplace_back(plan_record::kOption);
 }
 
 std::set<std::string> operators_of(const JobOutline& outline) {
@@ -83,6 +112,7 @@ Result<api::SubmitRequest> JobRoutes::checked(api::SubmitRequest request) {
   if (!mark) return of_bundle(mark.error());
   if (!request.name) request.name = mark->job;
   if (const auto spec = job_spec(request); !spec) return spec.error();
+  if (is_of_script(*mark) && options_.outline) set_plan_option(request, chosen_plan_for({request, file}, plan_to_keep(request)));
   auto job = bundles_.check(*file, request);
   if (!job) return job.error();
   request.writes = std::move(job->writes);
@@ -122,11 +152,24 @@ HttpAnswer JobRoutes::change(const HttpCall& call) {
   if (options_.outline) {
     const auto old = outline(before);
     const auto mark = now.file ? bundles_.mark(*now.file) : Result<BundleMark>(now.file.error());
-    if (const auto joins = old && mark && is_of_script(*mark) ? stored_joins_for(now, operators_of(*old)) : std::nullopt)
+    const bool is_script = old && mark && is_of_script(*mark);
+    if (is_script) {
+      set_plan_option(now.job, chosen_plan_for(now, plan_record_of(*old)));
+      change_plan_option(*request, before.job, now.job);
+    }
+    if (const auto joins = is_script ? stored_joins_for(now, operators_of(*old)) : std::nullopt)
       request->options[kStoredJoinsOption] = now.job.options[kStoredJoinsOption] = *joins;
     request->effects = outlined_effects(old, outline(now), request->drop_state.value_or(std::vector<std::string>()));
   }
   return cluster_.ask({.method = "POST", .path = call.path, .body = api::to_json(*request), .socket = call.socket});
+}
+
+std::optional<std::string> JobRoutes::chosen_plan_for(Version script, const std::string& stored) const {
+  script.job.options[plan_record::kOption] = stored;
+  script.job.options[plan_record::kChooseOption] = "true";
+  const auto planned = outline(script);
+  const std::string record = planned ? plan_record_of(*planned) : stored;
+  return record == plan_record::kStreaming || record == plan_record::kWritten ? std::nullopt : std::optional(record);
 }
 
 std::optional<std::string> JobRoutes::stored_joins_for(Version script, const std::set<std::string>& stored) const {

@@ -22,6 +22,9 @@ class JobRoutes {
   };
 
   Result<api::SubmitRequest> checked(api::SubmitRequest request);
+  /// Has the script planned from the statistics that this node can read, within the choices of `stored`. Returns the value of
+  /// plan_record::kOption with which every node makes the same plan, or nothing if the job needs no such option.
+  std::optional<std::string> chosen_plan_for(Version script, const std::string& stored) const;
   /// Returns a value of kStoredJoinsOption with which the script keeps more of the stored state, or nothing if it makes no difference.
   std::optional<std::string> stored_joins_for(Version script, const std::set<std::string>& stored) const;
   Result<JobOutline> outline(const Version& version) const;

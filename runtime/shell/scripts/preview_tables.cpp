@@ -104,6 +104,7 @@ class PreviewConnector final : public rows::TableConnector {
 
   rows::OptionRules options(const rows::TableSpec& table) const override { return real_->options(table); }
   rows::SourceProperties reading(const rows::TableSpec& table) const override { return real_->reading(table); }
+  std::shared_ptr<const rows::TableStatistics> statistics(const rows::TableSpec& table) const override { return real_->statistics(table); }
   rows::LookupFactory lookup(const rows::TableSpec& table, const rows::LookupPlan& plan) const override {
     return real_->lookup(table, plan);
   }

@@ -8,6 +8,7 @@
 #include <weir/sql/expression_binder.hpp>
 #include <weir/sql/hash_join_links.hpp>
 #include <weir/sql/insert_binder.hpp>
+#include <weir/sql/join_ordering.hpp>
 #include <weir/sql/scan.hpp>
 #include <weir/sql/signature_operator.hpp>
 #include <weir/sql/updating_windows.hpp>
@@ -57,6 +58,15 @@ std::vector<PlannedState> planned_states(const Relations& sinks, GraphBuilder& b
   return states;
 }
 
+/// Returns nothing unless joins were ordered by estimates, so that EXPLAIN never is the reason for reading statistics.
+EstimatedRows estimated_rows(const Relations& sinks, Estimator& estimator) {
+  EstimatedRows rows;
+  for (const RelationPtr& relation : estimator.is_used() ? inputs_first(sinks) : Relations()) {
+    if (const RowEstimate& estimate = estimator.of(relation); !estimate.is_guess) rows[relation.get()] = estimate.rows;
+  }
+  return rows;
+}
+
 }  // namespace
 
 struct JobPlanner::Parts {
@@ -66,12 +76,15 @@ struct JobPlanner::Parts {
   std::set<std::string> reported = {};
   StateNames state_names = {};
   bool sets_parallelism = false;  // otherwise Flink would run a single task
+  bool reorders_joins = true;
 
   void add(const std::shared_ptr<const Sink>& sink, const ScriptSettings& settings) {
     for (const auto& [key, value] : settings.given) {
       if (key.starts_with(premises::kNameSetting)) state_names[key.substr(premises::kNameSetting.size())] = value;
     }
     sets_parallelism = sets_parallelism || settings.parallelism.has_value();
+    const auto reorder = settings.given.find("table.optimizer.join-reorder-enabled");
+    reorders_joins = reorders_joins && (reorder == settings.given.end() || !equal_but_for_case(reorder->second, "false"));
     plan.batch_operators = (plan.sinks.empty() || plan.batch_operators) && settings.batch && settings.batch_operators;
     claim(plan.owners, sink, sink->name());
     plan.sinks.push_back(sink);
@@ -140,22 +153,32 @@ bool JobPlanner::bounded() const {
                              [](const RelationPtr& relation) { return !relation->inputs().empty() || relation->properties().bounded; });
 }
 
-PlannedJob JobPlanner::plan(std::set<std::string> stored_states) {
+PlannedJob JobPlanner::plan(PlanBasis basis) {
   const Location location = empty() ? Location() : parts_->plan.sinks.front()->location();
   return at_location(location, [&] {
-    const LogicalPlan plan = optimise(parts_->plan);
+    JoinOrdering ordering{.stored = basis.stored_plan ? PlanChoices::parse(*basis.stored_plan) : PlanChoices(),
+                          .reorders = parts_->reorders_joins,
+                          .estimator = Estimator(basis.reads_statistics ? Estimator::Statistics::Read : Estimator::Statistics::Ignore)};
+    LogicalPlan plan = parts_->plan;
+    plan.batch_operators = plan.batch_operators && ordering.stored.kind == PlanChoices::Kind::Batch;
+    plan = optimise(std::move(plan), ordering);
     const HashJoinLinks links = link_hash_joins(plan.sinks);
     GraphBuilder builder(links);
-    for (const auto& [planned, stored] : parts_->state_names) stored_states.insert(planned);
-    builder.set_stored_states(std::move(stored_states));
+    for (const auto& [planned, stored] : parts_->state_names) basis.stored_states.insert(planned);
+    builder.set_stored_states(std::move(basis.stored_states));
     for (const auto& [relation, owner] : plan.owners) builder.set_owner(*relation, owner);
     if (std::ranges::any_of(plan.sinks, has_several_watermarks)) builder.set_watermarks_meet();
     if (!parts_->sets_parallelism) builder.keep_in_one_task(single_task_relations(plan.sinks));
     for (const RelationPtr& sink : plan.sinks) builder.stream_of(*sink);
-    std::string text = explain(plan.sinks, builder);
+    std::string text = explain(plan.sinks, builder, estimated_rows(plan.sinks, ordering.estimator));
     std::vector<PlannedState> states = planned_states(plan.sinks, builder);
-    return PlannedJob{finish_with_signatures(std::move(builder), parts_->state_names, location), std::move(text), endless_state(plan.sinks),
-                      std::move(states), bounded() ? std::vector<std::string>() : file_sinks(plan.sinks)};
+    const std::string record = ordering.made.record();
+    return PlannedJob{finish_with_signatures(std::move(builder), {parts_->state_names, record}, location),
+                      std::move(text),
+                      record,
+                      endless_state(plan.sinks),
+                      std::move(states),
+                      bounded() ? std::vector<std::string>() : file_sinks(plan.sinks)};
   });
 }
 

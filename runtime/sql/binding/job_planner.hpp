@@ -34,12 +34,20 @@ struct PlannedState {
 
 struct PlannedJob {
   JobGraph graph;    // without a name
-  std::string text;  // what EXPLAIN shows; the same on every machine
+  std::string text;  // what EXPLAIN shows
+  std::string record = {};  // the choices that its state will depend on; see dataflow/plan_record.hpp
   /// One line that names the states which grow without bound on unbounded input; empty if there are none.
   std::string endless_state = {};
   std::vector<PlannedState> states = {};
   /// If the job is unbounded, the tables that publish their files only at checkpoints and at the end of the job.
   std::vector<std::string> needs_checkpoints = {};
+};
+
+/// What a plan depends on besides its statements. The members are as in Script.
+struct PlanBasis {
+  std::set<std::string> stored_states = {};
+  std::optional<std::string> stored_plan = {};
+  bool reads_statistics = true;
 };
 
 class JobPlanner {
@@ -63,8 +71,8 @@ class JobPlanner {
   /// Returns true if all sources of the added statements are bounded.
   bool bounded() const;
 
-  /// Plans all added statements. `stored_states` is as in Script.
-  PlannedJob plan(std::set<std::string> stored_states = {});
+  /// Plans all added statements.
+  PlannedJob plan(PlanBasis basis = {});
   /// Returns the notices since the last call, without duplicates.
   std::vector<Notice> take_notices();
 

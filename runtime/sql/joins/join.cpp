@@ -99,6 +99,7 @@ std::string Join::identity() const {
                      identity_of(results_) + " " + clause_.zone.name() + (clause_.single_match ? " single" : "");
   for (const auto& ttl : clause_.time_to_live) text += " " + std::to_string(ttl.value_or(Duration(0)).count());
   if (clause_.batch) text += " batch";
+  if (clause_.always_regular) text += " regular";
   if (clause_.hashed) text += " builds " + std::to_string(clause_.build_side);
   if (clause_.reading == JoinReading::Versions) text += " as of " + identity_of({clause_.times[0], clause_.times[1]});
   if (clause_.reading == JoinReading::Lookup) text += " in " + identity_of_table(clause_.side(kRightSide));

@@ -12,13 +12,6 @@ namespace {
 
 using Strategy = JoinPlan::Strategy;
 
-/// Strips casts to a wider integer, since integers of every width are packed and hashed identically.
-Expression without_widening(const Expression& value) {
-  if (!value.is_call("CAST")) return value;
-  const rows::DataType& from = value.argument(0).type();
-  return from.is_integer() && value.type().is_integer() && from.id <= value.type().id ? without_widening(value.argument(0)) : value;
-}
-
 /// Returns the equality of a conjunct of the form `a = b OR (a IS NULL AND b IS NULL)`, or null.
 const Expression* equality_or_both_null(const Expression& conjunct) {
   if (!conjunct.is_call("OR") || conjunct.arguments().size() != 2) return nullptr;
@@ -32,8 +25,7 @@ const Expression* equality_or_both_null(const Expression& conjunct) {
 }
 
 std::optional<JoinKey> join_key_of(const JoinClause& clause, const Expression& conjunct) {
-  const bool not_distinct = conjunct.is_call("NOT") && conjunct.argument(0).is_call("IS DISTINCT FROM");
-  const Expression* equality = conjunct.is_call("=") ? &conjunct : not_distinct ? &conjunct.argument(0) : equality_or_both_null(conjunct);
+  const Expression* const equality = key_equality_of(conjunct);
   if (equality == nullptr || !equality->is_deterministic()) return std::nullopt;
   const Expression& a = equality->argument(0);
   const Expression& b = equality->argument(1);
@@ -162,6 +154,17 @@ bool has_unique_key(const JoinClause& clause, const JoinPlan& plan, std::uint32_
 
 }  // namespace
 
+Expression without_widening(const Expression& value) {
+  if (!value.is_call("CAST")) return value;
+  const rows::DataType& from = value.argument(0).type();
+  return from.is_integer() && value.type().is_integer() && from.id <= value.type().id ? without_widening(value.argument(0)) : value;
+}
+
+const Expression* key_equality_of(const Expression& conjunct) {
+  const bool not_distinct = conjunct.is_call("NOT") && conjunct.argument(0).is_call("IS DISTINCT FROM");
+  return conjunct.is_call("=") ? &conjunct : not_distinct ? &conjunct.argument(0) : equality_or_both_null(conjunct);
+}
+
 std::optional<std::uint32_t> JoinClause::side_of(const Expression& expression) const {
   const ColumnList columns = rows::columns_of(expression);
   if (columns.empty() || columns.back() < first_column(kRightSide)) return kLeftSide;
@@ -224,7 +227,7 @@ JoinPlan plan_join(const JoinClause& clause) {
     return plan;
   }
   const bool both_append_only = clause.side(kLeftSide).properties().append_only() && clause.side(kRightSide).properties().append_only();
-  if (both_append_only && !clause.single_match) {
+  if (both_append_only && !clause.single_match && !clause.always_regular) {
     if (plan_window_join(clause, plan)) return plan;
     if (rows::makes_pairs(clause.type) && plan_interval_join(clause, conjuncts, plan)) {
       plan_keys(clause, conjuncts, plan);

@@ -35,6 +35,7 @@ struct JoinClause {
   bool batch = false;         // only final rows are emitted, and no row expires
   bool hashed = false;        // in batch mode: a regular join of append-only sides is a hash join
   std::uint32_t build_side = kRightSide;  // the side that a hash join stores
+  bool always_regular = false;            // the planner has brought its sides together, so their time attributes do not count
 
   Reading reading = Reading::Stream;
   std::array<std::uint32_t, 2> times = {};  // for Versions: the time column of each side
@@ -85,6 +86,11 @@ struct TimeDistance {
 };
 /// Returns the time distances for which the condition has both a lower and an upper bound.
 std::vector<TimeDistance> bounded_distances(const JoinClause& clause);
+
+/// Strips casts to a wider integer, since integers of every width are packed and hashed identically.
+Expression without_widening(const Expression& value);
+/// Returns the call that compares two values if the conjunct has the form of a join key, and otherwise null.
+const Expression* key_equality_of(const Expression& conjunct);
 
 JoinPlan plan_join(const JoinClause& clause);
 /// Returns true if a temporal join must remember the version that each left row matched. That is so when the left rows come from a Top-N,

@@ -46,6 +46,8 @@ class RankedRows final : public Relation {
   /// Creates the relation for a filtered ROW_NUMBER, with the strategy that produces the same rows as Flink.
   static RelationPtr of_numbered(const RelationPtr& input, Spec spec, const Location& location);
 
+  const Spec& spec() const { return spec_; }
+
   std::string identity() const override;
   std::vector<ColumnList> needs(const ColumnList& wanted) const override;
   Rebuilt rebuilt(const ColumnList& wanted, const std::vector<Rebuilt>& inputs) const override;

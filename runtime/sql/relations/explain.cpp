@@ -1,8 +1,10 @@
 #include <weir/sql/explain.hpp>
 
 #include <algorithm>
+#include <cmath>
 
 #include <weir/sql/determinism.hpp>
+#include <weir/sql/join_graph.hpp>
 #include <weir/sql/optimiser.hpp>
 #include <weir/sql/sink.hpp>
 
@@ -21,9 +23,33 @@ std::string text_of_changes(const Relation& relation) {
   return keyed ? "upsert by " + relation.text_of(properties.unique_keys.front()) : "upsert";
 }
 
+/// Rounds to two digits, and separates thousands.
+std::string text_of_estimate(double rows) {
+  constexpr double kMostShown = 1e18;
+  rows = std::min(rows, kMostShown);
+  std::int64_t unit = 1;
+  for (; rows >= 100; rows /= 10) unit *= 10;
+  std::string digits = std::to_string(std::llround(rows) * unit);
+  for (std::size_t end = digits.size(); end > 3; end -= 3) digits.insert(end - 3, 1, ',');
+  return "about " + digits + (digits == "1" ? " row" : " rows");
+}
+
+/// Returns a line for each join that compares all pairs of rows, unless one of its sides has at most one row.
+std::string warnings_of_cross_products(const Relations& sinks) {
+  std::string text;
+  for (const RelationPtr& relation : inputs_first(sinks)) {
+    const Join* const join = as_regular_join(*relation);
+    if (join == nullptr || !join->plan().keys.empty() || !rows::makes_pairs(join->clause().type) || join->clause().single_match) continue;
+    if (std::ranges::any_of(join->inputs(), [](const RelationPtr& side) { return side->properties().is_unique({}); })) continue;
+    text += "warning: the join at " + join->location().where() + " is a cross product: it has no equality between its sides\n";
+  }
+  return text;
+}
+
 class PlanWriter {
  public:
-  PlanWriter(const Relations& sinks, const GraphBuilder& builder) : readers_(readers_of(sinks)), builder_(builder) {
+  PlanWriter(const Relations& sinks, const GraphBuilder& builder, const EstimatedRows& estimates)
+      : readers_(readers_of(sinks)), builder_(builder), estimates_(estimates) {
     for (const RelationPtr& sink : sinks) add(*sink, 0);
   }
 
@@ -59,6 +85,8 @@ class PlanWriter {
     step += description.text.empty() ? "columns " + relation.text_of(first_columns(relation.width())) : description.text;
     std::vector<std::string> notes = builder_.exchanges_of(relation);
     if (level > 0) notes.insert(notes.begin(), text_of_changes(relation));
+    if (const auto rows = estimates_.find(&relation); level > 0 && rows != estimates_.end())
+      notes.insert(notes.begin(), text_of_estimate(rows->second));
     for (const StateNote& state : description.states) {
       notes.push_back("state: " + state.grows_by + ", " + (state.until.empty() ? "kept forever" : state.until));
     }
@@ -74,14 +102,15 @@ class PlanWriter {
 
   Readers readers_;
   const GraphBuilder& builder_;
+  const EstimatedRows& estimates_;
   std::map<const Relation*, std::size_t> numbers_;
   std::vector<Line> lines_;
 };
 
 }  // namespace
 
-std::string explain(const Relations& sinks, const GraphBuilder& builder) {
-  return PlanWriter(sinks, builder).text() + determinism_of(sinks) + "\n";
+std::string explain(const Relations& sinks, const GraphBuilder& builder, const EstimatedRows& estimates) {
+  return PlanWriter(sinks, builder, estimates).text() + warnings_of_cross_products(sinks) + determinism_of(sinks) + "\n";
 }
 
 std::string endless_state(const Relations& sinks) {

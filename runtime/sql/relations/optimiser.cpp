@@ -14,6 +14,7 @@
 #include <weir/sql/changelog_compaction.hpp>
 #include <weir/sql/changelog_metadata.hpp>
 #include <weir/sql/filter_pushdown.hpp>
+#include <weir/sql/join_ordering.hpp>
 #include <weir/sql/over_window.hpp>
 #include <weir/sql/sink.hpp>
 #include <weir/sql/updating_windows.hpp>
@@ -140,12 +141,13 @@ class Optimiser {
  public:
   explicit Optimiser(LogicalPlan plan) : plan_(std::move(plan)) {}
 
-  LogicalPlan run() && {
+  LogicalPlan run(JoinOrdering& ordering) && {
     share_equals();
     merge_calcs();
     share_equals();
     push_filters(plan_);
     merge_calcs();
+    if (order_joins(plan_, ordering)) tidy_ordered_joins();
     if (plan_.batch_operators) use_batch_operators();
     prune_columns();
     merge_calcs();
@@ -216,6 +218,12 @@ class Optimiser {
     }
     auto made = std::make_shared<Calc>(input, std::move(spec), calc.location());
     return passes_all(*made) ? input : made;
+  }
+
+  /// A streaming plan's filters stay where they are, so that the order of one statement's joins does not change the state of another.
+  void tidy_ordered_joins() {
+    if (plan_.batch_operators) push_filters(plan_);
+    merge_calcs();
   }
 
   void use_batch_operators() {
@@ -351,7 +359,7 @@ class Optimiser {
 
 }  // namespace
 
-LogicalPlan optimise(LogicalPlan plan) { return Optimiser(std::move(plan)).run(); }
+LogicalPlan optimise(LogicalPlan plan, JoinOrdering& ordering) { return Optimiser(std::move(plan)).run(ordering); }
 
 void claim(Owners& owners, const RelationPtr& relation, const std::string& owner) {
   if (!owners.try_emplace(relation, owner).second) return;

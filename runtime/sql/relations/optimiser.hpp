@@ -20,7 +20,9 @@ struct LogicalPlan {
   bool batch_operators = false;  // all statements are in batch mode, and operators may rely on the end of their input
 };
 
-LogicalPlan optimise(LogicalPlan plan);
+struct JoinOrdering;
+
+LogicalPlan optimise(LogicalPlan plan, JoinOrdering& ordering);
 
 /// Assigns `owner` to a relation and to all relations below it that have no owner yet.
 void claim(Owners& owners, const RelationPtr& relation, const std::string& owner);

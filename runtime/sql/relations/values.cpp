@@ -18,6 +18,8 @@ class Values final : public Relation {
   Values(const rows::Fields& fields, std::vector<Expressions> rows, const Location& location)
       : Relation({}, values_properties(fields, rows.size()), location), rows_(std::move(rows)) {}
 
+  std::size_t row_count() const { return rows_.size(); }
+
   std::string identity() const override {
     std::string text = "values";
     for (const Attribute& column : columns()) text += " " + rows::to_text(column.type);
@@ -62,5 +64,10 @@ RelationPtr listed_values(const rows::Fields& fields, std::vector<Expressions> r
 }
 
 RelationPtr one_row(const Location& location) { return listed_values({}, std::vector<Expressions>(1), location); }
+
+std::size_t listed_row_count(const Relation& relation) {
+  const auto* values = dynamic_cast<const Values*>(&relation);
+  return values != nullptr ? values->row_count() : 0;
+}
 
 }  // namespace weir::sql

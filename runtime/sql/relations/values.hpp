@@ -13,4 +13,7 @@ RelationPtr listed_values(const rows::Fields& fields, std::vector<Expressions> r
 /// Returns one row without columns, which is what a SELECT without FROM reads.
 RelationPtr one_row(const Location& location);
 
+/// Returns 0 for any other kind of relation.
+std::size_t listed_row_count(const Relation& relation);
+
 }  // namespace weir::sql

@@ -156,7 +156,7 @@ class ScriptPlanner {
       check_expansion(*part->query, catalog());
       add_part(planner, *part);
     }
-    print(planner.plan().text);
+    print(planner.plan({.reads_statistics = script_.reads_statistics}).text);
     take_notices(planner);
   }
 
@@ -165,7 +165,7 @@ class ScriptPlanner {
     CatalogEditor trial = editor_;
     trial.apply(create, planner, settings_);
     planner.add_insert(insert_of_create(create, planner.columns_of(*create.query, catalog(), settings_)), trial.catalog(), settings_);
-    print(planner.plan().text);
+    print(planner.plan({.reads_statistics = script_.reads_statistics}).text);
     take_notices(planner);
   }
 
@@ -201,8 +201,15 @@ class ScriptPlanner {
     read_.clear();
     written_.clear();
     if (!ended->empty() && errors_.empty())
-      planned_.steps.push_back({.job = ScriptJob{ended->plan(script_.stored_states), job_settings_, job_location_}});
+      planned_.steps.push_back({.job = ScriptJob{ended->plan(basis_of_next_job()), job_settings_, job_location_}});
     take_notices(*ended);
+  }
+
+  PlanBasis basis_of_next_job() const {
+    PlanBasis basis{.stored_states = script_.stored_states, .reads_statistics = script_.reads_statistics};
+    if (const auto stored = script_.stored_plans.find(planned_.jobs().size()); stored != script_.stored_plans.end())
+      basis.stored_plan = stored->second;
+    return basis;
   }
 
   void print(std::string text) { planned_.steps.push_back({.printed = std::move(text)}); }

@@ -1,11 +1,13 @@
 // Turns the text of a script into its steps: texts to print and jobs to run, in order. The whole script is checked and planned before any
-// of it runs. Planning reads no file, clock or environment, so every node of a cluster derives the same jobs.
+// of it runs. Apart from the statistics of tables, planning reads no file, clock or environment. Given the plan record of a job, every node
+// of a cluster therefore derives the same job.
 //
 // Consecutive INSERTs and SELECTs form one job, and share their sources. The job ends, and the next statement begins a new one,
 //   - after each INSERT, statement set or SELECT if 'table.dml-sync' is set;
 //   - if the job's input is bounded, also after a SELECT, and before a statement that reads what the job writes or writes what it reads.
 #pragma once
 
+#include <map>
 #include <memory>
 #include <optional>
 #include <set>
@@ -28,6 +30,9 @@ struct Script {
   std::string time_zone = "UTC";  // until a SET changes it
   /// The names of the states from which its jobs are restored. A join orders its keys as its stored state does.
   std::set<std::string> stored_states = {};
+  /// The plan records (dataflow/plan_record.hpp) of the jobs that have started before, by their index in the script.
+  std::map<std::size_t, std::string> stored_plans = {};
+  bool reads_statistics = true;  // for the joins in batch mode whose order no record has
 };
 
 struct ScriptJob {

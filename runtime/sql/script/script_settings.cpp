@@ -61,7 +61,7 @@ struct Setting {
 using S = ScriptSettings;
 using V = SettingValue;
 
-constexpr std::array<Setting, 22> kSettings = {{
+constexpr std::array<Setting, 23> kSettings = {{
     {"table.local-time-zone", set_time_zone},
     {"table.exec.state.ttl", [](S& s, const V& v) { s.state_ttl = v.duration(); }},
     {"table.exec.source.idle-timeout", [](S& s, const V& v) { s.idle_timeout = v.duration(); }},
@@ -69,6 +69,7 @@ constexpr std::array<Setting, 22> kSettings = {{
     {"table.exec.sink.not-null-enforcer", [](S& s, const V& v) { s.drop_nulls = v.choice({"ERROR", "DROP"}) == 1; }},
     {"table.exec.sink.type-length-enforcer", [](S& s, const V& v) { s.trim_and_pad = v.choice({"IGNORE", "TRIM_PAD"}) == 1; }},
     {"table.exec.resource.default-parallelism", set_parallelism},
+    {"table.optimizer.join-reorder-enabled", [](S&, const V& v) { v.flag(); }},
     {"table.dml-sync", [](S& s, const V& v) { s.dml_sync = v.flag(); }},
     {"execution.runtime-mode", [](S& s, const V& v) { s.batch = v.choice({"STREAMING", "BATCH"}) == 1; }},
     {"execution.checkpointing.interval", [](S& s, const V& v) { s.checkpoint_interval = v.duration(); }},

@@ -5,7 +5,9 @@
 
 #include <weir/base/text.hpp>
 #include <weir/dataflow/kept_view.hpp>
+#include <weir/dataflow/plan_record.hpp>
 #include <weir/dataflow/premises.hpp>
+#include <weir/sql/join_graph.hpp>
 
 namespace weir::sql {
 namespace {
@@ -16,7 +18,8 @@ void declare_signature(const StateSignature& of_rows, OperatorContext& context) 
   for (const auto& [name, own] : state.outline().settings) {
     if (name == premises::kAggregates || name.starts_with(premises::kFormOf)) state.setting(name, own.value, own.effect + verdict);
   }
-  for (const auto& [name, text] : of_rows.texts) state.setting(name, text, "rows from before the change remain in its state" + verdict);
+  for (const auto& [name, text] : of_rows.texts)
+    state.setting(name, text, name == plan_record::kSetting ? "" : "rows from before the change remain in its state" + verdict);
   const std::string refused(premises::kRefusedEdit);
   if (!of_rows.columns.empty()) state.setting("columns", of_rows.columns, "its stored rows cannot be read with the new columns" + refused);
   if (!of_rows.updating_input.empty())
@@ -87,19 +90,25 @@ void rename_states(JobGraph& graph, const StateNames& names, const Location& loc
 
 }  // namespace
 
-JobGraph finish_with_signatures(GraphBuilder builder, const StateNames& names, const Location& location) {
+JobGraph finish_with_signatures(GraphBuilder builder, const SignedJob& job, const Location& location) {
   std::map<NodeId, StateSignature> by_node;
+  std::set<NodeId> joins;
   for (const auto& [relation, nodes] : builder.states()) {
     for (const NodeId node : nodes) {
-      if (builder.node({node}).kind != GraphNode::Kind::Source) by_node[node] = signature_of(*relation, builder, names);
+      if (builder.node({node}).kind != GraphNode::Kind::Source) by_node[node] = signature_of(*relation, builder, job.names);
+      if (as_regular_join(*relation) != nullptr) joins.insert(node);
     }
+  }
+  // The record of a job with joins is long, so only one of them stores it. Any other operator may turn out to have no state.
+  for (auto& [node, found] : by_node) {
+    if (joins.empty() || node == *joins.begin()) found.texts[plan_record::kSetting] = job.plan_record;
   }
   JobGraph graph = std::move(builder).finish();
   for (auto& [node, found] : by_node) {
     OperatorFactory& make = graph.nodes[node].make;
     make = [inner = std::move(make), signature = std::move(found)] { return std::make_unique<SignatureOperator>(inner(), signature); };
   }
-  rename_states(graph, names, location);
+  rename_states(graph, job.names, location);
   return graph;
 }
 

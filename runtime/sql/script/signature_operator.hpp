@@ -8,8 +8,13 @@
 
 namespace weir::sql {
 
+struct SignedJob {
+  StateNames names;
+  std::string plan_record;  // see dataflow/plan_record.hpp
+};
+
 /// Finishes the builder's graph, renames the states as the script requests, and makes each stateful operator declare its signature. Throws
 /// SqlError at `location` if two states get the same name.
-JobGraph finish_with_signatures(GraphBuilder builder, const StateNames& names, const Location& location);
+JobGraph finish_with_signatures(GraphBuilder builder, const SignedJob& job, const Location& location);
 
 }  // namespace weir::sql

@@ -1,0 +1,35 @@
+#include <weir/sql/plan_choices.hpp>
+
+#include <algorithm>
+#include <array>
+#include <sstream>
+
+#include <weir/base/result.hpp>
+#include <weir/dataflow/plan_record.hpp>
+
+namespace weir::sql {
+namespace {
+
+constexpr std::array<std::string_view, 3> kPlanKinds = {plan_record::kWritten, plan_record::kStreaming, plan_record::kBatch};
+
+}  // namespace
+
+PlanChoices PlanChoices::parse(std::string_view record) {
+  std::istringstream in{std::string(record)};
+  std::string kind;
+  std::getline(in, kind, ';');
+  const auto* const known = std::ranges::find(kPlanKinds, kind);
+  if (known == kPlanKinds.end())
+    throw PermanentFailure("this version of Weir cannot read the job's stored plan, which begins with '" + kind + "'");
+  PlanChoices choices{static_cast<Kind>(known - kPlanKinds.begin())};
+  for (std::string key, tree; std::getline(in, key, '=') && std::getline(in, tree, ';');) choices.trees[key] = tree;
+  return choices;
+}
+
+std::string PlanChoices::record() const {
+  std::string text(kPlanKinds[static_cast<std::size_t>(kind)]);
+  for (const auto& [key, tree] : trees) text.append(";").append(key).append("=").append(tree);
+  return text;
+}
+
+}  // namespace weir::sql
