@@ -49,7 +49,7 @@ class Queries:
         if depth == 0:
             return select(list(COLUMNS.items()), "FROM " + self.chance.choice(self.tables))
         kinds = [self.calc, self.grouped, self.grouped, self.joined, self.joined, self.subquery, self.set_operation, self.ranked]
-        kinds += [self.ratios, self.shares, self.scalar_subquery, self.grouped_join]
+        kinds += [self.ratios, self.shares, self.scalar_subquery, self.grouped_join, self.multiway, self.multiway]
         return self.chance.choice(kinds)(depth - 1)
 
     def source(self, depth):
@@ -134,6 +134,35 @@ class Queries:
         on = self.equality(lefts, rights) + self.maybe(" AND " + self.condition(lefts + rights, 1))
         where = self.maybe("WHERE " + self.condition(lefts + rights, 1))
         return select(self.some(lefts, 2) + self.some(rights, 2), f"FROM {left} {kind} {right} ON {on} {where}")
+
+    def multiway(self, depth):
+        """Three to five sources in any order, with commas. Some are left joins, and a few have no equality with the others."""
+        sources = [self.source(depth if number == 0 else 0) for number in range(self.chance.randint(3, 5))]
+        scope, conjuncts = sources[0][1], []
+        for number, (source, columns) in enumerate(sources[1:], 1):
+            if self.chance.random() < 0.2:
+                right, rights = self.source(0)
+                source, columns = f"{source} LEFT JOIN {right} ON {self.equality(columns, rights)}", columns + rights
+                sources[number] = source, columns
+            if number > 1 or self.chance.random() < 0.9:
+                conjuncts += [self.equality(scope, columns) for _ in range(self.chance.choice([1, 1, 1, 2]))]
+            scope = scope + columns
+        arms = [f"{self.condition(sources[0][1], 0)} AND {self.condition(sources[-1][1], 0)}" for _ in range(2)]
+        inner, inners = self.source(0)
+        related = f"FROM {inner} WHERE {self.equality(scope, inners)}"
+        others = [f"({' OR '.join(arms)})", self.condition(scope, 1), f"{self.column(scope, NUMBER)} = {self.chance.randint(0, 5)}"]
+        others += [
+            self.chance.choice(
+                [
+                    f"{self.maybe('NOT ')}EXISTS (SELECT 1 {related})",
+                    f"({self.condition(scope, 0)} OR EXISTS (SELECT 1 {related}))",
+                    f"{self.column(scope, NUMBER)} <= (SELECT COUNT(*) {related})",
+                ]
+            )
+        ]
+        conjuncts += [other for other in others if self.chance.random() < 0.35]
+        self.chance.shuffle(sources)
+        return select(self.some(scope, 4), f"FROM {', '.join(source for source, _ in sources)} WHERE {' AND '.join(conjuncts)}")
 
     def subquery(self, depth):
         (outer, outers), (inner, inners) = self.source(depth), self.source(depth)
