@@ -42,7 +42,8 @@ def script_of(settings, query, sizes, out="out"):
         text += f"CREATE TABLE {name} (id INT) WITH ('connector' = 'datagen', {numbers});\n"
     return f"""{text}
         CREATE TABLE progress (id INT) WITH ('connector' = 'print');
-        CREATE TABLE result (n BIGINT, total BIGINT) WITH ('connector' = 'filesystem', 'path' = '{out}', 'format' = 'csv', 'changes' = 'final');
+        CREATE TABLE result (n BIGINT, total BIGINT)
+        WITH ('connector' = 'filesystem', 'path' = '{out}', 'format' = 'csv', 'changes' = 'final');
         INSERT INTO progress SELECT id FROM pupils;
         INSERT INTO result {query};"""
 

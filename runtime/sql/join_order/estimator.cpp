@@ -73,7 +73,8 @@ RowEstimate Estimator::of_scan(const Scan& scan) {
   const rows::ConnectedTable& table = scan.table().table.connected;
   const auto [entry, is_new] = tables_.try_emplace(scan.table().identity);
   if (is_new && statistics_ == Statistics::Read) entry->second = table.statistics();
-  const rows::TableStatistics* const known = entry->second.get();
+  // An empty table may be one that an earlier job of the script will fill.
+  const rows::TableStatistics* const known = entry->second && entry->second->rows > 0 ? entry->second.get() : nullptr;
   RowEstimate result{known != nullptr ? std::max(1.0, known->rows) : kRowsOfUnknownTable, {}, known == nullptr};
   for (std::uint32_t column = 0; column < scan.width(); ++column) {
     const rows::FieldPath* const path = scan.path_of(column);
