@@ -96,7 +96,7 @@ class Choice(WeirTest):
                   CREATE VIEW texts (kind, s) AS VALUES (1, '10'), (2, 'ten'), (2, 'zehn');
                   CREATE VIEW numbers (n) AS VALUES 10;
                   SELECT n FROM kinds k, texts t, numbers WHERE k.kind = t.kind AND CAST(s AS INT) = n;"""
-        self.assertEqual(self.weir("sql", "--quiet", stdin=BATCH + text), "+I[10]\n")
+        self.assertEqual(self.weir("sql", "--quiet", "--parallelism=1", stdin=BATCH + text), "+I[10]\n")
 
 
 class Restore(WeirTest):

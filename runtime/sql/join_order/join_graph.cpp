@@ -207,13 +207,6 @@ bool JoinGraph::has_key(LeafSet a, LeafSet b) const {
   return std::ranges::any_of(predicates, is_key) || std::ranges::any_of(classes, spans);
 }
 
-std::size_t JoinGraph::cross_products(const JoinTree& tree) const {
-  if (tree.is_leaf()) return 0;
-  const JoinTree& a = tree.sides.front();
-  const JoinTree& b = tree.sides.back();
-  return cross_products(a) + cross_products(b) + (is_cross_product(a.leaves, b.leaves) ? 1 : 0);
-}
-
 bool JoinGraph::admits(const JoinTree& tree) const { return tree.leaves == written.leaves && has_valid_joins(*this, tree); }
 
 RelationPtr JoinGraph::as_written(const Relations& replacements) const { return with_leaves(*root, written, replacements); }

@@ -59,7 +59,6 @@ struct JoinGraph {
   bool has_key(LeafSet a, LeafSet b) const;
   /// Returns true for an inner join without a key.
   bool is_cross_product(LeafSet a, LeafSet b) const { return lone_attached(a) == nullptr && lone_attached(b) == nullptr && !has_key(a, b); }
-  std::size_t cross_products(const JoinTree& tree) const;
   /// Returns true if the tree joins all leaves, and can_join() holds for each of its joins.
   bool admits(const JoinTree& tree) const;
   /// Returns the relation of the root with other relations for its leaves, and everything else unchanged.

@@ -1,5 +1,6 @@
 #include <weir/sql/join_search.hpp>
 
+#include <algorithm>
 #include <utility>
 
 namespace weir::sql {
@@ -18,6 +19,22 @@ Forest leaves_of_graph(const JoinGraph& graph) {
   return forest;
 }
 
+/// Returns 0 for a join with a key, 1 for a cross product with a condition, and 2 for one that keeps all pairs.
+std::size_t cross_penalty(const JoinGraph& graph, LeafSet a, LeafSet b) {
+  if (!graph.is_cross_product(a, b)) return 0;
+  const auto connects = [a, b](const JoinPredicate& predicate) {
+    return is_subset(predicate.leaves, a | b) && !is_subset(predicate.leaves, a) && !is_subset(predicate.leaves, b);
+  };
+  return std::ranges::any_of(graph.predicates, connects) ? 1 : 2;
+}
+
+std::size_t cross_penalty(const JoinGraph& graph, const JoinTree& tree) {
+  if (tree.is_leaf()) return 0;
+  const JoinTree& a = tree.sides.front();
+  const JoinTree& b = tree.sides.back();
+  return cross_penalty(graph, a) + cross_penalty(graph, b) + cross_penalty(graph, a.leaves, b.leaves);
+}
+
 /// Joins the two trees with the lowest cost, or the first such pair, until `wanted` trees remain or none can be joined.
 template <class CostOf>
 Forest joined_greedily(const JoinGraph& graph, std::size_t wanted, const CostOf& cost_of) {
@@ -30,7 +47,7 @@ Forest joined_greedily(const JoinGraph& graph, std::size_t wanted, const CostOf&
         const LeafSet a = forest[i].leaves;
         const LeafSet b = forest[j].leaves;
         if (!graph.can_join(a, b) || !graph.respects_units(a | b)) continue;
-        const std::size_t crosses = graph.is_cross_product(a, b) ? 1 : 0;
+        const std::size_t crosses = cross_penalty(graph, a, b);
         if (best && best->first < crosses) continue;
         if (const JoinRank rank{crosses, cost_of(a | b)}; !best || rank < *best) {
           best = rank;
@@ -103,10 +120,10 @@ class SubsetSearch {
 }  // namespace
 
 JoinTree connected_tree(const JoinGraph& graph) {
-  const std::size_t crosses = graph.cross_products(graph.written);
+  const std::size_t crosses = cross_penalty(graph, graph.written);
   if (crosses == 0) return graph.written;
   Forest forest = joined_greedily(graph, 1, [](LeafSet /*set*/) { return 0.0; });
-  if (forest.size() > 1 || graph.cross_products(forest.front()) >= crosses) return graph.written;
+  if (forest.size() > 1 || cross_penalty(graph, forest.front()) >= crosses) return graph.written;
   return std::move(forest.front());
 }
 

@@ -13,7 +13,7 @@ EXPLAIN SELECT c.x FROM pairs p, c WHERE p.k = c.k AND p.x = c.x UNION ALL SELEC
 -- The join of a and c is still a regular join.
 EXPLAIN SELECT a.x FROM a, b, c WHERE a.k = c.k AND b.x = c.x AND c.ts BETWEEN a.ts AND a.ts + INTERVAL '1' SECOND;
 
--- These keep their cross products.
+-- A cross product that cannot be avoided gets a condition. Joins with TTL hints stay as written.
 EXPLAIN SELECT a.x FROM a, b, c WHERE a.k = c.k AND b.x < c.x;
 EXPLAIN SELECT /*+ STATE_TTL('a' = '1d', 'b' = '2d') */ a.x FROM a, b, c WHERE a.k = c.k AND b.x = c.x;
 
