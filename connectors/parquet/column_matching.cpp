@@ -37,6 +37,41 @@ bool is_binary_encoding(const parquet::LogicalType& type) {
   return type.is_interval() || type.is_BSON() || type.is_geometry() || type.is_geography();
 }
 
+/// Empty for a type that only Arrow converts.
+std::optional<ParquetField> logical_type_of(const arrow::DataType& type) {
+  using arrow::Type;
+  if (arrow::is_integer(type.id()))
+    return ParquetField{.type = ParquetType::Integer, .bits = type.bit_width(), .is_signed = arrow::is_signed_integer(type.id())};
+  switch (type.id()) {
+    case Type::BOOL: return ParquetField{.type = ParquetType::Boolean};
+    case Type::DECIMAL128: {
+      const auto& decimal = static_cast<const arrow::DecimalType&>(type);
+      return ParquetField{.type = ParquetType::Decimal, .digits = {decimal.precision(), decimal.scale()}};
+    }
+    case Type::DATE32: return ParquetField{.type = ParquetType::Date};
+    case Type::TIME32:
+    case Type::TIME64: return ParquetField{.type = ParquetType::Time, .unit_ns = unit_ns_of(type)};
+    case Type::TIMESTAMP: return ParquetField{.type = ParquetType::Timestamp, .unit_ns = unit_ns_of(type)};
+    case Type::FLOAT: return ParquetField{.type = ParquetType::Float};
+    case Type::DOUBLE: return ParquetField{.type = ParquetType::Double};
+    case Type::STRING:
+    case Type::BINARY: return ParquetField{.type = ParquetType::Bytes};
+    default: return std::nullopt;
+  }
+}
+
+std::optional<FlatColumn> flat_column_of(const parquet::ColumnDescriptor& column, const arrow::DataType& type) {
+  static_assert(static_cast<int>(FlatColumn::Physical::FixedBytes) == parquet::Type::FIXED_LEN_BYTE_ARRAY);
+  std::optional<ParquetField> stored = logical_type_of(type);
+  if (!stored || column.max_repetition_level() > 0 || column.max_definition_level() > 1) return std::nullopt;
+  stored->nullable = column.max_definition_level() == 1;
+  const auto physical = static_cast<FlatColumn::Physical>(column.physical_type());
+  const int width = physical == FlatColumn::Physical::FixedBytes  ? column.type_length()
+                    : physical == FlatColumn::Physical::ByteArray ? 0
+                                                                  : parquet::GetTypeByteSize(column.physical_type());
+  return FlatColumn{physical, static_cast<std::size_t>(width), *stored};
+}
+
 /// The field of that name, or else the only one that is spelled alike.
 const StoredField* stored_field(const std::vector<StoredField>& fields, const std::string& name) {
   for (const Likeness least : {Likeness::Exact, Likeness::Alike}) {
@@ -83,6 +118,8 @@ class ColumnMatcher {
     ColumnMatch column{&wanted, path, true, false, stored.field->name(), {}};
     if (stored.is_leaf()) {
       found_.leaves.push_back(stored.column_index);
+      column.leaf = stored.column_index;
+      column.flat = flat_column_of(*file_.descr->Column(stored.column_index), type);
       column.is_int96 = file_.descr->Column(stored.column_index)->physical_type() == parquet::Type::INT96;
       found_.needs_int96_nanos |= column.is_int96 && wanted.unit_ns == 1;
       const parquet::LogicalType& meaning = *file_.descr->Column(stored.column_index)->logical_type();

@@ -83,12 +83,9 @@ void convert_decimals(const ColumnMatch& match, const arrow::DataType& type, Par
 }
 
 void convert_times(const ColumnMatch& match, const ReadArrays& arrays, ParquetColumn& column) {
-  constexpr std::array<std::int64_t, 4> kUnitsNs{1'000'000'000, 1'000'000, 1'000, 1};  // in the order of arrow::TimeUnit
-  const arrow::DataType& type = *arrays.values->type();
-  const bool is_time = match.wanted->type == ParquetType::Time;
-  const std::int64_t unit_ns =
-      kUnitsNs.at(is_time ? static_cast<const arrow::TimeType&>(type).unit() : static_cast<const arrow::TimestampType&>(type).unit());
-  if (is_time) require_within(match, column, 0, 86'400 * kUnitsNs[0] / unit_ns + 1);
+  constexpr std::int64_t kDayNs = 86'400'000'000'000;
+  const std::int64_t unit_ns = unit_ns_of(*arrays.values->type());
+  if (match.wanted->type == ParquetType::Time) require_within(match, column, 0, kDayNs / unit_ns + 1);
   change_unit(column.integers, unit_ns, match.wanted->unit_ns);
   column.was_int96 = match.is_int96;
   if (!match.is_int96 || match.wanted->unit_ns != 1) return;
@@ -199,6 +196,12 @@ void read_nulls(const ColumnMatch& match, const arrow::Array& array, std::span<s
 }
 
 }  // namespace
+
+std::int64_t unit_ns_of(const arrow::DataType& time_or_timestamp) {
+  constexpr std::array<std::int64_t, 4> kUnitsNs{1'000'000'000, 1'000'000, 1'000, 1};  // in the order of arrow::TimeUnit
+  return kUnitsNs.at(time_or_timestamp.id() == arrow::Type::TIMESTAMP ? static_cast<const arrow::TimestampType&>(time_or_timestamp).unit()
+                                                                      : static_cast<const arrow::TimeType&>(time_or_timestamp).unit());
+}
 
 ParquetColumn to_column(const ColumnMatch& match, const ReadArrays& arrays, std::span<const std::uint8_t> outer_nulls) {
   const arrow::Array& array = *arrays.values;

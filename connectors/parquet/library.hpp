@@ -1,14 +1,25 @@
-// From Arrow's arrays to the columns that a reader wants. For this connector's own sources; it is not installed. Pure.
+// What the sources of this connector that use Arrow share. It is not installed.
 #pragma once
 
 #include <span>
 
 #include <arrow/type_fwd.h>
+#include <parquet/arrow/reader.h>
 #include <parquet/arrow/schema.h>
 
-#include <weir/parquet/parquet_column.hpp>
+#include <weir/parquet/parquet_file.hpp>
 
 namespace weir {
+
+inline void require_ok(const arrow::Status& status) {
+  if (!status.ok()) throw parquet::ParquetException(status.message());
+}
+
+template <class T>
+T checked(arrow::Result<T> result) {
+  require_ok(result.status());
+  return std::move(result).ValueUnsafe();
+}
 
 /// Where a file has a wanted field.
 struct ColumnMatch {
@@ -19,6 +30,8 @@ struct ColumnMatch {
   std::string stored_name;
   std::vector<ColumnMatch> children;
   bool is_uuid = false;
+  int leaf = -1;  // the number of the file's column, unless the field is nested
+  std::optional<FlatColumn> flat = {};
 };
 
 struct FileMatch {
@@ -30,6 +43,26 @@ struct FileMatch {
 
 /// `wanted` must outlive the result. Throws PermanentFailure for a type that does not convert, or a missing field that cannot be NULL.
 FileMatch match_columns(const ParquetField& wanted, const parquet::arrow::SchemaManifest& file);
+
+struct ParquetFile::Library {
+  /// Null unless the field is flat.
+  std::unique_ptr<parquet::ColumnChunkMetaData> flat_chunk(int group, std::size_t field) const {
+    const ColumnMatch& column = match.root.children[field];
+    return column.flat ? footer->RowGroup(group)->ColumnChunk(column.leaf) : nullptr;
+  }
+
+  ParquetInput& input;
+  std::uint64_t file_bytes;
+  std::shared_ptr<parquet::FileMetaData> footer;  // owned with the readers
+  std::unique_ptr<parquet::arrow::FileReader> values;
+  std::unique_ptr<parquet::arrow::FileReader> nanos = {};  // see ReadArrays
+  FileMatch match = {};
+};
+
+parquet::ReaderProperties page_properties();
+/// Throws if the chunk is not within the file.
+ParquetInput::Range chunk_range(const parquet::ColumnChunkMetaData& chunk, std::uint64_t file_bytes);
+std::int64_t unit_ns_of(const arrow::DataType& time_or_timestamp);
 
 /// Arrow reads INT96 into 64 bits, where nanoseconds overflow outside of the years 1677 to 2262. So `values` has it in microseconds, and
 /// `nanos`, if it is not null, has the same rows once more, for the last three digits.

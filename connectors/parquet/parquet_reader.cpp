@@ -1,247 +1,66 @@
 #include <weir/parquet/parquet_reader.hpp>
 
-#include <algorithm>
-#include <cmath>
-#include <cstring>
-#include <utility>
-
 #include <arrow/array/array_nested.h>
-#include <arrow/io/interfaces.h>
-#include <arrow/memory_pool.h>
 #include <arrow/record_batch.h>
-#include <arrow/util/key_value_metadata.h>
-#include <parquet/arrow/reader.h>
 
-#include <weir/base/hash.hpp>
 #include <weir/parquet/library.hpp>
 
 namespace weir {
 namespace {
 
-constexpr std::uint64_t kTrailerBytes = 8;             // the footer's length and the magic
-constexpr std::uint64_t kTailRequestBytes = 64 << 10;  // holds most footers, so that one request gets them
-
-void require_ok(const arrow::Status& status) {
-  if (!status.ok()) throw parquet::ParquetException(status.message());
-}
-
-template <class T>
-T value_of(arrow::Result<T> result) {
-  require_ok(result.status());
-  return std::move(result).ValueUnsafe();
-}
-
-class BytesInput final : public ParquetInput {
- public:
-  explicit BytesInput(std::string bytes) : bytes_(std::move(bytes)) {}
-
-  std::optional<std::uint64_t> size() override { return bytes_.size(); }
-  bool fetch(const std::vector<Range>& /*ranges*/) override { return true; }
-  std::size_t read(std::uint64_t offset, std::span<char> block) override { return bytes_.copy(block.data(), block.size(), offset); }
-
- private:
-  const std::string bytes_;
-};
-
-class ArrowInput final : public arrow::io::RandomAccessFile {
- public:
-  ArrowInput(ParquetInput& input, std::int64_t size) : input_(input), size_(size) {}
-
-  arrow::Status Close() override { return {}; }
-  bool closed() const override { return false; }
-  arrow::Result<std::int64_t> GetSize() override { return size_; }
-  arrow::Result<std::int64_t> Tell() const override { return offset_; }
-  arrow::Status Seek(std::int64_t offset) override {
-    offset_ = offset;
-    return {};
-  }
-  arrow::Result<std::int64_t> Read(std::int64_t bytes, void* out) override {
-    const auto got = static_cast<std::int64_t>(input_.read(offset_, {static_cast<char*>(out), static_cast<std::size_t>(bytes)}));
-    offset_ += got;
-    return got;
-  }
-  arrow::Result<std::shared_ptr<arrow::Buffer>> Read(std::int64_t bytes) override {
-    const std::shared_ptr<arrow::Buffer> buffer = value_of(arrow::AllocateBuffer(std::min(bytes, size_), arrow::system_memory_pool()));
-    return arrow::SliceBuffer(buffer, 0, *Read(buffer->size(), buffer->mutable_data()));
-  }
-
- private:
-  ParquetInput& input_;
-  const std::int64_t size_;
-  std::int64_t offset_ = 0;
-};
-
-/// Without the Arrow schema that some writers add: it would have the same values decoded as dictionaries, views and extension types.
-std::shared_ptr<parquet::FileMetaData> parse_footer(std::string_view bytes) {
-  auto footer = parquet::FileMetaData::Make(bytes.data(), std::ssize(bytes));
-  if (footer->is_encryption_algorithm_set()) throw PermanentFailure("it has encrypted columns, which are not supported");
-  const auto notes = std::const_pointer_cast<arrow::KeyValueMetadata>(footer->key_value_metadata());
-  while (notes && notes->Contains("ARROW:schema")) require_ok(notes->Delete("ARROW:schema"));
-  return footer;
-}
-
-/// How many rows are decoded at a time.
-std::int64_t batch_rows(const parquet::RowGroupMetaData& group, const std::vector<int>& leaves) {
-  constexpr double kMostRows = 4096;      // stay in the processor's cache
-  constexpr double kMostBytes = 4 << 20;  // for rows with images or documents
-  double bytes = 1;
-  for (const int leaf : leaves) bytes += std::abs(static_cast<double>(group.ColumnChunk(leaf)->total_uncompressed_size()));
-  return static_cast<std::int64_t>(std::clamp(kMostBytes * static_cast<double>(group.num_rows()) / bytes, 1.0, kMostRows));
-}
-
-/// Decodes the selected columns of one row group at a time into Arrow arrays.
-class GroupDecoder {
- public:
-  GroupDecoder(const std::shared_ptr<ArrowInput>& input, const std::shared_ptr<parquet::FileMetaData>& footer,
-               arrow::TimeUnit::type int96) {
-    constexpr std::int64_t kBufferBytes = 64 << 10;  // of each column, besides its page
-    parquet::ReaderProperties pages(arrow::system_memory_pool());
-    pages.enable_buffered_stream();
-    pages.set_buffer_size(kBufferBytes);
-    pages.set_page_checksum_verification(true);
-    parquet::ArrowReaderProperties arrays(/*use_threads=*/false);
-    arrays.set_pre_buffer(false);
-    arrays.set_arrow_extensions_enabled(false);
-    arrays.set_coerce_int96_timestamp_unit(int96);
-    file_ = value_of(parquet::arrow::FileReader::Make(pages.memory_pool(), parquet::ParquetFileReader::Open(input, pages, footer), arrays));
-  }
-
-  const parquet::arrow::SchemaManifest& manifest() const { return file_->manifest(); }
-  void open(int group, const std::vector<int>& leaves) {
-    file_->set_batch_size(batch_rows(*file_->parquet_reader()->metadata()->RowGroup(group), leaves));
-    batches_ = value_of(file_->GetRecordBatchReader({group}, leaves));
-  }
-  std::shared_ptr<arrow::Array> next() {
-    const auto batch = value_of(batches_->Next());
-    if (!batch || batch->num_rows() == 0) throw parquet::ParquetException("a row group has fewer rows than the footer says");
-    require_ok(batch->Validate());
-    return value_of(batch->ToStructArray());
-  }
-
- private:
-  std::unique_ptr<parquet::arrow::FileReader> file_;
-  std::unique_ptr<arrow::RecordBatchReader> batches_;
-};
-
-ParquetInput::Range range_of(const parquet::ColumnChunkMetaData& chunk, std::uint64_t file_bytes) {
-  constexpr std::uint64_t kPaddingBytes = 100;  // old writers left a page's header out of the size, so libparquet reads beyond it
-  if (!chunk.file_path().empty()) throw PermanentFailure("it has its columns in other files, which is not supported");
-  std::uint64_t offset = chunk.data_page_offset();
-  if (chunk.has_dictionary_page() && chunk.dictionary_page_offset() > 0)
-    offset = std::min<std::uint64_t>(offset, chunk.dictionary_page_offset());
-  const std::uint64_t bytes = chunk.total_compressed_size();
-  if (offset > file_bytes || bytes > file_bytes - offset) throw parquet::ParquetException("a column lies beyond the end of the file");
-  return {offset, std::min(bytes + kPaddingBytes, file_bytes - offset)};
+std::shared_ptr<arrow::Array> next_array(arrow::RecordBatchReader& batches) {
+  const auto batch = checked(batches.Next());
+  if (!batch || batch->num_rows() == 0) throw parquet::ParquetException("a row group has fewer rows than the footer says");
+  require_ok(batch->Validate());
+  return checked(batch->ToStructArray());
 }
 
 }  // namespace
 
-std::unique_ptr<ParquetInput> parquet_in_memory(std::string bytes) { return std::make_unique<BytesInput>(std::move(bytes)); }
-
-struct ParquetReader::Decoders {
-  std::shared_ptr<parquet::FileMetaData> footer;  // owned with the decoders
-  GroupDecoder values;
-  std::optional<GroupDecoder> nanos = {};  // see ReadArrays
-  FileMatch match = {};
+struct ParquetRows::Decoders {
+  FileMatch match;
+  std::unique_ptr<arrow::RecordBatchReader> values = {};
+  std::unique_ptr<arrow::RecordBatchReader> nanos = {};  // see ReadArrays
   ReadArrays batch = {};
 };
 
-ParquetReader::ParquetReader(Start start) : start_(std::move(start)), position_(start_.from) {}
-ParquetReader::~ParquetReader() = default;
+ParquetRows::ParquetRows(ParquetFile& file, ParquetField wanted)
+    : file_(file),
+      wanted_(std::move(wanted)),
+      decoders_(std::make_unique<Decoders>(Decoders{match_columns(wanted_, file.library().values->manifest())})) {}
 
-std::optional<ParquetColumn> ParquetReader::read(std::size_t most) {
-  const auto refusal = [&](std::string why) {
-    std::ranges::replace(why, '\n', ' ');
-    const std::string where = position_.rows == 0 ? "" : " after row " + std::to_string(position_.rows);
-    return PermanentFailure("cannot read " + start_.name + where + ": " + why);
-  };
-  try {
-    return next_rows(static_cast<std::int64_t>(most));
-  } catch (const PermanentFailure& failure) {
-    throw refusal(failure.what());
-  } catch (const Failure&) {
-    throw;
-  } catch (const std::exception& error) {
-    throw refusal(std::string("it is corrupt, or has a feature that is not supported: ") + error.what());
+ParquetRows::~ParquetRows() = default;
+
+ParquetColumn ParquetRows::read(std::int64_t first, std::int64_t most) {
+  auto& [match, values, nanos, batch] = *decoders_;
+  if (group_ != file_.group()) {
+    group_ = file_.group();
+    decoded_end_ = 0;
+    const auto open = [&](parquet::arrow::FileReader& reader) {
+      reader.set_batch_size(file_.batch_rows());
+      return checked(reader.GetRecordBatchReader({group_}, decoders_->match.leaves));
+    };
+    values = open(*file_.library().values);
+    if (match.needs_int96_nanos) nanos = open(*file_.library().nanos);
   }
-}
-
-std::vector<std::string> ParquetReader::take_missing() {
-  return decoders_ ? std::exchange(decoders_->match.missing, {}) : std::vector<std::string>();
-}
-
-std::optional<std::string> ParquetReader::read_tail(std::uint64_t bytes) {
-  const std::uint64_t fetched = std::min(size_, std::max(bytes, kTailRequestBytes));
-  if (!start_.input->fetch({{size_ - fetched, fetched}})) return std::nullopt;
-  std::string tail(std::min(bytes, size_), '\0');
-  tail.resize(start_.input->read(size_ - tail.size(), tail));
-  return tail;
-}
-
-bool ParquetReader::open_file() {
-  if (!footer_bytes_) {
-    const auto size = start_.input->size();
-    size_ = size.value_or(0);
-    const auto trailer = size ? read_tail(kTrailerBytes) : std::nullopt;
-    if (!trailer) return false;
-    if (trailer->ends_with("PARE")) throw PermanentFailure("it is encrypted, which is not supported");
-    if (trailer->size() < kTrailerBytes || !trailer->ends_with("PAR1"))
-      throw PermanentFailure("it is truncated or not a Parquet file: its " + std::to_string(size_) + " bytes do not end in PAR1");
-    std::memcpy(&footer_bytes_.emplace(0), trailer->data(), sizeof(std::uint32_t));
-    if (*footer_bytes_ + kTrailerBytes > size_) throw parquet::ParquetException("its footer is longer than the file");
-  }
-  const auto tail = read_tail(*footer_bytes_ + kTrailerBytes);
-  if (!tail) return false;
-  const auto hash = static_cast<std::int64_t>(hash_bytes(*tail) >> 16 | 1);  // short, so that sums of positions cannot overflow
-  if (position_.rows > 0 && position_.footer_hash != hash)
-    throw PermanentFailure("it was replaced while it was read; restore it or start over");
-  position_.footer_hash = hash;
-
-  const auto footer = parse_footer(std::string_view(*tail).substr(0, *footer_bytes_));
-  const auto input = std::make_shared<ArrowInput>(*start_.input, size_);
-  decoders_ = std::make_unique<Decoders>(Decoders{footer, {input, footer, arrow::TimeUnit::MICRO}});
-  decoders_->match = match_columns(start_.wanted, decoders_->values.manifest());
-  if (decoders_->match.needs_int96_nanos) decoders_->nanos.emplace(input, footer, arrow::TimeUnit::NANO);
-  return true;
-}
-
-/// Opens the row group that has the next row.
-bool ParquetReader::open_group() {
-  constexpr std::int64_t kMostRows = std::int64_t{1} << 32;  // of a group
-  for (; next_group_ < decoders_->footer->num_row_groups(); ++next_group_) {
-    const auto group = decoders_->footer->RowGroup(next_group_);
-    if (group->num_rows() < 0 || group->num_rows() > kMostRows) throw parquet::ParquetException("a row group has an impossible size");
-    if (group_end_ + group->num_rows() <= position_.rows) {
-      group_end_ += group->num_rows();
-      continue;
-    }
-    const std::vector<int>& leaves = decoders_->match.leaves;
-    std::vector<ParquetInput::Range> ranges(leaves.size());
-    std::ranges::transform(leaves, ranges.begin(), [&](int leaf) { return range_of(*group->ColumnChunk(leaf), size_); });
-    if (!start_.input->fetch(ranges)) return false;
-    decoders_->values.open(next_group_, leaves);
-    if (decoders_->nanos) decoders_->nanos->open(next_group_, leaves);
-    group_begin_ = decoded_end_ = std::exchange(group_end_, group_end_ + group->num_rows());
-    ++next_group_;
-    return true;
-  }
-  has_ended_ = true;
-  return false;
-}
-
-std::optional<ParquetColumn> ParquetReader::next_rows(std::int64_t most) {
-  if (!decoders_ && !open_file()) return std::nullopt;
-  if (position_.rows >= group_end_ && !open_group()) return std::nullopt;
-  ReadArrays& batch = decoders_->batch;
-  while (decoded_end_ <= position_.rows) {
-    batch = {decoders_->values.next(), decoders_->nanos ? decoders_->nanos->next() : nullptr};
+  while (decoded_end_ <= first) {
+    batch = {next_array(*values), nanos ? next_array(*nanos) : nullptr};
     decoded_end_ += batch.values->length();
   }
-  const std::int64_t first = batch.values->length() - (decoded_end_ - position_.rows);
-  ParquetColumn rows =
-      to_column(decoders_->match.root, {batch.values->Slice(first, most), batch.nanos ? batch.nanos->Slice(first, most) : nullptr});
-  position_.rows += std::ssize(rows);
-  return rows;
+  const std::int64_t offset = batch.values->length() - (decoded_end_ - first);
+  return to_column(match.root, {batch.values->Slice(offset, most), batch.nanos ? batch.nanos->Slice(offset, most) : nullptr});
+}
+
+std::optional<ParquetColumn> ParquetReader::read(std::size_t most) {
+  try {
+    if (!file_.find_group() || !file_.fetch_group()) return std::nullopt;
+    if (!rows_) rows_.emplace(file_, file_.wanted());
+    ParquetColumn rows = rows_->read(file_.rows_into_group(), std::min(static_cast<std::int64_t>(most), file_.rows_left_in_group()));
+    file_.advance(std::ssize(rows));
+    return rows;
+  } catch (const std::exception&) {
+    file_.rethrow_with_name();
+  }
 }
 
 }  // namespace weir

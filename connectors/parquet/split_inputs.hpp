@@ -3,7 +3,7 @@
 #pragma once
 
 #include <weir/objects/object_source.hpp>
-#include <weir/parquet/parquet_reader.hpp>
+#include <weir/parquet/parquet_file.hpp>
 
 namespace weir {
 

@@ -8,7 +8,7 @@ namespace {
 
 class ParquetRecords final : public UntypedReader {
  public:
-  explicit ParquetRecords(std::unique_ptr<ParquetSplit> split) : split_(std::move(split)) {}
+  explicit ParquetRecords(std::unique_ptr<ParquetSplit<ParquetReader>> split) : split_(std::move(split)) {}
 
   ReadResult read(AnyBatch& batch, const ValueType& type, void* records, std::size_t max_records) override {
     return split_->read(max_records, [&](const ParquetColumn& rows) {
@@ -33,38 +33,19 @@ class ParquetRecords final : public UntypedReader {
     }
   }
 
-  const std::unique_ptr<ParquetSplit> split_;
+  const std::unique_ptr<ParquetSplit<ParquetReader>> split_;
 };
 
 }  // namespace
 
-ParquetSplit::ParquetSplit(ParquetReader::Start start, std::shared_ptr<Task> task, OperatorContext& context)
-    : name_(start.name), task_(std::move(task)), context_(context) {
-  const auto parked = task_->parked.extract(name_);
-  const bool goes_on = parked && parked.mapped()->position() == start.from;
-  reader_ = goes_on ? std::move(parked.mapped()) : std::make_unique<ParquetReader>(std::move(start));
-}
-
-ParquetSplit::~ParquetSplit() {
-  constexpr std::int64_t kFewRows = 4096;   // a new reader decodes as many anyway
-  constexpr std::size_t kMostParked = 128;  // each has an open file, and a page of each column
-  if (!reader_->has_ended() && reader_->rows_into_group() > kFewRows && task_->parked.size() < kMostParked)
-    task_->parked[name_] = std::move(reader_);
-}
-
-ReadResult ParquetSplit::read(std::size_t most, const std::function<void(const ParquetColumn&)>& take) {
-  constexpr Duration kLookAgain{200};  // at a file that is being written; an object's bytes wake the task
-  const std::optional<ParquetColumn> rows = reader_->read(most);
-  for (const std::string& column : reader_->take_missing()) {
-    if (task_->missing.insert(column).second)
-      warn(context_.name(), name_ + " has no column '" + column + "'; it is NULL in all files that lack it");
+void warn_of_missing_columns(ParquetFile& file, std::set<std::string>& warned, OperatorContext& context) {
+  for (const std::string& column : file.take_missing()) {
+    if (warned.insert(column).second)
+      warn(context.name(), file.name() + " has no column '" + column + "'; it is NULL in all files that lack it");
   }
-  if (!rows) return reader_->has_ended() ? ReadResult::end() : ReadResult::cannot_read(kLookAgain);
-  take(*rows);
-  return ReadResult::more();
 }
 
-std::unique_ptr<UntypedReader> parquet_records(std::unique_ptr<ParquetSplit> split) {
+std::unique_ptr<UntypedReader> parquet_records(std::unique_ptr<ParquetSplit<ParquetReader>> split) {
   return std::make_unique<ParquetRecords>(std::move(split));
 }
 

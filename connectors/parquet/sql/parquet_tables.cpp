@@ -5,6 +5,7 @@
 #include <weir/objects_tables/table_store.hpp>
 #include <weir/parquet/sink_parts.hpp>
 #include <weir/parquet/split_rows.hpp>
+#include <weir/parquet_tables/footer_estimates.hpp>
 #include <weir/parquet_tables/parquet_options.hpp>
 #include <weir/parquet_tables/vector_columns.hpp>
 #include <weir/tables/file_lines.hpp>
@@ -59,7 +60,7 @@ struct ParquetScan {
 
 class ParquetBatches final : public AnySplitReader {
  public:
-  ParquetBatches(std::unique_ptr<ParquetSplit> split, const ParquetScan& scan, const ScannedFile& file)
+  ParquetBatches(std::unique_ptr<ParquetSplit<ParquetReader>> split, const ParquetScan& scan, const ScannedFile& file)
       : split_(std::move(split)), scan_(scan), constants_(scan.files.constants(file)) {}
 
   ReadResult read_any(AnyBatch& batch, std::size_t max_records) override {
@@ -74,7 +75,7 @@ class ParquetBatches final : public AnySplitReader {
   SplitPosition position() const override { return split_->position(); }
 
  private:
-  const std::unique_ptr<ParquetSplit> split_;
+  const std::unique_ptr<ParquetSplit<ParquetReader>> split_;
   const ParquetScan& scan_;
   std::vector<FileConstant> constants_;
 };
@@ -131,6 +132,10 @@ class ParquetConnector final : public TableConnector {
     SourceProperties found = FileTable(table, nullptr).properties(is_elsewhere(table.options) ? object_metadata() : FileScan::metadata());
     found.columnar = true;
     return found;
+  }
+
+  std::shared_ptr<const TableStatistics> statistics(const TableSpec& table) const override {
+    return is_elsewhere(table.options) ? nullptr : estimate_from_footers(table);
   }
 
   GraphNode source(const TableSpec& table, const ReadPlan& plan) const override {
