@@ -7,6 +7,7 @@
 #include <weir/base/mapped.hpp>
 #include <weir/dataflow/log_splits.hpp>
 #include <weir/dataflow/ordered_splits.hpp>
+#include <weir/dataflow/pruned_splits.hpp>
 #include <weir/operators/lost_logs.hpp>
 #include <weir/operators/split_files.hpp>
 #include <weir/operators/split_names.hpp>
@@ -80,6 +81,9 @@ void TaskSplits::open(OperatorContext& context) {
   if (LogSplits* log = log_of(source_)) {
     log->begin(context, mapped(records_of(known_), &SplitRecord::split));
     for (auto& [id, split] : known_) split.record.ended = split.record.ended && !log->goes_on(split.record.split);
+  }
+  if (const auto* pruned = dynamic_cast<const PrunedSplits*>(&source_)) {
+    for (auto& [id, split] : known_) split.record.ended = split.record.ended || pruned->is_pruned(split.record.split);
   }
   if (followed_ && context.task() == 0) warn_of_empty_logs(records_of(known_), context.name(), *followed_);
   look();

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include <weir/dataflow/ordered_splits.hpp>
+#include <weir/dataflow/pruned_splits.hpp>
 #include <weir/objects/object_sink.hpp>
 #include <weir/objects_tables/table_store.hpp>
 #include <weir/tables/file_lines.hpp>
@@ -14,7 +15,7 @@
 namespace weir::rows {
 namespace {
 
-class TableObjects final : public AnySource, public ObjectSplits, public OrderedSplits {
+class TableObjects final : public AnySource, public ObjectSplits, public OrderedSplits, public PrunedSplits {
  public:
   explicit TableObjects(FileScan scan)
       : ObjectSplits(object_reading_of(scan.table(), scan.table().format().facts().bad_rows)), scan_(std::move(scan)) {}
@@ -23,6 +24,7 @@ class TableObjects final : public AnySource, public ObjectSplits, public Ordered
   std::optional<Duration> rediscover() const override { return reading().look_every; }
   std::size_t concurrent_splits() const override { return in_order_ ? 1 : reading().side_by_side; }
   bool reads_in_order() const override { return in_order_; }
+  bool is_pruned(const std::string& split) const override { return scan_.is_pruned(split); }
   SplitLag split_lag_at(const std::string& split, const SplitPosition& at) const override { return unread_bytes(split, at); }
   const RecordType& any_type() const override { return *scan_.plan().type; }
 

@@ -2,12 +2,14 @@
 // those of the other formats.
 #include <algorithm>
 
+#include <weir/dataflow/pruned_splits.hpp>
 #include <weir/objects_tables/table_store.hpp>
 #include <weir/parquet/sink_parts.hpp>
 #include <weir/parquet/split_rows.hpp>
 #include <weir/parquet_tables/footer_estimates.hpp>
 #include <weir/parquet_tables/parquet_options.hpp>
 #include <weir/parquet_tables/vector_columns.hpp>
+#include <weir/parquet_tables/vector_reader.hpp>
 #include <weir/tables/file_lines.hpp>
 #include <weir/tables/local_table.hpp>
 #include <weir/tables/table_modules.hpp>
@@ -35,13 +37,13 @@ DataType pruned(DataType row, const std::vector<FieldPath>& paths) {
 struct ParquetScan {
   ParquetScan(const TableSpec& table, const ReadPlan& plan)
       : files(FileTable(table, nullptr), plan),
-        row(pruned(DataType::row(files.reading().fields), files.reading().columns)),
-        schema(parquet_schema(row.fields)),
-        paths(files.reading().columns),
-        zone(int96_zone(table)) {
+        reading{
+            pruned(DataType::row(files.reading().fields), files.reading().columns).fields, int96_zone(table), {}, plan.rows_per_second > 0},
+        schema(parquet_schema(reading.fields)),
+        paths(files.reading().columns) {
     for (FieldPath& path : paths) {
       const Fields* all = &files.reading().fields;
-      const Fields* kept = &row.fields;
+      const Fields* kept = &reading.fields;
       for (std::uint32_t& step : path) {
         const Field& field = (*all)[step];
         step = std::ranges::find(*kept, field.name, &Field::name) - kept->begin();
@@ -49,42 +51,76 @@ struct ParquetScan {
         kept = &(*kept)[step].type.fields;
       }
     }
+    if (plan.filters) add_filters(*plan.filters);
+  }
+
+  /// Keeps the filters on the top-level columns of the files.
+  void add_filters(const ScanFilters& filters) {
+    constexpr std::uint32_t kNoField = UINT32_MAX;
+    ColumnList fields;  // for each column of the plan
+    for (auto stored = paths.begin(); const FieldPath& column : files.plan().columns) {
+      const FieldPath* const path = index_among(files.table().stored(), column.front()) ? &*stored++ : nullptr;
+      fields.push_back(path != nullptr && path->size() == 1 ? path->front() : kNoField);
+    }
+    const auto is_field = [&](std::uint32_t column) { return fields[column] != kNoField; };
+    for (const Expression& conjunct : filters.conjuncts) {
+      if (std::ranges::all_of(columns_of(conjunct), is_field)) reading.filters.conjuncts.push_back(renumber(conjunct, fields));
+    }
+    for (const auto& [column, filter] : filters.runtime_filters) {
+      if (is_field(column)) reading.filters.runtime_filters.push_back({fields[column], filter});
+    }
   }
 
   FileScan files;
-  DataType row;
+  VectorReader::Plan reading;
   ParquetField schema;
-  std::vector<FieldPath> paths;  // into `row`
-  TimeZone zone;
+  std::vector<FieldPath> paths;  // into the fields of `reading`
 };
+
+/// Returns true if a complete runtime filter rejects the value of a partition column.
+bool is_rejected(const FileConstant& constant, const ReadPlan& plan) {
+  return plan.filters && std::ranges::any_of(plan.filters->runtime_filters, [&](const ColumnFilter& filter) {
+           const RuntimeFilter::Keys keys = filter.column == constant.place ? filter.filter->keys().value_or(nullptr) : nullptr;
+           RowNumbers rows{0};
+           if (keys) keys->select(share(constant.value.repeated(plan.type->fields()[constant.place].type, 1)), rows);
+           return rows.empty();
+         });
+}
 
 class ParquetBatches final : public AnySplitReader {
  public:
-  ParquetBatches(std::unique_ptr<ParquetSplit<ParquetReader>> split, const ParquetScan& scan, const ScannedFile& file)
-      : split_(std::move(split)), scan_(scan), constants_(scan.files.constants(file)) {}
+  ParquetBatches(std::unique_ptr<ParquetSplit<VectorReader>> split, const ParquetScan& scan, const ScannedFile& file)
+      : split_(std::move(split)),
+        scan_(scan),
+        constants_(scan.files.constants(file)),
+        is_rejected_(
+            std::ranges::any_of(constants_, [&](const FileConstant& constant) { return is_rejected(constant, scan.files.plan()); })) {}
 
   ReadResult read_any(AnyBatch& batch, std::size_t max_records) override {
-    return split_->read(max_records, [&](const ParquetColumn& read) {
-      const Vector rows = from_parquet(read, scan_.row, scan_.zone);
+    if (is_rejected_) return ReadResult::end();
+    return split_->read(max_records, [&](const VectorReader::Rows& rows) {
+      if (rows.size == 0) return;
       Vectors columns;
-      for (const FieldPath& path : scan_.paths) columns.push_back(field_at(rows.children()[path.front()], path));
-      for (FileConstant& constant : constants_) constant.insert_into(columns, *rows_of(batch).row_type, read.size());
-      fill_batch(batch, std::move(columns), read.size());
+      columns.reserve(scan_.paths.size() + constants_.size());
+      for (const FieldPath& path : scan_.paths) columns.push_back(field_at(rows.fields[path.front()], path));
+      for (FileConstant& constant : constants_) constant.insert_into(columns, *rows_of(batch).row_type, rows.size);
+      fill_batch(batch, std::move(columns), rows.size);
     });
   }
   SplitPosition position() const override { return split_->position(); }
 
  private:
-  const std::unique_ptr<ParquetSplit<ParquetReader>> split_;
+  const std::unique_ptr<ParquetSplit<VectorReader>> split_;
   const ParquetScan& scan_;
   std::vector<FileConstant> constants_;
+  const bool is_rejected_;
 };
 
 template <class Place>
-class ParquetTableSource final : public ParquetSource<AnySource, Place> {
+class ParquetTableSource final : public ParquetSource<AnySource, Place, VectorReader>, public PrunedSplits {
  public:
   ParquetTableSource(typename Place::Options options, const ParquetScan& scan)
-      : ParquetSource<AnySource, Place>(std::move(options), scan.schema), scan_(scan) {}
+      : ParquetSource<AnySource, Place, VectorReader>(std::move(options), scan.schema), scan_(scan) {}
 
   std::vector<std::string> discover() override {
     std::vector<std::string> names = this->found();
@@ -96,10 +132,11 @@ class ParquetTableSource final : public ParquetSource<AnySource, Place> {
       return scanned_objects(scan_.files, this->reading(), std::move(names));
     }
   }
+  bool is_pruned(const std::string& split) const override { return scan_.files.is_pruned(Place::kIsLocal ? absolute_name(split) : split); }
   const RecordType& any_type() const override { return *scan_.files.plan().type; }
   std::unique_ptr<AnySplitReader> open_any(const std::string& split, const SplitPosition& from, OperatorContext& context) override {
     const ScannedFile file = Place::kIsLocal ? scanned_file(split) : ScannedFile{split, split};
-    auto batches = std::make_unique<ParquetBatches>(this->open_split(split, from, context), scan_, file);
+    auto batches = std::make_unique<ParquetBatches>(this->open_split(split, from, context, scan_.reading), scan_, file);
     return table_reader(std::move(batches), scan_.files.plan().rows_per_second, context);
   }
 

@@ -4,6 +4,8 @@
 #include <utility>
 
 #include <weir/connectors/warning.hpp>
+#include <weir/rows/evaluator.hpp>
+#include <weir/tables/scan_filters.hpp>
 #include <weir/tables/table_nodes.hpp>
 
 namespace weir::rows {
@@ -86,11 +88,29 @@ bool FileScan::reads(const std::string& path, std::string_view below) const {
   if (is_hidden_path(below)) return false;
   const auto partition = table_.partition_of(std::string_view(path).substr(0, path.rfind('/')));
   if (!partition) warn_of_stray_file(path);
-  return partition && std::ranges::all_of(plan_.restrictions, [&](const Restriction& restriction) {
-           const auto key = index_among(table_.spec().partition_keys, restriction.column.front());
-           return !key ||
-                  std::ranges::any_of(restriction.values, [&](const Datum& value) { return compare(value, (*partition)[*key]) == 0; });
-         });
+  return partition && may_pass(*partition);
+}
+
+bool FileScan::is_pruned(std::string_view path) const {
+  const auto partition = table_.partition_of(path.substr(0, path.rfind('/')));
+  return partition && !may_pass(*partition);
+}
+
+bool FileScan::may_pass(const std::vector<Datum>& partition) const {
+  if (partition.empty() || !plan_.filters || plan_.filters->conjuncts.empty()) return true;
+  Vectors columns(plan_.columns.size());
+  for (std::size_t place = 0; place < columns.size(); ++place) {
+    const auto key = index_among(table_.spec().partition_keys, plan_.columns[place].front());
+    if (key) columns[place] = share(partition[*key].repeated(plan_.type->fields()[place].type, 1));
+  }
+  return std::ranges::all_of(plan_.filters->conjuncts, [&](const Expression& conjunct) {
+    if (std::ranges::any_of(columns_of(conjunct), [&](std::uint32_t place) { return !columns[place]; })) return true;
+    try {
+      return !Evaluator(conjunct, {}).filter(columns, 1).empty();
+    } catch (const PermanentFailure&) {
+      return true;  // the query fails only if a row of the partition reaches this conjunct
+    }
+  });
 }
 
 void FileScan::warn_of_stray_file(const std::string& path) const {

@@ -50,9 +50,12 @@ class FileScan {
   /// Whether a file belongs to the table, and to a partition that the query needs. `below` is its path below the table's, in which names
   /// that begin with . or _ are hidden, except partitions such as _day=1. Warns of the first file that is in no partition.
   bool reads(const std::string& path, std::string_view below) const;
+  /// Returns true if the query's conditions on partition columns exclude the file.
+  bool is_pruned(std::string_view path) const;
   std::unique_ptr<AnySplitReader> reader(const ScannedFile& file, const OpenRows& open) const;
 
  private:
+  bool may_pass(const std::vector<Datum>& partition) const;
   void warn_of_stray_file(const std::string& path) const;
 
   FileTable table_;

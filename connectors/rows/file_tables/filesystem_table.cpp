@@ -3,6 +3,7 @@
 
 #include <weir/connectors/file_rows.hpp>
 #include <weir/dataflow/ordered_splits.hpp>
+#include <weir/dataflow/pruned_splits.hpp>
 #include <weir/tables/builtin_tables.hpp>
 #include <weir/tables/file_lines.hpp>
 #include <weir/tables/local_table.hpp>
@@ -21,7 +22,7 @@ FileOptions file_options_for(const FileScan& scan) {
           .max_row_bytes = kMaxRowBytes};
 }
 
-class TableFileSource final : public AnySource, public FileRows, public OrderedSplits {
+class TableFileSource final : public AnySource, public FileRows, public OrderedSplits, public PrunedSplits {
  public:
   explicit TableFileSource(FileScan scan) : FileRows(file_options_for(scan)), scan_(std::move(scan)), local_(scan_) {}
 
@@ -41,6 +42,7 @@ class TableFileSource final : public AnySource, public FileRows, public OrderedS
   std::size_t concurrent_splits() const override { return in_order_ ? 1 : options().side_by_side; }
   bool can_pause() const override { return !in_order_; }
   bool reads_in_order() const override { return in_order_; }
+  bool is_pruned(const std::string& split) const override { return scan_.is_pruned(absolute_name(split)); }
   SplitLag split_lag_at(const std::string& split, const SplitPosition& at) const override { return unread_bytes(split, at); }
   const RecordType& any_type() const override { return *scan_.plan().type; }
 

@@ -317,7 +317,26 @@ class Optimiser {
     for (auto& [column, conditions] : arms) {
       if (conditions.size() == readers.size()) common.push_back(rows::any_of(std::move(conditions)));
     }
+    for (const std::uint32_t column : rows::columns_of(static_cast<const Calc&>(*readers.front()).condition())) {
+      const Expression either = any_condition_on(column, readers);
+      if (!either.is_true() && std::ranges::count(common, either) == 0) common.push_back(either);
+    }
     return common;
+  }
+
+  /// Returns the disjunction of what each reader, a Calc, requires of this column alone.
+  static Expression any_condition_on(std::uint32_t column, const std::vector<const Relation*>& readers) {
+    Expressions arms;
+    std::size_t size = 0;
+    for (const Relation* reader : readers) {
+      Expressions own = rows::conjuncts_of(static_cast<const Calc&>(*reader).condition());
+      std::erase_if(own, [&](const Expression& conjunct) { return rows::columns_of(conjunct) != ColumnList{column}; });
+      const Expression arm = rows::all_of(std::move(own));
+      size += arm.size();
+      if (arm.is_true() || size >= Expression::kLargest || arm.depth() >= Expression::kDeepest) return rows::boolean_of(true);
+      if (std::ranges::count(arms, arm) == 0) arms.push_back(arm);
+    }
+    return rows::any_of(std::move(arms));
   }
 
   /// Omits the retraction of an update where a sink needs only the newest row of each key, unless a shared relation would have to be

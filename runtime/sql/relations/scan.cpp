@@ -77,6 +77,15 @@ std::optional<rows::Restriction> restriction_of(const Expression& conjunct, cons
   return restriction;
 }
 
+/// Returns true if a table of files may evaluate the conjunct, in addition to its readers.
+bool is_file_filter(const Expression& conjunct, const ScannedTable& table) {
+  if (table.reading.file_order == rows::FileOrder::NoFiles || !conjunct.is_deterministic()) return false;
+  const ColumnList named = rows::columns_of(conjunct);
+  if (named.empty() || named.back() >= table.paths.size()) return false;
+  const ColumnList& keys = table.table.connected.spec().partition_keys;
+  return table.reading.columnar || std::ranges::all_of(named, [&](std::uint32_t column) { return std::ranges::count(keys, column) > 0; });
+}
+
 rows::RowTypePtr scanned_type(const ScannedTable& table, const ColumnList& numbers) {
   rows::Fields fields = mapped(numbers, [&](std::uint32_t number) { return scanned_field(table, number); });
   const bool append_only = table.reading.changes == RowChanges::Appends;
@@ -259,7 +268,7 @@ RelationPtr Scan::with_pushed_filters(const Expressions& conjuncts) const {
   spec.pushed_filters.clear();
   for (const Expression& conjunct : conjuncts) {
     Expression filter = rows::renumber(conjunct, spec_.columns);
-    if (restriction_of(filter, table())) spec.pushed_filters.push_back(std::move(filter));
+    if (restriction_of(filter, table()) || is_file_filter(filter, table())) spec.pushed_filters.push_back(std::move(filter));
   }
   return spec.pushed_filters.empty() ? nullptr : std::make_shared<Scan>(std::move(spec), location());
 }
@@ -325,12 +334,15 @@ Description Scan::describe() const {
 RowStream Scan::add_source(GraphBuilder& builder, const ColumnList& numbers, bool in_one_task) const {
   const rows::ConnectedTable& connected = table().table.connected;
   rows::ReadPlan plan{.columns = items_at(table().paths, numbers), .type = scanned_type(table(), numbers)};
-  for (const Expression& filter : spec_.pushed_filters) plan.restrictions.push_back(*restriction_of(filter, table()));
   plan.as_upserts = (spec_.as_upserts || normalises()) && connected.reading().changes == RowChanges::Changes;
   plan.rows_per_second = table().rows_per_second;
 
   rows::ScanFilters filters;
   const ColumnList among_read = inverse_mapping(numbers, table().paths.size());
+  for (const Expression& filter : spec_.pushed_filters) {
+    if (auto restriction = restriction_of(filter, table())) plan.restrictions.push_back(*std::move(restriction));
+    if (is_file_filter(filter, table())) filters.conjuncts.push_back(rows::renumber(filter, among_read));
+  }
   if (const auto linked = builder.links().filters_of_scans.find(this); linked != builder.links().filters_of_scans.end()) {
     for (const auto& [column, filter] : linked->second) {
       filters.runtime_filters.push_back({among_read[spec_.columns[column]], filter});

@@ -1,0 +1,161 @@
+#include <weir/parquet/parquet_pages.hpp>
+
+#include <algorithm>
+#include <cstring>
+#include <utility>
+
+#include <arrow/buffer.h>
+#include <arrow/io/interfaces.h>
+#include <parquet/column_page.h>
+#include <parquet/column_reader.h>
+
+#include <weir/parquet/library.hpp>
+
+namespace weir {
+namespace {
+
+/// The bytes of a column chunk. It lends the library one buffer for all pages, and does not read the pages that the library skips.
+class ChunkStream final : public arrow::io::InputStream {
+ public:
+  ChunkStream(ParquetInput& input, ParquetInput::Range range) : input_(input), offset_(range.offset), end_(range.offset + range.bytes) {}
+
+  /// The library skips a page by reading it and dropping the result.
+  void skip_next_read() { skips_ = true; }
+
+  arrow::Status Close() override { return {}; }
+  bool closed() const override { return false; }
+  arrow::Result<std::int64_t> Tell() const override { return static_cast<std::int64_t>(offset_); }
+
+  arrow::Result<std::string_view> Peek(std::int64_t bytes) override {
+    constexpr std::size_t kAheadBytes = 32 << 10;  // the library peeks at 16 KiB for the next header
+    const std::size_t wanted = within_chunk(bytes);
+    if (held_.size() < wanted) {
+      const std::size_t size = std::min(wanted + kAheadBytes, end_ - offset_);
+      std::unique_ptr<char[]> smaller;
+      if (size > capacity_) {
+        capacity_ = size + size / 8;
+        smaller = std::exchange(buffer_, std::make_unique_for_overwrite<char[]>(capacity_));
+      }
+      if (!held_.empty()) std::memmove(buffer_.get(), held_.data(), held_.size());
+      held_ = {buffer_.get(), held_.size() + input_.read(offset_ + held_.size(), {buffer_.get() + held_.size(), size - held_.size()})};
+    }
+    return held_.substr(0, wanted);
+  }
+
+  arrow::Result<std::shared_ptr<arrow::Buffer>> Read(std::int64_t bytes) override {
+    const bool skips = std::exchange(skips_, false);
+    const std::string_view read = skips ? std::string_view() : *Peek(bytes);
+    const std::size_t passed = skips ? within_chunk(bytes) : read.size();
+    offset_ += passed;
+    held_.remove_prefix(std::min(passed, held_.size()));
+    return std::make_shared<arrow::Buffer>(read);
+  }
+
+  arrow::Result<std::int64_t> Read(std::int64_t bytes, void* out) override {
+    const std::shared_ptr<arrow::Buffer> read = *Read(bytes);
+    std::copy_n(read->data(), read->size(), static_cast<std::uint8_t*>(out));
+    return read->size();
+  }
+
+ private:
+  std::size_t within_chunk(std::int64_t bytes) const { return std::min(static_cast<std::uint64_t>(bytes), end_ - offset_); }
+
+  ParquetInput& input_;
+  std::uint64_t offset_;
+  const std::uint64_t end_;
+  std::unique_ptr<char[]> buffer_;
+  std::size_t capacity_ = 0;
+  std::string_view held_;  // the bytes from offset_ on that are in the buffer
+  bool skips_ = false;
+};
+
+std::string_view take_prefix(std::string_view& bytes, std::int64_t size) {
+  if (size < 0 || size > std::ssize(bytes)) throw CorruptPage("a length exceeds its page");
+  const std::string_view prefix = bytes.substr(0, size);
+  bytes.remove_prefix(size);
+  return prefix;
+}
+
+std::string_view take_with_length(std::string_view& bytes) {
+  std::uint32_t size = 0;
+  std::memcpy(&size, take_prefix(bytes, sizeof size).data(), sizeof size);
+  return take_prefix(bytes, size);
+}
+
+/// Moves the levels of a data page out of its values. Returns false for an obsolete encoding.
+bool take_levels(const parquet::Page& stored, const FlatColumn& column, ParquetPage& page) {
+  if (stored.type() == parquet::PageType::DATA_PAGE_V2) {
+    const auto& header = static_cast<const parquet::DataPageV2&>(stored);
+    take_prefix(page.values, header.repetition_levels_byte_length());
+    page.levels = BitRuns(take_prefix(page.values, header.definition_levels_byte_length()), 1);
+  } else if (column.stored.nullable) {
+    if (static_cast<const parquet::DataPageV1&>(stored).definition_level_encoding() != parquet::Encoding::RLE) return false;
+    page.levels = BitRuns(take_with_length(page.values), 1);
+  }
+  return true;
+}
+
+ParquetPage::Kind take_indexes(parquet::Encoding::type encoding, const FlatColumn& column, ParquetPage& page) {
+  using parquet::Encoding;
+  if (column.physical == FlatColumn::Physical::Boolean) {
+    if (encoding != Encoding::PLAIN && encoding != Encoding::RLE) return ParquetPage::Kind::Other;
+    if (encoding == Encoding::PLAIN) page.indexes = BitRuns::of_bits(page.values);
+    else if (!page.values.empty()) page.indexes = BitRuns(take_with_length(page.values), 1);
+    return ParquetPage::Kind::Indexes;
+  }
+  if (encoding == Encoding::PLAIN) return ParquetPage::Kind::Plain;
+  if (encoding != Encoding::RLE_DICTIONARY && encoding != Encoding::PLAIN_DICTIONARY) return ParquetPage::Kind::Other;
+  if (!page.values.empty()) page.indexes = BitRuns(page.values.substr(1), static_cast<unsigned char>(page.values.front()));
+  return ParquetPage::Kind::Indexes;
+}
+
+}  // namespace
+
+struct ParquetPages::Reader {
+  std::shared_ptr<ChunkStream> stream;  // owned with `pages`
+  std::unique_ptr<parquet::PageReader> pages;
+  std::shared_ptr<parquet::Page> page;  // the last one; its buffer may be shared with `pages`
+};
+
+ParquetPages::ParquetPages(ParquetFile& file, std::size_t field) : column_(*file.flat_column(field)), reader_(std::make_unique<Reader>()) {
+  const ParquetFile::Library& library = file.library();
+  const auto chunk = library.flat_chunk(file.group(), field);
+  const bool is_always_compressed =
+      library.footer->writer_version().VersionLt(parquet::ApplicationVersion::PARQUET_CPP_10353_FIXED_VERSION());
+  reader_->stream = std::make_shared<ChunkStream>(library.input, chunk_range(*chunk, library.file_bytes));
+  reader_->pages =
+      parquet::PageReader::Open(reader_->stream, chunk->num_values(), chunk->compression(), page_properties(),
+                                *library.footer->schema()->Column(library.match.root.children[field].leaf), is_always_compressed);
+  reader_->pages->set_data_page_filter([this](const parquet::DataPageStats& page) {
+    if (page.num_values < 0) throw CorruptPage("a page has a negative number of values");
+    next_row_ += page.num_values;
+    if (next_row_ > wanted_row_) return false;
+    reader_->stream->skip_next_read();
+    return true;
+  });
+}
+
+ParquetPages::~ParquetPages() = default;
+
+ParquetPage ParquetPages::next(std::int64_t row) {
+  wanted_row_ = row;
+  reader_->page = reader_->pages->NextPage();
+  if (!reader_->page) throw CorruptPage("a row group has fewer rows than the footer says");
+  const parquet::Page& stored = *reader_->page;
+  ParquetPage page{.values = {reinterpret_cast<const char*>(stored.data()), static_cast<std::size_t>(stored.buffer()->size())}};
+  if (stored.type() == parquet::PageType::DICTIONARY_PAGE) {
+    const auto& header = static_cast<const parquet::DictionaryPage&>(stored);
+    const bool is_plain = header.encoding() == parquet::Encoding::PLAIN || header.encoding() == parquet::Encoding::PLAIN_DICTIONARY;
+    if (is_plain && header.num_values() >= 0 && column_.physical != FlatColumn::Physical::Boolean)
+      page.kind = ParquetPage::Kind::Dictionary;
+    page.size = static_cast<std::size_t>(header.num_values());
+    return page;
+  }
+  const auto& header = static_cast<const parquet::DataPage&>(stored);
+  page.first_row = next_row_ - header.num_values();
+  page.size = static_cast<std::size_t>(header.num_values());
+  if (take_levels(stored, column_, page)) page.kind = take_indexes(header.encoding(), column_, page);
+  return page;
+}
+
+}  // namespace weir
