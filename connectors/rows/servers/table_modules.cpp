@@ -32,7 +32,8 @@ void* module_function(const ConnectorFolder& folder, std::string_view suffix, co
     throw TableError({.option = option},
                      what + " is not installed; install the package weir-sql-" + module + ", which has " + file.string());
   }
-  void* const code = dlopen(file.c_str(), RTLD_NOW | RTLD_LOCAL | RTLD_NODELETE);
+  // A module is linked to bind its own symbols at once. Its libraries may bind theirs on first use, which saves milliseconds.
+  void* const code = dlopen(file.c_str(), RTLD_LAZY | RTLD_LOCAL | RTLD_NODELETE);
   void* const function = code == nullptr ? nullptr : dlsym(code, ("weir_" + std::string(folder.name) + "_").append(suffix).c_str());
   if (function == nullptr) {
     throw TableError({.option = option}, what + " cannot be loaded; it needs Debian's " + std::string(folder.packages) +
