@@ -10,6 +10,7 @@
 #include <parquet/column_reader.h>
 
 #include <weir/parquet/library.hpp>
+#include <weir/parquet/snappy_decoder.hpp>
 
 namespace weir {
 namespace {
@@ -82,16 +83,17 @@ std::string_view take_with_length(std::string_view& bytes) {
   return take_prefix(bytes, size);
 }
 
-/// Moves the levels of a data page out of its values. Returns false for an obsolete encoding.
-bool take_levels(const parquet::Page& stored, const FlatColumn& column, ParquetPage& page) {
-  if (stored.type() == parquet::PageType::DATA_PAGE_V2) {
-    const auto& header = static_cast<const parquet::DataPageV2&>(stored);
-    take_prefix(page.values, header.repetition_levels_byte_length());
-    page.levels = BitRuns(take_prefix(page.values, header.definition_levels_byte_length()), 1);
-  } else if (column.stored.nullable) {
-    if (static_cast<const parquet::DataPageV1&>(stored).definition_level_encoding() != parquet::Encoding::RLE) return false;
-    page.levels = BitRuns(take_with_length(page.values), 1);
-  }
+/// Moves the levels out of the values. They are never compressed.
+void take_v2_levels(const parquet::DataPageV2& header, ParquetPage& page) {
+  take_prefix(page.values, header.repetition_levels_byte_length());
+  page.levels = BitRuns(take_prefix(page.values, header.definition_levels_byte_length()), 1);
+}
+
+/// Returns false for an obsolete encoding.
+bool take_v1_levels(const parquet::DataPageV1& header, const FlatColumn& column, ParquetPage& page) {
+  if (!column.stored.nullable) return true;
+  if (header.definition_level_encoding() != parquet::Encoding::RLE) return false;
+  page.levels = BitRuns(take_with_length(page.values), 1);
   return true;
 }
 
@@ -115,6 +117,7 @@ struct ParquetPages::Reader {
   std::shared_ptr<ChunkStream> stream;  // owned with `pages`
   std::unique_ptr<parquet::PageReader> pages;
   std::shared_ptr<parquet::Page> page;  // the last one; its buffer may be shared with `pages`
+  std::optional<SnappyDecoder> snappy;  // if set, `pages` does not decompress
 };
 
 ParquetPages::ParquetPages(ParquetFile& file, std::size_t field) : column_(*file.flat_column(field)), reader_(std::make_unique<Reader>()) {
@@ -122,9 +125,11 @@ ParquetPages::ParquetPages(ParquetFile& file, std::size_t field) : column_(*file
   const auto chunk = library.flat_chunk(file.group(), field);
   const bool is_always_compressed =
       library.footer->writer_version().VersionLt(parquet::ApplicationVersion::PARQUET_CPP_10353_FIXED_VERSION());
+  if (chunk->compression() == parquet::Compression::SNAPPY) reader_->snappy.emplace();
+  const auto codec = reader_->snappy ? parquet::Compression::UNCOMPRESSED : chunk->compression();
   reader_->stream = std::make_shared<ChunkStream>(library.input, chunk_range(*chunk, library.file_bytes));
   reader_->pages =
-      parquet::PageReader::Open(reader_->stream, chunk->num_values(), chunk->compression(), page_properties(),
+      parquet::PageReader::Open(reader_->stream, chunk->num_values(), codec, page_properties(),
                                 *library.footer->schema()->Column(library.match.root.children[field].leaf), is_always_compressed);
   reader_->pages->set_data_page_filter([this](const parquet::DataPageStats& page) {
     if (page.num_values < 0) throw CorruptPage("a page has a negative number of values");
@@ -143,6 +148,9 @@ ParquetPage ParquetPages::next(std::int64_t row) {
   if (!reader_->page) throw CorruptPage("a row group has fewer rows than the footer says");
   const parquet::Page& stored = *reader_->page;
   ParquetPage page{.values = {reinterpret_cast<const char*>(stored.data()), static_cast<std::size_t>(stored.buffer()->size())}};
+  const auto* const v2 = stored.type() == parquet::PageType::DATA_PAGE_V2 ? static_cast<const parquet::DataPageV2*>(&stored) : nullptr;
+  if (v2 != nullptr) take_v2_levels(*v2, page);
+  if (reader_->snappy && (v2 == nullptr || v2->is_compressed())) page.values = reader_->snappy->decompress(page.values);
   if (stored.type() == parquet::PageType::DICTIONARY_PAGE) {
     const auto& header = static_cast<const parquet::DictionaryPage&>(stored);
     const bool is_plain = header.encoding() == parquet::Encoding::PLAIN || header.encoding() == parquet::Encoding::PLAIN_DICTIONARY;
@@ -154,7 +162,8 @@ ParquetPage ParquetPages::next(std::int64_t row) {
   const auto& header = static_cast<const parquet::DataPage&>(stored);
   page.first_row = next_row_ - header.num_values();
   page.size = static_cast<std::size_t>(header.num_values());
-  if (take_levels(stored, column_, page)) page.kind = take_indexes(header.encoding(), column_, page);
+  if (v2 != nullptr || take_v1_levels(static_cast<const parquet::DataPageV1&>(stored), column_, page))
+    page.kind = take_indexes(header.encoding(), column_, page);
   return page;
 }
 
