@@ -15,6 +15,7 @@
 #include <weir/sql/changelog_metadata.hpp>
 #include <weir/sql/filter_pushdown.hpp>
 #include <weir/sql/hash_aggregation.hpp>
+#include <weir/sql/join_ordering.hpp>
 #include <weir/sql/over_window.hpp>
 #include <weir/sql/sink.hpp>
 #include <weir/sql/updating_windows.hpp>
@@ -141,12 +142,13 @@ class Optimiser {
  public:
   explicit Optimiser(LogicalPlan plan) : plan_(std::move(plan)) {}
 
-  LogicalPlan run() && {
+  LogicalPlan run(JoinOrdering& ordering) && {
     share_equals();
     merge_calcs();
     share_equals();
     push_filters(plan_);
     merge_calcs();
+    if (order_joins(plan_, ordering)) tidy_ordered_joins();
     if (plan_.batch_operators) use_batch_operators();
     prune_columns();
     merge_calcs();
@@ -218,6 +220,12 @@ class Optimiser {
     }
     auto made = std::make_shared<Calc>(input, std::move(spec), calc.location());
     return passes_all(*made) ? input : made;
+  }
+
+  /// A streaming plan's filters stay where they are, so that the order of one statement's joins does not change the state of another.
+  void tidy_ordered_joins() {
+    if (plan_.batch_operators) push_filters(plan_);
+    merge_calcs();
   }
 
   void use_batch_operators() {
@@ -319,7 +327,26 @@ class Optimiser {
     for (auto& [column, conditions] : arms) {
       if (conditions.size() == readers.size()) common.push_back(rows::any_of(std::move(conditions)));
     }
+    for (const std::uint32_t column : rows::columns_of(static_cast<const Calc&>(*readers.front()).condition())) {
+      const Expression either = any_condition_on(column, readers);
+      if (!either.is_true() && std::ranges::count(common, either) == 0) common.push_back(either);
+    }
     return common;
+  }
+
+  /// Returns the disjunction of what each reader, a Calc, requires of this column alone.
+  static Expression any_condition_on(std::uint32_t column, const std::vector<const Relation*>& readers) {
+    Expressions arms;
+    std::size_t size = 0;
+    for (const Relation* reader : readers) {
+      Expressions own = rows::conjuncts_of(static_cast<const Calc&>(*reader).condition());
+      std::erase_if(own, [&](const Expression& conjunct) { return rows::columns_of(conjunct) != ColumnList{column}; });
+      const Expression arm = rows::all_of(std::move(own));
+      size += arm.size();
+      if (arm.is_true() || size >= Expression::kLargest || arm.depth() >= Expression::kDeepest) return rows::boolean_of(true);
+      if (std::ranges::count(arms, arm) == 0) arms.push_back(arm);
+    }
+    return rows::any_of(std::move(arms));
   }
 
   /// Omits the retraction of an update where a sink needs only the newest row of each key, unless a shared relation would have to be
@@ -353,7 +380,7 @@ class Optimiser {
 
 }  // namespace
 
-LogicalPlan optimise(LogicalPlan plan) { return Optimiser(std::move(plan)).run(); }
+LogicalPlan optimise(LogicalPlan plan, JoinOrdering& ordering) { return Optimiser(std::move(plan)).run(ordering); }
 
 void claim(Owners& owners, const RelationPtr& relation, const std::string& owner) {
   if (!owners.try_emplace(relation, owner).second) return;
