@@ -5,6 +5,7 @@
 #include <weir/base/operator_warning.hpp>
 #include <weir/state/annotations.hpp>
 #include <weir/state/large_tables.hpp>
+#include <weir/state/overflow_rows.hpp>
 #include <weir/state/stored_time_to_live.hpp>
 
 namespace weir {
@@ -78,7 +79,7 @@ void OperatorState::setting(const std::string& name, std::string value, std::str
 StateOutline OperatorState::outline() const {
   StateOutline outline = declared_;
   for (const auto& [name, table] : tables_) {
-    if (!labels_.contains(name) && !is_annotation(name)) outline.tables[name] = table->row_schema();
+    if (!labels_.contains(name) && !name.starts_with(kOnlyOnDisk) && !is_overflow(name)) outline.tables[name] = table->row_schema();
   }
   return outline;
 }
@@ -127,7 +128,9 @@ void OperatorState::end_round() {
 std::vector<std::string> OperatorState::unclaimed() const {
   std::vector<std::string> names;
   for (const StateChunk& chunk : restored_) {
-    if (!chunk.table.starts_with(kOnlyOnDisk)) names.push_back(chunk.table);
+    if (chunk.table.starts_with(kOnlyOnDisk)) continue;
+    const bool goes_with_owner = is_overflow(chunk.table) && !tables_.contains(owner_of_overflow(chunk.table));
+    names.push_back(goes_with_owner ? owner_of_overflow(chunk.table) : chunk.table);
   }
   std::sort(names.begin(), names.end());
   names.erase(std::unique(names.begin(), names.end()), names.end());

@@ -58,7 +58,6 @@ class MemoryStore final : public KeyValueStore {
   }
 
   void commit() override {
-    WEIR_CHECK(!is_copying_, "a store was changed while it was copied");
     if (all_.use_count() > 1) all_ = std::make_shared<ByteMap>(*all_);
     for (auto& [change, key, value] : std::exchange(waiting_, {})) {
       std::string& stored = (*all_)[key];

@@ -246,11 +246,8 @@ void ColdPages::restore(const StateChunk& chunk, const std::function<void()>& in
   restoring_ = false;
 }
 
-std::unique_ptr<StoreScan> ColdPages::scan(PageId first) { return store_->scan(key_of_page(first), {static_cast<char>(kPagePrefix + 1)}); }
-
-PageId ColdPages::page_at(const StoreScan::Entry& entry) {
-  std::string_view id = entry.key.substr(1);
-  return take_big_endian<PageId>(id);
+std::unique_ptr<StoreScan> ColdPages::scan_rows(const std::string& first) {
+  return store_->scan(std::max(first, key_of_page(0)), {static_cast<char>(kPagePrefix + 1)});
 }
 
 std::size_t ColdPages::held_bytes() const {

@@ -16,11 +16,12 @@
 #include <weir/state/due_index.hpp>
 #include <weir/state/page_codec.hpp>
 #include <weir/state/resident_pages.hpp>
+#include <weir/state/swept_store.hpp>
 #include <weir/state/unpacked_pages.hpp>
 
 namespace weir {
 
-class ColdPages final : public Pager {
+class ColdPages final : public Pager, public SweptStore {
  public:
   static constexpr std::size_t kFlushedPerStep = 8192;  // rows; far more than one batch changes, so that a flush terminates
 
@@ -49,15 +50,13 @@ class ColdPages final : public Pager {
   /// Passes restored rows through the table to the store without reading their pages. No page is resident before or after the call.
   void restore(const StateChunk& chunk, const std::function<void()>& into_table);
 
-  /// Scans the pages in id order, starting at `first`.
-  std::unique_ptr<StoreScan> scan(PageId first);
-  static PageId page_at(const StoreScan::Entry& entry);
+  KeyValueStore& store() const override { return *store_; }
+  std::uint64_t version() const override { return version_; }
+  std::unique_ptr<StoreScan> scan_rows(const std::string& first) override;
+  void add_rows(const StoreScan::Entry& entry, Columns& rows) const override { codec_.add_rows(entry.value, rows); }
 
-  KeyValueStore& store() const { return *store_; }
   std::size_t resident() const { return resident_.size(); }
   std::size_t held_bytes() const;
-  /// Returns the number of commits that have changed the store.
-  std::uint64_t version() const { return version_; }
 
  private:
   using Page = ResidentPages::Page;

@@ -13,14 +13,14 @@ constexpr Duration kCopyTimeout{2};
 
 }  // namespace
 
-ColdSnapshots::ColdSnapshots(ColdPages& pages, const PageCodec& codec, StoreFactory& disk, StoreCopy copy)
-    : pages_(pages), codec_(codec), log_(disk, codec), copy_(std::move(copy)) {}
+ColdSnapshots::ColdSnapshots(SweptStore& rows, const PageCodec& codec, StoreFactory& disk, StoreCopy copy)
+    : rows_(rows), codec_(codec), log_(disk, codec), copy_(std::move(copy)) {}
 
 void ColdSnapshots::continue_chain(std::optional<CopyId> copy) {
   first_base_ = 0;
   if (!copy) return;
   checkpoints_[0].copy = copy_.id = *copy;
-  copied_version_ = pages_.version();
+  copied_version_ = rows_.version();
 }
 
 void ColdSnapshots::break_chain() {
@@ -33,7 +33,7 @@ void ColdSnapshots::log(const StateChunk& chunk) {
   log_.add(chunk);
   if (snapshot_ && snapshot_->is_cut) snapshot_->later_bytes += chunk.block.size_bytes();
   // If checkpoints are rare or keep failing, a full snapshot becomes smaller than the log.
-  if (!snapshot_ && log_.bytes() > kLogSlackBytes && log_.bytes() > 4 * pages_.store().bytes()) break_chain();
+  if (!snapshot_ && log_.bytes() > kLogSlackBytes && log_.bytes() > 4 * rows_.store().bytes()) break_chain();
 }
 
 void ColdSnapshots::begin(const SnapshotTerms& terms) {
@@ -46,7 +46,7 @@ void ColdSnapshots::begin(const SnapshotTerms& terms) {
   while (checkpoints_.size() > 1) checkpoints_.erase(checkpoints_.begin());
   std::vector<CopyId> wanted{copy_.id};
   if (!checkpoints_.empty()) wanted.push_back(checkpoints_.begin()->second.copy.value_or(copy_.id));
-  pages_.store().keep_copies(wanted);
+  rows_.store().keep_copies(wanted);
 }
 
 void ColdSnapshots::at_barrier() {
@@ -55,13 +55,13 @@ void ColdSnapshots::at_barrier() {
   log_.cut(snapshot.terms.checkpoint);
   if (!first_base_) first_base_ = snapshot.terms.checkpoint;
   if (!snapshot.continues) snapshot.sweep_bytes = std::numeric_limits<std::uint64_t>::max();
-  else if (snapshot.terms.sweeps && log_.bytes() > 0) snapshot.sweep_bytes = std::max(log_.bytes(), pages_.store().bytes() / kLongestRound);
-  if (snapshot.sweep_bytes > 0) snapshot.scan = pages_.scan(snapshot.sweep.next);
+  else if (snapshot.terms.sweeps && log_.bytes() > 0) snapshot.sweep_bytes = std::max(log_.bytes(), rows_.store().bytes() / kLongestRound);
+  if (snapshot.sweep_bytes > 0) snapshot.scan = rows_.scan_rows(snapshot.sweep.next);
   // A copy from before a compaction has the same rows, but pins the space that the compaction freed, so it is replaced too.
-  const std::uint64_t bytes = pages_.store().bytes();
+  const std::uint64_t bytes = rows_.store().bytes();
   const bool is_compacted = std::exchange(copied_bytes_, bytes) != bytes;
-  if (std::exchange(copied_version_, pages_.version()) == pages_.version() && !is_compacted) return;
-  copy_.id = pages_.store().begin_copy();
+  if (std::exchange(copied_version_, rows_.version()) == rows_.version() && !is_compacted) return;
+  copy_.id = rows_.store().begin_copy();
   copying_ = true;
 }
 
@@ -69,7 +69,7 @@ void ColdSnapshots::at_barrier() {
 bool ColdSnapshots::is_behind() const { return snapshot_ && snapshot_->later_bytes > snapshot_->written_bytes / 4 + kLogSlackBytes; }
 
 bool ColdSnapshots::await_copy() {
-  if (copying_) copying_ = !pages_.store().await_copy(kCopyTimeout);
+  if (copying_) copying_ = !rows_.store().await_copy(kCopyTimeout);
   return !copying_;
 }
 
@@ -98,11 +98,12 @@ void ColdSnapshots::sweep_some(const ChunkSink& sink) {
   Snapshot& snapshot = *snapshot_;
   StateChunk chunk = codec_.empty_chunk(ChunkKind::Entries);
   bool is_round_complete = false;
-  while (!is_round_complete && chunk.block.size_bytes() < std::min(kSweptChunkBytes, snapshot.sweep_bytes)) {
-    const auto page = snapshot.scan->next();
-    if (page) codec_.add_rows(page->value, chunk.block);
-    snapshot.sweep.next = page ? ColdPages::page_at(*page) + 1 : 0;
-    is_round_complete = snapshot.sweep.next == 0;
+  while (chunk.block.size_bytes() < std::min(kSweptChunkBytes, snapshot.sweep_bytes)) {
+    const auto entry = snapshot.scan->next();
+    is_round_complete = !entry;
+    if (is_round_complete) break;
+    rows_.add_rows(*entry, chunk.block);
+    snapshot.sweep.next.assign(entry->key).push_back('\0');
   }
   snapshot.sweep_bytes -= std::min<std::uint64_t>(snapshot.sweep_bytes, chunk.block.size_bytes());
   snapshot.written_bytes += chunk.block.size_bytes();

@@ -5,7 +5,7 @@
 //             | RoundBegins all rows RoundEnds copy                         otherwise
 //   copy     := a Union chunk that names a copy of the store, for local recovery
 //
-// Borrows the pages and the codec. Single-threaded.
+// Borrows the rows and the codec. Single-threaded.
 #pragma once
 
 #include <map>
@@ -13,15 +13,15 @@
 #include <optional>
 
 #include <weir/state/change_log.hpp>
-#include <weir/state/cold_pages.hpp>
 #include <weir/state/store_copy.hpp>
+#include <weir/state/swept_store.hpp>
 
 namespace weir {
 
 class ColdSnapshots {
  public:
   /// `copy` must be filled in except for its id.
-  ColdSnapshots(ColdPages& pages, const PageCodec& codec, StoreFactory& disk, StoreCopy copy);
+  ColdSnapshots(SweptStore& rows, const PageCodec& codec, StoreFactory& disk, StoreCopy copy);
 
   /// Declares that the store matches the restored checkpoint. `copy` is the local copy that the store was opened from, if any.
   void continue_chain(std::optional<CopyId> copy);
@@ -30,6 +30,8 @@ class ColdSnapshots {
   /// Logs those changes while the store is still empty.
   void log_before_store(const StateChunk& chunk) { log_.add(chunk); }
   void break_chain();
+  /// False if the next snapshot will be a full one, for which log() ignores its chunks.
+  bool is_logging() const { return first_base_.has_value(); }
   /// Logs a chunk that was flushed while the job runs.
   void log(const StateChunk& chunk);
 
@@ -48,7 +50,7 @@ class ColdSnapshots {
   /// The progress of the sweep at a checkpoint.
   struct SweepPosition {
     bool has_begun = false;
-    PageId next = 0;
+    std::string next = {};  // a key of the store
   };
   /// Kept for each checkpoint until a later one completes.
   struct CheckpointInfo {
@@ -70,11 +72,11 @@ class ColdSnapshots {
   void announce(const ChunkSink& sink);
   void sweep_some(const ChunkSink& sink);
 
-  ColdPages& pages_;
+  SweptStore& rows_;
   const PageCodec& codec_;
   ChangeLog log_;
   StoreCopy copy_;                               // the newest copy
-  std::optional<std::uint64_t> copied_version_;  // the version of the pages in that copy
+  std::optional<std::uint64_t> copied_version_;  // the version of the store in that copy
   std::uint64_t copied_bytes_ = 0;               // the store's size at the last barrier
   bool copying_ = false;
   std::optional<std::uint64_t> first_base_;              // the oldest checkpoint that a delta can be based on; empty if there is none

@@ -69,7 +69,7 @@ class KeyValueStore {
     commit();
   }
 
-  /// Starts a copy that outlives the process. Do not commit until await_copy() returns true. If the copy fails, open_copy() returns null.
+  /// Starts a copy of the committed rows that outlives the process. A later commit may wait for it. If it fails, open_copy() returns null.
   virtual CopyId begin_copy() = 0;
   virtual bool await_copy(Duration limit) = 0;
   /// Deletes the copies that this store made or was opened from, except for `wanted`.

@@ -4,43 +4,57 @@
 
 #include <weir/base/operator_warning.hpp>
 #include <weir/base/text.hpp>
+#include <weir/state/overflow_table.hpp>
+#include <weir/state/stored_time_to_live.hpp>
 
 namespace weir {
 
 void LargeTables::note_copies(const StateChunk& chunk) {
-  if (!paged_.empty()) return;  // the chunk belongs to a later restore round
+  if (!on_disk_.empty()) return;  // the chunk belongs to a later restore round
   for (StoreCopy& copy : copies_in(chunk)) copies_.push_back(std::move(copy));
 }
 
 std::unique_ptr<PagedTable> LargeTables::add(const std::string& name, std::unique_ptr<HotTable> table) {
   auto paged = std::make_unique<PagedTable>(name, std::move(table), scope_);
-  if (paged->open_copy(copies_)) recovered_.push_back(name);
-  paged_[name] = paged.get();
+  manage(name, *paged);
   return paged;
 }
 
+std::unique_ptr<OverflowTable> LargeTables::add_overflow(const std::string& name) {
+  const auto declared = in_memory_.find(StoredTimeToLive::name_for(name));
+  const auto* life = declared == in_memory_.end() ? nullptr : dynamic_cast<const StoredTimeToLive*>(declared->second);
+  auto overflow = std::make_unique<OverflowTable>(name, scope_, life);
+  manage(name, *overflow);
+  return overflow;
+}
+
+void LargeTables::manage(const std::string& name, DiskTable& table) {
+  if (table.open_copy(copies_)) recovered_.push_back(name);
+  on_disk_[name] = &table;
+}
+
 void LargeTables::watch(const std::string& name, const Table& table) {
-  if (!paged_.contains(name)) in_memory_[name] = &table;
+  if (!on_disk_.contains(name)) in_memory_[name] = &table;
 }
 
 void LargeTables::end_first_round() {
   copies_.clear();
-  for (const auto& [name, table] : paged_) table->end_first_round();
+  for (const auto& [name, table] : on_disk_) table->end_first_round();
 }
 
 void LargeTables::end_round() {
-  for (const auto& [name, table] : paged_) table->end_round();
+  for (const auto& [name, table] : on_disk_) table->end_round();
 }
 
 void LargeTables::set_terms(const SnapshotTerms& terms) {
-  for (const auto& [name, table] : paged_) table->set_terms(terms);
+  for (const auto& [name, table] : on_disk_) table->set_terms(terms);
 }
 
 Relief LargeTables::relieve() {
   constexpr std::uint32_t kStepsPerCount = 64;
   if (steps_++ % kStepsPerCount == 0) count_fixed();
   Relief most = Relief::None;
-  for (const auto& [name, table] : paged_) most = std::max(most, table->relieve());
+  for (const auto& [name, table] : on_disk_) most = std::max(most, table->relieve());
   return most;
 }
 
@@ -59,21 +73,24 @@ void LargeTables::count_fixed() {
 }
 
 bool LargeTables::is_flushing() const {
-  return std::ranges::any_of(paged_, [](const auto& named) { return named.second->is_flushing(); });
+  return std::ranges::any_of(on_disk_, [](const auto& named) { return named.second->is_flushing(); });
 }
 
 std::string LargeTables::why_full() const {
-  if (std::ranges::none_of(paged_, [](const auto& named) { return named.second->is_on_disk(); })) return {};
+  if (std::ranges::none_of(on_disk_, [](const auto& named) { return named.second->store() != nullptr; })) return {};
   return scope_.disk->stores->why_full();
 }
 
 bool LargeTables::is_stalled() const {
-  return std::ranges::any_of(paged_, [](const auto& named) { return named.second->is_stalled(); });
+  return std::ranges::any_of(on_disk_, [](const auto& named) {
+    const KeyValueStore* const store = named.second->store();
+    return store != nullptr && store->is_stalled();
+  });
 }
 
 std::uint64_t LargeTables::disk_bytes() const {
   std::uint64_t bytes = 0;
-  for (const auto& [name, table] : paged_) bytes += table->disk_bytes();
+  for (const auto& [name, table] : on_disk_) bytes += table->store() != nullptr ? table->store()->bytes() : 0;
   return bytes;
 }
 

@@ -11,6 +11,8 @@
 
 namespace weir {
 
+class OverflowTable;
+
 class LargeTables {
  public:
   explicit LargeTables(StateScope scope) : scope_(std::move(scope)), fixed_(scope_.disk->memory) {}
@@ -19,6 +21,8 @@ class LargeTables {
   void note_copies(const StateChunk& chunk);
   /// The operator's state owns the result.
   std::unique_ptr<PagedTable> add(const std::string& name, std::unique_ptr<HotTable> table);
+  /// The caller must declare the result under this name, after its time to live if it has one.
+  std::unique_ptr<OverflowTable> add_overflow(const std::string& name);
   /// Must be called for every declared table.
   void watch(const std::string& name, const Table& table);
   /// Returns the names of the tables that were opened from a local copy, and so need no chunks of the restored checkpoint.
@@ -36,11 +40,12 @@ class LargeTables {
   std::uint64_t disk_bytes() const;
 
  private:
+  void manage(const std::string& name, DiskTable& table);
   void count_fixed();
 
   StateScope scope_;
   MemoryBudget::Holder fixed_;
-  std::map<std::string, PagedTable*> paged_;
+  std::map<std::string, DiskTable*> on_disk_;
   std::map<std::string, const Table*> in_memory_;
   std::vector<StoreCopy> copies_;
   std::vector<std::string> recovered_;

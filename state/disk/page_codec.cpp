@@ -7,27 +7,12 @@
 namespace weir {
 namespace {
 
-struct StoredRecord {
-  std::string_view key;
-  std::optional<std::string_view> value;
-  std::string_view bytes;
-};
-
-StoredRecord take_record(std::string_view& page) {
-  const std::string_view before = page;
-  StoredRecord record;
-  record.key = take_bytes(page, take_length(page));
-  if (const std::size_t length = take_length(page); length > 0) record.value = take_bytes(page, length - 1);
-  record.bytes = before.substr(0, before.size() - page.size());
-  return record;
-}
-
 /// The fast path for pages with one row. Returns nothing if the records have different keys.
-std::optional<StoredRecord> last_of_only_key(std::span<const std::string_view> oldest_first) {
-  std::optional<StoredRecord> last;
+std::optional<PageRecord> last_of_only_key(std::span<const std::string_view> oldest_first) {
+  std::optional<PageRecord> last;
   for (std::string_view page : oldest_first) {
     while (!page.empty()) {
-      const StoredRecord record = take_record(page);
+      const PageRecord record = take_record(page);
       if (last && last->key != record.key) return std::nullopt;
       last = record;
     }
@@ -36,6 +21,22 @@ std::optional<StoredRecord> last_of_only_key(std::span<const std::string_view> o
 }
 
 }  // namespace
+
+void append_record(std::string& page, std::string_view key, std::optional<std::string_view> value) {
+  append_length(page, key.size());
+  page += key;
+  append_length(page, value ? value->size() + 1 : 0);
+  if (value) page += *value;
+}
+
+PageRecord take_record(std::string_view& page) {
+  const std::string_view before = page;
+  PageRecord record;
+  record.key = take_bytes(page, take_length(page));
+  if (const std::size_t length = take_length(page); length > 0) record.value = take_bytes(page, length - 1);
+  record.bytes = before.substr(0, before.size() - page.size());
+  return record;
+}
 
 PageCodec::PageCodec(std::string table, std::string schema, PageBy by)
     : table_(std::move(table)),
@@ -60,10 +61,7 @@ void PageCodec::for_each(const StateChunk& chunk, const std::function<void(const
     record.clear();
     packed.pack(key_schema, 0, key);
     if (!erases) packed.pack(schema_.fields[1].second, key_columns_, value);
-    append_length(record, key.size());
-    record += key;
-    append_length(record, erases ? 0 : value.size() + 1);
-    record += value;
+    append_record(record, key, erases ? std::nullopt : std::optional<std::string_view>(value));
     visit({page_of(by_ == PageBy::Key ? hashed.hash(key_schema, 0) : hashed.group_hash(key_schema)), key, record});
   }
 }
@@ -89,11 +87,11 @@ std::optional<std::string_view> PageCodec::add_rows(std::string_view page, Colum
 
 std::string merge_pages(std::span<const std::string_view> oldest_first) {
   if (const auto last = last_of_only_key(oldest_first)) return last->value ? std::string(last->bytes) : std::string();
-  std::vector<StoredRecord> records;
+  std::vector<PageRecord> records;
   SlotIndex slots;
   for (std::string_view page : oldest_first) {
     while (!page.empty()) {
-      const StoredRecord record = take_record(page);
+      const PageRecord record = take_record(page);
       const std::uint64_t hash = hash_bytes(record.key);
       const std::uint32_t slot = slots.find(hash, [&](std::uint32_t other) { return records[other].key == record.key; });
       if (slot != SlotIndex::kNone) {
@@ -106,7 +104,7 @@ std::string merge_pages(std::span<const std::string_view> oldest_first) {
     }
   }
   std::string merged;
-  for (const StoredRecord& record : records) {
+  for (const PageRecord& record : records) {
     if (record.value) merged += record.bytes;
   }
   return merged;

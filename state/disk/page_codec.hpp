@@ -7,6 +7,7 @@
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -42,6 +43,17 @@ class PageCodec {
   std::size_t key_columns_;
   PageBy by_;
 };
+
+/// Borrows its bytes.
+struct PageRecord {
+  std::string_view key;
+  std::optional<std::string_view> value;  // empty for a tombstone
+  std::string_view bytes;                 // the whole record
+};
+
+void append_record(std::string& page, std::string_view key, std::optional<std::string_view> value);
+/// Removes the first record from a page that is not empty.
+PageRecord take_record(std::string_view& page);
 
 /// Applies merge operands to a page. The result has each key once, in insertion order, and no tombstones. Thread-safe.
 std::string merge_pages(std::span<const std::string_view> oldest_first);

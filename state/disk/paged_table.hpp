@@ -5,34 +5,28 @@
 #include <memory>
 #include <optional>
 
+#include <weir/state/cold_pages.hpp>
 #include <weir/state/cold_snapshots.hpp>
-#include <weir/state/operator_state.hpp>
+#include <weir/state/disk_table.hpp>
 #include <weir/state/restoring_store.hpp>
 #include <weir/state/state_disk.hpp>
 
 namespace weir {
 
-class PagedTable final : public Table {
+class PagedTable final : public DiskTable {
  public:
   PagedTable(std::string name, std::unique_ptr<HotTable> table, const StateScope& scope);
 
-  /// Call it before the restore. If one of these local copies is usable, opens it and ignores chunks until end_first_round().
-  bool open_copy(const std::vector<StoreCopy>& copies);
-  void end_first_round() { is_from_copy_ = false; }
-  /// Loads the restored rows into the store now, instead of at its first use.
-  void end_round();
   /// Until this call, restored rows stay in memory, because the operator is not open yet.
   void allow_spilling() { may_spill_ = true; }
 
-  /// Runs one step of spilling, flushing or eviction, if memory is short or a flush is in progress.
-  Relief relieve();
-  bool is_flushing() const { return is_logging_ || (pages_ && pages_->is_flushing()); }
-  bool is_on_disk() const { return pages_.has_value(); }
-  bool is_stalled() const { return pages_ && pages_->store().is_stalled(); }
-  std::uint64_t disk_bytes() const { return pages_ ? pages_->store().bytes() : 0; }
-
-  /// Applies to the next freeze().
-  void set_terms(const SnapshotTerms& terms) { terms_ = terms; }
+  bool open_copy(const std::vector<StoreCopy>& copies) override;
+  void end_first_round() override { is_from_copy_ = false; }
+  void end_round() override;
+  void set_terms(const SnapshotTerms& terms) override { terms_ = terms; }
+  Relief relieve() override;
+  bool is_flushing() const override { return is_logging_ || (pages_ && pages_->is_flushing()); }
+  const KeyValueStore* store() const override { return store_; }
 
   void freeze(SnapshotMode mode) override;
   bool write_some(std::size_t budget, const ChunkSink& sink) override;

@@ -41,6 +41,7 @@ bool MergedCursor::comes_before(const Front& one, const Front& other) const {
 
 /// Sifts down in place: the oldest run has most of the changes, so the top of the heap often does not move.
 void MergedCursor::advance() {
+  ++taken_;
   Front front = heap_.front();
   if (const std::optional<ChangeEntry> entry = cursors_[front.cursor]->next()) {
     changes_[front.cursor] = *entry;

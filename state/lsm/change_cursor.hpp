@@ -40,6 +40,8 @@ class MergedCursor final : public ChangeCursor {
   /// Stops before the key `end`, if given.
   explicit MergedCursor(std::vector<std::unique_ptr<ChangeCursor>> newest_first, std::optional<std::string> end = {});
   std::optional<ChangeEntry> next() override;
+  /// Returns how many changes it has taken from the cursors.
+  std::uint64_t taken() const { return taken_; }
 
  private:
   struct Front {
@@ -59,6 +61,7 @@ class MergedCursor final : public ChangeCursor {
   std::vector<Front> heap_;
   std::optional<std::string> key_;  // the key that was returned last
   std::string value_;
+  std::uint64_t taken_ = 0;
 };
 
 }  // namespace weir::lsm

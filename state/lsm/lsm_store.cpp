@@ -1,5 +1,6 @@
 #include <weir/state/lsm_store.hpp>
 
+#include <algorithm>
 #include <array>
 #include <utility>
 
@@ -17,12 +18,16 @@ class Scan final : public StoreScan {
 
   Scan(Inputs inputs, std::string_view first, std::string end)
       : inputs_(std::move(inputs)), changes_(cursors_from(first), std::move(end)) {}
+  /// One outdated change per entry is normal between compactions.
+  ~Scan() override { inputs_.buffer->note_skipped(changes_.taken() - std::min(changes_.taken(), 2 * returned_)); }
 
   std::optional<Entry> next() override {
     while (const std::optional<ChangeEntry> entry = changes_.next()) {
       std::string_view value = entry->value;
       if (entry->change == Change::Merge) value = merged_ = merge_pages(std::array{value});
-      if (!value.empty()) return Entry{entry->key, value};
+      if (value.empty()) continue;
+      ++returned_;
+      return Entry{entry->key, value};
     }
     return std::nullopt;
   }
@@ -40,6 +45,7 @@ class Scan final : public StoreScan {
   Inputs inputs_;
   MergedCursor changes_;
   std::string merged_;
+  std::uint64_t returned_ = 0;
 };
 
 }  // namespace
@@ -71,13 +77,14 @@ void Store::commit() {
   tree_->throw_if_failed();
   buffer_->commit();
   share_.hold(buffer_->memory_bytes());
-  if (!share_.is_used_up()) return;
+  if (!share_.is_used_up() && !buffer_->slows_scans()) return;
   tree_->await_flushes();
   seal();
 }
 
 void Store::seal() {
   if (buffer_->memory_bytes() == 0) return;
+  if (copying_.valid()) copying_.wait();  // otherwise the copy might include this buffer
   tree_->seal(std::exchange(buffer_, std::make_shared<WriteBuffer>()));
   share_.hold(0);
 }

@@ -68,6 +68,12 @@ void WriteBuffer::read(std::span<KeyRead> reads) const {
   }
 }
 
+bool WriteBuffer::slows_scans() const {
+  constexpr std::uint64_t kSkipsPerFile = 32'768;
+  constexpr std::uint64_t kSkipsPerChange = 8;
+  return skipped_ > kSkipsPerFile + kSkipsPerChange * slots_.size();
+}
+
 bool WriteBuffer::comes_before(const SortKey& one, const SortKey& other) {
   return one.head != other.head ? one.head < other.head : key_of_change(one.bytes) < key_of_change(other.bytes);
 }

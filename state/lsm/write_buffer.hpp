@@ -28,6 +28,12 @@ class WriteBuffer {
   /// Appends cursors over the committed changes, newest first. The cursors borrow the buffer.
   void add_cursors(std::string_view first, std::vector<std::unique_ptr<ChangeCursor>>& cursors) const;
 
+  /// Counts the outdated changes that a scan of the store has passed. Only the writing thread may call these two functions.
+  void note_skipped(std::uint64_t changes) const { skipped_ += changes; }
+  /// The buffer keeps every change, so a range that is often rewritten and scanned gets slower until a flush drops the outdated ones. This
+  /// returns true once skipping them has cost as much as that flush.
+  bool slows_scans() const;
+
  private:
   class Cursor;
   struct Slot {
@@ -48,6 +54,7 @@ class WriteBuffer {
   std::size_t committed_ = 0;  // slots
   SlotIndex newest_;
   std::uint64_t memory_bytes_ = 0;
+  mutable std::uint64_t skipped_ = 0;
 
   mutable std::mutex sorting_;
   mutable std::vector<Sorted> parts_;  // oldest first; each is less than half as long as the previous one

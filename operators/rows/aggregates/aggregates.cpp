@@ -5,6 +5,7 @@
 #include <numeric>
 
 #include <weir/base/mapped.hpp>
+#include <weir/rows/large_sets.hpp>
 
 namespace weir::rows {
 namespace {
@@ -97,7 +98,8 @@ void Aggregates::add(const WeightedRows& rows) {
   }
   for (const Gate& gate : gates_) {
     hash_values(gate, rows);
-    if (signs_ == RowType::Signs::None) add_marked(gate, rows);
+    if (large_sets_ != nullptr && large_sets_->has_attached_groups()) add_with_large_sets(gate, rows);
+    else if (signs_ == RowType::Signs::None) add_marked(gate, rows);
     else add_counted(gate, rows);
   }
 }
@@ -171,6 +173,22 @@ void Aggregates::add_counted(const Gate& gate, const WeightedRows& rows) {
     weights_[i] = static_cast<Sign>(wanted[i] == 0 ? 0 : count(gate, *rows.groups[i].bags, values_[i], wanted[i]));
   }
   aggregator.add(with_weights(rows, weights_));
+}
+
+void Aggregates::add_with_large_sets(const Gate& gate, const WeightedRows& rows) {
+  for (std::size_t bit = 0; bit < gate.calls.size(); ++bit) {
+    Aggregator& aggregator = *aggregators_[gate.calls[bit]];
+    const std::span<const Sign> wanted = weigh(aggregator.call, rows);
+    std::vector<Sign> weights(wanted.begin(), wanted.end());
+    large_sets_->add(lanes_[gate.first_lane + bit], rows.groups, values_, weights);
+    for (std::size_t i = 0; i < weights.size(); ++i) {
+      Bags& bags = *rows.groups[i].bags;
+      if (weights[i] == 0 || large_sets_->is_attached(bags)) continue;
+      if (signs_ == RowType::Signs::None) weights[i] = static_cast<Sign>(mark(gate, bags, values_[i], std::uint64_t{1} << bit) != 0);
+      else weights[i] = static_cast<Sign>(count(gate, bags, values_[i], weights[i]));
+    }
+    aggregator.add(with_weights(rows, weights));
+  }
 }
 
 /// Adds each row to the calls whose bits are set for it in bits_, regardless of the row's weight.

@@ -17,6 +17,8 @@
 
 namespace weir::rows {
 
+class LargeSets;
+
 class Aggregates {
  public:
   /// The part of a group's state that belongs to one call.
@@ -37,6 +39,11 @@ class Aggregates {
   /// Returns null if no call needs a bag.
   std::unique_ptr<Bags> make_bags() const;
   std::span<const Lane> lanes() const { return lanes_; }
+  /// The last of lanes(), which are those of DISTINCT.
+  std::span<const Lane> distinct_lanes() const { return lanes().subspan(gates_.empty() ? lanes_.size() : gates_.front().first_lane); }
+  RowType::Signs signs() const { return signs_; }
+  /// Borrows the sets. The groups that are attached to them must not be merged.
+  void use(LargeSets& sets) { large_sets_ = &sets; }
   /// Returns true if all calls use only cells, and their results do not depend on the order of adding and merging.
   bool commutes() const;
   /// The same, ignoring the calls with DISTINCT.
@@ -74,6 +81,7 @@ class Aggregates {
   void hash_values(const Gate& gate, const WeightedRows& rows);
   void add_marked(const Gate& gate, const WeightedRows& rows);
   void add_counted(const Gate& gate, const WeightedRows& rows);
+  void add_with_large_sets(const Gate& gate, const WeightedRows& rows);
   std::uint64_t mark(const Gate& gate, Bags& bags, const HashedValue& value, std::uint64_t bits);
   int count(const Gate& gate, Bags& bags, const HashedValue& value, std::int64_t more);
   void add_fresh(const Gate& gate, const WeightedRows& rows, Sign sign = 1);
@@ -88,6 +96,7 @@ class Aggregates {
   std::vector<Lane> lanes_;  // the lanes of one bag are adjacent
   std::vector<Part> parts_;
   std::size_t cell_bytes_ = 0;
+  LargeSets* large_sets_ = nullptr;
 
   // Scratch space for add(), with one entry per row.
   std::vector<Sign> weights_;

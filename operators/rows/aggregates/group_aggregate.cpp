@@ -27,7 +27,7 @@ class GroupAggregate final : public ContextOperator {
 
   void open(OperatorContext& context) override {
     ContextOperator::open(context);
-    GroupTable::Options table{.key = spec_.key_fields()};
+    GroupTable::Options table{.key = spec_.key_fields(), .moves_large_sets = true};
     if (options_.time_to_live) {
       context.state().setting("time to live", std::to_string(options_.time_to_live->count()) + " ms",
                               "the new TTL counts from each group's last update");

@@ -81,6 +81,10 @@ GroupTable::GroupTable(OperatorContext& context, Aggregates& aggregates, Options
                                 .forgetting = notifying(std::move(options.forgetting)),
                                 .restored = notifying(std::move(options.restored)),
                                 .on_disk = on_disk(options)});
+  if (options.moves_large_sets) {
+    large_sets_ = std::make_unique<LargeSets>(state, "groups" + shape, aggregates.distinct_lanes(), aggregates.signs());
+    aggregates.use(*large_sets_);
+  }
   std::vector<std::string> identities;
   for (const AggregatePart& part : aggregates.parts()) {
     identities.push_back(part.identity);
@@ -119,6 +123,34 @@ void GroupTable::fetch_pieces(std::span<const RowKey> keys) const {
     if (const Slot slot = groups_->find(key); slot != kNoSlot && !kept_[slot].bags) firsts.push_back({piece_key(slot, 0).hash});
   }
   values_->fetch_all(firsts);
+}
+
+void GroupTable::prepare_large_sets(std::span<const RowKey> keys) {
+  take_restored_sets();
+  large_sets_->fetch(keys);
+}
+
+void GroupTable::take_restored_sets() {
+  large_sets_->take_restored([this](const RowKey& key, const Lane& lane, std::string_view value, std::int64_t count) {
+    const Slot slot = groups_->find(key);  // the group may have expired since the restore
+    if (slot != kNoSlot) edit(slot).bags->change(lane, value, count);
+  });
+}
+
+void GroupTable::prepare_edit(Slot slot) {
+  note(slot, edited_);
+  if (!may_page_ || !large_sets_) return;
+  const Bags& bags = *bags_of(slot);
+  if (large_sets_->attach(key(slot), bags) || !groups_->is_on_disk() || !large_sets_->are_too_large(bags)) return;
+  large_sets_->move_in(key(slot), bags);
+  const std::span<const Lane> lanes = aggregates_.lanes();
+  std::string others;
+  bags.write_all(lanes.first(lanes.size() - aggregates_.distinct_lanes().size()), others);
+  Kept& kept = kept_[slot];
+  kept.bags = aggregates_.make_bags();
+  kept.bags->replay(lanes, others);
+  save_bags(slot, last_checkpoint_ + 1);
+  large_sets_->attach(key(slot), *kept.bags);
 }
 
 void GroupTable::note(Slot slot, SlotList& list) {
@@ -201,6 +233,7 @@ void GroupTable::erase(Slot slot) {
     bags_of(slot);  // loading the bags counts their pieces
     erase_pieces(slot);
     kept_[slot] = {};
+    if (large_sets_) large_sets_->erase(key(slot));
   }
   groups_->erase(slot);
 }
@@ -235,6 +268,7 @@ void GroupTable::load_bags(Slot slot) const {
 }
 
 void GroupTable::before_snapshot(CheckpointId checkpoint) {
+  if (large_sets_) take_restored_sets();
   *stored_ = {{aggregates_.parts(), next_number_}};
   last_checkpoint_ = checkpoint;
   save_edited(checkpoint);

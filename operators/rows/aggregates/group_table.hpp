@@ -18,6 +18,7 @@
 
 #include <weir/dataflow/operator.hpp>
 #include <weir/rows/aggregates.hpp>
+#include <weir/rows/large_sets.hpp>
 #include <weir/rows/row_table.hpp>
 
 namespace weir::rows {
@@ -64,6 +65,7 @@ class GroupTable {
     bool by_partition = false;
     std::function<RowTable::Due(const GroupHead&)> due = {};
     std::string form = {};
+    bool moves_large_sets = false;  // on disk, to LargeSets; groups must then not be merged
   };
 
   /// Declares the state. The context and the aggregates must outlive the table.
@@ -77,7 +79,9 @@ class GroupTable {
 
   std::size_t size() const { return groups_->size(); }
   const RowTable& groups() const { return *groups_; }
-  void prefetch(std::span<const RowKey> keys) const {
+  /// Call it at the start of each batch.
+  void prefetch(std::span<const RowKey> keys) {
+    if (large_sets_) prepare_large_sets(keys);
     groups_->prefetch(keys);
     if (values_->is_on_disk()) fetch_pieces(keys);
   }
@@ -90,7 +94,7 @@ class GroupTable {
   Group look(Slot slot) const { return group_at(const_cast<char*>(groups_->value(slot).data()), slot); }
   /// Returns a group for writing. Changes must be made before the operator's call returns.
   Group edit(Slot slot) {
-    if (saves_bags_) note(slot, edited_);
+    if (saves_bags_) prepare_edit(slot);
     return group_at(groups_->edit(slot).data(), slot);
   }
 
@@ -119,6 +123,9 @@ class GroupTable {
   RowTable::OnDisk on_disk(const Options& options);
   void fetch_pieces(std::span<const RowKey> keys) const;
   void take_restored();
+  void prepare_large_sets(std::span<const RowKey> keys);
+  void take_restored_sets();
+  void prepare_edit(Slot slot);
   void save_edited(CheckpointId checkpoint);
   static void note(Slot slot, SlotList& list);
   static std::vector<Slot> take(SlotList& list);
@@ -138,6 +145,7 @@ class GroupTable {
   const bool saves_bags_;
   RowTable* groups_ = nullptr;
   RowTable* values_ = nullptr;
+  std::unique_ptr<LargeSets> large_sets_;
   std::vector<StoredAggregates>* stored_ = nullptr;
   std::uint32_t next_number_ = 0;  // the lowest number that no call has used
   bool warned_ = false;

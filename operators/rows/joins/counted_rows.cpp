@@ -8,8 +8,8 @@
 
 namespace weir::rows {
 
-CountedRows::CountedRows(OperatorState& state, const std::string& name) {
-  static_assert(offsetof(Value, until) == kDeadlineOffset);
+CountedRows::CountedRows(OperatorState& state, const std::string& name) : may_page_(state.scope().disk != nullptr), large_(state, name) {
+  static_assert(offsetof(Value, until) == kDeadlineOffset && offsetof(LargeCountedKeys::Counts, until) == kDeadlineOffset);
   constexpr std::size_t kInlineRowBytes = 40;  // a typical row with its key: a few numbers and a short string
   const auto expiry_time = [](std::string_view, std::string_view value) {
     const std::int64_t until = read(value).until;
@@ -51,7 +51,43 @@ void CountedRows::unlink(Slot slot, const Value& value) {
   if (Slot& oldest = oldest_.noted(value.key_hash, slot); oldest == slot) oldest = links.later;
 }
 
+void CountedRows::fetch(std::span<const RowKey> keys) {
+  table_->fetch_all(keys);
+  large_.keys().fetch(keys);
+}
+
+void CountedRows::take_restored() {
+  if (!large_.keys().has_restored_rows()) return;
+  large_.take_restored([this](const RowKey& key, std::string_view row, const LargeCountedKeys::Counts& counts) {
+    key_.assign(key.bytes).append(row);
+    const Slot slot = table_->find_or_add(key_in(key.hash, key_), sizeof(Value)).first;
+    const Value value{counts.count, counts.matches, counts.until, static_cast<std::uint32_t>(key.hash)};
+    write(slot, value);
+    link(slot, value);
+  });
+}
+
+/// Returns kNoSlot if the key's rows stay in the table.
+Slot CountedRows::find_or_make_large(const RowKey& key) {
+  constexpr std::size_t kMostRowsOnDisk = 16;  // loading them costs about as much as starting a scan
+  const Slot large = large_.keys().find(key);
+  if (large != kNoSlot || !table_->is_on_disk()) return large;
+  in_page_.clear();
+  find_in_table(key, 0, in_page_);
+  if (in_page_.size() < kMostRowsOnDisk) return kNoSlot;
+  for (const JoinMatch& match : in_page_) {
+    const Value value = read(*table_, match.number);
+    large_.move_in(key, match.row, {value.count, value.matches, value.until});
+    unlink(match.number, value);
+    table_->erase(match.number);
+  }
+  in_page_ = {};
+  return large_.keys().find(key);
+}
+
 bool CountedRows::change(const RowKey& key, std::string_view row, const Change& change) {
+  if (const Slot large = may_page_ ? find_or_make_large(key) : kNoSlot; large != kNoSlot)
+    return large_.change(large, row, {change.sign, change.matches, change.until});
   key_.assign(key.bytes).append(row);
   const RowKey whole = key_in(key.hash, key_);
   if (change.sign < 0) {
@@ -80,7 +116,13 @@ void CountedRows::prepare(std::span<const RowKey> keys) const {
   for (const RowKey& key : keys) oldest_.prefetch(key.hash);
 }
 
-void CountedRows::find(const RowKey& key, std::uint32_t probe, JoinMatches& found) const {
+void CountedRows::find(const RowKey& key, std::uint32_t probe, JoinMatches& found) {
+  const Slot large = large_.keys().find(key);
+  if (large == kNoSlot) find_in_table(key, probe, found);
+  else large_.probed().find({large, {}}, {}, probe, found);
+}
+
+void CountedRows::find_in_table(const RowKey& key, std::uint32_t probe, JoinMatches& found) const {
   const Slot oldest = oldest_.find(key.hash, [](Slot) { return true; });
   if (oldest == kNoSlot) return;
   Slot slot = oldest;
@@ -100,6 +142,11 @@ std::optional<JoinMatch> CountedRows::find_row(const RowKey& key, std::string_vi
 }
 
 std::int64_t CountedRows::count_match(const JoinMatch& match, Sign sign) {
+  if (ProbedRows::is_source_of(match)) {
+    const LargeCountedKeys::Counts counts = large_.counts_of(match);
+    large_.set_counts(match, {counts.count, std::max<std::int64_t>(0, counts.matches + sign), counts.until});
+    return counts.matches;
+  }
   Value value = read(*table_, match.number);
   const std::int64_t before = value.matches;
   value.matches = std::max<std::int64_t>(0, before + sign);
@@ -114,7 +161,9 @@ std::optional<std::int64_t> CountedRows::expire(std::int64_t now, std::size_t mo
     unlink(slot, read(*table_, slot));
     table_->erase(slot);
   }
-  return ends_.earliest();
+  const std::optional<std::int64_t> in_table = ends_.earliest();
+  const std::optional<std::int64_t> of_large = large_.expire(now);
+  return in_table && of_large ? std::min(in_table, of_large) : in_table ? in_table : of_large;
 }
 
 }  // namespace weir::rows

@@ -1,6 +1,7 @@
 // The rows that one side of a join stores if they, or their matches, can be retracted. Each distinct row is one entry of a RowTable. A
 // retraction is therefore a single lookup, and a checkpoint contains only the rows that changed, however many rows their key has. The
-// entries of a join key are linked in memory, oldest first.
+// entries of a join key are linked in memory, oldest first. On disk they form one page, until the key becomes large
+// (large_counted_keys.hpp).
 //
 //   key   := the join's key, the row
 //   value := count, matches, expiry time: int64 each; the lower half of the hash of the join's key: uint32; 4 zeros
@@ -13,6 +14,7 @@
 #include <string>
 #include <vector>
 
+#include <weir/rows/large_counted_keys.hpp>
 #include <weir/rows/row_bucket.hpp>
 #include <weir/rows/slot_timers.hpp>
 
@@ -37,14 +39,22 @@ class CountedRows {
 
   /// As in RowBucket. The results stay valid until change() or expire().
   void prepare(std::span<const RowKey> keys) const;
-  void find(const RowKey& key, std::uint32_t probe, JoinMatches& found) const;
+  void find(const RowKey& key, std::uint32_t probe, JoinMatches& found);
+  /// As in JoinLog.
+  ProbedRows* probed() { return may_page_ ? &large_.probed() : nullptr; }
+  /// Only with state in memory.
   std::optional<JoinMatch> find_row(const RowKey& key, std::string_view row);
   /// Returns the number of copies of the row.
-  std::int64_t count_of(const JoinMatch& match) const { return read(*table_, match.number).count; }
+  std::int64_t count_of(const JoinMatch& match) const {
+    return ProbedRows::is_source_of(match) ? large_.counts_of(match).count : read(*table_, match.number).count;
+  }
   /// Adds a match to the row's count, or removes one. Returns the previous count.
   std::int64_t count_match(const JoinMatch& match, Sign sign);
 
-  const HotTable& table() const { return *table_; }
+  /// Loads the rows of these keys from disk together.
+  void fetch(std::span<const RowKey> keys);
+  /// With state in memory, inserts the restored rows of large keys. Call it before the first use of the rows, and before a snapshot.
+  void take_restored();
   /// Loads some expired rows from disk.
   void wake_expired(std::int64_t now) { ends_.wake_some(now); }
   /// Erases up to `most` expired rows in memory. Returns when the next row expires.
@@ -69,12 +79,17 @@ class CountedRows {
   void write(Slot slot, const Value& value);
   void link(Slot slot, const Value& value);
   void unlink(Slot slot, const Value& value);
+  void find_in_table(const RowKey& key, std::uint32_t probe, JoinMatches& found) const;
+  Slot find_or_make_large(const RowKey& key);
 
   SlotIndex oldest_;  // the oldest entry, by the hash of the join's key
   std::vector<Links> links_;
   SlotTimers ends_;
   std::string key_;  // scratch space for the current entry's key
   RowTable* table_ = nullptr;
+  bool may_page_;
+  LargeCountedKeys large_;
+  JoinMatches in_page_;  // scratch space
 };
 
 }  // namespace weir::rows

@@ -5,8 +5,8 @@
 
 namespace weir::rows {
 
-JoinLog& JoinLog::declare(OperatorState& state, const std::string& name) {
-  if (state.scope().disk != nullptr) return PagedRowLog::declare(state, name);
+JoinLog& JoinLog::declare(OperatorState& state, const std::string& name, const Use& use) {
+  if (state.scope().disk != nullptr) return PagedRowLog::declare(state, name, use);
   return RowLog::declare(state, name);
 }
 

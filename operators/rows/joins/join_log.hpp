@@ -14,10 +14,18 @@
 
 namespace weir::rows {
 
+class ProbedRows;
+
 class JoinLog {
  public:
+  /// How the operator uses the log, which decides how large keys are kept on disk.
+  struct Use {
+    bool is_searched_by_time = false;  // find() gets ranges that are narrower than the time for which rows are kept
+    bool is_read_in_order = false;     // first_unmarked() is called
+  };
+
   /// Creates a log that the state owns, and restores its rows from the checkpoint.
-  static JoinLog& declare(OperatorState& state, const std::string& name);
+  static JoinLog& declare(OperatorState& state, const std::string& name, const Use& use);
 
   virtual ~JoinLog() = default;
 
@@ -33,11 +41,14 @@ class JoinLog {
   /// As in RowBucket. The results stay valid until forget(); with state on disk, only during the operator's call.
   virtual void prepare(std::span<const RowKey> keys) = 0;
   virtual void find(const RowKey& key, TimeRange range, std::uint32_t probe, JoinMatches& found) = 0;
+  /// Holds the matches from large keys; null with state in memory. The operator must clear it before its call returns.
+  virtual ProbedRows* probed() = 0;
 
   struct KeyAndTime {
     RowKey key;
     std::int64_t time = 0;
   };
+  /// For a result of first_unmarked(), or any row with state in memory.
   virtual KeyAndTime key_and_time_of(const JoinMatch& match) const = 0;
   /// Returns false if the row was already marked.
   virtual bool mark(const JoinMatch& match) = 0;

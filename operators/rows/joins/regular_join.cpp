@@ -23,20 +23,28 @@ class SideState {
     const bool each_once = !makes_pairs(spec.type) && side == kRightSide;
     const std::string name = spec.state_of(side);
     if (spec.sides[side].type->has_signs() || loses_matches || each_once) {
-      declare_entry_deadlines(context, name + ", counted", retention.time_to_live, CountedRows::kDeadlineOffset);
+      declare_counted_deadlines(context, name + ", counted", retention.time_to_live);
       counted_.emplace(context.state(), name + ", counted");
     } else if (retention.until && !retention.time_to_live) {
-      log_ = &JoinLog::declare(context.state(), name + ", until the watermark");
+      log_ = &JoinLog::declare(context.state(), name + ", until the watermark", {});
     } else {
       declare_log_deadlines(context, name, retention.time_to_live);
-      log_ = &JoinLog::declare(context.state(), name);
+      log_ = &JoinLog::declare(context.state(), name, {});
     }
+    probed_ = log_ != nullptr ? log_->probed() : counted_->probed();
   }
   JoinLog* log() const { return log_; }
   CountedRows& counted() { return *counted_; }
+  /// Null with state in memory.
+  ProbedRows* probed() const { return probed_; }
+  bool has_more_matches() const { return probed_ != nullptr && probed_->has_more(); }
+  bool ends_step() const { return probed_ != nullptr && probed_->ends_step(); }
+  void take_restored() {
+    if (counted_) counted_->take_restored();
+  }
   HotKeyIndex::Stored stored() { return {dynamic_cast<RowLog*>(log_), counted_ ? &*counted_ : nullptr}; }
 
-  void fetch(std::span<const RowKey> keys) { log_ != nullptr ? log_->fetch(keys) : counted_->table().fetch_all(keys); }
+  void fetch(std::span<const RowKey> keys) { log_ != nullptr ? log_->fetch(keys) : counted_->fetch(keys); }
 
   void prepare(std::span<const RowKey> keys) { log_ != nullptr ? log_->prepare(keys) : counted_->prepare(keys); }
   void find(const RowKey& key, std::uint32_t probe, JoinMatches& found) {
@@ -51,6 +59,7 @@ class SideState {
  private:
   JoinLog* log_ = nullptr;
   std::optional<CountedRows> counted_;
+  ProbedRows* probed_ = nullptr;
 };
 
 /// Each arriving row probes the other side's state, emits its results, and is then stored on its own side. Rows of a side whose unmatched
@@ -83,6 +92,9 @@ class RegularJoin final : public ContextOperator {
       if (hot_[side]) hot_[side]->clear();
     }
   }
+  void before_snapshot(CheckpointId) override {
+    for (SideState& kept : kept_) kept.take_restored();
+  }
 
   void process(BatchPtr batch, std::uint32_t side) override {
     const RowBatch& in = rows_of(*batch);
@@ -90,15 +102,31 @@ class RegularJoin final : public ContextOperator {
     for (SideState& kept : kept_) kept.fetch(inputs_[side].keys());
     expire(context().now(), std::numeric_limits<std::size_t>::max());
     output_.begin(side, in.columns, in.size());
+    ProbedRows* const probed = kept_[1 - side].probed();
     std::size_t row = 0;
     for (std::size_t seen = 0; row < in.size() && seen < kMatchesPerCall && (row == 0 || !context().output_full());) {
       row = find_matches(in, side, row);
       seen += matches_.size();
       output_.test(matches_);
       std::span<const JoinMatch> rest = matches_;
-      for (const Probe& probe : probes_) join(in, side, probe, take_matches(rest, probe.row));
+      for (const Probe& probe : probes_) {
+        std::int64_t match_count = join(in, side, probe.row, take_matches(rest, probe.row));
+        while (&probe == &probes_.back() && kept_[1 - side].has_more_matches() && !is_settled(side, match_count)) {
+          output_.flush();
+          probed->find_more(matches_);
+          seen += matches_.size();
+          output_.test(matches_);
+          match_count += join(in, side, probe.row, matches_);
+        }
+        conclude(in, side, probe, match_count);
+      }
+      if (kept_[1 - side].ends_step()) {
+        output_.flush();
+        probed->clear();
+      }
     }
     output_.flush();
+    if (probed != nullptr) probed->clear();
     if (row < in.size()) context().postpone(std::move(batch), row, side);
   }
 
@@ -138,6 +166,7 @@ class RegularJoin final : public ContextOperator {
 
   void expire(ProcessingTime now, std::size_t most) {
     for (const std::uint32_t side : {kLeftSide, kRightSide}) {
+      kept_[side].take_restored();
       const std::optional<Duration>& life = retention_[side].time_to_live;
       expiry_time_[side] = std::max(expiry_time_[side], (now + life.value_or(kEndlessLife)).ms);
       if (!life) continue;
@@ -160,7 +189,7 @@ class RegularJoin final : public ContextOperator {
     probes_.clear();
     matches_.clear();
     auto row = static_cast<std::uint32_t>(first);
-    for (; row < first + keys.size() && matches_.size() < kMatchesPerStep; ++row) {
+    for (; row < first + keys.size() && matches_.size() < kMatchesPerStep && !other.ends_step(); ++row) {
       if (!in.signs.empty() && input.is_undone_by_next(in, row) && !has_ttl()) {
         ++row;
         continue;
@@ -176,14 +205,32 @@ class RegularJoin final : public ContextOperator {
     return row;
   }
 
-  void join(const RowBatch& in, std::uint32_t side, const Probe& probe, std::span<const JoinMatch> matches) {
+  /// Emits the results for some of a probe's matches. Returns the number of those matches.
+  std::int64_t join(const RowBatch& in, std::uint32_t side, std::uint32_t row, std::span<const JoinMatch> matches) {
+    if (makes_pairs(spec_.type)) return pair(side, row, in.sign(row), matches);
+    if (side == kRightSide) correct_left_rows(row, in.sign(row), matches);
+    return std::ssize(matches);
+  }
+
+  /// True if the probe is a left row of a semi, anti or mark join whose result can no longer change.
+  bool is_settled(std::uint32_t side, std::int64_t match_count) const {
+    return !makes_pairs(spec_.type) && side == kLeftSide && match_count > 0 && kept_[kLeftSide].log() != nullptr;
+  }
+
+  /// Emits the result that depends on the number of all matches, and stores the probe.
+  void conclude(const RowBatch& in, std::uint32_t side, const Probe& probe, std::int64_t match_count) {
     const Sign sign = in.sign(probe.row);
-    if (makes_pairs(spec_.type)) return keep(in, side, probe, pair(side, probe.row, sign, matches));
-    if (side == kRightSide) return correct_left_rows(probe.row, sign, matches);
-    if (!matches.empty()) output_.add_left(probe.row, {}, sign, JoinOutput::Matched::Yes);
-    else if (!withholds_probe(side, probe.row, sign)) output_.add_left(probe.row, {}, sign, JoinOutput::Matched::No);
-    const bool is_settled = !matches.empty() && kept_[kLeftSide].log() != nullptr;
-    if (!is_settled) keep(in, side, probe, std::ssize(matches));
+    if (makes_pairs(spec_.type)) {
+      if (side == kLeftSide && match_count > 1) refuse_second_match();
+      if (match_count == 0 && preserves(spec_.type, side) && !withholds_probe(side, probe.row, sign)) output_.add(probe.row, {}, sign);
+    } else if (side == kRightSide) {
+      return;
+    } else if (match_count > 0) {
+      output_.add_left(probe.row, {}, sign, JoinOutput::Matched::Yes);
+    } else if (!withholds_probe(side, probe.row, sign)) {
+      output_.add_left(probe.row, {}, sign, JoinOutput::Matched::No);
+    }
+    if (!is_settled(side, match_count)) keep(in, side, probe, match_count);
   }
 
   /// Emits the pairs of one probe, and corrects NULL-padded results of the other side. Returns the number of matches.
@@ -200,8 +247,6 @@ class RegularJoin final : public ContextOperator {
         if (sign < 0 && before == 1 && !withholds_match(side, row, match, 1)) output_.add(kNoRow, match.row, 1);
       }
     }
-    if (side == kLeftSide && match_count > 1) refuse_second_match();
-    if (match_count == 0 && preserves(spec_.type, side) && !withholds_probe(side, row, sign)) output_.add(row, {}, sign);
     return match_count;
   }
 

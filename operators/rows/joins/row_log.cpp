@@ -5,6 +5,7 @@
 #include <utility>
 
 #include <weir/rows/entry_chunks.hpp>
+#include <weir/rows/large_log_keys.hpp>
 #include <weir/rows/log_entries.hpp>
 
 namespace weir::rows {
@@ -44,10 +45,17 @@ struct RowLog::Stored {
   std::vector<std::uint64_t> numbers = {};  // their numbers in the checkpoint
   SlotIndex by_number = {};                 // an index of the rows that had been restored when the last mark arrived
   std::unique_ptr<RowTable> paged = {};     // the entries that a PagedRowLog has stored
+  std::unique_ptr<LargeLogKeys> large = {};  // and the rows of its large keys
+
+  RowTable& paged_table() {
+    if (!paged) paged = std::make_unique<RowTable>(name, StateScope{.operator_name = {}, .ownership = ownership}, RowTable::Options());
+    return *paged;
+  }
 };
 
 RowLog& RowLog::declare(OperatorState& state, const std::string& name) {
   RowLog& log = state.declare(name, std::make_unique<RowLog>(name, state.scope()));
+  log.stored_->large = std::make_unique<LargeLogKeys>(state, name, Use());
   log.catch_up();
   return log;
 }
@@ -60,7 +68,7 @@ RowLog::RowLog(std::string name, const StateScope& scope) {
 RowLog::~RowLog() = default;
 
 void RowLog::catch_up() {
-  if (stored_->paged) return take_paged_rows();
+  if (stored_->paged || (stored_->large && stored_->large->keys().has_restored_rows())) return take_paged_rows();
   if (buckets_.empty()) return;
   const KeyOwnership& ownership = stored_->ownership;
   std::vector<std::int64_t> until(ownership.groups, kEarliestTime);
@@ -171,6 +179,7 @@ void RowLog::freeze(SnapshotMode mode) {
   stored_->numbers = std::vector<std::uint64_t>();
   stored_->by_number = SlotIndex();
   stored_->paged.reset();
+  stored_->large.reset();
 }
 
 void RowLog::write_next(Bucket& bucket) {
@@ -214,12 +223,7 @@ void RowLog::discard() {
 
 void RowLog::restore(const StateChunk& chunk) {
   if (chunk.kind == ChunkKind::Union) return stored_->gone.restore(chunk);
-  if (chunk.kind == ChunkKind::Tombstones || chunk.schema == RowTable::entry_schema()) {
-    if (!stored_->paged)
-      stored_->paged =
-          std::make_unique<RowTable>(stored_->name, StateScope{.operator_name = {}, .ownership = stored_->ownership}, RowTable::Options());
-    return stored_->paged->restore(chunk);
-  }
+  if (chunk.kind == ChunkKind::Tombstones || chunk.schema == RowTable::entry_schema()) return stored_->paged_table().restore(chunk);
   LogEntry::read_all(chunk, [this](const LogEntry& entry) {
     if (!stored_->ownership.owns(entry.key.hash)) return;
     if (entry.state == LogEntry::LaterMark) return restore_mark(entry.key.hash, entry.number);
@@ -231,7 +235,7 @@ void RowLog::restore(const StateChunk& chunk) {
 
 /// Replaces the rows of earlier checkpoints by those that a PagedRowLog has stored.
 void RowLog::take_paged_rows() {
-  const RowTable& table = *stored_->paged;
+  const RowTable& table = stored_->paged_table();
   std::vector<std::pair<std::uint64_t, Slot>> rows;  // by number
   for (Slot slot = 0; slot < table.slots(); ++slot) {
     if (table.is_live(slot) && !PagedKeys::is_mark(table.key(slot).bytes))
@@ -245,6 +249,11 @@ void RowLog::take_paged_rows() {
     const JoinMatch added = add(key_in(table.key(slot).hash, row.key), row.time, row.row);
     if (table.find(PagedKeys(table.key(slot)).mark()) != kNoSlot) mark(added);
   }
+  if (!stored_->large) return;
+  stored_->large->for_each_restored([this](const RowKey& key, const LargeLogKeys::Row& row) {
+    const JoinMatch added = add(key, row.time, row.packed);
+    if (row.is_marked) mark(added);
+  });
 }
 
 void RowLog::restore_mark(std::uint64_t hash, std::uint64_t number) {

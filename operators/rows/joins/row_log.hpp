@@ -35,6 +35,7 @@ class RowLog final : public JoinLog, public Table {
   JoinMatch add(const RowKey& key, std::int64_t time, std::string_view row) override;
   void prepare(std::span<const RowKey> keys) override;
   void find(const RowKey& key, TimeRange range, std::uint32_t probe, JoinMatches& found) override;
+  ProbedRows* probed() override { return nullptr; }
   static const RowBucket::Row& row_of(const JoinMatch& match) { return (*match.bucket)[match.number]; }
   KeyAndTime key_and_time_of(const JoinMatch& match) const override {
     return {{match.bucket->hash_of(match.number), row_of(match).key()}, row_of(match).time};

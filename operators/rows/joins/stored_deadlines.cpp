@@ -1,10 +1,14 @@
 #include <weir/rows/stored_deadlines.hpp>
 
+#include <cstddef>
 #include <cstring>
 
+#include <weir/rows/counted_rows.hpp>
 #include <weir/rows/entry_chunks.hpp>
+#include <weir/rows/large_log_keys.hpp>
 #include <weir/rows/log_entries.hpp>
 #include <weir/rows/row_bucket.hpp>
+#include <weir/state/overflow_rows.hpp>
 #include <weir/state/snapshot_rows.hpp>
 
 namespace weir::rows {
@@ -47,6 +51,20 @@ void move_log_deadlines(const StateChunk& chunk, const TimeToLiveChange& change,
   entries.send_all(sink);
 }
 
+void move_large_log_heads(const StateChunk& chunk, const TimeToLiveChange& change, const ChunkSink& sink) {
+  move_entry_deadlines(chunk, offsetof(LargeLogKeys::Head, first_time), change,
+                       [&](const StateChunk& moved) { move_entry_deadlines(moved, offsetof(LargeLogKeys::Head, erase_at), change, sink); });
+}
+
+/// The deadline is part of a row's key, so tombstones are converted too.
+void move_large_log_rows(const StateChunk& chunk, const TimeToLiveChange& change, const ChunkSink& sink) {
+  StateChunk moved{chunk.table, chunk.kind, chunk.schema, Columns(chunk.block.columns.size())};
+  OverflowRows::read(chunk, KeyOwnership(), [&](std::string_view key, std::string_view value) {
+    OverflowRows::append(moved.block, LargeLogKeys::with_moved_time(key, change), value);
+  });
+  sink(std::move(moved));
+}
+
 }  // namespace
 
 void declare_entry_deadlines(OperatorContext& context, const std::string& table, std::optional<Duration> time_to_live,
@@ -57,8 +75,19 @@ void declare_entry_deadlines(OperatorContext& context, const std::string& table,
   StoredTimeToLive::declare(context.state(), table, {time_to_live, [&context] { return context.now(); }, convert});
 }
 
+void declare_counted_deadlines(OperatorContext& context, const std::string& table, std::optional<Duration> time_to_live) {
+  declare_entry_deadlines(context, table, time_to_live, CountedRows::kDeadlineOffset);
+  declare_entry_deadlines(context, overflow_name(table), time_to_live, CountedRows::kDeadlineOffset);
+  if (context.state().scope().disk != nullptr) declare_entry_deadlines(context, LargeKeys::name_of_heads(table), time_to_live, 0);
+}
+
 void declare_log_deadlines(OperatorContext& context, const std::string& log, std::optional<Duration> time_to_live) {
-  StoredTimeToLive::declare(context.state(), log, {time_to_live, [&context] { return context.now(); }, move_log_deadlines});
+  OperatorState& state = context.state();
+  const auto clock = [&context] { return context.now(); };
+  StoredTimeToLive::declare(state, log, {time_to_live, clock, move_log_deadlines});
+  StoredTimeToLive::declare(state, overflow_name(log), {time_to_live, clock, move_large_log_rows});
+  if (state.scope().disk != nullptr)
+    StoredTimeToLive::declare(state, LargeKeys::name_of_heads(log), {time_to_live, clock, move_large_log_heads});
 }
 
 }  // namespace weir::rows

@@ -14,6 +14,8 @@ namespace weir::rows {
 /// For a RowTable whose values have the deadline at `offset_bytes`.
 void declare_entry_deadlines(OperatorContext& context, const std::string& table, std::optional<Duration> time_to_live,
                              std::size_t offset_bytes);
+/// For a CountedRows.
+void declare_counted_deadlines(OperatorContext& context, const std::string& table, std::optional<Duration> time_to_live);
 /// For a JoinLog whose times are deadlines.
 void declare_log_deadlines(OperatorContext& context, const std::string& log, std::optional<Duration> time_to_live);
 

@@ -25,7 +25,7 @@ class TemporalJoin final : public ContextOperator {
     output_.open(context);
     if (context.metrics() != nullptr) context.metrics()->show_need_of_watermark();
     for (const std::uint32_t side : {kLeftSide, kRightSide})
-      waiting_[side] = &JoinLog::declare(context.state(), spec_.join.state_of(side) + ", waiting");
+      waiting_[side] = &JoinLog::declare(context.state(), spec_.join.state_of(side) + ", waiting", {.is_read_in_order = true});
     versions_ = &expiring_.emplace(context, spec_.join.state_of(kRightSide), spec_.time_to_live).entries();
     if (spec_.remembers_versions) {
       joined_.emplace(context, spec_.join.state_of(kLeftSide) + ", joined with " + spec_.join.state_of(kRightSide), spec_.time_to_live);

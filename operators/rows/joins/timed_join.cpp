@@ -8,6 +8,7 @@
 #include <weir/rows/join_input.hpp>
 #include <weir/rows/join_log.hpp>
 #include <weir/rows/join_output.hpp>
+#include <weir/rows/probed_rows.hpp>
 
 namespace weir::rows {
 namespace {
@@ -27,7 +28,10 @@ class TimedJoin final : public ContextOperator {
   void open(OperatorContext& context) override {
     ContextOperator::open(context);
     output_.open(context);
-    for (const std::uint32_t side : {kLeftSide, kRightSide}) logs_[side] = &JoinLog::declare(context.state(), spec_.join.state_of(side));
+    for (const std::uint32_t side : {kLeftSide, kRightSide}) {
+      const JoinLog::Use use{.is_searched_by_time = !window_zone_, .is_read_in_order = emits_unmatched_rows(side)};
+      logs_[side] = &JoinLog::declare(context.state(), spec_.join.state_of(side), use);
+    }
     if (window_zone_ && context.metrics() != nullptr) context.metrics()->mark_late(kLatePort);
     if (spec_.times && context.metrics() != nullptr) context.metrics()->show_need_of_watermark();
     if (!spec_.times) wake_for_next();
@@ -43,15 +47,31 @@ class TimedJoin final : public ContextOperator {
     if (!spec_.times) clock_ = std::max(clock_, context().now().ms);
     inputs_[side].assign(in);
     output_.begin(side, in.columns, in.size());
+    ProbedRows* const probed = logs_[1 - side]->probed();
     std::size_t row = 0;
     for (std::size_t seen = 0; row < in.size() && seen < kMatchesPerCall && (row == 0 || !context().output_full());) {
       row = find_matches(in, side, row);
       seen += matches_.size();
       output_.test(matches_);
       std::span<const JoinMatch> rest = matches_;
-      for (const Probe& probe : probes_) join(side, probe, take_matches(rest, probe.row));
+      for (const Probe& probe : probes_) {
+        bool has_match = join(side, probe.row, take_matches(rest, probe.row));
+        while (probed != nullptr && &probe == &probes_.back() && probed->has_more() && !is_settled(side, has_match)) {
+          output_.flush();
+          probed->find_more(matches_);
+          seen += matches_.size();
+          output_.test(matches_);
+          has_match |= join(side, probe.row, matches_);
+        }
+        conclude(side, probe, has_match);
+      }
+      if (probed != nullptr && probed->ends_step()) {
+        output_.flush();
+        probed->clear();
+      }
     }
     output_.flush();
+    if (probed != nullptr) probed->clear();
     if (!spec_.times) wake_for_next();
     if (row < in.size()) context().postpone(std::move(batch), row, side);
   }
@@ -96,6 +116,7 @@ class TimedJoin final : public ContextOperator {
   std::size_t find_matches(const RowBatch& in, std::uint32_t side, std::size_t first) {
     const JoinInput& input = inputs_[side];
     JoinLog& other = *logs_[1 - side];
+    const ProbedRows* const probed = other.probed();
     const auto keys = input.keys_ahead(first);
     logs_[side]->fetch(keys);
     other.prepare(keys);
@@ -105,7 +126,7 @@ class TimedJoin final : public ContextOperator {
     std::size_t late = 0;
     std::int64_t latest = EventTime::max().ms;
     auto row = static_cast<std::uint32_t>(first);
-    for (; row < first + keys.size() && matches_.size() < kMatchesPerStep; ++row) {
+    for (; row < first + keys.size() && matches_.size() < kMatchesPerStep && (probed == nullptr || !probed->ends_step()); ++row) {
       const std::int64_t time = time_of(in, side, row);
       if (window_zone_ && time <= watermark.ms) {
         ++late;
@@ -141,35 +162,42 @@ class TimedJoin final : public ContextOperator {
       known_.clear();
       log.prepare({});
       log.find(input.key(row), {}, row, known_);
+      if (ProbedRows* const probed = log.probed()) probed->clear();
       if (!known_.empty()) return false;
     }
     log.add(input.key(row), time, input.packed(row));
     return true;
   }
 
-  void join(std::uint32_t side, const Probe& probe, std::span<const JoinMatch> matches) {
-    using enum JoinOutput::Matched;
+  /// Emits the results for some of a probe's matches. Returns false if there are none.
+  bool join(std::uint32_t side, std::uint32_t row, std::span<const JoinMatch> matches) {
     JoinLog& other = *logs_[1 - side];
     if (makes_pairs(type())) {
       for (const JoinMatch& match : matches) {
         if (preserves(type(), 1 - side)) other.mark(match);
-        output_.add(probe.row, match.row, 1);
+        output_.add(row, match.row, 1);
       }
     } else if (side == kRightSide) {
       for (const JoinMatch& match : matches) {
-        if (other.mark(match)) output_.add_left(kNoRow, match.row, 1, Yes);
+        if (other.mark(match)) output_.add_left(kNoRow, match.row, 1, JoinOutput::Matched::Yes);
       }
-      return;
-    } else if (!matches.empty()) {
-      return output_.add_left(probe.row, {}, 1, Yes);
     }
+    return !matches.empty();
+  }
 
+  /// True if the probe is a left row of a semi, anti or mark join whose result can no longer change.
+  bool is_settled(std::uint32_t side, bool has_match) const { return !makes_pairs(type()) && side == kLeftSide && has_match; }
+
+  /// Emits the result that depends on whether the probe has any match, and stores the probe.
+  void conclude(std::uint32_t side, const Probe& probe, bool has_match) {
+    if (!makes_pairs(type()) && side == kRightSide) return;
+    if (is_settled(side, has_match)) return output_.add_left(probe.row, {}, 1, JoinOutput::Matched::Yes);
     JoinInput& input = inputs_[side];
     JoinLog& log = *logs_[side];
     if (!input.matches_nothing(probe.row) && probe.time > log.gone_until()) {
       const JoinMatch kept = log.add(input.key(probe.row), probe.time, input.packed(probe.row));
-      if (!matches.empty() && preserves(type(), side)) log.mark(kept);
-    } else if (matches.empty() && emits_unmatched_rows(side)) {
+      if (has_match && preserves(type(), side)) log.mark(kept);
+    } else if (!has_match && emits_unmatched_rows(side)) {
       output_.add_unmatched(probe.row, {});
     }
   }

@@ -132,6 +132,25 @@ Slot SortedPartitions::insert(Slot partition, std::size_t position, const RowBat
   return slot;
 }
 
+SortedPartitions::Entry SortedPartitions::make_entry(Slot partition, const RowBatch& batch, std::size_t row, Head head) {
+  value_.assign(sizeof head, '\0');
+  pack_row(batch.columns, row, value_);
+  head.partition_bytes = static_cast<std::uint32_t>(key_of(partition).bytes.size());
+  head.row_bytes = static_cast<std::uint32_t>(value_.size() - sizeof head);
+  bytes_of_head(head).copy(value_.data(), sizeof head);
+  ++arrivals_;
+  return {std::string_view(key_).substr(head.partition_bytes), value_};
+}
+
+Slot SortedPartitions::insert_stored(Slot partition, std::string_view order, std::string_view value) {
+  const RowKey of_partition = key_of(partition);
+  key_.assign(of_partition.bytes).append(order);
+  const Slot row = table_->find_or_add(key_in(of_partition.hash, key_), value.size()).first;
+  table_->assign(row, value);
+  restored(row);
+  return row;
+}
+
 std::optional<std::size_t> SortedPartitions::find(Slot partition, const RowBatch& batch, std::size_t row) {
   constexpr std::size_t kFewTies = 16;  // this many ties are searched linearly
   begin_key(partition, batch, row);

@@ -8,6 +8,7 @@
 // Partitions and rows have slots, which stay valid until release(). Not thread-safe.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -48,6 +49,7 @@ class SortedPartitions {
   void prefetch(std::span<const RowKey> keys);
   /// Creates the partition if it does not exist.
   Slot partition_of(const RowKey& key);
+  RowKey key_of(Slot partition) const { return partitions_->key(partition); }
   const RowTable& table() const { return *table_; }
   const SlotSequence& rows(Slot partition) const { return sequences_[partition]; }
 
@@ -78,6 +80,20 @@ class SortedPartitions {
   void set_note(Slot row, std::string_view note);
   /// Within a partition, sort keys are equal for rows that tie in ORDER BY, and otherwise ordered like the rows.
   std::string_view sort_key(Slot row) const { return without_arrival(table_->key(row).bytes); }
+
+  // For rows that are kept elsewhere (partition_tails.hpp). An `order` is a key without its partition.
+  struct Entry {
+    std::string_view order;
+    std::string_view value;
+  };
+  /// Like insert(), but only returns the entry, which is valid until the next search.
+  Entry make_entry(Slot partition, const RowBatch& batch, std::size_t row, Head head);
+  /// Returns the sort key and the packed row of the last find() call.
+  Entry sought(Slot partition) const { return {std::string_view(key_).substr(key_of(partition).bytes.size()), value_}; }
+  std::string_view order_of(Slot row) const { return table_->key(row).bytes.substr(head(row).partition_bytes); }
+  Slot insert_stored(Slot partition, std::string_view order, std::string_view value);
+  std::uint64_t next_arrival() const { return arrivals_; }
+  void arrive_from(std::uint64_t arrival) { arrivals_ = std::max(arrivals_, arrival); }
 
  private:
   /// Orders the rows of a partition by sort key, content and arrival.

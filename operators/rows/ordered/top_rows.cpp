@@ -4,6 +4,7 @@
 #include <utility>
 
 #include <weir/rows/packed_emitter.hpp>
+#include <weir/rows/partition_tails.hpp>
 #include <weir/rows/sorted_partitions.hpp>
 
 namespace weir::rows {
@@ -23,14 +24,18 @@ class TopRows final : public PartitionedOperator {
                   .gone = [this](Slot partition) { cancel_expiry(partition); },
                   .on_disk = on_disk([](std::string_view value) { return head_in<SortedPartitions::Head>(value).time; }),
                   .due = [this](Slot partition) { return expiry_of(partition); }});
+    tails_.emplace(context.state(), partitioning(), sorted_, ranks_.last);
     follow(sorted_.table());
   }
+  void before_snapshot(CheckpointId) override { tails_->take_restored(); }
 
   void process(BatchPtr batch, std::uint32_t input) override {
     constexpr std::size_t kRowsPerStep = 1 << 16;  // potentially changed rows between checks for room in the output
     const RowBatch& in = rows_of(*batch);
     keys_.assign(in, partitioning().key);
+    tails_->take_restored();
     sorted_.prefetch(keys_.all());
+    tails_->fetch(keys_.all());
     now_ = begin_batch();
     std::size_t row = 0;
     do {
@@ -57,8 +62,13 @@ class TopRows final : public PartitionedOperator {
 
   void add(Slot partition, const RowBatch& in, std::size_t row) {
     const std::size_t kept = partitioning().input->has_signs() ? RankRange::kAll : ranks_.last;
+    const Slot tail = tails_->prepare(partition);
     const std::size_t position = sorted_.position_for(partition, in, row, kept);
     if (position == kept) return;
+    if (tail != kNoSlot && position == sorted_.rows(partition).size()) {
+      tails_->add(tail, partition, in, row, {.time = now_});
+      return note_write(partition);
+    }
     if (numbered_) remember_from(partition, position);
     sorted_.insert(partition, position, in, row, {.time = now_});
     if (!numbered_) count_crossings(partition, position, 1);
@@ -68,11 +78,18 @@ class TopRows final : public PartitionedOperator {
 
   /// A row that is not found has expired.
   void retract(Slot partition, const RowBatch& in, std::size_t row) {
+    const Slot tail = tails_->prepare(partition);
     const auto position = sorted_.find(partition, in, row);
+    if (!position && tail != kNoSlot && tails_->retract(tail, partition)) note_write(partition);
     if (!position) return;
     if (numbered_) remember_from(partition, *position);
     else count_crossings(partition, *position, -1);
     sorted_.take(partition, *position);
+    note_write(partition);
+  }
+
+  /// For a write that adds no row to the sorted partition.
+  void note_write(Slot partition) {
     if (partitioning().time_to_live) sorted_.note_write(partition, now_);
     written(partition, now_);
   }
@@ -130,6 +147,7 @@ class TopRows final : public PartitionedOperator {
     changed_count_ = 0;
     unsent_ = 0;
     out_.flush();
+    tails_->trim();
     sorted_.release();
   }
 
@@ -157,13 +175,18 @@ class TopRows final : public PartitionedOperator {
     }
   }
 
-  void expire(Slot partition, std::int64_t) override { sorted_.take_all(partition); }
+  void expire(Slot partition, std::int64_t) override {
+    tails_->take_restored();
+    tails_->erase(partition);
+    sorted_.take_all(partition);
+  }
   void expired() override { sorted_.release(); }
 
   RankRange ranks_;
   bool numbered_;
   bool upserts_;
   SortedPartitions sorted_;
+  std::optional<PartitionTails> tails_;
   PackedEmitter out_;
   std::int64_t now_ = 0;
   RowKeys keys_;

@@ -11,6 +11,7 @@
 #include <weir/dataflow/task_parts.hpp>
 #include <weir/graph/inserted_operators.hpp>
 #include <weir/state/checkpoint_store.hpp>
+#include <weir/state/overflow_rows.hpp>
 #include <weir/state/snapshot_rows.hpp>
 
 namespace weir {
@@ -96,7 +97,8 @@ StateOutline stored_outline(const CheckpointStore& store, const OperatorParts& s
   for (const PartReference& part : stored.parts) {
     if (part.rows == 0 || part.kind == ChunkKind::InFlight || part.kind == ChunkKind::Tombstones || part.table == kTaskTable) continue;
     if (part.table.starts_with(kOnlyOnDisk) || part.table == kLateTable) continue;
-    if (outline.labels.contains(part.table)) outline.labels[part.table] = stored_texts(store, part).front();
+    if (is_overflow(part.table)) outline.tables.try_emplace(owner_of_overflow(part.table), part.schema);
+    else if (outline.labels.contains(part.table)) outline.labels[part.table] = stored_texts(store, part).front();
     else if (has_fields(part) || !outline.tables.contains(part.table)) outline.tables[part.table] = part.schema;
     if (part.table == premises::kTable) outline.settings = stored_settings(stored_texts(store, part));
   }
