@@ -1,5 +1,7 @@
 #include <weir/state/run_writer.hpp>
 
+#include <algorithm>
+
 #include <weir/state/sorted_file_writer.hpp>
 
 namespace weir::lsm {
@@ -19,13 +21,18 @@ std::shared_ptr<const SortedFile> RunWriter::write_file(std::uint64_t bytes) {
 
 std::optional<ChangeEntry> RunWriter::simplified(const ChangeEntry& entry) {
   KeyRead read(entry.key, value_);
-  const std::uint64_t older = older_bytes(read);
-  if (entry.change == Change::Merge) {
-    if (entry.value.size() < older) return entry;
-    read.take_older(entry);
-    reader_.read(older == 0 ? older_.first(0) : older_, {&read, 1});
-    if (!value_.empty()) return ChangeEntry{Change::Put, entry.key, value_};
+  if (entry.change == Change::Erase) {
+    const auto may_have_key = [&](const SortedRun& run) {
+      const SortedFile* const file = run.file_of(entry.key);
+      return file != nullptr && file->may_have(read.hash());
+    };
+    return std::ranges::any_of(older_, may_have_key) ? std::optional(ChangeEntry{Change::Erase, entry.key, {}}) : std::nullopt;
   }
+  const std::uint64_t older = older_bytes(read);
+  if (entry.value.size() < older) return entry;
+  read.take_older(entry);
+  reader_.read(older == 0 ? older_.first(0) : older_, {&read, 1});
+  if (!value_.empty()) return ChangeEntry{Change::Put, entry.key, value_};
   return older == 0 ? std::nullopt : std::optional(ChangeEntry{Change::Erase, entry.key, {}});
 }
 

@@ -172,10 +172,12 @@ class ManyKeys(WeirTest):
     @long_only
     def test_a_few_large_keys_in_constant_use_stay_in_memory_and_the_job_says_so(self):
         script = """
-            CREATE TABLE t (id BIGINT) WITH ('connector' = 'datagen', 'rows-per-second' = '100000000',
+            CREATE TABLE t (id BIGINT, ts AS TO_TIMESTAMP_LTZ(id, 3), WATERMARK FOR ts AS ts)
+            WITH ('connector' = 'datagen', 'rows-per-second' = '100000000',
               'fields.id.kind' = 'sequence', 'fields.id.start' = '1', 'fields.id.end' = '3000000');
             CREATE TABLE counts (n BIGINT) WITH ('connector' = 'filesystem', 'path' = 'counts', 'format' = 'debezium-json');
-            INSERT INTO counts SELECT SUM(n) FROM (SELECT COUNT(DISTINCT id) AS n FROM t GROUP BY MOD(id, 10))"""
+            INSERT INTO counts SELECT SUM(n) FROM (SELECT COUNT(DISTINCT id) AS n FROM t
+              GROUP BY MOD(id, 10), TUMBLE(ts, INTERVAL '1' DAY))"""
         on_disk = ["--state", "disk", "--state-memory", "16MiB", "--state-scratch", "scratch"]
         (self.folder / "counts.sql").write_text(script)
         done = self.completed("sql", "counts.sql", "--parallelism", "1", *on_disk)

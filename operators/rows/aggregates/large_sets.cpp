@@ -1,9 +1,11 @@
 #include <weir/rows/large_sets.hpp>
 
 #include <algorithm>
+#include <utility>
 
 #include <weir/base/hash.hpp>
 #include <weir/state/big_endian.hpp>
+#include <weir/state/state_disk.hpp>
 
 namespace weir::rows {
 namespace {
@@ -17,11 +19,34 @@ void append_set_position(std::uint32_t lane, std::string_view value, std::string
 }  // namespace
 
 LargeSets::LargeSets(OperatorState& state, const std::string& table, std::span<const Lane> lanes, RowType::Signs signs)
-    : lanes_(lanes), appends_(signs == RowType::Signs::None), keys_(state, table, {.is_unused = lanes.empty()}) {}
+    : lanes_(lanes),
+      appends_(signs == RowType::Signs::None),
+      keys_(state, table, {.is_unused = lanes.empty()}),
+      budget_(state.scope().disk != nullptr ? &state.scope().disk->memory : nullptr) {}
 
 void LargeSets::fetch(std::span<const RowKey> keys) {
   if (!attached_.empty()) attached_.clear();
   keys_.fetch(keys);
+  if (cached_values_ == 0) return;
+  constexpr std::size_t kBytesPerValue = 64;  // an entry and its index
+  if (!cache_memory_) cache_memory_.emplace(*budget_);
+  const std::size_t bytes = 2 * cache_.bytes() + kBytesPerValue * cached_values_;  // a growing buffer is up to half empty
+  // The fixed limit leaves room for other tables while this operator gets no input.
+  if (cache_memory_->hold(bytes) != Pressure::None || bytes > budget_->limit_bytes() / 2) clear_cache();
+}
+
+bool LargeSets::is_cached(Slot large, const Lane& lane, std::string_view value) {
+  cached_ = keys_.key(large).bytes;
+  append_big_endian(cached_, lane.id);
+  const bool is_new = cache_.mark(HashedValue(cached_.append(value)), 1) != 0;
+  cached_values_ += is_new ? 1 : 0;
+  return !is_new;
+}
+
+void LargeSets::clear_cache() {
+  const MarkedValues freed = std::exchange(cache_, {});  // an assignment alone would keep the capacity of its string
+  cached_values_ = 0;
+  if (cache_memory_) cache_memory_->hold(0);
 }
 
 bool LargeSets::attach(const RowKey& key, const Bags& bags) {
@@ -51,7 +76,10 @@ void LargeSets::move_in(const RowKey& key, const Bags& bags) {
 }
 
 void LargeSets::erase(const RowKey& key) {
-  if (const Slot large = keys_.find(key); large != kNoSlot) keys_.remove_with_rows(large);
+  const Slot large = keys_.find(key);
+  if (large == kNoSlot) return;
+  keys_.remove_with_rows(large);
+  clear_cache();
 }
 
 void LargeSets::put(const LargeKeys::Place& place, std::int64_t count) {
@@ -59,7 +87,7 @@ void LargeSets::put(const LargeKeys::Place& place, std::int64_t count) {
   else keys_.put_row(place, {reinterpret_cast<const char*>(&count), sizeof count});
 }
 
-void LargeSets::list_wanted(const Lane& lane, const Group* groups, std::span<const HashedValue> values, std::span<const Sign> weights) {
+void LargeSets::list_wanted(const Lane& lane, const Group* groups, std::span<const HashedValue> values, std::span<Sign> weights) {
   wanted_.clear();
   wanted_index_.clear();
   wanted_by_row_.assign(weights.size(), SlotIndex::kNone);
@@ -68,6 +96,10 @@ void LargeSets::list_wanted(const Lane& lane, const Group* groups, std::span<con
     const auto group = weights[row] == 0 ? attached_.end() : attached_.find(groups[row].bags);
     if (group == attached_.end()) continue;
     const Slot large = group->second;
+    if (appends_ && is_cached(large, lane, values[row].bytes)) {
+      weights[row] = 0;
+      continue;
+    }
     const auto is_same = [&](std::uint32_t at) {
       return wanted_[at].large == large && values[wanted_[at].first_row].bytes == values[row].bytes;
     };

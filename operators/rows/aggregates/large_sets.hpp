@@ -5,10 +5,11 @@
 //   position := hash lane value        4 bytes of the value's hash, so that long values differ early, and 4 of the lane's id; big-endian
 //   value    := count                  int64; always 1 for append-only input
 //
-// Not thread-safe.
+// For append-only input, recent values are cached until the state memory is short. Not thread-safe.
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <span>
 #include <string>
 #include <unordered_map>
@@ -16,6 +17,7 @@
 
 #include <weir/rows/aggregator.hpp>
 #include <weir/rows/large_keys.hpp>
+#include <weir/state/memory_budget.hpp>
 
 namespace weir::rows {
 
@@ -52,19 +54,27 @@ class LargeSets {
     std::int64_t count = 0;
   };
 
-  void list_wanted(const Lane& lane, const Group* groups, std::span<const HashedValue> values, std::span<const Sign> weights);
+  /// Returns true if the value is known to be in the set. Otherwise the caller must add it.
+  bool is_cached(Slot large, const Lane& lane, std::string_view value);
+  void clear_cache();
+  void list_wanted(const Lane& lane, const Group* groups, std::span<const HashedValue> values, std::span<Sign> weights);
   void put(const LargeKeys::Place& place, std::int64_t count);
 
   std::span<const Lane> lanes_;
   bool appends_;
   LargeKeys keys_;
   std::unordered_map<const Bags*, Slot> attached_;
+  MemoryBudget* budget_;  // null with state in memory
+  std::optional<MemoryBudget::Holder> cache_memory_;
+  MarkedValues cache_;  // the group's key, the lane's id and the value
+  std::size_t cached_values_ = 0;
 
   // Scratch space for add().
   std::vector<Wanted> wanted_;
   SlotIndex wanted_index_;
   std::vector<std::uint32_t> wanted_by_row_;
   std::string positions_;
+  std::string cached_;
   std::vector<LargeKeys::Place> places_;
 };
 

@@ -61,6 +61,9 @@ class LargeKeys {
   void set_head(Slot large, const Head& head) {
     assign_head(large, {reinterpret_cast<const char*>(&head), sizeof head});
   }
+  /// For heads of variable size. `head` must not point into the stored one.
+  std::string_view head_bytes(Slot large) const { return heads_->value(large); }
+  void assign_head(Slot large, std::string_view head);
   /// Removes a key that has no rows left.
   void remove(Slot large);
   void remove_with_rows(Slot large);
@@ -106,7 +109,6 @@ class LargeKeys {
   }
 
  private:
-  void assign_head(Slot large, std::string_view head);
   void schedule(Slot large, std::string_view head);
   void append_stored_key(const Place& place, std::string& out) const;
 

@@ -28,16 +28,46 @@ void write_row_prefix(std::string_view row, std::string& position) {
 }  // namespace
 
 PartitionTails::PartitionTails(OperatorState& state, const Partitioning& partitioning, SortedPartitions& sorted, std::size_t ranks)
-    : sorted_(sorted), ranks_(ranks), keys_(state, partitioning.table_name("rows"), {}) {}
+    : sorted_(sorted), ranks_(ranks), has_ttl_(partitioning.time_to_live.has_value()), keys_(state, partitioning.table_name("rows"), {}) {}
 
-Slot PartitionTails::prepare_on_disk(Slot partition) {
+void PartitionTails::set_head(Slot tail, const Head& head, std::string_view bound) {
+  keys_.assign_head(tail, head_.assign(bytes_of_head(head)).append(bound));
+}
+
+void PartitionTails::renew_head(Slot tail, Slot partition) {
+  const SlotSequence& rows = sorted_.rows(partition);
+  const std::string_view last = sorted_.order_of(rows.at(rows.size() - 1));
+  set_head(tail, {sorted_.next_arrival(), ranks_}, last.substr(0, last.size() - kArrivalBytes));
+}
+
+bool PartitionTails::needs_page(Slot tail, const RowBatch& batch, std::size_t row) {
+  if (tail == kNoSlot || has_ttl_ || head_of(tail).ranks != ranks_) return true;
+  position_.clear();
+  append_sort_key(batch.columns, sorted_.order().columns, row, position_);
+  return position_ <= bound_of(tail);
+}
+
+void PartitionTails::prefetch(const RowBatch& batch, std::span<const RowKey> keys) {
+  if (!keys_.may_have_keys()) return sorted_.prefetch(keys);
+  keys_.fetch(keys);
+  paged_keys_.clear();
+  for (std::size_t row = 0; row < keys.size(); ++row) {
+    if (needs_page(keys_.find(keys[row]), batch, row)) paged_keys_.push_back(keys[row]);
+  }
+  sorted_.prefetch(paged_keys_);
+}
+
+Slot PartitionTails::prepare_on_disk(Slot partition, const RowBatch& batch, std::size_t row) {
   const Slot tail = keys_.find(sorted_.key_of(partition));
+  if (tail != kNoSlot) sorted_.arrive_from(head_of(tail).arrival);
+  if (!needs_page(tail, batch, row)) return tail;
+  sorted_.table().fetch(sorted_.key_of(partition).hash);  // a refill may have raised the bound since prefetch()
   const std::size_t size = sorted_.rows(partition).size();
   if (sorted_.table().is_on_disk() && size > ranks_ + (tail == kNoSlot ? kMostRowsWithoutTail : kMostRowsBeforeTail))
     overfull_.push_back(partition);
-  if (tail == kNoSlot) return kNoSlot;
-  sorted_.arrive_from(keys_.head<std::uint64_t>(tail));
-  return size > ranks_ + 1 || refill(tail, partition) ? tail : kNoSlot;
+  if (tail == kNoSlot || (size <= ranks_ + 1 && !refill(tail, partition))) return kNoSlot;
+  if (head_of(tail).ranks != ranks_) renew_head(tail, partition);
+  return tail;
 }
 
 bool PartitionTails::refill(Slot tail, Slot partition) {
@@ -52,7 +82,8 @@ bool PartitionTails::refill(Slot tail, Slot partition) {
     write(tail, position.substr(1), sorted_.row(row), {});
     return true;
   });
-  if (!has_more) keys_.remove(tail);
+  if (has_more) renew_head(tail, partition);
+  else keys_.remove(tail);
   return has_more;
 }
 
@@ -65,7 +96,7 @@ void PartitionTails::write(Slot tail, std::string_view order, std::string_view r
 void PartitionTails::add(Slot tail, Slot partition, const RowBatch& batch, std::size_t row, const SortedPartitions::Head& head) {
   const SortedPartitions::Entry entry = sorted_.make_entry(partition, batch, row, head);
   write(tail, entry.order, entry.value.substr(sizeof head), entry.value);
-  keys_.set_head(tail, sorted_.next_arrival());
+  set_head(tail, {sorted_.next_arrival(), ranks_}, bound_of(tail));
 }
 
 bool PartitionTails::retract(Slot tail, Slot partition) {
@@ -92,7 +123,6 @@ void PartitionTails::trim() {
 
 void PartitionTails::trim(Slot partition) {
   const Slot tail = keys_.add(sorted_.key_of(partition));
-  keys_.set_head(tail, sorted_.next_arrival());
   const SlotSequence& rows = sorted_.rows(partition);
   std::int64_t written = sorted_.head(rows.at(0)).time;
   while (rows.size() > ranks_ + kRowsBeforeTail) {
@@ -101,6 +131,7 @@ void PartitionTails::trim(Slot partition) {
     written = std::max(written, sorted_.head(row).time);
   }
   sorted_.note_write(partition, written);
+  renew_head(tail, partition);
 }
 
 void PartitionTails::erase(Slot partition) {

@@ -50,6 +50,7 @@ class SortedPartitions {
   /// Creates the partition if it does not exist.
   Slot partition_of(const RowKey& key);
   RowKey key_of(Slot partition) const { return partitions_->key(partition); }
+  const RowOrder& order() const { return order_; }
   const RowTable& table() const { return *table_; }
   const SlotSequence& rows(Slot partition) const { return sequences_[partition]; }
 

@@ -27,6 +27,7 @@ class TopRows final : public PartitionedOperator {
     tails_.emplace(context.state(), partitioning(), sorted_, ranks_.last);
     follow(sorted_.table());
   }
+  void catch_up() override { end_batch(); }  // restored partitions must expire even without input
   void before_snapshot(CheckpointId) override { tails_->take_restored(); }
 
   void process(BatchPtr batch, std::uint32_t input) override {
@@ -34,8 +35,7 @@ class TopRows final : public PartitionedOperator {
     const RowBatch& in = rows_of(*batch);
     keys_.assign(in, partitioning().key);
     tails_->take_restored();
-    sorted_.prefetch(keys_.all());
-    tails_->fetch(keys_.all());
+    tails_->prefetch(in, keys_.all());
     now_ = begin_batch();
     std::size_t row = 0;
     do {
@@ -62,7 +62,7 @@ class TopRows final : public PartitionedOperator {
 
   void add(Slot partition, const RowBatch& in, std::size_t row) {
     const std::size_t kept = partitioning().input->has_signs() ? RankRange::kAll : ranks_.last;
-    const Slot tail = tails_->prepare(partition);
+    const Slot tail = tails_->prepare(partition, in, row);
     const std::size_t position = sorted_.position_for(partition, in, row, kept);
     if (position == kept) return;
     if (tail != kNoSlot && position == sorted_.rows(partition).size()) {
@@ -78,7 +78,7 @@ class TopRows final : public PartitionedOperator {
 
   /// A row that is not found has expired.
   void retract(Slot partition, const RowBatch& in, std::size_t row) {
-    const Slot tail = tails_->prepare(partition);
+    const Slot tail = tails_->prepare(partition, in, row);
     const auto position = sorted_.find(partition, in, row);
     if (!position && tail != kNoSlot && tails_->retract(tail, partition)) note_write(partition);
     if (!position) return;
