@@ -61,4 +61,5 @@ def load(name, scale):
     folder = made_once(f"{name}-{scale:g}", generate)
     stored = json.loads((folder / "suite.json").read_text())
     integers = {column for columns in stored["tables"].values() for column, kind in columns if kind in ("INTEGER", "BIGINT")}
+    integers.add("agg1")  # an alias in query 27 of TPC-DS
     return Suite(folder, stored["tables"], {int(number): portable(query, integers) for number, query in stored["queries"].items()})
