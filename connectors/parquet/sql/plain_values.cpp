@@ -188,7 +188,7 @@ bool PlainValues::append(std::string_view values, Vector& to) const {
     if constexpr (std::is_same_v<T, Text>) {
       return false;
     } else if constexpr (std::is_floating_point_v<T> || std::is_same_v<T, std::uint8_t>) {
-      if (column_.width == sizeof(T)) std::memcpy(out, values.data(), count * sizeof(T));
+      if (column_.width == sizeof(T)) values.copy(reinterpret_cast<char*>(out), count * sizeof(T));
       for (std::size_t i = 0; column_.width != sizeof(T) && i < count; ++i)
         out[i] = static_cast<T>(load_plain<float>(&values[i * sizeof(float)]));
       return true;
