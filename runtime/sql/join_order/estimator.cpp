@@ -47,7 +47,9 @@ RowEstimate estimate_of_groups(const GroupBy& relation, const RowEstimate& input
   const GroupBy::Spec& spec = relation.spec();
   RowEstimate groups{spec.windowing ? input.rows : groups_of(input, spec.keys), items_at(input.columns, spec.keys), input.is_guess};
   for (ColumnEstimate& key : groups.columns) key.table_rows = groups.rows;
-  groups.columns.resize(relation.width(), unknown_column(groups.rows));
+  ColumnEstimate aggregate = unknown_column(groups.rows);
+  aggregate.is_aggregate = true;
+  groups.columns.resize(relation.width(), aggregate);
   return groups;
 }
 
@@ -131,6 +133,13 @@ RowEstimate Estimator::of_join(const Join& join) {
     result.rows = part.rows;
     result.columns.insert(result.columns.end(), part.columns.begin(), part.columns.end());
     result.is_guess = result.is_guess || part.is_guess;
+  }
+  // Either column of an equality can now stand for the larger table in a composite key.
+  for (const JoinKey& key : join.plan().keys) {
+    if (clause.type != JoinType::Inner || !key.values[kLeftSide].is_column() || !key.values[kRightSide].is_column()) continue;
+    ColumnEstimate& left = result.columns[key.values[kLeftSide].index()];
+    ColumnEstimate& right = result.columns[clause.first_column(kRightSide) + key.values[kRightSide].index()];
+    left.table_rows = right.table_rows = std::max(left.table_rows, right.table_rows);
   }
   if (clause.type == JoinType::Mark) {
     result.columns.resize(clause.first_column(kRightSide));

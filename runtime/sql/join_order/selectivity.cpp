@@ -13,6 +13,7 @@ using rows::Expression;
 // The shares of rows that conditions are assumed to keep where statistics do not tell.
 constexpr double kEqualShare = 0.1;
 constexpr double kRangeShare = 1.0 / 3;
+constexpr double kHavingShare = 0.1;  // a bound on an aggregate usually picks outliers
 constexpr double kOtherShare = 0.25;
 constexpr double kLeastShare = 0.001;  // of IS NULL and of a negation, since the statistics may be incomplete
 
@@ -57,7 +58,7 @@ ValueTest test_of_list(const Expression& value, ColumnEstimate column, double co
 ValueTest test_of_range(const Expression& value, ColumnEstimate column, const Expression& comparison) {
   const std::size_t constant = comparison.argument(0).is_constant() ? 0 : 1;
   const std::optional<double> bound = constant_number(comparison.argument(constant));
-  double share = kRangeShare;
+  double share = column.is_aggregate ? kHavingShare : kRangeShare;
   if (bound && column.min && column.max) {
     const double step = is_discrete(value.type()) ? 1 : 0;
     const double excluded = comparison.name().ends_with('=') ? 0 : step;
@@ -94,10 +95,19 @@ double narrow_columns(RowEstimate& estimate, const Expression& condition) {
   return share;
 }
 
+/// Returns true if both columns look unique, and their tables are of similar size. Statistics cannot tell a unique column from one with a
+/// few rows for each value, so the larger table may well refer to the smaller one.
+bool may_be_overcounted(const ColumnEstimate& column, const ColumnEstimate& other) {
+  constexpr double kNearlyAll = 0.9;
+  constexpr double kMostRowsPerValue = 8;
+  const auto looks_unique = [](const ColumnEstimate& one) { return one.domain >= kNearlyAll * one.table_rows; };
+  return column.min && other.min && looks_unique(column) && looks_unique(other) && column.domain <= kMostRowsPerValue * other.domain;
+}
+
 /// Returns the distinct values of `column` that are certain enough to lower the estimate of a join. An upper bound is trusted only as far
 /// as the column's range exceeds that of the other one: the keys of a sparse range would otherwise count as missing partners.
 double trusted_distinct(const ColumnEstimate& column, const ColumnEstimate& other) {
-  if (column.is_counted) return column.distinct;
+  if (column.is_counted && !may_be_overcounted(column, other)) return column.distinct;
   if (!column.min || !column.max || !other.min || !other.max) return 1;
   return std::min(column.distinct, other.domain * (*column.max - *column.min + 1) / (*other.max - *other.min + 1));
 }

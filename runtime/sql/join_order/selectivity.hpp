@@ -18,6 +18,7 @@ struct ColumnEstimate {
   std::optional<double> min = {};  // in the unit of in_common_unit()
   std::optional<double> max = {};
   double null_share = 0;
+  bool is_aggregate = false;
 };
 
 struct RowEstimate {
