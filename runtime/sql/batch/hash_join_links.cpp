@@ -25,6 +25,12 @@ std::uint32_t column_behind(const Expression& value) {
   return from.is_integer() && value.type().is_integer() && from.id <= value.type().id ? column_behind(value.argument(0)) : kNoColumn;
 }
 
+/// Sums and products are guarded because they check for overflow, but that fails only if the session says so.
+bool may_fail(const Expression& value) {
+  const bool is_arithmetic = (value.is_call("+") || value.is_call("-") || value.is_call("*")) && value.type().is_number();
+  return is_arithmetic && !value.session().overflow_fails ? std::ranges::any_of(value.arguments(), may_fail) : value.is_guarded();
+}
+
 class HashJoinLinker {
  public:
   explicit HashJoinLinker(const Relations& sinks) : readers_(readers_of(sinks)) {}
@@ -64,8 +70,8 @@ class HashJoinLinker {
     if (const auto* scan = dynamic_cast<const Scan*>(&relation)) {
       if (scan->takes_runtime_filter(column)) links.filters_of_scans[scan].push_back({column, filter_});
     } else if (const auto* calc = dynamic_cast<const Calc*>(&relation)) {
-      const bool may_fail = calc->condition().is_guarded() || std::ranges::any_of(calc->results(), &Expression::is_guarded);
-      push(calc->input(), column_behind(calc->results()[column]), may_fail ? Partial::Forbidden : partial);
+      const bool is_safe = !may_fail(calc->condition()) && std::ranges::none_of(calc->results(), may_fail);
+      push(calc->input(), column_behind(calc->results()[column]), is_safe ? partial : Partial::Forbidden);
     } else if (const auto* groups = dynamic_cast<const GroupBy*>(&relation)) {
       push_below_groups(groups->input(), groups->spec(), column, partial);
     } else if (const auto* hashed = dynamic_cast<const HashGroupBy*>(&relation)) {
