@@ -15,9 +15,9 @@ namespace {
       "jobs with new input in future, SET 'weir.batch.operators' = 'false'");
 }
 
-class FinalRows final : public ContextOperator {
+class AssumeAppendOnly final : public ContextOperator {
  public:
-  explicit FinalRows(RowTypePtr output) : output_(std::move(output)) {}
+  explicit AssumeAppendOnly(RowTypePtr output) : output_(std::move(output)) {}
 
   bool opens_ahead() const override { return true; }
 
@@ -35,8 +35,8 @@ class FinalRows final : public ContextOperator {
 
 }  // namespace
 
-OperatorFactory final_rows(RowTypePtr output) {
-  return [output = std::move(output)] { return std::make_unique<FinalRows>(output); };
+OperatorFactory assume_append_only(RowTypePtr output) {
+  return [output = std::move(output)] { return std::make_unique<AssumeAppendOnly>(output); };
 }
 
 void InputEnd::open(OperatorState& state, const std::string& name, ColumnList partitioned_by) {

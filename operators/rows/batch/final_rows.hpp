@@ -12,7 +12,7 @@
 namespace weir::rows {
 
 /// Passes on a stream that has signs but only insertions as an append-only stream of type `output`. It has no state.
-OperatorFactory final_rows(RowTypePtr output);
+OperatorFactory assume_append_only(RowTypePtr output);
 
 /// Remembers in the state that an input has ended. It does so by key group, since the tasks of a checkpoint are not equally far.
 //

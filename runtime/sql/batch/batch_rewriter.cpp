@@ -36,8 +36,11 @@ class FinalRelation final : public Relation {
   RowStream build(GraphBuilder& builder) const override {
     const RowStream in = builder.stream_of(input());
     const rows::RowTypePtr type = row_type();
-    return builder.add(
-        {.name = "final", .make = rows::final_rows(type), .inputs = {forwarded(in)}, .type = type, .partitioned_by = in.partitioned_by});
+    return builder.add({.name = "final",
+                        .make = rows::assume_append_only(type),
+                        .inputs = {forwarded(in)},
+                        .type = type,
+                        .partitioned_by = in.partitioned_by});
   }
 };
 
