@@ -7,8 +7,9 @@ import unittest
 from collections import Counter
 
 import written_rows
-from effort import effort
-from harness import WEIR, WeirTest, worker_memory
+from effort import effort, long_only
+from harness import WEIR, worker_memory
+from nodes import ClusterTest
 from run import ON_DISK, SEED, Run
 from wheels import wheel
 
@@ -62,23 +63,24 @@ def random_queries(chance):
     return queries
 
 
-class HashJoin(WeirTest):
-    def case(self, form):
+class HashJoin(ClusterTest):
+    def case(self, form, most=None):
         """Returns a script of random queries over files of this format, and the rows that it must write."""
         database, text, wanted = wheel("duckdb").connect(config={"threads": 1}), BATCH, Counter()
         for name, size in SIZES.items():
             path = self.folder / f"{name}.json"
             path.write_text("".join(json.dumps(random_row(self.chance, number)) + "\n" for number in range(size)))
             database.execute(f"CREATE TABLE {name} ({COLUMNS}); COPY {name} FROM '{path}'; COPY {name} TO '{self.folder}/{name}.parquet'")
-            text += f"CREATE TABLE {name} ({COLUMNS}) WITH ({self.files(f'{self.folder}/{name}.{form}', form)});\n"
-        for number, query in enumerate(random_queries(self.chance)):
-            text += f"CREATE TABLE q{number} WITH ({self.files(f'${{OUT}}/q{number}', 'csv')}) AS {query};\n"
+            text += f"CREATE TABLE {name} ({COLUMNS}) WITH ({self.options_of(f'{self.folder}/{name}.{form}', form)});\n"
+        queries = random_queries(self.chance)
+        for number, query in enumerate(self.chance.sample(queries, most or len(queries))):
+            text += f"CREATE TABLE q{number} WITH ({self.options_of(f'${{OUT}}/q{number}', 'csv')}) AS {query};\n"
             lines = "".join(",".join("" if v is None else str(v) for v in row) + "\n" for row in database.sql(query).fetchall())
             wanted.update((f"q{number} ({kind})", written_rows.text_of(row)) for kind, row, _ in written_rows.changes_in(lines))
         (self.folder / "joins.sql").write_text(text)
         return self.folder / "joins.sql", wanted
 
-    def files(self, path, form):
+    def options_of(self, path, form):
         return f"'connector' = 'filesystem', 'path' = '{path}', 'format' = '{form}'"
 
     def check(self, run, outcome, wanted):
@@ -99,6 +101,22 @@ class HashJoin(WeirTest):
             with self.subTest(form):
                 run = Run(script, self.folder / form)
                 self.check(run, run.killed_at_length(WEIR, random.Random(SEED), 2000, (0.5, 0.8)), wanted)
+
+    @long_only
+    def test_live_rescaling_on_a_cluster(self):
+        script, wanted = self.case("parquet", most=6)
+        run = Run(script, self.folder / "run")
+        run.script.write_text("SET 'weir.source.rows-per-second' = '40'; " + run.text)
+        self.start_nodes(2)
+        self.weir("submit", str(run.script), "--parallelism=1")
+        for parallelism in "231":
+            self.wait_until(lambda: self.job("joins")["status"] == "running", "the job")
+            self.weir("savepoint", "joins", str(self.folder / parallelism), "--keep-running", "--wait")
+            self.assertIn("done", self.weir("rescale", "joins", parallelism))
+        run.script.write_text(run.text)
+        self.weir("upgrade", "joins", str(run.script), "--probation=0s")
+        self.wait_until(lambda: self.job("joins")["status"] == "finished", "the end of the job")
+        self.check(run, (0, ""), wanted)
 
     def sequence(self, name, rows):
         options = f"'fields.id.kind' = 'sequence', 'fields.id.start' = '1', 'fields.id.end' = '{rows}', 'rows-per-second' = '1000000000'"
@@ -121,7 +139,7 @@ class HashJoin(WeirTest):
             self.assertIn("a scalar subquery has more than one row", self.weir("sql", "-e", script, "--quiet", status=1))
 
     def test_input_that_grows_after_the_end_is_refused_or_joined(self):
-        tables = "".join(f"CREATE TABLE {name} (id INT) WITH ({self.files(self.folder / name, 'csv')});" for name in "ab")
+        tables = "".join(f"CREATE TABLE {name} (id INT) WITH ({self.options_of(self.folder / name, 'csv')});" for name in "ab")
         for setting, status, said in ("true", 1, "has grown after it was read to its end"), ("false", 0, "+I[2]"):
             for grown in "ab":
                 script = f"{BATCH} SET 'weir.batch.operators' = '{setting}'; {tables} SELECT a.id FROM a JOIN b ON a.id = b.id"
