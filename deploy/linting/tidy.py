@@ -76,7 +76,8 @@ def join_runs(runs: dict[str, list[Change]], groups: dict[str, str]) -> list[dic
 def run(runs: dict[str, list[Change]], options: list[str]) -> bool:
     lines = [{"name": name, "lines": change.ranges} for checked in runs.values() for change in checked for name in included_as(change.path)]
     command = ["clang-tidy-22", "--quiet", "--warnings-as-errors=*", "--config-file=.clang-tidy", f"--line-filter={json.dumps(lines)}"]
-    options = [*options, "-include", str(pathlib.Path(__file__).with_name("capnp_before_1.h"))]
+    for workaround in "capnp_before_1.h", "recursive_schema.h":
+        options = [*options, "-include", str(pathlib.Path(__file__).with_name(workaround))]
     with tempfile.NamedTemporaryFile("w", suffix=".cpp") as group:
         group.writelines(f'#include "{pathlib.Path(path).absolute()}"\n' for path in sorted(runs))
         group.flush()
