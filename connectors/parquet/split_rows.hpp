@@ -21,8 +21,8 @@ class ParquetSplit {
   /// What the splits of a task share.
   struct Task {
     ParquetField wanted;
-    std::set<std::string> missing = {};                                 // columns that it has warned of
-    std::map<std::string, std::unique_ptr<Reader>> parked = {};         // of paused splits that would be slow to open again
+    std::set<std::string> missing = {};                          // columns that it has warned of
+    std::map<std::string, std::unique_ptr<Reader>> parked = {};  // of paused splits that would be slow to open again
   };
 
   /// `task` is owned by the source and its splits.

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Keys with many rows under --state disk: they give the rows that they give in memory, at a cost per row that does not grow with the key."""
+"""Keys with many rows under --state disk: they give the same rows as in memory, at a cost per row that does not grow with the key."""
 
 import contextlib
 import json

@@ -10,6 +10,7 @@
 #include <weir/parquet_tables/field_decoder.hpp>
 #include <weir/parquet_tables/value_ranges.hpp>
 #include <weir/rows/evaluator.hpp>
+#include <weir/rows/row_batch.hpp>
 #include <weir/tables/scan_filters.hpp>
 
 namespace weir::rows {

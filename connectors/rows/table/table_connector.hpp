@@ -93,7 +93,7 @@ struct ReadPlan {
   std::vector<Restriction> restrictions = {};
   /// For a changelog table with a primary key: an update gives its new row alone, unless it changes the key.
   bool as_upserts = false;
-  double rows_per_second = 0;  // of each split; 0: as many as it can
+  double rows_per_second = 0;                       // of each split; 0: as many as it can
   std::shared_ptr<const ScanFilters> filters = {};  // null if there are none; shared by the copies of this value
 };
 

@@ -104,7 +104,7 @@ class LargeKeys {
   static Struct struct_in(std::string_view bytes) {
     if (bytes.size() != sizeof(Struct)) throw Failure("the state of a key with many rows is corrupt");
     Struct value;
-    std::memcpy(&value, bytes.data(), sizeof value);
+    std::memcpy(&value, bytes.data(), bytes.size());
     return value;
   }
 

@@ -42,9 +42,9 @@ struct RowLog::Stored {
   EntryChunks entries{name, LogEntry::schema(), LogEntry::kColumns};
 
   // All restored rows are in the first bucket.
-  std::vector<std::uint64_t> numbers = {};  // their numbers in the checkpoint
-  SlotIndex by_number = {};                 // an index of the rows that had been restored when the last mark arrived
-  std::unique_ptr<RowTable> paged = {};     // the entries that a PagedRowLog has stored
+  std::vector<std::uint64_t> numbers = {};   // their numbers in the checkpoint
+  SlotIndex by_number = {};                  // an index of the rows that had been restored when the last mark arrived
+  std::unique_ptr<RowTable> paged = {};      // the entries that a PagedRowLog has stored
   std::unique_ptr<LargeLogKeys> large = {};  // and the rows of its large keys
 
   RowTable& paged_table() {

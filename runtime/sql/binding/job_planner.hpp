@@ -33,8 +33,8 @@ struct PlannedState {
 };
 
 struct PlannedJob {
-  JobGraph graph;    // without a name
-  std::string text;  // what EXPLAIN shows
+  JobGraph graph;           // without a name
+  std::string text;         // what EXPLAIN shows
   std::string record = {};  // the choices that its state will depend on; see dataflow/plan_record.hpp
   /// One line that names the states which grow without bound on unbounded input; empty if there are none.
   std::string endless_state = {};

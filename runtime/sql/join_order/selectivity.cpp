@@ -28,7 +28,7 @@ std::optional<double> constant_number(const Expression& value) {
 }
 
 /// Strips the casts that keep a value in the common unit.
-const Expression& before_casts(const Expression& value) {
+Expression before_casts(const Expression& value) {
   if (!value.is_call("CAST") && !value.is_call("COMPARED_CAST")) return value;
   const rows::DataType& from = value.argument(0).type();
   const bool keeps =
@@ -79,7 +79,7 @@ std::optional<ValueTest> value_test_of(const RowEstimate& input, const Expressio
   if (!conjunct.is_call("IN") && !conjunct.is_call("=") && !is_inequality(conjunct)) return std::nullopt;
   const std::size_t tested = conjunct.argument(0).is_constant() ? 1 : 0;
   if (conjunct.argument(1 - tested).has_columns()) return std::nullopt;
-  const Expression& value = before_casts(conjunct.argument(tested));
+  const Expression value = before_casts(conjunct.argument(tested));
   if (is_inequality(conjunct)) return test_of_range(value, input.of_value(value), conjunct);
   return test_of_list(value, input.of_value(value), static_cast<double>(conjunct.arguments().size() - 1));
 }
@@ -128,7 +128,7 @@ void RowEstimate::resize(double new_rows) {
 void RowEstimate::filter(const Expression& condition) { resize(rows * narrow_columns(*this, condition)); }
 
 ColumnEstimate RowEstimate::of_value(const Expression& value) const {
-  const Expression& plain = before_casts(value);
+  const Expression plain = before_casts(value);
   if (plain.is_column()) return columns[plain.index()];
   ColumnEstimate result{.is_counted = true};
   for (const std::uint32_t column : rows::columns_of(plain)) {

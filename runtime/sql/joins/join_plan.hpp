@@ -31,9 +31,9 @@ struct JoinClause {
   Location location = {};
   rows::TimeZone zone = {};
   std::array<std::optional<Duration>, 2> time_to_live = {};
-  bool single_match = false;  // for a scalar subquery that is not known to be unique: a second match fails the job
-  bool batch = false;         // only final rows are emitted, and no row expires
-  bool hashed = false;        // in batch mode: a regular join of append-only sides is a hash join
+  bool single_match = false;              // for a scalar subquery that is not known to be unique: a second match fails the job
+  bool batch = false;                     // only final rows are emitted, and no row expires
+  bool hashed = false;                    // in batch mode: a regular join of append-only sides is a hash join
   std::uint32_t build_side = kRightSide;  // the side that a hash join stores
   bool always_regular = false;            // the planner has brought its sides together, so their time attributes do not count
 

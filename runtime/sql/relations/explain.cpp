@@ -28,7 +28,10 @@ std::string text_of_estimate(double rows) {
   constexpr double kMostShown = 1e18;
   rows = std::min(rows, kMostShown);
   std::int64_t unit = 1;
-  for (; rows >= 100; rows /= 10) unit *= 10;
+  while (rows >= 100) {
+    rows /= 10;
+    unit *= 10;
+  }
   std::string digits = std::to_string(std::llround(rows) * unit);
   for (std::size_t end = digits.size(); end > 3; end -= 3) digits.insert(end - 3, 1, ',');
   return "about " + digits + (digits == "1" ? " row" : " rows");

@@ -4,6 +4,7 @@
 #include <set>
 #include <utility>
 
+#include <weir/base/text.hpp>
 #include <weir/sql/catalog_editor.hpp>
 #include <weir/sql/deep_stack.hpp>
 #include <weir/sql/listings.hpp>

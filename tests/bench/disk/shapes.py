@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""SQL whose state is about ten times the state memory, with few and with many rows a key, in Weir with --state disk and in Flink with RocksDB.
+"""SQL whose state is about ten times the state memory, with few or many rows a key, in Weir with --state disk and in Flink with RocksDB.
 
 Each shape reads one CSV file whose rows have a compressible text of 80 bytes, and discards its result. One task, a checkpoint every ten
 seconds. The engines run in turns. A figure is the processor time of all threads, less that of the same script on an empty file. With
