@@ -34,7 +34,6 @@ void ActorLoads::end_period_if_due(Time now) {
     most = std::max(most, std::exchange(load.busy, {}));
   }
   has_dominant_actor_ = 2 * most > now - began_ && 3 * (all - most) < 2 * most;
-  has_work_to_spread_ = has_dominant_actor_ && 5 * (all - most) >= most;
   std::erase_if(loads_, [](const auto& entry) { return entry.second.turns == 0; });
   began_ = now;
 }

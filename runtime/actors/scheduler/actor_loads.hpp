@@ -17,8 +17,6 @@ class ActorLoads {
 
   /// True if one actor ran for most of the last period, and all others together ran for less than two thirds of its time.
   bool has_dominant_actor() const { return has_dominant_actor_; }
-  /// True if an actor is dominant, but the others ran for at least a fifth of its time, so that a second thread could gain that much.
-  bool has_work_to_spread() const { return has_work_to_spread_; }
 
  private:
   struct Load {
@@ -34,7 +32,6 @@ class ActorLoads {
   std::unordered_map<const void*, Load> loads_;
   Time began_;  // the start of the period
   bool has_dominant_actor_ = false;
-  bool has_work_to_spread_ = false;
 };
 
 }  // namespace weir

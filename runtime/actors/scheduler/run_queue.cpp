@@ -1,7 +1,6 @@
 #include <weir/actors/run_queue.hpp>
 
 #include <algorithm>
-#include <ctime>
 #include <utility>
 
 namespace weir {
@@ -9,24 +8,6 @@ namespace weir {
 void RunQueue::aim_at(Aim aim) {
   const std::lock_guard lock(mutex_);
   aim_ = aim;
-}
-
-void RunQueue::count_read(std::uint64_t records) {
-  const std::lock_guard lock(mutex_);
-  records_read_ += records;
-  if (aim_ != Aim::Economy || (!trial_.is_running() && !loads_.has_work_to_spread())) return;
-  const Clock::time_point now = Clock::now();
-  if (now < trial_.due()) return;
-  const std::chrono::duration<std::clock_t, std::ratio<1, CLOCKS_PER_SEC>> processor(std::clock());
-  trial_.advance({now, processor, records_read_});
-}
-
-bool RunQueue::shares_threads() const {
-  if (aim_ != Aim::Economy || stand_ins_ > 0) return false;
-  const bool spreads = trial_.placement() == SpreadingTrial::Placement::Spread;
-  // Only a source advances a trial, and the sources may have paused or ended.
-  if (trial_.is_running() && Clock::now() < trial_.due() + ActorLoads::kPeriod) return !spreads;
-  return loads_.has_dominant_actor() && !(spreads && loads_.has_work_to_spread());
 }
 
 void RunQueue::add(Actor actor) {
@@ -37,7 +18,7 @@ void RunQueue::add(Actor actor) {
 
 void RunQueue::hand_on(Actor actor) {
   const std::lock_guard lock(mutex_);
-  const bool may_wait = shares_threads();
+  const bool may_wait = aim_ == Aim::Economy && loads_.has_dominant_actor() && stand_ins_ == 0;
   entries_.push_back({actor, may_wait ? Clock::now() + kPatience : Clock::time_point()});
   was_handed_on_ |= may_wait;
   if (!may_wait || !is_watched_) changed_.notify_one();

@@ -3,7 +3,6 @@
 // Passing a batch to another core costs a wake-up and cache misses. If one task has most of the work, a second thread gains little for that
 // cost. So while one actor is dominant (actor_loads.hpp), an actor that receives a message may wait for the sender's thread, as with
 // Tokio's LIFO slot or Go's runnext. That thread may block in user code, so one idle thread takes any actor that has waited for kPatience.
-// Where a trial finds that a second thread gains much for little (spreading_trial.hpp), no actor waits.
 //
 // Does not own the actors. Thread-safe.
 #pragma once
@@ -18,7 +17,6 @@
 #include <caf/fwd.hpp>
 
 #include <weir/actors/actor_loads.hpp>
-#include <weir/actors/spreading_trial.hpp>
 
 namespace weir {
 
@@ -34,8 +32,6 @@ class RunQueue {
   static constexpr std::chrono::milliseconds kPatience{2};
 
   void aim_at(Aim aim);
-  /// Reports the records that a source has read, by which trials measure the job's progress.
-  void count_read(std::uint64_t records);
 
   /// Enqueues the actor, and wakes a thread for it.
   void add(Actor actor);
@@ -67,7 +63,6 @@ class RunQueue {
     Clock::time_point due;  // when an idle thread may take it
   };
 
-  bool shares_threads() const;
   Actor begin_turn(const std::deque<Entry>::iterator& entry);
   void wait(std::unique_lock<std::mutex>& lock);
 
@@ -75,8 +70,6 @@ class RunQueue {
   std::condition_variable changed_;
   std::deque<Entry> entries_;
   ActorLoads loads_;
-  SpreadingTrial trial_;
-  std::uint64_t records_read_ = 0;
   Aim aim_ = Aim::Speed;
   int stand_ins_ = 0;
   bool is_watched_ = false;     // an idle thread will look again within kPatience

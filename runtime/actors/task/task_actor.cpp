@@ -199,10 +199,7 @@ class TaskShell final : public TaskEnvironment, public LatePublishing, public Ch
       const std::int64_t start = ticks_ns();
       reporter_.begin_run(start);
       const std::uint64_t records_before = records_handled();
-      const std::uint64_t read_before = task_->metrics().records_read;
       const bool more = task_->run(kStepsPerRun);
-      const std::uint64_t read = task_->metrics().records_read - read_before;
-      if (run_queue_ != nullptr && read > 0) run_queue_->count_read(read);
       const std::int64_t end = ticks_ns();
       reporter_.end_run(*task_, end);
       if (watch_.any()) self_->send(options_.job, message::Seen{watch_.take()});
@@ -298,7 +295,7 @@ class TaskShell final : public TaskEnvironment, public LatePublishing, public Ch
   /// A parallelism above 1 asks for more cores, whatever they cost. A process runs one job.
   void choose_aim() {
     const bool is_parallel = options_.plan->tasks.size() > options_.plan->vertices.size();
-    if (run_queue_ != nullptr) run_queue_->aim_at(is_parallel ? RunQueue::Aim::Speed : RunQueue::Aim::Economy);
+    if (RunQueue* queue = run_queue_of(self_->system())) queue->aim_at(is_parallel ? RunQueue::Aim::Speed : RunQueue::Aim::Economy);
   }
 
   /// Whether all is published; only then does the job hear of it.
@@ -388,7 +385,6 @@ class TaskShell final : public TaskEnvironment, public LatePublishing, public Ch
   }
 
   caf::event_based_actor* self_;
-  RunQueue* const run_queue_ = run_queue_of(self_->system());
   TaskActorOptions options_;
   std::shared_ptr<const Plan> made_by_ = options_.plan;  // operators may refer to their factories
   std::string operators_;  // of the task

@@ -35,40 +35,7 @@ void for_three_periods(const auto& step) {
   for (const auto end = std::chrono::steady_clock::now() + 3 * ActorLoads::kPeriod; std::chrono::steady_clock::now() < end;) step();
 }
 
-/// The share of a minute in which tasks are spread, if spreading multiplies the throughput by `speedup(seconds)` and the processor time per
-/// record by `cost`.
-double share_spread(const auto& speedup, double cost) {
-  constexpr int kSteps = 60'000;
-  SpreadingTrial trial;
-  SpreadingTrial::Usage usage;
-  int spread = 0;
-  for (int step = 0; step < kSteps; ++step) {
-    const bool is_spread = trial.placement() == SpreadingTrial::Placement::Spread;
-    const double records = is_spread ? 1000 * speedup(step / 1000) : 1000;
-    usage.now += 1ms;
-    usage.records += static_cast<std::uint64_t>(records);
-    usage.processor += std::chrono::nanoseconds(static_cast<std::int64_t>(records * 1000 * (is_spread ? cost : 1)));
-    spread += is_spread ? 1 : 0;
-    if (usage.now >= trial.due()) trial.advance(usage);
-  }
-  return static_cast<double>(spread) / kSteps;
-}
-
 }  // namespace run_queue_test
-
-TEST_CASE("light tasks get a second thread where that gains much throughput for little processor time") {
-  using run_queue_test::share_spread;
-  CHECK(share_spread([](int) { return 1.6; }, 1.1) > 0.97);
-  CHECK(share_spread([](int) { return 1.25; }, 1) > 0.97);
-  CHECK(share_spread([](int) { return 1.3; }, 1.25) < 0.02);
-  CHECK(share_spread([](int) { return 1.0; }, 1) < 0.02);
-}
-
-TEST_CASE("a later trial notices that the second core is no longer idle") {
-  const double share = run_queue_test::share_spread([](int second) { return second < 20 ? 1.6 : 1.0; }, 1);
-  CHECK(share > 0.3);
-  CHECK(share < 0.6);
-}
 
 TEST_CASE("an actor is dominant while it is busy and the others together have much less to do") {
   using run_queue_test::has_dominant_actor;
