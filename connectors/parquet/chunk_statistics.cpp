@@ -1,6 +1,7 @@
 // The members of ParquetFile that read statistics, and decide which of them can be trusted.
 #include <algorithm>
 #include <array>
+#include <type_traits>
 #include <utility>
 
 #include <parquet/statistics.h>
@@ -19,6 +20,31 @@ bool has_reliable_bounds(const parquet::ColumnDescriptor& column, const parquet:
   if (!is_bytes && column.sort_order() == parquet::SortOrder::SIGNED) return true;
   if (column.logical_type()->is_decimal() && writer.application_.starts_with("parquet-cpp") && writer.version.major < 4) return false;
   return column.column_order().get_order() == parquet::ColumnOrder::TYPE_DEFINED_ORDER;
+}
+
+template <class Type>
+ChunkStatistics::Bounds plain_bounds_as(const parquet::Statistics& stored) {
+  const auto& typed = static_cast<const parquet::TypedStatistics<Type>&>(stored);
+  const auto bytes_of = [&](const typename Type::c_type& value) -> std::string {
+    if constexpr (std::is_same_v<Type, parquet::FLBAType>)
+      return {reinterpret_cast<const char*>(value.ptr), static_cast<std::size_t>(stored.descr()->type_length())};
+    else return {reinterpret_cast<const char*>(&value), sizeof value};
+  };
+  return {bytes_of(typed.min()), bytes_of(typed.max())};
+}
+
+/// For values of a fixed width, EncodeMin() allocates from Arrow's default pool. That pool then reserves 1 GiB, which counts against the
+/// memory limit.
+ChunkStatistics::Bounds plain_bounds_of(const parquet::Statistics& stored) {
+  switch (stored.physical_type()) {
+    case parquet::Type::BOOLEAN: return plain_bounds_as<parquet::BooleanType>(stored);
+    case parquet::Type::INT32: return plain_bounds_as<parquet::Int32Type>(stored);
+    case parquet::Type::INT64: return plain_bounds_as<parquet::Int64Type>(stored);
+    case parquet::Type::FLOAT: return plain_bounds_as<parquet::FloatType>(stored);
+    case parquet::Type::DOUBLE: return plain_bounds_as<parquet::DoubleType>(stored);
+    case parquet::Type::FIXED_LEN_BYTE_ARRAY: return plain_bounds_as<parquet::FLBAType>(stored);
+    default: return {stored.EncodeMin(), stored.EncodeMax()};
+  }
 }
 
 /// Returns false if the writer gave up the dictionary within the chunk.
@@ -70,7 +96,7 @@ ChunkStatistics ParquetFile::statistics(int group, std::size_t field) const {
   if (stored->HasNullCount() && stored->null_count() >= 0 && stored->null_count() <= rows_of(group)) found.nulls = stored->null_count();
   if (stored->HasDistinctCount() && stored->distinct_count() > 0) found.distinct = stored->distinct_count();
   if (stored->HasMinMax() && has_reliable_bounds(*stored->descr(), library_->footer->writer_version()))
-    found.bounds = {stored->EncodeMin(), stored->EncodeMax()};
+    found.bounds = plain_bounds_of(*stored);
   return found;
 }
 
