@@ -1,5 +1,5 @@
 // When messages may go past librdkafka, which allocates, locks and reads clocks for each of them. The direct path knows the ordinary case
-// only: it explains no errors, and hardly retries. At anything else it gives up, and librdkafka goes on from a state that is verified.
+// only: it explains no errors, and hardly retries. At anything else it gives up, and librdkafka resumes from a verified state.
 #pragma once
 
 #include <algorithm>

@@ -63,7 +63,7 @@ double JoinCosts::rows(LeafSet set) {
   return entry->second;
 }
 
-/// The leaves are added in a fixed order, the largest table first, since its columns usually refer to the keys of the others.
+/// The leaves are added in a fixed order, the largest table first, since its columns typically refer to the keys of the others.
 double JoinCosts::joined_rows(LeafSet set) const {
   constexpr double kMostJoinedRows = 1e60;
   std::vector<std::optional<ColumnEstimate>> of_classes(graph_.classes.size());

@@ -13,7 +13,7 @@ using rows::Expression;
 // The shares of rows that conditions are assumed to keep where statistics do not tell.
 constexpr double kEqualShare = 0.1;
 constexpr double kRangeShare = 1.0 / 3;
-constexpr double kHavingShare = 0.1;  // a bound on an aggregate usually picks outliers
+constexpr double kHavingShare = 0.1;  // a bound on an aggregate typically selects outliers
 constexpr double kOtherShare = 0.25;
 constexpr double kLeastShare = 0.001;  // of IS NULL and of a negation, since the statistics may be incomplete
 
