@@ -90,7 +90,11 @@ class HashJoin(ClusterTest):
     def test_in_memory_and_spilled(self):
         for form in "json", "parquet":  # joins share the scans of the first, and have their own of the second
             script, wanted = self.case(form)
-            for name, options in {"one": [1], "three": [3, *worker_memory("512MiB")], "spilled": [2, *ON_DISK[:-1], "16KiB", "--state-scratch=scratch"]}.items():
+            for name, options in {
+                "one": [1],
+                "three": [3, *worker_memory("512MiB")],
+                "spilled": [2, *ON_DISK[:-1], "16KiB", "--state-scratch=scratch"],
+            }.items():
                 with self.subTest(form=form, mode=name):
                     run = Run(script, self.folder / f"{form}-{name}")
                     self.check(run, run.weir(WEIR, *options), wanted)
