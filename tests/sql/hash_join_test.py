@@ -49,7 +49,8 @@ OTHERS = [
 
 def random_row(chance, number):
     key = chance.randrange(400)
-    row = {"dense": key, "sparse": chance.choice([key, key * 2**54, -key * 2**54]), "name": f"{key:0{key % 20}}", "v": chance.randrange(10)}
+    name = str(key).rjust(key % 20, "0é漢"[key % 3])
+    row = {"dense": key, "sparse": chance.choice([key, key * 2**54, -key * 2**54]), "name": name, "v": chance.randrange(10)}
     return {"id": number, **{name: None if chance.random() < 0.03 else value for name, value in row.items()}}
 
 

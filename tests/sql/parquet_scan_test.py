@@ -122,6 +122,20 @@ class Scans(ParquetTest):
                     ids = [row for (row,) in wheel("duckdb").from_arrow(given).filter(condition).order("id").select("id").fetchall()]
                     self.assert_same(found.filter(wheel("pyarrow.compute").field("query") == n), given.take(pa.array(ids, pa.int64())))
 
+    def test_groups_of_dictionary_strings_are_those_of_duckdb(self):
+        keys = ["kind", "note", "kind, note", "kind, other", "other, kind, kind", "kind, tiny"]
+        for layout in range(effort(3, 24)):
+            given = self.random_table(5000)
+            given = given.append_column("other", given["kind"][::-1])
+            self.write_randomly(given, layout)
+            conditions = ["TRUE", "MOD(id, 7) = 3", "kind <> 'a'", "note IS NULL OR id > 2000"]
+            script, wanted = BATCH + files("t", f"{DECLARED}, other STRING"), []
+            for number, key in enumerate(keys):
+                query = f"SELECT {number}, MIN(id), SUM(id), COUNT(*) FROM t WHERE {self.chance.choice(conditions)} GROUP BY {key};"
+                script += query
+                wanted += [f"+I{list(row)}" for row in wheel("duckdb").from_arrow(given).query("t", query).fetchall()]
+            self.assertCountEqual(self.rows(script), wanted, script)
+
     def test_row_groups_are_skipped_by_their_statistics(self):
         numbers = range(6144)
         columns = {"n": numbers, "s": [f"é{n:04}" for n in numbers], "ts": pa.array([n * 1000 for n in numbers], pa.timestamp("ms"))}

@@ -1,8 +1,19 @@
 #include <weir/parquet_tables/field_decoder.hpp>
 
+#include <weir/base/mapped.hpp>
 #include <weir/parquet_tables/vector_columns.hpp>
+#include <weir/rows/dictionary_codes.hpp>
 
 namespace weir::rows {
+namespace {
+
+RowNumbers codes_of_selected(const ChunkDecoder& chunk, const RowWindow& window) {
+  const std::span<const std::uint32_t> codes(chunk.codes(), window.size);
+  if (window.selected.size() == window.size) return {codes.begin(), codes.end()};
+  return mapped(window.selected, [codes](std::uint32_t row) { return codes[row]; });
+}
+
+}  // namespace
 
 FieldDecoder::FieldDecoder(ParquetFile& file, std::size_t field, DataType type, TimeZone int96_zone)
     : file_(file),
@@ -24,7 +35,8 @@ VectorPtr FieldDecoder::values(const RowWindow& window) {
   if (const ChunkDecoder* chunk = coded(window)) {
     Vector found(type_);
     chunk->look_up(window.selected, found);
-    return share(std::move(found));
+    if (found.storage() != Storage::Text || chunk->dictionary()->size() > DictionaryCodes::kMostEntries) return share(std::move(found));
+    return share_with_codes(std::move(found), {chunk->dictionary(), codes_of_selected(*chunk, window)});
   }
   if (values_->size() == window.selected.size()) return values_;
   if (value_rows_.empty()) return gather(*values_, window.selected);

@@ -3,20 +3,14 @@
 #include <algorithm>
 #include <numeric>
 
+#include <weir/rows/dictionary_codes.hpp>
+
 namespace weir::rows {
 namespace {
 
 // These limits keep a call to about a millisecond, so that barriers pass under a filter that drops everything.
 constexpr int kMostWindowsPerRead = 64;
 constexpr int kMostSkippedGroupsPerRead = 64;
-
-VectorPtr concatenated(const Vectors& pieces, std::size_t size) {
-  if (pieces.size() == 1) return pieces.front();
-  Vector all = pieces.front()->empty_copy();
-  all.reserve(size);
-  for (const VectorPtr& piece : pieces) all.append(*piece);
-  return share(std::move(all));
-}
 
 }  // namespace
 
@@ -64,7 +58,7 @@ VectorReader::Rows VectorReader::scan_group(std::size_t most) {
     rows.size += window.selected.size();
     file_.advance(static_cast<std::int64_t>(size));
   }
-  for (std::size_t i = 0; i < fields_.size() && rows.size > 0; ++i) rows.fields.push_back(concatenated(pieces[i], rows.size));
+  for (std::size_t i = 0; i < fields_.size() && rows.size > 0; ++i) rows.fields.push_back(concatenate(pieces[i]));
   return rows;
 }
 

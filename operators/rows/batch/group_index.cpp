@@ -4,6 +4,7 @@
 #include <bit>
 #include <cmath>
 #include <cstring>
+#include <functional>
 #include <limits>
 #include <utility>
 
@@ -113,6 +114,10 @@ void GroupIndex::find_or_add(const Vectors& keys, std::span<std::uint32_t> numbe
     size_ = 1;
     return;
   }
+  if (!coded_.find_or_add(keys, numbers, std::bind_front(&GroupIndex::find_by_value, this))) find_by_value(keys, numbers);
+}
+
+void GroupIndex::find_by_value(const Vectors& keys, std::span<std::uint32_t> numbers) {
   if (size_ + numbers.size() >= kMostGroups)
     throw PermanentFailure("a task has too many groups in memory; raise the parallelism, or set --worker-memory");
   if (!array_.empty() && find_in_array(keys, numbers)) return;

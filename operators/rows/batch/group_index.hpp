@@ -2,7 +2,7 @@
 // packed_rows.hpp: NULL equals NULL, NaN equals NaN, and 0.0 differs from -0.0.
 //
 // A single integer key indexes an array for as long as its values are dense. Other keys are hashed column by column, matched by their
-// hashes, and then verified column by column. Keys must not be nested. Not thread-safe.
+// hashes, and then verified column by column. Keys with dictionary codes are hashed only once. Keys must not be nested. Not thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -10,6 +10,7 @@
 #include <span>
 #include <vector>
 
+#include <weir/rows/coded_groups.hpp>
 #include <weir/rows/vector.hpp>
 
 namespace weir::rows {
@@ -27,6 +28,7 @@ class GroupIndex {
   Vectors keys(std::size_t first, std::size_t count) const;
 
  private:
+  void find_by_value(const Vectors& keys, std::span<std::uint32_t> numbers);
   void make_room(const Vectors& keys, std::size_t rows);
   bool make_array(const VectorPtr& key, std::size_t groups);
   void make_slots(std::size_t groups);
@@ -40,6 +42,7 @@ class GroupIndex {
   std::vector<std::shared_ptr<Vector>> keys_;  // shared only for the duration of a call
   std::size_t size_ = 0;
   std::size_t key_bytes_ = 0;
+  CodedGroups coded_;
 
   // At most one of these two tables is in use. Both hold a group's number plus 1, or 0.
   RowNumbers array_;                  // indexed by the key minus array_base_; its last entry is for NULL

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include <weir/rows/dictionary_codes.hpp>
 #include <weir/rows/vector_codec.hpp>
 
 namespace weir {
@@ -17,14 +18,8 @@ Schema schema_of_batch(const Fields& fields, RowType::Signs signs) {
   return {Kind::Tuple, {}, {{{}, Codec<EventTime>::schema()}, {{}, record}, {{}, Codec<StoredOrigin>::schema()}}};
 }
 
-/// Copies a column if it is shared, so that it can be appended to.
-Vector& own_column(VectorPtr& column) {
-  if (column.use_count() > 1) column = share(column->copy());
-  return const_cast<Vector&>(*column);  // share() created it as non-const
-}
-
 void append_rows(const RowBatch& from, std::span<const std::uint32_t> numbers, RowBatch& to) {
-  for (std::size_t i = 0; i < from.columns.size(); ++i) own_column(to.columns[i]).append(from.column(i), numbers);
+  for (std::size_t i = 0; i < from.columns.size(); ++i) own_vector(to.columns[i]).append(from.column(i), numbers);
   const std::size_t before = to.size();
   to.times.resize(before + numbers.size());
   for (std::size_t i = 0; i < numbers.size(); ++i) to.times[before + i] = from.times[numbers[i]];
@@ -53,7 +48,7 @@ void RowType::append(AnyBatch& from, AnyBatch& to) const {
   if (target.size() == 0) {
     target.columns = source.columns;
   } else {
-    for (std::size_t i = 0; i < source.columns.size(); ++i) own_column(target.columns[i]).append(source.column(i));
+    for (std::size_t i = 0; i < source.columns.size(); ++i) own_vector(target.columns[i]).append(source.column(i));
   }
   if (!source.signs.empty()) target.signs.resize(target.size(), 1);
   target.signs.insert(target.signs.end(), source.signs.begin(), source.signs.end());

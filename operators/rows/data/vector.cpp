@@ -6,6 +6,7 @@
 #include <cstring>
 
 #include <weir/base/mapped.hpp>
+#include <weir/rows/dictionary_codes.hpp>
 
 namespace weir::rows {
 namespace {
@@ -152,11 +153,7 @@ void Vector::add_nulls(const Vector& other) {
   for (std::size_t i = 0; i < children_.size(); ++i) edit_child(i).add_nulls(other);
 }
 
-Vector& Vector::edit_child(std::size_t index) {
-  VectorPtr& child = children_[index];
-  if (child.use_count() > 1) child = share(child->copy());
-  return const_cast<Vector&>(*child);  // share() created it as non-const
-}
+Vector& Vector::edit_child(std::size_t index) { return own_vector(children_[index]); }
 
 void Vector::push_integer(Int128 value) {
   switch (storage_) {

@@ -19,10 +19,8 @@ const Join* as_hash_join(const Relation& relation) {
 
 /// Returns the column whose value the expression has, or kNoColumn.
 std::uint32_t column_behind(const Expression& value) {
-  if (value.is_column()) return value.index();
-  if (!value.is_call("CAST")) return kNoColumn;
-  const rows::DataType& from = value.argument(0).type();
-  return from.is_integer() && value.type().is_integer() && from.id <= value.type().id ? column_behind(value.argument(0)) : kNoColumn;
+  const Expression narrow = without_widening(value);
+  return narrow.is_column() ? narrow.index() : kNoColumn;
 }
 
 /// Sums and products are guarded because they check for overflow, but that fails only if the session says so.
