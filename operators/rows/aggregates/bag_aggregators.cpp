@@ -3,6 +3,7 @@
 //   ordered := a string's bytes | an integer's 8 or 16 bytes, big-endian, sign inverted | a double's 8 bytes, ordered likewise
 #include <bit>
 #include <cmath>
+#include <cstring>
 #include <limits>
 
 #include <weir/rows/aggregator.hpp>
@@ -98,12 +99,27 @@ class BestText final : public BagAggregator {
 
   void add(const WeightedRows& rows) override {
     const std::span<const Text> texts = argument(rows.columns).values<Text>().subspan(rows.first);
+    if (rows.of_one_group) return add_to_one_group(texts, rows);
     for (std::size_t i = 0; i < rows.weights.size(); ++i) {
       if (rows.weights[i] != 0) put(*rows.groups[i].bags, texts[i], 1);
     }
   }
 
  private:
+  /// Compares whole strings only if their first eight bytes are as good as the best so far. A shorter Text is padded with zeros.
+  void add_to_one_group(std::span<const Text> texts, const WeightedRows& rows) const {
+    const std::uint64_t inversion = call.kind == AggregateKind::Min ? ~std::uint64_t{0} : 0;
+    std::uint64_t best_prefix = 0;
+    for (std::size_t i = 0; i < rows.weights.size(); ++i) {
+      std::uint64_t prefix = 0;
+      std::memcpy(&prefix, texts[i].data(), sizeof prefix);
+      prefix = __builtin_bswap64(prefix) ^ inversion;
+      if (prefix < best_prefix || rows.weights[i] == 0) continue;
+      best_prefix = prefix;
+      put(*rows.groups->bags, texts[i], 1);
+    }
+  }
+
   void put(Bags& bags, std::string_view value, std::int64_t /*count*/) const override {
     const auto& best = bags.at<OneValue>(lane);
     if (best.empty() || (call.kind == AggregateKind::Min ? value < best.value() : value > best.value())) bags.change(lane, value, 1);
