@@ -33,7 +33,10 @@ void ActorLoads::end_period_if_due(Time now) {
     all += load.busy;
     most = std::max(most, std::exchange(load.busy, {}));
   }
-  has_dominant_actor_ = 2 * most > now - began_ && 3 * (all - most) < 2 * most;
+  const Time::duration period = now - began_;
+  const Time::duration others = all - most;
+  const bool is_saturated = 10 * all > 9 * period;
+  has_dominant_actor_ = 2 * most > period && (is_saturated ? 4 * others < most : 3 * others < 2 * most);
   std::erase_if(loads_, [](const auto& entry) { return entry.second.turns == 0; });
   began_ = now;
 }

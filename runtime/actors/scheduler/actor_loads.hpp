@@ -15,7 +15,8 @@ class ActorLoads {
   void begin_turn(const void* actor, Time now);
   void end_turn(const void* actor, Time now);
 
-  /// True if one actor ran for most of the last period, and all others together ran for less than two thirds of its time.
+  /// True if one actor ran for most of the last period, and all others together ran for less than two thirds of its time. If the
+  /// actors saturate a thread, a second one would raise the throughput by the others' share, so they must have run for less than a quarter.
   bool has_dominant_actor() const { return has_dominant_actor_; }
 
  private:

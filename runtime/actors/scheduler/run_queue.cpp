@@ -10,6 +10,8 @@ void RunQueue::aim_at(Aim aim) {
   aim_ = aim;
 }
 
+bool RunQueue::shares_threads() const { return aim_ == Aim::Economy && loads_.has_dominant_actor() && stand_ins_ == 0; }
+
 void RunQueue::add(Actor actor) {
   const std::lock_guard lock(mutex_);
   entries_.push_back({actor, {}});
@@ -18,7 +20,7 @@ void RunQueue::add(Actor actor) {
 
 void RunQueue::hand_on(Actor actor) {
   const std::lock_guard lock(mutex_);
-  const bool may_wait = aim_ == Aim::Economy && loads_.has_dominant_actor() && stand_ins_ == 0;
+  const bool may_wait = shares_threads();
   entries_.push_back({actor, may_wait ? Clock::now() + kPatience : Clock::time_point()});
   was_handed_on_ |= may_wait;
   if (!may_wait || !is_watched_) changed_.notify_one();
@@ -27,7 +29,8 @@ void RunQueue::hand_on(Actor actor) {
 void RunQueue::put_back(Actor actor) {
   {
     const std::lock_guard lock(mutex_);
-    if (entries_.empty()) return entries_.push_back({actor, {}});  // it keeps its thread, and with that its cache
+    // It keeps its thread, and with that its cache, unless another actor needs that thread.
+    if (entries_.size() <= (shares_threads() ? 0 : idle_threads_)) return entries_.push_front({actor, {}});
   }
   hand_on(actor);
 }
@@ -38,7 +41,9 @@ RunQueue::Actor RunQueue::take(const StandInPlace& place) {
   std::unique_lock lock(mutex_);
   for (auto next = entries_.begin(); place.is_open;) {
     if (next != entries_.end()) return begin_turn(next);
+    ++idle_threads_;
     wait(lock);
+    --idle_threads_;
     next = std::ranges::find_if(entries_, [now = Clock::now()](const Entry& entry) { return entry.due <= now; });
   }
   if (!entries_.empty()) changed_.notify_one();  // this thread may have been woken for them, or have watched them

@@ -63,6 +63,7 @@ class RunQueue {
     Clock::time_point due;  // when an idle thread may take it
   };
 
+  bool shares_threads() const;
   Actor begin_turn(const std::deque<Entry>::iterator& entry);
   void wait(std::unique_lock<std::mutex>& lock);
 
@@ -72,6 +73,7 @@ class RunQueue {
   ActorLoads loads_;
   Aim aim_ = Aim::Speed;
   int stand_ins_ = 0;
+  std::size_t idle_threads_ = 0;
   bool is_watched_ = false;     // an idle thread will look again within kPatience
   bool was_handed_on_ = false;  // since the last timed wait began
 };

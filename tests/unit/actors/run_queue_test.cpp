@@ -39,11 +39,18 @@ void for_three_periods(const auto& step) {
 
 TEST_CASE("an actor is dominant while it is busy and the others together have much less to do") {
   using run_queue_test::has_dominant_actor;
-  CHECK(has_dominant_actor({600us, 150us}));
-  CHECK(has_dominant_actor({600us, 100us, 100us, 100us}));
+  CHECK(has_dominant_actor({600us, 150us}, 200us));
+  CHECK(has_dominant_actor({600us, 100us, 100us, 100us}, 200us));
   CHECK_FALSE(has_dominant_actor({600us, 500us}));
-  CHECK_FALSE(has_dominant_actor({600us, 150us, 150us, 150us}));
+  CHECK_FALSE(has_dominant_actor({600us, 150us, 150us, 150us}, 130us));
   CHECK_FALSE(has_dominant_actor({600us, 10us}, 1000us));
+}
+
+TEST_CASE("actors that never pause get a second thread if it raises their throughput by a quarter") {
+  using run_queue_test::has_dominant_actor;
+  CHECK(has_dominant_actor({600us, 100us}));
+  CHECK_FALSE(has_dominant_actor({600us, 200us}));
+  CHECK_FALSE(has_dominant_actor({600us, 100us, 100us}));
 }
 
 TEST_CASE("a turn counts while it lasts, and a pause ends the dominance") {
