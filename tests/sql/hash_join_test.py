@@ -133,6 +133,12 @@ class HashJoin(ClusterTest):
         script = BATCH + self.sequence("a", 150_000) + self.sequence("b", 160_000) + query
         self.assertIn("+I[150000]", self.weir("sql", "-e", script, "--quiet", *worker_memory("128MiB")))
 
+    def test_build_rows_with_null_keys_may_exceed_the_memory_limit(self):
+        wide = "SELECT CASE WHEN MOD(id, 100) = 0 THEN id END AS k, CONCAT(CAST(id AS STRING), REPEAT('x', 1000)) AS s FROM a"
+        query = f"SELECT COUNT(s), COUNT(b.id) FROM ({wide}) a LEFT JOIN b ON a.k = b.id"
+        script = BATCH + self.sequence("a", 250_000) + self.sequence("b", 260_000) + query
+        self.assertIn("+I[250000, 2500]", self.weir("sql", "-e", script, "--quiet", *worker_memory("128MiB")))
+
     def test_a_hot_key_with_a_comparison_is_not_quadratic(self):
         tests = [f"NOT EXISTS (SELECT * FROM b WHERE a.id * 0 = b.id * 0 AND b.id {comparison})" for comparison in ("< a.id", "> a.id")]
         script = BATCH + self.sequence("a", 500_000) + self.sequence("b", 500_000) + f"SELECT SUM(id) FROM a WHERE {' OR '.join(tests)}"

@@ -82,7 +82,11 @@ class HashJoin final : public ContextOperator {
     for (const std::uint32_t column : side.key.key) layout = hash_join(layout, column);
     const bool builds = number == spec_.build_side;
     const std::string name = (builds ? "build " : "probe ") + side.state + " #" + std::to_string(static_cast<std::uint32_t>(layout));
-    return RowSegments::declare(context().state(), {name, side.type->fields(), side.key.partitioned_by, !builds || has_key(), builds});
+    RowSegments::Options options{name, side.type->fields(), side.key.partitioned_by, !builds || has_key(), builds};
+    for (std::size_t i = 0; i < side.key.key.size(); ++i) {
+      if (!spec_.join.null_matches[i]) options.strict_keys.push_back(side.key.key[i]);
+    }
+    return RowSegments::declare(context().state(), std::move(options));
   }
 
   void end_build_side() {

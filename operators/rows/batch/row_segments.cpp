@@ -166,7 +166,11 @@ void RowSegments::write_parts(HashPartition partition, const MarkedRows& rows) {
   // The upper half of a hash chooses the task, so the lower half chooses the partition.
   std::array<RowNumbers, 1U << kBitsPerSplit> parts;
   const unsigned used_bits = bits_of_partition(partition);
-  for (std::uint32_t row = 0; row < rows.size; ++row) parts[(hashes[row] >> used_bits) % parts.size()].push_back(row);
+  const Vectors strict_keys = items_at(rows.columns, options_.strict_keys);
+  for (std::uint32_t row = 0, null_keys = 0; row < rows.size; ++row) {
+    const bool has_null = std::ranges::any_of(strict_keys, [row](const VectorPtr& key) { return key->is_null(row); });
+    parts[(has_null ? null_keys++ : hashes[row] >> used_bits) % parts.size()].push_back(row);
+  }
 
   std::size_t row_bytes = rows.size;
   for (const VectorPtr& column : rows.columns) row_bytes += bytes_of_entries(*column, 0);

@@ -46,6 +46,7 @@ class RowSegments final : public Table {
     bool may_spill = true;
     bool restores_marked = true;  // otherwise a mark means that the row has been consumed
     ColumnList split_by = {};     // the columns that choose a row's partition, if they are more than partitioned_by
+    ColumnList strict_keys = {};  // a row with a NULL in one of these columns equals no other row, and may be put in any partition
   };
 
   /// Creates a store that the state owns. The operator may be opened ahead: restored rows are added when the store is first used.
