@@ -1,6 +1,7 @@
 #include <weir/rows/join_input.hpp>
 
 #include <algorithm>
+#include <utility>
 
 namespace weir::rows {
 
@@ -9,6 +10,8 @@ JoinInput::JoinInput(const JoinSpec& spec, std::uint32_t side) : key_(spec.sides
     if (!spec.null_matches[i]) strict_key_.push_back(key_.key[i]);
   }
 }
+
+JoinInput::JoinInput(const ColumnList& key, ColumnList kept) : key_{key, key}, strict_key_(key), kept_(std::move(kept)) {}
 
 void JoinInput::assign(const RowBatch& batch) {
   keys_.assign(batch, key_);

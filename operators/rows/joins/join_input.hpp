@@ -13,6 +13,8 @@ namespace weir::rows {
 class JoinInput {
  public:
   JoinInput(const JoinSpec& spec, std::uint32_t side);
+  /// For a join in which a NULL in any key column matches nothing.
+  JoinInput(const ColumnList& key, ColumnList kept);
 
   /// The results of all other functions are valid until the next call.
   void assign(const RowBatch& batch);

@@ -14,7 +14,9 @@ JoinOutput::JoinOutput(const JoinSpec& spec)
   for (const std::uint32_t side : {kLeftSide, kRightSide}) {
     const std::uint32_t first = spec.first_column(side);
     const bool in_results = std::ranges::any_of(results_, [&](std::uint32_t column) { return column - first < spec.width(side); });
-    sides_[side] = {first, spec.sides[side].type->fields(), spec.kept_columns(side), spec.tested_columns(side).size(), in_results};
+    const Fields& fields = spec.sides[side].type->fields();
+    const ColumnList kept = spec.kept_columns(side);
+    sides_[side] = {first, fields, kept, items_at(fields, kept), spec.tested_columns(side).size(), in_results};
   }
 }
 
@@ -95,45 +97,14 @@ void JoinOutput::flush() {
 
 VectorPtr JoinOutput::probe_column(std::uint32_t column, const RowNumbers& rows) const {
   if (probe_columns_.empty()) return share(Vector::nulls_of(sides_[probe_side_].fields[column].type, rows.size()));
-  if (rows.size() == probe_rows_) {
-    std::uint32_t moved = 0;
-    for (std::uint32_t i = 0; i < rows.size(); ++i) moved |= rows[i] ^ i;
-    if (moved == 0) return probe_columns_[column];
-  }
-  return gather(*probe_columns_[column], rows);
+  return gather_probes(probe_columns_[column], rows);
 }
 
-/// A hot row matches many probes, and gathering a value is far cheaper than unpacking it, so repeated rows are unpacked once.
 Vectors JoinOutput::unpack(const Side& side, std::size_t columns, std::span<std::string_view> rows) {
+  Vectors values = unpacker_.unpack(std::span(side.kept_fields).first(columns), rows);
   Vectors unpacked(side.fields.size());
-  if (columns == 0) return unpacked;
-  find_repeated(rows);
-  const bool repeat = different_.size() * 3 < rows.size() * 2;
-  std::vector<Vector> values;
-  values.reserve(columns);
-  for (std::size_t i = 0; i < columns; ++i) values.emplace_back(side.fields[side.kept[i]].type);
-  unpack_rows(repeat ? std::span(different_) : rows, values);
-  for (std::size_t i = 0; i < columns; ++i)
-    unpacked[side.kept[i]] = repeat ? gather(values[i], among_different_) : share(std::move(values[i]));
+  for (std::size_t i = 0; i < columns; ++i) unpacked[side.kept[i]] = std::move(values[i]);
   return unpacked;
-}
-
-/// Detects repeated rows by their addresses. It may miss some repetitions.
-void JoinOutput::find_repeated(std::span<const std::string_view> rows) {
-  constexpr unsigned kBits = 9;
-  constexpr std::uint64_t kSpread = 0x9e3779b97f4a7c15;  // 2^64 divided by the golden ratio
-  std::array<std::uint32_t, 1U << kBits> recent;
-  recent.fill(kNoRow);
-  different_.clear();
-  among_different_.resize(rows.size());
-  for (std::size_t i = 0; i < rows.size(); ++i) {
-    std::uint32_t& number = recent[(reinterpret_cast<std::uintptr_t>(rows[i].data()) * kSpread) >> (64 - kBits)];
-    if (number == kNoRow || different_[number].data() != rows[i].data() || different_[number].size() != rows[i].size()) {
-      number = static_cast<std::uint32_t>(different_.size());
-      different_.push_back(rows[i]);
-    }
-    among_different_[i] = number;
-  }
 }
 
 }  // namespace weir::rows

@@ -10,6 +10,7 @@
 #include <weir/dataflow/operator.hpp>
 #include <weir/rows/evaluator.hpp>
 #include <weir/rows/join_spec.hpp>
+#include <weir/rows/match_unpacker.hpp>
 #include <weir/rows/row_bucket.hpp>
 
 namespace weir::rows {
@@ -60,12 +61,12 @@ class JoinOutput {
     std::uint32_t first = 0;  // the index of its first column
     Fields fields;
     ColumnList kept;
+    Fields kept_fields;
     std::size_t tested = 0;  // how many leading columns of `kept` the condition reads
     bool in_results = false;
   };
 
   Vectors unpack(const Side& side, std::size_t columns, std::span<std::string_view> rows);
-  void find_repeated(std::span<const std::string_view> rows);
   VectorPtr probe_column(std::uint32_t column, const RowNumbers& rows) const;
 
   JoinType type_;
@@ -89,8 +90,7 @@ class JoinOutput {
   // Scratch space for one call.
   RowNumbers tested_probes_;
   std::vector<std::string_view> tested_stored_;
-  std::vector<std::string_view> different_;  // the distinct stored rows
-  RowNumbers among_different_;               // for each row, its index in different_
+  MatchUnpacker unpacker_;
 };
 
 /// Removes the matches of one probe from the front of `rest`, and returns them.

@@ -15,6 +15,7 @@
 #include <weir/sql/changelog_metadata.hpp>
 #include <weir/sql/filter_pushdown.hpp>
 #include <weir/sql/hash_aggregation.hpp>
+#include <weir/sql/join_merging.hpp>
 #include <weir/sql/join_ordering.hpp>
 #include <weir/sql/over_window.hpp>
 #include <weir/sql/sink.hpp>
@@ -156,6 +157,7 @@ class Optimiser {
     merge_calcs();
     share_equals();
     if (plan_.batch_operators) rewrite([](const Relation&, const RelationPtr& now) { return with_hash_aggregates(now); });
+    if (!plan_.batch_operators) merge_joins(plan_, ordering);
     limit_ranks();
     narrow_scans();
     send_upserts();

@@ -13,6 +13,7 @@
 #include <weir/sql/changelog_metadata.hpp>
 #include <weir/sql/group_by.hpp>
 #include <weir/sql/join.hpp>
+#include <weir/sql/multiway_relation.hpp>
 #include <weir/sql/pattern_match.hpp>
 #include <weir/sql/scan.hpp>
 #include <weir/sql/sink.hpp>
@@ -187,6 +188,10 @@ class SignatureBuilder {
 
   /// If both sides read the same table, the combined text does not show which side has a filter, so each side gets an entry.
   void add_sides(const Relation& relation) {
+    if (dynamic_cast<const MultiwayJoin*>(&relation) != nullptr) {
+      for (std::size_t i = 0; i < relation.inputs().size(); ++i)
+        add("input " + std::to_string(i + 1), lineage_of({relation.inputs()[i]}).text());
+    }
     if (relation.inputs().size() != 2) return;
     const Lineage left = lineage_of({relation.inputs().front()});
     const Lineage right = lineage_of({relation.inputs().back()});
@@ -221,6 +226,7 @@ class SignatureBuilder {
     if (const auto* scan = dynamic_cast<const Scan*>(&relation)) return add_definitions(*scan, columns);
     const std::vector<std::string> states = states_of(relation);
     if (const auto* join = dynamic_cast<const Join*>(&relation)) add("condition of '" + states.back() + "'", condition_of(*join));
+    if (const auto* join = dynamic_cast<const MultiwayJoin*>(&relation)) add("condition of '" + states.back() + "'", condition_of(*join));
     if (!states.empty()) return;
     if (const auto* calc = dynamic_cast<const Calc*>(&relation)) add_zones(*calc, columns);
     else if (relation.inputs().size() > 1) add_branches(relation, columns);
@@ -281,6 +287,12 @@ class SignatureBuilder {
     for (const Expression& conjunct : join.plan().rest) conjuncts.insert(join.clause().text_of(conjunct));
     if (join.plan().strategy == JoinPlan::Strategy::Interval) conjuncts.insert("from " + interval_of(join.plan()));
     if (join.plan().strategy == JoinPlan::Strategy::Lookup) conjuncts.merge(lineage_of({join.clause().sides.back()}).conditions);
+    return conjuncts.empty() ? "equal keys" : in_a_line(conjuncts, " AND ");
+  }
+
+  static std::string condition_of(const MultiwayJoin& join) {
+    Texts conjuncts;
+    for (const Expression& conjunct : join.spec().rest) conjuncts.insert(join.spec().text_of(conjunct));
     return conjuncts.empty() ? "equal keys" : in_a_line(conjuncts, " AND ");
   }
 
