@@ -2,7 +2,7 @@
 // started it. Its state fits only that plan. The plan record holds those choices, so that every node and every later run makes them again
 // (runtime/sql/join_order/README.md). A node passes it on without knowing SQL.
 //
-//   record := kWritten | (kStreaming | kBatch) (";" key "=" tree)*
+//   record := kWritten | (kStreaming | kBatch) (";" key "=" (tree | "merged" | "separate"))*
 //
 // kStreaming without a tree stands for the same plan as kWritten, but leaves the planner free to order the joins that an edit adds.
 #pragma once

@@ -6,6 +6,7 @@
 #include <numeric>
 #include <utility>
 
+#include <weir/base/mapped.hpp>
 #include <weir/operators/typed_operator.hpp>
 #include <weir/rows/join_input.hpp>
 #include <weir/rows/join_log.hpp>
@@ -44,7 +45,7 @@ class MultiwayJoin final : public ContextOperator {
     const RowBatch& in = rows_of(*batch);
     Input& own = inputs_[number];
     own.arrived.assign(in);
-    for (const Input& input : inputs_) input.log->fetch(own.arrived.keys());
+    fetch(own);
     expire(context().now());
     output_.begin(number, in);
     seen_ = 0;
@@ -60,6 +61,7 @@ class MultiwayJoin final : public ContextOperator {
     }
     end_step();
     next_check_ = 0;
+    own.probes = row;
     if (row < in.size()) context().postpone(std::move(batch), row, number);
   }
 
@@ -79,6 +81,10 @@ class MultiwayJoin final : public ContextOperator {
     bool is_past_first_piece = false;          // its matches are a later piece of a large key
     std::int64_t expiry_time = kEarliestTime;  // of a row that arrives now
 
+    // Of its last batch: the number of rows, and by input how many of them searched that input.
+    std::size_t probes = 0;
+    std::array<std::uint32_t, MultiwayJoinSpec::kMostInputs> searches = {};
+
     bool has_more_matches() const { return probed != nullptr && probed->has_more(); }
     bool ends_step() const { return probed != nullptr && probed->ends_step(); }
 
@@ -95,6 +101,14 @@ class MultiwayJoin final : public ContextOperator {
     RowKey key;
   };
 
+  /// Loads the batch's keys from disk together. An input that few probes of the last batch reached loads them when they are searched.
+  void fetch(Input& own) {
+    for (std::size_t number = 0; number < inputs_.size(); ++number) {
+      const std::size_t searches = std::exchange(own.searches[number], 0);
+      if (&inputs_[number] == &own || 2 * searches >= own.probes) inputs_[number].log->fetch(own.arrived.keys());
+    }
+  }
+
   void expire(ProcessingTime now) {
     for (Input& input : inputs_) {
       const std::optional<Duration>& life = input.spec.time_to_live;
@@ -108,11 +122,11 @@ class MultiwayJoin final : public ContextOperator {
     return context().output_full();
   }
 
-  /// Prepares the other inputs for the keys from `first` on. Returns the number of those keys.
+  /// Prepares the other inputs in memory for the keys from `first` on; on disk, that is left to fetch(). Returns the number of those keys.
   std::size_t prepare(const Input& own, std::size_t first) const {
     const auto keys = own.arrived.keys_ahead(first);
     for (const Input& input : inputs_) {
-      if (&input != &own) input.log->prepare(keys);
+      if (&input != &own && input.probed == nullptr) input.log->prepare(keys);
     }
     return keys.size();
   }
@@ -126,16 +140,19 @@ class MultiwayJoin final : public ContextOperator {
     return !matches_[number].empty() || input.has_more_matches();
   }
 
-  /// Fills matches_. Returns false as soon as an input lacks the key. If many rows were found before that, the next search for the key
-  /// begins with that input, so that a hot key without results is not listed for every probe.
+  /// Fills matches_, and returns false as soon as an input lacks the key. The search begins with the input that last lacked a key. A key
+  /// with many rows remembers its own, so that a hot key without results is not listed for every probe.
   bool find_everywhere(const Probe& probe) {
-    std::uint8_t& first = searched_first_[probe.key.hash % searched_first_.size()];
+    std::optional<std::uint8_t>& lacked_hot_key = lacked_hot_key_[probe.key.hash % lacked_hot_key_.size()];
+    const std::size_t first = lacked_hot_key.value_or(lacked_key_);
     std::size_t found = 0;
     for (std::size_t step = 0; step < inputs_.size(); ++step) {
       const std::size_t number = first + step - (first + step < inputs_.size() ? 0 : inputs_.size());
       if (number == probe.input) continue;
+      ++inputs_[probe.input].searches[number];
       if (!find(probe, number)) {
-        if (found >= kManyMatches) first = static_cast<std::uint8_t>(number);
+        lacked_key_ = static_cast<std::uint8_t>(number);
+        if (found >= kManyMatches) lacked_hot_key = lacked_key_;
         seen_ += found;
         return false;
       }
@@ -177,9 +194,10 @@ class MultiwayJoin final : public ContextOperator {
   std::vector<Input> inputs_;
   std::vector<JoinMatches> matches_;  // by input
   MultiwayOutput output_;
-  std::array<std::uint8_t, 4096> searched_first_ = {};  // an input, by the hash of the key
-  std::size_t seen_ = 0;                                // the candidates that this call has examined
-  std::size_t next_check_ = 0;                          // the value of seen_ at which to check for room in the output
+  std::uint8_t lacked_key_ = 0;                                   // the number of an input
+  std::array<std::optional<std::uint8_t>, 4096> lacked_hot_key_;  // the same, by the hash of the key
+  std::size_t seen_ = 0;                                          // the candidates that this call has examined
+  std::size_t next_check_ = 0;                                    // the value of seen_ at which to check for room in the output
 };
 
 }  // namespace

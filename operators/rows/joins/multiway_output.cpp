@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include <weir/base/mapped.hpp>
+
 namespace weir::rows {
 
 MultiwayOutput::MultiwayOutput(MultiwayJoinSpec spec)

@@ -125,7 +125,7 @@ class JoinMerger {
 
   LogicalPlan run() {
     LogicalPlan merged = attempt();
-    // A merged link that is gone may have been renamed. The script can then give its state to the same joins under their new name.
+    // If an edit has changed the tables or keys of merged joins, their replacements start without state and may be merged again.
     if (std::ranges::any_of(settled_, [this](const auto& link) { return link.second && !decided_.contains(link.first); })) {
       merges_new_links_ = true;
       merged = attempt();

@@ -17,7 +17,7 @@ struct PlanChoices {
   };
 
   Kind kind = Kind::Batch;
-  std::map<std::string, std::string> trees = {};  // the text of a JoinTree, by the key of its graph
+  std::map<std::string, std::string> trees = {};  // by key: the text of a JoinTree, or whether a link is merged
 
   /// Throws PermanentFailure if the text is not a plan record of this version.
   static PlanChoices parse(std::string_view record);
