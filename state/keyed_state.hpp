@@ -18,6 +18,7 @@
 // Owned by the operator that runs the function; owns what is behind the handles. One thread.
 #pragma once
 
+#include <array>
 #include <memory>
 #include <string>
 #include <vector>
@@ -66,20 +67,25 @@ class KeyedState {
   /// Only the reading from disk, of anything whose elements have a `hash`.
   template <class Lookups>
   void fetch_all(const Lookups& lookups) const {
-    for (const HotTable* table : context_.large_tables()) table->fetch_all(lookups);
+    context_.fetch_all(lookups);
   }
   /// For a key that locate() has not seen in this call of the operator, before it is entered.
-  void fetch(std::uint64_t hash) const {
-    for (const HotTable* table : context_.large_tables()) table->fetch(hash);
-  }
+  void fetch(std::uint64_t hash) const { context_.fetch_all(std::array{Lookup{hash}}); }
   /// Makes `key` the current one. `lookup` has its hash, and may have been prepared.
   template <class K>
   void enter(const K& key, const Lookup& lookup) {
-    if (!cells_.empty()) context_.rows().enter(key, lookup);
+    if (cells_.empty()) return;
+    if (context_.tracks_records()) [[unlikely]]
+      context_.begin_record(key, lookup.hash);
+    context_.rows().enter(key, lookup);
   }
-  void leave() { context_.rows().leave(); }
-  /// Looks at about `budget` entries of each handle and removes those that have expired.
+  void leave() {
+    context_.end_record();
+    context_.rows().leave();
+  }
+  /// Looks at about `budget` entries of each handle and removes those that have expired. On disk, a key must then be entered again.
   void expire_some(std::size_t budget) {
+    context_.expire_large_keys(budget);
     for (auto& cell : cells_) cell->expire_some(budget);
   }
 

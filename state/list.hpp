@@ -1,5 +1,6 @@
 // A list per key. Each element is stored by itself, numbered: adding one costs that element, in time and in the next
-// checkpoint, however long the list. With a time to live every element expires by itself.
+// checkpoint, however long the list. With a time to live every element expires by itself. With state on disk, a long list
+// is a LargeCollection.
 #pragma once
 
 #include <algorithm>
@@ -7,6 +8,7 @@
 
 #include <weir/record/keep_texts.hpp>
 #include <weir/state/chain_table.hpp>
+#include <weir/state/large_collection.hpp>
 #include <weir/state/state_cell.hpp>
 #include <weir/state/state_table.hpp>
 
@@ -93,13 +95,24 @@ template <class T>
 class ListCell final : public StateCell {
  public:
   ListCell(CellContext& context, const std::string& name, const StateOptions& options)
-      : expiry_(context, options), table_(context.table<ListTable<T>>(name, options)) {}
+      : expiry_(context, options), table_(context.table<ListTable<T>>(name, options)) {
+    context.allow_large_keys(table_, name, options, table_.entry_type());
+  }
 
-  void add(T value) { table_.added(table_.make().entries.add({std::move(value), expiry_.deadline()})); }
+  void add(T value) {
+    if (table_.large() != nullptr) [[unlikely]]
+      return add_to_large(std::move(value));
+    table_.added(table_.make().entries.add({std::move(value), expiry_.deadline()}));
+  }
 
   /// Calls visit(element) from the first to the last.
   template <class Visitor>
-  void visit(Visitor&& visitor) {
+  void visit(Visitor&& visitor, EntryLifetime lifetime = EntryLifetime::UntilClose) {
+    if (LargeCollection* const large = table_.large()) [[unlikely]] {
+      const auto cursor = large->entries_from({}, lifetime);
+      while (const T* const element = element_of(cursor->next())) visitor(*element);
+      return;
+    }
     expire_current();
     const auto hold = expiry_.hold();
     if (const auto* list = table_.find()) list->entries.for_each([&](Place place) { visitor(read(place)); });
@@ -107,21 +120,31 @@ class ListCell final : public StateCell {
 
   /// Without a time to live, at once; with one, looks at every element.
   std::size_t size() {
+    if (LargeCollection* const large = table_.large()) [[unlikely]]
+      return large->size();
     expire_current();
     const auto* list = table_.find();
     return list == nullptr ? 0 : list->entries.size();
   }
 
+  bool empty() { return table_.large() != nullptr ? table_.large()->empty() : size() == 0; }
+
   const T* front() {
+    if (LargeCollection* const large = table_.large()) [[unlikely]]
+      return element_of(large->front());
     const Place place = first();
     return place ? &read(place) : nullptr;
   }
 
   void pop_front() {
+    if (LargeCollection* const large = table_.large()) [[unlikely]]
+      return large->pop_front();
     if (const Place place = first()) table_.erase(place);
   }
 
   void clear() {
+    if (LargeCollection* const large = table_.large()) [[unlikely]]
+      return large->clear();
     table_.erase_if([](const Kept<T>&) { return true; });
   }
 
@@ -136,6 +159,10 @@ class ListCell final : public StateCell {
 
  private:
   using Place = typename ListTable<T>::Place;
+  using LargeEntry = typename ListTable<T>::LargeEntry;
+
+  static const T* element_of(const AnyEntry* entry) { return entry == nullptr ? nullptr : &static_cast<const LargeEntry*>(entry)->value; }
+  [[gnu::noinline]] void add_to_large(T value) { table_.large()->put(LargeEntry(table_.large()->next_number(), std::move(value))); }
 
   const T& read(Place place) {
     if (expiry_.refreshed_by_reading()) table_.edit(place).expires_ms = expiry_.deadline();
@@ -174,16 +201,17 @@ class List {
     detail::bound(cell_).add(std::move(value));
   }
   std::size_t size() const { return detail::bound(cell_).size(); }
-  bool empty() const { return size() == 0; }
-  /// Calls visit(const T&) for every element in order of adding. The visitor must not change the list.
+  bool empty() const { return detail::bound(cell_).empty(); }
+  /// Calls visit(const T&) for every element in order of adding. The visitor must not change the list. With state on disk,
+  /// the visited elements stay in memory until the record ends, unless the visitor's parameter has the type T.
   template <class Visitor>
   void for_each(Visitor&& visit) const {
-    detail::bound(cell_).visit(visit);
+    detail::bound(cell_).visit(visit, lifetime_for<Visitor, T>());
   }
   /// A copy of the elements.
   std::vector<T> values() const {
     std::vector<T> copy;
-    for_each([&](const T& value) { copy.push_back(value); });
+    detail::bound(cell_).visit([&](const T& value) { copy.push_back(value); }, EntryLifetime::UntilNextEntry);
     return copy;
   }
   /// The oldest element; nullptr when there is none. Valid until the next change.

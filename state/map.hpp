@@ -1,5 +1,6 @@
 // A map per key, walked in order of its own keys. Each entry is stored by itself: a change costs that entry, in time and
-// in the next checkpoint, however large the map. With a time to live every entry expires by itself.
+// in the next checkpoint, however large the map. With a time to live every entry expires by itself. With state on disk, a large
+// map is a LargeCollection, if its keys have positions (entry_position.hpp).
 #pragma once
 
 #include <algorithm>
@@ -11,6 +12,7 @@
 #include <weir/record/keep_texts.hpp>
 #include <weir/state/chain_table.hpp>
 #include <weir/state/key_comparison.hpp>
+#include <weir/state/large_collection.hpp>
 #include <weir/state/ordered_places.hpp>
 #include <weir/state/state_cell.hpp>
 #include <weir/state/state_table.hpp>
@@ -143,9 +145,13 @@ template <class K, class V>
 class MapCell final : public StateCell {
  public:
   MapCell(CellContext& context, const std::string& name, const StateOptions& options)
-      : expiry_(context, options), table_(context.table<MapTable<K, V>>(name, options)) {}
+      : expiry_(context, options), table_(context.table<MapTable<K, V>>(name, options)) {
+    if constexpr (has_position<K>()) context.allow_large_keys(table_, name, options, table_.entry_type());
+  }
 
   const V* get(const K& key) {
+    if (table_.large() != nullptr) [[unlikely]]
+      return get_from_large(key);
     const Place place = find(key);
     if (!place) return nullptr;
     if (expiry_.expired(place.entry().kept.expires_ms)) {
@@ -155,7 +161,15 @@ class MapCell final : public StateCell {
     return &read(place);
   }
 
+  void put(const K& key, V&& value) {
+    if (table_.large() != nullptr) [[unlikely]]
+      return put_in_large(key, std::move(value));
+    edit(key) = std::move(value);
+  }
+
   V& edit(const K& key) {
+    if (table_.large() != nullptr) [[unlikely]]
+      return edit_in_large(key);
     auto& map = table_.make();
     Place place = map.find(key);
     if (place) table_.edit(place);
@@ -169,6 +183,8 @@ class MapCell final : public StateCell {
   }
 
   bool erase(const K& key) {
+    if (table_.large() != nullptr) [[unlikely]]
+      return erase_from_large(key);
     const Place place = find(key);
     if (!place) return false;
     const bool visible = !expiry_.expired(place.entry().kept.expires_ms);
@@ -178,17 +194,23 @@ class MapCell final : public StateCell {
 
   /// Calls visit(key, value) in order, from the first key not less than `from`, while it returns true.
   template <class Visitor>
-  void visit(const std::optional<K>& from, Visitor&& visitor) {
+  void visit(const std::optional<K>& from, Visitor&& visitor, EntryLifetime lifetime = EntryLifetime::UntilClose) {
+    if (LargeCollection* const large = table_.large()) [[unlikely]]
+      return walk_large(*large->entries_from(from ? position_of(*from) : std::string(), lifetime), visitor);
     walk(visitor, [&](const auto& map, auto&& visit) { map.visit(from ? &*from : nullptr, visit); });
   }
   /// The same in reverse order, from the last key.
   template <class Visitor>
-  void visit_back(Visitor&& visitor) {
+  void visit_back(Visitor&& visitor, EntryLifetime lifetime = EntryLifetime::UntilClose) {
+    if (LargeCollection* const large = table_.large()) [[unlikely]]
+      return walk_large(*large->entries_backward(lifetime), visitor);
     walk(visitor, [](const auto& map, auto&& visit) { map.visit_back(visit); });
   }
 
   /// Without a time to live, at once; with one, looks at every entry.
   std::size_t size() {
+    if (LargeCollection* const large = table_.large()) [[unlikely]]
+      return large->size();
     const auto* map = table_.find();
     if (map == nullptr) return 0;
     if (!expiry_.limited()) return map->entries.size();
@@ -198,7 +220,11 @@ class MapCell final : public StateCell {
     return count;
   }
 
+  bool empty() { return table_.large() != nullptr ? table_.large()->empty() : size() == 0; }
+
   void clear() {
+    if (LargeCollection* const large = table_.large()) [[unlikely]]
+      return large->clear();
     table_.erase_if([](const auto&) { return true; });
   }
 
@@ -212,6 +238,27 @@ class MapCell final : public StateCell {
 
  private:
   using Place = typename MapTable<K, V>::Place;
+  using LargeEntry = typename MapTable<K, V>::LargeEntry;
+
+  [[gnu::noinline]] const V* get_from_large(const K& key) {
+    const AnyEntry* const entry = table_.large()->find(position_of(key));
+    return entry == nullptr ? nullptr : &static_cast<const LargeEntry*>(entry)->value;
+  }
+  [[gnu::noinline]] void put_in_large(const K& key, V value) { table_.large()->put(LargeEntry(key, std::move(value))); }
+  [[gnu::noinline]] V& edit_in_large(const K& key) {
+    const LargeCollection::Edited edited = table_.large()->edit(position_of(key));
+    auto& entry = static_cast<LargeEntry&>(edited.entry);
+    if (edited.is_new) entry = LargeEntry(key, V{});
+    return entry.value;
+  }
+  [[gnu::noinline]] bool erase_from_large(const K& key) { return table_.large()->erase(position_of(key)); }
+
+  template <class Visitor>
+  static void walk_large(EntryCursor& cursor, Visitor& visitor) {
+    while (const auto* const entry = static_cast<const LargeEntry*>(cursor.next())) {
+      if (!visitor(entry->scope, entry->value)) return;
+    }
+  }
 
   Place find(const K& key) const {
     const auto* map = table_.find();
@@ -253,28 +300,37 @@ class Map {
   bool contains(const K& key) const { return find(key) != nullptr; }
   void put(const K& key, V value) {
     keep_texts(value);
-    detail::bound(cell_).edit(key) = std::move(value);
+    detail::bound(cell_).put(key, std::move(value));
   }
   /// The value to change in place, V{} when there was none. Use it at once: never keep it for the next record.
   V& edit(const K& key) { return detail::bound(cell_).edit(key); }
   /// Whether there was something to erase.
   bool erase(const K& key) { return detail::bound(cell_).erase(key); }
 
-  /// Calls visit(key, value) for every entry in order of keys. The visitor must not change the map.
+  /// Calls visit(key, value) for every entry in order of keys. The visitor must not change the map. With state on disk,
+  /// the visited entries stay in memory until the record ends, unless the visitor's parameters have the types K and V.
   template <class Visitor>
   void for_each(Visitor&& visit) const {
-    detail::bound(cell_).visit(std::nullopt, [&](const K& key, const V& value) { visit(key, value); return true; });
+    const auto visit_all = [&](const K& key, const V& value) {
+      visit(key, value);
+      return true;
+    };
+    detail::bound(cell_).visit(std::nullopt, visit_all, lifetime_for<Visitor, K, V>());
   }
   /// The same from the first key not less than `from` on, while visit returns true.
   template <class Visitor>
-  void for_each_from(const K& from, Visitor&& visit) const { detail::bound(cell_).visit(from, visit); }
+  void for_each_from(const K& from, Visitor&& visit) const {
+    detail::bound(cell_).visit(from, visit, lifetime_for<Visitor, K, V>());
+  }
 
   /// The same from the last key back, while visit returns true.
   template <class Visitor>
-  void for_each_back(Visitor&& visit) const { detail::bound(cell_).visit_back(visit); }
+  void for_each_back(Visitor&& visit) const {
+    detail::bound(cell_).visit_back(visit, lifetime_for<Visitor, K, V>());
+  }
 
   std::size_t size() const { return detail::bound(cell_).size(); }
-  bool empty() const { return size() == 0; }
+  bool empty() const { return detail::bound(cell_).empty(); }
   void clear() { detail::bound(cell_).clear(); }
 
  private:

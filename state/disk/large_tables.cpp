@@ -20,10 +20,10 @@ std::unique_ptr<PagedTable> LargeTables::add(const std::string& name, std::uniqu
   return paged;
 }
 
-std::unique_ptr<OverflowTable> LargeTables::add_overflow(const std::string& name) {
+std::unique_ptr<OverflowTable> LargeTables::add_overflow(const std::string& name, const std::string& form) {
   const auto declared = in_memory_.find(StoredTimeToLive::name_for(name));
   const auto* life = declared == in_memory_.end() ? nullptr : dynamic_cast<const StoredTimeToLive*>(declared->second);
-  auto overflow = std::make_unique<OverflowTable>(name, scope_, life);
+  auto overflow = std::make_unique<OverflowTable>(name, scope_, life, form);
   manage(name, *overflow);
   return overflow;
 }

@@ -22,7 +22,7 @@ class LargeTables {
   /// The operator's state owns the result.
   std::unique_ptr<PagedTable> add(const std::string& name, std::unique_ptr<HotTable> table);
   /// The caller must declare the result under this name, after its time to live if it has one.
-  std::unique_ptr<OverflowTable> add_overflow(const std::string& name);
+  std::unique_ptr<OverflowTable> add_overflow(const std::string& name, const std::string& form = {});
   /// Must be called for every declared table.
   void watch(const std::string& name, const Table& table);
   /// Returns the names of the tables that were opened from a local copy, and so need no chunks of the restored checkpoint.

@@ -12,8 +12,8 @@ namespace {
 
 constexpr std::size_t kMostUncommittedBytes = 64 << 10;  // the store checks the size of its write buffer only at a commit
 
-std::uint64_t overflow_form(const KeyOwnership& ownership, const StoredTimeToLive* life) {
-  std::uint64_t form = hash_bytes(life != nullptr ? life->form() : "");
+std::uint64_t overflow_form(const KeyOwnership& ownership, const StoredTimeToLive* life, const std::string& of_values) {
+  std::uint64_t form = hash_bytes(of_values + (life != nullptr ? life->form() : ""));
   for (const std::uint64_t number :
        std::initializer_list<std::uint64_t>{OverflowTable::kCutKeyBytes, ownership.range.first, ownership.range.end, ownership.groups}) {
     form = hash_join(form, number);
@@ -57,11 +57,11 @@ void OverflowTable::Rows::add_rows(const StoreScan::Entry& entry, Columns& rows)
   for (const auto& [key, value] : rows_with_long_keys(entry)) OverflowRows::append(rows, key, value);
 }
 
-OverflowTable::OverflowTable(std::string name, const StateScope& scope, const StoredTimeToLive* life)
+OverflowTable::OverflowTable(std::string name, const StateScope& scope, const StoredTimeToLive* life, const std::string& form)
     : disk_(*scope.disk),
       ownership_(scope.ownership),
       codec_(name, OverflowRows::schema(), PageBy::Group),
-      copy_{std::move(name), overflow_form(scope.ownership, life)},
+      copy_{std::move(name), overflow_form(scope.ownership, life, form)},
       continues_chain_(scope.checkpointed && (life == nullptr || !life->has_changed())) {}
 
 void OverflowTable::use_store(std::unique_ptr<KeyValueStore> store) {

@@ -34,8 +34,8 @@ class OverflowTable final : public DiskTable {
   /// Returns false to end the scan. The arguments are valid only during the call.
   using Visit = std::function<bool(std::string_view key, std::string_view value)>;
 
-  /// `life` is null unless a time to live was declared for this table.
-  OverflowTable(std::string name, const StateScope& scope, const StoredTimeToLive* life);
+  /// `life` is null unless a time to live was declared for this table. A local copy is used only if its values have the same `form`.
+  OverflowTable(std::string name, const StateScope& scope, const StoredTimeToLive* life, const std::string& form = {});
 
   /// Reads one value per key. The value of an absent key is empty.
   void read(std::span<const std::string_view> keys, std::vector<std::string>& values);
@@ -43,6 +43,9 @@ class OverflowTable final : public DiskTable {
   void scan(std::string_view prefix, std::string_view first, const Visit& visit);
   /// An empty value erases the key.
   void write(std::string_view key, std::string_view value);
+
+  /// Call it after restore() if the rows were converted, so that the next checkpoint does not build on the restored one.
+  void break_chain() { snapshots_->break_chain(); }
 
   bool open_copy(const std::vector<StoreCopy>& copies) override;
   void end_first_round() override { is_from_copy_ = false; }

@@ -8,6 +8,8 @@
 //   scope_of(place), stored_of(entry)
 //   remove(place)                          takes an entry out of the chain
 //   tidy(gone)                             may then drop blocks, and calls gone(block) for each; there is an entry left
+//
+// With state on disk, a key with many entries leaves this table: see large_collections.hpp.
 #pragma once
 
 #include <memory>
@@ -15,8 +17,9 @@
 #include <utility>
 #include <vector>
 
+#include <weir/state/any_entry.hpp>
+#include <weir/state/collection_table.hpp>
 #include <weir/state/entry_chain.hpp>
-#include <weir/state/hot_table.hpp>
 #include <weir/state/key_rows.hpp>
 #include <weir/state/operator_state.hpp>
 #include <weir/state/snapshot_rows.hpp>
@@ -24,10 +27,13 @@
 namespace weir {
 
 template <class Head>
-class ChainTable : public HotTable {
+class ChainTable : public CollectionTable {
  public:
   using Entry = typename Head::Entry;
   using Place = typename EntryChain<Entry>::Place;
+  using LargeEntry = TypedEntry<typename Head::Scope, decltype(Head::Stored::value)>;
+
+  static EntryType entry_type() { return {ChunkWriter<StoredKey, Stored>::schema, LargeEntry::make}; }
 
   ChainTable(std::string name, const StateScope& scope, std::shared_ptr<KeyRows> rows)
       : rows_(std::move(rows)),
@@ -131,6 +137,24 @@ class ChainTable : public HotTable {
     const SnapshotMarks::Loading loading(marks_);
     this->restore(chunk);
     this->finish_restore();
+    note_loaded(chunk);
+  }
+
+  ChainSize size_at(std::uint32_t slot) const override {
+    const std::size_t entries = has(slot) ? rows_->row(slot).get(part_).entries.size() : 0;
+    return {entries, entries * (sizeof(Entry) + owned_.mean_bytes())};
+  }
+
+  void take_entries(std::uint32_t slot, const ChunkSink& sink) override {
+    ChunkWriter<StoredKey, Stored> taken;
+    const auto& entries = rows_->row(slot).get(part_).entries;
+    entries.for_each([&](Place place) {
+      taken.add({rows_->key(slot), Head::scope_of(place)}, Head::stored_of(place.entry()));
+      remove(slot, place);
+      if (entries.size() == 0) taken.close();
+      taken.send(stored_.table(), ChunkKind::Entries, sink);
+    });
+    tidy(slot);
   }
 
   bool evict(PageId page) override {
@@ -174,6 +198,7 @@ class ChainTable : public HotTable {
   }
 
   void freeze(SnapshotMode mode) override {
+    before_freeze();
     marks_.freeze(mode, rows_->slots());
     stored_.freeze(mode);
   }

@@ -16,6 +16,10 @@
 
 namespace weir {
 
+class CollectionTable;
+class LargeCollections;
+struct EntryType;
+
 /// A resource.
 class CellContext {
  public:
@@ -38,8 +42,31 @@ class CellContext {
     if (state_.scope().disk != nullptr) large_.push_back(&table);
     return table;
   }
-  /// Those of them that may go to disk.
-  const std::vector<const HotTable*>& large_tables() const { return large_; }
+  /// Lets the list or map that was declared last store its large keys entry by entry.
+  void allow_large_keys(CollectionTable& table, const std::string& name, const StateOptions& options, const EntryType& type);
+
+  /// Reads the state of these keys from disk.
+  template <class Lookups>
+  void fetch_all(const Lookups& lookups) const {
+    for (const HotTable* table : large_) table->fetch_all(lookups);
+    if (!collections_.empty() && lookups.size() > 0) [[unlikely]]
+      fetch_collections({&lookups[0].hash, lookups.size(), sizeof lookups[0]});
+  }
+
+  /// Whether large lists and maps must be told about records, by the next three functions.
+  bool tracks_records() const { return !collections_.empty(); }
+  /// Ends the previous record. Call it before the key is entered in the rows.
+  template <class K>
+  [[gnu::noinline]] void begin_record(const K& key, std::uint64_t hash) {
+    key_.group = hash;
+    key_.bytes.clear();
+    append_key(key_.bytes, key);
+    begin_record();
+  }
+  /// No key may be used until the next begin_record().
+  void end_record();
+  /// Ends the record, and looks for expired entries of large keys.
+  void expire_large_keys(std::size_t budget);
 
   /// Never goes back, so that what has expired stays expired.
   ProcessingTime now() {
@@ -61,9 +88,14 @@ class CellContext {
   bool held() const { return held_ > 0; }
 
  private:
+  void fetch_collections(PageHashes hashes) const;
+  void begin_record();
+
   OperatorState& state_;
   std::shared_ptr<KeyRows> rows_;  // shared with the tables
-  std::vector<const HotTable*> large_;
+  std::vector<const HotTable*> large_;          // the tables that may go to disk, except those that collections_ fetch
+  std::vector<LargeCollections*> collections_;  // with state in memory, only until the first record
+  StateKey key_;                                // the current key, while tracks_records()
   std::function<ProcessingTime()> clock_;
   ProcessingTime latest_;
   int held_ = 0;
