@@ -109,7 +109,7 @@ class ListCell final : public StateCell {
   template <class Visitor>
   void visit(Visitor&& visitor, EntryLifetime lifetime = EntryLifetime::UntilClose) {
     if (LargeCollection* const large = table_.large()) [[unlikely]] {
-      const auto cursor = large->entries_from({}, lifetime);
+      const auto cursor = large->all_entries(lifetime);
       while (const T* const element = element_of(cursor->next())) visitor(*element);
       return;
     }

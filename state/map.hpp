@@ -196,7 +196,7 @@ class MapCell final : public StateCell {
   template <class Visitor>
   void visit(const std::optional<K>& from, Visitor&& visitor, EntryLifetime lifetime = EntryLifetime::UntilClose) {
     if (LargeCollection* const large = table_.large()) [[unlikely]]
-      return walk_large(*large->entries_from(from ? position_of(*from) : std::string(), lifetime), visitor);
+      return walk_large(*(from ? large->entries_from(position_of(*from), lifetime) : large->all_entries(lifetime)), visitor);
     walk(visitor, [&](const auto& map, auto&& visit) { map.visit(from ? &*from : nullptr, visit); });
   }
   /// The same in reverse order, from the last key.

@@ -6,6 +6,8 @@
 namespace weir {
 namespace {
 
+constexpr std::size_t kFirstBlockEntries = 16;  // they take about as long as the seek
+
 /// Returns bytes about halfway between two positions, which are at least `low` and less than `high`. Requires low < high.
 std::string position_between(const std::string& low, const std::string& high) {
   const auto digit = [](const std::string& bytes, std::size_t at) {
@@ -28,11 +30,15 @@ std::string position_between(const std::string& low, const std::string& high) {
 
 }  // namespace
 
-EntryScan::EntryScan(OverflowEntries& entries, const StateKey& key, const Bounds& bounds, Direction direction)
-    : entries_(entries), key_(key), direction_(direction), end_(std::string(bounds.greatest) + '\0') {
+/// A backward scan starts with the parts that bisection would make of evenly spread positions, and with the last entry by itself.
+EntryScan::EntryScan(OverflowEntries& entries, const StateKey& key, const Bounds& bounds, Order order)
+    : entries_(entries), key_(key), order_(order), end_(std::string(bounds.greatest) + '\0') {
   if (bounds.least > bounds.greatest) return;
   parts_.push_back({std::string(bounds.least)});
-  if (direction == Direction::Backward) parts_.push_back({std::string(bounds.greatest)});  // often only the last entry is wanted
+  if (order != Order::Backward) return;
+  for (std::uint64_t left = bounds.entries; left >= kFirstBlockEntries; left /= 2)
+    parts_.push_back({position_between(parts_.back().first, end_)});
+  parts_.push_back({std::string(bounds.greatest)});
 }
 
 EntryScan::Entry EntryScan::entry_of(const Copied& copied) const {
@@ -43,8 +49,8 @@ EntryScan::Entry EntryScan::entry_of(const Copied& copied) const {
 std::optional<EntryScan::Entry> EntryScan::next() {
   while (block_.empty()) {
     if (parts_.empty()) return std::nullopt;
-    if (direction_ == Direction::Forward) read_forward();
-    else read_backward();
+    if (order_ == Order::Backward) read_backward();
+    else read_forward();
   }
   const Entry entry = entry_of(block_.back());
   block_.pop_back();
@@ -54,10 +60,9 @@ std::optional<EntryScan::Entry> EntryScan::next() {
 
 /// Returns true if the block reaches end_. Otherwise it has at least two entries.
 bool EntryScan::read_block(std::string_view first) {
-  constexpr std::size_t kFirstEntries = 16;  // they take about as long as the seek
   constexpr std::size_t kMostEntries = 1024;
   constexpr std::size_t kMostBytes = 256 << 10;
-  const std::size_t most = std::clamp(4 * returned_, kFirstEntries, kMostEntries);
+  const std::size_t most = order_ == Order::Whole ? kMostEntries : std::clamp(4 * returned_, kFirstBlockEntries, kMostEntries);
   bytes_.clear();
   bool is_full = false;
   entries_.scan(key_, {first, end_}, [&](std::string_view position, std::string_view value) {
@@ -66,6 +71,7 @@ bool EntryScan::read_block(std::string_view first) {
     is_full = block_.size() >= most || (block_.size() >= 2 && bytes_.size() >= kMostBytes);
     return !is_full;
   });
+  was_empty_ = block_.empty();
   return !is_full;
 }
 
@@ -76,9 +82,11 @@ void EntryScan::read_forward() {
   std::ranges::reverse(block_);
 }
 
+/// Bisection takes eight seeks per byte to close in on positions with a long common prefix, so it alternates with steps of one block.
 void EntryScan::read_backward() {
   Part& part = parts_.back();
-  if (part.block_end && *part.block_end < end_) return parts_.push_back({position_between(*part.block_end, end_)});
+  if (part.block_end && *part.block_end < end_)
+    return parts_.push_back({was_empty_ ? *part.block_end : position_between(*part.block_end, end_)});
   if (part.first >= end_ || read_block(part.first)) {
     end_ = std::move(part.first);
     return parts_.pop_back();

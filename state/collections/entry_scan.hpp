@@ -17,18 +17,20 @@ namespace weir {
 
 class EntryScan {
  public:
-  enum class Direction : std::uint8_t { Forward, Backward };
+  /// Whole is Forward for a caller that will not stop early.
+  enum class Order : std::uint8_t { Whole, Forward, Backward };
   /// Both ends are inclusive.
   struct Bounds {
     std::string_view least;
     std::string_view greatest;
+    std::uint64_t entries = 0;  // an estimate
   };
   struct Entry {
     std::string_view position;
     std::string_view value;
   };
 
-  EntryScan(OverflowEntries& entries, const StateKey& key, const Bounds& bounds, Direction direction);
+  EntryScan(OverflowEntries& entries, const StateKey& key, const Bounds& bounds, Order order);
 
   /// Returns the next entry, which is valid until the next call, or nothing at the end.
   std::optional<Entry> next();
@@ -52,10 +54,11 @@ class EntryScan {
 
   OverflowEntries& entries_;
   const StateKey& key_;
-  Direction direction_;
+  Order order_;
   std::vector<Part> parts_;
   std::string end_;
   std::size_t returned_ = 0;
+  bool was_empty_ = false;  // the last block that was read
   std::string bytes_;
   std::vector<Copied> block_;  // the next entry is the last
 };

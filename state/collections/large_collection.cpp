@@ -18,13 +18,13 @@ class LargeCollection::LiveScan {
     Pin* pin = nullptr;
   };
 
-  LiveScan(LargeCollection& collection, std::string_view from, EntryScan::Direction direction)
+  LiveScan(LargeCollection& collection, std::string_view from, EntryScan::Order order)
       : collection_(collection),
         may_erase_(!collection.expiry_.held()),
         hold_(collection.expiry_.hold()),
-        scan_(collection.entries_, collection.key_, bounds_from(collection.head(), from), direction) {
+        scan_(collection.entries_, collection.key_, bounds_from(collection.head(), from), order) {
     collection.store_new_pins();
-    if (direction == EntryScan::Direction::Backward) bound_ = &CollectionHead::greatest;
+    if (order == EntryScan::Order::Backward) bound_ = &CollectionHead::greatest;
     else if (from <= collection.head().least) bound_ = &CollectionHead::least;
   }
 
@@ -47,12 +47,13 @@ class LargeCollection::LiveScan {
 
  private:
   static EntryScan::Bounds bounds_from(const CollectionHead& head, std::string_view from) {
-    return {std::max<std::string_view>(head.least, from), head.greatest};
+    return {std::max<std::string_view>(head.least, from), head.greatest, head.size};
   }
 
   std::optional<Entry> check(const EntryScan::Entry& stored) {
-    const auto pinned = collection_.pins_.find(stored.position);
-    Pin* const pin = pinned == collection_.pins_.end() ? nullptr : &pinned->second;
+    Pins& pins = collection_.pins_;
+    const auto pinned = pins.empty() || pins.rbegin()->first < stored.position ? pins.end() : pins.find(stored.position);
+    Pin* const pin = pinned == pins.end() ? nullptr : &pinned->second;
     const bool has_expired = collection_.expiry_.expired(pin != nullptr ? pin->expires_ms : EntryPacker::deadline_of(stored.value));
     if (has_expired && may_erase_) collection_.remove(stored.position);
     else if (bound_ != nullptr) narrow_bound(stored.position);
@@ -75,9 +76,9 @@ class LargeCollection::LiveScan {
 
 class LargeCollection::Cursor final : public EntryCursor {
  public:
-  Cursor(LargeCollection& collection, std::string_view from, EntryScan::Direction direction, EntryLifetime lifetime)
+  Cursor(LargeCollection& collection, std::string_view from, EntryScan::Order order, EntryLifetime lifetime)
       : collection_(collection),
-        scan_(collection, from, direction),
+        scan_(collection, from, order),
         unpinned_(lifetime == EntryLifetime::UntilNextEntry ? collection.entries_.packer().make_entry() : nullptr) {}
 
   const AnyEntry* next() override {
@@ -197,13 +198,11 @@ void LargeCollection::store_new_pins() {
 std::size_t LargeCollection::size() {
   if (!expiry_.limited()) return head().size;
   std::size_t live = 0;
-  for (LiveScan scan(*this, {}, EntryScan::Direction::Forward); scan.next();) ++live;
+  for (LiveScan scan(*this, {}, EntryScan::Order::Whole); scan.next();) ++live;
   return live;
 }
 
-bool LargeCollection::empty() {
-  return head().size == 0 || (expiry_.limited() && !LiveScan(*this, {}, EntryScan::Direction::Forward).next());
-}
+bool LargeCollection::empty() { return head().size == 0 || (expiry_.limited() && !LiveScan(*this, {}, EntryScan::Order::Forward).next()); }
 
 const AnyEntry* LargeCollection::find(std::string_view position) {
   const auto pinned = load(position);
@@ -251,20 +250,24 @@ bool LargeCollection::erase(std::string_view position) {
 void LargeCollection::clear() {
   if (head().size == 0) return;
   store_new_pins();
-  EntryScan scan(entries_, key_, {head().least, head().greatest}, EntryScan::Direction::Forward);
+  EntryScan scan(entries_, key_, {head().least, head().greatest}, EntryScan::Order::Whole);
   while (const std::optional<EntryScan::Entry> entry = scan.next()) remove(entry->position);
 }
 
+std::unique_ptr<EntryCursor> LargeCollection::all_entries(EntryLifetime lifetime) {
+  return std::make_unique<Cursor>(*this, std::string_view(), EntryScan::Order::Whole, lifetime);
+}
+
 std::unique_ptr<EntryCursor> LargeCollection::entries_from(std::string_view position, EntryLifetime lifetime) {
-  return std::make_unique<Cursor>(*this, position, EntryScan::Direction::Forward, lifetime);
+  return std::make_unique<Cursor>(*this, position, EntryScan::Order::Forward, lifetime);
 }
 
 std::unique_ptr<EntryCursor> LargeCollection::entries_backward(EntryLifetime lifetime) {
-  return std::make_unique<Cursor>(*this, std::string_view(), EntryScan::Direction::Backward, lifetime);
+  return std::make_unique<Cursor>(*this, std::string_view(), EntryScan::Order::Backward, lifetime);
 }
 
 LargeCollection::Swept LargeCollection::erase_expired(std::string_view position, std::size_t budget) {
-  return LiveScan(*this, position, EntryScan::Direction::Forward).skip(budget);
+  return LiveScan(*this, position, EntryScan::Order::Forward).skip(budget);
 }
 
 std::uint64_t LargeCollection::next_number() const { return number_at(head().greatest) + 1; }
@@ -273,7 +276,7 @@ std::uint64_t LargeCollection::next_number() const { return number_at(head().gre
 LargeCollection::Pins::iterator LargeCollection::first() {
   if (head().size == 0) return pins_.end();
   if (const auto pinned = load(head().least); pinned != pins_.end() && !expiry_.expired(pinned->second.expires_ms)) return pinned;
-  LiveScan scan(*this, {}, EntryScan::Direction::Forward);
+  LiveScan scan(*this, {}, EntryScan::Order::Forward);
   const std::optional<LiveScan::Entry> entry = scan.next();
   if (!entry) return pins_.end();
   return entry->pin != nullptr ? pins_.find(entry->position) : pin(entry->position, entry->value);

@@ -76,6 +76,7 @@ class LargeCollection {
   bool erase(std::string_view position);
   void clear();
   /// The state must not be changed while a cursor exists.
+  std::unique_ptr<EntryCursor> all_entries(EntryLifetime lifetime);
   std::unique_ptr<EntryCursor> entries_from(std::string_view position, EntryLifetime lifetime);
   std::unique_ptr<EntryCursor> entries_backward(EntryLifetime lifetime);
 
