@@ -31,13 +31,16 @@ class JoinBuffer {
     wait_ = wait;
     unmatched_ = unmatched;
     const Duration width = std::clamp(span / kBucketsPerSpan, kNarrowest, kWidest);
-    if (context.state().scope().disk != nullptr) paged_ = std::make_unique<PagedJoinBuffer<K, T>>(context, name);
+    name_ = name;
+    overflow_.emplace(context.state(), name, JoinOverflow::type_of<std::pair<K, Buffered<T>>>());
+    if (context.state().scope().disk != nullptr) paged_ = std::make_unique<PagedJoinBuffer<K, T>>(context, name, *overflow_);
     else table_ = &context.state().declare(name, std::make_unique<Table>(name, context.state().scope(), width));
     join_ = context.name();
     catch_up();
   }
   /// Its state is now that of a later checkpoint.
   void catch_up() {
+    if (!paged_) restore_overflow();
     paged_ ? paged_->settle() : table_->settle();
     progress() = resume_join_side(join_, paged_ ? paged_->restored_progress() : table_->restored_progress(), unmatched_);
   }
@@ -131,6 +134,19 @@ class JoinBuffer {
 
   DoneWith& progress() const { return paged_ ? paged_->progress() : table_->progress(); }
 
+  /// Passes the records of large keys in a checkpoint of the disk backend to the table.
+  void restore_overflow() {
+    ChunkWriter<Scoped<K, BufferPlace>, Buffered<T>> rows;
+    const ChunkSink restore = [this](const StateChunk& chunk) { table_->restore(chunk); };
+    overflow_->take_restored([&](AnyEntry& any) {
+      const auto& entry = static_cast<typename PagedJoinBuffer<K, T>::OverflowEntry&>(any);
+      rows.add({entry.value.first, {entry.scope.first, entry.scope.second}}, entry.value.second);
+      rows.send(name_, ChunkKind::Entries, restore);
+    });
+    if (rows.rows() > 0) rows.close();
+    rows.send(name_, ChunkKind::Entries, restore);
+  }
+
   static bool later(const Alone& a, const Alone& b) { return std::tie(a.time, a.hash, a.row) > std::tie(b.time, b.hash, b.row); }
 
   Alone take_first() {
@@ -143,6 +159,8 @@ class JoinBuffer {
   /// The time of the last records that get no partner behind a watermark.
   EventTime last_done(EventTime watermark) const { return watermark == EventTime::max() ? watermark : watermark - wait_; }
 
+  std::string name_;
+  std::optional<JoinOverflow> overflow_;
   std::string join_;  // its name
   Duration wait_{0};
   Unmatched unmatched_ = Unmatched::Dropped;

@@ -90,15 +90,14 @@ void EntryPacker::append_row(Columns& rows, const StateKey& key, std::string_vie
   ++rows.rows;
 }
 
-void EntryPacker::for_each_row(const StateChunk& chunk, const VisitRow& visit) {
+void EntryPacker::for_each_entry(const StateChunk& chunk, const std::function<void(const StateKey&, AnyEntry&, std::int64_t)>& visit) {
   Cursors in(chunk.block, chunk_bindings_.of(table_, chunk, type_.row_schema));
   StateKey key;
   for (std::uint32_t row = 0; row < chunk.block.rows; ++row) {
     const std::unique_ptr<AnyEntry> entry = make_entry();
     Codec<StateKey>::read(in, 0, key);
     entry->read(in, kStateKeyColumns);
-    const auto expires_ms = in.next<std::int64_t>(kStateKeyColumns + row_.columns.size(), Kind::Int64);
-    visit(key, entry->position(), pack(*entry, expires_ms));
+    visit(key, *entry, in.next<std::int64_t>(kStateKeyColumns + row_.columns.size(), Kind::Int64));
   }
 }
 

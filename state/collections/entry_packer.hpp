@@ -34,9 +34,8 @@ class EntryPacker {
   StateChunk empty_chunk(const std::string& table) const;
   /// Appends a row to a block that empty_chunk() made.
   void append_row(Columns& rows, const StateKey& key, std::string_view value) const;
-  using VisitRow = std::function<void(const StateKey& key, std::string_view position, std::string_view value)>;
-  /// Converts the rows of an entries chunk, which may have an earlier schema.
-  void for_each_row(const StateChunk& chunk, const VisitRow& visit);
+  /// Reads the rows of an entries chunk, which may have an earlier schema.
+  void for_each_entry(const StateChunk& chunk, const std::function<void(const StateKey&, AnyEntry&, std::int64_t expires_ms)>& visit);
 
  private:
   void clear_row();

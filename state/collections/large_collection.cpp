@@ -236,9 +236,10 @@ void LargeCollection::put(const AnyEntry& entry) {
   }
 }
 
-void LargeCollection::add_packed(std::string_view position, std::string_view value) {
+void LargeCollection::add_moved(const AnyEntry& entry, std::int64_t expires_ms) {
+  const std::string position = entry.position();
   count_new(position);
-  entries_.write(key_, position, value);
+  entries_.write(key_, position, entries_.packer().pack(entry, expires_ms));
 }
 
 bool LargeCollection::erase(std::string_view position) {

@@ -89,7 +89,7 @@ class LargeCollection {
   void open(const StateKey& key);
   const StateKey& key() const { return key_; }
   /// Stores an entry whose position is not in use.
-  void add_packed(std::string_view position, std::string_view value);
+  void add_moved(const AnyEntry& entry, std::int64_t expires_ms);
   struct Swept {
     std::size_t entries = 0;
     std::optional<std::string> next = {};  // the position at which to continue, if the end was not reached

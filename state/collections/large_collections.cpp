@@ -125,8 +125,8 @@ void LargeCollections::move_out(std::uint32_t slot) {
   current_->open(rows_.key(slot));
   heads_->edit(current_->key()).expires_ms = next_sweep_ms();
   table_.take_entries(slot, [this](const StateChunk& chunk) {
-    entries_->packer().for_each_row(
-        chunk, [this](const StateKey&, std::string_view position, std::string_view value) { current_->add_packed(position, value); });
+    entries_->packer().for_each_entry(
+        chunk, [this](const StateKey&, const AnyEntry& entry, std::int64_t expires_ms) { current_->add_moved(entry, expires_ms); });
   });
 }
 

@@ -51,6 +51,8 @@ std::string_view OverflowEntries::stored_key(const StateKey& key, std::string_vi
   return stored_key_;
 }
 
+bool OverflowEntries::has_store() const { return stored_->store() != nullptr; }
+
 std::string_view OverflowEntries::find(const StateKey& key, std::string_view position) {
   const std::string_view stored = stored_key(key, position);
   stored_->read({&stored, 1}, values_);
@@ -110,8 +112,8 @@ bool OverflowEntries::write_some(std::size_t budget, const ChunkSink& sink) {
 void OverflowEntries::restore(const StateChunk& chunk) {
   if (chunk.kind != ChunkKind::Entries) return rows().restore(chunk);
   StateChunk packed{chunk.table, chunk.kind, OverflowRows::schema(), Columns(Codec<StateKey>::columns + 1)};
-  packer_.for_each_row(chunk, [&](const StateKey& key, std::string_view position, std::string_view value) {
-    if (ownership_.owns(key.group)) OverflowRows::append(packed.block, stored_key(key, position), value);
+  packer_.for_each_entry(chunk, [&](const StateKey& key, const AnyEntry& entry, std::int64_t expires_ms) {
+    if (ownership_.owns(key.group)) OverflowRows::append(packed.block, stored_key(key, entry.position()), packer_.pack(entry, expires_ms));
   });
   rows().restore(packed);
   if (stored_ && chunk.schema != packer_.row_schema()) stored_->break_chain();

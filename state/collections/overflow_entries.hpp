@@ -1,4 +1,4 @@
-// The entries of the large keys of one list or map state, each stored separately in an OverflowTable.
+// The entries of the large keys of one list, map or join side, each stored separately in an OverflowTable.
 //
 //   hash position key key-bytes -> value        the hash of 8 bytes and key-bytes of 4, big-endian; see entry_packer.hpp for the value
 //
@@ -23,7 +23,7 @@ class RestoredOverflow;
 
 class OverflowEntries final : public Table {
  public:
-  /// The caller must declare the result under overflow_name(table), after a time to live of that name.
+  /// The caller must declare the result under overflow_name(table), after its time to live if it has one.
   OverflowEntries(OperatorState& state, const std::string& table, const EntryType& type);
   ~OverflowEntries() override;
   OverflowEntries(const OverflowEntries&) = delete;
@@ -34,6 +34,8 @@ class OverflowEntries final : public Table {
   std::function<void()> before_freeze;
 
   // With state on disk.
+  /// False until an entry has been written or restored.
+  bool has_store() const;
   /// The value of an absent entry is empty. The result is valid until the next find().
   std::string_view find(const StateKey& key, std::string_view position);
   /// An empty value erases the entry.

@@ -180,8 +180,12 @@ class Job {
 
   void start(std::uint32_t tasks, const std::vector<TaskSnapshot>& stored) {
     drivers_.clear();
+    const std::uint64_t backend = random_() % 4;
     for (std::uint32_t task = 0; task < tasks; ++task) {
-      drivers_.push_back(std::make_unique<OperatorDriver>(make_, DriverOptions{task, tasks, random_(), watermark_, 0}, stored));
+      DriverOptions options{task, tasks, random_(), watermark_, 0};
+      if (options.disk && backend == 0) options.disk = nullptr;  // either backend restores the other's checkpoints
+      if (options.disk && backend == 1) options.disk = memory_disk(1 << 30);
+      drivers_.push_back(std::make_unique<OperatorDriver>(make_, options, stored));
       if (watermark_ != EventTime::min()) finish_watermark(*drivers_.back());  // as a task does
     }
   }

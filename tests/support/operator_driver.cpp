@@ -3,7 +3,6 @@
 #include <map>
 
 #include <weir/state/large_tables.hpp>
-#include <weir/testing/memory_disk.hpp>
 
 namespace weir::testing {
 namespace {
@@ -49,7 +48,7 @@ std::vector<StateChunk> restored_chunks(std::span<const TaskSnapshot> stored, st
 
 OperatorDriver::OperatorDriver(const OperatorFactory& make, const DriverOptions& options, const std::vector<TaskSnapshot>& stored)
     : options_(options),
-      disk_(disk_of_tests()),
+      disk_(options.disk),
       random_(options.seed),
       state_(scope_of(options, disk_.get())),
       operator_(make()),

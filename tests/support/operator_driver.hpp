@@ -15,6 +15,7 @@
 #include <vector>
 
 #include <weir/dataflow/operator.hpp>
+#include <weir/testing/memory_disk.hpp>
 
 namespace weir::testing {
 
@@ -24,6 +25,7 @@ struct DriverOptions {
   std::uint64_t seed = 1;             // of when the output is full and how large batches are
   EventTime watermark = EventTime::min();
   std::int64_t now_ms = 0;
+  std::shared_ptr<StateDisk> disk = disk_of_tests();  // null keeps the state in memory
 };
 
 /// A task's part of a snapshot.
