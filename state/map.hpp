@@ -196,7 +196,7 @@ class MapCell final : public StateCell {
   template <class Visitor>
   void visit(const std::optional<K>& from, Visitor&& visitor, EntryLifetime lifetime = EntryLifetime::UntilClose) {
     if (LargeCollection* const large = table_.large()) [[unlikely]]
-      return walk_large(*(from ? large->entries_from(position_of(*from), lifetime) : large->all_entries(lifetime)), visitor);
+      return walk_large(*(from ? large->entries_from(weir::position_of(*from), lifetime) : large->all_entries(lifetime)), visitor);
     walk(visitor, [&](const auto& map, auto&& visit) { map.visit(from ? &*from : nullptr, visit); });
   }
   /// The same in reverse order, from the last key.
@@ -241,17 +241,17 @@ class MapCell final : public StateCell {
   using LargeEntry = typename MapTable<K, V>::LargeEntry;
 
   [[gnu::noinline]] const V* get_from_large(const K& key) {
-    const AnyEntry* const entry = table_.large()->find(position_of(key));
+    const AnyEntry* const entry = table_.large()->find(weir::position_of(key));
     return entry == nullptr ? nullptr : &static_cast<const LargeEntry*>(entry)->value;
   }
   [[gnu::noinline]] void put_in_large(const K& key, V value) { table_.large()->put(LargeEntry(key, std::move(value))); }
   [[gnu::noinline]] V& edit_in_large(const K& key) {
-    const LargeCollection::Edited edited = table_.large()->edit(position_of(key));
+    const LargeCollection::Edited edited = table_.large()->edit(weir::position_of(key));
     auto& entry = static_cast<LargeEntry&>(edited.entry);
     if (edited.is_new) entry = LargeEntry(key, V{});
     return entry.value;
   }
-  [[gnu::noinline]] bool erase_from_large(const K& key) { return table_.large()->erase(position_of(key)); }
+  [[gnu::noinline]] bool erase_from_large(const K& key) { return table_.large()->erase(weir::position_of(key)); }
 
   template <class Visitor>
   static void walk_large(EntryCursor& cursor, Visitor& visitor) {

@@ -135,7 +135,7 @@ class PagedJoinBuffer {
   using Table = StateTable<RecordKey, Buffered<T>>;
   static constexpr std::uint64_t kFirstNumber = std::uint64_t{1} << 62;
   static constexpr std::size_t kErasedPerStep = 4096;
-  static constexpr std::size_t kLeastInPage = 16;  // records; checkpoints rely on this number. A refill reads as many with one seek
+  static constexpr std::size_t kLeastInPage = 8;  // records; checkpoints rely on this number. A refill reads as many with one seek
   static constexpr std::size_t kMostInPage = 2 * kLeastInPage;
   static constexpr std::size_t kMostInMemory = 256;  // before the table spills: searching more takes longer than a seek
 

@@ -3,9 +3,9 @@
 
 #include <memory>
 #include <string>
-#include <tuple>
 #include <utility>
 
+#include <weir/base/make_as.hpp>
 #include <weir/state/entry_position.hpp>
 
 namespace weir {
@@ -26,9 +26,9 @@ struct TypedEntry final : AnyEntry {
   TypedEntry() = default;
   TypedEntry(Scope own_scope, RecordOr<V> own_value) : scope(std::move(own_scope)), value(std::move(own_value)) {}
 
-  static std::unique_ptr<AnyEntry> make() { return std::unique_ptr<AnyEntry>(new TypedEntry); }
+  static std::unique_ptr<AnyEntry> make() { return make_as<AnyEntry, TypedEntry>(); }
 
-  std::string position() const override { return position_of(scope); }
+  std::string position() const override { return weir::position_of(scope); }
   void read(Cursors& in, std::size_t at) override {
     Codec<Scope>::read(in, at, scope);
     Codec<RecordOr<V>>::read(in, at + Codec<Scope>::columns, value);

@@ -42,12 +42,12 @@ void append_ordered(std::string& bytes, const T& value) {
     append_ordered_integer(bytes, value.nanos());
   } else if constexpr (IsOptional<T>::value) {
     bytes += value ? '\1' : '\0';
-    if (value) append_ordered(bytes, *value);
+    if (value) detail::append_ordered(bytes, *value);
   } else if constexpr (IsVector<T>::value) {
-    for (const auto& element : value) append_ordered<typename T::value_type>(bytes += '\1', element);
+    for (const auto& element : value) detail::append_ordered<typename T::value_type>(bytes += '\1', element);
     bytes += '\0';
   } else if constexpr (IsTuple<T>::value) {
-    std::apply([&](const auto&... part) { (append_ordered(bytes, part), ...); }, value);
+    std::apply([&](const auto&... part) { (detail::append_ordered(bytes, part), ...); }, value);
   } else {
     append_ordered_integer(bytes, Scalar<T>::number(value));
   }
