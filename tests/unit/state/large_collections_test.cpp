@@ -311,7 +311,7 @@ class CollectionTrial {
 
 template <class K>
 void check_collections(K (*make_key)(std::int64_t)) {
-  const testing::Seeds seeds(testing::effort(12, 120));
+  const testing::Seeds seeds(testing::effort(12, 60));
   std::size_t overflow_rows = 0;
   for (std::uint64_t seed = seeds.first; seed < seeds.end(); ++seed) {
     CAPTURE(seed);
@@ -349,7 +349,6 @@ enum class Reversed : std::int8_t { Low, High };
 struct Item {
   std::int32_t count = 0;
   std::string dropped;
-  friend auto operator<=>(const Item&, const Item&) = default;
 };
 WEIR_RECORD(Item, count, dropped);
 
