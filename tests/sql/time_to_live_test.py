@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """State expires by the time to live of the running script, counted from when it was written, whatever restores lie in between."""
 
+import itertools
 import json
 import time
 import unittest
@@ -99,6 +100,31 @@ class TimeToLive(WeirTest):
                 if stored.startswith("endless") and life == short:
                     found.discard("versioned")  # their time to live begins with this run, so the machine's speed decides
                 self.assertEqual(found, kept)
+
+    def test_restored_partitions_expire_without_input(self):
+        numbered = "SELECT k FROM (SELECT k, ROW_NUMBER() OVER (PARTITION BY k ORDER BY {}) AS n FROM {}) WHERE n <= {}"
+        queries = {
+            "best": numbered.format("run", "t", 1),
+            "top": numbered.format("run", "t", 2),
+            "first": numbered.format("now", "(SELECT k, PROCTIME() AS now FROM t)", 2),
+            "over": "SELECT k, SUM(run) OVER (PARTITION BY k ORDER BY run) AS total FROM t",
+        }
+        numbers = itertools.count()
+
+        def save(query, life, *options):
+            name = f"saved{next(numbers)}"
+            self.run_script(name, life, "--parallelism=1", *options, queries={"o": f"SELECT * FROM ({query}) WHERE RAND() > 1"})
+            return name, sum(file.stat().st_size for file in (self.folder / name).iterdir())
+
+        def check(query):
+            name, size = save(query, "1 d")
+            # A run without input can end before its first timer fires.
+            self.wait_until(lambda: save(query, "1 ms", f"--from-savepoint={name}")[1] < size - 50_000, "a savepoint without the rows")
+
+        self.write("t", 1, [{"k": k, "run": 1} for k in range(4000)])
+        for name, query in queries.items():
+            with self.subTest(name):
+                check(query)
 
     def test_deleted_keys_leave_the_state_of_a_temporal_join(self):
         def saved_bytes(name, keys, options):

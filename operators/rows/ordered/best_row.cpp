@@ -25,6 +25,7 @@ class BestRow final : public PartitionedOperator {
          .on_disk = on_disk([](std::string_view value) { return head_in<Head>(value).written; })});
     follow(*table_);
   }
+  void catch_up() override { end_batch(); }
 
   void process(BatchPtr batch, std::uint32_t) override {
     const RowBatch& in = rows_of(*batch);

@@ -67,6 +67,7 @@ class OverSorted final : public PartitionedOperator {
     if (at_end_) waiting_.follow(sorted_.table());
     else follow(sorted_.table());
   }
+  void catch_up() override { end_batch(); }
 
   void process(BatchPtr batch, std::uint32_t input) override {
     constexpr std::size_t kRowsPerStep = 1 << 20;  // potentially changed rows between checks for room in the output

@@ -40,7 +40,7 @@ RowTable::OnDisk PartitionedOperator::on_disk(std::function<std::int64_t(std::st
 
 void PartitionedOperator::follow(const RowTable& table) {
   expiry_.follow(table);
-  if (table.is_on_disk()) end_batch();
+  end_batch();  // restored partitions must expire even without input
 }
 
 std::int64_t PartitionedOperator::begin_batch() {

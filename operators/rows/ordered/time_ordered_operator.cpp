@@ -47,6 +47,7 @@ void TimeOrderedOperator::open(OperatorContext& context) {
 }
 
 void TimeOrderedOperator::catch_up() {
+  end_batch();
   if (!by_event_time()) return;
   passed_.read();
   waiting_.catch_up();
