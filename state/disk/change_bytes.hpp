@@ -37,7 +37,12 @@ inline std::string_view key_of_change(std::string_view bytes) { return bytes.sub
 inline KeyValueStore::ChangeEntry take_change(std::string_view& bytes) {
   KeyValueStore::ChangeEntry entry{static_cast<KeyValueStore::Change>(bytes[0]), key_of_change(bytes), {}};
   bytes.remove_prefix(2 + entry.key.size());
-  entry.value = take_bytes(bytes, take_length(bytes));
+  if (const std::size_t length = static_cast<unsigned char>(bytes[0]); length < 0x80) {  // the fast path: a varint of one byte
+    entry.value = bytes.substr(1, length);
+    bytes.remove_prefix(1 + entry.value.size());
+  } else {
+    entry.value = take_bytes(bytes, take_length(bytes));
+  }
   return entry;
 }
 
@@ -48,6 +53,16 @@ inline std::uint64_t head_of_key(std::string_view key) {
   key.copy(padded.data(), padded.size());
   std::string_view head(padded.data(), padded.size());
   return take_big_endian<std::uint64_t>(head);
+}
+
+/// The same as `one < other`, but usually without a call of memcmp().
+inline bool is_key_before(std::string_view one, std::string_view other) {
+  while (one.size() >= sizeof(std::uint64_t) && other.size() >= sizeof(std::uint64_t)) {
+    const auto of_one = take_big_endian<std::uint64_t>(one);
+    const auto of_other = take_big_endian<std::uint64_t>(other);
+    if (of_one != of_other) return of_one < of_other;
+  }
+  return one < other;
 }
 
 }  // namespace weir

@@ -14,6 +14,12 @@ using Change = KeyValueStore::Change;
 using ChangeEntry = KeyValueStore::ChangeEntry;
 using Changed = ChangeEntry;  // its name up to release 0.13
 
+/// The keys from `first` up to but not including `end`. By default, all keys. Borrows them.
+struct KeyRange {
+  std::string_view first = {};
+  std::optional<std::string_view> end = {};
+};
+
 class ChangeCursor {
  public:
   virtual ~ChangeCursor() = default;

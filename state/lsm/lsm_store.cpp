@@ -16,8 +16,8 @@ class Scan final : public StoreScan {
     std::shared_ptr<const TreeVersion> version;
   };
 
-  Scan(Inputs inputs, std::string_view first, std::string end)
-      : inputs_(std::move(inputs)), changes_(cursors_from(first), std::move(end)) {}
+  Scan(Inputs inputs, std::string_view first, const std::string& end)
+      : inputs_(std::move(inputs)), changes_(cursors_in({first, end}), end) {}
   /// One outdated change per entry is normal between compactions.
   ~Scan() override { inputs_.buffer->note_skipped(changes_.taken() - std::min(changes_.taken(), 2 * returned_)); }
 
@@ -33,12 +33,12 @@ class Scan final : public StoreScan {
   }
 
  private:
-  std::vector<std::unique_ptr<ChangeCursor>> cursors_from(std::string_view first) const {
+  std::vector<std::unique_ptr<ChangeCursor>> cursors_in(const KeyRange& range) const {
     std::vector<std::unique_ptr<ChangeCursor>> cursors;
-    inputs_.buffer->add_cursors(first, cursors);
+    inputs_.buffer->add_cursors(range, cursors);
     for (auto sealed = inputs_.version->sealed.rbegin(); sealed != inputs_.version->sealed.rend(); ++sealed)
-      (*sealed)->add_cursors(first, cursors);
-    add_cursors(inputs_.version->runs, first, cursors);
+      (*sealed)->add_cursors(range, cursors);
+    add_cursors(inputs_.version->runs, range, cursors);
     return cursors;
   }
 
@@ -66,7 +66,7 @@ void Store::read(std::span<const std::string_view> keys, std::vector<std::string
 }
 
 std::unique_ptr<StoreScan> Store::scan(std::string first, std::string end) {
-  return std::make_unique<Scan>(Scan::Inputs{buffer_, tree_->versions().newest()}, first, std::move(end));
+  return std::make_unique<Scan>(Scan::Inputs{buffer_, tree_->versions().newest()}, first, end);
 }
 
 void Store::change(Change change, std::string_view key, std::string_view value) {

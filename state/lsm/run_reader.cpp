@@ -78,7 +78,9 @@ void RunReader::search_changes(const Search& search) const {
     const ChangeEntry entry = take_change(rest);
     const std::uint64_t found = head_of_key(entry.key);
     if (found > head) return;
-    if (found == head && entry.key == search.read->key()) return search.read->take_older(entry);
+    if (found < head || is_key_before(entry.key, search.read->key())) continue;
+    if (entry.key == search.read->key()) search.read->take_older(entry);
+    return;
   }
 }
 

@@ -10,6 +10,7 @@
 
 #include <weir/base/mapped_bytes.hpp>
 #include <weir/base/whole_transfer.hpp>
+#include <weir/state/change_bytes.hpp>
 
 namespace weir::lsm {
 
@@ -68,7 +69,7 @@ std::size_t SortedFile::block_of(std::string_view key) const {
     const std::size_t middle = first + (end - first) / 2;
     __builtin_prefetch(fences_ + (first + middle) / 2 * trailer_.fence_bytes);
     __builtin_prefetch(fences_ + (middle + end) / 2 * trailer_.fence_bytes);
-    (fence(middle).key <= key ? first : end) = middle;
+    (is_key_before(key, fence(middle).key) ? end : first) = middle;
   }
   return first;
 }

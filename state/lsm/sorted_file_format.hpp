@@ -7,6 +7,9 @@
 //
 // A block's checksum covers the fences on both sides of it. A search ends between two fences that it has compared its key with, so
 // damaged fences never lead to an intact block that lacks the key.
+//
+// The filter has every key, and the first kFilteredPrefixBytes of every longer key. Files of release 0.15 and earlier lack these prefixes,
+// but they belong to paged tables, whose scans are never that narrow.
 #pragma once
 
 #include <cstdint>
@@ -18,6 +21,9 @@ namespace weir::lsm {
 
 /// A random number, which is also the file's name.
 using FileId = std::uint64_t;
+
+/// A scan of keys that share this many bytes skips the runs without them. It covers the hashes of a large key and of one of its rows.
+inline constexpr std::size_t kFilteredPrefixBytes = 16;
 
 struct ChangeCounts {
   std::uint64_t bytes = 0;

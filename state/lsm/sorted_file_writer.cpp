@@ -10,7 +10,8 @@
 namespace weir::lsm {
 namespace {
 
-constexpr std::size_t kBlockBytes = 3 << 10;        // unless one change is larger; usually spans one or two disk pages
+constexpr std::size_t kLeastBlockBytes = 1 << 10;    // a lookup copies, verifies and searches a whole block
+constexpr std::size_t kBlockBytesPerFenceByte = 18;  // long keys get larger blocks, which keep the fences below 6% of the file
 constexpr std::size_t kWrittenAtOnce = 256 << 10;   // bytes; fits the processor's cache
 constexpr std::size_t kMostKeysInFile = 512 << 10;  // their hashes and filter take 5 MiB
 
@@ -31,9 +32,12 @@ SortedFileWriter::~SortedFileWriter() {
 }
 
 void SortedFileWriter::add(const ChangeEntry& entry) {
-  if (fences_.empty() || offset() - fences_.back().first + stored_bytes_of(entry) > kBlockBytes) add_fence(entry.key);
+  const std::uint64_t block_bytes = std::max<std::uint64_t>(kLeastBlockBytes, kBlockBytesPerFenceByte * trailer_.fence_bytes);
+  if (fences_.empty() || offset() - fences_.back().first >= block_bytes || stored_bytes_of(entry) >= block_bytes) add_fence(entry.key);
   append_change(unwritten_, entry);
   hashes_.push_back(hash_bytes(entry.key));
+  const std::string_view prefix = entry.key.substr(0, kFilteredPrefixBytes);
+  if (prefix.size() < entry.key.size() && !last_key_.starts_with(prefix)) hashes_.push_back(hash_bytes(prefix));
   last_key_ = entry.key;
   ++trailer_.counts.changes;
   if (entry.change == Change::Erase) ++trailer_.counts.erasures;

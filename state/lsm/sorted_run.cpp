@@ -9,21 +9,31 @@ namespace {
 
 /// The first file that has this key or a greater one.
 auto file_from(const SortedRun& run, std::string_view key) {
-  return std::ranges::partition_point(run.files, [key](const auto& file) { return file->last_key() < key; });
+  return std::ranges::partition_point(run.files, [key](const auto& file) { return is_key_before(file->last_key(), key); });
 }
 
-/// Most scans read a few keys and some read all, so the cursor starts with one block and doubles its read size.
+/// Returns the filter's hash of the prefix that all keys in the range have, if they have one.
+std::optional<std::uint64_t> prefix_hash_of(const KeyRange& range) {
+  const std::string_view prefix = range.first.substr(0, kFilteredPrefixBytes);
+  if (prefix.size() < kFilteredPrefixBytes || !range.end || !range.end->starts_with(prefix)) return std::nullopt;
+  return hash_bytes(prefix);
+}
+
+/// Most scans read a few keys and some read all, so the cursor doubles its read size. It reads at least one block.
 class RunCursor final : public ChangeCursor {
  public:
-  RunCursor(const SortedRun& run, std::string_view first)
-      : first_(std::max<std::string_view>(first, run.floor)), file_(file_from(run, first_)), end_(run.files.end()) {
+  RunCursor(const SortedRun& run, std::string_view first, std::size_t read_bytes)
+      : first_(std::max<std::string_view>(first, run.floor)),
+        file_(file_from(run, first_)),
+        end_(run.files.end()),
+        read_bytes_(read_bytes) {
     if (file_ != end_) block_ = (*file_)->block_of(first_);
   }
 
   std::optional<ChangeEntry> next() override {
     while (!changes_.empty() || take_block()) {
       const ChangeEntry entry = take_change(changes_);
-      has_begun_ = has_begun_ || entry.key >= first_;
+      has_begun_ = has_begun_ || !is_key_before(entry.key, first_);
       if (has_begun_) return entry;
     }
     return std::nullopt;
@@ -60,7 +70,7 @@ class RunCursor final : public ChangeCursor {
   decltype(SortedRun::files)::const_iterator file_;
   decltype(SortedRun::files)::const_iterator end_;
   std::size_t block_ = 0;  // the next one
-  std::size_t read_bytes_ = 0;
+  std::size_t read_bytes_;
   Descriptor ahead_;
   std::vector<char> buffer_;
   std::string_view blocks_;   // the unread part of the buffer
@@ -77,7 +87,7 @@ ChangeCounts SortedRun::counts() const {
 
 const SortedFile* SortedRun::file_of(std::string_view key) const {
   const auto file = file_from(*this, key);
-  return file == files.end() || key < (*file)->first_key() || key < floor ? nullptr : file->get();
+  return file == files.end() || is_key_before(key, (*file)->first_key()) || is_key_before(key, floor) ? nullptr : file->get();
 }
 
 void SortedRun::drop_below(const std::string& key) {
@@ -85,8 +95,15 @@ void SortedRun::drop_below(const std::string& key) {
   files.erase(files.begin(), file_from(*this, floor));
 }
 
-void add_cursors(std::span<const SortedRun> runs, std::string_view first, std::vector<std::unique_ptr<ChangeCursor>>& cursors) {
-  for (auto run = runs.rbegin(); run != runs.rend(); ++run) cursors.push_back(std::make_unique<RunCursor>(*run, first));
+void add_cursors(std::span<const SortedRun> runs, const KeyRange& range, std::vector<std::unique_ptr<ChangeCursor>>& cursors) {
+  constexpr std::size_t kFirstReadBytes = 3 << 10;  // copying them costs about as much as another system call
+  const std::optional<std::uint64_t> prefix = prefix_hash_of(range);
+  for (auto run = runs.rbegin(); run != runs.rend(); ++run) {
+    // If this file lacks the prefix, its last key is beyond the range, and so are the later files.
+    const auto file = file_from(*run, range.first);
+    if (file == run->files.end() || (prefix && !(*file)->may_have(*prefix))) continue;
+    cursors.push_back(std::make_unique<RunCursor>(*run, range.first, prefix ? 0 : kFirstReadBytes));
+  }
 }
 
 void make_copy(StoreFolder& folder, CopyId copy, const Runs& runs) {

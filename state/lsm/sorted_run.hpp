@@ -25,8 +25,8 @@ struct SortedRun {
 
 using Runs = std::vector<SortedRun>;  // the oldest first
 
-/// Appends one cursor per run, newest first, positioned at `first`. The cursors borrow the runs.
-void add_cursors(std::span<const SortedRun> runs, std::string_view first, std::vector<std::unique_ptr<ChangeCursor>>& cursors);
+/// Appends a cursor for each run that may have keys in the range, newest first. The cursors borrow the runs, and may pass the range's end.
+void add_cursors(std::span<const SortedRun> runs, const KeyRange& range, std::vector<std::unique_ptr<ChangeCursor>>& cursors);
 
 ///   manifest := (length floor count file-id*)*
 void make_copy(StoreFolder& folder, CopyId copy, const Runs& runs);

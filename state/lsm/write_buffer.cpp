@@ -11,9 +11,7 @@ namespace weir::lsm {
 
 class WriteBuffer::Cursor final : public ChangeCursor {
  public:
-  Cursor(Sorted sort_keys, std::string_view first)
-      : sort_keys_(std::move(sort_keys)),
-        at_(std::ranges::lower_bound(*sort_keys_, first, {}, [](const SortKey& sort_key) { return key_of_change(sort_key.bytes); })) {}
+  Cursor(Sorted sort_keys, std::vector<SortKey>::const_iterator at) : sort_keys_(std::move(sort_keys)), at_(at) {}
 
   std::optional<ChangeEntry> next() override {
     constexpr std::ptrdiff_t kAhead = 8;  // the prefetch distance
@@ -75,7 +73,7 @@ bool WriteBuffer::slows_scans() const {
 }
 
 bool WriteBuffer::comes_before(const SortKey& one, const SortKey& other) {
-  return one.head != other.head ? one.head < other.head : key_of_change(one.bytes) < key_of_change(other.bytes);
+  return one.head != other.head ? one.head < other.head : is_key_before(key_of_change(one.bytes), key_of_change(other.bytes));
 }
 
 void WriteBuffer::sort_newest() const {
@@ -94,10 +92,18 @@ void WriteBuffer::sort_newest() const {
   sorted_ = committed_;
 }
 
-void WriteBuffer::add_cursors(std::string_view first, std::vector<std::unique_ptr<ChangeCursor>>& cursors) const {
+void WriteBuffer::add_cursors(const KeyRange& range, std::vector<std::unique_ptr<ChangeCursor>>& cursors) const {
   const std::lock_guard lock(sorting_);
   if (sorted_ < committed_) sort_newest();
-  for (auto part = parts_.rbegin(); part != parts_.rend(); ++part) cursors.push_back(std::make_unique<Cursor>(*part, first));
+  const auto is_before = [](std::string_view key) {
+    return [key, head = head_of_key(key)](const SortKey& one) {
+      return one.head != head ? one.head < head : is_key_before(key_of_change(one.bytes), key);
+    };
+  };
+  for (auto part = parts_.rbegin(); part != parts_.rend(); ++part) {
+    const auto at = std::ranges::partition_point(**part, is_before(range.first));
+    if (at != (*part)->end() && (!range.end || is_before(*range.end)(*at))) cursors.push_back(std::make_unique<Cursor>(*part, at));
+  }
 }
 
 }  // namespace weir::lsm

@@ -25,8 +25,8 @@ class WriteBuffer {
   std::uint64_t memory_bytes() const { return memory_bytes_; }
 
   void read(std::span<KeyRead> reads) const;
-  /// Appends cursors over the committed changes, newest first. The cursors borrow the buffer.
-  void add_cursors(std::string_view first, std::vector<std::unique_ptr<ChangeCursor>>& cursors) const;
+  /// Appends cursors over the committed changes, newest first. The cursors borrow the buffer, and may pass the range's end.
+  void add_cursors(const KeyRange& range, std::vector<std::unique_ptr<ChangeCursor>>& cursors) const;
 
   /// Counts the outdated changes that a scan of the store has passed. Only the writing thread may call these two functions.
   void note_skipped(std::uint64_t changes) const { skipped_ += changes; }

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Keys with many rows under --state disk: they give the same rows as in memory, at a cost per row that does not grow with the key."""
+"""Keys with many rows under --state disk give the rows that they give in memory, at a cost per row that does not grow with the key."""
 
 import contextlib
 import json
@@ -175,13 +175,14 @@ class Results(LargeKeysTest):
 
 class Cost(WeirTest):
     def bytes_read_per_row(self, query, rows_a_key):
-        rows = 200 * rows_a_key
-        (self.folder / "t.csv").write_text("".join(f"{number},{number * 7919 % 200},{number:060}\n" for number in range(rows)))
+        rows = 1000 * rows_a_key
+        (self.folder / "t.csv").write_text("".join(f"{number},{number * 7919 % 1000},{number:060}\n" for number in range(rows)))
         script = f"""
             CREATE TABLE t (id BIGINT, k INT, s STRING, ts AS TO_TIMESTAMP_LTZ(id, 0), WATERMARK FOR ts AS ts - INTERVAL '10' DAY)
             WITH ('connector' = 'filesystem', 'path' = 't.csv', 'format' = 'csv');
             CREATE VIEW updating AS SELECT MIN(k) AS k, SUM(id) AS id FROM t GROUP BY id;
-            CREATE VIEW few AS SELECT * FROM t WHERE id < 200;
+            CREATE VIEW retracting AS SELECT MIN(k) AS k, SUM(MOD(id * 7919, 10007)) AS id FROM t GROUP BY MOD(id, {rows // 2});
+            CREATE VIEW few AS SELECT * FROM t WHERE id < 1000;
             CREATE TABLE o WITH ('connector' = 'blackhole') AS {query}"""
         before = bytes_read()
         self.weir("sql", "--parallelism", "1", *on_disk("256KiB"), "--state-scratch", "scratch", stdin=script)
@@ -189,15 +190,17 @@ class Cost(WeirTest):
 
     @unittest.skipUnless(Path("/proc/self/io").exists(), "the kernel does not count reads")
     def test_a_row_reads_a_bounded_number_of_bytes_however_large_its_key_is(self):
-        for query in [
+        queries = [
+            "SELECT k, COUNT(DISTINCT s) AS n FROM t GROUP BY k",
             "SELECT t.s FROM t JOIN few ON t.k = few.k",
             "SELECT u.id FROM updating u JOIN few ON u.k = few.k",
             "SELECT t.s FROM t JOIN few ON t.k = few.k AND few.ts BETWEEN t.ts - INTERVAL '1' SECOND AND t.ts",
-            "SELECT k, COUNT(DISTINCT s) AS n FROM t GROUP BY k",
             ranked("k, id", "updating", "PARTITION BY k ORDER BY id", "n <= 3"),
-        ]:
-            # A key has 60 KB. The input, compactions and false positives of the filters account for the rest.
-            print(query, self.bytes_read_per_row(query, 500))
+            ranked("k, id", "retracting", "PARTITION BY k ORDER BY id", "n <= 3"),
+        ]
+        for query in effort(queries[:1], queries):
+            # Loading a row's key as a whole reads over 5,000 bytes.
+            self.assertLess(self.bytes_read_per_row(query, 100), 4000, query)
 
 
 if __name__ == "__main__":
