@@ -14,6 +14,7 @@ import java.util.TimeZone;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.flink.configuration.Configuration;
+import org.apache.flink.core.execution.JobClient;
 import org.apache.flink.table.api.ResultKind;
 import org.apache.flink.table.api.TableEnvironment;
 import org.apache.flink.table.api.TableResult;
@@ -24,12 +25,16 @@ public final class FlinkSql {
       """
       usage: flink-sql SCRIPT.sql... [--NAME VALUE]... [--parallelism 1] [--set KEY=VALUE]... [--keep-going]
         -             as a script: runs the scripts that standard input names, one a line;
-                      "weigh SCRIPT.sql" also tells the memory in use, which takes processor time
+                      "weigh SCRIPT.sql" also tells the memory in use, which takes processor time;
+                      "within SECONDS SCRIPT.sql" cancels its job after that much processor time
         --NAME        what ${NAME} in the scripts stands for
         --set         an option of Flink
         --keep-going  goes on with the next statement of a script after one has failed""";
 
   private static final String WEIGH = "weigh ";
+  private static final Pattern WITHIN = Pattern.compile("within (\\S+) (.*)");
+  private static final OperatingSystemMXBean SYSTEM =
+      (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
   private static final Pattern SET = Pattern.compile("(?is)SET\\s+'?(.*?)'?\\s*=\\s*'?(.*?)'?");
   private static final Pattern WRITES = Pattern.compile("(?is)(INSERT|EXECUTE|CREATE)\\b.*");
 
@@ -47,6 +52,7 @@ public final class FlinkSql {
               "taskmanager.host", "127.0.0.1",
               "taskmanager.bind-host", "127.0.0.1"));
   private boolean keepGoing;
+  private double cancelAtNanos = Double.POSITIVE_INFINITY; // of the process's processor time
 
   public static void main(String[] arguments) throws Exception {
     TimeZone.setDefault(TimeZone.getTimeZone("UTC")); // rows must not depend on the machine
@@ -88,6 +94,12 @@ public final class FlinkSql {
     boolean allRan = true;
     for (String line; (line = lines.readLine()) != null; ) {
       System.gc(); // no script pays for the garbage of the one before
+      Matcher within = WITHIN.matcher(line);
+      cancelAtNanos = Double.POSITIVE_INFINITY;
+      if (within.matches()) {
+        cancelAtNanos = SYSTEM.getProcessCpuTime() + Double.parseDouble(within.group(1)) * 1e9;
+        line = within.group(2);
+      }
       boolean weighs = line.startsWith(WEIGH);
       allRan &= weighs ? weigh(Path.of(line.substring(WEIGH.length()))) : measure(Path.of(line));
     }
@@ -107,8 +119,7 @@ public final class FlinkSql {
 
   /** Processor time is that of the whole process meanwhile. */
   private boolean measure(Path script) throws Exception {
-    var system = (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
-    long cpu = system.getProcessCpuTime();
+    long cpu = SYSTEM.getProcessCpuTime();
     long wall = System.nanoTime();
     boolean ran = run(script);
     System.out.printf(
@@ -116,7 +127,7 @@ public final class FlinkSql {
         script,
         ran ? "ok" : "failed",
         (System.nanoTime() - wall) / 1e9,
-        (system.getProcessCpuTime() - cpu) / 1e9);
+        (SYSTEM.getProcessCpuTime() - cpu) / 1e9);
     return ran;
   }
 
@@ -146,10 +157,24 @@ public final class FlinkSql {
     return ran;
   }
 
-  private static void execute(TableEnvironment tables, String statement) throws Exception {
+  private void execute(TableEnvironment tables, String statement) throws Exception {
     TableResult result = tables.executeSql(statement);
-    if (WRITES.matcher(statement).matches()) result.await();
+    if (WRITES.matcher(statement).matches()) await(result);
     else if (result.getResultKind() == ResultKind.SUCCESS_WITH_CONTENT) result.print();
+  }
+
+  private void await(TableResult result) throws Exception {
+    JobClient job = result.getJobClient().orElse(null);
+    if (job != null && Double.isFinite(cancelAtNanos)) {
+      var ended = job.getJobExecutionResult().handle((value, failure) -> null);
+      while (!ended.isDone() && SYSTEM.getProcessCpuTime() < cancelAtNanos) Thread.sleep(100);
+      if (!ended.isDone()) {
+        job.cancel();
+        ended.get();
+        return;
+      }
+    }
+    result.await();
   }
 
   private static String cause(Throwable failure) {
