@@ -115,9 +115,10 @@ void OperatorState::warn_of_dropped_fields(const StateChunk& chunk) {
   const std::string table = is_overflow(chunk.table) ? owner_of_overflow(chunk.table) : chunk.table;
   if (chunk.block.rows == 0 || chunk.kind == ChunkKind::Tombstones || warned_.contains(table)) return;
   if (chunk.kind == ChunkKind::Union && scope_.task != 0) return;  // every task has these rows
+  const std::string prefix = "state '" + table + "' has a field ";
   for (const std::string& field : changed_fields(chunk.schema, restoring_->row_schema()).dropped) {
     warned_.insert(table);
-    warn(scope_.operator_name, "state '" + table + "' has a field " + field + " that the code no longer has; its values are dropped");
+    warn(scope_.operator_name, prefix + field + " that the code no longer has; its values are dropped");
   }
 }
 

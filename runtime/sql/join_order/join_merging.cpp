@@ -65,7 +65,7 @@ MergedJoins with_merged_sides(const Join& join, std::array<MergedJoins, 2> sides
 const Relation& below_projection(const Relation& relation) {
   const auto* calc = dynamic_cast<const Calc*>(&relation);
   const bool selects = calc != nullptr && calc->condition().is_true() && std::ranges::all_of(calc->results(), &Expression::is_column);
-  return selects ? calc->input() : relation;
+  return selects ? calc->input() : relation;  // NOLINT(bugprone-return-const-ref-from-parameter): relations are never temporaries
 }
 
 std::optional<std::uint32_t> position_in_key(const MergedJoins& joins, const Expression& value) {

@@ -224,6 +224,7 @@ class CollectionTrial {
       if (choice < 31) REQUIRE(list.size() == model.size());
     } else if (choice < 39) {
       std::vector<std::string> expected;
+      expected.reserve(model.size());
       for (Timed& timed : model) expected.push_back(read(timed));
       if (choice < 36) REQUIRE(list.values() == expected);
       std::vector<std::string_view> kept;
@@ -273,7 +274,7 @@ class CollectionTrial {
     const std::int64_t choice = below(4);
     const K from = any_key();
     Seen expected;
-    const auto expect = [&](auto at, auto end) {
+    const auto expect = [&](auto at, const auto& end) {
       for (; at != end && expected.size() < most; ++at) expected.emplace_back(at->first, read(at->second));
     };
     if (choice % 2 == 0) expect(model.lower_bound(from), model.end());
