@@ -69,7 +69,7 @@ SHAPES = {
         repeats=True,
     ),
     # The interval keeps all rows of t in the state, and each search finds only the older part of its key's rows.
-    "interval": Shape(JOIN + " AND t.ts BETWEEN d.ts - INTERVAL '1' HOUR AND d.ts - INTERVAL '{narrow}' SECOND(4)", 200, probes_a_key=1),
+    "interval": Shape(JOIN + " AND t.ts BETWEEN d.ts - INTERVAL '1' HOUR AND d.ts - INTERVAL '{narrow}' SECOND(3)", 200, probes_a_key=1),
 }
 
 
