@@ -12,8 +12,8 @@ namespace {
 
 constexpr std::size_t kLeastBlockBytes = 1 << 10;    // a lookup copies, verifies and searches a whole block
 constexpr std::size_t kBlockBytesPerFenceByte = 18;  // long keys get larger blocks, which keep the fences below 6% of the file
-constexpr std::size_t kWrittenAtOnce = 256 << 10;   // bytes; fits the processor's cache
-constexpr std::size_t kMostKeysInFile = 512 << 10;  // their hashes and filter take 5 MiB
+constexpr std::size_t kWrittenAtOnce = 256 << 10;    // bytes; fits the processor's cache
+constexpr std::size_t kMostKeysInFile = 512 << 10;   // their hashes and filter take 5 MiB
 
 template <class Value>
 void append_as_in_memory(std::string& bytes, const Value& value) {

@@ -92,7 +92,7 @@ class CellContext {
   void begin_record();
 
   OperatorState& state_;
-  std::shared_ptr<KeyRows> rows_;  // shared with the tables
+  std::shared_ptr<KeyRows> rows_;               // shared with the tables
   std::vector<const HotTable*> large_;          // the tables that may go to disk, except those that collections_ fetch
   std::vector<LargeCollections*> collections_;  // with state in memory, only until the first record
   StateKey key_;                                // the current key, while tracks_records()
