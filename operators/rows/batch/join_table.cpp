@@ -2,18 +2,13 @@
 
 #include <algorithm>
 
+#include <weir/rows/match_unpacker.hpp>
+
 namespace weir::rows {
 namespace {
 
 constexpr std::size_t kPairsPerStep = 1024;      // the columns of a step stay in the cache
 constexpr std::size_t kPairsPerProbe = 1 << 18;  // a few milliseconds, after which the task looks for barriers
-
-bool are_all_rows(const RowNumbers& rows, std::size_t size) {
-  if (rows.size() != size) return false;
-  std::uint32_t moved = 0;
-  for (std::uint32_t i = 0; i < size; ++i) moved |= rows[i] ^ i;
-  return moved == 0;
-}
 
 VectorPtr booleans_of(std::span<const std::uint8_t> values) {
   Vector booleans(Storage::Bool, values.size());
@@ -155,7 +150,7 @@ VectorPtr JoinTable::column_of(std::uint32_t column, const Pairs& pairs) const {
   const RowNumbers* const rows = side == build_side_ ? pairs.build : pairs.probe;
   if (rows == nullptr) return share(Vector::nulls_of(spec_.sides[side].type->fields()[within].type, pairs.size()));
   if (side == build_side_) return gather(*build_.columns[within], *rows);
-  return are_all_rows(*rows, firsts_.size()) ? probe_[within] : gather(*probe_[within], *rows);
+  return gather_probes(probe_[within], *rows);
 }
 
 void JoinTable::emit(const Pairs& pairs, const VectorPtr& mark) {
