@@ -55,7 +55,7 @@ inline std::uint64_t head_of_key(std::string_view key) {
   return take_big_endian<std::uint64_t>(head);
 }
 
-/// The same as `one < other`, but usually without a call of memcmp().
+/// The same as `one < other`. The fast path compares eight bytes at a time, without a call of memcmp().
 inline bool is_key_before(std::string_view one, std::string_view other) {
   while (one.size() >= sizeof(std::uint64_t) && other.size() >= sizeof(std::uint64_t)) {
     const auto of_one = take_big_endian<std::uint64_t>(one);
