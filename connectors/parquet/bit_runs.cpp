@@ -5,6 +5,8 @@
 #include <cstring>
 #include <utility>
 
+#include <weir/encoding/varint.hpp>
+
 namespace weir {
 namespace {
 
@@ -48,30 +50,24 @@ BitRuns BitRuns::of_bits(std::string_view bits) {
 }
 
 void BitRuns::next_run() {
-  constexpr unsigned kMostHeaderBits = 35;
-  const auto next_byte = [this] {
-    if (rest_.empty()) throw CorruptPage("a page has fewer values than its header says");
-    const std::uint64_t byte = static_cast<unsigned char>(rest_.front());
-    rest_.remove_prefix(1);
-    return byte;
-  };
-  std::uint64_t header = 0;
-  for (unsigned shift = 0;; shift += 7) {
-    if (shift == kMostHeaderBits) throw CorruptPage("a page has a run of an impossible length");
-    const std::uint64_t byte = next_byte();
-    header |= (byte & 0x7f) << shift;
-    if (byte < 0x80) break;
-  }
-  const bool is_packed = header % 2 == 1;
-  left_ = header / 2 * (is_packed ? kGroupValues : 1);
+  constexpr std::size_t kMostHeaderBytes = 5;
+  constexpr const char* kTruncated = "a page has fewer values than its header says";
+  const bool may_be_truncated = rest_.size() < kMostHeaderBytes;
+  const std::optional<std::uint64_t> header = read_varint(rest_, kMostHeaderBytes);
+  if (!header) throw CorruptPage(may_be_truncated ? kTruncated : "a page has a run of an impossible length");
+  const bool is_packed = *header % 2 == 1;
+  left_ = *header / 2 * (is_packed ? kGroupValues : 1);
   packed_ = {};
   index_ = 0;
   repeated_ = 0;
   if (!is_packed) {
-    for (unsigned shift = 0; shift < width_; shift += 8) repeated_ |= static_cast<std::uint32_t>(next_byte() << shift);
+    for (unsigned shift = 0; shift < width_; shift += 8, rest_.remove_prefix(1)) {
+      if (rest_.empty()) throw CorruptPage(kTruncated);
+      repeated_ |= std::uint32_t{static_cast<unsigned char>(rest_.front())} << shift;
+    }
     if (std::uint64_t{repeated_} >> width_ != 0) throw CorruptPage("a page has a value of too many bits");
   } else if (width_ > 0) {
-    const std::size_t bytes = header / 2 * width_;
+    const std::size_t bytes = *header / 2 * width_;
     if (bytes > rest_.size()) left_ = rest_.size() * 8 / width_;  // some writers do not pad the last group
     packed_ = rest_;
     rest_.remove_prefix(std::min(bytes, rest_.size()));

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <cstring>
 
+#include <weir/encoding/varint.hpp>
 #include <weir/parquet/bit_runs.hpp>
 
 namespace weir {
@@ -151,22 +152,18 @@ struct SnappyBlock {
 }  // namespace
 
 std::string_view SnappyDecoder::decompress(std::string_view block) {
-  constexpr unsigned kMostSizeBits = 35;
-  const auto* in = reinterpret_cast<const std::uint8_t*>(block.data());
-  const std::uint8_t* const in_end = in + block.size();
-  std::size_t size = 0;
-  for (unsigned shift = 0; !block.empty(); shift += 7) {  // a page of NULLs may have no bytes at all
-    if (shift == kMostSizeBits || in == in_end) refuse_snappy();
-    size |= std::size_t{*in & 0x7fU} << shift;
-    if (*in++ < 0x80) break;
-  }
+  constexpr std::size_t kMostSizeBytes = 5;
+  std::string_view elements = block;
+  // A page of NULLs may have no bytes at all. A malformed size is refused as too large.
+  const std::size_t size = block.empty() ? 0 : read_varint(elements, kMostSizeBytes).value_or(SIZE_MAX);
   if (size > INT32_MAX || size > block.size() * kMostExpansion) refuse_snappy();
   if (capacity_ < size + kOutputSlack) {
     capacity_ = size + size / 8 + kOutputSlack;
     output_ = std::make_unique_for_overwrite<char[]>(capacity_);
   }
   auto* const out = reinterpret_cast<std::uint8_t*>(output_.get());
-  SnappyBlock{in_end, out, out + size}.decode(in);
+  const auto* const in = reinterpret_cast<const std::uint8_t*>(elements.data());
+  SnappyBlock{in + elements.size(), out, out + size}.decode(in);
   return {output_.get(), size};
 }
 
