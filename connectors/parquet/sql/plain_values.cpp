@@ -5,6 +5,9 @@
 #include <cstring>
 #include <limits>
 
+#include <weir/record/value_type.hpp>
+#include <weir/rows/column_loops.hpp>
+
 namespace weir::rows {
 namespace {
 
@@ -15,18 +18,11 @@ constexpr std::int64_t kNanosPerDay = 86'400'000'000'000;
 constexpr Int128 kLargestInt64 = std::numeric_limits<std::int64_t>::max();
 constexpr Int128 kLargestInt128 = static_cast<Int128>(~UnsignedInt128{0} >> 1);
 
-template <class T>
-T load_plain(const char* bytes) {
-  T value;
-  std::memcpy(&value, bytes, sizeof value);
-  return value;
-}
-
 /// Loads a two's complement of 1 to 16 bytes, the most significant first. No byte at `end` or beyond is read.
 template <class Wide>
 Wide load_big_endian(const char* bytes, std::size_t width, const char* end) {
   constexpr std::size_t kWord = sizeof(std::uint64_t);
-  const auto word = [](const char* at) { return __builtin_bswap64(load_plain<std::uint64_t>(at)); };
+  const auto word = [](const char* at) { return __builtin_bswap64(weir::load<std::uint64_t>(at)); };
   if constexpr (sizeof(Wide) > kWord) {
     const Int128 high = static_cast<std::int64_t>(word(bytes)) >> 8 * (2 * kWord - width);
     return high << 64 | word(bytes + width - kWord);
@@ -36,12 +32,6 @@ Wide load_big_endian(const char* bytes, std::size_t width, const char* end) {
     else std::memcpy(&raw, bytes, width);
     return static_cast<std::int64_t>(__builtin_bswap64(raw)) >> 8 * (kWord - width);
   }
-}
-
-Int128 ten_to_the(int exponent) {
-  Int128 power = 1;
-  for (int digit = 0; digit < exponent; ++digit) power *= 10;
-  return power;
 }
 
 /// Calls `visit` with the divisor, as a constant if it is a usual one: a division by a constant is a multiplication.
@@ -82,8 +72,8 @@ bool PlainValues::plan_number() {
   } else {
     const int added_digits = type_.scale - (stored.type == ParquetType::Decimal ? stored.digits.scale : 0);
     if (added_digits < 0 || added_digits > kMostAddedDigits) return false;
-    factor_ = static_cast<std::int64_t>(ten_to_the(added_digits));
-    most_ = (ten_to_the(type_.precision) - 1) / factor_;
+    factor_ = static_cast<std::int64_t>(units_of_one(added_digits));
+    most_ = (units_of_one(type_.precision) - 1) / factor_;
     least_ = -most_;
   }
   if (stored.type == ParquetType::Decimal) return true;
@@ -108,7 +98,7 @@ bool PlainValues::plan_time(const TimeZone& int96_zone) {
     return divisor_ > 0;
   }
   if (!type_.is_timestamp() || (is_int96 && type_.id == TypeId::Timestamp && !int96_zone.is_utc())) return false;
-  const std::int64_t kept_ns = std::max(stored_ns, static_cast<std::int64_t>(ten_to_the(kNanosPrecision - type_.precision)));
+  const std::int64_t kept_ns = std::max(stored_ns, static_cast<std::int64_t>(units_of_one(kNanosPrecision - type_.precision)));
   const bool is_wide = type_.storage() == Storage::Int128;
   divisor_ = kept_ns / stored_ns;
   factor_ = is_wide ? kept_ns : kept_ns / ParquetField::kMillis;
@@ -151,8 +141,8 @@ bool PlainValues::convert(std::string_view values, Out* out) const {
     constexpr std::uint32_t kMostDays = 1 << 26;  // their microseconds fit into 64 bits
     return with_divisor(divisor_, [&, per_day = kNanosPerDay / divisor_](auto divisor) {
       return convert_integers<Int128>(count, out, [=](std::size_t i) {
-        const auto nanos = load_plain<std::int64_t>(bytes + i * width);
-        const auto day = load_plain<std::uint32_t>(bytes + i * width + sizeof nanos);
+        const auto nanos = weir::load<std::int64_t>(bytes + i * width);
+        const auto day = weir::load<std::uint32_t>(bytes + i * width + sizeof nanos);
         const bool is_valid = nanos >= 0 && nanos < kNanosPerDay && day > 0 && day < kMostDays;
         return is_valid ? Int128{day - kJulianEpoch} * per_day + nanos / divisor : -kLargestInt128 - 1;
       });
@@ -166,9 +156,9 @@ bool PlainValues::convert(std::string_view values, Out* out) const {
   }
   if (column_.physical == Physical::Int32) {
     const std::int64_t mask = column_.stored.is_signed ? -1 : std::int64_t{std::numeric_limits<std::uint32_t>::max()};
-    return convert_integers<std::int64_t>(count, out, [=](std::size_t i) { return load_plain<std::int32_t>(bytes + i * width) & mask; });
+    return convert_integers<std::int64_t>(count, out, [=](std::size_t i) { return weir::load<std::int32_t>(bytes + i * width) & mask; });
   }
-  const auto load = [bytes](std::size_t i) { return load_plain<std::int64_t>(bytes + i * sizeof(std::int64_t)); };
+  const auto load = [bytes](std::size_t i) { return weir::load<std::int64_t>(bytes + i * sizeof(std::int64_t)); };
   if (divisor_ == 1) return convert_integers<std::int64_t>(count, out, load);
   return with_divisor(divisor_, [&](auto divisor) {
     return convert_integers<std::int64_t>(count, out, [=](std::size_t i) {
@@ -190,7 +180,7 @@ bool PlainValues::append(std::string_view values, Vector& to) const {
     } else if constexpr (std::is_floating_point_v<T> || std::is_same_v<T, std::uint8_t>) {
       if (column_.width == sizeof(T)) values.copy(reinterpret_cast<char*>(out), count * sizeof(T));
       for (std::size_t i = 0; column_.width != sizeof(T) && i < count; ++i)
-        out[i] = static_cast<T>(load_plain<float>(&values[i * sizeof(float)]));
+        out[i] = static_cast<T>(weir::load<float>(&values[i * sizeof(float)]));
       return true;
     } else {
       return convert(values, out);

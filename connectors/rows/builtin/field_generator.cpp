@@ -7,6 +7,7 @@
 #include <utility>
 
 #include <weir/rows/calendar.hpp>
+#include <weir/rows/column_loops.hpp>
 
 namespace weir::rows {
 namespace {
@@ -29,14 +30,10 @@ std::pair<std::int64_t, std::int64_t> integer_range(const DataType& type) {
   return {kLeastInteger >> unused, kMostInteger >> unused};
 }
 
-Int128 ten_to(int digits) {
-  Int128 power = 1;
-  for (; digits > 0; --digits) power *= 10;
-  return power;
-}
-
 /// How many milliseconds the last digit of a time counts.
-std::int64_t millis_of_digit(const DataType& type) { return static_cast<std::int64_t>(ten_to(kMillisPrecision - type.precision)); }
+std::int64_t millis_of_digit(const DataType& type) {
+  return static_cast<std::int64_t>(units_of_one(std::max(kMillisPrecision - type.precision, 0)));
+}
 
 }  // namespace
 
@@ -79,7 +76,7 @@ void FieldGenerator::read_sequence(const TableOptions& options) {
     options.refuse("kind", "cannot be 'sequence' for a " + to_text(type_.or_null()));
   auto [least, most] = integer_range(type_);
   if (const int digits = type_.precision - type_.scale; type_.id == TypeId::Decimal && digits <= kMaxShortPrecision) {
-    most = static_cast<std::int64_t>(ten_to(digits)) - 1;
+    most = static_cast<std::int64_t>(units_of_one(digits)) - 1;
     least = -most;
   }
   options.required("start");
@@ -97,7 +94,7 @@ void FieldGenerator::read_range(const TableOptions& options) {
     most_ = options.integer("max", least_, most).value_or(most);
   } else if (type_.is_number()) {
     double limit = type_.id == TypeId::Float ? std::numeric_limits<float>::max() : std::numeric_limits<double>::max();
-    if (type_.id == TypeId::Decimal) limit = decimal_to_double({ten_to(type_.precision) - 1, type_.scale});
+    if (type_.id == TypeId::Decimal) limit = decimal_to_double({units_of_one(type_.precision) - 1, type_.scale});
     least_real_ = std::clamp(options.real("min").value_or(0), -limit, limit);
     most_real_ = std::clamp(options.real("max").value_or(limit), -limit, limit);
     if (most_real_ < least_real_) options.refuse("max", "must not be less than the minimum, which is 0 unless it is given");
@@ -145,7 +142,7 @@ Vector FieldGenerator::make(const Rows& rows, RandomBits& random) const {
 Vector FieldGenerator::sequence(const Rows& rows) const {
   Vector values(type_);
   values.reserve(rows.count);
-  const Int128 unit = ten_to(type_.scale);
+  const Int128 unit = units_of_one(type_.scale);
   for (std::size_t row = 0; row < rows.count; ++row) {
     const std::int64_t number = least_ + rows.first + static_cast<std::int64_t>(row) * rows.stride;
     if (type_.is_text()) {
@@ -196,8 +193,8 @@ Int128 FieldGenerator::random_integer(const Rows& rows, RandomBits& random) cons
       return type_.precision <= kMillisPrecision ? Int128{ms - floor_mod(ms, millis_of_digit(type_))} : Int128{ms} * 1'000'000;
     }
     case TypeId::Decimal: {
-      const double units = std::lerp(least_real_, most_real_, random.fraction()) * static_cast<double>(ten_to(type_.scale));
-      const Int128 limit = ten_to(type_.precision) - 1;
+      const double units = std::lerp(least_real_, most_real_, random.fraction()) * static_cast<double>(units_of_one(type_.scale));
+      const Int128 limit = units_of_one(type_.precision) - 1;
       return std::clamp(static_cast<Int128>(std::round(units)), -limit, limit);
     }
     default: return Int128{least_} + random.up_to(static_cast<std::uint64_t>(most_) - static_cast<std::uint64_t>(least_));
