@@ -234,9 +234,6 @@ std::string as_usual(std::string_view text, Kind kind) {
   return std::string(text);
 }
 
-std::string_view without_blanks(std::string_view text) {
-  const std::size_t begin = std::min(text.find_first_not_of(" \t"), text.size());
-  return text.substr(begin, text.find_last_not_of(" \t") + 1 - begin);
-}
+std::string_view without_blanks(std::string_view text) { return ascii::trimmed(text); }
 
 }  // namespace weir

@@ -9,12 +9,6 @@
 namespace weir::postgres {
 namespace {
 
-bool skip_prefix(std::string_view& text, std::string_view prefix) {
-  if (!text.starts_with(prefix)) return false;
-  text.remove_prefix(prefix.size());
-  return true;
-}
-
 /// Up to the comma or brace that ends the item; npos: none does.
 std::size_t array_item_bytes(std::string_view text) {
   std::size_t depth = 0;
@@ -42,13 +36,13 @@ std::optional<std::string> unquoted_item(std::string_view item) {
 }
 
 /// Of "hours:minutes:seconds.fraction", which must be all of the text.
-std::optional<std::int64_t> clock_milliseconds(std::string_view text) {
-  const auto hours = take_number<std::uint32_t>(text);
-  const auto minutes = skip_prefix(text, ":") ? take_number<std::uint8_t>(text) : std::nullopt;
-  const auto seconds = skip_prefix(text, ":") ? take_number<std::uint8_t>(text) : std::nullopt;
+std::optional<std::int64_t> clock_milliseconds(TextInput in) {
+  const auto hours = take_number<std::uint32_t>(in.rest);
+  const auto minutes = in.take(":") ? take_number<std::uint8_t>(in.rest) : std::nullopt;
+  const auto seconds = in.take(":") ? take_number<std::uint8_t>(in.rest) : std::nullopt;
   if (!hours || !minutes || !seconds) return std::nullopt;
-  if (!text.empty() && (!skip_prefix(text, ".") || text.find_first_not_of("0123456789") != std::string_view::npos)) return std::nullopt;
-  return ((std::int64_t{*hours} * 60 + *minutes) * 60 + *seconds) * 1000 + nanos_of_fraction(text) / 1'000'000;
+  if (!in.rest.empty() && (!in.take(".") || in.rest.find_first_not_of("0123456789") != std::string_view::npos)) return std::nullopt;
+  return ((std::int64_t{*hours} * 60 + *minutes) * 60 + *seconds) * 1000 + nanos_of_fraction(in.rest) / 1'000'000;
 }
 
 constexpr std::string_view kBeforeChrist = " BC";
@@ -68,7 +62,7 @@ std::string with_iso_year(std::string_view moment) {
 }
 
 std::string with_server_year(std::string_view iso) {
-  skip_prefix(iso, "+");
+  if (iso.starts_with('+')) iso.remove_prefix(1);
   if (!iso.starts_with('-') && !iso.starts_with("0000")) return std::string(iso);
   const std::int64_t year = take_number<std::int64_t>(iso).value_or(0);
   return year_digits(1 - year).append(iso).append(kBeforeChrist);
@@ -83,15 +77,16 @@ bool looks_like_array(std::string_view text) {
 }
 
 std::optional<std::vector<std::optional<std::string>>> array_items(std::string_view text) {
-  if (text.starts_with('[')) text.remove_prefix(text.find('=') + 1);
-  if (!skip_prefix(text, "{")) return std::nullopt;
+  TextInput in{text};
+  if (in.rest.starts_with('[')) in.rest.remove_prefix(in.rest.find('=') + 1);
+  if (!in.take("{")) return std::nullopt;
   std::vector<std::optional<std::string>> items;
-  while (text != "}") {
-    if (!items.empty() && !skip_prefix(text, ",")) return std::nullopt;
-    const std::size_t bytes = array_item_bytes(text);
+  while (in.rest != "}") {
+    if (!items.empty() && !in.take(",")) return std::nullopt;
+    const std::size_t bytes = array_item_bytes(in.rest);
     if (bytes == 0 || bytes == std::string_view::npos) return std::nullopt;
-    const std::string_view item = text.substr(0, bytes);
-    text.remove_prefix(bytes);
+    const std::string_view item = in.rest.substr(0, bytes);
+    in.rest.remove_prefix(bytes);
     if (item == "NULL") items.emplace_back();
     else if (!item.starts_with('"')) items.emplace_back(item);
     else if (!items.emplace_back(unquoted_item(item))) return std::nullopt;
@@ -108,22 +103,23 @@ void append_array_item(std::string& out, std::string_view text) {
   out += '"';
 }
 
-std::optional<std::string> bytes_in(std::string_view text) { return skip_prefix(text, "\\x") ? parse_hex(text) : std::nullopt; }
+std::optional<std::string> bytes_in(std::string_view text) { return text.starts_with("\\x") ? parse_hex(text.substr(2)) : std::nullopt; }
 
 std::string bytea_text(std::string_view bytes) { return "\\x" + hex_text(bytes); }
 
 std::optional<Duration> interval_in(std::string_view text) {
+  TextInput in{text};
   Duration days{0};
-  if (text.find(" day") != std::string_view::npos) {
-    const auto count = take_number<std::int32_t>(text);
-    if (!count || !(skip_prefix(text, " days") || skip_prefix(text, " day"))) return std::nullopt;
+  if (in.rest.find(" day") != std::string_view::npos) {
+    const auto count = take_number<std::int32_t>(in.rest);
+    if (!count || !(in.take(" days") || in.take(" day"))) return std::nullopt;
     days = std::chrono::days(*count);
-    if (text.empty()) return days;
-    if (!skip_prefix(text, " ")) return std::nullopt;
+    if (in.rest.empty()) return days;
+    if (!in.take(" ")) return std::nullopt;
   }
-  const bool negative = skip_prefix(text, "-");
-  if (!negative) skip_prefix(text, "+");
-  const auto ms = clock_milliseconds(text);
+  const bool negative = in.take("-");
+  if (!negative) in.take("+");
+  const auto ms = clock_milliseconds(in);
   return ms ? std::optional(days + Duration(negative ? -*ms : *ms)) : std::nullopt;
 }
 

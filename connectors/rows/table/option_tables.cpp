@@ -13,10 +13,9 @@ namespace {
 /// Removes the text up to the next separator, and returns it without surrounding spaces.
 std::string_view take_until(std::string_view& text, std::string_view separator) {
   const std::size_t end = std::min(text.find(separator), text.size());
-  std::string_view part = text.substr(0, end);
+  const std::string_view part = text.substr(0, end);
   text.remove_prefix(std::min(end + separator.size(), text.size()));
-  while (part.starts_with(' ')) part.remove_prefix(1);
-  return part.substr(0, part.find_last_not_of(' ') + 1);
+  return ascii::trimmed(part, " ");
 }
 
 OptionRule rule_with_keys(std::string_view keys, OptionType type) {
