@@ -273,20 +273,15 @@ bool JsonReading::read_list(std::uint32_t at, const ValueType& type, void* list)
 bool JsonReading::read_map(std::uint32_t at, const ValueType& type, void* map) {
   const ValuePart& key = type.element->parts[0];
   const ValuePart& mapped = type.element->parts[1];
-  const bool is_object = key.type->kind == Kind::Text;
-  const JsonNode& whole = node(at);
-  if (whole.kind != (is_object ? JsonKind::Object : JsonKind::Array)) return refuse(at, Fault::Kind, is_object ? Kind::Map : Kind::List);
+  if (key.type->kind != Kind::Text) return read_list(at, type, map);  // of pairs
+  if (node(at).kind != JsonKind::Object) return refuse(at, Fault::Kind, Kind::Map);
   type.clear(map);
-  std::size_t index = 0;
-  for (std::uint32_t entry = at + 1; entry < whole.next; entry = node(entry).next, ++index) {
-    const std::uint32_t name = entry;
-    if (is_object) ++entry;
+  for (std::uint32_t name = at + 1; name < node(at).next; name = node(name + 1).next) {
     const bool added = type.add(map, [&](void* pair) {
-      if (!is_object) return read_tuple(entry, *type.element, pair);
       key.type->set_text(key.of(pair), document_.text(name));
-      return read(entry, *mapped.type, mapped.of(pair));
+      return read(name + 1, *mapped.type, mapped.of(pair));
     });
-    if (!added) return is_object ? within("[" + quoted_excerpt(document_.text(name)) + "]") : within(index);
+    if (!added) return within("[" + quoted_excerpt(document_.text(name)) + "]");
   }
   return true;
 }
