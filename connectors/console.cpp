@@ -5,7 +5,6 @@
 #include <charconv>
 #include <cmath>
 #include <cstring>
-#include <functional>
 
 #include <weir/base/terminal.hpp>
 #include <weir/base/text.hpp>
@@ -128,14 +127,21 @@ class TablePrinter final : public ConsolePrinter {
   std::vector<TableRow> rows_;
 };
 
+/// Prints CSV or JSON.
 class LinePrinter final : public ConsolePrinter {
  public:
-  using Append = std::function<void(std::string& lines, const void* record)>;
+  LinePrinter(const Console& console, const ValueType& record)
+      : screen_(console.screen),
+        csv_(console.style == ConsoleStyle::Json ? std::nullopt : std::optional(with_notation({.times = console.times}, console.notation))),
+        type_(notated(record, console.notation)),
+        times_(console.notation.times.value_or(console.times)),
+        header_(csv_ ? csv_header(*type_, *csv_) : "") {}
 
-  LinePrinter(const Console& console, std::string header, Append append)
-      : screen_(console.screen), header_(std::move(header)), append_(std::move(append)) {}
-
-  void add(const void* record) override { append_(lines_, record); }
+  void add(const void* record) override {
+    if (csv_) return append_csv(lines_, *type_, record, *csv_);
+    append_json(lines_, *type_, record, times_);
+    lines_ += '\n';
+  }
   void print() override {
     screen_->print(header_, lines_);
     lines_.clear();
@@ -143,25 +149,12 @@ class LinePrinter final : public ConsolePrinter {
 
  private:
   std::shared_ptr<ConsoleScreen> screen_;  // with the description and the printers of all tasks
+  std::optional<CsvOptions> csv_;          // empty for JSON
+  std::shared_ptr<const ValueType> type_;  // has no other owner
+  TimeStyle times_;
   std::string header_;
-  Append append_;
   std::string lines_;
 };
-
-std::unique_ptr<ConsolePrinter> csv_printer(const Console& console, const ValueType& record) {
-  const CsvOptions options = with_notation({.times = console.times}, console.notation);
-  const auto type = notated(record, console.notation);
-  return std::make_unique<LinePrinter>(console, csv_header(*type, options),
-                                       [type, options](std::string& lines, const void* row) { append_csv(lines, *type, row, options); });
-}
-
-std::unique_ptr<ConsolePrinter> json_printer(const Console& console, const ValueType& record) {
-  const TimeStyle times = console.notation.times.value_or(console.times);
-  return std::make_unique<LinePrinter>(console, "", [type = notated(record, console.notation), times](std::string& lines, const void* row) {
-    append_json(lines, *type, row, times);
-    lines += '\n';
-  });
-}
 
 }  // namespace
 
@@ -169,9 +162,9 @@ std::shared_ptr<ConsoleScreen> standard_screen() { return std::make_shared<Conso
 
 std::unique_ptr<ConsolePrinter> console_printer(const Console& console, const ValueType& type, FitsCsv fits) {
   if (console.style == ConsoleStyle::Table) return std::make_unique<TablePrinter>(console, type);
-  if (console.style == ConsoleStyle::Json) return json_printer(console, type);
-  if (fits == FitsCsv::No) throw Failure("the records cannot be written as csv: CSV has columns for plain fields only; write json");
-  return csv_printer(console, type);
+  if (console.style == ConsoleStyle::Csv && fits == FitsCsv::No)
+    throw Failure("the records cannot be written as csv: CSV has columns for plain fields only; write json");
+  return std::make_unique<LinePrinter>(console, type);
 }
 
 }  // namespace detail
