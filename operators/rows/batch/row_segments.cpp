@@ -17,7 +17,6 @@ constexpr std::size_t kSegmentBytes = std::size_t{256} << 10;  // large enough f
 constexpr unsigned kBitsPerSplit = 6;
 constexpr unsigned kMostSplits = 3;  // 262,144 partitions; what is still too large then is a single key
 constexpr unsigned kSegmentNumberBits = 32;
-constexpr std::size_t kIdColumns = 2;  // of a stored entry
 
 unsigned bits_of_partition(HashPartition partition) { return static_cast<unsigned>(std::bit_width(partition)) - 1; }
 
@@ -70,12 +69,6 @@ std::vector<std::uint8_t> marks_of_bits(std::string_view bits, std::size_t size)
   return marks;
 }
 
-Schema tuple_of_fields(const Fields& fields) {
-  Schema tuple{Kind::Tuple, {}, {}};
-  for (const Field& field : fields) tuple.fields.emplace_back("", schema_of(field.type));
-  return tuple;
-}
-
 }  // namespace
 
 RowSegments& RowSegments::declare(OperatorState& state, Options options) {
@@ -87,8 +80,8 @@ RowSegments& RowSegments::declare(OperatorState& state, Options options) {
 RowSegments::RowSegments(const StateScope& scope, Options options, std::vector<Listed>& listed)
     : scope_(scope),
       options_(std::move(options)),
-      spilled_schema_(tuple_of_fields(options_.fields)),
-      stored_schema_{Kind::Tuple, {}, {{"", {Kind::UInt32, {}, {}}}, {"", {Kind::UInt32, {}, {}}}, {"", spilled_schema_}}},
+      format_{options_.name, options_.fields},
+      spilled_schema_(format_.schema().fields.back().second),
       listed_(listed),
       open_(vectors_for(options_.fields)),
       next_id_(std::uint64_t{scope.task} << kSegmentNumberBits) {}
@@ -179,7 +172,10 @@ void RowSegments::write_parts(HashPartition partition, const MarkedRows& rows) {
   for (std::uint32_t part = 0; part < parts.size(); ++part) {
     for (std::span<const std::uint32_t> rest = parts[part]; !rest.empty(); rest = rest.subspan(std::min(most, rest.size()))) {
       MarkedRows some = selected_rows(rows, rest.first(std::min(most, rest.size())));
-      const SpillFile::Extent extent = file_->append(encode(some.columns, some.size, 0));
+      Columns block(column_count(spilled_schema_));
+      block.rows = static_cast<std::uint32_t>(some.size);
+      write_vectors(some.columns, options_.fields, block, 0);
+      const SpillFile::Extent extent = file_->append(block);
       insert(partition << kBitsPerSplit | part, {.id = next_id_++,
                                                  .size = some.size,
                                                  .bytes = std::max(extent.bytes, some.size * row_bytes),
@@ -258,7 +254,7 @@ Vectors RowSegments::columns_of(const Segment& segment) const {
   if (segment.extent) {
     const Columns block = file_->read(*segment.extent);
     Cursors in(block, bind(spilled_schema_, spilled_schema_).or_throw());
-    return decode(in, segment.size, 0);
+    return read_vectors(options_.fields, segment.size, in, 0);
   }
   return mapped(segment.columns, [&](const VectorPtr& column) {
     if (column->size() == segment.size) return column;
@@ -266,20 +262,6 @@ Vectors RowSegments::columns_of(const Segment& segment) const {
     part.append(*column, segment.first, segment.size);
     return share(std::move(part));
   });
-}
-
-Columns RowSegments::encode(const Vectors& columns, std::size_t size, std::size_t first_column) const {
-  Columns block(first_column + column_count(spilled_schema_));
-  block.rows = static_cast<std::uint32_t>(size);
-  for (std::size_t i = 0, at = first_column; i < columns.size(); ++i) at = write_vector(*columns[i], options_.fields[i].type, block, at);
-  return block;
-}
-
-Vectors RowSegments::decode(Cursors& in, std::size_t size, std::size_t first_column) const {
-  Vectors columns;
-  for (std::size_t i = 0, at = first_column; i < options_.fields.size(); at += column_count(spilled_schema_.fields[i++].second))
-    columns.push_back(share(read_vector(options_.fields[i].type, size, in, at)));
-  return columns;
 }
 
 void RowSegments::before_snapshot() {
@@ -304,27 +286,14 @@ void RowSegments::freeze(SnapshotMode mode) {
 bool RowSegments::write_some(std::size_t /*budget*/, const ChunkSink& sink) {
   if (unwritten_.empty()) return true;
   const Segment& segment = unwritten_.front();
-  Columns block = encode(columns_of(segment), segment.size, kIdColumns);
-  for (std::size_t row = 0; row < segment.size; ++row) {
-    block.columns[0].data.append(static_cast<std::uint32_t>(segment.id >> kSegmentNumberBits));
-    block.columns[1].data.append(static_cast<std::uint32_t>(segment.id));
-  }
-  sink({options_.name, ChunkKind::Entries, to_text(stored_schema_), std::move(block)});
+  sink(format_.encode(segment.id, columns_of(segment), segment.size));
   unwritten_.pop_front();
   return unwritten_.empty();
 }
 
-Cursors RowSegments::cursors_of(const StateChunk& chunk) const {
-  auto bound = bind(stored_schema_, parse_schema(chunk.schema).or_throw());
-  if (!bound) throw Failure("state '" + options_.name + "' cannot be restored: " + bound.error().message);
-  return {chunk.block, std::move(bound).or_throw()};
-}
-
 void RowSegments::restore(const StateChunk& chunk) {
   if (!restored_) restored_ = std::make_unique<StagedChunks>(scope_);
-  Cursors in = cursors_of(chunk);
-  const std::uint64_t task = in.next<std::uint32_t>(0, Kind::UInt32);
-  restored_->add(task << kSegmentNumberBits | in.next<std::uint32_t>(1, Kind::UInt32), chunk);
+  restored_->add(format_.id_of(chunk), chunk);
 }
 
 void RowSegments::add_restored_rows() {
@@ -335,9 +304,8 @@ void RowSegments::add_restored_rows() {
     if (end <= scope_.ownership.range.first || first >= scope_.ownership.range.end) continue;
     const std::optional<StateChunk> chunk = restored->take(id);
     if (!chunk) throw PermanentFailure("state '" + options_.name + "' cannot be restored: some of its rows are missing");
-    Cursors in = cursors_of(*chunk);
     const std::size_t size = chunk->block.rows;
-    const MarkedRows rows{decode(in, size, kIdColumns), size, marks_of_bits(marks, size)};
+    const MarkedRows rows{format_.decode(*chunk), size, marks_of_bits(marks, size)};
     hash_rows(items_at(rows.columns, options_.partitioned_by), size, hashes);
     RowNumbers own;
     for (std::uint32_t row = 0; row < size; ++row) {

@@ -79,7 +79,7 @@ class RowSegments final : public Table {
   bool write_some(std::size_t budget, const ChunkSink& sink) override;
   void discard() override { unwritten_.clear(); }
   void restore(const StateChunk& chunk) override;
-  std::string row_schema() const override { return to_text(stored_schema_); }
+  std::string row_schema() const override { return to_text(format_.schema()); }
   std::size_t memory_bytes() const override;
 
  private:
@@ -102,7 +102,6 @@ class RowSegments final : public Table {
   RowSegments(const StateScope& scope, Options options, std::vector<Listed>& listed);
 
   void add_restored_rows();
-  Cursors cursors_of(const StateChunk& chunk) const;
   void append(const MarkedRows& rows);
   void close_open_segment();
   void insert(HashPartition partition, Segment segment);
@@ -112,13 +111,11 @@ class RowSegments final : public Table {
   MarkedRows concatenate(std::deque<Segment>& segments) const;
   void write_parts(HashPartition partition, const MarkedRows& rows);
   Vectors columns_of(const Segment& segment) const;
-  Columns encode(const Vectors& columns, std::size_t size, std::size_t first_column) const;
-  Vectors decode(Cursors& in, std::size_t size, std::size_t first_column) const;
 
   StateScope scope_;
   Options options_;
-  Schema spilled_schema_;
-  Schema stored_schema_;
+  RowChunkFormat format_;
+  Schema spilled_schema_;  // the columns without a segment id
   std::vector<Listed>& listed_;
   std::unique_ptr<StagedChunks> restored_;
 

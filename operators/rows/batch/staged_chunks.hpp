@@ -6,11 +6,27 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <string>
 
 #include <weir/rows/spill_file.hpp>
+#include <weir/rows/vector.hpp>
 #include <weir/state/operator_state.hpp>
 
 namespace weir::rows {
+
+/// The checkpoint format of RowSegments and StoredGroups. The id of a chunk is `task << 32 | number`.
+///
+///   chunk := (task, number, (column*))*
+struct RowChunkFormat {
+  std::string table;
+  Fields fields;
+
+  Schema schema() const;
+  StateChunk encode(std::uint64_t id, const Vectors& columns, std::size_t size) const;
+  /// These two throw Failure if the chunk has incompatible columns.
+  std::uint64_t id_of(const StateChunk& chunk) const;
+  Vectors decode(const StateChunk& chunk) const;
+};
 
 class StagedChunks {
  public:

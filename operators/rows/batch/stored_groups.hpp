@@ -44,7 +44,7 @@ class StoredGroups final : public Table {
   bool write_some(std::size_t budget, const ChunkSink& sink) override;
   void discard() override { unwritten_.clear(); }
   void restore(const StateChunk& chunk) override;
-  std::string row_schema() const override { return to_text(schema_); }
+  std::string row_schema() const override { return to_text(format_.schema()); }
   std::size_t memory_bytes() const override { return groups_.memory_bytes(); }
 
  private:
@@ -57,14 +57,10 @@ class StoredGroups final : public Table {
 
   StoredGroups(const StateScope& scope, std::string name, const AggregateSpec& spec, std::vector<Listed>& listed);
 
-  Cursors cursors_of(const StateChunk& chunk) const;
-  Vectors columns_of(const StateChunk& chunk) const;
-
   const StateScope scope_;
-  const std::string name_;
   const ColumnList partitioned_by_;
   HashGroups groups_;
-  Schema schema_;
+  RowChunkFormat format_;
   std::vector<Listed>& listed_;
   std::unique_ptr<StagedChunks> restored_;
 

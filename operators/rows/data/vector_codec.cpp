@@ -54,10 +54,7 @@ void write_entries(const Vector& vector, Kind kind, Column& column) {
 
 /// Writes a vector that has no NULLs.
 std::size_t write_values(const Vector& vector, const DataType& type, Columns& block, std::size_t at) {
-  if (type.storage() == Storage::Row) {
-    for (std::size_t i = 0; i < type.fields.size(); ++i) at = write_vector(vector.child(i), type.fields[i].type, block, at);
-    return at;
-  }
+  if (type.storage() == Storage::Row) return write_vectors(vector.children(), type.fields, block, at);
   if (type.storage() == Storage::List) {
     for (std::size_t row = 0; row < vector.size(); ++row) block.columns[at].data.append(vector.end_of(row) - vector.begin_of(row));
     return write_vector(vector.child(), type.element(), block, at + 1);
@@ -100,14 +97,7 @@ Vector read_entries(const DataType& type, std::size_t count, Cursors& in, std::s
 }
 
 Vector read_values(const DataType& type, std::size_t count, Cursors& in, std::size_t at) {
-  if (type.storage() == Storage::Row) {
-    Vectors fields;
-    for (const Field& field : type.fields) {
-      fields.push_back(share(read_vector(field.type, count, in, at)));
-      at += column_count(schema_of(field.type));
-    }
-    return Vector::rows_of(std::move(fields), count);
-  }
+  if (type.storage() == Storage::Row) return Vector::rows_of(read_vectors(type.fields, count, in, at), count);
   if (type.storage() != Storage::List) return read_entries(type, count, in, at);
   RowNumbers ends;
   std::size_t elements = 0;
@@ -159,6 +149,20 @@ Vector read_vector(const DataType& type, std::size_t count, Cursors& in, std::si
   Vector all(type);
   all.append(values, places);
   return all;
+}
+
+std::size_t write_vectors(const Vectors& vectors, const Fields& fields, Columns& block, std::size_t at) {
+  for (std::size_t i = 0; i < fields.size(); ++i) at = write_vector(*vectors[i], fields[i].type, block, at);
+  return at;
+}
+
+Vectors read_vectors(const Fields& fields, std::size_t count, Cursors& in, std::size_t at) {
+  Vectors vectors;
+  for (const Field& field : fields) {
+    vectors.push_back(share(read_vector(field.type, count, in, at)));
+    at += column_count(schema_of(field.type));
+  }
+  return vectors;
 }
 
 }  // namespace weir::rows

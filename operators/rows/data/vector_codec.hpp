@@ -19,4 +19,8 @@ std::size_t write_vector(const Vector& vector, const DataType& type, Columns& bl
 /// Reads `count` entries from the columns starting at `at`. Throws Failure if they have fewer.
 Vector read_vector(const DataType& type, std::size_t count, Cursors& in, std::size_t at);
 
+/// The same two for one vector per field, in consecutive columns.
+std::size_t write_vectors(const Vectors& vectors, const Fields& fields, Columns& block, std::size_t at);
+Vectors read_vectors(const Fields& fields, std::size_t count, Cursors& in, std::size_t at);
+
 }  // namespace weir::rows
