@@ -200,8 +200,7 @@ void WindowOperatorBase::send(Group group, Slot keyed, std::int64_t start, std::
   if (head_of(group).rows <= 0) return;
   std::string_view key = table_->key(keyed).bytes;
   unpack_integer(key);
-  sent_keys_ += key;
-  sent_key_ends_.push_back(sent_keys_.size());
+  if (!spec_.spreads_rows) sent_keys_.add(key);
   aggregates_.append_results({&group, 1}, sent_results_);
   sent_starts_.push_back(start);
   sent_ends_.push_back(end);
@@ -216,21 +215,10 @@ void WindowOperatorBase::flush() {
   if (spec_.spreads_rows) {
     columns = spread(*results.front(), bounds);
   } else {
-    std::vector<std::string_view> packed;
-    packed.reserve(sent_key_ends_.size());
-    std::size_t begin = 0;
-    for (const std::size_t end : sent_key_ends_) {
-      packed.emplace_back(sent_keys_.data() + begin, end - begin);
-      begin = end;
-    }
-    std::vector<Vector> key = vectors_for(spec_.aggregate.key_fields());
-    unpack_rows(packed, key);
-    columns = share(std::move(key));
+    columns = sent_keys_.take(spec_.aggregate.key_fields());
     columns.insert(columns.end(), results.begin(), results.end());
     columns.insert(columns.end(), bounds.begin(), bounds.end());
   }
-  sent_keys_.clear();
-  sent_key_ends_.clear();
   sent_starts_.clear();
   sent_ends_.clear();
 

@@ -114,8 +114,7 @@ class WindowOperatorBase : public ContextOperator {
   std::vector<ClosedWindows>* stored_closed_ = nullptr;
 
   // The output buffer.
-  std::string sent_keys_;
-  std::vector<std::size_t> sent_key_ends_;
+  CopiedRows sent_keys_;
   std::vector<Vector> sent_results_;
   std::vector<std::int64_t> sent_starts_;
   std::vector<std::int64_t> sent_ends_;

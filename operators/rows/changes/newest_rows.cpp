@@ -20,40 +20,6 @@ std::int64_t count_in(std::string_view value) {
   return count;
 }
 
-/// Buffers packed rows until they are emitted as a batch.
-class PendingChanges {
- public:
-  void add(std::string_view row, Sign sign, EventTime time) {
-    ends_.push_back(bytes_.append(row).size());
-    signs_.push_back(sign);
-    times_.push_back(time);
-  }
-  std::size_t size() const { return ends_.size(); }
-  std::size_t bytes() const { return bytes_.size(); }
-
-  RowBatchPtr take(const RowTypePtr& type) {
-    std::vector<std::string_view> rows;
-    std::size_t begin = 0;
-    for (const std::size_t end : ends_) {
-      rows.emplace_back(bytes_.data() + begin, end - begin);
-      begin = end;
-    }
-    std::vector<Vector> columns = vectors_for(type->fields());
-    unpack_rows(rows, columns);
-    RowBatchPtr batch = make_batch(type, share(std::move(columns)), size());
-    if (type->has_signs()) batch->signs = std::move(signs_);
-    batch->times = std::move(times_);
-    *this = {};
-    return batch;
-  }
-
- private:
-  std::string bytes_;
-  std::vector<std::size_t> ends_;
-  std::vector<Sign> signs_;
-  std::vector<EventTime> times_;
-};
-
 /// The base of these operators: packs the rows and keys of each batch, and owns the table.
 class KeyedRows : public ContextOperator {
  public:
@@ -96,11 +62,19 @@ class KeyedRows : public ContextOperator {
   RowTable& table() { return table_->entries(); }
   void erase(Slot slot) { table_->erase(slot); }
   bool keys_expire() const { return table_->expires(); }
-  void send(std::string_view row, Sign sign) { pending_.add(row, sign, time_); }
-  std::size_t unsent() const { return pending_.size(); }
-  bool has_batch() { return unsent() >= context().batch_records() || pending_.bytes() >= kStepBytes; }
+  void send(std::string_view row, Sign sign) {
+    pending_.add(row);
+    signs_.push_back(sign);
+    times_.push_back(time_);
+  }
+  bool has_batch() { return pending_.size() >= context().batch_records() || pending_.bytes() >= kStepBytes; }
   void flush() {
-    if (unsent() > 0) context().emit(0, pending_.take(type_));
+    if (times_.empty()) return;
+    RowBatchPtr batch = make_batch(type_, std::exchange(pending_, {}).take(type_->fields()), times_.size());
+    if (type_->has_signs()) batch->signs = std::move(signs_);
+    signs_.clear();
+    batch->times = std::exchange(times_, {});
+    context().emit(0, std::move(batch));
   }
 
  private:
@@ -116,7 +90,9 @@ class KeyedRows : public ContextOperator {
   std::optional<ExpiringTable> table_;
   RowKeys keys_;
   PackedRows packed_;
-  PendingChanges pending_;
+  CopiedRows pending_;  // the next output batch, with its signs and times
+  std::vector<Sign> signs_;
+  std::vector<EventTime> times_;
   EventTime time_ = EventTime::min();  // the event time of the last row
 };
 

@@ -7,6 +7,7 @@
 #include <cstring>
 #include <limits>
 
+#include <weir/base/mapped.hpp>
 #include <weir/encoding/varint.hpp>
 #include <weir/rows/prefetch_bytes.hpp>
 
@@ -264,6 +265,26 @@ void unpack_rows(std::span<std::string_view> rows, std::span<Vector> out) {
       else with_entries(column.storage(), [&]<class T>(std::type_identity<T>) { unpack_column<T>(run, column); });
     }
   }
+}
+
+Vectors columns_of_packed(std::span<const Field> fields, std::span<std::string_view> rows) {
+  std::vector<Vector> columns = mapped(fields, [](const Field& field) { return Vector(field.type); });
+  unpack_rows(rows, columns);
+  return share(std::move(columns));
+}
+
+Vectors CopiedRows::take(const Fields& fields) {
+  std::vector<std::string_view> rows;
+  rows.reserve(ends_.size());
+  std::size_t begin = 0;
+  for (const std::size_t end : ends_) {
+    rows.emplace_back(bytes_.data() + begin, end - begin);
+    begin = end;
+  }
+  Vectors columns = columns_of_packed(fields, rows);
+  bytes_.clear();
+  ends_.clear();
+  return columns;
 }
 
 void PackedRows::assign(const Vectors& columns, std::size_t size) {

@@ -36,6 +36,22 @@ std::string_view take_value(std::string_view& bytes, const DataType& type);
 
 /// Unpacks many rows column by column, which is several times as fast as row by row. An empty view gives a row of NULLs.
 void unpack_rows(std::span<std::string_view> rows, std::span<Vector> out);
+/// The same into new columns, one per field.
+Vectors columns_of_packed(std::span<const Field> fields, std::span<std::string_view> rows);
+
+/// Copies of packed rows in one buffer, for rows whose state may change before they are emitted. Not thread-safe.
+class CopiedRows {
+ public:
+  void add(std::string_view row) { ends_.push_back(bytes_.append(row).size()); }
+  std::size_t size() const { return ends_.size(); }
+  std::size_t bytes() const { return bytes_.size(); }
+  /// Unpacks all rows, and removes them.
+  Vectors take(const Fields& fields);
+
+ private:
+  std::string bytes_;
+  std::vector<std::size_t> ends_;
+};
 
 /// The rows of a batch, packed column by column. Reuses its memory from one batch to the next. Not thread-safe.
 class PackedRows {

@@ -11,12 +11,7 @@ Vectors MatchUnpacker::unpack(std::span<const Field> fields, std::span<std::stri
   if (fields.empty()) return {};
   find_repeated(rows);
   const bool repeat = different_.size() * 3 < rows.size() * 2;
-  std::vector<Vector> values;
-  values.reserve(fields.size());
-  for (const Field& field : fields) values.emplace_back(field.type);
-  unpack_rows(repeat ? std::span(different_) : rows, values);
-  const Vectors columns = share(std::move(values));
-  return repeat ? gather(columns, among_different_) : columns;
+  return repeat ? gather(columns_of_packed(fields, different_), among_different_) : columns_of_packed(fields, rows);
 }
 
 /// Detects repeated rows by their addresses. It may miss some repetitions.

@@ -29,9 +29,7 @@ void WaitingRows::catch_up() {
   batches_.clear();
   for (std::size_t first = 0; first < rows.size(); first += kRowsPerBatch) {
     const std::size_t count = std::min(kRowsPerBatch, rows.size() - first);
-    std::vector<Vector> columns = vectors_for(type_->fields());
-    unpack_rows(std::span(rows).subspan(first, count), columns);
-    RowBatchPtr batch = make_batch(type_, share(std::move(columns)), count);
+    RowBatchPtr batch = make_batch(type_, columns_of_packed(type_->fields(), std::span(rows).subspan(first, count)), count);
     const auto of_batch = std::span(signs).subspan(first, count);
     if (type_->has_signs()) batch->signs.assign(of_batch.begin(), of_batch.end());
     batches_.push_back(std::move(batch));

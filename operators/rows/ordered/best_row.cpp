@@ -5,7 +5,7 @@
 
 #include <utility>
 
-#include <weir/rows/packed_emitter.hpp>
+#include <weir/rows/packed_rows.hpp>
 
 namespace weir::rows {
 namespace {
@@ -36,7 +36,7 @@ class BestRow final : public PartitionedOperator {
     table_->find_or_add(keys_.all(), 0, slots_);
     if (!upserts_ && usually_replaces()) packed_.assign(in.columns, in.size());
     for (std::uint32_t row = 0; row < in.size(); ++row) offer(in, row);
-    if (!replaced_ends_.empty()) send_changes(in);
+    if (replaced_.size() > 0) send_changes(in);
     else if (sent_.size() == in.size()) send(in, in.columns, in.size());
     else send(in, gather(in.columns, sent_), sent_.size());
     sent_.clear();
@@ -62,9 +62,8 @@ class BestRow final : public PartitionedOperator {
       const int order = sort_key.compare(old.substr(sizeof(Head), old_key_bytes));
       if (order > 0 || (order == 0 && !usually_replaces())) return;
       if (!upserts_) {
-        sent_.push_back(static_cast<std::uint32_t>(in.size() + replaced_ends_.size()));
-        replaced_ += old.substr(sizeof(Head) + old_key_bytes);
-        replaced_ends_.push_back(replaced_.size());
+        sent_.push_back(static_cast<std::uint32_t>(in.size() + replaced_.size()));
+        replaced_.add(old.substr(sizeof(Head) + old_key_bytes));
       }
     }
     bytes_of_head(head).copy(value_.data(), sizeof head);
@@ -76,14 +75,7 @@ class BestRow final : public PartitionedOperator {
   }
 
   void send_changes(const RowBatch& in) {
-    std::vector<std::string_view> rows;
-    rows.reserve(replaced_ends_.size());
-    std::size_t begin = 0;
-    for (const std::size_t end : replaced_ends_) {
-      rows.emplace_back(replaced_.data() + begin, end - begin);
-      begin = end;
-    }
-    const Vectors old = unpacked_columns(partitioning().input->fields(), rows);
+    const Vectors old = replaced_.take(partitioning().input->fields());
     Vectors columns;
     for (std::size_t index = 0; index < old.size(); ++index) {
       Vector both = in.column(index).copy();
@@ -93,8 +85,6 @@ class BestRow final : public PartitionedOperator {
     RowBatchPtr out = make_batch(partitioning().output, std::move(columns), sent_.size());
     out->signs.reserve(sent_.size());
     for (const std::uint32_t row : sent_) out->signs.push_back(row < in.size() ? Sign{1} : Sign{-1});
-    replaced_.clear();
-    replaced_ends_.clear();
     context().emit(0, std::move(out));
   }
 
@@ -115,8 +105,7 @@ class BestRow final : public PartitionedOperator {
   PackedRows packed_;
   std::string value_;
   RowNumbers sent_;  // indexes into the batch's rows, followed by the replaced rows
-  std::string replaced_;
-  std::vector<std::size_t> replaced_ends_;
+  CopiedRows replaced_;
 };
 
 }  // namespace

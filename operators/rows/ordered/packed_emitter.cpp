@@ -41,12 +41,9 @@ void PackedEmitter::flush() {
 }
 
 Vectors unpacked_columns(std::span<const Field> fields, std::vector<std::string_view>& rows) {
-  std::vector<Vector> columns;
-  columns.reserve(fields.size());
-  for (const Field& field : fields) columns.emplace_back(field.type);
-  unpack_rows(rows, columns);
+  Vectors columns = columns_of_packed(fields, rows);
   rows.clear();
-  return share(std::move(columns));
+  return columns;
 }
 
 }  // namespace weir::rows

@@ -43,9 +43,7 @@ class PageReader final : public AnySplitReader {
     }
     std::vector<std::string_view> packed;
     for (; packed.size() < max_records && has_row(); --copies_) packed.push_back(row_);
-    std::vector<rows::Vector> unpacked = rows::vectors_for(paged_.view->fields);
-    rows::unpack_rows(packed, unpacked);
-    const rows::Vectors all = rows::share(std::move(unpacked));
+    const rows::Vectors all = rows::columns_of_packed(paged_.view->fields, packed);
     rows::Vectors wanted;
     for (const rows::FieldPath& path : paged_.plan.columns) wanted.push_back(rows::field_at(all[path.front()], path));
     rows::fill_batch(batch, std::move(wanted), packed.size());
