@@ -6,7 +6,6 @@
 #include <weir/rows/compacted_changes.hpp>
 
 #include <algorithm>
-#include <cstring>
 #include <limits>
 #include <numeric>
 #include <utility>
@@ -84,14 +83,7 @@ class CompactedChanges final : public ContextOperator {
 
   template <class T>
   static T read(std::string_view bytes) {
-    if (bytes.size() != sizeof(T)) throw Failure("a row in the state of a changelog is corrupt");
-    T value;
-    std::memcpy(&value, bytes.data(), bytes.size());
-    return value;
-  }
-  template <class T>
-  static void write(RowTable& table, Slot slot, const T& value) {
-    std::memcpy(table.edit(slot).data(), &value, sizeof value);
+    return stored_as<T>(bytes, "a row in the state of a changelog is corrupt");
   }
 
   RowKey key_of_copy(std::int64_t number, const RowKey& row) {
@@ -104,8 +96,8 @@ class CompactedChanges final : public ContextOperator {
     const Slot counted = copies_->find_or_add(row, sizeof(Copies)).first;
     auto copies = read<Copies>(copies_->value(counted));
     const Slot slot = rows_->find_or_add(key_of_copy(copies.next++, row), sizeof arrival_).first;
-    write(*copies_, counted, copies);
-    write(*rows_, slot, ++arrival_);
+    copies_->store(counted, copies);
+    rows_->store(slot, ++arrival_);
     order_.set(slot, arrival_);
   }
 
@@ -119,7 +111,7 @@ class CompactedChanges final : public ContextOperator {
     order_.cancel(slot);
     rows_->erase(slot);
     if (copies.oldest == copies.next) copies_->erase(counted);
-    else write(*copies_, counted, copies);
+    else copies_->store(counted, copies);
     return true;
   }
 

@@ -268,7 +268,7 @@ class FinalRows final : public KeyedRows {
   void count(Slot slot, std::int64_t more) {
     const std::int64_t sum = count_of(slot) + more;
     if (sum == 0) erase(slot);
-    else std::memcpy(table().edit(slot).data(), &sum, sizeof sum);
+    else table().store(slot, sum);
   }
   void add(const RowKey& key, std::string_view) override { count(table().find_or_add(key, sizeof(std::int64_t)).first, 1); }
   void retract(const RowKey& key, std::string_view) override { count(table().find_or_add(key, sizeof(std::int64_t)).first, -1); }

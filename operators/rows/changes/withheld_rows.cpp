@@ -1,7 +1,6 @@
 #include <weir/rows/withheld_rows.hpp>
 
 #include <algorithm>
-#include <cstring>
 #include <vector>
 
 #include <weir/rows/packed_emitter.hpp>
@@ -17,14 +16,8 @@ WithheldRows::WithheldRows(OperatorState& state, const std::string& name) {
 }
 
 WithheldRows::Value WithheldRows::read(Slot slot) const {
-  const std::string_view bytes = table_->value(slot);
-  if (bytes.size() != sizeof(Value)) throw Failure("a buffered row in the state is corrupt");
-  Value value;
-  std::memcpy(&value, bytes.data(), sizeof value);
-  return value;
+  return stored_as<Value>(table_->value(slot), "a buffered row in the state is corrupt");
 }
-
-void WithheldRows::write(Slot slot, const Value& value) { std::memcpy(table_->edit(slot).data(), &value, sizeof value); }
 
 bool WithheldRows::withhold(const RowKey& key, std::string_view row, Sign sign) {
   const RowKey whole = key_in(key.hash, key_.assign(key.bytes).append(row));
@@ -32,7 +25,7 @@ bool WithheldRows::withhold(const RowKey& key, std::string_view row, Sign sign) 
   if (slot == kNoSlot) return false;
   const Value value{read(slot).count + sign, std::ssize(key.bytes)};
   if (value.count > 0) {
-    write(slot, value);
+    table_->store(slot, value);
     waiting_.set(slot, 0);
   } else {
     waiting_.cancel(slot);
@@ -51,7 +44,7 @@ Progress WithheldRows::release(std::size_t most, const std::function<void(std::s
     Value value = read(slot);
     const std::size_t copies = std::min(static_cast<std::size_t>(value.count), most - rows.size());
     value.count -= static_cast<std::int64_t>(copies);
-    write(slot, value);
+    table_->store(slot, value);
     if (value.count > 0) waiting_.set(slot, 0);
     else emptied.push_back(slot);
     rows.insert(rows.end(), copies, table_->key(slot).bytes.substr(static_cast<std::size_t>(value.key_bytes)));

@@ -40,7 +40,6 @@ class WithheldRows {
   };
 
   Value read(Slot slot) const;
-  void write(Slot slot, const Value& value);
 
   SlotTimers waiting_;  // every entry is due at 0
   std::string key_;     // scratch space for the current entry's key

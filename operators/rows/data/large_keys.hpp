@@ -8,7 +8,6 @@
 // into its own table. Not thread-safe.
 #pragma once
 
-#include <cstring>
 #include <functional>
 #include <optional>
 #include <span>
@@ -102,10 +101,7 @@ class LargeKeys {
 
   template <class Struct>
   static Struct struct_in(std::string_view bytes) {
-    if (bytes.size() != sizeof(Struct)) throw Failure("the state of a key with many rows is corrupt");
-    Struct value;
-    std::memcpy(&value, bytes.data(), bytes.size());
-    return value;
+    return stored_as<Struct>(bytes, "the state of a key with many rows is corrupt");
   }
 
  private:

@@ -32,6 +32,15 @@ namespace weir::rows {
 using Slot = std::uint32_t;
 inline constexpr Slot kNoSlot = SlotIndex::kNone;
 
+/// Reads a value that is stored as it is laid out in memory. Throws Failure with the message `if_corrupt` if its size differs.
+template <class Value>
+Value stored_as(std::string_view bytes, const char* if_corrupt) {
+  if (bytes.size() != sizeof(Value)) throw Failure(if_corrupt);
+  Value value{};
+  std::memcpy(&value, bytes.data(), sizeof value);
+  return value;
+}
+
 class RowTable final : public HotTable, public UnpackedPages {
  public:
   using Due = std::optional<std::int64_t>;
@@ -108,6 +117,11 @@ class RowTable final : public HotTable, public UnpackedPages {
   std::span<char> resize(Slot slot, std::size_t value_bytes);
   /// `bytes` must not point into the entry itself.
   void assign(Slot slot, std::string_view bytes);
+  /// The inverse of stored_as(). The entry's value must already have this size.
+  template <class Value>
+  void store(Slot slot, const Value& stored) {
+    std::memcpy(edit(slot).data(), &stored, sizeof stored);
+  }
 
   void freeze(SnapshotMode mode) override;
   bool write_some(std::size_t budget, const ChunkSink& sink) override;

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <cstddef>
-#include <cstring>
 
 #include <weir/state/stored_time_to_live.hpp>
 
@@ -23,14 +22,7 @@ CountedRows::CountedRows(OperatorState& state, const std::string& name) : may_pa
   ends_.follow(*table_);
 }
 
-CountedRows::Value CountedRows::read(std::string_view bytes) {
-  if (bytes.size() != sizeof(Value)) throw Failure("a row in the state of a join is corrupt");
-  Value value;
-  std::memcpy(&value, bytes.data(), sizeof value);
-  return value;
-}
-
-void CountedRows::write(Slot slot, const Value& value) { std::memcpy(table_->edit(slot).data(), &value, sizeof value); }
+CountedRows::Value CountedRows::read(std::string_view bytes) { return stored_as<Value>(bytes, "a row in the state of a join is corrupt"); }
 
 void CountedRows::link(Slot slot, const Value& value) {
   if (slot >= links_.size()) links_.resize(std::max<std::size_t>(slot + 1, links_.size() * 3 / 2));
@@ -62,7 +54,7 @@ void CountedRows::take_restored() {
     key_.assign(key.bytes).append(row);
     const Slot slot = table_->find_or_add(key_in(key.hash, key_), sizeof(Value)).first;
     const Value value{counts.count, counts.matches, counts.until, static_cast<std::uint32_t>(key.hash)};
-    write(slot, value);
+    table_->store(slot, value);
     link(slot, value);
   });
 }
@@ -95,7 +87,7 @@ bool CountedRows::change(const RowKey& key, std::string_view row, const Change& 
     if (slot == kNoSlot) return false;
     Value value = read(*table_, slot);
     if (--value.count > 0) {
-      write(slot, value);
+      table_->store(slot, value);
       return false;
     }
     unlink(slot, value);
@@ -105,7 +97,7 @@ bool CountedRows::change(const RowKey& key, std::string_view row, const Change& 
   const auto [slot, is_new] = table_->find_or_add(whole, sizeof(Value));
   const Value old = read(*table_, slot);
   const Value value{old.count + 1, change.matches, change.until, static_cast<std::uint32_t>(key.hash)};
-  write(slot, value);
+  table_->store(slot, value);
   if (is_new) link(slot, value);
   else if (!is_endless(value.until)) ends_.set(slot, value.until);
   else if (!is_endless(old.until)) ends_.cancel(slot);
@@ -150,7 +142,7 @@ std::int64_t CountedRows::count_match(const JoinMatch& match, Sign sign) {
   Value value = read(*table_, match.number);
   const std::int64_t before = value.matches;
   value.matches = std::max<std::int64_t>(0, before + sign);
-  write(match.number, value);
+  table_->store(match.number, value);
   return before;
 }
 

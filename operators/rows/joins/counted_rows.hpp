@@ -76,7 +76,6 @@ class CountedRows {
 
   static Value read(std::string_view bytes);
   static Value read(const RowTable& table, Slot slot) { return read(table.value(slot)); }
-  void write(Slot slot, const Value& value);
   void link(Slot slot, const Value& value);
   void unlink(Slot slot, const Value& value);
   void find_in_table(const RowKey& key, std::uint32_t probe, JoinMatches& found) const;

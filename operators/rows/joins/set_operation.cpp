@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <array>
 #include <cstddef>
-#include <cstring>
 #include <memory>
 #include <utility>
 
@@ -98,12 +97,7 @@ class SetOperator final : public ContextOperator {
 
   static Counts read(const RowTable& table, Slot slot) { return read(table.value(slot)); }
 
-  static Counts read(std::string_view bytes) {
-    if (bytes.size() != sizeof(Counts)) throw Failure("a row in the state of INTERSECT or EXCEPT is corrupt");
-    Counts counts;
-    std::memcpy(&counts, bytes.data(), sizeof counts);
-    return counts;
-  }
+  static Counts read(std::string_view bytes) { return stored_as<Counts>(bytes, "a row in the state of INTERSECT or EXCEPT is corrupt"); }
 
   std::int64_t results_of(const Counts& counts) const {
     const auto [left, right] = counts.of_input;
@@ -126,7 +120,7 @@ class SetOperator final : public ContextOperator {
       cancel_end(slot);
       table_->erase(slot);
     } else {
-      std::memcpy(table_->edit(slot).data(), &counts, sizeof counts);
+      table_->store(slot, counts);
       set_end(slot, counts.until);
     }
     return static_cast<Sign>(results_of(counts) - results_of(before));
