@@ -141,16 +141,10 @@ class JoinMerger {
   LogicalPlan attempt() {
     decided_.clear();
     is_consistent_ = true;
-    LogicalPlan result{.sinks = {}, .batch_operators = plan_.batch_operators};
-    std::map<const Relation*, RelationPtr> made;
-    for (const RelationPtr& old : inputs_first(plan_.sinks)) {
-      RelationPtr now = with_inputs(*old, mapped(old->inputs(), [&](const RelationPtr& input) { return made.at(input.get()); }));
-      if (const Join* const join = as_mergeable_join(*now)) now = merge(*old, *join);
-      if (const auto owner = plan_.owners.find(old); owner != plan_.owners.end()) claim(result.owners, now, owner->second);
-      made[old.get()] = std::move(now);
-    }
-    result.sinks = mapped(plan_.sinks, [&](const RelationPtr& sink) { return made.at(sink.get()); });
-    return result;
+    return rewrite_plan(plan_, [this](const Relation& old, const RelationPtr& now) {
+      const Join* const join = as_mergeable_join(*now);
+      return join != nullptr ? merge(old, *join) : now;
+    });
   }
 
   RelationPtr merge(const Relation& old, const Join& join) {

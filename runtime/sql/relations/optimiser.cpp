@@ -166,24 +166,7 @@ class Optimiser {
   }
 
  private:
-  /// Receives a relation as it was, and the same relation over its rewritten inputs. Returns its replacement, which has the same columns.
-  using Step = std::function<RelationPtr(const Relation& old, RelationPtr now)>;
-
-  void rewrite(const Step& step) {
-    std::unordered_map<const Relation*, RelationPtr> made;
-    Owners owners;
-    for (const RelationPtr& old : inputs_first(plan_.sinks)) {
-      const Relations inputs = mapped(old->inputs(), [&](const RelationPtr& input) { return made.at(input.get()); });
-      const RelationPtr& now = made[old.get()] = step(*old, with_inputs(*old, inputs));
-      pass_owner(old, now, owners);
-    }
-    for (RelationPtr& sink : plan_.sinks) sink = made.at(sink.get());
-    plan_.owners = std::move(owners);
-  }
-
-  void pass_owner(const RelationPtr& old, const RelationPtr& now, Owners& owners) const {
-    if (const auto owner = plan_.owners.find(old); owner != plan_.owners.end()) claim(owners, now, owner->second);
-  }
+  void rewrite(const RewriteStep& step) { plan_ = rewrite_plan(plan_, step); }
 
   void share_equals() {
     std::unordered_map<std::string, RelationPtr> known;
@@ -263,7 +246,7 @@ class Optimiser {
               {with_columns(input.relation, renumbered(needed, input.mapping)), inverse_mapping(needed, old->input(i).width())});
       }
       const Rebuilt& now = made[old.get()] = old->rebuilt(wanted.at(old.get()), inputs);
-      pass_owner(old, now.relation, owners);
+      if (const auto owner = plan_.owners.find(old); owner != plan_.owners.end()) claim(owners, now.relation, owner->second);
     }
     for (RelationPtr& sink : plan_.sinks) sink = made.at(sink.get()).relation;
     plan_.owners = std::move(owners);
@@ -387,6 +370,17 @@ LogicalPlan optimise(LogicalPlan plan, JoinOrdering& ordering) { return Optimise
 void claim(Owners& owners, const RelationPtr& relation, const std::string& owner) {
   if (!owners.try_emplace(relation, owner).second) return;
   for (const RelationPtr& input : relation->inputs()) claim(owners, input, owner);
+}
+
+LogicalPlan rewrite_plan(const LogicalPlan& plan, const RewriteStep& step) {
+  std::unordered_map<const Relation*, RelationPtr> made;
+  const auto replacement_of = [&](const RelationPtr& old) { return made.at(old.get()); };
+  Owners owners;
+  for (const RelationPtr& old : inputs_first(plan.sinks)) {
+    const RelationPtr& now = made[old.get()] = step(*old, with_inputs(*old, mapped(old->inputs(), replacement_of)));
+    if (const auto owner = plan.owners.find(old); owner != plan.owners.end()) claim(owners, now, owner->second);
+  }
+  return {mapped(plan.sinks, replacement_of), std::move(owners), plan.batch_operators};
 }
 
 Relations inputs_first(const Relations& roots) {

@@ -2,6 +2,7 @@
 // has, so the time is polynomial in the size of the script. README.md lists the passes.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <string>
 #include <unordered_map>
@@ -26,6 +27,11 @@ LogicalPlan optimise(LogicalPlan plan, JoinOrdering& ordering);
 
 /// Assigns `owner` to a relation and to all relations below it that have no owner yet.
 void claim(Owners& owners, const RelationPtr& relation, const std::string& owner);
+
+/// Receives a relation as it was, and the same relation over its rewritten inputs. Returns its replacement, which has the same columns.
+using RewriteStep = std::function<RelationPtr(const Relation& old, RelationPtr now)>;
+/// Applies the step to each relation, inputs first, and carries the owners over.
+LogicalPlan rewrite_plan(const LogicalPlan& plan, const RewriteStep& step);
 
 /// Returns every relation once, in topological order: each one after its inputs.
 Relations inputs_first(const Relations& roots);
