@@ -164,7 +164,6 @@ std::string binary_value(const std::string& text, const rows::DataType& type) {
     const rows::TimestampValue timestamp = required(rows::timestamp_from(text));
     return big_endian(timestamp.ms * 1000 + timestamp.nanos / 1000 - kEpochMicros, 8);
   }
-  std::string bytes;
   switch (type.id) {
     case Boolean: return big_endian(text == "TRUE" ? 1 : 0, 1);
     case Decimal: return binary_numeric(text);
@@ -172,9 +171,7 @@ std::string binary_value(const std::string& text, const rows::DataType& type) {
     case Double: return big_endian(std::bit_cast<std::int64_t>(required(rows::double_from(text))), 8);
     case Date: return big_endian(required(rows::date_from(text)) - kEpochDays, 4);
     case Time: return big_endian(std::int64_t{required(rows::time_from(text))} * 1000, 8);
-    case Bytes:
-      for (std::size_t at = 2; at < text.size(); at += 2) bytes += static_cast<char>(std::stoi(text.substr(at, 2), nullptr, 16));
-      return bytes;
+    case Bytes: return required(parse_hex(std::string_view(text).substr(2)));
     default: return text;
   }
 }

@@ -1,42 +1,36 @@
 #include <weir/sql/join_tree.hpp>
 
-#include <charconv>
 #include <utility>
+
+#include <weir/base/parse_whole.hpp>
+#include <weir/base/text_input.hpp>
 
 namespace weir::sql {
 namespace {
 
 class JoinTreeParser {
  public:
-  explicit JoinTreeParser(std::string_view text) : rest_(text) {}
+  explicit JoinTreeParser(std::string_view text) : in_{text} {}
 
   std::optional<JoinTree> tree() {
-    if (!take('(')) return leaf();
+    if (!in_.take('(')) return leaf();
     if (++joins_ >= kMostLeaves) return std::nullopt;
     std::optional<JoinTree> probe = tree();
-    std::optional<JoinTree> build = probe && take(' ') ? tree() : std::nullopt;
-    if (!probe || !build || !take(')') || (probe->leaves & build->leaves) != 0) return std::nullopt;
+    std::optional<JoinTree> build = probe && in_.take(' ') ? tree() : std::nullopt;
+    if (!probe || !build || !in_.take(')') || (probe->leaves & build->leaves) != 0) return std::nullopt;
     return JoinTree::of(std::move(*probe), std::move(*build));
   }
 
-  bool at_end() const { return rest_.empty(); }
+  bool at_end() const { return in_.rest.empty(); }
 
  private:
   std::optional<JoinTree> leaf() {
-    std::size_t number = 0;
-    const auto [end, error] = std::from_chars(rest_.data(), rest_.data() + rest_.size(), number);
-    if (error != std::errc() || number >= kMostLeaves) return std::nullopt;
-    rest_.remove_prefix(static_cast<std::size_t>(end - rest_.data()));
-    return JoinTree{leaf_set_of(number)};
+    const auto number = parse_whole<std::size_t>(in_.digits());
+    if (!number || *number >= kMostLeaves) return std::nullopt;
+    return JoinTree{leaf_set_of(*number)};
   }
 
-  bool take(char wanted) {
-    if (!rest_.starts_with(wanted)) return false;
-    rest_.remove_prefix(1);
-    return true;
-  }
-
-  std::string_view rest_;
+  TextInput in_;
   std::size_t joins_ = 0;
 };
 

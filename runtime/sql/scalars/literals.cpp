@@ -5,6 +5,7 @@
 #include <cmath>
 #include <limits>
 
+#include <weir/base/text_input.hpp>
 #include <weir/rows/calendar.hpp>
 #include <weir/rows/calls.hpp>
 #include <weir/rows/characters.hpp>
@@ -85,29 +86,21 @@ const IntervalUnit& interval_unit(const syntax::Expr& symbol) {
 
 /// interval := sign* digits (separator digits)* ['.' digits], with a number for each unit and a fraction only of seconds
 std::optional<std::int64_t> interval_length(std::string_view text, std::span<const IntervalUnit> units) {
-  const auto take_digits = [&text] {
-    const std::string_view digits = text.substr(0, text.find_first_not_of("0123456789"));
-    text.remove_prefix(digits.size());
-    return digits;
-  };
   bool negative = false;
   for (; text.starts_with('-') || text.starts_with('+'); text.remove_prefix(1)) negative = negative != text.starts_with('-');
+  TextInput in{text};
   Int128 length = 0;
   for (const IntervalUnit& unit : units) {
     const bool leads = &unit == units.data();
-    if (!leads && !text.starts_with(unit.before)) return std::nullopt;
-    if (!leads) text.remove_prefix(1);
-    const auto count = rows::integer_from(take_digits());
+    if (!leads && !in.take(unit.before)) return std::nullopt;
+    const auto count = rows::integer_from(in.digits());
     if (!count || (!leads && Int128{*count} * unit.length >= (&unit - 1)->length)) return std::nullopt;
     length += Int128{*count} * unit.length;
   }
-  if (units.back().name == "SECOND" && text.starts_with('.')) {
-    text.remove_prefix(1);
-    length += *rows::integer_from(std::string(take_digits()).append(3, '0').substr(0, 3));
-  }
+  if (units.back().name == "SECOND" && in.take('.')) length += nanos_of_fraction(in.digits()) / 1'000'000;
   const std::int64_t most =
       units.front().type == TypeId::IntervalMonths ? std::numeric_limits<std::int32_t>::max() : std::numeric_limits<std::int64_t>::max();
-  if (!text.empty() || length > most) return std::nullopt;
+  if (!in.rest.empty() || length > most) return std::nullopt;
   return static_cast<std::int64_t>(negative ? -length : length);
 }
 

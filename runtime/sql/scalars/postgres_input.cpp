@@ -4,6 +4,7 @@
 #include <string>
 #include <utility>
 
+#include <weir/base/hex.hpp>
 #include <weir/rows/calls.hpp>
 #include <weir/rows/characters.hpp>
 #include <weir/rows/value_text.hpp>
@@ -53,10 +54,9 @@ rows::Expression timestamp_input(std::string_view text, rows::TypeId id, const r
 rows::Expression bytes_input(std::string_view text) {
   std::string bytes(text);
   if (text.find('\\') != std::string_view::npos) {
-    const bool is_hex = text.starts_with("\\x") && text.find_first_not_of("0123456789abcdefABCDEF", 2) == std::string_view::npos;
-    if (!is_hex || text.size() % 2 != 0) refuse_input(text, "bytea");
-    bytes.clear();
-    for (std::size_t at = 2; at < text.size(); at += 2) bytes += static_cast<char>(std::stoi(std::string(text.substr(at, 2)), nullptr, 16));
+    std::optional<std::string> decoded = text.starts_with("\\x") ? parse_hex(text.substr(2)) : std::nullopt;
+    if (!decoded) refuse_input(text, "bytea");
+    bytes = std::move(*decoded);
   }
   return rows::Expression::constant(rows::Datum::of_text(bytes), rows::DataType::of(rows::TypeId::Bytes).not_null());
 }
