@@ -2,15 +2,13 @@
 
 #include <algorithm>
 #include <array>
-#include <cstring>
-#include <functional>
 #include <map>
 #include <optional>
 #include <utility>
 
 #include <capnp/message.h>
-#include <capnp/serialize.h>
-#include <kj/exception.h>
+
+#include <weir/state/flat_message.hpp>
 
 #include "manifest.capnp.h"
 
@@ -49,36 +47,6 @@ std::optional<ChunkKind> from_stored(schema::ChunkKind kind) {
   return found == kStoredChunkKinds.end() ? std::nullopt : std::optional(found->first);
 }
 
-std::string text(capnp::Text::Reader stored) { return {stored.begin(), stored.size()}; }
-
-std::vector<std::byte> flatten(capnp::MessageBuilder& message) {
-  const auto flat = capnp::messageToFlatArray(message);
-  const auto bytes = flat.asBytes();
-  const auto* begin = reinterpret_cast<const std::byte*>(bytes.begin());
-  return {begin, begin + bytes.size()};
-}
-
-/// Reads a message out of bytes; `read` gets its root. Any damage becomes an Error that starts with `what`.
-template <class Root, class T>
-Result<T> parse(std::span<const std::byte> bytes, const std::string& what,
-                const std::function<Result<T>(typename Root::Reader)>& read) {
-  if (bytes.empty() || bytes.size() % sizeof(capnp::word) != 0) {
-    return Error{what + " is truncated: " + std::to_string(bytes.size()) + " bytes are not whole words"};
-  }
-  std::vector<capnp::word> words(bytes.size() /
-                                 sizeof(capnp::word));  // the reader wants aligned words
-  std::memcpy(words.data(), bytes.data(), bytes.size());
-  try {
-    capnp::ReaderOptions options;
-    options.traversalLimitInWords = words.size() * 2 + 64;
-    options.nestingLimit = 8;
-    capnp::FlatArrayMessageReader message(kj::arrayPtr(words.data(), words.size()), options);
-    return read(message.getRoot<Root>());
-  } catch (const kj::Exception& exception) {
-    return Error{what + " cannot be read: " + exception.getDescription().cStr()};
-  }
-}
-
 using TableIndex = std::map<std::pair<std::string, std::string>, capnp::uint>;
 
 TableIndex tables_of(const Manifest& manifest) {
@@ -106,21 +74,16 @@ void write_part(const PartReference& part, const TableIndex& tables, schema::Par
   stored.setEndGroup(part.groups.end);
 }
 
-Result<OperatorParts> read_operator(
-    schema::Operator::Reader stored,
-    const std::vector<std::pair<std::string, std::string>>& tables) {
-  OperatorParts result{.name = text(stored.getName()),
-                       .operator_index = stored.getIndex(),
-                       .parallelism = stored.getParallelism(),
-                       .parts = {}};
+OperatorParts read_operator(schema::Operator::Reader stored, const std::vector<std::pair<std::string, std::string>>& tables) {
+  OperatorParts result{
+      .name = flat::text(stored.getName()), .operator_index = stored.getIndex(), .parallelism = stored.getParallelism(), .parts = {}};
   const auto parts = stored.getParts();  // once: every call counts against the traversal limit
   result.parts.reserve(parts.size());
   for (const auto part : parts) {
     const auto kind = from_stored(part.getKind());
     if (part.getTable() >= tables.size() || !kind) {
-      return Error{"a manifest cannot be read: a part of operator " + result.name + " has table " +
-                   std::to_string(part.getTable()) + " and kind " +
-                   std::to_string(static_cast<int>(part.getKind())) + ", which do not exist"};
+      throw Failure("a part of operator " + result.name + " has table " + std::to_string(part.getTable()) + " and kind " +
+                    std::to_string(static_cast<int>(part.getKind())) + ", which do not exist");
     }
     const auto& [table, schema] = tables[part.getTable()];
     result.parts.push_back({
@@ -137,26 +100,21 @@ Result<OperatorParts> read_operator(
   return result;
 }
 
-Result<Manifest> read_manifest(schema::Manifest::Reader root) {
+Manifest read_manifest(capnp::MessageReader& message) {
+  const auto root = message.getRoot<schema::Manifest>();
   const auto kind = from_stored(root.getKind());
-  if (!kind)
-    return Error{"a manifest cannot be read: it is neither a checkpoint's nor a savepoint's"};
+  if (!kind) throw Failure("it is neither a checkpoint's nor a savepoint's");
   Manifest manifest{.checkpoint = root.getCheckpoint(),
-                    .job = text(root.getJob()),
+                    .job = flat::text(root.getJob()),
                     .attempt = root.getAttempt(),
                     .completed_ms = root.getCompletedMs(),
                     .key_groups = root.getKeyGroups(),
                     .kind = *kind,
-                    .weir_version = text(root.getWeirVersion()),
+                    .weir_version = flat::text(root.getWeirVersion()),
                     .operators = {}};
   std::vector<std::pair<std::string, std::string>> tables;
-  for (const auto table : root.getTables())
-    tables.emplace_back(text(table.getName()), text(table.getSchema()));
-  for (const auto stored : root.getOperators()) {
-    auto parts = read_operator(stored, tables);
-    if (!parts.ok()) return parts.error();
-    manifest.operators.push_back(std::move(parts).value());
-  }
+  for (const auto table : root.getTables()) tables.emplace_back(flat::text(table.getName()), flat::text(table.getSchema()));
+  for (const auto stored : root.getOperators()) manifest.operators.push_back(read_operator(stored, tables));
   return manifest;
 }
 
@@ -205,7 +163,7 @@ std::vector<std::byte> encode(const Manifest& manifest) {
     auto parts = operators[i].initParts(static_cast<capnp::uint>(source.parts.size()));
     for (capnp::uint k = 0; k < parts.size(); ++k) write_part(source.parts[k], tables, parts[k]);
   }
-  return flatten(message);
+  return flat::flat_bytes(message);
 }
 
 std::vector<std::byte> encode(const StoreIdentity& identity) {
@@ -215,22 +173,20 @@ std::vector<std::byte> encode(const StoreIdentity& identity) {
   root.setKind(to_stored(identity.kind));
   root.setJob(identity.job);
   root.setWeirVersion(identity.weir_version);
-  return flatten(message);
+  return flat::flat_bytes(message);
 }
 
-Result<Manifest> decode_manifest(std::span<const std::byte> bytes) {
-  return parse<schema::Manifest, Manifest>(bytes, "a manifest", read_manifest);
-}
+Result<Manifest> decode_manifest(std::span<const std::byte> bytes) { return flat::read_value(bytes, "a manifest", read_manifest); }
 
 Result<StoreIdentity> decode_identity(std::span<const std::byte> bytes) {
-  return parse<schema::Identity, StoreIdentity>(
-      bytes, "the store's identity", [](schema::Identity::Reader root) -> Result<StoreIdentity> {
-        // A kind that only a newer format has is told apart by the format, so it is no error here.
-        return StoreIdentity{.format = root.getFormat(),
-                             .kind = from_stored(root.getKind()).value_or(ManifestKind::Checkpoint),
-                             .job = text(root.getJob()),
-                             .weir_version = text(root.getWeirVersion())};
-      });
+  return flat::read_value(bytes, "the store's identity", [](capnp::MessageReader& message) {
+    const auto root = message.getRoot<schema::Identity>();
+    // A kind that only a newer format has is told apart by the format, so it is no error here.
+    return StoreIdentity{.format = root.getFormat(),
+                         .kind = from_stored(root.getKind()).value_or(ManifestKind::Checkpoint),
+                         .job = flat::text(root.getJob()),
+                         .weir_version = flat::text(root.getWeirVersion())};
+  });
 }
 
 }  // namespace weir

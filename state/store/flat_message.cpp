@@ -1,4 +1,4 @@
-#include <weir/wire/flat_message.hpp>
+#include <weir/state/flat_message.hpp>
 
 #include <cstring>
 
@@ -6,7 +6,7 @@
 #include <capnp/serialize.h>
 #include <kj/exception.h>
 
-namespace weir::wire {
+namespace weir::flat {
 namespace {
 
 constexpr int kNesting = 8;  // of structs and lists in each other: no schema here needs more than 5
@@ -41,4 +41,4 @@ Result<void> read_flat(std::span<const std::byte> bytes, std::string_view what, 
   }
 }
 
-}  // namespace weir::wire
+}  // namespace weir::flat
