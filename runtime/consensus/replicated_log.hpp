@@ -14,17 +14,24 @@
 // Members must not be forged and disks must keep what they synced; messages may be lost, doubled or reordered, and malformed
 // or foreign ones are dropped.
 //
+// The log's thread keeps the time and drives the RaftServer from a queue that is bounded in bytes. Proposals that are queued
+// together are appended together, with one sync of the disk.
+//
 // A resource. It has one thread; all functions may be called from any thread and do not wait for it, but for open, start and
 // stop. Observer, transport and Done callbacks run on that thread; from there everything but stop and destruction may be
 // called. Observer and transport are borrowed and must outlive it. A failed sync of the disk ends the process, as everywhere
 // in Weir; a full disk does not: the leader refuses proposals and hands over to another voter, another member reports failed().
 #pragma once
 
+#include <condition_variable>
 #include <cstddef>
 #include <cstdint>
+#include <future>
 #include <memory>
+#include <mutex>
 #include <optional>
 #include <string>
+#include <thread>
 #include <vector>
 
 #include <weir/base/result.hpp>
@@ -32,6 +39,7 @@
 #include <weir/consensus/log_options.hpp>
 #include <weir/consensus/log_transport.hpp>
 #include <weir/consensus/outcome.hpp>
+#include <weir/consensus/raft_server.hpp>
 #include <weir/consensus/voter.hpp>
 
 namespace weir {
@@ -90,10 +98,41 @@ class ReplicatedLog {
   void stop();
 
  private:
-  class Thread;
-  explicit ReplicatedLog(std::unique_ptr<Thread> thread);
+  enum class State { Idle, Running, Stopping, Stopped };
+  struct Work {
+    std::vector<Bytes> messages;
+    std::vector<Proposal> proposals;
+    std::vector<VoterChange> changes;
+    std::optional<std::uint64_t> successor;  // the lead is to be handed over
+    std::uint64_t bytes = 0;
 
-  std::unique_ptr<Thread> thread_;
+    bool empty() const { return messages.empty() && proposals.empty() && changes.empty() && !successor; }
+  };
+
+  ReplicatedLog(const LogOptions& options, LogObserver& observer, std::unique_ptr<RaftServer> server)
+      : options_(options), observer_(observer), server_(std::move(server)), identity_(server_->identity()) {}
+
+  void change(VoterChange change);
+  void run(std::promise<Result<void>> started);
+  void publish();
+  void loop();
+  void end(std::string why);
+  static std::uint64_t now_ms();
+
+  const LogOptions options_;
+  LogObserver& observer_;
+  std::unique_ptr<RaftServer> server_;  // used by the thread alone while it runs
+  LogIdentity identity_;
+
+  mutable std::mutex mutex_;
+  std::condition_variable woken_;
+  Work waiting_;
+  State state_ = State::Idle;
+  std::vector<Voter> voters_;
+  Leadership leadership_;
+  std::string stopped_ = "the cluster's log is not started";  // why nothing is done, while not running
+
+  std::thread thread_;
 };
 
 }  // namespace weir
