@@ -6,7 +6,6 @@
 #include <system_error>
 #include <utility>
 
-#include <weir/base/durable_file.hpp>
 #include <weir/consensus/configuration.hpp>
 #include <weir/state/big_endian.hpp>
 #include <weir/state/sealed_value.hpp>
@@ -101,24 +100,6 @@ std::optional<LogSnapshot> decode_snapshot(std::string_view text) {
   return snapshot;
 }
 
-/// Makes data.mdb, with an identity from its first moment on.
-Result<void> make_file(const fs::path& directory) {
-  const fs::path unfinished = directory / "data.mdb.new";
-  std::error_code error;
-  fs::remove(unfinished, error);
-  {
-    auto environment = LmdbEnvironment::open(unfinished, lmdb_options());
-    if (!environment.ok()) return environment.error();
-    auto written = (*environment)->write(Durability::Now, [](LmdbTransaction& transaction) {
-      return put_sealed(transaction, kIdentityKey, as_span(encode(LogIdentity{.self = draw_id()})));
-    });
-    if (!written.ok()) return written;
-  }
-  fs::rename(unfinished, directory / "data.mdb", error);
-  if (error) return Error{"cannot create the cluster's log in " + directory.string() + ": " + error.message()};
-  return sync_directory(directory);
-}
-
 Result<void> erase_entries(LmdbTransaction& transaction, std::uint64_t from, std::uint64_t until) {
   std::string key = entry_key(from);
   for (;;) {
@@ -156,7 +137,9 @@ Result<std::unique_ptr<LogStorage>> LogStorage::open(const fs::path& directory) 
   auto lock = StoreLock::exclusive(directory);
   if (!lock.ok()) return lock.error();
   if (!fs::exists(directory / "data.mdb", unknown)) {
-    if (auto made = make_file(directory); !made.ok()) return made.error();
+    const LogIdentity identity{.self = draw_id()};
+    const auto identify = [&](LmdbTransaction& transaction) { return put_sealed(transaction, kIdentityKey, as_span(encode(identity))); };
+    if (auto made = LmdbEnvironment::create(directory, lmdb_options(), "the cluster's log", identify); !made.ok()) return made.error();
   }
   auto environment = LmdbEnvironment::open(directory / "data.mdb", lmdb_options());
   if (!environment.ok()) return environment.error();
@@ -185,8 +168,8 @@ Result<void> LogStorage::read_identity() {
 }
 
 Result<bool> LogStorage::pristine() const {
-  bool found = false;
-  auto read = environment_->read([&](const LmdbTransaction& transaction) -> Result<void> {
+  return environment_->read([&](const LmdbTransaction& transaction) -> Result<bool> {
+    bool found = false;
     for (const std::string_view key : {kVoteKey, kSnapshotKey}) {
       auto value = transaction.get(key);
       if (!value.ok()) return value.error();
@@ -195,10 +178,8 @@ Result<bool> LogStorage::pristine() const {
     auto entry = transaction.at_or_after(kEntryPrefix);
     if (!entry.ok()) return entry.error();
     found = found || (entry->has_value() && (*entry)->key.starts_with(kEntryPrefix) && (*entry)->key.size() == kEntryKeyBytes);
-    return {};
+    return !found;
   });
-  if (!read.ok()) return read.error();
-  return !found;
 }
 
 Result<void> LogStorage::write(const LmdbEnvironment::Change& change) {
@@ -357,15 +338,7 @@ Result<void> LogStorage::replace(const LogSnapshot& snapshot) {
 }
 
 Result<std::optional<LogSnapshot>> LogStorage::snapshot() const {
-  std::optional<LogSnapshot> found;
-  auto read = environment_->read([&](const LmdbTransaction& transaction) -> Result<void> {
-    auto snapshot = snapshot_in(transaction);
-    if (!snapshot.ok()) return snapshot.error();
-    found = std::move(snapshot).value();
-    return {};
-  });
-  if (!read.ok()) return read.error();
-  return found;
+  return environment_->read([&](const LmdbTransaction& transaction) { return snapshot_in(transaction); });
 }
 
 Result<std::optional<std::uint64_t>> LogStorage::term_of(std::uint64_t index) const {

@@ -92,8 +92,8 @@ Result<void> CheckpointStore::put_chunks(std::span<const Chunk> chunks, Durabili
 }
 
 Result<Manifest> CheckpointStore::share_of(const Manifest& manifest) const {
-  Manifest share = manifest;
-  auto looked = environment_->read([&](const LmdbTransaction& transaction) -> Result<void> {
+  return environment_->read([&](const LmdbTransaction& transaction) -> Result<Manifest> {
+    Manifest share = manifest;
     for (OperatorParts& op : share.operators) {
       std::vector<PartReference> held;
       for (PartReference& part : op.parts) {
@@ -103,10 +103,8 @@ Result<Manifest> CheckpointStore::share_of(const Manifest& manifest) const {
       }
       op.parts = std::move(held);
     }
-    return {};
+    return share;
   });
-  if (!looked.ok()) return looked.error();
-  return share;
 }
 
 Result<void> CheckpointStore::commit(const Manifest& manifest) {
@@ -151,30 +149,25 @@ Result<Manifest> CheckpointStore::manifest(std::uint64_t checkpoint) const {
     return Error{"there is no checkpoint " + std::to_string(checkpoint) + " in " +
                  directory_.string()};
   }
-  Result<Manifest> manifest = Error{};
-  auto looked = environment_->read([&](const LmdbTransaction& transaction) -> Result<void> {
+  auto manifest = environment_->read([&](const LmdbTransaction& transaction) -> Result<Manifest> {
     auto content = get_sealed(transaction, manifest_key(checkpoint), "its manifest");
     if (!content.ok()) return content.error();
-    manifest = decode_manifest(*content);
-    return {};
+    return decode_manifest(*content);
   });
-  if (looked.ok() && manifest.ok()) return manifest;
-  const Error& problem = looked.ok() ? manifest.error() : looked.error();
-  return Error{"checkpoint " + std::to_string(checkpoint) + " is corrupt: " + problem.message};
+  if (manifest.ok()) return manifest;
+  return Error{"checkpoint " + std::to_string(checkpoint) + " is corrupt: " + manifest.error().message};
 }
 
 Result<void> CheckpointStore::check(const Manifest& manifest) const {
   std::size_t number = 0;
   for (const OperatorParts& operator_parts : manifest.operators) {
     for (const PartReference& part : operator_parts.parts) {
-      auto checked = environment_->read([&](const LmdbTransaction& transaction) -> Result<void> {
-        const Result<std::string> problem = check_part(transaction, part);
-        if (!problem.ok()) return problem.error();
-        if (problem->empty()) return {};
+      const auto problem = environment_->read([&](const LmdbTransaction& transaction) { return check_part(transaction, part); });
+      if (!problem.ok()) return problem.error();
+      if (!problem->empty()) {
         return Error{"part " + std::to_string(number) + " (chunk " + to_text(part.chunk) + " of operator " + operator_parts.name + "), " +
                      *problem};
-      });
-      if (!checked.ok()) return checked;
+      }
       ++number;
     }
   }
@@ -208,17 +201,14 @@ Result<Restorable> CheckpointStore::newest(const Take& take) const {
 }
 
 Result<std::vector<std::byte>> CheckpointStore::read(const ChunkId& id) const {
-  std::vector<std::byte> bytes;
-  auto looked = environment_->read([&](const LmdbTransaction& transaction) -> Result<void> {
+  return environment_->read([&](const LmdbTransaction& transaction) -> Result<std::vector<std::byte>> {
     auto content =
         get_sealed(transaction, key_of(id), "chunk " + to_text(id) + " in " + directory_.string());
     if (!content.ok()) return content.error();
-    bytes.assign(content->begin(), content->end());
+    std::vector<std::byte> bytes(content->begin(), content->end());
     unmap_pages(*content);
-    return {};
+    return bytes;
   });
-  if (!looked.ok()) return looked.error();
-  return bytes;
 }
 
 Result<void> CheckpointStore::retain(std::size_t count) {

@@ -14,6 +14,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <weir/base/durable_file.hpp>
 #include <weir/base/text.hpp>
 #include <weir/state/lmdb_pages.hpp>
 
@@ -58,8 +59,6 @@ bool means_full_disk(int code) { return code == ENOSPC || code == EDQUOT || code
   std::fflush(stderr);  // it may be a file, and abort flushes nothing
   std::abort();
 }
-
-using OpenTransaction = std::unique_ptr<MDB_txn, decltype(&mdb_txn_abort)>;
 
 }  // namespace
 
@@ -161,6 +160,21 @@ Result<std::unique_ptr<LmdbEnvironment>> LmdbEnvironment::open_read_only(
   return opened;
 }
 
+Result<void> LmdbEnvironment::create(const std::filesystem::path& directory, const LmdbOptions& options, const std::string& what,
+                                     const Change& fill) {
+  const std::filesystem::path unfinished = directory / "data.mdb.new";
+  std::error_code error;
+  std::filesystem::remove(unfinished, error);
+  {
+    auto environment = open(unfinished, options);
+    if (!environment.ok()) return environment.error();
+    if (auto written = (*environment)->write(Durability::Now, fill); !written.ok()) return written;
+  }
+  std::filesystem::rename(unfinished, directory / "data.mdb", error);
+  if (error) return Error{"cannot create " + what + " in " + directory.string() + ": " + error.message()};
+  return sync_directory(directory);
+}
+
 LmdbEnvironment::~LmdbEnvironment() {
   if (environment_ != nullptr) mdb_env_close(environment_);
 }
@@ -193,19 +207,19 @@ Result<void> LmdbEnvironment::shrink(const Change& change) {
   return written;
 }
 
-Result<void> LmdbEnvironment::read(const Look& look) const {
-  if (auto open = usable(); !open.ok()) return open;
+Result<LmdbEnvironment::OpenTransaction> LmdbEnvironment::begin_read() const {
+  if (auto open = usable(); !open.ok()) return open.error();
   MDB_txn* started = nullptr;
   if (const int code = mdb_txn_begin(environment_, nullptr, MDB_RDONLY, &started); code != 0) {
     if (code == MDB_PANIC) stop(file_, code, when_failed_);
     return Error{"cannot read " + file_ + ": " + mdb_strerror(code)};
   }
-  const OpenTransaction guard(started, mdb_txn_abort);
+  OpenTransaction guard(started, mdb_txn_abort);
   MDB_dbi tree = 0;
   if (const int code = mdb_dbi_open(started, nullptr, 0, &tree); code != 0) {
     return Error{"cannot read " + file_ + ": " + mdb_strerror(code)};
   }
-  return look(LmdbTransaction(started, file_));
+  return guard;
 }
 
 Result<void> LmdbEnvironment::present() const {

@@ -85,6 +85,10 @@ class LmdbEnvironment {
   static Result<std::unique_ptr<LmdbEnvironment>> open(const std::filesystem::path& file,
                                                        const LmdbOptions& options = {});
 
+  /// Creates data.mdb atomically with the content that `fill` writes, so that it is never found empty. `what` names it in messages.
+  static Result<void> create(const std::filesystem::path& directory, const LmdbOptions& options, const std::string& what,
+                             const Change& fill);
+
   /// Opens a file that exists, on a disk that may be read-only.
   static Result<std::unique_ptr<LmdbEnvironment>> open_read_only(const std::filesystem::path& file);
 
@@ -100,7 +104,13 @@ class LmdbEnvironment {
   /// since removing from a full map takes pages too. `change` may run twice.
   Result<void> shrink(const Change& change);
 
-  Result<void> read(const Look& look) const;
+  /// Runs `look` in a read-only transaction and returns its Result, which must not point into the file.
+  template <class Read>
+  std::invoke_result_t<Read, const LmdbTransaction&> read(const Read& look) const {
+    const auto transaction = begin_read();
+    if (!transaction.ok()) return transaction.error();
+    return look(LmdbTransaction(transaction->get(), file_));
+  }
 
   /// Fails when the file was deleted or replaced: what is written to it would be gone with this process.
   Result<void> present() const;
@@ -109,6 +119,8 @@ class LmdbEnvironment {
   const std::string& mended() const { return mended_; }
 
  private:
+  using OpenTransaction = std::unique_ptr<MDB_txn, void (*)(MDB_txn*)>;
+
   LmdbEnvironment(std::string file, std::uint64_t map_bytes, std::uint64_t limit_bytes,
                   const LmdbOptions& options)
       : file_(std::move(file)),
@@ -118,6 +130,7 @@ class LmdbEnvironment {
         when_failed_(options.when_failed) {}
 
   int open_with_map(unsigned flags);
+  Result<OpenTransaction> begin_read() const;
   Result<void> attempt(Durability durability, const Change& change);
   Error failed_commit(int code, std::uint64_t bytes);
   bool takes(std::uint64_t bytes) const;

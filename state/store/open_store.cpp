@@ -3,7 +3,6 @@
 #include <system_error>
 #include <utility>
 
-#include <weir/base/durable_file.hpp>
 #include <weir/state/checkpoint_store.hpp>
 #include <weir/state/lmdb_environment.hpp>
 #include <weir/state/state_backend.hpp>
@@ -57,28 +56,6 @@ LmdbOptions lmdb_options(const StoreOptions& options) {
   return {options.map_bytes, options.limit_bytes, kManifestPrefix};
 }
 
-/// Makes data.mdb, complete from its first moment on.
-Result<void> make_store(const fs::path& directory, const StoreOptions& options) {
-  const fs::path unfinished = directory / "data.mdb.new";
-  std::error_code error;
-  fs::remove(unfinished, error);
-  {
-    auto environment = LmdbEnvironment::open(unfinished, lmdb_options(options));
-    if (!environment.ok()) return environment.error();
-    const StoreIdentity identity{.format = kStoreFormat,
-                                 .kind = ManifestKind::Checkpoint,
-                                 .job = options.job,
-                                 .weir_version = options.weir_version};
-    auto written = (*environment)->write(Durability::Now, [&](LmdbTransaction& transaction) {
-      return put_sealed(transaction, kIdentityKey, encode(identity));
-    });
-    if (!written.ok()) return written;
-  }
-  fs::rename(unfinished, directory / "data.mdb", error);
-  if (error) return Error{"cannot create a checkpoint store in " + directory.string() + ": " + error.message()};
-  return sync_directory(directory);
-}
-
 std::string made_by(const StoreIdentity& identity) {
   return identity.weir_version.empty() ? std::string() : " by Weir " + identity.weir_version;
 }
@@ -88,7 +65,6 @@ std::string made_by(const StoreIdentity& identity) {
 Result<std::unique_ptr<CheckpointStore>> CheckpointStore::open(const fs::path& directory,
                                                                const StoreOptions& options) {
   const fs::path file = directory / "data.mdb";
-  std::unique_ptr<StoreLock> lock;
   std::error_code error;
   const bool writes = options.access == StoreAccess::ReadWrite;
   if (writes) {
@@ -99,7 +75,11 @@ Result<std::unique_ptr<CheckpointStore>> CheckpointStore::open(const fs::path& d
   auto locked = writes ? StoreLock::exclusive(directory) : StoreLock::shared(directory);
   if (!locked.ok()) return locked.error();
   if (writes && !fs::exists(file, error)) {
-    if (auto made = make_store(directory, options); !made.ok()) return made.error();
+    const StoreIdentity identity{
+        .format = kStoreFormat, .kind = ManifestKind::Checkpoint, .job = options.job, .weir_version = options.weir_version};
+    const auto identify = [&](LmdbTransaction& transaction) { return put_sealed(transaction, kIdentityKey, encode(identity)); };
+    if (auto made = LmdbEnvironment::create(directory, lmdb_options(options), "a checkpoint store", identify); !made.ok())
+      return made.error();
   }
   if (writes) restrict_store_to_owner(directory);
   auto environment = writes ? LmdbEnvironment::open(file, lmdb_options(options))
