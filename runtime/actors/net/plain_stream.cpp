@@ -1,8 +1,8 @@
 #include <weir/actors/peer_stream.hpp>
 
-#include <algorithm>
 #include <cerrno>
 
+#include <openssl/crypto.h>
 #include <sys/socket.h>
 
 namespace weir {
@@ -41,21 +41,20 @@ class PlainStream final : public PeerStream {
     return Error{"it closed the connection: it belongs to another user, or requires certificates"};
   }
 
+  /// Compares only the complete secret, and in constant time, so that a caller cannot guess it byte by byte.
   Result<Greeting> hear_secret() {
-    MachineSecret said{};
-    const auto count = read(said.data(), secret_.size() - known_);
+    const auto count = read(received_.data() + known_, received_.size() - known_);
     if (!count) return Error{"it closed the connection"};
-    if (!std::equal(said.begin(), said.begin() + static_cast<std::ptrdiff_t>(*count),
-                    secret_.begin() + static_cast<std::ptrdiff_t>(known_))) {
-      return Error{"it does not know the secret"};
-    }
     known_ += *count;
-    return known_ == secret_.size() ? Greeting::Over : Greeting::WaitsToRead;
+    if (known_ < received_.size()) return Greeting::WaitsToRead;
+    if (CRYPTO_memcmp(received_.data(), secret_.data(), secret_.size()) != 0) return Error{"it does not know the secret"};
+    return Greeting::Over;
   }
 
   int socket_;
   Side side_;
   MachineSecret secret_;
+  MachineSecret received_{};
   std::size_t known_ = 0;  // bytes of it that were said
 };
 

@@ -1,6 +1,7 @@
 // Processes that reach each other, each an actor system of its own here, and those who only connect.
 #include <weir/actors/actor_network.hpp>
 
+#include <array>
 #include <atomic>
 #include <filesystem>
 #include <vector>
@@ -12,6 +13,7 @@
 #include <caf/all.hpp>
 
 #include <weir/actors/actor_process.hpp>
+#include <weir/actors/peer_stream.hpp>
 #include <weir/actors/remote_messages.hpp>
 #include <weir/node/certificates.hpp>
 
@@ -134,6 +136,24 @@ TEST_CASE("whoever connects and says nothing is hung up on") {
   ::fcntl(stranger.get(), F_SETFL, flags & ~O_NONBLOCK);
   char byte = 0;
   CHECK(::recv(stranger.get(), &byte, 1, 0) == 0);
+}
+
+TEST_CASE("a caller learns whether its secret is right only after the last byte") {
+  const MachineSecret secret{'a', 'b'};
+  MachineSecret sent = secret;
+  SUBCASE("it is right") {}
+  SUBCASE("the first byte is wrong") { sent.front() = 'x'; }
+  SUBCASE("the last byte is wrong") { sent.back() = 'x'; }
+  std::array<int, 2> sockets{};
+  REQUIRE(::socketpair(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK, 0, sockets.data()) == 0);
+  const Descriptor caller(sockets[0]);
+  const Descriptor called(sockets[1]);
+  const auto stream = plain_stream(called.get(), PeerStream::Side::Called, secret);
+  for (const char byte : sent) {
+    REQUIRE(stream->greet().or_throw() == PeerStream::Greeting::WaitsToRead);
+    REQUIRE(::send(caller.get(), &byte, 1, 0) == 1);
+  }
+  CHECK(stream->greet().ok() == (sent == secret));
 }
 
 TEST_CASE("a host that does not answer keeps nobody from calling another") {
