@@ -128,7 +128,7 @@ void TaskSpans::mark(Task& task, const wire::TaskFigures& now) {
   if (std::optional<wire::TaskFigures> start = marks.empty() ? report_at_start(now) : std::nullopt) marks.push_back(std::move(*start));
   if (marks.empty() || total_ns - marks.back().time.total_ns() >= kMarkEveryNs) {
     wire::TaskFigures& mark = marks.emplace_back(now);
-    mark.operators = std::vector<OperatorFigures>();
+    if (memory_waits(now) == 0) mark.operators = std::vector<OperatorFigures>();  // their only count that is subtracted
     mark.key_loads.clear();
     mark.hot_keys.clear();
   }

@@ -471,6 +471,8 @@ TEST_CASE("memory is named while there is time") {
       job.figures[0].operators = {{"read", {}, {waits}}};
     };
     CHECK(job.run(30).sentence == "the worker on node 'a' is near the memory limit of 8 GiB: it uses 85 %; sources slow down");
+    job.each_second = [] {};
+    CHECK(job.run(60).sentence == "the worker on node 'a' is near the memory limit of 8 GiB: it uses 85 %");
   }
   SUBCASE("its state will go to disk in time") {
     job.seen.state = {.uses_disk = true, .operators = {"score"}};
