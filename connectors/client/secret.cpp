@@ -4,7 +4,6 @@
 #include <cstdlib>
 #include <cstring>
 #include <fstream>
-#include <sstream>
 
 #include <weir/base/result.hpp>
 
@@ -20,9 +19,9 @@ std::string Secret::read(const std::string& purpose) const {
     return value;
   }
   std::ifstream in(name_, std::ios::binary);
-  std::ostringstream text;
-  if (!in || !(text << in.rdbuf())) throw PermanentFailure(missing + "cannot read " + name_ + ": " + std::strerror(errno));
-  std::string secret = std::move(text).str();
+  std::string secret;
+  for (char next = 0; in.get(next);) secret += next;
+  if (!in.eof()) throw PermanentFailure(missing + "cannot read " + name_ + ": " + std::strerror(errno));
   if (secret.ends_with('\n')) secret.pop_back();
   if (secret.ends_with('\r')) secret.pop_back();
   if (secret.empty()) throw PermanentFailure(missing + name_ + " is empty");
