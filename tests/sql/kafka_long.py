@@ -132,6 +132,10 @@ class Reading(ScriptTest):
         for pattern, wanted in {r"(?i)JAVA.\d": [1, 2], r"\QJava.\E\p{Digit}": [1], "javax[[:digit:]]": [2]}.items():
             script = table("t", "n INT", "'format' = 'json'", ALL).replace("'topic' = 't'", f"'topic-pattern' = '{pattern}'")
             self.assertCountEqual(self.rows(script + "SELECT * FROM t;"), [f"+I[{n}]" for n in wanted])
+        both = table("t", "n INT, topic STRING METADATA", "'format' = 'json'", ALL)
+        both = both.replace("'topic' = 't'", "'topic-pattern' = '(?i)JAVAX2'")
+        self.sql(both + "INSERT INTO t VALUES (3, 'javax2');")
+        self.assertCountEqual(self.rows(both + "SELECT n FROM t;"), ["+I[2]", "+I[3]"])
 
     def test_a_partition_without_an_end_offset_is_not_read(self):
         broker.create("ends")

@@ -100,8 +100,7 @@ std::vector<std::string> topics_of(const TableOptions& options) {
   return topics;
 }
 
-KafkaReading kafka_reading_of(KafkaTable kind, const TableOptions& options) {
-  constexpr Duration kNeverAgain = std::chrono::days(3650);
+KafkaReading topics_or_pattern_of(const TableOptions& options) {
   KafkaReading reading;
   reading.topics = topics_of(options);
   reading.pattern = options.text("topic-pattern").value_or("");
@@ -111,6 +110,12 @@ KafkaReading kafka_reading_of(KafkaTable kind, const TableOptions& options) {
   } catch (const PermanentFailure&) {
     options.refuse("topic-pattern", "is not a valid regular expression");
   }
+  return reading;
+}
+
+KafkaReading kafka_reading_of(KafkaTable kind, const TableOptions& options) {
+  constexpr Duration kNeverAgain = std::chrono::days(3650);
+  KafkaReading reading = topics_or_pattern_of(options);
   reading.group = options.text(property("group.id")).value_or("");
   if (!options.enabled(property("commit.offsets.on.checkpoint"))) reading.commit = KafkaCommit::Never;
   constexpr const char* kDiscovery = "scan.topic-partition-discovery.interval";

@@ -35,17 +35,10 @@ TopicWriting writing_of(const TableSpec& table) {
   return writing;
 }
 
-kafka::TopicChoice topic_choice_of(const TableOptions& options) {
-  KafkaReading named;
-  named.topics = topics_of(options);
-  named.pattern = options.text("topic-pattern").value_or("");
-  return kafka::TopicChoice(named);
-}
-
 class TopicWriter final : public StagingWriter {
  public:
   explicit TopicWriter(TopicWriting writing)
-      : writing_(std::move(writing)), topics_(topic_choice_of(writing_.options)), cluster_(cluster_for_writing(writing_.options)) {}
+      : writing_(std::move(writing)), topics_(topics_or_pattern_of(writing_.options)), cluster_(cluster_for_writing(writing_.options)) {}
 
   StagingOptions open(OperatorContext& context, const BadRowOptions& errors) override {
     KafkaTopic sink{.brokers = cluster_.brokers, .topic = writing_.topic, .security = cluster_.security, .settings = cluster_.settings};
