@@ -44,13 +44,13 @@ struct FoldInto {
   }
 };
 
-/// Runs a pipeline that `build` makes of a sink that folds, on one worker thread: what one core does, as the loop is one core's.
+/// Runs a pipeline that `build` makes of a sink that folds. The default of one worker thread compares with a single-threaded loop.
 template <class F, class Build>
-Outcome run_engine(F fold, Build&& build) {
+Outcome run_engine(F fold, Build&& build, unsigned threads = 1) {
   auto total = std::make_shared<std::atomic<std::uint64_t>>(0);
   weir::Pipeline pipeline("bench");
   build(pipeline, FoldInto<F>{fold, total});
-  auto job = run_to_end(pipeline, {.threads = 1});
+  auto job = run_to_end(pipeline, {.threads = threads});
   return {total->load(), std::move(job)};
 }
 

@@ -65,7 +65,6 @@ class OneCore {
 std::vector<Samples> run_alternately(const std::vector<const Contender*>& contenders, std::uint64_t records, int repetitions) {
   std::vector<Samples> samples(contenders.size());
   std::optional<std::uint64_t> checksum;
-  const OneCore one_core;
   for (int repetition = -1; repetition < repetitions; ++repetition) {  // the first one warms up
     for (std::size_t i = 0; i < contenders.size(); ++i) {
       Outcome outcome;
@@ -86,6 +85,8 @@ std::vector<Samples> run_alternately(const std::vector<const Contender*>& conten
 void compare(const Comparison& comparison, int repetitions, benchmark::UserCounters& counters) {
   std::vector<const Contender*> contenders{&comparison.engine};
   for (const Contender& loop : comparison.loops) contenders.push_back(&loop);
+  std::optional<OneCore> one_core;
+  if (comparison.uses_one_core) one_core.emplace();
   const std::vector<Samples> samples = run_alternately(contenders, comparison.records, repetitions);
   for (std::size_t i = 0; i < contenders.size(); ++i) {
     const std::string name = i == 0 ? "engine" : contenders[i]->name;

@@ -45,6 +45,7 @@ struct Comparison {
   Contender engine;
   std::vector<Contender> loops;
   double target = 0;  // the least ratio engine/loop per core that we want; 0: none
+  bool uses_one_core = true;
 };
 
 /// What one run took. Processor time is that of all threads.

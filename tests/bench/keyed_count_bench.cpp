@@ -30,11 +30,12 @@ std::shared_ptr<Map> reserved(std::uint64_t keys) {
 }
 
 template <class T, class Member>
-Contender engine(weir::Collection<T> source, Member key) {
-  return {"engine", [source, key] {
-            return run_engine(kNumberOf, [&](weir::Pipeline& pipeline, auto sink) {
+Contender engine(weir::Collection<T> source, Member key, unsigned threads = 1) {
+  return {"engine", [source, key, threads] {
+            const auto build = [&](weir::Pipeline& pipeline, auto sink) {
               pipeline.source("records", source).key_by(key).count("counts").sink("out", sink);
-            });
+            };
+            return run_engine(kNumberOf, build, threads);
           }};
 }
 
@@ -59,12 +60,22 @@ Comparison by_text(std::size_t count, std::uint64_t keys) {
           .target = 0.4};
 }
 
+/// The same job at parallelism 1, with two worker threads and with one.
+Comparison with_second_core(std::size_t count, std::uint64_t keys) {
+  const auto source = weir::collection(flat_bids(count, keys));
+  return {.records = count,
+          .engine = engine(source, &FlatBid::auction, 2),
+          .loops = {{"one_thread", engine(source, &FlatBid::auction).run}},
+          .uses_one_core = false};
+}
+
 }  // namespace
 
 void add_keyed_count_cases(const Settings& settings) {
   const std::size_t records = settings.scaled(40'000'000);
   for (const auto& [keys, name] : {std::pair<std::uint64_t, const char*>{1'000, "1e3"}, {100'000, "1e5"}, {1'000'000, "1e6"}, {10'000'000, "1e7"}}) {
     add_comparison(settings, std::string("keyed_count/") + name, [records, keys = keys] { return by_number(records, keys); });
+    add_comparison(settings, std::string("second_core/") + name, [records, keys = keys] { return with_second_core(records, keys); });
   }
   const std::size_t texts = settings.scaled(10'000'000);
   add_comparison(settings, "keyed_count/text_1e5", [texts] { return by_text(texts, 100'000); });
