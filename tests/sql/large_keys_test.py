@@ -154,6 +154,29 @@ class Results(LargeKeysTest):
         job = self.start_following(queries, "SET 'table.exec.state.ttl' = '1 s';", "--parallelism", "1", *on_disk("640"))
         self.wait_for(job, lambda: disk_bytes() == 0, "the end of their lives")
 
+    def test_min_and_max_follow_retractions_of_strings_with_long_common_prefixes(self):
+        script = """
+            CREATE TABLE t (k INT, s STRING) WITH ('connector' = 'filesystem', 'path' = 't', 'format' = 'debezium-json');
+            CREATE TABLE o WITH ('connector' = 'filesystem', 'path' = 'out', 'format' = 'debezium-json')
+            AS SELECT k, MIN(s) AS low, MAX(s) AS high, COUNT(DISTINCT s) AS n FROM t GROUP BY k"""
+        # The key is the length of the prefix. The store cuts its own keys at 160 bytes, and DISTINCT makes each group a large key.
+        texts = {k: [] for k in (8, 140, 400)}
+        small = on_disk("640")
+        (self.folder / "t").mkdir()
+        for step, (tasks, backend) in enumerate([(1, small), (1, small), (3, small), (2, []), (1, small)]):
+            changes = []
+            for k, group in texts.items():
+                added = ["x" * k + "".join(self.chance.choices("\0ab\u00e4", k=self.chance.randrange(6))) for _ in range(150)]
+                ordered = sorted(group + added)
+                group[:] = ordered[35:-35]
+                changes += [{"op": "c", "after": {"k": k, "s": s}} for s in added]
+                changes += [{"op": "d", "before": {"k": k, "s": s}} for s in ordered[:35] + ordered[-35:]]
+            (self.folder / f"t/{step}.json").write_text("".join(json.dumps(change) + "\n" for change in changes))
+            state = [f"--state-dir=state{step}", f"--savepoint=saved{step}", *([f"--from-savepoint=saved{step - 1}"] if step else [])]
+            self.weir("sql", f"--parallelism={tasks}", *state, *backend, stdin=script)
+            wanted = [({"k": k, "low": min(group), "high": max(group), "n": len(set(group))}, 1) for k, group in texts.items()]
+            self.assertCountEqual([(json.loads(row), count) for (_, row), count in self.written().items()], wanted, step)
+
     def test_a_probe_with_more_matches_than_one_piece_gets_each_once(self):
         rows = [f"0,{number},{number:0300}\n" for number in range(12_000)]
         (self.folder / "t.csv").write_text("".join([*rows, "1,12000,\n", "1,12001,\n"]))
