@@ -8,6 +8,7 @@ import unittest
 
 import written_rows
 from harness import WeirTest
+from nodes import ClusterTest
 from run import ON_DISK
 
 KEYS = range(40)
@@ -29,6 +30,13 @@ QUERIES = {
     "grouped": "SELECT k FROM t GROUP BY k HAVING COUNT(*) = 2",
     "ranked": "SELECT k FROM (SELECT k, ROW_NUMBER() OVER (PARTITION BY k ORDER BY run) AS n FROM t) WHERE n = 2",
     "versioned": "SELECT p.k FROM probes p JOIN versions FOR SYSTEM_TIME AS OF p.ts AS v ON p.k = v.k",
+}
+NUMBERED = "SELECT k FROM (SELECT k, ROW_NUMBER() OVER (PARTITION BY k ORDER BY {}) AS n FROM {}) WHERE n <= {}"
+PARTITIONED = {
+    "best": NUMBERED.format("run", "t", 1),
+    "top": NUMBERED.format("run", "t", 2),
+    "first": NUMBERED.format("now", "(SELECT k, PROCTIME() AS now FROM t)", 2),
+    "over": "SELECT k, SUM(run) OVER (PARTITION BY k ORDER BY run) AS total FROM t",
 }
 BACKENDS = {"memory": [], "disk": ON_DISK}
 
@@ -102,13 +110,6 @@ class TimeToLive(WeirTest):
                 self.assertEqual(found, kept)
 
     def test_restored_partitions_expire_without_input(self):
-        numbered = "SELECT k FROM (SELECT k, ROW_NUMBER() OVER (PARTITION BY k ORDER BY {}) AS n FROM {}) WHERE n <= {}"
-        queries = {
-            "best": numbered.format("run", "t", 1),
-            "top": numbered.format("run", "t", 2),
-            "first": numbered.format("now", "(SELECT k, PROCTIME() AS now FROM t)", 2),
-            "over": "SELECT k, SUM(run) OVER (PARTITION BY k ORDER BY run) AS total FROM t",
-        }
         numbers = itertools.count()
 
         def save(query, life, *options):
@@ -122,7 +123,7 @@ class TimeToLive(WeirTest):
             self.wait_until(lambda: save(query, "1 ms", f"--from-savepoint={name}")[1] < size - 50_000, "a savepoint without the rows")
 
         self.write("t", 1, [{"k": k, "run": 1} for k in range(4000)])
-        for name, query in queries.items():
+        for name, query in PARTITIONED.items():
             with self.subTest(name):
                 check(query)
 
@@ -136,6 +137,33 @@ class TimeToLive(WeirTest):
         self.write_first_input()
         for backend, options in BACKENDS.items():
             self.assertLess(saved_bytes(f"many-{backend}", 4000, options), saved_bytes(f"few-{backend}", 10, options) + 20_000)
+
+
+class Cluster(ClusterTest):
+    def test_state_expires_without_input_after_a_live_rescale(self):
+        def saved_state():
+            saved = self.folder / f"saved{next(numbers)}"
+            self.weir("savepoint", "job", str(saved), "--keep-running", "--wait")
+            return b"".join(file.read_bytes() for file in saved.iterdir())
+
+        numbers = itertools.count()
+        (self.folder / "t").mkdir()
+        (self.folder / "t/rows").write_text("".join(f"expiring key {k},1\n" for k in KEYS))
+        script = f"""SET 'table.exec.state.ttl' = '3 s';
+            CREATE TABLE t (k STRING, run INT)
+            WITH ('connector' = 'filesystem', 'path' = '{self.folder}/t', 'format' = 'csv', 'source.monitor-interval' = '1 h');"""
+        others = [QUERIES["grouped"], "SELECT k FROM t JOIN t u USING (k)", "SELECT k FROM t EXCEPT SELECT UPPER(k) FROM t"]
+        for number, query in enumerate([*PARTITIONED.values(), *others]):
+            script += f"CREATE TABLE o{number} WITH ('connector' = 'blackhole') AS {query};"
+        self.start_nodes(1)
+        (self.folder / "job.sql").write_text(script)
+        self.weir("submit", "job.sql", "--parallelism=1")
+        submitted = time.time()
+        self.wait_until(lambda: b"expiring key" in saved_state() or time.time() > submitted + 3, "the rows")  # a slow machine may miss them
+        written = time.time()
+        self.assertIn("done", self.weir("rescale", "job", "2"))
+        self.wait_until(lambda: time.time() > written + 3, "the end of the time to live")
+        self.wait_until(lambda: b"expiring key" not in saved_state(), "a savepoint without the rows")
 
 
 if __name__ == "__main__":
