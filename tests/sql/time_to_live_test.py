@@ -127,6 +127,32 @@ class TimeToLive(WeirTest):
             with self.subTest(name):
                 check(query)
 
+    def test_a_longer_time_to_live_does_not_revive_a_deleted_row_of_a_large_key(self):
+        query = "SELECT k FROM c JOIN t USING (k) WHERE c.run BETWEEN t.run AND t.run"
+        ends = []
+
+        def run(life, op="c", values=()):
+            step = len(ends)
+            self.write("c", step, [{"op": op, "after" if op == "c" else "before": {"k": 0, "run": value}} for value in values])
+            restore = [f"--from-savepoint=saved{step - 1}"] if step else []
+            found = self.run_script(f"saved{step}", life, "--parallelism=1", *ON_DISK, *restore, queries={"o": query})
+            ends.append(time.time())
+            return found
+
+        def age_of(step):
+            return f"{int((time.time() - ends[step]) * 1000)} ms"
+
+        # The sweep that erases the first rows schedules the next sweep halfway between the deadlines of 100 and 101, so 100 is deleted
+        # while it is expired but still stored. On a slow machine it is erased earlier, with the same result.
+        self.write("t", 0, [])
+        for values in range(40), [100], [101]:
+            self.wait_until(lambda: not ends or time.time() > ends[-1] + 0.5, "a later time")
+            run("1 d", "c", values)
+        run(age_of(0), "c", [102])
+        run(age_of(1), "d", [100])
+        self.write("t", 1, [{"k": 0, "run": 100} for _ in KEYS])
+        self.assertFalse(run("1 d"))
+
     def test_deleted_keys_leave_the_state_of_a_temporal_join(self):
         def saved_bytes(name, keys, options):
             rows = [{"k": k, "run": k} for k in range(keys)]

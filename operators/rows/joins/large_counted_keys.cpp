@@ -63,11 +63,11 @@ bool LargeCountedKeys::change(Slot large, std::string_view row, const Counts& ch
     return old.count == 0;
   }
   if (old.count > 1) put(place, {old.count - 1, old.matches, old.until});
-  if (old.count != 1) return false;
-  keys_.erase_row(place);
+  if (old.count > 1 || stored.empty()) return false;
+  keys_.erase_row(place);  // even an expired row, which a longer time to live would make visible again
   --head.rows;
   set_or_remove(large, head);
-  return true;
+  return old.count == 1;
 }
 
 void LargeCountedKeys::set_counts(const JoinMatch& match, const Counts& counts) {
