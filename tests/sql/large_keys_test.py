@@ -225,6 +225,20 @@ class Cost(WeirTest):
             # Loading a row's key as a whole reads over 5,000 bytes.
             self.assertLess(self.bytes_read_per_row(query, 100), 4000, query)
 
+    @unittest.skipUnless(Path("/proc/self/io").exists(), "the kernel does not count reads")
+    def test_a_top_n_retracts_equal_rows_without_reading_their_tombstones(self):
+        copies = 15_000
+        changes = [{"op": "c", "after": {"v": v}} for v in [*range(50), *[99] * copies, 100]]
+        changes += [{"op": "d", "before": {"v": v}} for v in [*[99] * (copies - 1), *range(50)]]
+        (self.folder / "t.json").write_text("".join(json.dumps(change) + "\n" for change in changes))
+        script = """
+            CREATE TABLE t (v INT) WITH ('connector' = 'filesystem', 'path' = 't.json', 'format' = 'debezium-json');
+            CREATE TABLE o WITH ('connector' = 'print', 'changes' = 'final') AS SELECT v FROM t ORDER BY v LIMIT 3"""
+        before = bytes_read()
+        printed = self.weir("sql", "--quiet", "--parallelism", "1", *on_disk("256KiB"), "--state-scratch", "scratch", stdin=script)
+        self.assertCountEqual(printed.splitlines(), ["+I[99]", "+I[100]"])
+        self.assertLess((bytes_read() - before) / copies, 20_000)
+
 
 if __name__ == "__main__":
     unittest.main()

@@ -91,6 +91,13 @@ void PartitionTails::write(Slot tail, std::string_view order, std::string_view r
   keys_.put_row({tail, position_.assign(1, kTailByOrder).append(order)}, value);
   write_row_prefix(row, position_);
   keys_.put_row({tail, position_.append(arrival_in(order))}, value.empty() ? "" : "!");
+  if (value.empty() || next_copies_.empty()) return;
+  const auto next = next_copies_.find(hash_in_tail(tail, row));
+  if (next != next_copies_.end() && arrival_in(order) < next->second) next->second = arrival_in(order);
+}
+
+std::uint64_t PartitionTails::hash_in_tail(Slot tail, std::string_view row) const {
+  return hash_join(keys_.key(tail).hash, hash_bytes(row));
 }
 
 void PartitionTails::add(Slot tail, Slot partition, const RowBatch& batch, std::size_t row, const SortedPartitions::Head& head) {
@@ -101,15 +108,27 @@ void PartitionTails::add(Slot tail, Slot partition, const RowBatch& batch, std::
 
 bool PartitionTails::retract(Slot tail, Slot partition) {
   const SortedPartitions::Entry sought = sorted_.sought(partition);
-  std::string prefix;
-  write_row_prefix(sought.value, prefix);
+  const auto next = next_copies_.extract(hash_in_tail(tail, sought.value));
+  return (next && retract_from(tail, sought, next.mapped())) || retract_from(tail, sought, {});  // hashes may collide
+}
+
+bool PartitionTails::retract_from(Slot tail, const SortedPartitions::Entry& sought, std::string_view arrival) {
+  constexpr std::size_t kMostNextCopies = 16'384;  // about 1 MiB
+  std::string first;
+  write_row_prefix(sought.value, first);
+  const std::size_t prefix_bytes = first.size();
   bool is_found = false;
-  keys_.scan({tail, prefix}, prefix.size(), [&](std::string_view position, std::string_view) {
+  keys_.scan({tail, first.append(arrival)}, prefix_bytes, [&](std::string_view position, std::string_view) {
+    if (is_found) {
+      if (next_copies_.size() >= kMostNextCopies) next_copies_.clear();
+      next_copies_[hash_in_tail(tail, sought.value)] = arrival_in(position);
+      return false;
+    }
     const std::string ordered = (kTailByOrder + std::string(sought.order)).append(arrival_in(position));
     const std::string_view value = keys_.find_row({tail, ordered});
     is_found = !value.empty() && value.substr(sizeof(SortedPartitions::Head)) == sought.value;
     if (is_found) write(tail, std::string_view(ordered).substr(1), sought.value, {});
-    return !is_found;
+    return true;
   });
   return is_found;
 }

@@ -12,6 +12,7 @@
 
 #include <cstddef>
 #include <string>
+#include <unordered_map>
 #include <vector>
 
 #include <weir/rows/large_keys.hpp>
@@ -60,12 +61,17 @@ class PartitionTails {
   void trim(Slot partition);
   /// `order` is a row's sort key and arrival. An empty `value` erases the row.
   void write(Slot tail, std::string_view order, std::string_view row, std::string_view value);
+  /// As retract(), for the copies of the row from this arrival on.
+  bool retract_from(Slot tail, const SortedPartitions::Entry& sought, std::string_view arrival);
+  std::uint64_t hash_in_tail(Slot tail, std::string_view row) const;
 
   SortedPartitions& sorted_;
   std::size_t ranks_;
   bool has_ttl_;
   LargeKeys keys_;
   std::vector<Slot> overfull_;  // partitions, possibly repeated
+  /// By hash_in_tail(), the arrival of a retracted row's next copy. A search begins there, after the tombstones of the earlier copies.
+  std::unordered_map<std::uint64_t, std::string> next_copies_;
 
   // Scratch space.
   std::string position_;
