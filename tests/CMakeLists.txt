@@ -17,6 +17,9 @@ list(FILTER support_sources EXCLUDE REGEX "/support/sanitizers/")  # see deploy/
 list(FILTER support_sources EXCLUDE REGEX "/support/nexmark/")
 if(WEIR_BUILD_TESTS)
   find_package(doctest REQUIRED)
+  if(WEIR_QUICK)  # assertions compile faster without a try block each; an exception in one then fails the whole test case
+    target_compile_definitions(doctest::doctest INTERFACE DOCTEST_CONFIG_SUPER_FAST_ASSERTS)
+  endif()
   add_library(weir_test_support STATIC ${support_sources})
   target_link_libraries(weir_test_support PUBLIC weir_nexmark Weir::weir Weir::consensus Weir::cli Httplib::httplib
     nlohmann_json::nlohmann_json doctest::doctest)
