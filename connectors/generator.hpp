@@ -41,6 +41,8 @@ struct Generate {
   double records_per_second = 0;           // of all splits; 0: as fast as it can
   std::optional<ProcessingTime> first_due = {};  // empty: whenever a split is opened its schedule begins anew
   std::uint32_t splits = 1;
+  /// With a rate, the shortest wait of a split that has caught up. A longer one gives larger batches, which take less processor time.
+  Duration poll_interval = Duration(1);
 
   std::unique_ptr<Source<T>> make() const;
 };
@@ -112,7 +114,7 @@ class GeneratorReader final : public SplitReader<T> {
     if (options_.count && made_ >= records_of_split()) return ReadResult::end();
     if (!schedule_.paced() || static_cast<std::size_t>(batch.records.size()) == max_records)
       return ReadResult::more();
-    return ReadResult::wait_for(schedule_.wait_for(made_ - first_, context_.now()));
+    return ReadResult::wait_for(std::max(options_.poll_interval, schedule_.wait_for(made_ - first_, context_.now())));
   }
 
   SplitPosition position() const override { return {made_, number()}; }

@@ -8,6 +8,8 @@
 
 #include <weir/weir.hpp>
 
+#include "poll_interval.hpp"
+
 struct CountRow {
   std::int64_t key = 0;
   std::int64_t count = 0;
@@ -41,6 +43,7 @@ WEIR_JOB(slow_count) {
   numbers.count = count;
   numbers.records_per_second = rate;
   numbers.splits = 4;
+  numbers.poll_interval = weir::testing::poll_interval();
   auto read = pipeline.source("numbers", numbers);
   if (const auto table = options.get("table", {.help = "a file whose row 0 has what all numbers become", .fallback = ""}); !table.empty()) {
     read = read.lookup(

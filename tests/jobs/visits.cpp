@@ -1,6 +1,8 @@
 // Counts visits by key, 1, 2, 3 …, one row each: the code that visits_next.cpp takes the place of while it runs.
 #include <weir/weir.hpp>
 
+#include "poll_interval.hpp"
+
 namespace {
 
 struct CountRow {
@@ -30,8 +32,10 @@ struct Counting {
 }  // namespace
 
 WEIR_JOB(visits) {
-  weir::Generate<std::int64_t> numbers{
-      .record = [](std::int64_t n) { return n; }, .count = options.number("count"), .records_per_second = 20'000};
+  weir::Generate<std::int64_t> numbers{.record = [](std::int64_t n) { return n; },
+                                       .count = options.number("count"),
+                                       .records_per_second = 20'000,
+                                       .poll_interval = weir::testing::poll_interval()};
   const auto rows = pipeline.source("numbers", numbers).key_by([](std::int64_t n) { return n % 100; }).process("visits", Counting{});
   rows.key_by(&CountRow::key).count("rows").sink("nowhere", weir::Blackhole{});
   rows.global().sink("file", weir::CsvFile{.path = options.get("output")});

@@ -2,6 +2,8 @@
 // With --wrong it reads the state as something that it cannot be.
 #include <weir/weir.hpp>
 
+#include "poll_interval.hpp"
+
 namespace {
 
 struct CountRow {
@@ -44,8 +46,10 @@ struct WrongCounting {
 }  // namespace
 
 WEIR_JOB(visits_next) {
-  weir::Generate<std::int64_t> numbers{
-      .record = [](std::int64_t n) { return n; }, .count = options.number("count"), .records_per_second = 20'000};
+  weir::Generate<std::int64_t> numbers{.record = [](std::int64_t n) { return n; },
+                                       .count = options.number("count"),
+                                       .records_per_second = 20'000,
+                                       .poll_interval = weir::testing::poll_interval()};
   const auto by_key = pipeline.source("numbers", numbers).key_by([](std::int64_t n) { return n % 100; });
   const auto write = [&](const weir::Stream<CountRow>& rows) {
     const auto one_row = [](const CountRow& row) { return row.key * 1'000'000'000 + row.count; };

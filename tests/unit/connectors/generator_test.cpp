@@ -64,6 +64,15 @@ TEST_CASE("records come at the rate asked for and carry the moment they were due
         rows<std::int64_t>({{2, 1500}, {3, 1750}, {4, 2000}, {5, 2250}}));
 }
 
+TEST_CASE("a poll interval groups records into batches and keeps their times") {
+  TaskHarness task(factory({.record = kNumber, .records_per_second = 100, .poll_interval = Duration(20)}), {.now_ms = 1000});
+  task.run();
+  task.advance(Duration(19));
+  CHECK(task.take<std::int64_t>() == rows<std::int64_t>({{0, 1000}}));
+  task.advance(Duration(1));
+  CHECK(task.take<std::int64_t>() == rows<std::int64_t>({{1, 1010}, {2, 1020}}));
+}
+
 TEST_CASE("a world that does not wait: what was due while the job was down comes at once, with the times it always had") {
   const Generate<std::int64_t> source{.record = kNumber, .count = 8, .records_per_second = 4, .first_due = ProcessingTime{1000}, .splits = 2};
   TaskHarness task(factory(source), {.now_ms = 1600});
