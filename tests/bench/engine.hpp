@@ -50,7 +50,9 @@ Outcome run_engine(F fold, Build&& build, unsigned threads = 1) {
   auto total = std::make_shared<std::atomic<std::uint64_t>>(0);
   weir::Pipeline pipeline("bench");
   build(pipeline, FoldInto<F>{fold, total});
-  auto job = run_to_end(pipeline, {.threads = threads});
+  weir::EmbeddedJobOptions options;
+  options.threads = threads;
+  auto job = run_to_end(pipeline, std::move(options));
   return {total->load(), std::move(job)};
 }
 

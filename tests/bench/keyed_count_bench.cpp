@@ -29,8 +29,8 @@ std::shared_ptr<Map> reserved(std::uint64_t keys) {
   return counts;
 }
 
-template <class T, class Member>
-Contender engine(weir::Collection<T> source, Member key, unsigned threads = 1) {
+template <class Source, class Member>
+Contender engine(const Source& source, Member key, unsigned threads = 1) {
   return {"engine", [source, key, threads] {
             const auto build = [&](weir::Pipeline& pipeline, auto sink) {
               pipeline.source("records", source).key_by(key).count("counts").sink("out", sink);
@@ -60,9 +60,14 @@ Comparison by_text(std::size_t count, std::uint64_t keys) {
           .target = 0.4};
 }
 
-/// The same job at parallelism 1, with two worker threads and with one.
+/// A job at parallelism 1 whose source generates its records, with two worker threads and with one.
 Comparison with_second_core(std::size_t count, std::uint64_t keys) {
-  const auto source = weir::collection(flat_bids(count, keys));
+  const auto bid = [keys](std::int64_t number) {
+    FlatBid made{};
+    made.auction = static_cast<std::int64_t>(weir::hash_integer(static_cast<std::uint64_t>(number)) % keys);
+    return made;
+  };
+  const weir::Generate<FlatBid> source{.record = bid, .count = static_cast<std::int64_t>(count)};
   return {.records = count,
           .engine = engine(source, &FlatBid::auction, 2),
           .loops = {{"one_thread", engine(source, &FlatBid::auction).run}},
