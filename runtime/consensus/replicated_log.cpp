@@ -108,7 +108,7 @@ void ReplicatedLog::loop() {
   }
 }
 
-void ReplicatedLog::end(std::string why) {
+void ReplicatedLog::end(const std::string& why) {
   Work left;
   {
     const std::lock_guard lock(mutex_);

@@ -98,7 +98,7 @@ class ReplicatedLog {
   void stop();
 
  private:
-  enum class State { Idle, Running, Stopping, Stopped };
+  enum class State : std::uint8_t { Idle, Running, Stopping, Stopped };
   struct Work {
     std::vector<Bytes> messages;
     std::vector<Proposal> proposals;
@@ -116,7 +116,7 @@ class ReplicatedLog {
   void run(std::promise<Result<void>> started);
   void publish();
   void loop();
-  void end(std::string why);
+  void end(const std::string& why);
   static std::uint64_t now_ms();
 
   const LogOptions options_;

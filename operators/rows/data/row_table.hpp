@@ -37,7 +37,7 @@ template <class Value>
 Value stored_as(std::string_view bytes, const char* if_corrupt) {
   if (bytes.size() != sizeof(Value)) throw Failure(if_corrupt);
   Value value{};
-  std::memcpy(&value, bytes.data(), sizeof value);
+  std::memcpy(&value, bytes.data(), bytes.size());
   return value;
 }
 

@@ -2,6 +2,8 @@
 
 #include <limits>
 
+#include <weir/weir.hpp>
+
 #include "support/task_harness.hpp"
 
 using namespace weir;
