@@ -1,11 +1,21 @@
 #include <weir/operators/thread_pool.hpp>
 
+#include <string>
+#include <system_error>
 #include <utility>
+
+#include <weir/base/result.hpp>
 
 namespace weir {
 
-ThreadPool::ThreadPool(std::size_t threads) {
-  for (std::size_t i = 0; i < threads; ++i) threads_.emplace_back([this] { work(); });
+// The constructor delegates, so that the destructor joins the running threads if another one cannot start.
+ThreadPool::ThreadPool(std::size_t threads) : ThreadPool() {
+  try {
+    for (std::size_t i = 0; i < threads; ++i) threads_.emplace_back([this] { work(); });
+  } catch (const std::system_error& error) {
+    throw Failure("cannot start the threads for blocking calls; use fewer, or raise --worker-memory, which includes their stacks: " +
+                  std::to_string(threads_.size()) + " of " + std::to_string(threads) + " started: " + error.what());
+  }
 }
 
 ThreadPool::~ThreadPool() {

@@ -26,6 +26,7 @@ class ThreadPool {
   void run(Job job);
 
  private:
+  ThreadPool() = default;
   void work();
 
   std::mutex mutex_;

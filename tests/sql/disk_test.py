@@ -17,7 +17,7 @@ import written_rows
 from effort import effort, long_only
 from harness import WeirTest, is_sanitized, printed_by, worker_memory
 from mounts import enter_mount_namespace
-from nodes import ClusterTest
+from nodes import ClusterTest, free_addresses
 from run import ON_DISK
 from shop import FILTERED, STATE, TOTALS, ShopTest
 
@@ -183,6 +183,14 @@ class ManyKeys(WeirTest):
         done = self.completed("sql", "counts.sql", "--parallelism", "1", *on_disk)
         self.assertEqual([row for _, row in +written_rows.rows_in(self.folder / "counts")], ['{"n":3000000}'])
         self.assertIn("a key's state is always loaded as a whole", done.stderr)
+
+
+class Options(WeirTest):
+    def test_the_dashboards_threads_do_not_count_against_the_memory_limit(self):
+        self.assertIn("+I[1]", self.weir("sql", "--dashboard", *free_addresses(1), *worker_memory("128MiB"), stdin="SELECT 1"))
+
+    def test_flinks_setting_of_the_backend_names_the_option(self):
+        self.assertIn("pass --state disk", self.weir("sql", stdin="SET 'state.backend.type' = 'rocksdb'; SELECT 1"))
 
 
 class SmallDisk(ShopTest):

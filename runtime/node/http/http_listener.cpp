@@ -7,6 +7,7 @@
 #include <deque>
 #include <list>
 #include <mutex>
+#include <numeric>
 #include <optional>
 #include <set>
 #include <thread>
@@ -19,6 +20,7 @@
 
 #include <weir/actors/tcp_socket.hpp>
 #include <weir/base/parse_whole.hpp>
+#include <weir/base/process_memory.hpp>
 #include <weir/base/socket_address.hpp>
 
 namespace weir {
@@ -70,6 +72,7 @@ class HttpListener::Threads {
         listening_(std::move(listening)),
         wake_(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)),
         pools_(options_.pools.size()) {
+    make_room_for_stacks(std::reduce(options_.pools.begin(), options_.pools.end()) + 1);
     for (std::size_t i = 0; i < pools_.size(); ++i) {
       for (std::size_t k = 0; k < options_.pools[i]; ++k) servers_.emplace_back([this, &pool = pools_[i]] { serve(pool); });
     }

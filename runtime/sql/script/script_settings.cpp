@@ -146,6 +146,8 @@ Notice ignored_setting(const syntax::Name& key) {
   const auto covers = [&](std::string_view listed) {
     return listed.ends_with('*') ? key.text.starts_with(listed.substr(0, listed.size() - 1)) : key.text == listed;
   };
+  if (key.text == "state.backend" || key.text == "state.backend.type")
+    return {key.location, "'" + key.text + "' is ignored; to keep state on disk, as RocksDB does, pass --state disk"};
   if (std::ranges::any_of(known, covers)) return {key.location, "'" + key.text + "' only tunes Flink, and is ignored"};
   std::erase_if(known, [](const std::string& listed) { return listed.ends_with('*'); });
   for (const Setting& setting : kSettings) known.emplace_back(setting.key);
