@@ -41,7 +41,7 @@ struct Generate {
   double records_per_second = 0;           // of all splits; 0: as fast as it can
   std::optional<ProcessingTime> first_due = {};  // empty: whenever a split is opened its schedule begins anew
   std::uint32_t splits = 1;
-  /// With a rate, the shortest wait of a split that has caught up. A longer one gives larger batches, which take less processor time.
+  /// With a rate, due records are emitted at multiples of this. A longer one gives larger batches, which take less processor time.
   Duration poll_interval = Duration(1);
 
   std::unique_ptr<Source<T>> make() const;
@@ -104,7 +104,7 @@ class GeneratorReader final : public SplitReader<T> {
     max_records = batch_room<T>(max_records);
     std::int64_t until = made_ + static_cast<std::int64_t>(max_records);
     if (options_.count) until = std::min(until, records_of_split());
-    if (schedule_.paced()) until = std::min(until, first_ + schedule_.due_by(context_.now()));
+    if (schedule_.paced()) until = std::min(until, first_ + schedule_.due_by(last_poll()));
     batch.reserve(static_cast<std::size_t>(std::max(until - made_, std::int64_t{0})));
     for (std::vector<T>& records = batch.records.own(); made_ < until; ++made_) {
       const std::chrono::nanoseconds due = schedule_.paced() ? schedule_.due(made_ - first_) : std::chrono::nanoseconds();
@@ -114,7 +114,8 @@ class GeneratorReader final : public SplitReader<T> {
     if (options_.count && made_ >= records_of_split()) return ReadResult::end();
     if (!schedule_.paced() || static_cast<std::size_t>(batch.records.size()) == max_records)
       return ReadResult::more();
-    return ReadResult::wait_for(std::max(options_.poll_interval, schedule_.wait_for(made_ - first_, context_.now())));
+    const Duration to_next_poll = options_.poll_interval - (context_.now() - last_poll());
+    return ReadResult::wait_for(std::max(to_next_poll, schedule_.wait_for(made_ - first_, context_.now())));
   }
 
   SplitPosition position() const override { return {made_, number()}; }
@@ -131,6 +132,7 @@ class GeneratorReader final : public SplitReader<T> {
     operator T() const { return options.record ? options.record(number) : options.scheduled_record(number, due); }
   };
 
+  ProcessingTime last_poll() const { return {context_.now().ms / options_.poll_interval.count() * options_.poll_interval.count()}; }
   std::int64_t number() const { return split_ + made_ * options_.splits; }
   std::int64_t records_of_split() const {
     return (*options_.count - split_ + options_.splits - 1) / options_.splits;
@@ -152,6 +154,7 @@ class GeneratorSource final : public Source<T> {
       throw Failure("a generator needs either a record function or a scheduled_record function");
     }
     if (options_.splits == 0) throw Failure("a generator needs at least 1 split");
+    if (options_.poll_interval < Duration(1)) throw Failure("a generator's poll_interval must be at least 1 ms");
     if (!(options_.records_per_second >= 0) || !std::isfinite(options_.records_per_second))
       throw Failure("a generator's records_per_second must be a finite number and cannot be negative; 0 means no limit");
   }
