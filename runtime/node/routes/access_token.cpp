@@ -72,6 +72,10 @@ std::string AccessToken::current() const {
 
 bool AccessToken::accepts(std::string_view authorization) const { return empty() || has_token(authorization, current()); }
 
+std::optional<Principal> AccessToken::authenticate(std::string_view authorization) const {
+  return accepts(authorization) ? std::optional(Principal::administrator()) : std::nullopt;
+}
+
 void AccessToken::log_refusal(int client_socket, const std::string& what) const {
   if (empty()) return;
   const std::string host = peer_host(client_socket);

@@ -8,10 +8,12 @@
 #include <filesystem>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 
 #include <weir/base/result.hpp>
+#include <weir/node/principal.hpp>
 
 namespace weir {
 
@@ -29,6 +31,8 @@ class AccessToken {
   std::string current() const;
   /// Whether an Authorization header has the current token.
   bool accepts(std::string_view authorization) const;
+  /// Returns the client that an Authorization header identifies, or nothing if its token is not valid.
+  std::optional<Principal> authenticate(std::string_view authorization) const;
   /// `what` names the attempt, such as "an HTTP request without a token".
   void log_refusal(int client_socket, const std::string& what) const;
 

@@ -29,6 +29,7 @@ struct HttpRequest {
 struct HttpCall : HttpRequest {
   std::uint64_t id = 0;   // the job id or node id in the path
   std::string json = {};  // the whole body, where the route takes a record
+  Principal principal = {};
 };
 
 struct HttpAnswer {
