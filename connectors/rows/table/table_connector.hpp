@@ -79,7 +79,8 @@ struct SourceProperties {
   bool columnar = false;  // a second scan is cheap, since it reads only its own columns, and gets the same rows
   /// Tables of one connector with the same value are read by one source, TableConnector::shared_source(). It contains no secret.
   std::string shared_source = {};
-  bool transactional = false;  // its source implements SourceTransactions
+  bool transactional = false;      // its source implements SourceTransactions
+  bool has_vector_search = false;  // see LookupPlan::top_k
 };
 
 /// Every reader of the rows drops those in which this column has none of these values.
@@ -133,6 +134,9 @@ struct WritePlan {
 struct LookupPlan {
   ColumnList key;                  // columns of the table
   std::vector<FieldPath> columns;  // as in a ReadPlan
+  /// If it is not 0, the key is one ARRAY<FLOAT>, and finds this number of the most similar rows, the best first. The index after the
+  /// table's last column then denotes their similarity, a DOUBLE.
+  std::uint32_t top_k = 0;
 };
 
 /// Finds the rows of a server's table that have certain keys. Lives in a task's thread, and never blocks it.
