@@ -252,6 +252,18 @@ Vector sorted(const Operands& in) {
   });
 }
 
+Expression bind_sorted_values(Call& call) {
+  const DataType pair = take_array(call, 1, 1).type(0).element();
+  if (pair.id != TypeId::Row || pair.fields.size() != 2 || pair == pair.or_null())
+    call.refuse(0, "an array of ROW(key, value) that are NOT NULL");
+  return call.returns(DataType::array(pair.fields.back().type));
+}
+
+Vector sorted_values(const Operands& in) {
+  const ListPicker picker(in, 1);
+  return picker.lists_of(picker.pool().child(1), [&](RowNumbers& list, std::size_t) { sort_by_value(list, picker.pool().child(0)); });
+}
+
 Expression bind_join_texts(Call& call) {
   if (!call.takes({Array, VarChar, VarChar}, 1).type(0).element().is_text()) call.refuse(0, "an array of strings");
   return call.returns(VarChar);
@@ -341,6 +353,7 @@ constexpr std::array kFunctions{
     Function{"ARRAY_REVERSE", &bind_same_array, &by_batch<&reversed>},
     Function{"ARRAY_SLICE", &bind_slice, &by_batch<&sliced>},
     Function{"ARRAY_SORT", &bind_sort, &by_batch<&sorted>},
+    Function{"ARRAY_SORTED_VALUES", &bind_sorted_values, &by_batch<&sorted_values>},
     Function{"ARRAY_JOIN", &bind_join_texts, &by_batch<&joined_texts>},
     Function{"MAP_KEYS", &bind_map_part, &by_batch<&map_part>},
     Function{"MAP_VALUES", &bind_map_part, &by_batch<&map_part>},

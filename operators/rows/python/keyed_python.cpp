@@ -1,11 +1,10 @@
-// A call carries due timers, the rows of a batch, or both. Python receives the state of their keys, and returns the new state.
+// A call carries due timers, the rows of a batch, or both, with the state of those keys that Python has not cached (cached_state.hpp).
 //
-//   question := by the clock (0 or 1), until, watermark, clock, keys, the key's columns, value*, timers, rows, [the arguments' columns]
-//   answer   := done, value*, results, the added columns, changes, change[]
+//   question := by the clock (0 or 1), until, watermark, clock, loaded keys, timers, rows, [the arguments' columns]
+//   answer   := done, results, the added columns, changes, change[]
 //   timers, rows, results, changes := size, key[], time[]
-//   value    := for each key a byte that says whether it has one, and a column
 //
-// A key is given by its 4-byte index in the call. Python fires the timers, including those set meanwhile for `until` or earlier, each
+// A key is its 4-byte number in the cache. Python fires the timers, including those set meanwhile for `until` or earlier, each
 // before the first row with a later time. It may stop early: then only `done` rows are done, and the other timers are among the changes. A
 // change is a byte: bit 0 sets the timer, else it is cancelled; bit 1 selects a processing-time timer.
 #include <weir/rows/python_function.hpp>
@@ -13,9 +12,10 @@
 #include <algorithm>
 #include <deque>
 #include <limits>
-#include <unordered_map>
+#include <memory>
 #include <utility>
 
+#include <weir/rows/cached_state.hpp>
 #include <weir/rows/key_timers.hpp>
 
 namespace weir::rows {
@@ -23,24 +23,21 @@ namespace {
 
 class KeyedPython final : public ContextOperator {
  public:
-  KeyedPython(FunctionLayout layout, const PythonCode& code, Fields values, TimerFiring firing)
+  KeyedPython(FunctionLayout layout, const PythonCode& code, PythonState state, TimerFiring firing)
       : layout_(std::move(layout)),
-        values_(std::move(values)),
+        spec_(std::move(state)),
         firing_(firing),
         key_fields_(output_fields(0, layout_.partitioning.key.key.size())),
         time_fields_(output_fields(key_fields_.size(), layout_.kept.size())),
         arguments_(layout_.argument_fields()),
         added_(layout_.added_fields()),
-        channel_(code, "process", {arguments_, added_, key_fields_, time_fields_, values_}) {}
+        channel_(code, "process", {arguments_, added_, key_fields_, time_fields_, spec_.values}) {}
 
   bool opens_ahead() const override { return true; }
   void open(OperatorContext& context) override {
     ContextOperator::open(context);
-    Partitioning names = layout_.partitioning;
-    for (const Field& value : values_) {
-      names.stored_values = to_text(value.type);
-      tables_.push_back(&RowTable::declare(context.state(), names.table_name("value " + value.name), {.on_disk = RowTable::OnDisk()}));
-    }
+    const Partitioning& names = layout_.partitioning;
+    state_ = std::make_unique<CachedState>(context, channel_, names, key_fields_, spec_);
     event_timers_.open(context.state(), names.key_table_name("timers"));
     clock_timers_.open(context.state(), names.key_table_name("clock timers"));
     await_clock();
@@ -58,10 +55,17 @@ class KeyedPython final : public ContextOperator {
     watermark_ = time;
     return fire(event_timers_, time.ms);
   }
-  Progress on_processing_time(ProcessingTime time) override { return fire(clock_timers_, time.ms); }
+  Progress on_processing_time(ProcessingTime time) override {
+    state_->expire(time);
+    return fire(clock_timers_, time.ms);
+  }
 
-  void before_snapshot(CheckpointId) override { channel_.notify("checkpoint", context()); }
+  void before_snapshot(CheckpointId) override {
+    if (context().checkpointed()) state_->write_back();
+    channel_.notify("checkpoint", context());
+  }
   Progress finish() override {
+    state_->write_back();
     channel_.notify("finish", context());
     return Progress::Done;
   }
@@ -71,33 +75,19 @@ class KeyedPython final : public ContextOperator {
   static constexpr std::uint8_t kOfClock = 2;
   static constexpr std::int64_t kNever = std::numeric_limits<std::int64_t>::min();
 
-  /// The keys and times of rows or of timers.
-  struct KeysAndTimes {
-    RowNumbers keys;
-    std::vector<std::int64_t> times;
-
-    void write(MessageWriter& question) const {
-      question.add_number(static_cast<std::int64_t>(keys.size())).add_entries<std::uint32_t>(keys).add_entries<std::int64_t>(times);
-    }
-  };
-
   /// Borrows the bytes of the rows' keys.
   struct Call {
     std::deque<KeyTimers::Due> due;
-    std::unordered_map<std::string_view, std::uint32_t> numbers;
-    std::vector<RowKey> keys;  // without duplicates
-    Vectors key_columns;
-    KeysAndTimes timers;
-    KeysAndTimes rows;
+    std::vector<RowKey> keys;         // of the due timers, and then of the rows
+    std::vector<std::int64_t> times;  // likewise
     bool by_clock = false;
     std::int64_t until = kNever;
 
-    void add(KeysAndTimes& moments, const RowKey& key, std::int64_t time) {
-      const auto [found, is_new] = numbers.try_emplace(key.bytes, static_cast<std::uint32_t>(keys.size()));
-      if (is_new) keys.push_back(key);
-      moments.keys.push_back(found->second);
-      moments.times.push_back(time);
+    void add(const RowKey& key, std::int64_t time) {
+      keys.push_back(key);
+      times.push_back(time);
     }
+    std::size_t rows() const { return keys.size() - due.size(); }
   };
 
   Fields output_fields(std::size_t first, std::size_t end) const {
@@ -116,7 +106,7 @@ class KeyedPython final : public ContextOperator {
       auto timer = timers.take_due(until);
       if (!timer) break;
       const KeyTimers::Due& due = call.due.emplace_back(std::move(*timer));
-      call.add(call.timers, key_in(due.partitioning_hash, due.key), due.time);
+      call.add(key_in(due.partitioning_hash, due.key), due.time);
     }
     call.until = std::min(until, timers.earliest().value_or(until));
   }
@@ -134,7 +124,7 @@ class KeyedPython final : public ContextOperator {
     const RowBatchPtr part = size < in.size() ? in.slice(0, size) : nullptr;
     const RowBatch& taken = part ? *part : in;
     row_keys_.assign(taken, layout_.partitioning.key);
-    for (std::size_t row = 0; row < size; ++row) call.add(call.rows, row_keys_.all()[row], times.empty() ? 0 : times[row]);
+    for (std::size_t row = 0; row < size; ++row) call.add(row_keys_.all()[row], times.empty() ? 0 : times[row]);
     MessageWriter question = question_of(call);
     write_columns(question, taken.columns_at(layout_.arguments), arguments_);
     return ask(question, call);
@@ -153,52 +143,22 @@ class KeyedPython final : public ContextOperator {
   /// After the end, no event-time timer is set, since one that reschedules itself would keep the job from ending.
   bool has_ended() const { return watermark_ == EventTime::max(); }
 
-  MessageWriter question_of(Call& call) const {
-    std::vector<Vector> key_columns = vectors_for(key_fields_);
-    for (RowKey key : call.keys) unpack_row(key.bytes, key_columns);
-    call.key_columns = share(std::move(key_columns));
+  MessageWriter question_of(const Call& call) {
     MessageWriter question;
     question.add_number(call.by_clock ? 1 : 0).add_number(call.until).add_number(watermark_.ms).add_number(context().now().ms);
-    write_columns(question.add_number(static_cast<std::int64_t>(call.keys.size())), call.key_columns, key_fields_);
-    for (std::size_t i = 0; i < values_.size(); ++i) write_value(question, *tables_[i], values_[i].type, call);
-    call.timers.write(question);
-    call.rows.write(question);
+    const RowNumbers numbers = state_->begin_call(call.keys, question);
+    const auto write = [&](std::size_t first, std::size_t count) {
+      question.add_number(static_cast<std::int64_t>(count));
+      question.add_entries(std::span(numbers).subspan(first, count)).add_entries(std::span(call.times).subspan(first, count));
+    };
+    write(0, call.due.size());
+    write(call.due.size(), call.rows());
     return question;
   }
 
-  static void write_value(MessageWriter& question, const RowTable& table, const DataType& type, const Call& call) {
-    table.prefetch(call.keys);
-    std::string present;
-    Vector column(type);
-    for (const RowKey& key : call.keys) {
-      const Slot slot = table.find(key);
-      present.push_back(slot == kNoSlot ? '\0' : '\1');
-      std::string_view bytes = slot == kNoSlot ? std::string_view() : table.value(slot);
-      if (slot == kNoSlot) column.push_null();
-      else unpack_value(bytes, column);
-    }
-    write_column(question.add(present), column, type);
-  }
-
-  /// An unchanged entry is not written, so it stays out of the next checkpoint.
-  static void store_value(MessageReader& answer, RowTable& table, const DataType& type, const Call& call) {
-    const std::string_view present = answer.take_exactly(call.keys.size());
-    const Vector column = read_column(answer, type, call.keys.size());
-    std::string bytes;
-    for (std::size_t i = 0; i < call.keys.size(); ++i) {
-      if (present[i] == 0) {
-        if (const Slot slot = table.find(call.keys[i]); slot != kNoSlot) table.erase(slot);
-        continue;
-      }
-      bytes.clear();
-      pack_value(column, i, bytes);
-      if (const Slot slot = table.find_or_add(call.keys[i]).first; table.value(slot) != bytes) table.assign(slot, bytes);
-    }
-  }
-
-  static std::span<const std::uint32_t> take_keys(MessageReader& answer, const Call& call) {
+  std::span<const std::uint32_t> take_keys(MessageReader& answer) const {
     const auto keys = answer.take_entries<std::uint32_t>(answer.take_count());
-    if (std::ranges::any_of(keys, [&](std::uint32_t key) { return key >= call.keys.size(); })) fail_python_message();
+    if (std::ranges::any_of(keys, [&](std::uint32_t key) { return key >= state_->size(); })) fail_python_message();
     return keys;
   }
 
@@ -206,26 +166,27 @@ class KeyedPython final : public ContextOperator {
   std::size_t ask(const MessageWriter& question, const Call& call) {
     MessageReader answer = channel_.ask(question, context());
     const std::size_t done = answer.take_count();
-    if (done > call.rows.keys.size()) fail_python_message();
-    for (std::size_t i = 0; i < values_.size(); ++i) store_value(answer, *tables_[i], values_[i].type, call);
-    RowBatchPtr results = take_results(answer, call);
-    const auto keys = take_keys(answer, call);
+    if (done > call.rows()) fail_python_message();
+    state_->read_values(answer);
+    RowBatchPtr results = take_results(answer);
+    const auto keys = take_keys(answer);
     const auto times = answer.take_entries<std::int64_t>(keys.size());
     const auto changes = answer.take_entries<std::uint8_t>(keys.size());
     for (std::size_t i = 0; i < keys.size(); ++i) {
       KeyTimers& timers = (changes[i] & kOfClock) != 0 ? clock_timers_ : event_timers_;
-      if ((changes[i] & kSets) == 0) timers.cancel(call.keys[keys[i]], times[i]);
-      else if (!has_ended() || &timers == &clock_timers_) timers.set(call.keys[keys[i]], times[i]);
+      if ((changes[i] & kSets) == 0) timers.cancel(state_->key(keys[i]), times[i]);
+      else if (!has_ended() || &timers == &clock_timers_) timers.set(state_->key(keys[i]), times[i]);
     }
+    state_->end_call();
     await_clock();
     context().emit(0, std::move(results));
     return done;
   }
 
-  RowBatchPtr take_results(MessageReader& answer, const Call& call) const {
-    const auto keys = take_keys(answer, call);
+  RowBatchPtr take_results(MessageReader& answer) const {
+    const auto keys = take_keys(answer);
     const auto times = answer.take_entries<std::int64_t>(keys.size());
-    Vectors columns = gather(call.key_columns, keys);
+    Vectors columns = state_->key_columns(keys);
     for (const Field& field : time_fields_) {
       Vector column(field.type, keys.size());
       std::ranges::copy(times, column.edit<std::int64_t>().begin());
@@ -236,14 +197,14 @@ class KeyedPython final : public ContextOperator {
   }
 
   FunctionLayout layout_;
-  Fields values_;
+  PythonState spec_;
   TimerFiring firing_;
   Fields key_fields_;
   Fields time_fields_;  // one, or none without event time
   Fields arguments_;
   Fields added_;
   PythonChannel channel_;
-  std::vector<RowTable*> tables_;  // of the values
+  std::unique_ptr<CachedState> state_;
   KeyTimers event_timers_;
   KeyTimers clock_timers_;
   EventTime watermark_ = EventTime::min();
@@ -252,9 +213,9 @@ class KeyedPython final : public ContextOperator {
 
 }  // namespace
 
-OperatorFactory keyed_python(FunctionLayout layout, PythonCode code, Fields values, TimerFiring firing) {
-  return [layout = std::move(layout), code = std::move(code), values = std::move(values), firing] {
-    return std::make_unique<KeyedPython>(layout, code, values, firing);
+OperatorFactory keyed_python(FunctionLayout layout, PythonCode code, PythonState state, TimerFiring firing) {
+  return [layout = std::move(layout), code = std::move(code), state = std::move(state), firing] {
+    return std::make_unique<KeyedPython>(layout, code, state, firing);
   };
 }
 

@@ -1,7 +1,7 @@
 // The base of operators with a high fixed cost per call, such as a round trip to another process. While batches arrive full, it combines
 // several before processing them, and the faster its calls are, the more it combines. A small batch indicates a thin stream or slow work,
 // and is processed at once unless the fixed cost is high. No row is held across a watermark, idleness or a barrier, so the buffer is not
-// state. Not thread-safe.
+// state. If a later operator generates watermarks per split, rows of different splits are not combined. Not thread-safe.
 #pragma once
 
 #include <algorithm>
@@ -19,16 +19,27 @@ class GatheringOperator : public ContextOperator {
   void process(BatchPtr batch, std::uint32_t) final {
     const bool is_full = batch->size() >= kFullRows;
     if (held_ && held_->origin.watermark != batch->origin.watermark) release();  // it applies to the whole batch
+    if (held_ && keeps_splits_apart_ && held_->origin.split != batch->origin.split) release();
+    if (!held_) deadline_ = context().now() + longest_wait_;
     if (held_) batch->type().append(*batch, *held_);
     else held_ = std::move(batch);
     const bool is_costly = cost_.least_records() >= kFewestAmortizingRows && held_->size() < cost_.least_records();
-    if ((is_full || is_costly) && held_->size() < std::min(wanted_rows_, affordable_rows_))
-      context().wake_at(context().now() + kLongestWait);
+    const std::size_t enough = std::max(amortizing_rows_, std::min(wanted_rows_, affordable_rows_));
+    if ((is_full || is_costly) && held_->size() < enough) context().wake_at(deadline_);
     else release();
   }
 
   Progress on_watermark(EventTime) final { return release(); }
-  Progress on_processing_time(ProcessingTime) final { return release(); }
+  Progress on_processing_time(ProcessingTime now) final {
+    if (!held_ || now >= deadline_) return release();
+    context().wake_at(deadline_);  // this wake-up was requested for earlier rows
+    return Progress::Done;
+  }
+  void on_split(const SplitEvent& event) final {
+    keeps_splits_apart_ = context().split_time({}).has_value();
+    if (keeps_splits_apart_) release();
+    ContextOperator::on_split(event);
+  }
   void on_idle() final { release(); }
   void before_snapshot(CheckpointId) override { release(); }
   Progress finish() override { return release(); }
@@ -45,6 +56,9 @@ class GatheringOperator : public ContextOperator {
   static constexpr Duration kQuickCall{2};         // in a longer call the fixed cost is negligible
   static constexpr Duration kLongestWait{5};
   static constexpr Duration kLongestCall{300};  // for combined rows, unless the fixed cost of a call justifies more
+  static constexpr Duration kLongestCostlyCall{1000};  // if it does
+  static constexpr std::size_t kAmortization = 16;     // times CallCost::least_records(), which leaves about 5 % of fixed cost
+  static constexpr int kCallsPerWait = 8;              // rows wait for at most this fraction of a costly call
 
   Progress release() {
     if (const BatchPtr in = std::exchange(held_, nullptr)) {
@@ -60,6 +74,11 @@ class GatheringOperator : public ContextOperator {
   void adapt(std::size_t rows, Duration took) {
     cost_.observe(rows, std::chrono::nanoseconds(took).count());
     affordable_rows_ = std::max(cost_.least_records(), rows * static_cast<std::size_t>(kLongestCall / std::max(took, Duration(1))));
+    const bool is_costly = cost_.least_records() >= kFullRows;
+    const auto in_longest_call =
+        static_cast<std::size_t>(kLongestCostlyCall * static_cast<std::int64_t>(rows) / std::max(took, Duration(1)));
+    amortizing_rows_ = is_costly ? std::min({kAmortization * cost_.least_records(), in_longest_call, kMostRows}) : 0;
+    longest_wait_ = is_costly ? std::max(kLongestWait, std::min(took, kLongestCostlyCall) / kCallsPerWait) : kLongestWait;
     if (took > 4 * kQuickCall) wanted_rows_ = std::max(kFewestRows, wanted_rows_ / 2);
     else if (took <= kQuickCall && rows >= wanted_rows_) wanted_rows_ = std::min(kMostRows, wanted_rows_ * 2);
   }
@@ -68,6 +87,10 @@ class GatheringOperator : public ContextOperator {
   std::size_t wanted_rows_ = kFewestRows;
   CallCost cost_;
   std::size_t affordable_rows_ = kMostRows;
+  std::size_t amortizing_rows_ = 0;
+  Duration longest_wait_ = kLongestWait;
+  ProcessingTime deadline_;  // of the held rows
+  bool keeps_splits_apart_ = false;
 };
 
 }  // namespace weir::rows

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include <weir/sql/partitions.hpp>
+#include <weir/sql/stored_results.hpp>
 
 namespace weir::sql {
 namespace {
@@ -128,11 +129,14 @@ ColumnList kept_by(const TableFunction& function, const Relation& input, const C
 
 RelationPtr apply_table_function(const RelationPtr& input, ColumnList keys, TableFunction function, const Location& location) {
   const bool takes_changes = function.deterministic && !function.by_key && function.gives != Gives::OwnRows;
-  if (!takes_changes) input->require_append_only(function.name, location);
+  const bool stores_results = !takes_changes && function.may_store_results && !input->properties().append_only();
+  if (!takes_changes && !stores_results) input->require_append_only(function.name, location);
   Relations inputs = std::exchange(function.tables, {});
   inputs.insert(inputs.begin(), input);
   ColumnList kept = kept_by(function, *input, keys);
-  return std::make_shared<Apply>(inputs, Apply::Spec{std::move(function), std::move(keys), std::move(kept)}, location);
+  const std::string name = function.name;
+  const RelationPtr result = std::make_shared<Apply>(inputs, Apply::Spec{std::move(function), std::move(keys), std::move(kept)}, location);
+  return stores_results ? with_stored_results(result, name) : result;
 }
 
 std::optional<std::uint32_t> event_time_column(const Relation& relation) {

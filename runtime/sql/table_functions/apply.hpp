@@ -33,6 +33,7 @@ struct TableFunction {
   Relations tables = {};
   bool tables_are_versions = false;  // the tables may be unbounded, and all tasks receive their rows in the same order
   std::function<OperatorFactory(const rows::FunctionLayout&)> make = {};
+  bool may_store_results = false;  // accepts updating input even if it is not deterministic; see stored_results.hpp
 };
 
 /// Returns the function's result: the input columns that `gives` keeps (in input order, except for OfKeys), then `adds`.

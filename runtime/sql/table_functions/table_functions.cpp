@@ -16,6 +16,8 @@ TableFunctionBinder find_table_function(const syntax::From& from, const Expressi
   std::vector<TableFunctionBinder> functions = learner_binders();
   functions.insert(functions.end(), {{"ML_PREDICT", bind_ml_predict},
                                      {"PYTHON", bind_python},
+                                     {"WITH_WATERMARK", bind_with_watermark},
+                                     {"WITH_PRIMARY_KEY", bind_with_primary_key},
                                      {"TO_CHANGELOG", bind_to_changelog},
                                      {"FROM_CHANGELOG", bind_from_changelog}});
   const auto found = std::ranges::find(functions, from.call.text, &TableFunctionBinder::name);

@@ -20,5 +20,7 @@ RelationPtr bind_ml_predict(FunctionCall& call);
 RelationPtr bind_python(FunctionCall& call);
 RelationPtr bind_to_changelog(FunctionCall& call);
 RelationPtr bind_from_changelog(FunctionCall& call);
+RelationPtr bind_with_watermark(FunctionCall& call);
+RelationPtr bind_with_primary_key(FunctionCall& call);
 
 }  // namespace weir::sql
