@@ -1,5 +1,5 @@
 // Passwords and keys of other systems must not stand in a pipeline's source, its options or its plan: all of these are shown. A Secret
-// says where one is found, on the machine and at the moment it is used: in an environment variable or in a file.
+// says where one is found, on the machine and at the moment it is used: in an environment variable, a file or a cluster's catalog.
 //
 //   .password = Secret::environment("KAFKA_PASSWORD")      .password = Secret::file("/run/secrets/kafka")
 #pragma once
@@ -18,6 +18,8 @@ class Secret {
   static Secret file(std::string path) { return Secret(Place::File, std::move(path)); }
   /// One that is at hand, since a script has it. Nothing shows a Secret, but whatever holds the script does.
   static Secret text(std::string secret) { return Secret(Place::Here, std::move(secret)); }
+  /// One that CREATE SECRET has stored in the catalog of the job's cluster.
+  static Secret stored(std::string name) { return Secret(Place::Catalog, std::move(name)); }
 
   bool empty() const { return place_ == Place::Nowhere; }
   /// Throws PermanentFailure when it is not there, saying what it is for: "the password of Kafka user 'weir'".
@@ -26,7 +28,7 @@ class Secret {
   friend bool operator==(const Secret&, const Secret&) = default;
 
  private:
-  enum class Place : std::uint8_t { Nowhere, Environment, File, Here };
+  enum class Place : std::uint8_t { Nowhere, Environment, File, Here, Catalog };
   Secret(Place place, std::string name) : place_(place), name_(std::move(name)) {}
 
   Place place_ = Place::Nowhere;

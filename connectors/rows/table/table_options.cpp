@@ -18,6 +18,7 @@ namespace {
 
 constexpr std::string_view kFromEnvironment = ".from-environment";
 constexpr std::string_view kFromFile = ".from-file";
+constexpr std::string_view kFromSecret = ".from-secret";
 
 /// An exact key comes before those with a star.
 const OptionRule* rule_for(std::string_view key, const OptionRules& rules) {
@@ -107,7 +108,7 @@ std::optional<std::int64_t> iso_milliseconds(std::string_view written) {
 }  // namespace
 
 std::string_view secret_key_of(std::string_view key) {
-  for (const std::string_view suffix : {kFromEnvironment, kFromFile}) {
+  for (const std::string_view suffix : {kFromEnvironment, kFromFile, kFromSecret}) {
     if (key.ends_with(suffix)) return key.substr(0, key.size() - suffix.size());
   }
   return key;
@@ -256,9 +257,12 @@ Secret TableOptions::secret(std::string_view key) const {
   const auto given = text(key);
   const auto variable = text(std::string(key).append(kFromEnvironment));
   const auto file = text(std::string(key).append(kFromFile));
-  if (int{given.has_value()} + int{variable.has_value()} + int{file.has_value()} > 1) refuse(key, "is given in more than one way");
+  const auto stored = text(std::string(key).append(kFromSecret));
+  if (int{given.has_value()} + int{variable.has_value()} + int{file.has_value()} + int{stored.has_value()} > 1)
+    refuse(key, "is given in more than one way");
   if (variable) return Secret::environment(*variable);
   if (file) return Secret::file(*file);
+  if (stored) return Secret::stored(*stored);
   return given ? Secret::text(*given) : Secret();
 }
 

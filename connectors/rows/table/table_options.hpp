@@ -43,7 +43,7 @@ enum class OptionType : std::uint8_t {
   List,
   Enum,
   Format,       // selects a format, whose options the table then has too
-  Secret,       // is never shown; KEY.from-environment or KEY.from-file may name its location instead
+  Secret,       // is never shown; KEY.from-environment, KEY.from-file or KEY.from-secret may name its location instead
   Identity,     // may be given in the same three ways, but is not confidential
   Ignored,      // only tunes Flink and changes no result, so it is ignored with a notice
   Unsupported,  // would change results, and Weir does not implement it
@@ -70,7 +70,7 @@ struct OptionNotice {
   std::string message;
 };
 
-/// Removes ".from-environment" or ".from-file" from the end of a key.
+/// Removes ".from-environment", ".from-file" or ".from-secret" from the end of a key.
 std::string_view secret_key_of(std::string_view key);
 
 /// The functions that read an option return its default if it is not given and apply() has supplied one. They throw TableError if the

@@ -10,8 +10,12 @@
 #include <weir/actors/cluster_monitor.hpp>
 #include <weir/actors/guarded_handlers.hpp>
 #include <weir/actors/job_leader.hpp>
+#include <weir/base/bytes.hpp>
 #include <weir/base/exception_text.hpp>
 #include <weir/coordination/cluster_view.hpp>
+#include <weir/coordination/protocol.hpp>
+#include <weir/wire/cluster_state_codec.hpp>
+#include <weir/wire/entry_messages.hpp>
 
 namespace weir {
 namespace {
@@ -51,6 +55,7 @@ class Coordinator final : public ChangeControl, public LeaderSurroundings {
   void on_apply(const message::Apply& apply) {
     const LoggedCommand& logged = *apply.logged;
     const Result<Applied> applied = state_.apply(logged.command);
+    if (applied && leading_ && std::holds_alternative<command::ChangeEntries>(logged.command)) publish_entries();
     if (logged.proposer == options_.self.node.id) answer(logged.number, to_logged(applied));
     if (!applied) return;
     const bool admitted = std::holds_alternative<command::AdmitNode>(logged.command);
@@ -77,6 +82,8 @@ class Coordinator final : public ChangeControl, public LeaderSurroundings {
       return leading_.reset();
     }
     options_.services->log(Level::Info, "leading the cluster (term " + std::to_string(leads.term) + ")");
+    if (state_.nodes().empty()) record_founding();
+    publish_entries();
     leading_.emplace(static_cast<LeaderSurroundings&>(*this), LeaderOptions{options_.lease, began_ + options_.patience, options_.kept});
     votes_ = VoteKeeper(options_.votes);
     change_votes();
@@ -84,6 +91,11 @@ class Coordinator final : public ChangeControl, public LeaderSurroundings {
   }
 
   void on_from_node(const message::FromNode& from) {
+    if (from.packet->kind == name_of<wire::EntriesHeld>()) {
+      const std::uint64_t held = wire::decode<wire::EntriesHeld>(from.packet->bytes).or_throw().revision;
+      if (leading_ && held < state_.entries().revision) send(from.node, entries_copy());
+      return;
+    }
     if (!monitor_.on_packet(from.node, *from.packet, moment()) && leading_) leading_->on_packet(from.node, *from.packet);
   }
 
@@ -92,6 +104,7 @@ class Coordinator final : public ChangeControl, public LeaderSurroundings {
     members_ = changed.members;
     monitor_.on_members(changed.events, moment());
     if (!leading_) return;
+    publish_entries();  // before a node that has just come up starts workers that need secrets
     leading_->on_members(changed.events);
     change_votes();
   }
@@ -240,6 +253,23 @@ class Coordinator final : public ChangeControl, public LeaderSurroundings {
     const std::map<VoterId, NodeAnnouncement> up = may_vote(options_.self, members_);
     for (const VoterId voter : changes.admit) options_.admit(up.at(voter));
     for (const VoterId voter : changes.remove) options_.remove(voter);
+  }
+
+  void record_founding() {
+    const auto is_older = [](const ClusterMember& member) { return member.node.protocols.newest < kProtocolOfEntries; };
+    if (options_.self.protocols.newest < kProtocolOfEntries || std::ranges::any_of(members_, is_older)) return;
+    log_command(command::ChangeEntries{{{kClusterEntries, kFoundedByEntry, options_.self.version, 0}}}, [](const Logged&) {});
+  }
+
+  message::Packet entries_copy() const {
+    return message::make_packet(0, 0, wire::EntriesCopy{std::string(as_text(wire::encode(state_.entries())))});
+  }
+
+  void publish_entries() {
+    if (state_.entries().revision == 0) return;
+    options_.entries->update(state_.entries());
+    const message::Packet copy = entries_copy();
+    for (const ClusterMember& member : members_) send(member.node.node.id, copy);
   }
 
   void tell_known_nodes() {

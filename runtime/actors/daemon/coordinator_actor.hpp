@@ -18,6 +18,7 @@
 
 #include <weir/actors/admin_runtime.hpp>
 #include <weir/actors/cluster_control.hpp>
+#include <weir/actors/entry_replica.hpp>
 #include <weir/actors/node_messages.hpp>
 #include <weir/base/clock.hpp>
 #include <weir/coordination/ended_jobs.hpp>
@@ -49,6 +50,7 @@ struct CoordinatorOptions {
   /// Answers requests of people.
   std::function<void(const std::shared_ptr<AdminCall>&, ClusterControl&)> answer = {};
   AdminRuntime* admin = nullptr;  // outlives the actor
+  EntryReplica* entries = nullptr;  // outlives the actor
 };
 
 namespace message {

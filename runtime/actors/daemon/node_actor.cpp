@@ -17,6 +17,7 @@
 #include <weir/actors/peer_book.hpp>
 #include <weir/actors/remote_messages.hpp>
 #include <weir/actors/view_relay.hpp>
+#include <weir/base/bytes.hpp>
 #include <weir/base/clock.hpp>
 #include <weir/base/exception_text.hpp>
 #include <weir/base/text.hpp>
@@ -24,7 +25,9 @@
 #include <weir/coordination/known_leader.hpp>
 #include <weir/coordination/protocol.hpp>
 #include <weir/coordination/silent_voters.hpp>
+#include <weir/wire/cluster_state_codec.hpp>
 #include <weir/wire/control.hpp>
+#include <weir/wire/entry_messages.hpp>
 #include <weir/wire/routes.hpp>
 
 namespace weir {
@@ -198,6 +201,7 @@ class Node {
     if (++ticks_ % kTicksPerHeartbeat == 1) {
       heartbeat();
       tell_machine();
+      to_leader(std::make_shared<Packet>(message::make_packet(0, 0, wire::EntriesHeld{options_.entries->get()->revision})));
       bundles_.tick();
       call();
     }
@@ -248,7 +252,7 @@ class Node {
                                               "with an empty --data and --join",
                                        0});
     }
-    if (auto joined = membership_.join(from_hello(hello), steady_now()); !joined) {
+    if (auto joined = admit(from_hello(hello)); !joined) {
       options_.services->log(Level::Warning, joined.error().message);
       return tell(other, wire::Refused{joined.error().message, over(hello)});
     }
@@ -267,6 +271,15 @@ class Node {
     founders_.heard(hello.node, hello.address, hello.cluster);
     begin_if_due();
   }
+
+  Result<void> admit(const NodeAnnouncement& node) {
+    const bool is_too_old = node.protocols.newest < kProtocolOfEntries && options_.entries->get()->revision > 0;
+    if (!is_too_old || !check_releases(node, membership_.self())) return membership_.join(node, steady_now());
+    return Error{"node '" + node.node.name + "' runs Weir " + node.version +
+                 ", but this cluster was created by Weir 0.18 or later, or has stored a catalog or tokens; upgrade the node"};
+  }
+
+  void on_entries(const wire::EntriesCopy& copy) const { options_.entries->update(wire::decode_entries(as_span(copy.entries)).or_throw()); }
 
   /// Null: none that is known has that vote.
   const ClusterMember* member_with(std::uint64_t voter) const {
@@ -414,6 +427,8 @@ class Node {
     if (wire::is_for_leader(packet.kind) || wire::is_for_monitor(packet.kind)) return to_coordinator(node, packet);
     if (wire::is_for_store(packet.kind)) return stores_.pass_on(packet, sender);
     if (packet.kind == name_of<wire::Heartbeat>()) return on_heartbeat(node, content<wire::Heartbeat>(packet));
+    if (packet.kind == name_of<wire::EntriesHeld>()) return to_coordinator(node, packet);
+    if (packet.kind == name_of<wire::EntriesCopy>()) return on_entries(content<wire::EntriesCopy>(packet));
     if (packet.kind == name_of<wire::StartWorker>()) return on_start_worker(packet);
     if (packet.kind == name_of<wire::MayLeave>()) return on_may_leave(content<wire::MayLeave>(packet));
     if (packet.kind == name_of<wire::EndNode>()) return options_.services->end_node();

@@ -22,6 +22,7 @@
 #include <caf/event_based_actor.hpp>
 
 #include <weir/actors/actor_network.hpp>
+#include <weir/actors/entry_replica.hpp>
 #include <weir/actors/node_services.hpp>
 #include <weir/base/serial_thread.hpp>
 #include <weir/coordination/membership.hpp>
@@ -51,6 +52,7 @@ struct NodeActorOptions {
   /// Those of the replicated log, as far as this node knows, with the addresses that they had when they got their votes.
   std::function<std::map<std::uint64_t, std::string>()> voters = [] { return std::map<std::uint64_t, std::string>(); };
   SerialThread* savepoints = nullptr;  // as StoreActorOptions has it
+  EntryReplica* entries = nullptr;     // outlives the actor
 };
 
 caf::behavior node_actor(caf::event_based_actor* self, NodeActorOptions options);

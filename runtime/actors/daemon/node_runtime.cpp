@@ -29,6 +29,7 @@ struct NodeRuntime::Parts {
   }
 
   SystemClock clock;
+  EntryReplica entries;
   std::unique_ptr<ClusterLog> log;  // tells actors, so it outlives what tells it
   std::unique_ptr<AdminService> admin_service;
   AdminRuntime admin;  // the coordinator calls it to the last
@@ -58,6 +59,7 @@ Result<std::unique_ptr<NodeRuntime>> NodeRuntime::start(NodeRuntimeOptions optio
   coordinator.kept = options.kept;
   coordinator.answer = options.answer;
   coordinator.admin = &parts->admin;
+  coordinator.entries = &parts->entries;
   coordinator.propose = [log](const LoggedCommand& logged) { log->propose(logged); };
   coordinator.admit = [log](const NodeAnnouncement& node) { log->admit({node.voter, node.node.address}); };
   coordinator.voters = [log] { return log->voters(); };
@@ -67,6 +69,7 @@ Result<std::unique_ptr<NodeRuntime>> NodeRuntime::start(NodeRuntimeOptions optio
   NodeActorOptions node{options.self, log->cluster(), options.seeds, options.data, options.store_bytes, options.membership, options.process.heartbeat,
                         &parts->network, options.services, &parts->disk, parts->coordinator, {}, {}, {}};
   node.savepoints = &parts->savepoints;
+  node.entries = &parts->entries;
   const Founders founders(options.self.node.address, options.seeds);
   const bool first = node.cluster.empty() && (options.seeds.empty() || founders.begins_here());
   if (first && !eligible) return Error{"a node that may not lead cannot create a cluster; pass --join with the address of another node"};
@@ -137,6 +140,8 @@ void NodeRuntime::gather_logs(std::shared_ptr<LogCall> call) {
 void NodeRuntime::gather_views(std::shared_ptr<ViewCall> call) { caf::anon_send(parts_->node, message::GatherViews{std::move(call)}); }
 
 void NodeRuntime::fetch_bundle(std::shared_ptr<BundleCall> call) { caf::anon_send(parts_->node, message::WantBundle{std::move(call)}); }
+
+EntryReplica& NodeRuntime::entries() { return parts_->entries; }
 
 void NodeRuntime::worker_ended(WorkerEnd end) { caf::anon_send(parts_->node, message::WorkerEnded{std::move(end)}); }
 

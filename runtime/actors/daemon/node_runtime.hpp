@@ -15,6 +15,7 @@
 #include <weir/actors/admin_service.hpp>
 #include <weir/actors/bundle_call.hpp>
 #include <weir/actors/cluster_control.hpp>
+#include <weir/actors/entry_replica.hpp>
 #include <weir/actors/log_call.hpp>
 #include <weir/actors/node_services.hpp>
 #include <weir/actors/view_call.hpp>
@@ -64,6 +65,8 @@ class NodeRuntime {
   void gather_views(std::shared_ptr<ViewCall> call);
   /// Fetches a bundle from any node that has it. Any thread.
   void fetch_bundle(std::shared_ptr<BundleCall> call);
+  /// This node's copy of the cluster's stored entries.
+  EntryReplica& entries();
   /// A worker's process has ended. Any thread.
   void worker_ended(WorkerEnd end);
 

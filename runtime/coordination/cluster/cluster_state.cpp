@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include <weir/coordination/catalog_rules.hpp>
 #include <weir/coordination/change_history.hpp>
 #include <weir/coordination/part_chains.hpp>
 
@@ -118,6 +119,7 @@ Result<Applied> ClusterState::on(const Command& command) {
 }
 
 Result<Applied> ClusterState::apply(const ClusterCommand& command) {
+  if (const auto right = check_catalog(*this, command); !right) return right.error();
   return std::visit([this](const auto& one) { return on(one); }, command);
 }
 
@@ -276,6 +278,11 @@ Result<Applied> ClusterState::on(const command::AdmitNode& admit) {
   });
   content_.nodes.insert_or_assign(node.id, node);
   return applied;
+}
+
+Result<Applied> ClusterState::on(const command::ChangeEntries& change) {
+  if (const auto applied = content_.entries.apply(change.changes); !applied) return applied.error();
+  return Applied{};
 }
 
 Result<Applied> ClusterState::on(const command::ForgetNode& forget) {

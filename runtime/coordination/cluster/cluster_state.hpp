@@ -26,6 +26,7 @@
 #include <weir/coordination/job_change.hpp>
 #include <weir/coordination/job_outcome.hpp>
 #include <weir/coordination/restart_policy.hpp>
+#include <weir/coordination/stored_entries.hpp>
 #include <weir/dataflow/element.hpp>
 #include <weir/state/key_group.hpp>
 #include <weir/state/manifest.hpp>
@@ -235,12 +236,19 @@ struct ForgetNode {
 
   friend bool operator==(const ForgetNode&, const ForgetNode&) = default;
 };
+/// All of the changes or none. Requires protocol 3 on every node.
+struct ChangeEntries {
+  std::vector<EntryChange> changes;
+
+  friend bool operator==(const ChangeEntries&, const ChangeEntries&) = default;
+};
 
 }  // namespace command
 
-using ClusterCommand = std::variant<command::Submit, command::BeginAttempt, command::CommitCheckpoint, command::Wish, command::EndJob,
-                                    command::ForgetJob, command::AdmitNode, command::ForgetNode, command::TakeSavepoint,
-                                    command::SavepointTaken, command::ChangeJob, command::EndChange, command::EnterStage>;
+using ClusterCommand =
+    std::variant<command::Submit, command::BeginAttempt, command::CommitCheckpoint, command::Wish, command::EndJob, command::ForgetJob,
+                 command::AdmitNode, command::ForgetNode, command::TakeSavepoint, command::SavepointTaken, command::ChangeJob,
+                 command::EndChange, command::EnterStage, command::ChangeEntries>;
 
 /// What an accepted command did.
 struct Applied {
@@ -258,6 +266,7 @@ class ClusterState {
     JobId next_job = 1;
     std::map<JobId, JobRecord> jobs;
     std::map<ClusterNodeId, ClusterNode> nodes;
+    StoredEntries entries = {};
 
     friend bool operator==(const Content&, const Content&) = default;
   };
@@ -271,6 +280,7 @@ class ClusterState {
 
   const std::map<JobId, JobRecord>& jobs() const { return content_.jobs; }
   const std::map<ClusterNodeId, ClusterNode>& nodes() const { return content_.nodes; }
+  const StoredEntries& entries() const { return content_.entries; }
   /// Null when there is none, or it was forgotten.
   const JobRecord* job(JobId id) const;
   const Content& content() const { return content_; }
@@ -283,6 +293,7 @@ class ClusterState {
   Result<Applied> on(const command::AdmitNode& admit);
   Result<Applied> on(const command::ForgetNode& forget);
   Result<Applied> on(const command::ChangeJob& change);
+  Result<Applied> on(const command::ChangeEntries& change);
   /// All other commands apply to a job that has not ended.
   template <class Command>
   Result<Applied> on(const Command& command);

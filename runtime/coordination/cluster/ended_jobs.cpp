@@ -1,3 +1,4 @@
+#include <weir/coordination/catalog_rules.hpp>
 #include <weir/coordination/ended_jobs.hpp>
 
 #include <algorithm>
@@ -14,8 +15,9 @@ constexpr Duration kMoment{60'000};  // within which whoever waits for a job's e
 OutdatedJobs outdated_jobs(const ClusterState& state, const KeptJobs& kept, std::int64_t now_ms) {
   using Ended = std::pair<std::int64_t, JobId>;
   std::array<std::vector<Ended>, 2> ended;  // others, and those that finished
+  const std::set<JobId> needed = jobs_in_catalog(state);
   for (const auto& [id, job] : state.jobs()) {
-    if (job.ended()) ended[job.outcome->state == JobOutcome::State::Finished].emplace_back(job.ended_ms, id);
+    if (job.ended() && !needed.contains(id)) ended[job.outcome->state == JobOutcome::State::Finished].emplace_back(job.ended_ms, id);
   }
   std::vector<Ended> due;
   OutdatedJobs outdated;

@@ -16,9 +16,11 @@
 
 namespace weir {
 
-inline constexpr Protocols kProtocols{.oldest = 1, .newest = 2};
+inline constexpr Protocols kProtocols{.oldest = 1, .newest = 3};
 /// The first protocol version in which nodes copy the parts of complete checkpoints (wire/copy_messages.hpp).
 inline constexpr std::uint32_t kProtocolOfCopies = 2;
+/// The first protocol version with stored entries (stored_entries.hpp). A cluster that has any refuses nodes without it.
+inline constexpr std::uint32_t kProtocolOfEntries = 3;
 
 /// Returns the version as a node announces it, in a form that earlier releases reject with a clear message.
 std::string announced_version(const NodeAnnouncement& node);

@@ -22,6 +22,7 @@
 #include <weir/base/version.hpp>
 #include <weir/coordination/protocol.hpp>
 #include <weir/node/admin_api.hpp>
+#include <weir/node/entry_store.hpp>
 #include <weir/node/exit_status.hpp>
 #include <weir/node/free_port.hpp>
 #include <weir/node/http_server.hpp>
@@ -180,6 +181,8 @@ int run(const NodeOptions& options, const std::string& program, const StartQueri
   told = runtime.get();
 
   HttpServerOptions http_options;
+  EntryStore entries(runtime->entries(), http_options.routes);
+  http_options.routes.entries = &entries;
   http_options.address = to_text(options.http);
   http_options.certificate = options.tls.certificate;
   http_options.key = options.tls.key;
@@ -202,7 +205,7 @@ int run(const NodeOptions& options, const std::string& program, const StartQueri
   http_options.routes.ask_tasks = ask;
   const auto queries = start_queries ? start_queries(options, http_options.routes.token, ask) : nullptr;
   http_options.routes.queries = queries.get();
-  const auto http = HttpServer::start(std::move(http_options)).or_throw();
+  const auto http = HttpServer::start(http_options).or_throw();
 
   log->info("node '{}' ({:016x}) is up: nodes at {}, HTTP at {}, {} slots, data in {}", self.node.name, identity.id, self.node.address,
             self.node.http, self.slots, options.data.string());

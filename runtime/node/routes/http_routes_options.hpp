@@ -21,6 +21,7 @@
 
 namespace weir {
 
+class EntryStore;
 class RecentLog;
 
 struct HttpRoutesOptions {
@@ -53,6 +54,7 @@ struct HttpRoutesOptions {
   std::function<void(std::shared_ptr<BundleCall>)> fetch_bundle = {};  // from another node; none: there are no others
   std::chrono::milliseconds fetch_timeout{20'000};
   AskTasks ask_tasks = {};  // for posted rows
+  EntryStore* entries = nullptr;  // outlives the routes; null in a standalone program
 
   /// A program has one job, and neither bundles nor other nodes.
   bool is_node() const { return bundles != nullptr; }

@@ -3,6 +3,7 @@
 #include <weir/base/exception_text.hpp>
 #include <weir/base/parse_whole.hpp>
 #include <weir/node/admin_api.hpp>
+#include <weir/node/entry_handlers.hpp>
 #include <weir/node/job_view.hpp>
 #include <weir/node/recent_log.hpp>
 #include <weir/node/worker_log.hpp>
@@ -153,6 +154,9 @@ std::span<const Route> route_table() {
      "Checks whether this node can reach a leader", {{200, "a leader is reachable", kPlainText}, {503, "no leader is reachable", kPlainText}}},
     {"GET", "/livez", "getLiveness", Probe, {.node = &ServerRoutes::alive},
      "Checks whether this node responds, with or without a leader", {{200, "the node is alive", kPlainText}}},
+    {"GET", kEntriesPath, "", Internal, {.leader = get_entries}, "Returns the stored entries to a node", {}},
+    {"POST", kEntriesPath, "", Internal, {.leader = change_entries}, "Changes stored entries for a node", {}},
+    {"GET", kCatalogLinksPath, "", Internal, {.leader = get_catalog_links}, "Returns the catalog's objects and dependencies to a node", {}},
     {"GET", kMetricsPath, "", Internal, {.jobs = get_metrics}, "Returns the leader's metrics to the node that serves /metrics", {}},
   };
   // clang-format on

@@ -20,6 +20,7 @@ struct Command {
     changeJob @10 :ChangeJob;
     endChange @11 :EndChange;
     enterStage @12 :EnterStage;
+    changeEntries @13 :List(EntryChange);
   }
 }
 
@@ -98,6 +99,26 @@ struct ClusterState {
   nextJob @0 :UInt64;
   jobs @1 :List(Job);
   nodes @2 :List(Node);
+  entries @3 :Entries;
+}
+
+struct Entries {
+  revision @0 :UInt64;
+  entries @1 :List(Entry);
+}
+
+struct Entry {
+  kind @0 :Text;
+  name @1 :Text;
+  value @2 :Text;
+  version @3 :UInt64;
+}
+
+struct EntryChange {
+  kind @0 :Text;
+  name @1 :Text;
+  value @2 :Text;              # null: the entry is erased
+  expected @3 :Int64 = -1;     # negative: any version
 }
 
 struct Job {

@@ -295,6 +295,17 @@ class CommandWriter {
     enter.setChange(ours.change);
     enter.setStage(text(ours.stage));
   }
+  void operator()(const command::ChangeEntries& ours) {
+    auto changes = stored_.initChangeEntries(size_of(ours.changes));
+    capnp::uint next = 0;
+    for (const EntryChange& change : ours.changes) {
+      auto stored = changes[next++];
+      stored.setKind(text(change.kind));
+      stored.setName(text(change.name));
+      if (change.value) stored.setValue(text(*change.value));
+      if (change.expected) stored.setExpected(static_cast<std::int64_t>(*change.expected));
+    }
+  }
 
  private:
   schema::Command::Builder stored_;
@@ -345,6 +356,40 @@ command::EndChange read(schema::EndChange::Reader stored) {
 
 command::EnterStage read(schema::EnterStage::Reader stored) { return {stored.getJob(), stored.getChange(), text(stored.getStage())}; }
 
+command::ChangeEntries read(capnp::List<schema::EntryChange>::Reader stored) {
+  command::ChangeEntries ours;
+  for (const auto one : stored) {
+    EntryChange& change = ours.changes.emplace_back(EntryChange{text(one.getKind()), text(one.getName())});
+    if (one.hasValue()) change.value = text(one.getValue());
+    if (one.getExpected() >= 0) change.expected = static_cast<std::uint64_t>(one.getExpected());
+  }
+  return ours;
+}
+
+void write(const StoredEntries& ours, schema::Entries::Builder stored) {
+  stored.setRevision(ours.revision);
+  capnp::uint count = 0;
+  for (const auto& [kind, named] : ours.kinds) count += size_of(named);
+  auto entries = stored.initEntries(count);
+  capnp::uint next = 0;
+  for (const auto& [kind, named] : ours.kinds) {
+    for (const auto& [name, entry] : named) {
+      auto one = entries[next++];
+      one.setKind(text(kind));
+      one.setName(text(name));
+      one.setValue(text(entry.value));
+      one.setVersion(entry.version);
+    }
+  }
+}
+
+StoredEntries read(schema::Entries::Reader stored) {
+  StoredEntries ours{stored.getRevision()};
+  for (const auto one : stored.getEntries())
+    ours.kinds[text(one.getKind())][text(one.getName())] = {text(one.getValue()), one.getVersion()};
+  return ours;
+}
+
 ClusterCommand read(schema::Command::Reader stored) {
   switch (stored.which()) {
     case schema::Command::SUBMIT: return read(stored.getSubmit());
@@ -360,6 +405,7 @@ ClusterCommand read(schema::Command::Reader stored) {
     case schema::Command::CHANGE_JOB: return read(stored.getChangeJob());
     case schema::Command::END_CHANGE: return read(stored.getEndChange());
     case schema::Command::ENTER_STAGE: return read(stored.getEnterStage());
+    case schema::Command::CHANGE_ENTRIES: return read(stored.getChangeEntries());
   }
   throw Failure("this Weir does not know command " + std::to_string(static_cast<unsigned>(stored.which())));
 }
@@ -367,6 +413,7 @@ ClusterCommand read(schema::Command::Reader stored) {
 ClusterState read(schema::ClusterState::Reader stored) {
   ClusterState::Content content;
   content.next_job = stored.getNextJob();
+  content.entries = read(stored.getEntries());
   for (const auto one : stored.getJobs()) {
     JobRecord job = read(one);
     const JobId id = job.id;
@@ -398,6 +445,13 @@ std::vector<std::byte> encode(const ClusterState& state) {
   auto nodes = root.initNodes(size_of(state.nodes()));
   next = 0;
   for (const auto& [id, node] : state.nodes()) write(node, nodes[next++]);
+  write(state.entries(), root.initEntries());
+  return flat_bytes(message);
+}
+
+std::vector<std::byte> encode(const StoredEntries& entries) {
+  capnp::MallocMessageBuilder message;
+  write(entries, message.initRoot<schema::Entries>());
   return flat_bytes(message);
 }
 
@@ -409,6 +463,10 @@ Result<ClusterCommand> decode_command(std::span<const std::byte> bytes) {
 Result<ClusterState> decode_cluster_state(std::span<const std::byte> bytes) {
   return read_value(bytes, "a cluster's state",
                     [](capnp::MessageReader& message) { return read(message.getRoot<schema::ClusterState>()); });
+}
+
+Result<StoredEntries> decode_entries(std::span<const std::byte> bytes) {
+  return read_value(bytes, "a cluster's entries", [](capnp::MessageReader& message) { return read(message.getRoot<schema::Entries>()); });
 }
 
 }  // namespace weir::wire

@@ -14,7 +14,9 @@ namespace weir::wire {
 
 std::vector<std::byte> encode(const ClusterCommand& command);
 std::vector<std::byte> encode(const ClusterState& state);
+std::vector<std::byte> encode(const StoredEntries& entries);
 Result<ClusterCommand> decode_command(std::span<const std::byte> bytes);
 Result<ClusterState> decode_cluster_state(std::span<const std::byte> bytes);
+Result<StoredEntries> decode_entries(std::span<const std::byte> bytes);
 
 }  // namespace weir::wire

@@ -1,0 +1,189 @@
+#include <weir/coordination/catalog_rules.hpp>
+
+#include <algorithm>
+
+#include <weir/base/text.hpp>
+#include <weir/coordination/change_history.hpp>
+
+namespace weir {
+namespace {
+
+/// Identifies a job, or with job 0 the stored entry of an object.
+using LinkHolder = std::pair<JobId, std::string>;
+
+LinkHolder holder_of(const CatalogObject& object) { return {object.job, object.job == 0 ? object.key() : ""}; }
+
+LinkHolder holder_of(const CatalogLinks& links) { return links.defines.empty() ? LinkHolder{links.job, ""} : holder_of(links.defines[0]); }
+
+/// The node that accepts links validates them, so damaged ones count as none.
+CatalogLinks links_in(std::string_view text) {
+  auto links = parse_links(text);
+  return links ? std::move(*links) : CatalogLinks();
+}
+
+CatalogLinks links_of_job(JobId id, const std::string& name, const std::map<std::string, std::string>& options) {
+  const auto option = options.find(kCatalogOption);
+  CatalogLinks links = option == options.end() ? CatalogLinks() : links_in(option->second);
+  links.job = id;
+  links.job_name = name;
+  for (CatalogObject& view : links.defines) view.job = id;
+  return links;
+}
+
+/// Returns what `provider` lacks of a used object, or an empty string. A column may gain NOT NULL.
+std::string lacking_part(const CatalogLinks& provider, const CatalogObject& used) {
+  const auto found = std::ranges::find(provider.defines, used.key(), &CatalogObject::key);
+  if (found == provider.defines.end()) return used.label();
+  for (const CatalogObject::Column& column : used.columns) {
+    const auto now = std::ranges::find(found->columns, column.name, &CatalogObject::Column::name);
+    if (now == found->columns.end() || (now->type != column.type && now->type != column.type + " NOT NULL"))
+      return "column '" + column.name + "' (" + column.type + ") of " + used.label();
+  }
+  return "";
+}
+
+/// Checks that one holder can get new links.
+class LinkCheck {
+ public:
+  LinkCheck(const ClusterState& state, LinkHolder holder, CatalogLinks links) : holder_(std::move(holder)), links_(std::move(links)) {
+    for (const CatalogLinks& other : catalog_of(state)) {
+      others_.emplace(holder_of(other), other);
+      const JobRecord* job = state.job(other.job);
+      if (job == nullptr) continue;
+      for (const PendingChange& change : job->pending)
+        others_.emplace(holder_of(other), links_of_job(job->id, job->spec.name, after(job->plan, change.step).options));
+    }
+    const auto own = others_.find(holder_);
+    is_new_ = own == others_.end() || own->second.label() != links_.label();
+    others_.erase(holder_);
+  }
+
+  Result<void> run() const {
+    for (const std::string& why : {name_conflict(), cycle(), missing_object(), broken_dependents()}) {
+      if (!why.empty()) return Error{why};
+    }
+    return {};
+  }
+
+ private:
+  std::string name_conflict() const {
+    const CatalogObject* object = links_.stored();
+    if (object == nullptr || !is_new_) return "";
+    for (const auto& [holder, other] : others_) {
+      const auto same = std::ranges::find(other.defines, object->key(), &CatalogObject::key);
+      if (same != other.defines.end()) return "there is already a " + same->label();
+    }
+    return "";
+  }
+
+  std::string cycle() const {
+    std::set<LinkHolder> seen;
+    for (std::vector<const CatalogLinks*> open{&links_}; !open.empty();) {
+      const CatalogLinks& user = *open.back();
+      open.pop_back();
+      for (const CatalogObject& used : user.uses) {
+        if (holder_of(used) == holder_) return links_.label() + " would depend on itself, since " + user.label() + " uses " + used.label();
+        if (!seen.insert(holder_of(used)).second) continue;
+        for (auto [at, end] = others_.equal_range(holder_of(used)); at != end; ++at) open.push_back(&at->second);
+      }
+    }
+    return "";
+  }
+
+  /// The views of a job without links, which an earlier release has submitted, are unknown here.
+  std::string missing_object() const {
+    for (const CatalogObject& used : links_.uses) {
+      const auto [first, end] = others_.equal_range(holder_of(used));
+      std::string lacking = first == end ? used.label() : "";
+      for (auto at = first; at != end && lacking.empty(); ++at) {
+        if (!first->second.defines.empty() || !at->second.defines.empty()) lacking = lacking_part(at->second, used);
+      }
+      if (!lacking.empty()) return lacking + " has been dropped or changed in the meantime";
+    }
+    return "";
+  }
+
+  std::string broken_dependents() const {
+    std::string needed;
+    std::set<std::string> users;
+    for (const auto& [holder, other] : others_) {
+      for (const CatalogObject& used : other.uses) {
+        const std::string lacking = holder_of(used) == holder_ ? lacking_part(links_, used) : "";
+        if (needed.empty()) needed = lacking;
+        if (!lacking.empty() && lacking == needed) users.insert(other.label());
+      }
+    }
+    if (users.empty()) return "";
+    return needed + " is used by " + joined({users.begin(), users.end()}, ", ") + "; drop or change the dependents first";
+  }
+
+  LinkHolder holder_;
+  CatalogLinks links_;
+  std::multimap<LinkHolder, CatalogLinks> others_;  // a job's current links come before its pending ones
+  bool is_new_ = false;
+};
+
+Result<void> check_links(const ClusterState& state, const command::Submit& submit) {
+  const auto repeats = [&](const auto& job) { return !submit.token.empty() && job.second.token == submit.token; };
+  if (!submit.spec.options.contains(kCatalogOption) || std::ranges::any_of(state.jobs(), repeats)) return {};
+  const JobId id = state.content().next_job;
+  return LinkCheck(state, {id, ""}, links_of_job(id, submit.spec.name, submit.spec.options)).run();
+}
+
+Result<void> check_links(const ClusterState& state, const command::ChangeJob& change) {
+  const JobRecord* job = state.job(change.job);
+  if (job == nullptr || change_with_token(*job, change.token)) return {};
+  const CatalogLinks links = links_of_job(job->id, job->spec.name, after(job->plan, change.step).options);
+  const bool returns = change.step.revives && links.stored() == nullptr && !links.uses.empty();
+  if (!change.step.options.contains(kCatalogOption) && !returns) return {};
+  return LinkCheck(state, {job->id, ""}, links).run();
+}
+
+Result<void> check_links(const ClusterState& state, const command::Wish& wish) {
+  return wish.wish == JobWish::Cancel ? LinkCheck(state, {wish.job, ""}, {}).run() : Result<void>();
+}
+
+Result<void> check_links(const ClusterState& state, const command::ForgetJob& forget) {
+  return LinkCheck(state, {forget.job, ""}, {}).run();
+}
+
+Result<void> check_links(const ClusterState& state, const command::ChangeEntries& command) {
+  for (const EntryChange& change : command.changes) {
+    if (change.kind != kCatalogEntries) continue;
+    if (auto right = LinkCheck(state, {0, change.name}, links_in(change.value.value_or(""))).run(); !right) return right;
+  }
+  return {};
+}
+
+template <class Command>
+Result<void> check_links(const ClusterState& /*state*/, const Command& /*command*/) {
+  return {};
+}
+
+}  // namespace
+
+std::vector<CatalogLinks> catalog_of(const ClusterState& state) {
+  std::vector<CatalogLinks> all;
+  for (const auto& [key, entry] : state.entries().of_kind(kCatalogEntries)) all.push_back(links_in(entry.value));
+  for (const auto& [id, job] : state.jobs()) {
+    if (job.wish == JobWish::Cancel) continue;
+    CatalogLinks links = links_of_job(id, job.spec.name, job.plan.options);
+    if (!job.ended() || links.stored() != nullptr) all.push_back(std::move(links));
+  }
+  return all;
+}
+
+std::set<JobId> jobs_in_catalog(const ClusterState& state) {
+  std::set<JobId> jobs;
+  for (const CatalogLinks& links : catalog_of(state)) {
+    jobs.insert(links.job);
+    for (const CatalogObject& used : links.uses) jobs.insert(used.job);
+  }
+  return jobs;
+}
+
+Result<void> check_catalog(const ClusterState& state, const ClusterCommand& command) {
+  return std::visit([&](const auto& one) { return check_links(state, one); }, command);
+}
+
+}  // namespace weir

@@ -1,0 +1,63 @@
+#include <weir/node/entry_handlers.hpp>
+
+#include <algorithm>
+
+#include <weir/base/bytes.hpp>
+#include <weir/coordination/catalog_rules.hpp>
+#include <weir/coordination/protocol.hpp>
+#include <weir/node/entry_store.hpp>
+#include <weir/wire/cluster_state_codec.hpp>
+
+namespace weir {
+namespace {
+
+/// An earlier release cannot read the command, so the first one is logged only if every node is known to be upgraded. From then on, such a
+/// release cannot join.
+std::string obstacle_to_entries(const ClusterControl& control) {
+  if (control.state().entries().revision > 0) return "";
+  std::map<ClusterNodeId, ClusterNode> away = control.state().nodes();
+  away.erase(control.self().node.id);
+  for (const ClusterMember& member : control.members()) {
+    if (member.node.protocols.newest < kProtocolOfEntries)
+      return "node '" + member.node.node.name + "' runs Weir " + member.node.version + "; finish the upgrade first";
+    away.erase(member.node.node.id);
+  }
+  if (away.empty()) return "";
+  return "the release of node '" + away.begin()->second.name + "' is unknown, since it is down; start it, or remove it from the cluster";
+}
+
+void answer_with_entries(const AdminCall& call, const ClusterControl& control) {
+  call.answer(http::kOk, std::string(as_text(wire::encode(control.state().entries()))));
+}
+
+}  // namespace
+
+/// A new cluster logs its first entry before its first node. Until then, the answer waits for a command that is logged after both.
+void handlers::get_entries(const LeaderCall& asked) {
+  const ClusterState& state = asked.control.state();
+  if (state.nodes().empty()) {
+    return asked.control.propose(command::AdmitNode{asked.control.self().node},
+                                 [call = asked.call, &control = asked.control](const Logged&) { answer_with_entries(*call, control); });
+  }
+  if (asked.call->body == std::to_string(state.entries().revision)) return asked.call->answer(http::kNoContent, "");
+  answer_with_entries(*asked.call, asked.control);
+}
+
+void handlers::change_entries(const LeaderCall& asked) {
+  const auto change = std::get<command::ChangeEntries>(wire::decode_command(as_span(asked.call->body)).or_throw());
+  if (const std::string why = obstacle_to_entries(asked.control); !why.empty())
+    return refuse_call(asked.call, http::kConflict, kEntriesNeedUpgrade + why);
+  asked.control.propose(change, [call = asked.call, &control = asked.control, change](const Logged& applied) {
+    if (applied) return answer_with_entries(*call, control);
+    const NotApplied& why = applied.error();
+    if (why.fate == NotApplied::Fate::Unknown)
+      return refuse_call(call, http::kNoAnswer, "the outcome is unknown; check whether the change took effect: " + why.message);
+    if (why.by == NotApplied::By::Log) return refuse_call(call, http::kUnavailable, why.message);
+    if (!control.state().entries().meets_expectations(change.changes)) return refuse_call(call, kEntryChanged, why.message);
+    refuse_call(call, http::kConflict, why.message);
+  });
+}
+
+void handlers::get_catalog_links(const LeaderCall& asked) { asked.call->answer(http::kOk, links_text(catalog_of(asked.control.state()))); }
+
+}  // namespace weir
