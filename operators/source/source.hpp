@@ -14,6 +14,7 @@
 namespace weir {
 
 class LagMeter;
+class SplitControl;
 
 /// Reads the splits that fall to this task.
 class ReadSplits final : public SourceOperator, public PauseListener, public SourceTransactions {
@@ -28,6 +29,10 @@ class ReadSplits final : public SourceOperator, public PauseListener, public Sou
   void on_paused() override;
   void show_figures() override;
   SourceConsistency consistency() const override;
+
+  /// Lets a backfill observe and limit the reads. Call it before open(). `control` must outlive this operator.
+  void set_control(SplitControl& control) { control_ = &control; }
+  TaskSplits& task_splits() { return task_splits_; }
 
  private:
   struct Read {
@@ -79,6 +84,7 @@ class ReadSplits final : public SourceOperator, public PauseListener, public Sou
 
   std::unique_ptr<AnySource> source_;
   OperatorContext* context_ = nullptr;
+  SplitControl* control_ = nullptr;
   TaskSplits task_splits_;
   std::size_t announced_ = 0;              // of those that wait
   std::map<Place, Split> splits_;          // that have begun and not ended, in the order in which they are read

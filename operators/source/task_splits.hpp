@@ -41,6 +41,12 @@ class TaskSplits {
   /// Throws Failure when a split that was not read to its end is gone.
   void open(OperatorContext& context);
   void look_if_due();
+  /// Makes the next look due now, if the source discovers splits.
+  void look_soon() {
+    if (next_look_) next_look_ = context_->now();
+  }
+  /// The name of a file that was removed or replaced after it had been read, or an empty string if there is none.
+  std::string lost_input() const { return lost_ == nullptr || lost_->empty() ? std::string() : lost_->front(); }
   std::optional<ProcessingTime> next_look() const { return next_look_; }
   /// Whether there may soon be more of what was read to its end.
   bool may_grow() const { return followed_ && !known_.empty(); }
@@ -113,6 +119,7 @@ class TaskSplits {
   std::optional<ProcessingTime> next_look_;
   std::vector<SplitRecord>* stored_ = nullptr;
   std::vector<std::int64_t>* stored_looks_ = nullptr;  // of all tasks at a restore; null where splits are not followed
+  std::vector<std::string>* lost_ = nullptr;           // null likewise; see lost_input()
 };
 
 }  // namespace weir
