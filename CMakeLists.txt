@@ -58,7 +58,7 @@ weir_add_layer(actors runtime/actors ON wire PRIVATE CAF::core CAF::io HEADERS O
   CLUSTER admin daemon leader net store worker CLUSTER_ON wire_cluster consensus)
 weir_add_layer(node runtime/node ON actors connectors PRIVATE spdlog::spdlog
   HEADERS CLI11::CLI11 Httplib::httplib nlohmann_json::nlohmann_json OpenSSL::SSL ${CMAKE_DL_LIBS}
-  CLUSTER api bundle daemon http routes CLUSTER_ON actors_cluster operators)
+  CLUSTER access api bundle daemon http routes CLUSTER_ON actors_cluster operators)
 weir_embed_page(weir_node_cluster runtime/dashboard)
 weir_add_layer(operators operators ON graph HEADERS nlohmann_json::nlohmann_json)
 weir_add_layer(instantiations operators/instantiations ON operators)

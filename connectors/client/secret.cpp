@@ -5,6 +5,7 @@
 #include <cstring>
 #include <fstream>
 
+#include <weir/base/confinement.hpp>
 #include <weir/base/node_socket.hpp>
 #include <weir/base/result.hpp>
 
@@ -30,6 +31,7 @@ std::string Secret::read(const std::string& purpose) const {
   const std::string missing = purpose + " is missing: ";
   if (place_ == Place::Catalog) return read_stored_secret(name_, missing);
   if (place_ == Place::Environment) {
+    if (confinement() != nullptr) throw PermanentFailure(missing + "the jobs of developers cannot read the environment");
     const char* value = std::getenv(name_.c_str());
     if (value == nullptr) throw PermanentFailure(missing + "the environment variable " + name_ + " is not set here");
     return value;

@@ -6,6 +6,7 @@
 
 #include <curl/curl.h>
 
+#include <weir/base/confinement.hpp>
 #include <weir/base/text.hpp>
 #include <weir/encoding/percent.hpp>
 
@@ -48,10 +49,16 @@ HeaderList header_list(const StoreRequest& request, const std::string& server) {
   return list;
 }
 
+/// Sees the resolved address of every connection, also after a redirect or to a proxy.
+curl_socket_t open_confined_socket(void* /*unused*/, curlsocktype /*purpose*/, curl_sockaddr* address) {
+  return is_instance_metadata(address->addr) ? CURL_SOCKET_BAD : ::socket(address->family, address->socktype, address->protocol);
+}
+
 void describe(CURL* transfer, const StoreRequest& request) {
   curl_easy_reset(transfer);
   curl_easy_setopt(transfer, CURLOPT_URL, request.url.c_str());
   curl_easy_setopt(transfer, CURLOPT_PROTOCOLS_STR, "http,https");
+  if (confinement() != nullptr) curl_easy_setopt(transfer, CURLOPT_OPENSOCKETFUNCTION, open_confined_socket);
   curl_easy_setopt(transfer, CURLOPT_PATH_AS_IS, 1L);  // ".." may be part of an object's name
   curl_easy_setopt(transfer, CURLOPT_CUSTOMREQUEST, request.method.c_str());
   curl_easy_setopt(transfer, CURLOPT_NOSIGNAL, 1L);

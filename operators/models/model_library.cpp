@@ -9,6 +9,7 @@
 
 #include <dlfcn.h>
 
+#include <weir/base/confinement.hpp>
 #include <weir/base/result.hpp>
 
 namespace weir {
@@ -62,13 +63,15 @@ ModelLibrary::ModelLibrary(const Names& names) : path_(environment_text(names.va
             "` on this machine, and start Weir with that Python's bin folder in PATH, or with " + variable + " set to its site-packages/" +
             std::string(names.folder);
   const bool named = !path_.empty();
-  if (!named) path_ = library_of_wheel(names).value_or(std::string(names.soname));
-  else if (const auto files = entries_from(path_, names.file); !files.empty()) path_ = files.front().string();
-  handle_ = ::dlopen(path_.c_str(), RTLD_NOW | RTLD_LOCAL);
-  if (handle_ != nullptr) return;
-  const std::string why = ::dlerror();
-  if (named) throw Failure(title + " cannot be loaded from " + variable + " (" + why + "); " + advice_);
-  throw Failure(title + (path_ == names.soname ? " is not installed (" : " cannot be loaded (") + why + "); " + advice_);
+  run_unconfined([&] {
+    if (!named) path_ = library_of_wheel(names).value_or(std::string(names.soname));
+    else if (const auto files = entries_from(path_, names.file); !files.empty()) path_ = files.front().string();
+    handle_ = ::dlopen(path_.c_str(), RTLD_NOW | RTLD_LOCAL);
+    if (handle_ != nullptr) return;
+    const std::string why = ::dlerror();
+    if (named) throw Failure(title + " cannot be loaded from " + variable + " (" + why + "); " + advice_);
+    throw Failure(title + (path_ == names.soname ? " is not installed (" : " cannot be loaded (") + why + "); " + advice_);
+  });
 }
 
 void* ModelLibrary::symbol(const char* name) const {

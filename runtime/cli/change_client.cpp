@@ -59,7 +59,8 @@ api::PlanInfo ChangeClient::plan(std::uint64_t job) {
   return with_retries([&] {
     auto planned = answer<api::PlanInfo>(client_.get(job_path(job) + "/plan"));
     if (!planned.vertices.empty()) return planned;
-    if (ended(answer<api::JobInfo>(client_.get(job_path(job))))) throw Failure("job " + std::to_string(job) + " has ended");
+    if (ended(answer<api::JobInfo>(client_.get(job_path(job)))))
+      throw Failure("job " + std::to_string(job) + " has ended; 'weir start' restarts a stopped or failed job");
     throw NotReady("the job is not planned yet; try again when it runs");
   });
 }

@@ -170,6 +170,12 @@ void upgrade(api::ChangeRequest& request, ChangeLine& line, ChangeClient& client
   request.bundle = client.upload(line.bundle);
 }
 
+void start_again(api::ChangeRequest& request, ChangeLine& line, ChangeClient& client) {
+  const api::JobInfo job = client.job_info(client.find_job(line.job));
+  if (!job.ended_ms) throw Misuse("job " + std::to_string(job.id) + " has not ended; it is " + job.status);
+  request.restart = true;
+}
+
 /// A file is named as the one who types sees it.
 std::string sink_of(const std::string& word) {
   return word.empty() || word.find("://") != std::string::npos ? word : std::filesystem::absolute(word).lexically_normal().string();
@@ -218,7 +224,7 @@ class Commands {
 
 void add_upgrade(Commands& commands) {
   const auto& line = commands.line();
-  CLI::App* command = commands.add("upgrade", "Replace a running or failed job's code or options and keep its state", upgrade);
+  CLI::App* command = commands.add("upgrade", "Replace a job's code or options and keep its state", upgrade);
   command->add_option("BUNDLE", line->bundle, "shared object, .sql script or .py file with the new code; omit it to keep the current code");
   add_repeatable_option(*command, "--set", line->settings, "NAME=VALUE", "set a job option; the others keep their values");
   command->add_option("--shadow", line->shadow, "run old and new code side by side this long; switch only if their output matches")
@@ -277,6 +283,7 @@ void add_change_commands(CLI::App& app, Invocation& invocation) {
            [](auto& request, ChangeLine&, ChangeClient&) { request.rebalance = !request.spread_keys; })
       ->add_flag("--keys", commands.line()->request.spread_keys, "spread its hot keys over its tasks instead");
   add_upgrade(commands);
+  commands.add("start", "Start a stopped, cancelled or failed job from its last checkpoint", start_again);
   add_branches(commands);
 
   CLI::App* scaled = commands.add("autoscale", "Turn autoscaling and hot key balancing on or off", autoscale);

@@ -12,6 +12,7 @@
 #include <weir/base/nearest_word.hpp>
 #include <weir/base/text.hpp>
 #include <weir/cli/printable.hpp>
+#include <weir/cli/token_command.hpp>
 #include <weir/node/usage_text.hpp>
 
 namespace weir::cli {
@@ -30,11 +31,11 @@ struct CommandGroup {
 /// The commands in the order of `weir --help`. The last group takes those that no other one names, except the hidden ones.
 std::vector<CommandGroup> command_groups(const CLI::App& app) {
   std::vector<CommandGroup> groups = {
-      {"Run jobs", {"submit", "sql", "stop", "cancel", "savepoint", "forget"}},
+      {"Run jobs", {"submit", "sql", "stop", "start", "cancel", "savepoint", "forget"}},
       {"Inspect jobs", {"jobs", "job", "top", "checkpoints", "logs", "tap", "query"}},
       {"Scale and place a running job", {"rescale", "autoscale", "rebalance", "move"}},
       {"Change a running job", {"upgrade", "set", "pause", "resume", "limit", "tune", "attach", "detach", "changes", "withdraw"}},
-      {"Manage the cluster", {"node", "nodes", "drain", "log", "cert"}},
+      {"Manage the cluster", {"node", "nodes", "drain", "log", "token", "cert"}},
       {"Other", {}}};
   for (const std::string& name : command_names(app)) {
     const auto lists = [&](const CommandGroup& group) { return std::ranges::find(group.names, name) != group.names.end(); };
@@ -201,6 +202,7 @@ int run_weir(int argc, char** argv, const NodeProgram& node, const ScriptSupport
   add_query_command(app, invocation);
   add_change_commands(app, invocation);
   add_node_list_command(app, invocation);
+  add_token_command(app, invocation);
   add_cert_command(app, invocation);
   add_completion_command(app, invocation);
   add_connectors_command(app, invocation);

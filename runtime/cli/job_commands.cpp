@@ -29,6 +29,7 @@ constexpr std::size_t kValues = 16;  // the column in which a job's values begin
 std::string job_message(const api::JobInfo& job) {
   if (!job.health || job.health->level == "ended" || job.health->cause == "failed") return job.message;
   const std::string& sentence = job.health->sentence;
+  if (!job.message.empty() && (job.health->level == "ok" || job.health->cause == "server_away")) return job.message;
   return sentence.find(job.message) != std::string::npos ? sentence : job.message + "; " + sentence;
 }
 
@@ -204,6 +205,7 @@ void forget(const Invocation& invocation, const JobLine& line) {
   if (invocation.json) return print_json(json);
   const auto job = answer<api::JobInfo>(json);
   std::cout << printable("job " + std::to_string(job.id) + " " + job.name + " was deleted, with its checkpoints") << '\n';
+  if (job.warning) client.warn_once(*job.warning);
 }
 
 /// What was asked of a job, and with --wait how it ended.

@@ -12,6 +12,7 @@
 #include <weir/node/bundle.hpp>
 #include <weir/node/job_description.hpp>
 #include <weir/node/job_outline.hpp>
+#include <weir/node/job_owner.hpp>
 #include <weir/node/job_plan.hpp>
 #include <weir/node/worker_process.hpp>
 
@@ -23,6 +24,8 @@ struct WorkerLine {
   std::int64_t timeout_ms = 5000;
   std::int64_t hang_timeout_ms = 30'000;
   std::string describe;
+  std::string owner;
+  std::string scratch;
   bool state = false;
   bool options = false;
   WorkerProcessOptions process;
@@ -73,6 +76,8 @@ void add_worker_command(CLI::App& app, Invocation& invocation) {
       ->excludes("--describe");
   command->add_option("--job", line->process.job, "job id")->option_text("ID");
   command->add_option("--attempt", line->process.attempt, "attempt number")->option_text("N");
+  command->add_option("--owner", line->owner, "the developer to whose directories the job is confined")->option_text("NAME");
+  command->add_option("--scratch", line->scratch, "with --owner: the directory for state on disk")->option_text("DIR");
   command->add_option("--threads", line->process.process.threads, "task threads; 0: one per core")->option_text("N [0]");
   command->add_option("--heartbeat-ms", line->heartbeat_ms, "heartbeat interval")->option_text("N [1000]");
   command->add_option("--timeout-ms", line->timeout_ms, "time after which a silent connection is lost")->option_text("N [5000]");
@@ -83,8 +88,8 @@ void add_worker_command(CLI::App& app, Invocation& invocation) {
   command->add_option("--tls-ca", line->process.process.ca, "the cluster's CA certificate")->option_text("FILE");
   command->callback([line, &invocation] {
     line->process.scripts = invocation.scripts.load;
-    if (line->describe.empty()) invocation.status = work(*line);
-    else describe(*line);
+    if (line->describe.empty()) run_as_owner(line->owner, [&] { invocation.status = work(*line); }, line->scratch);
+    else or_misuse([&] { run_as_owner(owner_of_bundle_file(line->describe), [&] { describe(*line); }); });
   });
 }
 

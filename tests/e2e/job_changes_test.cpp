@@ -180,7 +180,7 @@ TEST_CASE("new code that fails on probation gives way to the old, and a job that
 
   upgrade_and_fail("0s");
   CHECK(run.nodes.await_end(run.job).status == "failed");
-  CHECK(has(run.nodes.refusal({"rescale", run.id, "3"}), "only an upgrade can restart it"));
+  CHECK(has(run.nodes.refusal({"rescale", run.id, "3"}), "or an upgrade restarts it"));
   CHECK(change(run.nodes, run.job, "upgrade", {"--set", "harm=none", "--dry-run"}).status == "possible");
   CHECK(change(run.nodes, run.job, "upgrade", {"--set", "harm=none"}).status == "done");
   run.run_on(1);

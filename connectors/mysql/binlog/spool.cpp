@@ -6,6 +6,7 @@
 
 #include <fcntl.h>
 
+#include <weir/base/confinement.hpp>
 #include <weir/base/result.hpp>
 #include <weir/base/whole_transfer.hpp>
 
@@ -29,9 +30,8 @@ std::string spool_directory() {
 void Spool::append(std::string_view bytes) {
   if (tail_.size() >= kSpoolMemoryBytes) {
     if (!file_.valid()) {
-      std::string path = spool_directory() + "/weir-mysql-XXXXXX";
-      file_ = Descriptor(::mkostemp(path.data(), O_CLOEXEC));
-      if (!file_.valid() || ::unlink(path.c_str()) != 0) fail_spool();
+      file_ = Descriptor(open_unlinked_file(spool_directory() + "/weir-mysql-XXXXXX"));
+      if (!file_.valid()) fail_spool();
     }
     if (!write_whole(file_, tail_, file_bytes_)) fail_spool();
     file_bytes_ += tail_.size();

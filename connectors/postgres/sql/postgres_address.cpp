@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include <weir/base/confinement.hpp>
 #include <weir/connectors/value_texts.hpp>
 #include <weir/encoding/ascii.hpp>
 #include <weir/tables/jdbc_url.hpp>
@@ -115,7 +116,15 @@ Keywords keywords_of_url(const TableOptions& options) {
   return with_values_of_libpq(std::move(keywords), options);
 }
 
+/// Through a Unix socket, a server may authenticate a job as the node's operating system user. An empty host means the default socket.
+void refuse_unix_sockets(const std::string& hosts) {
+  const std::string list = "," + hosts + ",";
+  if (list.find_first_of("/@") == std::string::npos && list.find(",,") == std::string::npos) return;
+  throw TableError("permission denied: connecting to PostgreSQL through a Unix socket requires the role admin; name a host");
+}
+
 postgres::Server server_of(Keywords keywords, const TableOptions& options) {
+  if (confinement() != nullptr) refuse_unix_sockets(keywords["host"]);
   postgres::Server server{{}, options.secret("password"), options.secret("sslpassword")};
   if (const auto password = keywords.extract("sslpassword")) server.key_password = Secret::text(password.mapped());
   if (const auto password = keywords.extract("password")) server.password = Secret::text(password.mapped());

@@ -5,6 +5,7 @@
 
 #include <dlfcn.h>
 
+#include <weir/base/confinement.hpp>
 #include <weir/tables/jdbc_url.hpp>
 
 namespace weir::rows {
@@ -35,13 +36,15 @@ void* module_function(const ConnectorFolder& folder, std::string_view suffix, co
                      what + " is not installed; install the package weir-sql-" + module + ", which has " + file.string());
   }
   // A module is linked to bind its own symbols at once. Its libraries may bind theirs on first use, which saves milliseconds.
-  void* const code = dlopen(file.c_str(), RTLD_LAZY | RTLD_LOCAL | RTLD_NODELETE);
-  void* const function = code == nullptr ? nullptr : dlsym(code, ("weir_" + std::string(folder.name) + "_").append(suffix).c_str());
-  if (function == nullptr) {
-    throw TableError({.option = option}, what + " cannot be loaded; it needs Debian's " + std::string(folder.packages) +
-                                             ", and the same release of weir: " + dlerror());
-  }
-  return function;
+  return outside_confinement([&] {
+    void* const code = dlopen(file.c_str(), RTLD_LAZY | RTLD_LOCAL | RTLD_NODELETE);
+    void* const function = code == nullptr ? nullptr : dlsym(code, ("weir_" + std::string(folder.name) + "_").append(suffix).c_str());
+    if (function == nullptr) {
+      throw TableError({.option = option}, what + " cannot be loaded; it needs Debian's " + std::string(folder.packages) +
+                                               ", and the same release of weir: " + dlerror());
+    }
+    return function;
+  });
 }
 
 const ConnectorFolder& jdbc_folder(const TableOptions& options, std::string_view key) {

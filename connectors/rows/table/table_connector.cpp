@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include <weir/tables/confined_options.hpp>
 #include <weir/tables/connector_advice.hpp>
 #include <weir/tables/table_modules.hpp>
 
@@ -114,6 +115,7 @@ GraphNode ConnectedTable::shared_source(std::vector<TableRead> reads) const {
 LookupFactory ConnectedTable::lookup(const LookupPlan& plan) const { return connector_->lookup(table_, plan); }
 
 SinkProperties ConnectedTable::writing() const {
+  check_confined_options(table_.options, FileAccess::Write);
   SinkProperties facts = connector_->writing(table_);
   for (const TableColumn& column : table_.columns) {
     if (column.metadata && !column.is_virtual) require_metadata(column, facts.metadata, name_, "write");

@@ -12,6 +12,7 @@
 #include <weir/connectors/number_text.hpp>
 #include <weir/connectors/value_texts.hpp>
 #include <weir/encoding/ascii.hpp>
+#include <weir/tables/confined_options.hpp>
 
 namespace weir::rows {
 namespace {
@@ -133,6 +134,7 @@ std::vector<OptionNotice> TableOptions::apply(OptionRules rules, std::string_vie
     if (rule.required && secret(rule.key).empty()) required(rule.key);
   }
   rules_ = std::make_shared<const OptionRules>(std::move(rules));
+  check_confined_options(*this);
   return notices;
 }
 

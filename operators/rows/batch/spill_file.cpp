@@ -6,6 +6,7 @@
 
 #include <fcntl.h>
 
+#include <weir/base/confinement.hpp>
 #include <weir/base/file_failure.hpp>
 #include <weir/base/whole_transfer.hpp>
 
@@ -14,10 +15,8 @@ namespace weir::rows {
 SpillFile::SpillFile() {
   const char* const chosen = ::secure_getenv("TMPDIR");
   directory_ = chosen != nullptr && *chosen != '\0' ? chosen : "/var/tmp";
-  std::string name = directory_ + "/weir-spill-XXXXXX";
-  file_ = Descriptor(::mkostemp(name.data(), O_CLOEXEC));
+  file_ = Descriptor(open_unlinked_file(directory_ + "/weir-spill-XXXXXX"));
   if (!file_.valid()) throw_file_failure("create a spill file (set TMPDIR to choose its directory) in", directory_, errno);
-  ::unlink(name.c_str());
 }
 
 SpillFile::Extent SpillFile::append(const Columns& block) {

@@ -1,5 +1,6 @@
 #include <weir/actors/node_workers.hpp>
 
+#include <weir/base/confinement.hpp>
 #include <weir/state/state_backend.hpp>
 
 #include <algorithm>
@@ -50,7 +51,10 @@ void NodeWorkers::launch(const Key& key, OneWorker& worker) {
   const auto host = workers_.find({key.first, worker.start.within});
   if (host == workers_.end() || !host->second.handle || host->second.to_end) {
     worker.process = key.second;
-    return services_.start_worker(key.first, key.second, worker.start.name);
+    const auto owner = worker.start.options.find(kOwnerOption);
+    if (owner == worker.start.options.end()) return services_.start_worker(key.first, key.second, worker.start.name);
+    return services_.start_confined_worker(key.first, key.second,
+                                           {worker.start.name, owner->second, jobs_ / std::to_string(key.first) / kScratchDirectory});
   }
   worker.process = host->second.process;
   node_->send(host->second.handle, message::make_packet(key.first, worker.start.within, wire::SpawnWorker{key.second}));

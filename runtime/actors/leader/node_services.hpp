@@ -29,6 +29,13 @@ struct WorkerEnd {
   Cause cause = Cause::Outside;
 };
 
+/// The worker of a developer's job.
+struct ConfinedWorker {
+  std::string name;  // of the job
+  std::string owner;
+  std::filesystem::path scratch;
+};
+
 class NodeServices {
  public:
   virtual ~NodeServices() = default;
@@ -36,6 +43,8 @@ class NodeServices {
   /// Starts a worker's process, which will say WorkerHello. Its end is told to the node's actor as message::WorkerEnded, also when
   /// it could not be started at all.
   virtual void start_worker(JobId job, std::uint64_t attempt, const std::string& name) = 0;
+  /// The same for a process that confines itself; see base/confinement.hpp.
+  virtual void start_confined_worker(JobId /*job*/, std::uint64_t /*attempt*/, const ConfinedWorker& /*worker*/) {}
   /// Ends it at once. No error when there is none. Where it is not the leader's will that it ends, `why` is told of its end.
   virtual void kill_worker(JobId job, std::uint64_t attempt, const std::string& why = "") = 0;
 

@@ -12,6 +12,8 @@
 #include <caf/io/network/default_multiplexer.hpp>
 #include <caf/io/network/stream.hpp>
 
+#include <weir/base/confinement.hpp>
+
 namespace weir {
 namespace {
 
@@ -107,14 +109,14 @@ std::unique_ptr<TlsIdentity> identity_for(const ActorProcessOptions& options, Tl
 ActorNetwork::ActorNetwork(caf::actor_system& system, const ActorProcessOptions& options, TlsIdentity::Warn warn)
     : system_(system),
       broker_(system.middleman().named_broker<caf::io::basp_broker>(caf::atom("BASP"))),
-      identity_(identity_for(options, std::move(warn))),
+      identity_(outside_confinement([&] { return identity_for(options, std::move(warn)); })),
       watch_({[this](int socket, PeerStream::Side side) { return open(socket, side); },
               options.heartbeat > Duration(0) ? options.connection_timeout : Duration(0)}) {}
 
 /// The secret is read each time: its file may have been cleaned away, and be another process's since.
 Result<std::unique_ptr<PeerStream>> ActorNetwork::open(int socket, PeerStream::Side side) {
-  if (identity_) return tls_stream(socket, side, identity_->now());
-  const auto secret = machine_secret();
+  if (identity_) return tls_stream(socket, side, *outside_confinement([&] { return &identity_->now(); }));
+  const auto secret = outside_confinement(machine_secret);
   if (!secret) return secret.error();
   return plain_stream(socket, side, *secret);
 }

@@ -8,6 +8,7 @@
 #include <fcntl.h>
 #include <unistd.h>
 
+#include <weir/base/confinement.hpp>
 #include <weir/base/hash.hpp>
 
 namespace weir {
@@ -42,7 +43,7 @@ TaskSampler::TaskSampler(std::shared_ptr<JobBoard> board, const std::vector<bool
   for (std::uint32_t task = 0; task < here.size(); ++task) {
     if (here[task]) tasks_.push_back(task);
   }
-  thread_ = std::thread([this] { loop(); });
+  thread_ = outside_confinement([this] { return std::thread([this] { loop(); }); });  // it reads /proc
 }
 
 TaskSampler::~TaskSampler() {

@@ -6,6 +6,8 @@
 
 #include <netdb.h>
 
+#include <weir/base/confinement.hpp>
+
 namespace weir {
 
 Result<std::vector<SocketAddress>> look_up(const Address& address, AddressUse use) {
@@ -18,9 +20,11 @@ Result<std::vector<SocketAddress>> look_up(const Address& address, AddressUse us
   const std::unique_ptr<addrinfo, decltype(&::freeaddrinfo)> owner(found, &::freeaddrinfo);
   std::vector<SocketAddress> addresses;
   for (; found != nullptr; found = found->ai_next) {
+    if (confinement() != nullptr && is_instance_metadata(*found->ai_addr)) continue;
     std::memcpy(&addresses.emplace_back().bytes, found->ai_addr, found->ai_addrlen);
     addresses.back().size = found->ai_addrlen;
   }
+  if (addresses.empty()) return Error{"the jobs of developers cannot connect to link-local and metadata addresses"};
   return addresses;
 }
 

@@ -315,7 +315,11 @@ Result<Applied> ClusterState::on(const command::ChangeJob& change) {
   if (const JobRecord* known = job(change.job)) {
     if (const auto before = change_with_token(*known, change.token)) return Applied{Effect::Nothing, change.job, {}, *before};
   }
-  if (const JobRecord* known = job(change.job); known != nullptr && known->failed() && change.step.revives) {
+  // Weir 0.17 restarts only failed jobs. A cluster that has entries has no node of that release.
+  const auto can_restart = [&](const JobRecord& one) {
+    return one.failed() || (one.outcome && one.outcome->state == JobOutcome::State::Stopped && content_.entries.revision > 0);
+  };
+  if (const JobRecord* known = job(change.job); known != nullptr && can_restart(*known) && change.step.revives) {
     JobRecord revived = *known;
     begin_again(revived);
     if (const auto free = check_free(after(revived.plan, change.step).writes, change.job); !free) return free.error();

@@ -140,6 +140,15 @@ Finding silent_worker(const JobObservation& job, const std::string& node, const 
   return finding;
 }
 
+const char* advice_on_server(const std::string& reason) {
+  for (const char* words : {"authentication failed", "Authentication failed", "Access denied for user", "WRONGPASS", "ACCESS_REFUSED"}) {
+    if (reason.find(words) == std::string::npos) continue;
+    return "The server rejects the job's credentials. Correct the password's file, or the account at the server; the job then resumes "
+           "without data loss. A password from the environment requires a restart of the nodes.";
+  }
+  return "The job resumes automatically when the server responds, without data loss.";
+}
+
 void find_absent_servers(const JobObservation& job, Findings& findings) {
   std::set<std::string> named;
   for (const auto& [task, figures] : *job.figures) {
@@ -152,7 +161,7 @@ void find_absent_servers(const JobObservation& job, Findings& findings) {
       findings.push_back({.cause = Cause::ServerAway,
                           .level = Level::Stuck,
                           .sentence = waits + ": " + phrase::line(op.waits),
-                          .advice = "The job resumes automatically when the server responds, without data loss.",
+                          .advice = advice_on_server(op.waits),
                           .place = {.vertex = vertex, .operator_name = op.name, .mark = "waits for its server"},
                           .linger = 3s,
                           .against_scaling = waits});

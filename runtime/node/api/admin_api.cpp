@@ -160,8 +160,23 @@ AdminReply<T> reply_to(const JobsCall& asked, Status status) {
   };
 }
 
+/// The source of a slot is named after it, or after its database if the name of the slot is generated.
+std::optional<std::string> leftover_slots_warning(const JobRecord& job) {
+  constexpr std::string_view kSource = "postgres-cdc/";
+  if (!job.ended() || job.manifests.empty()) return std::nullopt;
+  std::string drops;
+  for (const OperatorParts& one : job.manifests.front().operators) {
+    if (one.name.starts_with(kSource)) drops += " SELECT pg_drop_replication_slot('" + one.name.substr(kSource.size()) + "');";
+  }
+  if (drops.empty()) return std::nullopt;
+  return "PostgreSQL retains WAL for the job's replication slot until you drop it:" + drops +
+         " without 'slot.name', look for weir_auto_... in pg_replication_slots instead";
+}
+
 api::JobInfo whole_info(const JobRecord& record, const JobHost& host) {
-  return with_health(job_info(record, host.live(record.id)), record, host.watched(record.id));
+  api::JobInfo info = with_health(job_info(record, host.live(record.id)), record, host.watched(record.id));
+  info.warning = leftover_slots_warning(record);
+  return info;
 }
 
 /// Responds with the content and the current time, against which clients interpret its timestamps.

@@ -89,9 +89,10 @@ void ChangeDesk::decide(const admin::Change& asked, const JobSight& job, const A
 }
 
 AdminResult<command::ChangeJob> ChangeDesk::command_for(const api::ChangeRequest& request, const JobSight& job) const {
-  const bool revivable = job.record.failed() && host_->revives();
+  const bool revivable = job.record.outcome && job.record.outcome->state != JobOutcome::State::Finished && host_->revives();
   if (job.record.ended() && !(revivable && (request.bundle || request.restart))) {
-    return admin::Refusal{{job.name + " has ended" + (revivable ? "; it has failed, and only an upgrade can restart it" : "")}};
+    return admin::Refusal{
+        {job.name + " has ended" + (revivable ? "; 'weir start' or an upgrade restarts it from its newest checkpoint" : "")}};
   }
   if (const auto supported = host_->supports(request); !supported) return admin::Refusal{supported.error()};
   try {

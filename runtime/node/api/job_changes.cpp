@@ -151,7 +151,7 @@ class ChangeBuilder {
 
   void shadow(Duration length) {
     if (!step().is_upgrade() || length <= Duration(0)) throw Failure("a shadow run needs a bundle or a restart, and a time above 0");
-    if (job_.failed()) throw Failure("a failed job produces no rows to compare with a shadow run");
+    if (job_.ended()) throw Failure("a stopped or failed job produces no rows to compare with a shadow run");
     step().shadow = length;
     say("after a shadow run of " + to_text(length));
   }
@@ -194,18 +194,21 @@ class ChangeBuilder {
     step().writes = request.writes;
     step().drop_state = request.drop_state.value_or(std::vector<std::string>());
     for (const std::string& name : request.unset) unset(name);
-    step().revives = job_.failed();
+    step().revives = job_.ended();
     probation(request);
     if (!request.dry_run) check_accepted(step().notes, request.accept.value_or(std::vector<std::string>())).or_throw();
-    say(request.bundle ? "bundle " + request.bundle->substr(0, kShown) : "other options");
+    say(request.bundle                                                     ? "bundle " + request.bundle->substr(0, kShown)
+        : job_.ended() && request.options.empty() && request.unset.empty() ? "start"
+                                                                           : "other options");
   }
 
-  /// There is none for a job that has failed: its old code is no way out.
+  /// There is none for a job that has ended, since its old code was not running.
   void probation(const api::ChangeRequest& request) {
     constexpr Duration kUsualProbation = 5min;  // long enough for a job to use up its restarts
     const Duration time = request.probation_ms ? Duration(*request.probation_ms) : kUsualProbation;
-    if (time > Duration(0) && !job_.failed()) step().probation = time;
+    if (time > Duration(0) && !job_.ended()) step().probation = time;
     if (job_.failed()) step().notes.emplace_back("the job has failed and will restart from its newest checkpoint");
+    else if (job_.ended()) step().notes.emplace_back("the job is stopped and will start from its newest checkpoint");
     if (std::ranges::any_of(job_.pending, [](const PendingChange& change) { return change.step.is_upgrade(); })) {
       step().probation.reset();
       step().notes.emplace_back("another upgrade is queued first, so this one has no probation and is compared with the current code");

@@ -12,6 +12,7 @@
 #include <elf.h>
 
 #include <weir/base/release_series.hpp>
+#include <weir/node/job_owner.hpp>
 
 namespace weir {
 namespace {
@@ -103,7 +104,8 @@ Result<std::string> content(const std::filesystem::path& file) {
   if (!std::filesystem::exists(status)) return Error{"bundle " + file.string() + " does not exist"};
   if (!std::filesystem::is_regular_file(status)) return Error{"bundle " + file.string() + " is not a file"};
   if (std::filesystem::file_size(file, error) > kMostBytes) return Error{"bundle " + file.string() + " is larger than 1 GiB"};
-  std::ifstream in(file, std::ios::binary);
+  auto [in, reason] = outside_confinement([&] { return std::pair<std::ifstream, int>{std::ifstream(file, std::ios::binary), errno}; });
+  errno = reason;
   std::ostringstream bytes;
   if (!in || (in.peek() != std::ifstream::traits_type::eof() && !(bytes << in.rdbuf()))) {
     return Error{"cannot read bundle " + file.string() + ": " + std::strerror(errno)};
@@ -167,6 +169,8 @@ Result<LoadedBundle> LoadedBundle::load(const std::filesystem::path& file, const
   auto mark = read_bundle_mark(file);
   if (!mark) return mark.error();
   if (auto fits = check_bundle_mark(*mark, own_bundle_mark(mark->job)); !fits) return fits.error();
+  if (outside_confinement([&] { return owner_of_bundle_file(file); }) != (confinement() != nullptr ? confinement()->owner : ""))
+    return Error{"bundle " + mark->job + " and its job have different owners"};
   if (mark->abi == kScriptAbi) {
     if (!scripts) return Error{"bundle " + mark->job + " is a script, which only the weir executable can run"};
     const auto bytes = content(file);

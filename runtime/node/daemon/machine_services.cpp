@@ -24,8 +24,17 @@ MachineServices::MachineServices(MachineServicesOptions options, BundleStore bun
       workers_(WorkerProcessesOptions{options_.data / "logs", options_.worker_memory_bytes, options_.ended}) {}
 
 void MachineServices::start_worker(JobId job, std::uint64_t attempt, const std::string& name) {
-  if (const auto secret = machine_secret(); !secret) options_.log->error("{}", secret.error().message);  // which the worker needs
+  launch(job, attempt, name, options_.worker);
+}
+
+void MachineServices::start_confined_worker(JobId job, std::uint64_t attempt, const ConfinedWorker& worker) {
   std::vector<std::string> command = options_.worker;
+  command.insert(command.end(), {"--owner", worker.owner, "--scratch", worker.scratch.string()});
+  launch(job, attempt, worker.name, std::move(command));
+}
+
+void MachineServices::launch(JobId job, std::uint64_t attempt, const std::string& name, std::vector<std::string> command) {
+  if (const auto secret = machine_secret(); !secret) options_.log->error("{}", secret.error().message);  // which the worker needs
   command.insert(command.end(), {"--job", std::to_string(job), "--attempt", std::to_string(attempt)});
   log(Level::Info, "job " + std::to_string(job) + " (" + name + "): starting a worker for attempt " + std::to_string(attempt));
   workers_.start(job, attempt, std::move(command), [this, job, name](const std::string& line) {

@@ -34,6 +34,7 @@ class MachineServices final : public NodeServices {
   static Result<std::unique_ptr<MachineServices>> open(MachineServicesOptions options);
 
   void start_worker(JobId job, std::uint64_t attempt, const std::string& name) override;
+  void start_confined_worker(JobId job, std::uint64_t attempt, const ConfinedWorker& worker) override;
   void kill_worker(JobId job, std::uint64_t attempt, const std::string& why) override;
   bool has_bundle(const std::string& sha256) override { return bundles_.has(sha256); }
   Result<std::filesystem::path> bundle_file(const std::string& sha256) override { return bundles_.path(sha256); }
@@ -61,6 +62,7 @@ class MachineServices final : public NodeServices {
 
  private:
   MachineServices(MachineServicesOptions options, BundleStore bundles);
+  void launch(JobId job, std::uint64_t attempt, const std::string& name, std::vector<std::string> command);
 
   MachineServicesOptions options_;
   BundleStore bundles_;

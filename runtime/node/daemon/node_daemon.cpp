@@ -22,11 +22,13 @@
 #include <weir/base/version.hpp>
 #include <weir/coordination/protocol.hpp>
 #include <weir/node/admin_api.hpp>
+#include <weir/node/audit_log.hpp>
 #include <weir/node/entry_store.hpp>
 #include <weir/node/exit_status.hpp>
 #include <weir/node/free_port.hpp>
 #include <weir/node/http_server.hpp>
 #include <weir/node/job_check.hpp>
+#include <weir/node/job_owner.hpp>
 #include <weir/node/leader_changes.hpp>
 #include <weir/node/machine_services.hpp>
 #include <weir/node/node_identity.hpp>
@@ -189,6 +191,8 @@ int run(const NodeOptions& options, const std::string& program, const StartQueri
   http_options.ca = options.tls.ca;
   const auto log_warning = [&services](const std::string& line) { services->log(NodeServices::Level::Warning, line); };
   if (!options.token_file.empty()) http_options.routes.token = AccessToken::from_file(options.token_file, log_warning).or_throw();
+  const auto log_info = [&services](const std::string& line) { services->log(NodeServices::Level::Info, line); };
+  http_options.routes.token.join_cluster(entries, audit_log(services->logs() / "audit.log", log_info, log_warning));
   http_options.routes.node = self.node.name;
   http_options.routes.logs = services->logs();
   http_options.routes.recent = &services->recent();
@@ -235,6 +239,7 @@ int run_node_with_queries(const NodeOptions& options, const std::string& program
       return kMisused;
     }
     if (!options.worker.python.empty()) ::setenv("WEIR_PYTHON", options.worker.python.c_str(), 1);  // no thread runs yet
+    export_sql_directories(options);
     return run(options, program, queries);
   } catch (...) {
     std::cerr << "weir node: error: " << current_exception_text() << '\n';

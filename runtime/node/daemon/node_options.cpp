@@ -8,6 +8,7 @@
 
 #include <weir/base/nearest_word.hpp>
 #include <weir/base/text.hpp>
+#include <weir/node/job_owner.hpp>
 #include <weir/node/tls_files.hpp>
 
 namespace weir {
@@ -96,6 +97,7 @@ Result<void> check_node_options(const NodeOptions& options) {
                  ", so that one late heartbeat does not mark a node as dead"};
   }
   if (auto safe = check_exposure(options); !safe) return safe;
+  if (auto apart = check_sql_directories(options); !apart) return apart;
   if (options.tls.given()) {
     if (auto files = read_tls_files(options.tls); !files) return Error{files.error().message + kMakeCertificates};
   }

@@ -82,6 +82,10 @@ struct NodeOptions {
 
   std::optional<Address> postgres = {};  // where materialized views are read by PostgreSQL's protocol
 
+  /// The directories that the SQL of developers may use. "{name}" stands for the name of the developer's token.
+  std::vector<std::string> sql_directories = {};
+  std::vector<std::string> sql_read_only_directories = {};
+
   friend bool operator==(const NodeOptions&, const NodeOptions&) = default;
 };
 

@@ -106,6 +106,20 @@ Result<std::vector<std::string>> parse_addresses(const std::string& text) {
   return addresses;
 }
 
+NodeSetting directory_list(std::string key, std::string help, Member<std::vector<std::string>> member) {
+  const auto parse = [](const std::string& text) -> Result<std::vector<std::string>> {
+    std::vector<std::string> directories;
+    for (std::size_t begin = 0; begin < text.size(); begin += directories.back().size() + 1) {
+      if (!directories.emplace_back(text.substr(begin, text.find(',', begin) - begin)).starts_with('/'))
+        return Error{"'" + directories.back() + "' is not an absolute path"};
+    }
+    return directories;
+  };
+  return setting<std::vector<std::string>>(
+      std::move(key), "DIR,...", std::move(help), std::move(member), parse,
+      [](const std::vector<std::string>& value) { return joined(value, ","); }, SettingKind::List);
+}
+
 Result<std::optional<Address>> parse_postgres(const std::string& text) {
   constexpr std::uint16_t kPostgresPort = 5432;
   if (text.empty()) return std::optional<Address>();
@@ -157,6 +171,9 @@ std::vector<NodeSetting> make_settings() {
       path("tls.certificate", "FILE", "the node's certificate, PEM", [](O& o) -> auto& { return o.tls.certificate; }),
       path("tls.key", "FILE", "the node's private key, PEM", [](O& o) -> auto& { return o.tls.key; }),
       path("tls.ca", "FILE", "the cluster's CA certificate, PEM", [](O& o) -> auto& { return o.tls.ca; }),
+      directory_list("sql.directories", "directories that developers' SQL may read and write; {name} is the token's name",
+                     &O::sql_directories),
+      directory_list("sql.read_only_directories", "directories that developers' SQL may only read", &O::sql_read_only_directories),
       size("worker.memory", "memory that a job's process may use; 0: no limit", [](O& o) -> auto& { return o.worker.memory_bytes; }),
       time(
           "worker.hang_timeout", "kill a job's process if one call of its code takes longer; 0: never",

@@ -15,7 +15,7 @@ constexpr ApiNote kMonitoringNotes[] = {
     {"CheckpointList.now_ms", kServerTime},
     {"RecentLogInfo.now_ms", kServerTime},
     {"JobInfo.now_ms", "the current time in milliseconds since 1970; present only in the response to a GET of this job"},
-    {"JobInfo.warning", "present in the response to a submission if another active job has the same name"},
+    {"JobInfo.warning", "for a submission: another active job has the same name; for an ended job: its replication slots remain"},
     {"JobInfo.trend", "the read rate in each of the last 60 intervals of 10 s; null is a gap", R"({"items": {"nullable": true}})"},
     {"JobInfo.paused", "the paused sources; absent if there are none"},
     {"LiveOptionInfo", "an option that can be set while its job runs"},

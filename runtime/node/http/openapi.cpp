@@ -37,6 +37,7 @@ constexpr std::string_view kDescriptionFrame = R"json({
       "node": {"name": "node", "in": "path", "required": true, "schema": {"type": "string", "pattern": "^[0-9a-f]{16}$"}, "description": "a node's id"},
       "preview": {"name": "preview", "in": "path", "required": true, "schema": {"type": "string"}, "description": "a preview's id"},
       "source": {"name": "source", "in": "path", "required": true, "schema": {"type": "string"}, "description": "the name of a table or source"},
+      "token": {"name": "token", "in": "path", "required": true, "schema": {"type": "string"}, "description": "a token's name"},
       "key": {"name": "Idempotency-Key", "in": "header", "schema": {"type": "string"}, "description": "identifies the retries of a request"},
       "bundle": {"name": "sha256", "in": "path", "required": true, "schema": {"type": "string", "pattern": "^[0-9a-f]{64}$"}}
     },
@@ -54,7 +55,7 @@ struct StandardError {
 constexpr StandardError kStandardErrors[] = {
     {400, "BadRequest", "the request is invalid; the error names the field"},
     {401, "Unauthorized", "the token is missing or wrong"},
-    {403, "Forbidden", "the request comes from a page of another origin, or uses a host name that is not this machine's"},
+    {403, "Forbidden", "the token does not permit the request, or it comes from another origin or uses a foreign host name"},
     {404, "NotFound", "the resource does not exist"},
     {409, "Conflict", "the request conflicts with the current state"},
     {413, "TooLarge", "the body is too large"},
@@ -102,6 +103,7 @@ Described parameters_description(const Route& route) {
   if (has("{preview}")) parameters.push_back({{"$ref", "#/components/parameters/preview"}});
   if (has("{source}")) parameters.push_back({{"$ref", "#/components/parameters/source"}});
   if (has("{source}")) parameters.push_back({{"$ref", "#/components/parameters/key"}});
+  if (has("{token}")) parameters.push_back({{"$ref", "#/components/parameters/token"}});
   if (has("{sha256}")) parameters.push_back({{"$ref", "#/components/parameters/bundle"}});
   for (const Route::QueryNumber& number : route.query) {
     Described schema = {{"type", "integer"}, {"minimum", number.least}};

@@ -7,9 +7,11 @@ namespace weir {
 
 constexpr ApiNote kScriptNotes[] = {
     {"ServerInfo", "the optional fields are present only for an authorized request"},
-    {"ServerInfo.authorized", "true if the request has the token, or none is required"},
+    {"ServerInfo.authorized", "true if the request has a valid token, or none is required"},
     {"ServerInfo.kind", "a standalone program runs one job, whose id is 1", R"({"enum": ["cluster", "program"]})"},
     {"ServerInfo.node", "the name of the node that responds"},
+    {"ServerInfo.user", "the name of the request's token; 'admin' for the node's own token"},
+    {"ServerInfo.role", "the role of the request's token", R"({"enum": ["reader", "developer", "admin"]})"},
     {"ServerInfo.page", "a hash of the dashboard's files"},
     {"ServerInfo.features",
      "the supported features: nodes (with logs), submit (bundles, new jobs, upgrades), stop (with cancel, savepoint, forget), tap, "

@@ -4,6 +4,7 @@
 #include <array>
 #include <string_view>
 
+#include <weir/base/confinement.hpp>
 #include <weir/base/mapped.hpp>
 #include <weir/base/nearest_word.hpp>
 #include <weir/base/text.hpp>
@@ -83,6 +84,7 @@ Plan plan_job(const JobDefinition& job, const std::map<std::string, std::string>
     auto found = given.extract(name);
     return found ? std::move(found.mapped()) : std::string();
   };
+  take(kOwnerOption);
   const StateBackend state = parse_state_backend(take(kStateBackendOption), take(kStateMemoryOption)).or_throw();
   try {
     refuse_unknown(described, given);

@@ -21,8 +21,10 @@ struct ServerInfo {
   std::optional<std::string> node = {};                   // the name of the one that answers
   std::optional<std::string> page = {};                   // the hash of the dashboard's files
   std::optional<std::vector<std::string>> features = {};  // nodes, submit, stop, tap, steer, rescale, query, sql
+  std::optional<std::string> user = {};                   // the name of the request's token
+  std::optional<std::string> role = {};
 };
-WEIR_LAZY_RECORD(ServerInfo, token_required, authorized, kind, version, node, page, features);
+WEIR_LAZY_RECORD(ServerInfo, token_required, authorized, kind, version, node, page, features, user, role);
 
 /// POST sql/check, sql/bundles and sql/previews.
 struct ScriptRequest {

@@ -1,5 +1,6 @@
 #include <weir/node/bundle_reader.hpp>
 
+#include <weir/node/job_owner.hpp>
 #include <weir/node/sha256.hpp>
 
 namespace weir {
@@ -19,6 +20,17 @@ Result<std::filesystem::path> BundleReader::file(const std::string& id) {
   auto found = options_.bundles->path(id);
   if (!found) return Error{found.error().message + "; upload it to this node first"};
   return found;
+}
+
+Result<std::string> BundleReader::copy_for(const std::string& id, const std::string& owner) const {
+  const auto size = options_.bundles->size(id);
+  if (!size) return size.error();
+  auto bytes = options_.bundles->read(id, 0, *size);
+  if (bytes) bytes = owned_bundle(std::move(*bytes), owner);
+  if (!bytes) return bytes;
+  const auto copy = options_.bundles->put(*bytes);
+  if (!copy) return Error{copy.error().message};
+  return *copy;
 }
 
 Result<BundleMark> BundleReader::mark(const std::filesystem::path& file) {

@@ -19,6 +19,8 @@ class BundleReader {
   BundleReader(const HttpRoutesOptions& options, ClusterCalls& cluster) : options_(options), cluster_(cluster) {}
 
   Result<std::filesystem::path> file(const std::string& id);
+  /// Stores a copy of a script that belongs to `owner` (job_owner.hpp), and returns its id.
+  Result<std::string> copy_for(const std::string& id, const std::string& owner) const;
   Result<BundleMark> mark(const std::filesystem::path& file);
   /// Checks that a job can be built from the bundle with the request's options.
   Result<CheckedJob> check(const std::filesystem::path& file, const api::SubmitRequest& request) const;

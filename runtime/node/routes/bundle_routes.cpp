@@ -1,5 +1,7 @@
 #include <weir/node/bundle_routes.hpp>
 
+#include <weir/node/job_owner.hpp>
+#include <weir/node/route_access.hpp>
 #include <weir/node/sha256.hpp>
 
 namespace weir {
@@ -33,7 +35,19 @@ HttpAnswer BundleRoutes::upload(const HttpCall& call) {
     return try_again("this node is already receiving its limit of " + std::to_string(options_.most_uploads) + " bundles; try again",
                      kUploadRetry);
   const Acquired place(uploads_);
-  return store(call);
+  return call.principal.is_admin() ? store(call) : store_owned(call);
+}
+
+HttpAnswer BundleRoutes::store_owned(const HttpCall& call) {
+  if (call.head.body_bytes > kMostScriptBundleBytes)
+    return forbidden(call.principal.require(AccessRole::Admin, "a bundle of more than 8 MiB").error());
+  auto bytes = whole_body(call);
+  if (!bytes) return bad_request(bytes.error());
+  bytes = owned_bundle(std::move(*bytes), call.principal.name);
+  if (!bytes) return forbidden(bytes.error());
+  const auto id = options_.bundles->put(*bytes);
+  if (!id) return http_error(id.error());
+  return http_json(api::BundleInfo{*id, script_bundle_of(*bytes).or_throw().job, bytes->size()}, http::kCreated);
 }
 
 HttpAnswer BundleRoutes::store(const HttpRequest& request) {
@@ -55,6 +69,7 @@ HttpAnswer BundleRoutes::get(const HttpCall& call) {
   if (!is_sha256(id)) return http_error(http::kNotFound, "a bundle id consists of 64 lower-case hexadecimal digits");
   const auto file = options_.bundles->path(id);
   if (!file) return http_error(http::kNotFound, file.error().message);
+  if (const auto owned = check_owner(call.principal, owner_of_bundle_file(*file), "the bundle"); !owned) return forbidden(owned.error());
   const auto mark = reader_.mark(*file);
   const auto bytes = options_.bundles->size(id);
   if (!mark) return http_error(http::kOurFault, mark.error().message);
@@ -66,6 +81,7 @@ HttpAnswer BundleRoutes::describe(const HttpCall& call) {
   const std::string id = last_segment(parent_path(call.path));
   const auto file = reader_.file(id);
   if (!file) return http_error(http::kNotFound, "bundle: " + file.error().message);
+  if (const auto owned = check_owner(call.principal, owner_of_bundle_file(*file), "the bundle"); !owned) return forbidden(owned.error());
   auto description = reader_.describe(*file);
   if (!description) return bad_request(description.error());
   const auto bytes = options_.bundles->read(id, 0, kMostScriptBundleBytes);

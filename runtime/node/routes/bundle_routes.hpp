@@ -17,6 +17,7 @@ class BundleRoutes {
 
  private:
   HttpAnswer store(const HttpRequest& request);
+  HttpAnswer store_owned(const HttpCall& call);
 
   const HttpRoutesOptions& options_;
   BundleReader& reader_;

@@ -6,6 +6,7 @@
 #include <weir/base/exception_text.hpp>
 #include <weir/node/monitor_view.hpp>
 #include <weir/node/request_origin.hpp>
+#include <weir/node/route_access.hpp>
 
 namespace weir {
 namespace {
@@ -40,14 +41,15 @@ bool is_upload(const std::string& path) { return path == kBundles; }
 
 HttpAnswer HttpRoutes::answer(const HttpRequest& request) {
   try {
-    if (auto refused = refuse_unauthorized(request)) return *refused;
-    return is_page_path(request.path) ? server_.page(request) : route(request);
+    const std::optional<Principal> principal = options_.token.authenticate(request.head.authorization);
+    if (auto refused = refuse_unauthorized(request, principal)) return *refused;
+    return is_page_path(request.path) ? server_.page(request) : answer_within_role({request, 0, {}, principal.value_or(Principal())});
   } catch (...) {
     return http_error(http::kOurFault, current_exception_text());
   }
 }
 
-std::optional<HttpAnswer> HttpRoutes::refuse_unauthorized(const HttpRequest& request) const {
+std::optional<HttpAnswer> HttpRoutes::refuse_unauthorized(const HttpRequest& request, const std::optional<Principal>& principal) const {
   const Route* route = find_route(request.method, request.path).of_path;
   if (route != nullptr && route->scope == Route::Scope::Probe && request.path != kServerPath) return {};
   if (!is_same_origin(request.head))
@@ -57,7 +59,9 @@ std::optional<HttpAnswer> HttpRoutes::refuse_unauthorized(const HttpRequest& req
     if (options_.names == HttpRoutesOptions::Names::Any || is_own_name(request.head.host)) return {};
     return http_error(http::kForbidden, "a node without a token must be addressed as localhost or by its IP address, not by another name");
   }
-  if (is_page_path(request.path) || options_.token.accepts(request.head.authorization)) return {};
+  if (is_page_path(request.path) || principal) return {};
+  if (options_.token.is_unverifiable(request.head.authorization))
+    return try_again("this node has not received any named tokens from a leader yet; try again", std::chrono::seconds(1));
   const bool tries_token = !request.head.authorization.empty();
   if (tries_token || request.path != kServerPath)
     options_.token.log_refusal(request.socket, tries_token ? "an HTTP request with a wrong token" : "an HTTP request without a token");
@@ -65,9 +69,18 @@ std::optional<HttpAnswer> HttpRoutes::refuse_unauthorized(const HttpRequest& req
   return http_error(http::kUnauthorized, "the node's token is required: Authorization: Bearer TOKEN");
 }
 
-HttpAnswer HttpRoutes::route(const HttpRequest& request) {
-  const bool of_api = request.path.starts_with(kApi);
+HttpAnswer HttpRoutes::answer_within_role(const HttpCall& request) {
   const RouteMatch found = find_route(method_of(request), request.path);
+  std::optional<HttpAnswer> denied = deny_route(request, found, cluster_);
+  HttpAnswer answer = denied ? *std::move(denied) : redacted_answer(route(request, found), request, found, cluster_);
+  if (answer.status == http::kForbidden)
+    options_.token.log_refusal(request.socket, "an HTTP request that the token '" + request.principal.name + "' does not permit");
+  audit_request(request, found, answer);
+  return answer;
+}
+
+HttpAnswer HttpRoutes::route(const HttpCall& request, const RouteMatch& found) {
+  const bool of_api = request.path.starts_with(kApi);
   const bool takes_query = found.of_path != nullptr && !found.of_path->query.empty();
   const bool is_here = found.route != nullptr && found.route->handlers.node && (!of_api || serves(*found.route->handlers.node));
   if (!options_.is_node() && of_api && !is_here) return to_leader(request, found.route);
@@ -75,7 +88,7 @@ HttpAnswer HttpRoutes::route(const HttpRequest& request) {
   if (is_here) {
     auto body = found.route->body.record != nullptr ? json_body(request) : std::string();
     if (const auto* refusal = std::get_if<HttpAnswer>(&body)) return *refusal;
-    return call(*found.route->handlers.node, {request, found.id, std::get<std::string>(std::move(body)), Principal::administrator()});
+    return call(*found.route->handlers.node, {request, found.id, std::get<std::string>(std::move(body)), request.principal});
   }
   if (found.of_path != nullptr && !found.of_path->is_for_leader()) return wrong_method(found.methods);
   // Also a path that is unknown here: during an upgrade the leader may be newer than this node.
@@ -92,7 +105,7 @@ bool HttpRoutes::serves(const Route::NodeHandler& handler) const {
 }
 
 HttpAnswer HttpRoutes::call(const Route::NodeHandler& handler, const HttpCall& call) {
-  const auto groups = std::tie(bundles_, ingest_, jobs_, logs_, server_, sql_);
+  const auto groups = std::tie(bundles_, tokens_, ingest_, jobs_, logs_, server_, sql_);
   return std::visit([&]<class Group>(HttpHandler Group::* member) { return (std::get<Group&>(groups).*member)(call); }, handler);
 }
 

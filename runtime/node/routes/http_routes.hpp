@@ -2,7 +2,7 @@
 //
 // If a token is set, it is required for everything except /healthz, /livez, the dashboard's files and the question whether a token is
 // needed. Without one, local users are allowed but the web pages in their browsers are not: cross-origin requests are refused, and so are
-// host names that are not this machine's.
+// host names that are not this machine's. route_access.hpp decides what each role may do.
 //
 // Thread-safe. No function throws.
 #pragma once
@@ -32,8 +32,9 @@ class HttpRoutes {
   void stop() { cluster_.stop(); }
 
  private:
-  std::optional<HttpAnswer> refuse_unauthorized(const HttpRequest& request) const;
-  HttpAnswer route(const HttpRequest& request);
+  std::optional<HttpAnswer> refuse_unauthorized(const HttpRequest& request, const std::optional<Principal>& principal) const;
+  HttpAnswer answer_within_role(const HttpCall& request);
+  HttpAnswer route(const HttpCall& request, const RouteMatch& found);
   bool serves(const Route::NodeHandler& handler) const;
   HttpAnswer call(const Route::NodeHandler& handler, const HttpCall& call);
   HttpAnswer to_leader(const HttpRequest& request, const Route* route);
@@ -43,6 +44,7 @@ class HttpRoutes {
   BundleReader reader_{options_, cluster_};
   BundleRoutes bundles_{options_, reader_};
   IngestRoutes ingest_{options_, cluster_};
+  TokenRoutes tokens_{options_};
   JobRoutes jobs_{options_, cluster_, reader_};
   LogRoutes logs_{options_, cluster_};
   ServerRoutes server_{options_, cluster_};

@@ -7,6 +7,7 @@
 #include <weir/dataflow/ingest_target.hpp>
 #include <weir/node/admin_api.hpp>
 #include <weir/node/query_types.hpp>
+#include <weir/node/route_access.hpp>
 #include <weir/wire/message.hpp>
 
 namespace weir {
@@ -83,6 +84,7 @@ std::optional<HttpAnswer> IngestRoutes::try_to_deliver(Delivery& delivery) {
 
 std::optional<HttpAnswer> IngestRoutes::forward(Delivery& delivery, const wire::TaskViews& task) const {
   if (delivery.request.empty()) {
+    if (auto denied = deny_job(delivery.call, task.job, cluster_)) return denied;
     if (delivery.call.head.body_bytes > task.next)
       return http_error(http::kTooLarge, "the body exceeds the source's limit of " + std::to_string(task.next) + " bytes; send fewer rows");
     auto request = encoded_ingest_request(delivery.call);

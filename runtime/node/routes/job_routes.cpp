@@ -7,6 +7,9 @@
 #include <weir/dataflow/plan_record.hpp>
 #include <weir/dataflow/premises.hpp>
 #include <weir/node/admin_api.hpp>
+#include <weir/node/entry_store.hpp>
+#include <weir/node/job_access.hpp>
+#include <weir/node/route_access.hpp>
 #include <weir/node/script_edits.hpp>
 
 namespace weir {
@@ -99,9 +102,22 @@ Error of_bundle(const Error& error) { return {"bundle: " + error.message}; }
 
 HttpAnswer JobRoutes::submit(const HttpCall& call) {
   auto request = api::from_json<api::SubmitRequest>(call.json, api::UnknownFields::Refuse);
-  if (request) request = checked(with_defaults(std::move(*request), options_.defaults));
   if (!request) return bad_request(request.error());
+  if (const auto file = bundles_.file(request->bundle); !file) return bad_request(of_bundle(file.error()));
+  request = authorized_submission(std::move(*request), call.principal, bundles_);
+  if (!request) return forbidden(request.error());
+  request = checked(with_defaults(std::move(*request), options_.defaults));
+  if (!request) return bad_request(request.error());
+  if (auto denied = deny_name(request->name.value_or(""), call)) return *denied;
   return cluster_.ask({.method = "POST", .path = call.path, .body = api::to_json(*request), .socket = call.socket});
+}
+
+std::optional<HttpAnswer> JobRoutes::deny_name(const std::string& name, const HttpCall& call) {
+  if (call.principal.is_admin()) return std::nullopt;
+  HttpAnswer jobs = cluster_.ask({.method = "GET", .path = "/api/v1/jobs", .socket = call.socket});
+  if (jobs.status != http::kOk) return jobs;
+  const auto allowed = check_job_name(name, api::from_json<api::JobList>(jobs.body).or_throw(), call.principal);
+  return allowed ? std::nullopt : std::optional(forbidden(allowed.error()));
 }
 
 /// Validates a submission, and adds the job's name from the bundle and the files that the job writes.
@@ -130,7 +146,8 @@ Result<api::SubmitRequest> JobRoutes::checked(api::SubmitRequest request) {
 HttpAnswer JobRoutes::change(const HttpCall& call) {
   auto request = api::from_json<api::ChangeRequest>(call.json, api::UnknownFields::Refuse);
   if (!request) return bad_request(request.error());
-  if (!request->bundle && !request->restart)
+  const bool upgrades = request->bundle || request->restart;
+  if (!upgrades && call.principal.is_admin())
     return cluster_.ask({.method = "POST", .path = call.path, .body = call.json, .socket = call.socket});
   if (request->bundle) {
     const auto file = bundles_.file(*request->bundle);
@@ -140,6 +157,10 @@ HttpAnswer JobRoutes::change(const HttpCall& call) {
   HttpAnswer answer = cluster_.ask({.method = "GET", .path = parent_path(call.path), .socket = call.socket});
   if (answer.status != http::kOk) return answer;
   const auto job = api::from_json<api::JobInfo>(answer.body).or_throw();
+  request = authorized_change(std::move(*request), job, call.principal, bundles_);
+  if (!request) return forbidden(request.error());
+  if (!upgrades) return cluster_.ask({.method = "POST", .path = call.path, .body = api::to_json(*request), .socket = call.socket});
+  if (auto refused = enable_restart(job)) return *refused;
   const Version before{
       {.bundle = job.bundle, .options = job.options, .parallelism = job.parallelism, .key_groups = job.key_groups, .writes = {}},
       bundles_.file(job.bundle)};
@@ -191,7 +212,34 @@ Result<JobOutline> JobRoutes::outline(const Version& version) const {
   return bundles_.outline(*version.file, version.job);
 }
 
+/// Nodes of Weir 0.17 would not apply the restart of a stopped job, so it requires a stored entry, which keeps them out of the cluster.
+std::optional<HttpAnswer> JobRoutes::enable_restart(const api::JobInfo& job) const {
+  const bool is_stopped = job.status == "stopped" || job.status == "cancelled";
+  if (!is_stopped || options_.entries == nullptr || options_.entries->local()->revision > 0) return std::nullopt;
+  const auto stored = options_.entries->change({EntryChange{kClusterEntries, "restarts-stopped-jobs", "true"}});
+  if (stored) return std::nullopt;
+  return http_error(stored.error().status, "the job has ended, and cannot be started now: " + stored.error().message);
+}
+
+HttpAnswer JobRoutes::start(const HttpCall& call) {
+  const auto body = call.head.body_bytes <= 2 ? whole_body(call) : Result<std::string>(Error{});
+  if (!body || (!body->empty() && *body != "{}")) return http_error(http::kBadRequest, "the body must be empty or {}");
+  HttpAnswer answer = cluster_.ask({.method = "GET", .path = parent_path(call.path), .socket = call.socket});
+  if (answer.status != http::kOk) return answer;
+  if (const auto job = api::from_json<api::JobInfo>(answer.body).or_throw(); !job.ended_ms)
+    return http_error(http::kConflict, "job " + std::to_string(job.id) + " has not ended; it is " + job.status);
+  HttpCall restart = call;
+  restart.path = parent_path(call.path) + "/changes";
+  restart.json = api::to_json(api::ChangeRequest{.restart = true, .alone = true});
+  return change(restart);
+}
+
 HttpAnswer JobRoutes::savepoint(const HttpCall& call) {
+  if (!call.principal.is_admin()) {
+    const auto request = api::from_json<api::SavepointRequest>(call.json, api::UnknownFields::Refuse);
+    if (!request) return bad_request(request.error());
+    if (const auto allowed = check_savepoint_directory(request->directory, call.principal); !allowed) return forbidden(allowed.error());
+  }
   return cluster_.ask({"POST", call.path, call.json, options_.savepoint_timeout, call.socket});
 }
 

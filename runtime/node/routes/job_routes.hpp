@@ -12,7 +12,7 @@ class JobRoutes {
   JobRoutes(const HttpRoutesOptions& options, ClusterCalls& cluster, BundleReader& bundles)
       : options_(options), cluster_(cluster), bundles_(bundles) {}
 
-  HttpHandler submit, change, savepoint;
+  HttpHandler submit, change, start, savepoint;
 
  private:
   /// A job's code and options. `file` is an Error if no node has the bundle.
@@ -21,6 +21,8 @@ class JobRoutes {
     Result<std::filesystem::path> file;
   };
 
+  std::optional<HttpAnswer> deny_name(const std::string& name, const HttpCall& call);
+  std::optional<HttpAnswer> enable_restart(const api::JobInfo& job) const;
   Result<api::SubmitRequest> checked(api::SubmitRequest request);
   /// Has the script planned from the statistics that this node can read, within the choices of `stored`. Returns the value of
   /// plan_record::kOption with which every node makes the same plan, or nothing if the job needs no such option.

@@ -14,6 +14,7 @@
 #include <weir/node/log_routes.hpp>
 #include <weir/node/server_routes.hpp>
 #include <weir/node/sql_routes.hpp>
+#include <weir/node/token_routes.hpp>
 #include <weir/record/schema.hpp>
 
 namespace weir {
@@ -28,8 +29,9 @@ struct Route {
     Probe,    // the same, and no token is needed
     Internal  // between nodes: neither served over HTTP nor described
   };
-  using NodeHandler = std::variant<HttpHandler BundleRoutes::*, HttpHandler JobRoutes::*, HttpHandler LogRoutes::*,
-                                   HttpHandler ServerRoutes::*, HttpHandler SqlRoutes::*, HttpHandler IngestRoutes::*>;
+  using NodeHandler =
+      std::variant<HttpHandler BundleRoutes::*, HttpHandler TokenRoutes::*, HttpHandler JobRoutes::*, HttpHandler LogRoutes::*,
+                   HttpHandler ServerRoutes::*, HttpHandler SqlRoutes::*, HttpHandler IngestRoutes::*>;
   /// A route without a `node` handler is passed on to the leader.
   struct Handlers {
     std::optional<NodeHandler> node = {};  // on the node that takes the request; it may pass it on

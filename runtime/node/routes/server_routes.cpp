@@ -42,10 +42,12 @@ HttpAnswer ServerRoutes::description(const HttpCall&) { return {http::kOk, std::
 
 HttpAnswer ServerRoutes::server(const HttpCall& call) {
   const bool token_required = !options_.token.empty();
-  api::ServerInfo info{.token_required = token_required, .authorized = options_.token.accepts(call.head.authorization)};
+  api::ServerInfo info{.token_required = token_required, .authorized = !call.principal.name.empty()};
   if (!info.authorized) return http_json(info);
   info.kind = options_.is_node() ? "cluster" : "program";
   info.version = kVersion;
+  info.user = call.principal.name;
+  info.role = role_name(call.principal.role);
   if (!options_.node.empty()) info.node = options_.node;
   info.page = page_files()->hash();
   info.features = options_.features;

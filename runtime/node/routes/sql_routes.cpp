@@ -1,5 +1,7 @@
 #include <weir/node/sql_routes.hpp>
 
+#include <weir/node/job_owner.hpp>
+
 namespace weir {
 namespace {
 
@@ -12,6 +14,16 @@ HttpAnswer sql_answer(const Result<Info, QueryError>& result) {
   return result ? http_json(*result) : http_error(result.error());
 }
 
+/// The owner among the options confines the process that plans the script.
+Result<api::ScriptRequest> script_request(const HttpCall& call) {
+  auto request = api::from_json<api::ScriptRequest>(call.json, api::UnknownFields::Refuse);
+  if (!request) return request;
+  auto options = with_owner(std::move(request->options), call.principal);
+  if (!options) return options.error();
+  request->options = std::move(*options);
+  return request;
+}
+
 }  // namespace
 
 HttpAnswer SqlRoutes::query(const HttpCall& call) {
@@ -22,19 +34,21 @@ HttpAnswer SqlRoutes::query(const HttpCall& call) {
 }
 
 HttpAnswer SqlRoutes::check(const HttpCall& call) {
-  const auto request = api::from_json<api::ScriptRequest>(call.json, api::UnknownFields::Refuse);
+  const auto request = script_request(call);
   if (!request) return bad_request(request.error());
   return options_.scripts() != nullptr ? sql_answer(options_.scripts()->check(*request)) : without_sql();
 }
 
 HttpAnswer SqlRoutes::pack(const HttpCall& call) {
-  const auto request = api::from_json<api::ScriptRequest>(call.json, api::UnknownFields::Refuse);
+  const auto request = script_request(call);
   if (!request) return bad_request(request.error());
   if (options_.scripts() == nullptr) return without_sql();
   auto packed = options_.scripts()->pack(*request);
   if (!packed) return http_error(packed.error());
   for (std::size_t i = 0; i < packed->bundles.size(); ++i) {
-    const auto id = options_.bundles->put(to_bytes(packed->bundles[i]));
+    const auto bytes = owned_bundle(to_bytes(packed->bundles[i]), owner_in(request->options));
+    if (!bytes) return bad_request(bytes.error());
+    const auto id = options_.bundles->put(*bytes);
     if (!id) return http_error(id.error());
     packed->info.jobs.at(i).bundle = *id;
   }
@@ -42,7 +56,7 @@ HttpAnswer SqlRoutes::pack(const HttpCall& call) {
 }
 
 HttpAnswer SqlRoutes::start_preview(const HttpCall& call) {
-  const auto request = api::from_json<api::ScriptRequest>(call.json, api::UnknownFields::Refuse);
+  const auto request = script_request(call);
   if (!request) return bad_request(request.error());
   return options_.scripts() != nullptr ? sql_answer(options_.scripts()->start_preview(*request)) : without_sql();
 }

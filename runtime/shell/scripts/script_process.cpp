@@ -11,6 +11,7 @@
 #include <weir/actors/embedded_job.hpp>
 #include <weir/base/exception_text.hpp>
 #include <weir/node/exit_status.hpp>
+#include <weir/node/job_owner.hpp>
 #include <weir/shell/limited_process.hpp>
 #include <weir/shell/postgres_channel.hpp>
 #include <weir/shell/preview_tables.hpp>
@@ -106,6 +107,14 @@ class PreviewRun {
   std::_Exit(kDone);
 }
 
+void serve_script(const api::ScriptRequest& request, ScriptUse use, PostgresChannel& channel) {
+  if (use == ScriptUse::Preview) preview_and_exit(request, channel);
+  const ScriptReport report = report_script(request, use, table_connectors());
+  send_report(channel, report.info);
+  if (use == ScriptUse::Pack) channel.send('S', report.catalogs);
+  channel.flush();
+}
+
 }  // namespace
 
 int run_script_process() {
@@ -116,11 +125,13 @@ int run_script_process() {
   try {
     const auto use = static_cast<ScriptUse>(channel.read(1).front());
     const auto request = api::from_json<api::ScriptRequest>(channel.read_body(kLongestScriptMessage)).or_throw();
-    if (use == ScriptUse::Preview) preview_and_exit(request, channel);
-    const ScriptReport report = report_script(request, use, table_connectors());
-    send_report(channel, report.info);
-    if (use == ScriptUse::Pack) channel.send('S', report.catalogs);
-    channel.flush();
+    try {
+      run_as_owner(owner_in(request.options), [&] { serve_script(request, use, channel); });
+    } catch (const PermanentFailure& failure) {  // the process cannot be confined; a ScriptInfo has the same field for errors
+      send_report(channel, api::PreviewInfo{.status = "failed", .errors = {{failure.what()}}});
+      if (use == ScriptUse::Pack) channel.send('S', "");
+      channel.flush();
+    }
     return kDone;
   } catch (const Failure&) {
     return kMisused;

@@ -7,6 +7,7 @@
 #include <weir/base/clock.hpp>
 #include <weir/base/exception_text.hpp>
 #include <weir/base/hex.hpp>
+#include <weir/node/job_owner.hpp>
 #include <weir/shell/limited_process.hpp>
 #include <weir/shell/postgres_channel.hpp>
 #include <weir/shell/script_process.hpp>
@@ -119,7 +120,8 @@ std::optional<QueryError> ScriptServer::make_room() {
 Result<api::PreviewInfo, QueryError> ScriptServer::start_preview(const api::ScriptRequest& request) {
   auto whole = completed(request);
   if (!whole) return whole.error();
-  const std::string id = new_preview_id();
+  const std::string owner = owner_in(request.options);
+  const std::string id = new_preview_id() + (owner.empty() ? "" : "-" + owner);  // route_access.cpp checks the owner
   std::unique_lock lock(mutex_);
   if (std::optional<QueryError> busy = make_room()) return *busy;
   const auto preview = std::make_shared<Preview>(id, std::move(*whole));

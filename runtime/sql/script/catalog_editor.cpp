@@ -4,6 +4,7 @@
 #include <set>
 #include <utility>
 
+#include <weir/base/confinement.hpp>
 #include <weir/sql/external_catalog.hpp>
 #include <weir/sql/model_definition.hpp>
 #include <weir/sql/query_expansion.hpp>
@@ -95,6 +96,8 @@ void refuse_moves_below_views(const syntax::Statement& alter, const CatalogEntry
 
 CatalogEntryPtr CatalogEditor::apply(const syntax::Statement& statement, JobPlanner& planner, const ScriptSettings& settings) {
   using Kind = syntax::Statement::Kind;
+  if (statement.kind == Kind::CreateFunction && !statement.body && confinement() != nullptr)
+    throw SqlError(statement.location, "permission denied: a function that is not written in SQL requires the role admin");
   const bool of_entry = statement.object != DefinedObject::Database && statement.object != DefinedObject::Catalog;
   switch (statement.kind) {
     case Kind::CreateTable:

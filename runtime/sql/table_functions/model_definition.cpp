@@ -5,6 +5,7 @@
 
 #include <weir/rows/model_vectors.hpp>
 #include <weir/sql/type_names.hpp>
+#include <weir/tables/confined_options.hpp>
 #include <weir/tables/table_options.hpp>
 
 namespace weir::sql {
@@ -36,6 +37,7 @@ void add_model_output(const syntax::Column& column, rows::PredictSpec& spec) {
 }
 
 ModelOptions read_model_options(const rows::TableOptions& given) {
+  rows::check_confined_options(given);
   ModelOptions options{.path = given.text("path").value_or("")};
   if (options.path.starts_with("file:")) options.path.erase(0, options.path.starts_with("file://") ? 7 : 5);
   if (const auto provider = given.choice("provider", {"onnx", "xgboost"}))

@@ -9,6 +9,7 @@
 #include <netdb.h>
 #include <sys/socket.h>
 
+#include <weir/node/named_tokens.hpp>
 #include <weir/node/request_origin.hpp>
 #include <weir/node/tls_files.hpp>
 
@@ -26,6 +27,12 @@ std::string peer_host(int socket) {
   const bool is_known =
       ::getpeername(socket, peer, &size) == 0 && ::getnameinfo(peer, size, host.data(), host.size(), nullptr, 0, NI_NUMERICHOST) == 0;
   return is_known ? host.data() : "an unknown address";
+}
+
+/// Returns an empty string for any other scheme.
+std::string_view bearer_token(std::string_view authorization) {
+  const std::string_view token = authorization.substr(authorization.find(' ') + 1);
+  return has_token(authorization, token) ? token : std::string_view();
 }
 
 }  // namespace
@@ -73,7 +80,20 @@ std::string AccessToken::current() const {
 bool AccessToken::accepts(std::string_view authorization) const { return empty() || has_token(authorization, current()); }
 
 std::optional<Principal> AccessToken::authenticate(std::string_view authorization) const {
-  return accepts(authorization) ? std::optional(Principal::administrator()) : std::nullopt;
+  std::optional<Principal> principal;
+  if (accepts(authorization)) principal = Principal::administrator();
+  else if (entries_ != nullptr) principal = find_named_token(*entries_, bearer_token(authorization));
+  if (principal && audit_) principal->log = [audit = audit_, author = *principal](const std::string& action) { audit(author, action); };
+  return principal;
+}
+
+bool AccessToken::is_unverifiable(std::string_view authorization) const {
+  return entries_ != nullptr && entries_->local()->revision == 0 && !name_in_token(bearer_token(authorization)).empty();
+}
+
+void AccessToken::join_cluster(EntryStore& entries, Audit audit) {
+  entries_ = &entries;
+  audit_ = std::move(audit);
 }
 
 void AccessToken::log_refusal(int client_socket, const std::string& what) const {

@@ -1,0 +1,41 @@
+#include <weir/tables/confined_options.hpp>
+
+#include <algorithm>
+#include <sstream>
+
+#include <weir/encoding/ascii.hpp>
+
+namespace weir::rows {
+namespace {
+
+/// The endings of the keys of options that name files to read, in lower case.
+constexpr auto kFileOptionEndings = std::to_array<std::string_view>(
+    {".from-file", "api-key-file", "schema-file", "import-paths", "tls.authorities", "store.location", "security.cert.server",
+     "security.cert.client", "security.key.client", ".sslrootcert", ".sslcert", ".sslkey", ".sslca"});
+
+void check_confined_path(const TableOptions& options, const std::string& key, std::string path, FileAccess access) {
+  if (path.starts_with("file:")) path.erase(0, path.starts_with("file://") ? 7 : 5);
+  if (const auto allowed = confinement()->check(path, access); !allowed) options.refuse(key, "is not allowed: " + allowed.error().message);
+}
+
+}  // namespace
+
+void check_confined_options(const TableOptions& options, FileAccess access) {
+  if (confinement() == nullptr) return;
+  for (const auto& [key, value] : options.all()) {
+    if (key.ends_with(".from-environment") || (key.ends_with("s3.instance-role") && options.enabled(key))) {
+      options.refuse(key,
+                     "is not allowed: permission denied: the node's environment and credentials require the role admin; use a stored "
+                     "secret, or '.from-file' with a file in your own directory");
+    }
+    const bool is_remote = value.find("://") != std::string::npos && !value.starts_with("file:") && !value.starts_with('/');
+    if ((key == "path" || key == "table-path" || key == "warehouse") && !is_remote) check_confined_path(options, key, value, access);
+    const std::string name = ascii::lowercase(key);
+    if (std::ranges::none_of(kFileOptionEndings, [&](std::string_view ending) { return name.ends_with(ending); })) continue;
+    const char separator = name.ends_with("import-paths") ? ';' : name.ends_with("cert.server") ? ',' : '\n';
+    std::istringstream paths(value);
+    for (std::string path; std::getline(paths >> std::ws, path, separator);) check_confined_path(options, key, path, FileAccess::Read);
+  }
+}
+
+}  // namespace weir::rows

@@ -1,0 +1,19 @@
+// Applies the limits of a job's owner to the body of a request, before any bundle is loaded. An Error denies the request. Any thread.
+#pragma once
+
+#include <weir/node/bundle_reader.hpp>
+
+namespace weir {
+
+/// These return the request with the job's owner in its options and its bundle.
+Result<api::SubmitRequest> authorized_submission(api::SubmitRequest request, const Principal& principal, BundleReader& bundles);
+Result<api::ChangeRequest> authorized_change(api::ChangeRequest request, const api::JobInfo& job, const Principal& principal,
+                                             BundleReader& bundles);
+
+/// Commands find a job by its name, so a developer must not take the name of another user's job.
+Result<void> check_job_name(const std::string& name, const api::JobList& jobs, const Principal& principal);
+
+/// The leader writes savepoints itself, so only this check confines those of a developer.
+Result<void> check_savepoint_directory(const std::string& directory, const Principal& principal);
+
+}  // namespace weir
