@@ -14,6 +14,8 @@
 
 #include <weir/state/operator_state.hpp>
 #include <weir/tables/fixed_splits.hpp>
+#include <weir/tables/python_sink.hpp>
+#include <weir/tables/python_source.hpp>
 
 namespace weir::rows {
 namespace {
@@ -92,10 +94,12 @@ PythonConnector::PythonConnector(std::shared_ptr<PythonHost> functions, std::sha
     : functions_(std::move(functions)), program_(std::move(program)) {}
 
 OptionRules PythonConnector::options(const TableSpec& /*table*/) const { return option_group("python"); }
-SourceProperties PythonConnector::reading(const TableSpec& /*table*/) const { return {.bounded = true}; }
+SourceProperties PythonConnector::reading(const TableSpec& table) const { return {.bounded = table.options.enabled("bounded")}; }
 SinkProperties PythonConnector::writing(const TableSpec& /*table*/) const { return {}; }
 
 GraphNode PythonConnector::source(const TableSpec& table, const ReadPlan& plan) const {
+  if (table.options.is("kind", "custom")) return python_source_node({functions_, table.options.required("code")}, table, plan);
+  if (table.options.is("kind", "iterator")) return python_source_node({program_, table.options.required("code")}, table, plan);
   const PythonReader::Spec spec{{program_, table.options.required("code")}, fields_of(table, physical_columns(table)), plan.columns};
   const auto open = [spec](const std::string& /*split*/, const SplitPosition& from, OperatorContext& context) {
     return std::make_unique<PythonReader>(spec, from, context);
@@ -105,6 +109,7 @@ GraphNode PythonConnector::source(const TableSpec& table, const ReadPlan& plan) 
 }
 
 GraphNode PythonConnector::sink(const TableSpec& table, const WritePlan& plan) const {
+  if (table.options.is("kind", "custom")) return python_sink_node({functions_, table.options.required("code")}, plan);
   const PythonCode code{program_, table.options.required("code")};
   return sink_node(plan.name, [code, fields = plan.type->fields()] { return std::make_unique<PythonWriter>(code, fields); });
 }

@@ -1,5 +1,5 @@
-// 'connector' = 'python': rows that a job in Python has brought along, and results that its program collects. Only such jobs have it, and
-// the planner finds the host of their functions here.
+// 'connector' = 'python': rows that a job in Python has brought along, results that its program collects, and its own sources and sinks.
+// Only such jobs have it, and the planner finds the host of their functions here.
 #pragma once
 
 #include <weir/rows/python_channel.hpp>

@@ -22,7 +22,8 @@ void WaitingRows::catch_up() {
     if (!ownership_.range.contains(group)) continue;
     if (stored_layout != layout)
       throw PermanentFailure(
-          "the state holds rows that wait for a lookup join whose columns have changed; run the old job until it has joined them");
+          "the state holds rows that wait for a lookup join or an asynchronous function whose columns have changed; run the old job "
+          "until it has processed them");
     rows.emplace_back(row);
     signs.push_back(sign);
   }

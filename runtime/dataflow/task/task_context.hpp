@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <optional>
 
+#include <weir/dataflow/awaited_barrier.hpp>
 #include <weir/dataflow/buffer_limits.hpp>
 #include <weir/dataflow/change_report.hpp>
 #include <weir/dataflow/checkpoint_request.hpp>
@@ -22,6 +23,7 @@ namespace weir {
 /// One operator's window on the task.
 class Task::Context final : public OperatorContext,
                             public SnapshotContext,
+                            public AwaitedBarrier,
                             public LatePublishing,
                             public IngestHost,
                             public CheckpointRequests,
@@ -83,6 +85,11 @@ class Task::Context final : public OperatorContext,
   }
   Waker waker() override { return task_.environment_.waker(); }
   bool aligning() const override { return task_.gate_.aligning(); }
+  bool awaits_aligned_barrier() const override {
+    if (!task_.awaited_) return false;
+    const Barrier& barrier = task_.awaited_->barrier;
+    return barrier.mode == Barrier::Mode::Switching || !task_.may_overtake(barrier);
+  }
   bool last_snapshot() const override { return task_.last_snapshot_; }
   bool is_savepoint() const override { return task_.snapshot_ && task_.snapshot_->barrier.exact(); }
   void still_publishing() override {

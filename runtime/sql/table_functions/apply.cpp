@@ -55,14 +55,15 @@ class Apply final : public Relation {
     if (spec_.function.state) description.states.push_back(*spec_.function.state);
     const TableFunction& function = spec_.function;
     if (function.by_key || function.tables_are_versions) description.depends_on(Dependency::Kind::ArrivalOrder, function.name);
-    else if (!function.state && !function.deterministic) description.depends_on(Dependency::Kind::Function, function.name);
+    else if ((!function.state || function.starts_task) && !function.deterministic)
+      description.depends_on(Dependency::Kind::Function, function.name);
     return description;
   }
 
   RowStream build(GraphBuilder& builder) const override {
     const TableFunction& function = spec_.function;
     const RowStream stream = builder.stream_of(input());
-    std::vector<RowInput> partitioned{function.by_key ? grouped_by(stream, spec_.keys) : forwarded(stream)};
+    std::vector<RowInput> partitioned{routed(stream)};
     for (std::size_t table = 1; table < inputs().size(); ++table) {
       const RowStream rows = builder.stream_of(input(table));
       partitioned.push_back(function.tables_are_versions ? builder.versions_of(rows) : broadcast(rows));
@@ -75,7 +76,7 @@ class Apply final : public Relation {
                                       .arguments = function.arguments,
                                       .kept = spec_.kept};
     const std::vector<ColumnList> partitioned_by =
-        function.by_key ? std::vector<ColumnList>{partitioned.front().partitioned_by} : stream.partitioned_by;
+        function.by_key || function.starts_task ? std::vector<ColumnList>{partitioned.front().partitioned_by} : stream.partitioned_by;
     std::string verb = function.name;
     std::ranges::replace(verb, '/', '_');  // a slash would mark the name as that of a state
     return builder.add({.name = function.state ? builder.state_name(meaning()) : verb,
@@ -103,6 +104,16 @@ class Apply final : public Relation {
     properties.never_late = properties.never_late && function.gives != Gives::OfKeys;
     properties.bounded = std::ranges::all_of(inputs, [](const RelationPtr& each) { return each->properties().bounded; });
     return properties;
+  }
+
+  /// A function that starts a task holds rows. They must move with their key at a rescale, or newer rows of the key could overtake them.
+  RowInput routed(const RowStream& stream) const {
+    if (spec_.function.by_key) return grouped_by(stream, spec_.keys);
+    if (!spec_.function.starts_task) return forwarded(stream);
+    if (!stream.partitioned_by.empty()) return partitioned_by(stream, stream.partitioned_by.front());
+    const Properties& known = input().properties();
+    if (known.append_only()) return forwarded(stream);
+    return partitioned_by(stream, known.unique_keys.empty() ? first_columns(input().width()) : known.unique_keys.front());
   }
 
   std::string meaning() const { return spec_.function.name + (spec_.keys.empty() ? "" : " by " + input().text_of(spec_.keys)); }

@@ -9,6 +9,7 @@
 #include <algorithm>
 #include <map>
 
+#include <weir/rows/async_python.hpp>
 #include <weir/rows/python_function.hpp>
 #include <weir/tables/python_table.hpp>
 
@@ -44,6 +45,20 @@ std::shared_ptr<rows::PythonHost> python_host_of(FunctionCall& call) {
   return connector->functions();
 }
 
+/// With `concurrency => 100 [, batch_size => 64]`, the calls of a stateless function overlap.
+void bind_python_concurrency(const FunctionCall& call, const rows::PythonCode& code, const std::string& kind, TableFunction& function) {
+  const std::optional<std::int64_t> calls = call.integer("concurrency");
+  if (!calls) return;
+  const std::int64_t batch_rows = call.integer("batch_size").value_or(0);
+  if (*calls < 1 || batch_rows < 0 || function.by_key) throw SqlError(call.location(), "PYTHON has an invalid 'concurrency'");
+  const rows::PythonConcurrency concurrency{static_cast<std::size_t>(*calls), static_cast<std::size_t>(batch_rows)};
+  function.state = StateNote{"the rows of the calls in progress", "until their results are emitted"};
+  function.starts_task = true;
+  function.make = [code, kind, concurrency](const rows::FunctionLayout& layout) {
+    return rows::async_python(layout, code, kind, concurrency);
+  };
+}
+
 }  // namespace
 
 RelationPtr bind_python(FunctionCall& call) {
@@ -51,7 +66,7 @@ RelationPtr bind_python(FunctionCall& call) {
   const std::map<std::string, Gives> kinds = {
       {"map", Gives::OneForEach}, {"flat map", Gives::AnyForEach}, {"transform", Gives::OwnRows}, {"process", Gives::OfKeys}};
   const auto host = python_host_of(call);
-  call.takes({"name", "code", "kind", "reads", "adds", "state", "ttl_ms", "cache_bytes", "deterministic"});
+  call.takes({"name", "code", "kind", "reads", "adds", "state", "ttl_ms", "cache_bytes", "deterministic", "concurrency", "batch_size"});
   const rows::PythonCode code{host, call.text("code").value_or("")};
   const std::string kind = call.text("kind").value_or("");
   if (!kinds.contains(kind)) throw SqlError(call.location(), "PYTHON has no kind '" + kind + "'");
@@ -73,6 +88,7 @@ RelationPtr bind_python(FunctionCall& call) {
     };
   }
   function.may_store_results = function.gives == Gives::OneForEach;
+  bind_python_concurrency(call, code, kind, function);
   return call.apply(std::move(function));
 }
 
