@@ -8,6 +8,7 @@ help() tells more of
     weir.Stream, weir.KeyedStream    the steps, and results as lists or data frames
     weir.connectors, weir.sources    files, topics, servers, rows in memory, and SQL
     weir.functions, weir.state       functions of your own, with state and timers
+    weir.custom_sources, weir.custom_sinks, weir.concurrency
     weir.learning, weir.models       online learners, and models of ONNX and XGBoost
     weir.expressions, weir.aggregates, weir.windows, weir.column_types
     weir.running                     options, checkpoints and clusters
@@ -16,7 +17,10 @@ help() tells more of
 from weir.aggregates import count, count_distinct, max, mean, min, stddev, sum, values
 from weir.batches import Batch
 from weir.column_types import Decimal, Float32, Instant, Int32, Time
+from weir.concurrency import concurrent
 from weir.connectors import Console, Csv, Faker, Http, HttpIngest, JsonFile, Kafka, Parquet, Socket, Table
+from weir.custom_sinks import Task
+from weir.custom_sources import CustomSource
 from weir.databases import Database, Mirror
 from weir.errors import JobFailed, PipelineError
 from weir.expressions import Expression, call, col, expr
@@ -45,6 +49,7 @@ __all__ = [
     "Console",
     "Context",
     "Csv",
+    "CustomSource",
     "Database",
     "Decimal",
     "Expression",
@@ -77,11 +82,13 @@ __all__ = [
     "StandardScaler",
     "Stream",
     "Table",
+    "Task",
     "Time",
     "Value",
     "batch",
     "call",
     "col",
+    "concurrent",
     "count",
     "count_distinct",
     "expr",

@@ -40,19 +40,26 @@ def _by_index(values: Any) -> Any:
     return values.iloc[order] if np.array_equal(numbers[order], np.arange(len(order))) else values
 
 
-def serve_batches(kind: str, function: Any, form: str, reads: Columns, adds: Columns) -> Answer:
-    convert = None if form == "numpy" else getattr(Batch, f"to_{form}")
+def batch_in_form(batch: Batch, form: str) -> Any:
+    return batch if form == "numpy" else getattr(batch, f"to_{form}")()
 
+
+def encode_batch_result(kind: str, result: Any, adds: Columns, size: int) -> list[Part]:
+    """Returns the size and the columns of the result for a batch of `size` rows."""
+    result = _named_columns(result, adds)
+    if kind == "transform":
+        size = len(result[next(iter(adds))])
+    parts: list[Part] = [size]
+    for name, type_ in adds.items():
+        write_column(parts, name, type_, _by_index(result[name]) if kind == "map" else result[name], size)
+    return parts
+
+
+def serve_batches(kind: str, function: Any, form: str, reads: Columns, adds: Columns) -> Answer:
     def answer(request: Reader) -> list[Part]:
         size = request.number()
         batch = Batch(read_columns(request, reads, size), size)
-        result = _named_columns(function(convert(batch) if convert else batch), adds)
-        if kind == "transform":
-            size = len(result[next(iter(adds))])
-        parts: list[Part] = ["ok", size]
-        for name, type_ in adds.items():
-            write_column(parts, name, type_, _by_index(result[name]) if kind == "map" else result[name], size)
-        return parts
+        return ["ok", *encode_batch_result(kind, function(batch_in_form(batch, form)), adds, size)]
 
     return answer
 

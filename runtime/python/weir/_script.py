@@ -24,6 +24,7 @@ class Function(NamedTuple):
     call: Any
     reads: list[str]
     form: str
+    concurrency: Any = None  # see concurrency.py
 
 
 Needs = tuple[Definition, ...]

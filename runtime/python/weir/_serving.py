@@ -6,7 +6,7 @@ import socket
 import sys
 import threading
 import traceback
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from typing import Any
 
 from weir._lifecycle import Lifecycle
@@ -38,6 +38,24 @@ class Server:
 
     def close(self) -> None:
         """Called when the operator has disconnected, whether or not it has finished."""
+
+
+class LinkServer(Server):
+    """A server that goes on working between requests; see operators/rows/python/python_link.hpp."""
+
+    signal: Callable[[str], None]  # wakes the operator from any thread; set before the first request
+
+
+def _link_server(kind: str, code: Any, listed: list[list[tuple[str, ColumnType]]]) -> LinkServer:
+    from weir import _async_server, _sink_server, _source_server
+
+    if kind == "custom source":
+        return _source_server.SourceServer(code.call if isinstance(code, Function) else code, dict(listed[0]))
+    if kind == "custom sink":
+        return _sink_server.SinkServer(code, dict(listed[0]))
+    reads = {name: type_ for name, (_, type_) in zip(code.reads, listed[0], strict=True)}
+    server = _async_server.AsyncRowServer if code.form in ("row", "predicate") else _async_server.AsyncBatchServer
+    return server(kind.removeprefix("async "), code, reads, dict(listed[1]))
 
 
 class _TableServer(Server):
@@ -99,18 +117,26 @@ class Connection(threading.Thread):
         super().__init__(daemon=True)
         self._channel, self._codes = channel, codes
         self._server: Server | None = None
+        self._sending = threading.Lock()
         self.is_answering = False
 
     def run(self) -> None:
-        with self._channel, contextlib.suppress(EOFError, OSError):
+        with contextlib.suppress(EOFError, OSError):
             while True:
-                self._channel.sendall(encode(self._guarded_answer(receive(self._channel))))
+                self._send(self._guarded_answer(receive(self._channel)))
         server, self._server = self._server, None
         try:
             if server:
                 server.close()
         except Exception as error:  # no operator is left to fail
             print(f"weir: warning: close() raised an exception:\n{users_traceback(error)}", file=sys.stderr)
+        finally:
+            with self._sending:
+                self._channel.close()
+
+    def _send(self, parts: list[Part]) -> None:
+        with self._sending, contextlib.suppress(OSError):  # the next receive finds the connection closed
+            self._channel.sendall(encode(parts))
 
     def _guarded_answer(self, request: Reader) -> list[Part]:
         from weir._columns import InvalidResult
@@ -129,15 +155,18 @@ class Connection(threading.Thread):
         if self._server is None:
             self._server = self._server_for(request)
             return ["ok", "events"] if self._server.wants_events else ["ok"]
-        if request.take_if(_EVENT):
-            return self._server.on_event(request.text(), request)
-        return self._server.answer(request)
+        parts = self._server.on_event(request.text(), request) if request.take_if(_EVENT) else self._server.answer(request)
+        return ["ok", "answer", *parts[1:]] if isinstance(self._server, LinkServer) else parts
 
     def _server_for(self, first: Reader) -> Server:
         kind, code = first.text(), self._codes[first.text()]
         listed = []
         while not first.at_end():
             listed.append(read_fields(first))
+        if kind.startswith(("custom ", "async ")):
+            linked = _link_server(kind, code, listed)
+            linked.signal = lambda name: self._send(["ok", "signal", name])
+            return linked
         if kind == "source":
             return _TableServer(code, dict(listed[0]))
         server: Server = code.server(dict(listed[0])) if kind == "sink" else _FunctionServer(kind, code, listed)

@@ -4,7 +4,7 @@ import itertools
 import warnings
 from typing import Any
 
-from weir import _quoting
+from weir import _iterators, _quoting, custom_sources
 from weir._ordering import sorted_query
 from weir._script import Needs, code_of, merged
 from weir.connectors import Table
@@ -14,8 +14,15 @@ from weir.stream import Source, Stream
 _numbers = itertools.count(1)
 
 
-def source(name: str, table: Table) -> Source:
-    """Reads the rows of a connector. Checkpoints store the source's positions under `name`."""
+def source(name: str, table: Table | custom_sources.CustomSource, **columns: Any) -> Source:
+    """Reads the rows of a connector or a generator function. Checkpoints store the source's positions under `name`.
+
+    A generator's columns come from its return annotation, or from `columns`; see help(weir.custom_sources).
+    """
+    if not isinstance(table, Table):
+        return Source(name, *custom_sources._table_of(name, table, columns))
+    if columns:
+        raise PipelineError(f"pass the columns of the source '{name}' to its table, as in weir.Csv(path, host=str)")
     if not table.columns:
         raise PipelineError(f"the source '{name}' needs columns, as in weir.Csv(path, host=str, cpu=float)")
     return Source(name, table, ())
@@ -25,7 +32,7 @@ def from_rows(rows: Any, name: str | None = None, /, **columns: Any) -> Source:
     """Reads rows from memory: a list of dicts, tuples or dataclasses, a data frame, or any object with the Arrow interface.
 
     Without `columns`, the types are inferred from the data; tuples require `columns`. Sources without a `name` are numbered. The index
-    of a pandas data frame becomes a column if it has a name.
+    of a pandas data frame becomes a column if it has a name. An iterator that does not end soon is read while the job runs.
     """
     import pyarrow as pa
 
@@ -34,6 +41,7 @@ def from_rows(rows: Any, name: str | None = None, /, **columns: Any) -> Source:
     from weir.column_types import columns_of
 
     types = columns_of(columns)
+    rows, lazy = _iterators.read_ahead(rows)
     try:
         if hasattr(rows, "columns") and hasattr(rows, "index"):
             is_named = any(each is not None for each in rows.index.names)
@@ -54,8 +62,9 @@ def from_rows(rows: Any, name: str | None = None, /, **columns: Any) -> Source:
         raise PipelineError(f"cannot convert the rows to a table{advice}: {error}") from None
     if not types:
         raise PipelineError("the columns of an empty input must be declared, as in from_rows([], host=str)")
-    code = code_of(data)
-    return Source(name or f"rows-{next(_numbers)}", Table({"connector": "python", "code": code.name}, **types), (code,))
+    code = code_of(lazy or data)
+    options = custom_sources._options(code, "iterator", bounded=False) if lazy else {"connector": "python", "code": code.name}
+    return Source(name or f"rows-{next(_numbers)}", Table(options, **types), (code,))
 
 
 def sql(query: str, /, **streams: Stream) -> Stream:

@@ -9,7 +9,7 @@ import warnings
 from collections.abc import Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, Any, Literal
 
-from weir import _engine, _quoting, _results, running
+from weir import _engine, _quoting, _results, concurrency, custom_sinks, custom_sources, running
 from weir._script import Definition, Function, Needs, code_of, merged, script_of
 from weir.column_types import Columns, ColumnType, columns_of, row_of
 from weir.connectors import Table
@@ -87,8 +87,8 @@ class Stream:
             return Stream(f"SELECT * FROM ({self._query}) WHERE {condition.sql}", self._needs)
         if not callable(condition):
             raise PipelineError("filter takes an expression such as weir.col.cpu > 0.9, or a function")
-        if inspect.isgeneratorfunction(condition) or inspect.iscoroutinefunction(condition):
-            raise PipelineError("a filter function must return True or False; it cannot be a generator or async")
+        if inspect.isgeneratorfunction(condition):
+            raise PipelineError("a filter function must return True or False; it cannot be a generator")
         form = "predicate" if getattr(condition, "weir_form", "row") == "row" else None
         tested = self._call(Step("map", None, condition, {_HIDDEN + "keep": bool}, reads, form=form))
         return tested._selected({name: column(name) for name in self.columns}, f" WHERE `{_HIDDEN}keep`")
@@ -202,9 +202,12 @@ class Stream:
 
         return WindowedStream(self, (), window)
 
-    def sink(self, name: str, table: Table) -> running.Output:
-        """Writes the rows to a table. Pass the result to weir.main() or weir.run() to run the job."""
-        return self._output(name, table, self._needs)
+    def sink(self, name: str, table: Table | custom_sinks.CustomSink) -> running.Output:
+        """Writes the rows to a table, or to your own code; see help(weir.custom_sinks). Pass the result to weir.main() or weir.run()."""
+        if isinstance(table, Table):
+            return self._output(name, table, self._needs)
+        custom, code = custom_sinks._table_of(name, table)
+        return self._output(name, custom, (*self._needs, code))
 
     def to_arrow(self, **options: Any) -> Any:
         """Runs the job to its end and returns a pyarrow.Table with the final rows. See weir.run() for options."""
@@ -258,7 +261,7 @@ class Stream:
         code = code_of(results)
         table = Table({"connector": "python", "code": code.name} | ({"changes": "final"} if at_end else {}))
         needs = (*self._needs, code, _SORTED_TOP_N) if self._sorted else (*self._needs, code)
-        output = self._output("weir$result", table, needs)
+        output = self._output("weir$result", table, custom_sources._assume_bounded(needs) if at_end else needs)
         return results.of(lambda: running._embedded([output], {"quiet": True, **options, "max_failures": 1}), as_rows=as_rows)
 
     def _output(self, name: str, table: Table, needs: Needs) -> running.Output:
@@ -332,14 +335,13 @@ class Stream:
         return Stream(f"SELECT * FROM {function}(TABLE ({self._query}){partitions}{listed})", self._needs, name)
 
     def _call(self, step: Step, partitions: str = "") -> "Stream":
-        called = getattr(step.function, "process", step.function)
-        if inspect.iscoroutinefunction(called) or inspect.isasyncgenfunction(called):
-            raise PipelineError("a function cannot be async; a batch function can await concurrent calls with asyncio.run()")
+        form = step.form or getattr(step.function, "weir_form", "row")
+        settings, concurrently = concurrency._of_step(step.function, step.kind, form)
         adds = columns_of(step.adds or getattr(step.function, "weir_adds", {}))
         if not adds:
             raise PipelineError("declare the columns that the function returns, as in @weir.row(risk=float) or map(function, risk=float)")
         reads = list(dict.fromkeys(self.columns if step.reads is None else step.reads))
-        code = code_of(Function(step.function, reads, step.form or getattr(step.function, "weir_form", "row")))
+        code = code_of(Function(step.function, reads, form, concurrency=settings))
         name = step.name or getattr(step.function, "__name__", type(step.function).__name__).strip("<>")
         if step.form == "predicate":
             name = "lambda"  # the signature of stored state contains this name
@@ -348,7 +350,7 @@ class Stream:
         call = (
             f"PYTHON(TABLE ({self._query}){partitions}, name => {_quoting.text(name)}, code => '{code.name}', kind => '{step.kind}', "
             f"reads => DESCRIPTOR({names(reads)}), "
-            f"adds => CAST(NULL AS {row_of(adds).sql}){step.more})"
+            f"adds => CAST(NULL AS {row_of(adds).sql}){step.more}{concurrently})"
         )
         return Stream(f"SELECT * FROM {call}", (*self._needs, code), step.name)
 
