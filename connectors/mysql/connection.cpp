@@ -5,8 +5,10 @@
 #include <cerrno>
 #include <charconv>
 #include <csignal>
+#include <filesystem>
 #include <utility>
 
+#include <dlfcn.h>
 #include <fcntl.h>
 #include <mysql.h>
 #include <mysqld_error.h>
@@ -74,6 +76,14 @@ TcpAddress parse_host(std::string_view text) {
   return {std::string(host), port};
 }
 
+/// A libmariadb that deploy/release has bundled must load the authentication plugins beside it, and not those of the system.
+void use_bundled_plugins(MYSQL& handle) {
+  Dl_info library{};
+  if (dladdr(mysql_get_client_info(), &library) == 0) return;
+  const auto folder = std::filesystem::path(library.dli_fname).replace_filename("mariadb-plugins");
+  if (std::error_code ignored; std::filesystem::exists(folder, ignored)) mysql_optionsv(&handle, MYSQL_PLUGIN_DIR, folder.c_str());
+}
+
 }  // namespace
 
 std::vector<TcpAddress> parse_hosts(std::string_view hosts) {
@@ -132,6 +142,7 @@ void Connection::connect(const MySqlServer& server, const TcpAddress& host) {
   std::string plugins = "mysql_native_password,caching_sha2_password,sha256_password,client_ed25519,parsec";
   if (server.tls.mode >= MySqlTls::Mode::VerifyCa) plugins += ",mysql_clear_password";
   mysql_optionsv(handle(), MARIADB_OPT_RESTRICTED_AUTH, plugins.c_str());
+  use_bundled_plugins(*handle_);
   configure_tls(*handle_, server.tls);
 
   const std::string password = server.password.read("the password for MySQL");

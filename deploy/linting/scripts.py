@@ -23,12 +23,12 @@ def cache_folder() -> pathlib.Path:
     return pathlib.Path(os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache") / "weir"
 
 
-def python_tools() -> pathlib.Path:
-    """The folder with ruff and mypy, which pip installs once."""
-    folder = cache_folder() / "-".join(PACKAGES).replace("==", "-")
+def python_tools(packages: tuple[str, ...] = PACKAGES) -> pathlib.Path:
+    """The folder with the programs of these packages, which pip installs once."""
+    folder = cache_folder() / "-".join(packages).replace("==", "-")
     if not (folder / "complete").exists():
         subprocess.run(["python3", "-m", "venv", "--clear", folder], check=True)
-        subprocess.run([folder / "bin/pip", "install", "--quiet", "--disable-pip-version-check", *PACKAGES], check=True)
+        subprocess.run([folder / "bin/pip", "install", "--quiet", "--disable-pip-version-check", *packages], check=True)
         (folder / "complete").touch()
     return folder / "bin"
 

@@ -1,6 +1,7 @@
 """Puts the engine into the wheel: the binary that WEIR_ENGINE names, an installed Weir of this version, or else one that is built now."""
 
 import os
+import platform
 import shutil
 import subprocess
 from pathlib import Path
@@ -27,7 +28,8 @@ def engine_for(checkout: Path, version: str) -> Path:
     if not (checkout / "build/build.ninja").exists():
         if installed := installed_engine(version):
             return installed
-        subprocess.run(["bash", checkout / "deploy/setup", "package"], check=True)
+        if shutil.which("apt-get"):  # on other systems, CMake reports what is missing
+            subprocess.run(["bash", checkout / "deploy/setup", "package"], check=True)
     subprocess.run(["bash", checkout / "deploy/build", "--without-tests", "weir"], check=True)
     return checkout / "build/bin/weir"
 
@@ -35,9 +37,8 @@ def engine_for(checkout: Path, version: str) -> Path:
 class EngineHook(BuildHookInterface):  # type: ignore[misc]
     def initialize(self, version: str, build_data: dict[str, Any]) -> None:
         engine = engine_for(Path(self.root).resolve().parent.parent, self.metadata.version).resolve()
-        build_data.update(pure_python=False, infer_tag=True)
+        build_data.update(pure_python=False, tag=f"py3-none-linux_{platform.machine()}")
         build_data["force_include"][str(engine)] = "weir/engine/bin/weir"
-        for module in (engine.parent.parent / "lib/weir").glob("*"):
-            build_data["force_include"][str(module)] = f"weir/engine/lib/weir/{module.name}"
-        if (manual := engine.parent.parent / "share/weir/manual").is_dir():
-            build_data["force_include"][str(manual)] = "weir/engine/share/weir/manual"
+        for folder in ("lib/weir", "share/weir/manual", "share/weir/licenses"):
+            if (source := engine.parent.parent / folder).is_dir():
+                build_data["force_include"][str(source)] = f"weir/engine/{folder}"

@@ -49,8 +49,11 @@ def plan(script: str) -> Planned:
     """Raises PipelineError."""
     with _planning:
         planner = _planners.pop(os.getpid(), None) or start("python-plan", [], stdin=subprocess.DEVNULL, start_new_session=True)
-        planner[1].sendall(encode([script]))
-        answer = receive(planner[1])
+        try:
+            planner[1].sendall(encode([script]))
+            answer = receive(planner[1])
+        except (ConnectionError, EOFError):
+            raise PipelineError(f"the engine {binary()} exited with status {planner[0].wait()}; see its output for the cause") from None
         _planners[os.getpid()] = planner  # skipped after Ctrl-C, when a response may still be in flight
     if answer.text() != "ok":
         raise PipelineError(answer.text())
