@@ -78,6 +78,7 @@ nav:
           - PostgreSQL wire protocol: sql/postgres-protocol.md
       - Machine learning:
           - Model inference: sql/models.md
+          - Language models and vector search: sql/remote-models.md
           - Online learning: sql/online-learning.md
 
   - Python:

@@ -146,7 +146,7 @@ std::vector<std::string> Session::header_lines(const Request& request, const std
 }
 
 std::string Session::value_of(const HttpHeader& header) const {
-  std::string value = header.value.read("the value of the header " + header.name);
+  std::string value = header.prefix + header.value.read("the value of the header " + header.name);
   if (endpoint_.raw_authorization || ascii::lowercase(header.name) != "authorization" || value.find(':') >= value.find(' ')) return value;
   std::string basic = "Basic ";
   append_base64(basic, value);

@@ -35,15 +35,7 @@ class KeyQueries final : public relational::LookupConnection {
 
   std::string title() const override { return server_.title(); }
 
-  std::vector<std::vector<Tuple>> fetch(const std::vector<KeyValues>& keys) override {
-    std::vector<std::vector<Tuple>> tuples(keys.size());
-    for (Tuple& tuple : select(keys)) {
-      const std::size_t index = std::stoul(tuple.back().value_or("0"));
-      tuple.pop_back();
-      tuples.at(index).push_back(std::move(tuple));
-    }
-    return tuples;
-  }
+  std::vector<std::vector<Tuple>> fetch(const std::vector<KeyValues>& keys) override { return tuples_by_key(select(keys), keys.size()); }
 
  private:
   void find_key_columns() {
@@ -113,6 +105,16 @@ class KeyQueries final : public relational::LookupConnection {
 };
 
 }  // namespace
+
+std::vector<std::vector<Tuple>> tuples_by_key(std::vector<Tuple> rows, std::size_t keys) {
+  std::vector<std::vector<Tuple>> tuples(keys);
+  for (Tuple& tuple : rows) {
+    const std::size_t index = std::stoul(tuple.back().value_or("0"));
+    tuple.pop_back();
+    tuples.at(index).push_back(std::move(tuple));
+  }
+  return tuples;
+}
 
 relational::LookupDialect lookup_dialect(const Server& server, const std::string& table, Rounding decimals) {
   const auto make_parser = [decimals](const ValueType& row) {

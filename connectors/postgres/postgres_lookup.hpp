@@ -32,6 +32,9 @@ struct LookupOptions {
 
 relational::LookupDialect lookup_dialect(const Server& server, const std::string& table, Rounding decimals = Rounding::Refuse);
 
+/// Groups rows by their last column, which has the index of a key and is removed.
+std::vector<std::vector<Tuple>> tuples_by_key(std::vector<Tuple> rows, std::size_t keys);
+
 /// A lookup without its types.
 class RowFinder : public relational::RowFinder {
  public:

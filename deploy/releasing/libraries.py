@@ -1,7 +1,7 @@
 """Copies the shared libraries that an installation needs into it, so that it runs from any directory of another machine.
 
-`auditwheel repair` would rename them, and a C++ job that a node loads would then get second copies of spdlog and Cap'n Proto. The names cannot
-collide with the libraries of other wheels, because the engine is never loaded into Python's process.
+`auditwheel repair` would rename them, and a C++ job that a node loads would then get second copies of spdlog and Cap'n Proto. The names
+cannot collide with the libraries of other wheels, because the engine is never loaded into Python's process.
 """
 
 import os

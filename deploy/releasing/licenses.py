@@ -15,7 +15,7 @@ Weir is licensed under the Apache License 2.0; see `LICENSE`. This release also 
 
 - Apache Arrow, under the Apache License 2.0. Its notices are in `lib/weir/arrow-licenses`.
 - The Java libraries in `lib/weir/java`, which has their notices.
-- The libraries below, from Debian's packages. `PACKAGE.txt` has the full terms of each, and `common-licenses` the texts that these refer to.
+- The libraries below, from Debian's packages. `PACKAGE.txt` has the full terms of each, and `common-licenses` the texts that they cite.
   `apt-get source SOURCE=VERSION` downloads the source code. Only the search path of a shared library was changed, and you may replace it
   in `lib/weir`.
 

@@ -7,6 +7,7 @@
 #include <weir/http/url.hpp>
 #include <weir/http_tables/http_options.hpp>
 #include <weir/http_tables/lookup_plan.hpp>
+#include <weir/http_tables/openai_table.hpp>
 #include <weir/tables/message_scan.hpp>
 #include <weir/tables/message_sink.hpp>
 
@@ -157,6 +158,7 @@ class IngestConnector final : public TableConnector {
 
 extern "C" void weir_http_connector(const std::string& name, TableConnectorPtr& connector) {
   if (name == "http-ingest") connector = std::make_shared<IngestConnector>();
+  else if (name == "openai") connector = openai_connector();
   else connector = std::make_shared<HttpConnector>(name);
 }
 

@@ -10,6 +10,7 @@ namespace weir::rows {
 /// In the order of http_lookup_metadata().
 enum class HttpMetadata : std::uint8_t { Error, Status, Headers, CompletionState };
 std::vector<MetadataKey> http_lookup_metadata();
+void push_metadata(Vector& values, HttpMetadata field, const http::Fetched& fetched);
 
 struct HttpLookupPlan {
   struct Column {

@@ -41,16 +41,6 @@ void push_headers(Vector& maps, const http::Response& response) {
   maps.push_nested();
 }
 
-void push_metadata(Vector& values, HttpMetadata field, const Fetched& fetched) {
-  constexpr std::array<std::string_view, 5> kStates{"SUCCESS", "IGNORE_STATUS_CODE", "HTTP_ERROR_STATUS", "EXCEPTION",
-                                                    "UNABLE_TO_DESERIALIZE_RESPONSE"};
-  if (field == HttpMetadata::CompletionState) return values.push(Text(kStates[static_cast<std::size_t>(fetched.state)]));
-  if (field == HttpMetadata::Error) return fetched.error.empty() ? values.push_null() : values.push(Text(fetched.error));
-  if (fetched.response.status == 0) return values.push_null();
-  if (field == HttpMetadata::Status) return values.push_integer(fetched.response.status);
-  push_headers(values, fetched.response);
-}
-
 class HttpTableLookup final : public TableLookup {
  public:
   explicit HttpTableLookup(HttpLookupPlan plan) : plan_(std::move(plan)), fetcher_(plan_.fetching) {}
@@ -213,6 +203,16 @@ class HttpTableLookup final : public TableLookup {
 };
 
 }  // namespace
+
+void push_metadata(Vector& values, HttpMetadata field, const Fetched& fetched) {
+  constexpr std::array<std::string_view, 5> kStates{"SUCCESS", "IGNORE_STATUS_CODE", "HTTP_ERROR_STATUS", "EXCEPTION",
+                                                    "UNABLE_TO_DESERIALIZE_RESPONSE"};
+  if (field == HttpMetadata::CompletionState) return values.push(Text(kStates[static_cast<std::size_t>(fetched.state)]));
+  if (field == HttpMetadata::Error) return fetched.error.empty() ? values.push_null() : values.push(Text(fetched.error));
+  if (fetched.response.status == 0) return values.push_null();
+  if (field == HttpMetadata::Status) return values.push_integer(fetched.response.status);
+  push_headers(values, fetched.response);
+}
 
 LookupFactory http_lookup(HttpLookupPlan plan) {
   return [plan = std::move(plan)] { return std::make_unique<HttpTableLookup>(plan); };

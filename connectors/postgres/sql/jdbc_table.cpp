@@ -54,13 +54,14 @@ class JdbcConnector final : public TableConnector {
 
   SourceProperties reading(const TableSpec& table) const override {
     jdbc_address(table.options);
-    return {.bounded = true, .has_lookup = true};
+    return {.bounded = true, .has_lookup = true, .has_vector_search = true};
   }
   GraphNode source(const TableSpec& table, const ReadPlan& plan) const override { return jdbc_scan(table, plan); }
 
   LookupFactory lookup(const TableSpec& table, const LookupPlan& plan) const override {
-    const PickedColumns picked(plan.columns, {}, 0);
     const PostgresAddress address = address_of_table(table.options, "for lookups");
+    if (plan.top_k > 0) return pgvector_search(table, address, plan);
+    const PickedColumns picked(plan.columns, {}, 0);
     return jdbc_lookup({postgres::lookup_dialect(address.server, address.table, Rounding::HalfAwayFromZero), address.table,
                         server_fields_of(table, plan.key), server_fields_of(table, picked.columns()), picked},
                        table.options);

@@ -12,6 +12,8 @@ Fields server_fields_of(const TableSpec& table, const ColumnList& columns);
 /// Reads a table once: with one query, or one for each range of 'scan.partition.*'. Each query is a split.
 GraphNode jdbc_scan(const TableSpec& table, const ReadPlan& plan);
 
+LookupFactory pgvector_search(const TableSpec& table, const PostgresAddress& address, const LookupPlan& plan);
+
 TableConnectorPtr postgres_cdc_connector();
 
 }  // namespace weir::rows

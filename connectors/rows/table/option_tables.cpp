@@ -180,7 +180,8 @@ bool is_secret_option(std::string_view key, std::string_view value) {
   const std::string name = ascii::lowercase(key);
   if (name.starts_with("fields.")) return false;  // the rest of the key contains a column's name
   if (is_declared_secret(name) || is_secret_header(name)) return true;
-  const bool is_about_token = name.ends_with("oidc.token.endpoint.url") || name.ends_with("oidc.token.expiry.reduction");
+  const bool is_about_token = (name.starts_with("max") && name.find("tokens") != std::string::npos) ||
+                              name.ends_with("oidc.token.endpoint.url") || name.ends_with("oidc.token.expiry.reduction");
   for (const std::string_view word :
        {"passw", "pasw", "pwd", "secret", "token", "jaas", "user-info", "user.info", "credential", "keystore.key"}) {
     if (name.find(word) != std::string::npos && !is_about_token) return true;

@@ -36,7 +36,7 @@ from weir.learning import (
     MatrixFactorization,
     StandardScaler,
 )
-from weir.models import Model
+from weir.models import Model, RemoteModel
 from weir.running import Output, main, option, run
 from weir.sources import from_rows, source, sql
 from weir.state import Context, List, Map, Pickled, Value
@@ -77,6 +77,7 @@ __all__ = [
     "Parquet",
     "Pickled",
     "PipelineError",
+    "RemoteModel",
     "Socket",
     "Source",
     "StandardScaler",

@@ -10,6 +10,7 @@ switches to it. The manual's page "Scoring with ONNX and XGBoost models" explain
 import os
 from collections.abc import Mapping
 from typing import Any, Literal
+from urllib.parse import urlsplit
 
 from weir import _quoting
 from weir._script import Definition
@@ -54,3 +55,21 @@ class Model:
         self._inputs = list(inputs or ())
         self._adds = [*outputs, *([version_column] if version_column else [])]
         self._definition = Definition(name, f"CREATE MODEL {_quoting.name(name)}{taken} OUTPUT ({', '.join(added)}) WITH ({options})")
+
+
+class RemoteModel(Model):
+    """A chat or embedding model on a server with OpenAI's API. It reads one string, and adds the column `output`.
+
+    The endpoint ends with /chat/completions or /embeddings. `options` are those of SQL's provider openai, such as "system-prompt" and
+    "api-key.from-environment".
+    """
+
+    def __init__(self, name: str, endpoint: str, model: str, *, output: str, options: Mapping[str, str | float] | None = None) -> None:
+        given = {"provider": "openai", "endpoint": endpoint, "model": model, **(options or {})}
+        listed = ", ".join(f"{_quoting.text(key)} = {_quoting.text(str(value))}" for key, value in given.items())
+        type_ = "ARRAY<FLOAT>" if urlsplit(endpoint).path.rstrip("/").endswith("/embeddings") else "STRING"
+        columns = f"INPUT (`text` STRING) OUTPUT ({_quoting.name(output)} {type_})"
+        self.name = name
+        self._inputs = []
+        self._adds = [output]
+        self._definition = Definition(name, f"CREATE MODEL {_quoting.name(name)} {columns} WITH ({listed})")

@@ -12,6 +12,7 @@
 #include <weir/sql/union_all.hpp>
 #include <weir/sql/unnest.hpp>
 #include <weir/sql/values.hpp>
+#include <weir/sql/vector_search.hpp>
 
 namespace weir::sql {
 namespace {
@@ -243,6 +244,7 @@ Scope QueryBinder::scope_of(const syntax::From& from, const Expressions& values,
 }
 
 Block QueryBinder::bind_from(const syntax::From& from, const Block* outer) {
+  if (is_vector_search(from)) return bind_vector_search(*this, from, {one_row(from.location), {}, outer}, nullptr);
   switch (from.kind) {
     case FromKind::Table:
       if (from.as_of) throw SqlError(from.as_of->location, "FOR SYSTEM_TIME AS OF is allowed only on the right side of a join");

@@ -1,4 +1,5 @@
 #include <weir/sql/references.hpp>
+#include <weir/sql/vector_search.hpp>
 
 #include <set>
 
@@ -44,7 +45,7 @@ class ReferenceWalk {
     using Kind = syntax::From::Kind;
     if (from.kind == Kind::Table && (from.path.size() > 1 || !with_.contains(in_capitals(from.path[0].text))))
       found_.tables.push_back({&from.path, &from.hints, TableAccess::Read});
-    if (from.kind == Kind::Function || from.kind == Kind::Apply) found_.table_functions.push_back(&from);
+    if (from.kind == Kind::Function || (from.kind == Kind::Apply && !is_vector_search(from))) found_.table_functions.push_back(&from);
     add_all(from.inputs, from.query, from.as_of, from.on, from.call.arguments, from.partition_by, from.order_by, from.match);
   }
 

@@ -167,16 +167,6 @@ RowInput stream_of_lookup(const JoinClause& clause, const BuiltSide& left) {
                                            : partitioned_by(left.stream, renumbered(partitioning_of_stream(stream), left.mapping));
 }
 
-/// Flattens the Calcs of a lookup table into one filter and projection over its Scan.
-rows::CalcSpec calc_of_table(const Relation& table) {
-  const auto* calc = dynamic_cast<const Calc*>(&table);
-  if (calc == nullptr) return {rows::boolean_of(true), table.all_columns(), table.row_type()};
-  const rows::CalcSpec below = calc_of_table(calc->input());
-  rows::CalcSpec spec{rows::all_of({below.condition, rows::substitute(calc->condition(), below.results)}), {}, table.row_type()};
-  for (const Expression& result : calc->results()) spec.results.push_back(rows::substitute(result, below.results));
-  return spec;
-}
-
 /// Chooses the lookup key: each stored column that must equal a value of the stream's row, or a constant.
 void plan_lookup_key(const JoinClause& clause, const JoinPlan& plan, ServerLookupSpec& spec, rows::LookupPlan& lookup) {
   const Scan& scan = *scan_of_table(clause.side(kRightSide));
@@ -254,6 +244,15 @@ RowStream add_server_lookup(GraphBuilder& builder, const JoinToBuild& join) {
 }
 
 }  // namespace
+
+rows::CalcSpec calc_of_table(const Relation& table) {
+  const auto* calc = dynamic_cast<const Calc*>(&table);
+  if (calc == nullptr) return {rows::boolean_of(true), table.all_columns(), table.row_type()};
+  const rows::CalcSpec below = calc_of_table(calc->input());
+  rows::CalcSpec spec{rows::all_of({below.condition, rows::substitute(calc->condition(), below.results)}), {}, table.row_type()};
+  for (const Expression& result : calc->results()) spec.results.push_back(rows::substitute(result, below.results));
+  return spec;
+}
 
 const Scan* scan_of_table(const Relation& table) {
   const Relation* below = &table;

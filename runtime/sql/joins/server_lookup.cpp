@@ -37,12 +37,14 @@ class ServerLookup final : public ContextOperator {
     ask_again_soon();
   }
 
-  bool accepts(std::uint32_t) const override { return waiting_.batches().size() < kMostRequests; }
-  double capacity_in_use() const override { return std::min(1.0, static_cast<double>(waiting_.batches().size()) / kMostRequests); }
+  bool accepts(std::uint32_t) const override { return waiting_.batches().size() < spec_.limits.requests; }
+  double capacity_in_use() const override {
+    return std::min(1.0, static_cast<double>(waiting_.batches().size()) / static_cast<double>(spec_.limits.requests));
+  }
   void show_figures() override {
     if (context().metrics() == nullptr) return;
     const bool waits = !unanswered_.empty() && !context().output_full();  // under backpressure a pending response is not the server's delay
-    context().metrics()->show_calls(unanswered_.size(), kMostRequests, waits ? unanswered_.front()->age_ns() : 0);
+    context().metrics()->show_calls(unanswered_.size(), spec_.limits.requests, waits ? unanswered_.front()->age_ns() : 0);
   }
 
   void process(BatchPtr batch, std::uint32_t) override {
@@ -77,8 +79,6 @@ class ServerLookup final : public ContextOperator {
   void before_snapshot(CheckpointId) override { waiting_.before_snapshot(); }
 
  private:
-  static constexpr std::size_t kMostRequests = 4;  // requests in flight, so that the server and the task work concurrently
-
   struct Request {
     rows::Vectors keys;
     std::size_t size = 0;
@@ -114,6 +114,7 @@ class ServerLookup final : public ContextOperator {
       server_->open(context());
     }
     while (asked_.size() < batches.size()) {
+      split_batch(asked_.size());
       const rows::RowBatch& batch = rows::rows_of(*batches[asked_.size()]);
       ask(asked_.emplace_back(Request{key_values_.evaluate(batch.columns, batch.size()), batch.size(), spec_.retry.times}));
     }
@@ -125,6 +126,19 @@ class ServerLookup final : public ContextOperator {
       if (asked_.front().watermark) context().emit_watermark(*asked_.front().watermark);
     }
     if (idle_ && batches.empty()) context().emit_idle();
+  }
+
+  /// Replaces a waiting batch that is too large for one request by its parts.
+  void split_batch(std::size_t index) {
+    std::deque<BatchPtr>& batches = waiting_.batches();
+    const std::size_t most = spec_.limits.rows_per_request;
+    if (batches[index]->size() <= most) return;
+    const BatchPtr whole = std::move(batches[index]);
+    auto place = batches.erase(batches.begin() + static_cast<std::ptrdiff_t>(index));
+    for (std::size_t first = 0; first < whole->size(); first += most, ++place) {
+      place = batches.insert(place, rows::rows_of(*whole).slice(first, std::min(most, whole->size() - first)));
+      (*place)->origin = whole->origin;
+    }
   }
 
   void ask(Request& request) {

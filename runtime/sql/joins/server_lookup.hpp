@@ -12,6 +12,11 @@
 
 namespace weir::sql {
 
+struct LookupLimits {
+  std::size_t requests = 4;                                                // in flight, so that the server and the task work concurrently
+  std::size_t rows_per_request = std::numeric_limits<std::size_t>::max();  // larger batches are split
+};
+
 struct ServerLookupSpec {
   rows::JoinSpec join = {};           // Inner or Left, without keys
   rows::Expressions key_values = {};  // over the stream's columns: one value for each column of the lookup key
@@ -19,6 +24,7 @@ struct ServerLookupSpec {
   rows::CalcSpec table;                         // filters and projects the rows of a response into those of the right side
   rows::ColumnList stream_partitioned_by = {};  // empty unless the stream is hash-partitioned
   LookupRetry retry = {};                       // a whole batch is retried while any of its rows has no match
+  LookupLimits limits = {};
 };
 
 OperatorFactory server_lookup(ServerLookupSpec spec);

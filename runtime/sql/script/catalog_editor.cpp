@@ -8,6 +8,7 @@
 #include <weir/sql/external_catalog.hpp>
 #include <weir/sql/model_definition.hpp>
 #include <weir/sql/query_expansion.hpp>
+#include <weir/sql/remote_model.hpp>
 #include <weir/sql/table_definition.hpp>
 #include <weir/sql/type_names.hpp>
 
@@ -142,8 +143,8 @@ CatalogEntryPtr CatalogEditor::put(CatalogEntry entry, const CatalogEntryPtr& re
   if (entry.kind == EntryKind::Function) check_function(entry);
   if (entry.kind == EntryKind::Model) {
     entry.table.options = checked_definition({.options = std::move(entry.table.options)}).options;
-    spec_of_model(entry);
-    entry.model_commands = commands_of(entry);
+    check_model(entry);
+    if (!is_remote_model(entry)) entry.model_commands = commands_of(entry);
   }
   auto made = std::make_shared<const CatalogEntry>(std::move(entry));
   if (replaced) catalog_.remove(*replaced);

@@ -4,6 +4,7 @@
 #include <set>
 
 #include <weir/rows/model_vectors.hpp>
+#include <weir/sql/remote_model.hpp>
 #include <weir/sql/type_names.hpp>
 #include <weir/tables/confined_options.hpp>
 #include <weir/tables/table_options.hpp>
@@ -58,7 +59,7 @@ ModelOptions options_of_model(const CatalogEntry& model) {
   rows::TableOptions given;
   for (const auto& [key, value] : written) given.set(key.text, value.text);
   try {
-    given.choice("provider", {"onnx", "xgboost"});  // first, since another provider has other options
+    given.choice("provider", {"onnx", "xgboost", "openai"});  // first, since another provider has other options
     for (const auto& [key, value] : written) {
       if (std::ranges::count(known, key.text) == 0)
         throw SqlError(key.location, "a model has no option '" + key.text + "'" + did_you_mean(key.text, known));
@@ -81,9 +82,14 @@ rows::DataType model_input_type(const rows::DataType& type, const Location& loca
   return is_array ? rows::DataType::array(taken) : taken;
 }
 
-rows::PredictSpec spec_of_model(const CatalogEntry& model) {
+void check_model(const CatalogEntry& model) {
   refuse_repeated_model_columns(model.model_inputs);
   refuse_repeated_model_columns(model.table.columns);
+  if (is_remote_model(model)) check_remote_model(model);
+  else spec_of_model(model);
+}
+
+rows::PredictSpec spec_of_model(const CatalogEntry& model) {
   rows::PredictSpec spec;
   for (const syntax::Column& column : model.model_inputs) {
     if (column.kind != syntax::Column::Kind::Physical)

@@ -6,6 +6,9 @@
 
 namespace weir::sql {
 
+/// Validates a model of any provider. Throws SqlError.
+void check_model(const CatalogEntry& model);
+
 /// The result's `inputs` are those of the INPUT clause, or empty. Throws SqlError for an invalid column or option.
 rows::PredictSpec spec_of_model(const CatalogEntry& model);
 

@@ -6,6 +6,7 @@
 #include <weir/rows/model_vectors.hpp>
 #include <weir/sql/calc.hpp>
 #include <weir/sql/model_definition.hpp>
+#include <weir/sql/remote_model.hpp>
 #include <weir/sql/syntax_text.hpp>
 #include <weir/sql/type_names.hpp>
 
@@ -101,6 +102,8 @@ rows::Fields columns_added_by(const CatalogEntry& model, const Relation& input) 
 RelationPtr bind_ml_predict(FunctionCall& call) {
   call.takes({"model", "args", "config", "versions"});
   const CatalogEntryPtr model = model_of_call(call);
+  if (is_remote_model(*model))
+    return bind_remote_prediction(call, model, mapped(columns_added_by(*model, call.input()), &rows::Field::name));
   rows::PredictSpec spec = spec_of_model(*model);
   TableFunction function{.name = "predict " + model->short_name(),
                          .identity = clause_of("", model->table.options) + clause_of(";", model->table.columns),

@@ -3,7 +3,7 @@
 # Becomes a PostgreSQL server on loopback, for tests and demos; SIGQUIT ends it. Its user is "weir", with the password in PGPASSWORD. The
 # same directory again goes on with its data, which survive a kill of the server but not a crash of the machine.
 set -euo pipefail
-programs=$(printf '%s\n' /usr/lib/postgresql/*/bin | sort --version-sort | tail -1)
+programs=${POSTGRES_PROGRAMS:-$(printf '%s\n' /usr/lib/postgresql/*/bin | sort --version-sort | tail -1)}
 [[ -x $programs/postgres ]] || { echo "there is no PostgreSQL server; install postgresql"; exit 3; }
 cd "$1"
 as_owner=(setpriv --pdeathsig QUIT)

@@ -1,6 +1,6 @@
 CREATE MODEL a INPUT (x INT) WITH ('path' = 'm');
 CREATE MODEL b OUTPUT (y DOUBLE);
-CREATE MODEL c OUTPUT (y DOUBLE) WITH ('provider' = 'openai', 'endpoint' = 'e');
+CREATE MODEL c OUTPUT (y DOUBLE) WITH ('provider' = 'triton', 'endpoint' = 'e');
 CREATE MODEL d OUTPUT (y DOUBLE) WITH ('path' = 'm', 'verison' = '2');
 CREATE MODEL e OUTPUT (y DOUBLE) WITH ('path' = 's3://bucket/m');
 CREATE MODEL f INPUT (x DATE) OUTPUT (y DOUBLE) WITH ('path' = 'm');
