@@ -11,7 +11,7 @@ import { results_page } from './results/results.js';
 import { sql_page } from './sql/sql.js';
 
 const root = document.documentElement;
-const KEYS = [['↑ ↓', 'previous or next job'], ['Enter', 'open the job'], ['1 … 6', 'tabs of the job page'],
+const KEYS = [['↑ ↓', 'previous or next job'], ['Enter', 'open the job'], ['1 … 7', 'tabs of the job page'],
   ['← →', 'move the cursor of the focused chart'], ['/', 'search'], ['Esc', 'close, or back to all jobs'],
   ['t', 'light or dark theme'], ['?', 'this help']];
 const OTHER_NODES = 3;  // nodes to link to when this one does not respond
@@ -23,7 +23,7 @@ let first_page;  // the hash of the page's files when it was loaded
 const pages = () => [
   { name: 'jobs', title: 'Jobs', view: () => (place().path[1] ? job_page(place().path[1]) : jobs_page()), has: true },
   { name: 'nodes', title: server()?.kind === 'program' ? 'Machine' : 'Nodes', view: nodes_page, has: true },
-  { name: 'logs', title: 'Logs', view: logs_page, has: true },
+  { name: 'logs', title: 'Logs', view: logs_page, has: server()?.role !== 'reader' },
   { name: 'sql', title: 'SQL', view: sql_page, has: can('sql') },
   { name: 'results', title: 'Results', view: results_page, has: can('query') || can('tap') },
 ].filter(({ has }) => has);
@@ -31,6 +31,11 @@ const pages = () => [
 function switch_theme() {
   const dark = root.dataset.theme ? root.dataset.theme === 'dark' : matchMedia('(prefers-color-scheme: dark)').matches;
   root.dataset.theme = stored('localStorage', 'theme', dark ? 'light' : 'dark');
+}
+
+function sign_out() {
+  stored('sessionStorage', 'token', '');
+  location.reload();
 }
 
 const show_keys = () => open_dialog('Keyboard', () =>
@@ -64,7 +69,9 @@ const head = (current) => h('header.head', null,
       h('path', { d: 'M15 13.5H26', opacity: 0.5 })), h('span', null, 'Weir')),
   h('nav', null, server() && pages().map(({ name, title }) =>
     h('a', { key: name, href: link([name]), 'aria-current': name === current ? 'page' : undefined }, title))),
-  h('small.roomy', null, [server()?.node, server()?.version].filter(Boolean).join(' · ')),
+  h('small.roomy', null, [server()?.node, server()?.version, token.text && server()?.user && `${server()?.user} (${server()?.role})`]
+    .filter(Boolean).join(' · ')),
+  token.text && server() && h('button.plain.roomy', { onclick: sign_out }, 'Sign out'),
   h('a.button.plain.roomy', { href: 'docs/', target: '_blank' }, 'Manual'),
   h('button.plain', { onclick: switch_theme, title: 'Switch theme' }, h('svg', { viewBox: '0 0 16 16', 'aria-hidden': true },
     h('path', { d: 'M8 1a7 7 0 1 0 .01 0ZM8 2.4v11.2a5.6 5.6 0 0 1 0-11.2Z', 'fill-rule': 'evenodd' }))),
@@ -80,7 +87,7 @@ function token_form() {
       type: 'password', name: 'token', required: true, pattern: '[ -~]+', autocomplete: 'off',
       appeared: (/** @type {HTMLElement} */ field) => { close_dialog(); field.focus(); },
     })),
-    quiet('Enter the content of the server’s ', h('code', null, '--token-file'), '. It is kept until you close this tab.'),
+    quiet('Enter your token, or that in the server’s ', h('code', null, '--token-file'), '. It is kept until you close this tab.'),
     h('p', null, h('button.primary', null, 'Open the dashboard'))));
 }
 

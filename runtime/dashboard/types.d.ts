@@ -12,7 +12,7 @@ declare namespace Api {
 
   interface Server {
     token_required: boolean; authorized: boolean; kind?: 'cluster' | 'program'; version?: string; node?: string; page?: string;
-    features?: string[];
+    features?: string[]; user?: string; role?: 'reader' | 'developer' | 'admin';
   }
   interface Health {
     level: string; cause?: string; sentence: string; since_ms?: number; facts: string[]; advice?: string;

@@ -111,7 +111,7 @@ class Actions(SignedInTest):
         self.fill(directory=last)
         self.confirm("Stop the job")
         self.outcome(f"ended as stopped, with a savepoint in {last}")
-        self.browser.until(lambda: self.offered() == ["Savepoint", "Forget"], "the actions of a job that has ended")
+        self.browser.until(lambda: self.offered() == ["Start", "Upgrade", "Savepoint", "Forget"], "the actions of a job that has ended")
         self.begin("Savepoint")
         self.fill(directory=later)
         self.confirm("Take savepoint")

@@ -95,7 +95,7 @@ function end(job, verb) {
   open_action({
     title: `${verb} ${job_label(job)}`, verb: `${verb} the job`, danger: true,
     form: () => (verb === 'Stop' ? [
-      h('p', null, 'The job takes a final checkpoint and commits its output. A new job can resume from a savepoint.'),
+      h('p', null, 'The job takes a final checkpoint and commits its output. You can start it again later.'),
       field('Savepoint (optional)', values, 'directory', { help: DIRECTORY_HELP }),
     ] : h('p', null, 'The job ends immediately, without a final checkpoint. Output since the latest checkpoint is not committed.')),
     async run(action) {
@@ -113,9 +113,20 @@ function end(job, verb) {
 }
 
 /** @param {Api.Job} job */
+const start = (job) => open_action({
+  title: `Start ${job_label(job)}`, verb: 'Start the job',
+  form: () => [
+    h('p', null, job.newest_checkpoint ? 'The job continues from its latest checkpoint.' : 'The job has no checkpoint, so it starts over.'),
+    job.savepoint && quiet('If another job has continued from its savepoint, both will process the same input.'),
+  ],
+  run: (action) => action.change(job, { restart: true }),
+});
+
+/** @param {Api.Job} job */
 const forget = (job) => open_action({
   title: `Forget ${job_label(job)}`, verb: 'Forget the job', danger: true,
-  form: () => h('p', null, 'The cluster deletes the job’s checkpoints and no longer lists it. Savepoints and output are kept.'),
+  form: () => [h('p', null, 'The cluster deletes the job’s checkpoints and no longer lists it. Savepoints and output are kept.'),
+    job.warning && h('p.note', null, job.warning)],
   async run() {
     await request('DELETE', `jobs/${job.id}`);
     if (place().path[1] === String(job.id)) {
@@ -155,6 +166,7 @@ export function job_actions(job, plan) {
     steers && reading.length > 0 && button('Pause', () => pause(job, 'Pause', reading)),
     steers && paused.length > 0 && button('Resume', () => pause(job, 'Resume', paused)),
     option_actions(job),
+    Boolean(job.ended_ms) && can_upgrade(job) && button('Start', () => start(job)),
     can_upgrade(job) && button('Upgrade', () => open_upgrade([job])),
     can('stop') && [
       (job.ended_ms ? Boolean(job.newest_checkpoint) : runs(job)) && button('Savepoint', () => savepoint(job)),

@@ -1,5 +1,5 @@
 // The form that the submit and upgrade dialogs share: the job's code (a bundle or a SQL script) and its options.
-import { bytes, field, h, labelled, option_fields } from '../base/base.js';
+import { OWNER, bytes, field, h, labelled, option_fields } from '../base/base.js';
 import { Consents } from './consents.js';
 
 /** @typedef {{ script: string, name: string, options: Map<string, string> }} Edited a script with the values of its placeholders */
@@ -50,7 +50,7 @@ export class Code {
    * @param {Record<string, string>} now the job's options @param {Child[]} more
    */
   fields(now, more) {
-    return [option_fields(this.#all_options(now), this.options),
+    return [option_fields(this.#all_options(now).filter(({ name }) => name !== OWNER), this.options),
       h('details', null, h('summary', null, 'More settings'), h('div.stack', null, more,
         field('Additional options', this.values, 'more', { tag: 'textarea', rows: 2, help: 'NAME=VALUE, one per line.' })))];
   }

@@ -1,5 +1,5 @@
 // The dialog that upgrades a job. It submits exactly the request whose dry run is on screen.
-import { bullets, can, close_dialog, field, h, job_label, link, request } from '../base/base.js';
+import { bullets, can, close_dialog, field, h, job_label, link, owns, request } from '../base/base.js';
 import { open_action, reveal } from './action_dialog.js';
 import { Code } from './code.js';
 import { Consents } from './consents.js';
@@ -79,8 +79,8 @@ class Upgrade {
   }
 }
 
-/** An upgrade also restarts a job that has failed. @param {Api.Job} job */
-export const can_upgrade = (job) => can('submit') && (job.ended_ms ? job.status === 'failed' : job.status !== 'stopping');
+/** An upgrade also restarts a job that has failed or was stopped. @param {Api.Job} job */
+export const can_upgrade = (job) => can('submit') && owns(job) && !['finished', 'stopping'].includes(job.status);
 
 /** @param {Api.Job[]} jobs to choose from @param {Edited} [edited] absent: the user may choose a file */
 export function open_upgrade(jobs, edited) {

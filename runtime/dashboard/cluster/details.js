@@ -1,8 +1,8 @@
 // The tabs at the bottom of a job's page. Only the open one is polled.
 import { change_actions, option_actions } from '../actions/actions.js';
 import {
-  NONE, age, ago, byte_rate, bytes, can, capital, clock, count, date_time, exact, find_box, finder, h, here, level, meter, number, pairs,
-  pending, percent, place, quiet, rate, sentence, set_query, span, table, watch,
+  NONE, age, ago, byte_rate, bytes, can, capital, clock, count, date_time, exact, find_box, finder, h, here, level, link, meter, number,
+  owns, pairs, pending, percent, place, quiet, rate, sentence, set_query, span, table, watch,
 } from '../base/base.js';
 import { mostly, own_share, time_bar } from '../graph/shares.js';
 import { diagnosis, lag_text } from './health.js';
@@ -53,7 +53,7 @@ function operators({ job, plan }) {
   if (rows.length === 0) return quiet('The job has no plan yet.');
   return table({ name: 'operators', rows, per_page: 30, columns: [
     { title: 'Operator', class: 'wrap', cell: ({ name }) =>
-      (can('tap') && !job.ended_ms ? h('a', { href: here({ records: name }) }, name) : name) },
+      (can('tap') && owns(job) && !job.ended_ms ? h('a', { href: here({ records: name }) }, name) : name) },
     { title: 'Type', class: 'quiet', cell: ({ kind }) => kind },
     { title: 'Tasks', class: 'n', cell: ({ vertex }) => vertex.parallelism },
     { title: 'Time share', cell: ({ time }) => (time === undefined ? NONE : meter(time, percent(time))), value: ({ time }) => time },
@@ -165,11 +165,24 @@ function metrics({ job }) {
   ] });
 }
 
-const TABS = Object.entries({ tasks, operators, checkpoints, changes, options, metrics });
+/** @param {Props} props */
+function script({ job }) {
+  /** @type {Watched<{ script?: string, masked?: boolean }>} */
+  const watched = watch(`bundles/${job.bundle}/description`, { every_ms: Infinity });  // a bundle never changes
+  if (!watched.data) return pending(watched);
+  if (watched.data.script === undefined) return quiet('This job is compiled code, and has no script.');
+  return [h('pre', null, watched.data.script), watched.data.masked && quiet('Values that look like passwords are masked.'),
+    h('p.buttons', null, h('a.button', { href: link(['sql'], { job: job.id }) }, 'Open in the editor'))];
+}
+
+/** @param {Api.Job} job @returns {[string, (props: Props) => Child][]} */
+const tabs_of = (job) => Object.entries({
+  tasks, operators, checkpoints, ...(owns(job) && { changes, options }), metrics, ...(owns(job) && can('submit') && { script }),
+});
 
 /** @param {Props} props */
 export function details(props) {
-  const [open, view] = TABS.find(([name]) => name === place().query.tab) ?? TABS[0];
+  const tabs = tabs_of(props.job), [open, view] = tabs.find(([name]) => name === place().query.tab) ?? tabs[0];
   /** @param {string} tab */
   const opener = (tab) => (/** @type {MouseEvent} */ event) => {
     if (event.ctrlKey || event.metaKey) return;
@@ -177,7 +190,7 @@ export function details(props) {
     set_query({ tab });
   };
   return h('section.details', null,
-    h('nav.tabs', { 'aria-label': 'Details' }, TABS.map(([tab]) =>
+    h('nav.tabs', { 'aria-label': 'Details' }, tabs.map(([tab]) =>
       h('a', { href: here({ tab }), onclick: opener(tab), 'aria-current': tab === open ? 'true' : undefined }, capital(tab)))),
     h('div.stack', { key: open }, view(props)));
 }

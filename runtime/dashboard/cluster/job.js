@@ -1,8 +1,8 @@
 // The job page: the diagnosis, the graph, the history and the detail tabs.
 import { job_actions } from '../actions/actions.js';
 import {
-  NONE, age, ago, bullets, bytes, can, clock, count, exact, h, link, mount, not_found, number, pending, place, rate, sentence,
-  set_query, set_title, span, watch,
+  NONE, OWNER, age, ago, bullets, bytes, can, clock, count, exact, h, link, mount, not_found, number, owns, pending, place, rate,
+  sentence, set_query, set_title, span, watch,
 } from '../base/base.js';
 import { graph } from '../graph/graph.js';
 import { SHARES, swatch } from '../graph/shares.js';
@@ -46,20 +46,21 @@ function header(job, plan, now) {
   const has_views = !job.ended_ms && plan.vertices.some(({ operators }) => operators.some(({ name }) => name.startsWith('view/')));
   return h('header.job', { class: health.cause && 'troubled' },
     h('p.who', null, h('b', null, job.name), badge(health, job.status, now, job.ended_ms),
-      h('small', null, `job ${job.id}`,
+      h('small', null, `job ${job.id}`, job.options[OWNER] && ` · owned by ${job.options[OWNER]}`,
         health.cause && health.since_ms && !job.ended_ms && ` · since ${clock(health.since_ms, now)} UTC`)),
     h('div.buttons', null, has_views && h('a.button', { href: link(['results'], { id: job.id }) }, 'Results'),
-      h('a.button', { href: link(['logs'], { job: job.id }) }, 'Logs'), job_actions(job, plan)),
+      owns(job) && [h('a.button', { href: link(['logs'], { job: job.id }) }, 'Logs'), job_actions(job, plan)]),
     h('h1', { class: health.sentence.length > 180 && 'long' }, diagnosis(health.sentence)),
     (health.advice || facts.length > 0) && h('div.because', null,
       bullets(facts.map(diagnosis)),
       health.advice && h('p', null, h('small', null, 'Advice'), sentence(health.advice))));
 }
 
-const legend = () => h('footer.legend', null,
+/** @param {boolean} tappable */
+const legend = (tappable) => h('footer.legend', null,
   h('p', null, h('svg', { width: 36, height: 14, 'aria-hidden': true }, ['bank', 'bed'].map((part) => h(`path.${part}`, { d: 'M0 7H36' })),
     h('path.water', { d: 'M0 7H18', 'stroke-width': 12 }), h('path.water', { d: 'M18 7H36', 'stroke-width': 1.5 })),
-  'A full channel is under backpressure.', can('tap') && ' Select a rate or an operator to see its records.'),
+  'A full channel is under backpressure.', tappable && ' Select a rate or an operator to see its records.'),
   h('ul', null, SHARES.map(([key, name]) => h('li', null, swatch(key), name))));
 
 /** A stream's live records, with the other streams of its vertex to choose from. @param {Api.Job} job @param {Api.Flow} plan */
@@ -81,7 +82,7 @@ export function job_page(id) {
   if (!job) return not_found(`There is no job ${id}`);
   /** @type {Api.Flow | undefined} */
   const flow = watch(`jobs/${job.id}/flow`).data;
-  const plan = flow ?? { vertices: [], edges: [] }, chosen = place().query.records, tappable = can('tap') && !job.ended_ms;
+  const plan = flow ?? { vertices: [], edges: [] }, chosen = place().query.records, tappable = can('tap') && owns(job) && !job.ended_ms;
   const choose = tappable ? (/** @type {string} */ name) => set_query({ records: name === chosen ? undefined : name }) : undefined;
   return [
     header(job, plan, now),
@@ -89,7 +90,8 @@ export function job_page(id) {
     job.last_lines.length > 0 && h('details.last-lines', { open: job.status === 'failed' },
       h('summary', null, 'Output of the last worker that ended unexpectedly'), h('pre', null, job.last_lines.join('\n'))),
     flow && [
-      h('div.river', null, graph({ plan, health: job.health, chosen, choose }), plan.vertices.some(({ time }) => time) && legend()),
+      h('div.river', null, graph({ plan, health: job.health, chosen, choose }),
+        plan.vertices.some(({ time }) => time) && legend(tappable)),
       tappable && records(job, plan),
       mount(Charts, { job, plan, now }, job.id),
       details({ job, plan, now }),

@@ -1,7 +1,7 @@
 // The recent log lines of nodes and jobs, newest first. Repeated lines are counted.
 import {
-  ago, checkbox, clock, dropdown, exact, find_box, finder, h, job_label, link, mount, pause_button, pending, place, quiet, set_query,
-  set_title, warning, watch,
+  ago, checkbox, clock, dropdown, exact, find_box, finder, h, is_admin, job_label, link, mount, owns, pause_button, pending, place, quiet,
+  set_query, set_title, warning, watch,
 } from '../base/base.js';
 
 const LINES = 500;
@@ -37,16 +37,18 @@ function Logs() {
   /** @type {Api.Log | undefined} the log that stays on screen while paused */
   let held;
   return () => {
-    const { query } = place(), job = /^\d{1,15}$/.test(query.job ?? '') ? query.job : '';
     /** @type {Api.Job[]} */
-    const jobs = watch('jobs', { every_ms: 10_000, quiet: true }).data?.jobs ?? [];
+    const jobs = watch('jobs', { every_ms: 10_000, quiet: true }).data?.jobs.filter(owns) ?? [];
+    const { query } = place(), job = /^\d{1,15}$/.test(query.job ?? '') ? query.job : is_admin() ? '' : jobs.at(-1)?.id;
+    if (job === undefined) return quiet('You own no job. The logs of nodes and of other jobs require the role admin.');
     const watched = held ? { data: held, stale: false, at_ms: 0 } : watch(`logs?lines=${LINES}${job && `&job=${job}`}`, { every_ms: 3000 });
     const choose = (/** @type {string} */ id) => { held = undefined; set_query({ job: id }); };
     set_title('Logs');
     return [
       h('header.top', null, h('h1', null, 'Logs'),
         checkbox('Warnings and errors only', query.level === 'warning', (on) => set_query({ level: on ? 'warning' : undefined })),
-        dropdown([['', 'All jobs and nodes'], ...jobs.map((one) => [one.id, job_label(one)])], choose, { 'aria-label': 'Job', value: job }),
+        dropdown([...is_admin() ? [['', 'All jobs and nodes']] : [], ...jobs.map((one) => [one.id, job_label(one)])], choose,
+          { 'aria-label': 'Job', value: job }),
         pause_button(held, () => { held = held ? undefined : watched.data; }),
         find_box('Search lines')),
       watched.data ? listing(watched.data) : pending(watched),

@@ -14,7 +14,7 @@ import { filtered, sorted } from './rows.js';
 /** @param {Props} props @param {Rows.Choice} choice @returns {Drawing} */
 function draw({ table: all, settings: { find, sort }, set, page = 25, hold }, choice) {
   const table = { ...all, rows: filtered(all, find) }, { columns } = table;
-  if (table.rows.length === 0) return { body: nothing(all.rows.length > 0 ? 'No row matches the filter.' : 'There are no rows.') };
+  if (table.rows.length === 0) return { body: nothing(find ? 'No row matches the filter.' : 'There are no rows.') };
   if (choice.as === 'table') {
     const rows = sorted(table, sort);
     return { body: mount(RowTable, { table: { ...table, rows }, page, sort, hold, set_sort: (by) => set({ sort: by }) }) };

@@ -75,7 +75,7 @@ function Result([kind, name]) {
   /** @param {Rows.Settings} changes */
   const set = (changes) => {
     set_query(changes);
-    if (feed.read?.cut || 'live' in changes) refresh();
+    if (feed.read?.large || 'live' in changes) refresh();
   };
   return () => {
     const settings = place().query, jobs = live_jobs(), trouble = jobs && !paused && feed.follow(jobs), { job, table } = feed;

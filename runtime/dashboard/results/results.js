@@ -1,7 +1,7 @@
 // The read-only results page: lists the views and streams, or shows the one that the URL selects.
 import { unseen_actions } from '../actions/action_dialog.js';
 import {
-  can, dropdown, h, job_label, labelled, link, live_jobs, mount, pending, place, quiet, set_query, set_title, watch,
+  can, dropdown, h, job_label, labelled, link, live_jobs, mount, owns, pending, place, quiet, set_query, set_title, watch,
 } from '../base/base.js';
 import { QueryBox, quoted, watch_views } from './queries.js';
 import { result } from './result.js';
@@ -44,7 +44,7 @@ function lists() {
     h('div.top', null, h('h1', null, 'Results'), unseen_actions()),
     !jobs ? pending(watch('jobs')) : !job ? quiet('No job is running.') : [
       can('query') && part('Materialized views', view_list([...new Set([job, ...jobs])])),
-      can('tap') && part('Streams', stream_list(jobs, job)),
+      can('tap') && jobs.some(owns) && part('Streams', stream_list(jobs.filter(owns), [job, ...jobs].filter(owns)[0])),
     ],
   ];
 }

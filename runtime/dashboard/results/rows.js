@@ -5,7 +5,7 @@ export const RECEIVED = 'received (UTC)';
 const DECIMAL = /^-?\d+(?:\.\d+)?$/;
 
 /** @param {string} type of SQL @returns {Rows.Column['kind']} */
-function kind_of(type) {
+export function kind_of(type) {
   if (/^(?:ROW|ARRAY|MAP|MULTISET)/.test(type)) return 'nested';
   if (/^(?:(?:TINY|SMALL|BIG)?INT\b|DECIMAL|FLOAT|DOUBLE)/.test(type)) return 'number';
   return /^(?:TIMESTAMP|DATE)/.test(type) ? 'time' : 'text';
@@ -49,14 +49,19 @@ function compare(a, b, column) {
   return Number(x - y);
 }
 
+/** `at` is the column of a condition, or -1 for a text search. @param {{ name: string }[]} columns @param {string} filter */
+export function parse_filter(columns, filter) {
+  const text = filter.trim().toLowerCase();
+  const [, name, sign, value] = /^(.+?)\s*(!=|<=|>=|[=<>])\s*(.+)$/.exec(text) ?? [];
+  return { text, sign, value, at: columns.findIndex((column) => column.name.toLowerCase() === name) };
+}
+
 /**
  * Returns the rows that contain a text, or meet a condition such as `shop=Cork`, `amount>=100` or `note=null`.
  * @param {Rows.Table} table @param {string} [filter]
  */
 export function filtered({ columns, rows }, filter = '') {
-  const text = filter.trim().toLowerCase();
-  const [, name, sign, value] = /^(.+?)\s*(!=|<=|>=|[=<>])\s*(.+)$/.exec(text) ?? [];
-  const at = columns.findIndex((column) => column.name.toLowerCase() === name);
+  const { text, at, sign, value } = parse_filter(columns, filter);
   if (at < 0) return text ? rows.filter(({ cells }) => cells.some((cell) => cell?.toLowerCase().includes(text))) : rows;
   return rows.filter(({ cells: { [at]: cell } }) => {
     if (cell === null || value === 'null') return sign === (cell === null && value === 'null' ? '=' : '!=');
