@@ -143,6 +143,7 @@ nav:
       - Running a cluster: operations/cluster.md
       - Docker and Kubernetes: operations/containers.md
       - Security: operations/security.md
+      - Roles and named tokens: operations/roles.md
       - Rescaling and upgrading jobs: operations/changes.md
       - Changing jobs from a program: operations/admin-api.md
       - Autoscaling: operations/autoscaling.md

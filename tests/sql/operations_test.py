@@ -30,6 +30,24 @@ class Operations(ClusterTest):
         self.assertNotIn("warning", self.weir("cancel", "twice", "--wait"))
         self.assertNotIn("warning", self.weir("submit", script))
 
+    def test_a_stopped_or_cancelled_job_starts_again_and_counts_each_row_once(self):
+        self.start_nodes(2)
+        script = self.script("totals.sql", TOTALS)
+        self.weir("submit", script, "--parallelism", "3")
+        self.sell()
+        self.wait_for_totals()
+        self.assertIn("has not ended", self.weir("start", "totals", status=2))
+        for end, begin in ((["stop"], ["start"]), (["cancel"], ["start"]), (["savepoint", f"{self.folder}/saved"], ["upgrade", script])):
+            self.sell()
+            self.weir(end[0], "totals", *end[1:], "--wait")
+            self.sell()
+            self.assertIn("'weir start'", self.weir("resume", "totals", status=None))
+            self.weir(begin[0], "totals", *begin[1:])
+            self.wait_for_totals()
+        self.assertEqual([self.job("totals")[field] for field in ("id", "status", "restarts")], [1, "running", 0])
+        self.weir("submit", self.script("once.sql", "SELECT 1;"), "--wait")
+        self.assertIn("job 2 has ended", self.weir("start", "once", status=1))
+
     def test_bad_fields_are_counted_by_column(self):
         """Among rows that are good, that cannot be parsed at all after their bad field, and whose field is only empty."""
         self.start_nodes(1)

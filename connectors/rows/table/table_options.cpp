@@ -116,6 +116,7 @@ std::string_view secret_key_of(std::string_view key) {
 }
 
 std::vector<OptionNotice> TableOptions::apply(OptionRules rules, std::string_view connector) {
+  check_confined_options(*this);
   std::vector<OptionNotice> notices;
   for (const auto& [key, value] : Values(values_)) {
     const OptionRule* rule = rule_for(key, rules);
@@ -134,7 +135,6 @@ std::vector<OptionNotice> TableOptions::apply(OptionRules rules, std::string_vie
     if (rule.required && secret(rule.key).empty()) required(rule.key);
   }
   rules_ = std::make_shared<const OptionRules>(std::move(rules));
-  check_confined_options(*this);
   return notices;
 }
 

@@ -1,0 +1,164 @@
+#!/usr/bin/env python3
+"""A developer's SQL works within its directories, and reaches no other file, no credential of the node, and no code."""
+
+import json
+import re
+import unittest
+
+from shop import TOTALS
+from tokens import ADMIN_TOKEN, TICKS, TokensTest
+
+
+def table(**options):
+    return "CREATE TABLE t (line STRING) WITH (" + ", ".join(f"'{key}' = '{value}'" for key, value in options.items()) + ");"
+
+
+def files(path, **options):
+    return table(**{"connector": "filesystem", "path": path, "format": "raw", **options})
+
+
+class Confinement(TokensTest):
+    def preview(self, name, script):
+        """Returns all responses as one text."""
+        pages = [self.api(name, "POST", "sql/previews", {"script": script})]
+
+        def has_ended():
+            pages.append(self.api(name, "POST", f"sql/previews/{pages[0]['id']}", {"from": pages[-1]["next"]}))
+            return pages[-1]["status"] != "running"
+
+        if "id" in pages[0]:
+            self.wait_until(has_ended, "the end of the preview")
+        return json.dumps(pages)
+
+    def assert_denied(self, script):
+        with self.subTest(script):
+            self.assertIn("permission denied", self.preview("alice", script))
+            bundle = b"-- weir script 1\n-- job: j\n-- file: j.sql\n-- time zone: UTC\n-- number: 0\n\n" + script.encode()
+            uploaded = self.api("alice", "POST", "bundles", bundle)["bundle"]
+            self.assertIn("permission denied", self.api("alice", "POST", "jobs", {"bundle": uploaded}, status=400)["error"])
+
+    def test_a_job_runs_through_changes_and_a_savepoint_on_nodes_with_certificates(self):
+        self.weir("cert", "ca", "--out", "ca")
+        self.weir("cert", "node", "--ca", "ca", "--name", "a", "--host", "127.0.0.1", "--out", "a")
+        self.environment["WEIR_CA"] = "ca/ca.pem"
+        self.start_cluster(2, "--tls-certificate", "a/a.pem", "--tls-key", "a/a.key", "--tls-ca", "ca/ca.pem")
+        script, saved = self.script("totals.sql", TOTALS), str(self.home / "saved")
+        edited = self.script("edited.sql", TOTALS + "CREATE MATERIALIZED VIEW sold AS SELECT SUM(qty) AS qty FROM sales;")
+        for name, *words in (
+            ("alice", "submit", script, "--state", "disk"),
+            ("alice", "rescale", "totals", "3"),
+            ("alice", "upgrade", "totals", edited),
+            ("root", "upgrade", "totals", edited),
+            ("alice", "savepoint", "totals", saved, "--wait"),
+            ("alice", "submit", edited, "--name", "totals", "--from-savepoint", saved, "--state", "disk"),
+            ("alice", "stop", "totals", "--wait"),
+            ("alice", "start", "totals"),
+        ):
+            with self.acting_as(name):
+                self.weir(*words)
+            self.sell()
+            if "--wait" not in words:
+                self.wait_for_totals()
+        with self.acting_as("chart"):
+            self.wait_until(lambda: str(self.qty.total()) in self.weir("query", "TABLE sold"), "the view")
+        self.assertEqual(self.job("totals")["options"]["weir-owner"], "alice")
+
+    def test_paths_outside_the_directories_are_rejected_in_previews_and_jobs(self):
+        self.start_cluster()
+        token = self.folder / "token"
+        (self.home / "link").symlink_to(token)
+        (self.home / "up").symlink_to(self.folder)
+        (self.home / "own").write_text("an own line\n")
+        self.assertIn("an own line", self.preview("alice", files(self.home / "own") + "TABLE t;"))
+        self.assertIn(ADMIN_TOKEN, self.preview("root", files(token) + "TABLE t;"))
+        outside = [token, f"file://{token}", "token", "-", f"{self.folder}/t*", f"{self.folder}/users/bob", f"{self.home}2"]
+        for path in outside + [f"{self.home}/{rest}" for rest in ("link", "up/token", "../../token", "none/../link")]:
+            self.assert_denied(files(path) + "TABLE t;")
+        for path in (self.folder / "n0/out", self.folder / "sales/out", self.home / "up/out"):
+            self.assert_denied(files(path) + "INSERT INTO t VALUES ('x');")
+        self.assert_denied(files(self.home / "own") + f"SELECT * FROM t /*+ OPTIONS('path' = '{token}') */;")
+        self.assert_denied(files(self.home / "own") + f"ALTER TABLE t SET ('path' = '{token}'); TABLE t;")
+        self.assert_denied(table(**{"connector.type": "filesystem", "connector.path": token, "format.type": "csv"}) + "TABLE t;")
+        model = f"CREATE MODEL m INPUT (n INT) OUTPUT (y FLOAT) WITH ('provider' = 'onnx', 'path' = '{token}');"
+        self.assert_denied(TICKS + model + "SELECT * FROM ML_PREDICT(TABLE ticks, MODEL m, DESCRIPTOR(n));")
+
+    def test_every_option_that_names_a_file_or_a_secret_is_checked(self):
+        """The options come from `weir connectors`, so a new one is covered. Checking a script connects to no server."""
+        self.start_cluster()
+        names_file = re.compile(r"(A |The )?(PEM files?|file with|path of a|folders that|(root )?directory of)")
+        checked = 0
+        for connector in json.loads(self.weir("connectors", "--json"))["connectors"]:
+            options = connector["options"]
+            keys = [one["key"] for one in options if names_file.match(one.get("description", ""))]
+            for one in options:
+                if one["type"] in ("secret", "identity"):
+                    keys += [one["key"].replace("*", "x") + suffix for suffix in (".from-file", ".from-environment")]
+            for key in keys:
+                given = {"connector": connector["name"], key: self.folder / "token"}
+                given |= {"url": f"jdbc:postgresql://{self.postgres}/d"} if connector["name"] == "jdbc" else {}
+                [error] = self.api("alice", "POST", "sql/check", {"script": table(**given) + "TABLE t;"})["errors"]
+                self.assertRegex(error["message"], f"'{re.escape(key)}' is not allowed|is not installed", given)
+                checked += 1
+        self.assertGreater(checked, 50)
+
+    def test_the_kernel_denies_files_that_no_option_names(self):
+        self.start_cluster()
+        (self.home / "in").mkdir()
+        job = self.submit("alice", files(self.home / "in", **{"source.monitor-interval": "50 ms"}) + "TABLE t;")
+        self.await_job(job, "running")
+        (self.home / "in/link").symlink_to(self.folder / "token")
+        self.assertIn("Permission denied", self.await_job(job, "failed")["message"])
+        self.assertNotIn(ADMIN_TOKEN, self.weir("logs", str(job)))
+        for path in ("in", "in/l*"):
+            self.assertIn(ADMIN_TOKEN, self.preview("root", files(self.home / path) + "TABLE t;"))
+            self.assertIn("Permission denied", self.preview("alice", files(self.home / path) + "TABLE t;"))
+
+    def test_connectors_get_the_developers_password_file_but_not_the_nodes_environment(self):
+        """The node's own PostgreSQL port is the server."""
+        self.environment["PGPASSWORD"] = ADMIN_TOKEN
+        self.start_cluster()
+        url = f"jdbc:postgresql://{self.postgres.replace('127.0.0.1', 'localhost')}/weir"
+        options = {"connector": "jdbc", "url": url, "username": "u", "table-name": "absent"}
+        by_environment = self.preview("root", table(**options) + "TABLE t;")
+        if "is not installed" in by_environment:
+            self.skipTest("needs the module postgres")
+        self.assertNotIn("password", by_environment)
+        self.assertIn("no password supplied", self.preview("alice", table(**options) + "TABLE t;"))
+        (self.home / "password").write_text("wrong")
+        by_file = table(**options, **{"password.from-file": self.home / "password"})
+        self.assertIn("password authentication failed", self.preview("alice", by_file + "TABLE t;"))
+        capture = {"connector": "postgres-cdc", "username": "u", "database-name": "d", "schema-name": "s", "table-name": "t"}
+        checked = self.api("alice", "POST", "sql/check", {"script": table(**capture, hostname=self.home) + "TABLE t;"})
+        self.assertIn("Unix socket requires the role admin", str(checked["errors"]))
+
+    def test_requests_name_only_paths_within_the_directories(self):
+        self.start_cluster()
+        job = self.await_job(self.submit("alice", TICKS + "TABLE ticks;"), "running")
+        (self.home / "up").symlink_to(self.folder)
+        for path in map(str, (self.folder / "n0/new", self.folder / "users/bob/new", self.home / "up/new", self.home / "../new")):
+            self.api("alice", "POST", "jobs/1/savepoint", {"directory": path}, status=403)
+            self.api("alice", "POST", "jobs/1/changes", {"attach": {path: "ticks"}}, status=403)
+            self.api("alice", "POST", "jobs", {"bundle": job["bundle"], "from_savepoint": path}, status=403)
+        self.api("alice", "POST", "jobs/1/savepoint", {"directory": f"{self.home}/"}, status=403)
+        self.api("alice", "POST", "jobs/1/changes", {"attach": {str(self.home / "rows"): "ticks"}})
+        self.wait_until(lambda: (self.home / "rows").exists() and (self.home / "rows").read_text(), "the attached sink")
+
+    def test_code_is_rejected(self):
+        self.start_cluster()
+        head = b"-- weir script 2\n-- job: j\n-- file: j.py\n-- time zone: UTC\n-- number: 0\n-- text bytes: 9\n\n"
+        for bundle in (b"\x7fELF", head + b"SELECT 1;pickled"):
+            self.assertIn("must be SQL scripts", self.api("alice", "POST", "bundles", bundle, status=403)["error"])
+        for function in ("'os.getcwd' LANGUAGE PYTHON", f"'a.B' LANGUAGE JAVA USING JAR '{self.home}/a.jar'"):
+            self.assert_denied(f"CREATE FUNCTION f AS {function}; SELECT f();")
+
+    def test_a_directory_must_not_contain_the_nodes_files(self):
+        (self.folder / "keys").mkdir()
+        (self.folder / "keys/token").write_text(ADMIN_TOKEN)
+        (self.folder / "link").symlink_to("keys")
+        for directory in ("", "keys", "link", "{name}", "data/jobs"):
+            words = ["node", "--check-config", "--data", "data", "--token-file", "keys/token"]
+            self.assertIn("would give developers access", self.weir(*words, "--sql-directories", f"{self.folder}/{directory}", status=2))
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,144 @@
+#!/usr/bin/env python3
+"""Each role reaches exactly the routes and statements that the manual lists for it. Tokens can be revoked, and changes are audited."""
+
+import json
+import re
+import unittest
+from pathlib import Path
+
+from harness import printed_by
+from tokens import TICKS, TokensTest
+
+MANUAL = (Path(__file__).resolve().parents[2] / "deploy/manual/operations/roles.md").read_text()
+# In ascending order of rights. Alice owns all objects.
+USERS = ["nobody", "chart", "bob", "alice", "root", "admin"]
+LEVELS = ["anyone", "reader", "developer", "owner", "admin"]
+POSTED = """CREATE TABLE posted (n INT) WITH ('connector' = 'http-ingest', 'format' = 'json');
+            CREATE MATERIALIZED VIEW v AS SELECT n, COUNT(*) AS c FROM posted GROUP BY n;"""
+
+
+def permissions(subject):
+    """Returns each entry of one of the manual's tables, with the users that it allows."""
+    section = MANUAL.split(f"## Permissions of {subject}\n")[1].split("\n## ")[0]
+    rows = re.findall(r"^\| ([a-z]+) \|(.*)$", section, re.MULTILINE)
+    return {entry: USERS[LEVELS.index(level) :] for level, cells in rows for entry in re.findall(r"`(.+?)`", cells)}
+
+
+class Roles(TokensTest):
+    def test_the_manual_lists_every_route(self):
+        paths = json.loads(self.weir("node", "--print-api"))["paths"]
+        served = {f"{method.upper()} {path.removeprefix('/api/v1/')}" for path, methods in paths.items() for method in methods}
+        self.assertEqual({route.partition("?")[0] for route in permissions("routes")}, served)
+
+    def test_every_route_with_every_role(self):
+        self.start_cluster()
+        job = self.await_job(self.submit("alice", POSTED), "running")
+        script = {"script": "SELECT 1;"}
+        bundle = self.pack("alice", "SELECT 1;")
+        places = {"id": job["id"], "sha256": bundle, "source": "posted", "node": "f" * 16, "token": "new"}
+        bodies = {
+            "query": {"sql": "TABLE v"},
+            "subscribe": {"view": "v"},
+            **dict.fromkeys(("sql/check", "sql/bundles", "sql/previews"), script),
+            "bundles": b"-- weir script 1\n-- job: j\n-- time zone: UTC\n-- number: 0\n\nSELECT 1;",
+            "jobs": {"bundle": bundle, "options": {"weir-owner": "alice"}},
+            "jobs/{id}/tap": {"stream": "posted"},
+            "jobs/{id}/changes": {"checkpoint_interval_ms": 100},
+            "jobs/{id}/savepoint": {"directory": str(self.home / "saved"), "keep_running": True},
+            "ingest/{source}": b'{"n": 1}',
+            "log-level": {"level": "info"},
+            "tokens": {"name": "new", "role": "reader"},
+        }
+        needs_status = {"POST jobs/{id}/start": "stopped", "POST jobs/{id}/cancel": "running", "DELETE jobs/{id}": "cancelled"}
+        for route, allowed in permissions("routes").items():
+            method, path = route.split()
+            if "{preview}" in path:
+                places["preview"] = self.api("alice", "POST", "sql/previews", script)["id"]
+            if route in needs_status:
+                self.await_job(job["id"], needs_status[route])
+            for user in USERS:
+                with self.subTest(route=route, user=user):
+                    status = self.status(user, method, path.format(**places), bodies.get(path, {}) if method == "POST" else None)
+                    # The first user who is allowed may have used the object up. There is no such node, and no change to withdraw.
+                    may_be_gone = method != "GET" and (user != allowed[0] or re.search("{node}|withdraw", path))
+                    granted = [200, 201, 202, 204, *([404, 409] if may_be_gone else [])]
+                    self.assertIn(status, granted if user in allowed else [401 if user == "nobody" else 403])
+        for path in ("unknown", "jobs/2/unknown", "tokens/", "/internal/entries", "jobs/2/../../tokens"):
+            self.assertEqual([self.status(user, "GET", path) for user in USERS[:4]], [401, 403, 403, 403], path)
+
+    def test_scripts_and_options_are_for_their_owner(self):
+        self.start_cluster()
+        script = TICKS + "SELECT n, '${label}' FROM ticks;"
+        own = self.await_job(self.submit("bob", TICKS + "TABLE ticks;"), "running")
+        for owner in ("alice", "root"):
+            job = self.await_job(self.submit(owner, script, label="private"), "running")
+            self.weir("upgrade", str(job["id"]), "--set", "label=private2")
+            self.assertEqual(self.api(owner, "GET", f"bundles/{job['bundle']}/description")["script"], script)
+            self.assertIn("private", str(self.api(owner, "GET", "jobs")))
+            for route, allowed in permissions("routes").items():
+                if route.startswith("GET") and "bob" in allowed:
+                    with self.open("bob", *route.format(id=job["id"]).split()) as response:
+                        self.assertNotIn(b"private", response.read(), route)
+            self.api("bob", "POST", "jobs", {"bundle": job["bundle"], "options": {"label": "x"}}, status=403)
+            self.api("bob", "POST", "jobs/1/changes", {"bundle": job["bundle"]}, status=403)
+            self.api("bob", "POST", "jobs", {"bundle": own["bundle"], "name": job["name"]}, status=403)
+        for change in ({"unset": ["weir-owner"]}, {"options": {"weir-owner": "alice"}}, {"options": {"weir-owner=alice": ""}}):
+            self.api("bob", "POST", "jobs/1/changes", {"restart": True, **change}, status=403)
+        self.api("root", "POST", "jobs", {"bundle": own["bundle"]}, status=403)
+
+    def test_tokens_are_replicated_as_hashes_and_stay_revoked_after_a_restart(self):
+        def await_status(user, status):
+            self.wait_until(lambda: {self.status(user, "GET", "jobs", node=node) for node in range(2)} == {status}, f"{status} for {user}")
+
+        self.start_cluster(2)
+        self.assertRegex(self.weir("token", "list"), r"alice +developer +\S+ +admin\n")
+        self.assertIn("already exists", self.weir("token", "create", "bob", "--role", "admin", status=1))
+        self.assertIn("there is no token", self.weir("token", "revoke", "carol", status=1))
+        for name, role in (("admin", "reader"), ("..", "reader"), ("a/b", "reader"), ("", "reader"), ("a" * 64, "reader"), ("a", "king")):
+            self.api("root", "POST", "tokens", {"name": name, "role": role}, status=400)
+        token = self.tokens["bob"]
+        for place in self.chance.sample(range(len(token)), 20):
+            for changed in (token[:place], token[:place] + "X" + token[place + 1 :], token.replace("bob", "root")):
+                self.tokens["changed"] = changed
+                self.assertEqual(self.status("changed", "GET", "jobs"), 401, changed)
+        await_status("bob", 200)
+        self.weir("token", "revoke", "bob")
+        self.tokens["rotated"] = self.api("root", "POST", "tokens", {"name": "bob", "role": "reader"})["token"]
+        await_status("bob", 401)
+
+        for node in self.nodes:
+            self.kill(node)
+        stored = b"".join(file.read_bytes() for file in self.folder.glob("n?/**/*") if file.is_file())
+        self.assertNotIn(self.tokens["alice"][-64:].encode(), stored)
+        for node in self.nodes:
+            self.start(*node.args[1:])
+        self.wait_until(lambda: self.nodes_up() == 2, "the nodes")
+        await_status("rotated", 200)
+        await_status("bob", 401)
+
+    def test_a_node_without_a_token_creates_none(self):
+        self.start_nodes(1)
+        self.assertIn("roles would have no effect", self.weir("token", "create", "bob", "--role", "reader", status=1))
+
+    def test_changes_are_logged_with_their_author_at_any_log_level(self):
+        self.start_cluster(1, "--log-level", "warning")
+        job = self.await_job(self.submit("alice", TICKS + "TABLE ticks;"), "running")
+        with self.acting_as("alice"):
+            self.weir("rescale", "1", "3", "--dry-run")
+            self.weir("rescale", "1", "2")
+        with self.acting_as("bob"):
+            self.assertIn("permission denied: job 1 belongs to 'alice'", self.weir("cancel", "1", status=1))
+        self.api("root", "POST", "jobs/1/cancel", {})
+        lines = [json.loads(line) for line in (self.folder / "n0/logs/audit.log").read_text().splitlines()]
+        expected = [
+            ("admin", "POST /api/v1/tokens: token 'root' with the role admin"),
+            ("alice", f"POST /api/v1/jobs: job 1 'of_alice' from bundle {job['bundle']}"),
+            ("alice", "POST /api/v1/jobs/1/changes: change 1, parallelism 1 to 2"),
+            ("root", "POST /api/v1/jobs/1/cancel"),
+        ]
+        self.assertEqual([(line["author"], line["action"]) for line in lines[3:]], expected)
+        self.assertIn("the token 'bob' does not permit from 127.0.0.1", printed_by(self.nodes[0]))
+
+
+if __name__ == "__main__":
+    unittest.main()
