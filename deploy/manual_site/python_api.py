@@ -7,7 +7,7 @@ from manual_site.blocks import comment, fenced, joined
 from manual_site.program import ROOT
 
 PACKAGE = ROOT / "runtime/python/weir"
-RETURNED_CLASSES = {"ColumnType", "Learner", "Window", "WindowedStream", "_Regression"}  # not exported, but users meet them
+RETURNED_CLASSES = {"ColumnType", "CountWindow", "Learner", "Window", "_Regression"}  # not exported, but users meet them
 Documented = ast.Module | ast.ClassDef | ast.FunctionDef
 
 
@@ -41,6 +41,7 @@ def described_module(name: str, exported: set[str]) -> Iterator[str]:
     """Describes what the package exports, and the classes that those names return or derive from."""
     module = ast.parse((PACKAGE / f"{name}.py").read_text(encoding="utf-8"))
     yield from (f"## Module weir.{name}", docstring(module))
+    module.body = [each for node in module.body for each in (node.orelse if isinstance(node, ast.If) else [node])]  # not TYPE_CHECKING
     for node in module.body:
         if isinstance(node, ast.FunctionDef) and node.name in exported:
             yield from (f"### weir.{node.name}", fenced("python", signature(f"weir.{node.name}", node)), docstring(node))

@@ -16,15 +16,15 @@ help() tells more of
 
 from weir.aggregates import count, count_distinct, max, mean, min, stddev, sum, values
 from weir.batches import Batch
-from weir.column_types import Decimal, Float32, Instant, Int32, Time
+from weir.column_types import Decimal, Float32, Instant, Int32, Time, schema
 from weir.concurrency import concurrent
-from weir.connectors import Console, Csv, Faker, Http, HttpIngest, JsonFile, Kafka, Parquet, Socket, Table
+from weir.connectors import Console, Csv, Faker, Http, HttpIngest, JsonFile, Kafka, Metadata, Parquet, Socket, Table
 from weir.custom_sinks import Task
 from weir.custom_sources import CustomSource
 from weir.databases import Database, Mirror
 from weir.errors import JobFailed, PipelineError
-from weir.expressions import Expression, call, col, expr
-from weir.functions import batch, row
+from weir.expressions import Expression, call, col, expr, lit
+from weir.functions import Row, batch, row
 from weir.keyed import KeyedStream
 from weir.learning import (
     Adwin,
@@ -37,11 +37,13 @@ from weir.learning import (
     StandardScaler,
 )
 from weir.models import Model, RemoteModel
+from weir.query import Query
 from weir.running import Output, main, option, run
 from weir.sources import from_rows, source, sql
 from weir.state import Context, List, Map, Pickled, Value
 from weir.stream import Source, Stream
-from weir.windows import session, sliding, tumbling
+from weir.windowed import WindowedStream
+from weir.windows import count_window, session, sliding, tumbling
 
 __all__ = [
     "Adwin",
@@ -71,13 +73,16 @@ __all__ = [
     "LogisticRegression",
     "Map",
     "MatrixFactorization",
+    "Metadata",
     "Mirror",
     "Model",
     "Output",
     "Parquet",
     "Pickled",
     "PipelineError",
+    "Query",
     "RemoteModel",
+    "Row",
     "Socket",
     "Source",
     "StandardScaler",
@@ -86,14 +91,17 @@ __all__ = [
     "Task",
     "Time",
     "Value",
+    "WindowedStream",
     "batch",
     "call",
     "col",
     "concurrent",
     "count",
     "count_distinct",
+    "count_window",
     "expr",
     "from_rows",
+    "lit",
     "main",
     "max",
     "mean",
@@ -101,6 +109,7 @@ __all__ = [
     "option",
     "row",
     "run",
+    "schema",
     "session",
     "sliding",
     "source",

@@ -1,6 +1,7 @@
 """Converts between Weir's types and Arrow's. Importing pyarrow takes 0.1 s, so this module is imported lazily."""
 
-import dataclasses
+import datetime
+import uuid
 import warnings
 from typing import Any
 
@@ -8,6 +9,7 @@ import numpy as np
 import pyarrow as pa
 
 from weir import column_types
+from weir._rows import fields_of
 from weir._wire import Part
 from weir.column_types import ColumnType
 from weir.errors import PipelineError
@@ -67,12 +69,16 @@ def column_type(name: str, given: Any) -> ColumnType:
         return ColumnType("BIGINT")
     if is_a.is_time(given):
         return ColumnType("TIME(3)", 3)
-    if is_a.is_null(given) or is_a.is_large_string(given) or is_a.is_string_view(given):
+    if is_a.is_duration(given):
+        return column_types.type_of(datetime.timedelta)
+    if is_a.is_float16(given):
+        return ColumnType("FLOAT")
+    if given == pa.uuid() or is_a.is_null(given) or is_a.is_large_string(given) or is_a.is_string_view(given):
         return ColumnType("STRING")
     if is_a.is_large_binary(given) or is_a.is_binary_view(given):
         return ColumnType("BYTES")
     for kind, plain in _PLAIN.items():
-        if given == plain and kind != "INTERVAL":
+        if given == plain:
             return ColumnType(kind)
     raise PipelineError(f"the column '{name}' has the unsupported type {given}")
 
@@ -140,10 +146,31 @@ def _is_time(wanted: Any) -> bool:
 
 
 def _plain_scalar(value: Any) -> Any:
-    """Replaces the NumPy and pandas scalars that pyarrow does not accept."""
+    """Replaces the scalars that pyarrow does not accept."""
+    if isinstance(value, uuid.UUID):
+        return str(value)
+    if isinstance(value, np.float16):
+        return float(value)
     if isinstance(value, np.datetime64):
         return value.astype("datetime64[us]").item()
     return None if type(value).__name__ in ("NAType", "NaTType") else value
+
+
+def _untyped(value: Any) -> Any:
+    """Replaces nested objects by dicts, so that pyarrow can infer their types."""
+    if isinstance(value, int | float | str | datetime.date | None):
+        return value
+    if isinstance(value, list):
+        return list(map(_untyped, value))
+    fields = value if isinstance(value, dict) else fields_of(value)
+    return _plain_scalar(value) if fields is None else {name: _untyped(each) for name, each in fields.items()}
+
+
+def inferred_table(rows: list[dict[str, Any]]) -> Any:
+    try:
+        return pa.Table.from_struct_array(pa.array(rows)) if rows else pa.table({})
+    except CONVERSION_ERRORS:
+        return pa.Table.from_struct_array(pa.array(_untyped(rows)))
 
 
 def _as_plain(value: Any, type_: ColumnType) -> Any:
@@ -170,9 +197,7 @@ def _as_plain(value: Any, type_: ColumnType) -> Any:
 def _plain_row(value: Any, type_: ColumnType) -> dict[str, Any]:
     if isinstance(value, tuple | list):
         value = dict(zip(type_.fields, value, strict=True))
-    elif dataclasses.is_dataclass(value):
-        value = {field.name: getattr(value, field.name) for field in dataclasses.fields(value)}
-    value = dict(value)
+    value = fields_of(value) or dict(value)
     for name in value.keys() - type_.fields.keys():
         raise ValueError(f"there is no field {name!r}")
     return {name: _as_plain(value.get(name), each) for name, each in type_.fields.items()}
@@ -183,6 +208,10 @@ def _array_of_list(values: Any, wanted: Any) -> Any:
         return _cast(pa.array(values), wanted)
     if _is_time(wanted) and any(issubclass(each, _NUMBERS) for each in set(map(type, values))):
         _check_numbers_as_times([each for each in values if isinstance(each, _NUMBERS)], wanted)
+    if pa.types.is_duration(wanted) and any(type(each) in (int, float) for each in values):
+        raise TypeError("a number is not a duration; use timedelta()")
+    if wanted == pa.string() and uuid.UUID in set(map(type, values)):
+        values = list(map(_plain_scalar, values))
     return pa.array(values, wanted)
 
 
@@ -222,6 +251,10 @@ def _check_units(array: Any, wanted: Any) -> None:
 def _cast(array: Any, wanted: Any) -> Any:
     if array.type == wanted:
         return array
+    if pa.types.is_dictionary(array.type):
+        return _cast(array.dictionary, wanted).take(array.indices)
+    if array.type == pa.uuid() and wanted == pa.string():
+        return pa.array(map(_plain_scalar, array.to_pylist()), wanted)
     _check_units(array, wanted)
     if pa.types.is_string(array.type) and (pa.types.is_integer(wanted) or pa.types.is_floating(wanted)):
         raise TypeError("a string is not a number")

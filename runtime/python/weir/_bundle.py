@@ -7,6 +7,7 @@ Everything that the job's file or notebook defines is pickled by value.
 """
 
 import contextlib
+import functools
 import importlib
 import importlib.abc
 import importlib.util
@@ -43,6 +44,14 @@ def _major(package: str) -> str:
     return str(getattr(sys.modules.get(package), "__version__", "")).partition(".")[0]
 
 
+def _is_local(function: Any) -> bool:
+    return function.__module__ == "__main__" or "<" in getattr(function, "__qualname__", "<")
+
+
+def _cached(function: Any, parameters: dict[str, Any]) -> Any:
+    return functools.lru_cache(**parameters)(function)
+
+
 def pack(codes: dict[str, Any], *, here: bool) -> bytes:
     """With `here`, the functions run on this machine and import modules from this process's search path."""
     import cloudpickle
@@ -55,6 +64,8 @@ def pack(codes: dict[str, Any], *, here: bool) -> bytes:
         def reducer_override(self, value: Any) -> Any:
             if isinstance(value, types.CodeType):  # cloudpickle would drop the file's name
                 return marshal.loads, (marshal.dumps(value),)
+            if isinstance(value, functools._lru_cache_wrapper) and _is_local(value):  # it would be pickled by name
+                return _cached, (value.__wrapped__, value.cache_parameters())
             if isinstance(value, types.ModuleType):
                 modules.add(value.__name__)
             elif isinstance(value, type | types.FunctionType):

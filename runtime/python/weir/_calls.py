@@ -5,7 +5,7 @@ import collections
 import dataclasses
 import inspect
 import threading
-from collections.abc import Callable, Iterable
+from collections.abc import Iterable
 from typing import Any
 
 from weir import _event_loop

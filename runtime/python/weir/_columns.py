@@ -1,6 +1,7 @@
 """Encodes and decodes columns in messages. The grammar is in operators/rows/python/python_columns.hpp."""
 
 import contextlib
+import itertools
 import struct
 from typing import Any
 
@@ -11,6 +12,7 @@ from weir.column_types import Columns, ColumnType
 
 _NUMBERS = {"BOOLEAN": np.bool_, "INT": np.int32, "BIGINT": np.int64, "FLOAT": np.float32, "DOUBLE": np.float64}
 _TYPE_CODES: dict[tuple[Any, ...], str] = {("BOOLEAN", bool): "B", ("BIGINT", int): "q", ("DOUBLE", float): "d"}  # for struct.pack
+_FEW_ROWS = 256  # up to here, the fixed cost of a conversion by pyarrow outweighs its speed
 
 
 class InvalidResult(Exception):
@@ -47,6 +49,9 @@ class Column:
 
     def values(self) -> list[Any]:
         kind = self._type.kind
+        if kind == "STRING" and self._size <= _FEW_ROWS and not self._nulls:
+            offsets, text = self._buffers
+            return [str(text[start:end], "utf-8") for start, end in itertools.pairwise(offsets.cast("I"))]
         by_numpy = kind in ("STRING", "BYTES") or (not self._nulls and (kind in _NUMBERS or kind == "TIMESTAMP"))  # NumPy is faster
         found: list[Any] = self.numpy().tolist() if by_numpy else self.arrow().to_pylist(maps_as_pydicts="strict")
         return found
@@ -70,6 +75,10 @@ def write_column(parts: list[Part], name: str, type_: ColumnType, values: Any, s
         with contextlib.suppress(struct.error):  # a fast path: to convert a list, pyarrow imports pandas, which takes half a second
             parts += (b"", struct.pack(f"{size}{code}", *values))
             return
+    if type(values) is list and type_.kind == "BYTES" and set(map(type, values)) <= {bytes, type(None)}:  # likewise, for pickled state
+        offsets = np.array([0, *itertools.accumulate(len(value or b"") for value in values)], np.uint32)
+        parts += (bytes(value is None for value in values), offsets, b"".join(filter(None, values)))
+        return
     from weir import _arrow
 
     try:

@@ -1,25 +1,13 @@
 """ORDER BY sorts only in the outermost query, and every step wraps its input in a subquery. So a sink needs a sorted query as written."""
 
 import itertools
-import re
-from collections.abc import Iterator
 
-_TOKEN = re.compile(r"""'[^']*'|"[^"]*"|`[^`]*`|--[^\n]*|/\*.*?\*/|[\w$]+|\S""", re.DOTALL)
-
-
-def _outer_tokens(query: str) -> Iterator[re.Match[str]]:
-    """Yields the tokens outside parentheses and comments."""
-    depth = 0
-    for token in _TOKEN.finditer(query):
-        depth -= token[0] == ")"
-        if depth == 0 and not token[0].startswith(("--", "/*")):
-            yield token
-        depth += token[0] == "("
+from weir._tokens import outer_tokens
 
 
 def sorted_query(views: str, query: str) -> str | None:
     """The query with the definitions `views` in its WITH clause, or None unless it ends in ORDER BY."""
-    tokens = list(_outer_tokens(query))
+    tokens = list(outer_tokens(query))
     words = [token[0].upper() for token in tokens]
     if words == ["(", ")"]:
         return sorted_query(views, query[tokens[0].end() : tokens[1].start()])

@@ -1,6 +1,6 @@
 """Values of keyed state that their declared type does not preserve: a deque in a List, a Counter in a Map, a datetime with a zone.
 
-The engine keeps state between two batches, and results must not depend on where a batch ends. So such a value is also pickled, into one
+Results must not depend on when a key is evicted from Python or restored from a checkpoint. So such a value is also pickled, into one
 additional value of its key, and is restored from there.
 
     originals := a pickled dict: (the attribute's name, its type in SQL) -> the pickled value

@@ -2,6 +2,7 @@
 
 import datetime
 import re
+from collections.abc import Iterable
 
 from weir.errors import PipelineError
 
@@ -18,6 +19,10 @@ def name(word: str) -> str:
     return "`" + literally(word).replace("`", "``") + "`"
 
 
+def names(words: Iterable[str]) -> str:
+    return ", ".join(map(name, words))
+
+
 def text(value: str) -> str:
     return "'" + literally(value).replace("'", "''") + "'"
 
@@ -29,6 +34,10 @@ def milliseconds(duration: Duration) -> int:
     if not found:
         raise PipelineError(f"a duration must be a timedelta or a string such as '500ms', '5s', '10min', '2h' or '1d', not {duration!r}")
     return round(float(found[1]) * _UNITS_MS[found[2]])
+
+
+def signed_milliseconds(duration: Duration) -> int:
+    return -milliseconds(duration[1:]) if isinstance(duration, str) and duration.startswith("-") else milliseconds(duration)
 
 
 def interval(duration: Duration) -> str:

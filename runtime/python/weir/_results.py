@@ -10,7 +10,7 @@ import operator
 import re
 import sys
 import threading
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Generator, Iterator
 from typing import Any
 
 from weir._embedded import EmbeddedRun
@@ -46,7 +46,7 @@ class Results:
     def server(self, fields: Columns) -> Server:
         return _SinkTask(self, fields)
 
-    def of(self, start: Callable[[], EmbeddedRun], *, as_rows: bool = False) -> Iterator[Any]:
+    def of(self, start: Callable[[], EmbeddedRun], *, as_rows: bool = False) -> Generator[Any, None, None]:
         """Starts the job and yields its results. The job must not restart, since that would deliver rows twice."""
         run = start()
         try:

@@ -14,27 +14,9 @@ from typing import Any
 from weir._columns import Column, InvalidResult, write_column
 from weir._wire import Part
 from weir.column_types import Columns
+from weir.functions import Row
 
 _IMMUTABLE = frozenset({int, float, str, bytes, bool, type(None), datetime.datetime, datetime.date, datetime.time, decimal.Decimal})
-
-
-class _ByName:
-    """The dict-like methods of a row. A row is a tuple, so iteration yields its values. A column hides a method of the same name."""
-
-    __slots__ = ()
-    _fields: tuple[str, ...]
-
-    def keys(self) -> tuple[str, ...]:
-        return self._fields
-
-    def values(self: Any) -> tuple[Any, ...]:
-        return tuple(self)
-
-    def items(self: Any) -> Any:
-        return self._asdict().items()
-
-    def get(self: Any, name: str, default: Any = None) -> Any:
-        return self[name] if name in self._fields else default
 
 
 @functools.cache
@@ -70,7 +52,7 @@ def _row_class(names: tuple[str, ...]) -> Any:
     fields: tuple[str, ...] = base._fields
     renamed = {name: vars(base)[field] for name, field in zip(names, fields, strict=True) if name != field}
     attributes = {name: getter for name, getter in renamed.items() if not name.endswith("__") and name not in ("_asdict", "_make")}
-    return type("Row", (base, _ByName), attributes | members)
+    return type("Row", (base, Row), attributes | members)
 
 
 def _row(names: tuple[str, ...], values: tuple[Any, ...]) -> Any:
@@ -96,21 +78,28 @@ def defensive_copy(result: Any) -> Any:
 
 def is_one_result(given: Any) -> bool:
     """True if a function's return value is a single result, not an iterable of results."""
-    return isinstance(given, str | bytes | Mapping) or not isinstance(given, Iterable)
+    return isinstance(given, str | bytes | Mapping) or not isinstance(given, Iterable) or hasattr(given, "model_dump")
+
+
+def fields_of(value: Any) -> dict[str, Any] | None:
+    """Returns the fields of a dataclass, a named tuple or a pydantic model."""
+    if dataclasses.is_dataclass(value):
+        return {field.name: getattr(value, field.name) for field in dataclasses.fields(value)}
+    if hasattr(value, "_asdict"):
+        return dict(value._asdict())
+    return dict(value) if hasattr(value, "model_dump") else None
 
 
 def _values_of(result: Any, fields: Columns) -> Iterable[Any]:
     if hasattr(result, "iloc") and set(result.index) <= fields.keys():  # a Series of pandas
         result = result.to_dict()
+    named = result if isinstance(result, dict) else fields_of(result)
     if len(fields) == 1:
         ((name, type_),) = fields.items()
-        is_whole = isinstance(result, dict | tuple) or dataclasses.is_dataclass(result)
-        if not is_whole or (type_.fields and not (isinstance(result, dict) and result.keys() == {name})):
+        has_column = named is not None and named.keys() == {name} and (named is result or name not in type_.fields)
+        if not has_column and (type_.fields or (named is None and not isinstance(result, tuple))):
             return (result,)
-    if dataclasses.is_dataclass(result):
-        result = {field.name: getattr(result, field.name) for field in dataclasses.fields(result)}
-    elif hasattr(result, "_asdict"):
-        result = result._asdict()
+    result = result if named is None else named
     if isinstance(result, Mapping) and result.keys() <= fields.keys():
         return [result.get(name) for name in fields]
     if isinstance(result, tuple | list) and len(result) == len(fields):

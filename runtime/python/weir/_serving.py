@@ -102,11 +102,10 @@ class _FunctionServer(Server):
     def on_event(self, event: str, request: Reader) -> list[Part]:
         if event == "checkpoint":
             self._lifecycle.checkpoint()
-            if hasattr(self._answer, "share_attributes"):
-                self._answer.share_attributes()
         elif event == "finish":
             self.close()
-        return ["ok"]
+        parts: list[Part] = self._answer.on_event(event, request) if hasattr(self._answer, "on_event") else ["ok"]
+        return parts
 
     def close(self) -> None:
         self._lifecycle.close()

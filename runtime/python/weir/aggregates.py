@@ -1,5 +1,7 @@
 """Aggregate functions. They ignore NULL values. weir.call() gives access to SQL's other aggregate functions."""
 
+from collections.abc import Sequence
+
 from weir.expressions import Expression, Value, call, column
 
 
@@ -38,6 +40,9 @@ def stddev(value: Value) -> Expression:
     return call("STDDEV_SAMP", column(value).cast(float))
 
 
-def values(value: Value) -> Expression:
-    """Collects all values into a list, including NULL values, for example for a Python function."""
-    return call("ARRAY_AGG", column(value))
+def values(value: Value, *, order_by: Value | Sequence[Value] = ()) -> Expression:
+    """Collects all values into a list, including NULL values. They are in the order of `order_by`, or else of their arrival."""
+    keys = [column(each) for each in ([order_by] if isinstance(order_by, Value) else order_by)]
+    if not keys:
+        return call("ARRAY_AGG", column(value))
+    return call("ARRAY_SORTED_VALUES", call("ARRAY_AGG", call("ROW", call("ROW", *keys), column(value))))

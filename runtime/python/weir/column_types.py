@@ -1,7 +1,7 @@
 """Column types. Wherever a type is expected, you can also use one of Python's own:
 
-bool, int, float, str, bytes, datetime.date, datetime.time, datetime.datetime, list[T], dict[K, V], and a dataclass, a NamedTuple or a
-TypedDict for a nested row. Every column may contain None.
+bool, int, float, str, bytes, date, time, datetime, timedelta, UUID (as a string), list[T], dict[K, V], and a dataclass, a NamedTuple, a
+TypedDict or a pydantic model for a nested row. Every column may contain None.
 """
 
 import dataclasses
@@ -9,8 +9,9 @@ import datetime
 import re
 import types
 import typing
+import uuid
 from collections.abc import Mapping
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from weir import _quoting
 from weir._wire import Reader
@@ -33,6 +34,10 @@ class ColumnType:
     def __repr__(self) -> str:
         return self.sql
 
+    def __or__(self, other: None) -> "ColumnType":
+        """Allows the annotation `weir.Time | None`."""
+        return self
+
     @property
     def element(self) -> "ColumnType":
         """The element type of an ARRAY. For a MAP, it is a row of key and value."""
@@ -41,12 +46,18 @@ class ColumnType:
 
 Columns = dict[str, ColumnType]
 
-Time = ColumnType("TIMESTAMP(3)", 3)
-"""A datetime in milliseconds, without a time zone. Weir interprets it as UTC, unless the job sets another time_zone."""
-Instant = ColumnType("TIMESTAMP_LTZ(3)", 3)
-"""A datetime in milliseconds with the time zone UTC."""
-Int32 = ColumnType("INT")
-Float32 = ColumnType("FLOAT")
+if TYPE_CHECKING:  # so that these can annotate fields
+    Time = datetime.datetime
+    Instant = datetime.datetime
+    Int32 = int
+    Float32 = float
+else:
+    Time = ColumnType("TIMESTAMP(3)", 3)
+    """A datetime in milliseconds, without a time zone. Weir interprets it as UTC, unless the job sets another time_zone."""
+    Instant = ColumnType("TIMESTAMP_LTZ(3)", 3)
+    """A datetime in milliseconds with the time zone UTC."""
+    Int32 = ColumnType("INT")
+    Float32 = ColumnType("FLOAT")
 
 
 def Decimal(precision: int, scale: int) -> ColumnType:
@@ -63,6 +74,8 @@ _PLAIN = {
     datetime.date: ColumnType("DATE"),
     datetime.time: ColumnType("TIME(3)", 3),
     datetime.datetime: ColumnType("TIMESTAMP(6)", 6),
+    datetime.timedelta: ColumnType("INTERVAL DAY(6) TO SECOND(3)", 3),
+    uuid.UUID: ColumnType("STRING"),
 }
 
 
@@ -80,21 +93,46 @@ def map_of(key: ColumnType, value: ColumnType) -> ColumnType:
     return ColumnType(f"MAP<{key.sql}, {value.sql}>", fields={"element": row_of({"key": key, "value": value})})
 
 
+def without_none(given: Any) -> Any:
+    """Returns T for `T | None`."""
+    parts = [part for part in typing.get_args(given) if part is not type(None)]
+    return parts[0] if typing.get_origin(given) in (typing.Union, types.UnionType) and len(parts) == 1 else given
+
+
+def _fields_of(class_: type) -> dict[str, Any]:
+    if hasattr(class_, "model_fields"):  # pydantic
+        return {name: field.rebuild_annotation() for name, field in class_.model_fields.items()}
+    hints = typing.get_type_hints(class_, include_extras=True)
+    return {name: hint for name, hint in hints.items() if typing.get_origin(hint) is not typing.ClassVar}
+
+
 def type_of(given: Any) -> ColumnType:
+    given = without_none(given)
     if isinstance(given, ColumnType):
         return given
-    origin, parts = typing.get_origin(given), [part for part in typing.get_args(given) if part is not type(None)]
-    if origin in (typing.Union, types.UnionType) and len(parts) == 1:
-        return type_of(parts[0])
+    origin, parts = typing.get_origin(given), typing.get_args(given)
+    if origin in (typing.Annotated, typing.Required, typing.NotRequired):
+        return type_of(next((part for part in parts if isinstance(part, ColumnType)), parts[0]))
+    if origin is typing.Literal:
+        return type_of(type(parts[0]))
     if origin is list and len(parts) == 1:
         return array_of(type_of(parts[0]))
     if origin is dict and len(parts) == 2:
         return map_of(type_of(parts[0]), type_of(parts[1]))
     if isinstance(given, type) and given in _PLAIN:
         return _PLAIN[given]
-    if isinstance(given, type) and (fields := typing.get_type_hints(given)):
+    if isinstance(given, type) and (fields := _fields_of(given)):
         return row_of(columns_of(fields), given if dataclasses.is_dataclass(given) or issubclass(given, tuple) else None)
+    if isinstance(given, str) and "METADATA" in given.upper():
+        raise PipelineError("declare a metadata column as in at=weir.Metadata('timestamp')")
     raise PipelineError(f"{given!r} is not a column type; see help(weir.column_types)")
+
+
+def schema(class_: type) -> dict[str, Any]:
+    """Returns the fields of a dataclass or a similar class as columns, as in `weir.Csv(path, **weir.schema(Reading))`."""
+    if (type_ := type_of(class_)).kind != "ROW":
+        raise PipelineError("weir.schema takes a dataclass, a NamedTuple, a TypedDict or a pydantic model")
+    return dict(type_.fields)
 
 
 def columns_of(given: Mapping[str, Any]) -> Columns:

@@ -1,11 +1,15 @@
-"""Sources and sinks. A source declares its columns, as in `weir.Csv("in.csv", host=str)`. A sink takes the columns of its stream."""
+"""Sources and sinks. A source declares its columns, as in `weir.Csv("in.csv", host=str)`. A sink takes the columns of its stream.
 
+The columns of local CSV, JSON and Parquet files are inferred if none are declared.
+"""
+
+import copy
 import os
 from collections.abc import Mapping, Sequence
 from typing import Any, Literal
 
 from weir import _quoting
-from weir.column_types import Columns, columns_of
+from weir.column_types import Columns, ColumnType, Instant, Int32, columns_of, type_of
 from weir.errors import PipelineError
 
 Options = Mapping[str, str | int | float | bool]
@@ -15,6 +19,33 @@ Path = str | os.PathLike[str]
 def options_text(options: Options) -> str:
     texts = {key: str(value).lower() if isinstance(value, bool) else str(value) for key, value in options.items()}
     return ", ".join(f"{_quoting.text(key)} = {_quoting.text(value)}" for key, value in texts.items())
+
+
+_KAFKA_METADATA = {
+    "timestamp": Instant,
+    "headers": dict[str, bytes],
+    "topic": str,
+    "partition": Int32,
+    "offset": int,
+    "timestamp-type": str,
+}
+
+
+class Metadata(ColumnType):
+    """Declares a column that reads or writes a property of a message, as SQL's METADATA does:
+
+        weir.Kafka(servers, "clicks", page=str, at=weir.Metadata("timestamp"))
+
+    Kafka has the keys timestamp, headers, topic, partition, offset and timestamp-type. Other keys need a type. A sink that declares only
+    metadata takes its other columns from the stream.
+    """
+
+    def __init__(self, key: str, type_: Any = None) -> None:
+        if type_ is None and key not in _KAFKA_METADATA:
+            raise PipelineError(f"the metadata '{key}' needs a type, as in weir.Metadata('{key}', str)")
+        known = type_of(type_ or _KAFKA_METADATA[key])
+        super().__init__(known.sql, known.precision, known.scale, known.fields)
+        self.key = key
 
 
 class Table:
@@ -37,8 +68,8 @@ class Table:
 
         A new format replaces the old one and its options, as in `weir.Kafka(...).with_options({"format": "canal-json"})`.
         """
-        table = Table({**_without_replaced_format(self.options, options), **options}, **self.columns)
-        table.key, table._on_conflict, table._overwrites = self.key, self._on_conflict, self._overwrites
+        table = copy.copy(self)
+        table.options = _for_connector({**_without_replaced_format(self.options, options), **options}, options)
         return table
 
     def with_key(self, *columns: str, on_conflict: Literal["deduplicate", "nothing", "error"] = "deduplicate") -> "Table":
@@ -58,12 +89,33 @@ class Table:
         table._overwrites = True
         return table
 
+    def _declares_fields(self) -> bool:
+        return not all(isinstance(each, Metadata) for each in self.columns.values())
+
+    def _with_inferred_columns(self, name: str) -> "Table":
+        if self._declares_fields():
+            return self
+        table, reason = copy.copy(self), "they are inferred only from local CSV, JSON and Parquet files that exist"
+        if self.options.get("connector") == "filesystem" and "path" in self.options:
+            from weir import _file_schema
+
+            try:
+                table.columns = _file_schema.columns_in(self.options) | self.columns
+            except _file_schema.ERRORS as error:
+                reason = f"they cannot be inferred: {error}"
+        if not table.columns:
+            raise PipelineError(f"the source '{name}' needs columns, as in weir.Csv(path, host=str, cpu=float); {reason}")
+        return table
+
     def _insert(self, name: str, query: str) -> str:
         conflict = "" if self._on_conflict == "deduplicate" else f"\nON CONFLICT DO {self._on_conflict.upper()}"
         return f"INSERT {'OVERWRITE' if self._overwrites else 'INTO'} {_quoting.name(name)} {query}{conflict}"
 
     def _definition(self, name: str, columns: Columns, *more: str) -> str:
-        lines = [f"{_quoting.name(column)} {type_.sql}" for column, type_ in columns.items()]
+        metadata = {
+            column: f" METADATA FROM {_quoting.text(each.key)}" for column, each in self.columns.items() if isinstance(each, Metadata)
+        }
+        lines = [f"{_quoting.name(column)} {type_.sql}{metadata.get(column, '')}" for column, type_ in columns.items()]
         if self.key:
             lines.append(f"PRIMARY KEY ({', '.join(map(_quoting.name, self.key))}) NOT ENFORCED")
         return f"CREATE TABLE {_quoting.name(name)} ({', '.join([*lines, *more])}) WITH ({options_text(self.options)})"
@@ -87,6 +139,15 @@ def _without_replaced_format(options: Options, changes: Options) -> Options:
         prefix = key.removesuffix("format") + str(changes[key])
         kept |= {prefix + name.removeprefix("json"): value for name, value in options.items() if name in _JSON}
     return kept
+
+
+def _for_connector(options: Options, changes: Options) -> dict[str, str | int | float | bool]:
+    """upsert-kafka always starts at the earliest offset, and has separate formats for keys and values."""
+    if changes.get("connector") != "upsert-kafka":
+        return dict(options)
+    kept = {name: value for name, value in options.items() if (name, value) != ("scan.startup.mode", "earliest-offset")}
+    of_format = {name for name in kept if name == "format" or name.startswith(f"{kept.get('format')}.")}
+    return {"key.format": "json", **{f"value.{name}" if name in of_format else name: value for name, value in kept.items()}}
 
 
 def Csv(path: Path, /, **columns: Any) -> Table:

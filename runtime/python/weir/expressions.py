@@ -27,6 +27,10 @@ def _arithmetic(form: str) -> Callable[["Expression", Any], "Expression"]:
     return lambda self, other: Expression(form.format(self.sql, f"CAST({other} AS BIGINT)" if type(other) is int else sql_of(other)))
 
 
+# SQL truncates the quotient of integers toward zero.
+_FLOOR_DIVISION = "(FLOOR({a} / {b}) - CASE WHEN SIGN({a} - FLOOR({a} / {b}) * {b}) * SIGN({b}) < 0 THEN 1 ELSE 0 END)"
+
+
 class Expression:
     """An expression over columns. It supports Python's operators, with `&`, `|` and `~` for and, or and not. `/` returns a float.
 
@@ -40,6 +44,9 @@ class Expression:
     __sub__, __rsub__ = _arithmetic("({} - {})"), _arithmetic("({1} - {0})")
     __mul__, __rmul__ = _arithmetic("({} * {})"), _arithmetic("({1} * {0})")
     __truediv__, __rtruediv__ = _operator("(CAST({} AS DOUBLE) / {})"), _operator("(CAST({1} AS DOUBLE) / {0})")
+    __floordiv__ = _arithmetic(_FLOOR_DIVISION.format(a="{0}", b="{1}"))
+    __rfloordiv__ = _arithmetic(_FLOOR_DIVISION.format(a="{1}", b="{0}"))
+    __rmod__, __rpow__ = _arithmetic("({1} % {0})"), _operator("POWER({1}, {0})")
     __mod__, __pow__ = _arithmetic("({} % {})"), _operator("POWER({}, {})")
     __lt__, __le__, __gt__, __ge__ = _operator("({} < {})"), _operator("({} <= {})"), _operator("({} > {})"), _operator("({} >= {})")
     __and__, __or__ = _operator("({} AND {})"), _operator("({} OR {})")
@@ -59,11 +66,34 @@ class Expression:
     def __abs__(self) -> "Expression":
         return call("ABS", self)
 
+    def __round__(self, digits: int = 0) -> "Expression":
+        return call("ROUND", self, digits)
+
+    def __floor__(self) -> "Expression":
+        return call("FLOOR", self)
+
+    def __ceil__(self) -> "Expression":
+        return call("CEIL", self)
+
+    def __getitem__(self, key: int | str) -> "Expression":
+        if isinstance(key, str):
+            return self.get(key)
+        if not isinstance(key, int):
+            raise PipelineError("[] takes the index of a list element, or a string that is the key of a dict; use get() for other keys")
+        # These calls accept only arrays, so an index is never mistaken for the key of a map.
+        return Expression(f"ARRAY_CONCAT({self.sql})[{key + 1}]" if key >= 0 else f"ARRAY_REVERSE({self.sql})[{-key}]")
+
+    __iter__ = None  # otherwise Python would iterate by __getitem__, without end
+
     def __bool__(self) -> bool:
         raise PipelineError("an expression has no truth value; use &, | and ~ instead of and, or and not, as in (a > 1) & (b < 2)")
 
     def __repr__(self) -> str:
         return self.sql
+
+    def get(self, key: Any) -> "Expression":
+        """Returns the value of a key in a dict, or NULL."""
+        return Expression(f"{self.sql}[{sql_of(key)}]")
 
     def field(self, name: str) -> "Expression":
         """Selects a field of a nested row."""
@@ -139,6 +169,11 @@ Value = str | Expression
 def column(given: Value) -> Expression:
     """Where a column is wanted, a text is its name."""
     return col[given] if isinstance(given, str) else Expression(sql_of(given))
+
+
+def lit(value: Any) -> Expression:
+    """Returns a constant. Use it where a string would be a column name, as in `with_columns(origin=weir.lit("web"))`."""
+    return Expression(sql_of(value))
 
 
 def expr(sql: str) -> Expression:

@@ -1,6 +1,6 @@
 """User-defined functions. They run in Python processes next to the engine, one process per task.
 
-A function may be an object. Each task then has its own copy, and calls these methods if they exist:
+A function may be an object, or a class that takes no arguments. Each task then has its own copy, and calls these methods if they exist:
 
     open()            # before the first row: open connections and load files here
     on_checkpoint()   # before each checkpoint: flush buffers, because a resumed job does not repeat these rows
@@ -10,13 +10,43 @@ Files that are attributes of the object are flushed at each checkpoint and at th
 """
 
 from collections.abc import Callable
-from typing import Any, Literal, TypeVar
+from typing import TYPE_CHECKING, Any, Literal, TypeVar
 
 from weir.column_types import columns_of
 from weir.errors import PipelineError
 
-F = TypeVar("F", bound=Callable[..., Any])
+F = TypeVar("F")
 Form = Literal["numpy", "arrow", "pandas", "polars"]
+
+
+class Row(tuple[Any, ...]):
+    """The argument of a row function: a named tuple that can also be read like a dict. A column hides a method of the same name."""
+
+    __slots__ = ()
+    _fields: tuple[str, ...]
+
+    def keys(self) -> tuple[str, ...]:
+        """Returns the column names."""
+        return self._fields
+
+    def values(self) -> tuple[Any, ...]:
+        """Returns the values, which iteration also yields."""
+        return tuple(self)
+
+    def items(self) -> Any:
+        """Returns the pairs of column name and value."""
+        return self._asdict().items()
+
+    def get(self, name: str, default: Any = None) -> Any:
+        """Returns the value of a column, or `default` if there is no such column."""
+        return self[name] if name in self._fields else default
+
+    if TYPE_CHECKING:
+        count: Any  # likely column names, which hide the methods of tuple
+        index: Any
+
+        def __getattr__(self, name: str) -> Any: ...
+        def __getitem__(self, key: Any) -> Any: ...
 
 
 def _declaring(form: str, adds: dict[str, Any]) -> Callable[[F], F]:

@@ -9,10 +9,10 @@ from typing import Any
 
 from weir import _engine, _quoting
 from weir._embedded import EmbeddedRun, Job
-from weir._script import Definition, Function, Needs, merged, script_of
+from weir._script import Definition, Function, Needs, merged, script_of, setting
 from weir._wire import encode
 from weir.column_types import Columns
-from weir.connectors import Table
+from weir.connectors import Options, Table
 from weir.errors import PipelineError
 
 _TRUTH = dict.fromkeys(("true", "yes", "on", "1"), True) | dict.fromkeys(("false", "no", "off", "0", ""), False)
@@ -68,19 +68,24 @@ def _python_part(code: bytes) -> bytes:
     return encode([code, *(part for name, asked in _asked.items() for part in (name, *asked))])
 
 
-def _settings(time_zone: str | None, whole_transactions: bool | None) -> str:
-    """Returns SET statements."""
-    given = {"table.local-time-zone": time_zone, "weir.whole-transactions": whole_transactions}
-    return "".join(f"SET '{key}' = {_quoting.text(str(value))};\n" for key, value in given.items() if value is not None)
+def _settings(time_zone: str | None, whole_transactions: bool | None, others: Options | None) -> Needs:
+    named = {"table.local-time-zone": time_zone, "weir.whole-transactions": whole_transactions}
+    given = {**(others or {}), **{key: value for key, value in named.items() if value is not None}}
+    settings = tuple(setting(_quoting.text(key), _quoting.text(str(value))) for key, value in given.items())
+    if others:
+        _engine.plan(script_of(settings))
+    return settings
 
 
-def _job_of(outputs: Sequence[Output], settings: str, *, unsorted: bool = False) -> tuple[str, dict[str, Any]]:
+def _job_of(outputs: Sequence[Output], settings: Needs, *, unsorted: bool = False) -> tuple[str, dict[str, Any]]:
     if not outputs or not all(isinstance(each, Output) for each in outputs):
         raise PipelineError("a job needs at least one sink; pass the results of stream.sink(name, table)")
     needs = merged(*(each._needs for each in outputs))
     statements = (each._unsorted_insert if unsorted else each._insert for each in outputs)
     inserts = "EXECUTE STATEMENT SET BEGIN\n" + "".join(f"{statement};\n" for statement in statements) + "END"
-    return settings + script_of(needs, inserts), {each.name: each.code for each in needs if not each.sql}
+    overridden = {each.name for each in settings}
+    needs = (*settings, *(each for each in needs if each.name not in overridden))
+    return script_of(needs, inserts), {each.name: each.code for each in needs if not each.sql}
 
 
 def _pickled(codes: dict[str, Any], *, here: bool) -> bytes:
@@ -91,7 +96,7 @@ def _pickled(codes: dict[str, Any], *, here: bool) -> bytes:
     return _bundle.pack(codes, here=here)
 
 
-def _job_here(outputs: Sequence[Output], name: str, settings: str, wrap: Callable[[bytes], bytes]) -> Job:
+def _job_here(outputs: Sequence[Output], name: str, settings: Needs, wrap: Callable[[bytes], bytes]) -> Job:
     script, codes = _job_of(outputs, settings)
     functions = {key: each for key, each in codes.items() if isinstance(each, Function)}
     unsorted, _ = _job_of(outputs, settings, unsorted=True)  # for state that releases up to 0.11 have stored
@@ -101,7 +106,7 @@ def _job_here(outputs: Sequence[Output], name: str, settings: str, wrap: Callabl
 def _embedded(outputs: Sequence[Output], options: dict[str, Any]) -> EmbeddedRun:
     given = {key.replace("_", "-"): value for key, value in options.items() if value is not None and value is not False}
     given.pop("whole-transactions", None)
-    settings = _settings(given.pop("time-zone", None), options.get("whole_transactions"))
+    settings = _settings(given.pop("time-zone", None), options.get("whole_transactions"), given.pop("settings", None))
     job = _job_here(outputs, given.pop("name", "job"), settings, lambda code: encode([code]))
     return EmbeddedRun(job, [f"--{key}" if value is True else f"--{key}={value}" for key, value in given.items()])
 
@@ -110,14 +115,14 @@ def run(*outputs: Output, **options: Any) -> None:
     """Runs a job to its end, and raises JobFailed if it fails. Ctrl-C stops it with a final checkpoint; a second Ctrl-C stops it at once.
 
     The options are those of the command line, such as parallelism=4, state_dir="state", checkpoint_interval="1s", resume=True and
-    dashboard=True, as well as the job's `name`, `time_zone` and `whole_transactions`; see weir.main().
+    dashboard=True, as well as the job's `name`, `time_zone`, `whole_transactions` and `settings`; see weir.main().
     """
     if _packing:
         raise PipelineError("a submitted file must pass its job to weir.main(), not to weir.run()")
     _embedded(outputs, options).wait()
 
 
-def main(*outputs: Output, time_zone: str | None = None, whole_transactions: bool | None = None) -> None:
+def main(*outputs: Output, time_zone: str | None = None, whole_transactions: bool | None = None, settings: Options | None = None) -> None:
     """Runs a job with the options of the command line, and exits if it fails. `weir submit FILE.py` runs the same job on a cluster.
 
     The job's time zone is UTC on every machine, unless `time_zone` names another, such as "Europe/Berlin". It decides how a Time compares
@@ -126,17 +131,19 @@ def main(*outputs: Output, time_zone: str | None = None, whole_transactions: boo
     A job that reads a database's changes publishes only whole source transactions, and commits its sinks to one database together.
     `whole_transactions` turns that on or off for any job.
 
+    `settings` has the keys and values of SQL's SET statement, as in {"table.exec.state.ttl": "1 h"}.
+
     In a notebook it is weir.run(), with the options of `%run FILE.py` if there are any.
     """
-    settings = _settings(time_zone, whole_transactions)
+    statements = _settings(time_zone, whole_transactions, settings)
     if _packing:
-        script, codes = _job_of(outputs, settings)
+        script, codes = _job_of(outputs, statements)
         raise _Packed(script, _python_part(_pickled(codes, here=False)))
     if "ipykernel" in sys.modules:
         in_cell = "ipykernel" in sys.argv[0] or not os.path.isfile(sys.argv[0]) or sys.argv[1:2] == ["-f"]
         name, *words = ["job"] if in_cell else sys.argv
-        return EmbeddedRun(_job_here(outputs, name, settings, _python_part), words).wait()
-    engine = _job_here(outputs, sys.argv[0], settings, _python_part).start(sys.argv[1:])
+        return EmbeddedRun(_job_here(outputs, name, statements, _python_part), words).wait()
+    engine = _job_here(outputs, sys.argv[0], statements, _python_part).start(sys.argv[1:])
     forwarded = (signal.SIGINT, signal.SIGTERM, signal.SIGUSR1)
     handlers = [signal.signal(number, lambda number, _: engine.send_signal(number)) for number in forwarded]
     status = engine.wait()

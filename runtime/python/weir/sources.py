@@ -2,11 +2,11 @@
 
 import itertools
 import warnings
+from collections.abc import Mapping
 from typing import Any
 
-from weir import _iterators, _quoting, custom_sources
-from weir._ordering import sorted_query
-from weir._script import Needs, code_of, merged
+from weir import _iterators, _sql_text, custom_sources
+from weir._script import code_of
 from weir.connectors import Table
 from weir.errors import PipelineError
 from weir.stream import Source, Stream
@@ -23,9 +23,7 @@ def source(name: str, table: Table | custom_sources.CustomSource, **columns: Any
         return Source(name, *custom_sources._table_of(name, table, columns))
     if columns:
         raise PipelineError(f"pass the columns of the source '{name}' to its table, as in weir.Csv(path, host=str)")
-    if not table.columns:
-        raise PipelineError(f"the source '{name}' needs columns, as in weir.Csv(path, host=str, cpu=float)")
-    return Source(name, table, ())
+    return Source(name, table._with_inferred_columns(name), ())
 
 
 def from_rows(rows: Any, name: str | None = None, /, **columns: Any) -> Source:
@@ -51,10 +49,10 @@ def from_rows(rows: Any, name: str | None = None, /, **columns: Any) -> Source:
         elif isinstance(rows, dict) or hasattr(rows, "__arrow_c_stream__") or hasattr(rows, "__arrow_c_array__"):
             data = pa.table(rows)
         elif types:
-            data = dict(zip(types, _rows.columns_from(list(rows), types), strict=True))
+            data = dict(zip(types, _rows.columns_from([_declared_part(row, types) for row in rows], types), strict=True))
         else:
-            named = [row if isinstance(row, dict) else row._asdict() if hasattr(row, "_asdict") else vars(row) for row in rows]
-            data = pa.Table.from_struct_array(pa.array(named)) if named else pa.table({})
+            named = [row if isinstance(row, dict) else _rows.fields_of(row) or vars(row) for row in rows]
+            data = _arrow.inferred_table(named)
         types = types or {field.name: _arrow.column_type(field.name, field.type) for field in data.schema}
         data = pa.table({column: _arrow.array_of(data[column], type_) for column, type_ in types.items()})
     except (*_arrow.CONVERSION_ERRORS, InvalidResult, KeyError) as error:
@@ -67,16 +65,32 @@ def from_rows(rows: Any, name: str | None = None, /, **columns: Any) -> Source:
     return Source(name or f"rows-{next(_numbers)}", Table(options, **types), (code,))
 
 
-def sql(query: str, /, **streams: Stream) -> Stream:
+def _declared_part(row: Any, columns: Mapping[str, Any]) -> Any:
+    """Drops the fields of a row that are not columns."""
+    from weir._rows import fields_of
+
+    fields = row if isinstance(row, dict) else fields_of(row)
+    if not fields or fields.keys() <= columns.keys() or fields.keys().isdisjoint(columns):
+        return row
+    return {name: fields.get(name) for name in columns}
+
+
+def _table_in_sql(name: str, given: Any) -> Stream:
+    if isinstance(given, Stream):
+        return given
+    if isinstance(given, Table):
+        return source(name, given)
+    if isinstance(given, list | dict) or hasattr(given, "__arrow_c_stream__") or hasattr(given, "columns"):
+        return from_rows(given)
+    raise PipelineError(f"'{name}' must be a stream, a table, a data frame or a list of rows, not {type(given).__name__}")
+
+
+def sql(query: str, /, **streams: Any) -> Stream:
     """Returns the result of a SQL query, in which each keyword argument is a table:
 
         weir.sql("SELECT host, MAX(cpu) AS peak FROM r GROUP BY host", r=readings)
 
-    ORDER BY sorts the results if no further step follows.
+    A table is a stream, a connector's table, a data frame or a list of rows. SET and CREATE statements may precede the query, and apply to
+    the whole job. ORDER BY sorts the results if no further step follows.
     """
-    needs: Needs = merged(*(stream._needs for stream in streams.values()))
-    views = ", ".join(f"{_quoting.name(name)} AS ({stream._visible()})" for name, stream in streams.items())
-    query = _quoting.literally(query).strip().rstrip(";")
-    stream = Stream(f"WITH {views} SELECT * FROM (\n{query}\n)" if views else f"SELECT * FROM (\n{query}\n)", needs)
-    stream._sorted = sorted_query(views, query)
-    return stream
+    return _sql_text.stream_of(query, {name: _table_in_sql(name, each) for name, each in streams.items()})

@@ -12,6 +12,9 @@
 Within `process` and `on_timer` a declared attribute holds the value of the current key. The engine keeps it, so it is checkpointed and
 rescaled. An entry whose value is its default is removed. Other attributes are set in `__init__` or `open`, and are the same for all keys.
 
+The objects of recently used keys stay in Python, and are serialized for checkpoints. With `ttl`, an attribute returns to its default when
+its key has had no row and no timer for that long, in processing time.
+
 A value keeps its class. If its declared type does not preserve it, as with a deque in a List or a datetime with a zone, it is also pickled.
 """
 
@@ -20,11 +23,18 @@ import datetime
 import heapq
 import numbers
 import pickle
-from typing import Any
+from collections.abc import Callable
+from typing import TYPE_CHECKING, Any, Generic, TypeVar, overload
 
 from weir import _quoting
 from weir._originals import are_preserved, pickled
 from weir.column_types import ColumnType, array_of, map_of, row_of, type_of
+from weir.errors import PipelineError
+
+T = TypeVar("T")
+K = TypeVar("K")
+V = TypeVar("V")
+Ttl = _quoting.Duration | None
 
 
 def _in_microseconds(type_: ColumnType) -> ColumnType:
@@ -66,11 +76,28 @@ def _is_like(value: Any, original: bytes, default: Any) -> bool:
     return type(value) in (list, dict, set, tuple) or original == pickled("", default) or repr(value) == repr(default)
 
 
-class Value:
+class Value(Generic[T]):
     """State that holds one value per key."""
 
-    def __init__(self, type_: Any, default: Any = None) -> None:
+    _ttl_ms = 0  # the objects in a job that was submitted before 0.18 lack it
+
+    @overload
+    def __init__(self: "Value[V | None]", type_: type[V], default: None = None, *, ttl: Ttl = None) -> None: ...
+    @overload
+    def __init__(self: "Value[V]", type_: type[V], default: object, *, ttl: Ttl = None) -> None: ...
+    @overload
+    def __init__(self: "Value[Any]", type_: object, default: object = None, *, ttl: Ttl = None) -> None: ...
+    def __init__(self, type_: Any, default: Any = None, *, ttl: Ttl = None) -> None:
         self.type, self.default = _in_microseconds(type_of(type_)), default
+        if ttl is not None:
+            self._ttl_ms = _quoting.milliseconds(ttl)
+            if self._ttl_ms <= 0:
+                raise PipelineError(f"a TTL must be at least one millisecond, not {ttl}")
+
+    if TYPE_CHECKING:  # at run time, the value is an ordinary attribute of the function
+
+        def __get__(self, instance: object, owner: object = None) -> T: ...
+        def __set__(self, instance: object, value: T) -> None: ...
 
     def _load(self, present: memoryview, stored: list[Any]) -> list[Any]:
         if "ROW<" in self.type.sql:
@@ -105,37 +132,58 @@ class Value:
         return found
 
 
-class List(Value):
-    """State that holds a list per key. The whole list is copied to Python and back for every batch that has the key, so keep it short."""
+class List(Value[list[T]]):
+    """State that holds a list per key."""
 
-    def __init__(self, element: Any) -> None:
-        super().__init__(array_of(type_of(element)), [])
-
-
-class Map(Value):
-    """State that holds a dict per key. Like a List, it is copied as a whole."""
-
-    def __init__(self, key: Any, value: Any) -> None:
-        super().__init__(map_of(type_of(key), type_of(value)), {})
+    @overload
+    def __init__(self, element: type[T], *, ttl: Ttl = None) -> None: ...
+    @overload
+    def __init__(self: "List[Any]", element: object, *, ttl: Ttl = None) -> None: ...
+    def __init__(self, element: Any, *, ttl: Ttl = None) -> None:
+        super().__init__(array_of(type_of(element)), [], ttl=ttl)
 
 
-class Pickled(Value):
-    """State that holds any picklable object per key, initially None. Later versions of the job need its class under the same name."""
+class Map(Value[dict[K, V]]):
+    """State that holds a dict per key."""
 
-    def __init__(self) -> None:
-        super().__init__(bytes)
+    @overload
+    def __init__(self, key: type[K], value: type[V], *, ttl: Ttl = None) -> None: ...
+    @overload
+    def __init__(self: "Map[Any, Any]", key: object, value: object, *, ttl: Ttl = None) -> None: ...
+    def __init__(self, key: Any, value: Any, *, ttl: Ttl = None) -> None:
+        super().__init__(map_of(type_of(key), type_of(value)), {}, ttl=ttl)
+
+
+class Pickled(Value[T]):
+    """State that holds any picklable object per key. It starts as None, or as the result of `factory()`.
+
+    Later versions of the job need the object's class under the same name.
+    """
+
+    _factory: Callable[[], Any] | None = None
+
+    @overload
+    def __init__(self: "Pickled[Any]", factory: None = None, *, ttl: Ttl = None) -> None: ...
+    @overload
+    def __init__(self, factory: Callable[[], T], *, ttl: Ttl = None) -> None: ...
+    def __init__(self, factory: Any = None, *, ttl: Ttl = None) -> None:
+        if factory is not None and not callable(factory):
+            raise PipelineError("weir.Pickled takes a class or a function that creates the initial value")
+        super().__init__(type_of(bytes), ttl=ttl)
+        self._factory = factory
 
     def _load(self, present: memoryview, stored: list[Any]) -> list[Any]:
-        return [None if value is None else pickle.loads(value) for value in stored]
+        return [pickle.loads(value) if value else self._factory and self._factory() for value in stored]
 
     def _store(self, values: list[Any]) -> tuple[bytes, list[Any]]:
-        return bytes([value is not None for value in values]), [None if value is None else pickle.dumps(value) for value in values]
+        stored = [None if value is None and not self._factory else pickle.dumps(value) for value in values]
+        return bytes(map(bool, stored)), stored
 
     def _originals(self, name: str, values: list[Any], present: bytes) -> dict[int, bytes]:
         return {}
 
 
-def declared_in(function: object) -> dict[str, Value]:
+def declared_in(function: object) -> dict[str, Value[Any]]:
     found = {name: getattr(type(function), name, None) for name in dir(type(function))}
     return {name: value for name, value in found.items() if isinstance(value, Value)}
 
@@ -222,4 +270,4 @@ class Context:
 
     def _require_event_time(self) -> None:
         if not self._timed:
-            raise RuntimeError("the stream has no event time; call event_time() on its source")
+            raise RuntimeError("the stream has no event time; call event_time() before this step")

@@ -5,31 +5,36 @@ A step may have a name as its first argument. State is stored under the nearest 
 
 import dataclasses
 import inspect
-import warnings
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from typing import TYPE_CHECKING, Any, Literal
 
-from weir import _engine, _quoting, _results, concurrency, custom_sinks, custom_sources, running
-from weir._script import Definition, Function, Needs, code_of, merged, script_of
-from weir.column_types import Columns, ColumnType, columns_of, row_of
+from weir import _event_time, _inference, _quoting, concurrency, custom_sinks, running
+from weir._event_time import LostTime
+from weir._lifecycle import instance_of
+from weir._projection import Projection
+from weir._quoting import Duration, names
+from weir._script import HIDDEN, TIME, Definition, Function, Needs, code_of, merged
+from weir.column_types import row_of
 from weir.connectors import Table
 from weir.errors import PipelineError
-from weir.expressions import Expression, Value, column, sql_of
+from weir.expressions import Expression, Value, col, column, sql_of
 from weir.learning import Learner
 from weir.models import Model
-from weir.windows import Window
+from weir.query import Query
+from weir.windows import CountWindow, Window
 
 if TYPE_CHECKING:
-    from weir.keyed import KeyedStream, WindowedStream
+    from weir.keyed import KeyedStream
+    from weir.windowed import WindowedStream
 
-_HIDDEN = "weir$"  # the prefix of hidden columns
-TIME = _HIDDEN + "time"
-_SORTED_TOP_N = Definition("weir$sort", "SET 'weir.sort-top-n' = 'true'")
 Order = bool | Sequence[str]  # whether rows are sorted by event time, or the columns that break ties
 
 
-def names(columns: Sequence[str] | Columns) -> str:
-    return ", ".join(map(_quoting.name, columns))
+def _column_names(given: Sequence[Any], step: str) -> list[str]:
+    listed = [name for each in given for name in (each if isinstance(each, list | tuple) else [each])]
+    if not all(isinstance(name, str) for name in listed):
+        raise PipelineError(f"{step} takes column names; compute other values first, as in with_columns(key=weir.col.id % 10)")
+    return listed
 
 
 def name_and_function(given: tuple[Any, ...]) -> tuple[str | None, Any]:
@@ -49,27 +54,25 @@ class Step:
     reads: Sequence[str] | None
     more: str = ""  # further arguments of PYTHON
     form: str | None = None  # overrides the form that the function declares
+    deterministic: bool = False
 
 
-class Stream:
+class Stream(Query):
     """A stream of rows with named columns. Each step returns a new stream, and any number of steps may read the same stream."""
 
-    def __init__(self, query: str, needs: Needs, name: str | None = None) -> None:
-        if name is not None:
-            needs = merged(needs, [Definition(name, f"CREATE VIEW {_quoting.name(name)} AS {query}")])
-            query = f"SELECT * FROM {_quoting.name(name)}"
-        planned = _engine.plan(script_of(needs, f"CREATE VIEW `weir$step` AS {query}", "DESCRIBE `weir$step`"))
-        self._query, self._needs, self._time = query, needs, planned.time
-        self._sorted: str | None = None  # the same query with ORDER BY as its outermost clause
-        self.columns = {name: type_ for name, type_ in planned.columns.items() if not name.startswith(_HIDDEN)}
-        """The column types, by name."""
-
-    def __repr__(self) -> str:
-        return f"Stream({', '.join(f'{name}: {type_}' for name, type_ in self.columns.items())})"
+    _lost_time: LostTime | None = None
+    _projection: Projection | None = None  # the query, if it is only that
 
     def select(self, *kept: str, **computed: Any) -> "Stream":
         """Keeps only the given columns. A string is a column name here, so `select(machine="host")` renames a column."""
-        return self._selected({name: column(name) for name in kept} | {name: column(value) for name, value in computed.items()})
+        for name, value in computed.items():
+            if isinstance(value, str) and value.lower() not in map(str.lower, self.columns):
+                raise PipelineError(
+                    f"there is no column '{value}' among {', '.join(self.columns)}; for a constant, write {name}=weir.lit({value!r})"
+                )
+        return self._selected(
+            {name: column(name) for name in _column_names(kept, "select")} | {name: column(value) for name, value in computed.items()}
+        )
 
     def with_columns(self, **computed: Any) -> "Stream":
         """Adds or replaces the given columns, and keeps all others."""
@@ -80,36 +83,40 @@ class Stream:
         self._require(dropped)
         return self.select(*(name for name in self.columns if name not in dropped))
 
-    def filter(self, condition: Any, *, reads: Sequence[str] | None = None) -> "Stream":
+    def filter(self, condition: Any, *, reads: Sequence[str] | None = None, deterministic: bool = False) -> "Stream":
         """Keeps the rows for which an expression, a row function or a batch function is true."""
         if isinstance(condition, Expression):
             self._warn_of_lost_order()
-            return Stream(f"SELECT * FROM ({self._query}) WHERE {condition.sql}", self._needs)
+            result = Stream(f"SELECT * FROM ({self._query}) WHERE {self._sql_of(condition)}", self._needs)
+            return self._passes_time_to(result, lambda timed: timed.filter(condition))
         if not callable(condition):
             raise PipelineError("filter takes an expression such as weir.col.cpu > 0.9, or a function")
         if inspect.isgeneratorfunction(condition):
             raise PipelineError("a filter function must return True or False; it cannot be a generator")
         form = "predicate" if getattr(condition, "weir_form", "row") == "row" else None
-        tested = self._call(Step("map", None, condition, {_HIDDEN + "keep": bool}, reads, form=form))
-        return tested._selected({name: column(name) for name in self.columns}, f" WHERE `{_HIDDEN}keep`")
+        tested = self._call(Step("map", None, condition, {HIDDEN + "keep": bool}, reads, form=form, deterministic=deterministic))
+        return tested._selected({name: column(name) for name in self.columns}, f" WHERE `{HIDDEN}keep`")
 
     def map(self, *function: Any, reads: Sequence[str] | None = None, deterministic: bool = False, **adds: Any) -> "Stream":
         """Adds the columns that a function returns; see weir.row and weir.batch. The columns may also be declared here:
 
             readings.map(lambda row: row.cpu * 100, percent=float)
 
-        Only the columns in `reads` are sent to Python. A function that is `deterministic` also accepts an updating stream.
+        Otherwise they follow from the function's return annotation. Only the columns in `reads` are sent to Python. For an updating stream,
+        the results are kept in state so that they can be retracted, unless the function is declared `deterministic`.
         """
-        return self._call(Step("map", *name_and_function(function), adds, reads, ", deterministic => TRUE" if deterministic else ""))
+        return self._call(Step("map", *name_and_function(function), adds, reads, deterministic=deterministic))
 
-    def flat_map(self, *function: Any, reads: Sequence[str] | None = None, **adds: Any) -> "Stream":
+    def flat_map(self, *function: Any, reads: Sequence[str] | None = None, deterministic: bool = False, **adds: Any) -> "Stream":
         """Calls a function that produces any number of results.
 
         Each result that a row function yields is added to a copy of the row. A batch function returns any number of rows, which have only
-        the function's own columns and no event time.
+        the function's own columns and no event time. An updating stream needs a row function that is `deterministic`.
         """
         name, called = name_and_function(function)
-        return self._call(Step("flat map" if getattr(called, "weir_form", "row") == "row" else "transform", name, called, adds, reads))
+        if getattr(called, "weir_form", "row") == "row":
+            return self._call(Step("flat map", name, called, adds, reads, deterministic=deterministic))
+        return self._loses_time_in("flat_map() with a batch function", self._call(Step("transform", name, called, adds, reads)))
 
     def learn(self, name: str, learner: Learner, *, in_order: Order = False) -> "Stream":
         """Adds the predictions of a learner that all rows share, and that runs in one task; see help(weir.learning).
@@ -117,7 +124,8 @@ class Stream:
         With `in_order`, rows are buffered until the watermark passes and are learned in event-time order. Pass a list of columns instead
         of True to break ties between equal timestamps; the results are then the same at any parallelism.
         """
-        return self._learn(name, learner, self._order(in_order))
+        stream, order = self._ordered(in_order)
+        return stream._learn(name, learner, order)
 
     def predict(self, model: Model, *features: Value | Sequence[Value], versions: "Stream | None" = None) -> "Stream":
         """Adds the outputs of a model; see help(weir.models). Without `features` it reads the columns that its `inputs` name.
@@ -160,45 +168,73 @@ class Stream:
         if any(stream.columns.keys() != self.columns.keys() for stream in others):
             raise PipelineError(f"the streams of a union must all have the columns {', '.join(self.columns)}")
         timed = all(stream._time for stream in streams)
-        times = [f", {_quoting.name(stream._time)} AS `{TIME}`" if timed else "" for stream in streams]
-        queries = [f"SELECT {names(self.columns)}{time} FROM ({stream._query})" for stream, time in zip(streams, times, strict=True)]
-        return Stream(" UNION ALL ".join(queries), merged(*(stream._needs for stream in streams)))
+        queries = [stream._with_time_column() if timed else stream._visible() for stream in streams]
+        listed = names([*self.columns, *([TIME] if timed else [])])
+        result = Stream(
+            " UNION ALL ".join(f"SELECT {listed} FROM ({each})" for each in queries), merged(*(each._needs for each in streams))
+        )
+        return next((each for each in streams if each._time), self)._loses_time_in("union() with a stream that has none", result)
 
-    def join(self, other: "Stream", *on: str, how: Literal["inner", "left"] = "inner") -> "Stream":
-        """Joins rows that are equal in the columns `on`. Both inputs are kept in state. For time-based joins, use weir.sql()."""
-        if how not in ("inner", "left") or not on:
-            raise PipelineError("join takes the columns that must be equal, and how='inner' or how='left'")
-        added = [name for name in other.columns if name not in on]
-        for name in self.columns.keys() & added:
-            raise PipelineError(f"both sides of the join have a column '{name}'; rename or drop one")
-        listed = [f"a.{_quoting.name(name)}" for name in self.columns] + [f"b.{_quoting.name(name)}" for name in added]
-        equal = " AND ".join(f"a.{name} = b.{name}" for name in map(_quoting.name, on))
-        query = f"SELECT {', '.join(listed)} FROM ({self._query}) a {how} JOIN ({other._query}) b ON {equal}"
-        return Stream(query, merged(self._needs, other._needs))
+    def join(
+        self,
+        other: "Stream",
+        *on: str | Sequence[str],
+        how: Literal["inner", "left", "right", "full", "outer"] = "inner",
+        within: Duration | tuple[Duration, Duration] | None = None,
+        suffix: str = "_right",
+    ) -> "Stream":
+        """Joins rows that are equal in the columns `on`. A column of `other` whose name is taken gets the `suffix`.
+
+        Without `within`, both inputs stay in state, and an outer join is updating. `within="5s"` matches only rows whose event times differ
+        by at most that, and frees older rows. `within=("-1s", "2min")` bounds the time of the other row minus the time of this row.
+        """
+        from weir._joins import Join
+
+        join = Join(self, other, _column_names(on, "join"), "full" if how == "outer" else how, suffix)
+        return join.regular() if within is None else join.interval(within)
+
+    def join_asof(
+        self, other: "Stream", *on: str | Sequence[str], how: Literal["inner", "left"] = "left", suffix: str = "_right"
+    ) -> "Stream":
+        """Joins each row with the latest row of `other` that is equal in the columns `on`, and is not later in event time."""
+        from weir._joins import Join
+
+        return Join(self, other, _column_names(on, "join_asof"), how, suffix).as_of()
 
     def lookup(self, name: str, table: Table, *on: str, how: Literal["inner", "left"] = "inner") -> "Stream":
         """Adds the columns of the table's current rows that are equal in the columns `on`, as SQL's lookup join does."""
-        if how not in ("inner", "left") or not on:
-            raise PipelineError("lookup takes a name, a table, the columns that must be equal, and how='inner' or how='left'")
-        added = [each for each in table.columns if each not in on]
-        self._require_free(added)
-        kept = dict.fromkeys([*self.columns, *([self._time] if self._time else [])])
-        listed = [f"a.{_quoting.name(each)}" for each in kept] + [f"b.{_quoting.name(each)}" for each in added]
-        equal = " AND ".join(f"a.{each} = b.{each}" for each in map(_quoting.name, on))
-        timed = f"SELECT *, PROCTIME() AS `weir$now` FROM ({self._query})"
-        query = f"SELECT {', '.join(listed)} FROM ({timed}) a {how} JOIN {_quoting.name(name)} FOR SYSTEM_TIME AS OF a.`weir$now` b"
-        return Stream(f"{query} ON {equal}", merged(self._needs, [Definition(name, table._definition(name, table.columns))]))
+        from weir._joins import lookup
 
-    def key_by(self, *keys: str) -> "KeyedStream":
+        return self._passes_time_to(lookup(self, name, table, on, how), lambda timed: lookup(timed, name, table, on, how))
+
+    def event_time(
+        self, column: str, out_of_orderness: Duration = "0s", *, value: Expression | None = None, idle: Duration | None = None
+    ) -> "Stream":
+        """Declares the event-time column, and by how much a row may be out of order. Timestamps are truncated to milliseconds.
+
+        This corresponds to SQL's WATERMARK clause. `out_of_orderness` is the INTERVAL that messages about late rows refer to. A partition
+        that has had no row for the duration `idle` no longer holds back the watermark.
+
+        With `value`, the column is a new one that is computed from the others:
+
+            clicks.event_time("at", "5s", value=weir.call("TO_TIMESTAMP_LTZ", weir.col.epoch_ms, 3))
+        """
+        time = (col[column] if value is None else value).cast(_event_time.type_in_milliseconds(self, column, value))
+        arguments = f"DESCRIPTOR({_quoting.name(column)}), {_event_time.delay_ms(out_of_orderness)}"
+        arguments += "" if idle is None else f", {_quoting.milliseconds(idle)}"
+        return Stream(f"SELECT * FROM WITH_WATERMARK(TABLE ({self.with_columns(**{column: time})._visible()}), {arguments})", self._needs)
+
+    def key_by(self, *keys: str | Sequence[str]) -> "KeyedStream":
         """Partitions the stream by these columns, for aggregates, windows and state per key."""
         from weir.keyed import KeyedStream
 
-        self._require(keys)
-        return KeyedStream(self, keys)
+        listed = _column_names(keys, "key_by")
+        self._require(listed)
+        return KeyedStream(self, listed)
 
-    def window(self, window: Window) -> "WindowedStream":
-        """Groups all rows into event-time windows, without a key."""
-        from weir.keyed import WindowedStream
+    def window(self, window: Window | CountWindow) -> "WindowedStream":
+        """Groups all rows into windows, without a key."""
+        from weir.windowed import WindowedStream
 
         return WindowedStream(self, (), window)
 
@@ -208,80 +244,6 @@ class Stream:
             return self._output(name, table, self._needs)
         custom, code = custom_sinks._table_of(name, table)
         return self._output(name, custom, (*self._needs, code))
-
-    def to_arrow(self, **options: Any) -> Any:
-        """Runs the job to its end and returns a pyarrow.Table with the final rows. See weir.run() for options."""
-        import pyarrow
-
-        from weir import _arrow
-
-        schema = pyarrow.schema({name: _arrow.arrow_type(each) for name, each in self.columns.items()})
-        return pyarrow.Table.from_batches(list(self._results(options, at_end=True)), schema)
-
-    def collect(self, **options: Any) -> list[dict[str, Any]]:
-        """Works like to_arrow(), but returns a list of dicts."""
-        return list(self.to_arrow(**options).to_pylist(maps_as_pydicts="strict"))
-
-    def to_pandas(self, **options: Any) -> Any:
-        """Works like to_arrow(), but returns a pandas data frame.
-
-        An integer column that contains NULL becomes floats, or objects if floats cannot represent its values exactly.
-        """
-        from weir import _arrow
-
-        return _arrow.to_pandas(self.to_arrow(**options))
-
-    def to_polars(self, **options: Any) -> Any:
-        """Works like to_arrow(), but returns a polars data frame."""
-        import polars
-
-        return polars.from_arrow(self.to_arrow(**options))
-
-    def batches(self, **options: Any) -> Iterator[Any]:
-        """Yields a pyarrow.RecordBatch whenever the job has results, so the input may be unbounded. The stream must be append-only.
-
-        The job waits for the loop, and stops when the loop exits. With `state_dir`, every batch is delivered at least once: it counts as
-        processed when the loop asks for the next one, and a resumed job repeats what was not processed at its last checkpoint.
-        """
-        return self._results(options)
-
-    def rows(self, **options: Any) -> Iterator[dict[str, Any]]:
-        """Works like batches(), but yields each row as a dict."""
-        return self._results(options, as_rows=True)
-
-    def __arrow_c_stream__(self, requested_schema: object = None) -> Any:
-        return self.to_arrow().__arrow_c_stream__(requested_schema)
-
-    def explain(self) -> str:
-        """Returns the execution plan, with the state that each step keeps."""
-        return _engine.plan(script_of(self._needs, f"EXPLAIN {self._visible()}")).printed
-
-    def _results(self, options: dict[str, Any], *, at_end: bool = False, as_rows: bool = False) -> Iterator[Any]:
-        results = _results.Results(at_end=at_end)
-        code = code_of(results)
-        table = Table({"connector": "python", "code": code.name} | ({"changes": "final"} if at_end else {}))
-        needs = (*self._needs, code, _SORTED_TOP_N) if self._sorted else (*self._needs, code)
-        output = self._output("weir$result", table, custom_sources._assume_bounded(needs) if at_end else needs)
-        return results.of(lambda: running._embedded([output], {"quiet": True, **options, "max_failures": 1}), as_rows=as_rows)
-
-    def _output(self, name: str, table: Table, needs: Needs) -> running.Output:
-        columns = table.columns or self.columns
-        unsorted = f"SELECT {names(columns)} FROM ({self._visible()})"
-        if self._sorted is None:
-            return running.Output(name, table, columns, unsorted, needs)
-        try:
-            query = self._sorted if list(columns) == list(self.columns) else f"({names(self.columns)}) {self._sorted}"
-            if columns.keys() != self.columns.keys():
-                raise PipelineError(f"the sink '{name}' has different columns from the query")
-            return running.Output(name, table, columns, query, needs, unsorted)
-        except PipelineError as error:
-            output = running.Output(name, table, columns, unsorted, needs)
-            warnings.warn(f"ORDER BY does not sort these results: {error}", stacklevel=3)
-            return output
-
-    def _warn_of_lost_order(self) -> None:
-        if self._sorted:
-            warnings.warn("the order of ORDER BY is lost in this step; to get sorted results, make weir.sql() the last step", stacklevel=3)
 
     def _learn(self, name: str, learner: Learner, partitions: str) -> "Stream":
         if not isinstance(learner, Learner):
@@ -303,26 +265,37 @@ class Stream:
         if not columns or not self.columns.keys() >= set(columns):
             self.select(*columns)  # for the planner's message
 
-    def _order(self, in_order: Order) -> str:
+    def _ordered(self, in_order: Order) -> tuple["Stream", str]:
+        """Returns the input and the ORDER BY clause of a table function."""
         if in_order is False:
-            return ""
-        if not self._time:
-            raise PipelineError("in_order needs event time; call event_time() on the source")
+            return self, ""
+        timed = _event_time.timed(self, "in_order")
         ties = [] if in_order is True else [in_order] if isinstance(in_order, str) else in_order
-        return f" ORDER BY ({names([self._time, *ties])})"
+        return timed, f" ORDER BY ({names([timed._time, *ties])})"
 
-    def _visible(self) -> str:
-        return f"SELECT {names(self.columns)} FROM ({self._query})"
+    def _loses_time_in(self, step: str, result: "Stream") -> "Stream":
+        result._lost_time = LostTime(step) if (self._time or self._lost_time) and not result._time else None
+        return result
+
+    def _passes_time_to(self, result: "Stream", repeat: Callable[["Stream"], "Stream"]) -> "Stream":
+        """For a step that keeps event time. `repeat` applies it to another plan of this stream."""
+        result._lost_time = self._lost_time and self._lost_time.then(repeat)
+        return result
 
     def _selected(self, values: dict[str, Expression], where: str = "") -> "Stream":
         """Projects the stream. The event time is kept, in a hidden column if necessary."""
         if not values:
             raise PipelineError("a stream needs at least one column")
         self._warn_of_lost_order()
-        if self._time and all(value.sql != _quoting.name(self._time) for value in values.values()):
-            values = values | {TIME: column(self._time)}
-        listed = ", ".join(f"{value.sql} AS {_quoting.name(name)}" for name, value in values.items())
-        return Stream(f"SELECT {listed} FROM ({self._query}){where}", self._needs)
+        listed = {name: self._sql_of(value) for name, value in values.items()}
+        if self._time and _quoting.name(self._time) not in listed.values():
+            listed[TIME] = _quoting.name(self._time)
+        projection = Projection(listed, self._query)
+        result = Stream(projection.query() + where, self._needs)
+        if not where:
+            result._projection = self._projection.then(listed) if self._projection else projection
+            result._query = result._projection.query()
+        return self._passes_time_to(result, lambda timed: timed._selected(values, where))
 
     def _apply(self, function: str, name: str | None, arguments: dict[str, Any], partitions: str) -> "Stream":
         def argument(value: Any) -> str:
@@ -335,11 +308,11 @@ class Stream:
         return Stream(f"SELECT * FROM {function}(TABLE ({self._query}){partitions}{listed})", self._needs, name)
 
     def _call(self, step: Step, partitions: str = "") -> "Stream":
+        if isinstance(step.function, type) and any("__call__" in vars(base) for base in step.function.__mro__):
+            step = dataclasses.replace(step, function=instance_of(step.function))
         form = step.form or getattr(step.function, "weir_form", "row")
         settings, concurrently = concurrency._of_step(step.function, step.kind, form)
-        adds = columns_of(step.adds or getattr(step.function, "weir_adds", {}))
-        if not adds:
-            raise PipelineError("declare the columns that the function returns, as in @weir.row(risk=float) or map(function, risk=float)")
+        adds = _inference.declared_columns(step.function, step.adds, many=step.kind == "flat map")
         reads = list(dict.fromkeys(self.columns if step.reads is None else step.reads))
         code = code_of(Function(step.function, reads, form, concurrency=settings))
         name = step.name or getattr(step.function, "__name__", type(step.function).__name__).strip("<>")
@@ -350,9 +323,16 @@ class Stream:
         call = (
             f"PYTHON(TABLE ({self._query}){partitions}, name => {_quoting.text(name)}, code => '{code.name}', kind => '{step.kind}', "
             f"reads => DESCRIPTOR({names(reads)}), "
-            f"adds => CAST(NULL AS {row_of(adds).sql}){step.more}{concurrently})"
+            f"adds => CAST(NULL AS {row_of(adds).sql}){step.more}{concurrently}{', deterministic => TRUE' if step.deterministic else ''})"
         )
-        return Stream(f"SELECT * FROM {call}", (*self._needs, code), step.name)
+        try:
+            result = Stream(f"SELECT * FROM {call}", (*self._needs, code), step.name)
+        except PipelineError as error:
+            if "append-only" not in str(error):
+                raise
+            otherwise = ", or pass deterministic=True" if step.kind == "flat map" else ""
+            raise PipelineError(f"{error}; call to_changelog() first to get the changes as rows{otherwise}") from None
+        return self._passes_time_to(result, lambda timed: timed._call(step, partitions))
 
 
 class Source(Stream):
@@ -363,27 +343,16 @@ class Source(Stream):
         self._plain = table._definition(name, table.columns)
         super().__init__(f"SELECT {names(table.columns)} FROM {_quoting.name(name)}", (*codes, Definition(name, self._plain)))
 
-    def event_time(self, column: str, out_of_orderness: _quoting.Duration = "0s", *, value: Expression | None = None) -> Stream:
-        """Declares the event-time column, and by how much a row may be out of order. Timestamps are truncated to milliseconds.
-
-        This corresponds to SQL's WATERMARK clause. `out_of_orderness` is the INTERVAL that messages about late rows refer to.
-
-        With `value`, the column is a new one that is computed from the others:
-
-            clicks.event_time("at", "5s", value=weir.call("TO_TIMESTAMP_LTZ", weir.col.epoch_ms, 3))
-        """
-        if value is not None and column in self.columns:
-            raise PipelineError(f"the source already has a column '{column}'; choose another name for the computed event time")
-        type_ = (self.select(column) if value is None else self.select(**{column: value})).columns[column]
-        if not type_.kind.startswith("TIMESTAMP"):
-            raise PipelineError(
-                f"event time must be weir.Time, weir.Instant or datetime, but '{column}' is {type_}; compute it with value=..."
-            )
-        name, in_ms = _quoting.name(column), ColumnType(f"{type_.kind}(3)", 3)
+    def event_time(
+        self, column: str, out_of_orderness: Duration = "0s", *, value: Expression | None = None, idle: Duration | None = None
+    ) -> Stream:
+        """Works like Stream.event_time. The watermark becomes part of the source's table."""
+        name, in_ms = _quoting.name(column), _event_time.type_in_milliseconds(self, column, value)
+        table = self._table.with_options({} if idle is None else {"scan.watermark.idle-timeout": f"{_quoting.milliseconds(idle)} ms"})
         columns = self._table.columns | ({column: in_ms} if value is None else {})
         computed = [] if value is None else [f"{name} AS {value.cast(in_ms).sql}"]
-        delay = _quoting.interval(f"{_quoting.milliseconds(out_of_orderness) + 1}ms")  # rows of equal times are not late
-        timed = self._table._definition(self._name, columns, *computed, f"WATERMARK FOR {name} AS {name} - {delay}")
+        delay = _quoting.interval(f"{_event_time.delay_ms(out_of_orderness)}ms")
+        timed = table._definition(self._name, columns, *computed, f"WATERMARK FOR {name} AS {name} - {delay}")
         listed = names([*self.columns, *([column] if computed else [])])
         return Stream(
             f"SELECT {listed} FROM {_quoting.name(self._name)}", (*self._codes, Definition(self._name, timed, replaces=self._plain))
