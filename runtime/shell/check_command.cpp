@@ -59,7 +59,7 @@ int check_scripts(const std::vector<std::string>& words) {
   std::string summary;
   for (const auto& read : request.scripts) {
     try {
-      ++scripts[check_one_script(read(), request, summary)];
+      ++scripts[check_one_script(with_code(read()), request, summary)];
     } catch (const Failure& failure) {
       summary += std::string("error: ") + failure.what() + "\n";
       ++scripts[kMisused];

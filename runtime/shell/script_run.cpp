@@ -89,7 +89,7 @@ ScriptRun::ScriptRun(const sql::Script& script, std::vector<std::string> words, 
     prepare_jobs(std::filesystem::path(script.name).stem().string());
     for (Job& job : jobs_) job.plan.live = options.live_options();
   };
-  sql::Script restored = script;
+  sql::Script restored = with_code(script);
   restored.stored_catalogs = [&](const sql::ScriptSettings& settings) {
     return planned_.text ? planned_.catalogs : resumed_catalogs(settings, std::filesystem::path(script.name).stem().string());
   };

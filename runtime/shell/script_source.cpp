@@ -73,6 +73,11 @@ rows::TableConnectors table_connectors() {
   return connectors;
 }
 
+sql::Script with_code(sql::Script script, std::shared_ptr<ScriptCode> code) {
+  script.code = std::move(code);
+  return script;
+}
+
 void declare_placeholders(const sql::Script& script, const Options& options) {
   for (const std::string& name : sql::placeholders_of(script)) placeholder_value(options, name);
 }

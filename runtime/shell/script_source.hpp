@@ -6,6 +6,7 @@
 #include <string>
 
 #include <weir/graph/options.hpp>
+#include <weir/shell/script_code.hpp>
 #include <weir/sql/script.hpp>
 
 namespace weir::shell {
@@ -17,6 +18,9 @@ sql::Script read_script(const std::filesystem::path& file);
 std::string machine_time_zone();
 
 rows::TableConnectors table_connectors();
+
+/// Lets the script call functions in Java and Python. By default their files are read from this machine.
+sql::Script with_code(sql::Script script, std::shared_ptr<ScriptCode> code = std::make_shared<ScriptCode>());
 
 /// Declares an option for each `${NAME}` of the script.
 void declare_placeholders(const sql::Script& script, const Options& options);

@@ -64,7 +64,9 @@ cli::PackedJob packed_job(ScriptBundle bundle, const sql::PlannedScript& planned
 std::vector<cli::PackedJob> pack_for_cluster(const ScriptBundle& bundle, const std::map<std::string, std::string>& options) {
   try {
     const Options given(options);
-    const sql::PlannedScript planned = plan_with_options(script_in(bundle, given), given, PythonJob(bundle.python).connectors());
+    const auto code = std::make_shared<ScriptCode>();
+    const sql::PlannedScript planned =
+        plan_with_options(with_code(script_in(bundle, given), code), given, PythonJob(bundle.python).connectors());
     refuse_secrets(planned);
     print_notices(planned);
     std::vector<cli::PackedJob> jobs;
@@ -72,6 +74,7 @@ std::vector<cli::PackedJob> pack_for_cluster(const ScriptBundle& bundle, const s
       std::cerr << cli::printable_lines(step.printed);
       if (!step.job) continue;
       jobs.push_back(packed_job(bundle, planned, jobs.size()));
+      jobs.back().bundle.files = code->archive();
       print_unbounded_state(*step.job, jobs.back().bundle.job);
     }
     if (jobs.empty()) throw Failure(bundle.file + " has no INSERT and no SELECT, so there is no job");
@@ -87,10 +90,11 @@ std::vector<cli::PackedJob> pack_for_cluster(const ScriptBundle& bundle, const s
 }
 
 JobDefinition job_of_bundle(const ScriptBundle& bundle) {
-  const auto build = [bundle, python = PythonJob(bundle.python)](const Options& options) {
+  const auto build = [bundle, python = PythonJob(bundle.python),
+                      code = std::make_shared<ScriptCode>(bundle.files)](const Options& options) {
     try {
       python.declare(options);
-      const sql::PlannedScript planned = plan_with_options(script_for_node(bundle, options), options, python.connectors());
+      const sql::PlannedScript planned = plan_with_options(with_code(script_for_node(bundle, options), code), options, python.connectors());
       refuse_secrets(planned);
       python.check();
       if (bundle.number >= planned.jobs().size()) throw Failure(bundle.file + " has no job number " + std::to_string(bundle.number + 1));

@@ -36,6 +36,8 @@ Accumulators::Accumulators(const std::vector<AggregateCall>& calls, const Fields
 
 Accumulators::~Accumulators() = default;
 
+void Accumulators::open(const OperatorContext& task) { aggregates_->open(task); }
+
 Accumulator Accumulators::make() const {
   Accumulator group;
   clear(group);
@@ -75,6 +77,13 @@ void Accumulators::append_results(const Accumulator& group, std::span<Vector> ou
   const Group one = group_in(group.cells_, group.bags_);
   aggregates_->append_results({&one, 1}, out);
 }
+
+void Accumulators::request_results(const Accumulator& group, std::span<Vector> out) {
+  const Group one = group_in(group.cells_, group.bags_);
+  aggregates_->request_results({&one, 1}, out);
+}
+
+void Accumulators::collect_results(std::span<Vector> out) { aggregates_->collect_results(out); }
 
 void Accumulators::save(const Accumulator& group, std::string& out) const {
   out += std::string_view(group_in(group.cells_, group.bags_).cells, aggregates_->cell_bytes());

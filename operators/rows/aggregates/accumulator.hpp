@@ -17,6 +17,10 @@
 
 #include <weir/rows/aggregate_call.hpp>
 
+namespace weir {
+class OperatorContext;
+}
+
 namespace weir::rows {
 
 class Aggregates;
@@ -43,6 +47,8 @@ class Accumulators {
   /// store all values.
   Accumulators(const std::vector<AggregateCall>& calls, const Fields& input, RowType::Signs signs);
   ~Accumulators();
+  /// Tells user-defined functions their task, which must outlive this object.
+  void open(const OperatorContext& task);
 
   /// Returns the accumulator of an empty group.
   Accumulator make() const;
@@ -57,6 +63,9 @@ class Accumulators {
 
   /// Appends the result of each call to the corresponding vector.
   void append_results(const Accumulator& group, std::span<Vector> out);
+  /// The same in two steps, which lets a user-defined function compute many results at once. Groups may change in between.
+  void request_results(const Accumulator& group, std::span<Vector> out);
+  void collect_results(std::span<Vector> out);
 
   /// Serializes the accumulator, appending to `out`.
   void save(const Accumulator& group, std::string& out) const;

@@ -17,6 +17,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -24,6 +25,8 @@
 #include <weir/rows/row_batch.hpp>
 
 namespace weir::rows {
+
+class UserCall;
 
 enum class AggregateKind : std::uint8_t {
   Count,
@@ -45,6 +48,7 @@ enum class AggregateKind : std::uint8_t {
   JsonArray,
   JsonObject,
   Percentile,
+  User,  // written in Java or Python
 };
 
 struct AggregateCall {
@@ -60,11 +64,16 @@ struct AggregateCall {
   std::vector<double> fractions = {};  // for Percentile
   std::string identity = {};           // its meaning as text that survives edits of the query; stored state is matched by it
   std::string where = {};              // its location in the script, for messages
+  std::shared_ptr<const UserCall> user = {};  // for User; shared with the plan
+  bool is_merged = false;                     // for User: the operator merges groups
 
   friend bool operator==(const AggregateCall&, const AggregateCall&) = default;
 };
 
 /// Returns the result type for a type of the first argument, or nullopt if the function does not accept that type.
 std::optional<DataType> aggregate_type(AggregateKind kind, const DataType& argument);
+
+/// For User: returns true if the function lacks a retract() or merge() that the call needs. Its input rows are then kept in state.
+bool recomputes_results(const AggregateCall& call, RowType::Signs signs);
 
 }  // namespace weir::rows

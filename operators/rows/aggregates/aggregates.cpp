@@ -41,6 +41,10 @@ Aggregates::Aggregates(const std::vector<AggregateCall>& calls, Fields input, Ro
   renumber(numbers);
 }
 
+void Aggregates::open(const OperatorContext& task) {
+  for (const auto& aggregator : aggregators_) aggregator->open(task);
+}
+
 void Aggregates::place(std::size_t call) {
   Aggregator& aggregator = *aggregators_[call];
   aggregator.offset = cell_bytes_;
@@ -270,6 +274,14 @@ Vectors Aggregates::columns_of_values(const Gate& gate, std::span<std::string_vi
 
 void Aggregates::append_results(std::span<const Group> groups, std::span<Vector> out) {
   for (std::size_t call = 0; call < size(); ++call) aggregators_[call]->append_results(groups, out[call]);
+}
+
+void Aggregates::request_results(std::span<const Group> groups, std::span<Vector> out) {
+  for (std::size_t call = 0; call < size(); ++call) aggregators_[call]->request_results(groups, out[call]);
+}
+
+void Aggregates::collect_results(std::span<Vector> out) {
+  for (std::size_t call = 0; call < size(); ++call) aggregators_[call]->collect_results(out[call]);
 }
 
 std::vector<Vector> Aggregates::make_results() const {

@@ -31,6 +31,8 @@ class Aggregates {
   };
 
   Aggregates(const std::vector<AggregateCall>& calls, Fields input, RowType::Signs signs);
+  /// Tells user-defined functions their task, which must outlive this object.
+  void open(const OperatorContext& task);
 
   std::size_t size() const { return aggregators_.size(); }
   /// The size of a group's cells; a multiple of 8.
@@ -67,6 +69,9 @@ class Aggregates {
 
   /// Appends the result of each group to the vector of each call.
   void append_results(std::span<const Group> groups, std::span<Vector> out);
+  /// The same in two steps, for callers that ask for one group at a time. Groups may change in between.
+  void request_results(std::span<const Group> groups, std::span<Vector> out);
+  void collect_results(std::span<Vector> out);
   std::vector<Vector> make_results() const;
 
  private:

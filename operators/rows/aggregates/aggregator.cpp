@@ -34,6 +34,7 @@ std::optional<DataType> aggregate_type(AggregateKind kind, const DataType& argum
     case AggregateKind::JsonArray:
     case AggregateKind::JsonObject: return argument.is_text() ? std::optional(text.not_null()) : std::nullopt;
     case AggregateKind::Percentile: return argument.is_number() ? std::optional(DataType::of(TypeId::Double).or_null()) : std::nullopt;
+    case AggregateKind::User: break;
   }
   return std::nullopt;
 }

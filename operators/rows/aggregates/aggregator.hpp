@@ -13,6 +13,10 @@
 #include <weir/rows/aggregate_call.hpp>
 #include <weir/rows/bags.hpp>
 
+namespace weir {
+class OperatorContext;
+}
+
 namespace weir::rows {
 
 /// Pointers to the aggregate state of one group.
@@ -48,6 +52,11 @@ class Aggregator {
   virtual void merge(Group to, Group from) = 0;
   virtual void append_results(std::span<const Group> groups, Vector& out) = 0;
 
+  /// For functions that run in another process, which answers many requests at once. Results are in `out` only after collect_results().
+  virtual void open(const OperatorContext& /*task*/) {}
+  virtual void request_results(std::span<const Group> groups, Vector& out) { append_results(groups, out); }
+  virtual void collect_results(Vector& /*out*/) {}
+
   const AggregateCall call;
   const Needs needs;
   std::size_t offset = 0;  // of its cell within the group's cells
@@ -63,6 +72,7 @@ class Aggregator {
 std::unique_ptr<Aggregator> make_cell_aggregator(const AggregateCall& call, const Fields& input, RowType::Signs signs);
 /// Returns the aggregator for any other call.
 std::unique_ptr<Aggregator> make_bag_aggregator(const AggregateCall& call, RowType::Signs signs);
+std::unique_ptr<Aggregator> make_user_aggregator(const AggregateCall& call, RowType::Signs signs);
 
 /// Returns a text that is equal for types whose packed values are compatible, such as INT and BIGINT, or strings of any length. It is
 /// stored.

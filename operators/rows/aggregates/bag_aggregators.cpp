@@ -309,6 +309,7 @@ std::unique_ptr<Aggregator> make_bag_aggregator(const AggregateCall& call, RowTy
     case AggregateKind::Collect: return std::make_unique<MultisetOfValues>(call);
     case AggregateKind::JsonObject: return std::make_unique<JsonMembers>(call);
     case AggregateKind::Percentile: return std::make_unique<Percentiles>(call);
+    case AggregateKind::User: return make_user_aggregator(call, signs);
     default:
       if (appends) return std::make_unique<KeptValue>(call);
       return std::make_unique<EndOfQueue>(call);

@@ -6,6 +6,7 @@
 
 #include <weir/base/hash.hpp>
 #include <weir/base/result.hpp>
+#include <weir/rows/hosted_accumulators.hpp>
 #include <weir/rows/packed_rows.hpp>
 
 namespace weir::rows {
@@ -36,6 +37,7 @@ std::unique_ptr<Bag> make_bag(BagKind kind) {
     case BagKind::Sorted: return std::make_unique<SortedValues>();
     case BagKind::Appended: return std::make_unique<AppendedValues>();
     case BagKind::Queued: return std::make_unique<QueuedValues>();
+    case BagKind::Hosted: return std::make_unique<HostedBag>();
     default: return std::make_unique<OneValue>();
   }
 }

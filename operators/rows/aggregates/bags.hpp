@@ -36,7 +36,7 @@ class Bag {
   virtual std::size_t bytes() const = 0;
 };
 
-enum class BagKind : std::uint8_t { Marked, Counted, Sorted, Appended, Queued, One };
+enum class BagKind : std::uint8_t { Marked, Counted, Sorted, Appended, Queued, One, Hosted };
 
 /// A value with its hash, prepared for a lookup. It borrows its bytes.
 struct HashedValue {
@@ -193,6 +193,12 @@ class Bags {
   void note(const Lane& lane, std::string_view value, std::int64_t count) {
     changed_ = true;
     if (journal_limit_ > 0) append_change(lane, value, count);
+  }
+  /// Records a change that no journal entry describes, so that the bags are stored whole.
+  void note_unjournaled() {
+    changed_ = true;
+    journal_limit_ = 0;
+    journal_.clear();
   }
 
   std::size_t bytes() const;

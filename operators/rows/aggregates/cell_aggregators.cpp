@@ -442,6 +442,7 @@ std::unique_ptr<Aggregator> make_kept_cell(const AggregateCall& call, const Data
 
 std::unique_ptr<Aggregator> make_cell_aggregator(const AggregateCall& call, const Fields& input, RowType::Signs signs) {
   if (call.kind == AggregateKind::Count) return std::make_unique<CountCell>(call);
+  if (call.kind == AggregateKind::User) return nullptr;
   const DataType& argument = input[call.arguments.front()].type;
   switch (call.kind) {
     case AggregateKind::Sum:

@@ -72,6 +72,7 @@ GroupTable::GroupTable(OperatorContext& context, Aggregates& aggregates, Options
       if (hook) hook(slot, table.key(slot), load_cell<GroupHead>(&table.value(slot).front()));
     };
   };
+  aggregates.open(context);
   OperatorState& state = context.state();
   const std::string shape = " by " + packed_shape(DataType::row(options.key));
   stored_ = &state.list<StoredAggregates>("aggregates", ChunkKind::Union);

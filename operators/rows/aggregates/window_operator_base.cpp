@@ -201,13 +201,14 @@ void WindowOperatorBase::send(Group group, Slot keyed, std::int64_t start, std::
   std::string_view key = table_->key(keyed).bytes;
   unpack_integer(key);
   if (!spec_.spreads_rows) sent_keys_.add(key);
-  aggregates_.append_results({&group, 1}, sent_results_);
+  aggregates_.request_results({&group, 1}, sent_results_);
   sent_starts_.push_back(start);
   sent_ends_.push_back(end);
 }
 
 void WindowOperatorBase::flush() {
   if (sent_ends_.empty()) return;
+  aggregates_.collect_results(sent_results_);
   const Vectors results = share(std::exchange(sent_results_, aggregates_.make_results()));
   Vectors bounds = slicer_.bounds_of(sent_starts_, sent_ends_);
   if (windows().kind == Windows::Kind::Given) bounds.erase(bounds.begin());

@@ -8,6 +8,7 @@
 #include <weir/rows/evaluator.hpp>
 #include <weir/rows/json_writer.hpp>
 #include <weir/rows/operator_tables.hpp>
+#include <weir/rows/user_call.hpp>
 
 namespace weir::rows {
 namespace {
@@ -50,6 +51,7 @@ Expression make_call(std::string_view name, Expressions arguments, const Session
 Expression folded(const Expression& expression) {
   if (builds_json(expression)) return expression;  // an enclosing JSON call would treat a constant as a string
   if (!expression.is_call() || expression.has_columns() || !expression.is_deterministic()) return expression;
+  if (calls_user_function(expression)) return expression;  // all nodes must derive the same plan, whatever user code returns
   try {
     return Expression::constant(value_of(expression), expression.type().not_null());
   } catch (const CallError&) {

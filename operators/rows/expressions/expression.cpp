@@ -6,6 +6,7 @@
 
 #include <weir/base/hash.hpp>
 #include <weir/rows/function.hpp>
+#include <weir/rows/user_call.hpp>
 
 namespace weir::rows {
 
@@ -17,6 +18,7 @@ struct Expression::Node {
   std::string name = {};
   Datum value = {};
   const Function* function = nullptr;
+  std::shared_ptr<const UserCall> user = {};  // owns `function` unless that is built in
   Expressions arguments = {};
   Session session = {};
 
@@ -84,6 +86,7 @@ Expression Expression::call(const Function& function, Expressions arguments, Dat
   Node node{.kind = Kind::Call,
             .type = std::move(type),
             .function = &function,
+            .user = function.user != nullptr ? function.user->shared_from_this() : nullptr,
             .arguments = std::move(arguments),
             .session = std::move(session),
             .hash = hash_bytes(function.name),

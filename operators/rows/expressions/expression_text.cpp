@@ -5,6 +5,7 @@
 
 #include <weir/rows/calendar.hpp>
 #include <weir/rows/expression.hpp>
+#include <weir/rows/user_call.hpp>
 
 namespace weir::rows {
 namespace {
@@ -173,6 +174,7 @@ void append_identity(std::string& out, const Expression& expression) {
     out += ')';
     if (!expression.session().zone.is_utc()) out += '@' + expression.session().zone.name();
     if (expression.session().overflow_fails) out += '!';
+    if (const UserCall* user = expression.function().user) out += '#' + std::to_string(user->variant);
   }
   out += ':';
   append_kind_of_values(out, expression.type());

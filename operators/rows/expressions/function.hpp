@@ -4,7 +4,7 @@
 //    .bind = [](Call& call) { return call.takes({TypeId::VarChar, TypeId::Int}).returns(TypeId::VarChar); },
 //    .kernel = [](const Expression&) { return each_row<Text, Text, std::int32_t>(&repeat); }}
 //
-// Functions are stored in constant tables, so expressions can point to them.
+// Built-in functions are stored in constant tables, so expressions can point to them.
 #pragma once
 
 #include <cstdint>
@@ -19,6 +19,8 @@
 #include <weir/rows/kernel.hpp>
 
 namespace weir::rows {
+
+class UserCall;
 
 /// A call that is being bound. Any check that fails throws CallError.
 class Call {
@@ -90,6 +92,7 @@ struct Function {
   Nulls nulls = Nulls::Propagate;
   Cost cost = Cost::Guarded;
   Varies varies = Varies::Never;
+  const UserCall* user = nullptr;  // for a function in Java or Python: the owner of this object, which expressions keep alive
 };
 
 /// The functions on numbers, strings, times, JSON, arrays and maps. It is defined in functions/.

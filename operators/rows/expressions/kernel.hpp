@@ -86,6 +86,8 @@ class Operands {
   /// The task's clock, and the last watermark that reached the operator. Only for non-deterministic functions.
   ProcessingTime now() const;
   EventTime watermark() const;
+  /// Null if the evaluator was not opened.
+  const OperatorContext* task() const { return parts_.task; }
 
  private:
   Parts parts_;

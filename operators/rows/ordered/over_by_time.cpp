@@ -49,6 +49,7 @@ class OverByTime final : public TimeOrderedOperator {
     TimeOrderedOperator::open(context);
     recent_.open(context.state(), partitioning().table_name("recent"), kept_fields_);
     sums_.open(context.state(), partitioning().table_name("sums"));
+    sums_.functions().open(context);
     const auto forgetting = [this](const RowTable&, Slot slot) {
       cancel_deadline(slot);
       sums_.unload(slot);
@@ -203,8 +204,9 @@ class OverByTime final : public TimeOrderedOperator {
         left += leaving_[row];
         functions.add(sums_.of(slots_[row]), rows.batch.columns, row);
       }
-      for (std::size_t row = first; row < end; ++row) functions.append_results(sums_.of(slots_[row]), results);
+      for (std::size_t row = first; row < end; ++row) functions.request_results(sums_.of(slots_[row]), results);
     }
+    functions.collect_results(results);
     return results;
   }
 

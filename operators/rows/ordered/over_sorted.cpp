@@ -49,6 +49,7 @@ class OverSorted final : public PartitionedOperator {
 
   void open(OperatorContext& context) override {
     PartitionedOperator::open(context);
+    functions_.open(context);
     out_.open(context, partitioning().output);
     sorted_.open(context.state(), partitioning(),
                  {.restored =
@@ -259,6 +260,7 @@ class OverSorted final : public PartitionedOperator {
         else if (calls_[index].kind != OverCall::Kind::Aggregate) rank(range, index, results[index]);
       }
     }
+    functions_.collect_results(sums);
     auto sum = sums.begin();
     for (std::size_t index = 0; index < calls_.size(); ++index) {
       if (calls_[index].kind == OverCall::Kind::Aggregate) results[index] = std::move(*sum++);
@@ -277,7 +279,7 @@ class OverSorted final : public PartitionedOperator {
     for (std::size_t position = range.computed.first; position < range.computed.end; ++position) {
       const Positions frame = frames.frame_of(position, loaded_[range.row_of(position)]);
       if (prefixes != nullptr) {
-        functions_.append_results(extended_prefix(*prefixes, frame.end, range, columns), out);
+        functions_.request_results(extended_prefix(*prefixes, frame.end, range, columns), out);
         continue;
       }
       if (magnitudes_.slide(columns, range.row_of(frame.first), range.row_of(std::max(frame.first, frame.end)))) {
@@ -289,7 +291,7 @@ class OverSorted final : public PartitionedOperator {
       held = {frame.first, std::max(frame.first, held.end)};
       if (frame.end > held.end) functions_.add(sliding_, columns, range.row_of(held.end), frame.end - held.end);
       held.end = std::max(held.end, frame.end);
-      functions_.append_results(sliding_, out);
+      functions_.request_results(sliding_, out);
     }
   }
 

@@ -9,6 +9,7 @@ namespace {
 constexpr std::string_view kScriptMagic = "-- weir script ";
 constexpr std::string_view kScriptFormat = "1";
 constexpr std::string_view kPythonScriptFormat = "2";
+constexpr std::string_view kScriptWithFilesFormat = "3";
 
 std::string script_field(const std::string& name, std::string value) {
   std::ranges::replace_if(value, [](char c) { return static_cast<unsigned char>(c) < ' '; }, ' ');
@@ -18,12 +19,14 @@ std::string script_field(const std::string& name, std::string value) {
 }  // namespace
 
 std::string to_bytes(const ScriptBundle& bundle) {
-  const bool in_python = !bundle.python.empty();
-  return std::string(kScriptMagic).append(in_python ? kPythonScriptFormat : kScriptFormat) + "\n" + script_field("job", bundle.job) +
-         script_field("file", bundle.file) + script_field("time zone", bundle.time_zone) +
-         script_field("number", std::to_string(bundle.number)) +
+  const bool has_files = !bundle.files.empty();
+  const std::string_view format = has_files ? kScriptWithFilesFormat : bundle.python.empty() ? kScriptFormat : kPythonScriptFormat;
+  return std::string(kScriptMagic).append(format) + "\n" + script_field("job", bundle.job) + script_field("file", bundle.file) +
+         script_field("time zone", bundle.time_zone) + script_field("number", std::to_string(bundle.number)) +
          (bundle.catalogs.empty() ? "" : script_field("catalogs", bundle.catalogs)) +
-         (in_python ? script_field("text bytes", std::to_string(bundle.text.size())) : "") + "\n" + bundle.text + bundle.python;
+         (has_files ? script_field("python bytes", std::to_string(bundle.python.size())) : "") +
+         (format != kScriptFormat ? script_field("text bytes", std::to_string(bundle.text.size())) : "") + "\n" + bundle.text +
+         bundle.python + bundle.files;
 }
 
 bool is_script_bundle(std::string_view bytes) { return bytes.starts_with(kScriptMagic); }
@@ -34,7 +37,7 @@ Result<ScriptBundle> script_bundle_of(std::string_view bytes) {
   if (!is_script_bundle(bytes) || head_end == std::string_view::npos) return damaged;
   const std::string_view head = bytes.substr(0, head_end + 1);
   const std::string_view format = head.substr(kScriptMagic.size(), head.find('\n') - kScriptMagic.size());
-  if (format != kScriptFormat && format != kPythonScriptFormat) {
+  if (format != kScriptFormat && format != kPythonScriptFormat && format != kScriptWithFilesFormat) {
     return Error{"is a script that was packed by a newer Weir; submit it with the node's version of Weir"};
   }
   const auto field = [&](const std::string& name) {
@@ -49,13 +52,16 @@ Result<ScriptBundle> script_bundle_of(std::string_view bytes) {
   if (!counted || bundle.job.empty() || bundle.time_zone.empty()) return damaged;
   const std::string_view body = bytes.substr(head_end + 2);
   std::size_t text_bytes = body.size();
-  if (format == kPythonScriptFormat) {
-    const std::string given = field("text bytes");
-    if (std::from_chars(given.data(), given.data() + given.size(), text_bytes).ec != std::errc{} || text_bytes > body.size())
-      return damaged;
-  }
+  std::size_t python_bytes = body.size();
+  const auto read_size = [&](const std::string& name, std::size_t& size) {
+    const std::string given = field(name);
+    return std::from_chars(given.data(), given.data() + given.size(), size).ec == std::errc{};
+  };
+  if (format != kScriptFormat && (!read_size("text bytes", text_bytes) || text_bytes > body.size())) return damaged;
+  if (format == kScriptWithFilesFormat && !read_size("python bytes", python_bytes)) return damaged;
   bundle.text = body.substr(0, text_bytes);
-  bundle.python = body.substr(text_bytes);
+  bundle.python = body.substr(text_bytes, python_bytes);
+  bundle.files = body.substr(text_bytes + bundle.python.size());
   return bundle;
 }
 

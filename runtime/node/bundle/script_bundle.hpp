@@ -3,7 +3,9 @@
 //
 //   bundle := "-- weir script 1\n" field* "\n" text
 //           | "-- weir script 2\n" field* "\n" text python                            with the field "text bytes"
-//   field  := "-- " ("job" | "file" | "time zone" | "number" | "text bytes" | "catalogs") ": " value "\n"    no value has a line end
+//           | "-- weir script 3\n" field* "\n" text python files                      also with the field "python bytes"
+//   field  := "-- " name ": " value "\n"                                              no value has a line end
+//   name   := "job" | "file" | "time zone" | "number" | "text bytes" | "python bytes" | "catalogs"
 #pragma once
 
 #include <cstdint>
@@ -24,6 +26,7 @@ struct ScriptBundle {
   std::string text = {};
   std::string python = {};    // the Python part of a Python job; see runtime/shell/python
   std::string catalogs = {};  // the definitions that the submitter read from external catalogs; see sql/catalog_snapshot.hpp
+  std::string files = {};     // the jars and Python files of its functions; see shell/script_code.hpp
 };
 
 /// The `build` function of the returned job throws Failure for errors in the script.

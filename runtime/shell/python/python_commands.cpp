@@ -47,7 +47,7 @@ int run_python_plan(int socket) {
   while (auto question = rows::receive_message(socket)) {
     const sql::Script script{"pipeline", std::string(question->take()), kPythonTimeZone};
     try {
-      rows::send_message(socket, answer_to_python(plan_with_options(script, Options(), job.connectors())));
+      rows::send_message(socket, answer_to_python(plan_with_options(with_code(script), Options(), job.connectors())));
     } catch (const sql::ScriptErrors& errors) {
       rows::send_message(socket, rows::MessageWriter().add("refused").add(errors.entries().front().message));
     } catch (const Failure& failure) {

@@ -8,40 +8,32 @@
 #include <string>
 #include <vector>
 
-#include <sys/types.h>
-
 #include <weir/rows/python_channel.hpp>
+#include <weir/shell/host_process.hpp>
 
 namespace weir::shell {
 
-/// Runs main() of a module of the package weir, with the interpreter named by WEIR_PYTHON or else with python3.
-class PythonProcess {
+/// Runs main() of a module of the package weir. The default interpreter is WEIR_PYTHON, or else python3.
+class PythonProcess : public HostProcess {
  public:
-  explicit PythonProcess(const std::string& module);
-  /// Lets the process exit, and kills it if that takes more than ten seconds.
-  ~PythonProcess();
-  PythonProcess(const PythonProcess&) = delete;
-  PythonProcess& operator=(const PythonProcess&) = delete;
+  explicit PythonProcess(const std::string& module, const std::string& interpreter = {});
 
-  int socket() const { return socket_.get(); }
   rows::MessageReader ask(const rows::MessageWriter& question) const;
-  bool has_ended() const;
-
- private:
-  Descriptor socket_;
-  pid_t process_ = 0;
 };
 
 /// One process per task index, so that Python code can use as many cores as the job's parallelism. A process that has ended is replaced.
 class PythonPool final : public rows::PythonHost {
  public:
-  explicit PythonPool(std::string code) : code_(std::move(code)) {}
+  explicit PythonPool(std::string code, std::string module = "_host", std::string interpreter = {})
+      : code_(std::move(code)), module_(std::move(module)), interpreter_(std::move(interpreter)) {}
   /// Lets all processes exit concurrently.
   ~PythonPool() override;
   Descriptor connect(std::uint32_t task) override;
 
  private:
   std::string code_;
+  std::string module_;
+  std::string interpreter_;
   std::mutex mutex_;
   std::map<std::uint32_t, std::unique_ptr<PythonProcess>> processes_;
 };

@@ -112,6 +112,7 @@ void serve_script(const api::ScriptRequest& request, ScriptUse use, PostgresChan
   const ScriptReport report = report_script(request, use, table_connectors());
   send_report(channel, report.info);
   if (use == ScriptUse::Pack) channel.send('S', report.catalogs);
+  if (use == ScriptUse::Pack) channel.send('F', report.files);
   channel.flush();
 }
 
@@ -130,6 +131,7 @@ int run_script_process() {
     } catch (const PermanentFailure& failure) {  // the process cannot be confined; a ScriptInfo has the same field for errors
       send_report(channel, api::PreviewInfo{.status = "failed", .errors = {{failure.what()}}});
       if (use == ScriptUse::Pack) channel.send('S', "");
+      if (use == ScriptUse::Pack) channel.send('F', "");
       channel.flush();
     }
     return kDone;

@@ -2,7 +2,7 @@
 // postgres_channel.hpp:
 //
 //   check    := server: 'C' ScriptRequest, process: 'R' ScriptInfo
-//   pack     := server: 'B' ScriptRequest, process: 'R' ScriptInfo 'S' snapshot     the catalog snapshot, as plain text
+//   pack     := server: 'B' ScriptRequest, process: 'R' ScriptInfo 'S' snapshot 'F' files     as in ScriptBundle, and not JSON
 //   mask     := server: 'M' ScriptRequest, process: 'R' ScriptInfo
 //   preview  := server: 'P' ScriptRequest, process: ('R' PreviewInfo)+     each is an increment; the last one's status is not "running"
 //

@@ -33,7 +33,10 @@ class ScriptReporter {
     try {
       if (use_ == ScriptUse::Mask) return {{.printed = masked_text()}};
       find_placeholders();
+      const auto code = std::make_shared<ScriptCode>();
+      script_.code = code;
       if (errors.empty()) add(plan_with_options(script_, Options(request_.options), connectors));
+      if (use_ == ScriptUse::Pack) report_.files = code->archive();
     } catch (const sql::ScriptErrors& refused) {
       for (const sql::ScriptErrors::Entry& error : refused.entries()) errors.push_back(located(error.message, error.begin, error.end));
     } catch (const std::bad_alloc&) {

@@ -21,6 +21,7 @@ struct ScriptReport {
   api::ScriptInfo info;               // for Mask only `printed` is set: the script with its passwords masked
   std::vector<JobGraph> graphs = {};  // one for each of its jobs
   std::string catalogs = {};          // as in PlannedScript
+  std::string files = {};             // for Pack; as in ScriptBundle
 };
 
 /// The request must have a name and a time zone. Any exception during planning becomes an error in the report.

@@ -51,6 +51,8 @@ ScriptReport planned_in_process(const api::ScriptRequest& request, ScriptUse use
     if (use != ScriptUse::Pack) return report;
     channel.read(1);
     report.catalogs = channel.read_body(kLongestScriptMessage);
+    channel.read(1);
+    report.files = channel.read_body(kMostCodeBytes + kLongestScriptMessage);
     return report;
   } catch (const ConnectionOver&) {
     if (std::chrono::steady_clock::now() >= deadline) return {{.errors = {{kPlanningTooLong}}}};
@@ -95,6 +97,7 @@ Result<PackedScript, QueryError> ScriptServer::pack(const api::ScriptRequest& re
   for (const api::ScriptJobInfo& job : packed.info.jobs) {
     const auto number = static_cast<std::uint32_t>(packed.bundles.size());
     packed.bundles.push_back({job.name, script_file(*whole), *whole->time_zone, number, whole->script, {}, report->catalogs});
+    packed.bundles.back().files = report->files;
   }
   return packed;
 }

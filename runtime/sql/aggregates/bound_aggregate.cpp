@@ -8,6 +8,7 @@
 #include <weir/rows/type_rules.hpp>
 #include <weir/rows/value_text.hpp>
 #include <weir/sql/postgres_calls.hpp>
+#include <weir/sql/user_call_binder.hpp>
 
 namespace weir::sql {
 namespace {
@@ -62,9 +63,17 @@ std::string aggregate_text(const BoundAggregate& aggregate, const std::function<
   if (call.separator != ",") arguments += ", " + text_of(rows::text_of(call.separator));
   for (const double fraction : call.fractions) rows::append_real(arguments += ", ", fraction);
   if (call.kind == AggregateKind::ArrayAgg && !call.keeps_nulls) arguments += " IGNORE NULLS";
-  if (call.kind != AggregateKind::ArrayAgg && call.kind != AggregateKind::SingleValue && call.keeps_nulls) arguments += " RESPECT NULLS";
-  return std::string(std::ranges::find(kAggregateNames, call.kind, &AggregateName::kind)->name) + (call.distinct ? "(DISTINCT " : "(") +
-         (arguments.empty() ? "*" : arguments) + ")" + (aggregate.filter ? " FILTER (WHERE " + text_of(*aggregate.filter) + ")" : "");
+  if (call.kind != AggregateKind::ArrayAgg && call.kind != AggregateKind::SingleValue && !call.user && call.keeps_nulls)
+    arguments += " RESPECT NULLS";
+  const std::string name(call.user ? call.user->function.name : std::ranges::find(kAggregateNames, call.kind, &AggregateName::kind)->name);
+  return name + (call.distinct ? "(DISTINCT " : "(") + (arguments.empty() ? "*" : arguments) + ")" +
+         (aggregate.filter ? " FILTER (WHERE " + text_of(*aggregate.filter) + ")" : "");
+}
+
+Expression as_aggregate_filter(const Expression& condition, const Location& location) {
+  if (condition.type().id == rows::TypeId::Null) return rows::boolean_of(false);
+  if (condition.type().id == rows::TypeId::Boolean) return condition;
+  throw SqlError(location, "FILTER needs a condition, not " + to_text(condition.type().or_null()));
 }
 
 /// Binds one aggregate call: checks its arguments, derives its result type, and moves constant arguments (a separator, percentiles) into
@@ -104,7 +113,6 @@ class AggregateBinder {
     if (kind == AggregateKind::ListAgg && written_.size() == 2) take_separator(bound);
     if (kind == AggregateKind::JsonObject) make_member(bound);
     if (kind == AggregateKind::Percentile) take_fractions(bound);
-    if (call_.filter) bound.filter = as_filter(bind_argument(*call_.filter));
     return bound;
   }
 
@@ -144,12 +152,6 @@ class AggregateBinder {
       if (!argument.label.text.empty())
         throw SqlError(argument.label.location, "the arguments of " + call_.text + " cannot be passed by name");
     }
-  }
-
-  Expression as_filter(const Expression& condition) const {
-    if (condition.type().id == rows::TypeId::Null) return rows::boolean_of(false);
-    if (condition.type().id == rows::TypeId::Boolean) return condition;
-    throw SqlError(call_.filter->location, "FILTER needs a condition, not " + to_text(condition.type().or_null()));
   }
 
   Expression called(std::string_view name, Expressions arguments) const {
@@ -241,13 +243,21 @@ std::string BoundAggregate::text(const Relation& over) const {
 
 std::string BoundAggregate::identity() const {
   return aggregate_text(*this, [](const Expression& value) { return rows::identity_of(value); }) + " " + to_text(call.type) +
-         (call.overflow_fails ? " or fail" : "");
+         (call.overflow_fails ? " or fail" : "") + (call.user ? " #" + std::to_string(call.user->variant) : "");
 }
 
 bool is_aggregate_function(std::string_view name) { return find_aggregate(name) != nullptr; }
 
+bool is_aggregate_call(const syntax::Expr& call, const ExpressionContext& context) {
+  const UserKind kind = user_kind_of(call, context);
+  return kind == UserKind::None ? is_aggregate_function(call.text) : kind == UserKind::Aggregate;
+}
+
 BoundAggregate bind_aggregate(const syntax::Expr& call, const ArgumentBinder& bind_argument, const ExpressionContext& context) {
-  return AggregateBinder(call, context).bind(bind_argument);
+  BoundAggregate bound = user_kind_of(call, context) == UserKind::Aggregate ? bind_user_aggregate(call, bind_argument, context)
+                                                                            : AggregateBinder(call, context).bind(bind_argument);
+  if (call.filter) bound.filter = as_aggregate_filter(bind_argument(*call.filter), call.filter->location);
+  return bound;
 }
 
 BoundAggregate aggregate_of(AggregateKind kind, Expressions arguments, const Location& location) {

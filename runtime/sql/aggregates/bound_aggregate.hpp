@@ -35,10 +35,12 @@ struct BoundAggregate {
 
 /// `name` must be in upper case.
 bool is_aggregate_function(std::string_view name);
+/// Also recognizes user-defined aggregate functions. Throws SqlError if the function cannot be loaded.
+bool is_aggregate_call(const syntax::Expr& call, const ExpressionContext& context);
 
 using ArgumentBinder = std::function<Expression(const syntax::Expr&)>;
 
-/// Binds a call for which is_aggregate_function() is true, with its DISTINCT, FILTER and IGNORE NULLS. Ignores its OVER. Throws SqlError.
+/// Binds a call for which is_aggregate_call() is true, with its DISTINCT, FILTER and IGNORE NULLS. Ignores its OVER. Throws SqlError.
 BoundAggregate bind_aggregate(const syntax::Expr& call, const ArgumentBinder& bind_argument, const ExpressionContext& context);
 
 /// Creates a call that the planner needs itself, such as COUNT(*) or SINGLE_VALUE(x). Arguments of the wrong type are a Bug.

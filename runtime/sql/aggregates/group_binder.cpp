@@ -8,6 +8,7 @@
 #include <weir/sql/clauses.hpp>
 #include <weir/sql/former_time.hpp>
 #include <weir/sql/group_planner.hpp>
+#include <weir/sql/user_call_binder.hpp>
 
 namespace weir::sql {
 namespace {
@@ -45,7 +46,8 @@ class GroupBinder {
     }
     std::vector<std::size_t> aggregates;
     aggregates.reserve(clause_.calls.size());
-    for (const syntax::Expr* call : clause_.calls) aggregates.push_back(is_aggregate_function(call->text) ? add_aggregate(*call) : 0);
+    for (const syntax::Expr* call : clause_.calls)
+      aggregates.push_back(is_aggregate_call(*call, binder_.context()) ? add_aggregate(*call) : 0);
     plan_ = plan_groups(binder_, rows_.relation, request_);
 
     Groups groups{plan_.relation, {}, {}};
@@ -53,7 +55,7 @@ class GroupBinder {
     for (const std::uint32_t key : correlated) groups.correlation.push_back(plan_.keys[key].index());
     for (std::size_t i = 0; i < clause_.calls.size(); ++i) {
       const syntax::Expr& call = *clause_.calls[i];
-      const bool is_aggregate = is_aggregate_function(call.text);
+      const bool is_aggregate = is_aggregate_call(call, binder_.context());
       groups.calls.push_back(is_aggregate ? plan_.calls[aggregates[i]] : bind_other_call(call));
       if (clause_.keys.empty())
         groups.of_no_rows.push_back(is_aggregate ? request_.spec.calls[aggregates[i]].of_no_rows() : groups.calls.back());
@@ -182,7 +184,8 @@ class GroupBinder {
 
 }  // namespace
 
-bool is_group_call(const syntax::Expr& call) {
+bool is_group_call(const syntax::Expr& call, const ExpressionContext& context) {
+  if (const UserKind kind = user_kind_of(call, context); kind != UserKind::None) return kind == UserKind::Aggregate && !call.over;
   if (call.kind != syntax::Expr::Kind::Call || call.over || call.path.size() > 1) return false;
   return is_aggregate_function(call.text) || asks_for_set(call.text) || !window_property_of(call.text).empty();
 }

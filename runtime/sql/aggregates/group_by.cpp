@@ -90,13 +90,20 @@ Properties group_properties(const Relation& input, const GroupBy::Spec& spec, co
 
 /// Returns true if a call stores its input values, and not only a fixed-size accumulator.
 bool keeps_values(const rows::AggregateCall& call, const Properties& input) {
+  if (call.user)
+    return call.distinct || rows::recomputes_results(call, input.append_only() ? rows::RowType::Signs::None : rows::RowType::Signs::Some);
   return call.distinct || call.kind >= (input.append_only() ? rows::AggregateKind::ListAgg : rows::AggregateKind::Min);
 }
 
 }  // namespace
 
 GroupBy::GroupBy(const RelationPtr& input, Spec spec, const Location& location)
-    : Relation({input}, group_properties(*input, spec, location), location), spec_(std::move(spec)) {}
+    : Relation({input}, group_properties(*input, spec, location), location), spec_(std::move(spec)) {
+  using Kind = rows::Windows::Kind;
+  const Kind kind = spec_.windowing && !spec_.firing ? spec_.windowing->windows().kind : Kind::Given;
+  for (BoundAggregate& call : spec_.calls)
+    call.call.is_merged = call.call.user && (kind == Kind::Hop || kind == Kind::Cumulate || kind == Kind::Session);
+}
 
 std::string GroupBy::identity() const {
   std::string text = "group by " + identity_of(spec_.keys);
@@ -183,7 +190,7 @@ Description GroupBy::describe() const {
   }
   if (!per.empty()) description.states.push_back({"a row per " + per, until});
   for (const BoundAggregate& call : spec_.calls) {
-    if (!keeps_values(call.call, input().properties())) continue;
+    if (call.arguments.empty() || !keeps_values(call.call, input().properties())) continue;
     const std::string values = "the values of " + input().text_of(call.arguments.front());
     if (std::ranges::count(description.states, values, &StateNote::grows_by) == 0) description.states.push_back({values, until});
   }

@@ -7,10 +7,6 @@
 namespace weir::sql {
 namespace {
 
-bool is_call_of_group(const syntax::Expr& expression) {
-  return expression.kind == syntax::Expr::Kind::Call && expression.over == nullptr && is_group_call(expression);
-}
-
 /// Like Scope::find(), but in `a.b` a table of an enclosing query takes precedence over a column of this one.
 std::optional<Scope::Found> find_in_block(const Block& block, const syntax::Path& path) {
   const std::optional<Scope::Found> found = block.scope.find(path);
@@ -137,7 +133,7 @@ std::optional<Expression> BlockScope::intercept(const syntax::Expr& expression) 
     if (rules_.windows != nullptr && rules_.windows->contains(&expression)) return rules_.windows->at(&expression);
     throw SqlError(expression.location, "OVER is not allowed in " + std::string(rules_.clause) + "; compute it in a subquery");
   }
-  if (is_call_of_group(expression)) {
+  if (is_group_call(expression, binder_.context())) {
     if (block_.grouping != nullptr && block_.grouping->calls.contains(&expression)) return block_.grouping->calls.at(&expression);
     throw SqlError(expression.location,
                    expression.text + " is an aggregate or group function, which is not allowed in " + std::string(rules_.clause));
@@ -146,7 +142,7 @@ std::optional<Expression> BlockScope::intercept(const syntax::Expr& expression) 
   if (is_subquery(expression)) return bind_subquery_value(binder_, expression, block_);
   if (block_.grouping == nullptr) return std::nullopt;
   const bool mixed = any_part(expression, [&](const syntax::Expr& part) {
-    return part.over != nullptr || is_subquery(part) || is_call_of_group(part) || aliased_item(part) != nullptr;
+    return part.over != nullptr || is_subquery(part) || is_group_call(part, binder_.context()) || aliased_item(part) != nullptr;
   });
   return mixed ? std::nullopt : bind_of_groups(expression);
 }

@@ -11,7 +11,7 @@ namespace weir::sql {
 // Defined in aggregates/.
 
 /// Returns true if a Call without OVER has one value per group: an aggregate, GROUPING, TUMBLE_START and similar functions.
-bool is_group_call(const syntax::Expr& call);
+bool is_group_call(const syntax::Expr& call, const ExpressionContext& context);
 
 struct GroupClause {
   Location location;                       // GROUP BY, or else the first call

@@ -11,6 +11,7 @@
 #include <weir/sql/select_binder.hpp>
 #include <weir/sql/union_all.hpp>
 #include <weir/sql/unnest.hpp>
+#include <weir/sql/user_call_binder.hpp>
 #include <weir/sql/values.hpp>
 #include <weir/sql/vector_search.hpp>
 
@@ -75,6 +76,20 @@ Expression in_type(const Expression& value, const rows::DataType& type, const Lo
   if (context.dialect == Dialect::Postgres && value.type().id == rows::TypeId::Timestamp && type.id == rows::TypeId::TimestampLtz)
     return bind_cast(bind_call("AS INSTANT", {value}, location, context), type, location, context);
   return value.type().or_null() == type.or_null() ? value : bind_cast(value, type, location, context);
+}
+
+bool calls_user_table_function(const syntax::From& from, const ExpressionContext& context) {
+  return from.kind == FromKind::Function && user_kind_of(from.call, context) != UserKind::None;
+}
+
+/// Returns the argument of UNNEST, or the rows of a user-defined table function as an ARRAY.
+Expression bind_unnested_list(QueryBinder& binder, const syntax::From& from, Block& left) {
+  const auto bind_argument = [&](const syntax::Expr& argument) { return binder.bind(argument, left, from.call.text); };
+  if (from.kind == FromKind::Function) return bind_user_call(from.call, UserKind::Table, bind_argument, binder.context());
+  if (from.call.arguments.size() != 1) throw SqlError(from.call.location, "UNNEST takes one ARRAY, MAP or MULTISET");
+  Expression list = bind_argument(from.call.arguments.front());
+  if (list.type().storage() == rows::Storage::List) return list;
+  throw SqlError(from.call.arguments.front().location, "UNNEST takes an ARRAY, a MAP or a MULTISET, not " + rows::to_text(list.type()));
 }
 
 }  // namespace
@@ -251,7 +266,7 @@ Block QueryBinder::bind_from(const syntax::From& from, const Block* outer) {
       return bind_table(from, outer);
     case FromKind::Subquery: return named_block(from, as_relation(bind_any(*from.query, outer), {}, from.query->location), outer);
     case FromKind::Join: {
-      const bool unnests = from.inputs[1].kind == FromKind::Unnest;
+      const bool unnests = from.inputs[1].kind == FromKind::Unnest || calls_user_table_function(from.inputs[1], context_);
       Block joined = unnests ? bind_unnest(from.inputs[1], bind_from(from.inputs[0], outer), &from) : bind_join(*this, from, outer);
       if (from.alias.text.empty()) return joined;
       Expressions values;
@@ -268,6 +283,7 @@ Block QueryBinder::bind_from(const syntax::From& from, const Block* outer) {
     case FromKind::Apply:
     case FromKind::Function: break;
   }
+  if (calls_user_table_function(from, context_)) return bind_unnest(from, {one_row(from.location), {}, outer}, nullptr);
   return named_block(from, bind_table_function(*this, from, outer), outer);
 }
 
@@ -315,16 +331,11 @@ RelationPtr QueryBinder::bind_view(const CatalogEntryPtr& view) {
 Block QueryBinder::bind_unnest(const syntax::From& from, Block left, const syntax::From* join) {
   const syntax::JoinKind kind = join == nullptr ? syntax::JoinKind::Cross : join->join;
   if (kind == syntax::JoinKind::Right || kind == syntax::JoinKind::Full) {
-    throw SqlError(join->location, "UNNEST depends on the left side's row, so it cannot be used in a RIGHT or FULL JOIN");
+    throw SqlError(join->location, from.call.text + " depends on the left side's row, so it cannot be used in a RIGHT or FULL JOIN");
   }
   if (join != nullptr && (join->natural || !join->using_columns.empty()))
-    throw SqlError(join->location, "a join with UNNEST cannot have USING or NATURAL; write ON");
-  if (from.call.arguments.size() != 1) throw SqlError(from.call.location, "UNNEST takes one ARRAY, MAP or MULTISET");
-  const syntax::Expr& argument = from.call.arguments.front();
-  const Expression list = bind(argument, left, "UNNEST");
-  if (list.type().storage() != rows::Storage::List) {
-    throw SqlError(argument.location, "UNNEST takes an ARRAY, a MAP or a MULTISET, not " + rows::to_text(list.type()));
-  }
+    throw SqlError(join->location, "a join with " + from.call.text + " cannot have USING or NATURAL; write ON");
+  const Expression list = bind_unnested_list(*this, from, left);
   const Extended listed = extended(left.relation, {list}, from.location);
   const std::size_t width = listed.relation->width();
   Block block = left;
@@ -340,7 +351,7 @@ Block QueryBinder::bind_unnest(const syntax::From& from, Block left, const synta
   block.scope = Scope::joined(left.scope, scope_of(from, values, names), width, block.relation->columns(), from.location);
   if (join == nullptr || !join->on) return block;
   if (clause.keeps_empty && any_part(*join->on, is_subquery))
-    throw SqlError(join->on->location, "Weir does not support subqueries in the ON clause of a LEFT JOIN with UNNEST");
+    throw SqlError(join->on->location, "Weir does not support subqueries in the ON clause of a LEFT JOIN with " + from.call.text);
   clause.condition = bind_condition(*join->on, block, "ON");
   block.relation = clause.keeps_empty ? unnested(listed.relation, clause, from.location)
                                       : filtered(block.relation, *clause.condition, join->on->location);

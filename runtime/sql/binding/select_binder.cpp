@@ -132,9 +132,9 @@ std::vector<const syntax::Expr*> SelectBinder::late_expressions() const {
 /// Binds GROUP BY and HAVING. The aggregate calls of all later clauses are collected and bound at once. From then on the block has a
 /// Grouping, through which expressions can refer only to keys and to those calls.
 void SelectBinder::bind_groups() {
-  GroupClause clause{.location = query_.group_by_location, .keys = group_keys(query_, block_.scope), .calls = {}};
-  for (const syntax::Expr* expression : late_expressions()) add_group_calls(*expression, clause.calls);
-  if (query_.having) add_group_calls(*query_.having, clause.calls);
+  GroupClause clause{.location = query_.group_by_location, .keys = group_keys(query_, block_.scope, binder_.context()), .calls = {}};
+  for (const syntax::Expr* expression : late_expressions()) add_group_calls(*expression, binder_.context(), clause.calls);
+  if (query_.having) add_group_calls(*query_.having, binder_.context(), clause.calls);
   if (clause.keys.empty() && clause.calls.empty() && !query_.having) return;
   if (clause.keys.empty()) clause.location = clause.calls.empty() ? query_.having->location : clause.calls.front()->location;
   correlation_.settle(clause.location);

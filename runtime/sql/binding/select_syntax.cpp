@@ -19,10 +19,11 @@ std::optional<std::size_t> written_position(const syntax::Expr& key) {
 }
 
 /// A number in GROUP BY is a constant, as in Flink, unless it is the position of an item that can be a key.
-bool is_constant_key(const syntax::Expr& key, const syntax::Query& query) {
+bool is_constant_key(const syntax::Expr& key, const syntax::Query& query, const ExpressionContext& context) {
   const std::optional<std::size_t> position = written_position(key);
   if (!position) return false;
-  if (*position >= 1 && *position <= query.items.size()) return any_part(query.items[*position - 1].value, &is_group_call);
+  if (*position >= 1 && *position <= query.items.size())
+    return any_part(query.items[*position - 1].value, [&](const syntax::Expr& part) { return is_group_call(part, context); });
   // If this is the only key, a column in the select list could not be bound, so a wrong position is the more likely mistake.
   const auto is_column = [](const syntax::Item& item) { return item.value.kind == syntax::Expr::Kind::Name; };
   const auto is_star = [](const syntax::Item& item) { return item.value.kind == syntax::Expr::Kind::Star; };
@@ -45,14 +46,13 @@ bool has_window(const syntax::Expr& expression) {
   return any_part(expression, [](const syntax::Expr& part) { return part.over != nullptr; });
 }
 
-void add_group_calls(const syntax::Expr& expression, std::vector<const syntax::Expr*>& calls) {
-  if (expression.kind == syntax::Expr::Kind::Call && expression.over == nullptr && is_group_call(expression))
-    return calls.push_back(&expression);
-  for (const syntax::Expr& argument : expression.arguments) add_group_calls(argument, calls);
+void add_group_calls(const syntax::Expr& expression, const ExpressionContext& context, std::vector<const syntax::Expr*>& calls) {
+  if (is_group_call(expression, context)) return calls.push_back(&expression);
+  for (const syntax::Expr& argument : expression.arguments) add_group_calls(argument, context, calls);
   if (expression.over == nullptr) return;
-  if (expression.filter != nullptr) add_group_calls(*expression.filter, calls);
-  for (const syntax::Expr& key : expression.over->partition_by) add_group_calls(key, calls);
-  for (const syntax::SortKey& key : expression.over->order_by) add_group_calls(key.value, calls);
+  if (expression.filter != nullptr) add_group_calls(*expression.filter, context, calls);
+  for (const syntax::Expr& key : expression.over->partition_by) add_group_calls(key, context, calls);
+  for (const syntax::SortKey& key : expression.over->order_by) add_group_calls(key.value, context, calls);
 }
 
 void add_window_calls(const syntax::Expr& expression, std::vector<const syntax::Expr*>& calls) {
@@ -79,7 +79,7 @@ void make_names_unique(std::vector<std::string>& names) {
   }
 }
 
-std::vector<syntax::Expr> group_keys(const syntax::Query& query, const Scope& scope) {
+std::vector<syntax::Expr> group_keys(const syntax::Query& query, const Scope& scope, const ExpressionContext& context) {
   std::vector<syntax::Expr> keys = query.group_by;
   const std::function<void(syntax::Expr&)> replace_alias = [&](syntax::Expr& key) {
     if (key.is_call("GROUPING SETS") || key.is_call("ROLLUP") || key.is_call("CUBE") || key.is_call("ROW")) {
@@ -89,7 +89,7 @@ std::vector<syntax::Expr> group_keys(const syntax::Query& query, const Scope& sc
     }
   };
   for (syntax::Expr& key : keys) {
-    if (is_constant_key(key, query)) continue;
+    if (is_constant_key(key, query, context)) continue;
     const std::optional<std::size_t> position = listed_position(key, query.items.size());
     if (!position) {
       replace_alias(key);

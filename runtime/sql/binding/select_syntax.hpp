@@ -14,7 +14,7 @@ void add_conjuncts(const syntax::Expr& condition, std::vector<const syntax::Expr
 bool tests_subquery(const syntax::Expr& conjunct);
 bool has_window(const syntax::Expr& expression);
 /// These two collect only the outermost calls. Nested ones are rejected when the arguments are bound.
-void add_group_calls(const syntax::Expr& expression, std::vector<const syntax::Expr*>& calls);
+void add_group_calls(const syntax::Expr& expression, const ExpressionContext& context, std::vector<const syntax::Expr*>& calls);
 void add_window_calls(const syntax::Expr& expression, std::vector<const syntax::Expr*>& calls);
 
 /// Returns the index 1 for `ORDER BY 2`, and nullopt for anything but an integer literal. Throws SqlError if a select list of `count` items
@@ -24,6 +24,6 @@ std::optional<std::size_t> listed_position(const syntax::Expr& key, std::size_t 
 void make_names_unique(std::vector<std::string>& names);
 /// Returns the keys of GROUP BY, with positions replaced by items of the select list. Aliases are replaced too, unless `scope` has a column
 /// of that name.
-std::vector<syntax::Expr> group_keys(const syntax::Query& query, const Scope& scope);
+std::vector<syntax::Expr> group_keys(const syntax::Query& query, const Scope& scope, const ExpressionContext& context);
 
 }  // namespace weir::sql

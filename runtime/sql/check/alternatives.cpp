@@ -31,7 +31,7 @@ constexpr auto kFeatureAlternatives = std::to_array<MessageAdvice>({
 /// For messages that have no remedy after a semicolon.
 constexpr auto kGeneralAlternatives = std::to_array<MessageAdvice>({
     {"SOURCE_WATERMARK", ""},
-    {"has no function", "define it with CREATE FUNCTION name(x TYPE) AS expression; SHOW FUNCTIONS lists the built-in functions"},
+    {"has no function", "define it with CREATE FUNCTION, in SQL, Java or Python; SHOW FUNCTIONS lists the built-in functions"},
     {"has no table function", "write it with the Python API"},
     {"has no option", "remove the option; 'weir connectors NAME' lists the options of a connector"},
     {"' is not supported", "remove the option if the job can do without it; 'weir connectors NAME' lists the supported options"},

@@ -50,7 +50,7 @@ std::optional<Expression> MatchScope::intercept(const syntax::Expr& expression) 
     throw SqlError(expression.location, "Weir does not support " + name + " in MATCH_RECOGNIZE");
   const bool navigates = name == "FIRST" || name == "LAST" || name == "PREV";
   const bool of_match = name == "CLASSIFIER" || name == "MATCH_ROWTIME" || name == "MATCH_PROCTIME";
-  if (!navigates && !of_match && !is_aggregate_function(name)) return std::nullopt;
+  if (!navigates && !of_match && !is_aggregate_call(expression, shared_.context)) return std::nullopt;
   if (in_aggregate_) throw SqlError(expression.location, name + " cannot be nested in an aggregate");
   if (navigation_.logical || (navigation_.previous && name != "FIRST" && name != "LAST")) {
     throw SqlError(expression.location, name + " cannot be nested in " + (navigation_.logical ? "FIRST or LAST" : "PREV"));

@@ -78,7 +78,7 @@ class OverBinder {
     Bound bound{.syntax = &call};
     for (const syntax::Expr& key : call.over->partition_by) bound.keys.push_back(add_value(value_of(key)));
     for (const syntax::SortKey& key : call.over->order_by) bound.order.push_back(add_value(value_of(key.value)));
-    if (is_aggregate_function(call.text)) {
+    if (is_aggregate_call(call, binder_.context())) {
       bind_aggregate_call(bound);
     } else {
       if (call.distinct || call.filter != nullptr) throw SqlError(call.location, call.text + " takes neither DISTINCT nor FILTER");

@@ -68,7 +68,8 @@ void describe_varying_calls(const Expression& expression, Description& descripti
 bool depends_on_order(const rows::AggregateCall& call) {
   using enum rows::AggregateKind;
   if (call.kind >= Sum && call.kind <= StddevSamp) return call.type.is_real();
-  return call.kind == FirstValue || call.kind == LastValue || call.kind == ListAgg || call.kind == ArrayAgg || call.kind == JsonArray;
+  return call.kind == User || call.kind == FirstValue || call.kind == LastValue || call.kind == ListAgg || call.kind == ArrayAgg ||
+         call.kind == JsonArray;
 }
 
 }  // namespace weir::sql

@@ -12,6 +12,7 @@
 #include <weir/sql/postgres_calls.hpp>
 #include <weir/sql/postgres_functions.hpp>
 #include <weir/sql/type_names.hpp>
+#include <weir/sql/user_call_binder.hpp>
 
 namespace weir::sql {
 namespace {
@@ -120,11 +121,13 @@ class ExpressionBinder {
   rows::Expression bind_function(const syntax::Expr& call) {
     if (call.text == "CURRENT_DATABASE" && call.path.size() == 1 && call.arguments.empty())
       return rows::cast_to(rows::text_of(context_.database.name), rows::DataType::of(rows::TypeId::VarChar), context_.session);
+    if (user_kind_of(call, context_) != UserKind::None)
+      return bind_user_call(call, UserKind::Scalar, [this](const syntax::Expr& argument) { return bind(argument); }, context_);
     const bool named = !call.path.empty();
     const CatalogEntryPtr own =
         named && context_.catalog != nullptr ? context_.catalog->find_function(call.path, context_.database) : nullptr;
     require_function(call, context_);
-    if (!own && !is_scalar_function(call)) refuse_misplaced(call);
+    if (own ? !own->body && is_aggregate_or_window_function(call.text) : !is_scalar_function(call)) refuse_misplaced(call);
     refuse_clauses(call);
     rows::Expressions arguments;
     arguments.reserve(call.arguments.size());

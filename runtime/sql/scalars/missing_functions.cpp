@@ -2,6 +2,7 @@
 
 #include <weir/rows/function.hpp>
 #include <weir/sql/bound_aggregate.hpp>
+#include <weir/sql/user_call_binder.hpp>
 
 namespace weir::sql {
 namespace {
@@ -42,18 +43,8 @@ bool is_aggregate_or_window_function(std::string_view name) {
   return is_aggregate_function(name) || is_among_names(name, kWindowFunctionNames);
 }
 
-void refuse_class(const syntax::Expr& call, const ExpressionContext& context) {
-  const CatalogEntryPtr function = declared_function(call, context);
-  if (!function || function->body) return;
-  const std::string& name = function->foreign_class.text;
-  if (name.find('.') != std::string::npos && rows::find_function(in_capitals(name)) != nullptr) return;
-  throw SqlError(location_of(call.path), function->name.text + " is the class '" + name +
-                                             "', and Weir cannot run Java or Python classes; define a scalar function as CREATE FUNCTION " +
-                                             function->name.text + "(x TYPE) AS expression, or use the Python API");
-}
-
 void require_function(const syntax::Expr& call, const ExpressionContext& context) {
-  if (declared_function(call, context)) return refuse_class(call, context);
+  if (user_kind_of(call, context) != UserKind::None || declared_function(call, context)) return;
   if (call.path.empty() || is_scalar_function(call)) return;
   if (is_aggregate_or_window_function(call.text) || is_among_names(call.text, kClauseFunctionNames)) return;
   std::vector<std::string> names = rows::function_names();

@@ -5,11 +5,8 @@
 
 namespace weir::sql {
 
-/// Throws SqlError unless the call names a function that is allowed in some clause.
+/// Throws SqlError unless the call names a function that is allowed in some clause. A function in Java or Python is loaded.
 void require_function(const syntax::Expr& call, const ExpressionContext& context);
-
-/// Throws SqlError if the script has declared the function as a class that Weir does not implement.
-void refuse_class(const syntax::Expr& call, const ExpressionContext& context);
 
 /// Whether a call names an operator or a built-in scalar function.
 bool is_scalar_function(const syntax::Expr& call);

@@ -44,9 +44,12 @@ struct CatalogEntry {
   std::vector<syntax::Name> column_names = {};
   Database written_in = {};  // the database in which the names in `query` and `body` are resolved
 
-  /// For a function: an expression over its parameters, or else the name of a Java class.
+  /// For a function: an expression over its parameters, or else the name of a Java class or a Python function.
   std::optional<syntax::Expr> body = {};
   syntax::Name foreign_class = {};
+  std::string language = {};
+  std::vector<std::string> files = {};  // USING JAR or ARTIFACT
+  bool system = false;                  // takes precedence over a built-in aggregate of the same name
 
   /// For a model: its inputs. Its outputs and options are in `table`.
   std::vector<syntax::Column> model_inputs = {};
@@ -64,6 +67,7 @@ struct CatalogEntry {
 using CatalogEntryPtr = std::shared_ptr<const CatalogEntry>;
 
 class ExternalCatalog;
+class UserFunctions;
 
 class Catalog {
  public:
@@ -105,12 +109,17 @@ class Catalog {
   /// Null detaches the catalog.
   void attach(const std::string& name, std::shared_ptr<const ExternalCatalog> catalog) { externals_[name] = std::move(catalog); }
 
+  /// Resolves the functions in Java and Python. It is borrowed, and null where they cannot be called.
+  UserFunctions* user_functions() const { return user_functions_; }
+  void attach(UserFunctions& functions) { user_functions_ = &functions; }
+
  private:
   using Entries = std::multimap<std::string, CatalogEntryPtr>;  // by upper-case name
 
   std::map<Database, Entries> databases_;
   std::map<std::string, std::shared_ptr<const ExternalCatalog>> externals_;  // shared with copies of this catalog
   Database current_;
+  UserFunctions* user_functions_ = nullptr;
 };
 
 }  // namespace weir::sql

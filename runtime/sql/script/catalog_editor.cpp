@@ -169,6 +169,8 @@ CatalogEntryPtr CatalogEditor::create(const syntax::Statement& create, const Che
                      .written_in = catalog_.current(),
                      .body = create.body,
                      .foreign_class = create.argument,
+                     .language = create.language.text,
+                     .system = create.system,
                      .model_inputs = create.model_inputs};
   if (entry.kind == EntryKind::Table && !entry.temporary)
     refuse_if_external(catalog_, entry.database.catalog, create, "write CREATE TEMPORARY TABLE, or create the table on the server");
@@ -180,6 +182,7 @@ CatalogEntryPtr CatalogEditor::create(const syntax::Statement& create, const Che
                                             existing->name.location.where() + ")");
   }
   if (existing) require_kind(*existing, create);
+  if (create.object == DefinedObject::Function) entry.files = mapped(create.columns, &syntax::Name::text);
   if (create.object == DefinedObject::View) {
     entry.query = create.query;
     entry.column_names = create.columns;

@@ -10,6 +10,7 @@
 #include <weir/sql/lexer.hpp>
 #include <weir/sql/syntax_text.hpp>
 #include <weir/sql/type_names.hpp>
+#include <weir/sql/user_functions.hpp>
 
 namespace weir::sql {
 namespace {
@@ -175,6 +176,11 @@ std::string describe_model(const CatalogEntry& model) {
 
 std::string show_catalog(const Catalog& catalog, const syntax::Statement& show) {
   const std::string& what = show.argument.text;
+  if (what == "JARS") {
+    const UserFunctions* const functions = catalog.user_functions();
+    return boxed({"jars"},
+                 mapped(functions != nullptr ? functions->jars() : ListedRow(), [](const std::string& jar) { return ListedRow{jar}; }));
+  }
   if (what == "CURRENT CATALOG") return boxed({"current catalog name"}, {{catalog.current().catalog}});
   if (what == "CURRENT DATABASE") return boxed({"current database name"}, {{catalog.current().name}});
   if (what == "CREATE MODEL") return create_statement_of(*catalog.model(show.name, catalog.current()));

@@ -14,6 +14,7 @@
 #include <weir/sql/query_expansion.hpp>
 #include <weir/sql/script_diagnosis.hpp>
 #include <weir/sql/stand_in.hpp>
+#include <weir/sql/user_functions.hpp>
 
 namespace weir::sql {
 namespace {
@@ -67,6 +68,7 @@ syntax::Statement insert_of_create(const syntax::Statement& create, const std::v
 }
 
 Notice notice_of_ignored(const syntax::Name& statement) {
+  if (statement.text.ends_with(" JAR")) return {statement.location, statement.text + " is ignored, because its path is not in quotes"};
   if (statement.text != "SHOW JOBS" && statement.text != "STOP JOB")
     return {statement.location, statement.text + " applies only to a JVM, and is ignored"};
   return {statement.location,
@@ -86,6 +88,7 @@ class ScriptPlanner {
         editor_(options),
         job_(std::make_unique<JobPlanner>(connectors_)) {
     settings_.time_zone = script.time_zone;
+    editor_.catalog().attach(functions_);
   }
 
   /// Returns the errors, including those of the parser.
@@ -134,6 +137,8 @@ class ScriptPlanner {
       case StatementKind::Reset: return reset(statement.argument.text);
       case StatementKind::Show:
       case StatementKind::Describe: return show(statement);
+      case StatementKind::AddJar: return functions_.add_jar(statement.argument.text);
+      case StatementKind::RemoveJar: return functions_.remove_jar(statement.argument.text);
       case StatementKind::Ignored: return note(notice_of_ignored(statement.argument));
       default: return define(statement);
     }
@@ -337,6 +342,7 @@ class ScriptPlanner {
   std::size_t mirrors_ = 0;
   CatalogEditor editor_;
   ScriptSettings settings_;
+  UserFunctions functions_{script_.code, settings_, connectors_};
   std::vector<syntax::Option> applied_;  // the SETs that are in force, for RESET
 
   std::unique_ptr<JobPlanner> job_;  // the job to which statements are being added

@@ -1,6 +1,6 @@
 // Turns the text of a script into its steps: texts to print and jobs to run, in order. The whole script is checked and planned before any
-// of it runs. Apart from the statistics of tables and external catalogs, planning reads no file, clock or environment. Given the plan record
-// and the catalog snapshot of a job, every node of a cluster therefore derives the same job.
+// of it runs. Apart from the statistics of tables, external catalogs and user code, planning reads no file, clock or environment.
+// Given the plan record, the catalog snapshot and the code of a job, every node of a cluster therefore derives the same job.
 //
 // Consecutive INSERTs and SELECTs form one job, and share their sources. The job ends, and the next statement begins a new one,
 //   - after each INSERT, statement set or SELECT if 'table.dml-sync' is set;
@@ -16,6 +16,7 @@
 
 #include <weir/sql/job_planner.hpp>
 #include <weir/sql/lexer.hpp>
+#include <weir/sql/user_code.hpp>
 
 namespace weir {
 class Options;
@@ -37,6 +38,7 @@ struct Script {
   /// before planning, and only if the script creates a catalog.
   std::function<std::string(const ScriptSettings&)> stored_catalogs = {};
   bool reads_catalogs = true;  // may ask the servers of external catalogs for what that snapshot lacks
+  std::shared_ptr<UserCode> code = {};  // loads functions in Java and Python; shared by the copies of this script, and may be null
 };
 
 struct ScriptJob {

@@ -6,6 +6,7 @@
 
 #include <weir/dataflow/premises.hpp>
 #include <weir/rows/time_zone.hpp>
+#include <weir/sql/code_settings.hpp>
 #include <weir/state/key_group.hpp>
 #include <weir/tables/table_options.hpp>
 
@@ -132,7 +133,7 @@ constexpr std::string_view kTuningSettings =
     "execution.state-recovery.ignore-unclaimed-state execution.savepoint.ignore-unclaimed-state execution.buffer-timeout* execution.batch* "
     "execution.detached execution.shutdown-on-* "
     "execution.attached execution.target execution.result-mode pipeline.object-reuse pipeline.max-parallelism pipeline.operator-chaining* "
-    "pipeline.auto-* pipeline.jars pipeline.classpaths pipeline.generic-types pipeline.time-characteristic pipeline.watermark-alignment.* "
+    "pipeline.auto-* pipeline.generic-types pipeline.time-characteristic pipeline.watermark-alignment.* "
     "pipeline.vertex-* pipeline.force-* state.backend* state.savepoints.dir state.checkpoint-storage state.checkpoints.num-retained "
     "state.changelog.* state.storage.* restart-strategy* taskmanager.* jobmanager.* rest.* metrics.* sql-client.* sql-gateway.* python.* "
     "high-availability* heartbeat.* env.* classloader.* cluster.* yarn.* kubernetes.* web.* pekko.* akka.* ";
@@ -152,6 +153,8 @@ Notice ignored_setting(const syntax::Name& key) {
   };
   if (key.text == "state.backend" || key.text == "state.backend.type")
     return {key.location, "'" + key.text + "' is ignored; to keep state on disk, as RocksDB does, pass --state disk"};
+  if (key.text == "python.requirements")
+    return {key.location, "'python.requirements' is ignored; install the packages for the Python interpreter of each machine"};
   if (std::ranges::any_of(known, covers)) return {key.location, "'" + key.text + "' only tunes Flink, and is ignored"};
   std::erase_if(known, [](const std::string& listed) { return listed.ends_with('*'); });
   for (const Setting& setting : kSettings) known.emplace_back(setting.key);
@@ -182,7 +185,7 @@ std::optional<Notice> apply_setting(ScriptSettings& settings, const syntax::Opti
     if (key.find('/') == std::string::npos || option.value.text.find('/') == std::string::npos) {
       throw SqlError(option.key.location, "write SET 'state-name.NEW' = 'OLD' with two state names, such as 'totals/group by sales.shop'");
     }
-  } else {
+  } else if (!is_code_setting(key)) {
     notice = ignored_setting(option.key);
   }
   settings.given[key] = option.value.text;

@@ -93,9 +93,9 @@ void parse_create_function(TokenCursor& cursor, Statement& statement) {
       statement.language = {std::string(cursor.one_of({"JAVA", "SCALA", "PYTHON"})), statement.argument.location};
     for (bool more = cursor.skip("USING"); more; more = cursor.accept(",")) {
       cursor.one_of({"JAR", "ARTIFACT"});
-      cursor.text("a path");
+      statement.columns.push_back(cursor.text("a path"));
     }
-    if (cursor.skip("WITH")) parse_options(cursor);  // options of the class, which are ignored
+    if (cursor.skip("WITH")) statement.table.options = parse_options(cursor);
     return;
   }
   while (!cursor.accept(")")) {
@@ -128,7 +128,7 @@ void parse_create_model(TokenCursor& cursor, Statement& statement) {
 Statement::Object parse_object(TokenCursor& cursor, Statement& statement) {
   using Object = Statement::Object;
   statement.temporary = cursor.accept("TEMPORARY");
-  if (statement.temporary) cursor.skip("SYSTEM");
+  statement.system = statement.temporary && cursor.skip("SYSTEM");
   if (cursor.at("CONNECTION")) cursor.refuse("connections; put the address in the table's options");
   if (cursor.at("MATERIALIZED TABLE")) cursor.refuse("materialized tables; write CREATE TABLE ... AS SELECT");
   statement.materialized = cursor.at("MATERIALIZED VIEW") && cursor.skip("MATERIALIZED");

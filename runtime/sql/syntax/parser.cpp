@@ -100,8 +100,10 @@ void parse_show(TokenCursor& cursor, Statement& show) {
                               "CREATE MATERIALIZED TABLE", "CREATE OR ALTER MATERIALIZED TABLE", "CREATE CONNECTION"}) {
     if (cursor.at(lacking)) cursor.refuse("SHOW " + std::string(lacking));
   }
-  show.argument.text = cursor.one_of({"TABLES", "VIEWS", "COLUMNS", "FUNCTIONS", "USER FUNCTIONS", "DATABASES", "CATALOGS",
-                                      "CURRENT DATABASE", "CURRENT CATALOG", "CREATE TABLE", "CREATE VIEW", "MODELS", "CREATE MODEL"});
+  show.argument.text =
+      cursor.skip("JARS") ? "JARS"
+                          : cursor.one_of({"TABLES", "VIEWS", "COLUMNS", "FUNCTIONS", "USER FUNCTIONS", "DATABASES", "CATALOGS",
+                                           "CURRENT DATABASE", "CURRENT CATALOG", "CREATE TABLE", "CREATE VIEW", "MODELS", "CREATE MODEL"});
   if (show.argument.text == "COLUMNS" && !cursor.at("IN") && !cursor.at("FROM")) cursor.expect("FROM");
   if (show.argument.text.starts_with("CREATE") || cursor.skip("FROM") || cursor.skip("IN")) show.name = cursor.path("a name");
   const bool is_not = cursor.skip("NOT");
@@ -120,11 +122,20 @@ void parse_set(TokenCursor& cursor, Statement& set) {
   set.table.options.push_back({std::move(key), cursor.text("a value")});
 }
 
-/// Jars and modules load classes into a JVM. These statements are ignored, and any use of their classes is rejected where it occurs.
-/// The statements about the jobs of a Flink cluster are ignored too.
+/// Parses ADD JAR and REMOVE JAR with a quoted path.
+bool parse_jar_statement(TokenCursor& cursor, Statement& statement) {
+  const bool adds = cursor.at("ADD JAR");
+  if (!cursor.at(Token::Kind::Text, 2) || !cursor.skip(adds ? "ADD JAR" : "REMOVE JAR")) return false;
+  statement.kind = adds ? Statement::Kind::AddJar : Statement::Kind::RemoveJar;
+  statement.location = cursor.since(statement.location);
+  statement.argument = cursor.text("a path");
+  return true;
+}
+
+/// The statements about Flink's modules and the jobs of a Flink cluster are ignored, and so is a jar whose path is not quoted.
 bool parse_jvm_statement(TokenCursor& cursor, Statement& statement) {
-  for (const char* phrase : {"ADD JAR", "REMOVE JAR", "LOAD MODULE", "UNLOAD MODULE", "USE MODULES", "SHOW JARS", "SHOW MODULES",
-                             "SHOW FULL MODULES", "SHOW JOBS", "STOP JOB"}) {
+  for (const char* phrase : {"ADD JAR", "REMOVE JAR", "LOAD MODULE", "UNLOAD MODULE", "USE MODULES", "SHOW MODULES", "SHOW FULL MODULES",
+                             "SHOW JOBS", "STOP JOB"}) {
     if (!cursor.skip(phrase)) continue;
     statement.kind = Statement::Kind::Ignored;
     statement.argument = {phrase, cursor.since(statement.location)};
@@ -138,7 +149,7 @@ Statement parse_statement(TokenCursor& cursor) {
   if (std::optional<Statement> job = parse_job_statement(cursor)) return std::move(*job);
   if (cursor.at("REPLACE")) return parse_filled_table(cursor);
   Statement statement{.location = cursor.location()};
-  if (parse_jvm_statement(cursor, statement)) return statement;
+  if (parse_jar_statement(cursor, statement) || parse_jvm_statement(cursor, statement)) return statement;
   for (const char* lacking : {"UPDATE", "DELETE", "MERGE", "TRUNCATE", "ANALYZE", "CALL", "COMPILE", "HELP", "CLEAR"}) {
     if (cursor.at(lacking)) cursor.refuse("the statement " + std::string(lacking));
   }
@@ -212,6 +223,13 @@ void parse_or_recover(TokenCursor& cursor, ParsedScript& parsed, std::size_t mos
 
 }  // namespace
 }  // namespace syntax
+
+syntax::TypeName parse_type_name(ScriptText& text) {
+  TokenCursor cursor(tokens_of(text, [](const std::string& name) { return "${" + name + "}"; }));
+  syntax::TypeName type = syntax::parse_type(cursor);
+  if (!cursor.at(Token::Kind::End)) cursor.fail("the end of the type");
+  return type;
+}
 
 ParsedScript parse_script(ScriptText& script, const Placeholders& placeholders, std::size_t most_errors) {
   TokenCursor cursor(tokens_of(script, placeholders));

@@ -24,4 +24,7 @@ struct ParsedScript {
 /// Propagates the exceptions of `placeholders`.
 ParsedScript parse_script(ScriptText& script, const Placeholders& placeholders, std::size_t most_errors = kMostErrors);
 
+/// Parses a text that is a single type, such as `ARRAY<INT>`. Throws SqlError.
+syntax::TypeName parse_type_name(ScriptText& text);
+
 }  // namespace weir::sql

@@ -54,7 +54,7 @@ struct Statement {
     Explain,         // statements[0]
     CreateTable,     // name, table; like and like_rules, or query
     CreateView,      // name, columns, table.comment, materialized, query
-    CreateFunction,  // name; the parameters as table.columns and body, or the class as argument and language
+    CreateFunction,  // name; the parameters as table.columns and body, or the class as argument, language, and files as columns
     CreateModel,     // name, model_inputs; the outputs as table.columns, table.options, table.comment
     CreateDatabase,  // name, table.options, table.comment
     CreateCatalog,   // the same
@@ -72,7 +72,9 @@ struct Statement {
     Reset,           // argument: the key, or empty for all
     Show,            // argument: TABLES, CURRENT DATABASE, CREATE TABLE, ...; name; body: NOT or LIKE around a pattern, if any
     Describe,        // object, name
-    Ignored,         // argument: ADD JAR, LOAD MODULE or another statement for a JVM
+    AddJar,          // argument: the path
+    RemoveJar,       // the same
+    Ignored,         // argument: LOAD MODULE or another statement for a JVM
   };
   enum class Object : std::uint8_t { Table, View, Function, Database, Catalog, Model };
 
@@ -81,6 +83,7 @@ struct Statement {
   Object object = Object::Table;
   Path name = {};
   bool temporary = false;
+  bool system = false;  // TEMPORARY SYSTEM
   bool materialized = false;
   bool if_exists = false;  // IF EXISTS, or IF NOT EXISTS
   bool or_replace = false;

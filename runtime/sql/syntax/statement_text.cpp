@@ -20,7 +20,7 @@ std::string elements_text(const TableDefinition& table) {
 /// `TEMPORARY TABLE IF EXISTS name`
 std::string object_text(const Statement& s, const char* condition) {
   constexpr std::array<const char*, 6> kObjects = {"TABLE ", "VIEW ", "FUNCTION ", "DATABASE ", "CATALOG ", "MODEL "};
-  return std::string(s.temporary ? "TEMPORARY " : "") + (s.materialized ? "MATERIALIZED " : "") +
+  return std::string(s.temporary ? "TEMPORARY " : "") + (s.system ? "SYSTEM " : "") + (s.materialized ? "MATERIALIZED " : "") +
          kObjects[static_cast<std::size_t>(s.object)] + (s.if_exists ? condition : "") + text_of(s.name);
 }
 
@@ -28,7 +28,13 @@ std::string create_text(const Statement& s) {
   std::string text = (s.must_replace ? "REPLACE " : s.or_replace ? "CREATE OR REPLACE " : "CREATE ") + object_text(s, "IF NOT EXISTS ");
   if (s.kind == Statement::Kind::CreateFunction) {
     if (s.body) return text + "(" + list_of(s.table.columns) + ") AS " + text_of(*s.body);
-    return text + " AS " + quoted_text(s.argument.text) + (s.language.text.empty() ? "" : " LANGUAGE " + s.language.text);
+    std::string files;
+    for (const Name& file : s.columns)
+      files.append(files.empty() ? " USING " : ", ")
+          .append(s.language.text == "PYTHON" ? "ARTIFACT " : "JAR ")
+          .append(quoted_text(file.text));
+    return text + " AS " + quoted_text(s.argument.text) + (s.language.text.empty() ? "" : " LANGUAGE " + s.language.text) + files +
+           clause_of(" WITH (", s.table.options, ")");
   }
   if (s.kind == Statement::Kind::CreateModel) {
     return text + clause_of(" INPUT (", s.model_inputs, ")") + clause_of(" OUTPUT (", s.table.columns, ")") +
@@ -112,6 +118,8 @@ std::string text_of(const Statement& statement) {
     case Kind::Reset: return s.argument.text.empty() ? "RESET" : "RESET " + quoted_text(s.argument.text);
     case Kind::Show: return show_text(s);
     case Kind::Describe: return (s.object == Statement::Object::Model ? "DESCRIBE MODEL " : "DESCRIBE ") + text_of(s.name);
+    case Kind::AddJar: return "ADD JAR " + quoted_text(s.argument.text);
+    case Kind::RemoveJar: return "REMOVE JAR " + quoted_text(s.argument.text);
     case Kind::Ignored: return s.argument.text;
   }
   return "";

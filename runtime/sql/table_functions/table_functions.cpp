@@ -3,15 +3,16 @@
 #include <algorithm>
 
 #include <weir/sql/clauses.hpp>
-#include <weir/sql/missing_functions.hpp>
+#include <weir/sql/user_call_binder.hpp>
 
 namespace weir::sql {
 
 TableFunctionBinder find_table_function(const syntax::From& from, const ExpressionContext& context) {
   if (from.kind == syntax::From::Kind::Function) {
-    refuse_class(from.call, context);
-    throw SqlError(from.call.location, "Weir does not support the table function " + from.call.text +
-                                           " with scalar arguments; it supports UNNEST, and functions that take a table");
+    if (user_kind_of(from.call, context) != UserKind::None) return {};  // bound like UNNEST
+    throw SqlError(from.call.location,
+                   "Weir does not support the table function " + from.call.text +
+                       " with scalar arguments; it supports UNNEST, functions that take a table, and those of CREATE FUNCTION");
   }
   std::vector<TableFunctionBinder> functions = learner_binders();
   functions.insert(functions.end(), {{"ML_PREDICT", bind_ml_predict},
@@ -22,7 +23,7 @@ TableFunctionBinder find_table_function(const syntax::From& from, const Expressi
                                      {"FROM_CHANGELOG", bind_from_changelog}});
   const auto found = std::ranges::find(functions, from.call.text, &TableFunctionBinder::name);
   if (found == functions.end()) {
-    refuse_class(from.call, context);
+    if (user_kind_of(from.call, context) != UserKind::None) throw SqlError(from.location, "a user-defined function cannot take a table");
     std::vector<std::string> names = {"TUMBLE", "HOP", "CUMULATE", "SESSION"};
     for (const TableFunctionBinder& function : functions) names.emplace_back(function.name);
     throw SqlError(from.location, "Weir has no table function " + from.call.text + did_you_mean(from.call.text, names));
