@@ -7,21 +7,41 @@
 #pragma once
 
 #include <cstdint>
+#include <cstring>
 #include <list>
 #include <optional>
 #include <unordered_map>
 #include <vector>
 
 #include <weir/dataflow/kept_view.hpp>
+#include <weir/rows/view_log.hpp>
 #include <weir/rows/view_search.hpp>
 
 namespace weir::rows {
 
+/// Returns the current count of an entry in a view's table.
+inline std::int64_t view_count_in(const RowTable& table, Slot slot) {
+  std::int64_t count = 0;
+  std::memcpy(&count, table.value(slot).data(), sizeof count);
+  return count;
+}
+
+struct ViewTotals {
+  std::int64_t rows = 0;
+  std::uint64_t digest = 0;
+
+  void add(std::uint64_t hash, std::int64_t count) {
+    rows += count;
+    digest += digest_of_row(hash, count);
+  }
+};
+
 class ViewHistory {
   struct Epoch {
-    CheckpointId checkpoint = 0;  // the checkpoint at which it begins; 0 if it begins at a live read
+    CheckpointId checkpoint = 0;  // the checkpoint at which it begins; 0 if it begins at the start or at a live read
     std::uint32_t number = 0;
     ProcessingTime began = {};
+    ViewTotals totals = {};
     ProcessingTime held_until = {};
     std::unordered_map<Slot, std::int64_t> counts_before = {};  // for the entries that existed at its beginning and have changed since
   };
@@ -36,20 +56,37 @@ class ViewHistory {
   ViewHistory(const ViewHistory&) = delete;
   ViewHistory& operator=(const ViewHistory&) = delete;
 
+  /// Call it before any change or epoch, with the totals of the restored rows.
+  void start(const ViewTotals& totals, ProcessingTime now);
   void add(const RowKey& key);
   void retract(const RowKey& key);
 
-  /// Returns the epoch's number, which is never 0. An epoch without a checkpoint is kept for as long as a query may take.
+  /// Returns the epoch's number, which is never 0.
   std::uint32_t begin_epoch(CheckpointId checkpoint, ProcessingTime now);
-  void on_cut(CheckpointId checkpoint);
+  /// Returns true if this is the newest cut now.
+  bool on_cut(CheckpointId checkpoint);
   void on_complete(CheckpointId checkpoint, ProcessingTime now);
   /// As KeptView::hold.
   ViewCut hold(ProcessingTime now);
+  /// Keeps an epoch for as long as a query may take.
+  void hold(std::uint32_t epoch, ProcessingTime now);
 
+  struct Changes {
+    CheckpointId checkpoint = 0;
+    std::vector<CountChange> rows = {};
+  };
+  /// Returns the changes up to the next barrier, if that has passed. They follow those of the previous call, or else the start.
+  std::optional<Changes> take_changes();
+  /// Makes the next changes follow the cut that is newest then.
+  void forget_changes() { taken_ = 0; }
+
+  CheckpointId cut() const { return cut_; }
+  Duration age_of(CheckpointId checkpoint, ProcessingTime now) const;
   /// Returns 0 if no epoch is kept for the checkpoint.
   std::uint32_t epoch_of(CheckpointId checkpoint) const;
   std::optional<Snapshot> snapshot(std::uint32_t epoch) const;
   std::int64_t count_at(Snapshot snapshot, Slot slot) const;
+  const ViewTotals& totals_at(Snapshot snapshot) const { return snapshot == epochs_.end() ? totals_ : snapshot->totals; }
 
  private:
   /// Epoch numbers; 0 is the time before the first epoch.
@@ -58,7 +95,7 @@ class ViewHistory {
     std::uint32_t changed = 0;
   };
 
-  std::int64_t count_of(Slot slot) const;
+  std::int64_t count_of(Slot slot) const { return view_count_in(table_, slot); }
   void set_count(Slot slot, std::int64_t count);
   void erase(Slot slot);
   void drop_unwanted(ProcessingTime now);
@@ -68,7 +105,10 @@ class ViewHistory {
   ViewIndexes& indexes_;
   std::vector<EntryHistory> entries_;  // by slot
   std::list<Epoch> epochs_;            // from the oldest readable epoch to the current one
+  std::vector<std::uint32_t> changed_blocks_;  // for each block of slots, the last epoch that changed one
+  ViewTotals totals_;
   std::uint32_t epoch_ = 0;
+  std::uint32_t taken_ = 0;  // the epoch up to whose beginning the changes were taken
   CheckpointId complete_ = 0;
   CheckpointId cut_ = 0;
   ProcessingTime cuts_held_until_ = {};

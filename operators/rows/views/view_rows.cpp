@@ -1,116 +1,50 @@
 #include <weir/rows/view_rows.hpp>
 
-#include <algorithm>
-#include <numeric>
 #include <utility>
 
 #include <weir/dataflow/kept_view.hpp>
 #include <weir/operators/typed_operator.hpp>
-#include <weir/rows/view_history.hpp>
-#include <weir/rows/view_search.hpp>
+#include <weir/rows/view_store.hpp>
 
 namespace weir::rows {
 namespace {
 
-// Building a page blocks the task for about a millisecond.
-constexpr std::size_t kPageBytes = 512 << 10;
-constexpr Slot kPageSlots = 32'768;
-
-/// The position at which a page begins.
-struct PagePosition {
-  std::uint32_t epoch = 0;
-  Slot slot = 0;
-
-  static PagePosition of(std::uint64_t number) { return {static_cast<std::uint32_t>(number >> 32), static_cast<Slot>(number)}; }
-  std::uint64_t number() const { return std::uint64_t{epoch} << 32 | slot; }
-};
-
 class ViewRows final : public ContextOperator, public KeptView {
  public:
-  explicit ViewRows(ViewSpec spec) : spec_(std::move(spec)), columns_(packed_columns(spec_.fields)) {
-    key_ = {ColumnList(spec_.fields.size()), spec_.partitioned_by};
-    std::iota(key_.key.begin(), key_.key.end(), 0U);
-  }
+  explicit ViewRows(ViewSpec spec)
+      : spec_(std::move(spec)), description_(packed_columns(spec_.fields)), key_{whole_scan(spec_.fields).columns, spec_.partitioned_by} {}
 
   bool opens_ahead() const override { return true; }
 
   void open(OperatorContext& context) override {
     ContextOperator::open(context);
-    table_ = &RowTable::declare(context.state(), spec_.table, {});
-    indexes_.emplace(*table_, spec_.fields);
-    history_.emplace(*table_, *indexes_);
+    store_.emplace(context.state(), spec_.table, spec_.fields);
+    description_ += packed_partitioning({spec_.partitioned_by, context.state().scope().ownership});
   }
 
   void process(BatchPtr batch, std::uint32_t /*input*/) override {
-    const RowBatch& rows = rows_of(*batch);
-    keys_.assign(rows, key_);
-    table_->prefetch(keys_.all());
-    for (std::size_t row = 0; row < rows.size(); ++row) {
-      if (rows.sign(row) > 0) history_->add(keys_[row]);
-      else history_->retract(keys_[row]);
-    }
+    keys_.assign(rows_of(*batch), key_);
+    store_->apply(rows_of(*batch), keys_, context().now());
   }
 
-  void before_snapshot(CheckpointId checkpoint) override { history_->begin_epoch(checkpoint, context().now()); }
+  void before_snapshot(CheckpointId checkpoint) override { store_->on_barrier(checkpoint, context().now()); }
+  void on_complete(CheckpointId checkpoint) override { store_->on_complete(checkpoint, context().now()); }
 
   void on_cut(CheckpointId checkpoint) override {
-    if (history_) history_->on_cut(checkpoint);
-  }
-
-  void on_complete(CheckpointId checkpoint) override {
-    history_->on_complete(checkpoint, context().now());
-    indexes_->drop_unused(context().now());
+    if (store_) store_->on_cut(checkpoint, context().now());
   }
 
   const std::string& view_name() const override { return spec_.name; }
-  const std::string& view_columns() const override { return columns_; }
-  ViewCut hold() override { return history_->hold(context().now()); }
-
-  /// A live read that needs a second page begins an epoch, so that all its pages show the same snapshot.
-  std::optional<ViewPage> read(const PageWanted& wanted) override {
-    PagePosition position = PagePosition::of(wanted.from);
-    if (wanted.from == 0) position.epoch = wanted.checkpoint == 0 ? ViewHistory::kPresent : history_->epoch_of(wanted.checkpoint);
-    const std::optional<ViewHistory::Snapshot> snapshot = history_->snapshot(position.epoch);
-    if (!snapshot) return std::nullopt;
-    ViewPage page;
-    const std::optional<Slot> next = fill(page.rows, *snapshot, ViewFilter(wanted.filter, spec_.fields), position.slot);
-    if (!next) return page;
-    if (position.epoch == ViewHistory::kPresent) position.epoch = history_->begin_epoch(0, context().now());
-    page.next = PagePosition{position.epoch, *next}.number();
-    return page;
-  }
+  const std::string& view_columns() const override { return description_; }
+  ViewCut hold() override { return store_->hold(context().now()); }
+  std::optional<ViewPage> read(const PageWanted& wanted) override { return store_->read(wanted, context().now()); }
 
  private:
-  /// Returns the slot at which the next page begins, or nullopt if this is the last page.
-  std::optional<Slot> fill(std::string& rows, const ViewHistory::Snapshot& snapshot, const ViewFilter& filter, Slot first) {
-    const auto add = [&](Slot slot) {
-      if (!table_->is_live(slot) || !filter.passes(table_->key(slot).bytes)) return;
-      const std::int64_t count = history_->count_at(snapshot, slot);
-      if (count == 0) return;
-      pack_integer(count, rows);
-      rows += table_->key(slot).bytes;
-    };
-    const Candidates found = first == 0 && table_->slots() > kPageSlots ? indexes_->search(filter, context().now()) : Candidates();
-    if (found.kind == Candidates::Kind::NotYet) return first;
-    for (const Slot slot : found.slots) {
-      if (rows.size() >= kPageBytes) return slot;
-      add(slot);
-    }
-    if (found.kind == Candidates::Kind::These) return std::nullopt;
-    for (Slot slot = first; slot < table_->slots(); ++slot) {
-      if (slot - first == kPageSlots || rows.size() >= kPageBytes) return slot;
-      add(slot);
-    }
-    return std::nullopt;
-  }
-
   const ViewSpec spec_;
-  const std::string columns_;
-  KeyColumns key_;
+  std::string description_;  // see view_requests.hpp
+  const KeyColumns key_;
   RowKeys keys_;
-  RowTable* table_ = nullptr;
-  std::optional<ViewIndexes> indexes_;  // these two are set by open()
-  std::optional<ViewHistory> history_;
+  std::optional<ViewStore> store_;  // set by open()
 };
 
 Fields take_columns(std::string_view& bytes) {

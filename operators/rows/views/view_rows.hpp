@@ -1,8 +1,6 @@
 // The sink of a materialized view. It counts the copies of each row, and can report the counts as of recent checkpoints (kept_view.hpp).
 //
-//   state   := key: a packed row; value: its count, 8 bytes. A count of 0 stands for no row
-//   page    := (packed count, packed row)*
-//   filter  := (packed column, packed n, n packed values)*      a row passes if each of these columns has one of its values
+//   state   := key: a packed row; value: its count, 8 bytes. A count of 0 stands for no row (see view_log.hpp)
 //   columns := packed number of fields, (packed size, name, type)*
 //   type    := packed id, nullable, precision and scale; columns
 #pragma once
@@ -26,11 +24,15 @@ struct ViewSpec {
   ColumnList partitioned_by;
 };
 
+/// Begins the entry of a view's stored signature (premises.hpp) that has its description in hexadecimal, a newline and its name. With it, a
+/// node can read the view from a checkpoint.
+inline constexpr std::string_view kStoredViewColumns = "view columns\n";
+
 /// Accepts append-only or updating input. The retraction of a row that is not present is ignored.
 OperatorFactory view_rows(ViewSpec spec);
 
 std::string packed_columns(const Fields& fields);
-/// Throws Failure.
+/// Ignores what follows the columns. Throws Failure.
 Fields unpacked_columns(std::string_view bytes);
 
 }  // namespace weir::rows

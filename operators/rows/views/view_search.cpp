@@ -2,8 +2,12 @@
 
 #include <algorithm>
 #include <bit>
+#include <map>
+#include <utility>
 
 #include <weir/base/hash.hpp>
+#include <weir/rows/view_log.hpp>
+#include <weir/rows/view_rows.hpp>
 
 namespace weir::rows {
 namespace {
@@ -12,58 +16,99 @@ constexpr std::size_t kMostViewIndexes = 4;  // each costs up to 20 bytes per ro
 constexpr Duration kUnusedIndexLife{600'000};
 constexpr Slot kSlotsIndexedAtOnce = 65'536;   // a few milliseconds of the task's time
 constexpr std::size_t kMostCandidates = 8192;  // each is a cache miss; beyond this a full scan is as fast
+constexpr Int128 kLongestIndexedRange = 1024;  // a range of up to this many integers is looked up value by value
 
-std::string_view packed_value_at(std::string_view row, const Fields& fields, std::uint32_t column) {
-  for (std::uint32_t before = 0; before < column; ++before) take_value(row, fields[before].type);
-  return take_value(row, fields[column].type);
+/// The hashes of the values that a column may have.
+using ValueHashes = std::map<std::uint32_t, std::vector<std::uint64_t>>;
+
+Int128 bound_of_test(const ColumnTest& test) {
+  std::string_view value = test.values.at(0);
+  return unpack_integer(value);
+}
+
+void add_short_ranges(ValueHashes& wanted, const std::vector<ColumnTest>& tests, const Fields& fields) {
+  using enum ColumnTest::Kind;
+  for (const ColumnTest& low : tests) {
+    if ((low.kind != Greater && low.kind != AtLeast) || fields[low.column].type.storage() > Storage::Int64) continue;
+    const auto high = std::ranges::find_if(
+        tests, [&](const ColumnTest& test) { return test.column == low.column && (test.kind == Less || test.kind == AtMost); });
+    if (high == tests.end() || wanted.contains(low.column) || bound_of_test(*high) - bound_of_test(low) > kLongestIndexedRange) continue;
+    std::vector<std::uint64_t>& hashes = wanted[low.column];
+    for (Int128 number = bound_of_test(low), last = bound_of_test(*high); number <= last; ++number) {
+      std::string value;
+      pack_integer(number, value);
+      hashes.push_back(hash_bytes(value));
+    }
+  }
+}
+
+/// Leaves out columns that would give too many combinations.
+ValueHashes wanted_values(const std::vector<ColumnTest>& tests, const Fields& fields) {
+  ValueHashes wanted;
+  for (const ColumnTest& test : tests) {
+    if (test.kind == ColumnTest::Kind::In) wanted.emplace(test.column, mapped(test.values, hash_bytes));
+  }
+  add_short_ranges(wanted, tests, fields);
+  std::size_t combinations = 1;
+  std::erase_if(wanted, [&](const auto& column) {
+    if (combinations * column.second.size() > kMostCandidates) return true;
+    combinations *= std::max<std::size_t>(column.second.size(), 1);
+    return false;
+  });
+  return wanted;
+}
+
+std::vector<std::uint64_t> combined_hashes(const ValueHashes& wanted, const ColumnList& columns) {
+  std::vector<std::uint64_t> hashes{0};
+  for (const std::uint32_t column : columns) {
+    for (const std::uint64_t before : std::exchange(hashes, {})) {
+      for (const std::uint64_t value : wanted.at(column)) hashes.push_back(hash_join(before, value));
+    }
+  }
+  return hashes;
 }
 
 }  // namespace
 
-ViewFilter::ViewFilter(std::string_view bytes, const Fields& fields) : fields_(&fields) {
-  while (!bytes.empty()) {
-    Wanted& wanted = wanted_.emplace_back(Wanted{static_cast<std::uint32_t>(unpack_integer(bytes))});
-    if (wanted.column >= fields.size()) throw Failure("a query asks for a column that the view does not have");
-    for (Int128 left = unpack_integer(bytes); left > 0; --left) wanted.values.push_back(take_value(bytes, fields[wanted.column].type));
-    std::ranges::sort(wanted.values);
-  }
-}
-
-bool ViewFilter::passes(std::string_view row) const {
-  return std::ranges::all_of(wanted_, [&](const Wanted& wanted) {
-    return std::ranges::binary_search(wanted.values, packed_value_at(row, *fields_, wanted.column));
-  });
-}
-
-Candidates ViewIndexes::search(const ViewFilter& filter, ProcessingTime now) {
-  for (const auto& [column, values] : filter.wanted()) {
-    Index* const index = index_of(column);
-    if (index == nullptr) continue;
-    index->used = now;
-    if (!build_on(*index)) return {Candidates::Kind::NotYet};
-    std::vector<Slot> slots;
-    for (const std::string_view value : values) {
-      for (Slot slot = index->chain_of(value); slot != kNoSlot && slots.size() < kMostCandidates; slot = index->links[slot].next) {
-        slots.push_back(slot);
-      }
+Candidates ViewIndexes::search(const std::vector<ColumnTest>& tests, ProcessingTime now) {
+  const ValueHashes wanted = wanted_values(tests, fields_);
+  Index* const index = wanted.empty() ? nullptr : index_for(map_keys(wanted), now);
+  if (index == nullptr) return {};
+  index->used = now;
+  if (!build_on(*index)) return {Candidates::Kind::NotYet};
+  std::vector<Slot> slots;
+  for (const std::uint64_t hash : combined_hashes(wanted, index->columns)) {
+    for (Slot slot = index->chain_of(hash); slot != kNoSlot; slot = index->links[slot].next) {
+      if (slots.size() == kMostCandidates) return {};
+      slots.push_back(slot);
     }
-    if (slots.size() == kMostCandidates) continue;
-    std::ranges::sort(slots);
-    slots.erase(std::ranges::unique(slots).begin(), slots.end());
-    return {Candidates::Kind::These, std::move(slots)};
   }
-  return {};
+  std::ranges::sort(slots);
+  slots.erase(std::ranges::unique(slots).begin(), slots.end());
+  return {Candidates::Kind::These, std::move(slots)};
 }
 
 void ViewIndexes::drop_unused(ProcessingTime now) {
   std::erase_if(indexes_, [&](const Index& index) { return now - index.used > kUnusedIndexLife; });
 }
 
-Slot& ViewIndexes::Index::chain_of(std::string_view value) { return chains[hash_bytes(value) & (chains.size() - 1)]; }
+Slot& ViewIndexes::Index::chain_of_row(std::string_view row) {
+  splitter.split(row);
+  std::uint64_t hash = 0;
+  for (const std::uint32_t column : columns) hash = hash_join(hash, hash_bytes(splitter[column]));
+  return chain_of(hash);
+}
 
-ViewIndexes::Index* ViewIndexes::index_of(std::uint32_t column) {
-  if (const auto found = std::ranges::find(indexes_, column, &Index::column); found != indexes_.end()) return &*found;
-  return indexes_.size() < kMostViewIndexes ? &indexes_.emplace_back(Index{column}) : nullptr;
+/// If there is no room for another index, one that no running query can be using is replaced, or else one on fewer columns is used.
+ViewIndexes::Index* ViewIndexes::index_for(const ColumnList& columns, ProcessingTime now) {
+  if (const auto found = std::ranges::find(indexes_, columns, &Index::columns); found != indexes_.end()) return &*found;
+  if (indexes_.size() == kMostViewIndexes) {
+    const auto oldest = std::ranges::min_element(indexes_, {}, &Index::used);
+    if (now - oldest->used > kLongestQuery) indexes_.erase(oldest);
+  }
+  if (indexes_.size() < kMostViewIndexes) return &indexes_.emplace_back(Index{columns, RowSplitter(fields_, columns.back() + 1)});
+  const auto partial = std::ranges::find_if(indexes_, [&](const Index& index) { return std::ranges::includes(columns, index.columns); });
+  return partial == indexes_.end() ? nullptr : &*partial;
 }
 
 bool ViewIndexes::build_on(Index& index) {
@@ -75,14 +120,14 @@ bool ViewIndexes::build_on(Index& index) {
   const auto first = static_cast<Slot>(index.links.size());
   index.links.resize(first + std::min(table_.slots() - first, kSlotsIndexedAtOnce));
   for (Slot slot = first; slot < index.links.size(); ++slot) {
-    if (table_.is_live(slot)) link(index, slot);
+    if (table_.is_live(slot) && !ViewLog::has_entry_in(table_, slot)) link(index, slot);
   }
   return index.links.size() == table_.slots();
 }
 
 void ViewIndexes::link(Index& index, Slot slot) {
   if (slot >= index.links.size()) return;
-  Slot& first = index.chain_of(packed_value_at(table_.key(slot).bytes, fields_, index.column));
+  Slot& first = index.chain_of_row(table_.key(slot).bytes);
   index.links[slot] = {kNoSlot, first};
   if (first != kNoSlot) index.links[first].previous = slot;
   first = slot;
@@ -93,7 +138,7 @@ void ViewIndexes::unlink(Index& index, Slot slot) {
   const auto [previous, next] = index.links[slot];
   if (next != kNoSlot) index.links[next].previous = previous;
   if (previous != kNoSlot) index.links[previous].next = next;
-  else index.chain_of(packed_value_at(table_.key(slot).bytes, fields_, index.column)) = next;
+  else index.chain_of_row(table_.key(slot).bytes) = next;
 }
 
 }  // namespace weir::rows

@@ -1,5 +1,5 @@
-// Finds the rows of a materialized view that have given values, in a table whose keys are whole rows. A column gets a hash index when a
-// query first filters by it, so views that are only scanned pay nothing. Indexes exist only in memory. Not thread-safe.
+// Finds the rows of a materialized view that have given values, in a table whose keys are whole rows. A set of columns gets a hash index
+// when a query first filters by it, so views that are only scanned pay nothing. Indexes exist only in memory. Not thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -8,27 +8,9 @@
 
 #include <weir/base/time.hpp>
 #include <weir/rows/row_table.hpp>
+#include <weir/rows/view_filter.hpp>
 
 namespace weir::rows {
-
-/// A filter in the format of view_rows.hpp. It borrows its bytes and the fields.
-class ViewFilter {
- public:
-  struct Wanted {
-    std::uint32_t column = 0;
-    std::vector<std::string_view> values = {};  // packed, ascending
-  };
-
-  /// Throws Failure.
-  ViewFilter(std::string_view bytes, const Fields& fields);
-
-  const std::vector<Wanted>& wanted() const { return wanted_; }
-  bool passes(std::string_view row) const;
-
- private:
-  const Fields* fields_;
-  std::vector<Wanted> wanted_;
-};
 
 /// The slots whose rows may pass a filter.
 struct Candidates {
@@ -56,7 +38,7 @@ class ViewIndexes {
     for (Index& index : indexes_) unlink(index, slot);
   }
 
-  Candidates search(const ViewFilter& filter, ProcessingTime now);
+  Candidates search(const std::vector<ColumnTest>& tests, ProcessingTime now);
   void drop_unused(ProcessingTime now);
 
  private:
@@ -66,15 +48,17 @@ class ViewIndexes {
       Slot previous = kNoSlot;
       Slot next = kNoSlot;
     };
-    std::uint32_t column = 0;
+    ColumnList columns;  // ascending
+    RowSplitter splitter;
     ProcessingTime used = {};
     std::vector<Slot> chains = {};  // the first slot of each chain; the size is a power of two
     std::vector<Link> links = {};   // by slot; later slots are not indexed yet
 
-    Slot& chain_of(std::string_view value);
+    Slot& chain_of(std::uint64_t hash) { return chains[hash & (chains.size() - 1)]; }
+    Slot& chain_of_row(std::string_view row);
   };
 
-  Index* index_of(std::uint32_t column);
+  Index* index_for(const ColumnList& columns, ProcessingTime now);
   /// Indexes some more slots. Returns true when all are indexed.
   bool build_on(Index& index);
   void link(Index& index, Slot slot);

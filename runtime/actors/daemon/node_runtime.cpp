@@ -11,6 +11,7 @@
 #include <weir/actors/coordinator_actor.hpp>
 #include <weir/actors/node_actor.hpp>
 #include <weir/actors/node_messages.hpp>
+#include <weir/actors/view_client.hpp>
 #include <weir/coordination/founders.hpp>
 
 namespace weir {
@@ -137,7 +138,7 @@ void NodeRuntime::gather_logs(std::shared_ptr<LogCall> call) {
   caf::anon_send(parts_->node, message::GatherLogs{std::move(call)});
 }
 
-void NodeRuntime::gather_views(std::shared_ptr<ViewCall> call) { caf::anon_send(parts_->node, message::GatherViews{std::move(call)}); }
+ViewAccess NodeRuntime::view_access() { return view_access_of(parts_->node, parts_->network); }
 
 void NodeRuntime::fetch_bundle(std::shared_ptr<BundleCall> call) { caf::anon_send(parts_->node, message::WantBundle{std::move(call)}); }
 

@@ -18,7 +18,7 @@
 #include <weir/actors/entry_replica.hpp>
 #include <weir/actors/log_call.hpp>
 #include <weir/actors/node_services.hpp>
-#include <weir/actors/view_call.hpp>
+#include <weir/actors/view_access.hpp>
 #include <weir/base/result.hpp>
 #include <weir/coordination/ended_jobs.hpp>
 #include <weir/coordination/membership.hpp>
@@ -61,8 +61,8 @@ class NodeRuntime {
   void ask(std::shared_ptr<AdminCall> call);
   /// Asks the other nodes what a job's workers printed there; answered within some seconds. Any thread.
   void gather_logs(std::shared_ptr<LogCall> call);
-  /// Asks tasks about their materialized views; answered within some seconds. Any thread.
-  void gather_views(std::shared_ptr<ViewCall> call);
+  /// Returns the functions that read materialized views. This object must outlive them.
+  ViewAccess view_access();
   /// Fetches a bundle from any node that has it. Any thread.
   void fetch_bundle(std::shared_ptr<BundleCall> call);
   /// This node's copy of the cluster's stored entries.

@@ -2,6 +2,7 @@
 
 #include <atomic>
 #include <chrono>
+#include <future>
 #include <set>
 
 #include <sys/epoll.h>
@@ -135,6 +136,29 @@ Result<std::uint16_t> ActorNetwork::listen(const caf::actor& actor, const Addres
     caf::anon_send(broker_, caf::publish_atom::value, scribe_for(system_, std::move(peer)), port, whom, std::set<std::string>());
   });
   return port;
+}
+
+Result<std::uint16_t> ActorNetwork::accept_channels(const Address& address, std::function<void(MessageChannel)> accepted) {
+  auto socket = listening_socket(address);
+  if (!socket) return socket.error();
+  const std::uint16_t port = port_of(*socket);
+  watch_.listen(std::move(*socket), [accepted = std::move(accepted)](PeerConnection peer) { accepted(MessageChannel(std::move(peer))); });
+  return port;
+}
+
+std::optional<MessageChannel> ActorNetwork::open_channel(const std::string& address) {
+  const auto at = parse_address(address);
+  if (!at) return std::nullopt;
+  auto addresses = look_up(*at);
+  if (!addresses) return std::nullopt;
+  const auto connected = std::make_shared<std::promise<Result<PeerConnection>>>();  // shared with the watch's thread
+  auto future = connected->get_future();
+  watch_.call(std::move(*addresses), [connected](Result<PeerConnection> peer) { connected->set_value(std::move(peer)); });
+  Result<PeerConnection> peer = future.get();
+  if (!peer) return std::nullopt;
+  MessageChannel channel(std::move(*peer));
+  if (channel.receive(MessageChannel::Clock::now() + kIntroduction) != "") return std::nullopt;
+  return channel;
 }
 
 Result<caf::actor> ActorNetwork::connect(const std::string& address) {

@@ -18,6 +18,7 @@
 
 #include <weir/actors/actor_process_options.hpp>
 #include <weir/actors/connection_watch.hpp>
+#include <weir/actors/message_channel.hpp>
 #include <weir/actors/tls_identity.hpp>
 #include <weir/base/address.hpp>
 #include <weir/base/result.hpp>
@@ -51,6 +52,10 @@ class ActorNetwork {
   Result<caf::actor> connect(const std::string& address);
   /// Sends `asker` a message::Connected with this tag.
   void connect_in_background(caf::actor asker, const std::string& address, std::uint64_t tag);
+  /// As listen(), for connections that bypass the actor system. `accepted` must neither block nor throw.
+  Result<std::uint16_t> accept_channels(const Address& address, std::function<void(MessageChannel)> accepted);
+  /// Connects to such a port. Blocks for at most a few seconds, and returns nullopt if it fails.
+  std::optional<MessageChannel> open_channel(const std::string& address);
   /// Nothing is connected any more. May be called again.
   void stop();
 

@@ -47,6 +47,8 @@ class PeerConnection {
 
   /// The socket is the caller's to close, after this has gone.
   int take_socket() { return socket_.release(); }
+  /// For a protocol other than CAF's. The connection can only be destroyed afterwards.
+  std::unique_ptr<PeerStream> take_stream() { return std::move(stream_); }
   /// For who looks for silence.
   std::shared_ptr<Pulse> pulse() const { return pulse_; }
 

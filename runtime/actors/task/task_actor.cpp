@@ -109,13 +109,19 @@ class TaskShell final : public TaskEnvironment,
     });
   }
 
-  void read_views(const wire::ViewQuestion& wanted) {
+  void read_views(const message::ReadViews& read) {
+    const wire::ViewQuestion& wanted = read.wanted;
+    if (read.reply) return answer_views(wanted, read.reply);
     const auto reply = [self = self_, to = caf::actor_cast<caf::actor>(self_->current_sender()), number = options_.number,
                         empty = wire::ViewAnswers{wanted.request, wanted.asker}](std::optional<wire::TaskViews> answer) {
       message::ViewsRead views{empty};
       if (answer) views.read.tasks.emplace_back(*std::move(answer)).task = number;
       self->send(to, std::move(views));
     };
+    answer_views(wanted, reply);
+  }
+
+  void answer_views(const wire::ViewQuestion& wanted, const std::function<void(std::optional<wire::TaskViews>)>& reply) {
     if (!task_ || !running_ || failed_) return reply(std::nullopt);
     if (wanted.view.starts_with(kIngestPrefix)) return guarded([&] { ask_ingest_target(ingest_, wanted, reply); });
     std::optional<wire::TaskViews> answer;
@@ -443,7 +449,7 @@ caf::behavior task_actor(caf::event_based_actor* self, TaskActorOptions options)
       [shell](const message::Release& release) { shell->with_task([&](Task& task) { task.release(release.checkpoint); }); },
       [shell](const message::Retire&) { shell->retire(); },
       [shell](const message::Dispose&) { shell->dispose(); },
-      [shell](const message::ReadViews& read) { shell->read_views(read.wanted); },
+      [shell](const message::ReadViews& read) { shell->read_views(read); },
       [shell](const message::WantCut&) { shell->want_cut(); },
       [shell](const message::CutComplete& cut) { shell->cut_complete(cut.checkpoint); },
       [shell](const message::Go&) { shell->go(); },

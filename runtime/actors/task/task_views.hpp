@@ -5,6 +5,7 @@
 // Part of the task's actor, whose thread it uses.
 #pragma once
 
+#include <functional>
 #include <optional>
 #include <vector>
 
@@ -31,6 +32,8 @@ namespace message {
 /// These three go from a worker to its tasks.
 struct ReadViews {
   wire::ViewQuestion wanted;
+  /// Takes the answer, on the task's thread. If it is empty, the sender gets a ViewsRead.
+  std::function<void(std::optional<wire::TaskViews>)> reply = {};
 };
 struct WantCut {};
 struct CutComplete {

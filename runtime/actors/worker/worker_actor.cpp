@@ -13,6 +13,7 @@
 #include <weir/actors/process_figures.hpp>
 #include <weir/actors/remote_messages.hpp>
 #include <weir/actors/task_views.hpp>
+#include <weir/actors/view_server.hpp>
 #include <weir/actors/worker_door.hpp>
 #include <weir/actors/worker_links.hpp>
 #include <weir/base/bytes.hpp>
@@ -72,6 +73,7 @@ class Worker {
 
   void start() {
     guard_.watch("loading the job", loading_);
+    if (!options_.views) options_.views = std::make_shared<ViewServer>(options_.job);
     self_->monitor(options_.node);
     tell_node(wire::WorkerHello{});
   }
@@ -144,6 +146,7 @@ class Worker {
       task.job = options_.job;
       task.attempt = options_.attempt;
       task.parallelism = plan_->vertices[plan_->tasks[task.task].vertex].parallelism;
+      if (!task.views.empty()) task.rows = options_.views->listen(*options_.network, host_);
     }
     tell_node(read);
   }
@@ -229,6 +232,7 @@ class Worker {
     }
     alignment_limit_ = Duration(static_cast<std::int64_t>(assign.alignment_limit_ms));
     shadow_ = assign.shadow;
+    host_ = assign.host;
     self_->send(options_.door, message::ExpectCallers{});
     if (options_.address.empty()) {
       options_.address = to_text(Address{assign.host, options_.network->listen(options_.door, Address{assign.host, 0}).or_throw()});
@@ -247,6 +251,7 @@ class Worker {
 
   void retire() {
     retiring_ = true;
+    options_.views->hide(options_.attempt);
     if (attempt_) attempt_->retire(staying_);
     end_if_retired();
   }
@@ -458,6 +463,7 @@ class Worker {
     running_ = true;
     if (go.restored_from != 0) attempt_->tell_all(message::Complete{go.restored_from});
     attempt_->tell_all(message::Go{});
+    if (!shadow_) options_.views->show(options_.attempt, attempt_->tasks());
   }
 
   void on_trigger(const wire::Trigger& trigger) {
@@ -477,6 +483,7 @@ class Worker {
   WorkerOptions options_;
   std::shared_ptr<const Plan> plan_;
   std::string series_;  // of Weir, that its code needs
+  std::string host_;    // at which other processes reach this one
   Duration alignment_limit_{1000};
   std::optional<wire::Deploy> deploy_;
   std::vector<bool> here_;               // of all tasks of the plan

@@ -31,6 +31,8 @@
 
 namespace weir {
 
+class ViewServer;
+
 struct WorkerOptions {
   std::uint64_t job = 0;
   std::uint64_t attempt = 0;
@@ -55,6 +57,7 @@ struct WorkerOptions {
   Predecessors predecessors;
   std::shared_ptr<StateDisk> disk;  // of the process, once a job wants one; owned with its workers and tasks
   std::shared_ptr<MemoryLimit> memory = MemoryLimit::of_process();  // owned likewise
+  std::shared_ptr<ViewServer> views;                                // of the process; owned with its workers
 };
 
 caf::behavior worker_actor(caf::event_based_actor* self, WorkerOptions options);

@@ -89,5 +89,6 @@ namespace handlers {
 JobsHandler get_version, get_jobs, get_job, get_plan, get_tasks, get_checkpoints, get_changes, change, withdraw;
 JobsHandler get_nodes, get_metrics, get_flow, get_history, tap;
 LeaderHandler submit, cancel, stop, savepoint, forget, forget_node, drain_node, set_log_level;
+LeaderHandler get_view_jobs, get_view_manifest;
 }  // namespace handlers
 }  // namespace weir

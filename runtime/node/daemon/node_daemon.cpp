@@ -134,16 +134,6 @@ void drain(NodeRuntime& runtime, const EndSignals& signals, Duration limit, spdl
   }
 }
 
-std::vector<wire::TaskViews> ask_tasks(NodeRuntime& runtime, const wire::ViewQuestion& wanted) {
-  constexpr std::chrono::seconds kLongest{5};  // the node's actor has less patience
-  // Owned by this call and by the answer, which may come when that is over.
-  const auto promise = std::make_shared<std::promise<std::vector<wire::TaskViews>>>();
-  auto future = promise->get_future();
-  const auto answer = [promise](std::vector<wire::TaskViews> tasks) { promise->set_value(std::move(tasks)); };
-  runtime.gather_views(std::make_shared<ViewCall>(ViewCall{wanted, answer}));
-  return future.wait_for(kLongest) == std::future_status::ready ? future.get() : std::vector<wire::TaskViews>();
-}
-
 /// The parts of a daemon in the order in which they need each other.
 int run(const NodeOptions& options, const std::string& program, const StartQueries& start_queries) {
   raise_descriptor_limit();
@@ -205,9 +195,9 @@ int run(const NodeOptions& options, const std::string& program, const StartQueri
   http_options.routes.ask = [&runtime](std::shared_ptr<AdminCall> call) { runtime->ask(std::move(call)); };
   http_options.routes.gather_logs = [&runtime](std::shared_ptr<LogCall> call) { runtime->gather_logs(std::move(call)); };
   http_options.routes.fetch_bundle = [&runtime](std::shared_ptr<BundleCall> call) { runtime->fetch_bundle(std::move(call)); };
-  const AskTasks ask = [&runtime](const wire::ViewQuestion& wanted) { return ask_tasks(*runtime, wanted); };
-  http_options.routes.ask_tasks = ask;
-  const auto queries = start_queries ? start_queries(options, http_options.routes.token, ask) : nullptr;
+  const ViewAccess views = runtime->view_access();
+  http_options.routes.ask_tasks = views.ask;
+  const auto queries = start_queries ? start_queries(options, http_options.routes.token, views) : nullptr;
   http_options.routes.queries = queries.get();
   const auto http = HttpServer::start(http_options).or_throw();
 

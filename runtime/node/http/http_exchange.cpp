@@ -1,9 +1,12 @@
 #include <weir/node/http_exchange.hpp>
 
-#include <weir/base/http_status.hpp>
 #include <algorithm>
+#include <sstream>
 
 #include <httplib.h>
+#include <poll.h>
+
+#include <weir/base/http_status.hpp>
 
 namespace weir {
 namespace {
@@ -77,10 +80,12 @@ class Library final : public httplib::Server {
 
   Library(const Answer& answer, const std::function<bool()>& closes, std::chrono::milliseconds idle_timeout) {
     set_keep_alive_timeout(std::chrono::duration_cast<std::chrono::seconds>(idle_timeout).count());
-    set_pre_routing_handler([&answer](const httplib::Request& request, httplib::Response& response) {
+    set_pre_routing_handler([this, &answer](const httplib::Request& request, httplib::Response& response) {
       const HttpAnswer found = answer(request);
       response.status = static_cast<int>(found.status);
       if (!found.body.empty()) response.set_content(found.body, found.type);
+      is_streamed_ = found.stream != nullptr;
+      if (is_streamed_) response.set_header("Content-Type", found.type);
       response.set_header("Cache-Control", std::string(found.caching));
       response.set_header("Content-Security-Policy", std::string(found.policy));
       if (!found.location.empty()) response.set_header("Location", std::string(found.location));
@@ -95,6 +100,11 @@ class Library final : public httplib::Server {
     set_post_routing_handler([this, &closes](const httplib::Request&, httplib::Response& response) {
       response.headers.erase("Keep-Alive");
       response.headers.erase("Accept-Ranges");
+      if (is_streamed_) {
+        response.headers.erase("Content-Length");
+        response.set_header("Transfer-Encoding", "chunked");
+        response.set_header("X-Accel-Buffering", "no");  // nginx would hold the lines back
+      }
       response.set_header("X-Content-Type-Options", "nosniff");
       response.set_header("X-Frame-Options", "DENY");
       response.set_header("Cross-Origin-Resource-Policy", "same-origin");
@@ -103,7 +113,7 @@ class Library final : public httplib::Server {
       if (!response.has_header("Cache-Control")) response.set_header("Cache-Control", "no-store");
       if (response.status == http::kUnauthorized) response.set_header("WWW-Authenticate", "Bearer");
       answered_ = true;
-      closes_ = closes();
+      closes_ = is_streamed_ || closes();
       if (closes_ && !response.has_header("Connection")) response.set_header("Connection", "close");
     });
   }
@@ -127,6 +137,7 @@ class Library final : public httplib::Server {
   }
 
   bool answered_ = false;
+  bool is_streamed_ = false;  // the library writes only the head
   bool closes_ = false;
 };
 
@@ -135,6 +146,20 @@ void refuse(HttpConnection& connection, const HttpRefusal& refusal, const std::s
   const HttpAnswer answer = http_error(refusal.status, refusal.why);
   connection.write("HTTP/1.1 " + std::to_string(refusal.status) + " Refused\r\nConnection: close\r\n" + headers + "Content-Type: " + answer.type +
                    "\r\nContent-Length: " + std::to_string(answer.body.size()) + "\r\n\r\n" + answer.body);
+}
+
+/// Sends the lines as chunks, until they end, or the client disconnects or stops reading.
+void send_stream(HttpConnection& connection, const NextLines& next) {
+  constexpr std::chrono::seconds kWriteTimeout{60};
+  pollfd closed{connection.socket(), POLLRDHUP, 0};
+  while (::poll(&closed, 1, 0) <= 0) {
+    const std::optional<std::string> lines = next();
+    if (lines && lines->empty()) continue;
+    std::ostringstream chunk;
+    chunk << std::hex << (lines ? lines->size() : 0) << "\r\n" << lines.value_or("") << "\r\n";
+    connection.set_deadline(HttpClock::now() + kWriteTimeout);
+    if (!connection.write(chunk.view()) || !lines) return;
+  }
 }
 
 Then exchange_or_throw(HttpConnection& connection, HttpRoutes& routes, const HttpExchangeOptions& options) {
@@ -152,6 +177,7 @@ Then exchange_or_throw(HttpConnection& connection, HttpRoutes& routes, const Htt
   const auto& head = std::get<HttpHead>(read);
   Body body(connection, head.body_bytes);
   bool probes = false;
+  NextLines lines;
   std::optional<UnsentBytes::Share> unsent;
   const Library::Answer answer = [&](const httplib::Request& request) {
     probes = is_probe(request.path);
@@ -163,6 +189,7 @@ Then exchange_or_throw(HttpConnection& connection, HttpRoutes& routes, const Htt
                                       [&body] { return body.next(); },
                                       connection.socket()});
     connection.set_deadline(HttpClock::now() + (probes ? options.probe_timeout : options.body_timeout));
+    lines = found.stream;
     if (probes || unsent.emplace(options.unsent, found.body.size()).fits()) return found;
     unsent.reset();
     return try_again("this node holds too many large responses that clients have not read yet; try again", std::chrono::seconds(1));
@@ -173,7 +200,9 @@ Then exchange_or_throw(HttpConnection& connection, HttpRoutes& routes, const Htt
   if (head.expects_in_caps) connection.write("HTTP/1.1 100 Continue\r\n\r\n");
   HeadStream stream(std::move(text), connection);
   Library library(answer, closes, options.idle_timeout);
-  return library.run(stream) ? Then::KeepOpen : Then::Close;
+  const bool stays_open = library.run(stream);
+  if (lines && !stream.failed()) send_stream(connection, lines);
+  return stays_open ? Then::KeepOpen : Then::Close;
 }
 
 }  // namespace

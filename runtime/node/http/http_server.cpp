@@ -28,11 +28,13 @@ constexpr std::size_t kPagePool = 1;
 constexpr std::size_t kSqlPool = 2;
 constexpr std::size_t kRecordsPool = 3;  // taps and logs: their answers are large, and logs wait for all nodes
 constexpr std::size_t kIngestPool = 4;   // posted rows wait for a checkpoint
-constexpr std::size_t kFirstProbePool = 5;
+constexpr std::size_t kSubscribePool = 5;
+constexpr std::size_t kFirstProbePool = 6;
 
 std::vector<std::size_t> pools_of(const HttpServerOptions& options) {
   std::vector<std::size_t> pools(kFirstProbePool, options.threads);
   pools[kPagePool] = kPageThreads;
+  pools[kSubscribePool] = 1 + (options.routes.queries != nullptr ? kMostHttpSubscriptions : 0);  // one thread is left to refuse
   pools.resize(kFirstProbePool + kProbePaths.size(), 1);
   return pools;
 }
@@ -40,6 +42,7 @@ std::vector<std::size_t> pools_of(const HttpServerOptions& options) {
 std::size_t pool_of(std::string_view target) {
   const std::string_view path = target.substr(0, target.find('?'));
   if (is_page_path(path) || path == kServerPath) return kPagePool;
+  if (path == kSubscribePath) return kSubscribePool;
   if (path.starts_with(kIngestPath)) return kIngestPool;
   if (path == "/api/v1/query" || path.starts_with("/api/v1/sql/") || path.ends_with("/description")) return kSqlPool;
   if (path.ends_with("/tap") || path.ends_with("/logs")) return kRecordsPool;

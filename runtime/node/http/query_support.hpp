@@ -8,12 +8,12 @@
 #include <string>
 #include <vector>
 
+#include <weir/actors/view_access.hpp>
 #include <weir/base/result.hpp>
 #include <weir/node/access_token.hpp>
 #include <weir/node/node_options.hpp>
 #include <weir/node/script_bundle.hpp>
 #include <weir/node/script_types.hpp>
-#include <weir/wire/view_messages.hpp>
 
 namespace weir {
 
@@ -22,14 +22,19 @@ struct QueryError : Error {
     Query,   // the query is invalid or exceeds a limit
     NotNow,  // it may succeed soon
     Ended,   // the query was cancelled by its client or timed out
+    Gone,    // the checkpoint or the changes that it continues from are no longer available
   };
   Fault fault = Fault::Query;
 };
 
 using QueryAnswer = Result<api::QueryResult, QueryError>;
 
-/// Blocks for at most a few seconds, and returns the responses that arrived.
-using AskTasks = std::function<std::vector<wire::TaskViews>(const wire::ViewQuestion&)>;
+inline constexpr std::string_view kSubscribePath = "/api/v1/subscribe";
+/// Each subscription over HTTP occupies a thread of the server.
+inline constexpr std::size_t kMostHttpSubscriptions = 32;
+
+/// Returns the next lines of a stream, which may be none, within a fraction of a second. Returns nullopt at its end.
+using NextLines = std::function<std::optional<std::string>()>;
 
 struct PackedScript {
   api::ScriptInfo info;
@@ -56,11 +61,13 @@ class QueryService {
   virtual ~QueryService() = default;
   /// Blocks until the query is done, and cancels it if the client's socket is closed. Pass -1 if there is no socket.
   virtual QueryAnswer answer(const api::QueryRequest& request, int client_socket) = 0;
+  /// The service must outlive the stream.
+  virtual Result<NextLines, QueryError> subscribe(const api::SubscribeRequest& request) = 0;
   /// Returns null if scripts are not supported.
   virtual ScriptService* scripts() { return nullptr; }
 };
 
 /// Also opens the port of --postgres, which needs no password if the token is empty. Throws Failure.
-using StartQueries = std::function<std::unique_ptr<QueryService>(const NodeOptions& options, const AccessToken& token, AskTasks ask)>;
+using StartQueries = std::function<std::unique_ptr<QueryService>(const NodeOptions& options, const AccessToken& token, ViewAccess views)>;
 
 }  // namespace weir

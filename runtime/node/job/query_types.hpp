@@ -1,4 +1,4 @@
-// The bodies of POST /api/v1/query and /api/v1/ingest. They are read and written as those of api_types.hpp are.
+// The bodies of POST /api/v1/query, /api/v1/subscribe and /api/v1/ingest. They are read and written as those of api_types.hpp are.
 #pragma once
 
 #include <cstdint>
@@ -37,6 +37,15 @@ struct QueryResult {
   std::vector<std::string> notices = {};
 };
 WEIR_LAZY_RECORD(QueryResult, columns, rows, cuts, notices);
+
+struct SubscribeRequest {
+  std::string view;
+  std::optional<std::string> schema = {};
+  std::optional<std::string> after = {};
+  std::optional<bool> snapshot = {};
+  std::optional<bool> reset = {};
+};
+WEIR_LAZY_RECORD(SubscribeRequest, view, schema, after, snapshot, reset);
 
 struct IngestResult {
   std::uint64_t rows = 0;

@@ -18,6 +18,7 @@ HttpAnswer http_error(const BundleError& error) {
 }
 
 HttpAnswer http_error(const QueryError& error) {
+  if (error.fault == QueryError::Fault::Gone) return http_error(http::kConflict, error.message);
   return error.fault == QueryError::Fault::NotNow ? try_again(error.message, std::chrono::seconds(1)) : bad_request(error);
 }
 

@@ -40,6 +40,7 @@ struct HttpAnswer {
   std::string_view caching = "no-store";                                   // Cache-Control
   std::string_view policy = "default-src 'none'; frame-ancestors 'none'";  // Content-Security-Policy
   std::string_view location = {};                                          // of a redirect
+  NextLines stream = {};                                                   // instead of the body
 };
 
 using HttpHandler = HttpAnswer(const HttpCall&);

@@ -124,6 +124,11 @@ std::span<const Route> route_table() {
      "Runs a SELECT over the materialized views of running jobs", {{200, "the rows", kJsonOf<api::QueryResult>},
      {503, "a view cannot be read now, or this node has reached its limit of concurrent queries; try again", kJsonOf<api::ErrorInfo>, true}},
      kJsonOf<api::QueryRequest>},
+    {"POST", kSubscribePath, "subscribe", Node, {.node = &SqlRoutes::subscribe},
+     "Streams the rows of a materialized view and then its changes", {{200, "one JSON object per line, without end", {"application/x-ndjson"}},
+     {409, "the changes after the position are no longer available", kJsonOf<api::ErrorInfo>},
+     {503, "the view cannot be read now, or this node has reached its limit of subscriptions; try again", kJsonOf<api::ErrorInfo>, true}},
+     kJsonOf<api::SubscribeRequest>},
     {"POST", "/api/v1/ingest/{source}", "ingestRows", Node, {.node = &IngestRoutes::post},
      "Adds rows to a source, in the source's format, and responds when a complete checkpoint has them",
      {{200, "the rows are durable", kJsonOf<api::IngestResult>},
@@ -167,6 +172,8 @@ std::span<const Route> route_table() {
     {"GET", kEntriesPath, "", Internal, {.leader = get_entries}, "Returns the stored entries to a node", {}},
     {"POST", kEntriesPath, "", Internal, {.leader = change_entries}, "Changes stored entries for a node", {}},
     {"GET", kCatalogLinksPath, "", Internal, {.leader = get_catalog_links}, "Returns the catalog's objects and dependencies to a node", {}},
+    {"GET", wire::kViewJobsPath, "", Internal, {.leader = get_view_jobs}, "Lists the jobs whose views can be read", {}},
+    {"GET", "/internal/views/{id}", "", Internal, {.leader = get_view_manifest}, "Returns the manifest of a job's views", {}},
     {"GET", kMetricsPath, "", Internal, {.jobs = get_metrics}, "Returns the leader's metrics to the node that serves /metrics", {}},
   };
   // clang-format on

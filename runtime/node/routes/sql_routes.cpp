@@ -33,6 +33,23 @@ HttpAnswer SqlRoutes::query(const HttpCall& call) {
   return sql_answer(options_.queries->answer(*request, call.socket));
 }
 
+HttpAnswer SqlRoutes::subscribe(const HttpCall& call) {
+  const auto request = api::from_json<api::SubscribeRequest>(call.json, api::UnknownFields::Refuse);
+  if (!request) return bad_request(request.error());
+  if (options_.queries == nullptr) return without_sql();
+  auto lines = options_.queries->subscribe(*request);
+  if (!lines) return http_error(lines.error());
+  HttpAnswer answer{http::kOk, "", "application/x-ndjson"};
+  answer.stream = [next = std::move(*lines), principal = call.principal]() mutable -> std::optional<std::string> {
+    if (!next) return std::nullopt;
+    std::optional<std::string> events = next();
+    if (!principal.is_revoked()) return events;
+    next = nullptr;
+    return "{\"op\":\"error\",\"error\":\"the token was revoked\"}\n";
+  };
+  return answer;
+}
+
 HttpAnswer SqlRoutes::check(const HttpCall& call) {
   const auto request = script_request(call);
   if (!request) return bad_request(request.error());

@@ -11,7 +11,7 @@ class SqlRoutes {
   /// The options outlive this.
   explicit SqlRoutes(const HttpRoutesOptions& options) : options_(options) {}
 
-  HttpHandler query, check, pack, start_preview, read_preview, end_preview;
+  HttpHandler query, subscribe, check, pack, start_preview, read_preview, end_preview;
 
  private:
   const HttpRoutesOptions& options_;

@@ -1,6 +1,5 @@
 #include <weir/shell/query_process.hpp>
 
-#include <algorithm>
 #include <new>
 
 #include <malloc.h>
@@ -19,16 +18,37 @@ constexpr std::size_t kLongestProcessMessage = 512 << 20;  // bytes; a page has 
 constexpr std::chrono::milliseconds kCheckEvery{50};
 constexpr unsigned kOrphanLifeSeconds = rows::kLongestQuery.count() + 5;  // ends a query whose node was killed
 
-std::string packed_texts(const std::vector<sql::TextRow>& rows) {
-  std::string bytes;
-  for (const sql::TextRow& row : rows) {
-    for (const std::optional<std::string>& text : row) append_value_field(bytes, text);
+void send_outcome(PostgresChannel& channel, const std::string& rows, const QueryReport& report) {
+  channel.send('D', rows);
+  channel.send('R', wire::encode(report));
+  channel.flush();
+  ::alarm(0);
+}
+
+/// Returns when the node asks for the next page.
+void send_result_page(PostgresChannel& channel, const std::string& rows, QueryReport report) {
+  report.has_more = true;
+  send_outcome(channel, rows, report);
+  channel.read(1);
+  channel.read_body(0);
+  ::alarm(kOrphanLifeSeconds);
+}
+
+QueryReport report_of_plan(const sql::ViewQuery& query, const QueryOrder& order) {
+  QueryReport report{rows::packed_columns(query.fields())};
+  if (order.only_plans) return report;
+  report.is_live = query.reading() ? query.reading() == sql::Reading::Live : order.live || !order.has_checkpoints;
+  report.is_constant = query.is_constant();
+  report.direct = query.direct_plan();
+  for (const sql::QueriedView* view : query.read_views()) {
+    if (view->job != 0) report.views.push_back({view->job, view->name});
+    if (!view->notice.empty()) report.notices.push_back(view->notice);
   }
-  return bytes;
+  return report;
 }
 
 /// Runs a query inside the process. This is the only catch site there.
-QueryProcess::Outcome outcome_of(const QueryOrder& order, const AskTasks& ask) {
+QueryProcess::Outcome outcome_of(const QueryOrder& order, const AskTasks& ask, PostgresChannel& channel) {
   const auto failed = [](std::string_view error) { return QueryProcess::Outcome{{}, {.error = std::string(error)}}; };
   try {
     ClusterViews cluster(order.survey, ask);
@@ -36,17 +56,18 @@ QueryProcess::Outcome outcome_of(const QueryOrder& order, const AskTasks& ask) {
     sql::ViewQuery query(order.sql, cluster.views(order.search_path), {dialect, order.time_zone});
     if (query.reading() == sql::Reading::Checkpoint && !order.has_checkpoints)
       return failed("this job takes no checkpoints, since it runs without --state-dir; pass that option, or SET 'read' = 'live'");
-    cluster.set_reading(query.reading().value_or(order.live || !order.has_checkpoints ? sql::Reading::Live : sql::Reading::Checkpoint));
-    std::string columns = rows::packed_columns(query.fields());
-    std::string rows = order.only_plans ? "" : packed_texts(std::move(query).run());
-    return {std::move(rows), {std::move(columns), cluster.cuts(), cluster.notices()}};
+    const QueryReport report = report_of_plan(query, order);
+    cluster.set_reading(report.is_live ? sql::Reading::Live : sql::Reading::Checkpoint);
+    sql::ResultOptions result{order.format()};
+    if (order.paged) result.on_page = [&](const std::string& rows) { send_result_page(channel, rows, report); };
+    return {order.only_plans ? "" : std::move(query).run(std::move(result)), report};
   } catch (const ViewUnavailable& unavailable) {
     return {{}, {.error = unavailable.what(), .may_succeed_later = true}};
   } catch (const sql::SqlError& error) {
     const std::string_view whole = error.what();  // location() is dangling here, since the query's text is gone
     const std::string line(whole.substr(0, whole.find('\n')));
-    const bool is_partial = std::ranges::any_of(order.survey, [](const wire::TaskViews& task) { return task.job == 0; });
-    if (!is_partial || line.find("there is no table or view") == std::string::npos) return failed(line);
+    if (line.ends_with(kTryAgain)) return {{}, {.error = line, .may_succeed_later = true}};
+    if (!order.survey.is_partial || line.find("there is no table or view") == std::string::npos) return failed(line);
     return {{}, {.error = line + "; a node or task that may hold it does not respond, so try again", .may_succeed_later = true}};
   } catch (const std::bad_alloc&) {
     return failed("the query exceeded its memory limit of 1 GiB");
@@ -62,13 +83,27 @@ Message read_message(PostgresChannel& channel) {
 
 }  // namespace
 
+FoundView found_in(const ViewSurvey& survey, const ReadView& view) {
+  const SurveyedJob* job = survey.job(view.job);
+  WEIR_CHECK(job != nullptr && job->view(view.name) != nullptr, "a plan reads a view that is not in its survey:", view.name);
+  return {*job, *job->view(view.name)};
+}
+
 bool QueryProcess::has_ended() const { return becomes_readable(process_.socket(), {}); }
 
 QueryProcess::Outcome QueryProcess::run(const QueryOrder& order, const AskTasks& ask, const std::function<void()>& check) {
+  return exchange('Q', wire::encode(order), ask, check);
+}
+
+QueryProcess::Outcome QueryProcess::next_page(const AskTasks& ask, const std::function<void()>& check) {
+  return exchange('N', "", ask, check);
+}
+
+QueryProcess::Outcome QueryProcess::exchange(char kind, const std::string& body, const AskTasks& ask, const std::function<void()>& check) {
   PostgresChannel channel(process_.socket());
   channel.read_until(std::chrono::steady_clock::now() + std::chrono::seconds(kOrphanLifeSeconds));
   try {
-    channel.send('Q', wire::encode(order));
+    channel.send(kind, body);
     while (true) {
       channel.flush();
       do check();
@@ -96,11 +131,8 @@ int run_query_process() {
   try {
     while (channel.read(1) == "Q") {
       ::alarm(kOrphanLifeSeconds);
-      const QueryProcess::Outcome outcome = outcome_of(read_message<QueryOrder>(channel), ask);
-      channel.send('D', outcome.rows);
-      channel.send('R', wire::encode(outcome.report));
-      channel.flush();
-      ::alarm(0);
+      const QueryProcess::Outcome outcome = outcome_of(read_message<QueryOrder>(channel), ask, channel);
+      send_outcome(channel, outcome.rows, outcome.report);
       ::malloc_trim(0);
     }
   } catch (const ConnectionOver&) {

@@ -1,7 +1,7 @@
 // A query runs in a LimitedProcess. The process handles one query at a time, and the node fetches view pages from the tasks on its behalf.
 //
-//   query   := node: 'Q' QueryOrder, (process: 'A' ViewQuestion, node: 'T' ViewAnswers)*, process: 'D' rows, 'R' QueryReport
-//   rows    := (size:4 bytes)*       a text for each value, row by row; the size of NULL is -1
+//   query := node: 'Q' QueryOrder, page, (node: 'N', page)*
+//   page  := (process: 'A' ViewQuestion, node: 'T' ViewAnswers)*, process: 'D' rows (result_values.hpp), 'R' QueryReport
 //
 // Messages are framed as those of postgres_channel.hpp, on the process's standard input.
 #pragma once
@@ -16,6 +16,9 @@
 #include <weir/shell/information_schema.hpp>
 #include <weir/shell/limited_process.hpp>
 #include <weir/shell/postgres_channel.hpp>
+#include <weir/shell/view_survey.hpp>
+#include <weir/sql/direct_plan.hpp>
+#include <weir/sql/result_values.hpp>
 
 namespace weir::shell {
 
@@ -26,22 +29,39 @@ struct QueryOrder {
   std::string sql;
   bool live = false;
   bool only_plans = false;  // only the result's fields are needed
-  std::vector<wire::TaskViews> survey = {};
+  ViewSurvey survey = {};
   bool has_checkpoints = true;
   bool from_postgres_client = false;
   std::string time_zone = "UTC";
   std::vector<std::string> search_path = {kPublicSchema};
+  bool packed = false;  // otherwise the values are text
+  bool paged = false;   // the result comes in pages, and may have any size
+
+  sql::ValueFormat format() const { return packed ? sql::ValueFormat::Packed : sql::ValueFormat::Text; }
 };
-WEIR_LAZY_RECORD(QueryOrder, sql, live, only_plans, survey, has_checkpoints, from_postgres_client, time_zone, search_path);
+WEIR_LAZY_RECORD(QueryOrder, sql, live, only_plans, survey, has_checkpoints, from_postgres_client, time_zone, search_path, packed, paged);
+
+struct ReadView {
+  std::uint64_t job = 0;
+  std::string name = {};
+};
+WEIR_LAZY_RECORD(ReadView, job, name);
+
+/// The survey must have the view.
+FoundView found_in(const ViewSurvey& survey, const ReadView& view);
 
 struct QueryReport {
   std::string columns = {};  // packed
-  std::vector<api::QueryCut> cuts = {};
+  std::vector<ReadView> views = {};
   std::vector<std::string> notices = {};
   std::string error = {};  // empty on success
   bool may_succeed_later = false;
+  bool has_more = false;  // another page follows
+  bool is_live = false;
+  bool is_constant = false;
+  std::optional<sql::DirectPlan> direct = {};
 };
-WEIR_LAZY_RECORD(QueryReport, columns, cuts, notices, error, may_succeed_later);
+WEIR_LAZY_RECORD(QueryReport, columns, views, notices, error, may_succeed_later, has_more, is_live, is_constant, direct);
 
 /// The node's handle of a query process. The constructor throws Failure, and the destructor kills the process. Not thread-safe.
 class QueryProcess {
@@ -53,11 +73,15 @@ class QueryProcess {
 
   /// Call it only between queries.
   bool has_ended() const;
-  /// Runs a query, and calls `check` many times per second meanwhile. If `check` throws, or the process dies (Failure), the object must not
+  /// Runs a query, and calls `check` many times per second meanwhile. If a function throws, or the process dies (Failure), the object must not
   /// be reused.
   Outcome run(const QueryOrder& order, const AskTasks& ask, const std::function<void()>& check);
+  /// The same for the next page of a query that has more.
+  Outcome next_page(const AskTasks& ask, const std::function<void()>& check);
 
  private:
+  Outcome exchange(char kind, const std::string& body, const AskTasks& ask, const std::function<void()>& check);
+
   LimitedProcess process_{kQueryProcessWord};
 };
 

@@ -1,153 +1,205 @@
 #include <weir/shell/query_runner.hpp>
 
+#include <algorithm>
 #include <thread>
 #include <utility>
 
-#include <poll.h>
-
-#include <weir/base/exception_text.hpp>
-#include <weir/shell/postgres_server.hpp>
-#include <weir/shell/script_server.hpp>
+#include <weir/base/clock.hpp>
+#include <weir/shell/direct_read.hpp>
 
 namespace weir::shell {
 namespace {
 
 constexpr std::size_t kLongestQueryBytes = 64 << 10;
-constexpr std::chrono::milliseconds kBetweenAttempts{200};
-constexpr std::chrono::seconds kLastAttempt{5};          // how long after the first attempt retries stop
-constexpr std::chrono::milliseconds kLookAtClient{50};   // a shorter query is never cancelled
-constexpr std::chrono::seconds kViewRemembered{30};      // long enough for a job to restart
+constexpr Duration kFirstQueryRetry{10};
+constexpr Duration kBetweenAttempts{200};                // at most
+constexpr Duration kLastAttempt{5000};                   // how long after the first attempt retries stop
 constexpr std::size_t kMostHeldResultBytes = 256 << 20;  // results that slow clients have not fetched yet
 constexpr std::size_t kSmallResultBytes = 64 << 10;      // a result this small is exempt from that limit
-constexpr std::chrono::seconds kShortQuery{1};           // a process is reused only after a query this short
-constexpr std::size_t kMostHttpQueries = 8;              // running and waiting: half of the HTTP server's threads for SQL
-/// Long enough for short queries to pass, without holding a thread during long ones.
-constexpr std::chrono::milliseconds kHttpWaitsForTurn{1000};
+constexpr Duration kShortQuery{1000};                    // a process is reused only after a query this short
+constexpr std::size_t kMostOpenCursors = 16;             // each has a process
 
-class QueryEnded final : public Failure {
- public:
-  using Failure::Failure;
+void throw_if_failed(const QueryReport& report) {
+  if (report.may_succeed_later) throw ViewUnavailable(report.error);
+  if (!report.error.empty()) throw Failure(report.error);
+}
+
+std::string lost_snapshot_text(const ViewUnavailable& cause) {
+  return "the snapshot that is being read is not available, so start the transaction or the query again: " + std::string(cause.what());
+}
+
+}  // namespace
+
+struct ReadSnapshot {
+  std::mutex mutex;
+  SurveyPtr survey;  // null until a query has succeeded
 };
 
-std::optional<QueryError> why_unwanted(const QueryClient& client) {
-  if (client.cancelled != nullptr && *client.cancelled) return QueryError{{"the query was cancelled"}, QueryError::Fault::Ended};
-  pollfd watched{client.socket, POLLRDHUP, 0};
-  if (::poll(&watched, 1, 0) <= 0) return std::nullopt;
-  return QueryError{{"the query was cancelled, since its client has closed the connection"}, QueryError::Fault::Ended};
+struct QueryCursor {
+  std::unique_ptr<QueryProcess> process;  // null after an error or the last page
+  SurveyPtr survey;
+};
+
+/// One attempt.
+struct QueryRunner::Query {
+  QueryOrder& order;
+  const QueryClient& client;
+  const sql::QueryShape& shape;
+  std::shared_ptr<const CachedPlan> plan;  // null if the shape is new, or an attempt has failed
+  QueryLimits limits;
+};
+
+std::shared_ptr<ReadSnapshot> QueryRunner::snapshot() { return std::make_shared<ReadSnapshot>(); }
+
+/// Between attempts the query releases its permit for others.
+Result<QueryRows, QueryError> QueryRunner::answer(QueryOrder order, const QueryClient& client) try {
+  if (order.sql.size() > kLongestQueryBytes) return QueryError{{"the query exceeds the limit of 64 KiB"}};
+  const ProcessingTime last_attempt = steady_now() + std::min(kLastAttempt, client.time_limit);
+  const sql::QueryShape shape = shape_of_order(order);
+  for (Duration pause = kFirstQueryRetry;; pause = std::min(2 * pause, kBetweenAttempts)) {
+    try {
+      Query query{order, client, shape, pause == kFirstQueryRetry ? plans_.find(shape) : nullptr, {permits_, client}};
+      if (pause == kBetweenAttempts) query.limits.check_client();
+      return client.snapshot ? attempt_in_snapshot(query, *client.snapshot) : attempt(query);
+    } catch (const ViewUnavailable&) {
+      if (steady_now() > last_attempt) throw;
+    }
+    std::this_thread::sleep_for(pause);
+  }
+} catch (...) {
+  return current_query_error();
 }
 
-std::string limit_text(Duration limit) {
-  return limit.count() % 1000 == 0 ? std::to_string(limit.count() / 1000) + " s" : std::to_string(limit.count()) + " ms";
+/// A recent survey is enough for a known query, because its tasks refuse to answer if their job has changed since.
+QueryRows QueryRunner::attempt(Query& query) {
+  const SurveyPtr recent = query.plan ? views_.directory().recent_survey() : nullptr;
+  if (auto rows = recent ? answer_from_plan(query, *recent) : std::nullopt) return *std::move(rows);
+  query.limits.check();
+  if (!recent || query.plan->fingerprint != recent->fingerprint || query.plan->report.views.empty())
+    return answer_in_process(query, *views_.directory().survey());
+  ViewSurvey survey = *recent;
+  for (SurveyedJob& job : survey.jobs) {
+    if (std::ranges::count(query.plan->report.views, job.id, &ReadView::job) > 0) views_.refresh(job);
+  }
+  return answer_in_process(query, survey);
 }
 
-api::QueryResult api_result(QueryRows found) {
-  api::QueryResult result{.cuts = std::move(found.cuts), .notices = std::move(found.notices)};
-  for (const auto& [name, type] : found.fields) result.columns.push_back({name, rows::to_text(type.or_null())});
-  for (PostgresFields values(*found.rows); !values.empty();) {
-    for (std::optional<std::string>& text : result.rows.emplace_back(found.fields.size())) text = values.value();
+QueryRows QueryRunner::attempt_in_snapshot(Query& query, ReadSnapshot& snapshot) {
+  const auto answer_at = [&](const ViewSurvey& survey) {
+    std::optional<QueryRows> rows = answer_from_plan(query, survey);
+    return rows ? *std::move(rows) : answer_in_process(query, survey);
+  };
+  std::unique_lock lock(snapshot.mutex);
+  if (!snapshot.survey) {
+    SurveyPtr survey = views_.pin(*views_.directory().survey());
+    QueryRows rows = answer_at(*survey);
+    if (!query.order.only_plans) snapshot.survey = std::move(survey);
+    return rows;
+  }
+  lock.unlock();
+  try {
+    return answer_at(*snapshot.survey);
+  } catch (const ViewUnavailable& cause) {
+    throw QueryEnded(lost_snapshot_text(cause), QueryError::Fault::Gone);
+  }
+}
+
+/// A read that takes a single round trip needs no permit, so it does not wait for long queries.
+std::optional<QueryRows> QueryRunner::answer_from_plan(Query& query, const ViewSurvey& survey) {
+  const CachedPlan* plan = query.plan.get();
+  if (plan == nullptr || plan->fingerprint != survey.fingerprint || !plan->fits(query.shape.literals)) return std::nullopt;
+  const QueryReport& report = plan->report;
+  if (report.is_constant || query.order.only_plans) return result_of(report, plan->rows, survey);
+  std::optional<rows::ViewScan> scan =
+      report.direct ? sql::bound_scan(*report.direct, plan->view_fields, query.shape.literals) : std::nullopt;
+  if (!scan) return std::nullopt;
+  DirectRead read{found_in(survey, report.views.front()), plan->view_fields, *std::move(scan), 0, query.order.format()};
+  const auto& [job, view] = read.found;
+  if (!view.refusal.empty() || !view.takes_requests() || (!report.is_live && !view.has_cut)) return std::nullopt;
+  if (!report.is_live || job.has_failed) {
+    read.scan.or_newer = !query.client.snapshot && !job.has_failed;
+    read.checkpoint = read.scan.or_newer ? views_.newest_cut(job, job.cut) : job.cut;
+  }
+  std::optional<DirectRows> found = read_directly(views_, read, [&] { query.limits.check(); });
+  if (!found) return std::nullopt;
+  QueryRows result = result_of(report, std::move(found->rows), survey);
+  if (read.checkpoint != 0) result.cuts = {found->cut};
+  if (found->cut.checkpoint > job.cut) {
+    views_.newest_cut(job, found->cut.checkpoint);
+    std::erase(result.notices, job.notice);
   }
   return result;
 }
 
-class NodeQueries final : public QueryService {
- public:
-  NodeQueries(const NodeOptions& options, const AccessToken& token, AskTasks ask) : runner_(std::move(ask)) {
-    if (options.postgres) postgres_.emplace(options, token, runner_);
-  }
-  NodeQueries(AskTasks ask, sql::Reading default_reading) : runner_(std::move(ask)), default_reading_(default_reading) {}
-
-  ScriptService* scripts() override { return &scripts_; }
-
-  QueryAnswer answer(const api::QueryRequest& request, int client_socket) override {
-    if (!http_permits_.try_acquire()) {
-      return QueryError{{"this node is already handling " + std::to_string(kMostHttpQueries) + " queries over HTTP; try again"},
-                        QueryError::Fault::NotNow};
-    }
-    QueryOrder order{
-        .sql = request.sql, .live = request.live.value_or(false), .has_checkpoints = default_reading_ == sql::Reading::Checkpoint};
-    auto found = runner_.answer(std::move(order), {.socket = client_socket, .waits_for_turn = kHttpWaitsForTurn});
-    http_permits_.release();
-    if (!found) return found.error();
-    return api_result(std::move(*found));
-  }
-
- private:
-  QueryRunner runner_;
-  sql::Reading default_reading_ = sql::Reading::Checkpoint;
-  ScriptServer scripts_;
-  std::counting_semaphore<kMostHttpQueries> http_permits_{kMostHttpQueries};
-  std::optional<PostgresServer> postgres_;
-};
-
-}  // namespace
-
-/// Between attempts the query releases its slot for others.
-Result<QueryRows, QueryError> QueryRunner::answer(QueryOrder order, const QueryClient& client) {
-  if (order.sql.size() > kLongestQueryBytes) return QueryError{{"the query exceeds the limit of 64 KiB"}};
-  const Clock::time_point began = Clock::now();
-  while (true) {
-    const Clock::time_point turn_by = Clock::now() + client.waits_for_turn;
-    while (!permits_.try_acquire_for(kLookAtClient)) {
-      if (std::optional<QueryError> ended = why_unwanted(client)) return *ended;
-      if (Clock::now() < turn_by) continue;
-      return QueryError{{"this node is already running its limit of " + std::to_string(kQueriesAtOnce) + " concurrent queries; try again"},
-                        QueryError::Fault::NotNow};
-    }
-    auto result = attempt(order, client);
-    permits_.release();
-    const bool is_last = Clock::now() > began + std::min<Duration>(kLastAttempt, client.time_limit);
-    if (result || result.error().fault != QueryError::Fault::NotNow || is_last) return result;
-    std::this_thread::sleep_for(kBetweenAttempts);
-    if (std::optional<QueryError> ended = why_unwanted(client)) return *ended;
-  }
-}
-
-/// Runs one attempt. This is the only catch site for a query in the node.
-Result<QueryRows, QueryError> QueryRunner::attempt(QueryOrder& order, const QueryClient& client) {
-  using Fault = QueryError::Fault;
-  try {
-    auto [rows, report] = run_in_process(order, client);
-    if (!report.error.empty()) return QueryError{{report.error}, report.may_succeed_later ? Fault::NotNow : Fault::Query};
-    if (rows.size() > kSmallResultBytes && result_bytes_ + rows.size() > kMostHeldResultBytes) {
-      return QueryError{{"this node holds 256 MiB of results that other clients have not fetched yet; try again"}, Fault::NotNow};
-    }
-    return QueryRows{rows::unpacked_columns(report.columns), counted(std::move(rows)), std::move(report.cuts), std::move(report.notices)};
-  } catch (const QueryEnded& ended) {
-    return QueryError{{ended.what()}, Fault::Ended};
-  } catch (...) {
-    return QueryError{{current_exception_text()}};
-  }
-}
-
 /// A process is reused only after a small query, since it may otherwise hold on to much memory.
-QueryProcess::Outcome QueryRunner::run_in_process(QueryOrder& order, const QueryClient& client) {
-  const Clock::time_point began = Clock::now();
-  order.survey = survey();
+QueryRows QueryRunner::answer_in_process(Query& query, const ViewSurvey& survey) {
+  query.limits.check();
+  const ProcessingTime began = steady_now();
+  query.order.survey = survey;
+  SurveyPtr pinned = query.order.paged ? views_.pin(survey) : nullptr;
   std::unique_ptr<QueryProcess> process = take_process();
-  QueryProcess::Outcome outcome = process->run(order, ask_, [&] {
-    if (Clock::now() < began + kLookAtClient) return;  // some clients half-close the connection and wait for the result
-    if (const std::optional<QueryError> ended = why_unwanted(client)) throw QueryEnded(ended->message);
-    if (Clock::now() > began + client.time_limit) throw QueryEnded("the query exceeded its timeout of " + limit_text(client.time_limit));
-  });
-  const std::lock_guard lock(mutex_);
-  if (Clock::now() < began + kShortQuery && outcome.rows.size() < kSmallResultBytes) idle_.push_back(std::move(process));
-  return outcome;
+  QueryProcess::Outcome outcome = process->run(query.order, asker_for(survey), [&] { query.limits.check(); });
+  if (!outcome.report.has_more && steady_now() < began + kShortQuery && outcome.rows.size() < kSmallResultBytes) {
+    const std::lock_guard lock(mutex_);
+    idle_.push_back(std::exchange(process, nullptr));
+  }
+  throw_if_failed(outcome.report);
+  plans_.add(query.shape, outcome, survey);
+  QueryRows result = result_of(outcome.report, std::move(outcome.rows), survey);
+  if (outcome.report.has_more) result.rest = open_cursor(std::move(process), std::move(pinned));
+  return result;
 }
 
-/// Asks all tasks for their views. The tasks of a job that is restarting or being changed do not respond, so recently seen views are
-/// remembered. A query on them then waits instead of failing with an unknown name.
-std::vector<wire::TaskViews> QueryRunner::survey() {
-  std::vector<wire::TaskViews> tasks = ask_({});
+Result<QueryRows, QueryError> QueryRunner::fetch(const std::shared_ptr<QueryCursor>& cursor, const QueryClient& client) try {
+  QueryLimits limits(permits_, client);
+  limits.check_client();
+  limits.check();
+  std::unique_ptr<QueryProcess> process = std::move(cursor->process);
+  if (!process) return QueryError{{"the query has already ended"}};
+  auto [rows, report] = process->next_page(asker_for(*cursor->survey), [&] { limits.check(); });
+  throw_if_failed(report);
+  if (report.has_more) cursor->process = std::move(process);
+  return QueryRows{rows::unpacked_columns(report.columns), counted(std::move(rows)), {}, {}, report.has_more ? cursor : nullptr};
+} catch (const ViewUnavailable& cause) {
+  return QueryError{{lost_snapshot_text(cause)}, QueryError::Fault::Gone};
+} catch (...) {
+  return current_query_error();
+}
+
+QueryRows QueryRunner::result_of(const QueryReport& report, std::string rows, const ViewSurvey& survey) {
+  if (rows.size() > kSmallResultBytes && result_bytes_ + rows.size() > kMostHeldResultBytes)
+    throw QueryEnded("this node holds 256 MiB of results that other clients have not fetched yet; try again", QueryError::Fault::NotNow);
+  QueryRows result{rows::unpacked_columns(report.columns), counted(std::move(rows)), {}, report.notices};
+  for (const SurveyedJob& job : survey.jobs) {
+    if ((report.is_live && !job.has_failed) || std::ranges::count(report.views, job.id, &ReadView::job) == 0) continue;
+    result.cuts.push_back({job.id, job.cut, job.age_ms});
+    views_.newest_cut(job, job.cut);
+    if (!job.notice.empty()) result.notices.push_back(job.notice);
+    if (job.wants_cut) views_.request_cut(job);
+  }
+  return result;
+}
+
+AskTasks QueryRunner::asker_for(const ViewSurvey& survey) {
+  return [this, &survey](const wire::ViewQuestion& question) {
+    const SurveyedJob* job = survey.job(question.job);
+    WEIR_CHECK(job != nullptr, "a query asks for a job that is not in its survey:", question.job);
+    if (!question.wants_cut) return views_.ask(*job, {question});
+    views_.request_cut(*job);
+    return std::vector<wire::TaskViews>();
+  };
+}
+
+std::shared_ptr<QueryCursor> QueryRunner::open_cursor(std::unique_ptr<QueryProcess> process, SurveyPtr survey) {
   const std::lock_guard lock(mutex_);
-  const Clock::time_point now = Clock::now();
-  for (const wire::TaskViews& task : tasks) {
-    for (const wire::ViewOutline& view : task.views) seen_[view.name] = {task.job, view.columns, now};
+  std::erase_if(cursors_, [](const std::weak_ptr<QueryCursor>& cursor) { return cursor.expired(); });
+  if (cursors_.size() == kMostOpenCursors) {
+    throw QueryEnded("this node already has " + std::to_string(kMostOpenCursors) + " large results that clients are fetching; try again",
+                     QueryError::Fault::NotNow);
   }
-  std::erase_if(seen_, [&](const auto& entry) { return entry.second.when + kViewRemembered < now; });
-  for (const auto& [name, view] : seen_) {
-    if (view.when != now) tasks.push_back({.job = view.job, .views = {{name, view.columns}}});
-  }
-  return tasks;
+  auto cursor = std::make_shared<QueryCursor>(QueryCursor{std::move(process), std::move(survey)});
+  cursors_.push_back(cursor);
+  return cursor;
 }
 
 std::unique_ptr<QueryProcess> QueryRunner::take_process() {
@@ -165,14 +217,6 @@ std::shared_ptr<const std::string> QueryRunner::counted(std::string rows) {
             result_bytes_ -= freed->size();
             delete freed;
           }};
-}
-
-std::unique_ptr<QueryService> start_queries(const NodeOptions& options, const AccessToken& token, AskTasks ask) {
-  return std::make_unique<NodeQueries>(options, token, std::move(ask));
-}
-
-std::unique_ptr<QueryService> start_run_queries(AskTasks ask, sql::Reading default_reading) {
-  return std::make_unique<NodeQueries>(std::move(ask), default_reading);
 }
 
 }  // namespace weir::shell

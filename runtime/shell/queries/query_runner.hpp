@@ -1,70 +1,70 @@
-// Runs queries over a cluster's views, a few at a time and each in a process, while the calling thread waits. If a job has no checkpoint to
-// read or is restarting, the query is retried for a few seconds. Thread-safe.
+// Runs queries over a cluster's views while the calling thread waits. The first query of a shape runs in a process. Later ones bypass it if
+// the tasks can answer them alone. If a job has no checkpoint to read or is restarting, the query is retried for a few seconds. Thread-safe.
 #pragma once
 
 #include <atomic>
-#include <chrono>
-#include <map>
 #include <memory>
 #include <mutex>
-#include <semaphore>
 #include <string>
 #include <vector>
 
-#include <weir/rows/view_rows.hpp>
-#include <weir/shell/query_process.hpp>
+#include <weir/shell/plan_cache.hpp>
+#include <weir/shell/query_limits.hpp>
+#include <weir/shell/view_reader.hpp>
 #include <weir/sql/view_query.hpp>
 
 namespace weir::shell {
 
+/// A paged query that has more rows. One thread at a time.
+struct QueryCursor;
+
 struct QueryRows {
   rows::Fields fields;
-  /// Packed as in query_process.hpp. Shared by whoever sends them; the runner counts their bytes until they are freed.
+  /// In the format of result_values.hpp. Shared by whoever sends them; the runner counts their bytes until they are freed.
   std::shared_ptr<const std::string> rows;
   std::vector<api::QueryCut> cuts;
   std::vector<std::string> notices;
+  std::shared_ptr<QueryCursor> rest = {};  // null after the last page; the query ends when its last copy is dropped
 };
 
-/// The client that waits for a query.
-struct QueryClient {
-  int socket = -1;                               // the query is cancelled when the peer closes it
-  const std::atomic<bool>* cancelled = nullptr;  // the query is also cancelled when this is set
-  Duration time_limit = rows::kLongestQuery;
-  Duration waits_for_turn = rows::kLongestQuery;
-};
-
+/// The runner must outlive all rows and snapshots that it returns.
 class QueryRunner {
  public:
-  explicit QueryRunner(AskTasks ask) : ask_(std::move(ask)) {}
+  explicit QueryRunner(ViewAccess access) : views_(std::move(access)) {}
 
-  /// Fills in `order.survey` itself. The runner must outlive the returned rows.
+  /// Fills in `order.survey` itself.
   Result<QueryRows, QueryError> answer(QueryOrder order, const QueryClient& client);
+  /// Returns the next page, which may be empty. The time limit applies to each page.
+  Result<QueryRows, QueryError> fetch(const std::shared_ptr<QueryCursor>& cursor, const QueryClient& client);
+  /// The first query that succeeds with it chooses the checkpoints of all jobs, which are kept for as long as it lives.
+  static std::shared_ptr<ReadSnapshot> snapshot();
+
+  ViewReader& views() { return views_; }
 
  private:
-  using Clock = std::chrono::steady_clock;
-  struct SeenView {
-    std::uint64_t job = 0;
-    std::string columns;
-    Clock::time_point when;
-  };
-  static constexpr std::ptrdiff_t kQueriesAtOnce = 4;
+  struct Query;
 
-  Result<QueryRows, QueryError> attempt(QueryOrder& order, const QueryClient& client);
-  QueryProcess::Outcome run_in_process(QueryOrder& order, const QueryClient& client);
-  std::vector<wire::TaskViews> survey();
+  QueryRows attempt(Query& query);
+  QueryRows attempt_in_snapshot(Query& query, ReadSnapshot& snapshot);
+  std::optional<QueryRows> answer_from_plan(Query& query, const ViewSurvey& survey);
+  QueryRows answer_in_process(Query& query, const ViewSurvey& survey);
+  QueryRows result_of(const QueryReport& report, std::string rows, const ViewSurvey& survey);
+  AskTasks asker_for(const ViewSurvey& survey);
   std::unique_ptr<QueryProcess> take_process();
+  std::shared_ptr<QueryCursor> open_cursor(std::unique_ptr<QueryProcess> process, SurveyPtr survey);
   std::shared_ptr<const std::string> counted(std::string rows);
 
-  AskTasks ask_;
-  std::counting_semaphore<kQueriesAtOnce> permits_{kQueriesAtOnce};
+  ViewReader views_;
+  PlanCache plans_;
+  QueryPermits permits_{kQueriesAtOnce};
   std::atomic<std::size_t> result_bytes_ = 0;
-  std::mutex mutex_;  // guards idle_ and seen_
+  std::mutex mutex_;  // guards these two
   std::vector<std::unique_ptr<QueryProcess>> idle_;
-  std::map<std::string, SeenView> seen_;
+  std::vector<std::weak_ptr<QueryCursor>> cursors_;
 };
 
 /// Has the signature of StartQueries.
-std::unique_ptr<QueryService> start_queries(const NodeOptions& options, const AccessToken& token, AskTasks ask);
+std::unique_ptr<QueryService> start_queries(const NodeOptions& options, const AccessToken& token, ViewAccess views);
 
 /// Serves queries for the single job of `weir sql`. `default_reading` is the default read mode, which is live if the job takes no checkpoints.
 std::unique_ptr<QueryService> start_run_queries(AskTasks ask, sql::Reading default_reading);

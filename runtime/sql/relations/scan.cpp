@@ -79,13 +79,15 @@ std::optional<rows::Restriction> restriction_of(const Expression& conjunct, cons
   return restriction;
 }
 
-/// Returns true if a table of files may evaluate the conjunct, in addition to its readers.
+/// Returns true if a table of files, or a view in a query, may evaluate the conjunct, in addition to its readers.
 bool is_file_filter(const Expression& conjunct, const ScannedTable& table) {
-  if (table.reading.file_order == rows::FileOrder::NoFiles || !conjunct.is_deterministic()) return false;
+  const bool is_view = table.table.connected.connector() == "view";
+  if ((!is_view && table.reading.file_order == rows::FileOrder::NoFiles) || !conjunct.is_deterministic()) return false;
   const ColumnList named = rows::columns_of(conjunct);
   if (named.empty() || named.back() >= table.paths.size()) return false;
   const ColumnList& keys = table.table.connected.spec().partition_keys;
-  return table.reading.columnar || std::ranges::all_of(named, [&](std::uint32_t column) { return std::ranges::count(keys, column) > 0; });
+  return is_view || table.reading.columnar ||
+         std::ranges::all_of(named, [&](std::uint32_t column) { return std::ranges::count(keys, column) > 0; });
 }
 
 rows::RowTypePtr scanned_type(const ScannedTable& table, const ColumnList& numbers) {

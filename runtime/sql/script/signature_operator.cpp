@@ -3,10 +3,12 @@
 #include <set>
 #include <utility>
 
+#include <weir/base/hex.hpp>
 #include <weir/base/text.hpp>
 #include <weir/dataflow/kept_view.hpp>
 #include <weir/dataflow/plan_record.hpp>
 #include <weir/dataflow/premises.hpp>
+#include <weir/rows/view_rows.hpp>
 #include <weir/sql/join_graph.hpp>
 #include <weir/sql/multiway_relation.hpp>
 
@@ -45,6 +47,8 @@ class SignatureOperator final : public Operator, public OperatorWrapper {
     if (!signature_.retracted_by.empty()) state.setting(premises::kTakenBackBy, weir::joined(signature_.retracted_by, "\n"), "");
     if (context.task() != 0) return;
     for (const auto& [name, setting] : settings) entries_.push_back(name + "\n" + setting.value);
+    if (const auto* view = dynamic_cast<const KeptView*>(inner_.get()))
+      entries_.push_back(std::string(rows::kStoredViewColumns) + hex_text(view->view_columns()) + "\n" + view->view_name());
   }
 
   void before_snapshot(CheckpointId checkpoint) override {

@@ -1,5 +1,6 @@
 #include <weir/sql/view_query.hpp>
 
+#include <algorithm>
 #include <utility>
 
 #include <weir/base/clock.hpp>
@@ -83,22 +84,33 @@ void ViewQuery::plan(const QuerySettings& settings) {
   graph_ = planner.plan().graph;
   graph_.name = "query";
   limit_ = written_limit(*statement.query);
+  is_constant_ = is_constant_query(*statement.query);
+  if (tables_.read.size() != 1 || tables_.read.front()->job == 0) return;
+  const rows::Fields& view = tables_.read.front()->fields;
+  direct_ = direct_plan_of(*statement.query, view, shape_of_query(text_.text()).literals);
+  const auto has_type = [&](std::uint32_t column, const rows::Field& result) { return rows::same_values(view[column].type, result.type); };
+  if (direct_ && !direct_->columns.empty() && !std::ranges::equal(direct_->columns, fields(), has_type)) direct_.reset();
 }
 
 void ViewQuery::describe(const CatalogEntry& view) {
   const QueriedView& described = tables_.views.at(view.short_name());
-  if (!described.refusal.empty()) throw Failure(described.refusal);
+  if (!described.refusal.empty()) throw SqlError({}, described.refusal);
   const rows::DataType text = rows::DataType::of(rows::TypeId::VarChar);
   tables_.result_fields = {{"name", text}, {"type", text}};
-  for (const auto& [name, type] : described.fields) tables_.result.push_back({name, rows::to_text(type)});
+  described_ = described.fields;
 }
 
-std::vector<TextRow> ViewQuery::run() && {
+std::string ViewQuery::run(ResultOptions options) && {
+  tables_.options = std::move(options);
+  for (ResultValues values(tables_.result, tables_.options.format); const auto& [name, type] : described_) {
+    values.add_text(name);
+    values.add_text(rows::to_text(type));
+  }
   if (graph_.nodes.empty()) return std::move(tables_.result);
   run_on_deep_stack([&] {
     testing::PlanRunner runner(std::move(graph_), {}, 0, nullptr, CreditOptions{.first_batch = CreditOptions().batch_records});
     runner.hold_clock(SystemClock().now());
-    const auto is_whole = [&] { return tables_.result.size() == limit_; };
+    const auto is_whole = [&] { return tables_.result_rows == limit_; };
     runner.run(is_whole);
     if (!runner.finished() && !is_whole()) throw Failure("the query waits for processing time, which does not advance while a query runs");
   });
@@ -117,8 +129,8 @@ QueriedView listed_view(QueriedView view, const std::vector<TextRow>& rows) {
       rows::pack_value(value.repeated(type, 1), 0, page);
     }
   }
-  view.pages = [page](const std::string& /*filter*/) -> NextPage {
-    return [left = std::optional(page)]() mutable { return std::exchange(left, std::nullopt); };
+  view.pages = [page, fields = view.fields](const rows::ViewScan& scan) -> NextPage {
+    return [left = std::optional(scanned_page(page, scan, fields))]() mutable { return std::exchange(left, std::nullopt); };
   };
   return view;
 }

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include <weir/sql/catalog.hpp>
+#include <weir/sql/direct_plan.hpp>
 #include <weir/sql/script_settings.hpp>
 #include <weir/sql/statement.hpp>
 #include <weir/sql/view_tables.hpp>
@@ -37,8 +38,13 @@ class ViewQuery {
   const rows::Fields& fields() const { return tables_.result_fields; }
   /// The read mode that the text sets, if any.
   std::optional<Reading> reading() const { return reading_; }
-  /// Enforces no time or memory limit, so run it in a process that does.
-  std::vector<TextRow> run() &&;
+  const std::vector<const QueriedView*>& read_views() const { return tables_.read; }
+  /// Empty unless the tasks of its only view can answer the query alone.
+  const std::optional<DirectPlan>& direct_plan() const { return direct_; }
+  /// Whether the same text always has the same result.
+  bool is_constant() const { return is_constant_; }
+  /// Returns the last page of the result. Enforces no time or memory limit, so run it in a process that does.
+  std::string run(ResultOptions options) &&;
 
  private:
   void add(QueriedView view);
@@ -49,7 +55,10 @@ class ViewQuery {
   ScriptText text_;
   QueryTables tables_;
   Catalog catalog_;
-  JobGraph graph_;  // empty if the result is already known
+  JobGraph graph_;  // empty for DESCRIBE
+  rows::Fields described_;
+  std::optional<DirectPlan> direct_;
+  bool is_constant_ = false;
   std::optional<Reading> reading_;
   std::optional<std::size_t> limit_;  // the LIMIT of the outermost SELECT; the query stops once it has this many rows
 };

@@ -1,10 +1,10 @@
 #include <weir/sql/view_tables.hpp>
 
+#include <algorithm>
 #include <utility>
 
-#include <weir/base/hex.hpp>
-#include <weir/rows/packed_rows.hpp>
-#include <weir/rows/value_text.hpp>
+#include <weir/rows/view_filter.hpp>
+#include <weir/tables/scan_filters.hpp>
 #include <weir/tables/table_nodes.hpp>
 
 namespace weir::sql {
@@ -12,40 +12,77 @@ namespace {
 
 constexpr std::size_t kMostResultRows = 100'000;
 constexpr std::size_t kMostResultBytes = std::size_t{64} << 20;
+constexpr std::size_t kResultValueBytes = 36;  // the memory that a value takes in an HTTP response besides its bytes
+constexpr std::size_t kResultPageBytes = 1 << 20;
 
 struct PagedView {
   const QueriedView* view;
   rows::ReadPlan plan;
 };
 
-std::string filter_of(const PagedView& paged) {
-  std::string filter;
+/// Returns the view's column if the expression is one, and has no nested type.
+std::optional<std::uint32_t> view_column_in(const rows::Expression& value, const rows::ReadPlan& plan) {
+  if (!value.is_column() || value.type().is_nested() || plan.columns.at(value.index()).size() > 1) return std::nullopt;
+  return plan.columns[value.index()].front();
+}
+
+/// Converts a comparison with a constant, or a test for NULL. Equalities come as Restrictions.
+std::optional<rows::ColumnTest> column_test_of(const rows::Expression& conjunct, const rows::ReadPlan& plan) {
+  using Test = rows::ColumnTest;
+  if (const rows::Expression& plain = conjunct.is_call("NOT") ? conjunct.argument(0) : conjunct; plain.is_call("IS NULL")) {
+    const auto column = view_column_in(plain.argument(0), plan);
+    return column ? std::optional(Test{*column, conjunct.is_call("NOT") ? Test::Kind::IsNotNull : Test::Kind::IsNull}) : std::nullopt;
+  }
+  const auto kind = conjunct.is_call() ? rows::comparison_test(conjunct.name()) : std::nullopt;
+  if (!kind || kind == Test::Kind::In) return std::nullopt;
+  const std::size_t side = conjunct.argument(0).is_constant() ? 1 : 0;
+  const auto column = view_column_in(conjunct.argument(side), plan);
+  const rows::Expression& constant = conjunct.argument(1 - side);
+  if (!column || !constant.is_constant() || constant.is_null()) return std::nullopt;
+  Test test{*column, side == 0 ? *kind : rows::mirrored(*kind)};
+  rows::pack_value(constant.value().repeated(constant.type(), 1), 0, test.values.emplace_back());
+  return test;
+}
+
+/// The scan's columns are ascending.
+rows::ViewScan view_scan_of(const PagedView& paged) {
+  rows::ViewScan scan{mapped(paged.plan.columns, [](const rows::FieldPath& path) { return path.front(); })};
+  std::ranges::sort(scan.columns);
+  scan.columns.erase(std::ranges::unique(scan.columns).begin(), scan.columns.end());
   for (const auto& [path, values] : paged.plan.restrictions) {
     if (path.size() > 1) continue;
-    rows::pack_integer(path.front(), filter);
-    rows::pack_integer(static_cast<Int128>(values.size()), filter);
-    for (const rows::Datum& value : values) rows::pack_value(value.repeated(paged.view->fields[path.front()].type, 1), 0, filter);
+    rows::ColumnTest& test = scan.tests.emplace_back(rows::ColumnTest{path.front()});
+    for (const rows::Datum& value : values)
+      rows::pack_value(value.repeated(paged.view->fields[test.column].type, 1), 0, test.values.emplace_back());
   }
-  return filter;
+  for (const rows::Expression& conjunct : paged.plan.filters ? paged.plan.filters->conjuncts : rows::Expressions()) {
+    if (auto test = column_test_of(conjunct, paged.plan)) scan.tests.push_back(*std::move(test));
+  }
+  return scan;
 }
 
 /// Holds one page at a time.
 class PageReader final : public AnySplitReader {
  public:
-  explicit PageReader(const PagedView& paged) : paged_(paged), next_page_(paged.view->pages(filter_of(paged))) {}
+  explicit PageReader(const PagedView& paged) : paged_(paged) {}
 
   ReadResult read_any(AnyBatch& batch, std::size_t max_records) override {
-    while (!has_row()) {
+    while (entry_ == entries_.rows.size()) {
       std::optional<std::string> page = next_page_();
       if (!page) break;
       page_ = std::move(*page);
-      rest_ = page_;
+      entries_ = rows::entries_of_page(page_, fields_);
+      entry_ = 0;
     }
     std::vector<std::string_view> packed;
-    for (; packed.size() < max_records && has_row(); --copies_) packed.push_back(row_);
-    const rows::Vectors all = rows::columns_of_packed(paged_.view->fields, packed);
+    while (packed.size() < max_records && entry_ < entries_.rows.size()) {
+      packed.push_back(entries_.rows[entry_]);
+      if (--entries_.counts[entry_] == 0) ++entry_;
+    }
+    const rows::Vectors all = fields_.empty() ? rows::Vectors() : rows::columns_of_packed(fields_, packed);
     rows::Vectors wanted;
-    for (const rows::FieldPath& path : paged_.plan.columns) wanted.push_back(rows::field_at(all[path.front()], path));
+    for (const rows::FieldPath& path : paged_.plan.columns)
+      wanted.push_back(rows::field_at(all[std::ranges::lower_bound(scan_.columns, path.front()) - scan_.columns.begin()], path));
     rows::fill_batch(batch, std::move(wanted), packed.size());
     read_ += static_cast<std::int64_t>(packed.size());
     return packed.empty() ? ReadResult::end() : ReadResult::more();
@@ -54,23 +91,13 @@ class PageReader final : public AnySplitReader {
   SplitPosition position() const override { return {read_, read_ + 1}; }
 
  private:
-  /// Returns true if the current page has another row.
-  bool has_row() {
-    if (copies_ > 0) return true;
-    if (rest_.empty()) return false;
-    copies_ = static_cast<std::int64_t>(rows::unpack_integer(rest_));
-    row_ = rest_;
-    for (const rows::Field& field : paged_.view->fields) rows::take_value(rest_, field.type);
-    row_.remove_suffix(rest_.size());
-    return true;
-  }
-
   const PagedView& paged_;
-  NextPage next_page_;
+  const rows::ViewScan scan_ = view_scan_of(paged_);
+  const rows::Fields fields_ = items_at(paged_.view->fields, scan_.columns);
+  NextPage next_page_ = paged_.view->pages(scan_);
   std::string page_;
-  std::string_view rest_;
-  std::string_view row_;
-  std::int64_t copies_ = 0;  // how many copies of row_ remain to be read
+  rows::PageEntries entries_;  // the counts are of the copies that remain to be read
+  std::size_t entry_ = 0;
   std::int64_t read_ = 0;
 };
 
@@ -94,8 +121,9 @@ class PageConnector final : public rows::TableConnector {
   explicit PageConnector(QueryTables& tables) : tables_(tables) {}
 
   rows::SourceProperties reading(const rows::TableSpec& table) const override {
-    const std::string& refusal = tables_.views.at(table.name).refusal;
-    if (!refusal.empty()) throw rows::TableError({}, refusal);
+    const QueriedView& view = tables_.views.at(table.name);
+    if (!view.refusal.empty()) throw rows::TableError({}, view.refusal);
+    if (std::ranges::count(tables_.read, &view) == 0) tables_.read.push_back(&view);
     return {.bounded = true};
   }
   GraphNode source(const rows::TableSpec& table, const rows::ReadPlan& plan) const override {
@@ -113,17 +141,14 @@ class ResultWriter final : public rows::RowWriter {
 
   void write(rows::RowBatch& batch) override {
     const rows::Fields& fields = batch.row_type->fields();
+    ResultValues values(tables_.result, tables_.options.format);
     for (std::size_t row = 0; row < batch.size(); ++row) {
-      TextRow& texts = tables_.result.emplace_back(fields.size());
-      for (std::size_t i = 0; i < fields.size(); ++i) {
-        tables_.result_bytes += sizeof(texts[i]);
-        if (batch.column(i).is_null(row)) continue;
-        std::string& text = texts[i].emplace();
-        if (fields[i].type.id == rows::TypeId::Bytes) text = "\\x" + hex_text(batch.column(i).values<Text>()[row].view());
-        else rows::append_value(text, batch.column(i), row, fields[i].type, rows::TimeZone());
-        tables_.result_bytes += text.size();
-      }
-      if (tables_.result.size() > kMostResultRows || tables_.result_bytes > kMostResultBytes) {
+      if (tables_.options.on_page && tables_.result.size() >= kResultPageBytes) tables_.options.on_page(std::exchange(tables_.result, {}));
+      for (std::size_t i = 0; i < fields.size(); ++i) values.add(batch.column(i), row, fields[i].type);
+      const std::size_t count = ++tables_.result_rows;
+      if (tables_.options.on_page) {
+        if (tables_.result.size() > kMostResultBytes) throw Failure("a row of the result exceeds 64 MiB");
+      } else if (count > kMostResultRows || tables_.result.size() + count * fields.size() * kResultValueBytes > kMostResultBytes) {
         throw Failure("the result exceeds 100,000 rows or 64 MiB; narrow it with WHERE or LIMIT");
       }
     }
@@ -148,6 +173,18 @@ class ResultConnector final : public rows::TableConnector {
 };
 
 }  // namespace
+
+std::string scanned_page(std::string_view page, const rows::ViewScan& scan, const rows::Fields& fields) {
+  rows::ViewFilter filter(scan, fields);
+  const rows::PageEntries entries = rows::entries_of_page(page, fields);
+  std::string scanned;
+  for (std::size_t i = 0; i < entries.rows.size(); ++i) {
+    if (!filter.passes(entries.rows[i])) continue;
+    rows::pack_integer(entries.counts[i], scanned);
+    filter.project(entries.rows[i], scanned);
+  }
+  return scanned;
+}
 
 rows::TableConnectors query_connectors(QueryTables& tables) {
   return {{{"view", std::make_shared<PageConnector>(tables)}, {"print", std::make_shared<ResultConnector>(tables)}}};

@@ -1,0 +1,90 @@
+#include <weir/rows/view_log.hpp>
+
+#include <algorithm>
+#include <utility>
+
+namespace weir::rows {
+namespace {
+
+constexpr std::size_t kMostViewLogBytes = 64 << 20;
+constexpr std::size_t kViewLogEntryBytes = 100;  // the memory of an entry besides its row
+constexpr std::size_t kLeastLogSegments = 2;     // kept whatever their size, so that one large checkpoint ends no subscription
+constexpr const char* kCorruptViewLog = "the change log of a materialized view is corrupt";
+
+}  // namespace
+
+void ViewLog::adopt(Slot slot, ProcessingTime now) {
+  const RowKey row = key_in(table_.key(slot).hash, row_in(slot));
+  const auto stamp = stored_as<std::uint64_t>(table_.key(slot).bytes.substr(row.bytes.size()), kCorruptViewLog);
+  is_subscribed_ = is_subscribed_ || stamp % 2 == 1;
+  Segment& segment = segments_.try_emplace(stamp / 2, Segment{now}).first->second;
+  segment.entries.push_back({static_cast<std::uint32_t>(row.hash), slot});
+  segment.digest += digest_of_row(row.hash, difference_in(slot));
+  segment.bytes += row.bytes.size() + kViewLogEntryBytes;
+  bytes_ += row.bytes.size() + kViewLogEntryBytes;
+}
+
+void ViewLog::append(CheckpointId checkpoint, const std::vector<CountChange>& changes, ProcessingTime now) {
+  if (segments_.contains(checkpoint)) return;
+  const std::uint64_t stamp = checkpoint * 2 + (is_subscribed_ ? 1 : 0);
+  std::string key;
+  for (const CountChange& change : changes) {
+    const RowKey row = table_.key(change.slot);
+    key.assign(row.bytes).append(reinterpret_cast<const char*>(&stamp), sizeof stamp);
+    const Slot slot = table_.find_or_add(key_in(row.hash, key), sizeof(Value)).first;
+    table_.store(slot, Value{.difference = change.difference});
+    adopt(slot, now);
+  }
+}
+
+void ViewLog::trim(ProcessingTime now) {
+  while (!segments_.empty()) {
+    const Segment& oldest = segments_.begin()->second;
+    if (now - oldest.logged <= kChangeRetention && (bytes_ <= kMostViewLogBytes || segments_.size() <= kLeastLogSegments)) return;
+    for (const Entry& entry : oldest.entries) table_.erase(entry.slot);
+    bytes_ -= oldest.bytes;
+    segments_.erase(segments_.begin());
+  }
+}
+
+CutSummary ViewLog::summarized(CheckpointId after, CutSummary cut) const {
+  for (auto segment = segments_.upper_bound(after); segment != segments_.end() && segment->first <= cut.checkpoint; ++segment) {
+    cut.changes_digest += segment->second.digest;
+    cut.changes_bytes += segment->second.bytes;
+  }
+  return cut;
+}
+
+void ViewLog::read(CheckpointId after, const ChangeRange& range, std::string& page) {
+  const auto part_of = [&](const Entry& entry) { return entry.hash * range.parts >> 32; };
+  std::vector<Entry> found;
+  for (auto segment = segments_.upper_bound(after); segment != segments_.end() && segment->first <= range.until; ++segment) {
+    std::vector<Entry>& entries = segment->second.entries;
+    if (!std::exchange(segment->second.is_sorted, true)) std::ranges::sort(entries, {}, &Entry::hash);
+    found.insert(found.end(), std::ranges::lower_bound(entries, range.part, {}, part_of),
+                 std::ranges::upper_bound(entries, range.part, {}, part_of));
+  }
+  const auto is_before = [&](const Entry& a, const Entry& b) {
+    return a.hash != b.hash ? a.hash < b.hash : row_in(a.slot) < row_in(b.slot);
+  };
+  std::ranges::sort(found, is_before);
+  std::int64_t difference = 0;
+  for (std::size_t i = 0; i < found.size(); ++i) {
+    difference += difference_in(found[i].slot);
+    if (i + 1 < found.size() && !is_before(found[i], found[i + 1])) continue;
+    if (difference * range.sign > 0) {
+      pack_integer(difference, page);
+      page += row_in(found[i].slot);
+    }
+    difference = 0;
+  }
+}
+
+std::string_view ViewLog::row_in(Slot slot) const {
+  const std::string_view key = table_.key(slot).bytes;
+  return key.substr(0, key.size() - sizeof(std::uint64_t));
+}
+
+std::int64_t ViewLog::difference_in(Slot slot) const { return stored_as<Value>(table_.value(slot), kCorruptViewLog).difference; }
+
+}  // namespace weir::rows

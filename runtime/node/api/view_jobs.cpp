@@ -1,0 +1,34 @@
+// What the leader tells the nodes that read materialized views (wire/view_reader_messages.hpp).
+#include <weir/actors/view_cut.hpp>
+#include <weir/base/bytes.hpp>
+#include <weir/node/api_handlers.hpp>
+#include <weir/node/job_view.hpp>
+#include <weir/wire/message.hpp>
+#include <weir/wire/view_reader_messages.hpp>
+
+namespace weir::handlers {
+
+void get_view_jobs(const LeaderCall& asked) {
+  wire::ViewJobs list;
+  for (const auto& [id, record] : asked.control.state().jobs()) {
+    if (record.ended() && !record.failed()) continue;
+    wire::ViewJob& job = list.jobs.emplace_back(
+        wire::ViewJob{id, record.spec.name, job_info(record, asked.control.live(id)).status, record.failed(), record.newest_checkpoint()});
+    if (record.manifests.empty()) continue;
+    job.is_cut = is_cut_through_views(record.manifests.front());
+    for (const OperatorParts& stored : record.manifests.front().operators) {
+      if (stored.name.starts_with(kViewPrefix)) job.views.push_back(stored.name.substr(kViewPrefix.size()));
+    }
+  }
+  asked.call->answer(http::kOk, wire::encode(list));
+}
+
+void get_view_manifest(const LeaderCall& asked) {
+  const JobRecord* job = find_job(asked);
+  if (job == nullptr) return;
+  Manifest manifest = job->manifests.empty() ? Manifest() : job->manifests.front();
+  std::erase_if(manifest.operators, [](const OperatorParts& stored) { return !stored.name.starts_with(kViewPrefix); });
+  asked.call->answer(http::kOk, std::string(as_text(encode(manifest))));
+}
+
+}  // namespace weir::handlers

@@ -1,0 +1,83 @@
+// The QueryService of a node, and of a standalone job.
+#include <utility>
+
+#include <weir/shell/postgres_server.hpp>
+#include <weir/shell/query_runner.hpp>
+#include <weir/shell/script_server.hpp>
+#include <weir/shell/subscription.hpp>
+
+namespace weir::shell {
+namespace {
+
+constexpr std::size_t kMostHttpQueries = 8;  // running and waiting: half of the HTTP server's threads for SQL
+/// Long enough for short queries to pass, without holding a thread during long ones.
+constexpr std::chrono::milliseconds kHttpWaitsForTurn{1000};
+
+api::QueryResult api_result(QueryRows found) {
+  api::QueryResult result{.cuts = std::move(found.cuts), .notices = std::move(found.notices)};
+  for (const auto& [name, type] : found.fields) result.columns.push_back({name, rows::to_text(type.or_null())});
+  for (PostgresFields values(*found.rows); !values.empty();) {
+    for (std::optional<std::string>& text : result.rows.emplace_back(found.fields.size())) text = values.value();
+  }
+  return result;
+}
+
+class NodeQueries final : public QueryService {
+ public:
+  NodeQueries(const NodeOptions& options, const AccessToken& token, ViewAccess views) : runner_(std::move(views)) {
+    if (options.postgres) postgres_.emplace(options, token, runner_);
+  }
+  NodeQueries(AskTasks ask, sql::Reading default_reading) : runner_(ViewAccess{std::move(ask)}), default_reading_(default_reading) {}
+
+  ScriptService* scripts() override { return &scripts_; }
+
+  QueryAnswer answer(const api::QueryRequest& request, int client_socket) override {
+    if (!http_permits_.try_acquire()) {
+      return QueryError{{"this node is already handling " + std::to_string(kMostHttpQueries) + " queries over HTTP; try again"},
+                        QueryError::Fault::NotNow};
+    }
+    QueryOrder order{
+        .sql = request.sql, .live = request.live.value_or(false), .has_checkpoints = default_reading_ == sql::Reading::Checkpoint};
+    auto found = runner_.answer(std::move(order), {.socket = client_socket, .waits_for_turn = kHttpWaitsForTurn});
+    http_permits_.release();
+    if (!found) return found.error();
+    return api_result(std::move(*found));
+  }
+
+  Result<NextLines, QueryError> subscribe(const api::SubscribeRequest& request) override {
+    if (default_reading_ == sql::Reading::Live)
+      return QueryError{{"a subscription needs checkpoints, but this job runs without --state-dir; pass that option"}};
+    if (!subscription_permits_.try_acquire()) {
+      return QueryError{{"this node is already serving " + std::to_string(kMostHttpSubscriptions) + " subscriptions over HTTP; try again"},
+                        QueryError::Fault::NotNow};
+    }
+    const std::shared_ptr<void> permit(nullptr, [this](void*) { subscription_permits_.release(); });  // owned by the stream's copies
+    auto opened = Subscription::open(runner_.views(), {.schema = request.schema.value_or(""),
+                                                       .view = request.view,
+                                                       .after = request.after.value_or(""),
+                                                       .snapshot = request.snapshot.value_or(true),
+                                                       .resets = request.reset.value_or(false)});
+    if (!opened) return opened.error();
+    return NextLines([permit, lines = subscription_lines(std::move(*opened))] { return lines(); });
+  }
+
+ private:
+  QueryRunner runner_;
+  sql::Reading default_reading_ = sql::Reading::Checkpoint;
+  ScriptServer scripts_;
+  std::counting_semaphore<kMostHttpQueries> http_permits_{kMostHttpQueries};
+  std::counting_semaphore<kMostHttpSubscriptions> subscription_permits_{kMostHttpSubscriptions};
+  std::optional<PostgresServer> postgres_;
+};
+
+}  // namespace
+
+std::unique_ptr<QueryService> start_queries(const NodeOptions& options, const AccessToken& token, ViewAccess views) {
+  return std::make_unique<NodeQueries>(options, token, std::move(views));
+}
+
+std::unique_ptr<QueryService> start_run_queries(AskTasks ask, sql::Reading default_reading) {
+  return std::make_unique<NodeQueries>(std::move(ask), default_reading);
+}
+
+}  // namespace weir::shell

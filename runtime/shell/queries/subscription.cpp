@@ -1,0 +1,202 @@
+#include <weir/shell/subscription.hpp>
+
+#include <algorithm>
+#include <map>
+#include <sstream>
+#include <thread>
+
+#include <weir/base/clock.hpp>
+#include <weir/base/hash.hpp>
+#include <weir/base/parse_whole.hpp>
+#include <weir/shell/query_limits.hpp>
+
+namespace weir::shell {
+namespace {
+
+constexpr Duration kSubscriptionPoll{50};
+constexpr Duration kSubscriptionRetry{200};
+constexpr Duration kSubscriptionPatience{5000};  // as long as a query waits for a job that is down
+constexpr std::uint64_t kNewestCut = ~std::uint64_t{0};
+constexpr const char* kChangesAreGone =
+    "the changes after its position are no longer available, because it fell too far behind or the view's rows were replaced";
+
+std::uint64_t hash_of_types(const rows::Fields& fields) {
+  std::uint64_t hash = 0;
+  for (const rows::Field& field : fields) hash = hash_join(hash, hash_bytes(rows::to_text(field.type.or_null())));
+  return hash;
+}
+
+}  // namespace
+
+Result<std::unique_ptr<Subscription>, QueryError> Subscription::open(ViewReader& reader, SubscribeOrder order) try {
+  if (!order.schema.empty()) order.search_path = {order.schema};
+  std::unique_ptr<Subscription> opened(new Subscription(reader, std::move(order)));
+  for (opened->available_ = steady_now();; std::this_thread::sleep_for(kSubscriptionRetry)) {
+    try {
+      opened->connect();
+      return opened;
+    } catch (const ViewUnavailable&) {
+      if (steady_now() - opened->available_ > kSubscriptionPatience) throw;
+    }
+  }
+} catch (...) {
+  return current_query_error();
+}
+
+/// position := checkpoint '-' hexadecimal digest
+void Subscription::connect() {
+  survey_ = nullptr;
+  fields_.clear();
+  fields_ = rows::unpacked_columns(find_view().view.columns);
+  types_hash_ = hash_of_types(fields_);
+  if (order_.after.empty()) return;
+  const std::size_t dash = order_.after.find('-');
+  const auto checkpoint = parse_whole<std::uint64_t>(order_.after.substr(0, dash));
+  const auto digest = parse_whole<std::uint64_t>(order_.after.substr(dash + 1), 16);
+  if (dash == std::string::npos || !checkpoint || !digest) throw Failure("the position is invalid; pass that of a progress row unchanged");
+  position_ = {*checkpoint, *digest - types_hash_};
+  phase_ = Phase::Waiting;
+  look_for_changes();
+}
+
+FoundView Subscription::find_view() {
+  survey_ = survey_ ? reader_.directory().recent_survey() : reader_.directory().survey();
+  for (const std::string& schema : order_.search_path) {
+    const std::optional<FoundView> found = survey_->find(schema, order_.view);
+    if (!found) continue;
+    if (found->job.has_failed) throw ViewUnavailable(found->job.title() + " has failed, so its views do not change until it is resumed");
+    if (!found->view.refusal.empty()) throw ViewUnavailable(found->view.refusal);
+    if (!found->view.takes_requests())
+      throw ViewUnavailable(found->job.title() + " runs on a release before 0.18, which has no subscriptions");
+    if (!fields_.empty() && hash_of_types(rows::unpacked_columns(found->view.columns)) != types_hash_)
+      throw QueryEnded("the columns of " + order_.view + " have changed; subscribe again without a position", QueryError::Fault::Gone);
+    return *found;
+  }
+  if (survey_->is_partial) throw ViewUnavailable("a node that may hold " + order_.view + " does not respond" + kTryAgain);
+  if (fields_.empty()) throw Failure("there is no table or view '" + order_.view + "'; SUBSCRIBE needs a materialized view");
+  throw QueryEnded("the view " + order_.view + " was dropped, or its job has ended", QueryError::Fault::Gone);
+}
+
+/// Returns the cuts that all tasks know, oldest first, each summed over the tasks.
+std::vector<rows::CutSummary> Subscription::common_cuts(const FoundView& found, std::uint64_t from) {
+  std::map<std::uint64_t, std::pair<rows::CutSummary, std::size_t>> sums;
+  std::vector<rows::CutSummary> common;
+  for (const wire::TaskViews& answer : reader_.ask(found.job, questions_for(found, from, rows::packed_request(rows::ViewRequest::Cuts)))) {
+    for (const rows::CutSummary& cut : rows::unpacked_cuts(answer.rows)) {
+      auto& [sum, tasks] = sums[cut.checkpoint];
+      sum = {cut.checkpoint, sum.digest + cut.digest, sum.changes_digest + cut.changes_digest, sum.changes_bytes + cut.changes_bytes};
+      if (++tasks == found.view.tasks.size()) common.push_back(sum);
+    }
+  }
+  if (common.empty() ? !found.view.has_cut : found.job.wants_cut && common.back().checkpoint == found.job.cut)
+    reader_.request_cut(found.job);
+  return common;
+}
+
+Result<ChangePage, QueryError> Subscription::next(Duration wait) try {
+  const ProcessingTime deadline = steady_now() + wait;
+  do {
+    try {
+      ChangePage page = step();
+      available_ = steady_now();
+      last_notice_.clear();
+      if (page.kind == ChangePage::Kind::Nothing) std::this_thread::sleep_for(std::min(wait, kSubscriptionPoll));
+      else if (page.kind != ChangePage::Kind::Changes || !page.rows.empty()) return page;
+    } catch (const ViewUnavailable& cause) {
+      if (phase_ == Phase::Snapshot) lose_position("its job was restarted or changed while the snapshot was being read");
+      const bool is_long = steady_now() - available_ > kSubscriptionPatience;
+      if (!is_long) survey_ = nullptr;
+      if (is_long && std::exchange(last_notice_, cause.what()) != cause.what()) return ChangePage{.notice = "waiting: " + last_notice_};
+      std::this_thread::sleep_for(std::min(wait, kSubscriptionRetry));
+    }
+  } while (steady_now() < deadline);
+  return ChangePage();
+} catch (...) {
+  return current_query_error();
+}
+
+/// May return Changes without rows.
+ChangePage Subscription::step() {
+  if (phase_ == Phase::Waiting) look_for_changes();
+  switch (phase_) {
+    case Phase::Starting: return start();
+    case Phase::Snapshot: return read_snapshot();
+    case Phase::Changes: return read_changes();
+    case Phase::Waiting: break;
+  }
+  return {};
+}
+
+ChangePage Subscription::start() {
+  const FoundView found = find_view();
+  const std::vector<rows::CutSummary> cuts = common_cuts(found, kNewestCut);
+  if (cuts.empty()) return {};
+  target_ = cuts.back();
+  if (!order_.snapshot) return progress();
+  ViewSurvey kept{{found.job}};
+  kept.jobs.front().cut = target_.checkpoint;
+  pinned_ = reader_.pin(std::move(kept));
+  unread_ = questions_for(found, target_.checkpoint, rows::packed_request(rows::whole_scan(fields_)));
+  phase_ = Phase::Snapshot;
+  return {ChangePage::Kind::Reset};
+}
+
+ChangePage Subscription::read_snapshot() {
+  if (unread_.empty()) return progress();
+  const wire::TaskViews answer = std::move(reader_.ask(pinned_->jobs.front(), {unread_.back()}).front());
+  unread_.back().from = answer.next;
+  if (answer.next == 0) unread_.pop_back();
+  return {ChangePage::Kind::Changes, std::string(ScanReply(answer.rows).page)};
+}
+
+/// The cut is older than the position if another job has taken over the view's name. It is accepted if it has the same rows.
+void Subscription::look_for_changes() {
+  std::vector<rows::CutSummary> cuts = common_cuts(find_view(), position_.checkpoint);
+  const auto follows = [&](const rows::CutSummary& cut) { return position_.digest + cut.changes_digest == cut.digest; };
+  std::erase_if(cuts, [&](const rows::CutSummary& cut) { return cut.checkpoint == position_.checkpoint && follows(cut); });
+  if (cuts.empty()) return;
+  const auto next = std::ranges::find_if(cuts, follows);
+  if (next == cuts.end()) return lose_position(kChangesAreGone);
+  target_ = *next;
+  range_ = {.until = target_.checkpoint, .parts = (target_.changes_bytes + rows::kViewPageBytes - 1) / rows::kViewPageBytes};
+  phase_ = Phase::Changes;
+}
+
+ChangePage Subscription::read_changes() {
+  if (range_.part == range_.parts) return progress();
+  const FoundView found = find_view();
+  ChangePage page{ChangePage::Kind::Changes};
+  std::uint64_t digest = 0;
+  for (const wire::TaskViews& answer : reader_.ask(found.job, questions_for(found, position_.checkpoint, rows::packed_request(range_)))) {
+    std::string_view reply = answer.rows;
+    digest += rows::take_packed(reply);
+    page.rows += reply;
+  }
+  if (digest != target_.changes_digest) {
+    lose_position(kChangesAreGone);
+    return {};
+  }
+  if (++range_.part == range_.parts && range_.sign < 0) range_ = {range_.until, 1, 0, range_.parts};
+  return page;
+}
+
+ChangePage Subscription::progress() {
+  position_ = {target_.checkpoint, target_.digest};
+  phase_ = Phase::Waiting;
+  pinned_ = nullptr;
+  std::ostringstream text;
+  text << position_.checkpoint << '-' << std::hex << position_.digest + types_hash_;
+  return {.kind = ChangePage::Kind::Progress, .position = text.str()};
+}
+
+void Subscription::lose_position(const std::string& why) {
+  if (!order_.resets) {
+    throw QueryEnded("the subscription to " + order_.view + " cannot continue: " + why + "; subscribe again without a position",
+                     QueryError::Fault::Gone);
+  }
+  order_.snapshot = true;
+  phase_ = Phase::Starting;
+  pinned_ = nullptr;
+}
+
+}  // namespace weir::shell

@@ -1,0 +1,42 @@
+// The messages with which a node reads materialized views outside the actor system's route (view_messages.hpp).
+//
+// A worker of release 0.18 or later puts the address of its ViewServer into the `rows` of its answers to a survey. A node connects there,
+// and then exchanges ViewQuestions for ViewAnswers.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include <weir/wire/view_messages.hpp>
+
+namespace weir::wire {
+
+/// Each question is for one task of the worker.
+struct ViewQuestions {
+  std::vector<ViewQuestion> questions;
+};
+WEIR_LAZY_RECORD(ViewQuestions, questions);
+
+/// The leader answers this path with ViewJobs. With a job's id appended, it returns the views' part of the job's latest manifest.
+inline constexpr std::string_view kViewJobsPath = "/internal/views";
+
+/// A job that is active or has failed.
+struct ViewJob {
+  std::uint64_t id = 0;
+  std::string name = {};
+  std::string status = {};
+  bool has_failed = false;
+  std::uint64_t checkpoint = 0;  // its latest complete one
+  bool is_cut = false;
+  std::vector<std::string> views = {};  // in that checkpoint
+};
+WEIR_LAZY_RECORD(ViewJob, id, name, status, has_failed, checkpoint, is_cut, views);
+
+struct ViewJobs {
+  std::vector<ViewJob> jobs;
+};
+WEIR_LAZY_RECORD(ViewJobs, jobs);
+
+}  // namespace weir::wire
