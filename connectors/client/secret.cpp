@@ -16,7 +16,7 @@ std::string read_stored_secret(const std::string& name, const std::string& missi
   constexpr std::chrono::seconds kTimeout{10};
   std::optional<NodeSocket> node = NodeSocket::connect();
   if (!node) throw PermanentFailure(missing + "only a job on a cluster can read the secret '" + name + "'");
-  node->send(std::string("S") + '\0' + name);
+  node->send("S" + (confinement() != nullptr ? confinement()->owner : "") + '\0' + name);
   const std::string reply = node->receive(kTimeout).value_or("Wthe node did not answer");
   if (reply[0] == 'E') throw PermanentFailure(missing + reply.substr(1));
   if (reply[0] != 'S') throw Failure(missing + reply.substr(1));

@@ -17,6 +17,7 @@
 #include <weir/base/text.hpp>
 #include <weir/cli/printable.hpp>
 #include <weir/node/api_types.hpp>
+#include <weir/node/catalog_support.hpp>
 #include <weir/node/tls_files.hpp>
 
 namespace weir::cli {
@@ -173,6 +174,17 @@ std::string ApiClient::post_bytes(const std::string& path, std::string bytes) {
 
 void ApiClient::warn_once(const std::string& warning) {
   if (warnings_.insert(warning).second) std::cerr << printable("weir: warning: " + warning) << '\n';
+}
+
+std::vector<CatalogObject> ApiClient::catalog() {
+  try {
+    return objects_in(api::from_json<api::CatalogInfo>(get("/catalog")).or_throw());
+  } catch (const NotFound&) {
+    return {};
+  } catch (const Unreachable& failure) {  // the script's errors are still worth reporting
+    warn_once(std::string("cannot read the cluster's catalog: ") + failure.what());
+    return {};
+  }
 }
 
 void ApiClient::try_next_node() { std::rotate(nodes_.begin(), nodes_.begin() + 1, nodes_.end()); }

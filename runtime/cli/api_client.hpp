@@ -11,6 +11,7 @@
 #include <weir/base/address.hpp>
 #include <weir/base/time.hpp>
 #include <weir/cli/invocation.hpp>
+#include <weir/graph/catalog_links.hpp>
 
 namespace weir::cli {
 
@@ -49,6 +50,8 @@ class ApiClient {
   void remove(const std::string& path);
   std::string post_file(const std::string& path, const std::filesystem::path& file);
   std::string post_bytes(const std::string& path, std::string bytes);
+  /// Returns the cluster's stored objects. A node of an earlier release has none.
+  std::vector<CatalogObject> catalog();
   /// The node that answered last is asked last from now on: it may be cut off from the others.
   void try_next_node();
   /// Prints a warning about an answer on standard error, unless it was printed before.

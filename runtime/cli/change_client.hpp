@@ -31,6 +31,7 @@ class ChangeClient {
   /// Finds a job by id or name.
   std::uint64_t find_job(const std::string& job);
   api::JobInfo job_info(std::uint64_t job);
+  std::vector<CatalogObject> catalog() { return client_.catalog(); }
   /// Waits until a worker has planned the job.
   api::PlanInfo plan(std::uint64_t job);
   void stop_job(std::uint64_t job);

@@ -140,7 +140,7 @@ std::string upload_script(const api::ChangeRequest& request, const ChangeLine& l
   options.merge(client.job_info(client.find_job(line.job)).options);
   for (const std::string& name : line.unset) options.erase(name);
   const ScriptBundle script = line.scripts->read(line.bundle, options);
-  return client.upload_bytes(to_bytes(line.scripts->pack(script, options).back().bundle));
+  return client.upload_bytes(to_bytes(line.scripts->pack(script, options, [&] { return client.catalog(); }).back().bundle));
 }
 
 /// Only the cluster has the old script, so a dry run there tells what the new one does to state.

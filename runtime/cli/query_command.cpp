@@ -31,7 +31,7 @@ void print_result(const api::QueryResult& result) {
 void add_query_command(CLI::App& app, Invocation& invocation) {
   const auto request = std::make_shared<api::QueryRequest>();  // owned by the command
   CLI::App* command = app.add_subcommand("query", "Read the materialized views of running jobs");
-  command->add_option("statement", request->sql, "a SELECT, SHOW VIEWS or DESCRIBE statement")->required();
+  command->add_option("statement", request->sql, "a SELECT, SHOW or DESCRIBE statement, or statements that change the catalog")->required();
   command->add_flag_callback("--live", [request] { request->live = true; }, "read the newest rows, not those of the newest checkpoint");
   add_connection_options(*command, invocation);
   command->callback([request, &invocation] {

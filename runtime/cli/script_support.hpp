@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include <weir/graph/catalog_links.hpp>
 #include <weir/node/script_bundle.hpp>
 
 namespace weir::api {
@@ -32,6 +33,9 @@ class ScriptRefused final : public Failure {
   using Failure::Failure;
 };
 
+/// Asks the cluster for its stored objects. It is called only if a script uses a name that it does not define.
+using ReadCatalog = std::function<std::vector<CatalogObject>()>;
+
 struct ScriptSupport {
   /// Runs `weir sql`; argv[0] is the command name. Returns the exit status.
   std::function<int(int argc, char** argv)> run;
@@ -39,7 +43,9 @@ struct ScriptSupport {
   /// Throws Failure.
   std::function<ScriptBundle(const std::filesystem::path& file, const std::optional<std::map<std::string, std::string>>& options)> read;
   /// Plans the script and prints its notices. Returns at least one job, in execution order. Throws ScriptRefused and Failure.
-  std::function<std::vector<PackedJob>(const ScriptBundle& script, const std::map<std::string, std::string>& options)> pack;
+  std::function<std::vector<PackedJob>(const ScriptBundle& script, const std::map<std::string, std::string>& options,
+                                       const ReadCatalog& catalog)>
+      pack;
   ScriptLoader load;
   /// Prints the job's effects on the state in the request's savepoint. Throws ScriptRefused if one is not in `accepted`.
   std::function<void(const ScriptBundle& job, const api::SubmitRequest& request, const std::vector<std::string>& accepted)> check_savepoint;

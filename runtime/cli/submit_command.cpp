@@ -110,8 +110,9 @@ std::string send_job(Invocation& invocation, ApiClient& client, api::SubmitReque
 /// the others have run already.
 void submit_script(Invocation& invocation, const SubmitLine& line, Waiting waiting) {
   const api::SubmitRequest given = request_of(line);
+  const auto catalog = [&] { return ApiClient(invocation.connection).catalog(); };
   std::vector<PackedJob> jobs =
-      or_misuse([&] { return invocation.scripts.pack(invocation.scripts.read(line.bundle, given.options), given.options); });
+      or_misuse([&] { return invocation.scripts.pack(invocation.scripts.read(line.bundle, given.options), given.options, catalog); });
   if (given.from_savepoint || jobs.back().savepoint) jobs.erase(jobs.begin(), jobs.end() - 1);
   ApiClient client(invocation.connection);
   for (const PackedJob& job : jobs) {

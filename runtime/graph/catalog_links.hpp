@@ -8,6 +8,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -21,6 +22,11 @@ inline constexpr const char* kCatalogEntries = "catalog";
 inline constexpr const char* kSecretEntries = "secret";
 /// The job option that holds a job's links. Neither clients nor workers see it.
 inline constexpr const char* kCatalogOption = "weir-catalog";
+
+inline std::map<std::string, std::string> without_links(std::map<std::string, std::string> options) {
+  options.erase(kCatalogOption);
+  return options;
+}
 
 struct CatalogObject {
   enum class Kind : std::uint8_t { Table, View, MaterializedView, Function, Secret };

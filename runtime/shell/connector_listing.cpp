@@ -48,7 +48,7 @@ std::string type_name(const OptionRule& rule) {
 std::string description_of(const OptionRule& rule) {
   if (rule.type == OptionType::Ignored) return "Only tunes Flink, and is ignored with a notice.";
   if (rule.type != OptionType::Secret && rule.type != OptionType::Identity) return rule.description;
-  return rule.description + " Append `.from-environment` or `.from-file` to the key to read the value from there.";
+  return rule.description + " Append `.from-environment`, `.from-file` or `.from-secret` to the key to read the value from there.";
 }
 
 std::vector<std::string> keys_of(const rows::OptionRules& rules, OptionType type, const std::string& prefix = {}) {

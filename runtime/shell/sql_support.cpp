@@ -31,6 +31,7 @@ sql::Script script_for_node(const ScriptBundle& bundle, const Options& options) 
   sql::Script script = script_in(bundle, options);
   script.stored_catalogs = [catalogs = bundle.catalogs](const sql::ScriptSettings&) { return catalogs; };
   script.reads_catalogs = false;
+  if (!bundle.stored.empty()) script.stored_objects = [stored = bundle.stored] { return parse_links(stored).or_throw().defines; };
   script.stored_plans[bundle.number] = options.has(plan_record::kOption)
                                            ? options.get(plan_record::kOption, {.help = "set by the cluster: the job's join order"})
                                            : plan_record::kWritten;
@@ -55,18 +56,22 @@ cli::PackedJob packed_job(ScriptBundle bundle, const sql::PlannedScript& planned
   bundle.job = job_name(planned, number, bundle.job);
   bundle.number = static_cast<std::uint32_t>(number);
   bundle.catalogs = planned.catalogs;
+  bundle.stored = planned.stored_text();
+  bundle.links = planned.links_text(*planned.jobs()[number]);
   cli::PackedJob job{.bundle = std::move(bundle), .parallelism = settings.parallelism};
   job.checkpoint_interval_ms = checkpoint_interval_ms(settings);
   if (!settings.savepoint.empty()) job.savepoint = std::filesystem::absolute(local_path(settings.savepoint, "--from-savepoint")).string();
   return job;
 }
 
-std::vector<cli::PackedJob> pack_for_cluster(const ScriptBundle& bundle, const std::map<std::string, std::string>& options) {
+std::vector<cli::PackedJob> pack_for_cluster(const ScriptBundle& bundle, const std::map<std::string, std::string>& options,
+                                             const cli::ReadCatalog& catalog) {
   try {
     const Options given(options);
     const auto code = std::make_shared<ScriptCode>();
-    const sql::PlannedScript planned =
-        plan_with_options(with_code(script_in(bundle, given), code), given, PythonJob(bundle.python).connectors());
+    sql::Script script = with_code(script_in(bundle, given), code);
+    script.stored_objects = catalog;
+    const sql::PlannedScript planned = plan_with_options(script, given, PythonJob(bundle.python).connectors());
     refuse_secrets(planned);
     print_notices(planned);
     std::vector<cli::PackedJob> jobs;

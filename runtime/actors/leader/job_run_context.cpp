@@ -2,6 +2,7 @@
 
 #include <weir/base/bytes.hpp>
 #include <weir/base/version.hpp>
+#include <weir/graph/catalog_links.hpp>
 
 namespace weir {
 
@@ -41,7 +42,7 @@ wire::StartWorker JobRunContext::start_message(const JobPlan& plan) const {
   return {.name = record().spec.name,
           .bundle = plan.bundle,
           .holders = {up.begin(), up.end()},
-          .options = plan.options,
+          .options = without_links(plan.options),
           .parallelism = plan.parallelism,
           .key_groups = record().spec.key_groups,
           .alignment_limit_ms = static_cast<std::uint64_t>(plan.alignment_limit.count()),

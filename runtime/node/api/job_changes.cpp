@@ -7,6 +7,7 @@
 #include <weir/base/nearest_word.hpp>
 #include <weir/base/parse_whole.hpp>
 #include <weir/base/text.hpp>
+#include <weir/graph/catalog_links.hpp>
 #include <weir/node/branches.hpp>
 #include <weir/node/script_edits.hpp>
 
@@ -217,7 +218,7 @@ class ChangeBuilder {
   }
 
   void unset(const std::string& name) {
-    if (!job_.plan.options.contains(name)) refuse_unknown("given option", name, map_keys(job_.plan.options));
+    if (!job_.plan.options.contains(name)) refuse_unknown("given option", name, map_keys(without_links(job_.plan.options)));
     step().options[name] = std::nullopt;
   }
 
@@ -230,7 +231,7 @@ class ChangeBuilder {
       check_choice(name, option->choices, value).or_throw();
     }
     step().options[name] = value;
-    say(name + "=" + value);
+    if (name != kCatalogOption) say(name + "=" + value);
   }
 
   [[noreturn]] void refuse_option(const std::string& name) const {

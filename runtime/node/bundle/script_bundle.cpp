@@ -24,6 +24,8 @@ std::string to_bytes(const ScriptBundle& bundle) {
   return std::string(kScriptMagic).append(format) + "\n" + script_field("job", bundle.job) + script_field("file", bundle.file) +
          script_field("time zone", bundle.time_zone) + script_field("number", std::to_string(bundle.number)) +
          (bundle.catalogs.empty() ? "" : script_field("catalogs", bundle.catalogs)) +
+         (bundle.stored.empty() ? "" : script_field("stored", bundle.stored)) +
+         (bundle.links.empty() ? "" : script_field("links", bundle.links)) +
          (has_files ? script_field("python bytes", std::to_string(bundle.python.size())) : "") +
          (format != kScriptFormat ? script_field("text bytes", std::to_string(bundle.text.size())) : "") + "\n" + bundle.text +
          bundle.python + bundle.files;
@@ -46,7 +48,12 @@ Result<ScriptBundle> script_bundle_of(std::string_view bytes) {
     const std::string_view rest = at == std::string_view::npos ? "" : head.substr(at + label.size());
     return std::string(rest.substr(0, rest.find('\n')));
   };
-  ScriptBundle bundle{.job = field("job"), .file = field("file"), .time_zone = field("time zone"), .catalogs = field("catalogs")};
+  ScriptBundle bundle{.job = field("job"),
+                      .file = field("file"),
+                      .time_zone = field("time zone"),
+                      .catalogs = field("catalogs"),
+                      .stored = field("stored"),
+                      .links = field("links")};
   const std::string number = field("number");
   const bool counted = std::from_chars(number.data(), number.data() + number.size(), bundle.number).ec == std::errc{};
   if (!counted || bundle.job.empty() || bundle.time_zone.empty()) return damaged;

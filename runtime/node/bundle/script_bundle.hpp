@@ -5,7 +5,7 @@
 //           | "-- weir script 2\n" field* "\n" text python                            with the field "text bytes"
 //           | "-- weir script 3\n" field* "\n" text python files                      also with the field "python bytes"
 //   field  := "-- " name ": " value "\n"                                              no value has a line end
-//   name   := "job" | "file" | "time zone" | "number" | "text bytes" | "python bytes" | "catalogs"
+//   name   := "job" | "file" | "time zone" | "number" | "text bytes" | "python bytes" | "catalogs" | "stored" | "links"
 #pragma once
 
 #include <cstdint>
@@ -27,6 +27,8 @@ struct ScriptBundle {
   std::string python = {};    // the Python part of a Python job; see runtime/shell/python
   std::string catalogs = {};  // the definitions that the submitter read from external catalogs; see sql/catalog_snapshot.hpp
   std::string files = {};     // the jars and Python files of its functions; see shell/script_code.hpp
+  std::string stored = {};    // the definitions that the submitter read from the cluster's catalog; see graph/catalog_links.hpp
+  std::string links = {};     // the job's views and dependencies, in the same format
 };
 
 /// The `build` function of the returned job throws Failure for errors in the script.

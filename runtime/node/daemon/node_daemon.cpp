@@ -17,6 +17,7 @@
 #include <weir/base/clock.hpp>
 #include <weir/base/descriptor_limit.hpp>
 #include <weir/base/exception_text.hpp>
+#include <weir/base/node_socket.hpp>
 #include <weir/base/process_memory.hpp>
 #include <weir/base/text.hpp>
 #include <weir/base/version.hpp>
@@ -145,6 +146,7 @@ int run(const NodeOptions& options, const std::string& program, const StartQueri
   const auto claimed = claim_data_directory(options.data).or_throw();
   const NodeIdentity identity = begin_incarnation(options.data).or_throw();
   const NodeAnnouncement self = announcement(options, identity);
+  Descriptor children = start_queries ? NodeSocket::listen() : Descriptor();  // before any worker can start
 
   NodeRuntime* told = nullptr;  // of workers' ends; set before any can end
   MachineServicesOptions machine;
@@ -197,7 +199,7 @@ int run(const NodeOptions& options, const std::string& program, const StartQueri
   http_options.routes.fetch_bundle = [&runtime](std::shared_ptr<BundleCall> call) { runtime->fetch_bundle(std::move(call)); };
   const ViewAccess views = runtime->view_access();
   http_options.routes.ask_tasks = views.ask;
-  const auto queries = start_queries ? start_queries(options, http_options.routes.token, views) : nullptr;
+  const auto queries = start_queries ? start_queries(options, {http_options.routes, std::move(children)}, views) : nullptr;
   http_options.routes.queries = queries.get();
   const auto http = HttpServer::start(http_options).or_throw();
 

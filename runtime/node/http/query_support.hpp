@@ -9,6 +9,7 @@
 #include <vector>
 
 #include <weir/actors/view_access.hpp>
+#include <weir/base/descriptor.hpp>
 #include <weir/base/result.hpp>
 #include <weir/node/access_token.hpp>
 #include <weir/node/node_options.hpp>
@@ -16,6 +17,9 @@
 #include <weir/node/script_types.hpp>
 
 namespace weir {
+
+class CatalogService;
+struct HttpRoutesOptions;
 
 struct QueryError : Error {
   enum class Fault : std::uint8_t {
@@ -65,9 +69,16 @@ class QueryService {
   virtual Result<NextLines, QueryError> subscribe(const api::SubscribeRequest& request) = 0;
   /// Returns null if scripts are not supported.
   virtual ScriptService* scripts() { return nullptr; }
+  /// Returns null outside a cluster.
+  virtual CatalogService* catalog() { return nullptr; }
+};
+
+struct NodeAccess {
+  const HttpRoutesOptions& routes;  // outlives the service
+  Descriptor children;              // from NodeSocket::listen()
 };
 
 /// Also opens the port of --postgres, which needs no password if the token is empty. Throws Failure.
-using StartQueries = std::function<std::unique_ptr<QueryService>(const NodeOptions& options, const AccessToken& token, ViewAccess views)>;
+using StartQueries = std::function<std::unique_ptr<QueryService>(const NodeOptions& options, NodeAccess node, ViewAccess views)>;
 
 }  // namespace weir

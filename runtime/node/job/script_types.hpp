@@ -66,8 +66,10 @@ struct ScriptJobInfo {
   std::optional<std::uint32_t> checkpoint_interval_ms = {};
   std::optional<std::string> savepoint = {};
   std::optional<std::string> bundle = {};  // SHA-256; only of sql/bundles
+  std::optional<bool> bounded = {};        // true: it ends with its input
 };
-WEIR_LAZY_RECORD(ScriptJobInfo, name, plan, explain, states, endless_state, parallelism, checkpoint_interval_ms, savepoint, bundle);
+WEIR_LAZY_RECORD(ScriptJobInfo, name, plan, explain, states, endless_state, parallelism, checkpoint_interval_ms, savepoint, bundle,
+                 bounded);
 
 struct ScriptInfo {
   std::vector<ScriptMessage> errors = {};

@@ -6,9 +6,11 @@
 #include <weir/base/text.hpp>
 #include <weir/dataflow/plan_record.hpp>
 #include <weir/dataflow/premises.hpp>
+#include <weir/graph/catalog_links.hpp>
 #include <weir/node/admin_api.hpp>
 #include <weir/node/entry_store.hpp>
 #include <weir/node/job_access.hpp>
+#include <weir/node/job_links.hpp>
 #include <weir/node/route_access.hpp>
 #include <weir/node/script_edits.hpp>
 
@@ -109,6 +111,10 @@ HttpAnswer JobRoutes::submit(const HttpCall& call) {
   request = checked(with_defaults(std::move(*request), options_.defaults));
   if (!request) return bad_request(request.error());
   if (auto denied = deny_name(request->name.value_or(""), call)) return *denied;
+  auto links = link_options(bundles_.file(request->bundle).or_throw(), options_.entries);
+  if (!links) return http_error(links.error().status, links.error().message);
+  request->options.erase(kCatalogOption);
+  request->options.merge(*links);
   return cluster_.ask({.method = "POST", .path = call.path, .body = api::to_json(*request), .socket = call.socket});
 }
 
@@ -161,6 +167,8 @@ HttpAnswer JobRoutes::change(const HttpCall& call) {
   if (!request) return forbidden(request.error());
   if (!upgrades) return cluster_.ask({.method = "POST", .path = call.path, .body = api::to_json(*request), .socket = call.socket});
   if (auto refused = enable_restart(job)) return *refused;
+  request->options.erase(kCatalogOption);
+  std::erase(request->unset, kCatalogOption);
   const Version before{
       {.bundle = job.bundle, .options = job.options, .parallelism = job.parallelism, .key_groups = job.key_groups, .writes = {}},
       bundles_.file(job.bundle)};
@@ -181,6 +189,11 @@ HttpAnswer JobRoutes::change(const HttpCall& call) {
     if (const auto joins = is_script ? stored_joins_for(now, operators_of(*old)) : std::nullopt)
       request->options[kStoredJoinsOption] = now.job.options[kStoredJoinsOption] = *joins;
     request->effects = outlined_effects(old, outline(now), request->drop_state.value_or(std::vector<std::string>()));
+  }
+  if (request->bundle) {
+    auto links = link_options(*now.file, options_.entries);
+    if (!links) return http_error(links.error().status, links.error().message);
+    request->options.merge(*links);
   }
   return cluster_.ask({.method = "POST", .path = call.path, .body = api::to_json(*request), .socket = call.socket});
 }

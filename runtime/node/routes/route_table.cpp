@@ -3,6 +3,7 @@
 #include <weir/base/exception_text.hpp>
 #include <weir/base/parse_whole.hpp>
 #include <weir/node/admin_api.hpp>
+#include <weir/node/catalog_support.hpp>
 #include <weir/node/entry_handlers.hpp>
 #include <weir/node/job_view.hpp>
 #include <weir/node/recent_log.hpp>
@@ -137,6 +138,8 @@ std::span<const Route> route_table() {
      {429, "the source is paused or under backpressure, and no row was taken", kJsonOf<api::ErrorInfo>, true},
      {503, "the rows may or may not have been taken; try again with the same Idempotency-Key", kJsonOf<api::ErrorInfo>, true}},
      kBytes, {{"job", "the id of the job, if several have a source of this name"}}},
+    {"GET", "/api/v1/catalog", "getCatalog", Cluster, {.node = &SqlRoutes::catalog},
+     "Lists the stored tables, views, functions and secrets, and the materialized views of jobs", {{200, "the objects", kJsonOf<api::CatalogInfo>}}},
     {"POST", "/api/v1/sql/check", "checkScript", Node, {.node = &SqlRoutes::check},
      "Plans a SQL script without running it", {{200, "the script's errors, or its jobs", kJsonOf<api::ScriptInfo>}, kScriptsBusy},
      kJsonOf<api::ScriptRequest>},

@@ -53,6 +53,7 @@ HttpAnswer ServerRoutes::server(const HttpCall& call) {
   info.features = options_.features;
   if (options_.is_node()) info.features->insert(info.features->end(), {"nodes", "submit", "stop", "tap", "steer", "rescale"});
   if (options_.queries != nullptr) info.features->emplace_back("query");
+  if (options_.queries != nullptr && options_.queries->catalog() != nullptr) info.features->emplace_back("catalog");
   if (options_.scripts() != nullptr) info.features->emplace_back("sql");
   return http_json(info);
 }

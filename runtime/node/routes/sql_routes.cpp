@@ -1,5 +1,6 @@
 #include <weir/node/sql_routes.hpp>
 
+#include <weir/node/catalog_support.hpp>
 #include <weir/node/job_owner.hpp>
 
 namespace weir {
@@ -30,6 +31,8 @@ HttpAnswer SqlRoutes::query(const HttpCall& call) {
   const auto request = api::from_json<api::QueryRequest>(call.json, api::UnknownFields::Refuse);
   if (!request) return bad_request(request.error());
   if (options_.queries == nullptr) return http_error(http::kBadRequest, "this node was built without SQL");
+  CatalogService* const service = options_.queries->catalog();
+  if (service != nullptr && service->accepts(request->sql)) return service->execute_all(request->sql, call);
   return sql_answer(options_.queries->answer(*request, call.socket));
 }
 
@@ -84,6 +87,11 @@ HttpAnswer SqlRoutes::read_preview(const HttpCall& call) {
   if (options_.scripts() == nullptr) return without_sql();
   const auto info = options_.scripts()->read_preview(last_segment(call.path), request->from);
   return info ? http_json(*info) : no_such_preview();
+}
+
+HttpAnswer SqlRoutes::catalog(const HttpCall& call) {
+  CatalogService* const service = options_.queries != nullptr ? options_.queries->catalog() : nullptr;
+  return service != nullptr ? service->list(call) : http_error(http::kNotFound, "only a cluster has a catalog");
 }
 
 HttpAnswer SqlRoutes::end_preview(const HttpCall& call) {

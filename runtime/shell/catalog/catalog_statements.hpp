@@ -2,6 +2,7 @@
 // logged. Thread-safe.
 #pragma once
 
+#include <atomic>
 #include <string>
 #include <string_view>
 
@@ -15,6 +16,7 @@ struct CatalogSession {
   Principal principal;
   std::string time_zone = "UTC";  // of the jobs that its statements start
   int socket = -1;                // a statement stops waiting for its job when the peer closes it
+  const std::atomic<bool>* cancelled = nullptr;  // the same when this is set, which also withdraws an upgrade
 };
 
 struct CatalogAnswer {

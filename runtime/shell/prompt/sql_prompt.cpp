@@ -121,6 +121,10 @@ class Prompt {
     for (const char* keyword : kOfferedKeywords) editor_.offer(keyword);
     if (const auto connection = connection_in(words)) cluster_.emplace(*connection);
     if (!cluster_) return;
+    for (const CatalogObject& object : cluster_->catalog()) {
+      editor_.offer(cli::printable(object.name));
+      for (const CatalogObject::Column& column : object.columns) editor_.offer(cli::printable(column.name));
+    }
     const api::QueryResult names = query("SELECT table_name, column_name FROM information_schema.`columns`");
     for (const auto& row : names.rows) {
       for (const auto& name : row) editor_.offer(cli::printable(name.value_or("")));
@@ -157,7 +161,9 @@ class Prompt {
     try {
       const TypedStatement typed = look_at(statement);
       if (!typed.has_password) editor_.remember(statement + ";");
-      return cluster_ ? ask_cluster(statement) : run_here(statement, typed);
+      if (!(cluster_ ? ask_cluster(statement) : run_here(statement, typed))) return false;
+      for (const std::string& name : typed.names) editor_.offer(name);
+      return true;
     } catch (const Failure& failure) {
       std::cerr << cli::printable(failure.what()) << '\n';
       return false;
@@ -182,9 +188,7 @@ class Prompt {
       throw Failure("CREATE TABLE ... AS and CREATE MATERIALIZED VIEW are not supported at the prompt; put them in a script");
     const std::string script = definitions_ + statement + "\n;";
     if (run_in_child([&] { return run_({"prompt", script, machine_time_zone()}); }) != 0) return false;
-    if (!typed.defines) return true;
-    definitions_ = script + "\n";
-    for (const std::string& name : typed.names) editor_.offer(name);
+    if (typed.defines) definitions_ = script + "\n";
     return true;
   }
 

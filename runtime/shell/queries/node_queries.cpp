@@ -1,6 +1,8 @@
 // The QueryService of a node, and of a standalone job.
 #include <utility>
 
+#include <weir/shell/child_server.hpp>
+#include <weir/shell/node_catalog.hpp>
 #include <weir/shell/postgres_server.hpp>
 #include <weir/shell/query_runner.hpp>
 #include <weir/shell/script_server.hpp>
@@ -24,12 +26,15 @@ api::QueryResult api_result(QueryRows found) {
 
 class NodeQueries final : public QueryService {
  public:
-  NodeQueries(const NodeOptions& options, const AccessToken& token, ViewAccess views) : runner_(std::move(views)) {
-    if (options.postgres) postgres_.emplace(options, token, runner_);
+  NodeQueries(const NodeOptions& options, NodeAccess node, ViewAccess views) : runner_(std::move(views), node.routes.entries) {
+    catalog_.emplace(node.routes, scripts_);
+    children_.emplace(std::move(node.children), node.routes, runner_.views());
+    if (options.postgres) postgres_.emplace(options, node.routes.token, runner_);
   }
   NodeQueries(AskTasks ask, sql::Reading default_reading) : runner_(ViewAccess{std::move(ask)}), default_reading_(default_reading) {}
 
   ScriptService* scripts() override { return &scripts_; }
+  CatalogService* catalog() override { return catalog_ ? &*catalog_ : nullptr; }
 
   QueryAnswer answer(const api::QueryRequest& request, int client_socket) override {
     if (!http_permits_.try_acquire()) {
@@ -65,6 +70,8 @@ class NodeQueries final : public QueryService {
   QueryRunner runner_;
   sql::Reading default_reading_ = sql::Reading::Checkpoint;
   ScriptServer scripts_;
+  std::optional<NodeCatalog> catalog_;
+  std::optional<ChildServer> children_;
   std::counting_semaphore<kMostHttpQueries> http_permits_{kMostHttpQueries};
   std::counting_semaphore<kMostHttpSubscriptions> subscription_permits_{kMostHttpSubscriptions};
   std::optional<PostgresServer> postgres_;
@@ -72,8 +79,8 @@ class NodeQueries final : public QueryService {
 
 }  // namespace
 
-std::unique_ptr<QueryService> start_queries(const NodeOptions& options, const AccessToken& token, ViewAccess views) {
-  return std::make_unique<NodeQueries>(options, token, std::move(views));
+std::unique_ptr<QueryService> start_queries(const NodeOptions& options, NodeAccess node, ViewAccess views) {
+  return std::make_unique<NodeQueries>(options, std::move(node), std::move(views));
 }
 
 std::unique_ptr<QueryService> start_run_queries(AskTasks ask, sql::Reading default_reading) {

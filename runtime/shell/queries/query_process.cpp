@@ -53,7 +53,8 @@ QueryProcess::Outcome outcome_of(const QueryOrder& order, const AskTasks& ask, P
   try {
     ClusterViews cluster(order.survey, ask);
     const sql::Dialect dialect = order.from_postgres_client ? sql::Dialect::Postgres : sql::Dialect::Query;
-    sql::ViewQuery query(order.sql, cluster.views(order.search_path), {dialect, order.time_zone});
+    sql::ViewQuery query(order.sql, cluster.views(order.search_path),
+                         {dialect, order.time_zone, parse_links(order.stored).or_throw().defines});
     if (query.reading() == sql::Reading::Checkpoint && !order.has_checkpoints)
       return failed("this job takes no checkpoints, since it runs without --state-dir; pass that option, or SET 'read' = 'live'");
     const QueryReport report = report_of_plan(query, order);

@@ -36,10 +36,12 @@ struct QueryOrder {
   std::vector<std::string> search_path = {kPublicSchema};
   bool packed = false;  // otherwise the values are text
   bool paged = false;   // the result comes in pages, and may have any size
+  std::string stored = {};  // the objects of the cluster's catalog; see objects_for_queries()
 
   sql::ValueFormat format() const { return packed ? sql::ValueFormat::Packed : sql::ValueFormat::Text; }
 };
-WEIR_LAZY_RECORD(QueryOrder, sql, live, only_plans, survey, has_checkpoints, from_postgres_client, time_zone, search_path, packed, paged);
+WEIR_LAZY_RECORD(QueryOrder, sql, live, only_plans, survey, has_checkpoints, from_postgres_client, time_zone, search_path, packed, paged,
+                 stored);
 
 struct ReadView {
   std::uint64_t job = 0;

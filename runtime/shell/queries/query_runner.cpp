@@ -5,6 +5,7 @@
 #include <utility>
 
 #include <weir/base/clock.hpp>
+#include <weir/shell/cluster_catalog.hpp>
 #include <weir/shell/direct_read.hpp>
 
 namespace weir::shell {
@@ -55,7 +56,8 @@ std::shared_ptr<ReadSnapshot> QueryRunner::snapshot() { return std::make_shared<
 Result<QueryRows, QueryError> QueryRunner::answer(QueryOrder order, const QueryClient& client) try {
   if (order.sql.size() > kLongestQueryBytes) return QueryError{{"the query exceeds the limit of 64 KiB"}};
   const ProcessingTime last_attempt = steady_now() + std::min(kLastAttempt, client.time_limit);
-  const sql::QueryShape shape = shape_of_order(order);
+  sql::QueryShape shape = shape_of_order(order);
+  if (entries_ != nullptr) shape.text += ' ' + std::to_string(entries_->local()->revision);  // a plan depends on the catalog
   for (Duration pause = kFirstQueryRetry;; pause = std::min(2 * pause, kBetweenAttempts)) {
     try {
       Query query{order, client, shape, pause == kFirstQueryRetry ? plans_.find(shape) : nullptr, {permits_, client}};
@@ -136,6 +138,7 @@ QueryRows QueryRunner::answer_in_process(Query& query, const ViewSurvey& survey)
   query.limits.check();
   const ProcessingTime began = steady_now();
   query.order.survey = survey;
+  if (entries_ != nullptr) query.order.stored = objects_for_queries(*entries_->local());
   SurveyPtr pinned = query.order.paged ? views_.pin(survey) : nullptr;
   std::unique_ptr<QueryProcess> process = take_process();
   QueryProcess::Outcome outcome = process->run(query.order, asker_for(survey), [&] { query.limits.check(); });

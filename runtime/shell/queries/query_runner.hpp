@@ -13,6 +13,10 @@
 #include <weir/shell/view_reader.hpp>
 #include <weir/sql/view_query.hpp>
 
+namespace weir {
+class EntryStore;
+}
+
 namespace weir::shell {
 
 /// A paged query that has more rows. One thread at a time.
@@ -30,9 +34,10 @@ struct QueryRows {
 /// The runner must outlive all rows and snapshots that it returns.
 class QueryRunner {
  public:
-  explicit QueryRunner(ViewAccess access) : views_(std::move(access)) {}
+  /// `entries` is null outside a cluster, and otherwise outlives the runner.
+  explicit QueryRunner(ViewAccess access, const EntryStore* entries = nullptr) : views_(std::move(access)), entries_(entries) {}
 
-  /// Fills in `order.survey` itself.
+  /// Fills in `order.survey` and `order.stored` itself.
   Result<QueryRows, QueryError> answer(QueryOrder order, const QueryClient& client);
   /// Returns the next page, which may be empty. The time limit applies to each page.
   Result<QueryRows, QueryError> fetch(const std::shared_ptr<QueryCursor>& cursor, const QueryClient& client);
@@ -55,6 +60,7 @@ class QueryRunner {
   std::shared_ptr<const std::string> counted(std::string rows);
 
   ViewReader views_;
+  const EntryStore* entries_;
   PlanCache plans_;
   QueryPermits permits_{kQueriesAtOnce};
   std::atomic<std::size_t> result_bytes_ = 0;
@@ -64,7 +70,7 @@ class QueryRunner {
 };
 
 /// Has the signature of StartQueries.
-std::unique_ptr<QueryService> start_queries(const NodeOptions& options, const AccessToken& token, ViewAccess views);
+std::unique_ptr<QueryService> start_queries(const NodeOptions& options, NodeAccess node, ViewAccess views);
 
 /// Serves queries for the single job of `weir sql`. `default_reading` is the default read mode, which is live if the job takes no checkpoints.
 std::unique_ptr<QueryService> start_run_queries(AskTasks ask, sql::Reading default_reading);

@@ -111,7 +111,7 @@ void serve_script(const api::ScriptRequest& request, ScriptUse use, PostgresChan
   if (use == ScriptUse::Preview) preview_and_exit(request, channel);
   const ScriptReport report = report_script(request, use, table_connectors());
   send_report(channel, report.info);
-  if (use == ScriptUse::Pack) channel.send('S', report.catalogs);
+  if (use == ScriptUse::Pack) channel.send('S', report.catalogs + "\n" + report.stored);
   if (use == ScriptUse::Pack) channel.send('F', report.files);
   channel.flush();
 }

@@ -4,9 +4,10 @@
 //   check    := server: 'C' ScriptRequest, process: 'R' ScriptInfo
 //   pack     := server: 'B' ScriptRequest, process: 'R' ScriptInfo 'S' snapshot 'F' files     as in ScriptBundle, and not JSON
 //   mask     := server: 'M' ScriptRequest, process: 'R' ScriptInfo
+//   define   := server: 'D' ScriptRequest, process: 'R' ScriptInfo                  `printed` is a DefinitionPlan
 //   preview  := server: 'P' ScriptRequest, process: ('R' PreviewInfo)+     each is an increment; the last one's status is not "running"
 //
-// The request must have a name, a time zone and a number of rows.
+// The snapshot is one line, followed by ScriptReport::stored. The request must have a name, a time zone and a number of rows.
 #pragma once
 
 #include <chrono>

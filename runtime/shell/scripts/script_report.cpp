@@ -5,8 +5,15 @@
 #include <utility>
 
 #include <weir/base/exception_text.hpp>
+#include <weir/node/api_json.hpp>
 #include <weir/node/job_view.hpp>
+#include <weir/shell/cluster_catalog.hpp>
 #include <weir/shell/script_source.hpp>
+#include <weir/sql/definition_plan.hpp>
+
+namespace weir::api {
+WEIR_API_TYPE(sql::DefinitionPlan)
+}
 
 namespace weir::shell {
 namespace {
@@ -32,9 +39,11 @@ class ScriptReporter {
     std::vector<api::ScriptMessage>& errors = report_.info.errors;
     try {
       if (use_ == ScriptUse::Mask) return {{.printed = masked_text()}};
-      find_placeholders();
       const auto code = std::make_shared<ScriptCode>();
       script_.code = code;
+      script_.stored_objects = objects_of_parent_node;
+      if (use_ == ScriptUse::Define) return {{.printed = api::to_json(sql::plan_definition(script_, connectors))}};
+      find_placeholders();
       if (errors.empty()) add(plan_with_options(script_, Options(request_.options), connectors));
       if (use_ == ScriptUse::Pack) report_.files = code->archive();
     } catch (const sql::ScriptErrors& refused) {
@@ -60,7 +69,7 @@ class ScriptReporter {
             code_points(all.substr(begin, std::max(begin, end) - begin))};
   }
   api::ScriptMessage located(std::string message, const sql::Location& location) const {
-    return located(std::move(message), location.begin, location.end);
+    return located(std::move(message), location.begin, sql::is_in_stored_text(location) ? 0 : location.end);
   }
 
   std::string masked_text() {
@@ -81,6 +90,8 @@ class ScriptReporter {
   void add(const sql::PlannedScript& planned) {
     api::ScriptInfo& info = report_.info;
     report_.catalogs = planned.catalogs;
+    report_.stored = planned.stored_text() + "\n";
+    for (const sql::ScriptJob* job : planned.jobs()) report_.stored += planned.links_text(*job) + "\n";
     for (const sql::Notice& notice : planned.notices) info.notices.push_back(located(notice.message, notice.location));
     for (const sql::syntax::Name& key : planned.secrets) {
       if (use_ != ScriptUse::Preview)
@@ -102,6 +113,7 @@ class ScriptReporter {
     add_plan(info, job, graph);
     if (!job.planned.endless_state.empty()) info.endless_state = job.planned.endless_state;
     info.parallelism = job.settings.parallelism;
+    if (job.bounded) info.bounded = true;
     info.checkpoint_interval_ms = checkpoint_interval_ms(job.settings);
     if (!job.settings.savepoint.empty()) info.savepoint = local_path(job.settings.savepoint, "from_savepoint");
   }

@@ -12,7 +12,7 @@
 namespace weir::shell {
 
 /// The values are the message kinds of script_process.hpp.
-enum class ScriptUse : char { Check = 'C', Pack = 'B', Preview = 'P', Mask = 'M' };
+enum class ScriptUse : char { Check = 'C', Pack = 'B', Preview = 'P', Mask = 'M', Define = 'D' };
 
 /// Planning time is quadratic in the parallelism, since every task is connected to every receiver.
 inline constexpr std::uint32_t kMostShownParallelism = 1024;
@@ -22,6 +22,7 @@ struct ScriptReport {
   std::vector<JobGraph> graphs = {};  // one for each of its jobs
   std::string catalogs = {};          // as in PlannedScript
   std::string files = {};             // for Pack; as in ScriptBundle
+  std::string stored = {};            // for Pack: a line with the bundles' field `stored`, and one with each job's `links`
 };
 
 /// The request must have a name and a time zone. Any exception during planning becomes an error in the report.

@@ -50,7 +50,9 @@ ScriptReport planned_in_process(const api::ScriptRequest& request, ScriptUse use
     ScriptReport report{api::from_json<api::ScriptInfo>(channel.read_body(kLongestScriptMessage)).or_throw()};
     if (use != ScriptUse::Pack) return report;
     channel.read(1);
-    report.catalogs = channel.read_body(kLongestScriptMessage);
+    const std::string lines = channel.read_body(kLongestScriptMessage);
+    report.catalogs = lines.substr(0, lines.find('\n'));
+    report.stored = lines.substr(lines.find('\n') + 1);
     channel.read(1);
     report.files = channel.read_body(kMostCodeBytes + kLongestScriptMessage);
     return report;
@@ -94,12 +96,21 @@ Result<PackedScript, QueryError> ScriptServer::pack(const api::ScriptRequest& re
   auto report = plan(*whole, ScriptUse::Pack);
   if (!report) return report.error();
   PackedScript packed{std::move(report->info)};
+  const std::vector<CatalogLinks> stored = parse_links_list(report->stored).or_throw();
   for (const api::ScriptJobInfo& job : packed.info.jobs) {
     const auto number = static_cast<std::uint32_t>(packed.bundles.size());
     packed.bundles.push_back({job.name, script_file(*whole), *whole->time_zone, number, whole->script, {}, report->catalogs});
     packed.bundles.back().files = report->files;
+    packed.bundles.back().stored = links_text(stored.at(0));
+    packed.bundles.back().links = links_text(stored.at(number + 1));
   }
   return packed;
+}
+
+Result<api::ScriptInfo, QueryError> ScriptServer::define(const api::ScriptRequest& request) {
+  auto report = plan(request, ScriptUse::Define);
+  if (!report) return report.error();
+  return std::move(report->info);
 }
 
 Result<std::string, QueryError> ScriptServer::masked(const std::string& script) {

@@ -21,6 +21,8 @@ class ScriptServer final : public ScriptService {
   Result<std::string, QueryError> masked(const std::string& script) override;
   std::optional<api::PreviewInfo> read_preview(const std::string& id, std::uint64_t from) override;
   bool end_preview(const std::string& id) override;
+  /// Plans one statement on the catalog. The request must have a name and a time zone.
+  Result<api::ScriptInfo, QueryError> define(const api::ScriptRequest& request);
 
  private:
   static constexpr std::ptrdiff_t kPlannedAtOnce = 2;

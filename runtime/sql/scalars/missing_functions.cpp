@@ -1,5 +1,6 @@
 #include <weir/sql/missing_functions.hpp>
 
+#include <weir/rows/calls.hpp>
 #include <weir/rows/function.hpp>
 #include <weir/sql/bound_aggregate.hpp>
 #include <weir/sql/user_call_binder.hpp>
@@ -41,6 +42,10 @@ bool is_scalar_function(const syntax::Expr& call) {
 
 bool is_aggregate_or_window_function(std::string_view name) {
   return is_aggregate_function(name) || is_among_names(name, kWindowFunctionNames);
+}
+
+bool is_built_in_function(const std::string& name) {
+  return rows::find_function(name) != nullptr || is_aggregate_or_window_function(name) || is_among_names(name, kClauseFunctionNames);
 }
 
 void require_function(const syntax::Expr& call, const ExpressionContext& context) {

@@ -11,5 +11,7 @@ void require_function(const syntax::Expr& call, const ExpressionContext& context
 /// Whether a call names an operator or a built-in scalar function.
 bool is_scalar_function(const syntax::Expr& call);
 bool is_aggregate_or_window_function(std::string_view name);
+/// Whether a name in upper case is that of a built-in function which an expression may call.
+bool is_built_in_function(const std::string& name);
 
 }  // namespace weir::sql

@@ -4,11 +4,20 @@
 
 #include <weir/base/mapped.hpp>
 #include <weir/sql/external_catalog.hpp>
+#include <weir/sql/missing_functions.hpp>
+#include <weir/sql/stored_catalog.hpp>
 
 namespace weir::sql {
 namespace {
 
 bool is_function_entry(const CatalogEntryPtr& entry) { return entry->kind == CatalogEntry::Kind::Function; }
+
+/// Stored objects appear in the default database, and in their own.
+bool may_name_stored(const syntax::Path& path, const Database& from) {
+  if (path.empty() || path.size() > 3) return false;
+  const Database named{path.size() == 3 ? path[0].text : from.catalog, path.size() == 1 ? from.name : path[path.size() - 2].text};
+  return named == Database() || named == stored_database() || named == Database{.name = stored_database().name};
+}
 
 }  // namespace
 
@@ -82,8 +91,11 @@ CatalogEntryPtr Catalog::find_defined_table(const syntax::Path& path, const Data
 
 CatalogEntryPtr Catalog::table(const syntax::Path& path, const Database& from) const {
   if (CatalogEntryPtr found = find_table(path, from)) return found;
+  if (CatalogEntryPtr found = find_stored_table(path, from)) return found;
   std::vector<std::string> names;
-  const Database database = database_of(path, from);
+  const bool may_be_stored = stored_ != nullptr && may_name_stored(path, from);
+  if (may_be_stored) names = stored_->names(&CatalogObject::is_relation);
+  const Database database = may_be_stored ? Database() : database_of(path, from);
   if (const ExternalCatalog* server = external(database.catalog)) names = server->tables(database.name);
   for (const CatalogEntryPtr& entry : entries(database)) {
     if (entry->is_relation()) names.push_back(entry->name.text);
@@ -91,7 +103,18 @@ CatalogEntryPtr Catalog::table(const syntax::Path& path, const Database& from) c
   throw SqlError(path.back().location, "there is no table or view '" + path.back().text + "'" + did_you_mean(path.back().text, names));
 }
 
+CatalogEntryPtr Catalog::find_stored_table(const syntax::Path& path, const Database& from) const {
+  return stored_ != nullptr && may_name_stored(path, from) ? stored_->use(CatalogObject::Kind::Table, path.back()) : nullptr;
+}
+
 CatalogEntryPtr Catalog::find_function(const syntax::Path& path, const Database& from) const {
+  const bool is_in_stored = !path.empty() && is_in_stored_text(path.back().location);
+  if (CatalogEntryPtr defined = is_in_stored ? nullptr : find_defined_function(path, from)) return defined;
+  if (stored_ == nullptr || !may_name_stored(path, from) || is_built_in_function(in_capitals(path.back().text))) return nullptr;
+  return stored_->use(CatalogObject::Kind::Function, path.back());
+}
+
+CatalogEntryPtr Catalog::find_defined_function(const syntax::Path& path, const Database& from) const {
   if (path.empty() || path.size() > 3) return nullptr;
   const Database database{path.size() == 3 ? path[0].text : from.catalog, path.size() == 1 ? from.name : path[path.size() - 2].text};
   for (const CatalogEntryPtr& entry : entries_named(database, path.back().text)) {

@@ -1,5 +1,5 @@
 // The tables, views, functions and models that a script has defined so far. The catalog lives in memory, and is empty at the start of every
-// run. The tables of an external catalog (external_catalog.hpp) appear in it as well.
+// run. The tables of an external catalog (external_catalog.hpp) appear in it as well, and so do the objects of a cluster (stored_catalog.hpp).
 //
 // It stores definitions as syntax trees, which the binder types wherever a query uses them. Entries are immutable, so a later DROP or ALTER
 // does not affect a plan that holds one.
@@ -34,6 +34,7 @@ struct CatalogEntry {
   syntax::Name name = {};
   bool temporary = false;
   bool external = false;  // a table of an external catalog
+  bool stored = false;    // an object of the cluster's catalog
 
   /// For a table: its normalized definition. LIKE is merged in, names and options are unique, the names in the key, the partitions and the
   /// watermark match their columns exactly, and the key's columns are NOT NULL. For a function, the columns are its parameters.
@@ -67,6 +68,7 @@ struct CatalogEntry {
 using CatalogEntryPtr = std::shared_ptr<const CatalogEntry>;
 
 class ExternalCatalog;
+class StoredCatalog;
 class UserFunctions;
 
 class Catalog {
@@ -78,11 +80,15 @@ class Catalog {
   /// Returns the table or view `[[catalog.]database.]name`. A name without an exact match may match a single name case-insensitively.
   /// Throws SqlError, suggesting the most similar name.
   CatalogEntryPtr table(const syntax::Path& path, const Database& from) const;
-  /// Null if there is none. Throws SqlError if an external catalog cannot be read.
+  /// Ignores stored objects. Null if there is none. Throws SqlError if an external catalog cannot be read.
   CatalogEntryPtr find_table(const syntax::Path& path, const Database& from) const;
   /// The same among the script's own definitions.
   CatalogEntryPtr find_defined_table(const syntax::Path& path, const Database& from) const;
+  /// The same among the objects of the cluster's catalog.
+  CatalogEntryPtr find_stored_table(const syntax::Path& path, const Database& from) const;
   /// Matches case-insensitively. Null if the script has defined no such function.
+  CatalogEntryPtr find_defined_function(const syntax::Path& path, const Database& from) const;
+  /// Also finds a stored function, unless a built-in one has that name.
   CatalogEntryPtr find_function(const syntax::Path& path, const Database& from) const;
 
   /// Null if there is none of exactly that name.
@@ -113,12 +119,17 @@ class Catalog {
   UserFunctions* user_functions() const { return user_functions_; }
   void attach(UserFunctions& functions) { user_functions_ = &functions; }
 
+  /// The cluster's catalog is borrowed, and null outside a cluster.
+  StoredCatalog* stored() const { return stored_; }
+  void attach(StoredCatalog& stored) { stored_ = &stored; }
+
  private:
   using Entries = std::multimap<std::string, CatalogEntryPtr>;  // by upper-case name
 
   std::map<Database, Entries> databases_;
   std::map<std::string, std::shared_ptr<const ExternalCatalog>> externals_;  // shared with copies of this catalog
   Database current_;
+  StoredCatalog* stored_ = nullptr;
   UserFunctions* user_functions_ = nullptr;
 };
 

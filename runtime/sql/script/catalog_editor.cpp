@@ -6,9 +6,11 @@
 
 #include <weir/base/confinement.hpp>
 #include <weir/sql/external_catalog.hpp>
+#include <weir/sql/grammar.hpp>
 #include <weir/sql/model_definition.hpp>
 #include <weir/sql/query_expansion.hpp>
 #include <weir/sql/remote_model.hpp>
+#include <weir/sql/stored_catalog.hpp>
 #include <weir/sql/table_definition.hpp>
 #include <weir/sql/type_names.hpp>
 
@@ -32,7 +34,7 @@ std::string noun_of(EntryKind kind) {
 
 /// Null if there is none.
 CatalogEntryPtr entry_named_by(const syntax::Statement& statement, const Catalog& catalog) {
-  if (statement.object == DefinedObject::Function) return catalog.find_function(statement.name, catalog.current());
+  if (statement.object == DefinedObject::Function) return catalog.find_defined_function(statement.name, catalog.current());
   if (statement.object == DefinedObject::Model) return catalog.find_model(statement.name, catalog.current());
   return catalog.find_table(statement.name, catalog.current());
 }
@@ -94,6 +96,24 @@ void refuse_moves_below_views(const syntax::Statement& alter, const CatalogEntry
 }
 
 }  // namespace
+
+CatalogEntry entry_as_written(const syntax::Statement& create) {
+  CatalogEntry entry{.kind = entry_kind_of(create),
+                     .name = create.name.back(),
+                     .temporary = create.temporary,
+                     .table = create.table,
+                     .body = create.body,
+                     .foreign_class = create.argument,
+                     .language = create.language.text,
+                     .system = create.system,
+                     .model_inputs = create.model_inputs};
+  if (create.object == DefinedObject::Function) entry.files = mapped(create.columns, &syntax::Name::text);
+  if (create.object == DefinedObject::View) {
+    entry.query = create.query;
+    entry.column_names = create.columns;
+  }
+  return entry;
+}
 
 CatalogEntryPtr CatalogEditor::apply(const syntax::Statement& statement, JobPlanner& planner, const ScriptSettings& settings) {
   using Kind = syntax::Statement::Kind;
@@ -161,17 +181,9 @@ CatalogEntryPtr CatalogEditor::put(CatalogEntry entry, const CatalogEntryPtr& re
 }
 
 CatalogEntryPtr CatalogEditor::create(const syntax::Statement& create, const Checker& checker) {
-  CatalogEntry entry{.kind = entry_kind_of(create),
-                     .database = catalog_.database_of(create.name, catalog_.current()),
-                     .name = create.name.back(),
-                     .temporary = create.temporary,
-                     .table = create.table,
-                     .written_in = catalog_.current(),
-                     .body = create.body,
-                     .foreign_class = create.argument,
-                     .language = create.language.text,
-                     .system = create.system,
-                     .model_inputs = create.model_inputs};
+  CatalogEntry entry = entry_as_written(create);
+  entry.database = catalog_.database_of(create.name, catalog_.current());
+  entry.written_in = catalog_.current();
   if (entry.kind == EntryKind::Table && !entry.temporary)
     refuse_if_external(catalog_, entry.database.catalog, create, "write CREATE TEMPORARY TABLE, or create the table on the server");
   const CatalogEntryPtr existing = same_as(entry);
@@ -182,11 +194,7 @@ CatalogEntryPtr CatalogEditor::create(const syntax::Statement& create, const Che
                                             existing->name.location.where() + ")");
   }
   if (existing) require_kind(*existing, create);
-  if (create.object == DefinedObject::Function) entry.files = mapped(create.columns, &syntax::Name::text);
-  if (create.object == DefinedObject::View) {
-    entry.query = create.query;
-    entry.column_names = create.columns;
-  } else if (create.query) {
+  if (create.query && entry.kind == EntryKind::Table) {
     check_expansion(*create.query, catalog_);
     entry.table = definition_of_query(create, checker.planner.columns_of(*create.query, catalog_, checker.settings));
   } else if (!create.like.empty()) {
@@ -206,6 +214,7 @@ void CatalogEditor::alter(const syntax::Statement& alter, const Checker& checker
   require_kind(*old, alter);
   if (old->external) refuse_if_external(catalog_, old->database.catalog, alter, "derive a table with CREATE TEMPORARY TABLE ... LIKE");
   CatalogEntry entry = *old;
+  entry.stored = false;  // the script changes a copy of a stored object
   if (alter.kind == syntax::Statement::Kind::Rename) {
     entry.name = alter.like.back();
     if (alter.like.size() > 1) entry.database = catalog_.database_of(alter.like, catalog_.current());
@@ -219,7 +228,7 @@ void CatalogEditor::alter(const syntax::Statement& alter, const Checker& checker
     refuse_moves_below_views(alter, old, catalog_);
     entry.table = altered_definition(alter, old->table);
   }
-  put(std::move(entry), old, checker);
+  put(std::move(entry), old->stored ? same_as(*old) : old, checker);
 }
 
 // Names must match exactly here, or DROP ... IF EXISTS would drop an entry that Flink keeps.
@@ -241,6 +250,9 @@ void CatalogEditor::drop(const syntax::Statement& drop) {
   if (!entry && wanted.kind == EntryKind::Table && !drop.temporary)
     refuse_if_external(catalog_, wanted.database.catalog, drop, "drop the table on the server");
   if (drop.if_exists && (!entry || noun_of(entry->kind) != noun)) return;
+  const auto stored_kind = function ? CatalogObject::Kind::Function : CatalogObject::Kind::Table;
+  if (!entry && catalog_.stored() != nullptr && catalog_.stored()->object(stored_kind, wanted.name.text) != nullptr)
+    throw SqlError(wanted.name.location, syntax::kNotInScripts);
   if (!entry)
     throw SqlError(wanted.name.location,
                    "there is no " + std::string(drop.temporary ? "temporary " : "") + noun + " '" + wanted.name.text + "'");

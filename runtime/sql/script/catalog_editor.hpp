@@ -14,6 +14,9 @@ class Options;
 
 namespace weir::sql {
 
+/// Returns the entry of a CREATE in the default database, unchecked and without the columns of LIKE or AS.
+CatalogEntry entry_as_written(const syntax::Statement& create);
+
 class CatalogEditor {
  public:
   /// If `options` is not null, models declare their live options in it. It must outlive the editor.

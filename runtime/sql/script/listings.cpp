@@ -8,6 +8,7 @@
 #include <weir/rows/function.hpp>
 #include <weir/sql/external_catalog.hpp>
 #include <weir/sql/lexer.hpp>
+#include <weir/sql/stored_catalog.hpp>
 #include <weir/sql/syntax_text.hpp>
 #include <weir/sql/type_names.hpp>
 #include <weir/sql/user_functions.hpp>
@@ -38,26 +39,6 @@ std::string boxed(const ListedRow& heading, const std::vector<ListedRow>& rows) 
   std::string text = rule + line(heading) + rule;
   for (const ListedRow& row : rows) text += line(row);
   return text + rule + std::to_string(rows.size()) + (rows.size() == 1 ? " row" : " rows") + " in set\n";
-}
-
-/// `%` matches any run of bytes, and `_` matches one byte.
-bool name_is_like(std::string_view name, std::string_view pattern) {
-  std::size_t at = 0, in_pattern = 0, after_percent = 0, percent_ends = 0;
-  while (at < name.size()) {
-    if (in_pattern < pattern.size() && pattern[in_pattern] == '%') {
-      after_percent = ++in_pattern;
-      percent_ends = at;
-    } else if (in_pattern < pattern.size() && (pattern[in_pattern] == '_' || pattern[in_pattern] == name[at])) {
-      ++in_pattern;
-      ++at;
-    } else if (after_percent > 0) {
-      in_pattern = after_percent;
-      at = ++percent_ends;
-    } else {
-      return false;
-    }
-  }
-  return pattern.find_first_not_of('%', in_pattern) == std::string_view::npos;
 }
 
 bool passes_listing_filter(const std::string& name, const syntax::Expr& filter) {
@@ -130,6 +111,13 @@ std::string show_entries(const Catalog& catalog, const syntax::Statement& show) 
     const bool of_kind = entry->kind == (what == "MODELS" ? CatalogEntry::Kind::Model : CatalogEntry::Kind::Function);
     if (what == "TABLES" ? entry->is_relation() : what == "VIEWS" ? entry->query != nullptr : of_kind) names.insert(entry->name.text);
   }
+  if (StoredCatalog* stored = catalog.stored(); stored != nullptr && database == Database()) {
+    const auto is_listed = [&](const CatalogObject& object) {
+      if (!object.is_relation()) return object.kind == CatalogObject::Kind::Function && what.ends_with("FUNCTIONS");
+      return what == "TABLES" || (what == "VIEWS" && object.kind != CatalogObject::Kind::Table);
+    };
+    for (const std::string& name : stored->names(is_listed)) names.insert(name);
+  }
   if (what == "FUNCTIONS") {
     for (const rows::Function& function : rows::named_functions()) names.emplace(function.name);
   }
@@ -138,6 +126,25 @@ std::string show_entries(const Catalog& catalog, const syntax::Statement& show) 
 }
 
 }  // namespace
+
+bool name_is_like(std::string_view name, std::string_view pattern) {
+  std::size_t at = 0, in_pattern = 0, after_percent = 0, percent_ends = 0;
+  while (at < name.size()) {
+    if (in_pattern < pattern.size() && pattern[in_pattern] == '%') {
+      after_percent = ++in_pattern;
+      percent_ends = at;
+    } else if (in_pattern < pattern.size() && (pattern[in_pattern] == '_' || pattern[in_pattern] == name[at])) {
+      ++in_pattern;
+      ++at;
+    } else if (after_percent > 0) {
+      in_pattern = after_percent;
+      at = ++percent_ends;
+    } else {
+      return false;
+    }
+  }
+  return pattern.find_first_not_of('%', in_pattern) == std::string_view::npos;
+}
 
 std::string describe_columns(const CatalogEntry& entry, const std::vector<DescribedColumn>& columns, const syntax::Statement& statement) {
   const syntax::TableDefinition& table = entry.table;

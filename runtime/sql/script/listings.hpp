@@ -15,6 +15,9 @@ std::string show_catalog(const Catalog& catalog, const syntax::Statement& show);
 
 std::string list_settings(const ScriptSettings& settings);
 
+/// `%` matches any run of bytes, and `_` matches one byte.
+bool name_is_like(std::string_view name, std::string_view pattern);
+
 /// DESCRIBE MODEL.
 std::string describe_model(const CatalogEntry& model);
 

@@ -134,7 +134,9 @@ class ExpansionWalk {
       if (name == path[0].text) return named;
       extent.add_child(named);
     }
-    if (const CatalogEntryPtr entry = catalog_.find_table(path, database_)) {
+    CatalogEntryPtr entry = catalog_.find_table(path, database_);
+    if (!entry && first == end) entry = catalog_.find_stored_table(path, database_);
+    if (entry) {
       const Extent named = of(entry, location_of(path));
       extent = {std::max(extent.depth, named.depth), std::max(extent.uses, named.uses)};
     }

@@ -15,6 +15,7 @@
 #include <weir/sql/script_diagnosis.hpp>
 #include <weir/sql/stand_in.hpp>
 #include <weir/sql/user_functions.hpp>
+#include <weir/sql/view_source.hpp>
 
 namespace weir::sql {
 namespace {
@@ -82,12 +83,13 @@ class ScriptPlanner {
  public:
   ScriptPlanner(const Script& script, const rows::TableConnectors& connectors, PlannedScript& planned, const Options* options)
       : script_(script),
-        connectors_(with_stand_in_connector(connectors)),
+        connectors_(with_stand_in_connector(planned.stored ? with_view_connector(connectors, *planned.stored) : connectors)),
         planned_(planned),
         options_(options),
         editor_(options),
         job_(std::make_unique<JobPlanner>(connectors_)) {
     settings_.time_zone = script.time_zone;
+    if (planned.stored) editor_.catalog().attach(*planned.stored);
     editor_.catalog().attach(functions_);
   }
 
@@ -163,6 +165,10 @@ class ScriptPlanner {
     if (overlap(read, written_) && job_->bounded()) end_job();
     if (job_->empty()) job_location_ = location;
     job_->add_view(view, catalog(), settings_);
+    if (planned_.stored) {
+      const auto columns = catalog_columns(alone.columns_of(view, catalog(), settings_));
+      views_.push_back({.kind = CatalogObject::Kind::MaterializedView, .name = view->name.text, .columns = columns});
+    }
     read_.merge(read);
     job_settings_ = settings_;
   }
@@ -312,7 +318,8 @@ class ScriptPlanner {
     written_.clear();
     overwritten_.clear();
     if (!ended->empty() && diagnosis_.errors().empty())
-      planned_.steps.push_back({.job = ScriptJob{ended->plan(basis_of_next_job()), job_settings_, job_location_}});
+      planned_.steps.push_back(
+          {.job = ScriptJob{ended->plan(basis_of_next_job()), job_settings_, job_location_, std::exchange(views_, {}), ended->bounded()}});
     take_notices(*ended);
   }
 
@@ -348,6 +355,7 @@ class ScriptPlanner {
   std::unique_ptr<JobPlanner> job_;  // the job to which statements are being added
   ScriptSettings job_settings_;
   Location job_location_;
+  std::vector<CatalogObject> views_;
   Stores read_;  // the locations that this job reads
   Stores written_;
   Stores overwritten_;
@@ -366,7 +374,11 @@ void refuse_long_script(const Script& script) {
 
 ScriptErrors::ScriptErrors(const std::vector<SqlError>& errors)
     : PermanentFailure(lines_of_errors(errors)), first_(errors[0].location().where() + ": " + errors[0].message()) {
-  for (const SqlError& error : errors) entries_.push_back({error.message(), error.location().begin, error.location().end});
+  for (const SqlError& error : errors) {
+    const Location& location = error.location();
+    if (is_in_stored_text(location)) entries_.push_back({location.script->name() + ": " + error.message()});
+    else entries_.push_back({error.message(), location.begin, location.end});
+  }
 }
 
 std::vector<const ScriptJob*> PlannedScript::jobs() const {
@@ -375,6 +387,12 @@ std::vector<const ScriptJob*> PlannedScript::jobs() const {
     if (step.job) all.push_back(&*step.job);
   }
   return all;
+}
+
+std::string PlannedScript::stored_text() const { return weir::links_text(CatalogLinks{.defines = stored->used_objects()}); }
+
+std::string PlannedScript::links_text(const ScriptJob& job) const {
+  return weir::links_text(CatalogLinks{.defines = job.views, .uses = stored->dependencies(StoredCatalog::Uses::Transitive)});
 }
 
 std::vector<std::string> placeholders_of(const Script& script) {
@@ -395,10 +413,16 @@ PlannedScript plan_script(const Script& script, const Placeholders& placeholders
   refuse_long_script(script);
   const auto text = std::make_shared<ScriptText>(script.name, script.text);
   PlannedScript planned{text};
+  if (script.stored_objects) planned.stored = std::make_shared<StoredCatalog>(script.stored_objects);
   run_on_deep_stack([&] {
     const ParsedScript parsed = parse_script(*text, placeholders);
     std::vector<SqlError> errors =
         parsed.errors.empty() ? ScriptPlanner(script, connectors, planned, options).run(parsed, Reporting::FirstErrors) : parsed.errors;
+    try {
+      if (errors.empty() && planned.stored) planned.stored->scan(*text, placeholders);
+    } catch (const SqlError& error) {
+      errors.push_back(error);
+    }
     while (errors.size() > kMostErrors) errors.pop_back();
     if (!errors.empty()) throw ScriptErrors(errors);
     planned.secrets = parsed.secrets;

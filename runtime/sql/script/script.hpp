@@ -16,6 +16,7 @@
 
 #include <weir/sql/job_planner.hpp>
 #include <weir/sql/lexer.hpp>
+#include <weir/sql/stored_catalog.hpp>
 #include <weir/sql/user_code.hpp>
 
 namespace weir {
@@ -39,12 +40,15 @@ struct Script {
   std::function<std::string(const ScriptSettings&)> stored_catalogs = {};
   bool reads_catalogs = true;  // may ask the servers of external catalogs for what that snapshot lacks
   std::shared_ptr<UserCode> code = {};  // loads functions in Java and Python; shared by the copies of this script, and may be null
+  StoredObjects stored_objects = {};    // of the cluster's catalog; empty outside a cluster
 };
 
 struct ScriptJob {
   PlannedJob planned;
   ScriptSettings settings;  // as of its last statement
   Location location;        // the location of its first statement
+  std::vector<CatalogObject> views = {};  // the materialized views that it maintains, on a cluster
+  bool bounded = false;
 };
 
 struct ScriptStep {
@@ -59,8 +63,12 @@ struct PlannedScript {
   std::vector<Notice> notices = {};
   std::vector<syntax::Name> secrets = {};  // the keys of options that hold a password
   std::string catalogs = {};               // the catalog snapshot; empty if no external catalog was read
+  std::shared_ptr<StoredCatalog> stored = {};  // null outside a cluster; shared by the copies of this value
 
   std::vector<const ScriptJob*> jobs() const;
+  /// On a cluster, these return the fields `stored` and `links` of a job's bundle.
+  std::string stored_text() const;
+  std::string links_text(const ScriptJob& job) const;
 };
 
 /// Up to ten errors, each with its location and its marked source line.

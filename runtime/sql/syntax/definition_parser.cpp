@@ -81,6 +81,7 @@ void parse_create_table(TokenCursor& cursor, Statement& statement) {
 void parse_create_view(TokenCursor& cursor, Statement& statement) {
   if (cursor.at("(")) statement.columns = cursor.names("a column name");
   statement.table.comment = parse_comment(cursor);
+  if (statement.materialized && cursor.at("WITH (")) throw SqlError(cursor.location(), kNotInScripts);
   cursor.expect("AS");
   statement.query = parse_query(cursor);
 }
@@ -129,6 +130,7 @@ Statement::Object parse_object(TokenCursor& cursor, Statement& statement) {
   using Object = Statement::Object;
   statement.temporary = cursor.accept("TEMPORARY");
   statement.system = statement.temporary && cursor.skip("SYSTEM");
+  if (cursor.at("SECRET")) throw SqlError(cursor.location(), kNotInScripts);
   if (cursor.at("CONNECTION")) cursor.refuse("connections; put the address in the table's options");
   if (cursor.at("MATERIALIZED TABLE")) cursor.refuse("materialized tables; write CREATE TABLE ... AS SELECT");
   statement.materialized = cursor.at("MATERIALIZED VIEW") && cursor.skip("MATERIALIZED");
@@ -245,8 +247,9 @@ void parse_create(TokenCursor& cursor, Statement& statement) {
 }
 
 void parse_alter(TokenCursor& cursor, Statement& statement) {
-  if (cursor.at("CATALOG") || cursor.at("FUNCTION") || cursor.at("TEMPORARY") || cursor.at("MATERIALIZED VIEW")) {
-    cursor.refuse("ALTER of catalogs, functions and materialized views; DROP and CREATE them");
+  if (cursor.at("MATERIALIZED VIEW")) throw SqlError(cursor.location(), kNotInScripts);
+  if (cursor.at("CATALOG") || cursor.at("FUNCTION") || cursor.at("TEMPORARY")) {
+    cursor.refuse("ALTER of catalogs and functions; DROP and CREATE them");
   }
   statement.object = parse_object(cursor, statement);
   statement.location = cursor.since(statement.location);

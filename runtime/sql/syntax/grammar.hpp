@@ -11,6 +11,9 @@
 
 namespace weir::sql::syntax {
 
+inline constexpr const char* kNotInScripts =
+    "a script cannot change a cluster's catalog; send this statement with 'weir query', psql, or Execute in the dashboard";
+
 /// How tightly operators bind, loosest first.
 enum class Binding : std::uint8_t { Or, And, Not, Comparison, Predicate, Concatenation, Sum, Product, Sign, Suffix };
 

@@ -35,6 +35,7 @@ class PasswordMasker {
   void run() {
     mark_regions();
     mask_tokens();
+    mask_stored_secrets();
     mask_urls();
     mask_text();
     mask_comments_beside_stars();
@@ -97,6 +98,21 @@ class PasswordMasker {
       continues = (continues && !is_key) || follows_secret_key(index) || rows::is_secret_option("url", token.text);
       const std::size_t quote = is_any_of(at(token.location.begin), kQuoteCharacters) ? 1 : 0;
       if (continues) hide(token.location.begin + quote, token.location.end - quote);
+    }
+  }
+
+  /// Masks the rest of a statement that names a secret, also if its verb is mistyped.
+  void mask_stored_secrets() {
+    const auto is_word = [&](std::size_t index, std::string_view word) {
+      return tokens_[index].kind == Token::Kind::Word && equal_but_for_case(tokens_[index].text, word);
+    };
+    const auto is_end = [&](std::size_t index) { return tokens_[index].kind == Token::Kind::Symbol && tokens_[index].text == ";"; };
+    for (std::size_t index = 1; index + 1 < tokens_.size(); ++index) {
+      const bool follows_verb = index == 1 || is_end(index - 2) || is_word(index - 1, "REPLACE") || is_word(index - 1, "CREATE");
+      if (!is_word(index, "SECRET") || !follows_verb || is_word(index - 1, "SELECT") || is_word(index - 1, "WITH")) continue;
+      const std::size_t begin = tokens_[index].location.end + 1;
+      while (index + 2 < tokens_.size() && !is_end(index + 1)) ++index;
+      hide(begin, tokens_[index + 1].kind == Token::Kind::End ? text_.size() : tokens_[index].location.end);
     }
   }
 

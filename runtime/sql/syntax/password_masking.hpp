@@ -4,6 +4,7 @@
 //
 //   - the value after a key that names a secret, up to the end of the option, however it is quoted or concatenated
 //   - a URL with a password
+//   - what follows CREATE SECRET or ALTER SECRET
 //   - in a comment, the rest of the line after a word that names a secret; and a comment on a line that has a masked value
 //
 // In a query, a name without single quotes is a column and not a key, except in a hint. Masking takes linear time.

@@ -37,12 +37,16 @@ std::optional<Reading> reading_named(std::string_view name) {
   return equal_but_for_case(name, "checkpoint") ? std::optional(Reading::Checkpoint) : std::nullopt;
 }
 
-ViewQuery::ViewQuery(const std::string& text, std::vector<QueriedView> views, const QuerySettings& settings) : text_("query", text) {
+ViewQuery::ViewQuery(const std::string& text, std::vector<QueriedView> views, const QuerySettings& settings)
+    : text_("query", text), stored_([objects = settings.stored] { return objects; }, StoredCatalog::User::Query) {
+  catalog_.attach(stored_);
   for (QueriedView& view : views) add(std::move(view));
   run_on_deep_stack([&] { plan(settings); });
 }
 
 void ViewQuery::add(QueriedView view) {
+  const bool is_public = view.database.empty() || view.database == stored_database().name;
+  if (is_public && stored_.object(CatalogObject::Kind::View, view.name) != nullptr) return;  // a stored object keeps its name
   CatalogEntry entry{.name = {view.name, {}}};
   if (!view.database.empty()) entry.database.name = view.database;
   if (!view.catalog.empty()) entry.database.catalog = view.catalog;
@@ -84,6 +88,7 @@ void ViewQuery::plan(const QuerySettings& settings) {
   graph_ = planner.plan().graph;
   graph_.name = "query";
   limit_ = written_limit(*statement.query);
+  if (!stored_.used_objects().empty()) return;  // the shortcuts see only the query's own text
   is_constant_ = is_constant_query(*statement.query);
   if (tables_.read.size() != 1 || tables_.read.front()->job == 0) return;
   const rows::Fields& view = tables_.read.front()->fields;
@@ -93,6 +98,7 @@ void ViewQuery::plan(const QuerySettings& settings) {
 }
 
 void ViewQuery::describe(const CatalogEntry& view) {
+  if (view.stored) throw Failure("send the DESCRIBE of a stored view as a statement of its own");
   const QueriedView& described = tables_.views.at(view.short_name());
   if (!described.refusal.empty()) throw SqlError({}, described.refusal);
   const rows::DataType text = rows::DataType::of(rows::TypeId::VarChar);

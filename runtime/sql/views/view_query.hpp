@@ -10,6 +10,7 @@
 #include <weir/sql/direct_plan.hpp>
 #include <weir/sql/script_settings.hpp>
 #include <weir/sql/statement.hpp>
+#include <weir/sql/stored_catalog.hpp>
 #include <weir/sql/view_tables.hpp>
 
 namespace weir::sql {
@@ -25,6 +26,7 @@ std::optional<Reading> reading_named(std::string_view name);
 struct QuerySettings {
   Dialect dialect = Dialect::Query;
   std::string time_zone = "UTC";  // for its expressions; the result shows a TIMESTAMP_LTZ in UTC
+  std::vector<CatalogObject> stored = {};  // the views and functions of the cluster's catalog
 };
 
 class ViewQuery {
@@ -53,6 +55,7 @@ class ViewQuery {
   void describe(const CatalogEntry& view);
 
   ScriptText text_;
+  StoredCatalog stored_;
   QueryTables tables_;
   Catalog catalog_;
   JobGraph graph_;  // empty for DESCRIBE

@@ -34,6 +34,7 @@ class Bench {
     options.self = node(1);
     options.clock = &clock_;
     options.services = &services_;
+    options.entries = &entries_;
     options.admin = &admin_;
     options.propose = [](const LoggedCommand&) {};
     options.voters = [this] { return voters_; };
@@ -83,6 +84,7 @@ class Bench {
   }
 
   testing::SilentServices services_;
+  EntryReplica entries_;
   SystemClock clock_;
   AdminRuntime admin_;
   std::map<VoterId, std::string> voters_{{10, "elsewhere:1"}};  // of the coordinator's thread, as what follows

@@ -55,6 +55,7 @@ class Bench {
     options.membership = {.timeout = Duration(100), .grace = Duration(50)};
     options.heartbeat = Duration(20);
     options.services = &services_;
+    options.entries = &entries_;
     options.disk = &disk_;
     options.coordinator = caf::actor_cast<caf::actor>(coordinator_);
     options.joined = [](const std::string&) {};
@@ -138,6 +139,7 @@ class Bench {
 
   const TemporaryDirectory directory_;
   FakeServices services_;
+  EntryReplica entries_;
   SerialThread disk_;
   caf::actor_system_config config_;
   caf::actor_system system_;

@@ -1,0 +1,50 @@
+#include <weir/node/job_links.hpp>
+
+#include <fstream>
+
+#include <weir/graph/catalog_links.hpp>
+#include <weir/node/job_owner.hpp>
+
+namespace weir {
+namespace {
+
+constexpr std::size_t kMostLinkBytes = std::size_t{512} << 10;  // they stay in the replicated state for the job's life
+
+/// A client may have made the bundle by hand.
+Result<CatalogLinks> links_of_bundle(const std::filesystem::path& bundle) {
+  constexpr std::string_view kField = "-- links: ";
+  std::ifstream in(bundle, std::ios::binary);
+  std::string text;
+  for (std::string line; in.peek() == '-' && std::getline(in, line);) {
+    if (line.starts_with(kField)) text = line.substr(kField.size());
+  }
+  if (text.size() > kMostLinkBytes) return Error{"the names, columns and definitions of the job's views exceed 512 KiB; split the job"};
+  auto links = parse_links(text);
+  if (!links) return links;
+  const std::string owner = owner_of_bundle_file(bundle);
+  for (CatalogObject& view : links->defines) {
+    view.kind = CatalogObject::Kind::MaterializedView;
+    view.owner = owner;
+    if (links->defines.size() > 1) view.definition.clear();
+  }
+  return links;
+}
+
+}  // namespace
+
+Result<std::map<std::string, std::string>, EntryError> link_options(const std::filesystem::path& bundle, EntryStore* entries) {
+  std::map<std::string, std::string> options;
+  if (entries == nullptr) return options;
+  const auto links = links_of_bundle(bundle);
+  if (!links) return EntryError{links.error(), http::kBadRequest};
+  if (entries->local()->revision == 0) {
+    const bool needs_catalog = !links->uses.empty() || links->stored() != nullptr;
+    const auto latest = needs_catalog ? entries->change({EntryChange{kClusterEntries, "has-catalog", "true"}}) : entries->latest();
+    if (!latest) return latest.error();
+    if ((*latest)->revision == 0) return options;
+  }
+  options[kCatalogOption] = links_text(*links);
+  return options;
+}
+
+}  // namespace weir

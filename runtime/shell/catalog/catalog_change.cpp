@@ -1,0 +1,169 @@
+#include <weir/shell/catalog_change.hpp>
+
+#include <algorithm>
+
+#include <weir/node/job_owner.hpp>
+#include <weir/shell/catalog_failure.hpp>
+
+namespace weir::shell {
+namespace {
+
+constexpr int kMostCatalogAttempts = 10;  // of a statement whose object others change at the same time
+
+bool is_same_object(const CatalogObject& one, const CatalogObject& other) { return one.job == other.job && one.key() == other.key(); }
+
+bool has_object(const std::vector<CatalogObject>& objects, const CatalogObject& wanted) {
+  return std::ranges::any_of(objects, [&](const CatalogObject& object) { return is_same_object(object, wanted); });
+}
+
+/// Null if there is none.
+const CatalogObject* first_definition(const std::vector<CatalogLinks>& all, const CatalogObject& named) {
+  for (const CatalogLinks& links : all) {
+    const auto found = std::ranges::find(links.defines, named.key(), &CatalogObject::key);
+    if (found != links.defines.end()) return &*found;
+  }
+  return nullptr;
+}
+
+/// Puts each object before those that it uses.
+std::vector<CatalogObject> dependents_first(std::vector<CatalogObject> objects, const std::vector<CatalogLinks>& all) {
+  std::map<std::string, const CatalogLinks*> links;
+  for (const CatalogLinks& one : all) {
+    if (const CatalogObject* stored = one.stored()) links.emplace(stored->key(), &one);
+  }
+  for (auto next = objects.begin(); next != objects.end();) {
+    std::set<std::string> used;
+    for (auto user = next; user != objects.end(); ++user) {
+      for (const CatalogObject& object : links.at(user->key())->uses) used.insert(object.key());
+    }
+    const auto rest = std::partition(next, objects.end(), [&](const CatalogObject& object) { return !used.contains(object.key()); });
+    next = std::max(rest, next + 1);
+  }
+  return objects;
+}
+
+}  // namespace
+
+CatalogAnswer CatalogChange::execute(const CatalogCommand& command, const std::string& statement) && {
+  const bool is_function = command.kind == CatalogObject::Kind::Function;
+  session_.principal.require(is_function ? AccessRole::Admin : AccessRole::Developer, command.tag()).or_throw();
+  std::string tag = command.tag();
+  for (int attempt = 1;; ++attempt) {
+    try {
+      jobs_.notices().clear();
+      seen_ = catalog_.latest_entries();
+      if (command.verb == CatalogCommand::Verb::Insert)
+        tag += " 0 " + std::to_string(jobs_.insert(statement, {.name = command.names[0], .owner = own_name()}));
+      else if (command.verb == CatalogCommand::Verb::Drop) drop(command);
+      else define(command, statement);
+      break;
+    } catch (const CatalogFailure& failure) {
+      if (failure.status() == http::kNoAnswer) session_.principal.audit(tag + " " + command.names[0] + ": the outcome is unknown");
+      const bool lost_race = failure.status() == kEntryChanged || failure.sqlstate() == "42P07";
+      if (!lost_race) throw;
+      if (attempt == kMostCatalogAttempts) throw CatalogFailure(failure.what(), http::kConflict);
+    }
+  }
+  if (command.verb != CatalogCommand::Verb::Drop) session_.principal.audit(command.tag() + " " + command.names[0]);
+  return {tag, {.notices = std::move(jobs_.notices())}};
+}
+
+/// An object keeps its owner, and is planned with the owner's rights even if an administrator changes it.
+void CatalogChange::define(const CatalogCommand& command, const std::string& statement) {
+  const bool may_replace = command.verb == CatalogCommand::Verb::Alter || command.or_replace;
+  const std::optional<CatalogObject> old = may_replace ? catalog_.find(command.object()) : std::nullopt;
+  if (old) check_owner(session_.principal, old->owner, old->label()).or_throw();
+  const std::string owner = old ? old->owner : own_name();
+  if (command.kind == CatalogObject::Kind::Secret) return define_secret(command, {command.kind, command.names[0], owner});
+
+  const auto planned = scripts_.define(owned_script(statement, owner, session_.time_zone));
+  if (!planned) body_or_throw(http_error(planned.error()));
+  throw_script_errors(*planned);
+  const auto plan = api::from_json<sql::DefinitionPlan>(planned->printed).or_throw();
+  jobs_.notices() = plan.notices;
+  if (plan.links.empty()) return;
+  if (old.has_value() == plan.replaces.empty()) throw CatalogFailure("the object was changed concurrently; try again", kEntryChanged);
+  CatalogLinks links = parse_links(plan.links).or_throw();
+  CatalogObject& object = links.defines.at(0);
+  object.owner = owner;
+  object.job = old ? old->job : 0;
+  if (object.kind != CatalogObject::Kind::MaterializedView) store(links, plan.replaces);
+  else if (old) jobs_.alter_view(object, plan);
+  else jobs_.create_view(object, plan);
+}
+
+void CatalogChange::define_secret(const CatalogCommand& command, const CatalogObject& secret) {
+  const bool exists = seen_->find(kCatalogEntries, secret.key()) != nullptr;
+  if (command.verb == CatalogCommand::Verb::Alter ? !exists : exists && !command.or_replace) {
+    const std::string why = (exists ? "there is already a " : "there is no ") + secret.label();
+    if (!command.if_exists) throw Failure(why);
+    return jobs_.notices().push_back(why + "; skipping");
+  }
+  commit({replacing(secret, links_text(CatalogLinks{.defines = {secret}})), {kSecretEntries, secret.key(), command.value}});
+}
+
+void CatalogChange::store(const CatalogLinks& links, const std::string& replaced_name) {
+  const CatalogObject& object = links.defines[0];
+  const CatalogObject old{object.kind, replaced_name};
+  const EntryChange creation{kCatalogEntries, object.key(), links_text(links), 0};
+  if (replaced_name.empty()) return commit({creation});
+  if (old.key() != object.key()) {
+    if (const auto other = catalog_.find(object)) throw Failure("there is already a " + other->label());
+    return commit({replacing(old, std::nullopt), creation});
+  }
+  const std::vector<CatalogLinks> all = catalog_.links();
+  commit({replacing(object, creation.value)});
+  for (const CatalogLinks& user : all) {
+    if (user.job == 0 || !has_object(user.uses, object)) continue;
+    jobs_.notices().push_back(user.label() + " keeps the previous definition until " +
+                              (user.stored() != nullptr ? "ALTER MATERIALIZED VIEW ... REFRESH" : "its script is upgraded"));
+  }
+}
+
+std::vector<CatalogObject> CatalogChange::drop_order(const CatalogCommand& command, const std::vector<CatalogLinks>& all) {
+  std::vector<CatalogObject> objects;
+  for (const std::string& name : command.names) {
+    const CatalogObject named{command.kind, name};
+    const CatalogObject* found = first_definition(all, named);
+    if (found == nullptr && !command.if_exists) throw Failure("there is no " + named.label());
+    if (found == nullptr) jobs_.notices().push_back("there is no " + named.label() + "; skipping");
+    if (found == nullptr || has_object(objects, *found)) continue;
+    if (found->kind != named.kind) throw Failure("'" + found->name + "' is a " + found->noun() + ", not a " + named.noun());
+    if (found->is_of_script())
+      throw Failure(found->label() + " belongs to the script of job " + std::to_string(found->job) + "; upgrade or cancel that job");
+    objects.push_back(*found);
+  }
+  for (std::size_t i = 0; i < objects.size(); ++i) {
+    check_owner(session_.principal, objects[i].owner, objects[i].label()).or_throw();
+    for (const CatalogLinks& user : all) {
+      const CatalogObject* stored = user.stored();
+      if (!has_object(user.uses, objects[i]) || (stored != nullptr && has_object(objects, *stored))) continue;
+      if (stored == nullptr || !command.cascade) {
+        const char* remedy = stored == nullptr ? "; stop or upgrade that job first" : "; drop that first, or add CASCADE";
+        throw CatalogFailure(objects[i].label() + " is used by " + user.label() + remedy, http::kConflict);
+      }
+      jobs_.notices().push_back("the drop cascades to " + stored->label());
+      objects.push_back(*stored);
+    }
+  }
+  return dependents_first(std::move(objects), all);
+}
+
+void CatalogChange::drop(const CatalogCommand& command) {
+  for (const CatalogObject& object : drop_order(command, catalog_.links())) {
+    if (object.job != 0) jobs_.drop_view(object.job);
+    else commit({replacing(object, std::nullopt), {kSecretEntries, object.key()}});
+    session_.principal.audit(CatalogCommand{command.verb, object.kind}.tag() + " " + object.name);
+  }
+}
+
+EntryChange CatalogChange::replacing(const CatalogObject& object, std::optional<std::string> value) const {
+  return {kCatalogEntries, object.key(), std::move(value), seen_->version_of(kCatalogEntries, object.key())};
+}
+
+void CatalogChange::commit(std::vector<EntryChange> changes) {
+  const auto changed = catalog_.entries().change(std::move(changes));
+  if (!changed) throw CatalogFailure(changed.error().message, changed.error().status);
+}
+
+}  // namespace weir::shell

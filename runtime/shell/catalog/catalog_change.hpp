@@ -1,0 +1,40 @@
+// Executes one CREATE, ALTER, DROP or INSERT on the cluster's catalog. It checks ownership against the version of an entry that it then
+// replaces with compare-and-set, and the replicated state checks the dependencies. One thread.
+#pragma once
+
+#include <weir/shell/catalog_command.hpp>
+#include <weir/shell/catalog_jobs.hpp>
+#include <weir/shell/cluster_catalog.hpp>
+#include <weir/shell/script_server.hpp>
+
+namespace weir::shell {
+
+class CatalogChange {
+ public:
+  /// All arguments must outlive this object.
+  CatalogChange(const HttpRoutesOptions& routes, ScriptServer& scripts, const CatalogSession& session)
+      : catalog_(routes), scripts_(scripts), session_(session), jobs_(routes, scripts, session) {}
+
+  /// Throws Failure.
+  CatalogAnswer execute(const CatalogCommand& command, const std::string& statement) &&;
+
+ private:
+  void define(const CatalogCommand& command, const std::string& statement);
+  void define_secret(const CatalogCommand& command, const CatalogObject& secret);
+  void store(const CatalogLinks& links, const std::string& replaced_name);
+  void drop(const CatalogCommand& command);
+  /// Returns the objects in an order in which they can be dropped, with their dependents if the command cascades.
+  std::vector<CatalogObject> drop_order(const CatalogCommand& command, const std::vector<CatalogLinks>& all);
+  /// Returns the change of an object's entry, which expects the version that the statement has seen.
+  EntryChange replacing(const CatalogObject& object, std::optional<std::string> value) const;
+  void commit(std::vector<EntryChange> changes);
+  std::string own_name() const { return session_.principal.is_admin() ? "" : session_.principal.name; }
+
+  ClusterCatalog catalog_;
+  ScriptServer& scripts_;
+  const CatalogSession& session_;
+  CatalogJobs jobs_;
+  EntriesPtr seen_;  // read before anything else
+};
+
+}  // namespace weir::shell

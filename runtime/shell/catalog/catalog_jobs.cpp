@@ -1,0 +1,175 @@
+#include <weir/shell/catalog_jobs.hpp>
+
+#include <algorithm>
+#include <thread>
+
+#include <weir/base/clock.hpp>
+#include <weir/cli/api_client.hpp>
+#include <weir/node/job_owner.hpp>
+#include <weir/shell/catalog_failure.hpp>
+
+namespace weir::shell {
+namespace {
+
+constexpr std::uint32_t kViewCheckpointIntervalMs = 1000;  // readers and dependent views see only checkpoints
+constexpr Duration kJobResponseLimit{30'000};              // for a job to start or end, and for an election
+constexpr Duration kFirstCheckpointLimit{3000};            // within which a job with a wrong address or path usually fails
+constexpr Duration kLongestStatementWait = std::chrono::hours(24);
+constexpr Duration kShortestJobPoll{20};
+constexpr Duration kLongestJobPoll{500};
+
+std::string path_of_job(std::uint64_t job) { return "/api/v1/jobs/" + std::to_string(job); }
+
+bool waits_for_slots(const api::JobInfo& job) { return job.status == "waiting" && !job.message.empty(); }
+
+std::string job_status_notice(const api::JobInfo& job) {
+  return "job " + std::to_string(job.id) + " is " + job.status + (job.message.empty() ? "" : ": " + job.message);
+}
+
+bool may_succeed_later(const HttpAnswer& answer) {
+  if (answer.status == http::kConflict) return api::from_json<api::ErrorInfo>(answer.body).or_throw().retry.value_or(false);
+  return answer.status == http::kUnavailable || answer.status == http::kNoAnswer;
+}
+
+}  // namespace
+
+api::ScriptRequest owned_script(std::string text, const std::string& owner, std::string time_zone) {
+  api::ScriptRequest request{.script = std::move(text), .name = "statement", .time_zone = std::move(time_zone)};
+  if (!owner.empty()) request.options[kOwnerOption] = owner;
+  return request;
+}
+
+void throw_script_errors(const api::ScriptInfo& info) {
+  if (!info.errors.empty()) throw Failure(info.errors.front().message);
+}
+
+bool CatalogJobs::is_abandoned() const {
+  return cluster_.is_abandoned(session_.socket) || (session_.cancelled != nullptr && *session_.cancelled);
+}
+
+template <class Info, class Done>
+Info CatalogJobs::await(const std::string& path, Duration limit, const Done& done) {
+  const ProcessingTime began = steady_now();
+  while (true) {
+    const HttpAnswer answer = cluster_.ask({"GET", path});
+    const bool is_last = steady_now() >= began + limit || is_abandoned();
+    if (is_last || !may_succeed_later(answer)) {
+      Info info = api::from_json<Info>(body_or_throw(answer)).or_throw();
+      if (is_last || done(info)) return info;
+    }
+    std::this_thread::sleep_for(std::clamp<Duration>((steady_now() - began) / 10, kShortestJobPoll, kLongestJobPoll));
+  }
+}
+
+std::string CatalogJobs::post(HttpHandler JobRoutes::* handler, const std::string& path, const std::string& json) {
+  HttpCall call;
+  call.method = "POST";
+  call.path = path;
+  call.json = json;
+  call.principal = session_.principal;
+  const ProcessingTime deadline = steady_now() + kJobResponseLimit;
+  while (true) {
+    const HttpAnswer answer = (jobs_.*handler)(call);
+    if (!may_succeed_later(answer) || steady_now() >= deadline || is_abandoned()) return body_or_throw(answer);
+    std::this_thread::sleep_for(kLongestJobPoll);
+  }
+}
+
+api::SubmitRequest CatalogJobs::pack(const api::ScriptRequest& script, const std::string& definition) {
+  auto packed = scripts_.pack(script);
+  if (!packed) body_or_throw(http_error(packed.error()));
+  throw_script_errors(packed->info);
+  const api::ScriptJobInfo& job = packed->info.jobs.at(0);
+  is_bounded_ = job.bounded.value_or(false);
+  if (job.savepoint) throw Failure("a statement cannot restore a savepoint; use 'weir submit --from-savepoint'");
+  for (const api::ScriptMessage& notice : packed->info.notices) notices_.push_back(notice.message);
+  ScriptBundle& bundle = packed->bundles.at(0);
+  CatalogLinks links = parse_links(bundle.links).or_throw();
+  for (CatalogObject& view : links.defines) view.definition = definition;
+  bundle.links = links_text(links);
+  api::SubmitRequest request;
+  request.bundle = routes_.bundles->put(owned_bundle(to_bytes(bundle), owner_in(script.options)).or_throw()).or_throw();
+  request.options = script.options;
+  request.parallelism = job.parallelism;
+  request.checkpoint_interval_ms = job.checkpoint_interval_ms;
+  return request;
+}
+
+api::SubmitRequest CatalogJobs::pack(const CatalogObject& view, const sql::DefinitionPlan& plan) {
+  api::ScriptRequest script = owned_script(plan.script, view.owner, "UTC");
+  script.name = view.name;
+  return pack(script, view.definition);
+}
+
+api::JobInfo CatalogJobs::submit(api::SubmitRequest request) {
+  request.token = cli::new_token();
+  const auto submitted = api::from_json<api::JobInfo>(post(&JobRoutes::submit, "/api/v1/jobs", api::to_json(request))).or_throw();
+  const auto has_started = [](const api::JobInfo& job) { return job.ended_ms || job.status == "running" || waits_for_slots(job); };
+  await<api::JobInfo>(path_of_job(submitted.id), kJobResponseLimit, has_started);
+  const auto has_settled = [](const api::JobInfo& job) { return job.ended_ms || job.newest_checkpoint || waits_for_slots(job); };
+  return await<api::JobInfo>(path_of_job(submitted.id), kFirstCheckpointLimit, has_settled);
+}
+
+void CatalogJobs::create_view(const CatalogObject& view, const sql::DefinitionPlan& plan) {
+  api::SubmitRequest request = pack(view, plan);
+  if (!request.checkpoint_interval_ms)
+    request.checkpoint_interval_ms = std::min(kViewCheckpointIntervalMs, routes_.defaults.checkpoint_interval_ms.value());
+  const api::JobInfo job = submit(request);
+  if (job.status == "failed" && cluster_.ask({"DELETE", path_of_job(job.id)}).status == http::kNoContent)
+    throw Failure("the view was not created, because its job failed: " + job.message);
+  if (job.status != "running") notices_.push_back("the view cannot be read yet, because " + job_status_notice(job));
+}
+
+void CatalogJobs::alter_view(const CatalogObject& view, const sql::DefinitionPlan& plan) {
+  const api::SubmitRequest packed = pack(view, plan);
+  api::ChangeRequest request{.bundle = packed.bundle, .alone = true, .token = cli::new_token()};
+  for (const auto& [key, value] : plan.settings) {
+    if (key == "parallelism.default") request.parallelism = packed.parallelism;
+    if (key == "execution.checkpointing.interval") request.checkpoint_interval_ms = packed.checkpoint_interval_ms;
+    if (key.starts_with(sql::kUpgradeSettingPrefix)) request.options[key] = value;
+  }
+  const std::string path = path_of_job(view.job) + "/changes";
+  auto change = api::from_json<api::ChangeInfo>(post(&JobRoutes::change, path, api::to_json(request))).or_throw();
+  const auto own_in = [&](const api::ChangeList& list) {
+    const auto found = std::ranges::find(list.changes, change.id, &api::ChangeInfo::id);
+    return found == list.changes.end() ? change : *found;
+  };
+  const auto has_ended = [&](const api::ChangeList& list) { return own_in(list).ended_ms.has_value(); };
+  change = own_in(await<api::ChangeList>(path, kLongestStatementWait, has_ended));
+  if (change.status == "undone") throw Failure("the view keeps its definition, because the upgrade was undone: " + change.message);
+  if (change.ended_ms) return;
+  const bool is_cancelled = session_.cancelled != nullptr && *session_.cancelled;
+  const LeaderRequest withdrawal{"POST", path_of_job(view.job) + "/withdraw", api::to_json(api::WithdrawRequest{change.id})};
+  if (is_cancelled && cluster_.ask(withdrawal).status == http::kAccepted) throw Failure("the statement was cancelled");
+  notices_.push_back("the upgrade is still in progress; see 'weir changes " + std::to_string(view.job) + "'");
+}
+
+/// A cancelled job has left the catalog. Forgetting it only frees its checkpoints.
+void CatalogJobs::drop_view(std::uint64_t job) {
+  const std::string path = path_of_job(job);
+  const auto has_ended = [](const api::JobInfo& info) { return info.ended_ms.has_value(); };
+  if (has_ended(await<api::JobInfo>(path, Duration(0), has_ended))) {
+    body_or_throw(cluster_.ask({"DELETE", path}));
+    return;
+  }
+  body_or_throw(cluster_.ask({"POST", path + "/cancel"}));
+  await<api::JobInfo>(path, kJobResponseLimit, has_ended);
+  cluster_.ask({"DELETE", path});
+}
+
+std::uint64_t CatalogJobs::insert(const std::string& statement, const CatalogObject& table) {
+  std::string text;
+  for (std::size_t at = 0; at < statement.size(); ++at)  // a statement has no placeholders
+    text.append(sql::placeholder_size(std::string_view(statement).substr(at)) > 0 ? 2 : 1, statement[at]);
+  api::ScriptRequest script = owned_script(text, table.owner, session_.time_zone);
+  script.name = "insert-" + table.name + (table.owner.empty() ? "" : "-" + table.owner);
+  api::JobInfo job = submit(pack(script, ""));
+  const auto is_over = [&](const api::JobInfo& info) { return info.ended_ms || !is_bounded_ || waits_for_slots(info); };
+  job = await<api::JobInfo>(path_of_job(job.id), kLongestStatementWait, is_over);
+  if (job.status == "finished") return job.records_written;
+  if (job.ended_ms) throw Failure("job " + std::to_string(job.id) + " did not finish: " + (job.message.empty() ? job.status : job.message));
+  notices_.push_back("the statement continues in the background: " + job_status_notice(job));
+  return 0;
+}
+
+}  // namespace weir::shell

@@ -1,0 +1,59 @@
+// Starts, upgrades and ends the jobs of one statement. It goes through the same routes as a client, so the same checks apply. A stored
+// materialized view has no entry: it is a job whose links carry its definition, so each statement is one command of the replicated log.
+// The functions block, and throw Failure. One thread.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include <weir/graph/catalog_links.hpp>
+#include <weir/node/job_routes.hpp>
+#include <weir/shell/catalog_statements.hpp>
+#include <weir/sql/definition_plan.hpp>
+
+namespace weir::shell {
+
+/// Returns the request that plans a text with the rights of `owner`.
+api::ScriptRequest owned_script(std::string text, const std::string& owner, std::string time_zone);
+/// Throws the first error of a script.
+void throw_script_errors(const api::ScriptInfo& info);
+
+class CatalogJobs {
+ public:
+  /// All arguments must outlive this object.
+  CatalogJobs(const HttpRoutesOptions& routes, ScriptService& scripts, const CatalogSession& session)
+      : routes_(routes), scripts_(scripts), session_(session) {}
+
+  /// Waits until the job runs. If it fails at once, the view is removed again.
+  void create_view(const CatalogObject& view, const sql::DefinitionPlan& plan);
+  /// Waits until the job has switched to the new definition.
+  void alter_view(const CatalogObject& view, const sql::DefinitionPlan& plan);
+  void drop_view(std::uint64_t job);
+  /// Waits for a bounded job, and returns the number of rows that it has written. For any other job, returns 0.
+  std::uint64_t insert(const std::string& statement, const CatalogObject& table);
+
+  std::vector<std::string>& notices() { return notices_; }
+
+ private:
+  /// Stores the bundle of the script's job. `definition` is that of a stored view, or empty.
+  api::SubmitRequest pack(const api::ScriptRequest& script, const std::string& definition);
+  api::SubmitRequest pack(const CatalogObject& view, const sql::DefinitionPlan& plan);
+  api::JobInfo submit(api::SubmitRequest request);
+  /// Repeats an idempotent request while the leader changes or the job is not ready. Returns the body of the response.
+  std::string post(HttpHandler JobRoutes::* handler, const std::string& path, const std::string& json);
+  /// Polls a path until `done` accepts its record, the client is gone, or the time is over. Returns the last record.
+  template <class Info, class Done>
+  Info await(const std::string& path, Duration limit, const Done& done);
+  bool is_abandoned() const;
+
+  const HttpRoutesOptions& routes_;
+  ScriptService& scripts_;
+  const CatalogSession& session_;
+  ClusterCalls cluster_{routes_};
+  BundleReader bundles_{routes_, cluster_};
+  JobRoutes jobs_{routes_, cluster_, bundles_};
+  std::vector<std::string> notices_;
+  bool is_bounded_ = false;  // the job that was packed last
+};
+
+}  // namespace weir::shell

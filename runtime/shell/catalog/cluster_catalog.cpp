@@ -1,0 +1,107 @@
+#include <weir/shell/cluster_catalog.hpp>
+
+#include <algorithm>
+
+#include <weir/base/confinement.hpp>
+#include <weir/base/node_socket.hpp>
+#include <weir/node/entry_handlers.hpp>
+#include <weir/rows/view_rows.hpp>
+#include <weir/shell/catalog_failure.hpp>
+#include <weir/sql/stored_catalog.hpp>
+
+namespace weir::shell {
+namespace {
+
+/// The jobs that an earlier release has submitted have no links, so their tasks are asked for their views.
+void add_unlinked_views(std::vector<CatalogLinks>& all, const AskTasks& ask) {
+  std::map<std::uint64_t, CatalogLinks*> unlinked;
+  for (CatalogLinks& links : all) {
+    if (links.defines.empty() && links.uses.empty()) unlinked[links.job] = &links;
+  }
+  if (unlinked.empty()) return;
+  for (const wire::TaskViews& task : ask({})) {
+    const auto found = unlinked.find(task.job);
+    if (found == unlinked.end()) continue;
+    std::vector<CatalogObject>& views = found->second->defines;
+    for (const wire::ViewOutline& view : task.views) {
+      if (std::ranges::count(views, view.name, &CatalogObject::name) > 0) continue;
+      views.push_back({.kind = CatalogObject::Kind::MaterializedView, .name = view.name, .job = task.job});
+      for (const auto& [name, type] : rows::unpacked_columns(view.columns)) views.back().columns.push_back(sql::catalog_column(name, type));
+    }
+  }
+}
+
+}  // namespace
+
+EntriesPtr ClusterCatalog::latest_entries() const {
+  const auto latest = entries().latest();
+  if (!latest) throw CatalogFailure(latest.error().message, latest.error().status);
+  return *latest;
+}
+
+std::vector<CatalogLinks> ClusterCatalog::links() {
+  const HttpAnswer answer = cluster_.ask({"GET", kCatalogLinksPath});
+  std::vector<CatalogLinks> all;
+  if (answer.status == http::kNotFound) {  // the leader runs an earlier release
+    const auto list = api::from_json<api::JobList>(body_or_throw(cluster_.ask({"GET", "/api/v1/jobs"}))).or_throw();
+    for (const api::JobInfo& job : list.jobs) all.push_back({job.id, job.name});
+  } else {
+    all = parse_links_list(body_or_throw(answer)).or_throw();
+  }
+  add_unlinked_views(all, routes_.ask_tasks);
+  return all;
+}
+
+std::optional<CatalogObject> ClusterCatalog::find(const CatalogObject& named) {
+  const std::vector<CatalogObject> all = objects(Principal::administrator());
+  const auto found = std::ranges::find(all, named.key(), &CatalogObject::key);
+  return found == all.end() ? std::nullopt : std::optional(*found);
+}
+
+std::vector<CatalogObject> ClusterCatalog::objects(const Principal& principal) {
+  const auto is_foreign_secret = [&](const CatalogObject& object) {
+    return object.kind == CatalogObject::Kind::Secret && !principal.owns(object.owner);
+  };
+  std::vector<CatalogObject> all;
+  for (CatalogLinks& one : links()) {
+    const bool is_hidden = principal.role == AccessRole::Reader || std::ranges::any_of(one.uses, is_foreign_secret);
+    for (CatalogObject& object : one.defines) {
+      if (is_hidden || (object.job != 0 && !principal.owns(object.owner))) object.definition.clear();
+      if (!is_foreign_secret(object)) all.push_back(std::move(object));
+    }
+  }
+  return all;
+}
+
+std::optional<std::string> ClusterCatalog::secret(const std::string& name, const Principal& principal) const {
+  const std::string key = CatalogObject{CatalogObject::Kind::Secret, name}.key();
+  EntriesPtr stored = entries().local();
+  if (stored->find(kSecretEntries, key) == nullptr) stored = latest_entries();
+  const StoredEntry* object = stored->find(kCatalogEntries, key);
+  const StoredEntry* value = stored->find(kSecretEntries, key);
+  if (object == nullptr || value == nullptr || !principal.owns(parse_links(object->value).or_throw().defines.at(0).owner))
+    return std::nullopt;
+  return value->value;
+}
+
+std::string objects_for_queries(const StoredEntries& entries) {
+  CatalogLinks all;
+  for (const auto& [key, entry] : entries.of_kind(kCatalogEntries)) {
+    CatalogObject object = parse_links(entry.value).or_throw().defines.at(0);
+    if (object.kind == CatalogObject::Kind::Table) object.definition.clear();
+    if (object.kind != CatalogObject::Kind::Secret) all.defines.push_back(std::move(object));
+  }
+  return links_text(all);
+}
+
+std::vector<CatalogObject> objects_of_parent_node() {
+  constexpr std::chrono::seconds kTimeout{15};  // less than that of planning
+  std::optional<NodeSocket> node = NodeSocket::connect();
+  if (!node) return {};
+  node->send("O" + (confinement() != nullptr ? confinement()->owner : ""));
+  const std::string reply = node->receive(kTimeout).value_or("Wthe cluster's leader did not answer in time");
+  if (reply[0] != 'O') throw Failure("cannot read the catalog: " + reply.substr(1));
+  return parse_links(reply.substr(1)).or_throw().defines;
+}
+
+}  // namespace weir::shell

@@ -1,0 +1,43 @@
+// Reads the cluster's catalog on a node. The functions ask the leader, so they see every completed statement, and throw CatalogFailure if
+// it does not answer. Thread-safe.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include <weir/graph/catalog_links.hpp>
+#include <weir/node/entry_store.hpp>
+
+namespace weir::shell {
+
+class ClusterCatalog {
+ public:
+  /// The options must outlive this object.
+  explicit ClusterCatalog(const HttpRoutesOptions& routes) : routes_(routes), cluster_(routes) {}
+
+  EntryStore& entries() const { return *routes_.entries; }
+  EntriesPtr latest_entries() const;
+
+  /// Returns the stored objects first, and then the jobs, oldest first.
+  std::vector<CatalogLinks> links();
+  /// Returns the first object with the key of `named`.
+  std::optional<CatalogObject> find(const CatalogObject& named);
+  /// Omits the secrets of other owners, and the definitions that the principal must not use.
+  std::vector<CatalogObject> objects(const Principal& principal);
+
+  /// Returns the value, or nullopt unless the secret exists and the principal owns it. Asks the leader only if this node lacks it.
+  std::optional<std::string> secret(const std::string& name, const Principal& principal) const;
+
+ private:
+  const HttpRoutesOptions& routes_;
+  ClusterCalls cluster_;
+};
+
+/// Returns the objects that a query may name, as links_text() writes them. Tables have no definitions, since a query cannot read them.
+std::string objects_for_queries(const StoredEntries& entries);
+
+/// In a child process of a node: returns the objects that its owner sees. Elsewhere there are none. Throws Failure.
+std::vector<CatalogObject> objects_of_parent_node();
+
+}  // namespace weir::shell

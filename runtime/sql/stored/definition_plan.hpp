@@ -1,0 +1,36 @@
+// Checks a CREATE or ALTER of a stored table, view, materialized view or function, and works out the object's new definition. It changes
+// nothing. Besides the syntax of scripts, it accepts:
+//
+//   CREATE [OR REPLACE] MATERIALIZED VIEW [IF NOT EXISTS] name [(columns)] [COMMENT text] [WITH (settings)] AS query
+//   ALTER MATERIALIZED VIEW [IF EXISTS] name ([WITH (settings)] AS query | SET (settings) | REFRESH)
+//   ALTER FUNCTION name ...                                         as CREATE FUNCTION
+#pragma once
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include <weir/record/record.hpp>
+#include <weir/sql/script.hpp>
+
+namespace weir::sql {
+
+struct DefinitionPlan {
+  std::string links = {};                            // of the object, as links_text() writes them; empty if there is nothing to do
+  std::string replaces = {};                         // the name of the existing object; empty for a new one
+  std::string script = {};                           // for a materialized view: that of its job
+  std::map<std::string, std::string> settings = {};  // for a materialized view: those that the statement itself gives
+  std::vector<std::string> notices = {};
+};
+WEIR_LAZY_RECORD(DefinitionPlan, links, replaces, script, settings, notices);
+
+/// Settings with this prefix apply to one upgrade, and are not stored.
+inline constexpr std::string_view kUpgradeSettingPrefix = "weir.backfill";
+
+/// Returns the name without its optional qualifier `[weir.]public`. Throws SqlError.
+syntax::Name stored_name(const syntax::Path& path);
+
+/// The script is one statement, and must have `stored_objects`. Throws ScriptErrors.
+DefinitionPlan plan_definition(const Script& script, const rows::TableConnectors& connectors);
+
+}  // namespace weir::sql
