@@ -102,6 +102,11 @@ declare namespace Api {
     jobs: (ScriptJob & { plan: Flow; explain: string; states: { step: string; grows_by: string; until?: string }[] })[];
   }
   interface SqlColumn { name: string; type: string }
+  interface CatalogObject {
+    name: string;
+    kind: string;
+    columns: SqlColumn[]
+  }
   interface Query { columns: SqlColumn[]; rows: Rows.Cell[][]; cuts: { age_ms: number }[]; notices: string[] }
   interface Preview {
     id?: string; next: number; status: string; message?: string; errors: Message[];

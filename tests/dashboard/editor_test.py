@@ -40,6 +40,28 @@ class Editor(SignedInTest):
         self.browser.click(".tiles a[href*='?view=']", "sales_by_shop")
         self.browser.until(lambda: sorted(self.browser.texts(".bar-chart .first > :first-child")) == list("1234"), "a bar for each shop")
 
+    def test_executed_definitions_are_stored_and_their_names_are_completed(self):
+        self.write("CREATE TABLE parcels (weight INT, `weight unit` STRING) WITH ('connector' = 'datagen'); CREATE SECRET pa AS 'x';")
+        self.browser.click("main button", "Execute")
+        self.browser.find(".output", "CREATE SECRET")
+        self.paste(EDITOR, "SELECT * FROM p")
+
+        def offers():
+            self.browser.find(EDITOR).send_keys("\bp")
+            return self.browser.texts(".completions li")
+
+        self.browser.until(lambda: offers() == ["parcels table"], "the table")
+        self.browser.press(TAB + " WHERE wei")
+        self.browser.find(".completions li", "weight INT in parcels")
+        self.assertEqual(looks.faults(self.browser), [])
+        self.browser.click(".completions li", "weight unit")
+        self.browser.press(" <> 'p'")
+        self.assertEqual(self.browser.find(EDITOR).get_property("value"), "SELECT * FROM parcels WHERE `weight unit` <> 'p'")
+        self.browser.find(".plan .vertex", "parcels")
+        self.paste(EDITOR, "DROP TABLE parcels; DROP SECRET pa; DROP TABLE parcels")
+        self.browser.click("main button", "Execute")
+        self.browser.find(".preview .wrong", "statement 3: there is no table 'parcels'")
+
     def test_an_error_is_marked_at_its_place_behind_wide_characters_while_typing(self):
         self.write("-- 流 🌊\nSELECT 'é流🌊' AS `🌊`,\n\t'🌊🌊', ")
         self.browser.find(EDITOR).send_keys("nowhere")

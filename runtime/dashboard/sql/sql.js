@@ -1,14 +1,14 @@
 // The SQL page: the editor with the script's errors, its preview beside it, and its plan below.
-import { unseen_actions } from '../actions/action_dialog.js';
-import { open_submit } from '../actions/submit.js';
-import { can_upgrade, open_upgrade } from '../actions/upgrade.js';
-import {
-  bullets, can, h, job_label, message_of, mount, nothing, option_fields, place, redraw, set_title, warning, watch,
-} from '../base/base.js';
-import { graph } from '../graph/graph.js';
-import { draft, open_file, open_job, save_file, script_request, watch_check } from './draft.js';
-import { Editor, select_message } from './editor.js';
-import { Preview } from './preview.js';
+import {unseen_actions} from '../actions/action_dialog.js';
+import {open_submit} from '../actions/submit.js';
+import {can_upgrade, open_upgrade} from '../actions/upgrade.js';
+import {bullets, can, h, job_label, message_of, mount, nothing, option_fields, place, redraw, set_title, warning, watch,} from '../base/base.js';
+import {graph} from '../graph/graph.js';
+
+import {draft, open_file, open_job, save_file, script_request, watch_check} from './draft.js';
+import {Editor, select_message, selection} from './editor.js';
+import {Execution} from './execution.js';
+import {Preview} from './preview.js';
 
 /** @typedef {ReturnType<typeof watch_check>} Check */
 
@@ -53,10 +53,14 @@ const plans = ({ planned, info }) => planned && [
 
 /** `id` is that of a job whose script is to be edited. @type {Component<string>} */
 function SqlPage(id, gone) {
-  /** @type {Preview | undefined} */
+  /** @type {Preview | Execution | undefined} */
   let preview;
   let notice = '';
-  const stop = () => preview?.stop();
+  const stop = () => preview instanceof Preview && preview.stop();
+  const execute = () => {
+    stop();
+    preview = new Execution(selection() || draft.script);
+  };
   const run = () => {
     stop();
     preview = new Preview(script_request());
@@ -69,12 +73,18 @@ function SqlPage(id, gone) {
       heading(),
       h('div.workbench', null,
         h('div.stack', null, notice && warning(notice),
-          mount(Editor, { text: draft.script, errors, run, edit: (script) => { draft.script = script; } }), problems(check),
-          option_fields(info?.placeholders.map((name) => ({ name })) ?? [], draft.options)),
+          mount(Editor, {text: draft.script, errors, run, edit: (script) => { draft.script = script; }}), problems(check),
+          option_fields(info?.placeholders.map((name) => ({name})) ?? [], draft.options)),
         h('div.stack.preview', null,
-          h('div.buttons', null,
-            h('button.primary', { onclick: (/** @type {MouseEvent} */ event) => event.detail > 1 || run() }, 'Preview'),
-            preview?.status === 'running' && h('button', { onclick: stop }, 'Stop'), h('kbd.roomy', null, 'Ctrl Enter')),
+          h('div.buttons', null, h('button.primary', {onclick: (/** @type {MouseEvent} */ event) => event.detail > 1 || run()}, 'Preview'),
+            preview?.status === 'running' && h('button', {onclick: stop}, 'Stop'), h('kbd.roomy', null, 'Ctrl Enter'),
+            can('catalog') &&
+                h('button', {
+                  onclick: execute,
+                  disabled: preview?.status === 'executing',
+                  title: 'Executes the selection, or all statements, on the cluster’s catalog'
+                },
+                  'Execute')),
           preview?.view(draft.script) ?? nothing('A preview reads the script’s sources and shows its rows here. It writes to no sink.'))),
       plans(check),
     ];

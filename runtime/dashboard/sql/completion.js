@@ -1,0 +1,40 @@
+// Completes the name before the editor's caret, from the cluster's catalog and the script's own definitions.
+import {can, watch} from '../base/base.js';
+
+const MOST = 8;
+const DEFINED = /\b(table|view|function)\s+(?:if\s+not\s+exists\s+)?(\w+)\s*(?:\(|as\b)/gi;
+
+/** @typedef {{ name: string, detail: string, text: string, from: number }} Completion `text` replaces all from the offset `from` */
+
+/** @returns {Api.CatalogObject[]} */
+export const catalog = () => (can('catalog') && watch('catalog', {every_ms: 10_000, quiet: true}).data?.objects) || [];
+
+/**
+ * Columns are offered for the tables that the script mentions, and secrets only as the value of an option.
+ * @param {string} script @param {number} caret @param {Set<string>} keywords @returns {Completion[]}
+ */
+export function completions(script, caret, keywords) {
+  const line = script.slice(Math.max(0, caret - 500), caret).split('\n').pop() ?? '';
+  const [typed = ''] = /[\p{L}\d_]*$/u.exec(line) ?? [], before = line.slice(0, line.length - typed.length);
+  const of_secret = /from-secret'\s*=\s*'$/.test(before), of_table = /\b(from|join|into)\s+$/i.test(before), dotted = /\D\.$/.test(before);
+  const in_text = /['`"]|--/.test(before.replace(/(['`"]).*?\1/g, ''));
+  if (/\w/.test(script[caret] ?? '') || !(of_secret || (!in_text && (typed || of_table || dotted)))) return [];
+  /** @type {Map<string, string>} */
+  const found = new Map(), lower = script.toLowerCase();
+  const own = [...script.matchAll(DEFINED)].map(([, kind, name]) => ({name, kind: kind.toLowerCase(), columns: []}));
+  for (const {name, kind, columns} of [...catalog(), ...own]) {
+    if ((kind === 'secret') !== of_secret || (of_table && kind === 'function')) continue;
+    if (!dotted) found.set(name, kind);
+    if (of_table || kind === 'function' || !lower.includes(name.toLowerCase())) continue;
+    for (const column of columns) found.set(column.name, `${column.type} in ${name}`);
+  }
+  const written = (/** @type {string} */ name) =>
+      (of_secret                                                          ? name.replaceAll('\'', '\'\'') :
+           /^[a-z_]\w*$/i.test(name) && !keywords.has(name.toUpperCase()) ? name :
+                                                                            `\`${name.replaceAll('`', '``')}\``);
+  return [...found]
+      .filter(([name]) => name !== typed && name.toLowerCase().startsWith(typed.toLowerCase()))
+      .sort()
+      .slice(0, MOST)
+      .map(([name, detail]) => ({name, detail, text: written(name), from: caret - typed.length}));
+}
