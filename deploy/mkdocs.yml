@@ -73,6 +73,7 @@ nav:
           - Arithmetic and comparisons: sql/operators.md
           - Aggregate functions: sql/aggregate-functions.md
           - User-defined functions: sql/user-defined-functions.md
+          - The cluster's catalog: sql/cluster-catalog.md
       - Serving results:
           - Materialized views: sql/materialized-views.md
           - PostgreSQL wire protocol: sql/postgres-protocol.md
