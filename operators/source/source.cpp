@@ -7,6 +7,7 @@
 #include <weir/dataflow/checkpoint_listener.hpp>
 #include <weir/dataflow/checkpoint_request.hpp>
 #include <weir/dataflow/ordered_splits.hpp>
+#include <weir/dataflow/split_control.hpp>
 #include <weir/operators/lag_meter.hpp>
 #include <weir/operators/split_files.hpp>
 
@@ -54,9 +55,11 @@ SourceOperator::Poll ReadSplits::poll(std::size_t max_records) {
   for (auto next = splits_.begin(); next != splits_.end() && tried < source_->concurrent_splits();) {
     const auto at = next++;
     if (any_wanted && !wanted(at->second)) continue;
-    ++tried;
     auto split = splits_.extract(at);
-    const ReadResult result = read(split.mapped(), max_records);
+    const auto withheld =
+        control_ != nullptr ? control_->withhold(split.mapped().known->record.split, split.mapped().position) : std::nullopt;
+    tried += withheld ? 0 : 1;
+    const ReadResult result = withheld ? *withheld : read(split.mapped(), max_records);
     if (result.state == ReadResult::State::End) {
       close(std::move(split.mapped()));
       return {};
@@ -97,7 +100,8 @@ void ReadSplits::before_snapshot(CheckpointId checkpoint) {
   }
   task_splits_.store();
   auto* listener = dynamic_cast<CheckpointListener*>(source_.get());
-  if (listener != nullptr && context_->checkpointed()) listener->on_snapshot(checkpoint, task_splits_.positions());
+  if (listener != nullptr && context_->checkpointed() && (control_ == nullptr || control_->commits()))
+    listener->on_snapshot(checkpoint, task_splits_.positions());
 }
 
 void ReadSplits::on_complete(CheckpointId checkpoint) {
@@ -229,10 +233,15 @@ void ReadSplits::pause_one() {
 ReadResult ReadSplits::read(Split& split, std::size_t max_records) {
   if (split.held_for) return await_checkpoint(split);
   if (!split.reader) open(split);
+  if (control_ != nullptr) max_records = control_->limit(split.known->record.split, split.position, max_records);
   Read read = split.ahead ? std::move(*split.ahead) : next_of(split, max_records);
   split.ahead.reset();
   const SplitPosition before = std::exchange(split.position, split.reader->position());
   lag_->advance(before, split.position, read.batch->size());
+  if (control_ != nullptr) {
+    control_->on_read(split.known->record.split, split.position, read.result);
+    control_->on_rows(read.batch->size());
+  }
   if (read.batch->size() > 0) context_->emit(0, std::move(read.batch));
   if (read.result.reason != ReadResult::Reason::StorePosition) return read.result;
   split.held_for = 0;
@@ -263,8 +272,7 @@ void ReadSplits::close(Split split) {
   split.known->record.position = split.position;
   lag_->end(*split.known);
   task_splits_.end(*split.known);
-  split.reader.reset();
-  --open_;
+  if (std::exchange(split.reader, nullptr)) --open_;  // a control may end a split that is paused
   if (reads_in_order(*source_)) announce();  // sorts the splits that were found since
   // The next split begins first, so that the watermark never stands without a split that holds it.
   begin_next();

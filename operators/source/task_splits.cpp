@@ -5,6 +5,7 @@
 
 #include <weir/base/hash.hpp>
 #include <weir/base/mapped.hpp>
+#include <weir/dataflow/backfill_names.hpp>
 #include <weir/dataflow/log_splits.hpp>
 #include <weir/dataflow/ordered_splits.hpp>
 #include <weir/dataflow/pruned_splits.hpp>
@@ -78,6 +79,10 @@ void TaskSplits::open(OperatorContext& context) {
     if (known.born_ns < split.born_ns) known = split;  // another task had not yet noticed that its file was gone
   }
   restore_last_look();
+  if (followed_) {
+    lost_ = &context.state().list<std::string>(backfill::kLostInputTable, ChunkKind::Union);
+    lost_->resize(std::min<std::size_t>(lost_->size(), 1));
+  }
   if (LogSplits* log = log_of(source_)) {
     log->begin(context, mapped(records_of(known_), &SplitRecord::split));
     for (auto& [id, split] : known_) split.record.ended = split.record.ended && !log->goes_on(split.record.split);
@@ -172,7 +177,9 @@ void TaskSplits::look() {
   }
   for (const FoundSplit& split : unseen) take_up(split);
   const auto is_known = [this](const FoundSplit& split) { return known_.contains(id_of(split)); };
-  for (LostLog& log : trace_logs(take_set_aside(known_), {context_->name(), looked_ns_, !opened_, is_known}, followed_)) {
+  std::vector<SplitRecord> displaced = take_set_aside(known_);
+  if (lost_ != nullptr && !displaced.empty()) *lost_ = {displaced.front().split};
+  for (LostLog& log : trace_logs(std::move(displaced), {context_->name(), looked_ns_, !opened_, is_known}, followed_)) {
     if (!log.rest) fail_gone(log.record);
     const std::string id = id_of(*log.rest);
     if (known_.try_emplace(id, Split{continued_in(std::move(log.record), *log.rest)}).second) deal_unread(id);
@@ -456,6 +463,7 @@ std::optional<FoundSplit> TaskSplits::under_its_name(const SplitRecord& record) 
 void TaskSplits::end(Split& split) {
   titles_.erase(*std::exchange(split.title, nullptr));
   split.record.ended = true;
+  if (followed_ && split.gone) *lost_ = {split.record.split};
   if (followed_ && split.gone) known_.erase(id_of(split.record.split, split.record.device, split.record.inode));
   else remember_bytes(split.record);
 }

@@ -125,7 +125,8 @@ api::ChangeList ChangeClient::changes(std::uint64_t job) {
   return with_retries([&] { return answer<api::ChangeList>(client_.get(job_path(job) + "/changes")); });
 }
 
-api::ChangeInfo ChangeClient::outcome(std::uint64_t job, api::ChangeInfo change) {
+api::ChangeInfo ChangeClient::outcome(std::uint64_t job, api::ChangeInfo change,
+                                      const std::function<void(const api::ChangeInfo&)>& while_pending) {
   const std::uint64_t id = change.id;
   const auto look = [&] {
     const auto all = answer<api::ChangeList>(client_.get(job_path(job) + "/changes")).changes;
@@ -135,6 +136,7 @@ api::ChangeInfo ChangeClient::outcome(std::uint64_t job, api::ChangeInfo change)
     throw NoAnswer("the node does not know the change");  // its leader may have been deposed
   };
   while (!change.ended_ms) {
+    if (while_pending) while_pending(change);
     std::this_thread::sleep_for(kChangePollInterval);
     change = with_retries(look, "; change " + std::to_string(id) + " was accepted, but its outcome is not known");
   }

@@ -46,7 +46,7 @@ class ChangeClient {
   api::ChangeInfo withdraw(std::uint64_t job, std::uint64_t change);
   api::ChangeList changes(std::uint64_t job);
   /// Waits until the change is done or undone.
-  api::ChangeInfo outcome(std::uint64_t job, api::ChangeInfo change);
+  api::ChangeInfo outcome(std::uint64_t job, api::ChangeInfo change, const std::function<void(const api::ChangeInfo&)>& while_pending = {});
 
   /// Stops all further retries. Thread-safe.
   void give_up();

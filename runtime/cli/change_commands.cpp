@@ -17,12 +17,15 @@
 #include <weir/cli/printable.hpp>
 #include <weir/cli/settings.hpp>
 #include <weir/cli/text_table.hpp>
+#include <weir/dataflow/backfill_names.hpp>
 #include <weir/node/bundle.hpp>
 #include <weir/node/usage_text.hpp>
 #include <weir/state/key_group.hpp>
 
 namespace weir::cli {
 namespace {
+
+constexpr std::chrono::seconds kProgressInterval{5};  // between two lines about a backfill
 
 struct ChangeLine {
   std::string job;
@@ -37,6 +40,8 @@ struct ChangeLine {
   api::ChangeRequest request;
   std::string shadow;
   std::string probation;
+  std::string backfill;
+  std::string backfill_rate;
   std::uint32_t most_tasks = kMaxKeyGroups;
 };
 
@@ -57,7 +62,13 @@ void ask(Invocation& invocation, const ChangeLine& line, const api::ChangeReques
   const std::uint64_t job = client.find_job(line.job);
   api::ChangeInfo change = client.change(job, request);
   const bool waits = !line.detach && !request.dry_run;
-  if (waits) change = client.outcome(job, std::move(change));
+  auto next_report = std::chrono::steady_clock::now() + kProgressInterval;
+  const auto show_progress = [&](const api::ChangeInfo& pending) {
+    if (invocation.json || pending.message.empty() || std::chrono::steady_clock::now() < next_report) return;
+    std::cerr << printable(outcome(pending)) << '\n';
+    next_report = std::chrono::steady_clock::now() + kProgressInterval;
+  };
+  if (waits) change = client.outcome(job, std::move(change), show_progress);
   if (change.status == "undone") invocation.status = kFailed;
   if (invocation.json) {
     std::cout << api::to_json(change) << '\n';
@@ -139,6 +150,7 @@ std::string upload_script(const api::ChangeRequest& request, const ChangeLine& l
   std::map<std::string, std::string> options = request.options;
   options.merge(client.job_info(client.find_job(line.job)).options);
   for (const std::string& name : line.unset) options.erase(name);
+  std::erase_if(options, [](const auto& option) { return backfill::is_option(option.first); });
   const ScriptBundle script = line.scripts->read(line.bundle, options);
   return client.upload_bytes(to_bytes(line.scripts->pack(script, options, [&] { return client.catalog(); }).back().bundle));
 }
@@ -154,6 +166,8 @@ void check_script_state(api::ChangeRequest request, const ChangeLine& line, Chan
 void upgrade(api::ChangeRequest& request, ChangeLine& line, ChangeClient& client) {
   if (line.bundle.empty() && line.settings.empty() && line.unset.empty()) throw Misuse("nothing to upgrade: pass BUNDLE or --set");
   request.options = parse_settings(line.settings);
+  if (!line.backfill.empty()) request.options[backfill::kModeOption] = line.backfill;
+  if (!line.backfill_rate.empty()) request.options[backfill::kRateOption] = line.backfill_rate;
   request.unset = line.unset;
   if (!line.shadow.empty()) request.shadow_ms = time_of("--shadow", line.shadow);
   if (!line.probation.empty()) request.probation_ms = time_of("--probation", line.probation);
@@ -231,6 +245,11 @@ void add_upgrade(Commands& commands) {
       ->option_text("TIME");
   command->add_option("--probation", line->probation, "roll back to the old code if the job fails within this time; 0s: never")
       ->option_text("TIME [5min]");
+  command->add_option("--backfill", line->backfill, "recompute edited queries from earlier input: auto, on, retained or off")
+      ->check(CLI::IsMember({"auto", "on", "retained", "off"}))
+      ->option_text("MODE [auto]");
+  command->add_option("--backfill-rate", line->backfill_rate, "rows per second that a backfill reads from each input")
+      ->option_text("N [500000]");
   add_repeatable_option(*command, "--unset", line->unset, "NAME", "remove a job option");
   add_repeatable_option(*command, "--accept", line->accepted, "NAME", "keep a script's state although its filter or aggregate has changed");
   add_repeatable_option(*command, "--drop-state", line->drop_state, "NAME",

@@ -9,6 +9,7 @@
 #include <weir/dataflow/plan_record.hpp>
 #include <weir/node/api_types.hpp>
 #include <weir/node/script_edits.hpp>
+#include <weir/shell/backfill_job.hpp>
 #include <weir/shell/connector_listing.hpp>
 #include <weir/shell/python_job.hpp>
 #include <weir/shell/script_source.hpp>
@@ -94,6 +95,11 @@ std::vector<cli::PackedJob> pack_for_cluster(const ScriptBundle& bundle, const s
   }
 }
 
+sql::PlannedScript plan_edited_script(const ScriptBundle& bundle, const Options& options) {
+  const sql::Script script = with_code(script_for_node(bundle, options), std::make_shared<ScriptCode>(bundle.files));
+  return plan_with_options(script, options, PythonJob(bundle.python).connectors());
+}
+
 JobDefinition job_of_bundle(const ScriptBundle& bundle) {
   const auto build = [bundle, python = PythonJob(bundle.python),
                       code = std::make_shared<ScriptCode>(bundle.files)](const Options& options) {
@@ -103,7 +109,7 @@ JobDefinition job_of_bundle(const ScriptBundle& bundle) {
       refuse_secrets(planned);
       python.check();
       if (bundle.number >= planned.jobs().size()) throw Failure(bundle.file + " has no job number " + std::to_string(bundle.number + 1));
-      JobGraph graph = planned.jobs()[bundle.number]->planned.graph;
+      JobGraph graph = graph_with_backfill(bundle, *planned.jobs()[bundle.number], options, plan_edited_script);
       graph.name = bundle.job;
       return graph;
     } catch (const sql::ScriptErrors& errors) {

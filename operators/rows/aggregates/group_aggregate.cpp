@@ -4,6 +4,7 @@
 
 #include <weir/operators/typed_operator.hpp>
 #include <weir/rows/batch_groups.hpp>
+#include <weir/rows/current_rows.hpp>
 #include <weir/rows/packed_emitter.hpp>
 #include <weir/rows/slot_timers.hpp>
 
@@ -12,7 +13,7 @@ namespace {
 
 /// For each batch: finds the batch's groups in the state, computes their old results, adds all rows, computes the new results, and emits
 /// the differences.
-class GroupAggregate final : public ContextOperator {
+class GroupAggregate final : public ContextOperator, public CurrentRows {
  public:
   explicit GroupAggregate(GroupAggregateSpec spec)
       : options_(std::move(spec)),
@@ -82,6 +83,19 @@ class GroupAggregate final : public ContextOperator {
     const Progress progress = expire(kExpiriesInOneStep);
     wake_for_expiry();
     return progress;
+  }
+
+  std::size_t places(std::uint32_t /*input*/) override { return table_->groups().slots(); }
+
+  CurrentRow row_at(std::uint32_t /*input*/, std::size_t place) override {
+    const auto slot = static_cast<Slot>(place);
+    if (!table_->groups().is_live(slot) || !has_emitted(table_->look(slot))) return {};
+    const Group group = table_->look(slot);
+    std::vector<Vector> results = aggregates_.make_results();
+    aggregates_.append_results({&group, 1}, results);
+    CurrentRow row{std::string(table_->key(slot).bytes), 1};
+    for (const Vector& result : results) pack_value(result, 0, row.packed);
+    return row;
   }
 
  private:

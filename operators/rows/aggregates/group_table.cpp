@@ -5,6 +5,7 @@
 #include <weir/base/operator_warning.hpp>
 #include <weir/base/text.hpp>
 #include <weir/dataflow/premises.hpp>
+#include <weir/rows/edited_aggregate.hpp>
 
 namespace weir::rows {
 
@@ -93,8 +94,9 @@ GroupTable::GroupTable(OperatorContext& context, Aggregates& aggregates, Options
   }
   std::ranges::sort(identities);
   const std::string all = weir::joined(identities, ", ");
-  state.setting(premises::kAggregates, all.empty() ? "none" : all,
-                "unchanged aggregates keep their values, and new ones count only future rows");
+  state.setting(
+      premises::kAggregates, all.empty() ? "none" : all,
+      "aggregates that are unchanged, or edited in place over the same columns, keep their values, and new ones count only future rows");
   catch_up();
 }
 
@@ -197,6 +199,11 @@ std::vector<const AggregatePart*> GroupTable::match_parts(const StoredAggregates
   for (const AggregatePart& part : aggregates_.parts()) {
     std::size_t at = 0;
     while (at < taken.size() && (taken[at] || stored.parts[at].identity != part.identity || stored.parts[at].shape != part.shape)) ++at;
+    const auto was_edited = [&](const AggregatePart& old) {
+      const bool is_removed = std::ranges::count(aggregates_.parts(), old.identity, &AggregatePart::identity) == 0;
+      return is_removed && old.shape == part.shape && is_edit_of_aggregate(old.identity, part.identity);
+    };
+    if (at == taken.size() && taken.size() == aggregates_.size() && was_edited(stored.parts[sources.size()])) at = sources.size();
     const bool found = at < taken.size();
     if (found) taken[at] = true;
     else if (context_.task() == 0 && !warned_)

@@ -7,6 +7,7 @@
 //   "aggregates"   the identity and shape of each call, the offset of its cell, and the number of its lanes
 //
 // The calls may therefore differ from the stored ones. Each takes over the state of the stored call with the same identity and shape, or
+// of the call in its place if that was edited (edited_aggregate.hpp), or
 // else starts empty. The names of the first two tables end in the packed_shape() of the key, so keys of other types are never misread. Not
 // thread-safe.
 #pragma once

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include <weir/operators/typed_operator.hpp>
+#include <weir/rows/current_rows.hpp>
 #include <weir/rows/expiring_table.hpp>
 #include <weir/rows/packed_emitter.hpp>
 
@@ -97,9 +98,15 @@ class KeyedRows : public ContextOperator {
 };
 
 ///   entry := key -> row
-class ChangesOfUpserts final : public KeyedRows {
+class ChangesOfUpserts final : public KeyedRows, public CurrentRows {
  public:
   using KeyedRows::KeyedRows;
+
+  std::size_t places(std::uint32_t /*input*/) override { return table().slots(); }
+  CurrentRow row_at(std::uint32_t /*input*/, std::size_t place) override {
+    const auto slot = static_cast<Slot>(place);
+    return table().is_live(slot) ? CurrentRow{std::string(table().value(slot)), 1} : CurrentRow();
+  }
 
  private:
   void add(const RowKey& key, std::string_view row) override {

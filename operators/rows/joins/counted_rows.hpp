@@ -14,6 +14,7 @@
 #include <string>
 #include <vector>
 
+#include <weir/rows/current_rows.hpp>
 #include <weir/rows/large_counted_keys.hpp>
 #include <weir/rows/row_bucket.hpp>
 #include <weir/rows/slot_timers.hpp>
@@ -59,6 +60,13 @@ class CountedRows {
   void wake_expired(std::int64_t now) { ends_.wake_some(now); }
   /// Erases up to `most` expired rows in memory. Returns when the next row expires.
   std::optional<std::int64_t> expire(std::int64_t now, std::size_t most);
+
+  /// As in CurrentRows, with the key before each row.
+  std::size_t places() const { return table_->slots(); }
+  CurrentRow row_at(std::size_t place) const {
+    const auto slot = static_cast<Slot>(place);
+    return table_->is_live(slot) ? CurrentRow{std::string(table_->key(slot).bytes), read(*table_, slot).count} : CurrentRow();
+  }
 
  private:
   struct Value {

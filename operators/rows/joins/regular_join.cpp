@@ -5,6 +5,7 @@
 
 #include <weir/operators/typed_operator.hpp>
 #include <weir/rows/counted_rows.hpp>
+#include <weir/rows/current_rows.hpp>
 #include <weir/rows/hot_key_index.hpp>
 #include <weir/rows/join_input.hpp>
 #include <weir/rows/join_output.hpp>
@@ -64,7 +65,7 @@ class SideState {
 
 /// Each arriving row probes the other side's state, emits its results, and is then stored on its own side. Rows of a side whose unmatched
 /// rows matter carry a match count, whose transitions between 0 and 1 trigger the corrections.
-class RegularJoin final : public ContextOperator {
+class RegularJoin final : public ContextOperator, public CurrentRows {
  public:
   explicit RegularJoin(const RegularJoinSpec& spec)
       : spec_(spec.join),
@@ -151,6 +152,30 @@ class RegularJoin final : public ContextOperator {
     }
     expire(now, kExpiredPerStep);
     return Progress::Done;
+  }
+
+  std::size_t places(std::uint32_t side) override {
+    SideState& kept = kept_[side];
+    kept.take_restored();
+    return kept.log() != nullptr ? dynamic_cast<RowLog&>(*kept.log()).places() : kept.counted().places();
+  }
+
+  /// Puts the stored values into the order of the input's columns.
+  CurrentRow row_at(std::uint32_t side, std::size_t place) override {
+    SideState& kept = kept_[side];
+    const CurrentRow stored = kept.log() != nullptr ? dynamic_cast<RowLog&>(*kept.log()).row_at(place) : kept.counted().row_at(place);
+    if (stored.copies == 0) return {};
+    const Fields& fields = spec_.sides[side].type->fields();
+    std::vector<std::string_view> values(fields.size());
+    std::string_view bytes = stored.packed;
+    for (const std::uint32_t column : spec_.sides[side].key.key) values[column] = take_value(bytes, fields[column].type);
+    for (const std::uint32_t column : spec_.kept_columns(side)) values[column] = take_value(bytes, fields[column].type);
+    CurrentRow row{"", stored.copies, stored.repeats};
+    for (const std::string_view value : values) {
+      WEIR_CHECK(!value.empty(), "a join does not store a column of its input", side);
+      row.packed += value;
+    }
+    return row;
   }
 
  private:

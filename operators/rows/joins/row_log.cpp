@@ -279,4 +279,17 @@ std::size_t RowLog::memory_bytes() const {
   return bytes;
 }
 
+std::size_t RowLog::places() const {
+  std::size_t rows = 0;
+  for (const auto& bucket : buckets_) rows += bucket->size();
+  return rows;
+}
+
+CurrentRow RowLog::row_at(std::size_t place) const {
+  auto bucket = buckets_.begin();
+  for (; place >= (*bucket)->size(); ++bucket) place -= (*bucket)->size();
+  const RowBucket::Row& row = (**bucket)[static_cast<std::uint32_t>(place)];
+  return {std::string(row.key()).append(row.row()), row.mark == RowBucket::kGone ? 0 : 1, true};
+}
+
 }  // namespace weir::rows

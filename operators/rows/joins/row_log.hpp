@@ -14,6 +14,7 @@
 #include <string>
 #include <vector>
 
+#include <weir/rows/current_rows.hpp>
 #include <weir/rows/join_log.hpp>
 #include <weir/state/operator_state.hpp>
 
@@ -52,6 +53,10 @@ class RowLog final : public JoinLog, public Table {
   void forget_items() override;
   std::string row_schema() const override;
   std::size_t memory_bytes() const override;
+
+  /// As in CurrentRows, with the key before each row. No row may expire.
+  std::size_t places() const;
+  CurrentRow row_at(std::size_t place) const;
 
  private:
   struct Bucket;

@@ -4,12 +4,13 @@
 
 #include <weir/dataflow/kept_view.hpp>
 #include <weir/operators/typed_operator.hpp>
+#include <weir/rows/current_rows.hpp>
 #include <weir/rows/view_store.hpp>
 
 namespace weir::rows {
 namespace {
 
-class ViewRows final : public ContextOperator, public KeptView {
+class ViewRows final : public ContextOperator, public KeptView, public CurrentRows {
  public:
   explicit ViewRows(ViewSpec spec)
       : spec_(std::move(spec)), description_(packed_columns(spec_.fields)), key_{whole_scan(spec_.fields).columns, spec_.partitioned_by} {}
@@ -38,6 +39,15 @@ class ViewRows final : public ContextOperator, public KeptView {
   const std::string& view_columns() const override { return description_; }
   ViewCut hold() override { return store_->hold(context().now()); }
   std::optional<ViewPage> read(const PageWanted& wanted) override { return store_->read(wanted, context().now()); }
+
+  std::size_t places(std::uint32_t /*input*/) override { return store_->table().slots(); }
+  CurrentRow row_at(std::uint32_t /*input*/, std::size_t place) override {
+    const RowTable& table = store_->table();
+    const auto slot = static_cast<Slot>(place);
+    if (!table.is_live(slot)) return {};
+    return {std::string(table.key(slot).bytes),
+            stored_as<std::int64_t>(table.value(slot).substr(0, sizeof(std::int64_t)), "a view is corrupt")};
+  }
 
  private:
   const ViewSpec spec_;

@@ -1,6 +1,7 @@
 #include <weir/actors/node_workers.hpp>
 
 #include <weir/base/confinement.hpp>
+#include <weir/dataflow/backfill_names.hpp>
 #include <weir/state/state_backend.hpp>
 
 #include <algorithm>
@@ -146,8 +147,12 @@ void NodeWorkers::on_hello(const message::Packet& packet, const caf::actor& work
     return services_.kill_worker(packet.job, found->second.process, file.error().message);
   }
   const std::filesystem::path scratch = jobs_ / std::to_string(packet.job) / kScratchDirectory;
-  const wire::Assign assign{file->string(),   start.options,   start.parallelism, start.key_groups, host_,        start.alignment_limit_ms,
-                            start.drop_state, start.operators, start.cuts,        start.branches,   start.shadow, scratch.string()};
+  wire::Assign assign{file->string(),   start.options,   start.parallelism, start.key_groups, host_,        start.alignment_limit_ms,
+                      start.drop_state, start.operators, start.cuts,        start.branches,   start.shadow, scratch.string()};
+  if (const auto script = assign.options.find(backfill::kScriptOption); script != assign.options.end()) {
+    const auto second = services_.bundle_file(script->second);
+    script->second = second ? second->string() : "";
+  }
   node_->send(worker, message::make_packet(packet.job, packet.attempt, assign));
 }
 

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include <weir/graph/catalog_links.hpp>
+#include <weir/dataflow/backfill_names.hpp>
 #include <weir/wire/job_shape_codec.hpp>
 
 namespace weir {
@@ -17,12 +18,66 @@ void ClusterChange::follow_log() {
                  .shadow = change_.step.shadow.has_value(),
                  .patient = true});
   if (change_.attempt != 0) driver_.settle();  // a previous leader has already switched to it
+  backfill_.reset();
+  if (backfill::is_backfill(change_.step)) backfill_.emplace(change_, driver_, job_.supervisor);
+}
+
+JobPlan ClusterChange::plan() const {
+  if (tried() != 0) return new_plan();
+  // A new leader steers the workers before it knows the phase, and must not resume the sources of a failed plan.
+  const bool fills = backfills() && (backfill_->is_deployed() || (change_.step.revives && job_.runs()));
+  return fills ? backfill::plan_during(job_.record().plan, change_) : job_.record().plan;
+}
+
+JobPlan ClusterChange::new_plan() const {
+  if (is_last_switch()) return after(job_.record().plan, change_.step);
+  return backfill_->phase() == BackfillDriver::Phase::Leaving ? job_.record().plan : backfill::plan_during(job_.record().plan, change_);
+}
+
+Manifest ClusterChange::restored() const {
+  return tried() != 0 ? new_state() : backfill::with_only(*newest(), backfills() && backfill_->is_deployed() ? change_.id : 0);
+}
+
+Manifest ClusterChange::new_state() const {
+  return backfills() && is_last_switch() ? backfill::after_switch(*newest(), change_) : backfill::with_only(*newest(), 0);
+}
+
+std::optional<Duration> ClusterChange::pause() const {
+  return backfills() && driver_.pause() ? std::max(*driver_.pause(), backfill_->first_pause()) : driver_.pause();
+}
+
+void ClusterChange::pursue_backfill() {
+  const BackfillDriver::Phase before = backfill_->phase();
+  backfill_->pursue(*job_.live.shape, newest(), job_.now());
+  if (backfills() && backfill_->phase() == BackfillDriver::Phase::Filling && before != backfill_->phase()) entered("backfilling");
+}
+
+/// A failure of a hidden operator undoes its backfill, and a failure of the old script is the job's own.
+bool ClusterChange::absorbs(FailedBy by, const TaskFailure& failure) {
+  const ProcessingTime now = job_.now();
+  if (absorbed_attempt_ != 0 && absorbed_attempt_ == job_.attempt) return true;
+  if (!backfills()) return !(by == FailedBy::Environment && tries_revival()) && driver_.absorbs(failure, now);
+  if (by == FailedBy::Environment || job_.supervisor.phase() == JobSupervisor::Phase::Stopping) return false;
+  if (tried() == 0 && !backfill_->is_deployed()) return false;
+  if (by == FailedBy::Code && tried() == 0 && backfill::change_of(failure.operator_name) == 0) return false;
+  absorbed_attempt_ = job_.attempt;
+  const bool may_pass = by == FailedBy::Crash || (by == FailedBy::Code && failure.remedy != TaskFailure::Remedy::None);
+  if (may_pass && backfill_->tolerates_crash()) {
+    job_.supervisor.lost(failure, now);
+  } else {
+    driver_.undo(describe(failure), now);
+    job_.supervisor.moves("it continues unchanged", now);
+  }
+  return true;
 }
 
 void ClusterChange::pursue() {
   follow_log();
-  const auto& manifests = job_.record().manifests;
-  driver_.pursue(manifests.empty() ? nullptr : &manifests.front(), job_.now());
+  const std::uint64_t filled = job_.runs() && job_.live.shape ? backfill::change_in(*job_.live.shape) : 0;
+  const auto is_abandoned = [&] { return filled != 0 && (!backfills() || filled != change_.id); };
+  if (!backfills() && filled == 0) driver_.pursue(newest(), job_.now());
+  else if (job_.runs() && !is_abandoned()) pursue_backfill();
+  if (is_abandoned() && !job_.supervisor.ending()) job_.supervisor.moves("it continues without the backfill", job_.now());
   if (driver_.stage() == Stage::Comparing && prepared_ && !prepared_->trial) start_shadow();
 }
 
@@ -50,6 +105,11 @@ Result<std::vector<ClusterNodeId>> ClusterChange::would_take(const PlanStep& ste
 
 Result<std::vector<ClusterNodeId>> ClusterChange::place() {
   follow_log();
+  if (backfills() && !switches() && tried() == 0 && job_.record().wish == JobWish::Run) {
+    backfill_->on_restart(newest(), job_.now());
+    if (backfills() && backfill_->is_deployed()) entered("backfilling");
+    return find_slots(plan());
+  }
   if (tries_revival()) driver_.start_over();  // its attempt was lost
   // A job that is restarting anyway, perhaps repeatedly, switches to the change at once, unless it needs a shadow run first.
   const PlanStep& step = change_.step;
@@ -65,6 +125,7 @@ Result<std::vector<ClusterNodeId>> ClusterChange::place() {
     driver_.undo(slots.error().message, job_.now());  // the old plan may still find room
   }
   driver_.start_over();
+  if (backfills()) driver_.undo("the job was stopped", job_.now());
   return find_slots(job_.record().plan);
 }
 
@@ -91,6 +152,7 @@ void ClusterChange::steer() {
 Result<void> ClusterChange::withdraw() {
   follow_log();
   if (!is_due()) return Error{"no change of job " + std::to_string(job_.id) + " is in progress"};
+  if (backfills() && backfill_->withdraw(job_.now())) return {};
   if (driver_.stage() >= Stage::Switching) {
     return Error{"the job has switched to " + driver_.wanted().name + "; change it back when that is done"};
   }
@@ -111,7 +173,7 @@ void ClusterChange::log_end(const command::EndChange& end) {
 
 /// New code gets processes of its own, so that it cannot harm the old before the switch.
 Result<std::uint64_t> ClusterChange::prepare(Handover::Copying copying) {
-  const auto slots = would_take(change_.step);
+  const auto slots = is_last_switch() ? would_take(change_.step) : find_slots(new_plan());
   if (!slots) return slots.error();
   prepared_ = Prepared{job_.supervisor.reserve_attempt(), *slots};
   wire::StartWorker start = job_.start_message(new_plan());
@@ -124,8 +186,8 @@ Result<std::uint64_t> ClusterChange::prepare(Handover::Copying copying) {
 
 /// Returns the Deploy messages of the prepared attempt.
 std::map<ClusterNodeId, wire::Deploy> ClusterChange::deployments() const {
-  auto all = job_.deployments(prepared_->workers, prepared_->node_of_task);
-  for (auto& [node, deploy] : all) deploy.upgraded = change_.step.is_upgrade();
+  auto all = job_.deployments(prepared_->workers, prepared_->node_of_task, newest() != nullptr ? std::optional(new_state()) : std::nullopt);
+  for (auto& [node, deploy] : all) deploy.upgraded = change_.step.is_upgrade() && is_last_switch();
   return all;
 }
 
@@ -164,8 +226,8 @@ void ClusterChange::on_packet(ClusterNodeId from, const message::Packet& packet)
   });
   message::on<wire::TaskFailed>(packet,
                                 [&](const auto& m) { driver_.failed(describe({m.operator_name, m.position, m.message}), Code, now); });
-  message::on<wire::WorkerGone>(packet,
-                                [&](const auto& m) { driver_.failed("a worker ended: " + m.how, m.crashed ? Code : Passing, now); });
+  message::on<wire::WorkerGone>(
+      packet, [&](const auto& m) { driver_.failed("a worker ended: " + m.how, m.crashed && !backfills() ? Code : Passing, now); });
 }
 
 void ClusterChange::on_up(ClusterNodeId from, const wire::WorkerUp& up) {

@@ -6,7 +6,7 @@
 #pragma once
 
 #include <weir/actors/job_run_context.hpp>
-#include <weir/coordination/change_driver.hpp>
+#include <weir/coordination/backfill_driver.hpp>
 #include <weir/coordination/shadow_trial.hpp>
 
 namespace weir {
@@ -19,17 +19,23 @@ class ClusterChange final : private ChangeEnvironment {
   /// True if a change is pending in the log, and its end has not been proposed yet.
   bool is_due() const { return !job_.record().pending.empty() && (driver_.stage() != Stage::Idle || !is_pending(change_.id)); }
   /// Returns the pending change whose plan the attempt runs, or 0.
-  std::uint64_t tried() const { return driver_.stage() == Stage::Settling && is_pending(change_.id) ? change_.id : 0; }
+  std::uint64_t tried() const { return driver_.stage() == Stage::Settling && is_pending(change_.id) && is_last_switch() ? change_.id : 0; }
   /// Returns the plan that the attempt runs.
-  JobPlan plan() const { return tried() != 0 ? new_plan() : job_.record().plan; }
+  JobPlan plan() const;
+  /// Returns the state that the attempt restores. The job must have a checkpoint.
+  Manifest restored() const;
+  /// Returns the longest pause of the change, if it is known.
+  std::optional<Duration> pause() const;
+  /// True if no change is copying state or switching.
+  bool allows_checkpoints() const { return driver_.stage() == Stage::Idle || (backfills() && driver_.stage() == Stage::Due); }
   /// Whether the attempt is the first of new code or options.
   bool tries_upgrade() const { return tried() != 0 && change_.step.is_upgrade(); }
-  /// True if the attempt replaces a failed plan. Only a failure of the new code undoes such a change; a lost node or leader does not.
-  bool tries_revival() const { return tried() != 0 && change_.step.revives; }
+  /// True if the attempt replaces a failed plan or ends a backfill. Only a failure of the new code undoes such a change; a lost node or leader does not.
+  bool tries_revival() const { return tried() != 0 && (change_.step.revives || backfills()); }
   /// True if the workers of that attempt were started in advance, and have not taken over yet.
   bool is_prepared(std::uint64_t attempt) const { return prepared_ && prepared_->attempt == attempt; }
   bool switches() const { return driver_.stage() == Stage::Switching; }
-  std::optional<ProcessingTime> next_event() const { return driver_.next_event(); }
+  std::optional<ProcessingTime> next_event() const { return backfills() ? backfill_->next_event() : driver_.next_event(); }
   Result<std::vector<ClusterNodeId>> would_take(const PlanStep& step) const;
 
   /// Passes the log's first pending change to the driver, after removing one that has ended.
@@ -43,6 +49,9 @@ class ClusterChange final : private ChangeEnvironment {
   /// Sends the settings that apply without a restart to the running workers: rate limits, live options and taps.
   void steer();
   Result<void> withdraw();
+  enum class FailedBy : std::uint8_t { Code, Crash, Environment, PermanentError };
+  /// Returns true, and handles the failure of the attempt, if it counts against the change instead of the job.
+  bool absorbs(FailedBy by, const TaskFailure& failure);
 
   /// Handles a packet of the prepared attempt.
   void on_packet(ClusterNodeId from, const message::Packet& packet);
@@ -76,7 +85,13 @@ class ClusterChange final : private ChangeEnvironment {
   void undone(const std::string& why) override;
 
   bool is_pending(std::uint64_t change) const { return !job_.record().pending.empty() && job_.record().pending.front().id == change; }
-  JobPlan new_plan() const { return after(job_.record().plan, change_.step); }
+  bool backfills() const { return backfill_ && driver_.stage() != Stage::Idle; }
+  bool is_last_switch() const { return !backfills() || backfill_->phase() == BackfillDriver::Phase::Switching; }
+  const Manifest* newest() const { return job_.record().manifests.empty() ? nullptr : &job_.record().manifests.front(); }
+  /// These two return the plan and the state of the successors.
+  JobPlan new_plan() const;
+  Manifest new_state() const;
+  void pursue_backfill();
   Result<std::vector<ClusterNodeId>> find_slots(const JobPlan& plan, const std::vector<ClusterNodeId>& wanted = {}) const;
   std::map<ClusterNodeId, wire::Deploy> deployments() const;
   void log_end(const command::EndChange& end);
@@ -87,6 +102,8 @@ class ClusterChange final : private ChangeEnvironment {
   JobRunContext& job_;
   ChangeDriver driver_;
   PendingChange change_;  // the driver's current or last change
+  std::optional<BackfillDriver> backfill_;
+  std::uint64_t absorbed_attempt_ = 0;  // the last attempt whose failure counted against a backfill
   std::optional<Prepared> prepared_;
 };
 

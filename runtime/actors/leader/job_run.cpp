@@ -146,7 +146,7 @@ void JobRun::take(ClusterNodeId from, const message::Packet& packet) {
   message::on<wire::WorkerGone>(packet, [&](const wire::WorkerGone& m) {
     job_.on_worker_gone(from, m);
     // The node may have stopped the worker on its own. If this run stopped it, the attempt has ended anyway.
-    failed(m.crashed ? FailedBy::Code : FailedBy::Environment, {"", "", "a worker ended: " + m.how});
+    failed(m.crashed ? FailedBy::Crash : FailedBy::Environment, {"", "", "a worker ended: " + m.how});
     end_if_gone();
   });
   message::on<wire::WorkerFailed>(packet, [&](const wire::WorkerFailed& m) {
@@ -161,7 +161,7 @@ void JobRun::take(ClusterNodeId from, const message::Packet& packet) {
   });
   message::on<wire::TaskFinished>(packet, [&](const wire::TaskFinished& m) { supervisor.finished(known(m.task), now); });
   message::on<wire::CheckpointWanted>(packet, [&](const wire::CheckpointWanted&) {
-    if (change_.driver().stage() == ChangeDriver::Stage::Idle) supervisor.checkpoint(now);
+    if (change_.allows_checkpoints()) supervisor.checkpoint(now);
   });
   message::on<wire::TaskPublished>(packet, [&](const wire::TaskPublished& m) { supervisor.published(known(m.task), m.checkpoint, now); });
   message::on<wire::TaskStored>(
@@ -186,9 +186,9 @@ void JobRun::take(ClusterNodeId from, const message::Packet& packet) {
 void JobRun::failed(FailedBy by, const TaskFailure& failure) {
   if (take_over_) return take_over_->give_up(describe(failure));
   change_.follow_log();  // a change's checkpoint may be in the log although this leader saw the proposal fail
-  const bool tries_again = by == FailedBy::Environment && change_.tries_revival();
-  if (!tries_again && change_.driver().absorbs(failure, job_.now())) return;
+  if (change_.absorbs(by, failure)) return;
   switch (by) {
+    case FailedBy::Crash:
     case FailedBy::Code: return job_.supervisor.failed(failure, job_.now());
     case FailedBy::Environment: return job_.supervisor.lost(failure, job_.now());
     case FailedBy::PermanentError: return job_.supervisor.fail(describe(failure));
@@ -303,10 +303,11 @@ void JobRun::on_worker_up(ClusterNodeId from, const wire::WorkerUp& up) {
   const CheckpointId newest = job_.record().newest_checkpoint();
   job_.supervisor.take_shape(shape);
   job_.supervisor.restored(newest);
-  if (newest != 0) job_.supervisor.builds_on(job_.record().manifests.front());
+  const std::optional<Manifest> state = newest != 0 ? std::optional(change_.restored()) : std::nullopt;
+  if (state) job_.supervisor.builds_on(*state);
   if (newest != 0) job_.environment.inform(job_.id, "continuing from checkpoint " + std::to_string(newest));
   job_.live.node_of_task = nodes_of_tasks(shape, job_.live.slots);
-  for (auto& [node, deploy] : job_.deployments(job_.workers, job_.live.node_of_task)) {
+  for (auto& [node, deploy] : job_.deployments(job_.workers, job_.live.node_of_task, state)) {
     deploy.isolating = isolating_;
     deploy.upgraded = change_.tries_upgrade();
     job_.send(node, job_.attempt, deploy);
@@ -365,7 +366,7 @@ void JobRun::carry_out(effect::Commit& commit) {
   commit.manifest.completed_ms = job_.environment.wall_clock_ms();
   const bool is_cut = is_cut_through_views(commit.manifest);
   command::CommitCheckpoint command{job_.id, std::move(commit.manifest), commit.afterwards, {}, change_.driver().moved_bytes()};
-  if (const auto pause = change_.driver().pause()) command.pause_ms = pause->count();
+  if (const auto pause = change_.pause()) command.pause_ms = pause->count();
   // A complete checkpoint must be published, even if the attempt has changed by then.
   job_.log(std::move(command), [this, checkpoint = committing_, is_cut](const Logged& applied) {
     if (applied && is_cut) job_.tell_workers(wire::CutComplete{checkpoint});

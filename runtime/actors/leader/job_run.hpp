@@ -54,7 +54,7 @@ class JobRun {
   const LiveJob& live() const { return job_.live; }
 
  private:
-  enum class FailedBy : std::uint8_t { Code, Environment, PermanentError };
+  using FailedBy = ClusterChange::FailedBy;
 
   void advance();
   void carry_out();

@@ -52,13 +52,13 @@ wire::StartWorker JobRunContext::start_message(const JobPlan& plan) const {
           .branches = plan.branches};
 }
 
-std::map<ClusterNodeId, wire::Deploy> JobRunContext::deployments(const AttemptWorkers& to,
-                                                                 const std::vector<ClusterNodeId>& node_of_task) const {
+std::map<ClusterNodeId, wire::Deploy> JobRunContext::deployments(const AttemptWorkers& to, const std::vector<ClusterNodeId>& node_of_task,
+                                                                 const std::optional<Manifest>& state) const {
   wire::Deploy deploy;
   for (const AttemptWorker& worker : to) deploy.workers.push_back(worker.address);
   for (const ClusterNodeId node : node_of_task) deploy.worker_of_task.push_back(to.number_on(node));
   deploy.moved = record().spec.moved;
-  deploy.manifest = newest_manifest();
+  if (state) deploy.manifest = as_text(encode(*state));
   if (deploy.manifest.empty()) deploy.savepoint = record().spec.from_savepoint;
   std::map<ClusterNodeId, wire::Deploy> all;
   for (const AttemptWorker& worker : to) (all[worker.node] = deploy).self = to.number_on(worker.node);

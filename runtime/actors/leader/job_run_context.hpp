@@ -66,8 +66,9 @@ class JobRunContext {
   /// Like runs_elsewhere(), for workers of two releases that planned the job differently.
   bool runs_apart(const JobPlan& plan) { return has_several_series(environment.placement_nodes(id)) && releases.keep_apart(plan.bundle); }
   wire::StartWorker start_message(const JobPlan& plan) const;
-  /// Returns the Deploy message for each worker, to restore from the newest checkpoint.
-  std::map<ClusterNodeId, wire::Deploy> deployments(const AttemptWorkers& to, const std::vector<ClusterNodeId>& node_of_task) const;
+  /// Returns the Deploy message for each worker, to restore `state` or else the job's savepoint.
+  std::map<ClusterNodeId, wire::Deploy> deployments(const AttemptWorkers& to, const std::vector<ClusterNodeId>& node_of_task,
+                                                    const std::optional<Manifest>& state) const;
 
   void show(std::string phase, std::string why = {}) { std::tie(live.phase, live.why) = std::pair(std::move(phase), std::move(why)); }
   void on_worker_gone(ClusterNodeId from, const wire::WorkerGone& gone);

@@ -61,7 +61,7 @@ void TakeOver::on_report(ClusterNodeId from, const wire::WorkerReport& report) {
   job_.live.node_of_task = nodes_of_tasks(shape, job_.live.slots);
   const JobRecord& job = job_.record();
   job_.environment.inform(job_.id, "attempt " + std::to_string(job_.attempt) + " continues under this leader");
-  if (!job.manifests.empty()) job_.supervisor.builds_on(job.manifests.front());
+  if (!job.manifests.empty()) job_.supervisor.builds_on(change_.tried() != 0 ? change_.restored() : job.manifests.front());
   job_.supervisor.adopt({job_.attempt, job.newest_checkpoint(), std::max(job.checkpoints_used, newest_used_),
                          job.ending != 0 ? Barrier::Afterwards::End : Barrier::Afterwards::GoOn, job.wish != JobWish::Run},
                         job_.now());

@@ -3,16 +3,18 @@
 
 #include <algorithm>
 
+#include <weir/dataflow/backfill_names.hpp>
 #include <weir/dataflow/kept_view.hpp>
 #include <weir/state/manifest.hpp>
 
 namespace weir {
 
-/// True if the job has views, and the checkpoint has no in-flight rows.
+/// True if the job has views, and the checkpoint has no in-flight rows other than those of a backfill.
 inline bool is_cut_through_views(const Manifest& manifest) {
   const auto is_view = [](const OperatorParts& one) { return one.name.starts_with(kViewPrefix); };
   const auto has_rows_in_flight = [](const OperatorParts& one) {
-    return std::ranges::count(one.parts, ChunkKind::InFlight, &PartReference::kind) > 0;
+    return std::ranges::any_of(
+        one.parts, [](const PartReference& part) { return part.kind == ChunkKind::InFlight && !backfill::is_hidden_edge(part.table); });
   };
   return std::ranges::any_of(manifest.operators, is_view) && std::ranges::none_of(manifest.operators, has_rows_in_flight);
 }

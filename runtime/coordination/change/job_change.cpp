@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include <weir/coordination/watermark_reset.hpp>
+#include <weir/dataflow/backfill_names.hpp>
+#include <weir/dataflow/kept_view.hpp>
 
 namespace weir {
 
@@ -28,9 +30,10 @@ JobPlan after(JobPlan plan, const PlanStep& step) {
   if (!step.writes.empty()) plan.writes = step.writes;
   for (const auto& [name, value] : step.options) {
     plan.options.erase(name);
-    if (value) plan.options[name] = *value;
+    if (value && !backfill::is_option(name)) plan.options[name] = *value;
   }
   if (step.is_upgrade()) std::erase_if(plan.drop_state, names_watermark);  // only the upgrade that asks for it resets a watermark
+  if (step.is_upgrade()) std::erase_if(plan.drop_state, [](const std::string& name) { return name.starts_with(kViewPrefix); });  // likewise
   plan.drop_state.insert(plan.drop_state.end(), step.drop_state.begin(), step.drop_state.end());
   if (step.parallelism) {
     plan.parallelism = *step.parallelism;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include <weir/coordination/backfill_state.hpp>
 #include <weir/coordination/catalog_rules.hpp>
 #include <weir/coordination/change_history.hpp>
 #include <weir/coordination/part_chains.hpp>
@@ -181,13 +182,17 @@ Result<Applied> ClusterState::on(JobRecord& job, const command::BeginAttempt& be
   }
   const bool changes = begin.change != 0;
   const bool again = changes && !job.pending.empty() && job.pending.front().attempt != 0;
-  if (changes && (job.pending.empty() || job.pending.front().id != begin.change || (again && !job.pending.front().step.revives))) {
+  const bool backfills = !job.pending.empty() && backfill::is_backfill(job.pending.front().step);
+  if (changes &&
+      (job.pending.empty() || job.pending.front().id != begin.change || (again && !job.pending.front().step.revives && !backfills))) {
     return refused(" belongs to change " + std::to_string(begin.change) + ", which has ended");
   }
+  // A backfill also switches when it adds or removes its operators, which leaves the job's plan unchanged.
+  const bool switches = backfills && !job.pending.front().stages.empty() && job.pending.front().stages.back() == "switching";
   if (changes) job.pending.front().attempt = begin.attempt;
   else if (!job.pending.empty() && job.pending.front().attempt != 0)
     end_first_change(job, {.ended_ms = job.pending.front().asked_ms, .undone = "its first attempt failed"});
-  if (changes && !again) job.changed_attempts += begin.attempt - job.attempt;
+  if ((changes || switches) && !again) job.changed_attempts += begin.attempt - job.attempt;
   job.attempt = begin.attempt;
   job.slots = begin.slots;
   job.checkpoints_used = std::max(job.checkpoints_used, begin.checkpoints_used);

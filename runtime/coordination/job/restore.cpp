@@ -8,8 +8,10 @@
 
 #include <weir/coordination/deal_rows.hpp>
 #include <weir/coordination/shared_source_state.hpp>
+#include <weir/dataflow/backfill_names.hpp>
 #include <weir/dataflow/in_flight.hpp>
 #include <weir/graph/inserted_operators.hpp>
+#include <weir/state/annotations.hpp>
 
 namespace weir {
 namespace {
@@ -77,10 +79,10 @@ class Restorer {
     for (const auto& [name, op] : stored_.operators) {
       const bool has_state = std::any_of(op.tasks.begin(), op.tasks.end(), [](const StoredTask& task) {
         return std::any_of(task.chunks.begin(), task.chunks.end(), [](const StateChunk& chunk) {
-          return chunk.kind != ChunkKind::InFlight && chunk.table != kTaskTable && chunk.block.rows > 0;
+          return chunk.kind != ChunkKind::InFlight && chunk.table != kTaskTable && !is_annotation(chunk.table) && chunk.block.rows > 0;
         });
       });
-      if (has_state && !names.contains(name) && !dropped(name) && !sources_.was_shared(name)) {
+      if (has_state && !names.contains(name) && !dropped(name) && !sources_.was_shared(name) && backfill::change_of(name) == 0) {
         throw Failure("the checkpoint has state of an operator '" + name +
                       "' that the job lacks; give an operator that name, or drop the state with --drop-state '" + name + "'");
       }
@@ -212,6 +214,7 @@ class Restorer {
         return;
       }
     }
+    if (backfill::is_hidden_edge(label.edge)) return;  // its backfill was cancelled
     throw Failure("the checkpoint has records in flight on '" + label.edge +
                   "', which the job lacks; resume with the same job, or from a savepoint");
   }

@@ -1,5 +1,6 @@
 #include <weir/coordination/shared_source_state.hpp>
 
+#include <weir/dataflow/backfill_names.hpp>
 #include <weir/graph/shared_source.hpp>
 
 namespace weir {
@@ -12,7 +13,8 @@ std::string stored_source_of(const std::string& table, const StoredJob& stored) 
   std::string source;
   for (const StoredTask& task : found->second.tasks) {
     for (const StateChunk& chunk : task.chunks) {
-      if (chunk.table.starts_with(kSourceMarker)) return chunk.table.substr(kSourceMarker.size());
+      if (chunk.table.starts_with(kSourceMarker))
+        return table.substr(0, backfill::prefix_size(table)) + chunk.table.substr(kSourceMarker.size());
       source = table;
     }
   }

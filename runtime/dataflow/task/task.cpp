@@ -103,7 +103,7 @@ void Task::on_time() {
     if (*rest_->until > now) environment_.wake_at(*rest_->until);
     else rest_.reset();
   }
-  if (transactions_) act_on_trigger();
+  if (transactions_ || source_) act_on_trigger();
   overtake_if_due();
   overtake_downstream_if_due();
   for (const auto& context : contexts_) {
@@ -241,7 +241,7 @@ bool Task::step_work() {
   }
   if (held_probe_ && send_probe()) return true;
   const bool worked = finishing_ ? step_finish() : source_ ? step_source() : step_gate();
-  if (transactions_ && source_) act_on_trigger();
+  if (source_ && trigger_) act_on_trigger();
   return worked || !postponed_.empty();
 }
 

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include <weir/dataflow/in_flight.hpp>
+#include <weir/dataflow/split_control.hpp>
 
 namespace weir {
 namespace {
@@ -32,6 +33,8 @@ void Task::on_trigger(const Barrier& barrier) {
 void Task::act_on_trigger() {
   if (transactions_ && transactions_->held_barrier) return;
   if (!trigger_ || !gate_.all_ended() || !passes_postponed(*trigger_) || trigger_awaits_commit()) return;
+  auto* delay = finished_ || rest_ || holds() ? nullptr : dynamic_cast<BarrierDelay*>(source_);
+  if (delay != nullptr && delay->delays(trigger_->checkpoint)) return;
   const Barrier barrier = *trigger_;
   trigger_.reset();
   if (barrier.checkpoint <= last_frozen_) return;

@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <utility>
 
+#include <weir/dataflow/backfill_names.hpp>
 #include <weir/dataflow/in_flight.hpp>
+#include <weir/dataflow/kept_view.hpp>
 #include <weir/dataflow/pause_listener.hpp>
 
 namespace weir {
@@ -18,7 +20,7 @@ void Task::make_contexts() {
     TaskNode& node = nodes_[index];
     take_in_flight(index, node.restored);
     StateScope scope{node.name, options_.task, options_.parallelism, ownership, options_.checkpointed};
-    if (options_.state.covers(node.name)) scope.disk = options_.disk.get();
+    if (options_.state.covers(node.name.substr(backfill::prefix_size(node.name)))) scope.disk = options_.disk.get();
     contexts_.push_back(std::make_unique<Context>(*this, index, std::move(scope), std::move(node.restored)));
     disk_.add(contexts_.back()->state());
   }
@@ -49,6 +51,7 @@ void Task::refuse_unclaimed(std::uint32_t node) {
   for (const std::string& state : contexts_[node]->state().unclaimed()) {
     const std::string name = nodes_[node].name + "/" + state;
     if (std::find(options_.drop_state.begin(), options_.drop_state.end(), name) != options_.drop_state.end()) continue;
+    if (name.starts_with(kViewPrefix) && std::ranges::count(options_.drop_state, nodes_[node].name) > 0) continue;
     std::string message = "operator '" + nodes_[node].name + "' no longer has the state '" + state;
     message += "' that the checkpoint holds for it; declare it again, or drop it with --drop-state '" + name + "'";
     throw Failure(message);

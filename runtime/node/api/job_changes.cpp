@@ -6,8 +6,12 @@
 #include <weir/base/mapped.hpp>
 #include <weir/base/nearest_word.hpp>
 #include <weir/base/parse_whole.hpp>
+#include <weir/base/release_series.hpp>
 #include <weir/base/text.hpp>
 #include <weir/graph/catalog_links.hpp>
+#include <weir/base/version.hpp>
+#include <weir/coordination/backfill_state.hpp>
+#include <weir/dataflow/backfill_names.hpp>
 #include <weir/node/branches.hpp>
 #include <weir/node/script_edits.hpp>
 
@@ -41,6 +45,7 @@ class ChangeBuilder {
     else if (request.probation_ms) throw Failure("probation needs a bundle or a restart");
     for (const auto& [name, value] : request.options)
       set(name, value, request.bundle || request.restart ? PlanStep::Read::Anew : PlanStep::Read::Live);
+    if (backfill::is_backfill(step())) add_backfill();
     for (const auto& [name, rate] : request.limits) limit(name, rate);
     for (const std::string& name : request.unlimited) {
       step().limits[source(name)] = std::nullopt;
@@ -217,6 +222,25 @@ class ChangeBuilder {
     if (request.effects) add_effects(step(), *request.effects).or_throw();
   }
 
+  /// Checks what only the leader knows. The messages complete the sentence "there is no backfill, because".
+  void add_backfill() {
+    if (job_.attempt == 0) throw Failure("the job has not started yet");
+    if (std::ranges::any_of(job_.pending, [](const PendingChange& change) { return change.step.is_upgrade(); }))
+      throw Failure("another upgrade of the job has not finished");
+    for (const api::NodeInfo& node : nodes_) {
+      if (!node.version.empty() && series_of(node.version) != series_of(kVersion))
+        throw Failure("node '" + node.name + "' runs Weir " + node.version);
+    }
+    const bool needs_all = step().options.at(backfill::kModeOption) != "retained" && !job_.manifests.empty();
+    for (const std::string& table : backfill::listed(step(), backfill::kReplayedOption)) {
+      if (needs_all && backfill::has_lost_input(job_.manifests.front(), table))
+        throw Failure("files of table '" + table + "' were removed or replaced after the job had read them; " + backfill::kRetainedAdvice);
+    }
+    if (backfill::listed(step(), backfill::kSinksOption).empty()) step().options[backfill::kSinksOption] = std::nullopt;
+    if (!job_.plan.operators.empty() && !step().parallelism) rescale(job_.plan.slots());
+    say(backfill::kWithBackfill);
+  }
+
   void unset(const std::string& name) {
     if (!job_.plan.options.contains(name)) refuse_unknown("given option", name, map_keys(without_links(job_.plan.options)));
     step().options[name] = std::nullopt;
@@ -231,7 +255,7 @@ class ChangeBuilder {
       check_choice(name, option->choices, value).or_throw();
     }
     step().options[name] = value;
-    if (name != kCatalogOption) say(name + "=" + value);
+    if (name != kCatalogOption && !backfill::is_option(name) && name != backfill::kSinksOption) say(name + "=" + value);
   }
 
   [[noreturn]] void refuse_option(const std::string& name) const {
@@ -354,6 +378,8 @@ Result<void> check_operator(const std::string& name, const JobRecord& job, const
 api::ChangeList change_list(const JobRecord& job) {
   api::ChangeList list;
   for (const PendingChange& change : job.pending) list.changes.push_back(info_until_end(change));
+  if (!job.pending.empty() && list.changes.front().status == "backfilling" && !job.manifests.empty())
+    list.changes.front().message = backfill::progress_text(job.manifests.front());
   for (const EndedChange& change : job.changes) list.changes.push_back(change_info(change));
   std::ranges::sort(list.changes, std::greater(), &api::ChangeInfo::id);
   return list;

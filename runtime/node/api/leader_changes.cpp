@@ -4,6 +4,7 @@
 
 #include <weir/base/exception_text.hpp>
 #include <weir/base/mapped.hpp>
+#include <weir/coordination/backfill_state.hpp>
 #include <weir/node/change_desk.hpp>
 #include <weir/node/job_changes.hpp>
 #include <weir/node/job_view.hpp>
@@ -19,7 +20,7 @@ admin::Refusal refusal_by_log(const NotApplied& why) {
   return {{why.message}, why.by == NotApplied::By::Log ? RefusalKind::Unavailable : RefusalKind::Refused};
 }
 
-/// Checkpoints' manifests and the rows of taps may be large, and are left out.
+/// Checkpoints' manifests and the rows of taps may be large, and are left out, except for the newest manifest's marks.
 JobSight snapshot_of_job(const JobRecord& job, const ChangeControl& control) {
   JobSight sight{.nodes = node_list(control).nodes, .name = "job " + std::to_string(job.id), .now_ms = control.wall_clock_ms()};
   sight.record.id = job.id;
@@ -28,6 +29,8 @@ JobSight snapshot_of_job(const JobRecord& job, const ChangeControl& control) {
   sight.record.plan = job.plan;
   sight.record.pending = job.pending;
   sight.record.changes = job.changes;
+  sight.record.attempt = job.attempt;
+  if (!job.manifests.empty()) sight.record.manifests = {backfill::marks_of(job.manifests.front())};
   if (const LiveJob* live = control.live(job.id)) {
     LiveJob& seen = sight.live.emplace();
     seen.shape = live->shape;

@@ -85,6 +85,8 @@ class OutlineComparison {
 
   void kept(const std::string& name, const StateOutline& before, const StateOutline& now) {
     const auto path_of = [&](const std::string& state) { return name + "/" + state; };
+    const auto removed = std::ranges::find_if(before.tables, [&](const auto& table) { return !now.tables.contains(table.first); });
+    if (name.starts_with(kViewPrefix) && removed != before.tables.end()) return view_emptied(name, path_of(removed->first));
     for (const auto& [table, schema] : before.tables) {
       if (now.tables.contains(table)) compare_fields(path_of(table), schema, now.tables.at(table));
       else state_gone(path_of(table));
@@ -122,6 +124,12 @@ class OutlineComparison {
     no_way_back(what);
   }
 
+  void view_emptied(const std::string& name, const std::string& path) {
+    const std::string text = "the rows of view '" + name.substr(kViewPrefix.size()) + "' are dropped, because its columns change";
+    if (drops(name) || drops(path)) return lose(text);
+    note(text + ": if it has rows, the job cannot be restored without --drop-state '" + name + "'");
+    effects_.added.push_back(name);
+  }
   void state_gone(const std::string& path) {
     if (drops(path)) lose("state " + display_name(path) + " is dropped");
     else

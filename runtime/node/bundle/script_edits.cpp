@@ -6,6 +6,7 @@
 
 #include <weir/base/text.hpp>
 #include <weir/base/version.hpp>
+#include <weir/dataflow/backfill_names.hpp>
 #include <weir/dataflow/kept_view.hpp>
 #include <weir/dataflow/plan_record.hpp>
 #include <weir/dataflow/premises.hpp>
@@ -17,6 +18,8 @@
 
 namespace weir {
 namespace {
+
+constexpr std::string_view kWantsDrop = "; to confirm that, pass --drop-state '";
 
 std::string setting_of(const StateOutline& state, const std::string& name) {
   const auto found = state.settings.find(name);
@@ -111,7 +114,9 @@ StateOutline stored_outline(const CheckpointStore& store, const OperatorParts& s
 std::set<std::string> stored_operators(const std::filesystem::path& directory) {
   std::set<std::string> names;
   const auto take = [&](const Manifest& manifest) -> Result<void> {
-    for (const OperatorParts& stored : manifest.operators) names.insert(stored.name);
+    for (const OperatorParts& stored : manifest.operators) {
+      if (backfill::change_of(stored.name) == 0) names.insert(stored.name);
+    }
     return {};
   };
   open_to_read(directory)->newest(take).or_throw();
@@ -130,6 +135,7 @@ std::string stored_plan_record(const std::filesystem::path& directory) {
     try {
       outline = {};
       for (const OperatorParts& stored : manifest.operators) {
+        if (backfill::change_of(stored.name) != 0) continue;
         StateOutline& state = outline.operators[stored.name];
         for (const PartReference& part : stored.parts) {
           if (part.table == premises::kTable && part.rows > 0) state.settings = stored_settings(stored_texts(*store, part));
@@ -192,6 +198,7 @@ std::vector<std::string> notes_on_stored_state(const std::filesystem::path& dire
     try {
       before = {};
       for (const OperatorParts& stored : manifest.operators) {
+        if (backfill::change_of(stored.name) != 0) continue;
         const auto same = now.operators.find(stored.name);
         before.operators[stored.name] = stored_outline(*store, stored, same == now.operators.end() ? nullptr : &same->second);
       }
@@ -213,7 +220,7 @@ Result<void> check_rows_in_flight(const std::filesystem::path& directory, const 
       if (is_on(plan.labels[edge]) || (!former.empty() && is_on(former)))
         return part.schema == to_text(plan.graph.edges[edge].type->schema());
     }
-    return false;
+    return backfill::is_hidden_edge(part.table);
   };
   bool all_fit = true;
   const auto look = [&](const Manifest& manifest) -> Result<void> {
@@ -227,14 +234,19 @@ Result<void> check_rows_in_flight(const std::filesystem::path& directory, const 
       "with --savepoint DIR, and start the edited one from there"};
 }
 
+std::string wants_drop(const std::string& name) { return std::string(kWantsDrop) + name + "'"; }
+
 Result<void> check_accepted(const std::vector<std::string>& notes, const std::vector<std::string>& accepted) {
   std::vector<std::string> open;
   for (const std::string& note : notes) {
     const bool asks = note.ends_with('\'') && note.find(premises::kWantsAccept) != std::string::npos;
     const auto answers = [&](const std::string& name) { return note.ends_with(premises::wants_accept(name)); };
-    if (note.ends_with(premises::kRefusedEdit) || (asks && std::ranges::none_of(accepted, answers))) open.push_back(note);
+    const bool is_refusal = note.ends_with(premises::kRefusedEdit) || note.find(kWantsDrop) != std::string::npos;
+    if (is_refusal || (asks && std::ranges::none_of(accepted, answers))) open.push_back(note);
   }
   if (open.empty()) return {};
+  const auto reason = std::ranges::find_if(notes, [](const std::string& note) { return note.starts_with(backfill::kNoBackfill); });
+  if (reason != notes.end()) open.insert(open.begin(), *reason);
   return Error{"the edited script changes the meaning of its state: " + joined(open, ". ")};
 }
 

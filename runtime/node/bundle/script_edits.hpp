@@ -41,6 +41,9 @@ std::vector<std::string> notes_on_stored_state(const std::filesystem::path& dire
 /// in-flight rows of the newest checkpoint have exactly the columns of their edges. Throws Failure if it cannot be read.
 Result<void> check_rows_in_flight(const std::filesystem::path& directory, const Plan& plan);
 
+/// Returns the end of a note that refuses an upgrade until it drops this state.
+std::string wants_drop(const std::string& name);
+
 /// Returns an Error that lists the notes that are refusals, or that need an --accept which is not in `accepted`.
 Result<void> check_accepted(const std::vector<std::string>& notes, const std::vector<std::string>& accepted);
 

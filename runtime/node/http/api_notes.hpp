@@ -145,7 +145,7 @@ constexpr ApiNote kApiNotes[] = {
     {"ChangeInfo.id", "the number of the change within its job, from 1; 0 for a dry run"},
     {"ChangeInfo.what", "a human-readable description"},
     {"ChangeInfo.status", "a successful dry run has the status possible",
-     R"({"enum": ["waiting", "preparing", "copying", "shadowing", "switching", "settling", "done", "undone", "possible"]})"},
+     R"({"enum": ["waiting", "preparing", "copying", "shadowing", "backfilling", "switching", "settling", "done", "undone", "possible"]})"},
     {"ChangeInfo.message", "why the change was undone; for a dry run of autoscaling, what the autoscaler would do now"},
     {"ChangeInfo.asked_ms", "milliseconds since 1970"},
     {"ChangeInfo.ended_ms", "milliseconds since 1970"},

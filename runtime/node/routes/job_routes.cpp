@@ -4,6 +4,7 @@
 #include <utility>
 
 #include <weir/base/text.hpp>
+#include <weir/dataflow/backfill_names.hpp>
 #include <weir/dataflow/plan_record.hpp>
 #include <weir/dataflow/premises.hpp>
 #include <weir/graph/catalog_links.hpp>
@@ -128,6 +129,7 @@ std::optional<HttpAnswer> JobRoutes::deny_name(const std::string& name, const Ht
 
 /// Validates a submission, and adds the job's name from the bundle and the files that the job writes.
 Result<api::SubmitRequest> JobRoutes::checked(api::SubmitRequest request) {
+  if (const auto allowed = refuse_backfill_options(request.options); !allowed) return allowed.error();
   const auto file = bundles_.file(request.bundle);
   if (!file) return of_bundle(file.error());
   const auto mark = bundles_.mark(*file);
@@ -152,6 +154,8 @@ Result<api::SubmitRequest> JobRoutes::checked(api::SubmitRequest request) {
 HttpAnswer JobRoutes::change(const HttpCall& call) {
   auto request = api::from_json<api::ChangeRequest>(call.json, api::UnknownFields::Refuse);
   if (!request) return bad_request(request.error());
+  auto filling = BackfillRequest::take_from(*request);
+  if (!filling) return bad_request(filling.error());
   const bool upgrades = request->bundle || request->restart;
   if (!upgrades && call.principal.is_admin())
     return cluster_.ask({.method = "POST", .path = call.path, .body = call.json, .socket = call.socket});
@@ -188,7 +192,14 @@ HttpAnswer JobRoutes::change(const HttpCall& call) {
     }
     if (const auto joins = is_script ? stored_joins_for(now, operators_of(*old)) : std::nullopt)
       request->options[kStoredJoinsOption] = now.job.options[kStoredJoinsOption] = *joins;
-    request->effects = outlined_effects(old, outline(now), request->drop_state.value_or(std::vector<std::string>()));
+    const auto old_mark = is_script ? bundles_.mark(*before.file) : mark;
+    if (is_script && old_mark && is_of_script(*old_mark)) {
+      filling->take_report(outline({filling->question(before.job, now.job, *now.file), before.file}), *request);
+      if (auto answered = change_with_backfill(call, *request, *filling)) return *answered;
+    }
+    if (request->drop_state) request->drop_state = filling->dropped_state(*request);
+    request->effects =
+        filling->without_backfill(outlined_effects(old, outline(now), request->drop_state.value_or(std::vector<std::string>())));
   }
   if (request->bundle) {
     auto links = link_options(*now.file, options_.entries);
@@ -196,6 +207,27 @@ HttpAnswer JobRoutes::change(const HttpCall& call) {
     request->options.merge(*links);
   }
   return cluster_.ask({.method = "POST", .path = call.path, .body = api::to_json(*request), .socket = call.socket});
+}
+
+std::optional<HttpAnswer> JobRoutes::change_with_backfill(const HttpCall& call, const api::ChangeRequest& plain, BackfillRequest& filling) {
+  if (!filling.is_possible()) return std::nullopt;
+  api::ChangeRequest request = filling.with_backfill(plain);
+  const auto ask = [&] {
+    return cluster_.ask({.method = "POST", .path = call.path, .body = api::to_json(request), .socket = call.socket});
+  };
+  request.dry_run = true;
+  HttpAnswer tried = ask();
+  request.dry_run = false;
+  if (tried.status == http::kOk) {
+    if (api::from_json<api::ChangeInfo>(tried.body).or_throw().what.find(backfill::kWithBackfill) != std::string::npos)
+      return plain.dry_run ? tried : ask();
+    filling.rule_out("the leader runs an earlier release of Weir");
+    return std::nullopt;
+  }
+  const auto refusal = api::from_json<api::ErrorInfo>(tried.body);
+  if (tried.status != http::kConflict || !refusal || refusal->retry) return tried;
+  filling.rule_out(refusal->error);
+  return std::nullopt;
 }
 
 std::optional<std::string> JobRoutes::chosen_plan_for(Version script, const std::string& stored) const {

@@ -2,6 +2,7 @@
 // inspects the bundle and forwards its findings. Thread-safe.
 #pragma once
 
+#include <weir/node/backfill_request.hpp>
 #include <weir/node/bundle_reader.hpp>
 
 namespace weir {
@@ -29,6 +30,8 @@ class JobRoutes {
   std::optional<std::string> chosen_plan_for(Version script, const std::string& stored) const;
   /// Returns a value of kStoredJoinsOption with which the script keeps more of the stored state, or nothing if it makes no difference.
   std::optional<std::string> stored_joins_for(Version script, const std::set<std::string>& stored) const;
+  /// Returns nothing if the upgrade has to do without a backfill. A dry run asks the leader whether it knows an obstacle.
+  std::optional<HttpAnswer> change_with_backfill(const HttpCall& call, const api::ChangeRequest& plain, BackfillRequest& filling);
   Result<JobOutline> outline(const Version& version) const;
 
   const HttpRoutesOptions& options_;

@@ -8,6 +8,7 @@
 #include <weir/sql/expression_binder.hpp>
 #include <weir/sql/hash_join_links.hpp>
 #include <weir/sql/insert_binder.hpp>
+#include <weir/sql/job_relations.hpp>
 #include <weir/sql/join_ordering.hpp>
 #include <weir/sql/mirror_statement.hpp>
 #include <weir/sql/scan.hpp>
@@ -179,6 +180,7 @@ PlannedJob JobPlanner::plan(PlanBasis basis) {
     if (static_cast<const Sink&>(*sink).table().overwrites && !bounded())
       throw SqlError(sink->location(), "INSERT OVERWRITE takes effect when its job ends, but the job has unbounded input; use INSERT INTO");
   }
+  const auto relations = std::make_shared<JobRelations>();
   PlannedJob job = at_location(location, [&] {
     JoinOrdering ordering{.stored = basis.stored_plan ? PlanChoices::parse(*basis.stored_plan) : PlanChoices(),
                           .reorders = parts_->reorders_joins,
@@ -198,11 +200,14 @@ PlannedJob JobPlanner::plan(PlanBasis basis) {
     std::string text = explain(plan.sinks, builder, estimated_rows(plan.sinks, ordering.estimator));
     std::vector<PlannedState> states = planned_states(plan.sinks, builder);
     const std::string record = ordering.made.record();
+    *relations = {.sinks = plan.sinks, .streams = builder.streams(), .states = builder.states()};
     JobGraph graph = finish_with_signatures(std::move(builder), {parts_->state_names, record}, location);
     graph.whole_transactions = parts_->whole_transactions;
     return PlannedJob{std::move(graph),          std::move(text),   record,
                       endless_state(plan.sinks), std::move(states), bounded() ? std::vector<std::string>() : file_sinks(plan.sinks)};
   });
+  relations->nodes = job.graph.nodes.size();
+  job.relations = relations;
   for (const PlannedMirror& mirror : parts_->mirrors) append_mirror(job, mirror);
   return job;
 }

@@ -32,6 +32,8 @@ struct PlannedState {
   std::optional<NodeId> node = {};  // the operator that holds it, or the last of several
 };
 
+struct JobRelations;
+
 struct PlannedJob {
   JobGraph graph;           // without a name
   std::string text;         // what EXPLAIN shows
@@ -41,6 +43,7 @@ struct PlannedJob {
   std::vector<PlannedState> states = {};
   /// If the job is unbounded, the tables that publish their files only at checkpoints and at the end of the job.
   std::vector<std::string> needs_checkpoints = {};
+  std::shared_ptr<const JobRelations> relations = {};  // for backfills; shared by the copies of this value
 };
 
 /// What a plan depends on besides its statements. The members are as in Script.

@@ -19,12 +19,11 @@ std::string names_of_columns(const RowStream& stream, const ColumnList& columns)
   return weir::joined(mapped(columns, [&](std::uint32_t column) { return stream.type->fields()[column].name; }), ", ");
 }
 
-/// An edge only borrows its row type. The routing owns the type, and is copied together with the edge.
+}  // namespace
+
 Routing holding(Routing routing, rows::RowTypePtr type) {
   return {routing.kind, [make = std::move(routing.partitioner), type = std::move(type)](const EdgeShape& shape) { return make(shape); }};
 }
-
-}  // namespace
 
 RowInput forwarded(RowStream stream) { return {std::move(stream), RowInput::Kind::Forward}; }
 RowInput to_one_task(RowStream stream) { return {std::move(stream), RowInput::Kind::OneTask}; }

@@ -57,6 +57,9 @@ RowInput to_one_task(RowStream stream);
 /// Every task receives all rows, as a lookup table. Their event time does not affect the operator's watermark.
 RowInput broadcast(RowStream stream);
 
+/// An edge only borrows its row type. The returned routing owns the type, and is copied together with the edge.
+Routing holding(Routing routing, rows::RowTypePtr type);
+
 struct NewOperator {
   /// For a stateful operator, a name from state_name(); for a stateless one, a verb such as "calc".
   std::string name;
@@ -121,6 +124,7 @@ class GraphBuilder {
   std::vector<std::string> exchanges_of(const Relation& relation) const;
   /// Returns the nodes that read tables and the stateful operators, by the relation that added them.
   const std::map<const Relation*, std::vector<NodeId>>& states() const { return states_; }
+  const std::map<const Relation*, RowStream>& streams() const { return streams_; }
   /// The graph owns the types of its rows.
   JobGraph finish() &&;
 

@@ -8,6 +8,7 @@
 #include <weir/dataflow/kept_view.hpp>
 #include <weir/dataflow/plan_record.hpp>
 #include <weir/dataflow/premises.hpp>
+#include <weir/rows/forwarding_operator.hpp>
 #include <weir/rows/view_rows.hpp>
 #include <weir/sql/join_graph.hpp>
 #include <weir/sql/multiway_relation.hpp>
@@ -30,15 +31,15 @@ void declare_signature(const StateSignature& of_rows, OperatorContext& context) 
 }
 
 /// Wraps an operator to declare and store its state signature, and forwards everything else.
-class SignatureOperator final : public Operator, public OperatorWrapper {
+class SignatureOperator final : public rows::ForwardingOperator, public OperatorWrapper {
  public:
   SignatureOperator(std::unique_ptr<Operator> inner, StateSignature signature)
-      : inner_(std::move(inner)), signature_(std::move(signature)) {}
+      : ForwardingOperator(std::move(inner)), signature_(std::move(signature)) {}
 
-  Operator& wrapped() override { return *inner_; }
+  Operator& wrapped() override { return innermost(); }
 
   void open(OperatorContext& context) override {
-    inner_->open(context);
+    ForwardingOperator::open(context);
     OperatorState& state = context.state();
     if (state.outline().tables.empty()) return;
     declare_signature(signature_, context);
@@ -47,39 +48,16 @@ class SignatureOperator final : public Operator, public OperatorWrapper {
     if (!signature_.retracted_by.empty()) state.setting(premises::kTakenBackBy, weir::joined(signature_.retracted_by, "\n"), "");
     if (context.task() != 0) return;
     for (const auto& [name, setting] : settings) entries_.push_back(name + "\n" + setting.value);
-    if (const auto* view = dynamic_cast<const KeptView*>(inner_.get()))
+    if (const auto* view = dynamic_cast<const KeptView*>(&innermost()))
       entries_.push_back(std::string(rows::kStoredViewColumns) + hex_text(view->view_columns()) + "\n" + view->view_name());
   }
 
   void before_snapshot(CheckpointId checkpoint) override {
     if (stored_ != nullptr) *stored_ = entries_;
-    inner_->before_snapshot(checkpoint);
+    ForwardingOperator::before_snapshot(checkpoint);
   }
 
-  bool opens_ahead() const override { return inner_->opens_ahead(); }
-  bool opens_dry() const override { return inner_->opens_dry(); }
-  void catch_up() override { inner_->catch_up(); }
-  void process(BatchPtr batch, std::uint32_t input) override { inner_->process(std::move(batch), input); }
-  Progress on_watermark(EventTime time) override { return inner_->on_watermark(time); }
-  Progress on_processing_time(ProcessingTime time) override { return inner_->on_processing_time(time); }
-  void on_wake() override { inner_->on_wake(); }
-  void on_input_end(std::uint32_t input, EventTime reached) override { inner_->on_input_end(input, reached); }
-  void on_idle() override { inner_->on_idle(); }
-  void on_split(const SplitEvent& event) override { inner_->on_split(event); }
-  bool wants_split(const std::string& split) override { return inner_->wants_split(split); }
-  std::optional<EventTime> split_time(const std::string& split) override { return inner_->split_time(split); }
-  Progress finish() override { return inner_->finish(); }
-  bool accepts(std::uint32_t input) const override { return inner_->accepts(input); }
-  double capacity_in_use() const override { return inner_->capacity_in_use(); }
-  bool makes_watermarks() const override { return inner_->makes_watermarks(); }
-  std::string watermark_holder() const override { return inner_->watermark_holder(); }
-  std::optional<Duration> lateness_horizon() const override { return inner_->lateness_horizon(); }
-  void show_figures() override { inner_->show_figures(); }
-  bool drained() const override { return inner_->drained(); }
-  void on_complete(CheckpointId checkpoint) override { inner_->on_complete(checkpoint); }
-
  private:
-  std::unique_ptr<Operator> inner_;
   StateSignature signature_;
   std::vector<std::string> entries_;
   std::vector<std::string>* stored_ = nullptr;  // null if the operator has no state after all

@@ -29,18 +29,6 @@ using Texts = std::set<std::string>;
 
 std::string in_a_line(const Texts& words, const std::string& between) { return weir::joined({words.begin(), words.end()}, between); }
 
-bool goes_by_zone(const Expression& call) {
-  constexpr std::array<std::string_view, 16> kSameInAllZones = {
-      "=", "<>", "<", "<=", ">", ">=", "IN", "IS NULL", "IS DISTINCT FROM", "CASE", "COALESCE", "FIELD", "+", "-", "NOW", "PROCTIME"};
-  if (call.is_call("FROM_UNIXTIME") || call.is_call("UNIX_TIMESTAMP")) return true;
-  if (!call.is_call() || std::ranges::count(kSameInAllZones, call.name()) > 0) return false;
-  const auto is_instant = [](const Expression& value) { return value.type().id == rows::TypeId::TimestampLtz; };
-  if (call.is_call("CAST") || call.is_call("TRY_CAST") || call.is_call("COMPARED_CAST"))
-    return is_instant(call) != is_instant(call.argument(0));
-  if (call.is_call("TO_TIMESTAMP_LTZ") && call.argument(0).type().is_number()) return false;
-  return is_instant(call) || std::ranges::any_of(call.arguments(), is_instant);
-}
-
 std::string text_of_match_value(const rows::MatchValue& value, const PatternMatch& match) {
   using Kind = rows::MatchValue::Kind;
   const std::string variable = value.variable ? match.spec().pattern.variables[*value.variable].name : "*";
@@ -326,6 +314,18 @@ class SignatureBuilder {
 };
 
 }  // namespace
+
+bool goes_by_zone(const Expression& call) {
+  constexpr std::array<std::string_view, 16> kSameInAllZones = {
+      "=", "<>", "<", "<=", ">", ">=", "IN", "IS NULL", "IS DISTINCT FROM", "CASE", "COALESCE", "FIELD", "+", "-", "NOW", "PROCTIME"};
+  if (call.is_call("FROM_UNIXTIME") || call.is_call("UNIX_TIMESTAMP")) return true;
+  if (!call.is_call() || std::ranges::count(kSameInAllZones, call.name()) > 0) return false;
+  const auto is_instant = [](const Expression& value) { return value.type().id == rows::TypeId::TimestampLtz; };
+  if (call.is_call("CAST") || call.is_call("TRY_CAST") || call.is_call("COMPARED_CAST"))
+    return is_instant(call) != is_instant(call.argument(0));
+  if (call.is_call("TO_TIMESTAMP_LTZ") && call.argument(0).type().is_number()) return false;
+  return is_instant(call) || std::ranges::any_of(call.arguments(), is_instant);
+}
 
 std::string name_of_state(const std::string& planned, const StateNames& names) {
   const auto wanted = names.find(planned);

@@ -29,6 +29,9 @@ struct StateSignature {
   std::vector<std::string> retracted_by = {};
 };
 
+/// Returns true for a call whose result depends on the session's time zone.
+bool goes_by_zone(const Expression& call);
+
 std::string name_of_state(const std::string& planned, const StateNames& names);
 
 /// The relation must have state.

@@ -1,0 +1,63 @@
+#include <weir/dataflow/backfill_names.hpp>
+
+#include <charconv>
+
+namespace weir::backfill {
+namespace {
+
+constexpr std::string_view kHiddenPrefix = "backfill ";
+
+}  // namespace
+
+bool is_option(std::string_view name) { return name.starts_with(kModeOption); }
+
+std::string hidden_name(std::uint64_t change, std::string_view role, std::string_view name) {
+  return std::string(kHiddenPrefix).append(std::to_string(change)).append(role.empty() ? "" : " ").append(role).append(": ").append(name);
+}
+
+std::uint64_t change_of(std::string_view name) {
+  std::uint64_t change = 0;
+  if (name.starts_with(kHiddenPrefix) && name.find(": ") != std::string_view::npos)
+    std::from_chars(name.data() + kHiddenPrefix.size(), name.data() + name.size(), change);
+  return change;
+}
+
+std::size_t prefix_size(std::string_view name) { return change_of(name) == 0 ? 0 : name.find(": ") + 2; }
+
+bool is_hidden_edge(std::string_view label) {
+  const std::size_t arrow = label.rfind(std::string(">").append(kHiddenPrefix));
+  return arrow != std::string_view::npos && change_of(label.substr(arrow + 1)) != 0;
+}
+
+std::string to_list(const std::vector<std::string>& items) {
+  std::string list;
+  for (const std::string& item : items) {
+    if (&item != items.data()) list += ';';
+    for (const char c : item) list.append(c == ';' || c == '\\' ? "\\" : "").push_back(c);
+  }
+  return list;
+}
+
+std::vector<std::string> from_list(std::string_view list) {
+  std::vector<std::string> items(list.empty() ? 0 : 1);
+  for (std::size_t at = 0; at < list.size(); ++at) {
+    if (list[at] == ';') items.emplace_back();
+    else items.back() += list[list[at] == '\\' && at + 1 < list.size() ? ++at : at];
+  }
+  return items;
+}
+
+std::string options_to_list(const std::map<std::string, std::string>& options) {
+  std::vector<std::string> items;
+  for (const auto& [name, value] : options) items.insert(items.end(), {name, value});
+  return to_list(items);
+}
+
+std::map<std::string, std::string> options_from_list(std::string_view list) {
+  const std::vector<std::string> items = from_list(list);
+  std::map<std::string, std::string> options;
+  for (std::size_t at = 0; at + 1 < items.size(); at += 2) options[items[at]] = items[at + 1];
+  return options;
+}
+
+}  // namespace weir::backfill

@@ -1,0 +1,116 @@
+#include <weir/shell/backfill_job.hpp>
+
+#include <fstream>
+#include <sstream>
+
+#include <weir/dataflow/backfill_names.hpp>
+#include <weir/node/job_outline.hpp>
+#include <weir/node/job_owner.hpp>
+#include <weir/operators/typed_operator.hpp>
+#include <weir/sql/backfill_graph.hpp>
+#include <weir/sql/backfill_report.hpp>
+#include <weir/sql/deep_stack.hpp>
+
+namespace weir::shell {
+namespace {
+
+constexpr const char* kBackfillHelp = "set by the cluster for a backfill";
+constexpr const char* kDefaultBackfillRate = "500000";  // rows per second; a fraction of what one core processes
+
+using BackfillEntries = std::map<std::string, std::string>;
+
+/// A node learns about a bundle only by the state that its operators declare, so the report is declared as settings.
+class BackfillReport final : public ContextOperator {
+ public:
+  BackfillReport(BackfillEntries entries, std::vector<sql::TableHistory> replays)
+      : entries_(std::move(entries)), replays_(std::move(replays)) {}
+
+  bool opens_dry() const override { return true; }
+  void process(BatchPtr, std::uint32_t) override {}
+  void open(OperatorContext& context) override {
+    try {
+      for (const sql::TableHistory& replay : replays_) rows::check_history(replay.source, replay.spec, context);
+    } catch (const Failure& failure) {
+      entries_[backfill::kObstacleReport] = failure.what();
+    }
+    for (const auto& [name, value] : entries_) context.state().setting(name, value, "");
+  }
+
+ private:
+  BackfillEntries entries_;
+  std::vector<sql::TableHistory> replays_;
+};
+
+JobGraph with_backfill_report(JobGraph graph, const BackfillEntries& entries, const sql::BackfillPlan& plan) {
+  std::map<NodeId, sql::TableHistory> replays;
+  for (const sql::Recomputation* side : {&plan.of_new, &plan.of_old}) {
+    for (const auto& [table, history] : side->tables) {
+      if (history.source && plan.obstacle.empty()) replays.emplace(history.live, history);
+    }
+  }
+  GraphNode node;
+  node.name = backfill::kReportOperator;
+  node.make = [entries, tables = map_values(replays)] { return std::make_unique<BackfillReport>(entries, tables); };
+  const auto id = static_cast<NodeId>(graph.nodes.size());
+  graph.nodes.push_back(node);
+  node.name += " sink";
+  node.kind = GraphNode::Kind::Sink;
+  graph.nodes.push_back(node);
+  graph.edges.push_back({.from = id, .to = id + 1, .routing = forward_routing(), .type = graph.edges.front().type});
+  return graph;
+}
+
+std::string backfill_option(const Options& options, const std::string& name) {
+  return options.has(name) ? options.get(name, {.help = kBackfillHelp}) : "";
+}
+
+sql::BackfillOptions backfill_options(const Options& options) {
+  return {.change = static_cast<std::uint64_t>(options.number(backfill::kChangeOption, {.help = kBackfillHelp})),
+          .parallelism = static_cast<std::uint32_t>(options.number(backfill::kTasksOption, {.help = kBackfillHelp})),
+          .rows_per_second = options.real(backfill::kRateOption, {.help = kBackfillHelp, .fallback = kDefaultBackfillRate}),
+          .retained = backfill_option(options, backfill::kModeOption) == "retained",
+          .backend = parse_state_backend(backfill_option(options, backfill::kBackendOption), "").or_throw()};
+}
+
+/// Only a node sets the option that names the file.
+ScriptBundle read_edited_bundle(const std::string& file) {
+  std::ostringstream bytes;
+  outside_confinement([&] { return (bytes << std::ifstream(file, std::ios::binary).rdbuf()).good(); });
+  auto bundle = script_bundle_of(bytes.str());
+  if (!bundle || owner_of_bundle(bytes.str()) != (confinement() != nullptr ? confinement()->owner : ""))
+    throw Failure("cannot read the edited script's bundle " + file);
+  return *std::move(bundle);
+}
+
+sql::StateOutlines state_outlines_of(const sql::PlannedJob& job) { return outline_of(Plan::make(job.graph, {})).operators; }
+
+}  // namespace
+
+JobGraph graph_with_backfill(const ScriptBundle& bundle, const sql::ScriptJob& job, const Options& options, const BundlePlanner& plan) {
+  JobGraph graph = sql::graph_with_deliveries(job.planned, backfill::from_list(backfill_option(options, backfill::kSinksOption)));
+  if (!options.has(backfill::kScriptOption)) return graph;
+  const sql::BackfillOptions chosen = backfill_options(options);
+  const std::vector<std::string> accepted = backfill::from_list(backfill_option(options, backfill::kAcceptedOption));
+  const Options edited_options(backfill::options_from_list(backfill_option(options, backfill::kOptionsOption)));
+  const ScriptBundle edited_bundle = read_edited_bundle(backfill_option(options, backfill::kScriptOption));
+  const auto refused = [&](const char* why) { return with_backfill_report(graph, {{backfill::kObstacleReport, why}}, {}); };
+  if (!bundle.python.empty() || !edited_bundle.python.empty()) return refused("edits of Python code cannot be compared");
+  const sql::PlannedScript edited_script = plan(edited_bundle, edited_options);
+  const sql::ScriptJob& edited = *edited_script.jobs().at(edited_bundle.number);
+  if (job.settings.batch || edited.settings.batch) return refused("the job runs in batch mode");
+  sql::run_on_deep_stack([&] {
+    const sql::ScriptVersion old(job.planned, state_outlines_of(job.planned));
+    const sql::ScriptVersion now(edited.planned, state_outlines_of(edited.planned), &old, {accepted.begin(), accepted.end()});
+    sql::BackfillPlan planned = sql::plan_backfill(old, now, chosen);
+    if (planned.is_needed() && planned.obstacle.empty() && !now.other_accepted().empty())
+      planned.obstacle = "the upgrade accepts state as it is";
+    planned.changes_code = !bundle.files.empty() && bundle.files != edited_bundle.files;
+    if (chosen.change == 0) graph = with_backfill_report(std::move(graph), sql::backfill_report(old, now, planned), planned);
+    else if (planned.is_needed() && planned.obstacle.empty())
+      graph = sql::graph_during_backfill(std::move(graph), old, now, planned, chosen);
+    else throw PermanentFailure("the job has changed since the backfill was planned; request the upgrade again");
+  });
+  return graph;
+}
+
+}  // namespace weir::shell

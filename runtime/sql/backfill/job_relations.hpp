@@ -1,0 +1,15 @@
+// The optimised relations of a planned job, with their nodes in its graph. The script's text must outlive it.
+#pragma once
+
+#include <weir/sql/graph_builder.hpp>
+
+namespace weir::sql {
+
+struct JobRelations {
+  Relations sinks;
+  std::map<const Relation*, RowStream> streams = {};
+  std::map<const Relation*, std::vector<NodeId>> states = {};  // as in GraphBuilder
+  std::size_t nodes = 0;                                       // later nodes of the graph belong to no relation
+};
+
+}  // namespace weir::sql

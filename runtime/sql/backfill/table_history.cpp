@@ -1,0 +1,121 @@
+#include <weir/sql/table_history.hpp>
+
+#include <algorithm>
+
+#include <weir/dataflow/backfill_names.hpp>
+#include <weir/sql/hash_join_links.hpp>
+#include <weir/sql/shared_sources.hpp>
+
+namespace weir::sql {
+namespace {
+
+const rows::TableOptions& options_of_scan(const Scan& scan) { return scan.table().table.connected.spec().options; }
+
+/// Returns the option as the script gives it, whether or not the connector has it.
+std::string given_option(const Scan& scan, const std::string& key, const std::string& otherwise) {
+  const auto& all = options_of_scan(scan).all();
+  const auto found = all.find(key);
+  return found == all.end() ? otherwise : found->second;
+}
+
+/// Returns the pushed filters that decide which files are read.
+Expressions partition_filters_of(const Scan& scan) {
+  const ColumnList keys = as_set(scan.table().table.connected.spec().partition_keys);
+  Expressions filters = scan.spec().pushed_filters;
+  std::erase_if(filters, [&](const Expression& filter) { return !std::ranges::includes(keys, rows::columns_of(filter)); });
+  return filters;
+}
+
+/// A replay has no rate of its own, and skips no rows, so that it can stop at any position.
+OperatorFactory replay_source_of(const Scan& scan) {
+  auto table = std::make_shared<ScannedTable>(scan.table());
+  table->rows_per_second = 0;
+  Scan::Spec spec = scan.spec();
+  spec.table = table;
+  spec.pushed_filters = partition_filters_of(scan);
+  const HashJoinLinks links;
+  SharedSources shared;
+  GraphBuilder builder(links, shared);
+  const Scan unfiltered(std::move(spec), scan.location());
+  builder.stream_of(unfiltered);
+  return builder.node({0}).make;
+}
+
+void check_snapshot(const Scan& scan, const ScriptVersion& old) {
+  if (!equal_but_for_case(given_option(scan, "scan.startup.mode", "initial"), "initial") ||
+      !equal_but_for_case(given_option(scan, "debezium.snapshot.mode", "initial"), "initial") || scan.properties().append_only())
+    throw BackfillObstacle(title_of(scan) + " reads a change log whose history a snapshot does not replace");
+  const std::string& slot = scan.table().reading.consumes;
+  const std::string id = given_option(scan, "server-id", "");
+  for (const RelationPtr& relation : old.all()) {
+    const auto* live = dynamic_cast<const Scan*>(relation.get());
+    const bool shares_slot = live != nullptr && !slot.empty() && live->table().reading.consumes == slot;
+    if (shares_slot || (live != nullptr && !id.empty() && given_option(*live, "server-id", "") == id)) {
+      throw BackfillObstacle(title_of(scan) + " needs a new snapshot while the job keeps reading it; give it another " +
+                             (shares_slot ? "'slot.name'" : "'server-id'"));
+    }
+  }
+}
+
+void check_same_splits(const Scan& scan, const Scan& live) {
+  if (options_of_scan(scan).all() != options_of_scan(live).all())
+    throw BackfillObstacle("the options of " + title_of(scan) + " change too; change them in a separate upgrade");
+  if (partition_filters_of(scan) != partition_filters_of(live))
+    throw BackfillObstacle("the edit changes which partitions of " + title_of(scan) + " are read");
+}
+
+void plan_topic_start(const Scan& scan, TableHistory& history) {
+  const bool has_start = scan.table().table.connected.connector() == "kafka";
+  const std::string start = has_start ? given_option(scan, "scan.startup.mode", "group-offsets") : "earliest-offset";
+  if (equal_but_for_case(start, "earliest-offset")) return;
+  history.spec.ignores_start_option = equal_but_for_case(start, "group-offsets") || equal_but_for_case(start, "latest-offset");
+  if (history.spec.needs_all_input) {
+    throw BackfillObstacle(title_of(scan) + " starts at '" + start +
+                           "', so it is not known whether Kafka has exactly the rows that the job has read; " + backfill::kRetainedAdvice);
+  }
+}
+
+}  // namespace
+
+const Relation* old_leaf_of(const Relation& leaf, const ScriptVersion& version, const ScriptVersion& old) {
+  const Relation* found = old.owner_of(version.name(version.states(leaf).front()));
+  return found != nullptr && found->inputs().empty() ? found : nullptr;
+}
+
+TableHistory history_of(const Relation& leaf, const ScriptVersion& version, const ScriptVersion& old, const BackfillOptions& options) {
+  const std::string title = title_of(leaf);
+  TableHistory history{.spec = {title, options.rows_per_second, !options.retained}, .text = title};
+  const auto* scan = dynamic_cast<const Scan*>(&leaf);
+  if (scan == nullptr) return history;
+  const auto* live = dynamic_cast<const Scan*>(old_leaf_of(leaf, version, old));
+  const std::string& connector = scan->table().table.connected.connector();
+  if (connector.ends_with("-cdc") || connector == "view") {
+    if (&version == &old)
+      throw BackfillObstacle("the rows that the old query has written are in no state, and " + title + " cannot be replayed");
+    check_snapshot(*scan, old);
+    history.kind = live != nullptr ? TableHistory::Kind::Snapshot : TableHistory::Kind::New;
+    history.spec.commits = true;
+    history.text = "a new snapshot of " + title;
+    return history;
+  }
+  const bool is_topic = connector.ends_with("kafka");
+  const bool keeps_history = is_topic || (connector == "filesystem" && !reads_standard_input(scan->table()));
+  if (live == nullptr && (keeps_history || connector == "jdbc")) return history;
+  if (!keeps_history)
+    throw BackfillObstacle("no state holds the rows that it needs, and " + title + " (" + connector + ") cannot be read again");
+  check_same_splits(*scan, *live);
+  const auto tasks_of = [&](const ScriptVersion& one, const Scan& read) {
+    return one.graph().nodes[one.source(read)].parallelism.value_or(options.parallelism);
+  };
+  if (tasks_of(version, *scan) != tasks_of(old, *live) || scan->spec().in_order != live->spec().in_order)
+    throw BackfillObstacle("the edit changes how many tasks read " + title + "; rescale the job to 1 for this upgrade");
+  if (is_topic) plan_topic_start(*scan, history);
+  history.kind = TableHistory::Kind::Replay;
+  history.text = std::string(options.retained ? "the remaining " : "the ") + (is_topic ? "Kafka messages of " : "files of ") + title;
+  if (connector == "kafka") history.text += " (except any that log compaction has removed)";
+  history.source = replay_source_of(*scan);
+  history.live = old.source(*live);
+  return history;
+}
+
+}  // namespace weir::sql

@@ -1,0 +1,43 @@
+// Decides how a backfill gets the earlier rows of a table.
+#pragma once
+
+#include <weir/rows/source_replay.hpp>
+#include <weir/sql/script_version.hpp>
+#include <weir/state/state_backend.hpp>
+
+namespace weir::sql {
+
+/// Thrown if the result of a backfill could not be guaranteed. The message is a clause that gives the reason.
+class BackfillObstacle final : public Failure {
+ public:
+  using Failure::Failure;
+};
+
+struct BackfillOptions {
+  std::uint64_t change = 0;
+  std::uint32_t parallelism = 1;
+  double rows_per_second = 0;  // of each input
+  bool retained = false;       // the part of a table's history that is left suffices
+  StateBackend backend = {};
+};
+
+struct TableHistory {
+  enum class Kind : std::uint8_t {
+    Replay,    // a second reader follows the job's source, which continues after the switch
+    Snapshot,  // a new reader begins with the current rows, and replaces the job's source
+    New,       // the job does not read the table yet
+  };
+  Kind kind = Kind::New;
+  rows::ReplaySpec spec;
+  std::string text;             // for the user: "the files of table 'sales'"
+  OperatorFactory source = {};  // for a replay
+  NodeId live = 0;              // for a replay: the source in the old graph
+};
+
+/// Returns the old script's counterpart of a relation without inputs, or null.
+const Relation* old_leaf_of(const Relation& leaf, const ScriptVersion& version, const ScriptVersion& old);
+
+/// `version` may be `old`. Throws BackfillObstacle.
+TableHistory history_of(const Relation& leaf, const ScriptVersion& version, const ScriptVersion& old, const BackfillOptions& options);
+
+}  // namespace weir::sql
