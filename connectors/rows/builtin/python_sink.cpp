@@ -35,15 +35,17 @@ class PythonSink final : public ContextOperator {
     prepared_->clear();
   }
 
+  /// A job goes on while its last checkpoint is stored. A resumed job repeats these rows, so they are written only if that checkpoint fails.
   void process(BatchPtr batch, std::uint32_t) override {
-    MessageWriter question;
-    write_columns(question.add_number(static_cast<std::int64_t>(batch->size())), rows_of(*batch).columns, fields_);
-    link_->ask(question);
+    constexpr std::size_t kMostHeldBatches = 1024;  // beyond that, duplicates are better than running out of memory
+    held_.push_back(std::move(batch));
+    if (!stopping_ || held_.size() > kMostHeldBatches) write_held();
   }
   void on_wake() override {
     if (link_->take_signal("failure")) link_->ask(python_event("failure"));
   }
   Progress finish() override {
+    if (stopping_) return Progress::Done;
     link_->ask(python_event("finish"));
     finished_ = true;
     return Progress::Done;
@@ -51,6 +53,8 @@ class PythonSink final : public ContextOperator {
 
   void before_snapshot(CheckpointId checkpoint) override {
     if (last_) return;
+    write_held();
+    stopping_ = context().last_snapshot();
     MessageReader answer = link_->ask(python_event("checkpoint"));
     if (!answer.at_end()) prepared_->emplace_back(context().task(), checkpoint, answer.take());
     if (finished_) last_ = checkpoint;
@@ -65,10 +69,20 @@ class PythonSink final : public ContextOperator {
  private:
   using Prepared = std::tuple<std::uint32_t, CheckpointId, std::string>;  // task, checkpoint, transaction
 
+  void write_held() {
+    for (const BatchPtr& batch : std::exchange(held_, {})) {
+      MessageWriter question;
+      write_columns(question.add_number(static_cast<std::int64_t>(batch->size())), rows_of(*batch).columns, fields_);
+      link_->ask(question);
+    }
+  }
+
   PythonCode code_;
   Fields fields_;
   std::unique_ptr<PythonLink> link_;
   std::vector<Prepared>* prepared_ = nullptr;
+  std::vector<BatchPtr> held_;
+  bool stopping_ = false;
   bool finished_ = false;
   std::optional<CheckpointId> last_;  // the first checkpoint after the end of the input
 };
