@@ -269,13 +269,12 @@ def test_a_time_in_state_keeps_its_microseconds():
 
 
 def test_what_would_be_taken_for_something_else_is_refused():
-    async def later(row):
-        return False
+    class Later:
+        async def process(self, row, context):
+            return False
 
     with pytest.raises(weir.PipelineError, match="async"):
-        numbers(1).filter(later)
-    with pytest.raises(weir.PipelineError, match="async"):
-        numbers(1).map(later, y=bool)
+        numbers(1).key_by("key").process(Later, y=bool)
     with pytest.raises(weir.JobFailed, match="a string is not a list"):
         numbers(1).map(lambda row: "abc", y=list[str]).collect()
 

@@ -6,6 +6,7 @@ import time
 from collections.abc import Iterator
 from typing import Any, NoReturn
 
+from weir import running
 from weir.errors import PipelineError
 
 _EAGER_SECONDS = 2.0  # an iterator that ends within this time and _KEPT_ROWS rows is treated as a list
@@ -68,9 +69,10 @@ def read_ahead(rows: Any) -> tuple[Any, LazyRows | None]:
     if hasattr(rows, "fetchall") or hasattr(rows, "__length_hint__") and not isinstance(rows, itertools.repeat):  # known to end
         return rows, None
     first = []
-    deadline = time.monotonic() + _EAGER_SECONDS
+    patience = 10 if running._packing else 1  # a cluster can take the rows only as a list
+    deadline = time.monotonic() + patience * _EAGER_SECONDS
     for row in rows:
         first.append(row)
-        if len(first) > _KEPT_ROWS or time.monotonic() > deadline:
+        if len(first) > patience * _KEPT_ROWS or time.monotonic() > deadline:
             return first, LazyRows(first, rows)
     return first, None

@@ -14,11 +14,13 @@ from weir.stream import Source, Stream
 _numbers = itertools.count(1)
 
 
-def source(name: str, table: Table | custom_sources.CustomSource, **columns: Any) -> Source:
+def source(name: str = "", table: Table | custom_sources.CustomSource | None = None, /, **columns: Any) -> Source:
     """Reads the rows of a connector or a generator function. Checkpoints store the source's positions under `name`.
 
     A generator's columns come from its return annotation, or from `columns`; see help(weir.custom_sources).
     """
+    if table is None:  # passed by keyword; otherwise these are the names of columns
+        name, table = columns.pop("name", name), columns.pop("table", None)
     if not isinstance(table, Table):
         return Source(name, *custom_sources._table_of(name, table, columns))
     if columns:

@@ -243,7 +243,7 @@ class Stream(Query):
         if isinstance(table, Table):
             return self._output(name, table, self._needs)
         custom, code = custom_sinks._table_of(name, table)
-        return self._output(name, custom, (*self._needs, code))
+        return (self._changes() if self._is_updating() else self)._output(name, custom, (*self._needs, code))
 
     def _learn(self, name: str, learner: Learner, partitions: str) -> "Stream":
         if not isinstance(learner, Learner):
