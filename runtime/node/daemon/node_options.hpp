@@ -81,6 +81,7 @@ struct NodeOptions {
   EndedJobs ended_jobs;
 
   std::optional<Address> postgres = {};  // where materialized views are read by PostgreSQL's protocol
+  std::string postgres_dialect = "auto";
 
   /// The directories that the SQL of developers may use. "{name}" stands for the name of the developer's token.
   std::vector<std::string> sql_directories = {};

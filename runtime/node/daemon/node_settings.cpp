@@ -128,6 +128,11 @@ Result<std::optional<Address>> parse_postgres(const std::string& text) {
   return std::optional(*address);
 }
 
+Result<std::string> parse_postgres_dialect(const std::string& text) {
+  if (text == "auto" || text == "postgres" || text == "legacy") return text;
+  return Error{"'" + text + "' is not one of auto, postgres, legacy"};
+}
+
 Result<std::string> parse_name(const std::string& text) {
   const auto fits = [](char c) { return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '-' || c == '_' || c == '.'; };
   if (text.size() <= kLongestNodeName && std::all_of(text.begin(), text.end(), fits)) return text;
@@ -150,6 +155,8 @@ std::vector<NodeSetting> make_settings() {
       setting<std::optional<Address>>("postgres", "HOST:PORT", "address at which PostgreSQL clients read materialized views; empty: none",
                                       &O::postgres, parse_postgres,
                                       [](const std::optional<Address>& value) { return value ? to_text(*value) : ""; }),
+      setting<std::string>("postgres_dialect", "NAME", "postgres, legacy, or auto: legacy in a cluster that was created before 0.18",
+                           &O::postgres_dialect, parse_postgres_dialect, text),
       path("data", "DIR", "directory of the node's identity, bundles, checkpoints and logs", &O::data),
       setting<std::vector<std::string>>(
           "join", "HOST:PORT,...",

@@ -1,6 +1,8 @@
 #include <weir/shell/postgres_channel.hpp>
 
+#include <algorithm>
 #include <cerrno>
+#include <utility>
 
 #include <openssl/err.h>
 #include <openssl/ssl.h>
@@ -10,6 +12,7 @@
 namespace weir::shell {
 namespace {
 
+constexpr std::size_t kReadAheadBytes = 2 << 10;  // enough for the messages of a usual query
 constexpr std::size_t kFlushBytes = 64 << 10;
 constexpr std::chrono::seconds kFlushWithin{60};  // the write timeout; a client that does not read holds its result in memory
 
@@ -69,13 +72,18 @@ void PostgresChannel::wait(long result, short events, std::optional<std::chrono:
 }
 
 std::string PostgresChannel::read(std::size_t size) {
-  std::string bytes(size, '\0');
-  for (std::size_t done = 0; done < size;) {
-    const long got =
-        tls_ ? SSL_read(tls_.get(), &bytes[done], static_cast<int>(size - done)) : ::recv(socket_, &bytes[done], size - done, 0);
+  std::size_t done = in_.size();
+  if (done < size) in_.resize(reads_ahead_ ? std::max(size, kReadAheadBytes) : size);
+  while (done < size) {
+    const std::size_t room = in_.size() - done;
+    const long got = tls_ ? SSL_read(tls_.get(), &in_[done], static_cast<int>(room)) : ::recv(socket_, &in_[done], room, 0);
     if (got > 0) done += static_cast<std::size_t>(got);
     else wait(got, POLLIN, deadline_);
   }
+  in_.resize(done);
+  if (done == size && size > kReadAheadBytes) return std::exchange(in_, {});
+  std::string bytes = in_.substr(0, size);
+  in_.erase(0, size);
   return bytes;
 }
 

@@ -56,9 +56,10 @@ class PostgresChannel {
 
   /// Sets the deadline for all further reads. Without one, reads wait indefinitely.
   void read_until(std::optional<std::chrono::steady_clock::time_point> deadline) { deadline_ = deadline; }
-  /// Never reads ahead, so that bytes sent in plain text cannot be mistaken for part of a later TLS session.
+  /// Reads ahead only after start_reading_ahead(), so that bytes sent in plain text cannot be mistaken for part of a later TLS session.
   std::string read(std::size_t size);
   std::string read_body(std::size_t most_bytes);
+  void start_reading_ahead() { reads_ahead_ = true; }
   void begin_tls(ssl_ctx_st* context);
   int socket() const { return socket_; }
   bool has_tls() const { return tls_ != nullptr; }
@@ -79,6 +80,8 @@ class PostgresChannel {
   std::unique_ptr<ssl_st, FreeTls> tls_;
   std::optional<std::chrono::steady_clock::time_point> deadline_;
   std::string out_;
+  std::string in_;  // bytes that were read ahead
+  bool reads_ahead_ = false;
 };
 
 }  // namespace weir::shell

@@ -13,9 +13,8 @@
 
 #include <weir/actors/tcp_socket.hpp>
 #include <weir/base/exception_text.hpp>
-#include <weir/shell/postgres_dialect.hpp>
+#include <weir/shell/postgres_error.hpp>
 #include <weir/shell/postgres_session.hpp>
-#include <weir/shell/postgres_text.hpp>
 
 namespace weir::shell {
 namespace {
@@ -32,10 +31,10 @@ constexpr std::int64_t kAsksToCancel = 80'877'102;
 constexpr std::int64_t kAsksForTls = 80'877'103;
 constexpr std::int64_t kAsksForGss = 80'877'104;
 
-bool reject(PostgresChannel& channel, const char* state, const std::string& why) {
+void reject(PostgresChannel& channel, const std::string& state, const std::string& why) try {
   send_error(channel, {"FATAL", state, why});
   channel.flush();
-  return false;
+} catch (const ConnectionOver&) {  // NOLINT(bugprone-empty-catch): nobody is left to tell
 }
 
 /// Returns a cancellation key. Clients read it as a positive process id followed by a secret.
@@ -47,24 +46,28 @@ std::string new_session_key() {
   return key;
 }
 
-void welcome(PostgresChannel& channel, const std::string& key) {
-  channel.send('R', big_endian(0, 4));
-  for (const auto& [name, value] : {std::pair<const char*, const char*>{"server_version", kPostgresVersion},
-                                    {"server_encoding", "UTF8"},
-                                    {"client_encoding", "UTF8"},
-                                    {"DateStyle", "ISO, MDY"},
-                                    {"integer_datetimes", "on"},
-                                    {"standard_conforming_strings", "on"},
-                                    {"default_transaction_read_only", "on"}}) {
-    channel.send('S', terminated(name) + terminated(value));
+/// Tells a client that asks for a later minor version or for protocol extensions to use version 3.0 without them.
+void negotiate_protocol(PostgresChannel& channel, const std::string& startup) {
+  PostgresFields fields(startup);
+  const std::int64_t version = fields.number(4);
+  if (version >> 16 != 3) throw PostgresFailure("0A000", "Weir supports only version 3 of the PostgreSQL protocol");
+  std::string extensions;
+  for (std::string name = fields.text(); !name.empty(); name = fields.text()) {
+    if (name.starts_with("_pq_.")) extensions += terminated(name);
+    fields.text();
   }
-  channel.send('K', key);
+  if (version != kProtocolThree || !extensions.empty())
+    channel.send('v', big_endian(kProtocolThree, 4) + big_endian(std::ranges::count(extensions, '\0'), 4) + extensions);
 }
 
 }  // namespace
 
-PostgresServer::PostgresServer(const NodeOptions& options, AccessToken token, QueryRunner& runner)
-    : token_(std::move(token)), runner_(runner), listener_(listening_socket(options.postgres.value_or(Address())).or_throw()) {
+PostgresServer::PostgresServer(const NodeOptions& options, AccessToken token, QueryRunner& runner, CatalogStatements& catalog)
+    : token_(std::move(token)),
+      runner_(runner),
+      catalog_(catalog),
+      dialect_(options.postgres_dialect),
+      listener_(listening_socket(options.postgres.value_or(Address())).or_throw()) {
   if (options.tls.given()) {
     using Clients = TlsContextOptions::Clients;
     const TlsContextOptions files{options.tls.certificate, options.tls.key, options.tls.ca,
@@ -92,6 +95,9 @@ void PostgresServer::accept_clients() {
     const bool has_client = ::poll(&watched, 1, kReapEveryMs) > 0;
     const std::lock_guard lock(clients_mutex_);
     clients_.remove_if([](const Client& client) { return client.stage == Stage::Over; });
+    for (const Client& client : clients_) {
+      if (client.stage == Stage::Admitted && client.principal.is_revoked()) ::shutdown(client.socket.get(), SHUT_RDWR);
+    }
     if (!has_client) continue;
     const int socket = ::accept4(listener_.get(), nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC);
     if (socket < 0) {
@@ -121,20 +127,23 @@ void PostgresServer::serve(Client& client) {
     const std::string startup = read_startup(channel);
     if (PostgresFields(startup).number(4) == kAsksToCancel) {
       cancel(std::string_view(startup).substr(4));
-    } else if (admit(channel, startup)) {
+    } else {
+      client.principal = admit(channel, startup);
       client.key = new_session_key();
       client.stage = Stage::Admitted;
       if (++sessions_ > kMostSessions)
-        throw Failure("too many connections: the node already has " + std::to_string(kMostSessions) + " sessions");
-      const SessionStart start{startup_settings(startup), client.cancelled};
-      welcome(channel, client.key);
-      run_postgres_session(channel, runner_, start);
+        throw PostgresFailure("53300", "too many connections: the node already has " + std::to_string(kMostSessions) + " sessions");
+      const StartupSettings settings = startup_settings(startup, default_settings(client));
+      channel.read_until(std::nullopt);
+      channel.start_reading_ahead();
+      channel.send('R', big_endian(0, 4));
+      channel.send('K', client.key);
+      run_postgres_session({channel, client.principal, client.cancelled, runner_, catalog_}, settings);
     }
+  } catch (const PostgresFailure& failure) {
+    reject(channel, failure.state(), failure.what());
   } catch (...) {
-    try {
-      reject(channel, "08000", current_exception_text());
-    } catch (const ConnectionOver&) {  // NOLINT(bugprone-empty-catch): nobody is left to tell
-    }
+    reject(channel, "08000", current_exception_text());
   }
   if (client.stage == Stage::Admitted) --sessions_;
   ::shutdown(client.socket.get(), SHUT_RDWR);
@@ -166,22 +175,28 @@ void PostgresServer::cancel(std::string_view key) {
   }
 }
 
-bool PostgresServer::admit(PostgresChannel& channel, const std::string& startup) {
-  if (PostgresFields(startup).number(4) != kProtocolThree)
-    return reject(channel, "0A000", "Weir supports only version 3.0 of the PostgreSQL protocol");
-  if (tls_ && !channel.has_tls()) return reject(channel, "28000", "this node requires TLS; connect with sslmode=verify-full");
+Principal PostgresServer::admit(PostgresChannel& channel, const std::string& startup) {
+  negotiate_protocol(channel, startup);
+  if (tls_ && !channel.has_tls()) throw PostgresFailure("28000", "this node requires TLS; connect with sslmode=verify-full");
+  std::string password;
   if (!token_.empty()) {
     channel.send('R', big_endian(3, 4));  // requests a cleartext password
     channel.flush();
-    if (channel.read(1) != "p") return false;
-    const std::string body = channel.read_body(kLongestStartupMessage);
-    if (!token_.accepts("Bearer " + PostgresFields(body).text())) {
-      token_.log_refusal(channel.socket(), "a PostgreSQL login with a wrong password");
-      return reject(channel, "28P01", "password authentication failed: the password must be the node's token");
-    }
+    if (channel.read(1) != "p") throw ConnectionOver("the client has sent no password");
+    password = PostgresFields(channel.read_body(kLongestStartupMessage)).text();
   }
-  channel.read_until(std::nullopt);
-  return true;
+  if (std::optional<Principal> principal = token_.authenticate("Bearer " + password)) return std::move(*principal);
+  token_.log_refusal(channel.socket(), "a PostgreSQL login with a wrong password");
+  throw PostgresFailure("28P01", "password authentication failed: the password must be the node's token or a named token");
+}
+
+SessionSettings PostgresServer::default_settings(const Client& client) const {
+  SessionSettings settings{{{"session_authorization", client.principal.name},
+                            {"is_superuser", client.principal.is_admin() ? "on" : "off"},
+                            {"weir.session_id", std::to_string(PostgresFields(client.key).number(4))}}};
+  if (dialect_ != "auto") settings.assign("weir.dialect", dialect_);
+  else settings.assign("weir.dialect", catalog_.is_founded_since_0_18() ? "postgres" : "legacy");
+  return settings;
 }
 
 }  // namespace weir::shell

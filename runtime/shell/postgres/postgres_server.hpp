@@ -1,5 +1,5 @@
 // The PostgreSQL port of `weir node --postgres`. It admits the same clients as the HTTP port: a node with certificates requires TLS, and
-// the password must be the node's token or, without a token, the client needs a certificate from the cluster's CA. Each connection has its
+// the password must be an access token or, without a token, the client needs a certificate from the cluster's CA. Each connection has its
 // own thread. Cancelling a query requires the random key that only its session has received.
 #pragma once
 
@@ -12,15 +12,17 @@
 
 #include <weir/actors/tls_identity.hpp>
 #include <weir/base/socket_address.hpp>
+#include <weir/shell/catalog_statements.hpp>
 #include <weir/shell/postgres_channel.hpp>
+#include <weir/shell/postgres_settings.hpp>
 #include <weir/shell/query_runner.hpp>
 
 namespace weir::shell {
 
 class PostgresServer {
  public:
-  /// `options` must name the address to listen on. `runner` must outlive the server. Throws Failure.
-  PostgresServer(const NodeOptions& options, AccessToken token, QueryRunner& runner);
+  /// `options` must name the address to listen on. `runner` and `catalog` must outlive the server. Throws Failure.
+  PostgresServer(const NodeOptions& options, AccessToken token, QueryRunner& runner, CatalogStatements& catalog);
   ~PostgresServer();
   PostgresServer(const PostgresServer&) = delete;
   PostgresServer& operator=(const PostgresServer&) = delete;
@@ -31,18 +33,23 @@ class PostgresServer {
     Descriptor socket;
     std::atomic<Stage> stage = Stage::Startup;
     std::string key = {};  // the cancellation key, set before the client is admitted
+    Principal principal = {};  // likewise
     std::atomic<bool> cancelled = false;
     std::jthread thread = {};
   };
 
   void accept_clients();
   void serve(Client& client);
-  bool admit(PostgresChannel& channel, const std::string& startup);
+  /// Throws PostgresFailure if the client is rejected.
+  Principal admit(PostgresChannel& channel, const std::string& startup);
+  SessionSettings default_settings(const Client& client) const;
   void cancel(std::string_view key);
   std::string read_startup(PostgresChannel& channel);
 
   const AccessToken token_;
   QueryRunner& runner_;
+  CatalogStatements& catalog_;
+  const std::string dialect_;
   std::mutex tls_mutex_;
   std::unique_ptr<TlsIdentity> tls_;  // null without certificates
   Descriptor listener_;

@@ -1,104 +1,58 @@
 #include <weir/shell/postgres_session.hpp>
 
 #include <algorithm>
-#include <map>
 #include <utility>
 
-#include <weir/base/mapped.hpp>
-#include <weir/shell/information_schema.hpp>
-#include <weir/shell/postgres_dialect.hpp>
-#include <weir/shell/postgres_text.hpp>
-#include <weir/shell/postgres_values.hpp>
-#include <weir/sql/postgres_output.hpp>
+#include <weir/encoding/ascii.hpp>
+#include <weir/encoding/utf8.hpp>
+#include <weir/shell/postgres_error.hpp>
+#include <weir/shell/postgres_executor.hpp>
+#include <weir/sql/setting_definitions.hpp>
 
 namespace weir::shell {
 namespace {
 
-constexpr std::size_t kLongestClientMessage = 128 << 10;  // bytes; twice the limit of a query
-constexpr std::size_t kMostPrepared = 512;                // the JDBC driver caches 256
-constexpr std::size_t kMostPreparedBytes = 2 << 20;       // per session
-constexpr std::size_t kMostPortals = 8;                   // each may hold a result
-constexpr std::uint32_t kTextOid = 25;
+constexpr std::size_t kLongestClientMessage = 512 << 10;  // bytes; it bounds the parameters of a statement
 
-class QueryFailed final : public Failure {
- public:
-  explicit QueryFailed(const QueryError& error) : Failure(error.message), fault_(error.fault) {}
-  /// Its SQLSTATE.
-  const char* state() const {
-    return fault_ == QueryError::Fault::NotNow ? "55000" : fault_ == QueryError::Fault::Ended ? "57014" : "42000";
-  }
-
- private:
-  QueryError::Fault fault_;
-};
-
-std::string error_fields(const PostgresError& error) {
-  const std::string severity = terminated(error.severity);
-  return "S" + severity + "V" + severity + "C" + terminated(error.state) + "M" + terminated(error.message) + '\0';
-}
-
-/// Format codes. An empty list means text for all values, and a single code applies to all.
-using Formats = std::vector<PostgresFormat>;
-
-Formats take_formats(PostgresFields& fields) {
-  Formats formats(fields.count());
+PostgresFormats take_formats(PostgresFields& fields) {
+  PostgresFormats formats(fields.count());
   for (PostgresFormat& format : formats) format = fields.count() == 0 ? PostgresFormat::Text : PostgresFormat::Binary;
   return formats;
 }
 
-PostgresFormat format_at(const Formats& formats, std::size_t index) {
-  return formats.empty() ? PostgresFormat::Text : formats[std::min(index, formats.size() - 1)];
+std::vector<sql::Oid> oids_of(const rows::Fields& fields, sql::PortDialect dialect) {
+  return mapped(fields, [&](const rows::Field& field) { return sql::postgres_column_type(field.type, dialect).oid; });
 }
 
-std::string count_field(std::size_t count) { return big_endian(static_cast<std::int64_t>(count), 2); }
-
-std::vector<std::uint32_t> oids_of(const rows::Fields& fields) {
-  return mapped(fields, [](const rows::Field& field) { return postgres_type(field.type).oid; });
-}
-
-/// The state machine of one session. It holds the prepared statements and the portals. Parameters are substituted into the text as literals
-/// at Bind, and a portal keeps its whole result until the client has fetched it.
 class PostgresSession {
  public:
-  PostgresSession(PostgresChannel& channel, QueryRunner& runner, const SessionStart& start)
-      : channel_(channel), runner_(runner), start_(start), state_(start.startup.settings) {}
+  PostgresSession(const PostgresConnection& connection, const SessionSettings& settings)
+      : connection_(connection), channel_(connection.channel), transaction_(settings), executor_(connection, transaction_) {}
 
   void run() {
-    for (const std::string& warning : start_.startup.warnings) warn(warning);
     ready();
     for (char kind = channel_.read(1)[0]; kind != 'X'; kind = channel_.read(1)[0]) {
       const std::string body = channel_.read_body(kLongestClientMessage);
+      if (connection_.principal.is_revoked()) throw PostgresFailure("28000", "the token was revoked");
+      if (std::exchange(is_ready_, false)) connection_.cancelled = false;
       if (!skipping_) guarded(kind, PostgresFields(body));
       if (kind == 'S' || kind == 'Q') ready();
     }
   }
 
  private:
-  struct Prepared {
-    std::string text;
-    std::vector<std::uint32_t> parameters;
-    // The result types that were reported to the client, which decodes all later results by them.
-    std::optional<std::vector<std::uint32_t>> described = {};
-  };
-  struct Portal {
-    std::string text;
-    Formats formats = {};
-    std::string statement = {};
-    std::optional<QueryRows> result = {};
-    PostgresFields unsent{""};  // the rows that have not been sent yet
-  };
-
   /// Handles one message. This is the session's only catch site. After an error, all messages up to the next Sync are skipped.
   void guarded(char kind, PostgresFields fields) {
     try {
       return on_message(kind, fields);
     } catch (const ConnectionOver&) {
       throw;
-    } catch (const QueryFailed& failure) {
+    } catch (const PostgresFailure& failure) {
       send_error(channel_, {"ERROR", failure.state(), failure.what()});
     } catch (const Failure& failure) {
-      send_error(channel_, {"ERROR", "42000", failure.what()});
+      send_error(channel_, {"ERROR", sqlstate_of(failure.what()), failure.what()});
     }
+    transaction_.fail();
     skipping_ = true;
     channel_.flush();
   }
@@ -108,187 +62,141 @@ class PostgresSession {
       case 'Q': return query(fields.text());
       case 'P': return parse(fields);
       case 'B': return bind(fields);
-      case 'D': return fields.bytes(1) == "S" ? describe(named(prepared_, fields.text())) : describe(named(portals_, fields.text()));
-      case 'E': {
-        Portal& portal = named(portals_, fields.text());
-        return execute(portal, fields.number(4));
-      }
+      case 'D':
+        if (fields.bytes(1) == "S") describe_statement(executor_.prepared(fields.text()));
+        else if (!describe_portal(*executor_.portal(fields.text()))) channel_.send('n');
+        return;
+      case 'E': return execute(fields);
       case 'C':
-        if (fields.bytes(1) == "S") prepared_.erase(fields.text());
-        else portals_.erase(fields.text());
+        if (fields.bytes(1) == "S") executor_.deallocate(fields.text());
+        else executor_.close_portal(fields.text());
         return channel_.send('3');
       case 'H': return channel_.flush();
       case 'S': return;
-      default: throw ConnectionOver("Weir supports only queries, not COPY or the function call protocol");
+      default: throw ConnectionOver("Weir does not support COPY FROM or the function call protocol");
     }
   }
-
-  template <class T>
-  static T& named(std::map<std::string, T>& all, const std::string& name) {
-    const auto found = all.find(name);
-    if (found == all.end()) throw Failure("there is no prepared statement or portal '" + name + "'");
-    return found->second;
-  }
-
-  void warn(const std::string& message) { channel_.send('N', error_fields({"WARNING", "01000", message})); }
 
   void ready() {
     skipping_ = false;
-    state_.end_implicit_transaction();
-    if (!state_.in_transaction()) portals_.clear();
-    if (reported_zone_ != state_.settings().zone_name) {
-      reported_zone_ = state_.settings().zone_name;
-      channel_.send('S', terminated("TimeZone") + terminated(reported_zone_));
-    }
-    channel_.send('Z', state_.in_transaction() ? "T" : "I");
+    is_ready_ = true;
+    executor_.end_implicit_transaction();
+    if (reported_ != transaction_.settings()) report_settings();
+    channel_.send('Z', {static_cast<char>(transaction_.status())});
     channel_.flush();
   }
 
+  void report_settings() {
+    for (const sql::SettingDefinition& setting : sql::setting_definitions()) {
+      if (!setting.is_reported) continue;
+      const std::string name = ascii::lowercase(setting.name);
+      const std::string value = transaction_.settings()->value_of(name);
+      if (!reported_ || reported_->value_of(name) != value) channel_.send('S', terminated(std::string(setting.name)) + terminated(value));
+    }
+    reported_ = transaction_.settings();
+  }
+
   void query(const std::string& text) {
-    const std::vector<std::string> statements = statements_in(text);
-    if (statements.empty()) channel_.send('I');
-    for (const std::string& statement : statements) {
-      Portal portal{statement};
-      if (!session_tag(statement)) describe(portal);
-      execute(portal, 0);
+    std::vector<PostgresStatement> statements = parse_postgres_statements(text);
+    if (statements.empty()) statements.emplace_back();
+    for (PostgresStatement& statement : statements) {
+      Portal portal{std::make_shared<PreparedStatement>(PreparedStatement{std::move(statement)})};
+      describe_portal(portal);
+      executor_.execute(portal, kAllRows);
     }
   }
 
   void parse(PostgresFields& fields) {
     const std::string name = fields.text();
-    const std::vector<std::string> statements = statements_in(fields.text());
-    if (statements.size() > 1) throw Failure("a prepared statement cannot contain multiple statements");
-    Prepared prepared{statements.empty() ? "" : statements.front(), std::vector<std::uint32_t>(fields.count())};
-    for (std::uint32_t& type : prepared.parameters) type = static_cast<std::uint32_t>(fields.number(4));
-    prepared.parameters.resize(std::max(prepared.parameters.size(), parameter_count(prepared.text)));
-    prepared_.erase(name);
-    std::size_t bytes = 0;
-    for (const auto& [other_name, other] : prepared_) bytes += other_name.size() + other.text.size() + 4 * other.parameters.size();
-    if (prepared_.size() == kMostPrepared || bytes > kMostPreparedBytes) {
-      throw Failure("a session can have at most 512 prepared statements, with 2 MiB in total");
+    std::vector<PostgresStatement> statements = parse_postgres_statements(fields.text());
+    if (statements.size() > 1) throw PostgresFailure("42601", "a prepared statement cannot contain multiple statements");
+    statements.resize(1);
+    std::vector<sql::Oid>& types = statements.front().types;
+    const std::size_t declared = fields.count();
+    types.resize(std::max(types.size(), declared));
+    for (sql::Oid& type : std::span(types).first(declared)) {
+      type = static_cast<sql::Oid>(fields.number(4));
+      if (type == sql::oids::kUnknown) type = 0;
+      if (type != 0 && sql::find_postgres_type(type) == nullptr)
+        throw PostgresFailure("0A000",
+                              "Weir does not support parameters of the type with OID " + std::to_string(type) + "; send text instead");
     }
-    prepared_.emplace(name, std::move(prepared));
+    executor_.prepare(name, std::move(statements.front()));
     channel_.send('1');
   }
 
   void bind(PostgresFields& fields) {
     const std::string name = fields.text();
-    const std::string statement = fields.text();
-    const Prepared& prepared = named(prepared_, statement);
-    const Formats formats = take_formats(fields);
-    std::vector<std::string> literals(fields.count());
-    if (literals.size() != prepared.parameters.size())
-      throw Failure("the statement has " + std::to_string(prepared.parameters.size()) + " parameters");
-    for (std::size_t i = 0; i < literals.size(); ++i)
-      literals[i] = parameter_literal(fields.value(), prepared.parameters[i], format_at(formats, i));
-    if (portals_.size() == kMostPortals && !portals_.contains(name)) throw Failure("a session can have at most 8 open portals");
-    portals_[name] = {with_parameters(prepared.text, literals), take_formats(fields), statement};
+    Portal portal{executor_.prepared(fields.text())};
+    const std::vector<sql::Oid>& types = portal.prepared->statement.types;
+    const PostgresFormats formats = take_formats(fields);
+    if (fields.count() != types.size()) throw PostgresFailure("08P01", "the statement has " + std::to_string(types.size()) + " parameters");
+    bool has_types = portal.prepared->described.has_value();
+    for (std::size_t i = 0; i < types.size(); ++i) {
+      std::optional<std::string> value = fields.value();
+      if (value && format_at(formats, i) == PostgresFormat::Binary) {
+        if (types[i] == 0 && !std::exchange(has_types, true)) executor_.describe(portal.prepared);
+        value = text_of_binary_parameter(*value, types[i]);
+      }
+      if (value && !is_utf8(*value)) throw PostgresFailure("22021", "parameter $" + std::to_string(i + 1) + " is not valid UTF-8");
+      portal.parameters.push_back({types[i], std::move(value)});
+    }
+    portal.formats = take_formats(fields);
+    executor_.add_portal(name, std::move(portal));
     channel_.send('2');
   }
 
-  static bool has_rows(const std::string& text) { return !text.empty() && !session_tag(text); }
-
-  QueryRows answer(QueryOrder order) {
-    const SessionSettings& settings = state_.settings();
-    order.sql = in_weir_sql(order.sql, settings);
-    order.live = settings.reading == sql::Reading::Live;
-    order.from_postgres_client = true;
-    order.time_zone = settings.zone.name();
-    order.search_path = settings.search_path;
-    start_.cancelled = false;
-    auto found = runner_.answer(std::move(order), {channel_.socket(), &start_.cancelled, settings.time_limit});
-    if (!found) throw QueryFailed(found.error());
-    for (const std::string& notice : found->notices) warn(notice);
-    return std::move(*found);
-  }
-
-  const QueryRows& result_of(Portal& portal) {
-    if (portal.result) return *portal.result;
-    portal.result = answer({portal.text});
-    portal.unsent = PostgresFields(*portal.result->rows);
-    return *portal.result;
-  }
-
-  void describe(Prepared& prepared) {
-    std::string types = count_field(prepared.parameters.size());
-    std::vector<std::string> literals;
-    for (const std::uint32_t type : prepared.parameters) {
-      types += big_endian(type == 0 ? kTextOid : type, 4);
-      literals.push_back(sample_literal(type == 0 ? kTextOid : type));
-    }
+  void describe_statement(const std::shared_ptr<PreparedStatement>& prepared) {
+    const std::optional<rows::Fields> fields = executor_.describe(prepared);
+    std::string types = big_endian(std::ssize(prepared->statement.types), 2);
+    for (const sql::Oid type : prepared->statement.types) types += big_endian(type == 0 ? sql::oids::kText : type, 4);
     channel_.send('t', types);
-    if (!has_rows(prepared.text)) return channel_.send('n');
-    const rows::Fields fields = answer({.sql = with_parameters(prepared.text, literals), .only_plans = true}).fields;
-    prepared.described = oids_of(fields);
-    send_fields(fields, {});
+    if (fields) send_fields({prepared}, *fields, transaction_.settings()->style.dialect);
+    else channel_.send('n');
   }
 
-  void describe(Portal& portal) {
-    if (!has_rows(portal.text)) return channel_.send('n');
-    const rows::Fields& fields = result_of(portal).fields;
-    send_fields(fields, portal.formats);
-    if (const auto made_of = prepared_.find(portal.statement); made_of != prepared_.end()) made_of->second.described = oids_of(fields);
+  /// Returns false if the statement returns no rows.
+  bool describe_portal(Portal& portal) {
+    const PostgresRows* const rows = executor_.rows_of(portal);
+    if (rows != nullptr) send_fields(portal, rows->fields(), rows->dialect());
+    return rows != nullptr;
   }
 
-  void send_fields(const rows::Fields& fields, const Formats& formats) {
-    std::string body = count_field(fields.size());
+  void send_fields(const Portal& portal, const rows::Fields& fields, sql::PortDialect dialect) {
+    portal.prepared->described = oids_of(fields, dialect);
+    std::string body = big_endian(std::ssize(fields), 2);
     for (std::size_t i = 0; i < fields.size(); ++i) {
-      const PostgresType type = postgres_type(fields[i].type);
+      const sql::PostgresColumnType type = sql::postgres_column_type(fields[i].type, dialect);
       body += terminated(fields[i].name) + big_endian(0, 6) + big_endian(type.oid, 4) + big_endian(type.bytes, 2) +
-              big_endian(type.modifier, 4) + big_endian(static_cast<std::int64_t>(format_at(formats, i)), 2);
+              big_endian(type.modifier, 4) + big_endian(static_cast<std::int64_t>(format_at(portal.formats, i)), 2);
     }
     channel_.send('T', body);
   }
 
-  /// Sends `most` rows, or all if that is not positive.
-  void execute(Portal& portal, std::int64_t most) {
-    if (portal.text.empty()) return channel_.send('I');
-    if (const auto tag = session_tag(portal.text)) return carry_out(*tag, portal.text);
-    const QueryRows& result = result_of(portal);
-    const auto made_of = prepared_.find(portal.statement);
-    if (made_of != prepared_.end() && made_of->second.described && made_of->second.described != oids_of(result.fields)) {
-      throw Failure("the result types have changed since the statement was described; prepare it again, and CAST its parameters");
-    }
-    std::int64_t count = 0;
-    for (; !portal.unsent.empty(); ++count) {
-      if (count == most && most > 0) return channel_.send('s');
-      std::string body = count_field(result.fields.size());
-      for (std::size_t i = 0; i < result.fields.size(); ++i) {
-        std::optional<std::string> value = portal.unsent.value();
-        const rows::DataType& type = result.fields[i].type;
-        if (value && format_at(portal.formats, i) == PostgresFormat::Binary) value = binary_value(*value, type);
-        else if (value) value = sql::postgres_output(*value, type, state_.settings().zone);
-        append_value_field(body, value);
-      }
-      channel_.send('D', body);
-    }
-    channel_.send('C', terminated("SELECT " + std::to_string(count)));
+  void execute(PostgresFields& fields) {
+    const std::shared_ptr<Portal> portal = executor_.portal(fields.text());
+    const std::int64_t most = fields.number(4);
+    const PostgresRows* const rows = executor_.rows_of(*portal);
+    const auto& described = portal->prepared->described;
+    if (rows != nullptr && described && described != oids_of(rows->fields(), rows->dialect()))
+      throw PostgresFailure("0A000", kStalePlanMessage);
+    executor_.execute(*portal, most > 0 ? most : kAllRows);
   }
 
-  void carry_out(const std::string& tag, const std::string& text) {
-    state_.execute(text);
-    const std::string last_word = text.substr(text.rfind(' ') + 1);
-    if (tag == "DEALLOCATE") prepared_.erase(last_word);
-    if ((tag == "DEALLOCATE" || tag == "DISCARD ALL") && (last_word == "ALL" || last_word == "all")) prepared_.clear();
-    channel_.send('C', terminated(tag));
-  }
-
+  const PostgresConnection& connection_;
   PostgresChannel& channel_;
-  QueryRunner& runner_;
-  const SessionStart& start_;
-  SessionState state_;
-  std::string reported_zone_;
-  std::map<std::string, Prepared> prepared_;
-  std::map<std::string, Portal> portals_;
+  PostgresTransaction transaction_;
+  PostgresExecutor executor_;
+  PostgresTransaction::SettingsPtr reported_;
   bool skipping_ = false;
+  bool is_ready_ = false;  // no message has arrived since ReadyForQuery, so a cancellation refers to nothing
 };
 
 }  // namespace
 
-void run_postgres_session(PostgresChannel& channel, QueryRunner& runner, const SessionStart& start) {
-  PostgresSession(channel, runner, start).run();
+void run_postgres_session(const PostgresConnection& connection, const StartupSettings& startup) {
+  for (const std::string& warning : startup.warnings) send_warning(connection.channel, warning);
+  PostgresSession(connection, startup.settings).run();
 }
-
-void send_error(PostgresChannel& channel, const PostgresError& error) { channel.send('E', error_fields(error)); }
 
 }  // namespace weir::shell

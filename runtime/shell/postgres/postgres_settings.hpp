@@ -1,64 +1,41 @@
-// The settings of a session, and the statements that read no view, such as BEGIN and SET. Value types.
+// The settings of a session. A value type; its functions throw PostgresFailure.
 #pragma once
 
-#include <optional>
+#include <map>
 #include <string>
 #include <vector>
 
-#include <weir/rows/time_zone.hpp>
 #include <weir/rows/view_rows.hpp>
 #include <weir/shell/information_schema.hpp>
+#include <weir/shell/postgres_values.hpp>
+#include <weir/sql/postgres_order.hpp>
 #include <weir/sql/view_query.hpp>
 
 namespace weir::shell {
 
 struct SessionSettings {
-  sql::Reading reading = sql::Reading::Checkpoint;  // 'read'
-  Duration time_limit = rows::kLongestQuery;        // statement_timeout
-  rows::TimeZone zone = {};
-  std::string zone_name = "UTC";  // in PostgreSQL's notation, where the sign of an offset is the opposite of Java's
+  std::map<std::string, std::string> assigned = {};  // by lower-case name
+
+  // The values of some of those.
+  sql::Reading reading = sql::Reading::Checkpoint;
+  Duration time_limit = rows::kLongestQuery;
+  ValueStyle style = {};
   std::vector<std::string> search_path = {kPublicSchema};
 
-  /// Returns the first schema of the search path that can exist in Weir.
-  std::string current_schema() const;
+  bool is_legacy() const { return style.dialect == sql::PortDialect::Legacy; }
+  std::string value_of(const std::string& name) const;
+  void assign(const std::string& name, std::string value);
+  /// Takes the value that a setting has in `from`.
+  void restore(const std::string& name, const SessionSettings& from);
 };
 
 struct StartupSettings {
   SessionSettings settings;
-  std::vector<std::string> warnings;  // one for each setting that is ignored
+  std::vector<std::string> warnings = {};  // one for each setting that is ignored
 };
 
-/// Reads the parameters of a startup message, including those inside `options`. Throws Failure for an invalid `read` or
-/// `statement_timeout`.
-StartupSettings startup_settings(const std::string& startup);
-
-/// Returns the command tag of a session statement such as SET or BEGIN, or nullopt for a query.
-std::optional<std::string> session_tag(const std::string& statement);
-
-/// A transaction isolates nothing, but it limits SET LOCAL, and ROLLBACK restores the time zone and the search path.
-class SessionState {
- public:
-  explicit SessionState(const SessionSettings& at_start)
-      : at_start_(at_start), committed_(at_start), lasting_(at_start), current_(at_start) {}
-
-  const SessionSettings& settings() const { return current_; }
-  bool in_transaction() const { return in_transaction_; }
-
-  /// Executes a statement that has a session_tag(). Throws Failure if it requests behavior that Weir cannot provide.
-  void execute(const std::string& statement);
-  /// Ends the implicit transaction of the statements since the last ReadyForQuery, unless BEGIN has made it explicit.
-  void end_implicit_transaction();
-
- private:
-  void commit();
-  void set(const std::string& statement);
-
-  SessionSettings at_start_;
-  SessionSettings committed_;
-  SessionSettings lasting_;  // without the effects of SET LOCAL
-  SessionSettings current_;
-  bool in_transaction_ = false;
-  bool has_savepoint_ = false;
-};
+/// Applies the parameters of a startup message, including those inside `options`. Throws only for an invalid `read`, `statement_timeout` or
+/// `weir.dialect`.
+StartupSettings startup_settings(const std::string& startup, SessionSettings defaults);
 
 }  // namespace weir::shell

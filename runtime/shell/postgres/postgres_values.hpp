@@ -1,23 +1,36 @@
-// Converts values for the PostgreSQL protocol: results to its binary format, and parameters to literals of Weir's SQL. The
-// functions throw Failure.
+// Values in the text and binary formats of the PostgreSQL protocol. The functions throw Failure.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
-#include <optional>
 #include <string>
+#include <vector>
 
-#include <weir/rows/data_type.hpp>
+#include <weir/rows/datum.hpp>
+#include <weir/rows/time_zone.hpp>
+#include <weir/sql/postgres_types.hpp>
 
 namespace weir::shell {
 
 enum class PostgresFormat : std::uint8_t { Text, Binary };
 
-/// `text` is a value of a query's result.
-std::string binary_value(const std::string& text, const rows::DataType& type);
+/// An empty list means text for all values, and a single format applies to all.
+using PostgresFormats = std::vector<PostgresFormat>;
 
-/// Type 0 (unspecified by the client) produces a string literal, which takes its type from its context.
-std::string parameter_literal(const std::optional<std::string>& value, std::uint32_t type, PostgresFormat format);
-/// Returns a placeholder literal, for planning a statement whose parameters are not bound yet.
-std::string sample_literal(std::uint32_t type);
+inline PostgresFormat format_at(const PostgresFormats& formats, std::size_t index) {
+  return formats.empty() ? PostgresFormat::Text : formats[std::min(index, formats.size() - 1)];
+}
+
+/// The settings that the text of a value depends on.
+struct ValueStyle {
+  sql::PortDialect dialect = sql::PortDialect::Postgres;
+  rows::TimeZone zone = {};
+
+  /// The value must not be NULL.
+  std::string encode(const rows::Datum& value, const rows::DataType& type, PostgresFormat format) const;
+};
+
+/// Converts a parameter from the binary format to the text format. `type` is 0 or an OID that Weir knows.
+std::string text_of_binary_parameter(const std::string& bytes, sql::Oid type);
 
 }  // namespace weir::shell

@@ -15,9 +15,10 @@
 #include <weir/cli/printable.hpp>
 #include <weir/cli/query_text.hpp>
 #include <weir/node/exit_status.hpp>
+#include <weir/shell/catalog_command.hpp>
 #include <weir/shell/line_editor.hpp>
 #include <weir/shell/postgres_settings.hpp>
-#include <weir/shell/postgres_text.hpp>
+#include <weir/shell/postgres_statement.hpp>
 #include <weir/shell/script_source.hpp>
 #include <weir/sql/deep_stack.hpp>
 #include <weir/sql/parser.hpp>
@@ -46,7 +47,7 @@ std::optional<cli::Connection> connection_in(const std::vector<std::string>& wor
 
 /// Splits the input into statements. Returns none while the last one is incomplete. A statement set counts as one, despite its semicolons.
 std::vector<std::string> ended_statements(const std::string& input) {
-  std::vector<std::string> statements = statements_in(input + "\nx");
+  std::vector<std::string> statements = catalog_statements_in(input + "\nx");
   if (statements.empty() || statements.back() != "x") return {};
   statements.pop_back();
   const auto opens_set = [](const std::string& statement) {
@@ -88,8 +89,18 @@ TypedStatement look_at(const std::string& statement) {
   return typed;
 }
 
+/// Returns the tokens in upper case and without quotes, apart from symbols.
+std::vector<std::string> words_of_input(const std::string& input) {
+  sql::ScriptText text("input", input, sql::Grammar::Postgres);
+  std::vector<std::string> words;
+  for (const sql::Token& token : sql::tokens_of(text, {})) {
+    if (token.kind != sql::Token::Kind::Symbol && token.kind != sql::Token::Kind::End) words.push_back(sql::in_capitals(token.text));
+  }
+  return words;
+}
+
 bool asks_to_leave(const std::string& input) {
-  const std::vector<std::string> words = first_words(input);
+  const std::vector<std::string> words = words_of_input(input);
   return input == "\\q" || (words.size() == 1 && (words[0] == "QUIT" || words[0] == "EXIT"));
 }
 
@@ -141,7 +152,7 @@ class Prompt {
       input += (input.empty() ? "" : "\n") + line.text;
       if (asks_to_leave(input)) return;
       const std::vector<std::string> statements = ended_statements(input);
-      if (line.kind == LineEditor::Line::Kind::Interrupted || !statements.empty() || statements_in(input).empty()) input.clear();
+      if (line.kind == LineEditor::Line::Kind::Interrupted || !statements.empty() || catalog_statements_in(input).empty()) input.clear();
       if (line.kind == LineEditor::Line::Kind::Interrupted) continue;
       for (const std::string& statement : statements) {
         if (!carry_out(statement)) break;
@@ -152,7 +163,7 @@ class Prompt {
  private:
   api::QueryResult query(const std::string& statement) {
     api::QueryRequest request{statement};
-    if (session_.settings().reading == sql::Reading::Live) request.live = true;
+    if (session_.reading == sql::Reading::Live) request.live = true;
     return cli::answer<api::QueryResult>(cluster_->post("/query", api::to_json(request)));
   }
 
@@ -172,9 +183,10 @@ class Prompt {
 
   /// Closing the child's connection cancels the query on the node.
   bool ask_cluster(const std::string& statement) {
-    const std::vector<std::string> words = first_words(statement);
+    const std::vector<std::string> words = words_of_input(statement);
     if (words.size() > 1 && (words[0] == "SET" || words[0] == "RESET") && words[1] == "READ") {
-      session_.execute(statement);
+      for (const PostgresStatement& parsed : parse_postgres_statements(statement))
+        session_.assign("read", parsed.assignments.at(0).value.value_or("checkpoint"));
       return true;
     }
     return run_in_child([&] {
@@ -195,7 +207,7 @@ class Prompt {
   const RunScript& run_;
   LineEditor editor_;
   std::optional<cli::ApiClient> cluster_;
-  SessionState session_{SessionSettings()};  // the settings for queries on the cluster
+  SessionSettings session_;  // the settings for queries on the cluster
   std::string definitions_;
 };
 

@@ -45,6 +45,7 @@ std::vector<sql::QueriedView> ClusterViews::views(const std::vector<std::string>
   }
   std::ranges::stable_sort(listed, {}, &ListedView::name);
   for (sql::QueriedView& view : information_schema(listed)) views.push_back(std::move(view));
+  listed_ = std::move(listed);
   const std::size_t count = views.size();
   for (std::size_t i = 0; i < count; ++i) views.emplace_back(views[i]).catalog = kCatalogName;
   for (const std::string& schema : search_path) {

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include <weir/node/query_support.hpp>
+#include <weir/shell/information_schema.hpp>
 #include <weir/shell/view_survey.hpp>
 #include <weir/sql/view_query.hpp>
 
@@ -21,6 +22,8 @@ class ClusterViews {
   /// Returns each view in its job's schemas, plus information_schema. The views in the schemas of the search path are listed again without
   /// a schema, in the order of the path. The results refer to this object, and reading their pages may throw ViewUnavailable.
   std::vector<sql::QueriedView> views(const std::vector<std::string>& search_path);
+  /// What views() has listed in information_schema.
+  const std::vector<ListedView>& listed() const { return listed_; }
   /// Call it before any page is read.
   void set_reading(sql::Reading reading) { reading_ = reading; }
 
@@ -29,6 +32,7 @@ class ClusterViews {
 
   const ViewSurvey& survey_;
   const AskTasks& ask_;
+  std::vector<ListedView> listed_;
   sql::Reading reading_ = sql::Reading::Checkpoint;
 };
 

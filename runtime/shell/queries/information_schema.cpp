@@ -28,13 +28,14 @@ std::vector<sql::QueriedView> information_schema(const std::vector<ListedView>& 
     tables.push_back({kCatalogName, view.schema, view.name, "VIEW", std::to_string(view.job)});
     int position = 0;
     for (const auto& [name, type] : view.fields) {
-      const PostgresType known = postgres_type(type);
+      const sql::PostgresColumnType column = sql::postgres_column_type(type, sql::PortDialect::Legacy);
+      const sql::PostgresType& known = *sql::find_postgres_type(column.oid);
       const auto digits = [&, &type = type](int number) {
         return type.id == rows::TypeId::Decimal ? std::optional(std::to_string(number)) : std::nullopt;
       };
       columns.push_back({kCatalogName, view.schema, view.name, name, std::to_string(++position), type.nullable ? "YES" : "NO",
-                         known.long_name, known.name, digits(type.precision), digits(type.scale), std::to_string(known.oid),
-                         std::to_string(known.modifier)});
+                         std::string(known.long_name), std::string(known.name), digits(type.precision), digits(type.scale),
+                         std::to_string(known.oid), std::to_string(column.modifier)});
     }
   }
   const std::vector<std::string> of_tables = {"table_catalog", "table_schema", "table_name", "table_type", "#job"};
@@ -44,26 +45,6 @@ std::vector<sql::QueriedView> information_schema(const std::vector<ListedView>& 
                       {"table_catalog", "table_schema", "table_name", "column_name", "#ordinal_position", "is_nullable", "data_type",
                        "udt_name", "#numeric_precision", "#numeric_scale", "#type_oid", "#type_modifier"},
                       columns)};
-}
-
-PostgresType postgres_type(const rows::DataType& type) {
-  using enum rows::TypeId;
-  switch (type.id) {
-    case Boolean: return {16, 1, "bool", "boolean"};
-    case TinyInt:
-    case SmallInt: return {21, 2, "int2", "smallint"};
-    case Int: return {23, 4, "int4", "integer"};
-    case BigInt: return {20, 8, "int8", "bigint"};
-    case Decimal: return {1700, -1, "numeric", "numeric", (type.precision << 16) + type.scale + 4};
-    case Float: return {700, 4, "float4", "real"};
-    case Double: return {701, 8, "float8", "double precision"};
-    case Bytes: return {17, -1, "bytea", "bytea"};
-    case Date: return {1082, 4, "date", "date"};
-    case Time: return {1083, 8, "time", "time without time zone"};
-    case Timestamp: return {1114, 8, "timestamp", "timestamp without time zone"};
-    case TimestampLtz: return {1184, 8, "timestamptz", "timestamp with time zone"};
-    default: return {25, -1, "text", "text"};
-  }
 }
 
 }  // namespace weir::shell

@@ -29,7 +29,7 @@ class NodeQueries final : public QueryService {
   NodeQueries(const NodeOptions& options, NodeAccess node, ViewAccess views) : runner_(std::move(views), node.routes.entries) {
     catalog_.emplace(node.routes, scripts_);
     children_.emplace(std::move(node.children), node.routes, runner_.views());
-    if (options.postgres) postgres_.emplace(options, node.routes.token, runner_);
+    if (options.postgres) postgres_.emplace(options, node.routes.token, runner_, *catalog_);
   }
   NodeQueries(AskTasks ask, sql::Reading default_reading) : runner_(ViewAccess{std::move(ask)}), default_reading_(default_reading) {}
 

@@ -14,9 +14,11 @@ constexpr std::size_t kPlanItemBytes = 100;        // an estimate for a literal 
 /// Returns what a plan depends on besides the text and the views.
 std::string context_of(const QueryOrder& order) {
   std::string context;
-  for (const bool flag : {order.live, order.only_plans, order.has_checkpoints, order.from_postgres_client, order.packed})
+  for (const bool flag :
+       {order.live, order.only_plans, order.has_checkpoints, order.from_postgres_client, order.packed, order.postgres.is_legacy})
     context += flag ? '1' : '0';
   append_value_field(context, order.time_zone);
+  for (const sql::PostgresParameter& parameter : order.postgres.parameters) context += std::to_string(parameter.type) + ' ';
   for (const std::string& schema : order.search_path) append_value_field(context, schema);
   append_value_field(context, std::nullopt);
   return context;
@@ -41,6 +43,14 @@ bool CachedPlan::fits(const std::vector<sql::QueryLiteral>& literals) const {
 
 sql::QueryShape shape_of_order(const QueryOrder& order) {
   sql::QueryShape shape = sql::shape_of_query(order.sql);
+  for (sql::QueryLiteral& literal : shape.literals) {
+    if (literal.parameter == 0 || literal.parameter > order.postgres.parameters.size()) continue;
+    const auto& [oid, text] = order.postgres.parameters[literal.parameter - 1];
+    literal.text = text;
+    // No column that a direct plan tests is a ROW, so an array or a tagged type is left to the planner.
+    if (const sql::PostgresType* type = sql::find_postgres_type(oid))
+      literal.type = type->oid == oid && !type->is_tagged ? type->id : rows::TypeId::Row;
+  }
   shape.text.insert(0, context_of(order));
   return shape;
 }

@@ -53,11 +53,15 @@ QueryProcess::Outcome outcome_of(const QueryOrder& order, const AskTasks& ask, P
   try {
     ClusterViews cluster(order.survey, ask);
     const sql::Dialect dialect = order.from_postgres_client ? sql::Dialect::Postgres : sql::Dialect::Query;
-    sql::ViewQuery query(order.sql, cluster.views(order.search_path),
-                         {dialect, order.time_zone, parse_links(order.stored).or_throw().defines});
+    sql::PostgresContext postgres{order.postgres, order.only_plans, order.search_path, [&] { return cluster.listed(); }};
+    if (order.live) cluster.set_reading(sql::Reading::Live);  // a recursive query reads while it is planned
+    sql::ViewQuery query(
+        order.sql, cluster.views(order.search_path),
+        {dialect, order.time_zone, parse_links(order.stored).or_throw().defines, order.from_postgres_client ? &postgres : nullptr});
     if (query.reading() == sql::Reading::Checkpoint && !order.has_checkpoints)
       return failed("this job takes no checkpoints, since it runs without --state-dir; pass that option, or SET 'read' = 'live'");
-    const QueryReport report = report_of_plan(query, order);
+    QueryReport report = report_of_plan(query, order);
+    report.postgres = postgres.report();
     cluster.set_reading(report.is_live ? sql::Reading::Live : sql::Reading::Checkpoint);
     sql::ResultOptions result{order.format()};
     if (order.paged) result.on_page = [&](const std::string& rows) { send_result_page(channel, rows, report); };

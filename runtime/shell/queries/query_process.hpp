@@ -37,11 +37,12 @@ struct QueryOrder {
   bool packed = false;  // otherwise the values are text
   bool paged = false;   // the result comes in pages, and may have any size
   std::string stored = {};  // the objects of the cluster's catalog; see objects_for_queries()
+  sql::PostgresOrder postgres = {};
 
   sql::ValueFormat format() const { return packed ? sql::ValueFormat::Packed : sql::ValueFormat::Text; }
 };
 WEIR_LAZY_RECORD(QueryOrder, sql, live, only_plans, survey, has_checkpoints, from_postgres_client, time_zone, search_path, packed, paged,
-                 stored);
+                 stored, postgres);
 
 struct ReadView {
   std::uint64_t job = 0;
@@ -62,8 +63,9 @@ struct QueryReport {
   bool is_live = false;
   bool is_constant = false;
   std::optional<sql::DirectPlan> direct = {};
+  sql::PostgresReport postgres = {};
 };
-WEIR_LAZY_RECORD(QueryReport, columns, views, notices, error, may_succeed_later, has_more, is_live, is_constant, direct);
+WEIR_LAZY_RECORD(QueryReport, columns, views, notices, error, may_succeed_later, has_more, is_live, is_constant, direct, postgres);
 
 /// The node's handle of a query process. The constructor throws Failure, and the destructor kills the process. Not thread-safe.
 class QueryProcess {

@@ -172,7 +172,7 @@ Result<QueryRows, QueryError> QueryRunner::fetch(const std::shared_ptr<QueryCurs
 QueryRows QueryRunner::result_of(const QueryReport& report, std::string rows, const ViewSurvey& survey) {
   if (rows.size() > kSmallResultBytes && result_bytes_ + rows.size() > kMostHeldResultBytes)
     throw QueryEnded("this node holds 256 MiB of results that other clients have not fetched yet; try again", QueryError::Fault::NotNow);
-  QueryRows result{rows::unpacked_columns(report.columns), counted(std::move(rows)), {}, report.notices};
+  QueryRows result{rows::unpacked_columns(report.columns), counted(std::move(rows)), {}, report.notices, nullptr, report.postgres};
   for (const SurveyedJob& job : survey.jobs) {
     if ((report.is_live && !job.has_failed) || std::ranges::count(report.views, job.id, &ReadView::job) == 0) continue;
     result.cuts.push_back({job.id, job.cut, job.age_ms});

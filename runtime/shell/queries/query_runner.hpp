@@ -29,6 +29,7 @@ struct QueryRows {
   std::vector<api::QueryCut> cuts;
   std::vector<std::string> notices;
   std::shared_ptr<QueryCursor> rest = {};  // null after the last page; the query ends when its last copy is dropped
+  sql::PostgresReport postgres = {};
 };
 
 /// The runner must outlive all rows and snapshots that it returns.

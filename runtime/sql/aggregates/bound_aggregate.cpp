@@ -8,6 +8,7 @@
 #include <weir/rows/type_rules.hpp>
 #include <weir/rows/value_text.hpp>
 #include <weir/sql/postgres_calls.hpp>
+#include <weir/sql/postgres_types.hpp>
 #include <weir/sql/user_call_binder.hpp>
 
 namespace weir::sql {
@@ -87,11 +88,14 @@ class AggregateBinder {
 
   BoundAggregate bind(const ArgumentBinder& bind_argument) {
     check_arguments();
-    const AggregateKind kind = function_.kind;
+    AggregateKind kind = function_.kind;
     Expressions arguments;
     for (const syntax::Expr& argument : written_) {
       if (argument.kind != syntax::Expr::Kind::Star || !counts_rows()) arguments.push_back(bind_argument(argument));
     }
+    if ((kind == AggregateKind::Sum || kind == AggregateKind::Avg) && context_.postgres != nullptr &&
+        is_postgres_interval(arguments.front().type()))
+      kind = AggregateKind::ArrayAgg;  // see finish_postgres_aggregate()
     if (kind == AggregateKind::JsonArray) arguments = {as_json(arguments.front())};
     if (!arguments.empty() && !rows::aggregate_type(kind, arguments.front().type())) {
       fail(0, "takes " + std::string(function_.takes) + ", not " + to_text(arguments.front().type().or_null()));
@@ -109,7 +113,7 @@ class AggregateBinder {
     if (function_.name == kWideSum && bound.call.type.is_integer()) bound.call.type = rows::DataType::of(rows::TypeId::BigInt).or_null();
     const bool is_frame_end = call_.over && (kind == AggregateKind::FirstValue || kind == AggregateKind::LastValue);
     if (kind == AggregateKind::ArrayAgg || (is_frame_end && context_.dialect == Dialect::Postgres))
-      bound.call.keeps_nulls = !call_.ignore_nulls;
+      bound.call.keeps_nulls = !call_.ignore_nulls && kind == function_.kind;
     if (kind == AggregateKind::ListAgg && written_.size() == 2) take_separator(bound);
     if (kind == AggregateKind::JsonObject) make_member(bound);
     if (kind == AggregateKind::Percentile) take_fractions(bound);

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include <weir/sql/clauses.hpp>
+#include <weir/sql/postgres_queries.hpp>
 
 namespace weir::sql {
 namespace {
@@ -86,6 +87,7 @@ ExpressionScope::Resolved BlockScope::resolve(const syntax::Path& path) {
             outer->names};
   }
   if (const auto field = block_.scope.find_field(path); field && !has_outer_columns(field->value)) return *field;
+  if (auto row = binder_.context().postgres == nullptr ? std::nullopt : bind_whole_row(block_.scope, path)) return {*row, path.size()};
   if (!own_table && path.size() > 1 && block_.outer != nullptr && !block_.outer->scope.star({path.front()}).empty()) {
     block_.outer->scope.fail_unknown(path);
   }

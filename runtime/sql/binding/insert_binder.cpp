@@ -208,18 +208,18 @@ std::shared_ptr<const Sink> bind_materialized_view(const CatalogEntryPtr& view, 
   return std::make_shared<Sink>(rows, table, view->name.location);
 }
 
-std::shared_ptr<const Sink> bind_printed(const syntax::Query& query, QueryBinder& binder, const rows::TableConnectors& connectors) {
-  const RelationPtr rows = binder.bind_query(query);
-  const auto entry = std::make_shared<const CatalogEntry>(CatalogEntry{.name = {"result", query.location}});
-  rows::TableSpec spec{.name = entry->name.text, .columns = {}, .zone = binder.session().zone};
+std::shared_ptr<const Sink> bind_printed(const RelationPtr& rows, const Location& location, const ScriptSettings& settings,
+                                         const rows::TableConnectors& connectors) {
+  const auto entry = std::make_shared<const CatalogEntry>(CatalogEntry{.name = {"result", location}});
+  rows::TableSpec spec{.name = entry->name.text, .columns = {}, .zone = session_of(settings).zone};
   for (const Attribute& column : rows->columns()) spec.columns.push_back({column.name, column.type.or_null()});
   spec.options.set("connector", "print");
   try {
-    const auto table = written_table({entry, {}, rows::ConnectedTable(std::move(spec), connectors)}, binder.settings(), query.location);
+    const auto table = written_table({entry, {}, rows::ConnectedTable(std::move(spec), connectors)}, settings, location);
     table->prints = true;
-    return std::make_shared<Sink>(rows, table, query.location);
+    return std::make_shared<Sink>(rows, table, location);
   } catch (const rows::TableError& error) {
-    fail_table(*entry, {}, error, query.location);
+    fail_table(*entry, {}, error, location);
   }
 }
 

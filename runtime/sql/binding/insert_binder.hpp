@@ -14,6 +14,7 @@ std::shared_ptr<const Sink> bind_insert(const syntax::Statement& insert, QueryBi
 std::shared_ptr<const Sink> bind_materialized_view(const CatalogEntryPtr& view, QueryBinder& binder);
 
 /// Creates the sink of a bare SELECT, whose rows go to the connector 'print'.
-std::shared_ptr<const Sink> bind_printed(const syntax::Query& query, QueryBinder& binder, const rows::TableConnectors& connectors);
+std::shared_ptr<const Sink> bind_printed(const RelationPtr& rows, const Location& location, const ScriptSettings& settings,
+                                         const rows::TableConnectors& connectors);
 
 }  // namespace weir::sql

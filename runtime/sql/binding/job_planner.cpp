@@ -143,7 +143,13 @@ void JobPlanner::add_insert(const syntax::Statement& insert, const Catalog& cata
 void JobPlanner::add_select(const syntax::Query& query, const Catalog& catalog, const ScriptSettings& settings) {
   NamedRelations named(parts_->connectors, parts_->plan.owners);
   QueryBinder binder(catalog, settings, named, parts_->notices);
-  parts_->add(at_location(query.location, [&] { return bind_printed(query, binder, parts_->connectors); }), settings);
+  parts_->add(
+      at_location(query.location, [&] { return bind_printed(binder.bind_query(query), query.location, settings, parts_->connectors); }),
+      settings);
+}
+
+void JobPlanner::add_printed(const RelationPtr& rows, const ScriptSettings& settings) {
+  parts_->add(bind_printed(rows, rows->location(), settings, parts_->connectors), settings);
 }
 
 void JobPlanner::add_view(const CatalogEntryPtr& view, const Catalog& catalog, const ScriptSettings& settings) {

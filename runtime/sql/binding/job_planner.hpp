@@ -54,6 +54,7 @@ struct PlanBasis {
 };
 
 struct PlannedMirror;
+class Relation;
 
 class JobPlanner {
  public:
@@ -70,6 +71,8 @@ class JobPlanner {
   void add_insert(const syntax::Statement& insert, const Catalog& catalog, const ScriptSettings& settings);
   /// Adds a query whose rows are printed.
   void add_select(const syntax::Query& query, const Catalog& catalog, const ScriptSettings& settings);
+  /// The same for a query that is already bound.
+  void add_printed(const std::shared_ptr<const Relation>& rows, const ScriptSettings& settings);
   /// Adds a materialized view, whose rows the job stores.
   void add_view(const CatalogEntryPtr& view, const Catalog& catalog, const ScriptSettings& settings);
   /// Adds a CREATE DATABASE ... AS DATABASE; see mirror_statement.hpp.

@@ -8,6 +8,8 @@
 #include <weir/sql/clauses.hpp>
 #include <weir/sql/named_relations.hpp>
 #include <weir/sql/postgres_functions.hpp>
+#include <weir/sql/postgres_queries.hpp>
+#include <weir/sql/recursive_query.hpp>
 #include <weir/sql/select_binder.hpp>
 #include <weir/sql/union_all.hpp>
 #include <weir/sql/unnest.hpp>
@@ -104,7 +106,7 @@ QueryBinder::QueryBinder(const Catalog& catalog, const ScriptSettings& settings,
       settings_(settings),
       script_ttl_(settings.state_ttl),
       named_(named),
-      context_{session_of(settings), &catalog, catalog.current(), &notices, settings.dialect} {}
+      context_{session_of(settings), &catalog, catalog.current(), &notices, settings.dialect, settings.postgres} {}
 
 QueryBinder::~QueryBinder() = default;
 
@@ -124,7 +126,8 @@ Expression QueryBinder::bind_condition(const syntax::Expr& expression, Block& bl
 
 RelationPtr QueryBinder::bind_query(const syntax::Query& query) {
   const ScopedValue outermost(outermost_, &query);
-  return as_relation(bind_any(query, nullptr), {}, query.location);
+  const RelationPtr result = as_relation(bind_any(query, nullptr), {}, query.location);
+  return context_.postgres == nullptr ? result : with_object_names(result, context_);
 }
 
 Subquery QueryBinder::bind_subquery(const syntax::Query& query, const Block& outer) {
@@ -150,7 +153,8 @@ BoundQuery QueryBinder::bind_any(const syntax::Query& query, const Block* outer)
   const ScopedValue without_hint(settings_.state_ttl, script_ttl_);
   const ScopedValue without_hints(hints_, {});
   for (const syntax::NamedQuery& named : query.with) {
-    RelationPtr relation = as_relation(bind_any(*named.query, outer), named.columns, named.name.location);
+    RelationPtr relation =
+        is_recursive(named) ? bind_recursive(named, outer) : as_relation(bind_any(*named.query, outer), named.columns, named.name.location);
     if (!with.queries.emplace(named.name.text, std::move(relation)).second) {
       throw SqlError(named.name.location, "WITH defines " + named.name.text + " twice");
     }
@@ -164,6 +168,21 @@ BoundQuery QueryBinder::bind_any(const syntax::Query& query, const Block* outer)
     case QueryKind::Nested: return std::move(select).bind_order_of(bind_any(query.inputs.front(), outer));
     default: return std::move(select).bind_order_of(bind_set(query, outer));
   }
+}
+
+RelationPtr QueryBinder::bind_recursive(const syntax::NamedQuery& named, const Block* outer) {
+  const syntax::Query& query = *named.query;
+  if (query.inputs.size() > 2 || !query.with.empty() || !query.order_by.empty() || query.limit || query.offset)
+    throw SqlError(query.location, "Weir supports only a UNION of two queries, without further clauses, as a recursive query");
+  const BoundQuery start = bind_any(query.inputs.front(), outer);
+  if (start.is_correlated())
+    throw CorrelatedRecursion(query.location, scope_of({.alias = named.name, .column_aliases = named.columns}, start.values, start.names));
+  return evaluate_recursion(*this, named, as_relation(start, named.columns, query.location), [&](RelationPtr previous) {
+    With with{with_, {{named.name.text, std::move(previous)}}};
+    const ScopedValue in_with(with_, &with);
+    const ScopedValue per_iteration(rebindings_, 0);
+    return as_relation(bind_any(query.inputs.back(), outer), {}, query.location);
+  });
 }
 
 BoundQuery QueryBinder::bind_select(const syntax::Query& query, const Block* outer) {
@@ -205,7 +224,9 @@ BoundQuery QueryBinder::bind_values(const syntax::Query& query) {
         throw SqlError(cell.location, "Weir does not support a subquery in VALUES; write SELECT ... UNION ALL");
       const std::size_t column = values.size();
       values.push_back(bind(cell, nothing, "VALUES"));
-      if (column == fields.size()) fields.push_back({"EXPR$" + std::to_string(column), values.back().type()});
+      if (column == fields.size())
+        fields.push_back(
+            {context_.follows_postgres() ? "column" + std::to_string(column + 1) : "EXPR$" + std::to_string(column), values.back().type()});
       else
         widen(fields[column].type, values.back().type(), "column " + std::to_string(column + 1) + " of VALUES", cell.location,
               context_.dialect);
@@ -290,6 +311,7 @@ Block QueryBinder::bind_from(const syntax::From& from, const Block* outer) {
 Block QueryBinder::bind_table(const syntax::From& from, const Block* outer) {
   const Location location = syntax::location_of(from.path);
   RelationPtr relation = find_with(from.path);
+  if (relation == nullptr && context_.postgres != nullptr) relation = bind_system_table(*this, from.path);
   const CatalogEntryPtr entry = relation == nullptr ? catalog_.table(from.path, context_.database) : nullptr;
   const bool is_table = entry != nullptr && entry->kind == CatalogEntry::Kind::Table;
   if (!is_table && !from.hints.empty()) {
@@ -299,8 +321,8 @@ Block QueryBinder::bind_table(const syntax::From& from, const Block* outer) {
   if (entry != nullptr) relation = is_table ? named_.table({entry, from.hints, location}, settings_, context_) : bind_view(entry);
   Block block = named_block(from, relation, outer);
   if (!from.alias.text.empty()) return block;
-  const std::vector<std::string> table =
-      entry == nullptr ? std::vector{from.path.front().text} : std::vector{entry->database.catalog, entry->database.name, entry->name.text};
+  const std::vector<std::string> table = entry == nullptr ? mapped(from.path, &syntax::Name::text)
+                                                          : std::vector{entry->database.catalog, entry->database.name, entry->name.text};
   for (NamedColumn& column : block.scope.columns) column.table = table;
   return block;
 }

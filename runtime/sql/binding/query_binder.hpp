@@ -105,6 +105,7 @@ class QueryBinder {
   BoundQuery bind_select(const syntax::Query& query, const Block* outer);
   BoundQuery bind_values(const syntax::Query& query);
   BoundQuery bind_set(const syntax::Query& query, const Block* outer);
+  RelationPtr bind_recursive(const syntax::NamedQuery& named, const Block* outer);
   RelationPtr find_with(const syntax::Path& path);
   Block bind_unnest(const syntax::From& from, Block left, const syntax::From* join);
 

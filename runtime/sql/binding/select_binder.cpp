@@ -7,6 +7,8 @@
 #include <weir/rows/simplify.hpp>
 #include <weir/sql/calc.hpp>
 #include <weir/sql/clauses.hpp>
+#include <weir/sql/postgres_queries.hpp>
+#include <weir/sql/postgres_rewrites.hpp>
 #include <weir/sql/select_syntax.hpp>
 #include <weir/sql/values.hpp>
 
@@ -18,6 +20,16 @@ bool sorts_final_rows(const Relation& top, const ScriptSettings& settings) {
   const auto given = settings.given.find("weir.sort-top-n");
   return given != settings.given.end() && equal_but_for_case(given->second, "true") && top.properties().bounded &&
          !top.properties().append_only();
+}
+
+/// On the PostgreSQL port, returns the side of an inner join that is an UNNEST. It is bound last, since it may use the enclosing query.
+std::optional<std::size_t> side_of_unnest(const syntax::Query& query, const ExpressionContext& context) {
+  if (context.postgres == nullptr || !query.from || query.from->kind != syntax::From::Kind::Join) return std::nullopt;
+  if (query.from->join != syntax::JoinKind::Cross && query.from->join != syntax::JoinKind::Inner) return std::nullopt;
+  for (const std::size_t side : {1U, 0U}) {
+    if (query.from->inputs[side].kind == syntax::From::Kind::Unnest) return side;
+  }
+  return std::nullopt;
 }
 
 }  // namespace
@@ -36,6 +48,10 @@ BoundQuery SelectBinder::bind(const ColumnList& imported) && {
     block_ = {one_row(query_.location), {}, outer_};
     correlation_.import_columns(imported, query_.location);
     block_ = binder_.bind_unnest(*query_.from, block_, nullptr);
+  } else if (const std::optional<std::size_t> side = imported.empty() ? std::nullopt : side_of_unnest(query_, binder_.context())) {
+    block_ = binder_.bind_from(query_.from->inputs[1 - *side], outer_);
+    correlation_.import_columns(imported, query_.location);
+    block_ = binder_.bind_unnest(query_.from->inputs[*side], block_, &*query_.from);
   } else {
     bind_source();
     correlation_.import_columns(imported, query_.location);
@@ -172,7 +188,9 @@ void SelectBinder::bind_windows() {
 }
 
 void SelectBinder::bind_items() {
-  BlockScope scope(binder_, block_, {.clause = "the select list", .takes_outer = true, .windows = &windows_});
+  const bool follows_postgres = binder_.context().follows_postgres();
+  const BoundCalls sets = binder_.context().postgres == nullptr ? BoundCalls() : bind_set_returning_calls(binder_, query_.items, block_);
+  BlockScope scope(binder_, block_, {.clause = "the select list", .takes_outer = true, .windows = &windows_, .subqueries = &sets});
   for (const syntax::Item& item : query_.items) {
     const syntax::Expr& value = item.value;
     if (value.kind == syntax::Expr::Kind::Star) {
@@ -180,12 +198,14 @@ void SelectBinder::bind_items() {
       continue;
     }
     const bool named = value.kind == syntax::Expr::Kind::Name || value.kind == syntax::Expr::Kind::Field;
-    const std::string name = named ? value.path.back().text : "EXPR$" + std::to_string(result_.values.size());
+    const std::string name = follows_postgres ? syntax::postgres_column_name(value)
+                             : named          ? value.path.back().text
+                                              : "EXPR$" + std::to_string(result_.values.size());
     result_.values.push_back(bind_expression(value, scope, binder_.context()));
     result_.names.push_back(item.alias.text.empty() ? name : item.alias.text);
     result_.tables.push_back(value.kind == syntax::Expr::Kind::Name && value.path.size() == 2 ? value.path.front().text : "");
   }
-  make_names_unique(result_.names);
+  if (!follows_postgres) make_names_unique(result_.names);
 }
 
 /// Expands `*`, `table.*`, or `row.*` for a column of the type ROW.
@@ -240,7 +260,9 @@ Expression SelectBinder::bind_sort_key(const syntax::Expr& key) {
     const auto named = std::ranges::find(result_.names, key.path.front().text);
     if (named != result_.names.end()) return result_.values[static_cast<std::size_t>(named - result_.names.begin())];
   }
-  BlockScope scope(binder_, block_, {.clause = "ORDER BY", .windows = &windows_, .aliases = &query_.items, .aliases_first = true});
+  BlockScope scope(
+      binder_, block_,
+      {.clause = "ORDER BY", .windows = &windows_, .aliases = &query_.items, .aliases_first = !binder_.context().follows_postgres()});
   Expression value = bind_expression(key, scope, binder_.context());
   if (query_.distinct && std::ranges::find(result_.values, value) == result_.values.end()) {
     throw SqlError(key.location, "with SELECT DISTINCT, ORDER BY expressions must appear in the select list");

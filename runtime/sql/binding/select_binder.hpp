@@ -39,8 +39,11 @@ class SelectBinder {
   void bind_where();
   void filter(const Conjuncts& conjuncts, const ClauseRules& rules);
   void apply(const Expression& condition, const Location& location);
-  /// As in Flink, ORDER BY without a limit has an effect only in the outermost query.
-  bool has_order() const { return (!query_.order_by.empty() && binder_.outermost_ == &query_) || query_.limit || query_.offset; }
+  /// As in Flink, ORDER BY without a limit has an effect only in the outermost query. PostgreSQL also sorts a subquery in FROM.
+  bool has_order() const {
+    const bool sorts = binder_.outermost_ == &query_ || (outer_ == nullptr && binder_.context().follows_postgres());
+    return (!query_.order_by.empty() && sorts) || query_.limit || query_.offset;
+  }
   /// Returns the expressions of the select list, QUALIFY and ORDER BY.
   std::vector<const syntax::Expr*> late_expressions() const;
   void bind_groups();

@@ -234,7 +234,8 @@ class JoinBinder {
     JoinClause clause = all_pairs_with(subquery.relation);
     clause.condition = subquery.condition;
     // As in Flink, a correlated aggregate of empty input produces its row only in a left join.
-    const bool has_one_row = from_.join == syntax::JoinKind::Left && !subquery.values_of_no_rows.empty() && !subquery.condition.is_true();
+    const bool has_one_row = (from_.join == syntax::JoinKind::Left || binder_.context().follows_postgres()) &&
+                             !subquery.values_of_no_rows.empty() && !subquery.condition.is_true();
     Expressions values = subquery.values;
     if (has_one_row) {
       clause.type = JoinType::Left;

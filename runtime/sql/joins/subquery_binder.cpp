@@ -7,6 +7,7 @@
 #include <weir/sql/clauses.hpp>
 #include <weir/sql/grouped.hpp>
 #include <weir/sql/join.hpp>
+#include <weir/sql/recursive_query.hpp>
 #include <weir/sql/subquery_join.hpp>
 
 namespace weir::sql {
@@ -155,7 +156,12 @@ class SubqueryBinder {
 }  // namespace
 
 Expression bind_subquery_value(QueryBinder& binder, const syntax::Expr& subquery, Block& block) {
-  return SubqueryBinder(binder, subquery, block).value();
+  try {
+    return SubqueryBinder(binder, subquery, block).value();
+  } catch (const CorrelatedRecursion& error) {
+    if (auto value = error.deferred(subquery, binder.context())) return *value;
+    throw;
+  }
 }
 
 void filter_by_subquery(QueryBinder& binder, const syntax::Expr& conjunct, Block& block) {

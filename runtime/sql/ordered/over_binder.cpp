@@ -13,6 +13,7 @@
 #include <weir/sql/missing_functions.hpp>
 #include <weir/sql/over_window.hpp>
 #include <weir/sql/postgres_calls.hpp>
+#include <weir/sql/postgres_expressions.hpp>
 #include <weir/sql/postgres_functions.hpp>
 #include <weir/sql/row_counts.hpp>
 
@@ -84,7 +85,7 @@ class OverBinder {
       if (call.distinct || call.filter != nullptr) throw SqlError(call.location, call.text + " takes neither DISTINCT nor FILTER");
       if (call.text == "LAG" || call.text == "LEAD") bind_shift(bound);
       else bind_rank(bound);
-      if (call.over->frame != syntax::Over::Frame::Unspecified && bound.call.call.kind != Kind::RowNumber) {
+      if (!is_postgres() && call.over->frame != syntax::Over::Frame::Unspecified && bound.call.call.kind != Kind::RowNumber) {
         throw SqlError(call.over->location, call.text + " applies to the whole partition, so its OVER cannot have ROWS or RANGE");
       }
     }
@@ -115,7 +116,8 @@ class OverBinder {
       const rows::DataType common = postgres_common_type(value.type(), value_of(call.arguments[2]).type()).value_or(value.type());
       value = bind_cast(value, common, call.location, binder_.context());
     }
-    const Expression offset = call.arguments.size() > 1 ? value_of(call.arguments[1]) : rows::integer_of(1);
+    Expression offset = call.arguments.size() > 1 ? value_of(call.arguments[1]) : rows::integer_of(1);
+    if (is_postgres() && call.arguments.size() > 1) offset = with_inferred_type(call.arguments[1], offset, oids::kInt4, binder_.context());
     if (!offset.type().is_exact() || offset.type().scale != 0)
       throw SqlError(call.arguments[1].location, "the offset of " + call.text + " must be an integer");
     std::int64_t rows = 1;
@@ -211,6 +213,7 @@ class OverBinder {
   rows::OverFrame bind_frame(const Bound& bound) const {
     const syntax::Over& over = *bound.syntax->over;
     if (is_number(bound.call)) return {.unit = rows::OverFrame::Unit::Rows};
+    if (bound.call.call.kind != Kind::Aggregate) return {rows::OverFrame::Unit::Range, std::nullopt, 0};  // these ignore a frame
     rows::OverFrame frame{over.frame == syntax::Over::Frame::Rows ? rows::OverFrame::Unit::Rows : rows::OverFrame::Unit::Range,
                           bind_bound(over.from, bound), bind_bound(over.to, bound)};
     const bool has_distance = frame.unit == rows::OverFrame::Unit::Range && (frame.from.value_or(0) != 0 || frame.to.value_or(0) != 0);

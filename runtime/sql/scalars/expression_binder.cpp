@@ -7,10 +7,11 @@
 #include <weir/rows/calls.hpp>
 #include <weir/rows/function.hpp>
 #include <weir/rows/type_rules.hpp>
+#include <weir/sql/block_scope.hpp>
 #include <weir/sql/literals.hpp>
 #include <weir/sql/missing_functions.hpp>
 #include <weir/sql/postgres_calls.hpp>
-#include <weir/sql/postgres_functions.hpp>
+#include <weir/sql/postgres_expressions.hpp>
 #include <weir/sql/type_names.hpp>
 #include <weir/sql/user_call_binder.hpp>
 
@@ -83,8 +84,11 @@ class ExpressionBinder {
     if (++work_.parts > rows::Expression::kLargest || work_.depth > rows::Expression::kDeepest) {
       throw SqlError(expression.location, "the expression is too large after its functions are inlined");
     }
+    const bool is_postgres = context_.postgres != nullptr;
+    if (auto literal = is_postgres ? bind_postgres_literal(expression, context_) : std::nullopt) return std::move(*literal);
     if (auto literal = bind_literal(expression, context_.session)) return std::move(*literal);
-    if (auto special = scope_.intercept(expression)) return std::move(*special);
+    if (auto special = scope_.intercept(expression))
+      return is_postgres ? finish_postgres_aggregate(expression, *special, context_) : *special;
     ++work_.depth;
     rows::Expression bound = bind_scalar(expression);
     --work_.depth;
@@ -94,6 +98,10 @@ class ExpressionBinder {
  private:
   rows::Expression bind_scalar(const syntax::Expr& expression) {
     using Kind = syntax::Expr::Kind;
+    if (context_.postgres != nullptr && is_postgres_call(expression, context_)) {
+      refuse_clauses(expression);
+      return bind_postgres_call(expression, [this](const syntax::Expr& argument) { return bind(argument); }, context_);
+    }
     switch (expression.kind) {
       case Kind::Name: return bind_name(expression.path);
       case Kind::Field: return bind_field(bind(expression.arguments.front()), expression.path.front());
@@ -106,7 +114,11 @@ class ExpressionBinder {
   rows::Expression bind_name(const syntax::Path& path) {
     try {
       return bind_column(path);
+    } catch (const OuterColumnsWanted&) {
+      throw;
     } catch (const SqlError&) {
+      if (context_.postgres != nullptr && path.size() == 1 && equal_but_for_case(path[0].text, "USER"))
+        return bind({.kind = syntax::Expr::Kind::Call, .location = path[0].location, .text = "USER"});
       if (path.size() > 1 || in_capitals(path[0].text) != "PI") throw;
       return rows::make_call("PI", {}, context_.session);
     }
@@ -135,7 +147,6 @@ class ExpressionBinder {
     try {
       if (own && own->body) return inline_function(*own, std::move(arguments), call.location);
       const std::string name = own ? in_capitals(own->foreign_class.text) : call.text;
-      if (is_postgres_time_sum(call, arguments)) return postgres_time_sum(call, std::move(arguments), context_.session);
       if (!call.type) return call_in_dialect(name, std::move(arguments), context_);
       const rows::Expression value = is_postgres_cast(call)
                                          ? postgres_cast(arguments.front(), *call.type, context_.session)
@@ -147,11 +158,6 @@ class ExpressionBinder {
       const bool written = argument < call.arguments.size() && call.arguments[argument].location.script != nullptr;
       throw SqlError(written ? call.arguments[argument].location : call.location, error.what());
     }
-  }
-
-  bool is_postgres_time_sum(const syntax::Expr& call, const rows::Expressions& operands) const {
-    return context_.dialect == Dialect::Postgres && (call.is_call("+") || call.is_call("-")) && operands.size() == 2 &&
-           operands[0].type().is_interval() != operands[1].type().is_interval();
   }
 
   bool is_postgres_cast(const syntax::Expr& call) const {
@@ -235,6 +241,8 @@ class ExpressionBinder {
 
 }  // namespace
 
+bool ExpressionContext::follows_postgres() const { return postgres != nullptr && !postgres->order.is_legacy; }
+
 rows::Session session_of(const ScriptSettings& settings) {
   auto zone = rows::TimeZone::named(settings.time_zone);
   if (!zone) {
@@ -251,7 +259,8 @@ rows::Expression bind_expression(const syntax::Expr& expression, ExpressionScope
 
 rows::Expression bind_condition(const syntax::Expr& expression, ExpressionScope& scope, const ExpressionContext& context,
                                 std::string_view clause) {
-  const rows::Expression condition = bind_expression(expression, scope, context);
+  rows::Expression condition = bind_expression(expression, scope, context);
+  if (context.postgres != nullptr) condition = with_inferred_type(expression, condition, oids::kBool, context);
   const rows::DataType boolean = rows::DataType::of(rows::TypeId::Boolean);
   if (rows::casts_implicitly(condition.type(), boolean)) return rows::cast_to(condition, boolean, context.session);
   throw SqlError(expression.location, std::string(clause) + " needs a BOOLEAN, not " + to_text(condition.type().or_null()));
@@ -261,7 +270,7 @@ rows::Expression bind_constant(const syntax::Expr& expression, const ExpressionC
   ConstantScope scope(what);
   rows::Expression value = bind_expression(expression, scope, context);
   if (!value.is_constant()) throw SqlError(expression.location, std::string(what) + " must be a constant");
-  return value;
+  return context.postgres != nullptr ? as_flink_constant(value) : value;
 }
 
 rows::Expression bind_call(std::string_view name, rows::Expressions arguments, const Location& location, const ExpressionContext& context) {

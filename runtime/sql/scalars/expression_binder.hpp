@@ -37,6 +37,10 @@ struct ExpressionContext {
   Database database = {};            // the database in which those functions are searched
   std::vector<Notice>* notices = nullptr;
   Dialect dialect = Dialect::Script;
+  PostgresContext* postgres = nullptr;  // only for a query of the PostgreSQL port
+
+  /// Returns true on the PostgreSQL port, unless the session has the legacy dialect.
+  bool follows_postgres() const;
 };
 
 /// Reads the time zone's rules.

@@ -19,6 +19,8 @@ enum class Dialect : std::uint8_t {
   Postgres,  // the PostgreSQL port: CAST follows PostgreSQL too, and a string literal takes the type of its context
 };
 
+struct PostgresContext;
+
 struct ScriptSettings {
   using Milliseconds = std::chrono::milliseconds;
 
@@ -42,6 +44,7 @@ struct ScriptSettings {
   std::string savepoint = {};                            // execution.state-recovery.path
 
   Dialect dialect = Dialect::Script;  // no SET changes it
+  PostgresContext* postgres = nullptr;  // only for a query of the PostgreSQL port
 
   /// Every setting that was made, including those without a member above.
   std::map<std::string, std::string> given = {};

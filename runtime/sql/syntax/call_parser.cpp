@@ -1,5 +1,6 @@
 // Calls, with what may follow them: FILTER and OVER.
 #include <weir/sql/grammar.hpp>
+#include <weir/sql/postgres_rewrites.hpp>
 
 #include <utility>
 
@@ -33,7 +34,7 @@ void parse_arguments(TokenCursor& cursor, Expr& call) {
   do call.arguments.push_back(parse_argument(cursor));
   while (cursor.accept(","));
   parse_null_treatment(cursor, call);
-  if (cursor.at("ORDER BY")) cursor.refuse("ORDER BY within an aggregate");
+  if (cursor.at("ORDER BY") && !cursor.is_postgres()) cursor.refuse("ORDER BY within an aggregate");
 }
 
 FrameBound parse_frame_bound(TokenCursor& cursor) {
@@ -103,9 +104,13 @@ Over parse_window(TokenCursor& cursor) {
 }
 
 Expr parse_call(TokenCursor& cursor, Path name) {
+  const bool is_built_in = equal_but_for_case(name[0].text, "pg_catalog") || equal_but_for_case(name[0].text, "information_schema");
+  if (cursor.is_postgres() && name.size() == 2 && is_built_in) name.erase(name.begin());
   Expr call{.kind = Expr::Kind::Call, .location = location_of(name), .text = in_capitals(name.back().text), .path = std::move(name)};
   cursor.expect("(");
   if (call.path.size() > 1 || !parse_special_arguments(cursor, call)) parse_arguments(cursor, call);
+  std::vector<SortKey> order;
+  if (cursor.is_postgres() && (cursor.skip("ORDER BY") || cursor.skip(") WITHIN GROUP ( ORDER BY"))) order = parse_sort_keys(cursor);
   cursor.expect(")");
   for (const char* lacking : {"WITHIN GROUP", "WITHIN DISTINCT"}) {
     if (cursor.at(lacking)) cursor.refuse(lacking);
@@ -118,6 +123,7 @@ Expr parse_call(TokenCursor& cursor, Path name) {
   }
   if (cursor.skip("OVER")) call.over = cursor.at("(") ? std::make_shared<const Over>(parse_window(cursor)) : parse_window_name(cursor);
   call.location = cursor.since(call.location);
+  if (cursor.is_postgres()) return rewrite_postgres_call(cursor, std::move(call), std::move(order));
   return call;
 }
 

@@ -1,5 +1,6 @@
 // Operators, by precedence.
 #include <weir/sql/grammar.hpp>
+#include <weir/sql/postgres_grammar.hpp>
 
 #include <algorithm>
 #include <array>
@@ -197,7 +198,10 @@ Expr parse_infix(TokenCursor& cursor, Expr left, const InfixWord& infix) {
 Expr parse_expression(TokenCursor& cursor, Binding loosest) {
   const TokenCursor::Level level(cursor);
   Expr left = parse_prefixed(cursor);
-  for (const InfixWord* infix = infix_at(cursor); infix != nullptr && infix->binding >= loosest; infix = infix_at(cursor)) {
+  while (true) {
+    if (cursor.is_postgres() && parse_postgres_infix(cursor, left, loosest)) continue;
+    const InfixWord* const infix = infix_at(cursor);
+    if (infix == nullptr || infix->binding < loosest) break;
     if (cursor.at(". *")) break;  // of COUNT(x.*)
     cursor.add_link();
     left = parse_infix(cursor, std::move(left), *infix);

@@ -148,6 +148,7 @@ std::string unlabelled_text(const Expr& e) {
     case Kind::Boolean:
     case Kind::Number:
     case Kind::Symbol: return e.text;
+    case Kind::Parameter: return "$" + e.text;
     case Kind::Text: return quoted_text(e.text);
     case Kind::Bytes: return bytes_text(e.text);
     case Kind::Typed: return text_of(*e.type) + " " + quoted_text(e.text);

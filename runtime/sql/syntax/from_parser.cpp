@@ -1,5 +1,6 @@
 // Parses the FROM clause: tables, subqueries, table functions and joins.
 #include <weir/sql/grammar.hpp>
+#include <weir/sql/postgres_rewrites.hpp>
 
 #include <algorithm>
 #include <array>
@@ -78,6 +79,7 @@ From parse_table_function(TokenCursor& cursor) {
   if (at_table_function(cursor)) return parse_table_function_call(cursor);
   From function{.kind = From::Kind::Function, .call = parse_call(cursor, cursor.path("a function"))};
   function.location = location_of(function.call.path);
+  if (cursor.is_postgres()) rewrite_postgres_table_function(function, cursor.grammar());
   if (function.call.is_call("UNNEST")) function.kind = From::Kind::Unnest;
   function.with_ordinality = function.kind == From::Kind::Unnest && cursor.skip("WITH ORDINALITY");
   return function;
@@ -103,7 +105,8 @@ From parse_table_primary(TokenCursor& cursor) {
     from = parse_table_function(cursor);
     cursor.expect(")");
   } else {
-    from = cursor.at_name() && cursor.at("(", 1) ? parse_table_function(cursor) : parse_named_table(cursor);
+    const std::size_t name_tokens = cursor.is_postgres() && cursor.at(".", 1) ? 3 : 1;
+    from = cursor.at_name() && cursor.at("(", name_tokens) ? parse_table_function(cursor) : parse_named_table(cursor);
   }
   from.lateral =
       from.lateral || (lateral && from.kind != From::Kind::Table && from.kind != From::Kind::Join && from.kind != From::Kind::Match);

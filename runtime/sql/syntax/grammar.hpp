@@ -15,7 +15,7 @@ inline constexpr const char* kNotInScripts =
     "a script cannot change a cluster's catalog; send this statement with 'weir query', psql, or Execute in the dashboard";
 
 /// How tightly operators bind, loosest first.
-enum class Binding : std::uint8_t { Or, And, Not, Comparison, Predicate, Concatenation, Sum, Product, Sign, Suffix };
+enum class Binding : std::uint8_t { Or, And, Not, Comparison, Predicate, Concatenation, Sum, Product, Power, Sign, Suffix };
 
 /// Consumes operators that bind at least as tightly as `loosest`.
 Expr parse_expression(TokenCursor& cursor, Binding loosest = Binding::Or);

@@ -8,6 +8,7 @@
 
 #include <weir/base/hex.hpp>
 #include <weir/base/parse_whole.hpp>
+#include <weir/encoding/ascii.hpp>
 #include <weir/encoding/utf8.hpp>
 #include <weir/sql/password_masking.hpp>
 
@@ -155,6 +156,7 @@ class Lexer {
     begin_ = at_;
     const char c = text_[at_];
     const bool behind_name = !tokens_.empty() && tokens_.back().location.end == at_ && tokens_.back().kind == Token::Kind::QuotedName;
+    if (is_postgres() && (read_postgres_operator() || read_tagged_text())) return;
     if (c == '\'') return read_text("");
     if (c == '`' || c == '"') return read_quoted_name();
     if (equal_but_for_case(rest().substr(0, 3), "U&\"")) return read_unicode_name();
@@ -169,6 +171,41 @@ class Lexer {
     }
     if (continues_word(c)) return read_word();
     read_symbol();
+  }
+
+  bool is_postgres() const { return script_.grammar() != Grammar::Weir; }
+
+  bool read_postgres_operator() {
+    constexpr std::string_view kQualified = "OPERATOR(pg_catalog.";
+    if (equal_but_for_case(rest().substr(0, kQualified.size()), kQualified) && rest().find(')') != std::string_view::npos) {
+      const std::string symbol(rest().substr(kQualified.size(), rest().find(')') - kQualified.size()));
+      at_ += kQualified.size() + symbol.size() + 1;
+      add(Token::Kind::Symbol, symbol == "!=" ? "<>" : symbol);
+      return true;
+    }
+    constexpr std::array<std::string_view, 14> kOperators = {"!~~*", "!~~", "!~*", "!~", "~~*", "~~", "~*",
+                                                             "->>",  "->",  "#>>", "#>", "@>",  "<@", "&&"};
+    const auto* const found = std::ranges::find_if(kOperators, [&](std::string_view symbol) { return rest().starts_with(symbol); });
+    if (found == kOperators.end()) return false;
+    at_ += found->size();
+    add(Token::Kind::Symbol, std::string(*found));
+    return true;
+  }
+
+  /// `$tag$text$tag$`, where the tag may be empty.
+  bool read_tagged_text() {
+    if (text_[at_] != '$') return false;
+    std::size_t size = 1;
+    while (size < rest().size() && (is_letter(rest()[size]) || (size > 1 && is_digit(rest()[size])))) ++size;
+    if (!rest().substr(size++).starts_with('$')) return false;
+    const std::size_t end = rest().find(rest().substr(0, size), size);
+    if (end == std::string_view::npos) {
+      never_closed(size, "text");
+    } else {
+      at_ += end + size;
+      add(Token::Kind::Text, std::string(text_.substr(begin_ + size, end - size)));
+    }
+    return true;
   }
 
   void read_symbol() {
@@ -192,8 +229,8 @@ class Lexer {
     const std::string_view word = text_.substr(begin_, at_ - begin_);
     if (filled) return add_filled_word(with_values(word));
     const bool first = tokens_.empty() || (tokens_.back().kind == Token::Kind::Symbol && tokens_.back().text == ";");
-    add(Token::Kind::Word, std::string(word));
-    if (first && (equal_but_for_case(word, "SET") || equal_but_for_case(word, "RESET"))) read_bare_setting();
+    add(Token::Kind::Word, script_.grammar() == Grammar::Postgres ? ascii::lowercase(word) : std::string(word));
+    if (first && !is_postgres() && (equal_but_for_case(word, "SET") || equal_but_for_case(word, "RESET"))) read_bare_setting();
   }
 
   void add_filled_word(std::string value) {
@@ -314,6 +351,11 @@ std::vector<Token> tokens_of(ScriptText& script, const Placeholders& placeholder
   std::vector<Token> tokens = Lexer(script, placeholders).run();
   mask_passwords(script, tokens);
   return tokens;
+}
+
+std::optional<std::size_t> parameter_number(const Token& token) {
+  if (token.kind != Token::Kind::Word || !token.text.starts_with('$')) return std::nullopt;
+  return parse_whole<std::size_t>(std::string_view(token.text).substr(1));
 }
 
 std::size_t placeholder_size(std::string_view text) {

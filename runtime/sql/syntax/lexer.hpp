@@ -13,6 +13,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -44,6 +45,9 @@ using Placeholders = std::function<std::string(const std::string& name)>;
 
 /// The last token is End. Also masks the values of password options in `script`.
 std::vector<Token> tokens_of(ScriptText& script, const Placeholders& placeholders);
+
+/// Returns n for the parameter `$n` of PostgreSQL's grammar.
+std::optional<std::size_t> parameter_number(const Token& token);
 
 /// Returns the length of the `${NAME}` at the beginning of `text`, or 0.
 std::size_t placeholder_size(std::string_view text);

@@ -46,7 +46,8 @@ std::string error_with_location(const Location& location, const std::string& mes
 
 }  // namespace
 
-ScriptText::ScriptText(std::string name, std::string text) : name_(std::move(name)), text_(std::move(text)), shown_(text_), lines_{0} {
+ScriptText::ScriptText(std::string name, std::string text, Grammar grammar)
+    : grammar_(grammar), name_(std::move(name)), text_(std::move(text)), shown_(text_), lines_{0} {
   for (std::size_t at = text_.find('\n'); at != std::string::npos; at = text_.find('\n', at + 1)) {
     lines_.push_back(static_cast<std::uint32_t>(at + 1));
   }

@@ -33,15 +33,19 @@ struct Location {
 /// From the beginning of `first` to the end of `last`.
 inline Location spanning(const Location& first, const Location& last) { return {first.script, first.begin, last.end}; }
 
+/// A query of the PostgreSQL port has PostgreSQL's syntax in addition to Weir's. Only the legacy dialect keeps the case of unquoted names.
+enum class Grammar : std::uint8_t { Weir, LegacyPostgres, Postgres };
+
 /// The text of a script and its name in messages.
 class ScriptText {
  public:
-  ScriptText(std::string name, std::string text);
+  ScriptText(std::string name, std::string text, Grammar grammar = Grammar::Weir);
   ScriptText(const ScriptText&) = delete;
   ScriptText& operator=(const ScriptText&) = delete;
 
   const std::string& name() const { return name_; }
   const std::string& text() const { return text_; }
+  Grammar grammar() const { return grammar_; }
   /// The text with passwords masked. Its offsets are the same as those of `text()`.
   const std::string& shown() const { return shown_; }
   void hide(std::uint32_t begin, std::uint32_t end);
@@ -50,6 +54,7 @@ class ScriptText {
   std::uint32_t begin_of_line(std::size_t line) const { return lines_[line]; }
 
  private:
+  Grammar grammar_;
   std::string name_;
   std::string text_;
   std::string shown_;

@@ -231,6 +231,11 @@ syntax::TypeName parse_type_name(ScriptText& text) {
   return type;
 }
 
+std::shared_ptr<const syntax::Query> parse_single_query(ScriptText& text) {
+  TokenCursor cursor(tokens_of(text, {}));
+  return syntax::parse_query(cursor);
+}
+
 ParsedScript parse_script(ScriptText& script, const Placeholders& placeholders, std::size_t most_errors) {
   TokenCursor cursor(tokens_of(script, placeholders));
   ParsedScript parsed{.statements = {}, .errors = {}, .secrets = syntax::secrets_ahead(cursor)};

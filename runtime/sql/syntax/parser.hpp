@@ -27,4 +27,7 @@ ParsedScript parse_script(ScriptText& script, const Placeholders& placeholders, 
 /// Parses a text that is a single type, such as `ARRAY<INT>`. Throws SqlError.
 syntax::TypeName parse_type_name(ScriptText& text);
 
+/// Parses the query at the beginning of a built-in definition. Throws SqlError.
+std::shared_ptr<const syntax::Query> parse_single_query(ScriptText& text);
+
 }  // namespace weir::sql

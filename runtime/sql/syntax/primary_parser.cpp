@@ -1,5 +1,6 @@
 // Parses the operands of operators: literals, names, CASE, and anything in parentheses or brackets.
 #include <weir/sql/grammar.hpp>
+#include <weir/sql/postgres_grammar.hpp>
 
 #include <algorithm>
 #include <array>
@@ -156,6 +157,7 @@ Expr parse_named(TokenCursor& cursor) {
 
 Expr parse_primary_words(TokenCursor& cursor) {
   using Kind = Expr::Kind;
+  if (auto primary = cursor.is_postgres() ? parse_postgres_primary(cursor) : std::nullopt) return std::move(*primary);
   if (cursor.at(Token::Kind::Number)) return {.kind = Kind::Number, .text = cursor.take().text};
   if (cursor.at(Token::Kind::Bytes)) return parse_bytes(cursor);
   if (cursor.at(Token::Kind::Text)) return {.kind = Kind::Text, .text = cursor.text("a string").text};
@@ -198,7 +200,8 @@ Expr parse_primary_words(TokenCursor& cursor) {
 bool at_unit(const TokenCursor& cursor, std::size_t ahead) { return !unit_named(cursor.peek(ahead)).empty(); }
 
 Expr parse_unit(TokenCursor& cursor) {
-  const std::string_view unit = unit_named(cursor.peek());
+  const bool is_quoted = cursor.is_postgres() && cursor.at(Token::Kind::Text);
+  const std::string_view unit = unit_named(is_quoted ? Token{Token::Kind::Word, cursor.peek().text} : cursor.peek());
   if (unit.empty()) cursor.fail("a unit of time such as SECOND, MINUTE, HOUR or DAY");
   return symbol(unit, cursor.take().location);
 }

@@ -1,5 +1,6 @@
 // Queries: WITH, SELECT, VALUES, set operations, ORDER BY and LIMIT.
 #include <weir/sql/grammar.hpp>
+#include <weir/sql/postgres_rewrites.hpp>
 
 #include <utility>
 
@@ -68,6 +69,10 @@ void parse_select(TokenCursor& cursor, Query& select) {
   TokenCursor::Windows outer_windows = std::exchange(cursor.windows(), {});
   const std::size_t behind_windows = parse_windows_ahead(cursor);
   select.hints = parse_hints(cursor);
+  if (cursor.is_postgres() && cursor.skip("DISTINCT ON (")) {
+    select.distinct_on = parse_expressions(cursor);
+    cursor.expect(")");
+  }
   select.distinct = !cursor.skip("ALL") && cursor.skip("DISTINCT");
   do select.items.push_back(parse_item(cursor));
   while (cursor.accept(","));
@@ -151,11 +156,14 @@ Query parse_set_operations(TokenCursor& cursor, std::optional<Query::Kind> only)
 std::vector<NamedQuery> parse_with(TokenCursor& cursor) {
   std::vector<NamedQuery> named;
   if (!cursor.skip("WITH")) return named;
-  if (cursor.at("RECURSIVE") && cursor.at_name(1)) cursor.refuse("WITH RECURSIVE");
+  const bool recursive = cursor.at("RECURSIVE") && cursor.at_name(1);
+  if (recursive && !cursor.is_postgres()) cursor.refuse("WITH RECURSIVE");
+  if (recursive) cursor.take();
   do {
-    NamedQuery& query = named.emplace_back(NamedQuery{cursor.name("a name for the query")});
+    NamedQuery& query = named.emplace_back(NamedQuery{.name = cursor.name("a name for the query"), .recursive = recursive});
     if (cursor.at("(")) query.columns = cursor.names("a column name");
     cursor.expect("AS");
+    if (cursor.is_postgres() && !cursor.skip("MATERIALIZED")) cursor.skip("NOT MATERIALIZED");
     query.query = parse_subquery(cursor);
   } while (cursor.accept(","));
   return named;
@@ -167,6 +175,7 @@ void parse_order_and_limit(TokenCursor& cursor, Query& query) {
   if (cursor.skip("OFFSET")) {
     query.offset = parse_expression(cursor);
     if (!cursor.skip("ROWS")) cursor.skip("ROW");
+    if (cursor.is_postgres() && !query.limit && cursor.skip("LIMIT") && !cursor.skip("ALL")) query.limit = parse_expression(cursor);
   }
   if (query.limit || !cursor.skip("FETCH")) return;
   cursor.one_of({"FIRST", "NEXT"});
@@ -182,12 +191,14 @@ Query parse_whole_query(TokenCursor& cursor) {
   Query clauses{.with = parse_with(cursor)};
   Query body = parse_set_operations(cursor, std::nullopt);
   parse_order_and_limit(cursor, clauses);
+  if (clauses.order_by.empty()) rewrite_distinct_on(body);
   if (!has_outer_clauses(clauses)) return body;
   if (const Location location = body.location; has_outer_clauses(body)) body = parent_of(std::move(body), Query::Kind::Nested, location);
   body.with = std::move(clauses.with);
   body.order_by = std::move(clauses.order_by);
   body.limit = std::move(clauses.limit);
   body.offset = std::move(clauses.offset);
+  rewrite_distinct_on(body);
   return body;
 }
 

@@ -30,13 +30,16 @@ void parse_trim_arguments(TokenCursor& cursor, Expr& call) {
   call.arguments.push_back(symbol(side ? in_capitals(cursor.take().text) : "BOTH", call.location));
   if (!cursor.at("FROM")) add_argument(cursor, call);
   if (cursor.accept("FROM")) add_argument(cursor, call);
+  if (call.arguments.size() == 2 && cursor.is_postgres() && cursor.skip(","))
+    call.arguments.insert(call.arguments.begin() + 1, parse_expression(cursor));
   if (call.arguments.size() == 2)
     call.arguments.insert(call.arguments.begin() + 1, {.kind = Expr::Kind::Text, .location = call.location, .text = " "});
 }
 
 void parse_substring_arguments(TokenCursor& cursor, Expr& call) {
   add_argument(cursor, call);
-  if (!add_argument_after(cursor, call, "FROM")) cursor.fail();
+  if (cursor.is_postgres() && cursor.at("FOR")) call.arguments.push_back({.kind = Expr::Kind::Number, .text = "1"});
+  else if (!add_argument_after(cursor, call, "FROM")) cursor.fail();
   add_argument_after(cursor, call, "FOR");
 }
 

@@ -88,6 +88,7 @@ struct Expr {
     Typed,      // DATE '2025-05-06': `type` and text
     Interval,   // text: what is in the quotes, with its sign; arguments: a Symbol, or two for DAY TO MINUTE
     Symbol,     // text: a keyword as an argument
+    Parameter,  // text: the number of `$1`
     Name,       // path
     Star,       // `*` or `path.*`: an item of SELECT, or in COUNT(*)
     Field,      // `(x).name`, `x[1].name`: arguments[0], and the name as path[0]
@@ -221,6 +222,7 @@ struct NamedQuery {
   Name name;
   std::vector<Name> columns = {};
   std::shared_ptr<const Query> query = {};
+  bool recursive = false;
 };
 
 struct Query {
@@ -239,6 +241,7 @@ struct Query {
 
   std::vector<Hint> hints = {};
   bool distinct = false;
+  std::vector<Expr> distinct_on = {};  // empty after parsing, which rewrites it to QUALIFY
   std::vector<Item> items = {};
   std::optional<From> from = {};
   std::optional<Expr> where = {};

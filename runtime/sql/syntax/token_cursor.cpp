@@ -156,7 +156,7 @@ syntax::Path TokenCursor::path(std::string_view what) {
 }
 
 syntax::Name TokenCursor::alias() {
-  if (skip("AS")) return name("an alias");
+  if (skip("AS")) return is_postgres() ? any_name("an alias") : name("an alias");
   if (!at_name() || (at(Token::Kind::Word) && ends_item(peek().text))) return {};
   bare_alias_ = at_;
   return name("an alias");

@@ -24,6 +24,9 @@ class TokenCursor {
  public:
   explicit TokenCursor(std::vector<Token> tokens);
 
+  Grammar grammar() const { return tokens_.back().location.script->grammar(); }
+  bool is_postgres() const { return grammar() != Grammar::Weir; }
+
   const Token& peek(std::size_t ahead = 0) const { return tokens_[std::min(at_ + ahead, tokens_.size() - 1)]; }
   bool at(Token::Kind kind, std::size_t ahead = 0) const { return peek(ahead).kind == kind; }
   bool at(std::string_view phrase, std::size_t ahead = 0) const;

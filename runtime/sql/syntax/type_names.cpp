@@ -1,3 +1,4 @@
+#include <weir/sql/postgres_types.hpp>
 #include <weir/sql/type_names.hpp>
 
 #include <algorithm>
@@ -56,6 +57,7 @@ int number_in_range(const syntax::TypeName& name, std::size_t index, int least, 
 }
 
 DataType plain_type_of(const syntax::TypeName& name) {
+  if (const std::optional<Oid> tagged = postgres_type_named(name.name)) return data_type_of(*tagged);
   const PlainType& plain = *std::ranges::find(kPlainTypes, name.name, &PlainType::name);
   const std::size_t most_numbers = plain.id == TypeId::Decimal ? 2 : plain.most > 0 ? 1 : 0;
   if (name.numbers.size() > most_numbers) {

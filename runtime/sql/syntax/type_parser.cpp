@@ -1,5 +1,6 @@
 // Parses type names, and normalizes synonyms to one name.
 #include <weir/sql/grammar.hpp>
+#include <weir/sql/postgres_grammar.hpp>
 
 #include <array>
 #include <utility>
@@ -92,6 +93,10 @@ TypeName parse_interval_type(TokenCursor& cursor) {
 }
 
 TypeName parse_plain_type(TokenCursor& cursor) {
+  if (std::optional<TypeName> type = cursor.is_postgres() ? parse_postgres_type(cursor) : std::nullopt) {
+    parse_type_numbers(cursor, *type);
+    return std::move(*type);
+  }
   if (cursor.skip("INTERVAL")) return parse_interval_type(cursor);
   TypeName type{.name = parse_type_word(cursor)};
   if (type.name == "ROW") {
@@ -107,7 +112,8 @@ TypeName parse_plain_type(TokenCursor& cursor) {
   } else {
     parse_type_numbers(cursor, type);
   }
-  if (type.name == "TIMESTAMP" && cursor.skip("WITH LOCAL TIME ZONE")) type.name = "TIMESTAMP_LTZ";
+  if (type.name == "TIMESTAMP" && (cursor.skip("WITH LOCAL TIME ZONE") || (cursor.is_postgres() && cursor.skip("WITH TIME ZONE"))))
+    type.name = "TIMESTAMP_LTZ";
   if (type.name == "TIMESTAMP" || type.name == "TIME") cursor.skip("WITHOUT TIME ZONE");
   if (cursor.at("WITH TIME ZONE")) cursor.refuse("types WITH TIME ZONE; use TIMESTAMP_LTZ for an instant");
   return type;
@@ -124,9 +130,10 @@ TypeName parse_type(TokenCursor& cursor) {
     if (cursor.skip("NOT NULL")) type.not_null = true;
     else if (!cursor.at("ON", 1)) cursor.skip("NULL");
     type.location = cursor.since(first);
-    if (!cursor.at("ARRAY") && !cursor.at("MULTISET")) return type;
+    const bool has_brackets = cursor.is_postgres() && cursor.skip("[ ]");
+    if (!has_brackets && !cursor.at("ARRAY") && !cursor.at("MULTISET")) return type;
     cursor.add_link();
-    TypeName collection{.name = in_capitals(cursor.take().text)};
+    TypeName collection{.name = has_brackets ? "ARRAY" : in_capitals(cursor.take().text)};
     collection.children.push_back(std::move(type));
     type = std::move(collection);
   }

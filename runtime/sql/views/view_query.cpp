@@ -9,6 +9,7 @@
 #include <weir/sql/deep_stack.hpp>
 #include <weir/sql/job_planner.hpp>
 #include <weir/sql/parser.hpp>
+#include <weir/sql/postgres_context.hpp>
 #include <weir/sql/query_expansion.hpp>
 #include <weir/sql/type_names.hpp>
 #include <weir/testing/plan_runner.hpp>
@@ -16,9 +17,11 @@
 namespace weir::sql {
 namespace {
 
-std::optional<std::size_t> written_limit(const syntax::Query& query) {
+std::optional<std::size_t> written_limit(const syntax::Query& query, const PostgresContext* postgres) {
   if (!query.limit) return std::nullopt;
-  const syntax::Expr& count = query.limit->is_call("CAST") ? query.limit->arguments.front() : *query.limit;  // a BIGINT parameter is cast
+  const syntax::Expr& count = query.limit->is_call("CAST") ? query.limit->arguments.front() : *query.limit;
+  if (count.kind == syntax::Expr::Kind::Parameter)
+    return parse_whole<std::size_t>(postgres->order.parameters.at(std::stoul(count.text) - 1).text.value_or(""));
   if (count.kind != syntax::Expr::Kind::Number) return std::nullopt;
   return parse_whole<std::size_t>(count.text);
 }
@@ -38,7 +41,8 @@ std::optional<Reading> reading_named(std::string_view name) {
 }
 
 ViewQuery::ViewQuery(const std::string& text, std::vector<QueriedView> views, const QuerySettings& settings)
-    : text_("query", text), stored_([objects = settings.stored] { return objects; }, StoredCatalog::User::Query) {
+    : text_("query", text, settings.postgres == nullptr ? Grammar::Weir : settings.postgres->grammar()),
+      stored_([objects = settings.stored] { return objects; }, StoredCatalog::User::Query) {
   catalog_.attach(stored_);
   for (QueriedView& view : views) add(std::move(view));
   run_on_deep_stack([&] { plan(settings); });
@@ -82,12 +86,16 @@ void ViewQuery::plan(const QuerySettings& settings) {
   }
   check_expansion(*statement.query, catalog_);
   JobPlanner planner(query_connectors(tables_));
-  planner.add_select(
-      *statement.query, catalog_,
-      {.time_zone = settings.time_zone, .batch = true, .batch_operators = false, .overflow_fails = true, .dialect = settings.dialect});
+  planner.add_select(*statement.query, catalog_,
+                     {.time_zone = settings.time_zone,
+                      .batch = true,
+                      .batch_operators = false,
+                      .overflow_fails = true,
+                      .dialect = settings.dialect,
+                      .postgres = settings.postgres});
   graph_ = planner.plan().graph;
   graph_.name = "query";
-  limit_ = written_limit(*statement.query);
+  limit_ = written_limit(*statement.query, settings.postgres);
   if (!stored_.used_objects().empty()) return;  // the shortcuts see only the query's own text
   is_constant_ = is_constant_query(*statement.query);
   if (tables_.read.size() != 1 || tables_.read.front()->job == 0) return;

@@ -27,6 +27,7 @@ struct QuerySettings {
   Dialect dialect = Dialect::Query;
   std::string time_zone = "UTC";  // for its expressions; the result shows a TIMESTAMP_LTZ in UTC
   std::vector<CatalogObject> stored = {};  // the views and functions of the cluster's catalog
+  PostgresContext* postgres = nullptr;     // for the dialect Postgres; it must outlive the query
 };
 
 class ViewQuery {

@@ -14,6 +14,14 @@ namespace weir::sql {
 /// The scale of means, quotients and other results for which PostgreSQL has a numeric of unlimited precision.
 inline constexpr int kNumericScale = 16;
 
+/// These classify the name of a call.
+bool is_arithmetic_operator(std::string_view name);
+bool is_comparison_operator(std::string_view name);
+bool has_operands_of_one_type(std::string_view name);
+
+/// Returns the elements of an ARRAY[...], of a constant array or of a string that holds one, and otherwise nullopt.
+std::optional<rows::Expressions> postgres_elements_of(const rows::Expression& array);
+
 /// Like postgres_function(), but a string literal takes the type of the other operand, and decimals are compared without rounding.
 rows::Expression postgres_call(std::string_view name, rows::Expressions arguments, const rows::Session& session);
 

@@ -20,24 +20,12 @@ using rows::Expression;
 using rows::Expressions;
 using rows::TypeId;
 
-bool is_arithmetic(std::string_view name) { return name == "+" || name == "-" || name == "*" || name == "/" || name == "%"; }
-
-bool is_comparison(std::string_view name) {
-  constexpr std::array<std::string_view, 10> kNames = {"=", "<>", "<", "<=", ">", ">=", "IS DISTINCT FROM", "BETWEEN", "BETWEEN SYMMETRIC",
-                                                       "IN"};
-  return std::ranges::find(kNames, name) != kNames.end();
-}
-
-bool has_operands_of_one_type(std::string_view name) {
-  return is_comparison(name) || name == "NULLIF" || name == "COALESCE" || name == "GREATEST" || name == "LEAST";
-}
-
 /// Applies PostgreSQL's implicit casts where Flink's differ: from FLOAT to DOUBLE, and from DATE to TIMESTAMP to TIMESTAMP_LTZ.
 void cast_operands(std::string_view name, Expressions& operands, const rows::Session& session) {
-  if (!has_operands_of_one_type(name) && !is_arithmetic(name) && name != "CASE" && name != "ARRAY") return;
+  if (!has_operands_of_one_type(name) && !is_arithmetic_operator(name) && name != "CASE" && name != "ARRAY") return;
   const auto has = [&](TypeId id) { return std::ranges::any_of(operands, [&](const Expression& one) { return one.type().id == id; }); };
   const bool has_exact = std::ranges::any_of(operands, [](const Expression& one) { return one.type().is_exact(); });
-  const bool widens = has(TypeId::Double) || (has_exact && name != "IN" && (is_comparison(name) || is_arithmetic(name)));
+  const bool widens = has(TypeId::Double) || (has_exact && name != "IN" && (is_comparison_operator(name) || is_arithmetic_operator(name)));
   const bool has_real = has(TypeId::Double) || has(TypeId::Float);
   const bool has_instant = has(TypeId::TimestampLtz);
   const bool has_timestamp = has_instant || has(TypeId::Timestamp);
@@ -53,7 +41,7 @@ void cast_operands(std::string_view name, Expressions& operands, const rows::Ses
 bool may_compare_nan(std::string_view name, const Expressions& operands) {
   const auto is_real = [](const Expression& one) { return one.type().is_real() || one.type().id == TypeId::Null; };
   const auto may_be_nan = [](const Expression& one) { return !one.is_constant() || (!one.is_null() && std::isnan(one.value().real())); };
-  if (!is_comparison(name) || !std::ranges::all_of(operands, is_real)) return false;
+  if (!is_comparison_operator(name) || !std::ranges::all_of(operands, is_real)) return false;
   return (name != "=" && name != "IN") || std::any_of(operands.begin() + 1, operands.end(), may_be_nan);
 }
 
@@ -68,7 +56,7 @@ void type_text_constants(std::string_view name, Expressions& arguments, const ro
   if (typed == arguments.end()) typed = std::ranges::find_if(arguments, has_type);
   if (typed == arguments.end()) return;
   const DataType type = typed->type();
-  if (!has_operands_of_one_type(name) && !(is_arithmetic(name) && type.is_number())) return;
+  if (!has_operands_of_one_type(name) && !(is_arithmetic_operator(name) && type.is_number())) return;
   for (Expression& argument : arguments) argument = postgres_input(argument, type, session);
 }
 
@@ -131,7 +119,21 @@ Expression array_from_text(std::string_view text, const syntax::TypeName& name, 
   return rows::make_call("ARRAY", std::move(elements), session);
 }
 
-std::optional<Expressions> elements_of(const Expression& array) {
+}  // namespace
+
+bool is_arithmetic_operator(std::string_view name) { return name == "+" || name == "-" || name == "*" || name == "/" || name == "%"; }
+
+bool is_comparison_operator(std::string_view name) {
+  constexpr std::array<std::string_view, 10> kNames = {"=", "<>", "<", "<=", ">", ">=", "IS DISTINCT FROM", "BETWEEN", "BETWEEN SYMMETRIC",
+                                                       "IN"};
+  return std::ranges::find(kNames, name) != kNames.end();
+}
+
+bool has_operands_of_one_type(std::string_view name) {
+  return is_comparison_operator(name) || name == "NULLIF" || name == "COALESCE" || name == "GREATEST" || name == "LEAST";
+}
+
+std::optional<Expressions> postgres_elements_of(const Expression& array) {
   if (const auto text = constant_text(array)) {
     const std::string_view trimmed = rows::characters::trimmed(*text);
     if (!trimmed.starts_with('{') && !trimmed.starts_with('[')) return std::nullopt;
@@ -142,8 +144,6 @@ std::optional<Expressions> elements_of(const Expression& array) {
   if (array.is_null()) return Expressions{Expression()};
   return mapped(array.value().parts(), [&](const rows::Datum& part) { return Expression::constant(part, array.type().element()); });
 }
-
-}  // namespace
 
 Expression postgres_call(std::string_view name, Expressions arguments, const rows::Session& session) {
   if (arguments.empty()) return postgres_function(name, {}, session);
@@ -168,7 +168,7 @@ Expression postgres_call(std::string_view name, Expressions arguments, const row
   const auto is_exact = [](const Expression& one) { return one.type().is_exact(); };
   const auto is_decimal = [](const Expression& one) { return one.type().id == TypeId::Decimal; };
   const bool of_decimals = arguments.size() == 2 && std::ranges::all_of(arguments, is_exact) && std::ranges::any_of(arguments, is_decimal);
-  if (of_decimals && is_arithmetic(name) && name != "%") return decimal_arithmetic(name, std::move(arguments), session);
+  if (of_decimals && is_arithmetic_operator(name) && name != "%") return decimal_arithmetic(name, std::move(arguments), session);
   return postgres_function(name, std::move(arguments), session);
 }
 
@@ -176,7 +176,7 @@ Expression postgres_cast(const Expression& value, const syntax::TypeName& name, 
   DataType type = type_of(name);
   const std::optional<std::string_view> text = constant_text(value);
   if (text && type.id == TypeId::Array) return array_from_text(*text, name, session);
-  if (type.id == TypeId::Float && equal_but_for_case(name.location.words().substr(0, 5), "FLOAT")) type = DataType::of(TypeId::Double);
+  if (type.id == TypeId::Float && equal_but_for_case(name.location.words(), "FLOAT")) type = DataType::of(TypeId::Double);
   if (type.id == TypeId::Time && name.numbers.empty()) type.precision = rows::kMillisPrecision;
   if (type.id == TypeId::Char) throw rows::CallError("PostgreSQL ignores the padding of a CHAR(n) and Weir does not; cast to VARCHAR(n)");
   Expression input = postgres_input(value, type, session);
@@ -196,7 +196,7 @@ Expression postgres_cast(const Expression& value, const syntax::TypeName& name, 
 
 std::optional<Expression> compared_with_elements(std::string_view name, const Expression& value, const Expression& array,
                                                  const rows::Session& session) {
-  std::optional<Expressions> elements = value.type().id == TypeId::Array ? std::nullopt : elements_of(array);
+  std::optional<Expressions> elements = value.type().id == TypeId::Array ? std::nullopt : postgres_elements_of(array);
   if (!elements) return std::nullopt;
   if (!elements->empty() && (name == "= ANY" || name == "<> ALL")) {
     elements->insert(elements->begin(), value);

@@ -1,14 +1,21 @@
 #include <weir/sql/postgres_input.hpp>
 
 #include <algorithm>
+#include <cmath>
+#include <cstdlib>
 #include <string>
 #include <utility>
 
 #include <weir/base/hex.hpp>
 #include <weir/rows/calls.hpp>
 #include <weir/rows/characters.hpp>
+#include <weir/rows/column_loops.hpp>
+#include <weir/rows/evaluator.hpp>
 #include <weir/rows/value_text.hpp>
 #include <weir/sql/literals.hpp>
+#include <weir/sql/postgres_interval.hpp>
+#include <weir/sql/postgres_json.hpp>
+#include <weir/sql/postgres_types.hpp>
 
 namespace weir::sql {
 namespace {
@@ -100,7 +107,70 @@ std::optional<rows::Expression> take_array_element(std::string_view& rest) {
   return escaped_size == 0 && equal_but_for_case(element, "NULL") ? rows::Expression() : rows::text_of(element);
 }
 
+rows::Datum integer_input(std::string_view text, Oid type) {
+  const std::string_view digits = text.substr(text.starts_with('-') || text.starts_with('+') ? 1 : 0);
+  if (digits.empty() || !std::ranges::all_of(digits, ascii::is_digit)) refuse_input(text, postgres_type_text(type));
+  const Int128 limit = Int128{1} << (type == oids::kOid ? 32 : 8 * find_postgres_type(type)->bytes - 1);
+  const std::optional<std::int64_t> number = rows::integer_from(text);
+  if (!number || *number < -limit || *number >= limit)
+    throw rows::CallError(std::string(text) + " is out of range for type " + postgres_type_text(type));
+  return rows::Datum::of_integer(*number);
+}
+
+rows::Datum boolean_input(std::string_view text) {
+  const std::string word = ascii::lowercase(text);
+  const auto begins = [&](std::string_view whole) { return !word.empty() && word != "o" && whole.starts_with(word); };
+  if (begins("true") || begins("yes") || begins("on") || begins("1")) return rows::Datum::of_integer(1);
+  if (begins("false") || begins("no") || begins("off") || begins("0")) return rows::Datum::of_integer(0);
+  refuse_input(text, "boolean");
+}
+
+rows::Datum real_input(std::string_view text, const rows::DataType& type) {
+  const std::string terminated(text);
+  char* end = nullptr;
+  const double number = type.id == rows::TypeId::Float ? std::strtof(terminated.c_str(), &end) : std::strtod(terminated.c_str(), &end);
+  if (text.empty() || *end != '\0') refuse_input(text, postgres_type_text(postgres_oid(type)));
+  if (std::isinf(number) && ascii::is_digit(text.back())) throw rows::CallError(terminated + " is out of range");
+  return rows::Datum::of_real(number);
+}
+
+rows::Datum uuid_input(std::string_view text) {
+  std::string digits = ascii::lowercase(ascii::trimmed(text, "{}"));
+  std::erase(digits, '-');
+  if (digits.size() != 32 || !parse_hex(digits)) refuse_input(text, "uuid");
+  for (const std::size_t at : {20U, 16U, 12U, 8U}) digits.insert(at, "-");
+  return rows::Datum::of_text(digits);
+}
+
 }  // namespace
+
+rows::Datum postgres_value(std::string_view text, const rows::DataType& type, const rows::Session& session) {
+  if (type.id == rows::TypeId::Array) {
+    return rows::Datum::of_parts(mapped(postgres_array_elements(text), [&](const rows::Expression& element) {
+      return element.is_null() ? rows::Datum() : postgres_value(element.value().text().view(), type.element(), session);
+    }));
+  }
+  const std::string_view trimmed = rows::characters::trimmed(text);
+  if (type.is_integer()) return integer_input(trimmed, postgres_oid(type));
+  if (type.is_real()) return real_input(trimmed, type);
+  rows::JsonDocument document;
+  switch (is_tagged(type) || type.id == rows::TypeId::Boolean ? postgres_oid(type) : 0) {
+    case oids::kBool: return boolean_input(trimmed);
+    case oids::kInterval: return PostgresInterval::parse(text).stored();
+    case oids::kUuid: return uuid_input(text);
+    case oids::kJson: parse_postgres_json(document, text); return rows::Datum::of_text(text);
+    case oids::kJsonb: return rows::Datum::of_text(jsonb_text(parse_postgres_json(document, text)));
+    default: break;
+  }
+  const rows::Expression input = postgres_input(rows::text_of(text), type, session);
+  if (type.is_timestamp() && type.precision > rows::kMillisPrecision) {
+    const Int128 nanos = input.value().integer();
+    const Int128 unit = rows::units_of_one(9 - type.precision);
+    return rows::Datum::of_integer((nanos + (nanos < 0 ? -unit : unit) / 2) / unit * unit);
+  }
+  const rows::Expression value = rows::cast_to(input, type, session);
+  return value.is_constant() ? value.value() : rows::value_of(value);
+}
 
 std::optional<std::string_view> constant_text(const rows::Expression& value) {
   if (!value.is_constant() || value.is_null() || !value.type().is_text()) return std::nullopt;

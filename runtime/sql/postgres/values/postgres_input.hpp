@@ -16,6 +16,9 @@ std::optional<std::string_view> constant_text(const rows::Expression& value);
 /// TIMESTAMP_LTZ. The fields of a ROW are read in the same way, and any other value is returned unchanged.
 rows::Expression postgres_input(const rows::Expression& value, const rows::DataType& type, const rows::Session& session);
 
+/// Parses a value of any type but ROW, MAP and MULTISET. Throws CallError or ValueError.
+rows::Datum postgres_value(std::string_view text, const rows::DataType& type, const rows::Session& session);
+
 /// The elements of a one-dimensional array, as text constants and NULLs.
 ///
 ///   array   := '{' [element (',' element)*] '}'

@@ -1,0 +1,107 @@
+#include <weir/shell/postgres_backend.hpp>
+
+#include <utility>
+
+#include <poll.h>
+
+#include <weir/shell/postgres_error.hpp>
+#include <weir/shell/subscription.hpp>
+
+namespace weir::shell {
+namespace {
+
+constexpr Duration kCheckSubscriberEvery{200};
+
+PostgresFailure subscription_failure(const QueryError& error) {
+  return error.fault == QueryError::Fault::Gone ? PostgresFailure("72000", error.message) : PostgresFailure(error);
+}
+
+}  // namespace
+
+QueryClient PostgresBackend::client() const {
+  return {connection_.channel.socket(), &connection_.cancelled, transaction_.settings()->time_limit};
+}
+
+QueryRows PostgresBackend::answer(QueryOrder order, PostgresParameters parameters) {
+  const SessionSettings& settings = *transaction_.settings();
+  order.live = settings.reading == sql::Reading::Live;
+  order.from_postgres_client = order.packed = order.paged = true;
+  order.time_zone = settings.style.zone.name();
+  order.search_path = settings.search_path;
+  order.postgres = {settings.is_legacy(), std::move(parameters)};
+  for (const auto& [name, value] : settings.assigned) order.postgres.settings.push_back({name, value});
+  QueryClient reader = client();
+  reader.snapshot = transaction_.snapshot();
+  auto found = connection_.runner.answer(std::move(order), reader);
+  if (!found) throw PostgresFailure(found.error());
+  for (const std::string& notice : found->notices) send_warning(connection_.channel, notice);
+  return std::move(*found);
+}
+
+PostgresBackend::Description PostgresBackend::describe(const std::string& query, const std::vector<sql::Oid>& types) {
+  if (is_subscribe(query)) return {subscribe(query).fields(), types};
+  QueryRows plan = answer({.sql = query, .only_plans = true}, mapped(types, [](sql::Oid type) { return sql::PostgresParameter{type}; }));
+  return {std::move(plan.fields), std::move(plan.postgres.parameter_types)};
+}
+
+PostgresRows PostgresBackend::open(const std::string& query, PostgresParameters parameters) {
+  if (is_subscribe(query)) return subscribe(query);
+  QueryRows first = answer({query}, std::move(parameters));
+  for (const sql::PostgresAssignment& assignment : first.postgres.assignments) transaction_.set(assignment);
+  auto next_page = [this, page = first.rows, rest = first.rest]() mutable -> PostgresRows::Page {
+    if (page || !rest) return {std::exchange(page, nullptr)};
+    auto found = connection_.runner.fetch(rest, client());
+    if (!found) throw PostgresFailure(found.error());
+    rest = found->rest;
+    return {found->rows};
+  };
+  return {std::move(first.fields), transaction_.settings()->style, std::move(next_page)};
+}
+
+/// The server closes the socket of a client whose token is revoked.
+void PostgresBackend::check_subscriber() const {
+  if (connection_.cancelled) throw PostgresFailure("57014", "the subscription was cancelled");
+  pollfd watched{connection_.channel.socket(), POLLRDHUP, 0};
+  if (connection_.principal.is_revoked() || ::poll(&watched, 1, 0) > 0) throw ConnectionOver("the connection was closed");
+}
+
+PostgresRows PostgresBackend::subscribe(const std::string& statement) {
+  Result<SubscribeOrder> order = parse_subscribe(statement);
+  if (!order) throw PostgresFailure("42601", order.error().message);
+  order->search_path = transaction_.settings()->search_path;
+  auto opened = Subscription::open(connection_.runner.views(), std::move(*order));
+  if (!opened) throw subscription_failure(opened.error());
+  const std::shared_ptr<Subscription> subscription = std::move(*opened);  // owned by the function, which must be copyable
+  auto next_page = [this, subscription]() -> PostgresRows::Page {
+    connection_.channel.flush();
+    check_subscriber();
+    const auto page = subscription->next(kCheckSubscriberEvery);
+    if (!page) throw subscription_failure(page.error());
+    if (!page->notice.empty()) send_warning(connection_.channel, page->notice);
+    return {std::make_shared<const std::string>(subscription_rows(*page, subscription->fields(), sql::ValueFormat::Packed)),
+            page->kind == ChangePage::Kind::Progress};
+  };
+  return {subscription_fields(subscription->fields()), transaction_.settings()->style, std::move(next_page)};
+}
+
+CatalogAnswer PostgresBackend::ask_catalog(const std::string& statement) {
+  auto found = connection_.catalog.execute(
+      statement, {connection_.principal, transaction_.settings()->style.zone.name(), connection_.channel.socket(), &connection_.cancelled});
+  if (!found) throw PostgresFailure(found.error().sqlstate, found.error().message);
+  for (const std::string& notice : found->result.notices) send_warning(connection_.channel, notice);
+  return std::move(*found);
+}
+
+bool PostgresBackend::changes_catalog(const std::string& statement) const {
+  return connection_.catalog.handles(statement) && !connection_.catalog.returns_rows(statement);
+}
+
+std::string PostgresBackend::change_catalog(const std::string& statement) { return ask_catalog(statement).tag; }
+
+PostgresRows PostgresBackend::list(const std::string& statement) {
+  if (!connection_.catalog.handles(statement)) return open(statement, {});
+  const api::QueryResult result = ask_catalog(statement).result;
+  return {mapped(result.columns, [](const auto& column) { return column.name; }), result.rows};
+}
+
+}  // namespace weir::shell

@@ -1,0 +1,218 @@
+#include <weir/sql/postgres_expressions.hpp>
+
+#include <weir/base/parse_whole.hpp>
+#include <weir/base/text.hpp>
+#include <weir/sql/literals.hpp>
+#include <weir/sql/missing_functions.hpp>
+#include <weir/sql/postgres_calls.hpp>
+#include <weir/sql/postgres_casts.hpp>
+#include <weir/sql/postgres_functions.hpp>
+#include <weir/sql/postgres_routine.hpp>
+#include <weir/sql/type_names.hpp>
+
+namespace weir::sql {
+namespace of_postgres {
+namespace {
+
+PostgresParameter& parameter_of(const syntax::Expr& parameter, const ExpressionContext& context) {
+  std::vector<PostgresParameter>& all = context.postgres->order.parameters;
+  const std::size_t index = parse_whole<std::size_t>(parameter.text).value_or(0) - 1;
+  if (index >= all.size()) throw SqlError(parameter.location, "there is no parameter $" + parameter.text);
+  return all[index];
+}
+
+/// Stores a timestamp in milliseconds if that is exact, so that comparing it with a key does not cast the key.
+Expression constant_in_type(const Expression& text, Oid type, const ExpressionContext& context) {
+  Expression value = converted(text, type, context);
+  const bool is_timestamp = context.follows_postgres() && value.type().is_timestamp() && value.is_constant() && !value.is_null();
+  if (!is_timestamp || value.value().integer() % 1'000'000 != 0) return value;
+  return integer_of(static_cast<std::int64_t>(value.value().integer() / 1'000'000), value.type().id);
+}
+
+bool has_postgres_interval(const Expressions& values) { return std::ranges::any_of(values, is_postgres_interval, &Expression::type); }
+
+/// Binds one call. Its untyped arguments get their types first. It is then a routine if one fits, and otherwise one of Flink's functions,
+/// with PostgreSQL's result where the two differ. The legacy dialect prefers Flink's function, so that no result changes.
+class PostgresCallBinder {
+ public:
+  using Bind = std::function<Expression(const syntax::Expr&)>;
+
+  PostgresCallBinder(const syntax::Expr& call, const Bind& bind, const ExpressionContext& context)
+      : call_(call), name_(call.text), bind_(bind), context_(context), arguments_(mapped(call.arguments, bind)) {}
+
+  Expression bind() {
+    if (call_.type) return bind_cast();
+    if (call_.is_quantified()) return bind_quantified();
+    if (!context_.follows_postgres() && std::ranges::none_of(arguments_, is_tagged, &Expression::type)) {
+      try {
+        return bind_flink_function();
+      } catch (const CallError&) {  // NOLINT(bugprone-empty-catch): if no routine fits, the error is thrown again below
+      }
+    }
+    for (Expression& argument : arguments_) {
+      if (argument.type().is_interval()) argument = converted(argument, oids::kInterval, context_);
+    }
+    const auto is_number = [](const Expression& value) { return value.type().is_number() || is_untyped(value); };
+    const bool of_numbers = is_arithmetic_operator(name_) && std::ranges::all_of(arguments_, is_number);
+    if (of_numbers || has_operands_of_one_type(name_) || name_ == "ARRAY" || name_ == "MOD")
+      infer_common_type([](std::size_t) { return true; });
+    else infer_special_form();
+    const Routine* const routine = of_numbers ? nullptr : find_routine(name_, arguments_);
+    for (std::size_t i = 0; routine != nullptr && i < arguments_.size(); ++i) infer(i, routine->parameter_type(i, arguments_[i]));
+    return routine != nullptr && routine->is_defined() ? routine->call(arguments_, context_) : bind_without_routine();
+  }
+
+ private:
+  void infer(std::size_t index, Oid type) {
+    arguments_[index] = with_inferred_type(call_.arguments[index], arguments_[index], type, context_);
+  }
+
+  void infer_common_type(const std::function<bool(std::size_t)>& takes_part) {
+    DataType common;
+    for (std::size_t i = 0; i < arguments_.size(); ++i) {
+      if (takes_part(i) && !is_untyped(arguments_[i]))
+        common = postgres_common_type(common, arguments_[i].type()).value_or(arguments_[i].type());
+    }
+    for (std::size_t i = 0; common.id != Null && i < arguments_.size(); ++i) {
+      if (takes_part(i) && common.id != Row) infer(i, postgres_oid(common));
+      else if (takes_part(i) && i > 0) infer_fields(i, arguments_[0].type().fields);
+    }
+  }
+
+  /// For `(a, b) > ($1, $2)`.
+  void infer_fields(std::size_t index, const Fields& fields) {
+    const syntax::Expr& row = call_.arguments[index];
+    if (!row.is_call("ROW") || row.arguments.size() != fields.size()) return;
+    Expressions values = mapped(row.arguments, bind_);
+    for (std::size_t i = 0; i < fields.size(); ++i)
+      values[i] = with_inferred_type(row.arguments[i], values[i], postgres_oid(fields[i].type), context_);
+    arguments_[index] = make_call("ROW", std::move(values), context_.session);
+  }
+
+  void infer_special_form() {
+    const std::size_t count = arguments_.size();
+    const auto is_result = [&](std::size_t i) { return i + 1 == count || (i > 0 && (count - i) % 2 == 0); };
+    const bool is_logic = name_ == "AND" || name_ == "OR" || name_ == "NOT" || name_ == "IS TRUE" || name_ == "IS FALSE";
+    for (std::size_t i = 0; i < count; ++i) {
+      if (is_logic || (name_ == "CASE" && !is_result(i))) infer(i, oids::kBool);
+    }
+    if (name_ == "CASE OF") infer_common_type(std::not_fn(is_result));
+    if (name_ == "CASE" || name_ == "CASE OF") infer_common_type(is_result);
+    if (count != 2 || (arguments_[0].type().id != Array && arguments_[1].type().id != Array)) return;
+    if (name_ == "@>" || name_ == "<@" || name_ == "&&" || name_ == "||" || name_ == "ARRAY_CAT")
+      infer_common_type([](std::size_t) { return true; });
+    if (arguments_[0].type().id == Array && (name_ == "ARRAY_APPEND" || name_ == "ARRAY_REMOVE" || name_ == "ARRAY_POSITION"))
+      infer(1, postgres_oid(arguments_[0].type().element()));
+  }
+
+  Expression bind_cast() {
+    if (call_.arguments[0].kind == syntax::Expr::Kind::Parameter && context_.follows_postgres())
+      infer(0, postgres_oid(type_of(*call_.type)));
+    return converted(arguments_[0], *call_.type, context_);
+  }
+
+  Expression bind_quantified() {
+    const Expression& value = arguments_[0];
+    const Expression& array = arguments_[1];
+    if (context_.follows_postgres()) infer(1, find_postgres_type(postgres_oid(value.type()))->array_oid);
+    if (array.type().id == Array) infer(0, postgres_oid(array.type().element()));
+    const std::string comparison = name_.substr(0, name_.find(' '));
+    if (!is_comparison_operator(comparison)) {
+      const std::optional<Expressions> patterns = postgres_elements_of(array);
+      if (!patterns) throw CallError("Weir supports " + name_ + " only with a constant array or ARRAY[...]");
+      Expressions tests =
+          mapped(*patterns, [&](const Expression& pattern) { return expand("a " + comparison + " b", {value, pattern}, context_); });
+      return name_.ends_with("ALL") ? rows::all_of(std::move(tests)) : rows::any_of(std::move(tests));
+    }
+    if (auto result = compared_with_elements(name_, value, array, context_.session)) return std::move(*result);
+    if (array.type().id != Array || value.type().id == Array) return postgres_call(comparison, arguments_, context_.session);
+    return expand("$quantified(ARRAY[a], b, c)", {value, array, rows::text_of(name_)}, context_);
+  }
+
+  Expression bind_without_routine() {
+    if (name_ == "ARRAY" && arguments_.empty()) return Expression::constant(Datum::of_parts({}), type_called("_text"));
+    if (!is_scalar_function(call_)) refuse_types();
+    if (has_postgres_interval(arguments_) && is_comparison_operator(name_)) {
+      for (Expression& argument : arguments_) argument = expand("$span(a)", {argument}, context_);
+    }
+    const bool only_moves_values =
+        has_operands_of_one_type(name_) || name_.starts_with("CASE") || name_.starts_with("ARRAY") || name_ == "ROW" || name_ == "IS NULL";
+    if (has_postgres_interval(arguments_) && !only_moves_values) refuse_types();
+    return bind_flink_function();
+  }
+
+  Expression bind_flink_function() const {
+    const bool is_time_sum = (name_ == "+" || name_ == "-") && arguments_.size() == 2 &&
+                             arguments_[0].type().is_interval() != arguments_[1].type().is_interval();
+    return is_time_sum ? postgres_time_sum(call_, arguments_, context_.session) : postgres_call(name_, arguments_, context_.session);
+  }
+
+  [[noreturn]] void refuse_types() const {
+    const auto types = mapped(arguments_, [](const Expression& argument) { return postgres_type_text(postgres_oid(argument.type())); });
+    throw CallError("Weir has no " + (call_.path.empty() ? "operator " + name_ : "function " + call_.path.back().text) + " for (" +
+                    weir::joined(types, ", ") + ")");
+  }
+
+  const syntax::Expr& call_;
+  const std::string& name_;
+  const Bind& bind_;
+  const ExpressionContext& context_;
+  Expressions arguments_;
+};
+
+}  // namespace
+}  // namespace of_postgres
+
+rows::Expression postgres_parameter(const PostgresParameter& parameter, const ExpressionContext& context) {
+  rows::Expression text = parameter.text ? rows::text_of(*parameter.text) : rows::Expression();
+  if (parameter.type == 0) return text;
+  return of_postgres::constant_in_type(text, parameter.type == oids::kInt2 && !context.follows_postgres() ? oids::kInt4 : parameter.type,
+                                       context);
+}
+
+std::optional<rows::Expression> bind_postgres_literal(const syntax::Expr& literal, const ExpressionContext& context) {
+  if (literal.kind == syntax::Expr::Kind::Parameter)
+    return at_location(literal.location, [&] { return postgres_parameter(of_postgres::parameter_of(literal, context), context); });
+  if (literal.kind != syntax::Expr::Kind::Interval || !context.follows_postgres()) return std::nullopt;
+  const rows::Expression length = bind_literal(literal, context.session).value_or(rows::Expression());
+  PostgresInterval interval = PostgresInterval::of(length.value(), length.type());
+  if (length_of_unit(time_unit_named(literal.arguments.front().text)).micros != 0) interval = {0, 0, interval.span()};
+  return rows::Expression::constant(interval.stored(), data_type_of(oids::kInterval).not_null());
+}
+
+rows::Expression with_inferred_type(const syntax::Expr& written, const rows::Expression& bound, Oid type,
+                                    const ExpressionContext& context) {
+  const bool is_parameter = written.kind == syntax::Expr::Kind::Parameter;
+  if (type == 0 || !of_postgres::is_untyped(bound) || (!is_parameter && written.kind != syntax::Expr::Kind::Text)) return bound;
+  if (is_parameter && context.follows_postgres()) {
+    Oid& inferred = of_postgres::parameter_of(written, context).type;
+    if (inferred == 0) inferred = type;
+  }
+  return at_location(written.location, [&] { return of_postgres::constant_in_type(bound, type, context); });
+}
+
+bool is_postgres_call(const syntax::Expr& call, const ExpressionContext& context) {
+  if (call.kind != syntax::Expr::Kind::Call || call.path.size() > 1) return false;
+  if (!call.path.empty() && context.catalog != nullptr && context.catalog->find_function(call.path, context.database)) return false;
+  if (call.type) return call.is_call("CAST") && call.type->name != "BINARY";
+  return call.is_quantified() || of_postgres::has_routine(call.text) || is_scalar_function(call);
+}
+
+rows::Expression bind_postgres_call(const syntax::Expr& call, const std::function<rows::Expression(const syntax::Expr&)>& bind,
+                                    const ExpressionContext& context) {
+  return at_location(call.location, [&] { return of_postgres::PostgresCallBinder(call, bind, context).bind(); });
+}
+
+rows::Expression finish_postgres_aggregate(const syntax::Expr& call, const rows::Expression& value, const ExpressionContext& context) {
+  if ((!call.is_call("SUM") && !call.is_call("AVG")) || value.type().id != rows::TypeId::Array) return value;
+  return at_location(call.location, [&] { return of_postgres::expand('$' + call.text + "(a)", {value}, context); });
+}
+
+rows::Expression as_flink_constant(const rows::Expression& constant) {
+  if (!is_postgres_interval(constant.type()) || constant.is_null()) return constant;
+  const PostgresInterval interval = PostgresInterval::of(constant.value(), constant.type());
+  return interval.months != 0 || interval.micros % 1000 != 0 ? constant
+                                                             : rows::integer_of(interval.span() / 1000, rows::TypeId::IntervalMillis);
+}
+
+}  // namespace weir::sql

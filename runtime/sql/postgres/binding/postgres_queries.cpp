@@ -1,0 +1,69 @@
+#include <weir/sql/postgres_queries.hpp>
+
+#include <weir/sql/calc.hpp>
+#include <weir/sql/parser.hpp>
+#include <weir/sql/postgres_casts.hpp>
+#include <weir/sql/postgres_routine.hpp>
+#include <weir/sql/system_catalog.hpp>
+#include <weir/sql/unnest.hpp>
+
+namespace weir::sql {
+
+RelationPtr bind_system_table(QueryBinder& binder, const syntax::Path& path) {
+  const ExpressionContext& context = binder.context();
+  const SystemTable* const table = find_system_table(path, *context.postgres);
+  if (table == nullptr) return nullptr;
+  // A user's view hides a system table, and the legacy dialect has the information_schema of queries over HTTP.
+  const bool may_be_hidden = table->name.starts_with("information_schema.") ? !context.follows_postgres() : path.size() == 1;
+  if (may_be_hidden) {
+    const std::vector<CatalogEntryPtr> namesakes = context.catalog->entries_named(
+        path.size() == 1 ? context.database : Database{.name = "information_schema"}, ascii::lowercase(path.back().text));
+    if (!namesakes.empty()) return nullptr;
+  }
+  if (!table->definition.starts_with("SELECT ")) return system_table_rows(*table, *context.postgres, syntax::location_of(path));
+  ScriptText& text =
+      context.postgres->definitions.emplace_back(std::string(table->name), std::string(table->definition), Grammar::Postgres);
+  return binder.bind_view(std::make_shared<const CatalogEntry>(
+      CatalogEntry{.kind = CatalogEntry::Kind::View, .name = path.back(), .query = parse_single_query(text)}));
+}
+
+BoundCalls bind_set_returning_calls(QueryBinder& binder, const std::vector<syntax::Item>& items, Block& block) {
+  std::vector<const syntax::Expr*> calls;
+  for (const syntax::Item& item : items) {
+    any_part(item.value, [&](const syntax::Expr& part) {
+      if (part.is_call("UNNEST") && part.arguments.size() == 1) calls.push_back(&part);
+      return false;
+    });
+  }
+  if (calls.empty()) return {};
+  const Location& location = calls.front()->location;
+  const Expressions arrays =
+      mapped(calls, [&](const syntax::Expr* call) { return binder.bind(call->arguments[0], block, "a set-returning function"); });
+  const of_postgres::Routine* const zip = of_postgres::find_routine("$ZIP", arrays);
+  if (zip == nullptr) throw SqlError(location, "UNNEST takes an array in the select list");
+  const Extended zipped = extended(block.relation, {zip->call(arrays, binder.context())}, location);
+  block.relation = unnested(zipped.relation, {zipped.columns.front(), false, false}, location);
+  BoundCalls values;
+  auto column = static_cast<std::uint32_t>(zipped.relation->width());
+  for (const syntax::Expr* call : calls) values.emplace(call, block.relation->column(column++));
+  return values;
+}
+
+std::optional<Expression> bind_whole_row(const Scope& scope, const syntax::Path& path) {
+  const std::vector<const NamedColumn*> columns = scope.star(path);
+  if (columns.empty()) return std::nullopt;
+  const Expression row = rows::make_call("ROW", mapped(columns, [](const NamedColumn* column) { return column->value; }), {});
+  return row.with_type(
+      rows::DataType::row(mapped(columns, [](const NamedColumn* column) { return rows::Field{column->name, column->value.type()}; })));
+}
+
+RelationPtr with_object_names(const RelationPtr& result, const ExpressionContext& context) {
+  if (std::ranges::none_of(result->columns(), is_object_reference, &Attribute::type)) return result;
+  Expressions values = result->all_columns();
+  for (Expression& value : values) {
+    if (is_object_reference(value.type())) value = of_postgres::converted(value, oids::kText, context);
+  }
+  return projected(result, std::move(values), mapped(result->columns(), &Attribute::name), result->location());
+}
+
+}  // namespace weir::sql

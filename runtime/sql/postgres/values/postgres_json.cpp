@@ -1,0 +1,70 @@
+#include <weir/sql/postgres_json.hpp>
+
+#include <cmath>
+#include <map>
+
+#include <weir/base/text.hpp>
+#include <weir/rows/json_writer.hpp>
+#include <weir/rows/kernel.hpp>
+#include <weir/sql/postgres_output.hpp>
+
+namespace weir::sql {
+namespace {
+
+std::string nested_json(const rows::Datum& value, const rows::DataType& type, const rows::TimeZone& zone) {
+  std::vector<std::string> parts;
+  for (const rows::Datum& part : value.parts()) {
+    if (type.id == rows::TypeId::Array) {
+      parts.push_back(postgres_json(part, type.element(), zone));
+    } else if (type.id == rows::TypeId::Row) {
+      const rows::Field& field = type.fields[parts.size()];
+      const std::string name = field.name.starts_with("EXPR$") ? 'f' + std::to_string(parts.size() + 1) : field.name;
+      parts.push_back(json_string_of(name) + ':' + postgres_json(part, field.type, zone));
+    } else {
+      const rows::Datum& key = part.parts()[0];
+      parts.push_back(json_string_of(key.is_null() ? "null" : postgres_text(key, type.key(), zone)) + ':' +
+                      postgres_json(part.parts()[1], type.value(), zone));
+    }
+  }
+  return type.id == rows::TypeId::Array ? '[' + weir::joined(parts, ",") + ']' : '{' + weir::joined(parts, ",") + '}';
+}
+
+}  // namespace
+
+std::string json_string_of(std::string_view text) {
+  std::string out;
+  append_json_quoted(out, text);
+  return out;
+}
+
+const rows::JsonDocument::Value& parse_postgres_json(rows::JsonDocument& document, std::string_view text) {
+  const rows::JsonDocument::Value* const value = document.parse(text);
+  if (value == nullptr || !rows::characters::trimmed(document.rest()).empty()) throw rows::ValueError("invalid input for type json");
+  return *value;
+}
+
+std::string jsonb_text(const rows::JsonDocument::Value& value) {
+  using Kind = rows::JsonDocument::Kind;
+  if (value.is_scalar()) return value.kind == Kind::String ? json_string_of(value.text) : std::string(value.text);
+  std::vector<std::string> elements;
+  std::map<std::pair<std::size_t, std::string_view>, std::string> members;
+  for (const auto* part = value.first_inside(); part != value.after(); part = part->after()) {
+    if (value.kind == Kind::Array) elements.push_back(jsonb_text(*part));
+    else members[{part->name.size(), part->name}] = json_string_of(part->name) + ": " + jsonb_text(*part);
+  }
+  return value.kind == Kind::Array ? '[' + weir::joined(elements, ", ") + ']' : '{' + weir::joined(map_values(members), ", ") + '}';
+}
+
+std::string postgres_json(const rows::Datum& value, const rows::DataType& type, const rows::TimeZone& zone) {
+  if (value.is_null()) return "null";
+  if (type.is_nested()) return nested_json(value, type, zone);
+  const Oid oid = postgres_oid(type);
+  if (oid == oids::kBool) return value.integer() != 0 ? "true" : "false";
+  std::string text = postgres_text(value, type, zone);
+  if (oid == oids::kJson || oid == oids::kJsonb || type.is_exact() || (type.is_real() && std::isfinite(value.real()))) return text;
+  if (type.is_timestamp()) text[text.find(' ')] = 'T';
+  if (oid == oids::kTimestampTz && text.find_last_of("+-") + 3 == text.size()) text += ":00";
+  return json_string_of(text);
+}
+
+}  // namespace weir::sql
