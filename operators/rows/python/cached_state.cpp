@@ -102,9 +102,10 @@ void CachedState::read_values(MessageReader& answer) {
   store(all, answer);
 }
 
-void CachedState::end_call() {
+void CachedState::end_call(MessageReader& answer) {
   if (!python_caches_) return retain({});
-  if (uses_ >= max_uses_ || new_keys_ * mean_entry_bytes_ > limit_bytes_) write_back();
+  const bool may_be_full = std::cmp_greater(answer.take_number(), spec_.cache_bytes);
+  if (may_be_full && (uses_ >= max_uses_ || new_keys_ * mean_entry_bytes_ > limit_bytes_)) write_back();
   if (bytes_ > limit_bytes_) evict();
 }
 

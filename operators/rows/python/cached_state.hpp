@@ -10,8 +10,10 @@
 //   "store", number[]     answer := value*
 //   "retain", number[]    Python drops all other keys, and renumbers these from 0.
 //
-// The size of an object is known only when it is written back. So modified keys are also written back between checkpoints, when their
-// growth so far suggests that the cache is full. The class declares its tables, and borrows the context and the channel. Not thread-safe.
+// The size of an object is known only when it is written back. So once the Python process has grown by the size of the cache, modified keys
+// are also written back between checkpoints, whenever their growth so far suggests that the cache is full.
+//
+// The class declares its tables, and borrows the context and the channel. Not thread-safe.
 #pragma once
 
 #include <deque>
@@ -33,8 +35,8 @@ class CachedState {
   RowNumbers begin_call(std::span<const RowKey> keys, MessageWriter& question);
   /// Reads the values in the answer to a call, if it has any.
   void read_values(MessageReader& answer);
-  /// Evicts keys if the cache is full, which invalidates their numbers.
-  void end_call();
+  /// Reads the end of the answer. Evicts keys if the cache is full, which invalidates their numbers.
+  void end_call(MessageReader& answer);
 
   std::size_t size() const { return entries_.size(); }
   RowKey key(std::uint32_t number) const { return {entries_[number].hash, entries_[number].key}; }

@@ -1,7 +1,7 @@
 // A call carries due timers, the rows of a batch, or both, with the state of those keys that Python has not cached (cached_state.hpp).
 //
 //   question := by the clock (0 or 1), until, watermark, clock, loaded keys, timers, rows, [the arguments' columns]
-//   answer   := done, results, the added columns, changes, change[]
+//   answer   := done, results, the added columns, changes, change[], the bytes by which the Python process has grown
 //   timers, rows, results, changes := size, key[], time[]
 //
 // A key is its 4-byte number in the cache. Python fires the timers, including those set meanwhile for `until` or earlier, each
@@ -177,7 +177,7 @@ class KeyedPython final : public ContextOperator {
       if ((changes[i] & kSets) == 0) timers.cancel(state_->key(keys[i]), times[i]);
       else if (!has_ended() || &timers == &clock_timers_) timers.set(state_->key(keys[i]), times[i]);
     }
-    state_->end_call();
+    state_->end_call(answer);
     await_clock();
     context().emit(0, std::move(results));
     return done;

@@ -12,7 +12,6 @@ from weir.column_types import Columns, ColumnType
 
 _NUMBERS = {"BOOLEAN": np.bool_, "INT": np.int32, "BIGINT": np.int64, "FLOAT": np.float32, "DOUBLE": np.float64}
 _TYPE_CODES: dict[tuple[Any, ...], str] = {("BOOLEAN", bool): "B", ("BIGINT", int): "q", ("DOUBLE", float): "d"}  # for struct.pack
-_FEW_ROWS = 256  # up to here, the fixed cost of a conversion by pyarrow outweighs its speed
 
 
 class InvalidResult(Exception):
@@ -49,9 +48,8 @@ class Column:
 
     def values(self) -> list[Any]:
         kind = self._type.kind
-        if kind == "STRING" and self._size <= _FEW_ROWS and not self._nulls:
-            offsets, text = self._buffers
-            return [str(text[start:end], "utf-8") for start, end in itertools.pairwise(offsets.cast("I"))]
+        if kind == "STRING" and not self._nulls and (text := str(self._buffers[1], "latin-1")).isascii():  # needs no import of pyarrow
+            return [text[start:end] for start, end in itertools.pairwise(self._buffers[0].cast("I"))]
         by_numpy = kind in ("STRING", "BYTES") or (not self._nulls and (kind in _NUMBERS or kind == "TIMESTAMP"))  # NumPy is faster
         found: list[Any] = self.numpy().tolist() if by_numpy else self.arrow().to_pylist(maps_as_pydicts="strict")
         return found

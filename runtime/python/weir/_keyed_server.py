@@ -65,6 +65,7 @@ class KeyedServer:
         size = len(self._times)
         done = self._process(rows_of(read_columns(request, self._reads, size), size)) if size else 0
         self._fire_before(2**63)
+        self._cache.check_attributes([vars(self._function)])  # reports the usual mistake before the next checkpoint does
         parts: list[Part] = ["ok", done]
         if not self._engine_caches:
             parts += self._cache.store(range(len(self._cache.keys)))
@@ -72,7 +73,8 @@ class KeyedServer:
         parts += _timestamps([self._keys_of[i] for i in self._sources], [self._times[i] for i in self._sources])
         write_results(parts, self._results, self._adds)
         changes = context._changes
-        return [*parts, *_timestamps([each[0] for each in changes], [each[1] for each in changes]), bytes(changes.values())]
+        parts += _timestamps([each[0] for each in changes], [each[1] for each in changes])
+        return [*parts, bytes(changes.values()), self._cache.process_growth_bytes()]
 
     def on_event(self, event: str, request: Reader) -> list[Part]:
         if event == "cache":

@@ -22,7 +22,7 @@ def stream_of(script: str, streams: Mapping[str, Stream], needs: Needs = ()) -> 
     needs = merged(needs, *(stream._needs for stream in streams.values()), [_definition(each, views) for each in before])
     stream = Stream(_with(views, query), needs)
     stream._sorted = sorted_query(views, query)
-    if words[-2:-1] == ["LIMIT"] and words[-1].isdigit():
+    if words[-2:-1] == ["LIMIT"] and words[-1].isdecimal():
         stream._limit = int(words[-1])
     if not stream._time and any(each._time or each._lost_time for each in streams.values()):
         stream._lost_time = LostTime("weir.sql()", "", lambda: _with_hidden_time(stream, query, streams))

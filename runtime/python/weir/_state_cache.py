@@ -2,6 +2,7 @@
 
 import contextlib
 import pickle
+import resource
 from collections.abc import Sequence
 from typing import Any
 
@@ -12,6 +13,12 @@ from weir.column_types import Columns
 from weir.state import declared_in
 
 
+def _resident_bytes() -> int:
+    with contextlib.suppress(OSError), open("/proc/self/statm", "rb", buffering=0) as file:
+        return int(file.read(128).split()[1]) * resource.getpagesize()
+    return resource.getrusage(resource.RUSAGE_SELF).ru_maxrss * 1024  # the peak, which may be that of the parent process
+
+
 class StateCache:
     """`keys` and `states` are indexed by the key's number, and remain the same lists."""
 
@@ -20,6 +27,7 @@ class StateCache:
         self._values = {name: type_ for name, type_ in values.items() if name != ORIGINALS}
         self._originals_type = values.get(ORIGINALS)  # the last value; a job that was submitted before 0.12 lacks it
         self._declared = declared_in(function)
+        self._initial_bytes = _resident_bytes()
         self.keys: list[Any] = []
         self.states: list[dict[str, Any]] = []
 
@@ -54,13 +62,19 @@ class StateCache:
         self.keys[:] = [self.keys[number] for number in numbers]
         self.states[:] = [self.states[number] for number in numbers]
 
-    def store(self, numbers: Sequence[int]) -> list[Part]:
-        """Serializes the values of these keys."""
-        states = [self.states[number] for number in numbers]
+    def process_growth_bytes(self) -> int:
+        return _resident_bytes() - self._initial_bytes
+
+    def check_attributes(self, states: list[dict[str, Any]]) -> None:
         for name in set().union(*states) - self._values.keys():
             raise InvalidResult(
                 f"self.{name} would be lost: declare it in the class, as in `{name} = weir.Value(int)`, or set it in open()"
             )
+
+    def store(self, numbers: Sequence[int]) -> list[Part]:
+        """Serializes the values of these keys."""
+        states = [self.states[number] for number in numbers]
+        self.check_attributes(states)
         parts: list[Part] = []
         originals: dict[int, dict[tuple[str, str], bytes]] = {}  # by the index in `states`
         for name, type_ in self._values.items():
