@@ -1,7 +1,9 @@
 #!/usr/bin/env python3
 """Jobs in Python at parallelism 1, in processor time of all their processes, in turns. Run it by a Python that has the package weir.
 
-usage: python_jobs.py [ROUNDS]
+usage: python_jobs.py [ROUNDS [PATTERN]]
+
+PATTERN is a regular expression that selects jobs, such as 'forest|River'. Those jobs need scikit-learn and river.
 
 With bytewax installed, the keyed function runs there too; and in PyFlink, if PYFLINK names a Python that has apache-flink. Each job also
 runs on a hundredth of its rows, and the difference gives the cost of a row without that of the start.
@@ -11,6 +13,8 @@ import contextlib
 import ctypes
 import importlib.util
 import os
+import pickle
+import re
 import resource
 import statistics
 import subprocess
@@ -21,11 +25,13 @@ from pathlib import Path
 import numpy as np
 import pyarrow as pa
 import pyarrow.csv
+import pyarrow.parquet
 
 from weir._engine import binary
 
 ROOT = Path(__file__).resolve().parents[2]
 FLIGHTS, NUMBERS, READINGS = 10_000_000, 100_000_000, 500_000
+SAMPLES, POINTS = 1_000_000, 400_000  # River runs long enough for a checkpoint
 SHORT = 100  # times fewer rows
 PR_SET_CHILD_SUBREAPER = 36
 
@@ -89,6 +95,61 @@ lines = flink.from_source(source, WatermarkStrategy.no_watermarks(), "rows", Typ
 lines.key_by(lambda line: line.partition(",")[0], Types.STRING()).process(Jumps(), Types.DOUBLE()).print()
 flink.execute()
 """
+FOREST = """
+import numpy as np, pickle, pyarrow.parquet, sys, weir
+forest = pickle.load(open("forest.pickle", "rb"))
+@weir.batch(risk=float)
+def score(batch):
+    return forest.predict_proba(np.column_stack([batch[name] for name in "abcdefgh"]))[:, 1]
+if sys.argv[1:]:
+    for batch in pyarrow.parquet.read_table("samples.parquet").to_batches(65536):
+        score(batch)
+else:
+    rows = weir.source("rows", weir.Parquet("samples.parquet"))
+    weir.run(rows.map(score).sink("out", weir.Table({"connector": "blackhole"})), parallelism=1, quiet=True)
+"""
+RIVER = """
+import tempfile, weir
+from river import anomaly
+class Detect:
+    model = weir.Pickled(lambda: anomaly.HalfSpaceTrees(seed=1))
+    def process(self, row, context):
+        point = {"cpu": row.cpu}
+        score = self.model.score_one(point)
+        self.model.learn_one(point)
+        return score
+scores = weir.source("rows", weir.Csv("points.csv", host=str, cpu=float)).key_by("host").process(Detect, score=float)
+weir.run(scores.sink("out", weir.Console()), parallelism=1, quiet=True, state_dir=tempfile.mkdtemp(dir="."), checkpoint_interval="10s")
+"""
+RIVER_BYTEWAX = """
+import datetime, tempfile
+import bytewax.operators as op
+from bytewax.connectors.files import CSVSource
+from bytewax.connectors.stdio import StdOutSink
+from bytewax.dataflow import Dataflow
+from bytewax.recovery import RecoveryConfig, init_db_dir
+from bytewax.testing import run_main
+from river import anomaly
+def detect(model, row):
+    model, point = model or anomaly.HalfSpaceTrees(seed=1), {"cpu": float(row["cpu"])}
+    score = model.score_one(point)
+    model.learn_one(point)
+    return model, score
+flow = Dataflow("detect")
+rows = op.key_on("key", op.input("rows", flow, CSVSource("points.csv")), lambda row: row["host"])
+op.output("out", op.stateful_map("detect", rows, detect), StdOutSink())
+init_db_dir(folder := tempfile.mkdtemp(dir="."), 1)
+run_main(flow, epoch_interval=datetime.timedelta(seconds=10), recovery_config=RecoveryConfig(folder))
+"""
+
+
+def write_forest(folder, fewer):
+    from sklearn.ensemble import RandomForestClassifier
+
+    samples = np.random.default_rng(1).random((SAMPLES // fewer, 8))
+    pyarrow.parquet.write_table(pa.table(list(samples.T), list("abcdefgh")), folder / "samples.parquet")
+    forest = RandomForestClassifier(300, random_state=1).fit(samples[:1000], samples[:1000].sum(axis=1) > 4)
+    (folder / "forest.pickle").write_bytes(pickle.dumps(forest))
 
 
 def write_data(folder, fewer):
@@ -98,6 +159,10 @@ def write_data(folder, fewer):
     plain = pyarrow.csv.WriteOptions(quoting_style="none", quoting_header="none")
     hosts = pa.array([f"host{i}" for i in range(1000)]).take(chance.integers(0, 1000, READINGS // fewer))
     pyarrow.csv.write_csv(pa.table({"host": hosts, "cpu": chance.random(len(hosts)).round(4)}), folder / "readings.csv", plain)
+    (folder / "points.csv").write_text("host,cpu\n" + "".join(f"host{i % 4},{chance.random():.4f}\n" for i in range(POINTS // fewer)))
+
+
+def write_flights(folder, fewer):
     (folder / "airports.csv").write_bytes((ROOT / "examples/data/airports.csv").read_bytes())
     head, _, year = (ROOT / "examples/data/flights.csv").read_text().partition("\n")
     hours = {}
@@ -123,8 +188,7 @@ def spread(values, digits):
     return f"{statistics.median(values):.{digits}f} ({min(values):.{digits}f} to {max(values):.{digits}f})"
 
 
-def main():
-    ctypes.CDLL(None).prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0)  # PyFlink's JVM outlives its Python, and its time must count
+def jobs_matching(pattern):
     one_task = ["--parallelism", "1", "--quiet"]
     jobs = {
         "flights, SQL": (FLIGHTS, [binary(), "sql", ROOT / "examples/flights.sql", "--DATA", ".", "--OUT", "a", *one_task]),
@@ -137,10 +201,26 @@ def main():
         jobs["keyed, Bytewax"] = READINGS, [sys.executable, "-c", BYTEWAX]
     if python := os.environ.get("PYFLINK"):
         jobs["keyed, PyFlink"] = READINGS, [python, "-c", PYFLINK]
+    if importlib.util.find_spec("sklearn"):
+        jobs["forest, Weir"] = SAMPLES, [sys.executable, "-c", FOREST]
+        jobs["forest alone"] = SAMPLES, [sys.executable, "-c", FOREST, "alone"]
+    if importlib.util.find_spec("river"):
+        jobs["River, Weir"] = POINTS, [sys.executable, "-c", RIVER]
+        if importlib.util.find_spec("bytewax"):
+            jobs["River, Bytewax"] = POINTS, [sys.executable, "-c", RIVER_BYTEWAX]
+    return {name: job for name, job in jobs.items() if re.search(pattern, name)}
+
+
+def main():
+    ctypes.CDLL(None).prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0)  # PyFlink's JVM outlives its Python, and its time must count
+    jobs = jobs_matching("".join(sys.argv[2:3]))
     with tempfile.TemporaryDirectory() as scratch:
         sizes = {Path(scratch, "long"): 1, Path(scratch, "short"): SHORT}
         for folder, fewer in sizes.items():
             write_data(folder, fewer)
+            for prefix, write in ("flights", write_flights), ("forest", write_forest):
+                if any(name.startswith(prefix) for name in jobs):
+                    write(folder, fewer)
         rounds = [
             {name: [seconds_and_lines(words, folder) for folder in sizes] for name, (_, words) in jobs.items()}
             for _ in range(int((*sys.argv, 3)[1]))
