@@ -85,6 +85,9 @@ nav:
   - Python:
       - Overview: python/index.md
       - Streams: python/streams.md
+      - Event time and windows: python/windows.md
+      - Joins: python/joins.md
+      - Type hints and inference: python/typing.md
       - User-defined functions: python/functions.md
       - State and timers: python/state.md
       - Machine learning: python/machine-learning.md

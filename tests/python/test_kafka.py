@@ -1,12 +1,16 @@
 """Metadata and formats, against a real broker."""
 
 import datetime
+import pathlib
+import sys
 import unittest
 
 from effort import long_only
-from servers import Broker
 
 import weir
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "sql"))
+from servers import Broker  # noqa: E402
 
 NOW = datetime.datetime.now(datetime.UTC).replace(minute=0, second=0, microsecond=0)  # the broker deletes old messages
 
