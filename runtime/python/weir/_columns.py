@@ -11,7 +11,8 @@ from weir._wire import Part, Reader
 from weir.column_types import Columns, ColumnType
 
 _NUMBERS = {"BOOLEAN": np.bool_, "INT": np.int32, "BIGINT": np.int64, "FLOAT": np.float32, "DOUBLE": np.float64}
-_TYPE_CODES: dict[tuple[Any, ...], str] = {("BOOLEAN", bool): "B", ("BIGINT", int): "q", ("DOUBLE", float): "d"}  # for struct.pack
+_TYPE_CODES = {"BOOLEAN": "B", "BIGINT": "q", "DOUBLE": "d"}  # for struct.pack
+_CLASSES: dict[str, set[type]] = {"BOOLEAN": {bool}, "BIGINT": {int}, "DOUBLE": {float, int}}
 
 
 class InvalidResult(Exception):
@@ -69,7 +70,7 @@ def write_column(parts: list[Part], name: str, type_: ColumnType, values: Any, s
         nulls = np.isnan(values) if values.dtype.kind == "f" else None
         parts += (nulls if nulls is not None and nulls.any() else b"", np.ascontiguousarray(values))
         return
-    if type(values) in (list, tuple) and type_.kind in _NUMBERS and (code := _TYPE_CODES.get((type_.kind, *set(map(type, values))))):
+    if type(values) in (list, tuple) and (code := _TYPE_CODES.get(type_.kind)) and set(map(type, values)) <= _CLASSES[type_.kind]:
         with contextlib.suppress(struct.error):  # a fast path: to convert a list, pyarrow imports pandas, which takes half a second
             parts += (b"", struct.pack(f"{size}{code}", *values))
             return
