@@ -114,7 +114,7 @@ class Results(SignedInTest):
     def test_the_filter_of_a_large_view_covers_all_its_rows(self):
         self.show(view="levels", **{"as": "table"})
         self.browser.wait_for_text("The view has more rows")
-        for text, count in (("ts=2026-01-01 00:00:03", 12), ("it's ${x}", 0), ("00:00:01", 12), ("river=River 3", 500), ("level<0", 0)):
+        for text, count in (("ts=2026-01-01 00:00:03", 12), ("it's ${x}", 0), ("00:00:01", 12), ("river=River 3", 500), ("height=null", 12), ("height<-2745", 1)):
             self.paste(".filter", text)
             self.browser.until(lambda count=count: f"\n{count} rows" in self.browser.text(), f"{count} rows for {text}")
 
