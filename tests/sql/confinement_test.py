@@ -86,6 +86,7 @@ class Confinement(TokensTest):
         """The options come from `weir connectors`, so a new one is covered. Checking a script connects to no server."""
         self.start_cluster()
         names_file = re.compile(r"(A |The )?(PEM files?|file with|path of a|folders that|(root )?directory of)")
+        needed = {"jdbc": {"url": f"jdbc:postgresql://{self.postgres}/d"}, "iceberg": {"catalog-type": "hadoop"}}
         checked = 0
         for connector in json.loads(self.weir("connectors", "--json"))["connectors"]:
             options = connector["options"]
@@ -95,7 +96,7 @@ class Confinement(TokensTest):
                     keys += [one["key"].replace("*", "x") + suffix for suffix in (".from-file", ".from-environment")]
             for key in keys:
                 given = {"connector": connector["name"], key: self.folder / "token"}
-                given |= {"url": f"jdbc:postgresql://{self.postgres}/d"} if connector["name"] == "jdbc" else {}
+                given |= needed.get(connector["name"], {})
                 [error] = self.api("alice", "POST", "sql/check", {"script": table(**given) + "TABLE t;"})["errors"]
                 self.assertRegex(error["message"], f"'{re.escape(key)}' is not allowed|is not installed", given)
                 checked += 1
@@ -150,6 +151,28 @@ class Confinement(TokensTest):
             self.assertIn("must be SQL scripts", self.api("alice", "POST", "bundles", bundle, status=403)["error"])
         for function in ("'os.getcwd' LANGUAGE PYTHON", f"'a.B' LANGUAGE JAVA USING JAR '{self.home}/a.jar'"):
             self.assert_denied(f"CREATE FUNCTION f AS {function}; SELECT f();")
+
+    def test_stored_objects_do_not_pass_on_the_rights_of_another_user(self):
+        self.start_cluster()
+        (self.home / "own").write_text("an own line\n")
+        self.assertIn("permission denied", self.api("alice", "POST", "query", {"sql": files(self.folder / "token")}, status=403)["error"])
+        self.api("alice", "POST", "query", {"sql": files(self.home / "own")})
+        script = self.script("reads.sql", "TABLE t;")
+        for name in ("bob", "root"):
+            self.assertIn("only the jobs of the developer 'alice'", self.preview(name, "TABLE t;"))
+            with self.acting_as(name):
+                self.assertRegex(self.weir("submit", script, status=2), "only the jobs of the developer 'alice'")
+        with self.acting_as("alice"):
+            self.weir("submit", script, "--wait")
+
+        self.api("root", "POST", "query", {"sql": "DROP TABLE t;" + files(self.folder / "token")})
+        self.assertIn("permission denied", self.preview("alice", "TABLE t;"))
+        self.assertIn("only a job can use", self.api("chart", "POST", "query", {"sql": "TABLE t"}, status=400)["error"])
+        self.api("bob", "POST", "query", {"sql": "CREATE SECRET of_bob AS 'private'"})
+        options = {"connector": "jdbc", "url": f"jdbc:postgresql://{self.postgres}/d", "username": "u", "table-name": "absent"}
+        script = table(**options, **{"password.from-secret": "of_bob"}) + "TABLE t;"
+        self.assertRegex(self.preview("bob", script), "password authentication failed|is not installed")
+        self.assertRegex(self.preview("alice", script), "there is no secret 'of_bob'|is not installed")
 
     def test_a_directory_must_not_contain_the_nodes_files(self):
         (self.folder / "keys").mkdir()

@@ -4,8 +4,9 @@
 import unittest
 
 from harness import printed_by
+from nodes import ClusterTest
 from run import SECONDS
-from servers import Database, ScriptTest, rows_printed_by
+from servers import PASSWORD, Database, ScriptTest, rows_printed_by
 
 database = None
 COLUMNS = "id INT PRIMARY KEY NOT ENFORCED, n INT"
@@ -180,6 +181,34 @@ class Slots(ScriptTest):
         self.expect(job, "+I[1, 10, +I]")
         database.run("UPDATE audit SET n = 11; DELETE FROM audit")
         self.expect(job, "+I[1, 10, +I]", "+I[1, 10, -U]", "+I[1, 11, +U]", "+I[1, 11, -D]")
+
+
+class OnCluster(ClusterTest):
+    def test_operators_learn_of_a_changed_password_and_of_a_slot_that_remains(self):
+        def health():
+            database.run("UPDATE kept SET n = n + 1")
+            return self.job("copy").get("health", {})
+
+        create("kept")
+        database.run("CREATE TABLE copied (id int PRIMARY KEY, n int); CREATE USER writer SUPERUSER PASSWORD 'old'")
+        self.environment["SHOP_PASSWORD"] = PASSWORD
+        password = self.folder / "password"
+        password.write_text("old")
+        sink = database.options("copied").replace(database.login(), f"'username' = 'writer', 'password.from-file' = '{password}'")
+        script = declare("kept", "remains") + f"CREATE TABLE copied ({COLUMNS}) WITH ({sink}); INSERT INTO copied TABLE kept;"
+        self.start_nodes(1)
+        self.weir("submit", self.script("copy.sql", script))
+        self.wait_until(lambda: database.run("TABLE copied"), "the copy")
+
+        database.run("ALTER USER writer PASSWORD 'new'; SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = 'writer'")
+        self.wait_until(lambda: "Correct the password's file" in health().get("advice", ""), "the advice")
+        self.assertEqual(self.weir("jobs").count("password authentication failed"), 1)
+        password.write_text("new")
+        self.wait_until(lambda: database.run("TABLE copied") == database.run("TABLE kept"), "the recovery")
+
+        self.weir("cancel", "copy", "--wait")
+        self.assertIn("SELECT pg_drop_replication_slot('remains');", self.weir("forget", "copy"))
+        self.assertEqual(slots("remains"), ["remains"])
 
 
 if __name__ == "__main__":

@@ -3,10 +3,13 @@
 
 import json
 import re
+import shutil
+import subprocess
 import unittest
 from pathlib import Path
 
 from harness import printed_by
+from run import SECONDS
 from tokens import TICKS, TokensTest
 
 MANUAL = (Path(__file__).resolve().parents[2] / "deploy/manual/operations/roles.md").read_text()
@@ -15,6 +18,38 @@ USERS = ["nobody", "chart", "bob", "alice", "root", "admin"]
 LEVELS = ["anyone", "reader", "developer", "owner", "admin"]
 POSTED = """CREATE TABLE posted (n INT) WITH ('connector' = 'http-ingest', 'format' = 'json');
             CREATE MATERIALIZED VIEW v AS SELECT n, COUNT(*) AS c FROM posted GROUP BY n;"""
+# What follows the words that the manual lists. Each user creates objects of its own, and then works on Alice's.
+STATEMENTS = {
+    "SELECT": "* FROM v",
+    "EXPLAIN": "SELECT * FROM v",
+    "CREATE TABLE": "t_{user} (n INT) WITH ('connector' = 'datagen', 'rows-per-second' = '2')",
+    "CREATE VIEW": "v_{user} AS SELECT n FROM v",
+    "CREATE MATERIALIZED VIEW": "m_{user} AS SELECT n FROM v",
+    "CREATE SECRET": "s_{user} AS 'private'",
+    "INSERT": "INTO nowhere VALUES (1)",
+    **dict.fromkeys(("SHOW TABLES", "SHOW VIEWS", "SHOW MATERIALIZED VIEWS", "SHOW FUNCTIONS", "SHOW DEPENDENCIES", "SHOW SECRETS"), ""),
+    "DESCRIBE": "t_alice",
+    "SHOW CREATE TABLE": "t_alice",
+    "SHOW CREATE VIEW": "v_alice",
+    "SHOW CREATE MATERIALIZED VIEW": "m_alice",
+    "CREATE OR REPLACE": "VIEW v_alice AS SELECT c FROM v",
+    "ALTER TABLE": "t_alice SET ('rows-per-second' = '3')",
+    "ALTER VIEW": "v_alice AS SELECT n, c FROM v",
+    "ALTER MATERIALIZED VIEW": "m_alice AS SELECT n, c FROM v",
+    "ALTER SECRET": "s_alice AS 'private too'",
+    "DROP MATERIALIZED VIEW": "m_{dropped}",
+    "DROP VIEW": "v_{dropped}",
+    "DROP TABLE": "t_{dropped}",
+    "DROP SECRET": "s_{dropped}",
+    "CREATE FUNCTION": "f(n INT) AS n + 1",
+    "ALTER FUNCTION": "f(n INT) AS n + 2",
+    "DROP FUNCTION": "f",
+}
+# The statements that only the PostgreSQL port has.
+SESSION = """SET TIME ZONE 'Asia/Tokyo'; SHOW timezone; RESET ALL; COPY v TO STDOUT; PREPARE p AS TABLE v; EXECUTE p; DEALLOCATE p;
+    BEGIN; SAVEPOINT s; RELEASE s; DECLARE c CURSOR FOR TABLE v; MOVE 1 FROM c; CLOSE c; COMMIT;
+    BEGIN; DECLARE d CURSOR FOR SUBSCRIBE v; FETCH 1 FROM d; ROLLBACK; DISCARD ALL; SELECT current_user;"""
+needs_psql = unittest.skipUnless(shutil.which("psql"), "needs postgresql-client")
 
 
 def permissions(subject):
@@ -25,6 +60,70 @@ def permissions(subject):
 
 
 class Roles(TokensTest):
+    def psql(self, user):
+        words = ["psql", "-XAtqw", "-vON_ERROR_STOP=1", "-vVERBOSITY=verbose", f"postgresql://me:{self.tokens[user]}@{self.postgres}/weir"]
+        client = self.enterContext(
+            subprocess.Popen(words, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+        )
+        self.addCleanup(client.kill)
+        return client
+
+    def start_with_view(self):
+        self.start_cluster()
+        self.await_job(self.submit("root", POSTED), "running")
+        self.api("root", "POST", "ingest/posted", b'{"n": 1}')
+
+    def try_statements(self, run):
+        """`run` asserts that a statement succeeds, or that it is denied."""
+        self.api("root", "POST", "query", {"sql": "CREATE TABLE nowhere (n INT) WITH ('connector' = 'blackhole')"})
+        self.assertLessEqual(STATEMENTS.keys(), permissions("statements").keys())
+        for words, allowed in permissions("statements").items():
+            if words not in STATEMENTS:
+                self.assertIn(words, re.findall(r"\w+", SESSION))
+                self.assertEqual(allowed, USERS[1:])
+                continue
+            for user in USERS[1:5]:
+                rest = STATEMENTS[words].format(user=user, dropped="bob" if user == "root" else "alice")
+                with self.subTest(words, user=user):
+                    run(user, f"{words} {rest}", user in allowed)
+        audit = (self.folder / "n0/logs/audit.log").read_text()
+        self.assertRegex(audit, '"author":"root".*"DROP SECRET s_bob"')
+        self.assertNotIn("private", audit + printed_by(self.nodes[0]))
+
+    def test_every_statement_with_every_role_over_http(self):
+        self.start_with_view()
+        self.try_statements(lambda user, sql, allowed: self.api(user, "POST", "query", {"sql": sql}, status=200 if allowed else 403))
+
+    @needs_psql
+    def test_every_statement_with_every_role_on_the_postgresql_port(self):
+        def run(user, sql, allowed):
+            client = self.psql(user)
+            printed = client.communicate(sql, SECONDS)[0]
+            self.assertTrue(client.returncode == 0 if allowed else "42501" in printed, printed)
+            return printed
+
+        self.start_with_view()
+        self.try_statements(run)
+        for user in USERS[1:]:
+            self.assertEqual(run(user, SESSION, True).split()[-1], user)
+
+    @needs_psql
+    def test_revoking_a_token_ends_its_sessions_and_subscriptions(self):
+        self.start_with_view()
+        idle, subscribed, other = self.psql("chart"), self.psql("chart"), self.psql("bob")
+        for client in (idle, subscribed, other):
+            print("SELECT 7;", "SUBSCRIBE v;" if client is subscribed else "", file=client.stdin, flush=True)
+            self.assertEqual(client.stdout.readline(), "7\n")
+        with self.open("chart", "POST", "subscribe", {"view": "v"}) as stream:
+            stream.readline()
+            self.weir("token", "revoke", "chart")
+            self.weir("token", "create", "chart", "--role", "reader")
+            self.assertIn(b"the token was revoked", stream.read())
+        for client in (idle, subscribed):
+            self.assertRegex(client.communicate("SELECT 8;", SECONDS)[0], "revoked|closed the connection")
+        self.assertIn("password authentication failed", self.psql("chart").communicate("", SECONDS)[0])
+        self.assertEqual(other.communicate("SELECT 8;", SECONDS)[0], "8\n")
+
     def test_the_manual_lists_every_route(self):
         paths = json.loads(self.weir("node", "--print-api"))["paths"]
         served = {f"{method.upper()} {path.removeprefix('/api/v1/')}" for path, methods in paths.items() for method in methods}

@@ -2,7 +2,9 @@
 
 #include <algorithm>
 
+#include <weir/base/confinement.hpp>
 #include <weir/base/mapped.hpp>
+#include <weir/base/node_socket.hpp>
 #include <weir/sql/catalog_editor.hpp>
 #include <weir/sql/grammar.hpp>
 #include <weir/sql/parser.hpp>
@@ -22,6 +24,14 @@ CatalogEntry table_of_remote_view(const CatalogObject& view, const Location& loc
     entry.table.columns.push_back({.name = {name, location}, .type = name_of_type(type, location)});
   entry.table.options.push_back({{"connector", location}, {kViewConnector, location}});
   return entry;
+}
+
+/// A developer's options must not be applied with the files and credentials of another user. A client does not know who will own the job,
+/// so it leaves the check to the node.
+void refuse_foreign_definition(const CatalogObject& object, const Location& used_at) {
+  if (object.owner.empty() || (confinement() != nullptr && confinement()->owner == object.owner) || !NodeSocket::connect()) return;
+  throw SqlError(used_at, "permission denied: only the jobs of the developer '" + object.owner + "' can use " + object.label() +
+                              "; read a materialized view of it, or define it yourself");
 }
 
 }  // namespace
@@ -101,6 +111,7 @@ CatalogEntry StoredCatalog::parse(const CatalogObject& object, const Location& u
   if (object.definition.empty() && user_ == User::Query)
     throw SqlError(used_at, "only a job can use " + object.label() + "; create a materialized view with it, and query that view");
   if (object.definition.empty()) throw SqlError(used_at, "permission denied: " + object.label() + " uses a secret of another owner");
+  if (user_ == User::Script) refuse_foreign_definition(object, used_at);
   ScriptText& text = texts_.emplace_back(std::string(kStoredTextPrefix) + object.noun() + " " + object.name + ">", object.definition);
   const ParsedScript parsed = parse_script(text, no_placeholder);
   if (!parsed.errors.empty()) throw SqlError(parsed.errors.front());
