@@ -89,6 +89,9 @@ nav:
       - Joins: python/joins.md
       - Type hints and inference: python/typing.md
       - User-defined functions: python/functions.md
+      - Async functions: python/async.md
+      - Custom sources: python/sources.md
+      - Custom sinks: python/sinks.md
       - State and timers: python/state.md
       - Machine learning: python/machine-learning.md
       - Running jobs: python/running.md
