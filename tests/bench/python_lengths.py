@@ -23,7 +23,8 @@ sys.path += [str(HERE.parent / "sql"), str(HERE.parent / "python")]
 from shop_services import clients, services, write_inputs  # noqa: E402
 from wheels import installed, python_environment  # noqa: E402
 
-VERSIONS = {"bytewax": "0.21.1", "pathway": "0.33.0"}
+# Pathway cannot be imported with the latest OpenTelemetry.
+PACKAGES = {"bytewax": ["bytewax==0.21.1"], "pathway": ["pathway==0.33.0", "opentelemetry-exporter-otlp-proto-grpc==1.39.1"]}
 
 
 def length_of(program):
@@ -40,7 +41,7 @@ def results_of(program):
     engine = program.stem.rpartition("_")[2]
     environment = os.environ | python_environment(os.path.abspath(os.environ["WEIR"]))
     if engine != "weir":
-        environment["PYTHONPATH"] = str(installed(f"{engine}-{VERSIONS[engine]}", [f"{engine}=={VERSIONS[engine]}"]))
+        environment["PYTHONPATH"] = str(installed(PACKAGES[engine][0].replace("==", "-"), PACKAGES[engine]))
     environment["PYTHONPATH"] += f":{clients()}:{program.parent}"
     # Pathway's dashboard would mix with the results.
     quietly = "import functools, pathway as pw; pw.run = functools.partial(pw.run, monitoring_level=pw.MonitoringLevel.NONE); import "

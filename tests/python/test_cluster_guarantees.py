@@ -5,8 +5,7 @@ import os
 import sys
 
 from effort import effort
-from nodes import ClusterTest
-from test_cluster import children_of
+from test_cluster import ClusterTest, children_of
 
 JOB = """
 import asyncio, json, pathlib, time, uuid

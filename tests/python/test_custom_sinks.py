@@ -83,6 +83,24 @@ def test_a_transaction_whose_commit_failed_is_committed_after_a_rescale(tmp_path
     assert logged(tmp_path / "log") in (["[0]", "[1]", "abort"], ["[1]", "[0]", "abort"])
 
 
+def test_a_restart_does_not_keep_the_buffer_of_the_failed_attempt(tmp_path):
+    class Buffered:
+        def __init__(self):
+            self.rows = []
+
+        def write(self, rows):
+            self.rows.extend(row.x for row in rows)
+            if not logged(tmp_path / "log"):
+                log(tmp_path / "log", "failed")
+                raise OSError
+
+        def commit(self):
+            log(tmp_path / "log", self.rows)
+
+    weir.run(numbers(3).sink("out", Buffered), parallelism=1, state_dir=tmp_path / "state", checkpoint_interval="1h")
+    assert logged(tmp_path / "log") == ["failed", "[0, 1, 2]"]
+
+
 def test_an_updating_stream_arrives_as_a_changelog(tmp_path):
     def twice():
         yield 7

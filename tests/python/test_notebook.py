@@ -56,3 +56,10 @@ def test_a_file_runs_with_its_options(cell, tmp_path):
         "import weir\nweir.main(weir.from_rows([{'x': weir.option('x', type=int)}]).sink('shown', weir.Console()))"
     )
     assert "+I[7]" in cell(f"%run {tmp_path}/job.py --x 7 --parallelism 1")
+
+
+def test_async_code_runs_although_the_kernel_has_its_own_event_loop(cell):
+    cell("import asyncio, weir\nasync def feed():\n    yield 4\n    await asyncio.Event().wait()")
+    cell("async def half(row) -> float:\n    return row.x / 2")
+    shown = cell("weir.run(weir.source('feed', feed, x=int).map(half).sink('out', print), parallelism=1)", until="Row(x=4, half=2.0)")
+    assert shown.endswith("KeyboardInterrupt")

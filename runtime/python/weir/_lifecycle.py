@@ -30,6 +30,16 @@ def instance_of(given: Any) -> Any:
     return given() if isinstance(given, type) else given
 
 
+def fresh_copy(given: Any) -> Any:
+    """A process outlives a failed attempt, whose buffers and cursors must not reach the next one."""
+    try:
+        return copy.deepcopy(given)
+    except TypeError:  # for example, an attribute is a module
+        import cloudpickle
+
+        return cloudpickle.loads(cloudpickle.dumps(given))
+
+
 def require_signatures(owner: Any, methods: dict[str, tuple[str, ...]]) -> None:
     """`methods` has the valid parameter lists of each optional method."""
     for name, valid in methods.items():

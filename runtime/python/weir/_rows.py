@@ -7,6 +7,7 @@ import datetime
 import decimal
 import functools
 import itertools
+import types
 import warnings
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
@@ -73,6 +74,9 @@ def defensive_copy(result: Any) -> Any:
         return {key: each if type(each) in _IMMUTABLE else defensive_copy(each) for key, each in result.items()}
     if kind is list or kind is tuple:
         return kind([each if type(each) in _IMMUTABLE else defensive_copy(each) for each in result])
+    if kind is types.CoroutineType:
+        result.close()
+        raise InvalidResult("the result is a coroutine; declare the function with `async def`, and await the call")
     return copy.deepcopy(result)
 
 

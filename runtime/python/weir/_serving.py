@@ -9,7 +9,7 @@ import traceback
 from collections.abc import Callable, Mapping
 from typing import Any
 
-from weir._lifecycle import Lifecycle
+from weir._lifecycle import Lifecycle, resolved
 from weir._script import Function
 from weir._wire import Part, Reader, encode, receive
 from weir.column_types import Columns, ColumnType, read_fields
@@ -91,7 +91,7 @@ class _FunctionServer(Server):
         elif code.form == "row":
             self._answer = _function_servers.serve_rows(kind, function, *fields)
         elif code.form == "predicate":
-            self._answer = _function_servers.serve_rows(kind, lambda row: bool(function(row)), *fields)
+            self._answer = _function_servers.serve_rows(kind, lambda row: bool(resolved(function(row))), *fields)
         else:
             self._answer = _function_servers.serve_batches(kind, function, code.form, *fields)
 

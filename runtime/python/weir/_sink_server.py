@@ -6,7 +6,7 @@ from typing import Any
 from weir._calls import Caller, Calls
 from weir._columns import InvalidResult, read_columns
 from weir._function_servers import batch_in_form
-from weir._lifecycle import Lifecycle, accepts, call_hook, resolved
+from weir._lifecycle import Lifecycle, accepts, call_hook, fresh_copy, resolved
 from weir._rows import rows_of
 from weir._script import Function
 from weir._serving import LinkServer
@@ -65,7 +65,7 @@ class SinkServer(LinkServer, Caller):
             self._lifecycle.close()
 
     def _start(self, task: Task, restored: list[memoryview]) -> None:
-        self._lifecycle = Lifecycle(self._code.call, task)
+        self._lifecycle = Lifecycle(fresh_copy(self._code.call), task)
         self._sink = self._lifecycle.function
         self._write = getattr(self._sink, "write", self._sink)
         if restored and not hasattr(self._sink, "commit"):

@@ -52,7 +52,7 @@ class SourceRows:
         elif isinstance(row, dict | Mapping):
             if not row.keys().isdisjoint(names):
                 return tuple(map(row.get, names))
-        elif hasattr(row, "keys"):  # such as a row of a database driver
+        elif callable(getattr(row, "keys", None)):  # such as a row of a database driver
             return self._values(dict(row))
         elif type(row).__module__ not in ("builtins", "datetime", "decimal", "numpy"):  # their attributes are not columns
             try:

@@ -10,7 +10,7 @@ from typing import Any
 from weir import _quoting
 from weir._columns import InvalidResult
 from weir._iterators import LazyRows
-from weir._lifecycle import Lifecycle, resolved
+from weir._lifecycle import Lifecycle, fresh_copy, resolved
 from weir._partition import Partition, Progress
 from weir._serving import LinkServer
 from weir._source_rows import SourceRows
@@ -23,7 +23,7 @@ _STOP_SECONDS = 0.25  # for the finally blocks of generators; one that is blocke
 
 class SourceServer(LinkServer):
     def __init__(self, source: Any, fields: Columns) -> None:
-        self._lifecycle = Lifecycle(source)
+        self._lifecycle = Lifecycle(source if isinstance(source, LazyRows) else fresh_copy(source))
         self._source = self._lifecycle.function
         self._converter = SourceRows(fields)
         self._partitions: dict[str, Partition] = {}
@@ -89,13 +89,11 @@ class SourceServer(LinkServer):
             progress.position = (offset,)
         generator = functools.partial(_generator_of(self._source), *self._leading_arguments(progress.partition))
         parameter = _position_parameter(self._source)
-        if parameter and progress.position:
-            generator = functools.partial(generator, position=progress.position[0])
-        else:
-            if parameter and parameter.default is parameter.empty:
-                generator = functools.partial(generator, position=None)
-            if offset and not progress.ended:
-                print(f"weir: warning: the generator of '{name}' has no position to continue from, so it starts over", file=sys.stderr)
+        if parameter:
+            default = None if parameter.default is parameter.empty else fresh_copy(parameter.default)
+            generator = functools.partial(generator, position=progress.position[0] if progress.position else default)
+        if offset and not progress.ended and not (parameter and progress.position):
+            print(f"weir: warning: the generator of '{name}' has no position to continue from, so it starts over", file=sys.stderr)
         self._partitions[name] = Partition(self._converter, offset, progress, lambda: self.signal(name), has_positions=bool(parameter))
         self._partitions[name].start(generator)
 
