@@ -9,14 +9,7 @@ HERE = Path(__file__).resolve().parent
 sys.path.insert(0, str(HERE.parent / "sql"))
 from wheels import python_environment  # noqa: E402
 
-<<<<<<< HEAD
 if __name__ == "__main__":  # modules in tests/sql import another `run`
     environment = os.environ | python_environment(os.environ["WEIR"])
     words = [sys.executable, "-m", "pytest", "-p", "no:cacheprovider", *(sys.argv[1:] or [HERE])]
     sys.exit(subprocess.run(words, env=environment).returncode)
-=======
-if __name__ == "__main__":  # tests/sql has a module of the same name
-    environment = os.environ | python_environment(os.environ["WEIR"])
-    command = [sys.executable, "-m", "pytest", "-p", "no:cacheprovider", *(sys.argv[1:] or [HERE])]
-    sys.exit(subprocess.run(command, env=environment).returncode)
->>>>>>> 9e4a3ed3 (Explain an unawaited coroutine, and test a notebook)

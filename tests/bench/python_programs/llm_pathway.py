@@ -4,7 +4,7 @@ import httpx
 import pathway as pw
 
 
-@pw.udf(executor=pw.udfs.async_executor(capacity=20, timeout=30, retry_strategy=pw.udfs.ExponentialBackoffRetryStrategy(3)))
+@pw.udf(executor=pw.udfs.async_executor(capacity=20, timeout=30.0, retry_strategy=pw.udfs.ExponentialBackoffRetryStrategy(3)))
 async def sentiment(text: str) -> str:
     request = {"model": "small", "messages": [{"role": "user", "content": f"Positive or negative? {text}"}]}
     async with httpx.AsyncClient() as client:
