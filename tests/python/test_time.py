@@ -115,6 +115,12 @@ def test_windows_without_event_time():
     assert events(8).window(weir.count_window(5, timeout="1h")).map(len, n=int).collect() == [{"n": 5}, {"n": 3}]
 
 
+def test_count_windows_around_the_epoch_keep_all_rows_and_their_time():
+    timed = weir.from_rows({"ms": range(-4, 4)}).event_time("at", value=weir.call("TO_TIMESTAMP_LTZ", col.ms, 3))
+    pairs = timed.window(weir.count_window(2)).aggregate(n=weir.count())
+    assert [row["sizes"] for row in pairs.window(MINUTE).aggregate(sizes=weir.values("n")).collect()] == [[2, 2], [2, 2]]
+
+
 def test_a_fold_breaks_ties_finishes_and_keeps_event_time():
     def path(pages: list[str]) -> str:
         return "".join(pages)

@@ -34,9 +34,13 @@ class ColumnType:
     def __repr__(self) -> str:
         return self.sql
 
-    def __or__(self, other: None) -> "ColumnType":
+    def __or__(self, other: None) -> Any:
         """Allows the annotation `weir.Time | None`."""
-        return self
+        return typing.Optional[self]  # noqa: UP045
+
+    def __get_pydantic_core_schema__(self, source: Any, handler: Any) -> Any:
+        classes = {"TIMESTAMP": datetime.datetime, "TIMESTAMP_LTZ": datetime.datetime, "INT": int, "FLOAT": float}
+        return handler(classes.get(self.kind, Any) if source is self else source)
 
     @property
     def element(self) -> "ColumnType":

@@ -141,7 +141,8 @@ class Stream(Query):
         listed = ", ".join(column(each).sql for each in flat or model._inputs)
         more = f", VERSIONS => TABLE ({versions._visible()})" if versions else ""
         call = f"ML_PREDICT(TABLE ({self._query}), MODEL {_quoting.name(model.name)}, DESCRIPTOR({listed}){more})"
-        return Stream(f"SELECT * FROM {call}", merged(self._needs, [model._definition], versions._needs if versions else ()))
+        result = Stream(f"SELECT * FROM {call}", merged(self._needs, [model._definition], versions._needs if versions else ()))
+        return self._passes_time_to(result, lambda timed: timed.predict(model, *features, versions=versions))
 
     def apply(self, function: str, name: str | None = None, /, **arguments: Any) -> "Stream":
         """Calls any SQL table function. An argument that is a list of names or expressions is passed as a DESCRIPTOR of columns."""

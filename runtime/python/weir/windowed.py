@@ -18,7 +18,7 @@ from weir.stream import Step, Stream, name_and_function
 from weir.windows import CountWindow, Window
 
 _BOUNDS = ("window_start", "window_end")
-_ROWS, _NOW, _NUMBER = "weir$rows", "weir$now", "weir$number"
+_ROWS, _NOW, _NUMBER, _ARRIVAL = "weir$rows", "weir$now", "weir$number", "weir$arrival"
 
 
 class WindowedStream:
@@ -109,22 +109,23 @@ class WindowedStream:
         """Numbers the rows of each key, aggregates over the last rows, and keeps the results at which a window ends."""
         if window.timeout_ms is not None:
             raise PipelineError("a count window with a timeout supports map() and fold(), but not aggregate()")
-        order = (f"PARTITION BY {names(self._keys)} " if self._keys else "") + f"ORDER BY {self._time}"
-        over_all, over_last = (f" OVER ({order} ROWS BETWEEN {rows} PRECEDING AND CURRENT ROW)" for rows in ("UNBOUNDED", window.size - 1))
-        numbered = f"SELECT *, COUNT(*){over_all} AS `{_NUMBER}` FROM ({self._input})"
-        values = [names([*self._keys, _NUMBER]), *(self._with_over(each, over_last) for each in listed)]
+        partitions = f"PARTITION BY {names(self._keys)}" if self._keys else ""
+        over_all = f" OVER ({partitions} ORDER BY {self._time} ROWS UNBOUNDED PRECEDING)"
+        over_last = f" OVER ({partitions} ORDER BY `{_ARRIVAL}` ROWS {window.size - 1} PRECEDING)"  # numbering has sorted the rows
+        numbered = f"SELECT *, PROCTIME() AS `{_ARRIVAL}` FROM (SELECT *, COUNT(*){over_all} AS `{_NUMBER}` FROM ({self._input}))"
+        values = [names([*self._keys, _NUMBER]), *(self._with_over(each, over_last, numbered) for each in listed)]
         values += [] if self._by_clock else [f"{self._time} AS `{TIME}`"]
         is_end = f"`{_NUMBER}` >= {window.size} AND (`{_NUMBER}` - {window.size}) % {window.every} = 0"
         results = Stream(f"SELECT * FROM (SELECT {', '.join(values)} FROM ({numbered})) WHERE {is_end}", self._stream._needs, name)
         return results.select(*results.columns)
 
-    def _with_over(self, sql: str, over: str) -> str:
+    def _with_over(self, sql: str, over: str, query: str) -> str:
         """Appends the clause to each aggregate call. The planner says which calls those are."""
         ends = []
         for start, end in _tokens.groups(sql):
             if function := re.search(r"[\w$]+(?=\s*$)", sql[:start]):
                 with contextlib.suppress(PipelineError):
-                    Stream(f"SELECT {sql[function.start() : end]}{over} FROM ({self._input})", self._stream._needs)
+                    Stream(f"SELECT {sql[function.start() : end]}{over} FROM ({query})", self._stream._needs)
                     ends.append(end)
         if not ends:
             raise PipelineError(f"a count window cannot compute this aggregate; use map() or fold(): {sql}")
