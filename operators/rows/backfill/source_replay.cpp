@@ -293,6 +293,46 @@ class FirstReading final : public HiddenSource {
   bool caught_up_ = false;
 };
 
+/// The same for a source without splits, which begins with a snapshot: the view of another job.
+class FirstSnapshot final : public SourceOperator, public SourceTransactions {
+ public:
+  FirstSnapshot(std::unique_ptr<Operator> source, ReplaySpec spec) : source_(std::move(source)), spec_(std::move(spec)) {}
+
+  void open(OperatorContext& context) override {
+    context_ = &context;
+    source_->open(context);
+    mark_ = &CheckpointMark::declare(context.state(), backfill::kProgressMark);
+    limit_.emplace(spec_.rows_per_second, context.now());
+  }
+
+  /// A poll that does not wait counts as a full one.
+  Poll poll(std::size_t max_records) override {
+    auto& source = dynamic_cast<SourceOperator&>(*source_);
+    if (consistency() != SourceConsistency::Copying) return source.poll(max_records);
+    const std::size_t allowed = limit_->allowed(max_records, context_->now());
+    const Poll result = allowed == 0 ? Poll{Poll::State::Wait, limit_->next()} : source.poll(allowed);
+    if (result.state != Poll::State::More) return result;
+    limit_->read(allowed);
+    rows_ += static_cast<std::int64_t>(allowed);
+    return result;
+  }
+
+  void before_snapshot(CheckpointId checkpoint) override {
+    source_->before_snapshot(checkpoint);
+    mark_->set({consistency() != SourceConsistency::Copying, rows_}, spec_.title);
+  }
+  void on_complete(CheckpointId checkpoint) override { source_->on_complete(checkpoint); }
+  SourceConsistency consistency() const override { return dynamic_cast<const SourceTransactions&>(*source_).consistency(); }
+
+ private:
+  std::unique_ptr<Operator> source_;
+  const ReplaySpec spec_;
+  OperatorContext* context_ = nullptr;
+  CheckpointMark* mark_ = nullptr;
+  std::optional<SourceLimit> limit_;
+  std::int64_t rows_ = 0;
+};
+
 class ContextWithoutState final : public ForwardingContext {
  public:
   explicit ContextWithoutState(OperatorContext& outer) : ForwardingContext(outer), state_(outer.state().scope()) {}
@@ -317,7 +357,11 @@ OperatorFactory SourceReplays::replay(OperatorFactory source, ReplaySpec spec) {
 }
 
 OperatorFactory first_reading(OperatorFactory source, ReplaySpec spec) {
-  return [source = std::move(source), spec = std::move(spec)] { return std::make_unique<FirstReading>(source(), spec); };
+  return [source = std::move(source), spec = std::move(spec)]() -> std::unique_ptr<Operator> {
+    std::unique_ptr<Operator> made = source();
+    if (dynamic_cast<ReadSplits*>(made.get()) == nullptr) return std::make_unique<FirstSnapshot>(std::move(made), spec);
+    return std::make_unique<FirstReading>(std::move(made), spec);
+  };
 }
 
 void check_history(const OperatorFactory& source, const ReplaySpec& spec, OperatorContext& context) {

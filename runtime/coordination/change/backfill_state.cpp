@@ -5,6 +5,7 @@
 
 #include <weir/base/text.hpp>
 #include <weir/dataflow/backfill_names.hpp>
+#include <weir/graph/catalog_links.hpp>
 #include <weir/state/state_backend.hpp>
 
 namespace weir::backfill {
@@ -53,7 +54,7 @@ JobPlan plan_during(const JobPlan& old, const PendingChange& change) {
   }
   plan.options[kChangeOption] = std::to_string(change.id);
   plan.options[kScriptOption] = target.bundle;
-  plan.options[kOptionsOption] = options_to_list(target.options);
+  plan.options[kOptionsOption] = options_to_list(without_links(target.options));
   plan.options[kTasksOption] = std::to_string(plan.parallelism);
   if (old.options.contains(kStateBackendOption)) plan.options[kBackendOption] = old.options.at(kStateBackendOption);
   if (!change.step.revives) return plan;

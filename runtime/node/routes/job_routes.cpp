@@ -182,6 +182,11 @@ HttpAnswer JobRoutes::change(const HttpCall& call) {
     if (!made) return bad_request(made.error());
     request->writes = std::move(made->writes);
   }
+  if (request->bundle) {
+    auto links = link_options(*now.file, options_.entries);
+    if (!links) return http_error(links.error().status, links.error().message);
+    request->options.merge(*links);
+  }
   if (options_.outline) {
     const auto old = outline(before);
     const auto mark = now.file ? bundles_.mark(*now.file) : Result<BundleMark>(now.file.error());
@@ -200,11 +205,6 @@ HttpAnswer JobRoutes::change(const HttpCall& call) {
     if (request->drop_state) request->drop_state = filling->dropped_state(*request);
     request->effects =
         filling->without_backfill(outlined_effects(old, outline(now), request->drop_state.value_or(std::vector<std::string>())));
-  }
-  if (request->bundle) {
-    auto links = link_options(*now.file, options_.entries);
-    if (!links) return http_error(links.error().status, links.error().message);
-    request->options.merge(*links);
   }
   return cluster_.ask({.method = "POST", .path = call.path, .body = api::to_json(*request), .socket = call.socket});
 }
