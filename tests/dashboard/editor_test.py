@@ -117,6 +117,20 @@ class Editor(SignedInTest):
         self.confirm("Upgrade")
         self.outcome("Change 1 is done")
 
+    def test_the_dry_run_of_an_edit_names_views_and_columns(self):
+        self.until_the_end_of_the_test(
+            self.cluster.submit_sql("filled", COUNTS + "CREATE MATERIALIZED VIEW n AS SELECT MAX(n) FROM numbers;")
+        )
+        self.write(COUNTS.replace("AS c", "AS c, 2 * COUNT(*) AS twice"))
+        self.browser.click("main button", "Upgrade a job…")
+        self.confirm("Dry run")
+        self.browser.find(".dry-run", "(columns kept: rest, c; added: twice)")
+        self.browser.find(".dry-run", "view 'n' is dropped with its state (confirm below)")
+        self.browser.click("dialog .check", "Drop the rows of this view: n")
+        self.browser.until(lambda: "view 'n' is dropped with its state" in self.browser.texts(".dry-run li"), "the second dry run")
+        self.confirm("Upgrade")
+        self.outcome("with a backfill")
+
     def test_a_script_is_opened_from_a_file_and_is_in_no_address_and_no_storage(self):
         file = self.cluster.folder / "secret.sql"
         file.write_bytes(b"-- hunter2\r\nSELECT 1;\r\n")

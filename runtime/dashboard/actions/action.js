@@ -99,7 +99,7 @@ export class Action {
   async follow_change(job, change) {
     const { id } = change;
     while (!change.ended_ms) {
-      this.say(`Change ${id}, ${change.what}: ${change.states.join(' → ')}…`);
+      this.say(`Change ${id}, ${change.what}: ${change.states.join(' → ')}… ${change.message}`);
       await sleep(POLL_MS);
       /** @type {{ changes: Api.Change[] }} */
       const { changes } = await this.ask(`jobs/${job.id}/changes`);

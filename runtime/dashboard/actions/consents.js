@@ -3,6 +3,17 @@ import { checkbox, h } from '../base/base.js';
 
 const ASKED = /--(accept|drop-state) '(.+?)'(?=$|\. )/g;
 
+/** Rewords a note that names command-line flags. @param {string} note */
+export const without_flags = (note) =>
+    note.replace(/; to (continue anyway|confirm that), pass --(accept|drop-state) '.+?'(?=$|\. )/g, ' (confirm below)')
+        .replace(/: if it has \w+, the job cannot be restored without --drop-state '.+?'(?=$|\. )/g, ' (confirm below)')
+        .replace('pass --backfill retained', 'set Backfill to “From the remaining history”');
+
+const LABELS = {
+  state: {drop: 'Drop this state: ', keep: 'Keep this state although its meaning changes: '},
+  view: {drop: 'Drop the rows of this view: ', keep: 'Continue without recomputing the earlier rows of this view: '},
+};
+
 export class Consents {
   /** @type {Map<string, { flag: string, state: string, given: boolean }>} */ #all = new Map();
 
@@ -13,8 +24,8 @@ export class Consents {
     }
     return [...this.#all.values()].map((consent) => {
       const drops = consent.flag === 'drop-state';
-      const label = drops ? 'Drop this state: ' : 'Keep this state although its meaning changes: ';
-      return checkbox(h('span', null, label, h('b', null, consent.state)), consent.given, (given) => {
+      const view = /^view\/([^/]+)$/.exec(consent.state)?.[1], label = LABELS[view ? 'view' : 'state'][drops ? 'drop' : 'keep'];
+      return checkbox(h('span', null, label, h('b', null, view ?? consent.state)), consent.given, (given) => {
         consent.given = given;
         if (drops) drops_changed?.();
       });

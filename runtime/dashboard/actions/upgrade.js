@@ -1,10 +1,13 @@
 // The dialog that upgrades a job. It submits exactly the request whose dry run is on screen.
-import { bullets, can, close_dialog, field, h, job_label, link, owns, request } from '../base/base.js';
-import { open_action, reveal } from './action_dialog.js';
-import { Code } from './code.js';
-import { Consents } from './consents.js';
+import {bullets, can, close_dialog, field, h, job_label, link, owns, request} from '../base/base.js';
+
+import {open_action, reveal} from './action_dialog.js';
+import {Code} from './code.js';
+import {Consents, without_flags} from './consents.js';
 
 /** @typedef {import('./code.js').Edited} Edited */
+
+const BACKFILLS = [['', 'Where possible'], ['on', 'Required'], ['retained', 'From the remaining history'], ['off', 'Off']];
 
 class Upgrade {
   code = new Code();
@@ -48,10 +51,14 @@ class Upgrade {
   async dry_run(action) {
     this.#tried = undefined;
     const { code, job } = this, options = code.given(job.options), bundle = (await code.jobs(action, options)).at(-1)?.bundle;
+    const backfill = ['weir.backfill', 'weir.backfill-rate'].map((name) => [name, code.values.get(name)]).filter(([, value]) => value);
     const body = {
-      bundle, restart: !bundle, drop_state: code.consents.given('drop-state'),
-      shadow_ms: code.number('shadow', 1000), probation_ms: code.number('probation', 1000),
-      options: Object.fromEntries(Object.entries(options).filter(([name, value]) => job.options[name] !== value)),
+      bundle,
+      restart: !bundle,
+      drop_state: code.consents.given('drop-state'),
+      shadow_ms: code.number('shadow', 1000),
+      probation_ms: code.number('probation', 1000),
+      options: Object.fromEntries([...Object.entries(options).filter(([name, value]) => job.options[name] !== value), ...backfill]),
       unset: Object.keys(job.options).filter((name) => !Object.hasOwn(options, name)),
     };
     const { notes } = await action.ask(`jobs/${job.id}/changes`, { ...body, dry_run: true });
@@ -60,20 +67,32 @@ class Upgrade {
 
   /** @param {Action} action */
   view(action) {
-    const { code, job } = this, { values } = code, notes = this.tried?.notes;
+    const {code, job} = this, {values} = code, notes = this.tried?.notes, is_sql = this.#is_script || Boolean(this.edited);
     return [
-      this.edited
-        ? field('Job', values, 'job', { choices: this.jobs.map((one) => [one.id, job_label(one)]), changed: (id) => this.#choose(id) })
-        : code.file_field(action, 'New bundle or script', 'Leave empty to restart the current code from its state with new options.'),
-      this.#is_script && h('a', { href: link(['sql'], { job: job.id }), onclick: close_dialog }, 'Edit the job’s script'),
-      code.fields(job.options, [
-        field('Shadow run in seconds', values, 'shadow',
-          { type: 'number', min: 1, help: 'The new code first runs alongside the old code and must produce the same rows.' }),
-        field('Probation in seconds', values, 'probation',
-          { type: 'number', min: 0, placeholder: '300', help: 'If the job fails within this time, the upgrade is rolled back.' }),
-      ]),
-      notes && h('div.note.dry-run', { role: 'status', appeared: reveal }, h('b', null, 'Dry run: nothing has changed yet.'),
-        bullets(notes), !notes.some((note) => note.includes('is not known')) && 'All other state is kept.'),
+      this.edited ?
+          field('Job', values, 'job', {choices: this.jobs.map((one) => [one.id, job_label(one)]), changed: (id) => this.#choose(id)}) :
+          code.file_field(action, 'New bundle or script', 'Leave empty to restart the current code from its state with new options.'),
+      this.#is_script && h('a', {href: link(['sql'], {job: job.id}), onclick: close_dialog}, 'Edit the job’s script'),
+      is_sql && field('Backfill', values, 'weir.backfill', {
+        choices: BACKFILLS,
+        help: 'Edited and new queries also cover the rows that the job has already read.',
+        changed: () => { code.consents = new Consents(); },
+      }),
+      code.fields(
+          job.options,
+          [
+            is_sql &&
+                field('Backfill rate in rows per second', values, 'weir.backfill-rate', {type: 'number', min: 1, placeholder: '500000'}),
+            field(
+                'Shadow run in seconds', values, 'shadow',
+                {type: 'number', min: 1, help: 'The new code first runs alongside the old code and must produce the same rows.'}),
+            field(
+                'Probation in seconds', values, 'probation',
+                {type: 'number', min: 0, placeholder: '300', help: 'If the job fails within this time, the upgrade is rolled back.'}),
+          ]),
+      notes &&
+          h('div.note.dry-run', {role: 'status', appeared: reveal}, h('b', null, 'Dry run: nothing has changed yet.'),
+            bullets(notes.map(without_flags)), !notes.some((note) => note.includes('is not known')) && 'All other state is kept.'),
       code.consents.fields([...notes ?? [], action.error], () => action.start(() => this.dry_run(action))),
     ];
   }
