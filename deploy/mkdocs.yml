@@ -45,6 +45,7 @@ nav:
           - Settings: sql/settings.md
           - Batch mode: sql/batch-mode.md
           - Testing: sql/testing.md
+          - Backfilling an edited query: sql/backfill.md
           - Upgrading a job: sql/upgrading.md
           - HTTP API: sql/http.md
       - Statements:

@@ -315,12 +315,13 @@ class Nodes(ClusterTest):
         self.weir("submit", self.script("totals.sql", TOTALS.replace("> 0", "> ${LEAST}")), "--set", "LEAST=0")
         self.sell()
         self.wait_for_totals()
-        self.assertIn(f"pass --accept '{STATE}'", self.weir("upgrade", "totals", "--set", "LEAST=3", status=1))
+        self.assertIn(f"pass --accept '{STATE}'", self.weir("upgrade", "totals", "--set", "LEAST=3", "--backfill=off", status=1))
         self.weir("upgrade", "totals", "--set", "LEAST=3", "--accept", STATE)
         self.sell(above=3)
         self.wait_for_totals()
 
-        self.assert_asked_for(f"jobs/{self.job('totals')['id']}/changes", {"bundle": self.bundle(FILTERED), "unset": ["LEAST"]})
+        change = {"bundle": self.bundle(FILTERED), "unset": ["LEAST"], "options": {"weir.backfill": "off"}}
+        self.assert_asked_for(f"jobs/{self.job('totals')['id']}/changes", change)
         self.wait_for_change()
         self.sell(above=5)
         self.wait_for_totals()

@@ -91,10 +91,12 @@ class Reading(ViewTest):
         self.weir("upgrade", "shops", self.script("renamed.sql", VIEWS.replace("AS sales", "AS n")))
         self.step()
         filtered = self.script("filtered.sql", VIEWS.replace("qty > 0;", "qty > 3;"))
-        self.assertIn("pass --accept 'view/sold'", self.weir("upgrade", "shops", filtered, status=2))
+        self.assertIn("pass --accept 'view/sold'", self.weir("upgrade", "shops", filtered, "--backfill=off", status=2))
         self.assertIn(
             "--drop-state",
-            self.weir("upgrade", "shops", self.script("other.sql", VIEWS.replace("shop, qty", "shop, -qty AS qty")), status=None),
+            self.weir(
+                "upgrade", "shops", self.script("other.sql", VIEWS.replace("shop, qty", "shop, -qty AS qty")), "--backfill=off", status=None
+            ),
         )
         self.step()
         saved = str(self.folder / "saved")
