@@ -4,7 +4,7 @@ import json
 import os
 import sys
 
-from effort import effort
+from effort import effort, long_only
 from test_cluster import ClusterTest, children_of
 
 JOB = """
@@ -64,6 +64,26 @@ class Files:
 totals = weir.source("counters", Counters, key=int, x=int).key_by("key").process("totals", Total)
 weir.main(totals.map(slowly, negated=int).sink("out", Files))
 """
+STUCK = """
+import asyncio, pathlib, threading
+import weir
+
+folder, version = pathlib.Path.cwd(), weir.option("version", 1)
+
+def idle(position=0):
+    yield list(range(position, 3000)), 3000
+    threading.Event().wait()
+
+async def stuck(row):
+    (folder / "called").touch()
+    return await asyncio.Event().wait() if version == 1 else row.x
+
+def write(row):
+    with open(folder / "out/rows", "a") as file:
+        print(row.y, file=file)
+
+weir.main(weir.source("idle", idle, x=int).map(stuck, y=int).sink("out", write))
+"""
 
 
 class TestGuaranteesOnNodes(ClusterTest):
@@ -104,3 +124,17 @@ class TestGuaranteesOnNodes(ClusterTest):
         self.wait_until(lambda: len(self.results()) >= len(wanted), "all rows")
         assert self.results() == wanted
         assert not list((self.folder / "staged").iterdir())
+
+    @long_only
+    def test_an_idle_source_and_stuck_calls_block_no_change(self):
+        (self.folder / "out").mkdir()
+        (self.folder / "stuck.py").write_text(STUCK)
+        self.environment["WEIR_PYTHON"] = sys.executable
+        self.start_nodes(2)
+        self.weir("submit", "stuck.py", "--parallelism", "1")
+        self.wait_until((self.folder / "called").exists, "a call")
+        self.weir("rescale", "stuck", "2")
+        self.weir("upgrade", "stuck", "stuck.py", "--set", "version=2")
+        self.wait_until(lambda: len(self.results()) >= 3000, "all rows")
+        self.weir("cancel", "stuck")
+        assert self.results() == list(range(3000))
