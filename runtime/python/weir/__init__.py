@@ -40,6 +40,7 @@ from weir.models import Model, RemoteModel
 from weir.query import Query
 from weir.running import Output, main, option, run
 from weir.sources import from_rows, source, sql
+from weir.sql_functions import udaf, udf, udtf
 from weir.state import Context, List, Map, Pickled, Value
 from weir.stream import Source, Stream
 from weir.windowed import WindowedStream
@@ -117,5 +118,8 @@ __all__ = [
     "stddev",
     "sum",
     "tumbling",
+    "udaf",
+    "udf",
+    "udtf",
     "values",
 ]

@@ -3,6 +3,8 @@
 import os
 import signal
 import socket
+from collections.abc import Callable
+from typing import Any
 
 from weir import _bundle
 from weir._serving import Connection, serve_all, users_traceback
@@ -22,7 +24,7 @@ def _await_closing(connections: list[Connection]) -> None:
             connection.join(_POLL_SECONDS)
 
 
-def main() -> None:
+def main(unpack: Callable[[bytes], dict[str, Any]] = _bundle.unpack) -> None:
     for number in (signal.SIGINT, signal.SIGTERM):  # a stopping job needs its functions until it has ended
         signal.signal(number, lambda *_: None)
     with open(os.devnull) as nothing:  # standard input belongs to the job's sources
@@ -30,7 +32,7 @@ def main() -> None:
     control = socket.socket(fileno=3)
     control.set_inheritable(False)
     try:
-        codes = _bundle.unpack(bytes(receive(control).take()))
+        codes = unpack(bytes(receive(control).take()))
     except Exception as error:
         control.sendall(encode(["refused", str(error) if isinstance(error, PipelineError) else users_traceback(error)]))
         return

@@ -9,10 +9,10 @@ from typing import Any
 from weir.column_types import Columns, columns_of, type_of, without_none
 from weir.errors import PipelineError
 
-_ITERATORS = (abc.Iterator, abc.Iterable, abc.Generator, abc.AsyncIterator, abc.AsyncIterable, abc.AsyncGenerator)
+ITERATORS = (abc.Iterator, abc.Iterable, abc.Generator, abc.AsyncIterator, abc.AsyncIterable, abc.AsyncGenerator)
 
 
-def _return_annotation(function: Any) -> Any:
+def return_annotation(function: Any) -> Any:
     called = inspect.unwrap(getattr(function, "process", function))
     if not inspect.isroutine(called):
         called = inspect.getattr_static(called, "__call__", None)
@@ -28,8 +28,8 @@ def returned_columns(function: Any, *, many: bool = False) -> Columns:
         function = function.func
     name = getattr(function, "__name__", type(function).__name__)
     try:
-        annotation = without_none(_return_annotation(function))
-        if typing.get_origin(annotation) in (*_ITERATORS, *((list, abc.Sequence) if many else ())):
+        annotation = without_none(return_annotation(function))
+        if typing.get_origin(annotation) in (*ITERATORS, *((list, abc.Sequence) if many else ())):
             annotation = typing.get_args(annotation)[0]
         if annotation is None or annotation is Any:
             return {}

@@ -158,7 +158,12 @@ class Connection(threading.Thread):
         return ["ok", "answer", *parts[1:]] if isinstance(self._server, LinkServer) else parts
 
     def _server_for(self, first: Reader) -> Server:
-        kind, code = first.text(), self._codes[first.text()]
+        kind = first.text()
+        if kind == "sql function":
+            from weir._udf.server import SqlFunctionServer
+
+            return SqlFunctionServer(first.text(), self._codes)
+        code = self._codes[first.text()]
         listed = []
         while not first.at_end():
             listed.append(read_fields(first))

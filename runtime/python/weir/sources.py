@@ -7,6 +7,7 @@ from typing import Any
 
 from weir import _iterators, _sql_text, custom_sources
 from weir._script import code_of
+from weir._udf.definitions import is_function, needs_of
 from weir.connectors import Table
 from weir.errors import PipelineError
 from weir.stream import Source, Stream
@@ -88,11 +89,13 @@ def _table_in_sql(name: str, given: Any) -> Stream:
 
 
 def sql(query: str, /, **streams: Any) -> Stream:
-    """Returns the result of a SQL query, in which each keyword argument is a table:
+    """Returns the result of a SQL query, in which each keyword argument is a table or a function (see weir.sql_functions):
 
         weir.sql("SELECT host, MAX(cpu) AS peak FROM r GROUP BY host", r=readings)
 
     A table is a stream, a connector's table, a data frame or a list of rows. SET and CREATE statements may precede the query, and apply to
     the whole job. ORDER BY sorts the results if no further step follows.
     """
-    return _sql_text.stream_of(query, {name: _table_in_sql(name, each) for name, each in streams.items()})
+    functions = [need for name, each in streams.items() if is_function(each) for need in needs_of(name, each)]
+    tables = {name: _table_in_sql(name, each) for name, each in streams.items() if not is_function(each)}
+    return _sql_text.stream_of(query, tables, tuple(functions))
