@@ -8,6 +8,7 @@ FROM debian:12 AS build
 WORKDIR /src
 COPY deploy/setup deploy/setup
 COPY connectors connectors
+COPY runtime/java/fetch runtime/java/libraries.txt runtime/java/
 RUN bash deploy/setup package && \
     sed -nE 's/\)$//; s/^ +RUNTIME_PACKAGES //p' connectors/*/connector.cmake >/connector-packages
 # ONNX Runtime and XGBoost, for jobs that score with models. Their wheels hold libraries that need no Python.

@@ -25,6 +25,7 @@ public final class Host {
     var requests = new FileInputStream(FileDescriptor.in);
     System.setIn(InputStream.nullInputStream());
     System.setOut(System.err); // standard output has the job's results
+    System.getProperties().putIfAbsent("org.slf4j.simpleLogger.log.org.apache.flink.api", "warn");
     Path directory = null;
     try (ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
       var answer = new MessageWriter();

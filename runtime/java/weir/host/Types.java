@@ -39,6 +39,7 @@ final class Types implements DataTypeFactory {
   }
 
   static DataStructureConverter<Object, Object> converter(DataType type) {
+    if (type.getLogicalType().is(LogicalTypeRoot.NULL)) return converter(DataTypes.BOOLEAN());
     DataStructureConverter<Object, Object> converter = DataStructureConverters.getConverter(type);
     converter.open(FACTORY.getClassLoader());
     return converter;

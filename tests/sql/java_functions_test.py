@@ -1,0 +1,144 @@
+#!/usr/bin/env python3
+"""Functions from a jar give the rows that Flink gave, keep their state, and fail with clear messages."""
+
+import json
+import os
+import signal
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+
+from harness import printed_by
+from run import SECONDS
+from shop import STATE
+from udf_cases import LIBRARIES, RESUME, FunctionTest, build_jar, java_declarations
+
+SUMS = """
+CREATE FUNCTION total AS 'Total' USING JAR 'total.jar';
+INSERT INTO totals SELECT shop, total(qty), COUNT(*) FROM sales WHERE qty > 0 GROUP BY shop;"""
+TOTAL = """
+import org.apache.flink.table.functions.*;
+
+@SuppressWarnings("serial")
+public class Total extends AggregateFunction<Integer, Total.Sum> {
+  public static class Sum { public int value; FIELDS }
+  private transient org.apache.flink.metrics.Counter rows;
+  public void open(FunctionContext context) { rows = context.getMetricGroup().counter("rows"); }
+  public void close() { org.apache.logging.log4j.LogManager.getLogger(Total.class).info("total is closed"); }
+  public Sum createAccumulator() { return new Sum(); }
+  public void accumulate(Sum sum, Integer x) { rows.inc(); sum.value += FACTOR * x; }
+  public Integer getValue(Sum sum) { return sum.value; }
+}"""
+
+
+class FromOneJar(FunctionTest):
+    @classmethod
+    def setUpClass(cls):
+        cls.jar = build_jar(Path(cls.enterClassContext(tempfile.TemporaryDirectory())) / "functions.jar")
+        cls.declarations = java_declarations(cls.jar)
+
+    def test_types_are_inferred_and_converted_as_in_flink(self):
+        self.check_case("signatures", 1)
+
+    def test_batch_mode_gives_flinks_rows(self):
+        self.check_case("batch", 3)
+
+    def test_every_operator_gives_flinks_rows_through_kills_and_rescales(self):
+        self.check_case_with_kills("common", "so_far")
+
+    def test_a_function_is_opened_called_for_each_row_and_closed(self):
+        said = self.query("SELECT greet(x), ticket() FROM (VALUES 'a', 'b') AS t(x); EXPLAIN SELECT ticket(); SHOW JARS;")
+        for part in "+I[none a, 1]\n+I[none b, 2]", "closed after 2 calls", "depends on functions (ticket)", str(self.jar):
+            self.assertIn(part, said)
+
+    def test_the_check_reports_every_wrong_call(self):
+        errors = {
+            "SELECT shout(1)": "do not match shout(",
+            "SELECT upto(1)": "upto is a table function",
+            "SELECT * FROM TABLE(shout('a'))": "shout is a scalar function",
+            "SELECT 1 FROM (VALUES 1) WHERE spread(1) > 0": "SPREAD",
+            "SELECT padded(wort => 'a')": "did you mean 'word'",
+            "CREATE FUNCTION a AS 'example.Absent'; SELECT a()": f"there is no class 'example.Absent' in {self.jar}",
+            "CREATE FUNCTION b AS 'example.Scalars'; SELECT b()": "does not extend ScalarFunction",
+            "CREATE FUNCTION c AS 'C' USING JAR 'absent.jar'; SELECT c()": "cannot read absent.jar: No such file",
+            "DROP FUNCTION twice; SELECT twice(1)": "has no function twice",
+            f"REMOVE JAR '{self.jar}'; SELECT gross(1)": "name its jar with ADD JAR",
+        }
+        said = self.weir("sql", "--check", "-e", self.declarations + ";\n".join(errors), status=1)
+        for message in (*errors.values(), f"{len(errors)} errors"):
+            self.assertIn(message, said)
+
+    def test_failures_name_their_cause(self):
+        for call, message in {
+            "inverse(x)": r"inverse: Java threw an exception for the arguments \[0\]:\s+java.lang.ArithmeticException.*\s+at example",
+            "halt(NULLIF(x, 0))": "argument 1 is NULL, but its parameter is INT NOT NULL",
+            "halt(x)": "the Java process ended during a call of the function halt",
+        }.items():
+            self.assertRegex(self.query(f"SELECT {call} FROM (VALUES 0) AS t(x)", status=1), message)
+
+    def test_only_a_call_needs_java(self):
+        self.environment["JAVA_HOME"] = str(self.folder)
+        self.assertIn("+I[1]", self.query("ADD JAR 'connector.jar'; SELECT 1"))
+        self.assertIn("need a Java runtime of version 17", self.query("SELECT shout('a')", status=2))
+
+    def test_pipeline_jars_may_name_missing_connectors(self):
+        self.declarations = f"CREATE FUNCTION f AS 'example.Scalars$Twice'; SET 'pipeline.jars' = 'file:///kafka.jar;{self.jar.as_uri()}';"
+        self.assertIn("+I[42]", self.query("SELECT f(21)"))
+
+
+class ChangingJar(FunctionTest):
+    def build(self, factor=1, fields=""):
+        (self.folder / "Total.java").write_text(TOTAL.replace("FACTOR", str(factor)).replace("FIELDS", fields))
+        build_jar(self.folder / "total.jar", [self.folder / "Total.java"])
+
+    def step(self, factor=1):
+        before = self.qty.copy()
+        self.sell()
+        self.qty.update({shop: (factor - 1) * added for shop, added in (self.qty - before).items()})
+        self.wait_for_totals()
+
+    def test_the_jar_travels_with_the_job_on_a_cluster(self):
+        self.start_nodes(2)
+        self.build()
+        self.weir("submit", self.script("totals.sql", SUMS), "--parallelism", "3")
+        (self.folder / "total.jar").unlink()
+        self.step()
+        self.wait_until(lambda: "udf_total_rows" in json.dumps(self.job("totals")), "the function's metric")
+        os.kill(next(process for node in self.nodes for process in jvms_below(node.pid)), signal.SIGKILL)
+        self.step()
+
+        self.build(factor=2)
+        self.weir("upgrade", "totals", "totals.sql")
+        self.step(factor=2)
+        saved = str(self.folder / "saved")
+        self.weir("savepoint", "totals", saved, "--wait")
+        self.weir("submit", "totals.sql", "--from-savepoint", saved, "--parallelism", "1")
+        self.step(factor=2)
+
+        self.build(fields="public long added;")
+        self.assertRegex(self.weir("upgrade", "totals", "totals.sql", status=2), f"(?s)`added` BIGINT.*--accept '{STATE}'")
+
+    def test_the_jvm_outlasts_the_signal_that_stops_its_job(self):
+        self.build()
+        job = self.start("sql", self.script("totals.sql", SUMS), *RESUME)
+        self.step()
+        os.kill(next(jvms_below(job.pid)), signal.SIGTERM)
+        self.step()
+        job.terminate()
+        job.wait(SECONDS)
+        self.assertIn("total is closed", printed_by(job))
+        self.assertNotIn("process ended", printed_by(job))
+
+
+def jvms_below(process):
+    for file in Path(f"/proc/{process}/task").glob("*/children"):
+        for child in map(int, file.read_text().split()):
+            yield from [child] if Path(f"/proc/{child}/comm").read_text() == "java\n" else jvms_below(child)
+
+
+if __name__ == "__main__":
+    if not (LIBRARIES / "weir-host.jar").exists():
+        print("skipped: this build has no Java functions")
+        sys.exit(0)
+    unittest.main()
