@@ -74,6 +74,8 @@ nav:
           - Arithmetic and comparisons: sql/operators.md
           - Aggregate functions: sql/aggregate-functions.md
           - User-defined functions: sql/user-defined-functions.md
+          - Java functions: sql/java-functions.md
+          - Python functions: sql/python-functions.md
           - The cluster's catalog: sql/cluster-catalog.md
       - Serving results:
           - Materialized views: sql/materialized-views.md
