@@ -114,9 +114,10 @@ class Results(SignedInTest):
     def test_the_filter_of_a_large_view_covers_all_its_rows(self):
         self.show(view="levels", **{"as": "table"})
         self.browser.wait_for_text("The view has more rows")
-        for text, count in (("ts=2026-01-01 00:00:03", 12), ("it's ${x}", 0), ("00:00:01", 12), ("river=River 3", 500), ("height=null", 12), ("height<-2745", 1)):
+        counts = {"ts=2026-01-01 00:00:03": 12, "it's ${x}": 0, "00:00:01": 12, "river=River 3": 500, "height=null": 12, "height<-2745": 1}
+        for text, count in counts.items():
             self.paste(".filter", text)
-            self.browser.until(lambda count=count: f"\n{count} rows" in self.browser.text(), f"{count} rows for {text}")
+            self.browser.until(lambda count=count: f"\n{count} row" in self.browser.text(), f"{count} rows for {text}")
 
     def test_bars_over_time_are_the_newest_in_order_and_an_empty_label_is_no_null(self):
         self.show(view="levels", x="ts", **{"as": "bar"})
