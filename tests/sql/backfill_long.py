@@ -16,9 +16,8 @@ class ManyEdits(backfills.RandomEdits):
     def tearDownClass(cls):
         pauses = sorted(pause for test in finished for pause in test.pauses)
         if pauses:
-            print(
-                f"\n{EDITS * len(finished)} edits, {sum(test.kills for test in finished)} kills, {sum(test.reads for test in finished)} reads"
-            )
+            kills, reads = sum(test.kills for test in finished), sum(test.reads for test in finished)
+            print(f"\n{EDITS * len(finished)} edits, {kills} kills, {reads} reads")
             print(f"{len(pauses)} pauses without a kill: median {statistics.median(pauses)} ms, longest {pauses[-1]} ms")
 
 

@@ -55,7 +55,8 @@ class Edits(backfills.BackfillTest):
         self.assertEqual(self.job("job")["restarts"], 0)
 
     def test_a_join_is_filled_from_its_inputs_and_a_view_from_an_upsert_table(self):
-        join = "SET 'table.exec.source.cdc-events-duplicate' = 'true'; CREATE MATERIALIZED VIEW j AS SELECT y, z FROM t JOIN u ON t.k = u.k AND y < z;"
+        join = "SET 'table.exec.source.cdc-events-duplicate' = 'true';"
+        join += "CREATE MATERIALIZED VIEW j AS SELECT y, z FROM t JOIN u ON t.k = u.k AND y < z;"
         self.begin(SUMS + join)
         self.append("u/1.json", [{"op": "c", "after": {"k": k, "z": k}} for k in range(4)])
         self.expect_view("j", [(y, k) for k, _, y in ROWS if y < k < 4])

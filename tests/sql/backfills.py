@@ -134,7 +134,7 @@ CHOICES = {
         "SELECT DISTINCT k, x AS a, {value} AS b FROM {table} WHERE {filter}",
         "SELECT s.k, {value} AS a, z AS b FROM {table} s {join} shops ON s.k = shops.k WHERE {filter}",
         "SELECT s.k, z AS a, {total} AS b FROM {table} s {join} shops ON s.k = shops.k WHERE {filter} GROUP BY s.k, z",
-        "SELECT k, x AS a, n AS b FROM (SELECT k, x, ROW_NUMBER() OVER (PARTITION BY k ORDER BY x DESC) n FROM {table} WHERE {filter}) WHERE n < 3",
+        "SELECT * FROM (SELECT k, x a, ROW_NUMBER() OVER (PARTITION BY k ORDER BY x DESC) b FROM {table} WHERE {filter}) WHERE b < 3",
         "SELECT k, x AS a, y AS b FROM {table} WHERE {filter} AND k IN (SELECT k FROM shops WHERE z > 2)",
         "SELECT k, x AS a, y AS b FROM {table} WHERE {filter} UNION ALL SELECT k, z, z FROM shops",
         f"SELECT k, {SECOND} AS a, {{total}} AS b FROM {WINDOWS}",
