@@ -2,10 +2,11 @@
 """The provider openai with a server that fails on request. remote_models_long.py uses real models."""
 
 import json
+import re
 import threading
 import unittest
 
-from harness import WeirTest
+from harness import WeirTest, printed_by
 from run import SECONDS
 from servers import require
 from web_service import serve
@@ -130,7 +131,7 @@ class Faults(RemoteModelTest):
             job.wait(SECONDS)
             self.assertLessEqual(len(self.requests), 8)
             printed = self.weir("sql", "-e", script.replace(", " + limit, ""), "--state-dir", limit[1:10], "--resume", "--parallelism", "3")
-            self.assertEqual(printed.count("+I["), 100)
+            self.assertCountEqual(re.findall(r"\+I\[(\d+)", printed_by(job) + printed), map(str, range(100)))
 
     def test_definitions_are_checked(self):
         url = self.serve(choices_for)
