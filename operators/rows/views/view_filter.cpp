@@ -47,7 +47,15 @@ ViewFilter::ViewFilter(const ViewScan& scan, const Fields& fields)
   if (values.empty()) return kind == IsNotNull;
   if (kind == In) return values.size() == 1 ? value == values.front() : std::ranges::binary_search(values, value);
   const auto compares = [this](const auto& a, const auto& b) {
-    return kind == Less ? a < b : kind == AtMost ? a <= b : kind == Greater ? a > b : kind == AtLeast ? a >= b : a != b;
+    switch (kind) {
+      case Less: return a < b;
+      case AtMost: return a <= b;
+      case Greater: return a > b;
+      case AtLeast: return a >= b;
+      case NotLess: return !(a < b);
+      case NotAtMost: return !(a <= b);
+      default: return a != b;
+    }
   };
   if (storage <= Storage::Int128) return compares(packed_integer_in(value), integer);
   if (storage == Storage::Text) return compares(packed_text_in(value), packed_text_in(values.front()));

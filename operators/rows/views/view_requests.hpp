@@ -32,9 +32,9 @@ inline constexpr std::size_t kViewPageBytes = 512 << 10;
 
 enum class ViewRequest : std::uint8_t { Scan, Hold, Cuts, Changes };
 
-/// A condition on one column. NULL passes only IsNull.
+/// A condition on one column. NULL passes only IsNull. NaN passes only the negated tests.
 struct ColumnTest {
-  enum class Kind : std::uint8_t { In, NotEqual, Less, AtMost, Greater, AtLeast, IsNull, IsNotNull };
+  enum class Kind : std::uint8_t { In, NotEqual, Less, AtMost, Greater, AtLeast, IsNull, IsNotNull, NotLess, NotAtMost };
   std::uint32_t column = 0;
   Kind kind = Kind::In;
   std::vector<std::string> values = {};  // packed, and not NULL; a comparison has one

@@ -175,8 +175,8 @@ std::span<const Route> route_table() {
     {"GET", kEntriesPath, "", Internal, {.leader = get_entries}, "Returns the stored entries to a node", {}},
     {"POST", kEntriesPath, "", Internal, {.leader = change_entries}, "Changes stored entries for a node", {}},
     {"GET", kCatalogLinksPath, "", Internal, {.leader = get_catalog_links}, "Returns the catalog's objects and dependencies to a node", {}},
-    {"GET", wire::kViewJobsPath, "", Internal, {.leader = get_view_jobs}, "Lists the jobs whose views can be read", {}},
-    {"GET", "/internal/views/{id}", "", Internal, {.leader = get_view_manifest}, "Returns the manifest of a job's views", {}},
+    {"GET", wire::kViewJobsPath, "listViewJobs", Internal, {.leader = get_view_jobs}, "Lists the jobs whose views can be read", {}},
+    {"GET", "/internal/views/{id}", "getViewManifest", Internal, {.leader = get_view_manifest}, "Returns the manifest of a job's views", {}},
     {"GET", kMetricsPath, "", Internal, {.jobs = get_metrics}, "Returns the leader's metrics to the node that serves /metrics", {}},
   };
   // clang-format on

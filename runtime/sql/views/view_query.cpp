@@ -26,6 +26,16 @@ std::optional<std::size_t> written_limit(const syntax::Query& query, const Postg
   return parse_whole<std::size_t>(count.text);
 }
 
+/// In PostgreSQL, NaN is greater than all numbers.
+void order_nan_last(DirectPlan& plan, const rows::Fields& view) {
+  using Test = rows::ColumnTest::Kind;
+  for (DirectTest& test : plan.tests) {
+    const auto kind = static_cast<Test>(test.kind);
+    if (view[test.column].type.is_real() && (kind == Test::Greater || kind == Test::AtLeast))
+      test.kind = static_cast<std::uint32_t>(kind == Test::Greater ? Test::NotAtMost : Test::NotLess);
+  }
+}
+
 Reading reading_set_by(const syntax::Option& option) {
   if (option.key.text != "read") throw SqlError(option.key.location, "a query can set only 'read'");
   const std::optional<Reading> reading = reading_named(option.value.text);
@@ -103,6 +113,7 @@ void ViewQuery::plan(const QuerySettings& settings) {
   direct_ = direct_plan_of(*statement.query, view, shape_of_query(text_.text()).literals);
   const auto has_type = [&](std::uint32_t column, const rows::Field& result) { return rows::same_values(view[column].type, result.type); };
   if (direct_ && !direct_->columns.empty() && !std::ranges::equal(direct_->columns, fields(), has_type)) direct_.reset();
+  if (direct_ && settings.dialect == Dialect::Postgres) order_nan_last(*direct_, view);
 }
 
 void ViewQuery::describe(const CatalogEntry& view) {
