@@ -79,6 +79,7 @@ nav:
           - The cluster's catalog: sql/cluster-catalog.md
       - Serving results:
           - Materialized views: sql/materialized-views.md
+          - SUBSCRIBE: sql/subscribe.md
           - PostgreSQL wire protocol: sql/postgres-protocol.md
       - Machine learning:
           - Model inference: sql/models.md

@@ -21,7 +21,7 @@ class HungNodes(unittest.TestCase):
         self.cluster.hang(self.worker)
         answer = self.cluster.request("POST", "/api/v1/query", {"sql": "SELECT * FROM counts"}, node=(self.worker + 1) % 3)
         self.assertEqual(answer.status, 503, answer.body)
-        self.assertIn("does not answer", answer.json()["error"])
+        self.assertIn("not respond", answer.json()["error"])
 
     def test_without_a_quorum_the_page_names_the_missing_nodes(self):
         browser = self.enterContext(Browser())

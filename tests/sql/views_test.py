@@ -62,9 +62,10 @@ class ViewTest(cluster_test.ClusterTest):
         return connection
 
     def post(self, body, **headers):
-        response = self.send(body, **headers).getresponse()
-        self.assertIsNone(response.getheader("Access-Control-Allow-Origin"))
-        return response.status, json.load(response)
+        with contextlib.closing(self.send(body, **headers)) as connection:
+            response = connection.getresponse()
+            self.assertIsNone(response.getheader("Access-Control-Allow-Origin"))
+            return response.status, json.load(response)
 
     def wait_for_shops(self):
         wanted = [[shop, str(self.qty[shop]), str(self.sales[shop])] for shop in sorted(self.sales)]
@@ -186,7 +187,10 @@ class Reading(ViewTest):
 
         self.weir("submit", self.script("again.sql", VIEWS), "--parallelism", "1")
         self.wait_until(lambda: self.rows("SELECT MAX(qty) FROM job_2.sold") == [["10"]], "the second job")
-        self.assertIn("write job_1.sold or job_2.sold", self.weir("query", "SELECT * FROM sold", status=2))
+        for name, job in 2 * [("sold", 1), ("again.sold", 2), ("shops.sold", 1)]:
+            _, answer = self.post({"sql": f"SELECT COUNT(*) FROM {name}"})
+            self.assertEqual(answer["cuts"][0]["job"], job)
+            self.assertEqual(["job_2.sold" in notice for notice in answer["notices"]], [True] * (name == "sold"))
 
 
 class Limits(ViewTest):

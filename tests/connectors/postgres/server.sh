@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# usage: server.sh DIRECTORY PORT
+# usage: server.sh DIRECTORY PORT [OPTION...]
 # Becomes a PostgreSQL server on loopback, for tests and demos; SIGQUIT ends it. Its user is "weir", with the password in PGPASSWORD. The
 # same directory again goes on with its data, which survive a kill of the server but not a crash of the machine.
 set -euo pipefail
@@ -21,4 +21,4 @@ fi
 settings=()
 [[ $("$programs/postgres" --describe-config) != *file_extend_method* ]] || settings=(-c file_extend_method=write_zeros)
 exec "${as_owner[@]}" "$programs/postgres" -D data -h 127.0.0.1 -p "$2" -k '' -c wal_level=logical -c max_replication_slots=64 \
-  -c fsync=off -c shared_buffers=32MB -c dynamic_shared_memory_type=mmap "${settings[@]}"
+  -c fsync=off -c shared_buffers=32MB -c dynamic_shared_memory_type=mmap "${settings[@]}" "${@:3}"

@@ -174,6 +174,7 @@ TEST_CASE("the description names every field of every struct, and no other") {
   agrees_with_description<QueryColumn>(api);
   agrees_with_description<QueryCut>(api);
   agrees_with_description<QueryResult>(api);
+  agrees_with_description<SubscribeRequest>(api);
   agrees_with_description<IngestResult>(api);
   agrees_with_description<MachineInfo>(api);
   agrees_with_description<HealthInfo>(api);

@@ -1,0 +1,151 @@
+#!/usr/bin/env python3
+"""Direct reads, paged results, pinned checkpoints and SUBSCRIBE on the PostgreSQL port."""
+
+import io
+import re
+import struct
+import time
+import unittest
+from collections import Counter
+
+from effort import effort, long_only
+from nodes import free_addresses
+from postgres_port_test import Session, message
+from view_reads_test import ThingsTest, random_queries
+from views_test import VIEWS, query_processes
+
+
+class Client(Session):
+    def __init__(self, address):
+        super().__init__(address, password=None)
+        self.socket.sendall(message(b"", struct.pack("!i", 3 << 16), b"user\0me\0\0"))
+        self.answers()
+
+    def send(self, sql, values=(), oid=0):
+        count = struct.pack("!h", len(values))
+        texts = (struct.pack("!i", len(value.encode())) + value.encode() for value in values)
+        self.socket.sendall(
+            message(b"P", b"\0", sql.encode(), b"\0", count, struct.pack("!i", oid) * len(values))
+            + message(b"B", bytes(4), count, *texts, bytes(2))
+            + message(b"E", bytes(5))
+            + message(b"S")
+        )
+
+    def rows(self):
+        """Yields each row as it arrives, and the SQLSTATE of an error."""
+        kind = None
+        while kind != b"Z":
+            kind, size = struct.unpack("!ci", self.stream.read(5))
+            body = io.BytesIO(self.stream.read(size - 4))
+            if kind == b"E":
+                yield re.search(rb"\0C(\w+)", body.read())[1].decode()
+            elif kind == b"d":
+                yield tuple(None if text == r"\N" else text for text in body.read().decode()[:-1].split("\t"))
+            elif kind == b"D":
+                sizes = (struct.unpack("!i", body.read(4))[0] for _ in range(*struct.unpack("!h", body.read(2))))
+                yield tuple(None if size < 0 else body.read(size).decode() for size in sizes)
+
+    def run(self, *statement):
+        self.send(*statement)
+        return list(self.rows())
+
+
+class PortReads(ThingsTest):
+    work = ("--slots", "3", "--worker-threads", "1", "--checkpoint-interval", "300ms")
+
+    def setUp(self):
+        super().setUp()
+        [self.address] = free_addresses(1)
+        self.start_nodes(1, "--postgres", self.address)
+
+    def client(self):
+        client = Client(self.address)
+        self.addCleanup(client.close)
+        return client
+
+    def submit_shops(self):
+        self.weir("submit", self.script("shops.sql", VIEWS), "--parallelism", "2")
+        self.sell()
+        return Counter(map(tuple, self.wait_for_shops()))
+
+    def test_tasks_and_the_query_engine_give_the_same_answers(self):
+        self.submit_things()
+        client = self.client()
+
+        def compare(query, reference, *parameters):
+            self.assertEqual(Counter(client.run(query, *parameters)), Counter(client.run(reference, *parameters)), (query, parameters))
+
+        for dialect in "legacy", "postgres":
+            self.assertEqual(client.run(f"SET weir.dialect = {dialect}"), [])
+            for _ in range(2):
+                compare("SELECT part FROM every_row WHERE part > 1", "SELECT part FROM every_row WHERE part + 0 > 1")
+            for _ in range(effort(25, 500)):
+                oid = self.chance.choice([0, 0, 0, 20, 21, 25, 700, 701, 1082, 1114, 1700])
+                for pair in random_queries(self.chance):
+                    compare(*pair)
+                    if literal := re.search(r"(?<![EP] )'([\w .:+-]*)'(?!')", pair[0]):
+                        compare(*(text.replace(literal[0], "$1", 1) for text in pair), [literal[1]], oid)
+
+        lookups = [("SELECT name FROM every_row WHERE id = $1" + cast, oid) for cast in ("", "::int8") for oid in (0, 21, 20)]
+        for sql, oid in lookups:
+            client.run(sql, ["0"], oid)
+        ended = self.end_query_processes()
+        for key, (sql, oid) in enumerate(lookups, 1):
+            self.assertCountEqual(client.run(sql, [str(key)], oid), [(thing["name"],) for thing in self.things if thing["id"] == key])
+        self.assertEqual(set(query_processes(self.nodes[0])), ended, "a lookup has started a process")
+
+    def test_subscribe_as_a_statement_a_copy_and_a_cursor(self):
+        def follow(rows, copy, wanted):
+            for operation, position, diff, *row in rows:
+                if operation in ("insert", "delete"):
+                    copy[tuple(row)] += int(diff)
+                elif operation == "progress" and copy == wanted:
+                    return position
+            return self.fail("the subscription has ended")
+
+        def fetch(client):
+            while True:
+                yield from client.run("FETCH ALL c")
+
+        first = self.submit_shops()
+        plain, copying, cursor = self.client(), self.client(), self.client()
+        plain.send("/* a comment */ subscribe TO public.by_shop")
+        position = follow(plain.rows(), Counter(), first)
+        self.sell()
+        second = Counter(map(tuple, self.wait_for_shops()))
+        copying.ask(f"COPY (SUBSCRIBE by_shop AFTER '{position}') TO STDOUT")
+        cursor.run("BEGIN")
+        cursor.run(f"DECLARE c CURSOR FOR SUBSCRIBE \"by_shop\" AFTER '{position}' WITH (reset, snapshot = FALSE)")
+        for rows in plain.rows(), copying.rows(), fetch(cursor):
+            follow(rows, first.copy(), second)
+        cursor.run("ROLLBACK")
+        self.assertEqual(cursor.run("SUBSCRIBE by_shop AFTER '1-1'"), ["72000"])
+        valid = "SUBSCRIBE TO s.absent AFTER '1-a' WITH (snapshot = TRUE, reset)"
+        self.assertEqual(cursor.run(valid), ["42P01"])
+        for _ in range(100):
+            begin, end = sorted(self.chance.choices(range(10, len(valid) + 1), k=2))
+            self.assertIn(cursor.run(valid[:begin] + self.chance.choice("'\"(),.= ") + valid[end:]), (["42601"], ["42P01"]))
+        self.weir("cancel", "shops")
+        self.assertEqual(list(plain.rows())[-1], "72000")
+
+    @long_only
+    def test_a_checkpoint_stays_pinned_until_the_job_is_changed(self):
+        first = self.submit_shops()
+        sold, client = self.sales.total(), self.client()
+        client.run("BEGIN ISOLATION LEVEL REPEATABLE READ")
+        client.run("DECLARE c CURSOR FOR SELECT REPEAT('x', 30000) FROM sold")
+        self.assertEqual(len(client.run("FETCH 1 c")), 1)
+        began = time.monotonic()
+        while time.monotonic() < began + 13:  # a hold that is not renewed lasts 10 s
+            self.sell()
+            self.wait_for_shops()
+        for _ in range(2):
+            self.assertEqual(Counter(client.run("SELECT * FROM by_shop")), first)
+            self.assertEqual(client.run("SELECT count(*) FROM sold"), [(str(sold),)])
+        self.assertEqual(len(client.run("FETCH ALL c")), sold - 1)
+        self.weir("rescale", "shops", "3")
+        self.assertEqual(client.run("SELECT * FROM by_shop"), ["40001"])
+
+
+if __name__ == "__main__":
+    unittest.main()
