@@ -71,7 +71,7 @@ class Edits(backfills.BackfillTest):
         self.assertRegex(
             self.upgrade(LARGE, status=2), "(?s)there is no backfill, because files of table 't'.*--accept 'sums/group by t.k'"
         )
-        self.assertIn("there is no backfill", self.upgrade(LARGE, "--backfill", "on", status=1))
+        self.assertIn("there is no backfill", self.upgrade(LARGE, "--backfill", "on", status=2))
         self.assertIn("--accept 'view/ys'", self.upgrade(SUMS + "CREATE MATERIALIZED VIEW ys AS SELECT y FROM t;", status=2))
         self.assertIn("the remaining files of table 't'", self.upgrade(LARGE, "--backfill", "retained"))
         self.assertEqual(self.view("sums"), Counter(sums(ROWS[300:], 2)))
