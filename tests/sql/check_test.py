@@ -48,14 +48,14 @@ class CheckTest(WeirTest):
 
     def test_all_functions_are_reported(self):
         script = """
-            CREATE FUNCTION f AS 'org.example.F';
+            CREATE FUNCTION f AS 'org.example.F' USING JAR 'f.jar';
             SELECT »f(n) OVER (ORDER BY p), »one(»two(n)), LAG(n) OVER (ORDER BY p) FROM ticks;
             SELECT »f(DISTINCT n), TUMBLE_END(p, INTERVAL '1' DAY), COUNT(*) FROM ticks GROUP BY TUMBLE(p, INTERVAL '1' DAY);
             CREATE VIEW v AS SELECT * FROM ticks, LATERAL TABLE(»f(n));
             SELECT »three(x), CAST(x AS INT), TRIM(x), CURRENT_DATE, ROW(1), ARRAY[1], JSON_OBJECT('a' VALUE 1) FROM v GROUP BY CUBE (x);
             CREATE TABLE t (a INT, b AS »four(a)) WITH (»'connector' = 'hudi');
             TABLE t;"""
-        self.assertEqual(self.check_and_explain(TICKS + script).count("f is the class 'org.example.F'"), 3)
+        self.assertEqual(self.check_and_explain(TICKS + script).count("cannot read f.jar"), 3)
 
     def test_nothing_follows_from_an_unsupported_catalog(self):
         self.check_and_explain("""

@@ -1,6 +1,6 @@
 -- Malformed literals, and functions that cannot be written out.
 CREATE FUNCTION twice(x INT) AS 2 * x;
-CREATE FUNCTION masked AS 'com.example.Mask';
+CREATE FUNCTION masked AS 'com.example.Mask' USING JAR 'mask.jar';
 SELECT DATE '2025-02-30';
 SELECT TIMESTAMP '2025-05-06T08:00:26';
 SELECT INTERVAL '1:75' HOUR TO MINUTE;
