@@ -134,7 +134,7 @@ Result<void> check_links(const ClusterState& state, const command::ChangeJob& ch
   const JobRecord* job = state.job(change.job);
   if (job == nullptr || change_with_token(*job, change.token)) return {};
   const CatalogLinks links = links_of_job(job->id, job->spec.name, after(job->plan, change.step).options);
-  const bool returns = change.step.revives && links.stored() == nullptr && !links.uses.empty();
+  const bool returns = change.step.revives && (links.stored() != nullptr || !links.uses.empty());
   if (!change.step.options.contains(kCatalogOption) && !returns) return {};
   return LinkCheck(state, {job->id, ""}, links).run();
 }

@@ -21,11 +21,20 @@ std::string notice_of_namesakes(const ViewSurvey& survey, const FoundView& found
   return "several jobs have a view " + found.view.name + "; this is that of " + found.job.title() + ", and another one is " + others;
 }
 
+std::vector<ListedView> stored_relations(const std::vector<CatalogObject>& stored) {
+  std::vector<ListedView> listed;
+  for (const CatalogObject& object : stored) {
+    const char kind = object.kind == CatalogObject::Kind::Table ? 'r' : 'v';
+    if (object.is_relation()) listed.push_back({kPublicSchema, object.name, 0, sql::fields_of_object(object), kind});
+  }
+  return listed;
+}
+
 }  // namespace
 
-std::vector<sql::QueriedView> ClusterViews::views(const std::vector<std::string>& search_path) {
+std::vector<sql::QueriedView> ClusterViews::views(const std::vector<std::string>& search_path, const std::vector<CatalogObject>& stored) {
   std::vector<sql::QueriedView> views;
-  std::vector<ListedView> listed;
+  std::vector<ListedView> listed = stored_relations(stored);
   for (const SurveyedJob& job : survey_.jobs) {
     for (const SurveyedView& view : job.views) {
       const FoundView found{job, view};
@@ -33,7 +42,10 @@ std::vector<sql::QueriedView> ClusterViews::views(const std::vector<std::string>
       table.fields =
           view.columns.empty() ? rows::Fields{{"unknown", rows::DataType::of(rows::TypeId::Int)}} : rows::unpacked_columns(view.columns);
       table.pages = [this, found](const rows::ViewScan& scan) { return pages(found, scan); };
-      const auto has_name_in = [&](const std::string& schema) { return survey_.find(schema, view.name)->job.id == job.id; };
+      const bool is_stored_name = std::ranges::count(stored, CatalogObject{.name = view.name}.key(), &CatalogObject::key) > 0;
+      const auto has_name_in = [&](const std::string& schema) {
+        return (schema != kPublicSchema || !is_stored_name) && survey_.find(schema, view.name)->job.id == job.id;
+      };
       for (const std::string& schema : schemas_of(job)) {
         table.database = schema;
         table.notice = notice_of_namesakes(survey_, found, schema);

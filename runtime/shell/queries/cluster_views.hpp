@@ -21,8 +21,8 @@ class ClusterViews {
 
   /// Returns each view in its job's schemas, plus information_schema. The views in the schemas of the search path are listed again without
   /// a schema, in the order of the path. The results refer to this object, and reading their pages may throw ViewUnavailable.
-  std::vector<sql::QueriedView> views(const std::vector<std::string>& search_path);
-  /// What views() has listed in information_schema.
+  std::vector<sql::QueriedView> views(const std::vector<std::string>& search_path, const std::vector<CatalogObject>& stored);
+  /// What views() has listed in information_schema, including the stored tables and views.
   const std::vector<ListedView>& listed() const { return listed_; }
   /// Call it before any page is read.
   void set_reading(sql::Reading reading) { reading_ = reading; }

@@ -22,10 +22,13 @@ sql::QueriedView schema_view(const char* name, const std::vector<std::string>& c
 std::vector<sql::QueriedView> information_schema(const std::vector<ListedView>& views) {
   std::set<sql::TextRow> schemata{{kCatalogName, kPublicSchema}};
   std::vector<sql::TextRow> tables;
+  std::vector<sql::TextRow> only_views;
   std::vector<sql::TextRow> columns;
   for (const ListedView& view : views) {
     schemata.insert({kCatalogName, view.schema});
-    tables.push_back({kCatalogName, view.schema, view.name, "VIEW", std::to_string(view.job)});
+    const auto job = view.job == 0 ? std::nullopt : std::optional(std::to_string(view.job));
+    tables.push_back({kCatalogName, view.schema, view.name, view.kind == 'r' ? "BASE TABLE" : "VIEW", job});
+    if (view.kind != 'r') only_views.push_back(tables.back());
     int position = 0;
     for (const auto& [name, type] : view.fields) {
       const sql::PostgresColumnType column = sql::postgres_column_type(type, sql::PortDialect::Legacy);
@@ -40,7 +43,7 @@ std::vector<sql::QueriedView> information_schema(const std::vector<ListedView>& 
   }
   const std::vector<std::string> of_tables = {"table_catalog", "table_schema", "table_name", "table_type", "#job"};
   return {schema_view("schemata", {"catalog_name", "schema_name"}, {schemata.begin(), schemata.end()}),
-          schema_view("tables", of_tables, tables), schema_view("views", of_tables, tables),
+          schema_view("tables", of_tables, tables), schema_view("views", of_tables, only_views),
           schema_view("columns",
                       {"table_catalog", "table_schema", "table_name", "column_name", "#ordinal_position", "is_nullable", "data_type",
                        "udt_name", "#numeric_precision", "#numeric_scale", "#type_oid", "#type_modifier"},

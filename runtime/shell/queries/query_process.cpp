@@ -52,12 +52,12 @@ QueryProcess::Outcome outcome_of(const QueryOrder& order, const AskTasks& ask, P
   const auto failed = [](std::string_view error) { return QueryProcess::Outcome{{}, {.error = std::string(error)}}; };
   try {
     ClusterViews cluster(order.survey, ask);
+    const std::vector<CatalogObject> stored = parse_links(order.stored).or_throw().defines;
     const sql::Dialect dialect = order.from_postgres_client ? sql::Dialect::Postgres : sql::Dialect::Query;
     sql::PostgresContext postgres{order.postgres, order.only_plans, order.search_path, [&] { return cluster.listed(); }};
     if (order.live) cluster.set_reading(sql::Reading::Live);  // a recursive query reads while it is planned
-    sql::ViewQuery query(
-        order.sql, cluster.views(order.search_path),
-        {dialect, order.time_zone, parse_links(order.stored).or_throw().defines, order.from_postgres_client ? &postgres : nullptr});
+    sql::ViewQuery query(order.sql, cluster.views(order.search_path, stored),
+                         {dialect, order.time_zone, stored, order.from_postgres_client ? &postgres : nullptr});
     if (query.reading() == sql::Reading::Checkpoint && !order.has_checkpoints)
       return failed("this job takes no checkpoints, since it runs without --state-dir; pass that option, or SET 'read' = 'live'");
     QueryReport report = report_of_plan(query, order);

@@ -59,8 +59,6 @@ ViewQuery::ViewQuery(const std::string& text, std::vector<QueriedView> views, co
 }
 
 void ViewQuery::add(QueriedView view) {
-  const bool is_public = view.database.empty() || view.database == stored_database().name;
-  if (is_public && stored_.object(CatalogObject::Kind::View, view.name) != nullptr) return;  // a stored object keeps its name
   CatalogEntry entry{.name = {view.name, {}}};
   if (!view.database.empty()) entry.database.name = view.database;
   if (!view.catalog.empty()) entry.database.catalog = view.catalog;
