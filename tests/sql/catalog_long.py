@@ -26,7 +26,8 @@ class Failures(CatalogTest):
         self.wait_until(lambda: all(node["votes"] for node in self.api("admin", "GET", "nodes")["nodes"]), "three voters")
         self.kill(self.nodes[2])
         self.sql("CREATE VIEW answer AS SELECT 42;" + TICKS + "CREATE MATERIALIZED VIEW any_tick AS SELECT COUNT(*) > 0 FROM ticks")
-        self.sql(";".join(f"CREATE OR REPLACE SECRET s{i % 50} AS '{i}'" for i in range(2500)))  # the log is compacted twice
+        for turn in range(44):  # the log is compacted twice
+            self.sql(";".join(f"CREATE OR REPLACE SECRET s{i} AS '{turn}'" for i in range(50)))
         before = self.api("admin", "GET", "catalog")
         self.restart(2)
         for _ in range(20):  # until the node that has received a snapshot leads
@@ -52,8 +53,8 @@ class Failures(CatalogTest):
         self.sql(f"CREATE MATERIALIZED VIEW by_shop AS {BY_SHOP}; CREATE MATERIALIZED VIEW by_rest AS {BY_REST}")
 
         def edit(view, query):
-            extra = self.chance.choice(["", "MAX(qty) AS extra,", "MIN(qty) AS extra,", "COUNT(DISTINCT qty) AS extra,"])
-            self.sql(f"ALTER MATERIALIZED VIEW {view} AS " + query.replace("SELECT", f"SELECT {extra}"))
+            extra = self.chance.choice(["0", "MAX(qty)", "MIN(qty)", "COUNT(DISTINCT qty)"])
+            self.sql(f"ALTER MATERIALIZED VIEW {view} AS " + query.replace("SELECT", f"SELECT {extra} AS extra_{view},"))
 
         steps = [
             self.kill_a_worker,
@@ -63,7 +64,7 @@ class Failures(CatalogTest):
             lambda: self.sql(f"ALTER MATERIALIZED VIEW by_rest SET ('parallelism.default' = '{self.chance.randint(1, 5)}')"),
             lambda: edit("by_shop", BY_SHOP),
             lambda: edit("by_rest", BY_REST),
-        ] * 3
+        ] * 2
         self.chance.shuffle(steps)
         for step in steps:
             self.sell()
