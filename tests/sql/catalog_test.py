@@ -50,6 +50,8 @@ class Definitions(CatalogTest):
             "CREATE MATERIALIZED VIEW v AS SELECT 1": "bounded",
             "CREATE MATERIALIZED VIEW v AS SELECT 1 / (n - n) FROM ticks": "the view was not created",
             "CREATE TEMPORARY VIEW v AS SELECT 1": "in a script",
+            ";DROP TABLE third": "a query can only read",
+            "SELECT 1; DROP TABLE third": "a single statement",
             "DROP TABLE third; SELECT 1": "statement 2: expected CREATE",
         }.items():
             with self.subTest(statement):

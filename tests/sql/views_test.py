@@ -175,7 +175,7 @@ class Reading(ViewTest):
         for sql, refusal in [
             ("SELECT * FROM sales", "query:1:15"),
             ("SELECT qtty FROM sold", "did you mean 'qty'"),
-            ("CREATE TABLE t (a INT) WITH ('connector' = 'datagen')", "only read materialized views"),
+            ("USE other", "only read materialized views"),
             ("SELECT * FROM sold /*+ OPTIONS('connector' = 'filesystem', 'path' = 'sales', 'format' = 'json') */", "filesystem"),
             ("SELECT 1; SELECT 2", "a single statement"),
             ("SELECT CAST(shop AS INT) FROM sold", "shop "),

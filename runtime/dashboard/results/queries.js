@@ -21,7 +21,8 @@ const table_of = ({ columns, rows }, order, most) => sql_table(columns, rows.sli
 
 /** @param {string} sql @param {AbortSignal} signal @returns {Promise<Read>} */
 export async function read_query(sql, signal) {
-  const answer = await query(sql, signal);
+  // The text may come from a link. After a leading semicolon, the server accepts only a query, and no statement on the catalog.
+  const answer = await query(/^\s*(select|with)\s/i.test(sql) ? sql : `;${sql}`, signal);
   return { answer, table: table_of(answer, /\border\s+by\b/i.test(sql) ? 'given' : 'none') };
 }
 
