@@ -149,6 +149,15 @@ class Edits(backfills.BackfillTest):
         self.expect_view("sums", [*sums(ROWS), (9, 2)])
 
     @long_only
+    def test_the_view_of_another_job_is_read_again(self):
+        self.begin()
+        (self.folder / "top.sql").write_text("CREATE MATERIALIZED VIEW n AS SELECT COUNT(*) AS c FROM sums WHERE k > ${LEAST};")
+        self.weir("submit", "top.sql", "--set", "LEAST=2", "--parallelism", "1")
+        self.expect_view("n", [(2,)])
+        self.assertIn("a new snapshot of table 'sums'", self.weir("upgrade", "top", "--set", "LEAST=0"))
+        self.assertEqual(self.view("n"), Counter([(4,)]))
+
+    @long_only
     def test_a_backfill_survives_the_loss_of_the_leader(self):
         self.begin(nodes=3)
         self.wait_until(lambda: all(node.get("votes") for node in self.api("nodes")["nodes"]), "three voters")

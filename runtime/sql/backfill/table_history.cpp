@@ -89,7 +89,7 @@ TableHistory history_of(const Relation& leaf, const ScriptVersion& version, cons
   if (scan == nullptr) return history;
   const auto* live = dynamic_cast<const Scan*>(old_leaf_of(leaf, version, old));
   const std::string& connector = scan->table().table.connected.connector();
-  if (connector.ends_with("-cdc") || connector == "view") {
+  if (connector == "postgres-cdc" || connector == "view") {
     if (&version == &old)
       throw BackfillObstacle("the rows that the old query has written are in no state, and " + title + " cannot be replayed");
     check_snapshot(*scan, old);
