@@ -45,6 +45,11 @@ def script_of(case, declarations, out):
 
 class FunctionTest(ClusterTest):
     declarations = ""
+    maxDiff = None
+
+    def setUp(self):
+        super().setUp()
+        self.environment["WEIR_JAVA_OPTIONS"] = "-XX:TieredStopAtLevel=1"  # these JVMs end before optimized code pays off
 
     def query(self, text, *options, status=0):
         return self.weir("sql", "-e", self.declarations + text, "--parallelism", "1", "--quiet", *options, status=status)

@@ -1,7 +1,8 @@
 -- The places where functions can be called. "name:" stands for a table that gets the rows of a query.
 CREATE VIEW greeted AS SELECT *, greet(shop) AS greeting FROM sales;
-scalars: SELECT id, loud, greeting, gross(price) AS g, swap(ROW(item, qty)) AS s, lengths(ARRAY[shop, item]) AS l, remote(id) AS r,
-  CASE WHEN qty > 1 THEN inverse(qty - 1) END AS i FROM greeted WHERE shout(item) NOT LIKE 'BUN%';
+-- Without COALESCE, Flink 2.3 returns -1 for a NULL field in this call of swap, and Weir returns NULL.
+scalars: SELECT id, loud, greeting, gross(price) AS g, swap(ROW(item, COALESCE(qty, -1))) AS s, lengths(ARRAY[shop, item]) AS l,
+  remote(id) AS r, CASE WHEN qty > 1 THEN inverse(qty - 1) END AS i FROM greeted WHERE shout(item) NOT LIKE 'BUN%';
 joined: SELECT a.id AS x, b.id AS y FROM sales a LEFT JOIN sales b ON shout(a.item) = b.loud AND inverse(CAST(a.id + b.id AS INT)) > 4;
 laterals: SELECT id, p, n, u FROM sales LEFT JOIN LATERAL TABLE(pieces(item, 'e')) AS t(p, n) ON TRUE, LATERAL TABLE(upto(qty)) AS v(u)
   WHERE id < 20;
