@@ -81,6 +81,7 @@ nav:
           - Materialized views: sql/materialized-views.md
           - SUBSCRIBE: sql/subscribe.md
           - PostgreSQL wire protocol: sql/postgres-protocol.md
+          - SQL on the PostgreSQL port: sql/postgres-dialect.md
       - Machine learning:
           - Model inference: sql/models.md
           - Language models and vector search: sql/remote-models.md

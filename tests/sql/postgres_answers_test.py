@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The same statements, parameters and session settings over the same rows, on a PostgreSQL server and on `weir node --postgres`."""
+"""The same statements, parameters and session settings over the same rows, on PostgreSQL and in both dialects of the port."""
 
 import json
 import os
@@ -8,8 +8,9 @@ import subprocess
 import unittest
 
 from nodes import ClusterTest, free_addresses
+from postgres_reference import ReferenceServer
 from run import SECONDS
-from servers import PASSWORD, Database, skip
+from servers import PASSWORD, skip
 
 PYTHON = "/usr/bin/python3"  # the one that Debian's psycopg is for
 COLUMNS = "id BIGINT, shop STRING, qty INT, cents INT, price DECIMAL(8, 2), part DOUBLE, paid BOOLEAN, ts TIMESTAMP(3), d DATE, t TIME(3), "
@@ -113,6 +114,7 @@ ZONES = [
     ),
 ]
 VALUES = [
+    where("to_date('2026-03-01', 'YYYY-MM-DD'), extract(hour FROM interval '36 hours'), ts + interval '1 month' * 1.5"),
     session("SELECT 'pay $${sum} ${sum} $$${sum}'"),
     select("round(avg(price)::numeric, 2), round(avg(part)::numeric, 3), round(CAST(avg(qty) AS decimal), 4)"),
     where("price::int, part::int, CAST(part AS bigint), (-part)::int2, price::numeric, part::numeric, part::real::numeric"),
@@ -182,14 +184,11 @@ UNSUPPORTED = {
     "SELECT sha256('a')": "bytea",
     "SELECT json_object('{a,b}', '{1,2}')": "json_object of arrays",
     "SELECT json_object(ARRAY['a'], ARRAY[shop]) FROM orders": "json_object of arrays",
-    "SELECT to_date('2026-03-01', 'YYYY-MM-DD')": "other patterns",
     "SELECT (d, d) OVERLAPS (d, d) FROM orders": "end of a period",
     "SELECT (qty, shop) IS NULL FROM orders": "fields of a row",
     "SELECT regexp_substr('ab', 'a|ab')": "longest match",
     "SELECT regexp_substr('ab', 'a.*?')": "non-greedy",
     r"SELECT regexp_count('a b', '\b')": r"support \b",
-    "SELECT extract(hour FROM interval '36 hours')": "from an interval",
-    "SELECT ts + interval '1 month' * 1.5 FROM orders": "fraction of a month",
 }
 REFUSED = [
     *map(select, ("sqrt(-qty)", "ln(qty - 4)", "part / 0", "substr(shop, 1, -1)", "chr(0)", "regexp_count(shop, '(')")),
@@ -246,11 +245,11 @@ class PostgresAnswers(ClusterTest):
         super().setUp()
         [address] = free_addresses(1)
         self.url = f"postgresql://me@{address}/weir"
-        self.start_nodes(1, "--postgres", address)
+        self.start_nodes(1, "--postgres", address, "--postgres-dialect", "legacy")
         self.submit_orders("first", ROWS)
 
     def test_weir_answers_as_postgresql_does(self):
-        database = Database()
+        database = ReferenceServer()
         columns = COLUMNS.replace("STRING", 'text COLLATE "C.utf8"').replace("DOUBLE", "float8")
         database.run(f"CREATE TABLE orders ({columns} sent timestamptz(3))")
         self.insert_and_compare(database, ROWS, [*LISTS, *UNTYPED, *TIMES, *ZONES, *VALUES, *REFUSED])
@@ -265,8 +264,9 @@ class PostgresAnswers(ClusterTest):
         values = ", ".join("(" + ", ".join("NULL" if value is None else f"'{value}'" for value in row) + ")" for row in rows)
         database.run(f"INSERT INTO orders VALUES {values}")
         reference = answers(f"postgresql://weir:{PASSWORD}@127.0.0.1:{database.port}/postgres", cases)
-        for case, found, expected in zip(cases, answers(self.url, cases), reference, strict=True):
-            with self.subTest(case):
+        in_both = cases + [(f"{options} -c weir.dialect=postgres", *rest) for options, *rest in cases]
+        for case, sent, found, expected in zip(cases * 2, in_both, answers(self.url, in_both), reference * 2, strict=True):
+            with self.subTest(sent):
                 self.assertEqual([isinstance(found, str), isinstance(expected, str)], [case in REFUSED] * 2, (found, expected))
                 self.assertTrue(case in REFUSED or agree(comparable(found), comparable(expected)), (found, expected))
 

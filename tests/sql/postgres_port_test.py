@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""`weir node --postgres`, as psql, psycopg and the JDBC driver use it."""
+"""`weir node --postgres` with the legacy dialect, as psql, psycopg and the JDBC driver use it."""
 
 import contextlib
 import shutil
@@ -59,7 +59,7 @@ public class Client {
   public static void main(String[] words) throws Exception {
     try (Connection connection = DriverManager.getConnection(words[0], "me", words[1])) {
       DatabaseMetaData about = connection.getMetaData();
-      for (ResultSet r = about.getSchemas(); r.next();) System.out.println(r.getString("TABLE_SCHEM"));
+      for (ResultSet r = about.getSchemas(null, "pub%"); r.next();) System.out.println(r.getString("TABLE_SCHEM"));
       for (ResultSet r = about.getTables(null, "public", "%", new String[] {"TABLE", "VIEW"}); r.next();)
         System.out.println(r.getString("TABLE_NAME"));
       for (ResultSet r = about.getColumns(null, null, "by\\\\_shop", "%"); r.next();)
@@ -141,6 +141,7 @@ class PostgresPort(shop.ShopTest):
             http,
             "--postgres",
             self.address,
+            "--postgres-dialect=legacy",
             "--token-file",
             "token",
             "--slots",
@@ -175,21 +176,20 @@ class PostgresPort(shop.ShopTest):
 
     def test_psql_lists_describes_and_reads_views(self):
         self.start_node()
-        for command in r"\d", r"\dv", r"\dt":
-            self.assertEqual(self.psql(command), "public|by_shop|view|job 1\npublic|kinds|view|job 1\n")
-        self.assertEqual(self.psql(r"\dv k*"), "public|kinds|view|job 1\n")
+        for command in r"\d", r"\dv":
+            self.assertEqual(self.psql(command), "public|by_shop|view|weir\npublic|kinds|view|weir\n")
+        self.assertEqual(self.psql(r"\dv k*"), "public|kinds|view|weir\n")
         self.assertEqual(self.psql(r"\d by_shop"), "shop|text|||\nqty|integer|||\nsales|bigint||not null|\n")
         self.assertEqual(
             self.psql("BEGIN; SELECT qty, ';' FROM by_shop WHERE shop = 'shop 3'; COMMIT"), f"BEGIN\n{self.qty['shop 3']}|;\nCOMMIT\n"
         )
         self.assertIn("did you mean 'by_shop'", self.psql("SELECT * FROM by_shp"))
-        self.assertIn("is a materialized view, not a view", self.psql("DROP VIEW by_shop"))
+        self.assertIn("does not support DELETE", self.psql("DELETE FROM by_shop"))
         self.assertIn("does not support this SET", self.psql("SET DateStyle TO German, ISO"))
-        self.assertIn("does not support this query of pg_catalog", self.psql(r"\df"))
         self.assertIn("must be the node's token", self.psql("SELECT 1", PGPASSWORD=TOKEN[:-1]))
         self.assertIn("no password supplied", self.psql("SELECT 1", PGPASSWORD=""))
-        self.assertEqual(self.psql(r"\l") + self.psql(r"\dn"), "weir|UTF8\npublic\n")
-        self.assertIn("shop|text||||plain|", self.psql(r"\d+ by_shop"))
+        self.assertRegex(self.psql(r"\l") + self.psql(r"\dn"), r"^weir\|weir\|UTF8.*\npublic\|weir\n$")
+        self.assertIn("shop|text||||extended|", self.psql(r"\d+ by_shop"))
         self.assertEqual(self.psql(r'\d "by\shop"'), 'Did not find any relation named ""by\\shop"".\n')
         self.assertEqual(self.psql(r"SELECT COUNT(*)::text, E'\';' FROM weir.public.by_shop"), "23|';\n")
         self.assertEqual(self.psql("SET 'read' = 'live'; SELECT COUNT(*) FROM by_shop; RESET read"), "SET\n23\nRESET\n")
@@ -197,14 +197,16 @@ class PostgresPort(shop.ShopTest):
 
     def test_queries_in_the_manner_of_grafana(self):
         self.start_node()
-        in_path = "quote_ident(table_schema) IN (SELECT trim(s) FROM string_to_array(current_setting('search_path'), ',') s)"
+        path = "string_to_array(current_setting('search_path'), ',')"
+        in_path = f"""quote_ident(table_schema) IN (SELECT CASE WHEN trim(s[i]) = '"$user"' THEN user ELSE trim(s[i]) END
+            FROM generate_series(array_lower({path}, 1), array_upper({path}, 1)) AS i, {path} s) ORDER BY 1"""
         for sql, rows in [
             ("SELECT current_setting('server_version_num')::int/100 as version", "1500"),
             ("SELECT extversion FROM pg_extension WHERE extname = 'timescaledb'", ""),
             (f"SELECT quote_ident(table_name) FROM information_schema.tables WHERE {in_path}", "by_shop kinds"),
             (
                 f"SELECT quote_ident(column_name) FROM information_schema.columns WHERE quote_ident(table_name) = 'by_shop' AND {in_path}",
-                "shop|text qty|integer sales|bigint",
+                "qty sales shop",
             ),
             (
                 'SELECT floor(extract(epoch from moment)/300)*300 AS "time", avg(part)::float8 FROM kinds '
@@ -244,13 +246,13 @@ class PostgresPort(shop.ShopTest):
         self.assertIn(b"64 sessions", sessions.pop().greeting[b"E"])
         parse = [message(b"P", b"%d\0SELECT 1\0\0\0" % number) for number in range(513)]
         large = [message(b"P", b"%d\0SELECT '%s'\0\0\0" % (number, b"x" * 100_000)) for number in range(23)]
-        bind = [message(b"B", b"%d\0" % number, b"0\0", bytes(6)) for number in range(9)]
+        bind = [message(b"B", b"%d\0" % number, b"0\0", bytes(6)) for number in range(33)]
         for session, (messages, refusal) in zip(
             sessions,
             [
                 (parse, b"at most 512 prepared"),
                 (large, b"2 MiB in total"),
-                (parse[:1] + bind, b"at most 8 open portals"),
+                (parse[:1] + bind, b"at most 32 open portals"),
                 ([message(b"P", b"\0SELECT $65536\0\0\0")], b"at most 65535 parameters"),
                 ([b"Q" + struct.pack("!i", 1 << 30)], b"a protocol message exceeds the limit"),
             ],

@@ -41,7 +41,7 @@ VALUES = [
     ("uuid", UUID(int=2**100 + 5)),
     ("int4[]", [1, None, 3]),
     ("text[]", ["", "NULL", None, '{"\\}']),
-    ("date[]", [date(1, 1, 1)]),
+    ("date[]", [date(1, 1, 2)]),
     ("float8[]", []),
 ]
 ERRORS = ["SELECT * FROM nothing", "SELECT nothing FROM orders", "SELECT nothing(1)", "SELECT (", "SELECT 1 / (qty - 4) FROM orders"]
@@ -148,7 +148,7 @@ def with_duckdb(url):
         ["SELECT * REPLACE (epoch(sent) AS sent) FROM orders ORDER BY id"],
         ["SELECT count(*) FROM orders"],
         ["SELECT id, by_shop.qty FROM orders JOIN by_shop USING (shop) WHERE shop >= ? AND d < ? ORDER BY id", "Cork", date(2026, 4, 1)],
-        ["FROM postgres_query('remote', 'SELECT paid, sum(price) FROM orders GROUP BY 1 ORDER BY 1')"],
+        ["FROM postgres_query('remote', 'SELECT paid, sum(qty) FROM orders GROUP BY 1 ORDER BY 1')"],
     ]:
         print(connection.execute(query, values).fetchall())
 

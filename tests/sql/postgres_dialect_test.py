@@ -1,0 +1,133 @@
+#!/usr/bin/env python3
+"""The dialect `postgres` of the PostgreSQL port against a PostgreSQL server. WEIR_QUERIES sets the number of random queries."""
+
+import json
+import math
+import os
+import re
+import shutil
+import subprocess
+import unittest
+from pathlib import Path
+
+from postgres_random import random_session
+from postgres_reference import CLIENTS, DEBIAN_PYTHON, ROWS, ComparedTest, reference_address, url_of
+from servers import skip
+
+JDBC = Path("/usr/share/java/postgresql.jar")
+REPORTED_AS = {19: 25, 1043: 25, 1003: 1009, 2205: 25, 2206: 25, 2249: 25}  # name, varchar, name[], regclass, regtype and record
+INEXACT = {701, 1700}  # a numeric has the scale of its column in Weir
+
+
+def written_sessions():
+    """Yields the statements of each session in sessions.txt, and whether one of them is to fail."""
+    for line in (CLIENTS / "sessions.txt").read_text().replace("\n  ", " ").splitlines():
+        if line and not line.startswith("--"):
+            yield re.sub(r"EACH (.*)", r"SELECT \1 FROM orders ORDER BY orders.id", line.removeprefix("! ")).split("; "), line[0] == "!"
+
+
+def differences(found, expected):
+    if "error" in found or "error" in expected:
+        return [] if found.get("error") == expected.get("error") else [(found.get("error"), found.get("message"), expected)]
+    for result in found, expected:
+        result["types"] = [REPORTED_AS.get(oid, oid) for oid in result["types"]]
+    pairs = [(found[part], expected[part]) for part in ("tag", "names", "types")]
+    for rows in zip(found["rows"], expected["rows"], strict=False):
+        for oid, *pair in zip(expected["types"], *rows, strict=False):
+            if oid not in INEXACT or None in pair or not math.isclose(*map(float, pair), rel_tol=1e-14, abs_tol=1e-15):
+                pairs.append(pair)
+    return [pair for pair in pairs if pair[0] != pair[1]]
+
+
+class PostgresDialect(ComparedTest):
+    def results(self, sessions, address=None):
+        return json.loads(
+            self.output_of([DEBIAN_PYTHON, CLIENTS / "run_statements.py", url_of(address or self.address)], json.dumps(sessions))
+        )
+
+    def assert_same(self, sessions, expected):
+        report = [
+            f"{'; '.join(session)}\n    {unequal[:4]}"
+            for session, *results in zip(sessions, self.results(sessions), expected, strict=True)
+            for unequal in map(differences, *results)
+            if unequal
+        ]
+        if report:
+            self.fail("Weir (first) differs from PostgreSQL (second):\n" + "\n".join(report))
+
+    def test_written_sessions(self):
+        sessions, fails = zip(*written_sessions(), strict=True)
+        expected = self.results(sessions, reference_address())
+        for session, is_to_fail, results in zip(sessions, fails, expected, strict=True):
+            with self.subTest(session):
+                self.assertEqual(any("error" in result for result in results), is_to_fail, results)
+        self.assert_same(sessions, expected)
+
+    def test_random_queries(self):
+        sessions = [random_session(self.chance) for _ in range(int(os.environ.get("WEIR_QUERIES", "300")))]
+        valid = [pair for pair in zip(sessions, self.results(sessions, reference_address()), strict=True) if "error" not in pair[1][-1]]
+        self.assertGreater(len(valid), 0.9 * len(sessions))
+        self.assert_same(*zip(*valid, strict=True))
+
+    def test_mutated_statements_cause_no_internal_error(self):
+        statements = [re.findall(r"\w+|::|\S| ", statement) for session, _ in written_sessions() for statement in session]
+        mutated = []
+        for tokens in map(list, self.chance.choices(statements, k=5 * int(os.environ.get("WEIR_QUERIES", "300")))):
+            at = self.chance.randrange(len(tokens))
+            other = self.chance.choice([*self.chance.choice(statements), "NULL", "tags", "9999999999999999999"])
+            tokens[at : at + self.chance.choice([1, 1, 1, 3, 1000])] = [other] * self.chance.choice([0, 1, 1])
+            mutated.append(["SET statement_timeout = 200", "".join(tokens)])
+        for session, results in zip(mutated, self.results(mutated), strict=True):
+            with self.subTest(session):
+                self.assertNotRegex(results[-1].get("message", ""), r"std::|_M_|\.[ch]pp|process ended|FATAL")
+
+    def test_debians_clients(self):
+        self.compare_psql("psql")
+        self.compare(lambda address: [DEBIAN_PYTHON, CLIENTS / "python_clients.py", "psycopg", url_of(address)])
+        if JDBC.exists() and shutil.which("javac"):
+            self.compare_jdbc(JDBC)
+
+    def test_the_legacy_dialect_keeps_its_results(self):
+        query = "SELECT tags, ts, INTERVAL '36' HOUR AS Long, qty >= '3.5' FROM `orders` WHERE id = 1"
+        [[*_, result]] = self.results([["SET weir.dialect = legacy", "BEGIN", "SELECT nothing", query]])
+        self.assertEqual(result["names"], ["tags", "ts", "Long", "EXPR$3"])
+        self.assertEqual(result["rows"], [["[a, b c]", "2026-03-01 02:00:00.000", "+1 12:00:00.000", "t"]])
+
+    def test_missing_features_are_named(self):
+        statements = [
+            "COPY orders FROM STDIN",
+            "COPY orders TO 'file'",
+            "FETCH PRIOR FROM c",
+            "DELETE FROM orders",
+            "SELECT to_char(1, 'RN')",
+        ]
+        statements += [
+            "SELECT 'a' COLLATE \"en_US\"",
+            "SELECT (WITH RECURSIVE r (n) AS (SELECT qty UNION TABLE r) SELECT n FROM r) FROM orders",
+        ]
+        self.assertEqual([result.get("error") for result in self.results([statements])[0]], ["0A000"] * len(statements))
+
+    def test_a_repeatable_read_and_a_cursor_keep_their_checkpoint(self):
+        pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "stderr": subprocess.STDOUT}
+        psql = self.enterContext(subprocess.Popen(["psql", "-XAt", url_of(self.address)], text=True, **pipes))
+
+        def ask(statement):
+            print(statement + ";", file=psql.stdin, flush=True)
+            return psql.stdout.readline().strip()
+
+        counts = "SELECT count(*), (SELECT count(*) FROM by_shop WHERE shop = 'new') FROM orders"
+        large = "SELECT id, n FROM orders, generate_series(1, 20000) n"
+        self.assertEqual([ask("BEGIN ISOLATION LEVEL REPEATABLE READ"), ask(counts)], ["BEGIN", "7|0"])
+        self.assertEqual(ask(f"DECLARE c CURSOR WITH HOLD FOR {large}"), "DECLARE CURSOR")
+        (self.folder / "next").write_text('{"id": 8, "shop": "new"}\n')
+        (self.folder / "next").rename(self.folder / "orders/2.json")
+        self.wait_for_orders(len(ROWS) + 1)
+        self.assertEqual([ask(counts), ask("COMMIT"), ask(counts), ask("MOVE ALL IN c")], ["7|0", "COMMIT", "8|1", "MOVE 140000"])
+        self.assertEqual(ask(rf"\copy ({large}) TO '{self.folder}/copied'"), "COPY 160000")
+        self.assertEqual(len(set((self.folder / "copied").read_text().splitlines())), 160_000)
+
+
+if __name__ == "__main__":
+    if not os.path.exists(DEBIAN_PYTHON) or subprocess.run([DEBIAN_PYTHON, "-c", "import psycopg"], check=False).returncode != 0:
+        skip("there is no python3-psycopg")
+    unittest.main()
