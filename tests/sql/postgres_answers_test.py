@@ -285,9 +285,8 @@ class PostgresAnswers(ClusterTest):
             session("SET SCHEMA 'job_2'", "SELECT current_schema()"),
             session("SET search_path TO job_1", "RESET ALL", count),
         ]
-        *found, ambiguous = answers(self.url, cases)
-        self.assertEqual(found, [[[text]] for text in ("4", "1", "1", "job_1, public", "job_2")])
-        self.assertIn("several jobs have a view", ambiguous)
+        found = answers(self.url, cases)
+        self.assertEqual(found, [[[text]] for text in ("4", "1", "1", "job_1, public", "job_2", "4")])
 
     def test_connections_set_their_time_zone_and_are_warned_of_other_settings(self):
         def psql(**variables):

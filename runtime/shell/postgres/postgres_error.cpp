@@ -19,6 +19,7 @@ constexpr std::pair<std::string_view, const char*> kSqlstatePhrases[] = {
     {"is ambiguous", "42702"},
     {"two tables are named", "42712"},
     {"Weir has no ", "42883"},
+    {"there is no operator", "42883"},
     {" takes ", "42883"},
     {"cannot compare", "42883"},
     {"cannot be compared", "42883"},
@@ -49,6 +50,10 @@ constexpr std::pair<std::string_view, const char*> kSqlstatePhrases[] = {
     {"invalid input for type interval", "22007"},
     {"invalid DATE", "22007"},
     {"invalid TIME", "22007"},
+    {"invalid SMALLINT", "22003"},
+    {"invalid INT", "22003"},
+    {"invalid BIGINT", "22003"},
+    {"invalid DECIMAL", "22003"},
     {"invalid unit", "22023"},
     {"invalid step", "22023"},
     {"invalid field", "22023"},
@@ -92,7 +97,9 @@ const char* sqlstate_of(std::string_view message) {
     earliest = message.find(phrase);
     state = code;
   }
-  return state;
+  // A cast has the same message for a number that is out of range and for a string that is no number.
+  const bool casts_string = message.find(" in CAST(") != std::string_view::npos && message.find('\'') != std::string_view::npos;
+  return casts_string && state == std::string_view("22003") ? "22P02" : state;
 }
 
 PostgresFailure::PostgresFailure(const QueryError& error) : PostgresFailure(sqlstate_of_query(error), error.message) {}

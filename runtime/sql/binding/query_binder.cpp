@@ -7,6 +7,7 @@
 #include <weir/sql/calc.hpp>
 #include <weir/sql/clauses.hpp>
 #include <weir/sql/named_relations.hpp>
+#include <weir/sql/postgres_casts.hpp>
 #include <weir/sql/postgres_functions.hpp>
 #include <weir/sql/postgres_queries.hpp>
 #include <weir/sql/recursive_query.hpp>
@@ -64,9 +65,20 @@ Block named_block(const syntax::From& from, const RelationPtr& relation, const B
   return {relation, QueryBinder::scope_of(from, columns.values, columns.names), outer};
 }
 
+/// In PostgreSQL, a string literal takes the type of the other values of its column.
+bool is_string_literal_for(const rows::DataType& literal, const rows::DataType& other) {
+  return literal.id == rows::TypeId::Char && !other.is_text() && other.id != rows::TypeId::Null;
+}
+
 /// Widens `type` so that it holds a further value of a column of VALUES or of a UNION.
-void widen(rows::DataType& type, const rows::DataType& other, const std::string& column, const Location& location, Dialect dialect) {
-  const auto common = dialect == Dialect::Postgres ? postgres_common_type(type, other) : rows::common_type(type, other);
+void widen(rows::DataType& type, const rows::DataType& other, const std::string& column, const Location& location,
+           const ExpressionContext& context) {
+  if (context.follows_postgres() && (is_string_literal_for(type, other) || is_string_literal_for(other, type))) {
+    type = (type.is_text() ? other : type).or_null();
+    if (type.is_timestamp() || type.id == rows::TypeId::Decimal) type = data_type_of(postgres_oid(type));
+    return;
+  }
+  const auto common = context.dialect == Dialect::Postgres ? postgres_common_type(type, other) : rows::common_type(type, other);
   if (!common) {
     throw SqlError(location, column + " is " + rows::to_text(other.or_null()) + " here, and " + rows::to_text(type.or_null()) + " before");
   }
@@ -75,6 +87,8 @@ void widen(rows::DataType& type, const rows::DataType& other, const std::string&
 
 /// Casts a value unless only its nullability differs, so that a time attribute stays one.
 Expression in_type(const Expression& value, const rows::DataType& type, const Location& location, const ExpressionContext& context) {
+  if (context.follows_postgres() && is_string_literal_for(value.type(), type))
+    return bind_cast(of_postgres::converted(value, postgres_oid(type), context), type, location, context);
   if (context.dialect == Dialect::Postgres && value.type().id == rows::TypeId::Timestamp && type.id == rows::TypeId::TimestampLtz)
     return bind_cast(bind_call("AS INSTANT", {value}, location, context), type, location, context);
   return value.type().or_null() == type.or_null() ? value : bind_cast(value, type, location, context);
@@ -227,9 +241,7 @@ BoundQuery QueryBinder::bind_values(const syntax::Query& query) {
       if (column == fields.size())
         fields.push_back(
             {context_.follows_postgres() ? "column" + std::to_string(column + 1) : "EXPR$" + std::to_string(column), values.back().type()});
-      else
-        widen(fields[column].type, values.back().type(), "column " + std::to_string(column + 1) + " of VALUES", cell.location,
-              context_.dialect);
+      else widen(fields[column].type, values.back().type(), "column " + std::to_string(column + 1) + " of VALUES", cell.location, context_);
     }
   }
   for (std::size_t row = 0; row < listed.size(); ++row) {
@@ -252,7 +264,7 @@ BoundQuery QueryBinder::bind_set(const syntax::Query& query, const Block* outer)
                                          std::to_string(fields.size()));
     }
     for (std::size_t i = 0; i < fields.size(); ++i) {
-      widen(fields[i].type, bound.columns()[i].type, "column '" + fields[i].name + "' of " + verb, input.location, context_.dialect);
+      widen(fields[i].type, bound.columns()[i].type, "column '" + fields[i].name + "' of " + verb, input.location, context_);
     }
   }
   const std::vector<std::string> names = mapped(fields, &rows::Field::name);

@@ -7,6 +7,7 @@
 #include <weir/sql/clauses.hpp>
 #include <weir/sql/grouped.hpp>
 #include <weir/sql/join.hpp>
+#include <weir/sql/postgres_expressions.hpp>
 #include <weir/sql/recursive_query.hpp>
 #include <weir/sql/subquery_join.hpp>
 
@@ -24,6 +25,8 @@ class SubqueryBinder {
         first_inner_(static_cast<std::uint32_t>(block.relation->width())) {
     if (syntax_node.kind == syntax::Expr::Kind::Exists) return;
     const std::size_t wanted = syntax_node.kind == syntax::Expr::Kind::Subquery ? 1 : operands_.size();
+    if (binder.context().follows_postgres() && operands_.size() == 1)
+      operands_[0] = with_inferred_type(node_.arguments[0], operands_[0], postgres_oid(subquery_.values[0].type()), binder.context());
     if (subquery_.values.size() == wanted) return;
     if (wanted > 1 && subquery_.values.size() == 1 && subquery_.values.front().type().id == rows::TypeId::Row) {
       operands_ = {bind_call("ROW", operands_, syntax_node.location, binder.context())};

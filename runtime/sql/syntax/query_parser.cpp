@@ -86,6 +86,7 @@ void parse_select(TokenCursor& cursor, Query& select) {
     do select.group_by.push_back(parse_grouping(cursor));
     while (cursor.accept(","));
   }
+  if (cursor.is_postgres() && !select.group_by.empty()) rewrite_grouped_set(select);
   if (cursor.accept("HAVING")) select.having = parse_expression(cursor);
   if (at_window_clause(cursor, 0) && behind_windows > cursor.position()) cursor.go_to(behind_windows);
   if (cursor.skip("QUALIFY")) select.qualify = parse_expression(cursor);

@@ -29,7 +29,27 @@ Expression constant_in_type(const Expression& text, Oid type, const ExpressionCo
   return integer_of(static_cast<std::int64_t>(value.value().integer() / 1'000'000), value.type().id);
 }
 
+/// Converts one of Flink's intervals. Only the syntax tells `INTERVAL '24' HOUR` from `INTERVAL '1' DAY`.
+Expression as_postgres_interval(const syntax::Expr& written, const Expression& length, const ExpressionContext& context) {
+  if (written.kind != syntax::Expr::Kind::Interval) return converted(length, oids::kInterval, context);
+  PostgresInterval interval = PostgresInterval::of(length.value(), length.type());
+  if (length_of_unit(time_unit_named(written.arguments.front().text)).micros != 0) interval = {0, 0, interval.span()};
+  return Expression::constant(interval.stored(), data_type_of(oids::kInterval).not_null());
+}
+
 bool has_postgres_interval(const Expressions& values) { return std::ranges::any_of(values, is_postgres_interval, &Expression::type); }
+
+/// A number with an exponent is a numeric in PostgreSQL. Returns nullopt for other numbers, and for those that need a DOUBLE's range.
+std::optional<Expression> scientific_numeric(std::string_view text) {
+  const std::size_t mark = text.find_first_of("eE");
+  const auto exponent =
+      mark == std::string_view::npos ? std::nullopt : parse_whole<std::int8_t>(ascii::trimmed(text.substr(mark + 1), "+"));
+  if (!exponent) return std::nullopt;
+  const int scale = std::max(static_cast<int>(mark - std::min(text.find('.'), mark - 1) - 1) - *exponent, 0);
+  const int precision = std::max(static_cast<int>(mark) + *exponent, 1) + scale;
+  if (precision > kMaxShortPrecision) return std::nullopt;
+  return cast_to(rows::text_of(text), DataType::of(TypeId::Decimal, precision, scale), {});
+}
 
 /// Binds one call. Its untyped arguments get their types first. It is then a routine if one fits, and otherwise one of Flink's functions,
 /// with PostgreSQL's result where the two differ. The legacy dialect prefers Flink's function, so that no result changes.
@@ -46,11 +66,15 @@ class PostgresCallBinder {
     if (!context_.follows_postgres() && std::ranges::none_of(arguments_, is_tagged, &Expression::type)) {
       try {
         return bind_flink_function();
-      } catch (const CallError&) {  // NOLINT(bugprone-empty-catch): if no routine fits, the error is thrown again below
+      } catch (const CallError&) {
+        // A computed interval of Flink's has lost the difference between days and hours.
+        const bool is_sum = is_arithmetic_operator(name_) &&
+                            std::ranges::any_of(arguments_, [](const Expression& one) { return one.type().id == TimestampLtz; });
+        if (is_sum && std::ranges::any_of(arguments_, &DataType::is_interval, &Expression::type)) throw;
       }
     }
-    for (Expression& argument : arguments_) {
-      if (argument.type().is_interval()) argument = converted(argument, oids::kInterval, context_);
+    for (std::size_t i = 0; i < arguments_.size(); ++i) {
+      if (arguments_[i].type().is_interval()) arguments_[i] = as_postgres_interval(call_.arguments[i], arguments_[i], context_);
     }
     const auto is_number = [](const Expression& value) { return value.type().is_number() || is_untyped(value); };
     const bool of_numbers = is_arithmetic_operator(name_) && std::ranges::all_of(arguments_, is_number);
@@ -132,6 +156,15 @@ class PostgresCallBinder {
   Expression bind_without_routine() {
     if (name_ == "ARRAY" && arguments_.empty()) return Expression::constant(Datum::of_parts({}), type_called("_text"));
     if (!is_scalar_function(call_)) refuse_types();
+    const bool rounds = arguments_.size() == 1 && (name_ == "FLOOR" || name_ == "CEIL" || name_ == "ROUND" || name_ == "SIGN");
+    if (rounds && arguments_[0].type().is_integer()) arguments_[0] = converted(arguments_[0], oids::kFloat8, context_);
+    const bool of_arrays = arguments_.size() == 2 && arguments_[0].type().id == Array && arguments_[1].type().id == Array;
+    if (of_arrays && (name_ == "=" || name_ == "<>")) return expand(name_ == "=" ? "$array_eq(a, b)" : "NOT a = b", arguments_, context_);
+    if ((name_ == "%" || name_ == "MOD") && arguments_.size() == 2 && arguments_[0].type().is_integer() &&
+        arguments_[1].type().is_integer())
+      arguments_[1] = cast_to(arguments_[1], DataType::of(std::max(arguments_[0].type().id, arguments_[1].type().id)), context_.session);
+    if (name_ == "NULLIF" && arguments_.size() == 2 && (of_arrays || has_postgres_interval(arguments_)))
+      return expand("CASE WHEN a = b THEN NULL ELSE a END", arguments_, context_);
     if (has_postgres_interval(arguments_) && is_comparison_operator(name_)) {
       for (Expression& argument : arguments_) argument = expand("$span(a)", {argument}, context_);
     }
@@ -173,11 +206,10 @@ rows::Expression postgres_parameter(const PostgresParameter& parameter, const Ex
 std::optional<rows::Expression> bind_postgres_literal(const syntax::Expr& literal, const ExpressionContext& context) {
   if (literal.kind == syntax::Expr::Kind::Parameter)
     return at_location(literal.location, [&] { return postgres_parameter(of_postgres::parameter_of(literal, context), context); });
-  if (literal.kind != syntax::Expr::Kind::Interval || !context.follows_postgres()) return std::nullopt;
-  const rows::Expression length = bind_literal(literal, context.session).value_or(rows::Expression());
-  PostgresInterval interval = PostgresInterval::of(length.value(), length.type());
-  if (length_of_unit(time_unit_named(literal.arguments.front().text)).micros != 0) interval = {0, 0, interval.span()};
-  return rows::Expression::constant(interval.stored(), data_type_of(oids::kInterval).not_null());
+  if (!context.follows_postgres()) return std::nullopt;
+  if (literal.kind == syntax::Expr::Kind::Number) return of_postgres::scientific_numeric(literal.text);
+  if (literal.kind != syntax::Expr::Kind::Interval) return std::nullopt;
+  return of_postgres::as_postgres_interval(literal, bind_literal(literal, context.session).value_or(rows::Expression()), context);
 }
 
 rows::Expression with_inferred_type(const syntax::Expr& written, const rows::Expression& bound, Oid type,

@@ -57,6 +57,7 @@ constexpr Routine kArrayCat{"array_cat", "any any", "a", &array_cat, kSeesNulls}
 constexpr Routine kArrayContains{"operator@>", "any any", "bool",
                                  [](const Arguments& in) { return datum(shared_elements(in) == std::ssize(in[1].parts())); }};
 constexpr Routine kArrayOverlap{"operator&&", "any any", "bool", [](const Arguments& in) { return datum(shared_elements(in) > 0); }};
+constexpr Routine kArrayEquals{"$array_eq", "any any", "bool", [](const Arguments& in) { return datum(in[0] == in[1]); }};
 constexpr Routine kQuantified{"$quantified", "any any text", "bool", &compare_with_elements};
 
 Datum array_length(const Arguments& in) {
@@ -184,6 +185,7 @@ constexpr Routine kArrayRoutines[] = {
     {"item", "anyarray int4", &bind_element},
     {"$slice", "anyarray int4 int4", "a", &array_slice},
     {"array_cat", "any any", &with_common_type<kArrayCat>},
+    {"$array_eq", "any any", &with_common_type<kArrayEquals>},
     {"array_prepend", "any anyarray", "array_cat(ARRAY[a], b)"},
     {"operator@>", "any any", &with_common_type<kArrayContains>},
     {"operator<@", "any any", "b @> a"},

@@ -34,6 +34,8 @@ Expression object_named(const Expression& name, const DataType& type, const Expr
 
 bool is_unconstrained_numeric(const syntax::TypeName& name) { return name.name == "DECIMAL" && name.numbers.empty(); }
 
+bool has_own_conversion(const DataType& element) { return element.is_text() || is_tagged(element); }
+
 /// Converts the elements one by one if the array is a literal or a constructor, so that numbers keep their own digits.
 Expression converted_array(const Expression& value, const syntax::TypeName& name, const ExpressionContext& context) {
   const syntax::TypeName& element = name.children.front();
@@ -41,6 +43,8 @@ Expression converted_array(const Expression& value, const syntax::TypeName& name
   if (value.type().id == Array && postgres_oid(value.type()) == postgres_oid(type) && element.numbers.empty() && element.children.empty())
     return value;
   std::optional<Expressions> elements = postgres_elements_of(value);
+  if (!elements && value.type().id == Array && (has_own_conversion(value.type().element()) || has_own_conversion(type.element())))
+    return parsed(kOutput.typed_call({value}, DataType::of(VarChar), context.session), type, context.session);
   if (!elements) return value.type().is_text() ? parsed(value, type, context.session) : cast_to(value, type, context.session);
   if (elements->empty()) return Expression::constant(Datum::of_parts({}), type);
   for (Expression& part : *elements) part = converted(part, element, context);

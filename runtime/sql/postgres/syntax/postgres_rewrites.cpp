@@ -122,6 +122,7 @@ Expr number_of(int number, const Location& location) {
 
 std::string postgres_column_name(const Expr& value) {
   if (std::string name = written_name(value); !name.empty()) return name;
+  if (value.type && value.type->name == "VARCHAR") return "varchar";
   if (value.type) return std::string(find_postgres_type(postgres_oid(type_of(*value.type)))->name);
   if (value.kind == Expr::Kind::Interval) return "interval";
   return std::string(value.is_call("CASE") || value.is_call("CASE OF") ? "case" : kUnnamedColumn);
@@ -167,6 +168,21 @@ Expr array_of_query(Query query) {
   from.query = std::make_shared<const Query>(std::move(query));
   Query outer{.location = location, .items = {{over_sorted_array(std::move(call), std::move(order))}}, .from = std::move(from)};
   return {.kind = Expr::Kind::Subquery, .query = std::make_shared<const Query>(std::move(outer))};
+}
+
+void rewrite_grouped_set(Query& select) {
+  const auto is_set = [](const Item& item) { return item.value.is_call("UNNEST"); };
+  if (!select.from || std::ranges::count_if(select.items, is_set) != 1) return;
+  Item& item = *std::ranges::find_if(select.items, is_set);
+  const auto key =
+      std::ranges::find(select.group_by, text_of(item.value), [&](const Expr& one) { return text_of(sort_expression(one, select.items)); });
+  if (key == select.group_by.end()) return;
+  const Name name{"$element", item.value.location};
+  From join{.kind = From::Kind::Join, .location = name.location, .join = JoinKind::Cross};
+  join.inputs = {std::move(*select.from), {.kind = From::Kind::Unnest, .location = name.location, .alias = name, .call = item.value}};
+  select.from = std::move(join);
+  item.alias.text = column_name_of(item);
+  item.value = *key = {.kind = Expr::Kind::Name, .location = name.location, .path = {name}};
 }
 
 void rewrite_distinct_on(Query& select) {

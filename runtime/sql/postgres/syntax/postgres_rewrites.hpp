@@ -19,6 +19,8 @@ Expr rewrite_postgres_call(TokenCursor& cursor, Expr call, std::vector<SortKey> 
 /// Rewrites a function in FROM to an UNNEST, or to a system table.
 void rewrite_postgres_table_function(From& function, Grammar grammar);
 Expr array_of_query(Query query);
+/// Moves a set-returning function that is a key of GROUP BY from the select list to FROM.
+void rewrite_grouped_set(Query& select);
 /// Call it once a SELECT has its ORDER BY.
 void rewrite_distinct_on(Query& select);
 
