@@ -184,6 +184,7 @@ class PostgresPort(shop.ShopTest):
             self.psql("BEGIN; SELECT qty, ';' FROM by_shop WHERE shop = 'shop 3'; COMMIT"), f"BEGIN\n{self.qty['shop 3']}|;\nCOMMIT\n"
         )
         self.assertIn("did you mean 'by_shop'", self.psql("SELECT * FROM by_shp"))
+        self.assertIn("is a materialized view, not a view", self.psql("DROP VIEW by_shop"))
         self.assertIn("does not support DELETE", self.psql("DELETE FROM by_shop"))
         self.assertIn("does not support this SET", self.psql("SET DateStyle TO German, ISO"))
         self.assertIn("must be the node's token", self.psql("SELECT 1", PGPASSWORD=TOKEN[:-1]))

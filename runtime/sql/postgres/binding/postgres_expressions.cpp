@@ -232,7 +232,9 @@ bool is_postgres_call(const syntax::Expr& call, const ExpressionContext& context
 
 rows::Expression bind_postgres_call(const syntax::Expr& call, const std::function<rows::Expression(const syntax::Expr&)>& bind,
                                     const ExpressionContext& context) {
-  return at_location(call.location, [&] { return of_postgres::PostgresCallBinder(call, bind, context).bind(); });
+  const rows::Expression value = at_location(call.location, [&] { return of_postgres::PostgresCallBinder(call, bind, context).bind(); });
+  const bool looks_like_literal = context.follows_postgres() && value.type().id == rows::TypeId::Char;
+  return looks_like_literal ? rows::cast_to(value, data_type_of(oids::kText), context.session) : value;
 }
 
 rows::Expression finish_postgres_aggregate(const syntax::Expr& call, const rows::Expression& value, const ExpressionContext& context) {

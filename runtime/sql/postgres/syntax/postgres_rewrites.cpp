@@ -122,6 +122,7 @@ Expr number_of(int number, const Location& location) {
 
 std::string postgres_column_name(const Expr& value) {
   if (std::string name = written_name(value); !name.empty()) return name;
+  if (value.path.empty() && (value.is_call("ITEM") || value.is_call("$SLICE"))) return postgres_column_name(value.arguments.front());
   if (value.type && value.type->name == "VARCHAR") return "varchar";
   if (value.type) return std::string(find_postgres_type(postgres_oid(type_of(*value.type)))->name);
   if (value.kind == Expr::Kind::Interval) return "interval";
