@@ -117,9 +117,9 @@ class ChangingJar(FunctionTest):
         self.step(factor=2)
 
         self.build(fields="public long added;")
-        self.assertRegex(self.weir("upgrade", "totals", "totals.sql", status=2), f"(?s)`added` BIGINT.*--accept '{STATE}'")
+        self.assertIn("sink 'totals' is backfilled", self.weir("upgrade", "totals", "totals.sql"))
 
-    def test_the_jvm_outlasts_the_signal_that_stops_its_job(self):
+    def test_a_stopped_job_closes_its_function_and_refuses_another_accumulator(self):
         self.build()
         job = self.start("sql", self.script("totals.sql", SUMS), *RESUME)
         self.step()
@@ -129,6 +129,8 @@ class ChangingJar(FunctionTest):
         job.wait(SECONDS)
         self.assertIn("total is closed", printed_by(job))
         self.assertNotIn("process ended", printed_by(job))
+        self.build(fields="public long added;")
+        self.assertRegex(self.weir("sql", "totals.sql", *RESUME, status=2), f"(?s)`added` BIGINT.*--accept '{STATE}'")
 
 
 def jvms_below(process):
