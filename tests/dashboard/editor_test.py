@@ -61,6 +61,7 @@ class Editor(SignedInTest):
         self.paste(EDITOR, "DROP TABLE parcels; DROP SECRET pa; DROP TABLE parcels")
         self.browser.click("main button", "Execute")
         self.browser.find(".preview .wrong", "statement 3: there is no table 'parcels'")
+        self.assertTrue(all("status of 400" in error for error in self.browser.errors()))
 
     def test_an_error_is_marked_at_its_place_behind_wide_characters_while_typing(self):
         self.write("-- 流 🌊\nSELECT 'é流🌊' AS `🌊`,\n\t'🌊🌊', ")

@@ -118,8 +118,8 @@ class Definitions(CatalogTest):
         typos = ["CREATE SECRET s 'sesame'", "CREATE SECRET s AS sesame", "CREATE SECRET s AS 'sesame", "CRATE SECRET s AS 'sesame'"]
         shown = [self.attempt(text) for text in [*typos, "SHOW CREATE SECRET api_key", "SHOW CREATE TABLE hook"]]
         shown += [self.weir("sql", "-e", text, status=None) for text in typos]
-        shown += [self.api("admin", "GET", "catalog"), self.api("admin", "POST", "sql/check", {"script": insert}), printed_by(self.nodes[0])]
-        self.assertNotIn("sesame", str(shown))
+        shown += [self.api("admin", "GET", "catalog"), self.api("admin", "POST", "sql/check", {"script": insert})]
+        self.assertNotIn("sesame", str(shown) + printed_by(self.nodes[0]))
         files = [path for path in (self.folder / "n0").rglob("*") if path.is_file() and b"sesame" in path.read_bytes()]
         self.assertEqual({path.parent.name for path in files}, {"log"})
 
@@ -209,7 +209,7 @@ class ViewsOnViews(CatalogTest):
         self.create_sales()
         self.sell()
         self.sql("""CREATE MATERIALIZED VIEW kinds AS SELECT qty, note, '' AS blank, qty * 1.5 AS price, ARRAY[qty] AS list,
-                      MAP['k', qty] AS pairs, CAST(ROW(qty, note) AS ROW<`a b` INT, c STRING>) AS nested, TO_TIMESTAMP_LTZ(qty, 0) AS at_time,
+                      MAP['k', qty] AS pairs, CAST(ROW(qty, note) AS ROW<`a b` INT, c STRING>) AS nested, TO_TIMESTAMP_LTZ(qty, 0) AS ts,
                       qty * INTERVAL '1' SECOND AS span, x'00ff' AS raw FROM sales;
                     CREATE MATERIALIZED VIEW copied AS SELECT * FROM kinds;
                     CREATE MATERIALIZED VIEW counted AS SELECT COUNT(*) FROM copied;
