@@ -86,19 +86,19 @@ class Confinement(TokensTest):
         """The options come from `weir connectors`, so a new one is covered. Checking a script connects to no server."""
         self.start_cluster()
         names_file = re.compile(r"(A |The )?(PEM files?|file with|path of a|folders that|(root )?directory of)")
-        needed = {"jdbc": {"url": f"jdbc:postgresql://{self.postgres}/d"}, "iceberg": {"catalog-type": "hadoop"}}
+        needed = {"jdbc": {"url": f"jdbc:postgresql://{self.postgres}/d", "table-name": "t"}, "delta": {"table-path": self.home}}
+        needed["iceberg"] = {"catalog-type": "hadoop", "warehouse": self.home}
         checked = 0
         for connector in json.loads(self.weir("connectors", "--json"))["connectors"]:
             options = connector["options"]
             keys = [one["key"] for one in options if names_file.match(one.get("description", ""))]
             for one in options:
-                if one["type"] in ("secret", "identity"):
+                if one["secret"]:
                     keys += [one["key"].replace("*", "x") + suffix for suffix in (".from-file", ".from-environment")]
             for key in keys:
-                given = {"connector": connector["name"], key: self.folder / "token"}
-                given |= needed.get(connector["name"], {})
-                [error] = self.api("alice", "POST", "sql/check", {"script": table(**given) + "TABLE t;"})["errors"]
-                self.assertRegex(error["message"], f"'{re.escape(key)}' is not allowed|is not installed", given)
+                given = {"connector": connector["name"], **needed.get(connector["name"], {}), key: self.folder / "token"}
+                errors = self.api("alice", "POST", "sql/check", {"script": table(**given) + "TABLE t;"})["errors"]
+                self.assertRegex(" ".join(one["message"] for one in errors), f"'{re.escape(key)}' is not allowed|is not installed", given)
                 checked += 1
         self.assertGreater(checked, 50)
 

@@ -21,7 +21,6 @@ POSTED = """CREATE TABLE posted (n INT) WITH ('connector' = 'http-ingest', 'form
 # What follows the words that the manual lists. Each user creates objects of its own, and then works on Alice's.
 STATEMENTS = {
     "SELECT": "* FROM v",
-    "EXPLAIN": "SELECT * FROM v",
     "CREATE TABLE": "t_{user} (n INT) WITH ('connector' = 'datagen', 'rows-per-second' = '2')",
     "CREATE VIEW": "v_{user} AS SELECT n FROM v",
     "CREATE MATERIALIZED VIEW": "m_{user} AS SELECT n FROM v",

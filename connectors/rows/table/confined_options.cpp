@@ -10,8 +10,8 @@ namespace {
 
 /// The endings of the keys of options that name files to read, in lower case.
 constexpr auto kFileOptionEndings = std::to_array<std::string_view>(
-    {".from-file", "schema-file", "import-paths", "tls.authorities", "store.location", "security.cert.server", "security.cert.client",
-     "security.key.client", ".sslrootcert", ".sslcert", ".sslkey", ".sslca"});
+    {".from-file", "ca-file", "schema-file", "import-paths", "tls.authorities", "store.location", "security.cert.server",
+     "security.cert.client", "security.key.client", ".sslrootcert", ".sslcert", ".sslkey", ".sslca"});
 
 void check_confined_path(const TableOptions& options, const std::string& key, std::string path, FileAccess access) {
   if (path.starts_with("file:")) path.erase(0, path.starts_with("file://") ? 7 : 5);

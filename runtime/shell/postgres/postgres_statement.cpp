@@ -149,7 +149,7 @@ class PostgresStatementParser {
     } else if (begins(Kind::Query, {"SHOW ALL"})) {
       statement_.text = "SELECT name, setting, short_desc AS description FROM pg_catalog.pg_settings ORDER BY lower(name)";
     } else if (at_one_of({"SHOW TABLES", "SHOW VIEWS", "SHOW MATERIALIZED", "SHOW COLUMNS", "SHOW CREATE", "SHOW FUNCTIONS", "SHOW USER",
-                          "SHOW SECRETS", "SHOW MODELS"})) {
+                          "SHOW SECRETS", "SHOW DEPENDENCIES", "SHOW MODELS"})) {
       take_text(Kind::Weir);
     } else if (begins(Kind::Show, {"SHOW"})) {
       statement_.name = take_setting_name();

@@ -6,9 +6,11 @@
 #include <doctest/doctest.h>
 
 #include <support/json_schema.hpp>
+#include <weir/node/catalog_support.hpp>
 #include <weir/node/openapi.hpp>
 #include <weir/node/query_types.hpp>
 #include <weir/node/script_types.hpp>
+#include <weir/node/token_types.hpp>
 
 namespace weir::api {
 namespace {
@@ -212,7 +214,12 @@ TEST_CASE("the description names every field of every struct, and no other") {
   agrees_with_description<BundleOption>(api);
   agrees_with_description<BundleDescription>(api);
   agrees_with_description<ServerInfo>(api);
-  CHECK(api.description()["components"]["schemas"].size() == 72);
+  agrees_with_description<TokenInfo>(api);
+  agrees_with_description<TokenList>(api);
+  agrees_with_description<TokenRequest>(api);
+  agrees_with_description<CatalogObjectInfo>(api);
+  agrees_with_description<CatalogInfo>(api);
+  CHECK(api.description()["components"]["schemas"].size() == 78);
 }
 
 TEST_CASE("a whole job is as the description says, and one of an unknown status is not") {

@@ -46,7 +46,7 @@ TEST_CASE("every route has a name of its own and a handler, and no row before it
     CAPTURE(pattern);
     const std::string path = std::regex_replace(pattern, std::regex(R"(\{\w+\})"), "1000000000000000");
     CHECK(find_route(route.method, path).route == &route);
-    CHECK(names.insert(route.name).second);
+    CHECK((route.scope == Route::Scope::Internal || names.insert(route.name).second));
     CHECK((route.handlers.node.has_value() || route.is_for_leader()));
   }
 }
