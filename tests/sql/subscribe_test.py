@@ -12,12 +12,13 @@ from run import SECONDS
 from views_test import VIEWS, ViewTest
 
 GROUPS = 37
-# At each checkpoint, the view is a function of the number of rows that the source has emitted.
+# At each checkpoint, the view is a function of the number of rows that the source has emitted. The sales make it unbounded.
 SEQUENCE = f"""
 CREATE TABLE numbers (n BIGINT)
 WITH ('connector' = 'datagen', 'rows-per-second' = '60', 'fields.n.kind' = 'sequence', 'fields.n.start' = '0', 'fields.n.end' = '9999999',
   'scan.parallelism' = '1');
-CREATE MATERIALIZED VIEW rests AS SELECT MOD(n, {GROUPS}) AS rest, COUNT(*) AS c, SUM(n) AS s FROM numbers GROUP BY MOD(n, {GROUPS});
+CREATE MATERIALIZED VIEW rests AS SELECT MOD(n, {GROUPS}) AS rest, COUNT(*) AS c, SUM(n) AS total
+FROM (SELECT n FROM numbers UNION ALL SELECT qty FROM sales WHERE qty < 0) GROUP BY MOD(n, {GROUPS});
 """
 
 
@@ -107,7 +108,7 @@ class Subscribing(ViewTest):
             if change == "rescale":
                 self.weir("rescale", "rests", str(self.job("rests")["parallelism"] % 4 + 1))
             elif change == "upgrade":
-                self.weir("upgrade", "rests", self.script("edited.sql", SEQUENCE.replace("AS s ", f"AS s{turn} ") + VIEWS))
+                self.weir("upgrade", "rests", self.script("edited.sql", SEQUENCE.replace("AS total", f"AS total{turn}") + VIEWS))
             else:
                 victim = self.chance.choice([1, 2])
                 self.kill(self.nodes[victim])

@@ -69,6 +69,9 @@ class ThingsTest(ViewTest):
         self.weir("submit", self.script("things.sql", KINDS.format(folder=self.folder)), "--parallelism", "3")
         self.wait_until(lambda: self.rows("SELECT COUNT(*) FROM every_row") == [["1750"]], "the rows")
 
+    def uncached(self, query):
+        return f"/* x{self.chance.getrandbits(64)} */ {query}"
+
     def end_query_processes(self):
         for process in query_processes(self.nodes[0]):
             os.kill(process, signal.SIGKILL)
@@ -85,7 +88,10 @@ class DirectReads(ThingsTest):
         self.submit_things()
         for _ in range(effort(60, 1000)):
             for query, reference in random_queries(self.chance):
-                self.assertEqual(self.answer(query), self.answer(reference), query)
+                wanted = self.answer(reference)
+                if wanted == 400:  # an invalid cast fails only if a row reaches it
+                    wanted = self.answer(self.uncached(query))
+                self.assertEqual(self.answer(query), wanted, query)
 
         lookup = "SELECT id, name FROM by_key /* 'a comment' 1 */ WHERE name = 'a' AND id = {} LIMIT {}"
         others = [
@@ -111,7 +117,7 @@ class DirectReads(ThingsTest):
                 + self.chance.choice(["'", "''", "-", "--", "1", ".", "$1", "`", "\0", "e", ""])
                 + text[at + self.chance.randrange(2) :]
             )
-            self.assertEqual(self.answer(text), self.answer(f"/* x{self.chance.getrandbits(64)} */ {text}"), text)
+            self.assertEqual(self.answer(text), self.answer(self.uncached(text)), text)
 
     def test_a_cached_plan_follows_the_view_to_other_columns(self):
         self.start_nodes(1)
