@@ -29,7 +29,8 @@ def references(index):
 
 
 def without_comments(script):
-    return re.sub(r"^( *)//[^\n]*|/\*\*[ \n].*?\*/", lambda found: found[1] or "\n" * found[0].count("\n"), script, flags=re.M | re.S)
+    code = re.sub(r"^ *//[^\n]*|/\*\*[ \n].*?\*/", lambda found: "\n" * found[0].count("\n"), script, flags=re.M | re.S)
+    return re.sub(r"(?m)^ +", "", code)
 
 
 class Files(unittest.TestCase):

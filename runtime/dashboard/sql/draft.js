@@ -3,13 +3,13 @@ import { job_label, message_of, redraw, request, sleep } from '../base/base.js';
 
 const STARTER = `-- Generates 20 random orders per second. Click Preview to run it.
 CREATE TABLE orders (
-  shop_id INT,
-  amount DECIMAL(5, 2),
-  ts TIMESTAMP(3),
-  WATERMARK FOR ts AS ts
+\x20 shop_id INT,
+\x20 amount DECIMAL(5, 2),
+\x20 ts TIMESTAMP(3),
+\x20 WATERMARK FOR ts AS ts
 ) WITH (
-  'connector' = 'datagen', 'rows-per-second' = '20',
-  'fields.shop_id.min' = '1', 'fields.shop_id.max' = '4'
+\x20 'connector' = 'datagen', 'rows-per-second' = '20',
+\x20 'fields.shop_id.min' = '1', 'fields.shop_id.max' = '4'
 );
 
 -- Once the job is submitted, its views are under Results.

@@ -34,7 +34,7 @@ std::size_t comment_size(std::string_view script, std::size_t at, bool begins_li
   return end == std::string_view::npos ? 0 : end + 2;
 }
 
-/// Strips comments and preserves line numbers.
+/// Strips comments and indentation, and preserves line numbers.
 std::string without_comments(std::string_view script) {
   std::string code;
   bool begins_line = true;
@@ -44,7 +44,8 @@ std::string without_comments(std::string_view script) {
     at += comment.size();
     if (!comment.empty()) continue;
     begins_line = script[at] == '\n' || (begins_line && script[at] == ' ');
-    code += script[at++];
+    if (script[at] != ' ' || !(code.empty() || code.back() == '\n')) code += script[at];
+    ++at;
   }
   return code;
 }
