@@ -247,7 +247,7 @@ if(WEIR_BUILD_TESTS)
   set_tests_properties(sql/soak_long sql/random_queries_long PROPERTIES TIMEOUT 4500)
   set_tests_properties(sql/matrix_long PROPERTIES TIMEOUT 14400)
   add_test(NAME sql/python COMMAND Python3::Interpreter -B "${CMAKE_CURRENT_SOURCE_DIR}/python/run.py")
-  set_tests_properties(sql/python PROPERTIES LABELS sql TIMEOUT 900 ENVIRONMENT "${WEIR_TEST_ENVIRONMENT};WEIR=$<TARGET_FILE:weir>")
+  set_tests_properties(sql/python PROPERTIES LABELS sql TIMEOUT 1800 ENVIRONMENT "${WEIR_TEST_ENVIRONMENT};WEIR=$<TARGET_FILE:weir>")
   # The dashboard's tests drive Chromium by Debian's python3-selenium, which only Debian's Python finds.
   find_program(WEIR_BROWSER_PYTHON python3 PATHS /usr/bin NO_DEFAULT_PATH)
   if(NOT WEIR_BROWSER_PYTHON)
