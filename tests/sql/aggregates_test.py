@@ -243,7 +243,7 @@ class Aggregates(ClusterTest):
             self.wait_until(lambda wanted=wanted: checkpoints() >= wanted, "three checkpoints")
             self.assertIn("done", self.weir("rescale", "aggregates", parallelism))
         edited = script("fast", "0", 1000000)
-        states = re.findall("pass --accept '(.*)'", self.weir("upgrade", "aggregates", edited, "--backfill=off", "--dry-run"))
+        states = re.findall("pass --accept '(.*)'", self.weir("upgrade", "aggregates", edited, "--dry-run"))
         self.weir("upgrade", "aggregates", edited, *(f"--accept={state}" for state in states))
         self.wait_until(lambda: self.job("aggregates")["status"] == "finished", "the end of the job")
         self.assertEqual(

@@ -91,10 +91,11 @@ class Postgres(backfills.BackfillTest):
         self.submit("INSERT INTO copied SELECT * FROM t;", "--parallelism", "2")
         self.expect(lambda: self.selected("SELECT COUNT(*) FROM copied"), [(100,)])
         untouched = self.selected("SELECT k, xmin FROM copied WHERE k >= 10")
-        self.upgrade("INSERT INTO copied SELECT * FROM t WHERE k >= 10;")
+        self.upgrade("INSERT INTO copied SELECT * FROM t WHERE k >= 10;", "--backfill=on")
         self.expect(lambda: self.selected("SELECT k, xmin FROM copied"), untouched)
         self.tables = self.tables.replace("ENFORCED, x INT", "ENFORCED, x INT, y INT")
-        self.assertIn("receives every row again", self.upgrade("INSERT INTO copied SELECT k, x, -x FROM t WHERE k < 50;"))
+        said = self.upgrade("INSERT INTO copied SELECT k, x, -x FROM t WHERE k < 50;", "--backfill=on")
+        self.assertIn("receives every row again", said)
         self.expect(lambda: self.selected("SELECT * FROM copied"), [(i, i, -i) for i in range(50)])
 
 

@@ -72,7 +72,7 @@ class Edits(backfills.BackfillTest):
             self.upgrade(LARGE, status=2), "(?s)there is no backfill, because files of table 't'.*--accept 'sums/group by t.k'"
         )
         self.assertIn("there is no backfill", self.upgrade(LARGE, "--backfill", "on", status=2))
-        self.assertIn("--accept 'view/ys'", self.upgrade(SUMS + "CREATE MATERIALIZED VIEW ys AS SELECT y FROM t;", status=2))
+        self.assertIn("will lack the results", self.upgrade(SUMS + "CREATE MATERIALIZED VIEW ys AS SELECT y FROM t;", "--dry-run"))
         self.assertIn("the remaining files of table 't'", self.upgrade(LARGE, "--backfill", "retained"))
         self.assertEqual(self.view("sums"), Counter(sums(ROWS[300:], 2)))
         said = self.upgrade(LARGE.replace("SUM", "-SUM"), "--drop-state", "view/sums")
@@ -98,11 +98,12 @@ class Edits(backfills.BackfillTest):
         self.expect(lambda: self.net_rows("changes", ["k", "total"]), sums(ROWS))
         before = Counter(self.lines_of("changes"))
         edited = SUMS.replace("FROM t", "FROM t WHERE k > 0 AND x <> 6") + "INSERT INTO changes SELECT * FROM sums;"
-        self.upgrade(edited + "INSERT INTO archive SELECT x FROM t;")
+        self.assertIn("would write earlier rows to a sink", self.upgrade(edited, "--dry-run"))
+        self.upgrade(edited + "INSERT INTO archive SELECT x FROM t;", "--backfill", "on")
         self.expect(lambda: self.net_rows("changes", ["k", "total"]), sums([row for row in ROWS if row[0] > 0 and row[1] != 6]))
         added = [json.loads(line) for line in Counter(self.lines_of("changes")) - before]
         self.assertEqual({(change["before"] or change["after"])["k"] for change in added}, {0, 1})
-        self.upgrade(edited + "INSERT INTO archive SELECT DISTINCT x FROM t;")
+        self.upgrade(edited + "INSERT INTO archive SELECT DISTINCT x FROM t;", "--backfill", "on")
         self.append("t/3.csv", [(1, 599, 0), (1, 600, 0)])
         self.expect(lambda: Counter(map(int, self.lines_of("archive"))), range(601))
         self.weir("savepoint", "job", str(self.folder / "saved"), "--wait")

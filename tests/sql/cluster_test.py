@@ -32,8 +32,8 @@ class RunningScript(ClusterTest):
         self.step()
 
         edited = self.script("edited.sql", FILTERED)
-        self.assertIn(f"pass --accept '{STATE}'", self.weir("upgrade", "totals", edited, "--backfill=off", "--dry-run"))
-        self.assertIn("nothing was changed", self.weir("upgrade", "totals", edited, "--backfill=off", status=2))
+        self.assertIn(f"pass --accept '{STATE}'", self.weir("upgrade", "totals", edited, "--dry-run"))
+        self.assertIn("nothing was changed", self.weir("upgrade", "totals", edited, status=2))
         self.step()
         self.weir("upgrade", "totals", edited, "--accept", STATE)
         self.step(above=5)

@@ -315,7 +315,7 @@ class Nodes(ClusterTest):
         self.weir("submit", self.script("totals.sql", TOTALS.replace("> 0", "> ${LEAST}")), "--set", "LEAST=0")
         self.sell()
         self.wait_for_totals()
-        self.assertIn(f"pass --accept '{STATE}'", self.weir("upgrade", "totals", "--set", "LEAST=3", "--backfill=off", status=1))
+        self.assertIn(f"pass --accept '{STATE}'", self.weir("upgrade", "totals", "--set", "LEAST=3", status=1))
         self.weir("upgrade", "totals", "--set", "LEAST=3", "--accept", STATE)
         self.sell(above=3)
         self.wait_for_totals()

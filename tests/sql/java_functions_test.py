@@ -117,7 +117,7 @@ class ChangingJar(FunctionTest):
         self.step(factor=2)
 
         self.build(fields="public long added;")
-        self.assertIn("sink 'totals' is backfilled", self.weir("upgrade", "totals", "totals.sql"))
+        self.assertIn("sink 'totals' is backfilled", self.weir("upgrade", "totals", "totals.sql", "--backfill=on"))
 
     def test_a_stopped_job_closes_its_function_and_refuses_another_accumulator(self):
         self.build()

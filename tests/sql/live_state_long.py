@@ -33,7 +33,7 @@ class LiveChanges(EveryStateTest, ClusterTest):
         self.weir("submit", "every.sql", "--parallelism", "1")
         self.wait_until(lambda: self.has_read(0), "the first rows")
         self.change_while_rows_come(1, "rescale", "every", "3")
-        self.change_while_rows_come(2, "upgrade", "every", "longer.sql", "--backfill=off")
+        self.change_while_rows_come(2, "upgrade", "every", "longer.sql")
         self.change_while_rows_come(3, "rescale", "every", "2")
         self.change_while_rows_come(4, "upgrade", "every", "every.sql", "--drop-state", "result/group by events.w")
         add_input(self.folder, STEPS - 1)

@@ -73,7 +73,7 @@ class Pipeline(ClusterTest):
             self.nodes[node] = self.start(*words)
             self.step()
 
-        self.weir("upgrade", "paid", self.write_script("edited.sql", "p.cents * 2"), "--backfill=off")
+        self.weir("upgrade", "paid", self.write_script("edited.sql", "p.cents * 2"))
         self.step(factor=2)
         self.weir("cancel", "paid")
 

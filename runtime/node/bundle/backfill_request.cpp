@@ -5,7 +5,6 @@
 #include <weir/base/parse_whole.hpp>
 #include <weir/dataflow/backfill_names.hpp>
 #include <weir/dataflow/kept_view.hpp>
-#include <weir/dataflow/premises.hpp>
 #include <weir/node/script_edits.hpp>
 
 namespace weir {
@@ -59,6 +58,16 @@ void BackfillRequest::take_report(const Result<JobOutline>& outline, const api::
   for (const std::string& name : request.drop_state.value_or(std::vector<std::string>())) {
     if (!report_.contains(backfill::kRemovedReport + name)) rule_out("the upgrade drops the state " + display_name(name));
   }
+  if (mode() != "auto" || choices_.contains(backfill::kRateOption)) return;
+  // A request that does not ask for a backfill keeps its probation, and has no new effect on other systems.
+  if (!entry(backfill::kSinksOption).empty()) rule_out("it would write earlier rows to a sink; to allow that, pass --backfill on");
+  if (request.probation_ms.value_or(0) > 0) rule_out("the upgrade has a probation");
+  for (const auto& [name, operators] : report_) {
+    if (!name.starts_with(backfill::kRemovedReport)) continue;
+    const std::string sink = name.substr(std::string_view(backfill::kRemovedReport).size());
+    if (!sink.starts_with(kViewPrefix) && (!request.drop_state || std::ranges::count(*request.drop_state, sink) == 0))
+      rule_out("the upgrade removes the sink '" + sink + "' without --drop-state");
+  }
 }
 
 bool BackfillRequest::is_possible() const { return !is_declined_ && obstacle_.empty() && report_.contains(backfill::kNotesReport); }
@@ -95,9 +104,7 @@ std::vector<std::string> BackfillRequest::dropped_state(const api::ChangeRequest
 
 api::StateEffects BackfillRequest::without_backfill(api::StateEffects effects) const {
   std::vector<std::string> notes = backfill::from_list(entry(backfill::kPlainNotesReport));
-  if (is_declined_) {
-    for (std::string& note : notes) note.resize(std::min(note.size(), note.find(premises::kWantsAccept)));
-  } else if (!obstacle_.empty()) {
+  if (!is_declined_ && !obstacle_.empty()) {
     notes.insert(notes.begin(), backfill::kNoBackfill + obstacle_);
     if (mode() != "auto") effects.refusal = notes.front();
   }

@@ -49,8 +49,7 @@ class BackfillReporter {
     if (output.fate == Fate::Kept) return title + " is kept";
     if (output.fate == Fate::Starts) return title + " reads new tables from their beginning";
     if (output.old != nullptr) return title + ": the edit applies only to rows from now on" + edits_of(output);
-    const std::string consent = output.fate == Fate::View ? premises::wants_accept(now_.name(now_.output(*output.sink))) : "";
-    return title + " is new, and will lack the results of the rows that the job has already read" + consent;
+    return title + " is new, and will lack the results of the rows that the job has already read";
   }
 
   std::string note_with_backfill(const BackfillOutput& output) const {
