@@ -154,7 +154,7 @@ class CheckTest(WeirTest):
             CREATE TABLE k (n INT) WITH ({KAFKA}, 'format' = 'json', 'value.format' = 'json'); EXPLAIN TABLE k;
             CREATE TABLE t (n INT) WITH ('connector' = 'filesystem', 'path' = 'in.csv', 'format' = 'csv', 'csv.headr' = 'true'); TABLE t"""
         printed = self.weir("sql", "-e", script)
-        self.assertEqual(printed.count("notice: "), 9, printed)
+        self.assertEqual(printed.count("notice: "), 8, printed)
         for part in ("+I[7]", "did you mean 'table.exec.state.ttl'?", "did you mean 'csv.header'?"):
             self.assertIn(part, printed)
         self.check(f"SET »'overflw' = 'fail'; CREATE TABLE k (n INT) WITH ({KAFKA}, 'format' = 'json', »'value.format' = 'csv'); TABLE k")
