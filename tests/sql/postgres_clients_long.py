@@ -29,7 +29,7 @@ class CurrentClients(ComparedTest):
                 self.assertIn("[a, b c]", self.output_of(command, PYTHONPATH=str(CACHE / "python"), PGOPTIONS="-c weir.dialect=legacy"))
 
     def test_node_postgres(self):
-        self.compare(lambda address: ["node", CLIENTS / "node_client.js", url_of(address)], NODE_PATH=str(CACHE / "node_modules"))
+        self.compare(lambda address: ["node", CLIENTS / "node_client.cjs", url_of(address)], NODE_PATH=str(CACHE / "node_modules"))
 
     def test_jdbc(self):
         self.compare_jdbc(CACHE / "postgresql.jar")

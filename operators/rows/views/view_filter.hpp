@@ -22,7 +22,7 @@ class RowSplitter {
     for (Column& column : columns_) {
       const std::size_t bytes = row.empty() ? kLongTag : std::max<std::size_t>(static_cast<std::uint8_t>(row.front()), 1);
       if (column.tag_is_size && bytes < kLongTag && bytes <= row.size()) [[likely]] {
-        column.value = {row.data(), bytes};
+        column.value = row.substr(0, bytes);
         row.remove_prefix(bytes);
       } else {
         std::string_view rest = row;  // so that `row` stays in registers

@@ -44,9 +44,10 @@ NodeSetting setting(std::string key, std::string takes, std::string help, Member
 }
 
 NodeSetting address(std::string key, std::uint16_t usual_port, std::string help, Member<Address> member) {
-  return setting<Address>(std::move(key), "HOST:PORT", std::move(help), std::move(member),
-                          [usual_port](const std::string& text) { return parse_address(text, usual_port); },
-                          [](const Address& value) { return to_text(value); });
+  return setting<Address>(
+      std::move(key), "HOST:PORT", std::move(help), std::move(member),
+      [usual_port](const std::string& text) { return parse_address(text, usual_port); },
+      [](const Address& value) { return to_text(value); });
 }
 
 NodeSetting path(std::string key, std::string takes, std::string help, Member<std::filesystem::path> member) {
@@ -60,7 +61,7 @@ NodeSetting time(std::string key, std::string help, Member<Duration> member, Dur
   return setting<Duration>(
       std::move(key), "TIME", std::move(help), std::move(member),
       [least](const std::string& text) -> Result<Duration> {
-        const auto duration = parse_duration(text);
+        auto duration = parse_duration(text);
         if (duration && *duration < least) return Error{least.count() > 0 ? "it must be longer than 0" : "it must not be negative"};
         return duration;
       },

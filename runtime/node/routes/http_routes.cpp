@@ -88,7 +88,8 @@ HttpAnswer HttpRoutes::route(const HttpCall& request, const RouteMatch& found) {
   if (is_here) {
     auto body = found.route->body.record != nullptr ? json_body(request) : std::string();
     if (const auto* refusal = std::get_if<HttpAnswer>(&body)) return *refusal;
-    return call(*found.route->handlers.node, {request, found.id, std::get<std::string>(std::move(body)), request.principal});
+    const HttpRequest& received = request;
+    return call(*found.route->handlers.node, {received, found.id, std::get<std::string>(std::move(body)), request.principal});
   }
   if (found.of_path != nullptr && !found.of_path->is_for_leader()) return wrong_method(found.methods);
   // Also a path that is unknown here: during an upgrade the leader may be newer than this node.
