@@ -30,7 +30,7 @@ class HttpStatusCodes {
 
 struct HttpHeader {
   std::string name;
-  Secret value;  // read for each request, so a file may be rotated
+  Secret value;             // read for each request, so a file may be rotated
   std::string prefix = {};  // precedes the value, such as "Bearer "
 };
 

@@ -273,7 +273,7 @@ void ReadSplits::close(Split split) {
   lag_->end(*split.known);
   task_splits_.end(*split.known);
   if (std::exchange(split.reader, nullptr)) --open_;  // a control may end a split that is paused
-  if (reads_in_order(*source_)) announce();  // sorts the splits that were found since
+  if (reads_in_order(*source_)) announce();           // sorts the splits that were found since
   // The next split begins first, so that the watermark never stands without a split that holds it.
   begin_next();
   context_->forward({SplitEvent::Kind::Closed, split.name});

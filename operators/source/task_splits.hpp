@@ -113,7 +113,7 @@ class TaskSplits {
   ProcessingTime look_began_;
   Splits known_;
   std::int64_t looked_ns_ = 0;  // when the last listing of followed splits began; 0 before the first
-  std::string grown_up_to_;  // the last split that was asked whether it has grown
+  std::string grown_up_to_;     // the last split that was asked whether it has grown
   std::deque<Split*> waiting_;
   std::set<std::string> titles_;  // of those that are not read to their end
   std::optional<ProcessingTime> next_look_;

@@ -55,7 +55,7 @@ class GatheringOperator : public ContextOperator {
   static constexpr std::size_t kMostRows = 65536;  // columns of numbers still fit into a core's cache
   static constexpr Duration kQuickCall{2};         // in a longer call the fixed cost is negligible
   static constexpr Duration kLongestWait{5};
-  static constexpr Duration kLongestCall{300};  // for combined rows, unless the fixed cost of a call justifies more
+  static constexpr Duration kLongestCall{300};         // for combined rows, unless the fixed cost of a call justifies more
   static constexpr Duration kLongestCostlyCall{1000};  // if it does
   static constexpr std::size_t kAmortization = 16;     // times CallCost::least_records(), which leaves about 5 % of fixed cost
   static constexpr int kCallsPerWait = 8;              // rows wait for at most this fraction of a costly call

@@ -103,8 +103,8 @@ class ViewHistory {
 
   RowTable& table_;
   ViewIndexes& indexes_;
-  std::vector<EntryHistory> entries_;  // by slot
-  std::list<Epoch> epochs_;            // from the oldest readable epoch to the current one
+  std::vector<EntryHistory> entries_;          // by slot
+  std::list<Epoch> epochs_;                    // from the oldest readable epoch to the current one
   std::vector<std::uint32_t> changed_blocks_;  // for each block of slots, the last epoch that changed one
   ViewTotals totals_;
   std::uint32_t epoch_ = 0;

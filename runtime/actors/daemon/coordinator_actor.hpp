@@ -49,7 +49,7 @@ struct CoordinatorOptions {
   KeptJobs kept = {};               // of those that have ended
   /// Answers requests of people.
   std::function<void(const std::shared_ptr<AdminCall>&, ClusterControl&)> answer = {};
-  AdminRuntime* admin = nullptr;  // outlives the actor
+  AdminRuntime* admin = nullptr;    // outlives the actor
   EntryReplica* entries = nullptr;  // outlives the actor
 };
 

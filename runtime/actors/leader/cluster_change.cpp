@@ -2,8 +2,8 @@
 
 #include <utility>
 
-#include <weir/graph/catalog_links.hpp>
 #include <weir/dataflow/backfill_names.hpp>
+#include <weir/graph/catalog_links.hpp>
 #include <weir/wire/job_shape_codec.hpp>
 
 namespace weir {

@@ -8,10 +8,10 @@
 #include <weir/base/parse_whole.hpp>
 #include <weir/base/release_series.hpp>
 #include <weir/base/text.hpp>
-#include <weir/graph/catalog_links.hpp>
 #include <weir/base/version.hpp>
 #include <weir/coordination/backfill_state.hpp>
 #include <weir/dataflow/backfill_names.hpp>
+#include <weir/graph/catalog_links.hpp>
 #include <weir/node/branches.hpp>
 #include <weir/node/script_edits.hpp>
 

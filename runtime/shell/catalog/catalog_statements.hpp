@@ -14,8 +14,8 @@ namespace weir::shell {
 
 struct CatalogSession {
   Principal principal;
-  std::string time_zone = "UTC";  // of the jobs that its statements start
-  int socket = -1;                // a statement stops waiting for its job when the peer closes it
+  std::string time_zone = "UTC";                 // of the jobs that its statements start
+  int socket = -1;                               // a statement stops waiting for its job when the peer closes it
   const std::atomic<bool>* cancelled = nullptr;  // the same when this is set, which also withdraws an upgrade
 };
 

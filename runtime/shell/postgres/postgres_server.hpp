@@ -32,7 +32,7 @@ class PostgresServer {
   struct Client {
     Descriptor socket;
     std::atomic<Stage> stage = Stage::Startup;
-    std::string key = {};  // the cancellation key, set before the client is admitted
+    std::string key = {};      // the cancellation key, set before the client is admitted
     Principal principal = {};  // likewise
     std::atomic<bool> cancelled = false;
     std::jthread thread = {};

@@ -34,8 +34,8 @@ struct QueryOrder {
   bool from_postgres_client = false;
   std::string time_zone = "UTC";
   std::vector<std::string> search_path = {kPublicSchema};
-  bool packed = false;  // otherwise the values are text
-  bool paged = false;   // the result comes in pages, and may have any size
+  bool packed = false;      // otherwise the values are text
+  bool paged = false;       // the result comes in pages, and may have any size
   std::string stored = {};  // the objects of the cluster's catalog; see objects_for_queries()
   sql::PostgresOrder postgres = {};
 

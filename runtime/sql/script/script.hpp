@@ -38,15 +38,15 @@ struct Script {
   /// Returns the catalog snapshot (catalog_snapshot.hpp) of an earlier run, given the settings of the script's last job. It is called
   /// before planning, and only if the script creates a catalog.
   std::function<std::string(const ScriptSettings&)> stored_catalogs = {};
-  bool reads_catalogs = true;  // may ask the servers of external catalogs for what that snapshot lacks
+  bool reads_catalogs = true;           // may ask the servers of external catalogs for what that snapshot lacks
   std::shared_ptr<UserCode> code = {};  // loads functions in Java and Python; shared by the copies of this script, and may be null
   StoredObjects stored_objects = {};    // of the cluster's catalog; empty outside a cluster
 };
 
 struct ScriptJob {
   PlannedJob planned;
-  ScriptSettings settings;  // as of its last statement
-  Location location;        // the location of its first statement
+  ScriptSettings settings;                // as of its last statement
+  Location location;                      // the location of its first statement
   std::vector<CatalogObject> views = {};  // the materialized views that it maintains, on a cluster
   bool bounded = false;
 };
@@ -61,8 +61,8 @@ struct PlannedScript {
   std::shared_ptr<const ScriptText> text;  // keeps the locations below valid
   std::vector<ScriptStep> steps = {};
   std::vector<Notice> notices = {};
-  std::vector<syntax::Name> secrets = {};  // the keys of options that hold a password
-  std::string catalogs = {};               // the catalog snapshot; empty if no external catalog was read
+  std::vector<syntax::Name> secrets = {};      // the keys of options that hold a password
+  std::string catalogs = {};                   // the catalog snapshot; empty if no external catalog was read
   std::shared_ptr<StoredCatalog> stored = {};  // null outside a cluster; shared by the copies of this value
 
   std::vector<const ScriptJob*> jobs() const;

@@ -43,7 +43,7 @@ struct ScriptSettings {
   std::string checkpoint_directory = {};                 // execution.checkpointing.dir
   std::string savepoint = {};                            // execution.state-recovery.path
 
-  Dialect dialect = Dialect::Script;  // no SET changes it
+  Dialect dialect = Dialect::Script;    // no SET changes it
   PostgresContext* postgres = nullptr;  // only for a query of the PostgreSQL port
 
   /// Every setting that was made, including those without a member above.

@@ -207,7 +207,7 @@ class DefinitionPlanner {
     if (entry->is_relation()) {
       object.columns = catalog_columns(stored_.planner.columns_of(entry, stored_.editor.catalog(), {}));
       fields_of_object(object);  // every query reads these types back
-    } else {  // a function that is in use must keep its parameter types
+    } else {                     // a function that is in use must keep its parameter types
       const auto types = mapped(entry->table.columns, [](const syntax::Column& column) { return rows::to_text(type_of(column.type)); });
       object.columns = {{"parameters", weir::joined(types, ", ")}};
     }

@@ -25,7 +25,7 @@ std::optional<Reading> reading_named(std::string_view name);
 
 struct QuerySettings {
   Dialect dialect = Dialect::Query;
-  std::string time_zone = "UTC";  // for its expressions; the result shows a TIMESTAMP_LTZ in UTC
+  std::string time_zone = "UTC";           // for its expressions; the result shows a TIMESTAMP_LTZ in UTC
   std::vector<CatalogObject> stored = {};  // the views and functions of the cluster's catalog
   PostgresContext* postgres = nullptr;     // for the dialect Postgres; it must outlive the query
 };

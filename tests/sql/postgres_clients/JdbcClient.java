@@ -30,7 +30,7 @@ public class JdbcClient {
     show(about.getUDTs(null, "public", "none", null));
     about.getTablePrivileges(null, "public", "%");
     TreeSet<String> types = new TreeSet<>();
-    for (ResultSet rows = about.getTypeInfo(); rows.next(); ) {
+    for (ResultSet rows = about.getTypeInfo(); rows.next();) {
       if (rows.getString(1).matches("_?(int[248]|text|numeric|timestamptz)")) types.add(rows.getString(1) + rows.getInt(2));
     }
     System.out.println(types);
