@@ -11,7 +11,11 @@ const MAX_ROWS = 5000;  // of a view, per response
 export const quoted = (name) => `\`${name.replaceAll('`', '``')}\``;
 
 /** @param {string} sql @param {AbortSignal} [signal] @returns {Promise<Api.Query>} */
-const query = (sql, signal) => request('POST', 'query', { sql, live: Boolean(place().query.live) }, { signal, timeout_ms: 20_000 });
+function query(sql, signal) {
+  // The text may come from a link. After a leading semicolon, the server accepts only a query, and no statement on the catalog.
+  const text = /^\s*(select|with)\s/i.test(sql) ? sql : `;${sql}`;
+  return request('POST', 'query', { sql: text, live: Boolean(place().query.live) }, { signal, timeout_ms: 20_000 });
+}
 
 /** Polls the list of materialized views. Each row holds a view's name and its job's id. @returns {Watched<Api.Query>} */
 export const watch_views = () => watch('views', { every_ms: 3000, quiet: true, load: (_, signal) => query('SHOW VIEWS', signal) });
@@ -21,8 +25,7 @@ const table_of = ({ columns, rows }, order, most) => sql_table(columns, rows.sli
 
 /** @param {string} sql @param {AbortSignal} signal @returns {Promise<Read>} */
 export async function read_query(sql, signal) {
-  // The text may come from a link. After a leading semicolon, the server accepts only a query, and no statement on the catalog.
-  const answer = await query(/^\s*(select|with)\s/i.test(sql) ? sql : `;${sql}`, signal);
+  const answer = await query(sql, signal);
   return { answer, table: table_of(answer, /\border\s+by\b/i.test(sql) ? 'given' : 'none') };
 }
 
