@@ -64,9 +64,9 @@ TEST_CASE("a command of a later Weir is refused by its number") {
 
 TEST_CASE("a state that contradicts itself is refused") {
   ClusterState state;
-  REQUIRE(state.apply(command::AdmitNode{{7, "a", "a:1", "a:2"}}));
+  REQUIRE(state.apply(command::AdmitNode{{167, "a", "a:1", "a:2"}}));
   auto bytes = wire::encode(state);
-  const auto id = std::find(bytes.rbegin(), bytes.rend(), std::byte{7});
+  const auto id = std::find(bytes.rbegin(), bytes.rend(), std::byte{167});  // a value that no size or offset in the message has
   REQUIRE(id != bytes.rend());
   *id = std::byte{0};
   CHECK(wire::decode_cluster_state(bytes).error().message ==
