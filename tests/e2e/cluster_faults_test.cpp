@@ -508,8 +508,7 @@ TEST_CASE("a node of another version is refused, with both versions in the messa
   std::string bytes((std::istreambuf_iterator<char>(program)), {});
   const std::string version = weir::kVersion;
   std::string other = version;
-  char& minor = other[other.rfind('.') - 1];  // patch releases mix
-  minor = minor == '9' ? '8' : '9';
+  other[other.find('.') + 1] = '9';  // far ahead, because patch releases and consecutive releases mix
   for (std::size_t at = bytes.find(version); at != std::string::npos; at = bytes.find(version, at)) bytes.replace(at, version.size(), other);
   const auto changed = directory / "weir";
   std::ofstream(changed, std::ios::binary) << bytes;
