@@ -43,10 +43,10 @@ NodeSetting setting(std::string key, std::string takes, std::string help, Member
           }};
 }
 
-NodeSetting address(std::string key, std::uint16_t usual_port, std::string help, Member<Address> member) {
+NodeSetting address(std::string key, std::uint16_t default_port, std::string help, Member<Address> member) {
   return setting<Address>(
       std::move(key), "HOST:PORT", std::move(help), std::move(member),
-      [usual_port](const std::string& text) { return parse_address(text, usual_port); },
+      [default_port](const std::string& text) { return parse_address(text, default_port); },
       [](const Address& value) { return to_text(value); });
 }
 

@@ -69,10 +69,10 @@ def read_ahead(rows: Any) -> tuple[Any, LazyRows | None]:
     if hasattr(rows, "fetchall") or hasattr(rows, "__length_hint__") and not isinstance(rows, itertools.repeat):  # known to end
         return rows, None
     first = []
-    patience = 10 if running._packing else 1  # a cluster can take the rows only as a list
-    deadline = time.monotonic() + patience * _EAGER_SECONDS
+    limit_factor = 10 if running._packing else 1  # a cluster can take the rows only as a list
+    deadline = time.monotonic() + limit_factor * _EAGER_SECONDS
     for row in rows:
         first.append(row)
-        if len(first) > patience * _KEPT_ROWS or time.monotonic() > deadline:
+        if len(first) > limit_factor * _KEPT_ROWS or time.monotonic() > deadline:
             return first, LazyRows(first, rows)
     return first, None

@@ -1,4 +1,4 @@
-// The limits of one attempt of a query: its time, its client's patience, and the number of queries that a node runs at once.
+// The limits of one attempt of a query: its time, its client's connection, and the number of queries that a node runs at once.
 #pragma once
 
 #include <atomic>
