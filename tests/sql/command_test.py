@@ -110,6 +110,8 @@ class Limits(ShopTest):
             "SELECT " + "NOT " * many + "TRUE",
             "SELECT a" + "[1]" * many,
             "SELECT * FROM " + "(SELECT * FROM " * many,
+            "SELECT * FROM " + "(" * many,
+            "(" * many,
             "SELECT * FROM t" + ", t" * many,
             "SELECT " + "{fn " * many,
             "SELECT 1" + " UNION SELECT 1 EXCEPT SELECT 1" * many,
@@ -145,6 +147,7 @@ class Limits(ShopTest):
             ("SELECT n" + of_n + "".join(f" OR n = {i + 3}" for i in range(2000)), 1),
             ("SELECT n" + of_n + f" AND n IN ({', '.join(map(str, range(20_000)))})", 1),
             (chain + "TABLE v90", 91),
+            ("SELECT n + 1 AS n FROM (" * 500 + "SELECT n" + of_n + ")" * 500, 501),
         ]:
             with self.subTest(script[:40]):
                 self.assertEqual(self.weir("sql", "--quiet", stdin=script), f"+I[{row}]\n")

@@ -10,8 +10,12 @@
 namespace weir::sql {
 namespace {
 
-// 200 KiB for each level that a statement may have. Only the pages that are used take memory.
+// 100 KiB for each nested subquery that a statement may have. Only the pages that are used take memory, but RLIMIT_DATA counts all.
+#ifdef __SANITIZE_ADDRESS__
+constexpr std::size_t kDeepStackBytes = std::size_t{256} << 20;  // its frames are several times larger
+#else
 constexpr std::size_t kDeepStackBytes = std::size_t{64} << 20;
+#endif
 
 struct DeepWork {
   const std::function<void()>& work;

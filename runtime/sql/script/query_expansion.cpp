@@ -14,10 +14,18 @@ struct Extent {
   std::uint64_t uses = 0;
 
   void add_child(const Extent& child) {
-    depth = std::max(depth, child.depth + 1);
+    depth = std::max(depth, child.depth);
     uses = std::min(uses + child.uses, kMostTableUses + 1);
   }
 };
+
+/// The depth that a node adds. A subquery in FROM has two nodes.
+int own_depth(const syntax::Expr& /*expression*/) { return syntax::kLevelDepth; }
+int own_depth(const syntax::Query& query) { return query.inputs.empty() ? syntax::kSubqueryDepth / 2 : syntax::kLevelDepth; }
+int own_depth(const syntax::From& from) {
+  if (from.kind == syntax::From::Kind::Apply) return 1;
+  return from.kind == syntax::From::Kind::Subquery ? syntax::kSubqueryDepth / 2 : syntax::kLevelDepth;
+}
 
 /// Computes the Extent of each view, function and WITH query once, and reuses it at every reference.
 class ExpansionWalk {
@@ -66,14 +74,18 @@ class ExpansionWalk {
   /// Also keeps this walk's own recursion within the limit.
   template <class Tree>
   Extent below(const Tree& tree) {
-    check_depth(++level_, tree.location);
-    const Extent extent = of(tree);
-    check_depth(--level_ + extent.depth, tree.location);
+    const int own = own_depth(tree);
+    level_ += own;
+    check_depth(level_, tree.location);
+    Extent extent = of(tree);
+    level_ -= own;
+    check_depth(level_ + extent.depth, tree.location);
+    extent.depth += own;
     return extent;
   }
 
   void check_depth(int depth, const Location& location) const {
-    if (depth <= syntax::kDeepestNesting) return;
+    if (depth <= syntax::kDeepestNesting * syntax::kLevelDepth) return;
     throw SqlError(outermost_.script != nullptr ? outermost_ : location,
                    "after its views, WITH queries and functions are inlined, the statement is nested more than " +
                        std::to_string(syntax::kDeepestNesting) + " levels deep here");

@@ -136,7 +136,7 @@ void parse_table_alias(TokenCursor& cursor, From& from) {
 }
 
 From parse_table_factor(TokenCursor& cursor) {
-  const TokenCursor::Level level(cursor);
+  const TokenCursor::Level level(cursor, TokenCursor::Level::kQueryRule);
   From from = parse_table_primary(cursor);
   refuse_table_operators(cursor);
   parse_table_alias(cursor, from);
@@ -185,7 +185,7 @@ From parse_table_argument(TokenCursor& cursor) {
 
 // As in Flink, a comma binds as tightly as JOIN: the condition in `a, b JOIN c ON ...` sees a.
 From parse_from(TokenCursor& cursor) {
-  const TokenCursor::Level level(cursor);
+  const TokenCursor::Level level(cursor, TokenCursor::Level::kQueryRule);
   From left = parse_table_factor(cursor);
   for (;;) {
     const Location first = cursor.location();

@@ -138,7 +138,7 @@ std::optional<Query::Kind> set_operation_at(const TokenCursor& cursor) {
 
 /// INTERSECT binds more tightly than UNION and EXCEPT. Its operands therefore contain no set operation, and theirs contain only INTERSECT.
 Query parse_set_operations(TokenCursor& cursor, std::optional<Query::Kind> only) {
-  const TokenCursor::Level level(cursor);
+  const TokenCursor::Level level(cursor, TokenCursor::Level::kQueryRule);
   Query left = parse_query_core(cursor);
   bool is_own_list = false;
   for (auto kind = set_operation_at(cursor); kind && (!only || kind == only); kind = set_operation_at(cursor)) {
@@ -188,7 +188,7 @@ void parse_order_and_limit(TokenCursor& cursor, Query& query) {
 bool has_outer_clauses(const Query& query) { return !query.with.empty() || !query.order_by.empty() || query.limit || query.offset; }
 
 Query parse_whole_query(TokenCursor& cursor) {
-  const TokenCursor::Level level(cursor);
+  const TokenCursor::Level level(cursor, TokenCursor::Level::kQueryRule);
   Query clauses{.with = parse_with(cursor)};
   Query body = parse_set_operations(cursor, std::nullopt);
   parse_order_and_limit(cursor, clauses);

@@ -17,6 +17,9 @@ namespace weir::sql::syntax {
 
 /// The maximum depth of a tree. Each operator in a chain such as `a + b + c`, and each join, is one level.
 inline constexpr int kDeepestNesting = 300;
+/// Depth is counted in these units. A subquery in FROM is half a level, because generated queries have one for each step.
+inline constexpr int kLevelDepth = 8;
+inline constexpr int kSubqueryDepth = 4;
 
 /// An identifier without its quotes, in the case in which it was written.
 struct Name {

@@ -150,7 +150,7 @@ syntax::Path TokenCursor::path(std::string_view what) {
   while (at(".") && !at("*", 1)) {
     take();
     path.push_back(any_name("a name"));
-    if (std::cmp_greater(path.size(), syntax::kDeepestNesting)) check_depth(syntax::kDeepestNesting + 1);
+    check_depth(static_cast<int>(path.size()) * syntax::kLevelDepth);
   }
   return path;
 }
@@ -223,22 +223,26 @@ void TokenCursor::fail(std::string_view what) const {
 void TokenCursor::refuse(const std::string& what) const { throw SqlError(location(), "Weir does not support " + what); }
 
 void TokenCursor::check_depth(int depth) const {
-  if (depth <= syntax::kDeepestNesting) return;
+  if (depth <= syntax::kDeepestNesting * syntax::kLevelDepth) return;
   throw SqlError(location(), "the statement is nested more than " + std::to_string(syntax::kDeepestNesting) +
                                  " levels deep here; each operator in a chain such as a + b + c, and each join, counts as a level");
 }
 
-TokenCursor::Level::Level(TokenCursor& cursor) : cursor_(cursor), deepest_outside_(cursor.deepest_) {
-  cursor.check_depth(cursor.depth_ + 1);
-  cursor.deepest_ = ++cursor.depth_;
+TokenCursor::Level::Level(TokenCursor& cursor, int depth) : cursor_(cursor), depth_(depth), deepest_outside_(cursor.deepest_) {
+  cursor.check_depth(cursor.depth_ + depth);
+  cursor.depth_ += depth;
+  cursor.deepest_ = cursor.depth_;
 }
 
 TokenCursor::Level::~Level() {
-  --cursor_.depth_;
+  cursor_.depth_ -= depth_;
   cursor_.deepest_ = std::max(cursor_.deepest_, deepest_outside_);
 }
 
-void TokenCursor::add_link() { check_depth(++deepest_); }
+void TokenCursor::add_link() {
+  deepest_ += syntax::kLevelDepth;
+  check_depth(deepest_);
+}
 
 void TokenCursor::count_copies(const syntax::Expr& tree, std::size_t copies) {
   if (copies == 0) return;

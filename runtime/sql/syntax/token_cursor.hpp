@@ -72,16 +72,19 @@ class TokenCursor {
   std::size_t position() const { return at_; }
   void go_to(std::size_t position);
 
-  /// While a Level exists, whatever is parsed is one level deeper in the tree.
+  /// While a Level exists, whatever is parsed is deeper in the tree.
   class Level {
    public:
-    explicit Level(TokenCursor& cursor);
+    static constexpr int kQueryRule = syntax::kSubqueryDepth / 4;  // a subquery in FROM recurses through four grammar rules
+
+    explicit Level(TokenCursor& cursor, int depth = syntax::kLevelDepth);
     ~Level();
     Level(const Level&) = delete;
     Level& operator=(const Level&) = delete;
 
    private:
     TokenCursor& cursor_;
+    int depth_;
     int deepest_outside_;
   };
   /// What the innermost Level has parsed so far becomes the child of a new node, as `a + b` does when `+ c` follows.
