@@ -49,8 +49,9 @@ HeaderList header_list(const StoreRequest& request, const std::string& server) {
   return list;
 }
 
-/// Sees the resolved address of every connection, also after a redirect or to a proxy.
+/// Sees the resolved address of every connection, also after a redirect or to a proxy. A SOCKS proxy can name a Unix socket.
 curl_socket_t open_confined_socket(void* /*unused*/, curlsocktype /*purpose*/, curl_sockaddr* address) {
+  if (address->family == AF_UNIX) return CURL_SOCKET_BAD;
   return is_instance_metadata(address->addr) ? CURL_SOCKET_BAD : ::socket(address->family, address->socktype, address->protocol);
 }
 

@@ -37,7 +37,7 @@ std::vector<LibraryPath> python_prefixes() {
   std::vector<LibraryPath> prefixes{environment_text("VIRTUAL_ENV")};
   std::istringstream folders(environment_text("PATH"));
   for (std::string folder; std::getline(folders, folder, ':');) prefixes.push_back((LibraryPath(folder) / "").parent_path().parent_path());
-  prefixes.push_back(LibraryPath(environment_text("HOME")) / ".local");
+  prefixes.push_back(LibraryPath(environment_text(confinement() != nullptr ? kNodeHomeVariable : "HOME")) / ".local");
   std::erase_if(prefixes, [](const LibraryPath& prefix) { return !prefix.is_absolute(); });  // no code from the working directory
   return prefixes;
 }

@@ -35,6 +35,7 @@ constexpr std::uint64_t kLandlockWrite = kLandlockRead | kLandlockOfFiles | LAND
 constexpr std::array kPublicSystemFiles{
     "/lib", "/lib64", "/usr/lib", "/usr/lib64", "/etc/ld.so.cache", "/usr/share/zoneinfo", "/etc/localtime",
     "/etc/ssl/certs", "/etc/ssl/openssl.cnf", "/usr/share/ca-certificates", "/usr/local/share/ca-certificates", "/etc/pki/ca-trust",
+    "/etc/ssl/cert.pem", "/etc/pki/tls/openssl.cnf", "/etc/crypto-policies", "/usr/share/crypto-policies",
     "/etc/hosts", "/etc/host.conf", "/etc/resolv.conf", "/etc/nsswitch.conf", "/etc/gai.conf", "/etc/services", "/run/systemd/resolve",
     "/dev/urandom", "/proc/cpuinfo", "/proc/self/statm", "/sys/devices/system/cpu"};
 // clang-format on
@@ -83,6 +84,8 @@ LandlockRules landlock_rules_for(const Confinement& limits) {
   for (const std::string_view variable : kPublicFileVariables) {
     if (const char* path = std::getenv(std::string(variable).c_str())) rules.allow(path, kLandlockRead);
   }
+  // Bundled client libraries load their plugins from there.
+  rules.allow(std::filesystem::read_symlink("/proc/self/exe").parent_path().parent_path() / "lib/weir", kLandlockRead);
   rules.allow("/dev/null", kLandlockOfFiles);
   for (const auto& directory : limits.read_only) rules.allow(directory, kLandlockRead);
   std::vector<std::filesystem::path> writable = limits.writable;
@@ -103,6 +106,9 @@ void remove_private_variables() {
     if (!is_setting && std::ranges::count(kPublicVariables, name) + std::ranges::count(kPublicFileVariables, name) == 0)
       ::unsetenv(name.c_str());
   }
+  // libpq fails if it sees files in ~/.postgresql that it cannot open.
+  if (const char* home = std::getenv("HOME")) ::setenv(kNodeHomeVariable, home, 1);
+  ::setenv("HOME", "/nonexistent", 1);
 }
 
 /// Global, like the kernel's state that it describes.

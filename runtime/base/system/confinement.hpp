@@ -21,6 +21,9 @@ namespace weir {
 /// The job option that names the developer who owns a job. The jobs of administrators lack it.
 inline constexpr const char* kOwnerOption = "weir-owner";
 
+/// In a confined process, this variable has the original value of HOME.
+inline constexpr const char* kNodeHomeVariable = "WEIR_NODE_HOME";
+
 enum class FileAccess : std::uint8_t { Read, Write };
 
 /// A value.
