@@ -2,6 +2,7 @@
 #include <weir/cli/invocation.hpp>
 
 #include <iostream>
+#include <limits>
 #include <memory>
 #include <utility>
 
@@ -36,6 +37,7 @@ struct SubmitLine {
   bool wait = false;
   bool detach = false;
   bool options = false;
+  bool allows_duplicate = false;
 };
 
 std::optional<std::uint32_t> milliseconds(const std::string& option, const std::string& text) {
@@ -88,11 +90,32 @@ void add_state_options(api::SubmitRequest& request, const SubmitLine& line) {
 
 enum class Waiting : std::uint8_t { UntilSubmitted, UntilEnded };
 
+/// A name that is in use usually means that a deployment ran twice. Only the jobs with an id below `before` count.
+Result<void> check_name_is_free(ApiClient& client, const std::string& name,
+                                std::uint64_t before = std::numeric_limits<std::uint64_t>::max()) {
+  for (const api::JobInfo& other : answer<api::JobList>(client.get("/jobs")).jobs) {
+    if (other.id >= before || other.name != name || other.ended_ms || other.status == "stopping") continue;
+    return Error{"job " + std::to_string(other.id) + " already has the name '" + name +
+                 "', and a second job might write its results twice; use 'weir upgrade " + std::to_string(other.id) +
+                 "' to replace its code, or pass --name or --allow-duplicate-name to run both"};
+  }
+  return {};
+}
+
+/// Of several submissions that have passed the check at the same time, the first one wins.
+void cancel_if_duplicate(ApiClient& client, const api::JobInfo& job) {
+  const auto free = check_name_is_free(client, job.name, job.id);
+  if (free) return;
+  client.post(job_path(job.id) + "/cancel");
+  throw Failure("the new job " + std::to_string(job.id) + " was cancelled: " + free.error().message);
+}
+
 /// Returns the job's path in the API.
-std::string send_job(Invocation& invocation, ApiClient& client, api::SubmitRequest request, Waiting waiting) {
+std::string send_job(Invocation& invocation, const SubmitLine& line, ApiClient& client, api::SubmitRequest request, Waiting waiting) {
   request.token = new_token();
   const std::string json = client.post("/jobs", api::to_json(request));
   const auto job = answer<api::JobInfo>(json);
+  if (job.warning && !line.allows_duplicate) cancel_if_duplicate(client, job);
   const bool prints_answer = invocation.json && waiting == Waiting::UntilSubmitted;  // which has the warning as a field
   if (job.warning && !prints_answer) client.warn_once(*job.warning);
   if (waiting == Waiting::UntilEnded) {
@@ -115,6 +138,7 @@ void submit_script(Invocation& invocation, const SubmitLine& line, Waiting waiti
       or_misuse([&] { return invocation.scripts.pack(invocation.scripts.read(line.bundle, given.options), given.options, catalog); });
   if (given.from_savepoint || jobs.back().savepoint) jobs.erase(jobs.begin(), jobs.end() - 1);
   ApiClient client(invocation.connection);
+  if (!line.allows_duplicate) check_name_is_free(client, given.name.value_or(jobs.back().bundle.job)).or_throw();
   for (const PackedJob& job : jobs) {
     const bool last = &job == &jobs.back();
     api::SubmitRequest request = given;
@@ -125,7 +149,7 @@ void submit_script(Invocation& invocation, const SubmitLine& line, Waiting waiti
     add_state_options(request, line);
     if (request.name && !last) *request.name += "-" + std::to_string(job.bundle.number + 1);
     request.bundle = answer<api::BundleInfo>(client.post_bytes("/bundles", to_bytes(job.bundle))).bundle;
-    const std::string path = send_job(invocation, client, request, last ? waiting : Waiting::UntilEnded);
+    const std::string path = send_job(invocation, line, client, request, last ? waiting : Waiting::UntilEnded);
     if (!last && answer<api::JobInfo>(client.get(path)).status != "finished") {
       throw Failure("the script's later statements were not submitted, since this job did not finish");
     }
@@ -138,12 +162,14 @@ void submit(Invocation& invocation, const SubmitLine& line) {
   const Waiting waiting = line.wait ? Waiting::UntilEnded : Waiting::UntilSubmitted;
   if (is_script(line.bundle)) return submit_script(invocation, line, waiting);
   // What is no bundle is told before it is sent; whether it fits is the node's to say, which may be another Weir than this.
-  if (const auto mark = read_bundle_mark(line.bundle); !mark) throw Misuse(mark.error().message);
+  const auto mark = read_bundle_mark(line.bundle);
+  if (!mark) throw Misuse(mark.error().message);
   api::SubmitRequest request = request_of(line);
   add_state_options(request, line);
   ApiClient client(invocation.connection);
+  if (!line.allows_duplicate) check_name_is_free(client, request.name.value_or(mark->job)).or_throw();
   request.bundle = answer<api::BundleInfo>(client.post_file("/bundles", line.bundle)).bundle;
-  send_job(invocation, client, std::move(request), waiting);
+  send_job(invocation, line, client, std::move(request), waiting);
 }
 
 }  // namespace
@@ -162,6 +188,7 @@ void add_submit_command(CLI::App& app, Invocation& invocation) {
       ->option_text("N [128]")
       ->check(whole_number(1, kMaxKeyGroups));
   command->add_option("--name", request.name, "job name")->option_text("NAME [the bundle's]");
+  command->add_flag("--allow-duplicate-name", line->allows_duplicate, "submit the job although an active job has its name");
   command->add_option("--checkpoint-interval", line->interval, "time between checkpoints")->option_text("TIME [the node's]");
   command->add_option("--state", line->state, "where keyed state is kept: memory, disk, or disk:OPERATOR,...")
       ->option_text("WHERE [memory]");

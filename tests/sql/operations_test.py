@@ -21,14 +21,30 @@ def is_private(path):
 
 
 class Operations(ClusterTest):
-    def test_a_second_job_of_one_name_runs_with_a_warning(self):
+    def test_a_second_job_of_one_name_runs_only_on_request(self):
         self.start_nodes(1)
         script = self.script("twice.sql", "CREATE MATERIALIZED VIEW sold AS TABLE sales;")
         self.assertNotIn("warning", self.weir("submit", script))
-        self.assertRegex(self.weir("submit", script), "weir: warning: job 1 has the name 'twice' too .*\nsubmitted job 2 twice\n$")
+        self.assertIn("job 1 already has the name 'twice'", self.weir("submit", script, status=1))
+        insisted = self.weir("submit", script, "--allow-duplicate-name")
+        self.assertRegex(insisted, "weir: warning: job 1 has the name 'twice' too .*\nsubmitted job 2 twice\n$")
         self.assertIn("applies only to the newest, job 2", self.weir("cancel", "twice", "--wait"))
         self.assertNotIn("warning", self.weir("cancel", "twice", "--wait"))
         self.assertNotIn("warning", self.weir("submit", script))
+        for end in ("cancel", "stop"):
+            self.weir(end, "twice")
+            self.weir("submit", script)
+
+    def test_one_of_several_concurrent_submissions_of_a_name_remains(self):
+        self.start_nodes(1)
+        script = self.script("twice.sql", "CREATE MATERIALIZED VIEW sold AS TABLE sales;")
+        commands = [self.start("submit", script) for _ in range(4)]
+        self.assertEqual(sorted(command.wait(SECONDS) for command in commands), [0, 1, 1, 1])
+
+        def active():
+            return [job["id"] for job in json.loads(self.weir("jobs", "--json"))["jobs"] if "ended_ms" not in job]
+
+        self.wait_until(lambda: active() == [1], "the end of the other jobs")
 
     def test_a_stopped_or_cancelled_job_starts_again_and_counts_each_row_once(self):
         self.start_nodes(2)

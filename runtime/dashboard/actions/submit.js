@@ -1,5 +1,5 @@
 // The dialog that submits a bundle or a SQL script as a new job.
-import { close_dialog, field, h, job_label, link } from '../base/base.js';
+import { checkbox, close_dialog, field, h, job_label, link } from '../base/base.js';
 import { open_action } from './action_dialog.js';
 import { Code } from './code.js';
 
@@ -7,12 +7,19 @@ const START_MS = 10_000;  // a job that waits for slots is left to the jobs page
 
 /**
  * Works like `weir submit`: each job of a script must finish before the next starts, and a savepoint applies to the last job.
- * @param {Action} action @param {Code} code
+ * @param {Action} action @param {Code} code @param {{ found: boolean, allowed: boolean }} duplicate of the job's name
  */
-async function submit(action, code) {
+async function submit(action, code, duplicate) {
   if (code.script === undefined && !code.bundle) throw new Error('Choose a bundle or a script.');
   const options = code.given({}), name = code.values.get('name'), jobs = await code.jobs(action, options), last = jobs[jobs.length - 1];
   const from_savepoint = code.values.get('savepoint') || last.savepoint;
+  /** @type {{ jobs: Api.Job[] }} */
+  const known = await action.ask('jobs');
+  const other = known.jobs.find((one) => one.name === (name || last.name) && !one.ended_ms && one.status !== 'stopping');
+  duplicate.found = Boolean(other);
+  if (other && !duplicate.allowed) {
+    throw new Error(`${job_label(other)} is already ${other.status}. Upgrade that job, choose another name, or confirm a second job.`);
+  }
   /** @param {Api.ScriptJob} one @param {string} suffix of its name @param {(job: Api.Job) => Child} progress */
   const run = async (one, suffix, progress) => {
     const job = await action.once('jobs', {
@@ -38,7 +45,7 @@ async function submit(action, code) {
 
 /** @param {import('./code.js').Edited} [edited] absent: the user chooses a file */
 export function open_submit(edited) {
-  const code = new Code(), { values } = code;
+  const code = new Code(), { values } = code, duplicate = { found: false, allowed: false };
   open_action({
     title: 'Submit a job', verb: 'Submit',
     form: (action) => [
@@ -50,7 +57,10 @@ export function open_submit(edited) {
         field('Start from a savepoint', values, 'savepoint', { help: 'An absolute path that every node can read.' }),
       ]),
       code.consents.fields([action.error]),
+      duplicate.found && checkbox('Run a second job with this name, which may write results twice', duplicate.allowed, (allowed) => {
+        duplicate.allowed = allowed;
+      }),
     ],
-    run: (action) => submit(action, code),
+    run: (action) => submit(action, code, duplicate),
   }, edited && ((action) => code.take_script(action, edited)));
 }
