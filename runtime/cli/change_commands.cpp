@@ -19,6 +19,7 @@
 #include <weir/cli/text_table.hpp>
 #include <weir/dataflow/backfill_names.hpp>
 #include <weir/node/bundle.hpp>
+#include <weir/node/change_author.hpp>
 #include <weir/node/usage_text.hpp>
 #include <weir/state/key_group.hpp>
 
@@ -82,7 +83,9 @@ void ask(Invocation& invocation, const ChangeLine& line, const api::ChangeReques
     std::cout << report(change) << '\n';
   }
   if (invocation.json || change.status == "undone") return;
-  for (const std::string& note : change.notes) std::cout << "  " << printable(note) << '\n';
+  for (const std::string& note : change.notes) {
+    if (!note.starts_with(kAuthorNote)) std::cout << "  " << printable(note) << '\n';
+  }
 }
 
 void withdraw(Invocation& invocation, const ChangeLine& line) {
@@ -97,10 +100,18 @@ void list_changes(const Invocation& invocation, const ChangeLine& line) {
   ApiClient client(invocation.connection);
   const std::string json = client.get(job_path(client, line.job) + "/changes");
   if (invocation.json) return print_json(json);
-  TextTable table(
-      {{"CHANGE", kRight}, {"REQUESTED"}, {"ACTION"}, {"STATUS"}, {"ELAPSED", kRight}, {"PAUSE", kRight}, {"MOVED", kRight}, {"MESSAGE"}});
+  TextTable table({{"CHANGE", kRight},
+                   {"REQUESTED"},
+                   {"AUTHOR"},
+                   {"ACTION"},
+                   {"STATUS"},
+                   {"ELAPSED", kRight},
+                   {"PAUSE", kRight},
+                   {"MOVED", kRight},
+                   {"MESSAGE"}});
   for (const api::ChangeInfo& one : answer<api::ChangeList>(json).changes) {
-    table.add({std::to_string(one.id), time_text(one.asked_ms), one.what, one.status,
+    const std::string author = author_among(one.notes);
+    table.add({std::to_string(one.id), time_text(one.asked_ms), author.empty() ? "-" : author, one.what, one.status,
                one.ended_ms ? milliseconds(*one.ended_ms - one.asked_ms) : "-", one.pause_ms ? milliseconds(*one.pause_ms) : "-",
                bytes_text(one.moved_bytes), one.message});
   }

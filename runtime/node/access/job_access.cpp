@@ -1,5 +1,7 @@
 #include <weir/node/job_access.hpp>
 
+#include <set>
+
 #include <weir/node/job_owner.hpp>
 
 namespace weir {
@@ -66,6 +68,23 @@ Result<void> check_job_name(const std::string& name, const api::JobList& jobs, c
     if (job.name != name || job.status == "finished") continue;
     if (const auto owned = check_owner(principal, owner_in(job.options), "the job name '" + name + "'"); !owned)
       return Error{owned.error().message + "; choose another name"};
+  }
+  return {};
+}
+
+Result<void> check_view_names(const CatalogLinks& wanted, const std::vector<CatalogLinks>& catalog, const Principal& principal) {
+  std::set<std::string> added;
+  for (const CatalogObject& view : wanted.defines) added.insert(view.key());
+  for (const CatalogLinks& links : catalog) {
+    if (wanted.job == 0 || links.job != wanted.job) continue;
+    for (const CatalogObject& view : links.defines) added.erase(view.key());
+  }
+  for (const CatalogLinks& links : catalog) {
+    for (const CatalogObject& other : links.defines) {
+      if (!added.contains(other.key())) continue;
+      if (const auto owned = check_owner(principal, other.owner, other.label()); !owned)
+        return Error{owned.error().message + "; choose another name"};
+    }
   }
   return {};
 }

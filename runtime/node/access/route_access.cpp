@@ -59,8 +59,6 @@ std::optional<std::string> audit_details(const RouteMatch& found, const HttpAnsw
   return is_route_among(found, " uploadBundle ") ? ": bundle " + answered_record<api::BundleInfo>(answer).bundle : "";
 }
 
-}  // namespace
-
 std::optional<HttpAnswer> deny_job(const HttpCall& call, std::uint64_t job, ClusterCalls& cluster) {
   if (call.principal.is_admin()) return std::nullopt;
   HttpAnswer answer = cluster.ask({.method = "GET", .path = "/api/v1/jobs/" + std::to_string(job), .socket = call.socket});
@@ -68,6 +66,8 @@ std::optional<HttpAnswer> deny_job(const HttpCall& call, std::uint64_t job, Clus
   const auto owned = check_owner(call.principal, owner_in(answered_record<api::JobInfo>(answer).options), "job " + std::to_string(job));
   return owned ? std::nullopt : std::optional(forbidden(owned.error()));
 }
+
+}  // namespace
 
 std::optional<HttpAnswer> deny_route(const HttpCall& call, const RouteMatch& found, ClusterCalls& cluster) {
   const Principal& principal = call.principal;

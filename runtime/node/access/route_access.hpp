@@ -11,8 +11,6 @@ struct RouteMatch;
 
 /// Returns the response that denies the request, or nothing if it is allowed. Handlers check what depends on the body.
 std::optional<HttpAnswer> deny_route(const HttpCall& call, const RouteMatch& found, ClusterCalls& cluster);
-/// The same for a job that the principal must own.
-std::optional<HttpAnswer> deny_job(const HttpCall& call, std::uint64_t job, ClusterCalls& cluster);
 
 /// Removes the options and the log lines of other users' jobs from a response.
 HttpAnswer redacted_answer(HttpAnswer answer, const HttpCall& call, const RouteMatch& found, ClusterCalls& cluster);

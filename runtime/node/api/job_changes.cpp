@@ -13,6 +13,7 @@
 #include <weir/dataflow/backfill_names.hpp>
 #include <weir/graph/catalog_links.hpp>
 #include <weir/node/branches.hpp>
+#include <weir/node/change_author.hpp>
 #include <weir/node/script_edits.hpp>
 
 namespace weir {
@@ -43,6 +44,7 @@ class ChangeBuilder {
     if (request.bundle || request.restart) upgrade(request);
     else if (request.drop_state || !request.unset.empty()) throw Failure("drop_state and unset need a bundle or a restart");
     else if (request.probation_ms) throw Failure("probation needs a bundle or a restart");
+    else if (request.effects) credit(author_among(request.effects->notes));
     for (const auto& [name, value] : request.options)
       set(name, value, request.bundle || request.restart ? PlanStep::Read::Anew : PlanStep::Read::Live);
     if (backfill::is_backfill(step())) add_backfill();
@@ -89,6 +91,10 @@ class ChangeBuilder {
     const auto meant = nearest_word(name, known);
     const std::string has = known.empty() ? "it has none" : "it has " + joined(known, ", ");
     throw Failure("job '" + job_.spec.name + "' has no " + kind + " '" + name + "'; " + (meant ? "did you mean '" + *meant + "'?" : has));
+  }
+
+  void credit(const std::string& author) {
+    if (!author.empty()) step().notes.push_back(std::string(kAuthorNote) + author);
   }
 
   void identify(const std::string& token) {

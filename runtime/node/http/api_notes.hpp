@@ -154,7 +154,7 @@ constexpr ApiNote kApiNotes[] = {
     {"ChangeInfo.nodes", "for a dry run, the node on which each slot would run"},
     {"ChangeInfo.states", "every status that the change has had, starting with waiting; empty for a dry run"},
     {"ChangeInfo.token", "the idempotency key of the request"},
-    {"ChangeInfo.notes", "for an upgrade, its effects on state and whether it is on probation"},
+    {"ChangeInfo.notes", "'requested by NAME' if it needed a token; for an upgrade, its effects on state and its probation"},
     {"ChangeList", "the job's changes, newest first"},
     {"WithdrawRequest.change", "the id of the change; the default is the change in progress"},
     {"BundleInfo.bundle", "SHA-256 of the bundle", kSha256Pattern},

@@ -6,6 +6,7 @@
 
 #include <weir/dataflow/ingest_target.hpp>
 #include <weir/node/admin_api.hpp>
+#include <weir/node/job_owner.hpp>
 #include <weir/node/query_types.hpp>
 #include <weir/node/route_access.hpp>
 #include <weir/wire/message.hpp>
@@ -42,6 +43,14 @@ struct IngestRoutes::Delivery {
 
   std::string address() const { return std::string(kIngestPrefix) + source; }
   bool allows(std::uint64_t id) const { return job == 0 || job == id; }
+  bool may_reach(const std::string& owner) const {
+    return call.principal.owns(owner) && (job != 0 || owner.empty() || !call.principal.is_admin());
+  }
+  HttpAnswer foreign(std::uint64_t id, const std::string& owner) const {
+    if (const auto owned = check_owner(call.principal, owner, "job " + std::to_string(id)); !owned) return forbidden(owned.error());
+    return http_error(http::kConflict, "the source '" + source + "' belongs to the developer '" + owner +
+                                           "'; to post to it, add ?job=" + std::to_string(id));
+  }
   HttpAnswer unavailable() const {
     return try_again(request.empty() ? "the source '" + source + "' cannot be reached now, and no row was taken; try again"
                                      : "the source '" + source +
@@ -69,8 +78,15 @@ HttpAnswer IngestRoutes::post(const HttpCall& call) {
 std::optional<HttpAnswer> IngestRoutes::try_to_deliver(Delivery& delivery) {
   const std::vector<wire::TaskViews> answered = options_.ask_tasks({.view = delivery.address()});
   const wire::TaskViews* target = nullptr;
+  std::optional<HttpAnswer> refusal;
   for (const wire::TaskViews& task : answered) {
     if (!task.has_page || !delivery.allows(task.job)) continue;
+    const std::optional<std::string> owner = owner_of(task.job);
+    if (!owner) return std::nullopt;
+    if (!delivery.may_reach(*owner)) {
+      refusal = delivery.foreign(task.job, *owner);
+      continue;
+    }
     if (target != nullptr && target->job != task.job)
       return http_error(http::kConflict, "several jobs have a source '" + delivery.source + "'; choose one with ?job=" +
                                              std::to_string(target->job) + " or ?job=" + std::to_string(task.job));
@@ -79,12 +95,12 @@ std::optional<HttpAnswer> IngestRoutes::try_to_deliver(Delivery& delivery) {
   if (target != nullptr) return forward(delivery, *target);
   if (may_appear(delivery, answered)) return std::nullopt;
   if (!delivery.request.empty()) return delivery.unavailable();
+  if (refusal) return refusal;
   return http_error(http::kNotFound, "no running job has a source '" + delivery.source + "' that accepts rows by POST");
 }
 
 std::optional<HttpAnswer> IngestRoutes::forward(Delivery& delivery, const wire::TaskViews& task) const {
   if (delivery.request.empty()) {
-    if (auto denied = deny_job(delivery.call, task.job, cluster_)) return denied;
     if (delivery.call.head.body_bytes > task.next)
       return http_error(http::kTooLarge, "the body exceeds the source's limit of " + std::to_string(task.next) + " bytes; send fewer rows");
     auto request = encoded_ingest_request(delivery.call);
@@ -106,6 +122,19 @@ std::optional<HttpAnswer> IngestRoutes::forward(Delivery& delivery, const wire::
   return refusal;
 }
 
+std::optional<std::string> IngestRoutes::owner_of(std::uint64_t job) {
+  constexpr std::size_t kMostCachedOwners = 4096;  // more jobs than a cluster runs at once
+  if (options_.entries == nullptr || options_.token.empty()) return "";
+  if (const std::scoped_lock lock(owners_mutex_); owners_.contains(job)) return owners_.at(job);
+  const HttpAnswer answer =
+      cluster_.ask({.method = "GET", .path = "/api/v1/jobs/" + std::to_string(job), .timeout = options_.health_timeout});
+  if (answer.status != http::kOk) return std::nullopt;
+  const auto info = api::from_json<api::JobInfo>(answer.body).or_throw();
+  const std::scoped_lock lock(owners_mutex_);
+  if (owners_.size() >= kMostCachedOwners) owners_.clear();
+  return owners_[job] = owner_in(info.options);
+}
+
 /// Whether a job that has not answered may have the source. Clients do not retry after 404, so any doubt counts.
 bool IngestRoutes::may_appear(const Delivery& delivery, const std::vector<wire::TaskViews>& answered) {
   const auto get = [&](const std::string& path) {
@@ -116,6 +145,7 @@ bool IngestRoutes::may_appear(const Delivery& delivery, const std::vector<wire::
   if (listing.status != http::kOk || !list) return true;
   return std::ranges::any_of(list->jobs, [&](const api::JobInfo& job) {
     if (job.ended_ms || !delivery.allows(job.id) || std::ranges::count(answered, job.id, &wire::TaskViews::job) > 0) return false;
+    if (!options_.token.empty() && !delivery.may_reach(owner_in(job.options))) return false;
     const auto plan =
         api::from_json<api::PlanInfo>(get("/api/v1/jobs/" + std::to_string(job.id) + "/plan").body, api::UnknownFields::Ignore);
     return !plan || may_have_source(*plan, delivery.source);

@@ -9,6 +9,8 @@
 #include <weir/dataflow/premises.hpp>
 #include <weir/graph/catalog_links.hpp>
 #include <weir/node/admin_api.hpp>
+#include <weir/node/change_author.hpp>
+#include <weir/node/entry_handlers.hpp>
 #include <weir/node/entry_store.hpp>
 #include <weir/node/job_access.hpp>
 #include <weir/node/job_links.hpp>
@@ -114,6 +116,7 @@ HttpAnswer JobRoutes::submit(const HttpCall& call) {
   if (auto denied = deny_name(request->name.value_or(""), call)) return *denied;
   auto links = link_options(bundles_.file(request->bundle).or_throw(), options_.entries);
   if (!links) return http_error(links.error().status, links.error().message);
+  if (auto denied = deny_views(*links, 0, call)) return *denied;
   request->options.erase(kCatalogOption);
   request->options.merge(*links);
   return cluster_.ask({.method = "POST", .path = call.path, .body = api::to_json(*request), .socket = call.socket});
@@ -125,6 +128,21 @@ std::optional<HttpAnswer> JobRoutes::deny_name(const std::string& name, const Ht
   if (jobs.status != http::kOk) return jobs;
   const auto allowed = check_job_name(name, api::from_json<api::JobList>(jobs.body).or_throw(), call.principal);
   return allowed ? std::nullopt : std::optional(forbidden(allowed.error()));
+}
+
+std::optional<HttpAnswer> JobRoutes::deny_views(const std::map<std::string, std::string>& links, std::uint64_t job, const HttpCall& call) {
+  if (call.principal.is_admin() || !links.contains(kCatalogOption)) return std::nullopt;
+  HttpAnswer catalog = cluster_.ask({.method = "GET", .path = kCatalogLinksPath, .socket = call.socket});
+  if (catalog.status != http::kOk) return catalog;
+  CatalogLinks wanted = parse_links(links.at(kCatalogOption)).or_throw();
+  wanted.job = job;
+  const auto allowed = check_view_names(wanted, parse_links_list(catalog.body).or_throw(), call.principal);
+  return allowed ? std::nullopt : std::optional(forbidden(allowed.error()));
+}
+
+HttpAnswer JobRoutes::forward_change(const HttpCall& call, api::ChangeRequest request) {
+  if (!options_.token.empty() && !request.dry_run) request = with_author(std::move(request), call.principal.name);
+  return cluster_.ask({.method = "POST", .path = call.path, .body = api::to_json(request), .socket = call.socket});
 }
 
 /// Validates a submission, and adds the job's name from the bundle and the files that the job writes.
@@ -157,8 +175,8 @@ HttpAnswer JobRoutes::change(const HttpCall& call) {
   auto filling = BackfillRequest::take_from(*request);
   if (!filling) return bad_request(filling.error());
   const bool upgrades = request->bundle || request->restart;
-  if (!upgrades && call.principal.is_admin())
-    return cluster_.ask({.method = "POST", .path = call.path, .body = call.json, .socket = call.socket});
+  request->effects.reset();
+  if (!upgrades && request->attach.empty() && call.principal.is_admin()) return forward_change(call, *request);
   if (request->bundle) {
     const auto file = bundles_.file(*request->bundle);
     const auto mark = file ? bundles_.mark(*file) : Result<BundleMark>(file.error());
@@ -169,7 +187,7 @@ HttpAnswer JobRoutes::change(const HttpCall& call) {
   const auto job = api::from_json<api::JobInfo>(answer.body).or_throw();
   request = authorized_change(std::move(*request), job, call.principal, bundles_);
   if (!request) return forbidden(request.error());
-  if (!upgrades) return cluster_.ask({.method = "POST", .path = call.path, .body = api::to_json(*request), .socket = call.socket});
+  if (!upgrades) return forward_change(call, *request);
   if (auto refused = enable_restart(job)) return *refused;
   request->options.erase(kCatalogOption);
   std::erase(request->unset, kCatalogOption);
@@ -185,6 +203,7 @@ HttpAnswer JobRoutes::change(const HttpCall& call) {
   if (request->bundle) {
     auto links = link_options(*now.file, options_.entries);
     if (!links) return http_error(links.error().status, links.error().message);
+    if (auto denied = deny_views(*links, job.id, call)) return *denied;
     request->options.merge(*links);
   }
   if (options_.outline) {
@@ -206,15 +225,13 @@ HttpAnswer JobRoutes::change(const HttpCall& call) {
     request->effects =
         filling->without_backfill(outlined_effects(old, outline(now), request->drop_state.value_or(std::vector<std::string>())));
   }
-  return cluster_.ask({.method = "POST", .path = call.path, .body = api::to_json(*request), .socket = call.socket});
+  return forward_change(call, *request);
 }
 
 std::optional<HttpAnswer> JobRoutes::change_with_backfill(const HttpCall& call, const api::ChangeRequest& plain, BackfillRequest& filling) {
   if (!filling.is_possible()) return std::nullopt;
   api::ChangeRequest request = filling.with_backfill(plain);
-  const auto ask = [&] {
-    return cluster_.ask({.method = "POST", .path = call.path, .body = api::to_json(request), .socket = call.socket});
-  };
+  const auto ask = [&] { return forward_change(call, request); };
   request.dry_run = true;
   HttpAnswer tried = ask();
   request.dry_run = false;

@@ -23,6 +23,9 @@ class JobRoutes {
   };
 
   std::optional<HttpAnswer> deny_name(const std::string& name, const HttpCall& call);
+  /// `job` is the job that is upgraded, or 0.
+  std::optional<HttpAnswer> deny_views(const std::map<std::string, std::string>& links, std::uint64_t job, const HttpCall& call);
+  HttpAnswer forward_change(const HttpCall& call, api::ChangeRequest request);
   std::optional<HttpAnswer> enable_restart(const api::JobInfo& job) const;
   Result<api::SubmitRequest> checked(api::SubmitRequest request);
   /// Has the script planned from the statistics that this node can read, within the choices of `stored`. Returns the value of
