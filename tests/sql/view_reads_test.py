@@ -132,6 +132,19 @@ class DirectReads(ThingsTest):
 
 
 class JobsThatAreDown(ViewTest):
+    def test_a_restarted_job_shows_the_checkpoint_that_it_has_restored(self):
+        self.start_nodes(1)
+        self.sell()
+        self.weir("submit", self.script("shops.sql", VIEWS), "--parallelism", "2", "--checkpoint-interval", "1h")
+        self.wait_until(lambda: self.rows("SET 'read' = 'live'; SELECT * FROM by_shop"), "the rows")
+        query = {"sql": "SELECT * FROM by_shop ORDER BY shop"}
+        before = self.post(query)[1]
+        self.sell()
+        self.kill(self.nodes[0])
+        self.start(*self.nodes[0].args[1:])
+        self.wait_until(self.nodes_up, "the node")
+        self.assertEqual(self.post(query)[1]["rows"], before["rows"])
+
     def test_the_views_of_a_failed_job_show_its_last_checkpoint(self):
         self.start_nodes(2)
         self.weir("submit", self.script("shops.sql", VIEWS + SHARES), "--parallelism", "2")

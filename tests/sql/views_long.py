@@ -39,7 +39,7 @@ class UnderWay(ViewTest):
         self.assertGreater(int(live["rows"][0][0]), int(old["rows"][0][0]))
         self.wait_until(lambda: look()["cuts"][0]["checkpoint"] > old["cuts"][0]["checkpoint"], "a newer cut")
 
-    def test_a_reader_is_answered_or_told_to_wait_while_the_job_is_changed(self):
+    def test_a_reader_is_answered_while_the_job_is_changed(self):
         self.start_nodes(3)
         self.weir("submit", self.script("shops.sql", VIEWS), "--parallelism", "3")
         self.sell()
@@ -47,7 +47,7 @@ class UnderWay(ViewTest):
 
         def is_answered():
             status, answer = self.post({"sql": "SELECT * FROM by_shop ORDER BY shop"})
-            self.assertEqual(answer.get("rows", status), 503 if status != 200 else wanted, answer)
+            self.assertEqual(answer.get("rows"), wanted, answer)
             return status == 200
 
         self.assertTrue(is_answered())

@@ -78,14 +78,19 @@ void ViewStore::log_changes(ProcessingTime now) {
 }
 
 void ViewStore::on_cut(CheckpointId checkpoint, ProcessingTime now) {
+  announced_cut_ = checkpoint;
   if (!history_.on_cut(checkpoint)) return;
   while (!cuts_.empty() && now - cuts_.front().completed > kChangeRetention) cuts_.pop_front();
   cuts_.push_back({{checkpoint, history_.totals_at(*history_.snapshot(history_.epoch_of(checkpoint))).digest}, now});
 }
 
-/// The first call after a restore names the restored checkpoint.
+/// The first call after a restore names the restored checkpoint. If that is a cut, the restored rows can be read at once.
 void ViewStore::on_complete(CheckpointId checkpoint, ProcessingTime now) {
   last_barrier_ = std::max(last_barrier_, checkpoint);
+  if (!is_started_ && checkpoint == announced_cut_) {
+    on_barrier(checkpoint, now);
+    on_cut(checkpoint, now);
+  }
   history_.on_complete(checkpoint, now);
   indexes_.drop_unused(now);
 }

@@ -51,6 +51,7 @@ class ViewStore {
   ViewLog log_{table_};
   bool is_started_ = false;
   CheckpointId last_barrier_ = 0;
+  CheckpointId announced_cut_ = 0;
   ProcessingTime logs_until_ = {};
   std::size_t unsubscribed_changes_ = 0;  // logged since the restore, without a sign of a subscriber
   std::deque<KnownCut> cuts_;

@@ -317,6 +317,10 @@ void JobRun::on_worker_up(ClusterNodeId from, const wire::WorkerUp& up) {
 void JobRun::carry_out(const effect::Go& go) {
   job_.show("running");
   change_.steer();
+  const auto& manifests = job_.record().manifests;
+  const bool is_cut = !manifests.empty() && manifests.front().checkpoint == go.restored_from && is_cut_through_views(manifests.front());
+  // An upgrade without a backfill may have dropped rows, and is undone if its first checkpoint fails.
+  if (is_cut && (!change_.tries_upgrade() || change_.tries_revival())) job_.tell_workers(wire::CutComplete{go.restored_from});
   job_.tell_workers(wire::Go{go.restored_from});
   if (change_.tried() != 0) keep_parts();
   apply_wish(job_.record().wish);

@@ -14,7 +14,8 @@ namespace {
 constexpr std::size_t kLongestQueryBytes = 64 << 10;
 constexpr Duration kFirstQueryRetry{10};
 constexpr Duration kBetweenAttempts{200};                // at most
-constexpr Duration kLastAttempt{5000};                   // how long after the first attempt retries stop
+constexpr Duration kWaitForRecovery{30'000};             // a restart, and the 20 s for which tasks try to align a checkpoint
+constexpr Duration kWaitForSlots{5000};                  // a job without slots may wait for hours
 constexpr std::size_t kMostHeldResultBytes = 256 << 20;  // results that slow clients have not fetched yet
 constexpr std::size_t kSmallResultBytes = 64 << 10;      // a result this small is exempt from that limit
 constexpr Duration kShortQuery{1000};                    // a process is reused only after a query this short
@@ -23,6 +24,13 @@ constexpr std::size_t kMostOpenCursors = 16;             // each has a process
 void throw_if_failed(const QueryReport& report) {
   if (report.may_succeed_later) throw ViewUnavailable(report.error);
   if (!report.error.empty()) throw Failure(report.error);
+}
+
+/// A client that has lowered its time limit does not want to wait longer either.
+Duration retry_period(const ViewUnavailable& cause, const QueryClient& client) {
+  const bool lacks_slots = std::string_view(cause.what()).find(" is waiting for slots") != std::string_view::npos;
+  const Duration period = lacks_slots ? kWaitForSlots : kWaitForRecovery;
+  return client.time_limit < rows::kLongestQuery ? std::min(period, client.time_limit) : period;
 }
 
 std::string lost_snapshot_text(const ViewUnavailable& cause) {
@@ -55,7 +63,7 @@ std::shared_ptr<ReadSnapshot> QueryRunner::snapshot() { return std::make_shared<
 /// Between attempts the query releases its permit for others.
 Result<QueryRows, QueryError> QueryRunner::answer(QueryOrder order, const QueryClient& client) try {
   if (order.sql.size() > kLongestQueryBytes) return QueryError{{"the query exceeds the limit of 64 KiB"}};
-  const ProcessingTime last_attempt = steady_now() + std::min(kLastAttempt, client.time_limit);
+  const ProcessingTime began = steady_now();
   sql::QueryShape shape = shape_of_order(order);
   if (entries_ != nullptr) shape.text += ' ' + std::to_string(entries_->local()->revision);  // a plan depends on the catalog
   for (Duration pause = kFirstQueryRetry;; pause = std::min(2 * pause, kBetweenAttempts)) {
@@ -63,8 +71,8 @@ Result<QueryRows, QueryError> QueryRunner::answer(QueryOrder order, const QueryC
       Query query{order, client, shape, pause == kFirstQueryRetry ? plans_.find(shape) : nullptr, {permits_, client}};
       if (pause == kBetweenAttempts) query.limits.check_client();
       return client.snapshot ? attempt_in_snapshot(query, *client.snapshot) : attempt(query);
-    } catch (const ViewUnavailable&) {
-      if (steady_now() > last_attempt) throw;
+    } catch (const ViewUnavailable& cause) {
+      if (steady_now() - began > retry_period(cause, client)) throw;
     }
     std::this_thread::sleep_for(pause);
   }

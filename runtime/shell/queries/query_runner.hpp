@@ -1,5 +1,5 @@
 // Runs queries over a cluster's views while the calling thread waits. The first query of a shape runs in a process. Later ones bypass it if
-// the tasks can answer them alone. If a job has no checkpoint to read or is restarting, the query is retried for a few seconds. Thread-safe.
+// the tasks can answer them alone. If a job has no checkpoint to read or is restarting, the query is retried for up to 30 s. Thread-safe.
 #pragma once
 
 #include <atomic>
