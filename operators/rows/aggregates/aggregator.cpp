@@ -39,11 +39,13 @@ std::optional<DataType> aggregate_type(AggregateKind kind, const DataType& argum
   return std::nullopt;
 }
 
-void Aggregator::fail(const std::string& message) const {
-  throw PermanentFailure(call.where.empty() ? message : call.where + ": " + message);
+void Aggregator::fail(const std::string& message, SqlState state) const {
+  throw SqlFailure(state, call.where.empty() ? message : call.where + ": " + message);
 }
 
-void Aggregator::fail_second_row() const { fail("a scalar subquery or SINGLE_VALUE has more than one row"); }
+void Aggregator::fail_second_row() const {
+  fail("a scalar subquery or SINGLE_VALUE has more than one row", sqlstate::kCardinalityViolation);
+}
 
 std::string packed_shape(const DataType& type) {
   if (type.is_integer()) return "integer";

@@ -12,6 +12,7 @@
 
 #include <weir/rows/aggregate_call.hpp>
 #include <weir/rows/bags.hpp>
+#include <weir/rows/sql_state.hpp>
 
 namespace weir {
 class OperatorContext;
@@ -64,7 +65,7 @@ class Aggregator {
 
  protected:
   /// Throws PermanentFailure with the call's location.
-  [[noreturn]] void fail(const std::string& message) const;
+  [[noreturn]] void fail(const std::string& message, SqlState state = sqlstate::kInvalidParameterValue) const;
   [[noreturn]] void fail_second_row() const;
 };
 

@@ -132,7 +132,8 @@ class ExactSumCell final : public Aggregator {
       const char* const cell = group.cells + offset;
       const bool is_empty = count_in(cell) <= 0 && call.kind != AggregateKind::Sum0;
       const std::optional<Int128> result = is_empty ? std::nullopt : result_of(cell);
-      if (!result && !is_empty && call.overflow_fails) fail("the sum overflows " + to_text(call.type.or_null()));
+      if (!result && !is_empty && call.overflow_fails)
+        fail("the sum overflows " + to_text(call.type.or_null()), sqlstate::kNumericOutOfRange);
       if (result) out.push_integer(*result);
       else out.push_null();
     }

@@ -121,7 +121,7 @@ void JoinTable::mark_matches() {
 
 void JoinTable::refuse_second_match(std::uint32_t side) const {
   if (side == kLeftSide && !spec_.single_match_at.empty())
-    throw PermanentFailure(spec_.single_match_at + ": a scalar subquery has more than one row");
+    throw SqlFailure(sqlstate::kCardinalityViolation, spec_.single_match_at + ": a scalar subquery has more than one row");
 }
 
 /// Emits the results that consist of a probe row alone.

@@ -17,7 +17,9 @@ namespace {
 
 char sign_of_call(const Expression& call) { return call.name().front(); }
 
-[[noreturn]] void fail_overflow(const Operands& in, std::size_t row) { in.fail(row, "overflow of " + name_of(in.call().type())); }
+[[noreturn]] void fail_overflow(const Operands& in, std::size_t row) {
+  in.fail(row, sqlstate::kNumericOutOfRange, "overflow of " + name_of(in.call().type()));
+}
 
 /// TINYINT and SMALLINT are computed in 32 bits.
 Vector wrapped_to_type(Vector result, TypeId type) {
@@ -126,7 +128,7 @@ Vector divide_integers(const Operands& in) {
     if (reciprocal != 0 && std::int64_t{x} >> 32 == 0) quotient = static_cast<T>(Int128{reciprocal} * x >> 64);
     else if (y == -1) quotient = wrapped_difference(T{0}, x);
     else if (y != 0) quotient = x / y;
-    else if (!in.skips(row)) in.fail(row, "division by zero");
+    else if (!in.skips(row)) in.fail(row, sqlstate::kDivisionByZero, "division by zero");
     out[row] = remainder ? wrapped_difference(x, wrapped_product(quotient, y)) : quotient;
   }
   return wrapped_to_type(std::move(result), in.call().type().id);
@@ -197,7 +199,7 @@ Vector compute_checked(const Operands& in) {
     if (in.skips(row)) {
       result.push_integer(0);
     } else if (b[row] == 0 && (sign == '/' || sign == '%')) {
-      in.fail(row, "division by zero");
+      in.fail(row, sqlstate::kDivisionByZero, "division by zero");
     } else if (type.is_integer()) {
       const Int128 value = exact_integer_result(sign, a[row], b[row]);
       if (value != wrapped_to(type.id, static_cast<std::int64_t>(value))) fail_overflow(in, row);

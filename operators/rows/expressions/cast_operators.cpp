@@ -12,6 +12,12 @@
 namespace weir::rows {
 namespace {
 
+SqlState state_of_failed_cast(const Expression& cast) {
+  const DataType& to = cast.type();
+  if (to.is_timestamp() || to.id == TypeId::Date || to.id == TypeId::Time) return sqlstate::kInvalidDatetimeFormat;
+  return cast.argument(0).type().is_number() ? sqlstate::kNumericOutOfRange : sqlstate::kInvalidText;
+}
+
 class CastKernel final : public Kernel {
  public:
   explicit CastKernel(const Expression& call) : conversion_(call.argument(0).type(), call.type(), call.session()) {}
@@ -19,7 +25,7 @@ class CastKernel final : public Kernel {
   Vector run(const Operands& in) override {
     Vector result = conversion_.convert(*in.expanded(0), in.skipped());
     for (const std::uint32_t row : conversion_.faults()) {
-      if (in.call().is_call("CAST")) in.fail(row, "invalid " + name_of(in.call().type()));
+      if (in.call().is_call("CAST")) in.fail(row, state_of_failed_cast(in.call()), "invalid " + name_of(in.call().type()));
       result.set_null(row);
     }
     return result;
@@ -60,7 +66,7 @@ DataType type_after_cast(const DataType& from, DataType to) {
   std::string message = name_of(from) + " cannot be cast to " + name_of(to);
   if (from.is_number() && to.is_timestamp()) message += ": use TO_TIMESTAMP_LTZ(number, 3) for milliseconds, or 0 for seconds";
   if (from.is_timestamp() && to.is_number()) message += ": use UNIX_TIMESTAMP(CAST(time AS STRING)) for seconds";
-  throw CallError(message);
+  throw CallError(sqlstate::kCannotCoerce, message);
 }
 
 Expression bind_cast_call(Call& call);

@@ -103,7 +103,8 @@ DataType type_of_case(Call& call) {
     } else if (auto common = common_type(type, call.type(i))) {
       type = std::move(*common);
     } else {
-      throw CallError("the results need a common type, but are " + name_of(type) + " and " + name_of(call.type(i)), i);
+      throw CallError(sqlstate::kDatatypeMismatch,
+                      "the results need a common type, but are " + name_of(type) + " and " + name_of(call.type(i)), i);
     }
   }
   return type;
@@ -134,7 +135,7 @@ Expression bind_case_of(Call& call) {
   try {
     return make_call("CASE", std::move(parts), call.session());
   } catch (const CallError& error) {
-    throw CallError(error.what(), error.argument() ? std::optional(*error.argument() + 1) : std::nullopt);
+    throw CallError(error.state(), error.what(), error.argument() ? std::optional(*error.argument() + 1) : std::nullopt);
   }
 }
 

@@ -45,7 +45,7 @@ class EachRow final : public Kernel {
         }
       }
     } catch (const ValueError& error) {
-      in.fail(row, error.what());
+      in.fail(row, error.state(), error.what());
     }
     return result;
   }

@@ -22,6 +22,7 @@
 
 #include <weir/base/result.hpp>
 #include <weir/rows/datum.hpp>
+#include <weir/rows/sql_state.hpp>
 #include <weir/rows/time_zone.hpp>
 
 namespace weir::rows {
@@ -39,10 +40,12 @@ struct Session {
 };
 
 /// Thrown if a call is invalid for its arguments. The message begins in lower case and has no full stop.
-class CallError : public PermanentFailure {
+class CallError : public SqlFailure {
  public:
   explicit CallError(const std::string& message, std::optional<std::size_t> argument = {})
-      : PermanentFailure(message), argument_(argument) {}
+      : CallError(sqlstate::kUndefinedFunction, message, argument) {}
+  CallError(SqlState state, const std::string& message, std::optional<std::size_t> argument = {})
+      : SqlFailure(state, message), argument_(argument) {}
   /// The index of the offending argument, if there is one.
   std::optional<std::size_t> argument() const { return argument_; }
 

@@ -87,7 +87,7 @@ Call& Call::cast(std::size_t index, const DataType& type) {
   try {
     arguments_[index] = cast_to(arguments_[index], type, *session_);
   } catch (const CallError& error) {
-    throw CallError(error.what(), index);
+    throw CallError(error.state(), error.what(), index);
   }
   return *this;
 }
@@ -99,6 +99,7 @@ DataType Call::unify(std::size_t first) {
     auto wider = merged_type(common, type(i));
     if (!wider) {
       throw CallError(
+          sqlstate::kDatatypeMismatch,
           std::string(function_->name) + " needs values of a common type, but has " + name_of(common) + " and " + name_of(type(i)), i);
     }
     common = std::move(*wider);

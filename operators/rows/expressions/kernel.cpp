@@ -24,7 +24,7 @@ VectorPtr Operands::expanded(std::size_t index) const {
   return operand.is_constant() ? gather(operand.vector(), RowNumbers(size(), 0)) : *operand.shared;
 }
 
-void Operands::fail(std::size_t row, std::string_view message) const {
+void Operands::fail(std::size_t row, SqlState state, std::string_view message) const {
   std::vector<std::string> values;
   for (std::size_t i = 0; i < count(); ++i) {
     const Operand& operand = (*this)[i];
@@ -36,7 +36,7 @@ void Operands::fail(std::size_t row, std::string_view message) const {
     else text += i + 1 == values.size() ? " and " : ", ";
     text += values[i];
   }
-  throw PermanentFailure(text);
+  throw SqlFailure(state, text);
 }
 
 ProcessingTime Operands::now() const {

@@ -81,7 +81,7 @@ class Operands {
   Vector result() const { return Vector(call().type(), size()); }
 
   /// Fails the job: "division by zero in total / n, for the values 17 and 0".
-  [[noreturn]] void fail(std::size_t row, std::string_view message) const;
+  [[noreturn]] void fail(std::size_t row, SqlState state, std::string_view message) const;
 
   /// The task's clock, and the last watermark that reached the operator. Only for non-deterministic functions.
   ProcessingTime now() const;
@@ -105,9 +105,10 @@ using KernelPtr = std::unique_ptr<Kernel>;
 KernelPtr kernel_of(Vector (*run)(const Operands& in));
 
 /// An error from code that does not know its row. The loops of each_row.hpp pass the message to Operands::fail().
-class ValueError : public PermanentFailure {
+class ValueError : public SqlFailure {
  public:
-  using PermanentFailure::PermanentFailure;
+  using SqlFailure::SqlFailure;
+  explicit ValueError(const std::string& message) : SqlFailure(sqlstate::kInvalidParameterValue, message) {}
 };
 
 }  // namespace weir::rows

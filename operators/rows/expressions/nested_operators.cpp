@@ -102,7 +102,9 @@ DataType unify_parts(Call& call, std::size_t first, std::size_t step, std::strin
   DataType type = call.type(first);
   for (std::size_t i = first + step; i < call.size(); i += step) {
     auto common = common_type(type, call.type(i));
-    if (!common) throw CallError(std::string(parts) + " need a common type, but are " + name_of(type) + " and " + name_of(call.type(i)), i);
+    if (!common)
+      throw CallError(sqlstate::kDatatypeMismatch,
+                      std::string(parts) + " need a common type, but are " + name_of(type) + " and " + name_of(call.type(i)), i);
     type = std::move(*common);
   }
   for (std::size_t i = first; i < call.size(); i += step) {
@@ -152,7 +154,7 @@ Expression bind_item_of_row(Call& call) {
       return field_of(call[0], i);
     }
   }
-  throw CallError(name_of(call.type(0)) + " has no field " + to_text(call[1]), 1);
+  throw CallError(sqlstate::kUndefinedColumn, name_of(call.type(0)) + " has no field " + to_text(call[1]), 1);
 }
 
 Expression bind_item(Call& call) {

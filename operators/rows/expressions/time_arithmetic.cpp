@@ -69,12 +69,13 @@ Vector scale_intervals(const Operands& in) {
       result.push_integer(0);
     } else if (whole) {
       const std::int64_t factor = in.entries<std::int64_t>(1)[row];
-      if (divides && factor == 0) in.fail(row, "division by zero");
+      if (divides && factor == 0) in.fail(row, sqlstate::kDivisionByZero, "division by zero");
       result.push_integer(divides ? length / factor : length * factor);
     } else {
       const double factor = in.entries<double>(1)[row];
       const double scaled = divides ? static_cast<double>(length) / factor : static_cast<double>(length) * factor;
-      if (!(std::abs(scaled) < static_cast<double>(std::numeric_limits<std::int64_t>::max()))) in.fail(row, "overflow of an interval");
+      if (!(std::abs(scaled) < static_cast<double>(std::numeric_limits<std::int64_t>::max())))
+        in.fail(row, sqlstate::kNumericOutOfRange, "overflow of an interval");
       result.push_integer(static_cast<std::int64_t>(scaled));
     }
   }

@@ -123,7 +123,7 @@ void for_rows(const Operands& in, const Visit& visit, const Skip& skip) {
       else visit(row);
     }
   } catch (const ValueError& error) {
-    in.fail(row, error.what());
+    in.fail(row, error.state(), error.what());
   }
 }
 

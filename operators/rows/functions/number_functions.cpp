@@ -61,7 +61,8 @@ Vector change_exact(const Operands& in, Change change) {
     }
     const bool fits =
         type.id == Decimal ? value < ten_to(type.precision) && -value < ten_to(type.precision) : value == wrapped(value, type.id);
-    if (!fits && in.call().session().overflow_fails) throw ValueError("the result overflows " + to_text(type.or_null()));
+    if (!fits && in.call().session().overflow_fails)
+      throw ValueError(sqlstate::kNumericOutOfRange, "the result overflows " + to_text(type.or_null()));
     if (type.id != Decimal) out.push_integer(wrapped(value, type.id));
     else if (fits) out.push_integer(value);
     else out.push_null();

@@ -32,7 +32,7 @@ class SimilarPattern {
 Expression bind_match(Call& call) {
   if (call.takes({VarChar, VarChar, VarChar}, 1).size() == 3 &&
       (!call[2].is_constant() || call[2].is_null() || characters::count(call.word(2)) != 1))
-    throw CallError("ESCAPE takes a string literal of one character", 2);
+    throw CallError(sqlstate::kInvalidEscape, "ESCAPE takes a string literal of one character", 2);
   return call.returns(Boolean);
 }
 
@@ -183,7 +183,9 @@ class ToMapKernel final : public Kernel {
 
   static Regex separator(std::string_view pattern) {
     Regex regex(pattern);
-    if (!regex.is_valid()) throw ValueError("the separator '" + std::string(pattern) + "' is not a valid regular expression");
+    if (!regex.is_valid())
+      throw ValueError(sqlstate::kInvalidRegularExpression,
+                       "the separator '" + std::string(pattern) + "' is not a valid regular expression");
     return regex;
   }
 

@@ -25,7 +25,7 @@ class Prepared {
     try {
       if (const auto text = family::constant_text(call, argument)) find(*text);
     } catch (const ValueError& error) {
-      throw CallError(error.what(), argument);
+      throw CallError(error.state(), error.what(), argument);
     }
   }
   Prepared(Prepared&&) noexcept = default;

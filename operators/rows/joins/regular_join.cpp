@@ -297,7 +297,8 @@ class RegularJoin final : public ContextOperator, public CurrentRows {
   }
 
   void refuse_second_match() const {
-    if (!spec_.single_match_at.empty()) throw PermanentFailure(spec_.single_match_at + ": a scalar subquery has more than one row");
+    if (!spec_.single_match_at.empty())
+      throw SqlFailure(sqlstate::kCardinalityViolation, spec_.single_match_at + ": a scalar subquery has more than one row");
   }
 
   /// In a semi, anti or mark join, corrects the left rows after the first copy of a right row has arrived or its last copy was retracted.

@@ -29,6 +29,7 @@ struct QueryError : Error {
     Gone,    // the checkpoint or the changes that it continues from are no longer available
   };
   Fault fault = Fault::Query;
+  std::string sqlstate = {};  // empty if the fault says all that is known
 };
 
 using QueryAnswer = Result<api::QueryResult, QueryError>;

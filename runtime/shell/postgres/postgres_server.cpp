@@ -31,7 +31,7 @@ constexpr std::int64_t kAsksToCancel = 80'877'102;
 constexpr std::int64_t kAsksForTls = 80'877'103;
 constexpr std::int64_t kAsksForGss = 80'877'104;
 
-void reject(PostgresChannel& channel, const std::string& state, const std::string& why) try {
+void reject(PostgresChannel& channel, SqlState state, const std::string& why) try {
   send_error(channel, {"FATAL", state, why});
   channel.flush();
 } catch (const ConnectionOver&) {  // NOLINT(bugprone-empty-catch): nobody is left to tell
@@ -143,7 +143,7 @@ void PostgresServer::serve(Client& client) {
   } catch (const PostgresFailure& failure) {
     reject(channel, failure.state(), failure.what());
   } catch (...) {
-    reject(channel, "08000", current_exception_text());
+    reject(channel, {"08000"}, current_exception_text());
   }
   if (client.stage == Stage::Admitted) --sessions_;
   ::shutdown(client.socket.get(), SHUT_RDWR);

@@ -47,10 +47,10 @@ class PostgresSession {
       return on_message(kind, fields);
     } catch (const ConnectionOver&) {
       throw;
-    } catch (const PostgresFailure& failure) {
+    } catch (const SqlFailure& failure) {
       send_error(channel_, {"ERROR", failure.state(), failure.what()});
     } catch (const Failure& failure) {
-      send_error(channel_, {"ERROR", sqlstate_of(failure.what()), failure.what()});
+      send_error(channel_, {"ERROR", sqlstate::kInvalidStatement, failure.what()});
     }
     transaction_.fail();
     skipping_ = true;

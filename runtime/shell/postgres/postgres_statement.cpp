@@ -245,7 +245,7 @@ std::vector<PostgresStatement> parse_postgres_statements(const std::string& text
   }
   return statements;
 } catch (const sql::SqlError& error) {
-  throw PostgresFailure(error.message().starts_with("Weir does not support") ? "0A000" : "42601", error.message());
+  throw PostgresFailure(error.state().code, error.message());
 }
 
 }  // namespace weir::shell

@@ -3,6 +3,7 @@
 #include <poll.h>
 
 #include <weir/base/exception_text.hpp>
+#include <weir/rows/sql_state.hpp>
 #include <weir/shell/view_survey.hpp>
 
 namespace weir::shell {
@@ -23,6 +24,8 @@ QueryError current_query_error() {
     return {{ended.what()}, ended.fault()};
   } catch (const ViewUnavailable& unavailable) {
     return {{unavailable.what()}, QueryError::Fault::NotNow};
+  } catch (const SqlFailure& failure) {
+    return {{failure.what()}, QueryError::Fault::Query, std::string(failure.state().code)};
   } catch (...) {
     return {{current_exception_text()}};
   }

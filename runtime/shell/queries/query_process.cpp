@@ -49,7 +49,9 @@ QueryReport report_of_plan(const sql::ViewQuery& query, const QueryOrder& order)
 
 /// Runs a query inside the process. This is the only catch site there.
 QueryProcess::Outcome outcome_of(const QueryOrder& order, const AskTasks& ask, PostgresChannel& channel) {
-  const auto failed = [](std::string_view error) { return QueryProcess::Outcome{{}, {.error = std::string(error)}}; };
+  const auto failed = [](std::string_view error, SqlState state = {}) {
+    return QueryProcess::Outcome{{}, {.error = std::string(error), .sqlstate = std::string(state.code)}};
+  };
   try {
     ClusterViews cluster(order.survey, ask);
     const std::vector<CatalogObject> stored = parse_links(order.stored).or_throw().defines;
@@ -72,10 +74,12 @@ QueryProcess::Outcome outcome_of(const QueryOrder& order, const AskTasks& ask, P
     const std::string_view whole = error.what();  // location() is dangling here, since the query's text is gone
     const std::string line(whole.substr(0, whole.find('\n')));
     if (line.ends_with(kTryAgain)) return {{}, {.error = line, .may_succeed_later = true}};
-    if (!order.survey.is_partial || line.find("there is no table or view") == std::string::npos) return failed(line);
+    if (!order.survey.is_partial || line.find("there is no table or view") == std::string::npos) return failed(line, error.state());
     return {{}, {.error = line + "; a node or task that may hold it does not respond, so try again", .may_succeed_later = true}};
+  } catch (const SqlFailure& failure) {
+    return failed(failure.what(), failure.state());
   } catch (const std::bad_alloc&) {
-    return failed("the query exceeded its memory limit of 1 GiB");
+    return failed("the query exceeded its memory limit of 1 GiB", sqlstate::kOutOfMemory);
   } catch (...) {
     return failed(current_exception_text());
   }
@@ -120,7 +124,7 @@ QueryProcess::Outcome QueryProcess::exchange(char kind, const std::string& body,
     channel.read(1);
     return {std::move(rows), read_message<QueryReport>(channel)};
   } catch (const ConnectionOver&) {
-    throw Failure("the query process ended without a result; the machine may be out of memory");
+    throw SqlFailure(sqlstate::kInternalError, "the query process ended without a result; the machine may be out of memory");
   }
 }
 

@@ -58,6 +58,7 @@ struct QueryReport {
   std::vector<ReadView> views = {};
   std::vector<std::string> notices = {};
   std::string error = {};  // empty on success
+  std::string sqlstate = {};
   bool may_succeed_later = false;
   bool has_more = false;  // another page follows
   bool is_live = false;
@@ -65,7 +66,8 @@ struct QueryReport {
   std::optional<sql::DirectPlan> direct = {};
   sql::PostgresReport postgres = {};
 };
-WEIR_LAZY_RECORD(QueryReport, columns, views, notices, error, may_succeed_later, has_more, is_live, is_constant, direct, postgres);
+WEIR_LAZY_RECORD(QueryReport, columns, views, notices, error, sqlstate, may_succeed_later, has_more, is_live, is_constant, direct,
+                 postgres);
 
 /// The node's handle of a query process. The constructor throws Failure, and the destructor kills the process. Not thread-safe.
 class QueryProcess {

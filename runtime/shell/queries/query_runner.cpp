@@ -23,7 +23,7 @@ constexpr std::size_t kMostOpenCursors = 16;             // each has a process
 
 void throw_if_failed(const QueryReport& report) {
   if (report.may_succeed_later) throw ViewUnavailable(report.error);
-  if (!report.error.empty()) throw Failure(report.error);
+  if (!report.error.empty()) throw SqlFailure({report.sqlstate}, report.error);
 }
 
 /// A client that has lowered its time limit does not want to wait longer either.
@@ -62,7 +62,7 @@ std::shared_ptr<ReadSnapshot> QueryRunner::snapshot() { return std::make_shared<
 
 /// Between attempts the query releases its permit for others.
 Result<QueryRows, QueryError> QueryRunner::answer(QueryOrder order, const QueryClient& client) try {
-  if (order.sql.size() > kLongestQueryBytes) return QueryError{{"the query exceeds the limit of 64 KiB"}};
+  if (order.sql.size() > kLongestQueryBytes) throw SqlFailure(sqlstate::kLimitExceeded, "the query exceeds the limit of 64 KiB");
   const ProcessingTime began = steady_now();
   sql::QueryShape shape = shape_of_order(order);
   if (entries_ != nullptr) shape.text += ' ' + std::to_string(entries_->local()->revision);  // a plan depends on the catalog

@@ -73,7 +73,8 @@ FoundView Subscription::find_view() {
     return *found;
   }
   if (survey_->is_partial) throw ViewUnavailable("a node that may hold " + order_.view + " does not respond" + kTryAgain);
-  if (fields_.empty()) throw Failure("there is no table or view '" + order_.view + "'; SUBSCRIBE needs a materialized view");
+  if (fields_.empty())
+    throw SqlFailure(sqlstate::kUndefinedTable, "there is no table or view '" + order_.view + "'; SUBSCRIBE needs a materialized view");
   throw QueryEnded("the view " + order_.view + " was dropped, or its job has ended", QueryError::Fault::Gone);
 }
 

@@ -149,8 +149,9 @@ class AggregateBinder {
     const std::size_t most = function_.most_arguments;
     if (written_.size() < least || written_.size() > most) {
       const std::string wanted = std::to_string(least) + (most == least ? "" : " to " + std::to_string(most));
-      throw SqlError(call_.location, call_.text + " takes " + wanted + (most == 1 ? " argument" : " arguments") + ", not " +
-                                         std::to_string(written_.size()));
+      throw SqlError(
+          sqlstate::kUndefinedFunction, call_.location,
+          call_.text + " takes " + wanted + (most == 1 ? " argument" : " arguments") + ", not " + std::to_string(written_.size()));
     }
     for (const syntax::Expr& argument : written_) {
       if (!argument.label.text.empty())

@@ -84,7 +84,7 @@ class GroupBinder {
         items.push_back(&item);
         continue;
       }
-      if (window_) throw SqlError(item.location, "GROUP BY takes only one window");
+      if (window_) throw SqlError(sqlstate::kUndefinedFunction, item.location, "GROUP BY takes only one window");
       window_ = bind_window(item, item.text);
       const Location& location = item.arguments.front().location;
       WindowShape shape = window_->shape;
@@ -106,7 +106,8 @@ class GroupBinder {
   WrittenWindow bind_window(const syntax::Expr& call, std::string_view function) {
     if (call.arguments.size() != (function == "HOP" ? 3 : 2)) {
       const std::string intervals = function == "HOP" ? "a slide and a size" : function == "SESSION" ? "a gap" : "a size";
-      throw SqlError(call.location, call.text + " takes a time and " + intervals + "; for an offset use the window table function");
+      throw SqlError(sqlstate::kUndefinedFunction, call.location,
+                     call.text + " takes a time and " + intervals + "; for an offset use the window table function");
     }
     return {binder_.bind(call.arguments.front(), rows_, call.text),
             bind_window_shape(function, std::span(call.arguments).subspan(1), binder_)};
@@ -122,7 +123,8 @@ class GroupBinder {
   }
 
   Expression bind_other_call(const syntax::Expr& call) {
-    if (call.filter || call.distinct) throw SqlError(call.location, call.text + " takes neither FILTER nor DISTINCT");
+    if (call.filter || call.distinct)
+      throw SqlError(sqlstate::kUndefinedFunction, call.location, call.text + " takes neither FILTER nor DISTINCT");
     if (call.text == "GROUP_ID") return by_set(ordinals_of_sets(call));
     return asks_for_set(call.text) ? by_set(missing_keys_of_sets(call)) : bind_window_property(call);
   }
@@ -142,7 +144,7 @@ class GroupBinder {
 
   /// Returns GROUP_ID for each grouping set: the number of equal sets before it.
   std::vector<std::int64_t> ordinals_of_sets(const syntax::Expr& call) const {
-    if (!call.arguments.empty()) throw SqlError(call.location, "GROUP_ID takes no arguments");
+    if (!call.arguments.empty()) throw SqlError(sqlstate::kUndefinedFunction, call.location, "GROUP_ID takes no arguments");
     std::map<ColumnList, std::int64_t> seen;
     return mapped(request_.sets, [&](const ColumnList& set) -> std::int64_t { return seen[set]++; });
   }
@@ -150,12 +152,14 @@ class GroupBinder {
   /// Returns GROUPING for each grouping set: one bit for each argument that the set lacks. The last argument has the lowest bit.
   std::vector<std::int64_t> missing_keys_of_sets(const syntax::Expr& call) {
     if (call.arguments.empty() || call.arguments.size() > kMostGroupingArguments) {
-      throw SqlError(call.location, call.text + " takes 1 to " + std::to_string(kMostGroupingArguments) + " keys of GROUP BY");
+      throw SqlError(sqlstate::kUndefinedFunction, call.location,
+                     call.text + " takes 1 to " + std::to_string(kMostGroupingArguments) + " keys of GROUP BY");
     }
     std::vector<std::int64_t> bits(request_.sets.size());
     for (const syntax::Expr& argument : call.arguments) {
       const auto key = key_numbers_.find(binder_.bind(argument, rows_, call.text));
-      if (key == key_numbers_.end()) throw SqlError(argument.location, call.text + " takes only expressions that are in GROUP BY");
+      if (key == key_numbers_.end())
+        throw SqlError(sqlstate::kUndefinedFunction, argument.location, call.text + " takes only expressions that are in GROUP BY");
       for (std::size_t set = 0; set < bits.size(); ++set) {
         bits[set] = 2 * bits[set] + (std::ranges::binary_search(request_.sets[set], key->second) ? 0 : 1);
       }

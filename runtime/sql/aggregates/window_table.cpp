@@ -111,7 +111,8 @@ RelationPtr bind_window_table(QueryBinder& binder, const syntax::From& from, Blo
   const auto width = static_cast<std::uint32_t>(input.relation->width());
   WindowShape shape = bind_window_shape(from.call.text, from.call.arguments, binder);
   if (!from.partition_by.empty() && shape.kind != WindowShape::Kind::Session) {
-    throw SqlError(from.partition_by.front().location, "only SESSION takes PARTITION BY; name the column in GROUP BY");
+    throw SqlError(sqlstate::kUndefinedFunction, from.partition_by.front().location,
+                   "only SESSION takes PARTITION BY; name the column in GROUP BY");
   }
   const Expressions keys = mapped(from.partition_by, [&](const syntax::Expr& key) { return binder.bind(key, input, "PARTITION BY"); });
   const Extended keyed = extended(input.relation, keys, from.location);

@@ -49,7 +49,8 @@ Expression Grouping::of_groups(const Expression& value, const Location& location
     if (part.is_constant()) return part;
     if (const auto key = keys.find(part); key != keys.end()) return key->second;
     if (!part.is_column() || part.index() >= kOuterColumns) return std::nullopt;
-    throw SqlError(location, "'" + std::string(part.name()) + "' must appear in GROUP BY or be used in an aggregate function");
+    throw SqlError(sqlstate::kGroupingError, location,
+                   "'" + std::string(part.name()) + "' must appear in GROUP BY or be used in an aggregate function");
   });
 }
 
@@ -77,7 +78,8 @@ ExpressionScope::Resolved BlockScope::resolve(const syntax::Path& path) {
       binder_.notice(path.front().location, "'" + path.front().text + "' is a table inside a subquery; Flink would not resolve it here");
     }
     if (!rules_.takes_outer && has_outer_columns(found->column->value)) {
-      throw SqlError(syntax::location_of(path), "Weir does not support a correlated column in " + std::string(rules_.clause));
+      throw SqlError(sqlstate::kFeatureNotSupported, syntax::location_of(path),
+                     "Weir does not support a correlated column in " + std::string(rules_.clause));
     }
     return {found->column->value, found->names};
   }
@@ -106,7 +108,8 @@ std::optional<ExpressionScope::Resolved> BlockScope::resolve_in(const Block* blo
     resolved = block->scope.find_field(path);
   }
   if (!resolved) return std::nullopt;
-  if (has_outer_columns(resolved->value)) throw SqlError(location, "Weir does not support this correlated value in a subquery");
+  if (has_outer_columns(resolved->value))
+    throw SqlError(sqlstate::kFeatureNotSupported, location, "Weir does not support this correlated value in a subquery");
   if (block->grouping != nullptr) resolved->value = block->grouping->of_groups(resolved->value, location);
   return resolved;
 }
@@ -133,11 +136,12 @@ std::optional<Expression> BlockScope::intercept(const syntax::Expr& expression) 
   }
   if (expression.over != nullptr) {
     if (rules_.windows != nullptr && rules_.windows->contains(&expression)) return rules_.windows->at(&expression);
-    throw SqlError(expression.location, "OVER is not allowed in " + std::string(rules_.clause) + "; compute it in a subquery");
+    throw SqlError(sqlstate::kWindowingError, expression.location,
+                   "OVER is not allowed in " + std::string(rules_.clause) + "; compute it in a subquery");
   }
   if (is_group_call(expression, binder_.context())) {
     if (block_.grouping != nullptr && block_.grouping->calls.contains(&expression)) return block_.grouping->calls.at(&expression);
-    throw SqlError(expression.location,
+    throw SqlError(sqlstate::kGroupingError, expression.location,
                    expression.text + " is an aggregate or group function, which is not allowed in " + std::string(rules_.clause));
   }
   if (rules_.subqueries != nullptr && rules_.subqueries->contains(&expression)) return rules_.subqueries->at(&expression);

@@ -30,7 +30,7 @@ struct Grouping {
 class OuterColumnsWanted final : public SqlError {
  public:
   OuterColumnsWanted(const Location& location, std::string_view clause, const Block* block, ColumnList wanted)
-      : SqlError(location, "Weir does not support a correlated column in " + std::string(clause)),
+      : SqlError(sqlstate::kFeatureNotSupported, location, "Weir does not support a correlated column in " + std::string(clause)),
         outer(block),
         columns(std::move(wanted)) {}
 

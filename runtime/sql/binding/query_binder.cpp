@@ -54,7 +54,8 @@ std::vector<std::string> renamed(std::vector<std::string> names, const std::vect
 
 /// Returns a relation whose columns are exactly the query's values.
 RelationPtr as_relation(const BoundQuery& query, const std::vector<syntax::Name>& names, const Location& location) {
-  if (query.is_correlated()) throw SqlError(location, "Weir does not support a correlated column in this part of a subquery");
+  if (query.is_correlated())
+    throw SqlError(sqlstate::kFeatureNotSupported, location, "Weir does not support a correlated column in this part of a subquery");
   const BoundQuery whole = BoundQuery::of(query.relation);
   if (names.empty() && whole.values == query.values && whole.names == query.names) return query.relation;
   return projected(query.relation, query.values, renamed(query.names, names), location);
@@ -80,7 +81,8 @@ void widen(rows::DataType& type, const rows::DataType& other, const std::string&
   }
   const auto common = context.dialect == Dialect::Postgres ? postgres_common_type(type, other) : rows::common_type(type, other);
   if (!common) {
-    throw SqlError(location, column + " is " + rows::to_text(other.or_null()) + " here, and " + rows::to_text(type.or_null()) + " before");
+    throw SqlError(sqlstate::kDatatypeMismatch, location,
+                   column + " is " + rows::to_text(other.or_null()) + " here, and " + rows::to_text(type.or_null()) + " before");
   }
   type = *common;
 }
@@ -102,10 +104,12 @@ bool calls_user_table_function(const syntax::From& from, const ExpressionContext
 Expression bind_unnested_list(QueryBinder& binder, const syntax::From& from, Block& left) {
   const auto bind_argument = [&](const syntax::Expr& argument) { return binder.bind(argument, left, from.call.text); };
   if (from.kind == FromKind::Function) return bind_user_call(from.call, UserKind::Table, bind_argument, binder.context());
-  if (from.call.arguments.size() != 1) throw SqlError(from.call.location, "UNNEST takes one ARRAY, MAP or MULTISET");
+  if (from.call.arguments.size() != 1)
+    throw SqlError(sqlstate::kUndefinedFunction, from.call.location, "UNNEST takes one ARRAY, MAP or MULTISET");
   Expression list = bind_argument(from.call.arguments.front());
   if (list.type().storage() == rows::Storage::List) return list;
-  throw SqlError(from.call.arguments.front().location, "UNNEST takes an ARRAY, a MAP or a MULTISET, not " + rows::to_text(list.type()));
+  throw SqlError(sqlstate::kUndefinedFunction, from.call.arguments.front().location,
+                 "UNNEST takes an ARRAY, a MAP or a MULTISET, not " + rows::to_text(list.type()));
 }
 
 }  // namespace
@@ -187,7 +191,8 @@ BoundQuery QueryBinder::bind_any(const syntax::Query& query, const Block* outer)
 RelationPtr QueryBinder::bind_recursive(const syntax::NamedQuery& named, const Block* outer) {
   const syntax::Query& query = *named.query;
   if (query.inputs.size() > 2 || !query.with.empty() || !query.order_by.empty() || query.limit || query.offset)
-    throw SqlError(query.location, "Weir supports only a UNION of two queries, without further clauses, as a recursive query");
+    throw SqlError(sqlstate::kFeatureNotSupported, query.location,
+                   "Weir supports only a UNION of two queries, without further clauses, as a recursive query");
   const BoundQuery start = bind_any(query.inputs.front(), outer);
   if (start.is_correlated())
     throw CorrelatedRecursion(query.location, scope_of({.alias = named.name, .column_aliases = named.columns}, start.values, start.names));
@@ -235,7 +240,8 @@ BoundQuery QueryBinder::bind_values(const syntax::Query& query) {
     Expressions& values = listed.emplace_back();
     for (const syntax::Expr& cell : row) {
       if (any_part(cell, is_subquery))
-        throw SqlError(cell.location, "Weir does not support a subquery in VALUES; write SELECT ... UNION ALL");
+        throw SqlError(sqlstate::kFeatureNotSupported, cell.location,
+                       "Weir does not support a subquery in VALUES; write SELECT ... UNION ALL");
       const std::size_t column = values.size();
       values.push_back(bind(cell, nothing, "VALUES"));
       if (column == fields.size())
@@ -260,8 +266,9 @@ BoundQuery QueryBinder::bind_set(const syntax::Query& query, const Block* outer)
     const Relation& bound = *inputs.emplace_back(as_relation(bind_any(input, outer), {}, input.location));
     if (inputs.size() == 1) fields = bound.fields();
     if (bound.width() != fields.size()) {
-      throw SqlError(input.location, "this input of " + verb + " has " + count_of_columns(bound.width()) + ", and the first has " +
-                                         std::to_string(fields.size()));
+      throw SqlError(
+          sqlstate::kSyntaxError, input.location,
+          "this input of " + verb + " has " + count_of_columns(bound.width()) + ", and the first has " + std::to_string(fields.size()));
     }
     for (std::size_t i = 0; i < fields.size(); ++i) {
       widen(fields[i].type, bound.columns()[i].type, "column '" + fields[i].name + "' of " + verb, input.location, context_);
@@ -385,7 +392,8 @@ Block QueryBinder::bind_unnest(const syntax::From& from, Block left, const synta
   block.scope = Scope::joined(left.scope, scope_of(from, values, names), width, block.relation->columns(), from.location);
   if (join == nullptr || !join->on) return block;
   if (clause.keeps_empty && any_part(*join->on, is_subquery))
-    throw SqlError(join->on->location, "Weir does not support subqueries in the ON clause of a LEFT JOIN with " + from.call.text);
+    throw SqlError(sqlstate::kFeatureNotSupported, join->on->location,
+                   "Weir does not support subqueries in the ON clause of a LEFT JOIN with " + from.call.text);
   clause.condition = bind_condition(*join->on, block, "ON");
   block.relation = clause.keeps_empty ? unnested(listed.relation, clause, from.location)
                                       : filtered(block.relation, *clause.condition, join->on->location);

@@ -31,8 +31,9 @@ const NamedColumn* only_column(const Scope& scope, const syntax::Name& name, con
     if (!matches(column)) continue;
     if (found != nullptr) {
       const auto full = [](const NamedColumn& one) { return (one.table.empty() ? "" : one.table.back() + ".") + one.name; };
-      throw SqlError(name.location, "'" + name.text + "' is ambiguous: it may mean " + full(*found) + " or " + full(column) +
-                                        "; qualify it with its table");
+      throw SqlError(
+          sqlstate::kAmbiguousColumn, name.location,
+          "'" + name.text + "' is ambiguous: it may mean " + full(*found) + " or " + full(column) + "; qualify it with its table");
     }
     found = &column;
   }
@@ -54,8 +55,9 @@ std::optional<Expression> only_field(const std::vector<const NamedColumn*>& colu
       }
     }
     if (found.size() > 1) {
-      throw SqlError(name.location, "'" + name.text + "' is ambiguous: it may mean " + found[0].first + " or " + found[1].first +
-                                        "; qualify it with its column");
+      throw SqlError(
+          sqlstate::kAmbiguousColumn, name.location,
+          "'" + name.text + "' is ambiguous: it may mean " + found[0].first + " or " + found[1].first + "; qualify it with its column");
     }
     if (!found.empty()) return found.front().second;
   }
@@ -89,7 +91,8 @@ Scope Scope::joined(const Scope& left, const Scope& right, std::size_t left_widt
     add(column, 0);
   }
   for (const NamedColumn& column : right.columns) {
-    if (tables.contains(column.table)) throw SqlError(location, "two tables are named " + column.table.back() + "; give one an alias");
+    if (tables.contains(column.table))
+      throw SqlError(sqlstate::kDuplicateAlias, location, "two tables are named " + column.table.back() + "; give one an alias");
     add(column, left_width);
   }
   return both;
@@ -126,7 +129,8 @@ void Scope::fail_unknown(const syntax::Path& path) const {
     for (const NamedColumn* column : star(table)) names.push_back(column->name);
     if (names.empty()) continue;
     const syntax::Name& name = path[tables];
-    throw SqlError(name.location, syntax::text_of(table) + " has no column '" + name.text + "'" + did_you_mean(name.text, names));
+    throw SqlError(sqlstate::kUndefinedColumn, name.location,
+                   syntax::text_of(table) + " has no column '" + name.text + "'" + did_you_mean(name.text, names));
   }
   std::set<std::string> tables;
   for (const NamedColumn& column : columns) {
@@ -139,7 +143,8 @@ void Scope::fail_unknown(const syntax::Path& path) const {
     message = "there is no table or column '";
     names.insert(names.begin(), tables.begin(), tables.end());
   }
-  throw SqlError(name.location, message + name.text + "'" + did_you_mean(name.text, names));
+  throw SqlError(path.size() > 1 ? sqlstate::kUndefinedTable : sqlstate::kUndefinedColumn, name.location,
+                 message + name.text + "'" + did_you_mean(name.text, names));
 }
 
 std::vector<const NamedColumn*> Scope::star(const syntax::Path& table) const {

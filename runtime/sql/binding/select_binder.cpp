@@ -68,7 +68,8 @@ BoundQuery SelectBinder::bind_order_of(BoundQuery rows) && {
   if (!has_order()) return rows;
   block_ = {rows.relation, QueryBinder::scope_of({}, rows.values, rows.names), outer_};
   if (rows.is_correlated() && !rows.of_no_rows.empty())
-    throw SqlError(query_.location, "Weir does not support ORDER BY or LIMIT on a correlated aggregate without GROUP BY");
+    throw SqlError(sqlstate::kFeatureNotSupported, query_.location,
+                   "Weir does not support ORDER BY or LIMIT on a correlated aggregate without GROUP BY");
   result_ = std::move(rows);
   result_.of_no_rows.clear();
   correlation_.waiting() = std::exchange(result_.correlated, {});
@@ -88,7 +89,8 @@ void SelectBinder::bind_source() {
   }
   BoundQuery inner = binder_.bind_any(*from.query, outer_);
   if (inner.is_correlated() && !inner.of_no_rows.empty()) {
-    throw SqlError(from.query->location, "Weir does not support selecting from a correlated aggregate without GROUP BY");
+    throw SqlError(sqlstate::kFeatureNotSupported, from.query->location,
+                   "Weir does not support selecting from a correlated aggregate without GROUP BY");
   }
   block_ = {inner.relation, QueryBinder::scope_of(from, inner.values, inner.names), outer_};
   for (std::size_t i = 0; from.alias.text.empty() && i < inner.tables.size(); ++i) block_.scope.columns[i].inner_table = inner.tables[i];
@@ -265,7 +267,8 @@ Expression SelectBinder::bind_sort_key(const syntax::Expr& key) {
       {.clause = "ORDER BY", .windows = &windows_, .aliases = &query_.items, .aliases_first = !binder_.context().follows_postgres()});
   Expression value = bind_expression(key, scope, binder_.context());
   if (query_.distinct && std::ranges::find(result_.values, value) == result_.values.end()) {
-    throw SqlError(key.location, "with SELECT DISTINCT, ORDER BY expressions must appear in the select list");
+    throw SqlError(sqlstate::kInvalidColumnReference, key.location,
+                   "with SELECT DISTINCT, ORDER BY expressions must appear in the select list");
   }
   return value;
 }

@@ -64,7 +64,8 @@ std::optional<std::size_t> listed_position(const syntax::Expr& key, std::size_t 
   const std::optional<std::size_t> position = written_position(key);
   if (!position) return std::nullopt;
   if (*position == 0 || *position > count)
-    throw SqlError(key.location, "the select list has no item " + key.text + "; it has " + std::to_string(count));
+    throw SqlError(sqlstate::kInvalidColumnReference, key.location,
+                   "the select list has no item " + key.text + "; it has " + std::to_string(count));
   return *position - 1;
 }
 

@@ -79,7 +79,7 @@ class JoinBinder {
 
   void refuse_subquery_in_outer_join() const {
     if (type_of_join(from_.join) != JoinType::Inner)
-      throw SqlError(from_.on->location,
+      throw SqlError(sqlstate::kFeatureNotSupported, from_.on->location,
                      "Weir does not support subqueries in the ON clause of a LEFT JOIN with LATERAL or FOR SYSTEM_TIME AS OF");
   }
 
@@ -229,7 +229,7 @@ class JoinBinder {
   Block bind_lateral() {
     require_inner_or_left("LATERAL");
     if (from_.natural || !from_.using_columns.empty())
-      throw SqlError(from_.location, "Weir does not support USING or NATURAL with LATERAL; write ON");
+      throw SqlError(sqlstate::kFeatureNotSupported, from_.location, "Weir does not support USING or NATURAL with LATERAL; write ON");
     const Subquery subquery = binder_.bind_subquery(*right_from_.query, left_);
     JoinClause clause = all_pairs_with(subquery.relation);
     clause.condition = subquery.condition;

@@ -32,8 +32,9 @@ class SubqueryBinder {
       operands_ = {bind_call("ROW", operands_, syntax_node.location, binder.context())};
       return;
     }
-    throw SqlError(syntax_node.location, "this subquery must have " + (wanted == 1 ? "one column" : std::to_string(wanted) + " columns") +
-                                             ", and has " + std::to_string(subquery_.values.size()));
+    throw SqlError(sqlstate::kSyntaxError, syntax_node.location,
+                   "this subquery must have " + (wanted == 1 ? "one column" : std::to_string(wanted) + " columns") + ", and has " +
+                       std::to_string(subquery_.values.size()));
   }
 
   Expression value() {
@@ -85,7 +86,7 @@ class SubqueryBinder {
     for (std::size_t i = 0; i < operands_.size(); ++i)
       comparisons.push_back(bind_call(comparison(), {operands_[i], values[i]}, node_.location, binder_.context()));
     if (operands_.size() > 1 && comparison() != "=")
-      throw SqlError(node_.location, "Weir supports SOME and ALL over several columns only with = and <>");
+      throw SqlError(sqlstate::kFeatureNotSupported, node_.location, "Weir supports SOME and ALL over several columns only with = and <>");
     return rows::all_of(std::move(comparisons));
   }
 

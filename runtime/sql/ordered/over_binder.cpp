@@ -82,7 +82,8 @@ class OverBinder {
     if (is_aggregate_call(call, binder_.context())) {
       bind_aggregate_call(bound);
     } else {
-      if (call.distinct || call.filter != nullptr) throw SqlError(call.location, call.text + " takes neither DISTINCT nor FILTER");
+      if (call.distinct || call.filter != nullptr)
+        throw SqlError(sqlstate::kUndefinedFunction, call.location, call.text + " takes neither DISTINCT nor FILTER");
       if (call.text == "LAG" || call.text == "LEAD") bind_shift(bound);
       else bind_rank(bound);
       if (!is_postgres() && call.over->frame != syntax::Over::Frame::Unspecified && bound.call.call.kind != Kind::RowNumber) {
@@ -105,10 +106,10 @@ class OverBinder {
   void bind_shift(Bound& bound) {
     const syntax::Expr& call = *bound.syntax;
     if (call.arguments.empty() || call.arguments.size() > 3)
-      throw SqlError(call.location, call.text + " takes a value, an optional offset and an optional default");
+      throw SqlError(sqlstate::kUndefinedFunction, call.location, call.text + " takes a value, an optional offset and an optional default");
     if (call.ignore_nulls) {
       if (call.text == "LEAD" || binder_.settings().batch)
-        throw SqlError(call.location, "Weir does not support IGNORE NULLS for " + call.text);
+        throw SqlError(sqlstate::kFeatureNotSupported, call.location, "Weir does not support IGNORE NULLS for " + call.text);
       binder_.notice(call.location, "IGNORE NULLS has no effect on LAG, as in Flink; LAST_VALUE skips NULLs");
     }
     Expression value = value_of(call.arguments[0]);
@@ -151,15 +152,16 @@ class OverBinder {
     const syntax::Expr& call = *bound.syntax;
     const auto* const found = std::ranges::find(kRanks, call.text, &std::pair<std::string_view, Kind>::first);
     if (found == kRanks.end()) {
-      throw SqlError(call.location, "Weir does not support the function " + call.text +
-                                        " with OVER; it supports the aggregates, LAG, LEAD, ROW_NUMBER, RANK, " +
-                                        "DENSE_RANK, PERCENT_RANK, CUME_DIST and NTILE");
+      throw SqlError(sqlstate::kFeatureNotSupported, call.location,
+                     "Weir does not support the function " + call.text +
+                         " with OVER; it supports the aggregates, LAG, LEAD, ROW_NUMBER, RANK, " +
+                         "DENSE_RANK, PERCENT_RANK, CUME_DIST and NTILE");
     }
     rows::OverCall& made = bound.call.call;
     made.kind = found->second;
     const bool tiles = made.kind == Kind::Ntile;
     if (call.arguments.size() != (tiles ? 1U : 0U))
-      throw SqlError(call.location, call.text + (tiles ? " takes one argument" : " takes no arguments"));
+      throw SqlError(sqlstate::kUndefinedFunction, call.location, call.text + (tiles ? " takes one argument" : " takes no arguments"));
     if (tiles) made.number = bind_row_count(call.arguments[0], binder_.context(), "the number of tiles");
     if (tiles && made.number == 0) throw SqlError(call.arguments[0].location, "NTILE needs at least one tile");
     const bool is_share = made.kind == Kind::PercentRank || made.kind == Kind::CumeDist;
@@ -183,7 +185,7 @@ class OverBinder {
     const bool is_time = sorted.is_timestamp() || sorted.id == rows::TypeId::Date || sorted.id == rows::TypeId::Time;
     if ((!is_time && !sorted.is_exact()) || sorted.storage() == rows::Storage::Int128) {
       throw SqlError(
-          distance.location,
+          sqlstate::kFeatureNotSupported, distance.location,
           "Weir does not support a RANGE with an offset over a " + rows::to_text(sorted.or_null()) +
               "; it supports integers, floating-point numbers, decimals of up to 18 digits, dates, and times with millisecond precision");
     }

@@ -239,7 +239,8 @@ RowStream OverWindow::build_sorted(GraphBuilder& builder, const PartitionedStep&
     for (rows::OverCall& call : spec.calls) {
       if (call.kind == OverKind::Rank || call.kind == OverKind::DenseRank) call.kind = OverKind::RowNumber;
       if (call.kind == OverKind::PercentRank || call.kind == OverKind::CumeDist) {
-        throw SqlError(location(), "Weir does not support PERCENT_RANK or CUME_DIST ordered by processing time");
+        throw SqlError(sqlstate::kFeatureNotSupported, location(),
+                       "Weir does not support PERCENT_RANK or CUME_DIST ordered by processing time");
       }
     }
   }

@@ -13,7 +13,8 @@ std::int64_t bind_row_count(const syntax::Expr& count, const ExpressionContext& 
     if (given.is_null() && (what == "LIMIT" || context.postgres->only_describes)) return kMostRowsCounted;
   }
   if (given.is_null() || !given.type().is_exact() || given.type().scale != 0 || given.value().integer() < 0) {
-    throw SqlError(count.location, what + " must be a non-negative integer");
+    throw SqlError(what == "OFFSET" ? sqlstate::kInvalidOffset : sqlstate::kInvalidLimit, count.location,
+                   what + " must be a non-negative integer");
   }
   return static_cast<std::int64_t>(std::min<Int128>(given.value().integer(), kMostRowsCounted));
 }

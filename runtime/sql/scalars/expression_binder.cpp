@@ -82,7 +82,7 @@ class ExpressionBinder {
 
   rows::Expression bind(const syntax::Expr& expression) {
     if (++work_.parts > rows::Expression::kLargest || work_.depth > rows::Expression::kDeepest) {
-      throw SqlError(expression.location, "the expression is too large after its functions are inlined");
+      throw SqlError(sqlstate::kTooComplex, expression.location, "the expression is too large after its functions are inlined");
     }
     const bool is_postgres = context_.postgres != nullptr;
     if (auto literal = is_postgres ? bind_postgres_literal(expression, context_) : std::nullopt) return std::move(*literal);
@@ -156,7 +156,7 @@ class ExpressionBinder {
     } catch (const rows::CallError& error) {
       const std::size_t argument = error.argument().value_or(call.arguments.size());
       const bool written = argument < call.arguments.size() && call.arguments[argument].location.script != nullptr;
-      throw SqlError(written ? call.arguments[argument].location : call.location, error.what());
+      throw SqlError(error.state(), written ? call.arguments[argument].location : call.location, error.what());
     }
   }
 
@@ -181,14 +181,14 @@ class ExpressionBinder {
       }
       return call_in_dialect(call.text.substr(0, call.text.find(' ')), sides, context_);
     } catch (const rows::CallError& error) {
-      throw SqlError(call.location, error.what());
+      throw SqlError(error.state(), call.location, error.what());
     }
   }
 
   [[noreturn]] static void refuse_misplaced(const syntax::Expr& call) {
-    if (call.over) throw SqlError(call.location, "OVER is not allowed here");
+    if (call.over) throw SqlError(sqlstate::kWindowingError, call.location, "OVER is not allowed here");
     if (is_aggregate_or_window_function(call.text))
-      throw SqlError(call.location, call.text + " is an aggregate or window function, which is not allowed here");
+      throw SqlError(sqlstate::kGroupingError, call.location, call.text + " is an aggregate or window function, which is not allowed here");
     throw SqlError(call.location, call.text + " is not allowed here");
   }
 
@@ -201,10 +201,11 @@ class ExpressionBinder {
                                     : call.ignore_nulls ? "IGNORE NULLS"
                                                         : "";
     if (!clause.empty())
-      throw SqlError(call.location, call.text + " is not an aggregate function, so it cannot have " + std::string(clause));
+      throw SqlError(sqlstate::kWrongObjectType, call.location,
+                     call.text + " is not an aggregate function, so it cannot have " + std::string(clause));
     for (const syntax::Expr& argument : call.arguments) {
       if (!argument.label.text.empty())
-        throw SqlError(argument.label.location, call.text + " takes its arguments by position, not by name");
+        throw SqlError(sqlstate::kUndefinedFunction, argument.label.location, call.text + " takes its arguments by position, not by name");
     }
   }
 
@@ -215,8 +216,9 @@ class ExpressionBinder {
     }
     const auto& parameters = function.table.columns;
     if (arguments.size() != parameters.size()) {
-      throw SqlError(location, name + " takes " + std::to_string(parameters.size()) +
-                                   (parameters.size() == 1 ? " argument" : " arguments") + ", not " + std::to_string(arguments.size()));
+      throw SqlError(sqlstate::kUndefinedFunction, location,
+                     name + " takes " + std::to_string(parameters.size()) + (parameters.size() == 1 ? " argument" : " arguments") +
+                         ", not " + std::to_string(arguments.size()));
     }
     for (std::size_t i = 0; i < arguments.size(); ++i) {
       const rows::DataType type = type_of(parameters[i].type);
@@ -246,7 +248,7 @@ bool ExpressionContext::follows_postgres() const { return postgres != nullptr &&
 rows::Session session_of(const ScriptSettings& settings) {
   auto zone = rows::TimeZone::named(settings.time_zone);
   if (!zone) {
-    throw SqlError(settings.time_zone_location,
+    throw SqlError(sqlstate::kInvalidParameterValue, settings.time_zone_location,
                    "there is no time zone '" + settings.time_zone + "'; use a name such as 'Europe/Berlin' or 'GMT+01:00'");
   }
   return {.zone = std::move(*zone), .overflow_fails = settings.overflow_fails};
@@ -263,7 +265,8 @@ rows::Expression bind_condition(const syntax::Expr& expression, ExpressionScope&
   if (context.postgres != nullptr) condition = with_inferred_type(expression, condition, oids::kBool, context);
   const rows::DataType boolean = rows::DataType::of(rows::TypeId::Boolean);
   if (rows::casts_implicitly(condition.type(), boolean)) return rows::cast_to(condition, boolean, context.session);
-  throw SqlError(expression.location, std::string(clause) + " needs a BOOLEAN, not " + to_text(condition.type().or_null()));
+  throw SqlError(sqlstate::kDatatypeMismatch, expression.location,
+                 std::string(clause) + " needs a BOOLEAN, not " + to_text(condition.type().or_null()));
 }
 
 rows::Expression bind_constant(const syntax::Expr& expression, const ExpressionContext& context, std::string_view what) {
@@ -284,7 +287,7 @@ rows::Expression bind_cast(const rows::Expression& value, const rows::DataType& 
 
 rows::Expression bind_field(const rows::Expression& row, const syntax::Name& name) {
   if (row.type().id != rows::TypeId::Row) {
-    throw SqlError(name.location,
+    throw SqlError(sqlstate::kUndefinedColumn, name.location,
                    to_text(row) + " has no field '" + name.text + "': it is " + to_text(row.type().or_null()) + ", not a ROW");
   }
   const rows::Fields& fields = row.type().fields;
@@ -293,7 +296,8 @@ rows::Expression bind_field(const rows::Expression& row, const syntax::Name& nam
   if (found == fields.end() && std::ranges::count_if(fields, alike) == 1) found = std::ranges::find_if(fields, alike);
   if (found != fields.end()) return rows::field_of(row, static_cast<std::size_t>(found - fields.begin()));
   const std::vector<std::string> names = mapped(fields, &rows::Field::name);
-  throw SqlError(name.location, to_text(row) + " has no field '" + name.text + "'" + did_you_mean(name.text, names));
+  throw SqlError(sqlstate::kUndefinedColumn, name.location,
+                 to_text(row) + " has no field '" + name.text + "'" + did_you_mean(name.text, names));
 }
 
 }  // namespace weir::sql

@@ -24,7 +24,8 @@ rows::Expression number_literal(const syntax::Expr& literal) {
   const std::string_view text = literal.text;
   if (text.find_first_of("eE") != std::string_view::npos) {
     const auto value = rows::double_from(text);
-    if (!value || !std::isfinite(*value)) throw SqlError(literal.location, literal.text + " is out of range for DOUBLE");
+    if (!value || !std::isfinite(*value))
+      throw SqlError(sqlstate::kNumericOutOfRange, literal.location, literal.text + " is out of range for DOUBLE");
     return rows::Expression::constant(Datum::of_real(*value), DataType::of(TypeId::Double).not_null());
   }
   const std::size_t point = std::min(text.find('.'), text.size());
@@ -80,7 +81,8 @@ constexpr std::array<IntervalUnit, 9> kIntervalUnits = {{
 
 const IntervalUnit& interval_unit(const syntax::Expr& symbol) {
   const auto* const unit = std::ranges::find(kIntervalUnits, symbol.text, &IntervalUnit::name);
-  if (unit == kIntervalUnits.end()) throw SqlError(symbol.location, "Weir does not support the interval unit " + symbol.text);
+  if (unit == kIntervalUnits.end())
+    throw SqlError(sqlstate::kFeatureNotSupported, symbol.location, "Weir does not support the interval unit " + symbol.text);
   return *unit;
 }
 

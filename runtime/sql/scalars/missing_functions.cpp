@@ -55,7 +55,7 @@ void require_function(const syntax::Expr& call, const ExpressionContext& context
   std::vector<std::string> names = rows::function_names();
   std::erase_if(names, is_inner_function);
   const std::string remark(remark_on_lacking(call.text));
-  throw SqlError(location_of(call.path),
+  throw SqlError(sqlstate::kUndefinedFunction, location_of(call.path),
                  "Weir has no function " + text_of(call.path) + (remark.empty() ? did_you_mean(call.text, names) : remark));
 }
 

@@ -44,8 +44,9 @@ Database Catalog::database_of(const syntax::Path& path, const Database& from) co
     if (known.catalog == database.catalog) names.push_back(known.name);
   }
   if (names.empty())
-    throw SqlError(path[0].location, "there is no catalog '" + database.catalog + "'" + did_you_mean(database.catalog, catalogs));
-  throw SqlError(path[path.size() == 3 ? 1 : 0].location,
+    throw SqlError(sqlstate::kFeatureNotSupported, path[0].location,
+                   "there is no catalog '" + database.catalog + "'" + did_you_mean(database.catalog, catalogs));
+  throw SqlError(sqlstate::kUndefinedTable, path[path.size() == 3 ? 1 : 0].location,
                  "there is no database '" + database.name + "'" + did_you_mean(database.name, names));
 }
 
@@ -100,7 +101,8 @@ CatalogEntryPtr Catalog::table(const syntax::Path& path, const Database& from) c
   for (const CatalogEntryPtr& entry : entries(database)) {
     if (entry->is_relation()) names.push_back(entry->name.text);
   }
-  throw SqlError(path.back().location, "there is no table or view '" + path.back().text + "'" + did_you_mean(path.back().text, names));
+  throw SqlError(sqlstate::kUndefinedTable, path.back().location,
+                 "there is no table or view '" + path.back().text + "'" + did_you_mean(path.back().text, names));
 }
 
 CatalogEntryPtr Catalog::find_stored_table(const syntax::Path& path, const Database& from) const {

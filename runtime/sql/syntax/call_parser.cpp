@@ -66,7 +66,8 @@ std::shared_ptr<const Over> parse_window_name(TokenCursor& cursor) {
   std::vector<std::string> defined;
   if (const auto found = cursor.windows().find(name.text); found != cursor.windows().end()) return found->second;
   for (const auto& [known, window] : cursor.windows()) defined.push_back(known);
-  throw SqlError(name.location, "no WINDOW clause defines '" + name.text + "'" + did_you_mean(name.text, defined));
+  throw SqlError(sqlstate::kUndefinedObject, name.location,
+                 "no WINDOW clause defines '" + name.text + "'" + did_you_mean(name.text, defined));
 }
 
 }  // namespace

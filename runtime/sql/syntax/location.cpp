@@ -79,8 +79,8 @@ std::string Location::words() const {
   return line;
 }
 
-SqlError::SqlError(const Location& location, const std::string& message)
-    : PermanentFailure(error_with_location(location, message)), location_(location), message_(message) {}
+SqlError::SqlError(SqlState state, const Location& location, const std::string& message)
+    : SqlFailure(state, error_with_location(location, message)), location_(location), message_(message) {}
 
 std::string Notice::text() const { return (location.script == nullptr ? "" : location.where() + ": ") + "notice: " + message; }
 

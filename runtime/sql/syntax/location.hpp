@@ -13,6 +13,7 @@
 #include <vector>
 
 #include <weir/base/result.hpp>
+#include <weir/rows/sql_state.hpp>
 
 namespace weir::sql {
 
@@ -63,9 +64,10 @@ class ScriptText {
 
 /// Thrown if the script is invalid or uses a feature that Weir lacks. `what()` has the location, the message and the marked source line. A
 /// message begins in lower case and has no full stop.
-class SqlError : public PermanentFailure {
+class SqlError : public SqlFailure {
  public:
-  SqlError(const Location& location, const std::string& message);
+  SqlError(const Location& location, const std::string& message) : SqlError(sqlstate::kInvalidStatement, location, message) {}
+  SqlError(SqlState state, const Location& location, const std::string& message);
   const Location& location() const { return location_; }
   const std::string& message() const { return message_; }
 

@@ -133,8 +133,9 @@ std::string_view TokenCursor::one_of(std::initializer_list<std::string_view> phr
 
 syntax::Name TokenCursor::name(std::string_view what) {
   if (at(Token::Kind::Word) && !at_name()) {
-    throw SqlError(location(), "expected " + std::string(what) + ", found the reserved word " + in_capitals(peek().text) +
-                                   "; to use it as a name, write `" + peek().text + "`");
+    throw SqlError(sqlstate::kSyntaxError, location(),
+                   "expected " + std::string(what) + ", found the reserved word " + in_capitals(peek().text) +
+                       "; to use it as a name, write `" + peek().text + "`");
   }
   return any_name(what);
 }
@@ -187,7 +188,7 @@ std::int64_t TokenCursor::whole_number(std::string_view what) {
   std::int64_t number = 0;
   const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), number);
   if (!at(Token::Kind::Number) || end != digits.data() + digits.size()) fail(what);
-  if (error != std::errc{}) throw SqlError(location(), "this number is too large");
+  if (error != std::errc{}) throw SqlError(sqlstate::kSyntaxError, location(), "this number is too large");
   take();
   return number;
 }
@@ -208,7 +209,7 @@ std::string TokenCursor::guess_at_typo() const {
 }
 
 void TokenCursor::fail(std::string_view what) const {
-  if (at(Token::Kind::Fault)) throw SqlError(location(), peek().text);
+  if (at(Token::Kind::Fault)) throw SqlError(sqlstate::kSyntaxError, location(), peek().text);
   std::vector<std::string> wanted;
   if (!what.empty()) wanted.emplace_back(what);
   for (const std::string_view phrase : expected_) {
@@ -217,15 +218,18 @@ void TokenCursor::fail(std::string_view what) const {
   }
   std::string list;
   for (std::size_t i = 0; i < wanted.size(); ++i) list += (i == 0 ? "" : i + 1 == wanted.size() ? " or " : ", ") + wanted[i];
-  throw SqlError(location(), "expected " + list + ", found " + found_text(peek()) + guess_at_typo());
+  throw SqlError(sqlstate::kSyntaxError, location(), "expected " + list + ", found " + found_text(peek()) + guess_at_typo());
 }
 
-void TokenCursor::refuse(const std::string& what) const { throw SqlError(location(), "Weir does not support " + what); }
+void TokenCursor::refuse(const std::string& what) const {
+  throw SqlError(sqlstate::kFeatureNotSupported, location(), "Weir does not support " + what);
+}
 
 void TokenCursor::check_depth(int depth) const {
   if (depth <= syntax::kDeepestNesting * syntax::kLevelDepth) return;
-  throw SqlError(location(), "the statement is nested more than " + std::to_string(syntax::kDeepestNesting) +
-                                 " levels deep here; each operator in a chain such as a + b + c, and each join, counts as a level");
+  throw SqlError(sqlstate::kTooComplex, location(),
+                 "the statement is nested more than " + std::to_string(syntax::kDeepestNesting) +
+                     " levels deep here; each operator in a chain such as a + b + c, and each join, counts as a level");
 }
 
 TokenCursor::Level::Level(TokenCursor& cursor, int depth) : cursor_(cursor), depth_(depth), deepest_outside_(cursor.deepest_) {
@@ -248,7 +252,8 @@ void TokenCursor::count_copies(const syntax::Expr& tree, std::size_t copies) {
   if (copies == 0) return;
   copied_nodes_ += nodes_in(tree) * copies;
   if (copied_nodes_ > kMostCopiedNodes)
-    throw SqlError(tree.location, "this expression would be copied for too many values of the list; write IN (...)");
+    throw SqlError(sqlstate::kSyntaxError, tree.location,
+                   "this expression would be copied for too many values of the list; write IN (...)");
 }
 
 }  // namespace weir::sql

@@ -62,7 +62,7 @@ DataType plain_type_of(const syntax::TypeName& name) {
   const std::size_t most_numbers = plain.id == TypeId::Decimal ? 2 : plain.most > 0 ? 1 : 0;
   if (name.numbers.size() > most_numbers) {
     constexpr std::array<const char*, 3> kCounts = {"no number", "one number", "two numbers"};
-    throw SqlError(name.location, name.name + " takes " + kCounts[most_numbers] + " in parentheses");
+    throw SqlError(sqlstate::kUndefinedFunction, name.location, name.name + " takes " + kCounts[most_numbers] + " in parentheses");
   }
   if (most_numbers == 0) return DataType::of(plain.id);
   const int precision = name.numbers.empty() ? plain.unspecified : number_in_range(name, 0, plain.least, plain.most);

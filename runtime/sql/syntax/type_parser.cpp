@@ -60,7 +60,8 @@ std::string parse_type_word(TokenCursor& cursor) {
   std::vector<std::string> known;
   known.reserve(kTypeSynonyms.size());
   for (const TypeSynonym& spelling : kTypeSynonyms) known.emplace_back(spelling.phrase);
-  throw SqlError(cursor.location(), "there is no type '" + cursor.peek().text + "'" + did_you_mean(in_capitals(cursor.peek().text), known));
+  throw SqlError(sqlstate::kUndefinedObject, cursor.location(),
+                 "there is no type '" + cursor.peek().text + "'" + did_you_mean(in_capitals(cursor.peek().text), known));
 }
 
 void parse_type_numbers(TokenCursor& cursor, TypeName& type) {

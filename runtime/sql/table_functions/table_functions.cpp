@@ -10,7 +10,7 @@ namespace weir::sql {
 TableFunctionBinder find_table_function(const syntax::From& from, const ExpressionContext& context) {
   if (from.kind == syntax::From::Kind::Function) {
     if (user_kind_of(from.call, context) != UserKind::None) return {};  // bound like UNNEST
-    throw SqlError(from.call.location,
+    throw SqlError(sqlstate::kFeatureNotSupported, from.call.location,
                    "Weir does not support the table function " + from.call.text +
                        " with scalar arguments; it supports UNNEST, functions that take a table, and those of CREATE FUNCTION");
   }
@@ -26,7 +26,8 @@ TableFunctionBinder find_table_function(const syntax::From& from, const Expressi
     if (user_kind_of(from.call, context) != UserKind::None) throw SqlError(from.location, "a user-defined function cannot take a table");
     std::vector<std::string> names = {"TUMBLE", "HOP", "CUMULATE", "SESSION"};
     for (const TableFunctionBinder& function : functions) names.emplace_back(function.name);
-    throw SqlError(from.location, "Weir has no table function " + from.call.text + did_you_mean(from.call.text, names));
+    throw SqlError(sqlstate::kUndefinedFunction, from.location,
+                   "Weir has no table function " + from.call.text + did_you_mean(from.call.text, names));
   }
   return *found;
 }

@@ -76,7 +76,7 @@ syntax::Statement ViewQuery::statement_in(ScriptText& text) {
   for (; first != parsed.statements.end() && first->kind == syntax::Statement::Kind::Set && !first->table.options.empty(); ++first) {
     reading_ = reading_set_by(first->table.options.front());
   }
-  if (first == parsed.statements.end()) throw Failure("expected a statement: SELECT, SHOW VIEWS or DESCRIBE");
+  if (first == parsed.statements.end()) throw SqlFailure(sqlstate::kSyntaxError, "expected a statement: SELECT, SHOW VIEWS or DESCRIBE");
   if (first + 1 != parsed.statements.end()) throw SqlError(first[1].location, "a query must be a single statement");
   return std::move(*first);
 }
@@ -89,7 +89,7 @@ void ViewQuery::plan(const QuerySettings& settings) {
   if (statement.kind == Kind::Describe || shown == "COLUMNS") return describe(*catalog_.table(statement.name, catalog_.current()));
   if ((shown == "VIEWS" || shown == "TABLES") && statement.name.empty()) statement = statement_in(listing);
   if (statement.kind != Kind::Select) {
-    throw SqlError(statement.location,
+    throw SqlError(sqlstate::kFeatureNotSupported, statement.location,
                    "a query can only read materialized views, with SELECT, SHOW VIEWS or DESCRIBE; run scripts with 'weir submit'");
   }
   check_expansion(*statement.query, catalog_);

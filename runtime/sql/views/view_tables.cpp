@@ -147,9 +147,9 @@ class ResultWriter final : public rows::RowWriter {
       for (std::size_t i = 0; i < fields.size(); ++i) values.add(batch.column(i), row, fields[i].type);
       const std::size_t count = ++tables_.result_rows;
       if (tables_.options.on_page) {
-        if (tables_.result.size() > kMostResultBytes) throw Failure("a row of the result exceeds 64 MiB");
+        if (tables_.result.size() > kMostResultBytes) throw SqlFailure(sqlstate::kLimitExceeded, "a row of the result exceeds 64 MiB");
       } else if (count > kMostResultRows || tables_.result.size() + count * fields.size() * kResultValueBytes > kMostResultBytes) {
-        throw Failure("the result exceeds 100,000 rows or 64 MiB; narrow it with WHERE or LIMIT");
+        throw SqlFailure(sqlstate::kLimitExceeded, "the result exceeds 100,000 rows or 64 MiB; narrow it with WHERE or LIMIT");
       }
     }
   }

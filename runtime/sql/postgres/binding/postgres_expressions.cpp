@@ -17,7 +17,7 @@ namespace {
 PostgresParameter& parameter_of(const syntax::Expr& parameter, const ExpressionContext& context) {
   std::vector<PostgresParameter>& all = context.postgres->order.parameters;
   const std::size_t index = parse_whole<std::size_t>(parameter.text).value_or(0) - 1;
-  if (index >= all.size()) throw SqlError(parameter.location, "there is no parameter $" + parameter.text);
+  if (index >= all.size()) throw SqlError(sqlstate::kUndefinedParameter, parameter.location, "there is no parameter $" + parameter.text);
   return all[index];
 }
 
@@ -143,7 +143,8 @@ class PostgresCallBinder {
     const std::string comparison = name_.substr(0, name_.find(' '));
     if (!is_comparison_operator(comparison)) {
       const std::optional<Expressions> patterns = postgres_elements_of(array);
-      if (!patterns) throw CallError("Weir supports " + name_ + " only with a constant array or ARRAY[...]");
+      if (!patterns)
+        throw CallError(sqlstate::kFeatureNotSupported, "Weir supports " + name_ + " only with a constant array or ARRAY[...]");
       Expressions tests =
           mapped(*patterns, [&](const Expression& pattern) { return expand("a " + comparison + " b", {value, pattern}, context_); });
       return name_.ends_with("ALL") ? rows::all_of(std::move(tests)) : rows::any_of(std::move(tests));

@@ -40,7 +40,7 @@ BoundCalls bind_set_returning_calls(QueryBinder& binder, const std::vector<synta
   const Expressions arrays =
       mapped(calls, [&](const syntax::Expr* call) { return binder.bind(call->arguments[0], block, "a set-returning function"); });
   const of_postgres::Routine* const zip = of_postgres::find_routine("$ZIP", arrays);
-  if (zip == nullptr) throw SqlError(location, "UNNEST takes an array in the select list");
+  if (zip == nullptr) throw SqlError(sqlstate::kUndefinedFunction, location, "UNNEST takes an array in the select list");
   const Extended zipped = extended(block.relation, {zip->call(arrays, binder.context())}, location);
   block.relation = unnested(zipped.relation, {zipped.columns.front(), false, false}, location);
   BoundCalls values;

@@ -61,11 +61,13 @@ rows::DataType unconstrained(rows::DataType type) {
 
 RelationPtr in_column_types(const RelationPtr& rows, const rows::Fields& fields, const ExpressionContext& context) {
   Expressions values = rows->all_columns();
-  if (values.size() != fields.size()) throw SqlError(rows->location(), "the inputs of UNION must have the same number of columns");
+  if (values.size() != fields.size())
+    throw SqlError(sqlstate::kSyntaxError, rows->location(), "the inputs of UNION must have the same number of columns");
   for (std::size_t i = 0; i < values.size(); ++i) {
     if (postgres_common_type(fields[i].type, values[i].type()).value_or(values[i].type()).id != fields[i].type.id)
-      throw SqlError(rows->location(), "cast the column '" + fields[i].name + "' to " + postgres_type_text(postgres_oid(values[i].type())) +
-                                           " in the non-recursive term");
+      throw SqlError(sqlstate::kDatatypeMismatch, rows->location(),
+                     "cast the column '" + fields[i].name + "' to " + postgres_type_text(postgres_oid(values[i].type())) +
+                         " in the non-recursive term");
     values[i] = bind_cast(values[i], fields[i].type, rows->location(), context);
   }
   return projected(rows, std::move(values), {}, rows->location());

@@ -19,7 +19,8 @@ RelationPtr evaluate_recursion(QueryBinder& binder, const syntax::NamedQuery& na
 class CorrelatedRecursion final : public SqlError {
  public:
   CorrelatedRecursion(const Location& location, Scope columns)
-      : SqlError(location, "Weir does not support a correlated column in WITH RECURSIVE"), columns_(std::move(columns)) {}
+      : SqlError(sqlstate::kFeatureNotSupported, location, "Weir does not support a correlated column in WITH RECURSIVE"),
+        columns_(std::move(columns)) {}
 
   /// For a scalar subquery that selects a column of the recursive query, returns a value that raises this error if a row needs it. Catalog
   /// queries have such subqueries in branches of CASE for objects that Weir lacks.

@@ -61,12 +61,14 @@ Expression bind_current_setting(const Expressions& arguments, const ExpressionCo
   Expression value =
       looked_up(make_call("LOWER", {arguments[0]}, {}), mapped(setting_values(context.postgres->order.settings), entry), oids::kText);
   const auto name = sql::constant_text(arguments[0]);
-  if (name && value.is_null() && !arguments.back().is_true()) throw CallError("there is no setting '" + std::string(*name) + "'");
+  if (name && value.is_null() && !arguments.back().is_true())
+    throw CallError(sqlstate::kUndefinedObject, "there is no setting '" + std::string(*name) + "'");
   return value;
 }
 
 Expression bind_set_config(const Expressions& arguments, const ExpressionContext& context) {
-  if (!std::ranges::all_of(arguments, &Expression::is_constant)) throw CallError("Weir supports only constants in set_config");
+  if (!std::ranges::all_of(arguments, &Expression::is_constant))
+    throw CallError(sqlstate::kFeatureNotSupported, "Weir supports only constants in set_config");
   context.postgres->assignments.push_back({ascii::lowercase(sql::constant_text(arguments[0]).value_or("")),
                                            std::optional<std::string>(sql::constant_text(arguments[1])), arguments[2].is_true()});
   return arguments[1];

@@ -18,7 +18,7 @@ Expression with_common_type(const Expressions& given, const ExpressionContext& c
     if (is_untyped(given[i])) arguments[i] = converted(given[i], postgres_oid(given[1 - i].type()), context);
   }
   const std::optional<DataType> common = postgres_common_type(arguments[0].type(), arguments[1].type());
-  if (!common || common->id != Array) throw CallError("the operands need to be arrays of a common type");
+  if (!common || common->id != Array) throw CallError(sqlstate::kDatatypeMismatch, "the operands need to be arrays of a common type");
   for (const std::size_t i : {0U, 1U}) arguments[i] = cast_to(arguments[i], *common, context.session);
   return Target.call(std::move(arguments), context);
 }
@@ -73,7 +73,8 @@ Datum array_length(const Arguments& in) {
 
 Datum array_to_string(const Arguments& in) {
   if (in[0].is_null() || in[1].is_null()) return {};
-  if (in.type(0).element().id == Array) throw ValueError("Weir does not support array_to_string of nested arrays");
+  if (in.type(0).element().id == Array)
+    throw ValueError(sqlstate::kFeatureNotSupported, "Weir does not support array_to_string of nested arrays");
   std::string out;
   std::string_view before;
   for (const Datum& element : in[0].parts()) {
@@ -149,7 +150,7 @@ Expression bind_sorted(const Expressions& arguments, const ExpressionContext& co
   static constexpr Routine kSorted{"$sorted", "", "", &sort_values};
   const DataType& row = arguments[0].type().element();
   if (row.id != Row || sql::constant_text(arguments[1]).value_or("").size() + 2 != 2 * row.fields.size())
-    throw CallError("invalid sort keys");
+    throw CallError(sqlstate::kInvalidText, "invalid sort keys");
   return kSorted.typed_call(arguments, DataType::array(row.fields.front().type.or_null()), context.session);
 }
 
@@ -177,7 +178,8 @@ Datum mode_position(const Arguments& in) {
 }
 
 Datum percentile_fraction(const Arguments& in) {
-  if (!(in[0].real() >= 0 && in[0].real() <= 1)) throw ValueError("the percentile is out of range; it must be from 0 to 1");
+  if (!(in[0].real() >= 0 && in[0].real() <= 1))
+    throw ValueError(sqlstate::kNumericOutOfRange, "the percentile is out of range; it must be from 0 to 1");
   return in[0];
 }
 

@@ -103,7 +103,7 @@ struct TemplatePart {
 };
 
 [[noreturn]] void refuse_template(std::string_view part) {
-  throw ValueError("Weir does not support the template pattern " + std::string(part) + " here");
+  throw ValueError(sqlstate::kFeatureNotSupported, "Weir does not support the template pattern " + std::string(part) + " here");
 }
 
 TemplatePart take_template_part(TextInput& in) {
@@ -198,7 +198,7 @@ std::pair<std::string_view, int> take_time_field(TextInput& in, const TemplateFi
     if (name != "HH" && name != "HH12") return {name, *number};
     if (*number >= 1 && *number <= 12) return {"HH24", *number % 12};
   }
-  throw ValueError("invalid input for type timestamp at " + std::string(name));
+  throw ValueError(sqlstate::kInvalidDatetimeFormat, "invalid input for type timestamp at " + std::string(name));
 }
 
 Datum parse_time(const Arguments& in) {
@@ -216,7 +216,8 @@ Datum parse_time(const Arguments& in) {
   }
   const CivilDate date{fields["YYYY"], fields["MM"], fields["DD"]};
   const int hour = fields["HH24"] + fields["PM"];
-  if (!is_valid(date) || hour > 23 || fields["MI"] > 59 || fields["SS"] > 59) throw ValueError("the date is out of range");
+  if (!is_valid(date) || hour > 23 || fields["MI"] > 59 || fields["SS"] > 59)
+    throw ValueError(sqlstate::kDatetimeOverflow, "the date is out of range");
   return timestamp_datum((((days_of(date) * 24 + hour) * 60 + fields["MI"]) * 60 + fields["SS"]) * kMicrosPerSecond + fields["US"]);
 }
 

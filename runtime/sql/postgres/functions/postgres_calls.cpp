@@ -155,9 +155,11 @@ Expression postgres_call(std::string_view name, Expressions arguments, const row
     for (Expression& argument : arguments) argument = postgres_function("SORT KEY", {argument}, session);
   }
   if (name == "IS NULL" && is_row_constructor(arguments[0]))
-    throw rows::CallError("PostgreSQL tests the fields of a row for NULL and Weir the row itself; test each field instead");
+    throw rows::CallError(sqlstate::kFeatureNotSupported,
+                          "PostgreSQL tests the fields of a row for NULL and Weir the row itself; test each field instead");
   if (name == "JSON_OBJECT" && has_array_of_keys(arguments))
-    throw rows::CallError("Weir does not support PostgreSQL's json_object of arrays; write JSON_OBJECT('key' VALUE value, ...)");
+    throw rows::CallError(sqlstate::kFeatureNotSupported,
+                          "Weir does not support PostgreSQL's json_object of arrays; write JSON_OBJECT('key' VALUE value, ...)");
   if (name == "<>" && is_row_constructor(arguments[0])) return rows::negation_of(postgres_call("=", std::move(arguments), session));
   if (orders_rows(name, arguments)) return compare_rows(name, arguments, session);
   const auto rounds = [&](const Expression& other) { return equality_rounds(arguments[0].type(), other.type()); };
@@ -178,7 +180,9 @@ Expression postgres_cast(const Expression& value, const syntax::TypeName& name, 
   if (text && type.id == TypeId::Array) return array_from_text(*text, name, session);
   if (type.id == TypeId::Float && equal_but_for_case(name.location.words(), "FLOAT")) type = DataType::of(TypeId::Double);
   if (type.id == TypeId::Time && name.numbers.empty()) type.precision = rows::kMillisPrecision;
-  if (type.id == TypeId::Char) throw rows::CallError("PostgreSQL ignores the padding of a CHAR(n) and Weir does not; cast to VARCHAR(n)");
+  if (type.id == TypeId::Char)
+    throw rows::CallError(sqlstate::kFeatureNotSupported,
+                          "PostgreSQL ignores the padding of a CHAR(n) and Weir does not; cast to VARCHAR(n)");
   Expression input = postgres_input(value, type, session);
   const DataType from = input.type();
   if (type.id == TypeId::Decimal && name.numbers.empty())
@@ -187,7 +191,7 @@ Expression postgres_cast(const Expression& value, const syntax::TypeName& name, 
   if (type.id == TypeId::TimestampLtz && from.id == TypeId::Timestamp) input = postgres_function("AS INSTANT", {input}, session);
   if (type.id == TypeId::VarChar && from.id != TypeId::Boolean) input = postgres_function("AS TEXT", {input}, session);
   if (type.is_integer() && from.is_number() && !from.is_integer()) {
-    if (text) throw rows::CallError("invalid input for type integer: '" + std::string(*text) + "'");
+    if (text) throw rows::CallError(sqlstate::kInvalidText, "invalid input for type integer: '" + std::string(*text) + "'");
     input = postgres_function("ROUND", {input}, session);
   }
   const Expression cast = rows::cast_to(input, type, session);

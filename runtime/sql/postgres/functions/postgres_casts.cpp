@@ -18,8 +18,8 @@ Expression parsed(const Expression& text, const DataType& type, const Session& s
   if (!constant) return kInput.typed_call({text}, type, session);
   try {
     return Expression::constant(postgres_value(*constant, type, session), type.not_null());
-  } catch (const PermanentFailure& failure) {
-    throw CallError(failure.what());
+  } catch (const SqlFailure& failure) {
+    throw CallError(failure.state(), failure.what());
   }
 }
 
@@ -28,8 +28,9 @@ Expression object_named(const Expression& name, const DataType& type, const Expr
   if (constant && std::ranges::all_of(*constant, ascii::is_digit)) return parsed(name, type, context.session);
   Expression object = expand("to_" + postgres_type_text(postgres_oid(type)) + "(a)", {name}, context);
   if (!constant || !object.is_null()) return object;
-  const std::string kind = postgres_oid(type) == oids::kRegclass ? "table or view" : "object";
-  throw CallError("there is no " + kind + " '" + std::string(*constant) + "'");
+  if (postgres_oid(type) == oids::kRegclass)
+    throw CallError(sqlstate::kUndefinedTable, "there is no table or view '" + std::string(*constant) + "'");
+  throw CallError(sqlstate::kUndefinedObject, "there is no object '" + std::string(*constant) + "'");
 }
 
 bool is_unconstrained_numeric(const syntax::TypeName& name) { return name.name == "DECIMAL" && name.numbers.empty(); }
@@ -71,7 +72,8 @@ Expression converted(const Expression& value, const syntax::TypeName& name, cons
       (is_tagged(to) || to.is_integer() || to.is_real() || to.is_timestamp() || to.id == Boolean || to.id == Bytes))
     return parsed(value, to, context.session);
   if (is_postgres_interval(from) || (is_tagged(to) && !to.is_integer() && !to.is_nested()))
-    throw CallError(postgres_type_text(postgres_oid(from)) + " cannot be cast to " + postgres_type_text(postgres_oid(to)));
+    throw CallError(sqlstate::kCannotCoerce,
+                    postgres_type_text(postgres_oid(from)) + " cannot be cast to " + postgres_type_text(postgres_oid(to)));
   return postgres_cast(value, name, context.session);
 }
 

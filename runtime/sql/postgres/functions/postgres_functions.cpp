@@ -16,7 +16,9 @@ namespace {
 /// Passes Flink's text in UTC as a second argument.
 Expression bind_text(Call& call) {
   const DataType type = call.type(0);
-  if (type.id == TypeId::Bytes) call.refuse("PostgreSQL casts bytea to hexadecimal text, which Weir does not; use DECODE(bytes, 'UTF-8')");
+  if (type.id == TypeId::Bytes)
+    throw CallError(sqlstate::kFeatureNotSupported,
+                    "PostgreSQL casts bytea to hexadecimal text, which Weir does not; use DECODE(bytes, 'UTF-8')");
   Expression text = type.is_text() ? call[0] : cast_to(call[0], DataType::of(VarChar), type.is_nested() ? call.session() : Session());
   if (!type.is_real() && !type.is_timestamp() && type.id != TypeId::Time && type.id != Boolean) return text;
   call.arguments().push_back(text);
@@ -61,7 +63,8 @@ Vector array_position(const Operands& in) {
 
 Expression bind_cardinality(Call& call) {
   if (call.count(1, 1).type(0).id == Array && call.type(0).element().id == Array)
-    call.refuse("PostgreSQL counts the elements of all dimensions of an array, which Weir does not support");
+    throw CallError(sqlstate::kFeatureNotSupported,
+                    "PostgreSQL counts the elements of all dimensions of an array, which Weir does not support");
   return flink(call);
 }
 
@@ -108,7 +111,7 @@ std::optional<rows::DataType> postgres_common_type(const rows::DataType& a, cons
 
 rows::Expression postgres_function(std::string_view name, rows::Expressions arguments, const rows::Session& session) {
   for (const auto& [rejected, difference] : of_postgres::kRejected) {
-    if (name == rejected) throw rows::CallError(std::string(name) + ' ' + std::string(difference));
+    if (name == rejected) throw rows::CallError(sqlstate::kFeatureNotSupported, std::string(name) + ' ' + std::string(difference));
   }
   const rows::Function* const function = of_postgres::find_override(name);
   if (function == nullptr) return rows::make_call(name, std::move(arguments), session);

@@ -26,7 +26,8 @@ constexpr const char* kFractionOfMonth = "PostgreSQL converts a fraction of a mo
 
 Expression bind_product(Call& call) {
   Expression result = flink(call);
-  if (result.type().id == IntervalMonths && !call.type(0).is_integer() && !call.type(1).is_integer()) call.refuse(kFractionOfMonth);
+  if (result.type().id == IntervalMonths && !call.type(0).is_integer() && !call.type(1).is_integer())
+    throw CallError(sqlstate::kFeatureNotSupported, kFractionOfMonth);
   return result;
 }
 
@@ -34,11 +35,18 @@ Expression bind_product(Call& call) {
 Expression bind_finite(Call& call) {
   const std::string_view name = call.function().name;
   Expression result = flink(call, name == "LOG" && call.size() == 1 ? "LOG10" : name, call.arguments());
-  if (result.type().id == IntervalMonths) call.refuse(kFractionOfMonth);
+  if (result.type().id == IntervalMonths) throw CallError(sqlstate::kFeatureNotSupported, kFractionOfMonth);
   if (!result.type().is_real()) return result;
   call.arguments().push_back(result);
   for (std::size_t i = 0; i < call.size(); ++i) call.take(i, Double);
   return cast_to(folded(call.returns(Double)), result.type(), call.session());
+}
+
+[[noreturn]] void fail_not_finite(std::string_view name, double first, double second) {
+  if (name == "/" && second == 0) throw ValueError(sqlstate::kDivisionByZero, "division by zero");
+  if (name == "LN" || name.starts_with("LOG")) throw ValueError(sqlstate::kInvalidLogarithm, "the logarithm is undefined");
+  if ((name == "SQRT" || name == "POWER") && first <= 0) throw ValueError(sqlstate::kInvalidPower, "the result is undefined");
+  throw ValueError(sqlstate::kNumericOutOfRange, "the result is undefined or out of range");
 }
 
 /// PostgreSQL fails where finite arguments give NaN or an infinity.
@@ -47,7 +55,7 @@ Vector finite_result(const Operands& in) {
     const auto value = [&](std::size_t index) { return in.entries<double>(index)[row]; };
     const std::size_t last = in.count() - 1;
     if (!std::isfinite(value(last)) && std::isfinite(value(0)) && std::isfinite(value(last - 1)))
-      throw ValueError(in.call().is_call("/") && value(1) == 0 ? "division by zero" : "the result is undefined or out of range");
+      fail_not_finite(in.call().name(), value(0), value(1));
     out.push(value(last));
   });
 }

@@ -19,7 +19,7 @@ std::string_view take_character(std::string_view& text) {
 bool begins_with_one_of(std::string_view text, std::string_view bytes) { return !text.empty() && text.find_first_of(bytes) == 0; }
 
 [[noreturn]] void refuse_in_regex(const std::string& what) {
-  throw rows::ValueError("Weir does not support " + what + " in a PostgreSQL regular expression");
+  throw rows::ValueError(sqlstate::kFeatureNotSupported, "Weir does not support " + what + " in a PostgreSQL regular expression");
 }
 
 /// Consumes and translates what follows a backslash.
@@ -71,12 +71,13 @@ std::string java_regex(std::string_view rest) {
 }  // namespace
 
 bool postgres_like(std::string_view text, std::string_view pattern, std::string_view escape) {
-  if (rows::characters::count(escape) > 1) throw rows::ValueError("ESCAPE takes at most one character");
+  if (rows::characters::count(escape) > 1) throw rows::ValueError(sqlstate::kInvalidEscape, "ESCAPE takes at most one character");
   std::optional<std::pair<std::string_view, std::string_view>> retry;  // the text and the pattern after the latest %
   while (!text.empty() || !pattern.empty()) {
     std::string_view wanted = take_character(pattern);
     const bool is_escaped = !escape.empty() && wanted == escape;
-    if (is_escaped && pattern.empty()) throw rows::ValueError("a LIKE pattern must not end with the escape character");
+    if (is_escaped && pattern.empty())
+      throw rows::ValueError(sqlstate::kInvalidEscape, "a LIKE pattern must not end with the escape character");
     if (is_escaped) wanted = take_character(pattern);
     if (!is_escaped && wanted == "%") {
       if (pattern.empty()) return true;
@@ -90,7 +91,7 @@ bool postgres_like(std::string_view text, std::string_view pattern, std::string_
 }
 
 std::string posix_of_similar(std::string_view pattern, std::string_view escape) {
-  if (rows::characters::count(escape) > 1) throw rows::ValueError("ESCAPE takes at most one character");
+  if (rows::characters::count(escape) > 1) throw rows::ValueError(sqlstate::kInvalidEscape, "ESCAPE takes at most one character");
   std::string out = "^(?:";
   for (bool in_class = false; !pattern.empty();) {
     const std::string_view character = take_character(pattern);
@@ -108,7 +109,8 @@ std::string posix_of_similar(std::string_view pattern, std::string_view escape) 
 }
 
 PosixRegex::PosixRegex(std::string_view pattern) : regex_(java_regex(pattern)) {
-  if (!regex_.is_valid()) throw rows::ValueError("'" + std::string(pattern) + "' is not a valid regular expression");
+  if (!regex_.is_valid())
+    throw rows::ValueError(sqlstate::kInvalidRegularExpression, "'" + std::string(pattern) + "' is not a valid regular expression");
   if (pattern.find_first_of("(|") == std::string_view::npos) return;
   // The lookahead captures the text after Java's match. Another match is longer if less than that remains after it.
   const std::string group = "(?:" + java_regex(pattern) + ')';
@@ -118,7 +120,8 @@ PosixRegex::PosixRegex(std::string_view pattern) : regex_(java_regex(pattern)) {
 rows::Regex* PosixRegex::find(std::string_view text) {
   if (!regex_.find(text)) return nullptr;
   if (longer_match_ && longer_match_->find(text))
-    throw rows::ValueError("PostgreSQL chooses the longest match and Weir the first; put longer alternatives first");
+    throw rows::ValueError(sqlstate::kFeatureNotSupported,
+                           "PostgreSQL chooses the longest match and Weir the first; put longer alternatives first");
   return &regex_;
 }
 

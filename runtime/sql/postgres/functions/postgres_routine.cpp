@@ -144,7 +144,7 @@ Expression expand(std::string_view expression, const Expressions& arguments, con
   try {
     return bind_expression(parse_single_query(text)->items.front().value, scope, built_in);
   } catch (const SqlError& error) {
-    throw CallError(error.message());
+    throw CallError(error.state(), error.message());
   }
 }
 

@@ -115,7 +115,7 @@ std::vector<std::string_view> words_in(std::string_view text);
 /// The most rows that one call of generate_series returns. They are held in memory.
 inline constexpr std::size_t kLongestSeries = 5'000'000;
 inline void check_series_length(Int128 length) {
-  if (length > Int128{kLongestSeries}) throw ValueError("the series exceeds the limit of 5,000,000 rows");
+  if (length > Int128{kLongestSeries}) throw ValueError(sqlstate::kLimitExceeded, "the series exceeds the limit of 5,000,000 rows");
 }
 
 }  // namespace weir::sql::of_postgres

@@ -26,7 +26,7 @@ std::string_view right(std::string_view text, std::int32_t count) {
 
 std::string_view substring_from(std::string_view text, std::int32_t from) { return from_position(text, from); }
 std::string_view substring(std::string_view text, std::int32_t from, std::int32_t size) {
-  if (size < 0) throw ValueError("the length of a substring cannot be negative");
+  if (size < 0) throw ValueError(sqlstate::kSubstringError, "the length of a substring cannot be negative");
   return from_position(first_characters(text, std::int64_t{from} + size - 1), from);
 }
 
@@ -139,7 +139,8 @@ std::int32_t match_count(Regex* match, std::string_view /*text*/) {
 
 Expression bind_regexp_replace(Call& call) {
   const std::string flags(default_text(call.takes({VarChar, VarChar, VarChar, VarChar}, 1), 3, "").word(3));
-  if (flags.find_first_not_of("gi") != std::string::npos) throw CallError("Weir supports only the flags g and i", 3);
+  if (flags.find_first_not_of("gi") != std::string::npos)
+    throw CallError(sqlstate::kFeatureNotSupported, "Weir supports only the flags g and i", 3);
   if (flags.find('i') != std::string::npos) call.arguments()[1] = flink(call, "||", {rows::text_of("(?i)"), call[1]});
   return call.returns(VarChar);
 }

@@ -21,7 +21,9 @@ Expression bind_extract(Call& call) {
   const DataType type = flink(call).type();
   const std::string unit(call.word(0));
   const TypeId source = call.type(1).id;
-  if (call.type(1).is_interval()) call.refuse("Weir does not support EXTRACT from an interval, whose days PostgreSQL counts separately");
+  if (call.type(1).is_interval())
+    throw CallError(sqlstate::kFeatureNotSupported,
+                    "Weir does not support EXTRACT from an interval, whose days PostgreSQL counts separately");
   if (unit == "NANOSECOND") return flink(call);
   if (unit == "EPOCH" || unit.ends_with("SECOND")) {
     const int scale = unit == "MICROSECOND" ? 0 : unit == "MILLISECOND" ? kMillisPrecision : kMicrosPrecision;
@@ -37,7 +39,7 @@ Expression bind_extract(Call& call) {
 std::int64_t microseconds(std::string_view unit, Int128 nanos) {
   const TimestampValue time = TimestampValue::of_nanos(nanos);
   constexpr std::int64_t kBeyondMs = 1'000'000'000'000'000;  // the result has 18 digits
-  if (time.ms >= kBeyondMs || time.ms <= -kBeyondMs) throw ValueError("the timestamp is out of range");
+  if (time.ms >= kBeyondMs || time.ms <= -kBeyondMs) throw ValueError(sqlstate::kDatetimeOverflow, "the timestamp is out of range");
   return (unit == "EPOCH" ? time.ms : floor_mod(time.ms, kMsPerMinute)) * 1000 + time.nanos / 1000;
 }
 
@@ -48,7 +50,8 @@ KernelPtr calendar_sum_kernel(const Expression& call) {
       [is_local, zone = call.session().zone](Int128 nanos, std::int32_t months, std::int64_t ms) {
         constexpr std::int64_t kMostMs = std::int64_t{1} << 53;
         const std::int64_t start = TimestampValue::of_nanos(nanos).ms;
-        if (std::max(start, ms) > kMostMs || std::min(start, ms) < -kMostMs) throw ValueError("the timestamp is out of range");
+        if (std::max(start, ms) > kMostMs || std::min(start, ms) < -kMostMs)
+          throw ValueError(sqlstate::kDatetimeOverflow, "the timestamp is out of range");
         const std::int64_t rest = ms % kMsPerDay;
         const std::int64_t local = add_months_to_ms(is_local ? start : zone.to_local(start), months) + ms - rest;
         const std::int64_t end = is_local || months != 0 || ms != rest ? zone.to_later_instant(local) : start;
@@ -101,7 +104,8 @@ rows::Expression postgres_time_sum(const syntax::Expr& sum, rows::Expressions op
   if (time.type().id != TypeId::TimestampLtz || (session.zone.is_fixed() && !of_months)) return by_length;
   const bool of_days = of_postgres::has_interval_literal(sum.arguments[interval_index], true);
   if (!of_months && of_days == of_postgres::has_interval_literal(sum.arguments[interval_index], false))
-    throw rows::CallError("a day is not always 24 hours in the session time zone; add days and shorter intervals as separate literals");
+    throw rows::CallError(sqlstate::kFeatureNotSupported,
+                          "a day is not always 24 hours in the session time zone; add days and shorter intervals as separate literals");
   if (!of_months && !of_days) return by_length;
   return postgres_function("ADD IN ZONE", {time, rows::make_call(sum.text, {interval}, session)}, session);
 }

@@ -64,7 +64,8 @@ Datum format_text(const Arguments& in) {
     const auto width = static_cast<std::size_t>(pattern.number(1, 6).value_or(0));
     if (pattern.rest.find_first_of("sIL") != 0) throw ValueError("invalid format specifier");
     if (index == 0 || index >= in.size()) throw ValueError("too few arguments for the format");
-    if (in[index].is_null() && pattern.rest[0] == 'I') throw ValueError("NULL cannot be formatted as an identifier");
+    if (in[index].is_null() && pattern.rest[0] == 'I')
+      throw ValueError(sqlstate::kNullNotAllowed, "NULL cannot be formatted as an identifier");
     std::string text = in[index].is_null() ? "" : in.output(index);
     if (pattern.rest[0] == 'I') text = postgres_identifier(text);
     if (pattern.rest[0] == 'L') text = in[index].is_null() ? "NULL" : quoted_literal(text);
@@ -95,14 +96,16 @@ Expression bind_concatenation(const Expressions& sides, const ExpressionContext&
     return std::ranges::all_of(
         sides, [&](const Expression& side) { return is_untyped(side) || postgres_oid(side.type()) == postgres_type_named(type); });
   };
-  if (has(VarChar) && are("jsonb")) throw CallError("Weir does not support the concatenation of jsonb values");
+  if (has(VarChar) && are("jsonb"))
+    throw CallError(sqlstate::kFeatureNotSupported, "Weir does not support the concatenation of jsonb values");
   const Oid type = postgres_oid(DataType::of(has(Bytes) && are("bytea") ? Bytes : VarChar));
   return make_call("||", {converted(sides[0], type, context), converted(sides[1], type, context)}, context.session);
 }
 
 /// The pattern is the second argument, and the flags are the third.
 PosixRegex& regex_of(const Arguments& in) {
-  if (in.text(2).find_first_not_of("gi") != std::string_view::npos) throw ValueError("Weir supports only the flags g and i");
+  if (in.text(2).find_first_not_of("gi") != std::string_view::npos)
+    throw ValueError(sqlstate::kFeatureNotSupported, "Weir supports only the flags g and i");
   const std::string pattern = (in.text(2).find('i') == std::string_view::npos ? "" : "(?i)") + std::string(in.text(1));
   if (!in.compiled || in.compiled->first != pattern) in.compiled.emplace(pattern, PosixRegex(pattern));
   return in.compiled->second;
@@ -140,7 +143,7 @@ Expression bind_encoding(const Expressions& arguments, const ExpressionContext& 
   if (format == "hex") return expand(Encodes ? "substr(a::bytea::text, 3)" : R"($bytea('\x' || a))", arguments, context);
   if (format != "base64") return make_call(Encodes ? "ENCODE" : "DECODE", arguments, context.session);
   if (Encodes) return expand(R"(regexp_replace(to_base64(a::bytea), '.{76}', E'\\&\n', 'g'))", arguments, context);
-  throw CallError("Weir does not support decode from base64; from_base64 returns text");
+  throw CallError(sqlstate::kFeatureNotSupported, "Weir does not support decode from base64; from_base64 returns text");
 }
 
 /// Shifts wrap around in the width of the left operand.
@@ -222,7 +225,8 @@ constexpr Routine kScalarRoutines[] = {
     {"width_bucket", "float8 float8 float8 int4", "int4", &width_bucket},
     {"random", "", "rand()"},
     {"num_nulls", "any*", "int4", [](const Arguments& in) { return datum(std::ranges::count(in.values, Datum())); }, kSeesNulls},
-    {"$fail", "any text", "a", [](const Arguments& in) -> Datum { throw ValueError(std::string(in.text(1))); }, kSeesNulls},
+    {"$fail", "any text", "a",
+     [](const Arguments& in) -> Datum { throw ValueError(sqlstate::kFeatureNotSupported, std::string(in.text(1))); }, kSeesNulls},
 
     {"substring substr", "text int4 int4?"},
     {"left right repeat lpad rpad", "text int4 text?"},

@@ -28,13 +28,13 @@ std::int64_t add_interval(std::int64_t time, const PostgresInterval& interval, c
     time = instant_micros(add_months_to_ms(floor_div(local, 1000), interval.months) * 1000 + floor_mod(local, 1000), zone);
   }
   if (interval.days != 0) time = instant_micros(local_micros(time, zone) + interval.days * kMicrosPerDay, zone);
-  if (__builtin_add_overflow(time, interval.micros, &time)) throw ValueError("the timestamp is out of range");
+  if (__builtin_add_overflow(time, interval.micros, &time)) throw ValueError(sqlstate::kDatetimeOverflow, "the timestamp is out of range");
   return time;
 }
 
 Datum add_days(const Arguments& in) {
   const std::int64_t days = in.integer(0) + in.integer(1);
-  if (!std::in_range<std::int32_t>(days)) throw ValueError("the date is out of range");
+  if (!std::in_range<std::int32_t>(days)) throw ValueError(sqlstate::kDatetimeOverflow, "the date is out of range");
   return datum(days);
 }
 
@@ -107,7 +107,7 @@ Expression bind_interval_field(const Expressions& arguments, const ExpressionCon
 Expression bind_date_part(const Expressions& arguments, const ExpressionContext& context) {
   if (arguments[0].is_null()) return null_of(DataType::of(Double));
   const auto unit = sql::constant_text(arguments[0]);
-  if (!unit) throw CallError("Weir supports only a constant as the unit of date_part", 0);
+  if (!unit) throw CallError(sqlstate::kFeatureNotSupported, "Weir supports only a constant as the unit of date_part", 0);
   return expand("extract(" + text_literal(time_unit_named(*unit)) + " FROM b)::float8", arguments, context);
 }
 
@@ -127,7 +127,7 @@ Datum time_series(const Arguments& in) {
 Datum make_date(const Arguments& in) {
   const CivilDate date{static_cast<std::int32_t>(in.integer(0)), static_cast<std::int32_t>(in.integer(1)),
                        static_cast<std::int32_t>(in.integer(2))};
-  if (date.year < 1 || date.year > 9999 || !is_valid(date)) throw ValueError("the date is out of range");
+  if (date.year < 1 || date.year > 9999 || !is_valid(date)) throw ValueError(sqlstate::kDatetimeOverflow, "the date is out of range");
   return datum(days_of(date));
 }
 

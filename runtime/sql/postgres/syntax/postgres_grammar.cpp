@@ -61,7 +61,8 @@ Expr parse_subscript(TokenCursor& cursor, Expr array) {
 void parse_collation(TokenCursor& cursor) {
   const Name name = cursor.path("a collation").back();
   if (!is_among_words(ascii::lowercase(name.text), " default c posix ucs_basic c.utf8 c.utf-8 "))
-    throw SqlError(name.location, "Weir does not support the collation " + name.text + "; strings are ordered by code point");
+    throw SqlError(sqlstate::kFeatureNotSupported, name.location,
+                   "Weir does not support the collation " + name.text + "; strings are ordered by code point");
 }
 
 }  // namespace

@@ -29,7 +29,8 @@ Expr wrapped(std::string_view function, Expr call) {
 
 void require_arguments(const Expr& call, std::size_t count) {
   if (call.arguments.size() != count)
-    throw SqlError(call.location, call.text + " takes " + std::to_string(count) + (count == 1 ? " argument" : " arguments"));
+    throw SqlError(sqlstate::kUndefinedFunction, call.location,
+                   call.text + " takes " + std::to_string(count) + (count == 1 ? " argument" : " arguments"));
 }
 
 /// Rewrites an aggregate of one argument to a function of the sorted array of its values.
@@ -80,7 +81,9 @@ void order_interval_arguments(Expr& call) {
   for (Expr& argument : std::exchange(call.arguments, std::vector(kNames.size(), number_of(0, call.location)))) {
     const std::string label = ascii::lowercase(std::exchange(argument.label, {}).text);
     const std::size_t index = label.empty() ? position++ : static_cast<std::size_t>(std::ranges::find(kNames, label) - kNames.begin());
-    if (index >= kNames.size()) throw SqlError(argument.location, "make_interval takes years, months, weeks, days, hours, mins and secs");
+    if (index >= kNames.size())
+      throw SqlError(sqlstate::kUndefinedFunction, argument.location,
+                     "make_interval takes years, months, weeks, days, hours, mins and secs");
     call.arguments[index] = std::move(argument);
   }
 }
@@ -135,7 +138,7 @@ Expr rewrite_postgres_call(TokenCursor& cursor, Expr call, std::vector<SortKey> 
   if (calls_one_of(call, " PERCENTILE_CONT PERCENTILE_DISC MODE ")) return ordered_set_aggregate(cursor, std::move(call), std::move(order));
   if (calls_one_of(call, " BOOL_AND BOOL_OR EVERY ")) call.text = call.text == "BOOL_OR" ? "MAX" : "MIN";
   if (!order.empty() && !calls_one_of(call, " MIN MAX SUM AVG COUNT "))
-    throw SqlError(call.location, "Weir does not support ORDER BY in " + call.text);
+    throw SqlError(sqlstate::kFeatureNotSupported, call.location, "Weir does not support ORDER BY in " + call.text);
   if (call.text == "MAKE_INTERVAL") order_interval_arguments(call);
   if (call.text == "UNNEST" && call.arguments.size() > 1) call.text = "$ZIP";
   else if (!calls_one_of(call, kSetReturningFunctions)) return call;
@@ -189,7 +192,8 @@ void rewrite_grouped_set(Query& select) {
 void rewrite_distinct_on(Query& select) {
   for (Query& input : select.inputs) rewrite_distinct_on(input);
   if (select.distinct_on.empty()) return;
-  if (select.qualify) throw SqlError(select.location, "Weir does not support DISTINCT ON together with QUALIFY");
+  if (select.qualify)
+    throw SqlError(sqlstate::kFeatureNotSupported, select.location, "Weir does not support DISTINCT ON together with QUALIFY");
   Over over{.location = select.location, .partition_by = std::exchange(select.distinct_on, {}), .order_by = select.order_by};
   for (Expr& key : over.partition_by) key = sort_expression(key, select.items);
   for (SortKey& key : over.order_by) key.value = sort_expression(key.value, select.items);

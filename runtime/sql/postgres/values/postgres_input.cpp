@@ -21,7 +21,8 @@ namespace weir::sql {
 namespace {
 
 [[noreturn]] void refuse_input(std::string_view text, const std::string& type) {
-  throw rows::CallError("invalid input for type " + type + ": '" + std::string(text) + "'");
+  throw rows::CallError(type == "timestamp" ? sqlstate::kInvalidDatetimeFormat : sqlstate::kInvalidText,
+                        "invalid input for type " + type + ": '" + std::string(text) + "'");
 }
 
 std::string_view take_while_in(std::string_view& text, std::string_view characters) {
@@ -113,7 +114,7 @@ rows::Datum integer_input(std::string_view text, Oid type) {
   const Int128 limit = Int128{1} << (type == oids::kOid ? 32 : 8 * find_postgres_type(type)->bytes - 1);
   const std::optional<std::int64_t> number = rows::integer_from(text);
   if (!number || *number < -limit || *number >= limit)
-    throw rows::CallError(std::string(text) + " is out of range for type " + postgres_type_text(type));
+    throw rows::CallError(sqlstate::kNumericOutOfRange, std::string(text) + " is out of range for type " + postgres_type_text(type));
   return rows::Datum::of_integer(*number);
 }
 
@@ -130,7 +131,8 @@ rows::Datum real_input(std::string_view text, const rows::DataType& type) {
   char* end = nullptr;
   const double number = type.id == rows::TypeId::Float ? std::strtof(terminated.c_str(), &end) : std::strtod(terminated.c_str(), &end);
   if (text.empty() || *end != '\0') refuse_input(text, postgres_type_text(postgres_oid(type)));
-  if (std::isinf(number) && ascii::is_digit(text.back())) throw rows::CallError(terminated + " is out of range");
+  if (std::isinf(number) && ascii::is_digit(text.back()))
+    throw rows::CallError(sqlstate::kNumericOutOfRange, terminated + " is out of range");
   return rows::Datum::of_real(number);
 }
 

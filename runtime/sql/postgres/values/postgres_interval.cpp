@@ -37,7 +37,8 @@ constexpr NamedTimeUnit kNamedTimeUnits[] = {
 
 void check_interval_range(double months, double days, double micros) {
   for (const double length : {months * 30 * kMicrosPerDay, days * kMicrosPerDay, micros}) {
-    if (!(std::abs(length) < static_cast<double>(kLongestInterval))) throw rows::ValueError("the interval is out of range");
+    if (!(std::abs(length) < static_cast<double>(kLongestInterval)))
+      throw rows::ValueError(sqlstate::kDatetimeOverflow, "the interval is out of range");
   }
 }
 
@@ -58,7 +59,9 @@ class IntervalParser {
   }
 
  private:
-  [[noreturn]] void fail() const { throw rows::ValueError("invalid input for type interval: '" + std::string(text_) + "'"); }
+  [[noreturn]] void fail() const {
+    throw rows::ValueError(sqlstate::kInvalidDatetimeFormat, "invalid input for type interval: '" + std::string(text_) + "'");
+  }
 
   void skip_blanks() { in_.rest = ascii::trimmed(in_.rest, " \t\n,@"); }
 
@@ -194,7 +197,7 @@ PostgresInterval PostgresInterval::operator+(const PostgresInterval& other) cons
 }
 
 PostgresInterval PostgresInterval::scaled(double factor, double divisor) const {
-  if (divisor == 0) throw rows::ValueError("division by zero");
+  if (divisor == 0) throw rows::ValueError(sqlstate::kDivisionByZero, "division by zero");
   const auto times = [&](std::int64_t count) { return static_cast<double>(count) * factor / divisor; };
   const auto fraction = [](double number) { return number - std::trunc(number); };
   const auto to_six_digits = [](double number) { return std::nearbyint(number * 1e6) / 1e6; };

@@ -39,7 +39,8 @@ std::string json_string_of(std::string_view text) {
 
 const rows::JsonDocument::Value& parse_postgres_json(rows::JsonDocument& document, std::string_view text) {
   const rows::JsonDocument::Value* const value = document.parse(text);
-  if (value == nullptr || !rows::characters::trimmed(document.rest()).empty()) throw rows::ValueError("invalid input for type json");
+  if (value == nullptr || !rows::characters::trimmed(document.rest()).empty())
+    throw rows::ValueError(sqlstate::kInvalidText, "invalid input for type json");
   return *value;
 }
 

@@ -117,7 +117,7 @@ std::int64_t timestamp_micros(const rows::Datum& value, const rows::DataType& ty
   constexpr Int128 kMostMicros = Int128{1} << 61U;
   const Int128 stored = value.integer();
   const Int128 micros = type.precision <= rows::kMillisPrecision ? stored * 1000 : (stored - (stored < 0 ? 999 : 0)) / 1000;
-  if (micros > kMostMicros || micros < -kMostMicros) throw rows::ValueError("the timestamp is out of range");
+  if (micros > kMostMicros || micros < -kMostMicros) throw rows::ValueError(sqlstate::kDatetimeOverflow, "the timestamp is out of range");
   return static_cast<std::int64_t>(micros);
 }
 
