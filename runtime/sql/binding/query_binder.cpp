@@ -96,8 +96,10 @@ Expression in_type(const Expression& value, const rows::DataType& type, const Lo
   return value.type().or_null() == type.or_null() ? value : bind_cast(value, type, location, context);
 }
 
-bool calls_user_table_function(const syntax::From& from, const ExpressionContext& context) {
-  return from.kind == FromKind::Function && user_kind_of(from.call, context) != UserKind::None;
+/// Whether this is a call that gives rows for each row to its left.
+bool is_lateral_call(const syntax::From& from, const ExpressionContext& context) {
+  return from.kind == FromKind::Unnest || is_vector_search(from) ||
+         (from.kind == FromKind::Function && user_kind_of(from.call, context) != UserKind::None);
 }
 
 /// Returns the argument of UNNEST, or the rows of a user-defined table function as an ARRAY.
@@ -299,14 +301,13 @@ Scope QueryBinder::scope_of(const syntax::From& from, const Expressions& values,
 }
 
 Block QueryBinder::bind_from(const syntax::From& from, const Block* outer) {
-  if (is_vector_search(from)) return bind_vector_search(*this, from, {one_row(from.location), {}, outer}, nullptr);
   switch (from.kind) {
     case FromKind::Table:
       if (from.as_of) throw SqlError(from.as_of->location, "FOR SYSTEM_TIME AS OF is allowed only on the right side of a join");
       return bind_table(from, outer);
     case FromKind::Subquery: return named_block(from, as_relation(bind_any(*from.query, outer), {}, from.query->location), outer);
     case FromKind::Join: {
-      const bool unnests = from.inputs[1].kind == FromKind::Unnest || calls_user_table_function(from.inputs[1], context_);
+      const bool unnests = is_lateral_call(from.inputs[1], context_);
       Block joined = unnests ? bind_unnest(from.inputs[1], bind_from(from.inputs[0], outer), &from) : bind_join(*this, from, outer);
       if (from.alias.text.empty()) return joined;
       Expressions values;
@@ -319,11 +320,11 @@ Block QueryBinder::bind_from(const syntax::From& from, const Block* outer) {
     }
     case FromKind::Window: return named_block(from, bind_window_table(*this, from, bind_from(from.inputs.front(), outer)), outer);
     case FromKind::Match: return named_block(from, bind_match(*this, from, bind_from(from.inputs.front(), outer)), outer);
-    case FromKind::Unnest: return bind_unnest(from, {one_row(from.location), {}, outer}, nullptr);
+    case FromKind::Unnest:
     case FromKind::Apply:
     case FromKind::Function: break;
   }
-  if (calls_user_table_function(from, context_)) return bind_unnest(from, {one_row(from.location), {}, outer}, nullptr);
+  if (is_lateral_call(from, context_)) return bind_unnest(from, {one_row(from.location), {}, outer}, nullptr);
   return named_block(from, bind_table_function(*this, from, outer), outer);
 }
 
@@ -376,6 +377,7 @@ Block QueryBinder::bind_unnest(const syntax::From& from, Block left, const synta
   }
   if (join != nullptr && (join->natural || !join->using_columns.empty()))
     throw SqlError(join->location, "a join with " + from.call.text + " cannot have USING or NATURAL; write ON");
+  if (is_vector_search(from)) return bind_vector_search(*this, from, std::move(left), join);
   const Expression list = bind_unnested_list(*this, from, left);
   const Extended listed = extended(left.relation, {list}, from.location);
   const std::size_t width = listed.relation->width();

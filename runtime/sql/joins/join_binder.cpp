@@ -8,7 +8,6 @@
 #include <weir/sql/join.hpp>
 #include <weir/sql/join_operators.hpp>
 #include <weir/sql/subquery_join.hpp>
-#include <weir/sql/vector_search.hpp>
 
 namespace weir::sql {
 namespace {
@@ -274,9 +273,6 @@ class JoinBinder {
 
 }  // namespace
 
-Block bind_join(QueryBinder& binder, const syntax::From& from, const Block* outer) {
-  if (is_vector_search(from.inputs[1])) return bind_vector_search(binder, from.inputs[1], binder.bind_from(from.inputs[0], outer), &from);
-  return JoinBinder(binder, from, outer).bind();
-}
+Block bind_join(QueryBinder& binder, const syntax::From& from, const Block* outer) { return JoinBinder(binder, from, outer).bind(); }
 
 }  // namespace weir::sql

@@ -61,13 +61,6 @@ ServerCall plan_vector_search(FunctionCall& call, const std::string& searched_pa
   return search;
 }
 
-rows::JoinType type_of_search_join(const syntax::From* join) {
-  if (join == nullptr) return rows::JoinType::Inner;
-  if (join->join == syntax::JoinKind::Right || join->join == syntax::JoinKind::Full || join->natural || !join->using_columns.empty())
-    throw SqlError(join->location, "VECTOR_SEARCH must be joined by a comma, by JOIN ... ON, or by LEFT JOIN ... ON TRUE");
-  return join->join == syntax::JoinKind::Left ? rows::JoinType::Left : rows::JoinType::Inner;
-}
-
 }  // namespace
 
 bool is_vector_search(const syntax::From& from) { return from.kind == syntax::From::Kind::Apply && from.call.text == "VECTOR_SEARCH"; }
@@ -89,7 +82,7 @@ Block bind_vector_search(QueryBinder& binder, const syntax::From& from, Block le
   const rows::DataType floats = rows::DataType::array(rows::DataType::of(rows::TypeId::Float));
   const Extended input = extended(left.relation, {bind_cast(vector, floats, query.location, binder.context())}, from.location);
   search.argument = input.columns.front();
-  search.join = type_of_search_join(join);
+  if (join != nullptr && join->join == syntax::JoinKind::Left) search.join = rows::JoinType::Left;
 
   Expressions values;
   for (const Expression& result : search.results)
