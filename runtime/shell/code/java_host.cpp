@@ -34,6 +34,8 @@ HostProcess::Command java_command() {
   const std::string home = java_variable("JAVA_HOME");
   // A stopping job needs its functions until it has ended. With -Xrs the JVM leaves the signals that stop it blocked.
   std::vector<std::string> words{home.empty() ? "java" : home + "/bin/java", "-Xrs", "-Xms32m", "-XX:-UsePerfData"};
+  // A service often has no locale, and Java would then replace all characters outside ASCII by question marks.
+  words.insert(words.end(), {"-Dfile.encoding=UTF-8", "-Dstderr.encoding=UTF-8"});
   const std::string options = java_variable("WEIR_JAVA_OPTIONS");
   const bool names_collector =
       (options + java_variable("JAVA_TOOL_OPTIONS") + java_variable("JDK_JAVA_OPTIONS")).find("GC") != std::string::npos;

@@ -2,6 +2,9 @@
 
 #include <algorithm>
 #include <array>
+#include <limits>
+
+#include <weir/tables/table_options.hpp>
 
 namespace weir::sql {
 namespace {
@@ -40,9 +43,25 @@ std::vector<std::string> items_of_setting(std::string_view list, std::string_vie
   return items;
 }
 
+/// The defaults are Flink's. In Flink, 'max-attempts' does not count the first attempt either.
+std::string async_limits_of(const ScriptSettings& settings, const std::string& kind) {
+  constexpr std::int64_t kMostCalls = std::numeric_limits<std::int32_t>::max();
+  const rows::TableOptions given =
+      rows::TableOptions(rows::TableOptions::Values(settings.given.begin(), settings.given.end())).under("table.exec." + kind + ".");
+  const char* const concurrency = given.has("max-concurrent-operations") ? "max-concurrent-operations" : "buffer-capacity";
+  const bool is_retried = given.choice("retry-strategy", {"FIXED_DELAY", "NO_RETRY"}).value_or(0) == 0;
+  const std::int64_t retries = given.integer(given.has("max-retries") ? "max-retries" : "max-attempts", 0, kMostCalls).value_or(3);
+  return std::to_string(given.integer(concurrency, 1, kMostCalls).value_or(10)) + " " +
+         std::to_string(given.duration("timeout").value_or(std::chrono::minutes(3)).count()) + " " +
+         std::to_string(is_retried ? retries : 0) + " " + std::to_string(given.duration("retry-delay").value_or(Duration(100)).count());
+}
+
 }  // namespace
 
-bool is_code_setting(std::string_view key) { return key.starts_with(kJobParametersKey) || std::ranges::count(kCodeSettings, key) > 0; }
+bool is_code_setting(std::string_view key) {
+  return key.starts_with(kJobParametersKey) || key.starts_with("table.exec.async-scalar.") || key.starts_with("table.exec.async-table.") ||
+         std::ranges::count(kCodeSettings, key) > 0;
+}
 
 CodeEnvironment environment_of(const CatalogEntry& function, const ScriptSettings& settings, const std::vector<std::string>& jars) {
   CodeEnvironment environment{function.language == "PYTHON" ? "Python" : "Java", function.files};
@@ -74,6 +93,7 @@ std::map<std::string, std::string> job_parameters_of(const ScriptSettings& setti
   for (const auto& [key, value] : settings.given) {
     if (key.starts_with(prefix)) parameters[key.substr(prefix.size())] = value;
   }
+  for (const std::string kind : {"async-scalar", "async-table"}) parameters["weir." + kind] = async_limits_of(settings, kind);
   return parameters;
 }
 

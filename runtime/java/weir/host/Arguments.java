@@ -58,6 +58,12 @@ final class Arguments {
     return result;
   }
 
+  /** For a failure that an asynchronous call reports after it has returned. */
+  void markFailed(int row) {
+    for (int i = 0; i < columns.size(); i++) values[first + i] = columns.get(i).apply(row);
+    isCalling = true;
+  }
+
   /** Describes the call that has thrown, if there is one. */
   String failedCall() {
     if (!isCalling) return "";

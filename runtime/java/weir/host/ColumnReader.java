@@ -16,12 +16,14 @@ import org.apache.flink.table.data.DecimalData;
 import org.apache.flink.table.data.GenericArrayData;
 import org.apache.flink.table.data.GenericMapData;
 import org.apache.flink.table.data.GenericRowData;
+import org.apache.flink.table.data.RawValueData;
 import org.apache.flink.table.data.StringData;
 import org.apache.flink.table.data.TimestampData;
 import org.apache.flink.table.types.logical.IntType;
 import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.LogicalTypeFamily;
 import org.apache.flink.table.types.logical.LogicalTypeRoot;
+import org.apache.flink.table.types.logical.RawType;
 import org.apache.flink.table.types.logical.RowType;
 import org.apache.flink.table.types.logical.utils.LogicalTypeChecks;
 import org.apache.flink.table.types.logical.utils.LogicalTypeUtils;
@@ -54,6 +56,7 @@ final class ColumnReader {
 
   private static IntFunction<Object> values(MessageReader message, LogicalType type) {
     if (LogicalTypeChecks.isCompositeType(type)) return rows(message, type);
+    if (type instanceof RawType) return rawValues(internal(message, RawValues.BYTES));
     ByteBuffer data = message.take();
     return switch (type.getTypeRoot()) {
       case NULL, BOOLEAN -> row -> data.get(row) != 0;
@@ -101,6 +104,10 @@ final class ColumnReader {
       byte[] value = Arrays.copyOfRange(bytes.array(), bytes.arrayOffset() + offsets.get(row), bytes.arrayOffset() + offsets.get(row + 1));
       return isString ? StringData.fromBytes(value) : value;
     };
+  }
+
+  private static IntFunction<Object> rawValues(IntFunction<Object> serialized) {
+    return row -> serialized.apply(row) instanceof byte[] bytes ? RawValueData.fromBytes(bytes) : null;
   }
 
   private static IntFunction<Object> rows(MessageReader message, LogicalType type) {

@@ -4,9 +4,11 @@ import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.flink.api.common.typeutils.TypeSerializer;
 import org.apache.flink.table.data.ArrayData;
 import org.apache.flink.table.data.DecimalData;
 import org.apache.flink.table.data.MapData;
+import org.apache.flink.table.data.RawValueData;
 import org.apache.flink.table.data.RowData;
 import org.apache.flink.table.data.StringData;
 import org.apache.flink.table.data.TimestampData;
@@ -14,6 +16,7 @@ import org.apache.flink.table.types.logical.DecimalType;
 import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.LogicalTypeFamily;
 import org.apache.flink.table.types.logical.LogicalTypeRoot;
+import org.apache.flink.table.types.logical.RawType;
 import org.apache.flink.table.types.logical.utils.LogicalTypeChecks;
 
 /** Encodes Flink's internal data structures as a column; see ColumnReader. Values are copied at once, since functions reuse objects. */
@@ -26,6 +29,7 @@ final class ColumnWriter {
   private final List<ColumnWriter> children = new ArrayList<>();
   private final List<RowData.FieldGetter> fields = new ArrayList<>();
   private final ArrayData.ElementGetter asElement;
+  private final TypeSerializer<Object> serializer; // null unless the type is RAW
   private ByteBuffer nulls = MessageWriter.allocate(0);
   private ByteBuffer entries = MessageWriter.allocate(Integer.BYTES);
   private ByteBuffer bytes = MessageWriter.allocate(0);
@@ -38,7 +42,7 @@ final class ColumnWriter {
     isList = type.isAnyOf(LogicalTypeRoot.ARRAY, LogicalTypeRoot.MAP, LogicalTypeRoot.MULTISET);
     asElement = ArrayData.createElementGetter(type.copy(true));
     width = switch (type.getTypeRoot()) {
-      case ROW, STRUCTURED_TYPE -> 0;
+      case ROW, STRUCTURED_TYPE, RAW -> 0;
       case BOOLEAN -> 1;
       case BIGINT, INTERVAL_DAY_TIME, DOUBLE -> Long.BYTES;
       case DECIMAL -> DecimalData.isCompact(precision) ? Long.BYTES : ColumnReader.WIDE_BYTES;
@@ -50,6 +54,8 @@ final class ColumnWriter {
       fields.add(RowData.createFieldGetter(child.copy(true), children.size()));
       children.add(new ColumnWriter(child));
     }
+    serializer = type instanceof RawType<?> raw ? RawValues.serializer(raw) : null;
+    if (serializer != null) children.add(new ColumnWriter(RawValues.BYTES));
     clear();
   }
 
@@ -88,6 +94,7 @@ final class ColumnWriter {
       case CHAR, VARCHAR -> putBytes(((StringData) value).toBytes());
       case BINARY, VARBINARY -> putBytes((byte[]) value);
       case ROW, STRUCTURED_TYPE -> putRow((RowData) value);
+      case RAW -> putRaw(value);
       case ARRAY -> putArray((ArrayData) value);
       case MAP, MULTISET -> putMap((MapData) value);
       default -> entries.putInt(((Number) value).intValue());
@@ -144,6 +151,11 @@ final class ColumnWriter {
 
   private void putRow(RowData row) {
     for (int i = 0; i < children.size(); i++) children.get(i).add(fields.get(i).getFieldOrNull(row));
+  }
+
+  @SuppressWarnings("unchecked")
+  private void putRaw(Object value) {
+    children.get(0).add(((RawValueData<Object>) value).toBytes(serializer));
   }
 
   private void putArray(ArrayData array) {

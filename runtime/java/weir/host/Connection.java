@@ -106,9 +106,11 @@ final class Connection implements Runnable {
     Thread.currentThread().setName(name);
     var call = new ResolvedCall(WrittenCall.read(name, function, request.message()));
     skipFields(request);
+    var task = new TaskContext(name, request);
+    function = call.function;
     arguments = new Arguments(call);
-    runner = function instanceof AggregateFunction ? new AggregateRunner(call, arguments) : new EvalRunner(call, arguments);
-    context = new TaskContext(name, request);
+    runner = function instanceof AggregateFunction ? new AggregateRunner(call, arguments) : new EvalRunner(call, arguments, task);
+    context = task;
     function.open(context);
   }
 

@@ -8,6 +8,8 @@ import org.apache.flink.table.api.DataTypes;
 import org.apache.flink.table.api.ValidationException;
 import org.apache.flink.table.functions.AggregateFunction;
 import org.apache.flink.table.functions.FunctionKind;
+import org.apache.flink.table.functions.SpecializedFunction;
+import org.apache.flink.table.functions.TableFunction;
 import org.apache.flink.table.functions.UserDefinedFunction;
 import org.apache.flink.table.types.DataType;
 import org.apache.flink.table.types.inference.CallContext;
@@ -15,6 +17,7 @@ import org.apache.flink.table.types.inference.StateTypeStrategy;
 import org.apache.flink.table.types.inference.StaticArgument;
 import org.apache.flink.table.types.inference.TypeInference;
 import org.apache.flink.table.types.inference.TypeInferenceUtil;
+import org.apache.flink.table.types.inference.utils.CastCallContext;
 import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.RowType;
 import org.apache.flink.table.types.logical.utils.LogicalTypeChecks;
@@ -32,13 +35,13 @@ final class ResolvedCall {
   final MethodHandle method;
 
   ResolvedCall(WrittenCall written) {
-    function = written.function();
-    isTable = kindOf(function).equals("table");
-    isAsync = function.getKind() == FunctionKind.ASYNC_SCALAR || function.getKind() == FunctionKind.ASYNC_TABLE;
-    TypeInference inference = function.getTypeInference(Types.FACTORY);
+    TypeInference inference = written.function().getTypeInference(Types.FACTORY);
     CallContext cast = castArguments(inference, written);
     parameters = cast.getArgumentDataTypes();
     result = TypeInferenceUtil.inferOutputType(cast, inference.getOutputTypeStrategy());
+    function = specialized(written);
+    isTable = kindOf(function).equals("table");
+    isAsync = function.getKind() == FunctionKind.ASYNC_SCALAR || function.getKind() == FunctionKind.ASYNC_TABLE;
     accumulator = function instanceof AggregateFunction ? accumulatorType(inference, cast) : null;
     if (accumulator != null) classes.add(accumulator.getConversionClass());
     if (isAsync) classes.add(CompletableFuture.class);
@@ -61,6 +64,13 @@ final class ResolvedCall {
     }
     String signatures = TypeInferenceUtil.generateSignature(inference, written.name(), written.function()).replace("\n", " or ");
     throw new Refusal("the arguments " + written.types() + " do not match " + signatures + ". " + Refusal.reasons(mismatch));
+  }
+
+  private UserDefinedFunction specialized(WrittenCall written) {
+    if (!(written.function() instanceof SpecializedFunction generic)) return written.function();
+    var call = new CastCallContext(written, result);
+    call.setExpectedArguments(parameters);
+    return generic.specialize(new Specialization(call));
   }
 
   private DataType accumulatorType(TypeInference inference, CallContext call) {
@@ -89,7 +99,9 @@ final class ResolvedCall {
     return wrapsResults() ? RowType.of(new LogicalType[] {result.getLogicalType()}, new String[] {"EXPR$0"}) : result.getLogicalType();
   }
 
-  static void describeFunction(UserDefinedFunction function, MessageWriter answer) {
+  static void describeFunction(UserDefinedFunction function, MessageWriter answer) throws NoSuchMethodException {
+    if (function instanceof TableFunction && function.getClass().getMethod("finish").getDeclaringClass() != TableFunction.class)
+      System.err.println("weir: warning: finish() is never called, so any rows that it would emit are missing: " + function.getClass());
     answer.add("kind").add(kindOf(function));
     List<StaticArgument> named = function.getTypeInference(Types.FACTORY).getStaticArguments().orElse(List.of());
     for (int i = 0; i < named.size(); i++) {
@@ -103,7 +115,7 @@ final class ResolvedCall {
     if (!parameters.isEmpty())
       answer.add("takes").add(Types.transferable(DataTypes.ROW(parameters.toArray(new DataType[0])).getLogicalType()));
     if (accumulator == null) return;
-    answer.add("accumulator").add(Types.sql(accumulator.getLogicalType()));
+    answer.add("accumulator").add(Types.stored(accumulator.getLogicalType()));
     answer.add("retracts").add(String.valueOf(retract() != null)).add("merges").add(String.valueOf(merge() != null));
   }
 }

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.flink.api.common.serialization.SerializerConfigImpl;
 import org.apache.flink.api.common.typeinfo.TypeInformation;
@@ -26,6 +27,7 @@ import org.apache.flink.table.types.UnresolvedDataType;
 import org.apache.flink.table.types.extraction.DataTypeExtractor;
 import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.LogicalTypeRoot;
+import org.apache.flink.table.types.logical.RawType;
 import org.apache.flink.table.types.logical.utils.LogicalTypeChecks;
 import org.apache.flink.table.types.logical.utils.LogicalTypeParser;
 import org.apache.flink.table.types.utils.TypeInfoDataTypeConverter;
@@ -35,7 +37,9 @@ final class Types implements DataTypeFactory {
   static final Types FACTORY = new Types();
 
   static DataType parse(String sql) {
-    return FACTORY.createDataType(sql.replaceAll("(VAR)?(CHAR|BINARY)\\(0\\)", "VAR$2(1)")); // the type of '' cannot be declared
+    String declarable = sql.replaceAll("(VAR)?(CHAR|BINARY)\\(0\\)", "VAR$2(1)"); // the type of '' cannot be declared
+    LogicalType type = FACTORY.createLogicalType(declarable);
+    return DataTypes.of(type.is(LogicalTypeRoot.NULL) ? type : RawValues.restored(type));
   }
 
   static DataStructureConverter<Object, Object> converter(DataType type) {
@@ -46,20 +50,20 @@ final class Types implements DataTypeFactory {
   }
 
   /** Returns the type of an argument or a result. */
-  static String transferable(LogicalType type) {
-    if (!LogicalTypeChecks.hasNested(type, part -> part.is(LogicalTypeRoot.RAW))) return sql(type);
-    throw new Refusal("only an accumulator can have a RAW type; give this type a SQL type with @DataTypeHint: " + type);
-  }
+  static String transferable(LogicalType type) { return sql(type, raw -> transferable(RawValues.carrier(raw).copy(true))); }
 
-  /** A structured type becomes a ROW. A RAW type lists the fields of its class, on which its serialized form depends. */
-  static String sql(LogicalType type) {
-    List<String> parts = type.getChildren().stream().map(Types::sql).toList();
+  /** Returns the type of an accumulator. A RAW type lists the fields of its class, on which its serialized form depends. */
+  static String stored(LogicalType type) { return sql(type, raw -> "RAW(" + layout(raw.getDefaultConversion(), new HashSet<>()) + ")"); }
+
+  /** A structured type becomes a ROW. */
+  private static String sql(LogicalType type, Function<RawType<?>, String> rawSql) {
+    List<String> parts = type.getChildren().stream().map(part -> sql(part, rawSql)).toList();
     String text = switch (type.getTypeRoot()) {
       case ROW, STRUCTURED_TYPE -> row(LogicalTypeChecks.getFieldNames(type), parts);
       case ARRAY, MAP, MULTISET -> type.getTypeRoot() + "<" + String.join(", ", parts) + ">";
       case INTERVAL_DAY_TIME -> "INTERVAL SECOND";
       case INTERVAL_YEAR_MONTH -> "INTERVAL MONTH";
-      case RAW -> "RAW(" + layout(type.getDefaultConversion(), new HashSet<>()) + ")";
+      case RAW -> rawSql.apply((RawType<?>) type);
       default -> type.copy(true).asSummaryString();
     };
     return type.isNullable() ? text : text + " NOT NULL";

@@ -11,13 +11,14 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from weir._columns import InvalidResult
+from weir._udf.async_calls import AsyncCalls
 from weir._udf.columns import codec_of
+from weir._udf.context import FunctionContext
 from weir._wire import Part, Reader
 from weir.column_types import ColumnType
 from weir.sql_functions import SqlFunction
 
 _CREATE, _LOAD, _ADD, _RETRACT, _MERGE, _RESULT, _SAVE = range(7)  # operators/rows/user_functions/hosted_accumulators.hpp
-_CONCURRENT_CALLS, _TIMEOUT_SECONDS = 10, 180  # Flink's defaults for asynchronous functions
 
 
 def _called(function: Any, row: tuple[Any, ...], *leading: Any) -> Any:
@@ -35,12 +36,18 @@ class Runner:
         self._function, self._eval = function, getattr(function, "eval", function)
         *self._parameter_types, self._result_type = types
         *self._parameters, self._result = (codec_of(type_, zone) for type_ in types)
+        self._loop = asyncio.Runner()  # creates its event loop on first use
 
     def answer(self, request: Reader, parts: list[Part]) -> None:
         self._result.write(parts, [self._encoded(result) for result in self._results(request)])
 
+    def call_hook(self, hook: Any, *arguments: Any) -> None:
+        """Calls open() or close(). If it is asynchronous, it runs in the same event loop as eval()."""
+        if inspect.iscoroutine(result := hook(*arguments)):
+            self._loop.run(result)
+
     def close(self) -> None:
-        pass
+        self._loop.close()
 
     def _results(self, request: Reader) -> Iterator[Any]:
         return (_called(self._eval, row) for row in self._rows(request))
@@ -67,22 +74,12 @@ class _VectorizedRunner(Runner):
 
 
 class _AsyncRunner(Runner):
-    def __init__(self, function: Any, types: list[ColumnType], zone: datetime.tzinfo) -> None:
+    def __init__(self, function: Any, types: list[ColumnType], zone: datetime.tzinfo, context: FunctionContext) -> None:
         super().__init__(function, types, zone)
-        self._loop, self._permits = asyncio.Runner(), asyncio.Semaphore(_CONCURRENT_CALLS)
-
-    def close(self) -> None:
-        self._loop.close()
+        self._calls = AsyncCalls(self._eval, context)
 
     def _results(self, request: Reader) -> Iterator[Any]:
-        async def call(row: tuple[Any, ...]) -> Any:
-            async with self._permits, asyncio.timeout(_TIMEOUT_SECONDS):
-                return await self._eval(*row)
-
-        async def call_all() -> list[Any]:
-            return await asyncio.gather(*map(call, self._rows(request)))
-
-        return iter(self._loop.run(call_all()))
+        return iter(self._loop.run(self._calls.results(self._rows(request))))
 
 
 def _is_row(value: Any) -> bool:
@@ -165,7 +162,7 @@ def _unpickled(data: memoryview) -> Any:
         raise InvalidResult(f"a stored accumulator cannot be read; {advice}: {error!r}") from None
 
 
-def runner_of(declaration: SqlFunction, function: Any, types: list[ColumnType], zone: datetime.tzinfo) -> Runner:
+def runner_of(declaration: SqlFunction, function: Any, types: list[ColumnType], zone: datetime.tzinfo, context: FunctionContext) -> Runner:
     """`function` is this task's copy of the declared function."""
     kind: type[Runner] = {"scalar": Runner, "table": _TableRunner, "aggregate": _AggregateRunner}[declaration.kind]
     if declaration.func_type == "pandas" and kind is _AggregateRunner:
@@ -175,5 +172,5 @@ def runner_of(declaration: SqlFunction, function: Any, types: list[ColumnType], 
     elif declaration.func_type == "pandas":
         kind = _VectorizedRunner
     elif kind is Runner and inspect.iscoroutinefunction(getattr(function, "eval", function)):
-        kind = _AsyncRunner
+        return _AsyncRunner(function, types, zone, context)
     return kind(function, types, zone)

@@ -96,12 +96,13 @@ class SqlFunctionServer(Server):
         texts = (str(part, "utf-8") for part in request.rest())
         context = FunctionContext(name, task, parallelism, attempt, dict(zip(texts, texts, strict=True)), self._metrics)
         self._function = _own_copy(self._function)
+        runner = runner_of(self._declaration, self._function, types, zone, context)
         if opening := own_method(self._function, "open"):
-            opening(*([context] if inspect.signature(opening).parameters else []))
-        self._runner = runner_of(self._declaration, self._function, types, zone)
+            runner.call_hook(opening, *([context] if inspect.signature(opening).parameters else []))
+        self._runner = runner
 
     def close(self) -> None:
         if self._runner:
-            self._runner.close()
-            if closing := own_method(self._function, "close"):
-                closing()
+            with contextlib.closing(self._runner):
+                if closing := own_method(self._function, "close"):
+                    self._runner.call_hook(closing)
