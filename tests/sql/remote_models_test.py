@@ -138,7 +138,7 @@ class Faults(RemoteModelTest):
         for path, options, metadata, message in [
             ("/v1", "", "", "must end with /chat/completions or /embeddings"),
             ("/embeddings", ", 'dimensions' = '3'", "", "did you mean 'dimension'"),
-            ("/embeddings", ", 'max-context-size' = '3'", "", "max-context-size"),
+            ("/embeddings", ", 'max-context-size' = '0'", "", "max-context-size"),
             ("/embeddings", "", ", z INT", "one output of the type ARRAY<FLOAT>"),
             ("/embeddings", "", ", `error-string` INT METADATA", "must be STRING"),
         ]:

@@ -22,6 +22,7 @@ struct ModelLookupPlan {
   openai::ClientOptions client;
   bool emits_failures = false;  // as in Flink, an ignored error yields a row only if the model has metadata columns
   std::vector<Column> columns = {};
+  std::string null_reason = "the input of the model is NULL";
 };
 
 /// The inputs of all questions wait in one queue, from which each free connection takes a batch. Batches therefore grow with the load.
@@ -57,7 +58,7 @@ class ModelLookup final : public TableLookup {
     Answer answer;
     for (std::uint32_t row = 0, end = 0; row < question.predictions.size(); ++row) {
       const openai::Prediction& prediction = question.predictions[row];
-      if (question.inputs->is_null(row)) skipped_->skip("the input of the model is NULL");
+      if (question.inputs->is_null(row)) skipped_->skip(plan_.null_reason);
       else if (prediction.failure && !plan_.emits_failures) skipped_->skip(prediction.failure->error);
       else end += push_rows(prediction, columns);
       answer.ends.push_back(end);
@@ -179,6 +180,7 @@ class OpenAiConnector final : public TableConnector {
   LookupFactory lookup(const TableSpec& table, const LookupPlan& lookup) const override {
     if (lookup.key != ColumnList{0}) throw TableError("can be looked up only by its first column");
     ModelLookupPlan plan{openai::ClientOptions(table.options), table.columns.size() > physical_columns(table).size()};
+    if (table.options.has("max-context-size")) plan.null_reason += " or exceeds 'max-context-size'";  // the planner applies the limit
     const std::vector<MetadataKey> metadata = model_metadata();
     for (const FieldPath& path : lookup.columns) {
       const TableColumn& column = table.columns[path.front()];

@@ -3,10 +3,12 @@
 #include <algorithm>
 #include <utility>
 
+#include <weir/rows/calls.hpp>
 #include <weir/sql/calc.hpp>
 #include <weir/sql/named_relations.hpp>
 #include <weir/sql/server_call.hpp>
 #include <weir/sql/type_names.hpp>
+#include <weir/sql/user_functions.hpp>
 
 namespace weir::sql {
 namespace {
@@ -48,6 +50,27 @@ std::uint32_t bind_model_text(FunctionCall& call) {
   return columns.front();
 }
 
+/// Applies 'max-context-size'. Tokens are counted in Java, by the library that Flink uses (runtime/java/weir/host/LimitTokens.java).
+Expression within_context_size(Expression text, const OpenTable& model, FunctionCall& call) {
+  const rows::TableOptions& options = model.connected.spec().options;
+  if (!options.has("max-context-size")) return text;
+  UserFunctions* const functions = call.binder().context().catalog->user_functions();
+  if (functions == nullptr) throw SqlError(call.location(), "only a job can call a model that has 'max-context-size'");
+  const CatalogEntry limit{.kind = CatalogEntry::Kind::Function,
+                           .name = {"limit_tokens", call.location()},
+                           .foreign_class = {"weir.host.LimitTokens", call.location()}};
+  try {
+    const std::string action = options.rule("context-overflow-action")->values[*options.choice("context-overflow-action")];
+    const Expressions arguments{std::move(text), rows::text_of(options.required("model")),
+                                rows::integer_of(*options.integer("max-context-size")), rows::text_of(action)};
+    return functions->bind(limit, arguments)->applied_to(arguments);
+  } catch (const rows::TableError& error) {
+    model.fail(error, call.location());
+  } catch (const Failure& failure) {
+    throw SqlError(call.location(), std::string("cannot count tokens for 'max-context-size': ") + failure.what());
+  }
+}
+
 }  // namespace
 
 bool is_remote_model(const CatalogEntry& model) {
@@ -76,10 +99,13 @@ RelationPtr bind_remote_prediction(FunctionCall& call, const CatalogEntryPtr& mo
     remote.lookup.columns.push_back({output + 1});
     remote.results.push_back(Expression::column(output, remote.table.connected.spec().columns[output + 1].type));
   }
-  const RelationPtr result = call_server(call.input().shared_from_this(), std::move(remote), call.location());
+  const Expression text = within_context_size(call.input().column(remote.argument), remote.table, call);
+  const Extended input = extended(call.input().shared_from_this(), {text}, call.location());
+  remote.argument = input.columns.front();
+  const RelationPtr result = call_server(input.relation, std::move(remote), call.location());
   const std::vector<const NamedColumn*> kept = call.scope().star({});
   Expressions values = mapped(kept, &NamedColumn::value);
-  for (auto column = static_cast<std::uint32_t>(call.input().width()); column < result->width(); ++column)
+  for (auto column = static_cast<std::uint32_t>(input.relation->width()); column < result->width(); ++column)
     values.push_back(result->column(column));
   return projected(result, std::move(values), mapped(kept, &NamedColumn::name), call.location());
 }
