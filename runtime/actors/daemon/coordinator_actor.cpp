@@ -54,17 +54,17 @@ class Coordinator final : public ChangeControl, public LeaderSurroundings {
 
   void on_apply(const message::Apply& apply) {
     const LoggedCommand& logged = *apply.logged;
+    const std::uint64_t revision = state_.entries().revision;
     const Result<Applied> applied = state_.apply(logged.command);
-    if (applied && leading_ && std::holds_alternative<command::ChangeEntries>(logged.command)) publish_entries();
+    if (leading_ && state_.entries().revision != revision) publish_entries();
     if (logged.proposer == options_.self.node.id) answer(logged.number, to_logged(applied));
     if (!applied) return;
-    const bool admitted = std::holds_alternative<command::AdmitNode>(logged.command);
-    if (admitted || std::holds_alternative<command::ForgetNode>(logged.command)) tell_known_nodes();
-    if (const auto* forget = std::get_if<command::ForgetJob>(&logged.command)) last_seen_.erase(forget->job);
-    if (leading_) leading_->on_applied(logged.command, *applied);
-    if (leading_ && std::holds_alternative<command::ForgetNode>(logged.command)) change_votes();
-    if (applied->job != 0) options_.admin->changed(applied->job);
-    if (applied->job != 0) monitor_.on_applied(applied->job, moment());
+    const auto* drop = std::get_if<command::DropObjects>(&logged.command);
+    if (drop == nullptr) return act_on(logged.command, *applied);
+    for (const JobId job : drop->jobs) {
+      if (state_.job(job) == nullptr) act_on(command::ForgetJob{job}, {.job = job});
+      else act_on(command::Wish{job, JobWish::Cancel, ""}, {.job = job});
+    }
   }
 
   void on_restored(const message::Restored& restored) {
@@ -190,6 +190,16 @@ class Coordinator final : public ChangeControl, public LeaderSurroundings {
 
  private:
   Moment moment() const { return {now(), wall_clock_ms()}; }
+
+  void act_on(const ClusterCommand& logged, const Applied& applied) {
+    const bool forgets_node = std::holds_alternative<command::ForgetNode>(logged);
+    if (forgets_node || std::holds_alternative<command::AdmitNode>(logged)) tell_known_nodes();
+    if (const auto* forget = std::get_if<command::ForgetJob>(&logged)) last_seen_.erase(forget->job);
+    if (leading_) leading_->on_applied(logged, applied);
+    if (leading_ && forgets_node) change_votes();
+    if (applied.job != 0) options_.admin->changed(applied.job);
+    if (applied.job != 0) monitor_.on_applied(applied.job, moment());
+  }
 
   void answer(std::uint64_t proposal, const Logged& logged) {
     if (const auto mine = proposed_.extract(proposal)) mine.mapped()(logged);

@@ -273,10 +273,10 @@ class Node {
   }
 
   Result<void> admit(const NodeAnnouncement& node) {
-    const bool is_too_old = node.protocols.newest < kProtocolOfEntries && options_.entries->get()->revision > 0;
+    const bool is_too_old = node.protocols.newest < protocol_of_log(*options_.entries->get());
     if (!is_too_old || !check_releases(node, membership_.self())) return membership_.join(node, steady_now());
     return Error{"node '" + node.node.name + "' runs Weir " + node.version +
-                 ", but this cluster was created by Weir 0.18 or later, or has stored a catalog or tokens; upgrade the node"};
+                 ", but this cluster's log has commands of a later release; upgrade the node"};
   }
 
   void on_entries(const wire::EntriesCopy& copy) const { options_.entries->update(wire::decode_entries(as_span(copy.entries)).or_throw()); }

@@ -8,6 +8,8 @@
 namespace weir {
 namespace {
 
+constexpr const char* kChangeDependents = "; drop or change the dependents first";
+
 /// Identifies a job, or with job 0 the stored entry of an object.
 using LinkHolder = std::pair<JobId, std::string>;
 
@@ -42,17 +44,25 @@ std::string lacking_part(const CatalogLinks& provider, const CatalogObject& used
   return "";
 }
 
+/// A job's current links come before those of its pending upgrades.
+std::multimap<LinkHolder, CatalogLinks> links_by_holder(const ClusterState& state) {
+  std::multimap<LinkHolder, CatalogLinks> all;
+  for (CatalogLinks& links : catalog_of(state)) {
+    const LinkHolder holder = holder_of(links);
+    const JobRecord* job = state.job(links.job);
+    all.emplace(holder, std::move(links));
+    if (job == nullptr) continue;
+    for (const PendingChange& change : job->pending)
+      all.emplace(holder, links_of_job(job->id, job->spec.name, after(job->plan, change.step).options));
+  }
+  return all;
+}
+
 /// Checks that one holder can get new links.
 class LinkCheck {
  public:
-  LinkCheck(const ClusterState& state, LinkHolder holder, CatalogLinks links) : holder_(std::move(holder)), links_(std::move(links)) {
-    for (const CatalogLinks& other : catalog_of(state)) {
-      others_.emplace(holder_of(other), other);
-      const JobRecord* job = state.job(other.job);
-      if (job == nullptr) continue;
-      for (const PendingChange& change : job->pending)
-        others_.emplace(holder_of(other), links_of_job(job->id, job->spec.name, after(job->plan, change.step).options));
-    }
+  LinkCheck(const ClusterState& state, LinkHolder holder, CatalogLinks links)
+      : holder_(std::move(holder)), links_(std::move(links)), others_(links_by_holder(state)) {
     const auto own = others_.find(holder_);
     is_new_ = own == others_.end() || own->second.label() != links_.label();
     others_.erase(holder_);
@@ -114,12 +124,12 @@ class LinkCheck {
       }
     }
     if (users.empty()) return "";
-    return needed + " is used by " + joined({users.begin(), users.end()}, ", ") + "; drop or change the dependents first";
+    return needed + " is used by " + joined({users.begin(), users.end()}, ", ") + kChangeDependents;
   }
 
   LinkHolder holder_;
   CatalogLinks links_;
-  std::multimap<LinkHolder, CatalogLinks> others_;  // a job's current links come before its pending ones
+  std::multimap<LinkHolder, CatalogLinks> others_;
   bool is_new_ = false;
 };
 
@@ -151,6 +161,19 @@ Result<void> check_links(const ClusterState& state, const command::ChangeEntries
   for (const EntryChange& change : command.changes) {
     if (change.kind != kCatalogEntries) continue;
     if (auto right = LinkCheck(state, {0, change.name}, links_in(change.value.value_or(""))).run(); !right) return right;
+  }
+  return {};
+}
+
+Result<void> check_links(const ClusterState& state, const command::DropObjects& drop) {
+  std::set<LinkHolder> dropped;
+  for (const JobId job : drop.jobs) dropped.emplace(job, "");
+  for (const EntryChange& change : drop.changes) dropped.emplace(0, change.name);
+  for (const auto& [holder, links] : links_by_holder(state)) {
+    if (dropped.contains(holder)) continue;
+    for (const CatalogObject& used : links.uses) {
+      if (dropped.contains(holder_of(used))) return Error{used.label() + " is used by " + links.label() + kChangeDependents};
+    }
   }
   return {};
 }

@@ -290,6 +290,17 @@ Result<Applied> ClusterState::on(const command::ChangeEntries& change) {
   return Applied{};
 }
 
+Result<Applied> ClusterState::on(const command::DropObjects& drop) {
+  std::vector<EntryChange> changes = drop.changes;
+  changes.push_back({kClusterEntries, kAtomicDropsEntry, "true"});
+  if (const auto applied = content_.entries.apply(changes); !applied) return applied.error();
+  for (const JobId id : drop.jobs) {
+    if (const auto live = live_job(id)) on(**live, command::Wish{id, JobWish::Cancel, ""}).or_throw();
+    else content_.jobs.erase(id);
+  }
+  return Applied{};
+}
+
 Result<Applied> ClusterState::on(const command::ForgetNode& forget) {
   if (content_.nodes.erase(forget.node) == 0) return Error{"the cluster has no node " + std::to_string(forget.node)};
   return Applied{Effect::Changed, 0, {forget.node}};

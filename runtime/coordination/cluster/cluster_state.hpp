@@ -242,13 +242,20 @@ struct ChangeEntries {
 
   friend bool operator==(const ChangeEntries&, const ChangeEntries&) = default;
 };
+/// Removes several objects of the catalog, or none. Requires protocol 4 on every node.
+struct DropObjects {
+  std::vector<EntryChange> changes;  // erase the entries of the objects
+  std::vector<JobId> jobs;           // of materialized views; each is cancelled, or forgotten if it has ended
+
+  friend bool operator==(const DropObjects&, const DropObjects&) = default;
+};
 
 }  // namespace command
 
 using ClusterCommand =
     std::variant<command::Submit, command::BeginAttempt, command::CommitCheckpoint, command::Wish, command::EndJob, command::ForgetJob,
                  command::AdmitNode, command::ForgetNode, command::TakeSavepoint, command::SavepointTaken, command::ChangeJob,
-                 command::EndChange, command::EnterStage, command::ChangeEntries>;
+                 command::EndChange, command::EnterStage, command::ChangeEntries, command::DropObjects>;
 
 /// What an accepted command did.
 struct Applied {
@@ -294,6 +301,7 @@ class ClusterState {
   Result<Applied> on(const command::ForgetNode& forget);
   Result<Applied> on(const command::ChangeJob& change);
   Result<Applied> on(const command::ChangeEntries& change);
+  Result<Applied> on(const command::DropObjects& drop);
   /// All other commands apply to a job that has not ended.
   template <class Command>
   Result<Applied> on(const Command& command);

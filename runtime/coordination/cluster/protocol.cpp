@@ -29,6 +29,11 @@ bool is_next_series(std::string_view earlier, std::string_view later) {
 
 }  // namespace
 
+std::uint32_t protocol_of_log(const StoredEntries& entries) {
+  if (entries.find(kClusterEntries, kAtomicDropsEntry) != nullptr) return kProtocolOfDrops;
+  return entries.revision > 0 ? kProtocolOfEntries : 0;
+}
+
 std::string announced_version(const NodeAnnouncement& node) {
   if (node.protocols.newest == 0) return node.version;
   return node.version + std::string(kProtocolMark) + std::to_string(node.protocols.oldest) + "-" + std::to_string(node.protocols.newest);

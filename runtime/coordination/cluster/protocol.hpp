@@ -13,14 +13,20 @@
 
 #include <weir/base/result.hpp>
 #include <weir/coordination/cluster_node.hpp>
+#include <weir/coordination/stored_entries.hpp>
 
 namespace weir {
 
-inline constexpr Protocols kProtocols{.oldest = 1, .newest = 3};
+inline constexpr Protocols kProtocols{.oldest = 1, .newest = 4};
 /// The first protocol version in which nodes copy the parts of complete checkpoints (wire/copy_messages.hpp).
 inline constexpr std::uint32_t kProtocolOfCopies = 2;
 /// The first protocol version with stored entries (stored_entries.hpp). A cluster that has any refuses nodes without it.
 inline constexpr std::uint32_t kProtocolOfEntries = 3;
+/// The first protocol version with the command DropObjects. A cluster that has logged one refuses nodes without it.
+inline constexpr std::uint32_t kProtocolOfDrops = 4;
+
+/// Returns the protocol version that a node needs to read the log of a cluster with these entries, or 0 if any will do.
+std::uint32_t protocol_of_log(const StoredEntries& entries);
 
 /// Returns the version as a node announces it, in a form that earlier releases reject with a clear message.
 std::string announced_version(const NodeAnnouncement& node);

@@ -20,6 +20,8 @@ inline constexpr std::size_t kMostEntryBytes = std::size_t{8} << 20;
 inline constexpr const char* kClusterEntries = "cluster";
 /// The version of Weir that created the cluster. Absent if that was 0.17 or earlier.
 inline constexpr const char* kFoundedByEntry = "founded-by";
+/// Exists once the log has had a DropObjects command, which Weir 0.18 cannot read.
+inline constexpr const char* kAtomicDropsEntry = "atomic-drops";
 
 struct StoredEntry {
   std::string value;

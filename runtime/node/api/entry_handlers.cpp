@@ -13,12 +13,12 @@ namespace {
 
 /// An earlier release cannot read the command, so the first one is logged only if every node is known to be upgraded. From then on, such a
 /// release cannot join.
-std::string obstacle_to_entries(const ClusterControl& control) {
-  if (control.state().entries().revision > 0) return "";
+std::string obstacle_to_protocol(const ClusterControl& control, std::uint32_t protocol) {
+  if (protocol_of_log(control.state().entries()) >= protocol) return "";
   std::map<ClusterNodeId, ClusterNode> away = control.state().nodes();
   away.erase(control.self().node.id);
   for (const ClusterMember& member : control.members()) {
-    if (member.node.protocols.newest < kProtocolOfEntries)
+    if (member.node.protocols.newest < protocol)
       return "node '" + member.node.node.name + "' runs Weir " + member.node.version + "; finish the upgrade first";
     away.erase(member.node.node.id);
   }
@@ -28,6 +28,19 @@ std::string obstacle_to_entries(const ClusterControl& control) {
 
 void answer_with_entries(const AdminCall& call, const ClusterControl& control) {
   call.answer(http::kOk, std::string(as_text(wire::encode(control.state().entries()))));
+}
+
+template <class Command>
+void propose_entry_changes(const LeaderCall& asked, const Command& change) {
+  asked.control.propose(change, [call = asked.call, &control = asked.control, change](const Logged& applied) {
+    if (applied) return answer_with_entries(*call, control);
+    const NotApplied& why = applied.error();
+    if (why.fate == NotApplied::Fate::Unknown)
+      return refuse_call(call, http::kNoAnswer, "the outcome is unknown; check whether the change took effect: " + why.message);
+    if (why.by == NotApplied::By::Log) return refuse_call(call, http::kUnavailable, why.message);
+    if (!control.state().entries().meets_expectations(change.changes)) return refuse_call(call, kEntryChanged, why.message);
+    refuse_call(call, http::kConflict, why.message);
+  });
 }
 
 }  // namespace
@@ -45,17 +58,15 @@ void handlers::get_entries(const LeaderCall& asked) {
 
 void handlers::change_entries(const LeaderCall& asked) {
   const auto change = std::get<command::ChangeEntries>(wire::decode_command(as_span(asked.call->body)).or_throw());
-  if (const std::string why = obstacle_to_entries(asked.control); !why.empty())
+  if (const std::string why = obstacle_to_protocol(asked.control, kProtocolOfEntries); !why.empty())
     return refuse_call(asked.call, http::kConflict, kEntriesNeedUpgrade + why);
-  asked.control.propose(change, [call = asked.call, &control = asked.control, change](const Logged& applied) {
-    if (applied) return answer_with_entries(*call, control);
-    const NotApplied& why = applied.error();
-    if (why.fate == NotApplied::Fate::Unknown)
-      return refuse_call(call, http::kNoAnswer, "the outcome is unknown; check whether the change took effect: " + why.message);
-    if (why.by == NotApplied::By::Log) return refuse_call(call, http::kUnavailable, why.message);
-    if (!control.state().entries().meets_expectations(change.changes)) return refuse_call(call, kEntryChanged, why.message);
-    refuse_call(call, http::kConflict, why.message);
-  });
+  propose_entry_changes(asked, change);
+}
+
+void handlers::drop_objects(const LeaderCall& asked) {
+  if (const std::string why = obstacle_to_protocol(asked.control, kProtocolOfDrops); !why.empty())
+    return refuse_call(asked.call, http::kNotFound, why);
+  propose_entry_changes(asked, std::get<command::DropObjects>(wire::decode_command(as_span(asked.call->body)).or_throw()));
 }
 
 void handlers::get_catalog_links(const LeaderCall& asked) { asked.call->answer(http::kOk, links_text(catalog_of(asked.control.state()))); }

@@ -20,6 +20,11 @@ Result<EntriesPtr, EntryError> EntryStore::change(std::vector<EntryChange> chang
   return EntryError{{std::string(kEntriesNeedUpgrade) + "the leader runs an earlier release; finish the upgrade first"}, http::kConflict};
 }
 
+Result<EntriesPtr, EntryError> EntryStore::drop(std::vector<EntryChange> changes, std::vector<JobId> jobs) {
+  const ClusterCommand command = command::DropObjects{std::move(changes), std::move(jobs)};
+  return take(cluster_.ask({"POST", kDropsPath, std::string(as_text(wire::encode(command)))}));
+}
+
 Result<EntriesPtr, EntryError> EntryStore::take(const HttpAnswer& answer) {
   if (answer.status != http::kOk) {
     const auto refusal = api::from_json<api::ErrorInfo>(answer.body);

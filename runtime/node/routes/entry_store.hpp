@@ -28,6 +28,8 @@ class EntryStore {
   Result<EntriesPtr, EntryError> latest();
   /// Applies the changes atomically. Returns entries that include them, as local() does from then on.
   Result<EntriesPtr, EntryError> change(std::vector<EntryChange> changes);
+  /// The same, and ends these jobs in the same command. Fails with status 404 unless all nodes are known to run Weir 0.19 or later.
+  Result<EntriesPtr, EntryError> drop(std::vector<EntryChange> changes, std::vector<JobId> jobs);
 
  private:
   Result<EntriesPtr, EntryError> take(const HttpAnswer& answer);

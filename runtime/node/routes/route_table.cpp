@@ -174,6 +174,7 @@ std::span<const Route> route_table() {
      "Checks whether this node responds, with or without a leader", {{200, "the node is alive", kPlainText}}},
     {"GET", kEntriesPath, "", Internal, {.leader = get_entries}, "Returns the stored entries to a node", {}},
     {"POST", kEntriesPath, "", Internal, {.leader = change_entries}, "Changes stored entries for a node", {}},
+    {"POST", kDropsPath, "", Internal, {.leader = drop_objects}, "Drops objects of the catalog for a node", {}},
     {"GET", kCatalogLinksPath, "", Internal, {.leader = get_catalog_links}, "Returns the catalog's objects and dependencies to a node", {}},
     {"GET", wire::kViewJobsPath, "listViewJobs", Internal, {.leader = get_view_jobs}, "Lists the jobs whose views can be read", {}},
     {"GET", "/internal/views/{id}", "getViewManifest", Internal, {.leader = get_view_manifest}, "Returns the manifest of a job's views", {}},

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include <weir/base/mapped.hpp>
 #include <weir/node/job_owner.hpp>
 #include <weir/shell/catalog_failure.hpp>
 
@@ -42,6 +43,18 @@ std::vector<CatalogObject> dependents_first(std::vector<CatalogObject> objects, 
   return objects;
 }
 
+std::vector<JobId> jobs_of_objects(const std::vector<CatalogObject>& objects) {
+  std::vector<JobId> jobs = mapped(objects, &CatalogObject::job);
+  std::erase(jobs, 0);
+  return jobs;
+}
+
+/// Whether a concurrent statement may have caused the failure, so that another attempt would see its effect.
+bool has_lost_race(const CatalogCommand& command, const CatalogFailure& failure) {
+  const std::string state = failure.sqlstate();
+  return failure.status() == kEntryChanged || state == "42P07" || state == "40001" || (command.cascade && state == "2BP01");
+}
+
 }  // namespace
 
 CatalogAnswer CatalogChange::execute(const CatalogCommand& command, const std::string& statement) && {
@@ -59,8 +72,7 @@ CatalogAnswer CatalogChange::execute(const CatalogCommand& command, const std::s
       break;
     } catch (const CatalogFailure& failure) {
       if (failure.status() == http::kNoAnswer) session_.principal.audit(tag + " " + command.names[0] + ": the outcome is unknown");
-      const bool lost_race = failure.status() == kEntryChanged || failure.sqlstate() == "42P07";
-      if (!lost_race) throw;
+      if (!has_lost_race(command, failure)) throw;
       if (attempt == kMostCatalogAttempts) throw CatalogFailure(failure.what(), http::kConflict);
     }
   }
@@ -120,7 +132,7 @@ void CatalogChange::store(const CatalogLinks& links, const std::string& replaced
   }
 }
 
-std::vector<CatalogObject> CatalogChange::drop_order(const CatalogCommand& command, const std::vector<CatalogLinks>& all) {
+std::vector<CatalogObject> CatalogChange::objects_to_drop(const CatalogCommand& command, const std::vector<CatalogLinks>& all) {
   std::vector<CatalogObject> objects;
   for (const std::string& name : command.names) {
     const CatalogObject named{command.kind, name};
@@ -146,15 +158,42 @@ std::vector<CatalogObject> CatalogChange::drop_order(const CatalogCommand& comma
       objects.push_back(*stored);
     }
   }
-  return dependents_first(std::move(objects), all);
+  return objects;
 }
 
 void CatalogChange::drop(const CatalogCommand& command) {
-  for (const CatalogObject& object : drop_order(command, catalog_.links())) {
-    if (object.job != 0) jobs_.drop_view(object.job);
-    else commit({replacing(object, std::nullopt), {kSecretEntries, object.key()}});
+  const std::vector<CatalogLinks> all = catalog_.links();
+  const std::vector<CatalogObject> objects = objects_to_drop(command, all);
+  const auto audit = [&](const CatalogObject& object) {
     session_.principal.audit(CatalogCommand{command.verb, object.kind}.tag() + " " + object.name);
+  };
+  if (objects.size() > 1 && drop_atomically(objects)) {
+    std::ranges::for_each(objects, audit);
+  } else {
+    for (const CatalogObject& object : dependents_first(objects, all)) {
+      if (object.job != 0) jobs_.drop_view(object.job);
+      else commit(erasing({object}));
+      audit(object);
+    }
   }
+  for (const JobId job : jobs_of_objects(objects)) jobs_.forget(job);
+}
+
+bool CatalogChange::drop_atomically(const std::vector<CatalogObject>& objects) {
+  const auto dropped = catalog_.entries().drop(erasing(objects), jobs_of_objects(objects));
+  if (dropped) return true;
+  if (dropped.error().status != http::kNotFound) throw CatalogFailure(dropped.error().message, dropped.error().status);
+  jobs_.notices().emplace_back("the objects are dropped one by one, because a node is down or runs Weir 0.18");
+  return false;
+}
+
+std::vector<EntryChange> CatalogChange::erasing(const std::vector<CatalogObject>& objects) const {
+  std::vector<EntryChange> changes;
+  for (const CatalogObject& object : objects) {
+    if (object.job == 0) changes.push_back(replacing(object, std::nullopt));
+    if (object.kind == CatalogObject::Kind::Secret) changes.push_back({kSecretEntries, object.key()});
+  }
+  return changes;
 }
 
 EntryChange CatalogChange::replacing(const CatalogObject& object, std::optional<std::string> value) const {

@@ -23,8 +23,11 @@ class CatalogChange {
   void define_secret(const CatalogCommand& command, const CatalogObject& secret);
   void store(const CatalogLinks& links, const std::string& replaced_name);
   void drop(const CatalogCommand& command);
-  /// Returns the objects in an order in which they can be dropped, with their dependents if the command cascades.
-  std::vector<CatalogObject> drop_order(const CatalogCommand& command, const std::vector<CatalogLinks>& all);
+  /// Returns the named objects, with their dependents if the command cascades.
+  std::vector<CatalogObject> objects_to_drop(const CatalogCommand& command, const std::vector<CatalogLinks>& all);
+  /// Returns false, without a change, if a node may not know the command for that.
+  bool drop_atomically(const std::vector<CatalogObject>& objects);
+  std::vector<EntryChange> erasing(const std::vector<CatalogObject>& objects) const;
   /// Returns the change of an object's entry, which expects the version that the statement has seen.
   EntryChange replacing(const CatalogObject& object, std::optional<std::string> value) const;
   void commit(std::vector<EntryChange> changes);

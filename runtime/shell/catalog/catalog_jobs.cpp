@@ -5,6 +5,7 @@
 
 #include <weir/base/clock.hpp>
 #include <weir/cli/api_client.hpp>
+#include <weir/node/entry_store.hpp>
 #include <weir/node/job_owner.hpp>
 #include <weir/shell/catalog_failure.hpp>
 
@@ -144,17 +145,22 @@ void CatalogJobs::alter_view(const CatalogObject& view, const sql::DefinitionPla
   notices_.push_back("the upgrade is still in progress; see 'weir changes " + std::to_string(view.job) + "'");
 }
 
-/// A cancelled job has left the catalog. Forgetting it only frees its checkpoints.
 void CatalogJobs::drop_view(std::uint64_t job) {
-  const std::string path = path_of_job(job);
-  const auto has_ended = [](const api::JobInfo& info) { return info.ended_ms.has_value(); };
-  if (has_ended(await<api::JobInfo>(path, Duration(0), has_ended))) {
-    body_or_throw(cluster_.ask({"DELETE", path}));
-    return;
+  HttpAnswer answer = cluster_.ask({"POST", path_of_job(job) + "/cancel"});
+  if (answer.status == http::kConflict) answer = cluster_.ask({"DELETE", path_of_job(job)});  // it may have ended
+  if (answer.status == http::kNotFound) throw CatalogFailure("the view was dropped concurrently; try again", kEntryChanged);
+  body_or_throw(answer);
+}
+
+/// The drop has taken effect, so this must not fail. The leader eventually forgets a cancelled job by itself.
+void CatalogJobs::forget(std::uint64_t job) {
+  try {
+    await<api::JobInfo>(path_of_job(job), kJobResponseLimit, [](const api::JobInfo& info) { return info.ended_ms.has_value(); });
+    body_or_throw(cluster_.ask({"DELETE", path_of_job(job)}));
+  } catch (const CatalogFailure& failure) {
+    if (failure.status() != http::kNotFound)
+      notices_.push_back("a dropped view still has checkpoints; delete them with 'weir forget " + std::to_string(job) + "'");
   }
-  body_or_throw(cluster_.ask({"POST", path + "/cancel"}));
-  await<api::JobInfo>(path, kJobResponseLimit, has_ended);
-  cluster_.ask({"DELETE", path});
 }
 
 std::uint64_t CatalogJobs::insert(const std::string& statement, const CatalogObject& table) {

@@ -29,6 +29,8 @@ class CatalogJobs {
   /// Waits until the job has switched to the new definition.
   void alter_view(const CatalogObject& view, const sql::DefinitionPlan& plan);
   void drop_view(std::uint64_t job);
+  /// Waits until the job of a dropped view has ended, and deletes its checkpoints.
+  void forget(std::uint64_t job);
   /// Waits for a bounded job, and returns the number of rows that it has written. For any other job, returns 0.
   std::uint64_t insert(const std::string& statement, const CatalogObject& table);
 

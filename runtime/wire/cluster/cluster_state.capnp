@@ -21,7 +21,13 @@ struct Command {
     endChange @11 :EndChange;
     enterStage @12 :EnterStage;
     changeEntries @13 :List(EntryChange);
+    dropObjects @14 :DropObjects;
   }
+}
+
+struct DropObjects {
+  changes @0 :List(EntryChange);
+  jobs @1 :List(UInt64);
 }
 
 struct Submit {

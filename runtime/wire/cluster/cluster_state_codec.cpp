@@ -295,10 +295,15 @@ class CommandWriter {
     enter.setChange(ours.change);
     enter.setStage(text(ours.stage));
   }
-  void operator()(const command::ChangeEntries& ours) {
-    auto changes = stored_.initChangeEntries(size_of(ours.changes));
+  void operator()(const command::ChangeEntries& ours) { write_changes(stored_.initChangeEntries(size_of(ours.changes)), ours.changes); }
+  void operator()(const command::DropObjects& ours) {
+    auto drop = stored_.initDropObjects();
+    write_changes(drop.initChanges(size_of(ours.changes)), ours.changes);
+    drop.setJobs(kj::arrayPtr(ours.jobs.data(), ours.jobs.size()));
+  }
+  static void write_changes(capnp::List<schema::EntryChange>::Builder changes, const std::vector<EntryChange>& ours) {
     capnp::uint next = 0;
-    for (const EntryChange& change : ours.changes) {
+    for (const EntryChange& change : ours) {
       auto stored = changes[next++];
       stored.setKind(text(change.kind));
       stored.setName(text(change.name));
@@ -366,6 +371,12 @@ command::ChangeEntries read(capnp::List<schema::EntryChange>::Reader stored) {
   return ours;
 }
 
+command::DropObjects read(schema::DropObjects::Reader stored) {
+  command::DropObjects ours{read(stored.getChanges()).changes, {}};
+  for (const JobId job : stored.getJobs()) ours.jobs.push_back(job);
+  return ours;
+}
+
 void write(const StoredEntries& ours, schema::Entries::Builder stored) {
   stored.setRevision(ours.revision);
   capnp::uint count = 0;
@@ -406,6 +417,7 @@ ClusterCommand read(schema::Command::Reader stored) {
     case schema::Command::END_CHANGE: return read(stored.getEndChange());
     case schema::Command::ENTER_STAGE: return read(stored.getEnterStage());
     case schema::Command::CHANGE_ENTRIES: return read(stored.getChangeEntries());
+    case schema::Command::DROP_OBJECTS: return read(stored.getDropObjects());
   }
   throw Failure("this Weir does not know command " + std::to_string(static_cast<unsigned>(stored.which())));
 }
