@@ -52,6 +52,7 @@ class ApiClient {
   std::string post_bytes(const std::string& path, std::string bytes);
   /// Returns the cluster's stored objects. A node of an earlier release has none.
   std::vector<CatalogObject> catalog();
+  std::string function_code(const std::string& id) { return get("/catalog/code/" + id); }
   /// The node that answered last is asked last from now on: it may be cut off from the others.
   void try_next_node();
   /// Prints a warning about an answer on standard error, unless it was printed before.

@@ -32,6 +32,7 @@ class ChangeClient {
   std::uint64_t find_job(const std::string& job);
   api::JobInfo job_info(std::uint64_t job);
   std::vector<CatalogObject> catalog() { return client_.catalog(); }
+  std::string function_code(const std::string& id) { return client_.function_code(id); }
   /// Waits until a worker has planned the job.
   api::PlanInfo plan(std::uint64_t job);
   void stop_job(std::uint64_t job);

@@ -163,7 +163,8 @@ std::string upload_script(const api::ChangeRequest& request, const ChangeLine& l
   for (const std::string& name : line.unset) options.erase(name);
   std::erase_if(options, [](const auto& option) { return backfill::is_option(option.first); });
   const ScriptBundle script = line.scripts->read(line.bundle, options);
-  return client.upload_bytes(to_bytes(line.scripts->pack(script, options, [&] { return client.catalog(); }).back().bundle));
+  const ReadCatalog catalog{[&] { return client.catalog(); }, [&](const std::string& id) { return client.function_code(id); }};
+  return client.upload_bytes(to_bytes(line.scripts->pack(script, options, catalog).back().bundle));
 }
 
 /// Only the cluster has the old script, so a dry run there tells what the new one does to state.

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include <weir/graph/catalog_links.hpp>
+#include <weir/graph/stored_code.hpp>
 #include <weir/node/script_bundle.hpp>
 
 namespace weir::api {
@@ -33,8 +34,11 @@ class ScriptRefused final : public Failure {
   using Failure::Failure;
 };
 
-/// Asks the cluster for its stored objects. It is called only if a script uses a name that it does not define.
-using ReadCatalog = std::function<std::vector<CatalogObject>()>;
+/// These functions ask the cluster. They are called only if a script uses a name that it does not define.
+struct ReadCatalog {
+  std::function<std::vector<CatalogObject>()> objects;
+  ReadStoredCode code;
+};
 
 struct ScriptSupport {
   /// Runs `weir sql`; argv[0] is the command name. Returns the exit status.

@@ -133,7 +133,8 @@ std::string send_job(Invocation& invocation, const SubmitLine& line, ApiClient& 
 /// the others have run already.
 void submit_script(Invocation& invocation, const SubmitLine& line, Waiting waiting) {
   const api::SubmitRequest given = request_of(line);
-  const auto catalog = [&] { return ApiClient(invocation.connection).catalog(); };
+  const ReadCatalog catalog{[&] { return ApiClient(invocation.connection).catalog(); },
+                            [&](const std::string& id) { return ApiClient(invocation.connection).function_code(id); }};
   std::vector<PackedJob> jobs =
       or_misuse([&] { return invocation.scripts.pack(invocation.scripts.read(line.bundle, given.options), given.options, catalog); });
   if (given.from_savepoint || jobs.back().savepoint) jobs.erase(jobs.begin(), jobs.end() - 1);

@@ -69,9 +69,9 @@ std::vector<cli::PackedJob> pack_for_cluster(const ScriptBundle& bundle, const s
                                              const cli::ReadCatalog& catalog) {
   try {
     const Options given(options);
-    const auto code = std::make_shared<ScriptCode>();
+    const auto code = std::make_shared<ScriptCode>(catalog.code);
     sql::Script script = with_code(script_in(bundle, given), code);
-    script.stored_objects = catalog;
+    script.stored_objects = catalog.objects;
     const sql::PlannedScript planned = plan_with_options(script, given, PythonJob(bundle.python).connectors());
     refuse_secrets(planned);
     print_notices(planned);

@@ -9,6 +9,7 @@ namespace weir {
 struct BundleCall {
   std::string bundle;          // its hash
   std::function<void()> done;  // called once, on any thread, when the bundle is stored locally or no node has it
+  bool everywhere = false;     // fetch nothing, and call `done` only when all connected nodes have the bundle
 };
 
 }  // namespace weir

@@ -7,6 +7,7 @@
 #include <caf/all.hpp>
 
 #include <weir/actors/admin_relay.hpp>
+#include <weir/actors/code_copies.hpp>
 #include <weir/actors/guarded_handlers.hpp>
 #include <weir/actors/log_relay.hpp>
 #include <weir/actors/node_bundles.hpp>
@@ -20,6 +21,7 @@
 #include <weir/base/bytes.hpp>
 #include <weir/base/clock.hpp>
 #include <weir/base/exception_text.hpp>
+#include <weir/base/mapped.hpp>
 #include <weir/base/text.hpp>
 #include <weir/coordination/founders.hpp>
 #include <weir/coordination/known_leader.hpp>
@@ -188,7 +190,10 @@ class Node {
     workers_.on_down(down.source.node());
   }
 
-  void on_want_bundle(const message::WantBundle& want) { bundles_.fetch(*want.call); }
+  void on_want_bundle(const message::WantBundle& want) {
+    if (want.call->everywhere) code_.await(*want.call, map_keys(peers_.actors()), steady_now());
+    else bundles_.fetch(*want.call);
+  }
   void on_bundle_kept(const message::BundleKept& kept) { bundles_.on_kept(kept); }
 
   void on_tick(const NodeTick&) {
@@ -198,6 +203,7 @@ class Node {
     pass_requests();
     asked_.tick(steady_now());
     views_.tick(steady_now());
+    code_.tick(steady_now());
     if (++ticks_ % kTicksPerHeartbeat == 1) {
       heartbeat();
       tell_machine();
@@ -439,7 +445,7 @@ class Node {
     if (packet.kind == name_of<wire::LogMessage>()) return options_.log_message(content<wire::LogMessage>(packet).bytes);
     if (packet.kind == name_of<wire::KillWorker>()) return on_kill_worker(packet);
     if (packet.kind == name_of<wire::FetchBundle>()) return bundles_.on_fetch(node, content<wire::FetchBundle>(packet));
-    if (packet.kind == name_of<wire::BundlePiece>()) return bundles_.on_piece(node, content<wire::BundlePiece>(packet));
+    if (packet.kind == name_of<wire::BundlePiece>()) return on_piece(node, content<wire::BundlePiece>(packet));
     if (packet.kind == name_of<wire::ReadWorkerLogs>()) return logs_.on_wanted(node, packet);
     if (packet.kind == name_of<wire::WorkerLogs>()) return logs_.on_logs(node, packet);
     if (packet.kind == name_of<wire::ViewQuestion>()) return views_.on_wanted(packet);
@@ -478,9 +484,14 @@ class Node {
     bundles_.want({packet.job, packet.attempt, std::move(start)});
   }
 
+  void on_piece(ClusterNodeId node, const wire::BundlePiece& piece) {
+    bundles_.on_piece(node, piece);
+    code_.on_piece(node, piece);
+  }
+
   void on_known_jobs(const wire::KnownJobs& known) {
     stores_.forget_others(known);
-    bundles_.forget_others(known);
+    bundles_.forget_others(known, code_.needed());
     options_.services->forget_logs(known);
   }
 
@@ -557,6 +568,7 @@ class Node {
   NodeStores stores_;
   NodeWorkers workers_;
   NodeBundles bundles_;
+  CodeCopies code_{bundles_, *options_.entries};
   LogRelay logs_;
   ViewRelay views_;
   Founders founders_;

@@ -36,10 +36,14 @@ void NodeBundles::copy(const wire::KeepBundle& wanted) {
   if (!options_.services->has_bundle(wanted.sha256)) fetches_.copy(wanted);
 }
 
-void NodeBundles::fetch(const BundleCall& call) { fetches_.fetch(call, map_keys(options_.peers->actors())); }
+void NodeBundles::fetch(const BundleCall& call) {
+  if (options_.services->has_bundle(call.bundle)) call.done();
+  else fetches_.fetch(call, map_keys(options_.peers->actors()));
+}
 
-void NodeBundles::forget_others(const wire::KnownJobs& known) {
-  options_.services->forget_bundles({known.bundles.begin(), known.bundles.end()});
+void NodeBundles::forget_others(const wire::KnownJobs& known, std::set<std::string> kept) {
+  kept.insert(known.bundles.begin(), known.bundles.end());
+  options_.services->forget_bundles(kept);
 }
 
 void NodeBundles::on_fetch(ClusterNodeId node, const wire::FetchBundle& fetch) {

@@ -51,10 +51,12 @@ class NodeBundles {
   void copy(const wire::KeepBundle& wanted);
   /// From any node that is connected.
   void fetch(const BundleCall& call);
+  /// Requests one piece.
+  BundleFetches::Asked ask(ClusterNodeId holder, const wire::FetchBundle& fetch);
   /// Once a heartbeat.
   void tick() { fetches_.tick(); }
-  /// Those that no job has any more go.
-  void forget_others(const wire::KnownJobs& known);
+  /// Removes the bundles that no job has, except those in `kept`.
+  void forget_others(const wire::KnownJobs& known, std::set<std::string> kept);
 
   /// Another node wants a piece.
   void on_fetch(ClusterNodeId node, const wire::FetchBundle& fetch);
@@ -65,7 +67,6 @@ class NodeBundles {
 
  private:
   BundleFetches::Effects effects();
-  BundleFetches::Asked ask(ClusterNodeId holder, const wire::FetchBundle& fetch);
   void keep(const std::string& bundle, std::string bytes);
 
   caf::event_based_actor* node_;

@@ -1,8 +1,8 @@
 // A node serves secrets, the catalog and the changes of views to its child processes, which run jobs and previews, on a local socket. Its abstract
 // address is derived from the node's process id, so it needs neither a file nor the environment. Both ends check their peer.
 //
-//   request := 'S' owner 0 name | 'O' owner | 'V' ...                  see runtime/sql/stored/view_feed.hpp
-//   reply   := 'S' value | 'O' links | 'E' why | 'W' why | ...         'E' is permanent, and 'W' may pass
+//   request := 'S' owner 0 name | 'O' owner | 'G' hash | 'K' code | 'V' ...               see runtime/sql/stored/view_feed.hpp
+//   reply   := 'S' value | 'O' links | 'G' code | 'K' hash | 'E' why | 'W' why | ...      'E' is permanent, and 'W' may pass
 //   frame   := size:32 (request | reply)         little-endian
 //
 // One thread at a time.

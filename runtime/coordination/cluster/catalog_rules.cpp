@@ -4,6 +4,7 @@
 
 #include <weir/base/text.hpp>
 #include <weir/coordination/change_history.hpp>
+#include <weir/graph/stored_code.hpp>
 
 namespace weir {
 namespace {
@@ -203,6 +204,25 @@ std::set<JobId> jobs_in_catalog(const ClusterState& state) {
     for (const CatalogObject& used : links.uses) jobs.insert(used.job);
   }
   return jobs;
+}
+
+std::set<std::string> code_of_function(const CatalogObject& function) {
+  std::set<std::string> ids;
+  if (function.kind != CatalogObject::Kind::Function) return ids;
+  const std::string_view text = function.definition;
+  for (std::size_t at = text.find(kStoredCodeScheme); at != std::string_view::npos; at = text.find(kStoredCodeScheme, at + 1)) {
+    if (const std::optional<std::string> id = stored_code_id(text.substr(at))) ids.insert(*id);
+  }
+  return ids;
+}
+
+std::set<std::string> code_in_catalog(const StoredEntries& entries) {
+  std::set<std::string> ids;
+  for (const auto& [key, entry] : entries.of_kind(kCatalogEntries)) {
+    if (entry.value.find(kStoredCodeScheme) == std::string::npos) continue;
+    for (const CatalogObject& object : links_in(entry.value).defines) ids.merge(code_of_function(object));
+  }
+  return ids;
 }
 
 Result<void> check_catalog(const ClusterState& state, const ClusterCommand& command) {

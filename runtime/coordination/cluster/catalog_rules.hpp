@@ -22,6 +22,10 @@ std::vector<CatalogLinks> catalog_of(const ClusterState& state);
 /// Returns the jobs that must not be forgotten automatically.
 std::set<JobId> jobs_in_catalog(const ClusterState& state);
 
+/// Returns the hashes of the stored code (graph/stored_code.hpp) of one function, or of all.
+std::set<std::string> code_of_function(const CatalogObject& function);
+std::set<std::string> code_in_catalog(const StoredEntries& entries);
+
 Result<void> check_catalog(const ClusterState& state, const ClusterCommand& command);
 
 }  // namespace weir

@@ -40,6 +40,7 @@ class CatalogService {
  public:
   virtual ~CatalogService() = default;
   virtual HttpAnswer list(const HttpCall& call) = 0;
+  virtual HttpAnswer function_code(const std::string& id) = 0;
   /// Whether the text begins with a statement on the catalog, rather than a query.
   virtual bool accepts(const std::string& statements) const = 0;
   /// Executes the statements in order, up to the first error.

@@ -82,4 +82,11 @@ void ClusterCalls::fetch(const std::string& bundle) {
   await<std::monostate>(send, options_.fetch_timeout);
 }
 
+bool ClusterCalls::await_copies(const std::string& bundle) {
+  const auto send = [&](const auto& reply) {
+    options_.fetch_bundle(std::make_shared<BundleCall>(BundleCall{.bundle = bundle, .done = [reply] { reply({}); }, .everywhere = true}));
+  };
+  return await<std::monostate>(send, options_.fetch_timeout).has_value();
+}
+
 }  // namespace weir

@@ -33,6 +33,8 @@ class ClusterCalls {
   std::variant<GatheredLogs, HttpAnswer> gather(JobId job, const wire::ReadWorkerLogs& wanted);
   /// Fetches a bundle from another node into this node's store. The bundle remains missing after a timeout.
   void fetch(const std::string& bundle);
+  /// Waits until all connected nodes have a bundle. Returns false after a timeout.
+  bool await_copies(const std::string& bundle);
   /// Ends all current and future waits.
   void stop() { stopping_ = true; }
   /// Whether the node is stopping, or the client has disconnected.

@@ -140,6 +140,8 @@ std::span<const Route> route_table() {
      kBytes, {{"job", "the id of the job, if several have a source of this name"}}},
     {"GET", "/api/v1/catalog", "getCatalog", Cluster, {.node = &SqlRoutes::catalog},
      "Lists the stored tables, views, functions and secrets, and the materialized views of jobs", {{200, "the objects", kJsonOf<api::CatalogInfo>}}},
+    {"GET", "/api/v1/catalog/code/{sha256}", "getFunctionCode", Cluster, {.node = &SqlRoutes::function_code},
+     "Returns a file or directory of a stored function, for a client that plans a script", {{200, "the code", kBytes}}},
     {"POST", "/api/v1/sql/check", "checkScript", Node, {.node = &SqlRoutes::check},
      "Plans a SQL script without running it", {{200, "the script's errors, or its jobs", kJsonOf<api::ScriptInfo>}, kScriptsBusy},
      kJsonOf<api::ScriptRequest>},

@@ -94,6 +94,11 @@ HttpAnswer SqlRoutes::catalog(const HttpCall& call) {
   return service != nullptr ? service->list(call) : http_error(http::kNotFound, "only a cluster has a catalog");
 }
 
+HttpAnswer SqlRoutes::function_code(const HttpCall& call) {
+  CatalogService* const service = options_.queries != nullptr ? options_.queries->catalog() : nullptr;
+  return service != nullptr ? service->function_code(last_segment(call.path)) : http_error(http::kNotFound, "only a cluster has a catalog");
+}
+
 HttpAnswer SqlRoutes::end_preview(const HttpCall& call) {
   if (options_.scripts() == nullptr || !options_.scripts()->end_preview(last_segment(call.path))) return no_such_preview();
   return {http::kNoContent, ""};

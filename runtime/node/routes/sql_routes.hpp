@@ -11,7 +11,7 @@ class SqlRoutes {
   /// The options outlive this.
   explicit SqlRoutes(const HttpRoutesOptions& options) : options_(options) {}
 
-  HttpHandler query, subscribe, check, pack, start_preview, read_preview, end_preview, catalog;
+  HttpHandler query, subscribe, check, pack, start_preview, read_preview, end_preview, catalog, function_code;
 
  private:
   const HttpRoutesOptions& options_;

@@ -102,6 +102,7 @@ void CatalogChange::define(const CatalogCommand& command, const std::string& sta
   if (object.kind != CatalogObject::Kind::MaterializedView) store(links, plan.replaces);
   else if (old) jobs_.alter_view(object, plan);
   else jobs_.create_view(object, plan);
+  if (!catalog_.await_copies(object)) jobs_.notices().emplace_back("some nodes do not have a copy of the function's code yet");
 }
 
 void CatalogChange::define_secret(const CatalogCommand& command, const CatalogObject& secret) {

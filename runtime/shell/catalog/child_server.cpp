@@ -50,6 +50,8 @@ void ChildServer::serve(NodeSocket& child) {
     const std::string body = request.substr(1);
     if (request[0] == 'S') child.send(secret_reply(body));
     if (request[0] == 'O') child.send("O" + links_text(CatalogLinks{.defines = catalog_.objects(principal_of_owner(body))}));
+    if (request[0] == 'G') child.send("G" + catalog_.code(body));
+    if (request[0] == 'K') child.send("K" + catalog_.store_code(body));
     if (request[0] == 'V') relay_view(child, body);
   } catch (...) {
     child.send("W" + current_exception_text());

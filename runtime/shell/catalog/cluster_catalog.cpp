@@ -4,6 +4,7 @@
 
 #include <weir/base/confinement.hpp>
 #include <weir/base/node_socket.hpp>
+#include <weir/coordination/catalog_rules.hpp>
 #include <weir/node/entry_handlers.hpp>
 #include <weir/rows/view_rows.hpp>
 #include <weir/shell/catalog_failure.hpp>
@@ -29,6 +30,17 @@ void add_unlinked_views(std::vector<CatalogLinks>& all, const AskTasks& ask) {
       for (const auto& [name, type] : rows::unpacked_columns(view.columns)) views.back().columns.push_back(sql::catalog_column(name, type));
     }
   }
+}
+
+/// A successful reply begins with the same letter as its request.
+std::string ask_parent_node(std::optional<NodeSocket> node, const std::string& request) {
+  constexpr std::chrono::seconds kTimeout{15};  // less than that of planning
+  if (!node) throw Failure("only a cluster has a catalog");
+  node->send(request);
+  const std::string reply = node->receive(kTimeout).value_or("Wthe cluster did not answer in time");
+  node.reset();  // frees its buffer
+  if (reply[0] != request[0]) throw Failure("cannot access the catalog: " + reply.substr(1));
+  return reply.substr(1);
 }
 
 }  // namespace
@@ -84,6 +96,17 @@ std::optional<std::string> ClusterCatalog::secret(const std::string& name, const
   return value->value;
 }
 
+std::string ClusterCatalog::code(const std::string& id) {
+  if (!routes_.bundles->has(id)) cluster_.fetch(id);
+  if (routes_.bundles->has(id)) return routes_.bundles->read(id, 0, std::string::npos).or_throw();
+  throw CatalogFailure("no running node has the function's code; start the other nodes, or name its files again in ALTER FUNCTION",
+                       http::kNotFound);
+}
+
+bool ClusterCatalog::await_copies(const CatalogObject& function) {
+  return std::ranges::all_of(code_of_function(function), [&](const std::string& id) { return cluster_.await_copies(id); });
+}
+
 std::string objects_for_queries(const StoredEntries& entries) {
   CatalogLinks all;
   for (const auto& [key, entry] : entries.of_kind(kCatalogEntries)) {
@@ -95,13 +118,13 @@ std::string objects_for_queries(const StoredEntries& entries) {
 }
 
 std::vector<CatalogObject> objects_of_parent_node() {
-  constexpr std::chrono::seconds kTimeout{15};  // less than that of planning
   std::optional<NodeSocket> node = NodeSocket::connect();
   if (!node) return {};
-  node->send("O" + (confinement() != nullptr ? confinement()->owner : ""));
-  const std::string reply = node->receive(kTimeout).value_or("Wthe cluster's leader did not answer in time");
-  if (reply[0] != 'O') throw Failure("cannot read the catalog: " + reply.substr(1));
-  return parse_links(reply.substr(1)).or_throw().defines;
+  return parse_links(ask_parent_node(std::move(node), "O" + (confinement() != nullptr ? confinement()->owner : ""))).or_throw().defines;
 }
+
+std::string code_of_parent_node(const std::string& id) { return ask_parent_node(NodeSocket::connect(), "G" + id); }
+
+std::string store_code_on_parent_node(const std::string& tree) { return ask_parent_node(NodeSocket::connect(), "K" + tree); }
 
 }  // namespace weir::shell

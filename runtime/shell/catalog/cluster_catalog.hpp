@@ -29,6 +29,13 @@ class ClusterCatalog {
   /// Returns the value, or nullopt unless the secret exists and the principal owns it. Asks the leader only if this node lacks it.
   std::optional<std::string> secret(const std::string& name, const Principal& principal) const;
 
+  /// Returns a tree of stored code (graph/stored_code.hpp), which it fetches from another node if necessary.
+  std::string code(const std::string& id);
+  /// Stores a tree on this node, and returns its hash.
+  std::string store_code(std::string_view tree) const { return routes_.bundles->put(tree).or_throw(); }
+  /// Waits until all connected nodes have the code of a function. Returns false after a timeout.
+  bool await_copies(const CatalogObject& function);
+
  private:
   const HttpRoutesOptions& routes_;
   ClusterCalls cluster_;
@@ -39,5 +46,8 @@ std::string objects_for_queries(const StoredEntries& entries);
 
 /// In a child process of a node: returns the objects that its owner sees. Elsewhere there are none. Throws Failure.
 std::vector<CatalogObject> objects_of_parent_node();
+/// In such a process: these call ClusterCatalog::code() and store_code() on the node. They throw Failure.
+std::string code_of_parent_node(const std::string& id);
+std::string store_code_on_parent_node(const std::string& tree);
 
 }  // namespace weir::shell

@@ -1,5 +1,6 @@
 #include <weir/shell/node_catalog.hpp>
 
+#include <weir/coordination/catalog_rules.hpp>
 #include <weir/shell/catalog_change.hpp>
 #include <weir/shell/catalog_failure.hpp>
 #include <weir/shell/catalog_listings.hpp>
@@ -42,6 +43,15 @@ bool NodeCatalog::is_founded_since_0_18() {
 HttpAnswer NodeCatalog::list(const HttpCall& call) {
   try {
     return http_json(catalog_info(catalog_.objects(call.principal)));
+  } catch (const CatalogFailure& failure) {
+    return http_error(failure.status(), failure.what());
+  }
+}
+
+HttpAnswer NodeCatalog::function_code(const std::string& id) {
+  try {
+    if (!code_in_catalog(*catalog_.latest_entries()).contains(id)) return http_error(http::kNotFound, "no stored function has this code");
+    return {http::kOk, catalog_.code(id), "application/octet-stream"};
   } catch (const CatalogFailure& failure) {
     return http_error(failure.status(), failure.what());
   }

@@ -22,6 +22,7 @@ class NodeCatalog final : public CatalogStatements, public CatalogService {
   bool is_founded_since_0_18() override;
 
   HttpAnswer list(const HttpCall& call) override;
+  HttpAnswer function_code(const std::string& id) override;
   bool accepts(const std::string& statements) const override { return handles(statements); }
   HttpAnswer execute_all(const std::string& statements, const HttpCall& call) override;
 

@@ -95,6 +95,12 @@ std::string ScriptCode::setup_of(const sql::CodeEnvironment& environment) {
 const std::string& ScriptCode::read(const std::string& path) {
   const std::scoped_lock lock(mutex_);
   if (const auto known = trees_.find(path); known != trees_.end()) return known->second;
+  if (const std::optional<std::string> id = stored_code_id(path); id && stored_) {
+    std::string tree = stored_(*id);
+    bytes_ += tree.size();
+    if (bytes_ > kMostCodeBytes) refuse_code_file(path, "the jars and Python files of a script must not exceed 200 MiB in total");
+    return trees_[path] = std::move(tree);
+  }
   try {
     const std::filesystem::path root = local_code_path(path);
     if (!reads_files_) refuse_code_file(path, "it was not submitted with the job; submit the script again, or pass it to 'weir upgrade'");

@@ -13,6 +13,7 @@
 #include <mutex>
 #include <string>
 
+#include <weir/graph/stored_code.hpp>
 #include <weir/sql/user_code.hpp>
 
 namespace weir::shell {
@@ -24,6 +25,8 @@ class ScriptCode final : public sql::UserCode {
  public:
   /// Reads the files of this machine.
   ScriptCode() = default;
+  /// Also reads the code of stored functions.
+  explicit ScriptCode(ReadStoredCode stored) : stored_(std::move(stored)) {}
   /// Has only the files of the archive.
   explicit ScriptCode(const std::string& archive);
 
@@ -37,6 +40,7 @@ class ScriptCode final : public sql::UserCode {
   std::string setup_of(const sql::CodeEnvironment& environment);
 
   mutable std::recursive_mutex mutex_;
+  ReadStoredCode stored_;
   bool reads_files_ = true;
   std::size_t bytes_ = 0;
   std::map<std::string, std::string> trees_;

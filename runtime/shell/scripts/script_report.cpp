@@ -29,6 +29,13 @@ std::optional<std::uint32_t> vertex_with(const Plan& plan, NodeId node) {
   return std::nullopt;
 }
 
+/// Only administrators define functions. Code that is already stored is stored again, which verifies that it exists.
+std::string store_code_file(const std::string& path) {
+  const std::string id = store_code_on_parent_node(ScriptCode(code_of_parent_node).read(path));
+  const std::filesystem::path name = (std::filesystem::path(path) / "").parent_path().filename();
+  return std::string(kStoredCodeScheme) + id + "/" + name.string();
+}
+
 class ScriptReporter {
  public:
   ScriptReporter(const api::ScriptRequest& request, ScriptUse use)
@@ -39,10 +46,10 @@ class ScriptReporter {
     std::vector<api::ScriptMessage>& errors = report_.info.errors;
     try {
       if (use_ == ScriptUse::Mask) return {{.printed = masked_text()}};
-      const auto code = std::make_shared<ScriptCode>();
+      const auto code = std::make_shared<ScriptCode>(code_of_parent_node);
       script_.code = code;
       script_.stored_objects = objects_of_parent_node;
-      if (use_ == ScriptUse::Define) return {{.printed = api::to_json(sql::plan_definition(script_, connectors))}};
+      if (use_ == ScriptUse::Define) return {{.printed = api::to_json(sql::plan_definition(script_, connectors, store_code_file))}};
       find_placeholders();
       if (errors.empty()) add(plan_with_options(script_, Options(request_.options), connectors));
       if (use_ == ScriptUse::Pack) report_.files = code->archive();

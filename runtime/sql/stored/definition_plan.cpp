@@ -102,7 +102,7 @@ class DefinitionPlanner {
   DefinitionPlanner(const Script& script, const rows::TableConnectors& connectors)
       : script_(script), connectors_(connectors), objects_(script.stored_objects()) {}
 
-  DefinitionPlan run() {
+  DefinitionPlan run(const StoreCode& store_code) {
     ScriptText& text = texts_.emplace_back(script_.name, script_.text);
     syntax::Statement statement = parse_definition(text, {});
     check_storable(statement, text);
@@ -110,6 +110,9 @@ class DefinitionPlanner {
     if (!applies(statement, old)) return plan_;
     if (old != nullptr) statement.name[0].text = plan_.replaces = old->name;
     if (statement.materialized) complete_view(statement, old);
+    if (statement.object == syntax::Statement::Object::Function) {
+      for (syntax::Name& file : statement.columns) file.text = store_code(file.text);
+    }
     statement.if_exists = statement.or_replace = statement.must_replace = false;
     const syntax::Statement create = create_statement(statement);
     written_.stored.scan(text, {});
@@ -161,6 +164,7 @@ class DefinitionPlanner {
     using Kind = syntax::Statement::Kind;
     const CatalogEntryPtr entry = written_.apply(statement);
     if (statement.materialized) require_unbounded(entry);
+    if (!entry->files.empty()) try_to_load(*entry);
     if (statement.materialized || !entry->is_relation()) return statement;
     syntax::Statement create{.kind = entry->query ? Kind::CreateView : Kind::CreateTable,
                              .object = statement.object,
@@ -172,6 +176,15 @@ class DefinitionPlanner {
     if (!create.query) check_table(create);
     else if (statement.query) create.query = with_fixed_columns(create.query);
     return create;
+  }
+
+  /// A failure is not an error, since the settings of a job can add other files or choose another interpreter.
+  void try_to_load(const CatalogEntry& function) {
+    try {
+      written_.functions.describe(function);
+    } catch (const Failure& failure) {
+      plan_.notices.push_back(std::string("the function cannot be loaded from its own files alone: ") + failure.what());
+    }
   }
 
   void require_unbounded(const CatalogEntryPtr& view) {
@@ -243,12 +256,12 @@ syntax::Name stored_name(const syntax::Path& path) {
   return name;
 }
 
-DefinitionPlan plan_definition(const Script& script, const rows::TableConnectors& connectors) {
+DefinitionPlan plan_definition(const Script& script, const rows::TableConnectors& connectors, const StoreCode& store_code) {
   DefinitionPlan plan;
   run_on_deep_stack([&] {
     DefinitionPlanner planner(script, connectors);
     try {
-      plan = planner.run();
+      plan = planner.run(store_code);
     } catch (const SqlError& error) {
       throw ScriptErrors({error});
     }

@@ -1,5 +1,5 @@
 // Checks a CREATE or ALTER of a stored table, view, materialized view or function, and works out the object's new definition. It changes
-// nothing. Besides the syntax of scripts, it accepts:
+// no object. Besides the syntax of scripts, it accepts:
 //
 //   CREATE [OR REPLACE] MATERIALIZED VIEW [IF NOT EXISTS] name [(columns)] [COMMENT text] [WITH (settings)] AS query
 //   ALTER MATERIALIZED VIEW [IF EXISTS] name ([WITH (settings)] AS query | SET (settings) | REFRESH)
@@ -30,7 +30,10 @@ inline constexpr std::string_view kUpgradeSettingPrefix = "weir.backfill";
 /// Returns the name without its optional qualifier `[weir.]public`. Throws SqlError.
 syntax::Name stored_name(const syntax::Path& path);
 
+/// Copies a file or directory of a function into the cluster, and returns its new path (graph/stored_code.hpp). Throws Failure.
+using StoreCode = std::function<std::string(const std::string& path)>;
+
 /// The script is one statement, and must have `stored_objects`. Throws ScriptErrors.
-DefinitionPlan plan_definition(const Script& script, const rows::TableConnectors& connectors);
+DefinitionPlan plan_definition(const Script& script, const rows::TableConnectors& connectors, const StoreCode& store_code);
 
 }  // namespace weir::sql

@@ -29,6 +29,7 @@ TEST_CASE("every kind of command is the same after it was read back") {
       command::EndChange{1, 2, "it was withdrawn", 3, command::EndChange::Which::Waiting},
       command::ChangeJob{.job = 1, .what = "a change", .step = {}, .token = "once"},
       command::EnterStage{1, 2, "copying"},
+      command::DropObjects{{{"catalog", "relation/t", std::nullopt, 7}}, {1, 2}},
   };
   for (const ClusterCommand& command : all) {
     const auto read = wire::decode_command(wire::encode(command));
