@@ -97,7 +97,7 @@ function content(name) {
   const page = pages().find((one) => one.name === name);
   if (page) return guarded(page.view);
   set_title('');
-  return not_found('This server has no such page');
+  return not_found(`This server has no such page${server()?.role === 'reader' ? ' for the role reader' : ''}`);
 }
 
 /** @param {Watched<unknown>} stale @param {Api.Node[]} nodes */
