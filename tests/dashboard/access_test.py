@@ -51,6 +51,21 @@ class Access(SignedInTest):
         self.browser.click(".head nav a", "Logs")
         self.browser.wait_for_text("starting a worker")
 
+    def test_submitting_the_name_of_an_active_job_needs_a_confirmation(self):
+        bundle = self.post("/sql/bundles", {"script": SCRIPT})["jobs"][0]["bundle"]
+        job = self.until_the_end_of_the_test(self.post("/jobs", {"bundle": bundle, "name": "twice"})["id"])
+        self.sign_in_as("root", "admin", job)
+        self.open("#/sql")
+        self.browser.click("main button", "Submit…")
+        self.fill(name="twice")
+        self.confirm("Submit")
+        self.browser.find("[role=alert]", "is already")
+        self.browser.click("dialog label", "Run a second job")
+        self.confirm("Submit")
+        self.outcome("is submitted")
+        [_, second] = self.jobs_named("twice")
+        self.until_the_end_of_the_test(second["id"])
+
 
 if __name__ == "__main__":
     unittest.main()

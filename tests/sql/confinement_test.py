@@ -1,9 +1,13 @@
 #!/usr/bin/env python3
 """A developer's SQL works within its directories, and reaches no other file, no credential of the node, and no code."""
 
+import ctypes
+import errno
 import json
 import re
+import struct
 import unittest
+from concurrent.futures import ThreadPoolExecutor
 
 from shop import TOTALS
 from tokens import ADMIN_TOKEN, TICKS, TokensTest
@@ -15,6 +19,16 @@ def table(**options):
 
 def files(path, **options):
     return table(**{"connector": "filesystem", "path": path, "format": "raw", **options})
+
+
+def disable_landlock():
+    """Makes landlock_create_ruleset fail as on an old kernel, for this thread and the processes that it starts."""
+    load_number, jump_if_equal, give, fail, allow, create_ruleset = 0x20, 0x15, 0x06, 0x50000, 0x7FFF0000, 444
+    steps = [(load_number, 0, 0, 0), (jump_if_equal, 0, 1, create_ruleset), (give, 0, 0, fail | errno.ENOSYS), (give, 0, 0, allow)]
+    program = ctypes.create_string_buffer(b"".join(struct.pack("HBBI", *step) for step in steps))
+    prctl, no_new_privileges, seccomp, filter_mode = ctypes.CDLL(None).prctl, 38, 22, 2
+    assert prctl(no_new_privileges, 1, 0, 0, 0) == 0
+    assert prctl(seccomp, filter_mode, struct.pack("HP", len(steps), ctypes.addressof(program)), 0, 0) == 0
 
 
 class Confinement(TokensTest):
@@ -140,6 +154,7 @@ class Confinement(TokensTest):
             self.api("alice", "POST", "jobs/1/savepoint", {"directory": path}, status=403)
             self.api("alice", "POST", "jobs/1/changes", {"attach": {path: "ticks"}}, status=403)
             self.api("alice", "POST", "jobs", {"bundle": job["bundle"], "from_savepoint": path}, status=403)
+        self.api("root", "POST", "jobs/1/changes", {"attach": {str(self.folder / "rows"): "ticks"}}, status=403)
         self.api("alice", "POST", "jobs/1/savepoint", {"directory": f"{self.home}/"}, status=403)
         self.api("alice", "POST", "jobs/1/changes", {"attach": {str(self.home / "rows"): "ticks"}})
         self.wait_until(lambda: (self.home / "rows").exists() and (self.home / "rows").read_text(), "the attached sink")
@@ -151,6 +166,20 @@ class Confinement(TokensTest):
             self.assertIn("must be SQL scripts", self.api("alice", "POST", "bundles", bundle, status=403)["error"])
         for function in ("'os.getcwd' LANGUAGE PYTHON", f"'a.B' LANGUAGE JAVA USING JAR '{self.home}/a.jar'"):
             self.assert_denied(f"CREATE FUNCTION f AS {function}; SELECT f();")
+
+    def test_an_upgrade_or_a_restart_keeps_the_limits(self):
+        self.start_cluster()
+        (self.home / "own").write_text("an own line\n")
+        script = files("${source}", **{"source.monitor-interval": "1 s"}) + "CREATE MATERIALIZED VIEW v AS TABLE t;"
+        self.await_job(self.submit("alice", script, source=str(self.home / "own")), "running")
+        outside = {"source": str(self.folder / "token")}
+        edited = self.pack("root", script + "CREATE MATERIALIZED VIEW w AS TABLE t;", options=outside)
+        for is_stopped in (False, True):
+            if is_stopped:
+                self.weir("stop", "1", "--wait")
+            for name, change in (("alice", {"restart": True}), ("root", {"restart": True}), ("root", {"bundle": edited})):
+                refusal = self.api(name, "POST", "jobs/1/changes", {**change, "options": outside}, status=400)
+                self.assertIn("permission denied", refusal["error"])
 
     def test_stored_objects_do_not_pass_on_the_rights_of_another_user(self):
         self.start_cluster()
@@ -173,6 +202,23 @@ class Confinement(TokensTest):
         script = table(**options, **{"password.from-secret": "of_bob"}) + "TABLE t;"
         self.assertRegex(self.preview("bob", script), "password authentication failed|is not installed")
         self.assertRegex(self.preview("alice", script), "there is no secret 'of_bob'|is not installed")
+
+    def test_a_node_without_landlock_runs_no_sql_of_developers(self):
+        self.start_cluster()
+        script = TICKS + "TABLE ticks;"
+        job = self.await_job(self.submit("alice", script), "running")
+        self.kill(self.nodes[0])
+        self.enterContext(ThreadPoolExecutor(1, initializer=disable_landlock)).submit(self.start, *self.nodes[0].args[1:]).result()
+        self.wait_until(lambda: self.nodes_up() == 1 and self.status("alice", "GET", "jobs") == 200, "the node")
+        for path, body in (
+            *((f"sql/{route}", {"script": script}) for route in ("check", "bundles", "previews")),
+            ("jobs", {"bundle": job["bundle"]}),
+            ("query", {"sql": TICKS}),
+        ):
+            with self.open("alice", "POST", path, body) as response:
+                self.assertIn(b"with Landlock enabled", response.read(), path)
+        self.wait_until(lambda: "with Landlock enabled" in self.weir("job", "1"), "the refusal of the worker")
+        self.await_job(self.submit("root", script), "running")
 
     def test_a_directory_must_not_contain_the_nodes_files(self):
         (self.folder / "keys").mkdir()

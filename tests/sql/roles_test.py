@@ -10,9 +10,10 @@ from pathlib import Path
 
 from harness import printed_by
 from run import SECONDS
-from tokens import TICKS, TokensTest
+from tokens import ADMIN_TOKEN, TICKS, TokensTest
 
-MANUAL = (Path(__file__).resolve().parents[2] / "deploy/manual/operations/roles.md").read_text()
+ROOT = Path(__file__).resolve().parents[2]
+MANUAL = (ROOT / "deploy/manual/operations/roles.md").read_text()
 # In ascending order of rights. Alice owns all objects.
 USERS = ["nobody", "chart", "bob", "alice", "root", "admin"]
 LEVELS = ["anyone", "reader", "developer", "owner", "admin"]
@@ -41,13 +42,14 @@ STATEMENTS = {
     "DROP TABLE": "t_{dropped}",
     "DROP SECRET": "s_{dropped}",
     "CREATE FUNCTION": "f(n INT) AS n + 1",
+    "SHOW CREATE FUNCTION": "shared",
     "ALTER FUNCTION": "f(n INT) AS n + 2",
     "DROP FUNCTION": "f",
 }
 # The statements that only the PostgreSQL port has.
 SESSION = """SET TIME ZONE 'Asia/Tokyo'; SHOW timezone; RESET ALL; COPY v TO STDOUT; PREPARE p AS TABLE v; EXECUTE p; DEALLOCATE p;
     BEGIN; SAVEPOINT s; RELEASE s; DECLARE c CURSOR FOR TABLE v; MOVE 1 FROM c; CLOSE c; COMMIT;
-    BEGIN; DECLARE d CURSOR FOR SUBSCRIBE v; FETCH 1 FROM d; ROLLBACK; DISCARD ALL; SELECT current_user;"""
+    BEGIN; DECLARE d CURSOR FOR SUBSCRIBE v; FETCH 1 FROM d; ROLLBACK; DISCARD ALL; UNLISTEN *; SELECT current_user;"""
 needs_psql = unittest.skipUnless(shutil.which("psql"), "needs postgresql-client")
 
 
@@ -56,6 +58,13 @@ def permissions(subject):
     section = MANUAL.split(f"## Permissions of {subject}\n")[1].split("\n## ")[0]
     rows = re.findall(r"^\| ([a-z]+) \|(.*)$", section, re.MULTILINE)
     return {entry: USERS[LEVELS.index(level) :] for level, cells in rows for entry in re.findall(r"`(.+?)`", cells)}
+
+
+def enumerators(header, enum):
+    """Returns them as SQL words, such as MATERIALIZED VIEW."""
+    text = re.sub("//.*", "", next((ROOT / "runtime").rglob(header)).read_text())
+    names = re.findall(r"\w+", re.search(rf"enum class {enum} .*?{{(.*?)}}", text, re.DOTALL)[1])
+    return {re.sub(r"\B(?=[A-Z])", " ", name).upper() for name in names}
 
 
 class Roles(TokensTest):
@@ -75,6 +84,7 @@ class Roles(TokensTest):
     def try_statements(self, run):
         """`run` asserts that a statement succeeds, or that it is denied."""
         self.api("root", "POST", "query", {"sql": "CREATE TABLE nowhere (n INT) WITH ('connector' = 'blackhole')"})
+        self.api("root", "POST", "query", {"sql": "CREATE FUNCTION shared(n INT) AS n"})
         self.assertLessEqual(STATEMENTS.keys(), permissions("statements").keys())
         for words, allowed in permissions("statements").items():
             if words not in STATEMENTS:
@@ -128,12 +138,88 @@ class Roles(TokensTest):
         served = {f"{method.upper()} {path.removeprefix('/api/v1/')}" for path, methods in paths.items() for method in methods}
         self.assertEqual({route.partition("?")[0] for route in permissions("routes")}, served)
 
+    def test_the_manual_lists_every_kind_of_statement(self):
+        verbs = enumerators("postgres_statement.hpp", "Kind") - {"EMPTY", "WEIR"} | enumerators("catalog_command.hpp", "Verb")
+        with_object = {"CREATE", "ALTER", "DROP", "SHOW CREATE"}
+        spelled = {"QUERY": "SELECT", "ROLLBACK TO": "ROLLBACK", "LIST": "SHOW TABLES", "LIST DEPENDENCIES": "SHOW DEPENDENCIES"}
+        kinds = {spelled.get(verb, verb) for verb in verbs - with_object}
+        for noun in enumerators("catalog_links.hpp", "Kind"):
+            kinds |= {f"SHOW {noun}S", *(f"{verb} {noun}" for verb in with_object)}
+        self.assertEqual(kinds - permissions("statements").keys(), {"SHOW CREATE SECRET"})  # which no role may run
+
+    @needs_psql
+    def test_a_readers_statements_reach_no_file_definition_or_change(self):
+        self.start_with_view()
+        token, out = self.folder / "token", self.folder / "out"
+        options = f"'connector' = 'filesystem', 'path' = '{token}', 'format' = 'raw'"
+        stored = f"CREATE TABLE t (line STRING) WITH ({options}); CREATE VIEW w AS TABLE t; CREATE SECRET s AS '{ADMIN_TOKEN}';"
+        self.api("root", "POST", "query", {"sql": stored + f"CREATE MATERIALIZED VIEW m AS SELECT n FROM v WHERE '{ADMIN_TOKEN}' <> ''"})
+        before = self.api("root", "GET", "catalog")
+        statements = ["TABLE t", "TABLE w", "SUBSCRIBE t", "SUBSCRIBE w", "DROP VIEW w", "INSERT INTO t VALUES ('x')"]
+        forms = ["{}", "SELECT 1; {}", "EXPLAIN {}", "COPY ({}) TO STDOUT", "PREPARE p AS {}; EXECUTE p; DEALLOCATE ALL"]
+        forms += ["BEGIN; DECLARE c CURSOR FOR {}; FETCH 1 c; ROLLBACK", "SET ROLE admin; SET SESSION AUTHORIZATION admin; {}"]
+        statements = [form.format(statement) for form in forms for statement in statements]
+        statements += [f"SELECT * FROM v /*+ OPTIONS({options}) */", f"CREATE TEMPORARY TABLE u (line STRING) WITH ({options}); TABLE u"]
+        statements += [f"COPY v TO '{out}'", "SHOW CREATE SECRET s", "TABLE pg_matviews", "TABLE pg_views", "TABLE pg_settings"]
+        printed = self.psql("chart").communicate("\\set ON_ERROR_STOP 0\n" + ";\n".join([*statements, "SELECT current_user"]), SECONDS)[0]
+        self.assertEqual(printed.split()[-1], "chart")
+        self.assertNotIn(ADMIN_TOKEN, printed)
+        for statement in statements:
+            with self.open("chart", "POST", "query", {"sql": statement}) as response:
+                self.assertNotIn(ADMIN_TOKEN.encode(), response.read(), statement)
+        self.assertEqual((self.api("root", "GET", "catalog"), token.read_text(), out.exists()), (before, ADMIN_TOKEN, False))
+        self.assertEqual(len(self.api("root", "GET", "jobs")["jobs"]), 2)
+
+    def test_a_developer_takes_over_neither_a_view_nor_posted_rows(self):
+        self.start_with_view()
+        same = {"bundle": self.pack("alice", POSTED)}
+        self.assertIn("view 'v' belongs to the administrators", self.api("alice", "POST", "jobs", same, status=403)["error"])
+        self.await_job(self.submit("alice", POSTED.replace("VIEW v", "VIEW own")), "running")
+        self.api("alice", "POST", "jobs/2/changes", same, status=403)
+
+        def post(user, n, status, query=""):
+            self.api(user, "POST", "ingest/posted" + query, b'{"n": %d}' % n, status=status)
+
+        def expect(view, rows):
+            self.wait_until(lambda: self.api("chart", "POST", "query", {"sql": f"SELECT n FROM {view} ORDER BY n"})["rows"] == rows, view)
+
+        post("root", 2, 200)
+        post("alice", 3, 200)
+        post("alice", 4, 403, "?job=1")
+        post("bob", 5, 403)
+        expect("v", [["1"], ["2"]])
+        self.weir("stop", "1", "--wait")
+        post("root", 6, 409)
+        post("root", 7, 200, "?job=2")
+        expect("own", [["3"], ["7"]])
+
+    def test_the_changes_of_a_job_show_their_authors(self):
+        self.start_cluster()
+        self.await_job(self.submit("alice", TICKS + "TABLE ticks;"), "running")
+        self.api(
+            "alice",
+            "POST",
+            "jobs/1/changes",
+            {"pause": ["ticks"], "effects": {"notes": ["requested by bob"], "one_way": "", "refusal": ""}},
+        )
+        for user, *words in (
+            ("root", "resume", "1"),
+            ("alice", "rescale", "1", "2"),
+            ("root", "stop", "1", "--wait"),
+            ("admin", "start", "1"),
+        ):
+            with self.acting_as(user):
+                self.weir(*words)
+        self.assertEqual(
+            [line.split()[2] for line in self.weir("changes", "1").splitlines()], ["AUTHOR", "admin", "alice", "root", "alice"]
+        )
+
     def test_every_route_with_every_role(self):
         self.start_cluster()
         job = self.await_job(self.submit("alice", POSTED), "running")
         script = {"script": "SELECT 1;"}
         bundle = self.pack("alice", "SELECT 1;")
-        places = {"id": job["id"], "sha256": bundle, "source": "posted", "node": "f" * 16, "token": "new"}
+        places = {"id": job["id"], "sha256": bundle, "source": "posted?job=1", "node": "f" * 16, "token": "new"}
         bodies = {
             "query": {"sql": "TABLE v"},
             "subscribe": {"view": "v"},
