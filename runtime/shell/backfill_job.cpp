@@ -7,6 +7,7 @@
 #include <weir/node/job_outline.hpp>
 #include <weir/node/job_owner.hpp>
 #include <weir/operators/typed_operator.hpp>
+#include <weir/rows/history_check.hpp>
 #include <weir/sql/backfill_graph.hpp>
 #include <weir/sql/backfill_report.hpp>
 #include <weir/sql/deep_stack.hpp>

@@ -3,11 +3,8 @@
 #include <algorithm>
 #include <set>
 
-#include <weir/dataflow/source_limit.hpp>
-#include <weir/dataflow/split_control.hpp>
-#include <weir/operators/source.hpp>
-#include <weir/rows/checkpoint_mark.hpp>
-#include <weir/rows/forwarding_operator.hpp>
+#include <weir/rows/controlled_source.hpp>
+#include <weir/rows/history_check.hpp>
 #include <weir/rows/position_follower.hpp>
 
 namespace weir::rows {
@@ -28,46 +25,6 @@ namespace {
 constexpr Duration kCloseBehind{100};          // a replay is close if it has read what the live source had this long ago
 constexpr Duration kLongestBarrierDelay{500};  // also the longest pause of the job for a switch that then does not happen
 constexpr Duration kReplayLookInterval{5};     // between two searches for a split that the live source already has
-
-[[noreturn]] void fail_for_history(const ReplaySpec& spec, const std::string& what) {
-  throw PermanentFailure("the history of " + spec.title + " is incomplete: " + what + "; " + backfill::kRetainedAdvice);
-}
-
-void require_beginnings(const TaskSplits& splits, const ReplaySpec& spec) {
-  for (const auto& [id, split] : splits.all()) {
-    if (spec.needs_all_input && split.record.position.record > 0)
-      fail_for_history(spec, id + " begins at offset " + std::to_string(split.record.position.record));
-  }
-}
-
-bool has_read_all(const ReadResult& result) {
-  return result.state != ReadResult::State::More && result.reason == ReadResult::Reason::NothingNew;
-}
-
-class ControlledSource : public SourceOperator, public PauseListener, public SourceTransactions, public SplitControl {
- public:
-  explicit ControlledSource(std::unique_ptr<Operator> source) : owned_(std::move(source)), source_(dynamic_cast<ReadSplits&>(*owned_)) {}
-
-  void open(OperatorContext& context) override {
-    context_ = &context;
-    source_.set_control(*this);
-    source_.open(context);
-  }
-  void on_complete(CheckpointId checkpoint) override { source_.on_complete(checkpoint); }
-  void on_paused() override { source_.on_paused(); }
-  void show_figures() override { source_.show_figures(); }
-  SourceConsistency consistency() const override { return source_.consistency(); }
-
- protected:
-  ReadSplits& source() { return source_; }
-  TaskSplits& splits() { return source_.task_splits(); }
-  OperatorContext& context() { return *context_; }
-
- private:
-  std::unique_ptr<Operator> owned_;
-  ReadSplits& source_;
-  OperatorContext* context_ = nullptr;
-};
 
 class FollowedSource final : public ControlledSource {
  public:
@@ -117,39 +74,6 @@ class FollowedSource final : public ControlledSource {
   std::shared_ptr<SourceReplays::Links> all_links_;
   std::vector<PositionLink*> links_;
   std::set<std::string> silent_;  // the splits whose last read found nothing new
-};
-
-/// A source with a rate limit and a progress report.
-class HiddenSource : public ControlledSource {
- public:
-  HiddenSource(std::unique_ptr<Operator> source, ReplaySpec spec) : ControlledSource(std::move(source)), spec_(std::move(spec)) {}
-
-  void open(OperatorContext& context) override {
-    ControlledSource::open(context);
-    mark_ = &CheckpointMark::declare(context.state(), backfill::kProgressMark);
-    limit_.emplace(spec_.rows_per_second / context.parallelism(), context.now());
-  }
-
- protected:
-  const ReplaySpec& spec() const { return spec_; }
-  void report(const BackfillProgress& progress) { mark_->set(progress, spec_.title); }
-  /// Allows so many rows beyond the limit.
-  void grant(std::int64_t rows) { credit_ += static_cast<std::size_t>(std::max<std::int64_t>(rows, 0)); }
-  void charge(std::size_t rows) {
-    const std::size_t free = std::min(rows, credit_);
-    credit_ -= free;
-    limit_->read(rows - free);
-  }
-  Poll limited_poll(std::size_t max_records) {
-    const std::size_t allowed = std::min(max_records, limit_->allowed(max_records, context().now()) + credit_);
-    return allowed == 0 ? Poll{Poll::State::Wait, limit_->next()} : source().poll(allowed);
-  }
-
- private:
-  const ReplaySpec spec_;
-  CheckpointMark* mark_ = nullptr;
-  std::optional<SourceLimit> limit_;
-  std::size_t credit_ = 0;
 };
 
 class ReplayedSource final : public HiddenSource, public BarrierDelay {
@@ -265,83 +189,6 @@ class ReplayedSource final : public HiddenSource, public BarrierDelay {
   ProcessingTime look_at_ = {};
 };
 
-class FirstReading final : public HiddenSource {
- public:
-  using HiddenSource::HiddenSource;
-
-  Poll poll(std::size_t max_records) override { return caught_up_ ? source().poll(max_records) : limited_poll(max_records); }
-
-  void on_read(const std::string& split, const SplitPosition&, const ReadResult& result) override {
-    if (!caught_up_ && has_read_all(result) && consistency() != SourceConsistency::Copying) read_.insert(split);
-  }
-  void on_rows(std::size_t rows) override {
-    charge(rows);
-    rows_ += static_cast<std::int64_t>(rows);
-  }
-  bool commits() const override { return spec().commits; }
-
-  void before_snapshot(CheckpointId checkpoint) override {
-    source().before_snapshot(checkpoint);
-    const auto is_read = [&](const auto& known) { return known.second.record.ended || read_.contains(known.second.record.split); };
-    caught_up_ = caught_up_ || std::ranges::all_of(splits().all(), is_read);
-    report({caught_up_ && consistency() != SourceConsistency::Copying, rows_});
-  }
-
- private:
-  std::set<std::string> read_;
-  std::int64_t rows_ = 0;
-  bool caught_up_ = false;
-};
-
-/// The same for a source without splits, which begins with a snapshot: the view of another job.
-class FirstSnapshot final : public SourceOperator, public SourceTransactions {
- public:
-  FirstSnapshot(std::unique_ptr<Operator> source, ReplaySpec spec) : source_(std::move(source)), spec_(std::move(spec)) {}
-
-  void open(OperatorContext& context) override {
-    context_ = &context;
-    source_->open(context);
-    mark_ = &CheckpointMark::declare(context.state(), backfill::kProgressMark);
-    limit_.emplace(spec_.rows_per_second, context.now());
-  }
-
-  /// A poll that does not wait counts as a full one.
-  Poll poll(std::size_t max_records) override {
-    auto& source = dynamic_cast<SourceOperator&>(*source_);
-    if (consistency() != SourceConsistency::Copying) return source.poll(max_records);
-    const std::size_t allowed = limit_->allowed(max_records, context_->now());
-    const Poll result = allowed == 0 ? Poll{Poll::State::Wait, limit_->next()} : source.poll(allowed);
-    if (result.state != Poll::State::More) return result;
-    limit_->read(allowed);
-    rows_ += static_cast<std::int64_t>(allowed);
-    return result;
-  }
-
-  void before_snapshot(CheckpointId checkpoint) override {
-    source_->before_snapshot(checkpoint);
-    mark_->set({consistency() != SourceConsistency::Copying, rows_}, spec_.title);
-  }
-  void on_complete(CheckpointId checkpoint) override { source_->on_complete(checkpoint); }
-  SourceConsistency consistency() const override { return dynamic_cast<const SourceTransactions&>(*source_).consistency(); }
-
- private:
-  std::unique_ptr<Operator> source_;
-  const ReplaySpec spec_;
-  OperatorContext* context_ = nullptr;
-  CheckpointMark* mark_ = nullptr;
-  std::optional<SourceLimit> limit_;
-  std::int64_t rows_ = 0;
-};
-
-class ContextWithoutState final : public ForwardingContext {
- public:
-  explicit ContextWithoutState(OperatorContext& outer) : ForwardingContext(outer), state_(outer.state().scope()) {}
-  OperatorState& state() override { return state_; }
-
- private:
-  OperatorState state_;
-};
-
 }  // namespace
 
 SourceReplays::SourceReplays() : links_(std::make_shared<Links>()) {}
@@ -354,21 +201,6 @@ OperatorFactory SourceReplays::replay(OperatorFactory source, ReplaySpec spec) {
   return [source = std::move(source), spec = std::move(spec), links = links_, number = links_->replays++] {
     return std::make_unique<ReplayedSource>(source(), spec, links, number);
   };
-}
-
-OperatorFactory first_reading(OperatorFactory source, ReplaySpec spec) {
-  return [source = std::move(source), spec = std::move(spec)]() -> std::unique_ptr<Operator> {
-    std::unique_ptr<Operator> made = source();
-    if (dynamic_cast<ReadSplits*>(made.get()) == nullptr) return std::make_unique<FirstSnapshot>(std::move(made), spec);
-    return std::make_unique<FirstReading>(std::move(made), spec);
-  };
-}
-
-void check_history(const OperatorFactory& source, const ReplaySpec& spec, OperatorContext& context) {
-  ContextWithoutState own(context);
-  const std::unique_ptr<Operator> opened = source();
-  opened->open(own);
-  require_beginnings(dynamic_cast<ReadSplits&>(*opened).task_splits(), spec);
 }
 
 }  // namespace weir::rows

@@ -29,10 +29,4 @@ class SourceReplays {
   std::shared_ptr<Links> links_;  // shared with the factories and their operators
 };
 
-/// For a source that follows no other: it is ready when it has once read all that there is.
-OperatorFactory first_reading(OperatorFactory source, ReplaySpec spec);
-
-/// Opens the source without reading it. Throws Failure if that fails, or if the beginning of a log has expired.
-void check_history(const OperatorFactory& source, const ReplaySpec& spec, OperatorContext& context);
-
 }  // namespace weir::rows

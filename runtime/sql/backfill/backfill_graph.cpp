@@ -6,6 +6,7 @@
 #include <weir/operators/typed_operator.hpp>
 #include <weir/rows/calls.hpp>
 #include <weir/rows/checkpoint_mark.hpp>
+#include <weir/rows/first_reading.hpp>
 #include <weir/rows/forwarding_operator.hpp>
 #include <weir/rows/sink_delivery.hpp>
 
