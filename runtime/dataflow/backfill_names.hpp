@@ -16,7 +16,7 @@
 namespace weir::backfill {
 
 /// Options of an upgrade request. No option with this prefix becomes an option of the job.
-inline constexpr const char* kModeOption = "weir.backfill";  // on, off or retained
+inline constexpr const char* kModeOption = "weir.backfill";  // auto, on, off or retained
 inline constexpr const char* kRateOption = "weir.backfill-rate";
 /// Lists that the receiving node adds to the request.
 inline constexpr const char* kAcceptedOption = "weir.backfill-accepted";  // aggregates that keep their values
@@ -38,6 +38,8 @@ inline constexpr const char* kNotesReport = "notes";               // a list, fo
 inline constexpr const char* kPlainNotesReport = "notes without";  // a list, for an upgrade without one
 inline constexpr const char* kObstacleReport = "obstacle";         // why the backfill is impossible, if it is
 inline constexpr const char* kRemovedReport = "removed ";          // followed by a view or sink: a list of its operators
+inline constexpr const char* kKeyedSinksReport = "keyed sinks";    // a list of the sinks with a primary key that receive earlier rows
+inline constexpr const char* kOtherSinksReport = "other sinks";    // and of those without one
 
 /// All but the last are annotations, which a restore ignores.
 inline constexpr std::string_view kTablePrefix = "~disk about backfill ";

@@ -9,6 +9,8 @@
 
 namespace weir {
 
+class LogRetention;
+
 /// Owned by the factory of an operator, by its tasks, and by a TemporaryRun. Any thread.
 class RunCleanup {
  public:
@@ -31,6 +33,7 @@ class RunCleanup {
 struct FactoryWithCleanup {
   OperatorFactory make;
   std::shared_ptr<RunCleanup> cleanup;
+  std::shared_ptr<LogRetention> retention = {};  // if a backfill can borrow it; log_retention.hpp names its owners
 
   std::unique_ptr<Operator> operator()() const { return make(); }
 };

@@ -1,5 +1,6 @@
 #include <weir/shell/backfill_job.hpp>
 
+#include <algorithm>
 #include <fstream>
 #include <sstream>
 
@@ -8,6 +9,7 @@
 #include <weir/node/job_owner.hpp>
 #include <weir/operators/typed_operator.hpp>
 #include <weir/rows/history_check.hpp>
+#include <weir/sql/apply.hpp>
 #include <weir/sql/backfill_graph.hpp>
 #include <weir/sql/backfill_report.hpp>
 #include <weir/sql/deep_stack.hpp>
@@ -17,6 +19,10 @@ namespace {
 
 constexpr const char* kBackfillHelp = "set by the cluster for a backfill";
 constexpr const char* kDefaultBackfillRate = "500000";  // rows per second; a fraction of what one core processes
+constexpr const char* kEditedFunctionsNote =
+    "the code of user-defined functions changes; rename a function to have its earlier results recomputed";
+constexpr const char* kEditedStepsNote =
+    "edited Python functions apply only to rows from now on; to run all steps again for earlier rows, pass --backfill on";
 
 using BackfillEntries = std::map<std::string, std::string>;
 
@@ -66,10 +72,12 @@ std::string backfill_option(const Options& options, const std::string& name) {
 }
 
 sql::BackfillOptions backfill_options(const Options& options) {
+  const std::string mode = backfill_option(options, backfill::kModeOption);
   return {.change = static_cast<std::uint64_t>(options.number(backfill::kChangeOption, {.help = kBackfillHelp})),
           .parallelism = static_cast<std::uint32_t>(options.number(backfill::kTasksOption, {.help = kBackfillHelp})),
           .rows_per_second = options.real(backfill::kRateOption, {.help = kBackfillHelp, .fallback = kDefaultBackfillRate}),
-          .retained = backfill_option(options, backfill::kModeOption) == "retained",
+          .requested = mode == "on" || mode == "retained",
+          .retained = mode == "retained",
           .backend = parse_state_backend(backfill_option(options, backfill::kBackendOption), "").or_throw()};
 }
 
@@ -83,6 +91,10 @@ ScriptBundle read_edited_bundle(const std::string& file) {
   return *std::move(bundle);
 }
 
+bool has_python_steps(const sql::ScriptVersion& script) {
+  return std::ranges::any_of(script.all(), [](const sql::RelationPtr& relation) { return sql::python_step_of(*relation) != nullptr; });
+}
+
 sql::StateOutlines state_outlines_of(const sql::PlannedJob& job) { return outline_of(Plan::make(job.graph, {})).operators; }
 
 }  // namespace
@@ -94,18 +106,20 @@ JobGraph graph_with_backfill(const ScriptBundle& bundle, const sql::ScriptJob& j
   const std::vector<std::string> accepted = backfill::from_list(backfill_option(options, backfill::kAcceptedOption));
   const Options edited_options(backfill::options_from_list(backfill_option(options, backfill::kOptionsOption)));
   const ScriptBundle edited_bundle = read_edited_bundle(backfill_option(options, backfill::kScriptOption));
-  const auto refused = [&](const char* why) { return with_backfill_report(graph, {{backfill::kObstacleReport, why}}, {}); };
-  if (!bundle.python.empty() || !edited_bundle.python.empty()) return refused("edits of Python code cannot be compared");
   const sql::PlannedScript edited_script = plan(edited_bundle, edited_options);
   const sql::ScriptJob& edited = *edited_script.jobs().at(edited_bundle.number);
-  if (job.settings.batch || edited.settings.batch) return refused("the job runs in batch mode");
+  if (job.settings.batch || edited.settings.batch)
+    return with_backfill_report(graph, {{backfill::kObstacleReport, "the job runs in batch mode"}}, {});
   sql::run_on_deep_stack([&] {
     const sql::ScriptVersion old(job.planned, state_outlines_of(job.planned));
-    const sql::ScriptVersion now(edited.planned, state_outlines_of(edited.planned), &old, {accepted.begin(), accepted.end()});
+    const bool changes_python = bundle.python != edited_bundle.python && has_python_steps(old);
+    const sql::ScriptVersion now(edited.planned, state_outlines_of(edited.planned),
+                                 {&old, {accepted.begin(), accepted.end()}, changes_python && chosen.requested});
     sql::BackfillPlan planned = sql::plan_backfill(old, now, chosen);
     if (planned.is_needed() && planned.obstacle.empty() && !now.other_accepted().empty())
       planned.obstacle = "the upgrade accepts state as it is";
-    planned.changes_code = !bundle.files.empty() && bundle.files != edited_bundle.files;
+    if (!bundle.files.empty() && bundle.files != edited_bundle.files) planned.code_notes.emplace_back(kEditedFunctionsNote);
+    if (changes_python && !chosen.requested) planned.code_notes.emplace_back(kEditedStepsNote);
     if (chosen.change == 0) graph = with_backfill_report(std::move(graph), sql::backfill_report(old, now, planned), planned);
     else if (planned.is_needed() && planned.obstacle.empty())
       graph = sql::graph_during_backfill(std::move(graph), old, now, planned, chosen);

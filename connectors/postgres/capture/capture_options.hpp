@@ -6,6 +6,7 @@
 
 namespace weir {
 
+class LogRetention;
 class RunCleanup;
 
 /// Where a new job begins. Snapshot: with the rows that the table has, as inserts. Now: with the oldest change that the slot keeps, which
@@ -66,6 +67,8 @@ struct CaptureOptions {
   bool generates_slot = false;
   bool drops_slot = false;                   // when the job is stopped
   std::shared_ptr<RunCleanup> cleanup = {};  // required with `generates_slot`; run_cleanup.hpp names its owners
+  std::shared_ptr<LogRetention> retention = {};  // log_retention.hpp names its owners
+  bool borrows_slot = false;                     // another source of the job reads the slot, so this one reads a temporary copy
 
   const std::string& publication_name() const { return publication.empty() ? slot : publication; }
 };

@@ -1,11 +1,14 @@
 #include <weir/postgres/capture_task.hpp>
 
 #include <weir/connectors/warning.hpp>
+#include <weir/graph/log_retention.hpp>
 #include <weir/graph/run_cleanup.hpp>
 #include <weir/postgres/replication_slot.hpp>
 
 namespace weir::postgres {
 namespace {
+
+constexpr Duration kOwnerOpensWithin{20};  // between two checks whether the owner of a slot has its name
 
 bool ends_transaction(const Captured& captured) {
   return std::holds_alternative<CaptureStep::Passed>(captured.step.what) ||
@@ -24,6 +27,9 @@ void drop_slot_or_warn(const CaptureOptions& options, const std::string& source)
 }  // namespace
 
 CaptureTask::CaptureTask(CaptureOptions options) : options_(std::move(options)) {
+  if (!options_.retention) options_.retention = std::make_shared<LogRetention>();
+  options_.borrows_slot = options_.retention->is_borrowed();
+  options_.drops_slot = options_.drops_slot && !options_.borrows_slot;
   if (options_.generates_slot || is_slot_name(options_.slot)) return;
   throw PermanentFailure("PostgreSQL: .slot needs a name of up to 63 lowercase letters, digits and underscores, not " +
                          quoted_excerpt(options_.slot));
@@ -45,6 +51,7 @@ void CaptureTask::declare_state(OperatorContext& context) {
   generated_ = &context.state().list<std::string>("slot", ChunkKind::Union);
   if (context.task() != 0) generated_->clear();
   if (options_.generates_slot && !generated_->empty()) options_.slot = generated_->front();
+  if (context.task() == 0) options_.retention->set_name(options_.slot);
   drops_slot_ = !context.checkpointed() && (options_.drops_slot || options_.generates_slot);
 }
 
@@ -67,7 +74,15 @@ ReadResult CaptureTask::generate_slot() {
   return ReadResult::store_position();
 }
 
+ReadResult CaptureTask::borrow_generated_slot() {
+  options_.slot = options_.retention->borrowed_name();
+  if (options_.slot.empty()) return ReadResult::cannot_read(kOwnerOpensWithin);
+  generated_->push_back(options_.slot);
+  return ReadResult::more();
+}
+
 void CaptureTask::start() {
+  options_.retention->set_name(options_.slot);
   session_ = std::make_unique<CaptureSession>(options_, *progress_, *context_);
   feed_ = std::make_unique<Feed<Captured>>(*context_, [this, read = reader(*session_, places_)](Feed<Captured>& feed) {
     session_->attach(feed);
@@ -77,7 +92,7 @@ void CaptureTask::start() {
 }
 
 ReadResult CaptureTask::read_steps(std::size_t most, const std::function<void(const Captured&)>& take) {
-  if (options_.slot.empty()) return generate_slot();
+  if (options_.slot.empty()) return options_.borrows_slot ? borrow_generated_slot() : generate_slot();
   if (!feed_) start();
   std::size_t steps = feed_->readable(most, ends_transaction);
   if (steps == 0) {
@@ -119,11 +134,12 @@ void CaptureTask::on_snapshot(CheckpointId checkpoint) {
   is_last_ = context_->last_snapshot();
 }
 
-/// The slot stays one checkpoint behind, since a job falls back to that one if the newest cannot be read.
+/// The slot stays one checkpoint behind, since a job falls back to that one if the newest cannot be read. A restored position is
+/// not confirmed either: if it is that of a backfill, the old script may still take over again from an earlier one.
 void CaptureTask::on_complete(CheckpointId checkpoint) {
-  if (frozen_for_ != 0 && checkpoint != frozen_for_) return;
+  if (checkpoint != frozen_for_ || context_->task() != 0) return;
   if (std::exchange(completed_, checkpoint) == checkpoint) return;
-  places_.confirmed = std::exchange(complete_, frozen_);
+  places_.confirmed = options_.retention->release(std::exchange(complete_, frozen_));
   drops_slot_ = options_.drops_slot && is_last_;
 }
 

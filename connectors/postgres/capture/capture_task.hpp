@@ -41,6 +41,7 @@ class CaptureTask {
   virtual std::function<void()> reader(CaptureSession& session, LogPlaces& places) const = 0;
 
   ReadResult generate_slot();
+  ReadResult borrow_generated_slot();
   void start();
   void report(const CaptureStep::Notice& notice);
   void count(const std::string& metric);

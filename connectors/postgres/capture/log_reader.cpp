@@ -37,13 +37,14 @@ void LogReader::start() {
   log_ = session_.connect(Connection::Mode::Replication);
   log_->expect_answers_within(kLogTimeout);
   session_.hand_on({{0, CaptureStep::Identified{identify_server(*log_, session_), session_.progress().size()}}});
-  slot_ = require_slot(*log_, session_);
+  const SlotStart slot = slot_to_read(*log_, session_);
+  slot_ = slot.lsn;
   overlap_.emplace(session_.progress(), slot_);
   log_end_ = read_log_end();  // the server works only if it takes both connections
   next_check_ = Clock::now() + session_.options().check_every;
   std::string publication;  // replication commands have no escape strings
   for (const char c : quote_name(session_.options().publication_name())) publication.append(c == '\'' ? 2 : 1, c);
-  log_->run("START_REPLICATION SLOT " + quote_name(session_.options().slot) + " LOGICAL " + lsn_text(overlap_->start()) +
+  log_->run("START_REPLICATION SLOT " + quote_name(slot.name) + " LOGICAL " + lsn_text(overlap_->start()) +
             " (proto_version '1', publication_names '" + publication + "')");
   session_.feed().reached();
 }

@@ -125,7 +125,7 @@ void prepare_publication(Connection& server, CaptureSession& session, const std:
 }
 
 bool may_be_foreign(Connection& server, const CaptureSession& session) {
-  return !session.begun() && session.options().publication.empty() &&
+  return !session.begun() && !session.options().borrows_slot && session.options().publication.empty() &&
          server.exists("SELECT FROM pg_publication_tables WHERE pubname = " + quote_text(session.options().slot) + " LIMIT 1");
 }
 
@@ -145,7 +145,7 @@ void publish(Connection& server, CaptureSession& session, const std::set<std::st
   session.run_telling_waits(server, create);
   // The server cannot decode changes that are older than the publication.
   const auto slot = find_slot(server, options.slot);
-  if (slot && slot->ours && !slot->invalidated && !slot->reader)
+  if (slot && slot->ours && !slot->invalidated && !slot->reader && !options.borrows_slot)
     server.run("SELECT pg_replication_slot_advance(" + quote_text(options.slot) + ", " + kLogEnd + ")");
 }
 
@@ -170,7 +170,8 @@ Lsn require_slot(Connection& server, CaptureSession& session) {
   std::optional<SlotState> slot = find_slot(server, name);
   if (slot && !slot->ours) throw PermanentFailure(about + "is for another database or plugin; choose another .slot");
   if (slot && slot->synced) throw Failure(about + "cannot be read before this standby is promoted");
-  if (slot && slot->reader) throw Failure(about + "is in use by another reader, process " + *slot->reader);
+  const bool is_owner = !session.options().borrows_slot;
+  if (slot && slot->reader && is_owner) throw Failure(about + "is in use by another reader, process " + *slot->reader);
   if (session.begun()) {
     require_unread_log(server, session, slot);
   } else if (!slot || slot->invalidated) {
@@ -184,8 +185,18 @@ Lsn require_slot(Connection& server, CaptureSession& session) {
     if (!slot) throw Failure(about + "was dropped as soon as it was created");
   }
   // Standbys keep a copy of such a slot, so that the job outlasts a failover.
-  if (slot->lacks_failover) server.run("ALTER_REPLICATION_SLOT " + quote_name(name) + " (FAILOVER true)");
+  if (slot->lacks_failover && is_owner) server.run("ALTER_REPLICATION_SLOT " + quote_name(name) + " (FAILOVER true)");
   return slot->confirmed;
+}
+
+SlotStart slot_to_read(Connection& server, CaptureSession& session) {
+  const std::string& name = session.options().slot;
+  const Lsn confirmed = require_slot(server, session);
+  if (!session.options().borrows_slot) return {name, confirmed};
+  const std::string copy = "weir_backfill_" + std::to_string(server.process());
+  const auto lsn =
+      server.value("SELECT lsn FROM pg_copy_logical_replication_slot(" + quote_text(name) + ", " + quote_text(copy) + ", true)");
+  return {copy, parse_lsn(lsn.value_or(""))};
 }
 
 }  // namespace weir::postgres

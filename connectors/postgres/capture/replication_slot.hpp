@@ -25,6 +25,13 @@ void prepare_publication(Connection& server, CaptureSession& session, const std:
 /// keeps the log.
 Lsn require_slot(Connection& server, CaptureSession& session);
 
+struct SlotStart {
+  std::string name;
+  Lsn lsn = 0;
+};
+/// Calls require_slot(), and returns the slot to stream from. For a borrowed slot, that is a copy which ends with the connection.
+SlotStart slot_to_read(Connection& server, CaptureSession& session);
+
 /// A random name, so that no other job uses the slot.
 std::string generated_slot_name();
 /// Drops the slot on a new connection, and a publication with a generated name. Blocks for some seconds at most. Throws Failure.

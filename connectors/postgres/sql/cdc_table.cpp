@@ -1,6 +1,7 @@
 // The options of the connector postgres-cdc, and which of its tables share a source.
 #include <mutex>
 
+#include <weir/graph/log_retention.hpp>
 #include <weir/graph/run_cleanup.hpp>
 #include <weir/postgres/postgres_database_changes.hpp>
 #include <weir/postgres_tables/cdc_source.hpp>
@@ -110,8 +111,9 @@ class CdcConnector final : public TableConnector {
       require_same_connection(first, read.table);
       capture.tables.push_back(captured_table_of(read.table));
     }
+    capture.retention = std::make_shared<LogRetention>();
     GraphNode node = cdc_source(capture, reads);
-    node.make = FactoryWithCleanup{std::move(node.make), capture.cleanup};
+    node.make = FactoryWithCleanup{std::move(node.make), capture.cleanup, capture.retention};
     node.name = "postgres-cdc/" + (capture.generates_slot ? first.options.required("database-name") : capture.slot);
     return node;
   }

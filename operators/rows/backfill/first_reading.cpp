@@ -11,16 +11,26 @@ class FirstReading final : public HiddenSource {
  public:
   using HiddenSource::HiddenSource;
 
-  Poll poll(std::size_t max_records) override { return caught_up_ ? source().poll(max_records) : limited_poll(max_records); }
+  void open(OperatorContext& context) override {
+    HiddenSource::open(context);
+    for (const auto& [split, position] : spec().is_snapshot ? splits().positions() : SplitPositions()) rows_ += position.record;
+  }
 
-  void on_read(const std::string& split, const SplitPosition&, const ReadResult& result) override {
+  /// The changes that follow a snapshot have no limit, since they may arrive faster than it allows.
+  Poll poll(std::size_t max_records) override {
+    const bool is_limited = spec().is_snapshot ? consistency() == SourceConsistency::Copying : !caught_up_;
+    return is_limited ? limited_poll(max_records) : source().poll(max_records);
+  }
+
+  /// Only the position of a snapshot counts the rows of all its tables.
+  void on_read(const std::string& split, const SplitPosition& reached, const ReadResult& result) override {
+    if (spec().is_snapshot) count(static_cast<std::size_t>(reached.record - rows_));
     if (!caught_up_ && has_read_all(result) && consistency() != SourceConsistency::Copying) read_.insert(split);
   }
   void on_rows(std::size_t rows) override {
-    charge(rows);
-    rows_ += static_cast<std::int64_t>(rows);
+    if (!spec().is_snapshot) count(rows);
   }
-  bool commits() const override { return spec().commits; }
+  bool commits() const override { return spec().is_snapshot; }
 
   void before_snapshot(CheckpointId checkpoint) override {
     source().before_snapshot(checkpoint);
@@ -30,6 +40,11 @@ class FirstReading final : public HiddenSource {
   }
 
  private:
+  void count(std::size_t rows) {
+    charge(rows);
+    rows_ += static_cast<std::int64_t>(rows);
+  }
+
   std::set<std::string> read_;
   std::int64_t rows_ = 0;
   bool caught_up_ = false;

@@ -14,6 +14,7 @@ namespace weir::rows {
 struct SplitTarget {
   SplitPosition position = {};
   ReadResult at_position = ReadResult::cannot_read();  // what the replay reports when it has arrived there
+  std::uint64_t content = 0;                           // a hash of the first and last bytes of a file up to the position, or 0
 };
 using SplitTargets = std::map<std::string, SplitTarget>;
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include <weir/base/hash.hpp>
 #include <weir/rows/controlled_source.hpp>
 #include <weir/rows/history_check.hpp>
 #include <weir/rows/position_follower.hpp>
@@ -25,6 +26,12 @@ namespace {
 constexpr Duration kCloseBehind{100};          // a replay is close if it has read what the live source had this long ago
 constexpr Duration kLongestBarrierDelay{500};  // also the longest pause of the job for a switch that then does not happen
 constexpr Duration kReplayLookInterval{5};     // between two searches for a split that the live source already has
+
+/// Returns 0 unless the hashes are those of the record's position.
+std::uint64_t content_of(const SplitRecord& record) {
+  const bool is_current = record.head_bytes > 0 && std::cmp_equal(std::max(record.head_bytes, record.tail_end), record.position.offset);
+  return is_current ? hash_join(record.head_hash, record.tail_hash) : 0;
+}
 
 class FollowedSource final : public ControlledSource {
  public:
@@ -65,7 +72,8 @@ class FollowedSource final : public ControlledSource {
     PositionLink::Cut cut{.checkpoint = checkpoint, .lost = splits().lost_input()};
     for (const auto& [id, split] : splits().all()) {
       const SplitRecord& record = split.record;
-      if (!split.gone) cut.all[record.split] = {record.position, record.ended ? ReadResult::end() : waiting(record.split)};
+      if (!split.gone)
+        cut.all[record.split] = {record.position, record.ended ? ReadResult::end() : waiting(record.split), content_of(record)};
       else if (!is_blank(record)) cut.lost = record.split;
     }
     for (PositionLink* link : links_) link->publish(cut);
@@ -136,6 +144,7 @@ class ReplayedSource final : public HiddenSource, public BarrierDelay {
     take_news();
     source().before_snapshot(checkpoint);
     require_unlost(splits().lost_input());
+    for (const auto& [id, split] : splits().all()) require_unchanged(split.record);
     follower_.reset(splits().positions());
     report({knows_cut(checkpoint) && follower_.is_exact(), follower_.reached_rows(), follower_.target_rows()});
     passed_ = checkpoint;
@@ -148,6 +157,15 @@ class ReplayedSource final : public HiddenSource, public BarrierDelay {
 
   void require_unlost(const std::string& lost) const {
     if (spec().needs_all_input && !lost.empty()) fail_for_history(spec(), lost + " was removed or replaced");
+  }
+
+  /// The live source does not notice every edit of a file that it has finished. The replay would read other rows, or never catch up.
+  void require_unchanged(const SplitRecord& own) {
+    const SplitTarget& target = follower_.target(own.split);
+    if (!own.ended || target.at_position.state != ReadResult::State::End) return;
+    if (own.position.offset != target.position.offset && splits().next_look()) return;  // a followed file has grown
+    if (own.position == target.position && (target.content == 0 || content_of(own) == 0 || target.content == content_of(own))) return;
+    throw PermanentFailure(own.split + " of " + spec().title + " has changed since the job read it; restore it, or pass --backfill off");
   }
 
   /// True if the live source has found a file, or more of one, that this source has not.

@@ -12,7 +12,7 @@ struct ReplaySpec {
   double rows_per_second = 0;         // of all tasks together, in addition to the rate of the live source
   bool needs_all_input = true;        // otherwise the rows that are left suffice
   bool ignores_start_option = false;  // logs are read from their beginning
-  bool commits = false;               // a first reading confirms its positions to its server
+  bool is_snapshot = false;           // of change data capture, which has one split and confirms its positions to its server
 };
 
 /// Connects a live source with its replays, which must have its parallelism.

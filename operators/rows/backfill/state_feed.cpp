@@ -43,7 +43,7 @@ class StateFeed final : public ForwardingOperator, public OperatorWrapper {
   }
 
   Progress on_processing_time(ProcessingTime now) override {
-    if (!scanned_) limit_->read(scan(limit_->allowed(kFeedStepPlaces, now)));
+    if (!scanned_ && !context_->output_full()) limit_->read(scan(limit_->allowed(kFeedStepPlaces, now)));
     if (!scanned_) context_->wake_at(context_->now() + kFeedRest);
     return ForwardingOperator::on_processing_time(now);
   }

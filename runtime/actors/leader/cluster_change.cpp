@@ -43,7 +43,7 @@ Manifest ClusterChange::new_state() const {
 }
 
 std::optional<Duration> ClusterChange::pause() const {
-  return backfills() && driver_.pause() ? std::max(*driver_.pause(), backfill_->first_pause()) : driver_.pause();
+  return backfills() && driver_.pause() ? std::max(*driver_.pause(), backfill_->earlier_pause()) : driver_.pause();
 }
 
 void ClusterChange::pursue_backfill() {

@@ -35,7 +35,7 @@ bool BackfillDriver::is_deployed() const {
 void BackfillDriver::pursue(const JobShape& shape, const Manifest* newest, ProcessingTime now) {
   const bool has_switched = driver_.stage() == ChangeDriver::Stage::Settling;
   if (phase_ == Phase::Entering && backfill::change_in(shape) == change_) {
-    first_pause_ = driver_.pause().value_or(Duration(0));
+    earlier_pause_ = driver_.pause().value_or(Duration(0));
     enter(Phase::Filling, now);
   } else if (phase_ == Phase::Leaving && has_switched) {
     driver_.start_over();  // so that undoing the change does not restart the job
@@ -43,8 +43,10 @@ void BackfillDriver::pursue(const JobShape& shape, const Manifest* newest, Proce
   } else if (phase_ == Phase::Switching && newest != nullptr && newest->checkpoint == driver_.hold() &&
              !backfill::has_caught_up(*newest, change_)) {
     rejected_ = newest->checkpoint;
+    earlier_pause_ = std::max(earlier_pause_, now - running_at_.value_or(now));
     enter(Phase::Filling, now);
   }
+  if (driver_.hold() == 0) running_at_ = now;
   if (phase_ == Phase::Filling && withdrawn_) enter(Phase::Leaving, now);
   const bool awaits_delivery = phase_ == Phase::Entering && newest != nullptr && backfill::has_undelivered_rows(*newest);
   if (phase_ == Phase::Filling || awaits_delivery) fill(newest, now);

@@ -32,8 +32,8 @@ class BackfillDriver {
   Phase phase() const { return phase_; }
   /// True if the current attempt has the hidden operators.
   bool is_deployed() const;
-  /// The pause of the job when the hidden operators were added.
-  Duration first_pause() const { return first_pause_; }
+  /// The longest pause before the last switch: when the hidden operators were added, or for a switch that was tried in vain.
+  Duration earlier_pause() const { return earlier_pause_; }
 
  private:
   void enter(Phase phase, ProcessingTime now);
@@ -49,7 +49,8 @@ class BackfillDriver {
   CheckpointId rejected_ = 0;  // the last checkpoint at which a switch was tried in vain
   std::optional<ProcessingTime> began_;
   std::optional<ProcessingTime> checkpoint_at_;
-  Duration first_pause_{0};
+  std::optional<ProcessingTime> running_at_;  // the last event at which the tasks did not hold
+  Duration earlier_pause_{0};
 };
 
 }  // namespace weir

@@ -3,11 +3,31 @@
 #include <algorithm>
 
 #include <weir/base/parse_whole.hpp>
+#include <weir/base/text.hpp>
 #include <weir/dataflow/backfill_names.hpp>
 #include <weir/dataflow/kept_view.hpp>
 #include <weir/node/script_edits.hpp>
 
 namespace weir {
+namespace {
+
+bool request_drops(const api::ChangeRequest& request, const std::string& state) {
+  return request.drop_state && std::ranges::count(*request.drop_state, state) > 0;
+}
+
+std::string output_title(const std::string& name) {
+  return (name.starts_with(kViewPrefix) ? "view '" + name.substr(kViewPrefix.size()) : "sink '" + name) + "'";
+}
+
+/// True if an upgrade with these notes is rejected, or fails to restore its state.
+bool needs_consent(const std::vector<std::string>& notes, const std::vector<std::string>& accepted) {
+  const auto blocks_restore = [](const std::string& note) {
+    return note.find("the job cannot be restored") != std::string::npos || note.ends_with("this change is not supported");
+  };
+  return !check_accepted(notes, accepted) || std::ranges::any_of(notes, blocks_restore);
+}
+
+}  // namespace
 
 Result<void> refuse_backfill_options(const std::map<std::string, std::string>& options) {
   for (const auto& [name, value] : options) {
@@ -51,22 +71,32 @@ void BackfillRequest::take_report(const Result<JobOutline>& outline, const api::
   if (!outline) return rule_out(outline.error().message);
   const auto reporter = outline->operators.find(backfill::kReportOperator);
   if (reporter == outline->operators.end()) return;
-  for (const auto& [name, setting] : reporter->second.settings) report_[name] = setting.value;
+  constexpr std::string_view kRemoved = backfill::kRemovedReport;
+  for (const auto& [name, setting] : reporter->second.settings) {
+    if (name.starts_with(kRemoved)) removed_[name.substr(kRemoved.size())] = backfill::from_list(setting.value);
+    else report_[name] = setting.value;
+  }
   obstacle_ = entry(backfill::kObstacleReport);
   if (!is_possible()) return;
   if (request.shadow_ms) rule_out("the upgrade has a shadow run");
   for (const std::string& name : request.drop_state.value_or(std::vector<std::string>())) {
-    if (!report_.contains(backfill::kRemovedReport + name)) rule_out("the upgrade drops the state " + display_name(name));
+    if (!removed_.contains(name)) rule_out("the upgrade drops the state " + display_name(name));
   }
-  if (mode() != "auto" || choices_.contains(backfill::kRateOption)) return;
-  // A request that does not ask for a backfill keeps its probation, and has no new effect on other systems.
-  if (!entry(backfill::kSinksOption).empty()) rule_out("it would write earlier rows to a sink; to allow that, pass --backfill on");
+}
+
+void BackfillRequest::prefer_plain_upgrade(const api::ChangeRequest& request, const api::StateEffects& plain) {
+  if (!is_possible() || mode() != "auto" || choices_.contains(backfill::kRateOption)) return;
+  std::string sinks = entry(backfill::kOtherSinksReport);
+  if (sinks.empty() && !needs_consent(plain.notes, request.accept.value_or(std::vector<std::string>())))
+    sinks = entry(backfill::kKeyedSinksReport);
+  if (!sinks.empty()) {
+    rule_out("it would write the results of earlier rows to " + joined(backfill::from_list(sinks), " and ") +
+             "; to allow that, pass --backfill on");
+  }
   if (request.probation_ms.value_or(0) > 0) rule_out("the upgrade has a probation");
-  for (const auto& [name, operators] : report_) {
-    if (!name.starts_with(backfill::kRemovedReport)) continue;
-    const std::string sink = name.substr(std::string_view(backfill::kRemovedReport).size());
-    if (!sink.starts_with(kViewPrefix) && (!request.drop_state || std::ranges::count(*request.drop_state, sink) == 0))
-      rule_out("the upgrade removes the sink '" + sink + "' without --drop-state");
+  for (const auto& [name, operators] : removed_) {
+    if (!name.starts_with(kViewPrefix) && !request_drops(request, name))
+      rule_out("the upgrade removes " + output_title(name) + " without --drop-state");
   }
 }
 
@@ -80,14 +110,8 @@ api::ChangeRequest BackfillRequest::with_backfill(api::ChangeRequest request) co
   api::StateEffects effects{.notes = backfill::from_list(entry(backfill::kNotesReport)), .one_way = "a backfill replaces its state"};
   for (const std::string& name : request.accept.value_or(std::vector<std::string>()))
     effects.notes.push_back(display_name(name) + " keeps its values, and its edited aggregates apply to rows from now on");
-  for (const auto& [name, operators] : report_) {
-    if (!name.starts_with(backfill::kRemovedReport)) continue;
-    const std::string sink = name.substr(std::string_view(backfill::kRemovedReport).size());
-    std::string& note =
-        effects.notes.emplace_back(sink.starts_with(kViewPrefix) ? "view '" + sink.substr(kViewPrefix.size()) : "sink '" + sink);
-    note += "' is dropped with its state";
-    if (!request.drop_state || std::ranges::count(*request.drop_state, sink) == 0) note += wants_drop(sink);
-  }
+  for (const auto& [name, operators] : removed_)
+    effects.notes.push_back(output_title(name) + " is dropped with its state" + (request_drops(request, name) ? "" : wants_drop(name)));
   request.effects = std::move(effects);
   return request;
 }
@@ -96,8 +120,7 @@ std::vector<std::string> BackfillRequest::dropped_state(const api::ChangeRequest
   const std::vector<std::string> named = request.drop_state.value_or(std::vector<std::string>());
   std::vector<std::string> all = named;
   for (const std::string& name : named) {
-    if (name.starts_with(kViewPrefix))
-      std::ranges::move(backfill::from_list(entry(backfill::kRemovedReport + name)), std::back_inserter(all));
+    if (name.starts_with(kViewPrefix) && removed_.contains(name)) std::ranges::copy(removed_.at(name), std::back_inserter(all));
   }
   return all;
 }

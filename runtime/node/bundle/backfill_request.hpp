@@ -17,6 +17,9 @@ class BackfillRequest {
   /// Returns the old job with the options that make its outline contain the report.
   api::SubmitRequest question(api::SubmitRequest old, const api::SubmitRequest& now, const std::filesystem::path& new_bundle) const;
   void take_report(const Result<JobOutline>& outline, const api::ChangeRequest& request);
+  /// A request that does not ask for a backfill keeps its probation, and writes no earlier rows to other systems. The exception is an edit
+  /// that cannot be applied otherwise, which corrects keyed sinks. `plain` has the effects of the upgrade without a backfill.
+  void prefer_plain_upgrade(const api::ChangeRequest& request, const api::StateEffects& plain);
   /// Records why there can be no backfill.
   void rule_out(const std::string& obstacle) { obstacle_ = obstacle; }
 
@@ -33,6 +36,7 @@ class BackfillRequest {
 
   std::map<std::string, std::string> choices_;
   std::map<std::string, std::string> report_;
+  std::map<std::string, std::vector<std::string>> removed_;  // the operators of each removed view or sink
   std::string obstacle_;
   bool is_declined_ = false;  // the user has chosen an upgrade without a backfill
 };

@@ -217,13 +217,13 @@ HttpAnswer JobRoutes::change(const HttpCall& call) {
     if (const auto joins = is_script ? stored_joins_for(now, operators_of(*old)) : std::nullopt)
       request->options[kStoredJoinsOption] = now.job.options[kStoredJoinsOption] = *joins;
     const auto old_mark = is_script ? bundles_.mark(*before.file) : mark;
-    if (is_script && old_mark && is_of_script(*old_mark)) {
+    if (is_script && old_mark && is_of_script(*old_mark))
       filling->take_report(outline({filling->question(before.job, now.job, *now.file), before.file}), *request);
-      if (auto answered = change_with_backfill(call, *request, *filling)) return *answered;
-    }
+    const api::StateEffects plain = outlined_effects(old, outline(now), filling->dropped_state(*request));
+    filling->prefer_plain_upgrade(*request, plain);
+    if (auto answered = change_with_backfill(call, *request, *filling)) return *answered;
     if (request->drop_state) request->drop_state = filling->dropped_state(*request);
-    request->effects =
-        filling->without_backfill(outlined_effects(old, outline(now), request->drop_state.value_or(std::vector<std::string>())));
+    request->effects = filling->without_backfill(plain);
   }
   return forward_change(call, *request);
 }

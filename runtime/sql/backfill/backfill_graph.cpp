@@ -3,12 +3,15 @@
 #include <algorithm>
 
 #include <weir/graph/commit_groups.hpp>
+#include <weir/graph/log_retention.hpp>
+#include <weir/graph/run_cleanup.hpp>
 #include <weir/operators/typed_operator.hpp>
 #include <weir/rows/calls.hpp>
 #include <weir/rows/checkpoint_mark.hpp>
 #include <weir/rows/first_reading.hpp>
 #include <weir/rows/forwarding_operator.hpp>
 #include <weir/rows/sink_delivery.hpp>
+#include <weir/sql/repeatability.hpp>
 
 namespace weir::sql {
 namespace {
@@ -47,6 +50,12 @@ NodeId add_node_like(JobGraph& graph, NodeId model, std::string name, OperatorFa
   node.most_parallelism = graph.nodes[model].most_parallelism;
   graph.nodes.push_back(std::move(node));
   return static_cast<NodeId>(graph.nodes.size() - 1);
+}
+
+std::shared_ptr<LogRetention> retention_of(const ScriptVersion& version, NodeId source) {
+  const auto* factory = version.graph().nodes[source].make.target<FactoryWithCleanup>();
+  WEIR_CHECK(factory != nullptr && factory->retention, "a source cannot share its slot:", version.name(source));
+  return factory->retention;
 }
 
 rows::DeliverySpec difference_spec(const Sink& sink) {
@@ -157,6 +166,7 @@ class HiddenGraph {
     const NodeId original = side.version.source(leaf);
     GraphNode& source = graph_.nodes[side.copies.at(original)];
     if (history.kind != TableHistory::Kind::Replay) {
+      if (history.slot_owner) retention_of(side.version, original)->borrow_from(retention_of(old_.version, *history.slot_owner));
       source.make = rows::first_reading(side.version.graph().nodes[original].make, history.spec);
       return;
     }

@@ -5,10 +5,7 @@
 #include <weir/base/hash.hpp>
 #include <weir/dataflow/plan_record.hpp>
 #include <weir/dataflow/premises.hpp>
-#include <weir/sql/calc.hpp>
-#include <weir/sql/determinism.hpp>
-#include <weir/sql/group_by.hpp>
-#include <weir/sql/join.hpp>
+#include <weir/sql/repeatability.hpp>
 #include <weir/sql/union_all.hpp>
 
 namespace weir::sql {
@@ -32,36 +29,6 @@ bool restores_unchanged(const StateOutline& before, const StateOutline& now) {
            const bool is_compared = name != premises::kAggregates && name != premises::kTakenBackBy && name != plan_record::kSetting;
            return !is_compared || !before.settings.contains(name) || before.settings.at(name).value == value.value;
          });
-}
-
-/// Stored rows are in no particular order. That matters unless it affects only ties in a ranking, or the rounding of floating-point sums.
-bool needs_arrival_order(const Relation& relation) {
-  if (const auto* sink = dynamic_cast<const Sink*>(&relation))
-    return is_keyed_sink(*sink) && !sink->input().properties().is_unique(sink->table().key) && sink->input().properties().append_only();
-  if (const auto* groups = dynamic_cast<const GroupBy*>(&relation)) {
-    return std::ranges::any_of(groups->spec().calls, [](const BoundAggregate& call) {
-      return call.call.kind > rows::AggregateKind::Max && depends_on_order(call.call);
-    });
-  }
-  return std::ranges::any_of(relation.describe().dependencies, [](const Dependency& dependency) {
-    return dependency.kind == Dependency::Kind::ArrivalOrder && dependency.cause != "ties in a ranking";
-  });
-}
-
-bool needs_key_order(const Relation& relation) {
-  if (const auto* sink = dynamic_cast<const Sink*>(&relation)) return !sink->table().is_view;
-  return dynamic_cast<const Calc*>(&relation) == nullptr && dynamic_cast<const GroupBy*>(&relation) == nullptr && !is_union_all(relation);
-}
-
-void require_repeatable(const Relation& relation) {
-  if (const auto* join = dynamic_cast<const Join*>(&relation); join != nullptr && join->plan().strategy == JoinPlan::Strategy::Lookup)
-    throw BackfillObstacle("a lookup join would find the present rows of its table instead of the earlier ones");
-  for (const auto& [kind, cause] : relation.describe().dependencies) {
-    if (kind == Dependency::Kind::TimeToLive) throw BackfillObstacle("the result depends on when state expired (TTL " + cause + ")");
-    if (kind == Dependency::Kind::Function) throw BackfillObstacle(cause + " is not deterministic");
-    if (kind == Dependency::Kind::ProcessingTime && !relation.inputs().empty())
-      throw BackfillObstacle("the result depends on processing time (" + cause + ")");
-  }
 }
 
 std::vector<std::string> column_layout(const Sink& sink, const ColumnList& columns) {
@@ -182,8 +149,9 @@ class BackfillPlanner {
         continue;
       }
       require_repeatable(relation);
+      require_request(deviation_of(relation));
       made.computed.insert(&relation);
-      if (relation.inputs().empty()) made.tables.emplace(&relation, history_of(relation, version, old_, options_));
+      if (relation.inputs().empty()) made.tables.emplace(&relation, history_for(relation, version, demand));
       for (const RelationPtr& input : relation.inputs()) {
         RowDemand& below = demands[input.get()];
         below.history = below.history || demand.history || version.uses_watermark(relation) || needs_arrival_order(relation);
@@ -192,6 +160,17 @@ class BackfillPlanner {
       }
     }
     return made;
+  }
+
+  TableHistory history_for(const Relation& leaf, const ScriptVersion& version, const RowDemand& demand) const {
+    TableHistory history = history_of(leaf, version, old_, options_);
+    if (history.kind == TableHistory::Kind::Snapshot && demand.history && !version.print(leaf).watermarks.empty())
+      require_request("a new snapshot of " + title_of(leaf) + " lacks the earlier versions of its rows, and is not ordered by event time");
+    return history;
+  }
+
+  void require_request(const std::string& deviation) const {
+    if (!deviation.empty() && !options_.requested) throw BackfillObstacle(deviation + "; to backfill anyway, pass --backfill on");
   }
 
   void plan_sinks() {
@@ -216,13 +195,15 @@ class BackfillPlanner {
       throw BackfillObstacle("several statements write " + title_of(sink));
     if (!has_same_options(sink, old) || column_layout(sink, sink.table().key) != column_layout(old, old.table().key))
       throw BackfillObstacle("the options or the primary key of " + title_of(sink) + " change too; write to a new table instead");
-    const auto is_table = [](const Relation* below) { return below->inputs().empty(); };
-    const bool is_partial = options_.retained && std::ranges::any_of(plan_.of_old.below(old), is_table);
-    if (!is_partial && column_layout(sink, first_columns(sink.input().width())) == column_layout(old, first_columns(old.input().width())))
+    const bool is_inexact = std::ranges::any_of(plan_.of_old.below(old), [&](const Relation* below) {
+      return plan_.of_old.computed.contains(below) && ((options_.retained && below->inputs().empty()) || !deviation_of(*below).empty());
+    });
+    if (!is_inexact && column_layout(sink, first_columns(sink.input().width())) == column_layout(old, first_columns(old.input().width())))
       return true;
     if (is_keyed_sink(sink)) return false;
-    throw BackfillObstacle("the rows that " + title_of(sink) + " has received cannot be retracted with " +
-                           (is_partial ? "a partial history" : "other columns") + "; write to a new table instead");
+    throw BackfillObstacle("the rows that " + title_of(sink) + " has received cannot be " +
+                           (is_inexact ? "reproduced for their retraction" : "retracted with other columns") +
+                           "; write to a new table instead");
   }
 
   /// An append-only sink receives each row once only if both queries are at the same point of the same input at the switch.
@@ -273,11 +254,6 @@ std::vector<const Relation*> Recomputation::below(const Relation& relation) cons
 
 BackfillPlan plan_backfill(const ScriptVersion& old, const ScriptVersion& now, const BackfillOptions& options) {
   return BackfillPlanner(old, now, options).run();
-}
-
-bool is_keyed_sink(const Sink& sink) {
-  const WrittenTable& table = sink.table();
-  return !table.is_view && !table.key.empty() && (table.writing.takes == rows::RowChanges::Upserts || table.writing.by_key);
 }
 
 Fingerprint watermark_group(const ScriptVersion& version, const Relation& relation) {

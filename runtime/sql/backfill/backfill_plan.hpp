@@ -38,15 +38,13 @@ struct BackfillPlan {
   Recomputation of_new;
   Recomputation of_old;       // the old results of the sinks that receive a difference
   std::string obstacle;       // why there can be no backfill, if so
-  bool changes_code = false;  // the files of user-defined functions differ
+  std::vector<std::string> code_notes;  // about edited code whose earlier results are kept
 
   bool is_needed() const { return !of_new.computed.empty(); }
 };
 
 BackfillPlan plan_backfill(const ScriptVersion& old, const ScriptVersion& now, const BackfillOptions& options);
 
-/// True if the sink has one row for each value of its primary key.
-bool is_keyed_sink(const Sink& sink);
 /// Returns a value that is equal for operators whose watermarks are equal after equal input.
 Fingerprint watermark_group(const ScriptVersion& version, const Relation& relation);
 

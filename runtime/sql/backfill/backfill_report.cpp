@@ -7,6 +7,7 @@
 #include <weir/dataflow/premises.hpp>
 #include <weir/graph/shared_source.hpp>
 #include <weir/sql/backfill_graph.hpp>
+#include <weir/sql/repeatability.hpp>
 
 namespace weir::sql {
 namespace {
@@ -22,14 +23,14 @@ class BackfillReporter {
       if (!runs) continue;
       add(backfill::kNotesReport, note_with_backfill(output));
       if (output.fate > Fate::Starts) add_caveats(output);
-      if (output.fate > Fate::View) add(backfill::kSinksOption, delivery_item(output, now_));
+      if (output.fate > Fate::View) add_delivery(output);
     }
     for (const Sink* sink : old_.sinks()) add_if_removed(*sink);
     if (runs) add_operators();
-    constexpr const char* kCodeNote =
-        "the code of user-defined functions changes; rename a function to have its earlier results recomputed";
-    if (plan_.changes_code) add(backfill::kPlainNotesReport, kCodeNote);
-    if (plan_.changes_code && runs) add(backfill::kNotesReport, kCodeNote);
+    for (const std::string& note : plan_.code_notes) {
+      add(backfill::kPlainNotesReport, note);
+      if (runs) add(backfill::kNotesReport, note);
+    }
     std::map<std::string, std::string> entries{{backfill::kObstacleReport, plan_.obstacle}};
     for (const auto& [name, items] : lists_) entries[name] = backfill::to_list(items);
     return entries;
@@ -93,6 +94,12 @@ class BackfillReporter {
     return " (columns " + weir::joined(parts, "; ") + (old_print.filters == new_print.filters ? ")" : "; the filter changes)");
   }
 
+  void add_delivery(const BackfillOutput& output) {
+    add(backfill::kSinksOption, delivery_item(output, now_));
+    const bool has_key = output.fate == Fate::Difference && !output.sink->table().key.empty();
+    add(has_key ? backfill::kKeyedSinksReport : backfill::kOtherSinksReport, title_of(*output.sink));
+  }
+
   void add_caveats(const BackfillOutput& output) {
     std::vector<const Relation*> all = plan_.of_new.below(*output.sink);
     if (output.fate == Fate::Difference && output.old != nullptr)
@@ -102,8 +109,11 @@ class BackfillReporter {
         std::ranges::any_of(all, [&](const Relation* below) { return now_.uses_watermark(*below) || old_.uses_watermark(*below); });
     Items causes;
     for (const Relation* below : all) {
+      if (const std::string deviation = deviation_of(*below); !deviation.empty()) add(backfill::kNotesReport, deviation);
       if (below->inputs().empty() && below->properties().append_only() && !is_timed) continue;
-      for (const Dependency& dependency : below->describe().dependencies) add_once(causes, dependency.cause);
+      for (const auto& [kind, cause] : below->describe().dependencies) {
+        if (kind != Dependency::Kind::TimeToLive && kind != Dependency::Kind::Function) add_once(causes, cause);
+      }
     }
     if (causes.empty()) return;
     add(backfill::kNotesReport,
@@ -153,6 +163,8 @@ class BackfillReporter {
     for (const Recomputation* side : {&plan_.of_new, &plan_.of_old}) {
       for (const auto& [table, history] : side->tables) {
         if (history.kind == TableHistory::Kind::Replay) add(backfill::kReplayedOption, old_.name(history.live));
+        if (!slot_of(*table).empty() && !history.slot_owner)
+          add(backfill::kNotesReport, slot_of(*table) + " is new to the job: drop it if the upgrade is undone");
       }
     }
   }
@@ -168,10 +180,8 @@ class BackfillReporter {
 
   void add_replaced_source(const Relation& leaf) {
     add(backfill::kDroppedOption, old_.name(old_.source(leaf)));
-    const auto* scan = dynamic_cast<const Scan*>(&leaf);
-    if (scan == nullptr || scan->table().reading.consumes.empty() || !scan->table().reading.transactional) return;
-    add(backfill::kNotesReport, scan->table().reading.consumes +
-                                    " is no longer read after the upgrade: drop it then, or drop any new slot if the upgrade is undone");
+    if (const std::string slot = slot_of(leaf); !slot.empty() && !reader_of_slot(slot, now_))
+      add(backfill::kNotesReport, slot + " is no longer read after the upgrade: drop it then");
   }
 
   const ScriptVersion& old_;

@@ -4,6 +4,7 @@
 
 #include <weir/base/hash.hpp>
 #include <weir/rows/edited_aggregate.hpp>
+#include <weir/sql/apply.hpp>
 #include <weir/sql/calc.hpp>
 #include <weir/sql/group_by.hpp>
 #include <weir/sql/join.hpp>
@@ -38,6 +39,15 @@ Fingerprint print_of_watermark(const ScannedTable& table) {
                          fingerprints_of({table.watermark->time, table.watermark->value}, names));
 }
 
+std::string identity_across_scripts(const Relation& relation) {
+  if (const auto* sink = dynamic_cast<const Sink*>(&relation)) return identity_of(sink->table().key);
+  std::string identity = relation.identity();
+  const TableFunction* step = python_step_of(relation);
+  if (step == nullptr) return identity;
+  identity.erase(identity.find(";" + step->identity + ";"), step->identity.size() + 1);
+  return identity + rows::to_text(rows::DataType::row(step->adds));
+}
+
 }  // namespace
 
 Fingerprint RelationPrint::rows() const { return combined_prints(base, filters); }
@@ -53,8 +63,8 @@ Fingerprint fingerprint_of(const Expression& expression, const std::vector<Finge
   return combined_prints(hash_bytes(call), arguments);
 }
 
-ScriptVersion::ScriptVersion(const PlannedJob& job, StateOutlines outlines, const ScriptVersion* old, std::set<std::string> accepted)
-    : job_(job), outlines_(std::move(outlines)), old_(old), accepted_(std::move(accepted)), all_(inputs_first(relations().sinks)) {
+ScriptVersion::ScriptVersion(const PlannedJob& job, StateOutlines outlines, ScriptComparison comparison)
+    : job_(job), outlines_(std::move(outlines)), comparison_(std::move(comparison)), all_(inputs_first(relations().sinks)) {
   for (const RelationPtr& relation : all_) add(*relation);
 }
 
@@ -139,8 +149,8 @@ RelationPrint ScriptVersion::print_of_join(const Join& join) {
 }
 
 RelationPrint ScriptVersion::print_of_other(const Relation& relation) {
-  const auto* sink = dynamic_cast<const Sink*>(&relation);
-  RelationPrint made{hash_bytes(sink != nullptr ? identity_of(sink->table().key) : relation.identity())};
+  RelationPrint made{hash_bytes(identity_across_scripts(relation))};
+  if (comparison_.changes_python && python_step_of(relation) != nullptr) made.base = hash_integer(made.base);
   for (const RelationPtr& input : relation.inputs())
     made.base = combined_prints(hash_join(made.base, add(*input).rows()), add(*input).columns);
   while (made.columns.size() < relation.width()) made.columns.push_back(hash_join(made.base, made.columns.size()));
@@ -150,9 +160,9 @@ RelationPrint ScriptVersion::print_of_other(const Relation& relation) {
 /// Matches the calls as GroupTable does when it restores them.
 void ScriptVersion::accept_edits(const GroupBy& groups, RelationPrint& made) {
   const std::string& state = name(output(groups));
-  const auto* stored = accepted_.contains(state) ? dynamic_cast<const GroupBy*>(old_->owner_of(state)) : nullptr;
+  const auto* stored = comparison_.accepted.contains(state) ? dynamic_cast<const GroupBy*>(comparison_.old->owner_of(state)) : nullptr;
   if (stored == nullptr || !groups.input().properties().append_only()) return;
-  const RelationPrint& before = old_->print(*stored);
+  const RelationPrint& before = comparison_.old->print(*stored);
   if (before.base != made.base || before.columns.size() != made.columns.size() || before.columns == made.columns) return;
   for (std::size_t column = 0; column < made.columns.size(); ++column) {
     if (before.columns[column] == made.columns[column]) continue;
@@ -163,7 +173,7 @@ void ScriptVersion::accept_edits(const GroupBy& groups, RelationPrint& made) {
     if (has_moved || was.type.or_null() != is.type.or_null() || !rows::is_edit_of_aggregate(was.origin, is.origin)) return;
   }
   made.columns = before.columns;
-  accepted_.erase(state);
+  comparison_.accepted.erase(state);
 }
 
 std::vector<const Sink*> ScriptVersion::sinks() const {

@@ -27,10 +27,19 @@ Fingerprint fingerprint_of(const Expression& expression, const std::vector<Finge
 
 using StateOutlines = std::map<std::string, StateOutline>;
 
+class ScriptVersion;
+
+/// How a new script is compared with the old one.
+struct ScriptComparison {
+  const ScriptVersion* old = nullptr;
+  std::set<std::string> accepted = {};  // aggregations that count as unchanged if only arguments of their aggregates were edited
+  bool changes_python = false;          // all Python steps count as changed; otherwise they are compared by name
+};
+
 class ScriptVersion {
  public:
-  /// The aggregations that `accepted` names count as unchanged from `old` if only arguments of their aggregates were edited. Borrows the job.
-  ScriptVersion(const PlannedJob& job, StateOutlines outlines, const ScriptVersion* old = nullptr, std::set<std::string> accepted = {});
+  /// Borrows the job.
+  ScriptVersion(const PlannedJob& job, StateOutlines outlines, ScriptComparison comparison = {});
 
   const JobGraph& graph() const { return job_.graph; }
   const JobRelations& relations() const { return *job_.relations; }
@@ -41,7 +50,7 @@ class ScriptVersion {
   const RelationPrint& print(const Relation& relation) const { return prints_.at(&relation); }
   const StateOutline& outline(NodeId node) const { return outlines_.at(name(node)); }
   /// The accepted names that the constructor could not apply.
-  const std::set<std::string>& other_accepted() const { return accepted_; }
+  const std::set<std::string>& other_accepted() const { return comparison_.accepted; }
 
   const std::string& name(NodeId node) const { return graph().nodes[node].name; }
   std::optional<NodeId> node_named(const std::string& name) const;
@@ -65,8 +74,7 @@ class ScriptVersion {
 
   const PlannedJob& job_;
   StateOutlines outlines_;
-  const ScriptVersion* old_;
-  std::set<std::string> accepted_;
+  ScriptComparison comparison_;
   Relations all_;
   std::map<const Relation*, RelationPrint> prints_;
 };

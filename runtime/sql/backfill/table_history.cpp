@@ -41,20 +41,10 @@ OperatorFactory replay_source_of(const Scan& scan) {
   return builder.node({0}).make;
 }
 
-void check_snapshot(const Scan& scan, const ScriptVersion& old) {
+void check_snapshot(const Scan& scan) {
   if (!equal_but_for_case(given_option(scan, "scan.startup.mode", "initial"), "initial") ||
       !equal_but_for_case(given_option(scan, "debezium.snapshot.mode", "initial"), "initial") || scan.properties().append_only())
     throw BackfillObstacle(title_of(scan) + " reads a change log whose history a snapshot does not replace");
-  const std::string& slot = scan.table().reading.consumes;
-  const std::string id = given_option(scan, "server-id", "");
-  for (const RelationPtr& relation : old.all()) {
-    const auto* live = dynamic_cast<const Scan*>(relation.get());
-    const bool shares_slot = live != nullptr && !slot.empty() && live->table().reading.consumes == slot;
-    if (shares_slot || (live != nullptr && !id.empty() && given_option(*live, "server-id", "") == id)) {
-      throw BackfillObstacle(title_of(scan) + " needs a new snapshot while the job keeps reading it; give it another " +
-                             (shares_slot ? "'slot.name'" : "'server-id'"));
-    }
-  }
 }
 
 void check_same_splits(const Scan& scan, const Scan& live) {
@@ -82,6 +72,18 @@ const Relation* old_leaf_of(const Relation& leaf, const ScriptVersion& version, 
   return found != nullptr && found->inputs().empty() ? found : nullptr;
 }
 
+std::string slot_of(const Relation& relation) {
+  const auto* scan = dynamic_cast<const Scan*>(&relation);
+  return scan != nullptr && scan->table().reading.transactional ? scan->table().reading.consumes : "";
+}
+
+std::optional<NodeId> reader_of_slot(const std::string& slot, const ScriptVersion& version) {
+  for (const RelationPtr& relation : version.all()) {
+    if (!slot.empty() && slot_of(*relation) == slot) return version.source(*relation);
+  }
+  return std::nullopt;
+}
+
 TableHistory history_of(const Relation& leaf, const ScriptVersion& version, const ScriptVersion& old, const BackfillOptions& options) {
   const std::string title = title_of(leaf);
   TableHistory history{.spec = {title, options.rows_per_second, !options.retained}, .text = title};
@@ -89,12 +91,14 @@ TableHistory history_of(const Relation& leaf, const ScriptVersion& version, cons
   if (scan == nullptr) return history;
   const auto* live = dynamic_cast<const Scan*>(old_leaf_of(leaf, version, old));
   const std::string& connector = scan->table().table.connected.connector();
-  if (connector == "postgres-cdc" || connector == "view") {
+  if (connector.ends_with("-cdc") || connector == "view") {
     if (&version == &old)
-      throw BackfillObstacle("the rows that the old query has written are in no state, and " + title + " cannot be replayed");
-    check_snapshot(*scan, old);
+      throw BackfillObstacle("the rows that the old query has written are in no state, and " + title +
+                             " cannot be replayed; add a materialized view with the old query first, or write to a new table");
+    check_snapshot(*scan);
+    history.slot_owner = reader_of_slot(slot_of(leaf), old);
     history.kind = live != nullptr ? TableHistory::Kind::Snapshot : TableHistory::Kind::New;
-    history.spec.commits = true;
+    history.spec.is_snapshot = true;
     history.text = "a new snapshot of " + title;
     return history;
   }

@@ -17,6 +17,7 @@ struct BackfillOptions {
   std::uint64_t change = 0;
   std::uint32_t parallelism = 1;
   double rows_per_second = 0;  // of each input
+  bool requested = false;      // the user has asked for the backfill, and so accepts results that cannot be repeated exactly
   bool retained = false;       // the part of a table's history that is left suffices
   StateBackend backend = {};
 };
@@ -32,10 +33,15 @@ struct TableHistory {
   std::string text;             // for the user: "the files of table 'sales'"
   OperatorFactory source = {};  // for a replay
   NodeId live = 0;              // for a replay: the source in the old graph
+  std::optional<NodeId> slot_owner = {};  // for a snapshot: the source in the old graph whose replication slot it borrows
 };
 
 /// Returns the old script's counterpart of a relation without inputs, or null.
 const Relation* old_leaf_of(const Relation& leaf, const ScriptVersion& version, const ScriptVersion& old);
+
+/// Describes the replication slot that a relation reads. Empty if it reads none.
+std::string slot_of(const Relation& relation);
+std::optional<NodeId> reader_of_slot(const std::string& slot, const ScriptVersion& version);
 
 /// `version` may be `old`. Throws BackfillObstacle.
 TableHistory history_of(const Relation& leaf, const ScriptVersion& version, const ScriptVersion& old, const BackfillOptions& options);

@@ -22,6 +22,8 @@ class Apply final : public Relation {
   Apply(const Relations& inputs, Spec spec, const Location& location)
       : Relation(inputs, properties_of(inputs, spec), location), spec_(std::move(spec)) {}
 
+  const TableFunction& applied() const { return spec_.function; }
+
   std::string identity() const override {
     const TableFunction& function = spec_.function;
     return "apply " + function.name + ";" + function.identity + ";" + identity_of(function.arguments) + ";" + identity_of(spec_.keys) +
@@ -148,6 +150,11 @@ RelationPtr apply_table_function(const RelationPtr& input, ColumnList keys, Tabl
   const std::string name = function.name;
   const RelationPtr result = std::make_shared<Apply>(inputs, Apply::Spec{std::move(function), std::move(keys), std::move(kept)}, location);
   return stores_results ? with_stored_results(result, name) : result;
+}
+
+const TableFunction* python_step_of(const Relation& relation) {
+  const auto* apply = dynamic_cast<const Apply*>(&relation);
+  return apply != nullptr && apply->applied().is_python_step ? &apply->applied() : nullptr;
 }
 
 std::optional<std::uint32_t> event_time_column(const Relation& relation) {

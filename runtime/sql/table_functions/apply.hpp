@@ -29,6 +29,7 @@ struct TableFunction {
   bool by_key = false;
   bool deterministic = false;  // equal rows always give equal results, so the input may be updating
   bool starts_task = false;    // see GraphNode
+  bool is_python_step = false;  // of a Python job; its identity is only its position among the steps
   /// Further tables, which are broadcast with all their columns as the operator's inputs 1, 2 and so on.
   Relations tables = {};
   bool tables_are_versions = false;  // the tables may be unbounded, and all tasks receive their rows in the same order
@@ -38,6 +39,9 @@ struct TableFunction {
 
 /// Returns the function's result: the input columns that `gives` keeps (in input order, except for OfKeys), then `adds`.
 RelationPtr apply_table_function(const RelationPtr& input, ColumnList keys, TableFunction function, const Location& location);
+
+/// Returns the function if the relation is a step of a Python job, and otherwise null.
+const TableFunction* python_step_of(const Relation& relation);
 
 /// Returns the relation's event-time attribute, if it has one.
 std::optional<std::uint32_t> event_time_column(const Relation& relation);

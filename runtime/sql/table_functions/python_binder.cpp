@@ -87,6 +87,7 @@ RelationPtr bind_python(FunctionCall& call) {
       return rows::keyed_python(layout, code, state, firing);
     };
   }
+  function.is_python_step = true;
   function.may_store_results = function.gives == Gives::OneForEach;
   bind_python_concurrency(call, code, kind, function);
   return call.apply(std::move(function));
