@@ -7,7 +7,7 @@ const ASKED = /--(accept|drop-state) '(.+?)'(?=$|\. )/g;
 export const without_flags = (note) =>
     note.replace(/; to (continue anyway|confirm that), pass --(accept|drop-state) '.+?'(?=$|\. )/g, ' (confirm below)')
         .replace(/: if it has \w+, the job cannot be restored without --drop-state '.+?'(?=$|\. )/g, ' (confirm below)')
-        .replace('pass --backfill on', 'set Backfill to “Required”')
+        .replace('pass --backfill on', 'set Backfill to “On, including all sinks”')
         .replace('pass --backfill retained', 'set Backfill to “From the remaining history”');
 
 const LABELS = {

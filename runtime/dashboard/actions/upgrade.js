@@ -7,7 +7,7 @@ import {Consents, without_flags} from './consents.js';
 
 /** @typedef {import('./code.js').Edited} Edited */
 
-const BACKFILLS = [['', 'Where possible'], ['on', 'Required'], ['retained', 'From the remaining history'], ['off', 'Off']];
+const BACKFILLS = [['', 'Automatic'], ['on', 'On, including all sinks'], ['retained', 'From the remaining history'], ['off', 'Off']];
 
 class Upgrade {
   code = new Code();
@@ -75,7 +75,7 @@ class Upgrade {
       this.#is_script && h('a', {href: link(['sql'], {job: job.id}), onclick: close_dialog}, 'Edit the job’s script'),
       is_sql && field('Backfill', values, 'weir.backfill', {
         choices: BACKFILLS,
-        help: 'Edited and new queries also cover the rows that the job has already read.',
+        help: 'Edited and new queries also cover the rows that the job has already read. The dry run lists what each sink receives.',
         changed: () => { code.consents = new Consents(); },
       }),
       code.fields(
