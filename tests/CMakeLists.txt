@@ -234,6 +234,13 @@ if(WEIR_BUILD_TESTS)
   endforeach()
   # A connector's own programs, tests/connectors/NAME/*.py, import the modules in tests/sql.
   file(GLOB sql_programs CONFIGURE_DEPENDS "sql/*_test.py" "sql/*_long.py" "connectors/*/*_test.py" "connectors/*/*_long.py")
+  list(FILTER sql_programs EXCLUDE REGEX "/backfill_long.py$")
+  foreach(job RANGE 19)
+    add_test(NAME sql/backfill_${job}_long
+      COMMAND Python3::Interpreter -B "${CMAKE_CURRENT_SOURCE_DIR}/sql/backfill_long.py" ManyEdits.test_job_${job})
+    set_tests_properties(sql/backfill_${job}_long PROPERTIES LABELS "sql;long" TIMEOUT 900
+      ENVIRONMENT "${WEIR_TEST_ENVIRONMENT};WEIR=$<TARGET_FILE:weir>")
+  endforeach()
   foreach(program IN LISTS sql_programs)
     cmake_path(GET program STEM name)
     add_test(NAME sql/${name} COMMAND Python3::Interpreter -B "${program}")

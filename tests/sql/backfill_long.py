@@ -1,30 +1,25 @@
 #!/usr/bin/env python3
-"""200 seeded random edits of running queries, with kills during their backfills and with concurrent readers. It prints the pauses."""
+"""200 seeded random edits of running queries, with kills during their backfills and with concurrent readers.
 
-import statistics
+CTest runs each job as a test of its own, as in `backfill_long.py ManyEdits.test_job_3`.
+"""
+
 import unittest
 
-import backfills
+import random_edits
 from run import SEED
 
-JOBS, EDITS = 10, 20
-finished = []
+JOBS, EDITS = 20, 10
 
 
-class ManyEdits(backfills.RandomEdits):
-    @classmethod
-    def tearDownClass(cls):
-        pauses = sorted(pause for test in finished for pause in test.pauses)
-        if pauses:
-            kills, reads = sum(test.kills for test in finished), sum(test.reads for test in finished)
-            print(f"\n{EDITS * len(finished)} edits, {kills} kills, {reads} reads")
-            print(f"{len(pauses)} pauses without a kill: median {statistics.median(pauses)} ms, longest {pauses[-1]} ms")
+class ManyEdits(random_edits.RandomEdits):
+    pass
 
 
 def job_test(number):
     def test(self):
-        self.run_edits(f"{SEED}/{number}", EDITS, nodes=1 + number % 2)
-        finished.append(self)
+        self.run_edits(f"{SEED}/{number}", EDITS, nodes=2 if number % 4 == 3 else 1)
+        print(dict(self.counts), flush=True)
 
     return test
 

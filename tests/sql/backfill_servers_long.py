@@ -1,11 +1,12 @@
 #!/usr/bin/env python3
-"""Backfills from a real Kafka and a real PostgreSQL, and into their keyed sinks."""
+"""Backfills from real Kafka, PostgreSQL and MariaDB servers, and into their keyed sinks."""
 
 import unittest
 from collections import Counter
 
 import backfills
 import servers
+from mysql_server import MySql
 
 
 class Kafka(backfills.BackfillTest):
@@ -47,39 +48,119 @@ class Kafka(backfills.BackfillTest):
         self.upgrade(edited, "--backfill", "retained")
         self.expect_view("v", [(len(sent),)])
 
+    def test_expired_messages_are_reported(self):
+        broker = servers.Broker(
+            "log.retention.bytes=2000", "log.retention.check.interval.ms=200", "log.initial.task.delay.ms=0", "log.roll.ms=1"
+        )
+        broker.create("sales")
+        self.tables = f"CREATE TABLE t (x INT) WITH ({broker.options('sales')}, 'format' = 'csv', 'scan.startup.mode' = 'earliest-offset');"
+        script = "CREATE MATERIALIZED VIEW v AS SELECT {}(x) FROM t;"
+        broker.send("sales", ["1", "2"])
+        self.start_nodes(1)
+        self.submit(script.format("COUNT"))
+        self.expect_view("v", [(2,)])
+        broker.send("sales", [(3000 * "k", "40")])
+        self.expect_view("v", [(3,)])
+        self.wait_until(lambda: broker.read("sales") == ["40"], "the expiry")
+        self.assertRegex(
+            self.upgrade(script.format("SUM"), "--dry-run"), "no backfill, because .* begins at offset 2; .*--backfill retained"
+        )
+        self.upgrade(script.format("SUM"), "--backfill", "retained")
+        broker.send("sales", ["5"])
+        self.expect_view("v", [(45,)])
 
-class Postgres(backfills.BackfillTest):
+
+class Captured(backfills.BackfillTest):
+    SCRIPT = "CREATE MATERIALIZED VIEW v AS {}; INSERT INTO totals SELECT * FROM v;"
+    OLD, NEW = "SELECT k, COUNT(*) FROM t GROUP BY k", "SELECT k, SUM(x) FROM t WHERE k > 0 GROUP BY k"
+
     def setUp(self):
         super().setUp()
         self.environment["SHOP_PASSWORD"] = servers.PASSWORD
-        self.database = servers.Database()
+        self.database = self.server()
         self.start_nodes(1)
-
-    def selected(self, query):
-        return Counter(tuple(map(int, line.split("|"))) for line in self.database.run(query))
-
-    def test_a_captured_table_gets_a_new_snapshot(self):
-        self.database.run("""
-            CREATE TABLE t (id int PRIMARY KEY, k int, x int); ALTER TABLE t REPLICA IDENTITY FULL;
-            INSERT INTO t SELECT i, i % 7, i FROM generate_series(1, 3000) i; CREATE TABLE totals (k int PRIMARY KEY, n bigint)""")
+        self.database.run(f"""
+            CREATE TABLE t (id int PRIMARY KEY, k int, x int); CREATE TABLE totals (k int PRIMARY KEY, n bigint);
+            INSERT INTO t VALUES {", ".join(str((i, i % 7, i)) for i in range(30_000))}""")
         self.tables = f"""
             CREATE TABLE t (id INT PRIMARY KEY NOT ENFORCED, k INT, x INT) WITH ({self.database.capture_options("t")});
             CREATE TABLE totals (k INT PRIMARY KEY NOT ENFORCED, n BIGINT) WITH ({self.database.options("totals")});
         """
-        script = "CREATE MATERIALIZED VIEW v AS {}; INSERT INTO totals SELECT * FROM v;"
-        old, new = "SELECT k, COUNT(*) FROM t GROUP BY k", "SELECT k, SUM(x) FROM t WHERE k > 0 GROUP BY k"
-        self.submit(script.format(old), "--parallelism", "2")
-        self.expect_view("v", self.selected(old))
-        self.assertIn("give it another 'slot.name'", self.upgrade(script.format(new), status=2))
-        self.tables = self.tables.replace("'slot.name' = 't'", "'slot.name' = 'second'")
-        with self.repeating(lambda: self.database.run("UPDATE t SET x = x + 1, k = (k + 1) % 7 WHERE id % 500 = 0"), 0.2):
-            self.assertIn("a new snapshot of table 't'", self.upgrade(script.format(new), "--backfill-rate", "1500", "--detach"))
-            self.wait_until(lambda: " rows" in self.change()["message"] and " 0 rows" not in self.change()["message"], "some progress")
+
+    def selected(self, query):
+        return Counter(tuple(map(int, line.split("|"))) for line in self.database.run(query))
+
+    def update(self):
+        self.database.run("UPDATE t SET x = x + 1, k = (k + 1) % 7 WHERE id IN (1, 2, 15000, 29999)")
+
+    def expect_to_follow(self, query):
+        self.update()
+        self.expect_view("v", self.selected(query))
+        self.expect(lambda: self.selected("SELECT * FROM totals"), self.selected(query))
+
+    def begin_snapshot(self, rate):
+        self.assertIn("a new snapshot of table 't'", self.upgrade(self.SCRIPT.format(self.NEW), "--backfill-rate", str(rate), "--detach"))
+        self.wait_for_progress()
+
+    def check_new_snapshots(self, expect_no_trace=lambda: None):
+        self.submit(self.SCRIPT.format(self.OLD), "--parallelism", "2")
+        self.expect_to_follow(self.OLD)
+        self.begin_snapshot(rate=100)
+        self.expect_to_follow(self.OLD)
+        self.weir("withdraw", "job")
+        self.expect_to_follow(self.OLD)
+        expect_no_trace()
+        with self.repeating(self.update, 0.2):
+            self.begin_snapshot(rate=8000)
             self.kill_workers(self.nodes[0])
             self.expect_done()
-        self.database.run("DELETE FROM t WHERE id < 100")
-        self.expect_view("v", self.selected(new))
-        self.expect(lambda: self.selected("SELECT * FROM totals"), self.selected(new))
+        self.expect_to_follow(self.NEW)
+        self.upgrade(self.SCRIPT.format(self.OLD))
+        self.kill_workers(self.nodes[0])
+        self.expect_to_follow(self.OLD)
+        expect_no_trace()
+
+
+class MariaDb(Captured):
+    server = MySql
+
+    def test_a_captured_table_gets_a_new_snapshot(self):
+        self.check_new_snapshots()
+
+
+class Postgres(Captured):
+    server = servers.Database
+
+    def setUp(self):
+        super().setUp()
+        self.database.run("ALTER TABLE t REPLICA IDENTITY FULL")
+
+    def expect_one_advancing_slot(self):
+        [now] = self.database.run("SELECT pg_current_wal_lsn()")
+        self.update()
+        slots = f"SELECT active AND confirmed_flush_lsn >= '{now}' FROM pg_replication_slots, pg_publication"
+        self.expect(lambda: Counter(self.database.run(slots)), ["t"])
+
+    def test_a_new_snapshot_continues_in_the_slot_of_the_job(self):
+        self.check_new_snapshots(self.expect_one_advancing_slot)
+
+    def test_a_new_snapshot_continues_in_a_slot_with_a_generated_name(self):
+        self.tables = self.tables.replace("'slot.name' = 't', ", "")
+        self.check_new_snapshots(self.expect_one_advancing_slot)
+
+    def test_an_edit_joins_another_table_of_the_slot(self):
+        self.database.run(
+            "CREATE TABLE u (k int PRIMARY KEY, z int); ALTER TABLE u REPLICA IDENTITY FULL; INSERT INTO u VALUES (1, 5), (2, 6)"
+        )
+        self.tables += "CREATE TABLE u (k INT, z INT) WITH (" + self.database.capture_options("t").replace("'t'", "'u'", 1) + ");"
+        self.submit(self.SCRIPT.format(self.OLD))
+        self.expect_to_follow(self.OLD)
+        joined = "SELECT z, SUM(x) FROM t JOIN u USING (k) GROUP BY z"
+        with self.repeating(self.update, 0.2):
+            self.upgrade(self.SCRIPT.format(joined))
+        self.database.run("INSERT INTO u VALUES (3, 7)")
+        self.expect_to_follow(joined)
+        self.expect_one_advancing_slot()
 
     def test_a_table_loses_the_rows_that_an_edit_filters_out_and_gains_a_column(self):
         self.database.run("CREATE TABLE copied (k int PRIMARY KEY, x int, y int DEFAULT 0)")

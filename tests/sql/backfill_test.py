@@ -6,6 +6,7 @@ import unittest
 from collections import Counter
 
 import backfills
+import random_edits
 from effort import long_only
 from run import SEED
 
@@ -38,7 +39,7 @@ class Edits(backfills.BackfillTest):
 
     def begin_slow_backfill(self, statements, rate=20):
         self.upgrade(statements, "--backfill-rate", str(rate), "--detach")
-        self.wait_until(lambda: "% of about" in self.change()["message"] and " 0%" not in self.change()["message"], "some progress")
+        self.wait_for_progress()
 
     def test_new_columns_and_views_are_filled_from_state_when_the_files_are_gone(self):
         plain = "CREATE MATERIALIZED VIEW plain AS SELECT k, y FROM t WHERE x > 9;"
@@ -85,7 +86,7 @@ class Edits(backfills.BackfillTest):
         for statements, reason in [
             (SUMS.replace("FROM t", "FROM t WHERE RAND() < 0.5"), "RAND is not deterministic"),
             (SUMS.replace("FROM t", "FROM t WHERE x < HOUR(NOW())"), "depends on processing time"),
-            ("SET 'table.exec.state.ttl' = '1 h';" + LARGE, "depends on when state expired"),
+            ("SET 'table.exec.state.ttl' = '1 h';" + LARGE, "the TTL of .* starts again"),
         ]:
             self.assertRegex(self.upgrade(statements, "--dry-run"), f"there is no backfill, because .*{reason}")
         self.assertIn("depends on the order in which rows arrive", self.upgrade(SUMS.replace("SUM(", "LAST_VALUE("), "--dry-run"))
@@ -98,7 +99,12 @@ class Edits(backfills.BackfillTest):
         self.expect(lambda: self.net_rows("changes", ["k", "total"]), sums(ROWS))
         before = Counter(self.lines_of("changes"))
         edited = SUMS.replace("FROM t", "FROM t WHERE k > 0 AND x <> 6") + "INSERT INTO changes SELECT * FROM sums;"
-        self.assertIn("would write earlier rows to a sink", self.upgrade(edited, "--dry-run"))
+        self.assertRegex(self.upgrade(edited, "--dry-run"), "sink 'changes' is backfilled .* receives the difference")
+        for statements, sink in [
+            (SUMS + "INSERT INTO changes SELECT k, -total FROM sums;", "changes"),
+            (edited + "INSERT INTO archive SELECT x FROM t;", "archive"),
+        ]:
+            self.assertIn(f"earlier rows to sink '{sink}'; to allow that, pass --backfill on", self.upgrade(statements, "--dry-run"))
         self.upgrade(edited + "INSERT INTO archive SELECT x FROM t;", "--backfill", "on")
         self.expect(lambda: self.net_rows("changes", ["k", "total"]), sums([row for row in ROWS if row[0] > 0 and row[1] != 6]))
         added = [json.loads(line) for line in Counter(self.lines_of("changes")) - before]
@@ -132,6 +138,46 @@ class Edits(backfills.BackfillTest):
         self.weir("savepoint", "job", str(self.folder / "saved"), "--wait")
         self.submit(SUMS, "--from-savepoint", str(self.folder / "saved"), "--parallelism", "3")
         self.expect_view("sums", sums(ROWS))
+
+    def test_state_with_a_ttl_is_backfilled_on_request(self):
+        rest = "INSERT INTO changes SELECT * FROM sums;"
+        self.begin("SET 'table.exec.state.ttl' = '1 h';" + SUMS + rest)
+        self.assertIn(
+            "starts again for all earlier rows", self.upgrade("SET 'table.exec.state.ttl' = '1 h';" + LARGE + rest, "--backfill=on")
+        )
+        self.assertEqual(self.view("sums"), Counter(sums(ROWS, 2)))
+        self.expect(lambda: self.net_rows("changes", ["k", "total"]), sums(ROWS, 2))
+
+    @long_only
+    def test_a_rescale_waits_for_a_backfill(self):
+        self.begin()
+        self.begin_slow_backfill(LARGE, rate=150)
+        self.weir("rescale", "job", "3")
+        self.assertEqual(self.job("job")["parallelism"], 3)
+        self.assertEqual(self.view("sums"), Counter(sums(ROWS, 2)))
+
+    @long_only
+    def test_a_stop_undoes_a_backfill_and_a_stopped_job_is_backfilled(self):
+        self.begin()
+        self.begin_slow_backfill(LARGE)
+        self.weir("stop", "job", "--wait")
+        self.assertEqual(self.change()["status"], "undone")
+        self.append("t/3.csv", [(9, 9, 3), (9, 1, 2)])
+        self.upgrade(LARGE.replace("y > 1", "y > 2"))
+        self.expect_view("sums", [*sums(ROWS, 3), (9, 9)])
+
+    @long_only
+    def test_a_paused_or_throttled_source_is_backfilled(self):
+        self.begin()
+        self.weir("pause", "job")
+        self.upgrade(LARGE)
+        self.assertEqual(self.view("sums"), Counter(sums(ROWS, 2)))
+        self.weir("limit", "job", "t", "10")
+        self.append("t/3.csv", 10 * ROWS)
+        self.weir("resume", "job")
+        self.upgrade(SUMS)
+        self.weir("limit", "job", "t", "none")
+        self.expect_view("sums", sums(11 * ROWS))
 
     def fail_by_division(self):
         self.begin(SUMS.replace("(x)", "(x / y)"), rows=[(k, x, 1) for k, x, _ in ROWS])
@@ -178,7 +224,7 @@ class Edits(backfills.BackfillTest):
         self.expect_view("n", [(100_000, 200_000)])
 
 
-class FewEdits(backfills.RandomEdits):
+class FewEdits(random_edits.RandomEdits):
     def test_random_edits_end_as_the_edited_script_does(self):
         self.run_edits(SEED, 4, nodes=2)
 

@@ -92,14 +92,14 @@ class Broker(Server):
     asks for the broker's own certificate, which is in `self.keys` as PEM and in the store keys.p12, with the password "sesame".
     """
 
-    def __init__(self, *, guarded=False):
+    def __init__(self, *more_settings, guarded=False):
         require("kafka", "kcat")
         port, controller, *others = free_ports(5)
         self.address = f"127.0.0.1:{port}"
         self.addresses = {name: f"127.0.0.1:{other}" for name, other in zip(["SASL_PLAINTEXT", "SASL_SSL", "SSL"], others, strict=True)}
         settings = self.guards(controller) if guarded else []
         settings.append(f"broker.session.timeout.ms={SECONDS * 1000}")  # or a busy machine costs the broker its partitions for a moment
-        self.start("kafka/broker.sh", port, controller, "auto.create.topics.enable=true", "num.partitions=3", *settings)
+        self.start("kafka/broker.sh", port, controller, "auto.create.topics.enable=true", "num.partitions=3", *settings, *more_settings)
 
     def guards(self, controller):
         self.keys = self.make_folder()

@@ -2,7 +2,8 @@
 // plays: what is tried again, what is undone, and what the running job notices of it.
 #include <doctest/doctest.h>
 
-#include <weir/coordination/change_driver.hpp>
+#include <weir/coordination/backfill_driver.hpp>
+#include <weir/dataflow/backfill_names.hpp>
 
 using namespace weir;
 
@@ -12,10 +13,10 @@ using Stage = ChangeDriver::Stage;
 using Cause = ChangeDriver::Cause;
 using Calls = std::vector<std::string>;
 
-JobShape one_source() {
+JobShape shape_with(const std::string& source) {
   JobShape shape;
   shape.job = "job";
-  shape.vertices = {{{{0, "in", GraphNode::Kind::Source}}, 1}};
+  shape.vertices = {{{{0, source, GraphNode::Kind::Source}}, 1}};
   shape.tasks = {{0, 0}};
   return shape;
 }
@@ -50,7 +51,8 @@ struct ChangeBench final : ChangeEnvironment {
     now = now + by;
     supervisor.tick(now);
     carry_out();
-    driver.pursue(newest ? &*newest : nullptr, now);
+    if (!filling || driver.stage() == Stage::Idle) driver.pursue(newest ? &*newest : nullptr, now);
+    else if (supervisor.phase() == JobSupervisor::Phase::Running) filling->pursue(shape, newest ? &*newest : nullptr, now);
     carry_out();
   }
   void carry_out() {
@@ -67,6 +69,7 @@ struct ChangeBench final : ChangeEnvironment {
     }
   }
   void deploy() {
+    if (filling) supervisor.take_shape(shape = shape_with(filling->is_deployed() ? backfill::hidden_name(1, "", "in") : "in"));
     supervisor.restored(newest ? newest->checkpoint : 0);
     supervisor.ready(0, now);
     advance();
@@ -82,6 +85,7 @@ struct ChangeBench final : ChangeEnvironment {
     part.chunk.checkpoint = barrier.checkpoint;
     supervisor.stored(0, barrier.checkpoint, {barrier.parent == 0 ? SnapshotMode::Full : SnapshotMode::Delta, {{0, {part}}}}, now);
     carry_out();
+    if (filling) newest->operators.front().parts.push_back(progress_mark());
     supervisor.committed(barrier.checkpoint, now);
     advance();
   }
@@ -118,12 +122,41 @@ struct ChangeBench final : ChangeEnvironment {
     driver.failed("no good", cause, now);
     advance();
   }
+  PartReference progress_mark() const {
+    PartReference mark;
+    mark.table = std::string(backfill::kProgressMark) + progress + " 1 2 in";
+    mark.kind = ChunkKind::Union;
+    mark.rows = 1;
+    return mark;
+  }
+  void switch_after(Duration pause) {
+    copy_until_hold();
+    advance(pause);
+    complete();
+    tasks_are_gone();
+    deploy();
+  }
+  void begin_backfill() {
+    PendingChange change;
+    change.id = 1;
+    filling.emplace(change, driver, supervisor);
+    switch_after(Duration(7));
+    REQUIRE(filling->phase() == BackfillDriver::Phase::Filling);
+  }
+  void report(const std::string& reached) {
+    progress = reached;
+    advance(Duration(10'000));
+    complete();
+  }
   bool runs(std::uint64_t attempt) const { return supervisor.running(attempt); }
   Calls taken() { return std::exchange(calls, {}); }
 
   ProcessingTime now;
-  JobSupervisor supervisor{one_source(), {}, "test"};
+  JobShape shape = shape_with("in");
+  JobSupervisor supervisor{shape, {}, "test"};
   ChangeDriver driver{supervisor, *this};
+  std::optional<BackfillDriver> filling;
+  std::string progress = "behind";
   std::optional<Manifest> newest;
   Barrier barrier;  // the last one
   Calls calls;
@@ -383,4 +416,47 @@ TEST_CASE("for a patient change the first checkpoint under the new plan is tried
   bench.advance(Duration(1000));
   CHECK(bench.supervisor.checkpoints().under_way() == 5);
   CHECK(bench.driver.stage() == Stage::Settling);
+}
+
+TEST_CASE("a backfill switches only at a checkpoint that has caught up") {
+  ChangeBench bench;
+  bench.begin_backfill();
+  bench.report("behind");
+  CHECK(bench.taken().empty());
+  CHECK(bench.filling->earlier_pause() == Duration(7));
+  bench.report("ready");
+  bench.copy_until_hold();
+  bench.progress = "behind";
+  bench.advance(Duration(30));
+  bench.complete();
+  CHECK(bench.taken() == Calls{"release " + std::to_string(bench.newest->checkpoint), "drop"});
+  CHECK(bench.filling->earlier_pause() == Duration(30));
+  bench.report("ready");
+  bench.switch_after(Duration(1));
+  CHECK(bench.driver.stage() == Stage::Settling);
+  CHECK_FALSE(bench.filling->withdraw(bench.now));
+}
+
+TEST_CASE("a withdrawn backfill leaves by a switch, or with the next restart") {
+  ChangeBench bench;
+  bench.begin_backfill();
+  CHECK(bench.filling->withdraw(bench.now));
+  bench.advance();
+  SUBCASE("a switch") {
+    bench.switch_after(Duration(1));
+    CHECK(bench.supervisor.phase() == JobSupervisor::Phase::Running);
+    CHECK(backfill::change_in(bench.shape) == 0);
+  }
+  SUBCASE("a restart") { bench.filling->on_restart(&*bench.newest, bench.now); }
+  CHECK(bench.calls.back() == "undone: it was withdrawn");
+}
+
+TEST_CASE("a backfill continues after five crashes") {
+  ChangeBench bench;
+  bench.begin_backfill();
+  bench.report("ready");
+  bench.filling->on_restart(&*bench.newest, bench.now);
+  CHECK(bench.filling->phase() == BackfillDriver::Phase::Filling);
+  CHECK_FALSE(bench.has_successors);
+  for (int crash = 1; crash <= 6; ++crash) CHECK(bench.filling->tolerates_crash() == (crash <= 5));
 }
