@@ -1,29 +1,6 @@
 #include <weir/rows/view_filter.hpp>
 
 namespace weir::rows {
-namespace {
-
-std::size_t width_for(const ColumnList& columns) { return columns.empty() ? 0 : std::size_t{std::ranges::max(columns)} + 1; }
-
-Int128 packed_integer_in(std::string_view value) {
-  if (value.size() > 1 + sizeof(std::uint64_t)) return unpack_integer(value);
-  std::uint64_t zigzag = 0;
-  for (std::size_t i = value.size(); --i > 0;) zigzag = zigzag << 8 | static_cast<std::uint8_t>(value[i]);
-  return static_cast<std::int64_t>(zigzag >> 1 ^ (0 - (zigzag & 1)));
-}
-
-double packed_real_in(std::string_view value) {
-  double number = 0;
-  value.copy(reinterpret_cast<char*>(&number), sizeof number, 1);
-  return number;
-}
-
-std::string_view packed_text_in(std::string_view value) {
-  while ((value.front() & 0x80) != 0) value.remove_prefix(1);
-  return value.substr(1);
-}
-
-}  // namespace
 
 RowSplitter::RowSplitter(const Fields& fields, std::size_t width) {
   columns_.reserve(width);
@@ -32,20 +9,31 @@ RowSplitter::RowSplitter(const Fields& fields, std::size_t width) {
 
 ViewFilter::ViewFilter(const ViewScan& scan, const Fields& fields)
     : columns_(scan.columns),
-      tested_(fields, width_for(mapped(scan.tests, &ColumnTest::column))),
-      projected_(fields, width_for(scan.columns)) {
-  for (const auto& [column, kind, values] : scan.tests) {
-    Test& test = tests_.emplace_back(Test{column, kind, fields[column].type.storage(), {values.begin(), values.end()}});
-    std::ranges::sort(test.values);
-    if (!values.empty() && test.storage <= Storage::Int128) test.integer = packed_integer_in(values.front());
-  }
+      tests_(mapped(scan.tests, [&](const ColumnTest& test) { return prepare(test, fields); })),
+      tested_(fields, tested_width_),
+      projected_(fields, width_for(scan.columns)) {}
+
+ViewFilter::Test ViewFilter::prepare(const ColumnTest& test, const Fields& fields) {
+  const auto& [column, kind, values, parts] = test;
+  ++cost_;
+  tested_width_ = std::max(tested_width_, std::size_t{column} + 1);
+  Test prepared{column, kind, fields[column].type.storage(), {values.begin(), values.end()}};
+  std::ranges::sort(prepared.values);
+  if (!values.empty() && prepared.storage <= Storage::Int128) prepared.integer = packed_integer_in(values.front());
+  if (kind == ColumnTest::Kind::Like || kind == ColumnTest::Kind::NotLike) prepared.pattern.emplace(packed_text_in(values.at(0)), "\\");
+  for (const ColumnTest& part : parts) prepared.parts.push_back(prepare(part, fields));
+  return prepared;
 }
 
-[[gnu::always_inline]] inline bool ViewFilter::Test::passes(std::string_view value) const {
+[[gnu::always_inline]] inline bool ViewFilter::Test::passes(const RowSplitter& row) const {
   using enum ColumnTest::Kind;
+  if (kind >= AnyOf) return parts_pass(row);
+  const std::string_view value = row[column];
   if (value.front() == '\0') return kind == IsNull;
   if (values.empty()) return kind == IsNotNull;
-  if (kind == In) return values.size() == 1 ? value == values.front() : std::ranges::binary_search(values, value);
+  if (kind == In || kind == NotIn)
+    return (values.size() == 1 ? value == values.front() : std::ranges::binary_search(values, value)) == (kind == In);
+  if (pattern) return pattern->matches(packed_text_in(value)) == (kind == Like);
   const auto compares = [this](const auto& a, const auto& b) {
     switch (kind) {
       case Less: return a < b;
@@ -62,10 +50,18 @@ ViewFilter::ViewFilter(const ViewScan& scan, const Fields& fields)
   return compares(packed_real_in(value), packed_real_in(values.front()));
 }
 
+bool ViewFilter::Test::parts_pass(const RowSplitter& row) const {
+  const bool decisive = kind == ColumnTest::Kind::AnyOf;
+  for (const Test& part : parts) {
+    if (part.passes(row) == decisive) return decisive;
+  }
+  return !decisive;
+}
+
 bool ViewFilter::passes(std::string_view row) {
   tested_.split(row);
   for (const Test& test : tests_) {
-    if (!test.passes(tested_[test.column])) return false;
+    if (!test.passes(tested_)) return false;
   }
   return true;
 }

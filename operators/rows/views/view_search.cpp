@@ -12,7 +12,7 @@
 namespace weir::rows {
 namespace {
 
-constexpr std::size_t kMostViewIndexes = 4;  // each costs up to 20 bytes per row, and a cache miss per change
+constexpr std::size_t kMostViewIndexes = 4;  // of each kind; one costs up to 20 bytes per row, and a cache miss per change
 constexpr Duration kUnusedIndexLife{600'000};
 constexpr Slot kSlotsIndexedAtOnce = 65'536;   // a few milliseconds of the task's time
 constexpr std::size_t kMostCandidates = 8192;  // each is a cache miss; beyond this a full scan is as fast
@@ -88,7 +88,22 @@ Candidates ViewIndexes::search(const std::vector<ColumnTest>& tests, ProcessingT
   return {Candidates::Kind::These, std::move(slots)};
 }
 
+SortedViewIndex* ViewIndexes::sorted_by(std::uint32_t column, ProcessingTime now) {
+  auto found = sorted_.find(column);
+  if (found == sorted_.end()) {
+    if (sorted_.size() == kMostViewIndexes) {
+      const auto oldest = std::ranges::min_element(sorted_, {}, [](const auto& entry) { return entry.second.used; });
+      if (now - oldest->second.used <= kLongestQuery) return nullptr;
+      sorted_.erase(oldest);
+    }
+    found = sorted_.emplace(column, Sorted{{table_, fields_, column}, now}).first;
+  }
+  found->second.used = now;
+  return &found->second.index;
+}
+
 void ViewIndexes::drop_unused(ProcessingTime now) {
+  std::erase_if(sorted_, [&](const auto& entry) { return now - entry.second.used > kUnusedIndexLife; });
   std::erase_if(indexes_, [&](const Index& index) { return now - index.used > kUnusedIndexLife; });
 }
 

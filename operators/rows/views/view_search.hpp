@@ -3,12 +3,13 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <string_view>
 #include <vector>
 
 #include <weir/base/time.hpp>
 #include <weir/rows/row_table.hpp>
-#include <weir/rows/view_filter.hpp>
+#include <weir/rows/view_sorted_index.hpp>
 
 namespace weir::rows {
 
@@ -33,12 +34,15 @@ class ViewIndexes {
   /// Call these after an entry is added to the table, and before one is removed.
   void add(Slot slot) {
     for (Index& index : indexes_) link(index, slot);
+    for (auto& [column, sorted] : sorted_) sorted.index.add(slot);
   }
   void remove(Slot slot) {
     for (Index& index : indexes_) unlink(index, slot);
   }
 
   Candidates search(const std::vector<ColumnTest>& tests, ProcessingTime now);
+  /// Returns null if there is no room for another index. Valid until the next call.
+  SortedViewIndex* sorted_by(std::uint32_t column, ProcessingTime now);
   void drop_unused(ProcessingTime now);
 
  private:
@@ -58,6 +62,11 @@ class ViewIndexes {
     Slot& chain_of_row(std::string_view row);
   };
 
+  struct Sorted {
+    SortedViewIndex index;
+    ProcessingTime used;
+  };
+
   Index* index_for(const ColumnList& columns, ProcessingTime now);
   /// Indexes some more slots. Returns true when all are indexed.
   bool build_on(Index& index);
@@ -67,6 +76,7 @@ class ViewIndexes {
   const RowTable& table_;
   const Fields& fields_;
   std::vector<Index> indexes_;
+  std::map<std::uint32_t, Sorted> sorted_;  // by column
 };
 
 }  // namespace weir::rows

@@ -3,11 +3,11 @@
 #include <algorithm>
 #include <utility>
 
+#include <weir/rows/view_scanner.hpp>
+
 namespace weir::rows {
 namespace {
 
-constexpr Slot kPageSlots = 65'536;                       // scanning them blocks the task for about a millisecond
-constexpr Slot kSlotsWithoutIndex = 512;                  // scanning them takes a few microseconds
 constexpr std::size_t kMostUnsubscribedChanges = 50'000;  // logging them takes a few milliseconds
 constexpr std::size_t kMostListedCuts = 8;                // enough for tasks to have one in common
 
@@ -142,47 +142,11 @@ std::optional<ViewPage> ViewStore::scan(PageWanted wanted, const ViewScan& scan,
   if (wanted.from == 0) position.epoch = wanted.checkpoint == 0 ? ViewHistory::kPresent : history_.epoch_of(wanted.checkpoint);
   const std::optional<ViewHistory::Snapshot> snapshot = history_.snapshot(position.epoch);
   if (!snapshot) return std::nullopt;
-  ViewPage page;
-  const std::optional<Slot> next = fill(page.rows, *snapshot, scan, position.slot, now);
-  if (!next) return page;
+  auto [rows, next] = scan_view_page({table_, fields_, history_, *snapshot, indexes_, now}, scan, position.slot);
+  if (!next) return ViewPage{std::move(rows)};
   if (position.epoch == ViewHistory::kPresent) position.epoch = history_.begin_epoch(0, now);
   history_.hold(position.epoch, now);
-  page.next = PagePosition{position.epoch, *next}.number();
-  return page;
-}
-
-/// Returns the slot at which the next page begins, or nullopt if this is the last page.
-std::optional<Slot> ViewStore::fill(std::string& page, ViewHistory::Snapshot snapshot, const ViewScan& scan, Slot first,
-                                    ProcessingTime now) {
-  ViewFilter filter(scan, fields_);
-  std::int64_t rows = 0;
-  const auto add = [&](Slot slot) {
-    if (!table_.is_live(slot) || !filter.passes(table_.key(slot).bytes)) return;
-    const std::int64_t count = history_.count_at(snapshot, slot);
-    rows += count;
-    if (count == 0 || scan.columns.empty()) return;
-    pack_integer(count, page);
-    filter.project(table_.key(slot).bytes, page);
-  };
-  const auto is_full = [&] { return page.size() >= kViewPageBytes || rows >= scan.limit; };
-  const auto ending_at = [&](Slot next) {
-    if (scan.columns.empty() && rows > 0) pack_integer(rows, page);
-    return next < table_.slots() && rows < scan.limit ? std::optional(next) : std::nullopt;
-  };
-  if (scan.columns.empty() && scan.tests.empty()) {
-    rows = history_.totals_at(snapshot).rows;
-    return ending_at(kNoSlot);
-  }
-  const Candidates found = first == 0 && table_.slots() > kSlotsWithoutIndex ? indexes_.search(scan.tests, now) : Candidates();
-  if (found.kind == Candidates::Kind::NotYet) return first;
-  for (const Slot slot : found.slots) {
-    if (is_full()) return ending_at(slot);
-    add(slot);
-  }
-  if (found.kind == Candidates::Kind::These) return ending_at(kNoSlot);
-  Slot slot = first;
-  for (; slot < table_.slots() && slot - first < kPageSlots && !is_full(); ++slot) add(slot);
-  return ending_at(slot);
+  return ViewPage{std::move(rows), PagePosition{position.epoch, *next}.number()};
 }
 
 }  // namespace weir::rows

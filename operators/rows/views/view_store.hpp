@@ -40,7 +40,6 @@ class ViewStore {
   void log_changes(ProcessingTime now);
   std::vector<CutSummary> cuts_from(CheckpointId after, ProcessingTime now);
   std::optional<ViewPage> scan(PageWanted wanted, const ViewScan& scan, ProcessingTime now);
-  std::optional<Slot> fill(std::string& page, ViewHistory::Snapshot snapshot, const ViewScan& scan, Slot first, ProcessingTime now);
 
   const Fields fields_;
   ViewTotals restored_;                 // the restore sets these two, so they come before the table

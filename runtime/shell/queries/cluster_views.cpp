@@ -68,7 +68,9 @@ std::vector<sql::QueriedView> ClusterViews::views(const std::vector<std::string>
   return views;
 }
 
-sql::NextPage ClusterViews::pages(const FoundView& found, const rows::ViewScan& scan) {
+sql::NextPage ClusterViews::pages(const FoundView& found, rows::ViewScan scan) {
+  if (direct_scan_)
+    scan = {.columns = scan.columns, .tests = direct_scan_->tests, .limit = direct_scan_->limit, .order = direct_scan_->order};
   const bool is_live = reading_ == sql::Reading::Live && !found.job.has_failed;
   if (!is_live && !found.view.has_cut) {
     ask_({.job = found.job.id, .wants_cut = true});

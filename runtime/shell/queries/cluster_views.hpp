@@ -26,13 +26,16 @@ class ClusterViews {
   const std::vector<ListedView>& listed() const { return listed_; }
   /// Call it before any page is read.
   void set_reading(sql::Reading reading) { reading_ = reading; }
+  /// Gives the query's only scan these tests, this order and this limit. Call it before any page is read.
+  void set_direct_scan(rows::ViewScan scan) { direct_scan_ = std::move(scan); }
 
  private:
-  sql::NextPage pages(const FoundView& found, const rows::ViewScan& scan);
+  sql::NextPage pages(const FoundView& found, rows::ViewScan scan);
 
   const ViewSurvey& survey_;
   const AskTasks& ask_;
   std::vector<ListedView> listed_;
+  std::optional<rows::ViewScan> direct_scan_;
   sql::Reading reading_ = sql::Reading::Checkpoint;
 };
 

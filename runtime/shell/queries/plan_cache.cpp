@@ -27,6 +27,7 @@ std::string context_of(const QueryOrder& order) {
 std::set<std::size_t> literals_used_by(const sql::DirectPlan& plan) {
   std::set<std::size_t> used;
   if (plan.limit && plan.limit->literal) used.insert(*plan.limit->literal);
+  if (plan.offset && plan.offset->literal) used.insert(*plan.offset->literal);
   for (const sql::DirectTest& test : plan.tests) {
     for (const sql::DirectValue& value : test.values) {
       if (value.literal) used.insert(*value.literal);
@@ -47,9 +48,11 @@ sql::QueryShape shape_of_order(const QueryOrder& order) {
     if (literal.parameter == 0 || literal.parameter > order.postgres.parameters.size()) continue;
     const auto& [oid, text] = order.postgres.parameters[literal.parameter - 1];
     literal.text = text;
-    // No column that a direct plan tests is a ROW, so an array or a tagged type is left to the planner.
-    if (const sql::PostgresType* type = sql::find_postgres_type(oid))
-      literal.type = type->oid == oid && !type->is_tagged ? type->id : rows::TypeId::Row;
+    // No column that a direct plan tests is a ROW, so a tagged type is left to the planner.
+    if (const sql::PostgresType* type = sql::find_postgres_type(oid)) {
+      literal.type = type->is_tagged ? rows::TypeId::Row : type->id;
+      literal.is_array = type->oid != oid;
+    }
   }
   shape.text.insert(0, context_of(order));
   return shape;
@@ -61,9 +64,10 @@ std::shared_ptr<const CachedPlan> PlanCache::find(const sql::QueryShape& shape) 
   return found == plans_.end() ? nullptr : found->second;
 }
 
-void PlanCache::add(const sql::QueryShape& shape, const QueryProcess::Outcome& outcome, const ViewSurvey& survey) {
+void PlanCache::add(const sql::QueryShape& shape, const QueryProcess::Outcome& outcome, const QueryOrder& order) {
+  const ViewSurvey& survey = order.survey;
   const QueryReport& report = outcome.report;
-  CachedPlan plan{report, report.is_constant ? outcome.rows : "", {}, survey.fingerprint};
+  CachedPlan plan{report, report.is_constant ? outcome.rows : "", {}, survey.fingerprint, order.plan_id};
   if (report.direct) plan.view_fields = rows::unpacked_columns(found_in(survey, report.views.front()).view.columns);
   const std::set<std::size_t> used = report.direct ? literals_used_by(*report.direct) : std::set<std::size_t>();
   std::size_t bytes = sizeof plan + shape.text.size() + report.columns.size() + plan.rows.size() + plan.view_fields.size() * kPlanItemBytes;

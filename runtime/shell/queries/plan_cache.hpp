@@ -17,6 +17,7 @@ struct CachedPlan {
   std::string rows;               // of a constant query
   rows::Fields view_fields;       // of a direct plan
   std::uint64_t fingerprint = 0;  // of the survey that it was planned with
+  std::uint64_t id = 0;           // under which query processes keep its select list
   /// The literals that are not values of the direct plan, by their indexes.
   std::vector<std::pair<std::size_t, std::optional<std::string>>> fixed = {};
 
@@ -31,7 +32,7 @@ class PlanCache {
  public:
   /// The plan is shared with the cache. Returns null if there is none.
   std::shared_ptr<const CachedPlan> find(const sql::QueryShape& shape);
-  void add(const sql::QueryShape& shape, const QueryProcess::Outcome& outcome, const ViewSurvey& survey);
+  void add(const sql::QueryShape& shape, const QueryProcess::Outcome& outcome, const QueryOrder& order);
 
  private:
   std::mutex mutex_;

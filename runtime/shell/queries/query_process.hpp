@@ -2,6 +2,7 @@
 //
 //   query := node: 'Q' QueryOrder, page, (node: 'N', page)*
 //   page  := (process: 'A' ViewQuestion, node: 'T' ViewAnswers)*, process: 'D' rows (result_values.hpp), 'R' QueryReport
+//   evaluation := node: 'E' plan_id:8 page (view_requests.hpp), process: 'D' rows, which are empty if it has failed
 //
 // Messages are framed as those of postgres_channel.hpp, on the process's standard input.
 #pragma once
@@ -38,11 +39,12 @@ struct QueryOrder {
   bool paged = false;       // the result comes in pages, and may have any size
   std::string stored = {};  // the objects of the cluster's catalog; see objects_for_queries()
   sql::PostgresOrder postgres = {};
+  std::uint64_t plan_id = 0;  // see CachedPlan
 
   sql::ValueFormat format() const { return packed ? sql::ValueFormat::Packed : sql::ValueFormat::Text; }
 };
 WEIR_LAZY_RECORD(QueryOrder, sql, live, only_plans, survey, has_checkpoints, from_postgres_client, time_zone, search_path, packed, paged,
-                 stored, postgres);
+                 stored, postgres, plan_id);
 
 struct ReadView {
   std::uint64_t job = 0;
@@ -84,6 +86,9 @@ class QueryProcess {
   Outcome run(const QueryOrder& order, const AskTasks& ask, const std::function<void()>& check);
   /// The same for the next page of a query that has more.
   Outcome next_page(const AskTasks& ask, const std::function<void()>& check);
+  /// Applies the select list of an earlier query to a page that has rows. Returns nullopt if this process does not have the list, the
+  /// result is large, or an expression fails; the whole query must then be run. Throws as run() does.
+  std::optional<std::string> evaluate(std::uint64_t plan_id, const std::string& page, const std::function<void()>& check);
 
  private:
   Outcome exchange(char kind, const std::string& body, const AskTasks& ask, const std::function<void()>& check);

@@ -56,6 +56,10 @@ struct QueryRunner::Query {
   const sql::QueryShape& shape;
   std::shared_ptr<const CachedPlan> plan;  // null if the shape is new, or an attempt has failed
   QueryLimits limits;
+
+  bool has_plan_for(const ViewSurvey& survey) const {
+    return plan && plan->fingerprint == survey.fingerprint && plan->fits(shape.literals);
+  }
 };
 
 std::shared_ptr<ReadSnapshot> QueryRunner::snapshot() { return std::make_shared<ReadSnapshot>(); }
@@ -117,22 +121,26 @@ QueryRows QueryRunner::attempt_in_snapshot(Query& query, ReadSnapshot& snapshot)
 /// A read that takes a single round trip needs no permit, so it does not wait for long queries.
 std::optional<QueryRows> QueryRunner::answer_from_plan(Query& query, const ViewSurvey& survey) {
   const CachedPlan* plan = query.plan.get();
-  if (plan == nullptr || plan->fingerprint != survey.fingerprint || !plan->fits(query.shape.literals)) return std::nullopt;
+  if (!query.has_plan_for(survey)) return std::nullopt;
   const QueryReport& report = plan->report;
   if (report.is_constant || query.order.only_plans) return result_of(report, plan->rows, survey);
-  std::optional<rows::ViewScan> scan =
-      report.direct ? sql::bound_scan(*report.direct, plan->view_fields, query.shape.literals) : std::nullopt;
+  if (!report.direct) return std::nullopt;
+  std::optional<sql::BoundScan> scan = sql::bound_scan(*report.direct, plan->view_fields, query.shape.literals);
   if (!scan) return std::nullopt;
-  DirectRead read{found_in(survey, report.views.front()), plan->view_fields, *std::move(scan), 0, query.order.format()};
+  DirectRead read{found_in(survey, report.views.front()), plan->view_fields, *std::move(scan)};
   const auto& [job, view] = read.found;
-  if (!view.refusal.empty() || !view.takes_requests() || (!report.is_live && !view.has_cut)) return std::nullopt;
+  if (!view.refusal.empty() || !view.evaluates(read.bound.scan) || (!report.is_live && !view.has_cut)) return std::nullopt;
   if (!report.is_live || job.has_failed) {
-    read.scan.or_newer = !query.client.snapshot && !job.has_failed;
-    read.checkpoint = read.scan.or_newer ? views_.newest_cut(job, job.cut) : job.cut;
+    read.bound.scan.or_newer = !query.client.snapshot && !job.has_failed;
+    read.checkpoint = read.bound.scan.or_newer ? views_.newest_cut(job, job.cut) : job.cut;
   }
   std::optional<DirectRows> found = read_directly(views_, read, [&] { query.limits.check(); });
   if (!found) return std::nullopt;
-  QueryRows result = result_of(report, std::move(found->rows), survey);
+  std::optional<std::string> rows =
+      report.direct->computes ? evaluate_select_list(query, found->page)
+                              : direct_result(found->page, items_at(plan->view_fields, report.direct->columns), query.order.format());
+  if (!rows) return std::nullopt;
+  QueryRows result = result_of(report, *std::move(rows), survey);
   if (read.checkpoint != 0) result.cuts = {found->cut};
   if (found->cut.checkpoint > job.cut) {
     views_.newest_cut(job, found->cut.checkpoint);
@@ -141,21 +149,29 @@ std::optional<QueryRows> QueryRunner::answer_from_plan(Query& query, const ViewS
   return result;
 }
 
-/// A process is reused only after a small query, since it may otherwise hold on to much memory.
+std::optional<std::string> QueryRunner::evaluate_select_list(Query& query, const std::string& page) {
+  if (page.empty()) return page;
+  query.limits.check();
+  std::unique_ptr<QueryProcess> process = take_process();
+  std::optional<std::string> rows = process->evaluate(query.plan->id, page, [&] { query.limits.check(); });
+  give_back(std::move(process));
+  return rows;
+}
+
+/// A process is reused only after a short query, since it may otherwise hold on to much memory.
 QueryRows QueryRunner::answer_in_process(Query& query, const ViewSurvey& survey) {
   query.limits.check();
   const ProcessingTime began = steady_now();
   query.order.survey = survey;
+  query.order.plan_id = query.has_plan_for(survey) ? query.plan->id : ++last_plan_id_;
   if (entries_ != nullptr) query.order.stored = objects_for_queries(*entries_->local());
   SurveyPtr pinned = query.order.paged ? views_.pin(survey) : nullptr;
   std::unique_ptr<QueryProcess> process = take_process();
   QueryProcess::Outcome outcome = process->run(query.order, asker_for(survey), [&] { query.limits.check(); });
-  if (!outcome.report.has_more && steady_now() < began + kShortQuery && outcome.rows.size() < kSmallResultBytes) {
-    const std::lock_guard lock(mutex_);
-    idle_.push_back(std::exchange(process, nullptr));
-  }
+  if (!outcome.report.has_more && steady_now() < began + kShortQuery && outcome.rows.size() <= kMostDirectBytes)
+    give_back(std::exchange(process, nullptr));
   throw_if_failed(outcome.report);
-  plans_.add(query.shape, outcome, survey);
+  plans_.add(query.shape, outcome, query.order);
   QueryRows result = result_of(outcome.report, std::move(outcome.rows), survey);
   if (outcome.report.has_more) result.rest = open_cursor(std::move(process), std::move(pinned));
   return result;
@@ -215,11 +231,16 @@ std::shared_ptr<QueryCursor> QueryRunner::open_cursor(std::unique_ptr<QueryProce
 
 std::unique_ptr<QueryProcess> QueryRunner::take_process() {
   const std::lock_guard lock(mutex_);
-  std::erase_if(idle_, [](const std::unique_ptr<QueryProcess>& process) { return process->has_ended(); });
+  while (!idle_.empty() && idle_.back()->has_ended()) idle_.pop_back();
   if (idle_.empty()) return std::make_unique<QueryProcess>();
   std::unique_ptr<QueryProcess> process = std::move(idle_.back());
   idle_.pop_back();
   return process;
+}
+
+void QueryRunner::give_back(std::unique_ptr<QueryProcess> process) {
+  const std::lock_guard lock(mutex_);
+  idle_.push_back(std::move(process));
 }
 
 std::shared_ptr<const std::string> QueryRunner::counted(std::string rows) {

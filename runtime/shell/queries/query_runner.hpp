@@ -53,10 +53,12 @@ class QueryRunner {
   QueryRows attempt(Query& query);
   QueryRows attempt_in_snapshot(Query& query, ReadSnapshot& snapshot);
   std::optional<QueryRows> answer_from_plan(Query& query, const ViewSurvey& survey);
+  std::optional<std::string> evaluate_select_list(Query& query, const std::string& page);
   QueryRows answer_in_process(Query& query, const ViewSurvey& survey);
   QueryRows result_of(const QueryReport& report, std::string rows, const ViewSurvey& survey);
   AskTasks asker_for(const ViewSurvey& survey);
   std::unique_ptr<QueryProcess> take_process();
+  void give_back(std::unique_ptr<QueryProcess> process);
   std::shared_ptr<QueryCursor> open_cursor(std::unique_ptr<QueryProcess> process, SurveyPtr survey);
   std::shared_ptr<const std::string> counted(std::string rows);
 
@@ -65,6 +67,7 @@ class QueryRunner {
   PlanCache plans_;
   QueryPermits permits_{kQueriesAtOnce};
   std::atomic<std::size_t> result_bytes_ = 0;
+  std::atomic<std::uint64_t> last_plan_id_ = 0;
   std::mutex mutex_;  // guards these two
   std::vector<std::unique_ptr<QueryProcess>> idle_;
   std::vector<std::weak_ptr<QueryCursor>> cursors_;

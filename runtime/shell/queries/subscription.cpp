@@ -14,8 +14,9 @@ namespace weir::shell {
 namespace {
 
 constexpr Duration kSubscriptionPoll{50};
+constexpr Duration kOwnPoll{1000};  // even if others poll the job, since that keeps this view logging its changes
 constexpr Duration kSubscriptionRetry{200};
-constexpr Duration kSubscriptionPatience{5000};  // as long as a query waits for a job that is down
+constexpr Duration kSubscriptionPatience{5000};  // then a subscriber is told that its job is down
 constexpr std::uint64_t kNewestCut = ~std::uint64_t{0};
 constexpr const char* kChangesAreGone =
     "the changes after its position are no longer available, because it fell too far behind or the view's rows were replaced";
@@ -91,6 +92,7 @@ std::vector<rows::CutSummary> Subscription::common_cuts(const FoundView& found, 
   }
   if (common.empty() ? !found.view.has_cut : found.job.wants_cut && common.back().checkpoint == found.job.cut)
     reader_.request_cut(found.job);
+  if (!common.empty()) reader_.newest_cut(found.job, common.back().checkpoint);
   return common;
 }
 
@@ -152,7 +154,10 @@ ChangePage Subscription::read_snapshot() {
 
 /// The cut is older than the position if another job has taken over the view's name. It is accepted if it has the same rows.
 void Subscription::look_for_changes() {
-  std::vector<rows::CutSummary> cuts = common_cuts(find_view(), position_.checkpoint);
+  const FoundView found = find_view();
+  if (steady_now() < next_own_poll_ && !reader_.should_poll(found.job, position_.checkpoint, kSubscriptionPoll)) return;
+  std::vector<rows::CutSummary> cuts = common_cuts(found, position_.checkpoint);
+  next_own_poll_ = steady_now() + kOwnPoll;
   const auto follows = [&](const rows::CutSummary& cut) { return position_.digest + cut.changes_digest == cut.digest; };
   std::erase_if(cuts, [&](const rows::CutSummary& cut) { return cut.checkpoint == position_.checkpoint && follows(cut); });
   if (cuts.empty()) return;

@@ -83,6 +83,7 @@ class Subscription {
   std::vector<wire::ViewQuestion> unread_;
   rows::ChangeRange range_;  // the next changes to read
   ProcessingTime available_ = {};
+  ProcessingTime next_own_poll_ = {};
   std::string last_notice_;
 };
 

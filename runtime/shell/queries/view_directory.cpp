@@ -1,6 +1,7 @@
 #include <weir/shell/view_directory.hpp>
 
 #include <algorithm>
+#include <utility>
 
 #include <weir/base/clock.hpp>
 #include <weir/base/hash.hpp>
@@ -12,6 +13,7 @@ namespace weir::shell {
 namespace {
 
 constexpr Duration kSurveyLife{1000};
+constexpr Duration kSurveyRenewal{3000};  // a survey waits this long for a task and a leader that do not respond
 constexpr Duration kLeaderRetryDelay{2000};
 constexpr Duration kViewRemembered{30'000};  // long enough for a job to restart
 
@@ -50,11 +52,15 @@ SurveyPtr ViewDirectory::survey() {
   std::ranges::sort(survey.jobs, {}, [](const SurveyedJob& job) { return job.has_failed ? ~job.id : job.id; });
   survey.fingerprint = fingerprint_of(survey.jobs);
   recent_until_ = steady_now() + kSurveyLife;
+  is_renewing_ = false;
   return recent_ = std::make_shared<const ViewSurvey>(std::move(survey));
 }
 
 SurveyPtr ViewDirectory::recent_survey() {
-  if (const std::lock_guard lock(mutex_); recent_ && steady_now() < recent_until_) return recent_;
+  if (const std::lock_guard lock(mutex_); recent_) {
+    const ProcessingTime now = steady_now();
+    if (now < recent_until_ || (now < recent_until_ + kSurveyRenewal && std::exchange(is_renewing_, true))) return recent_;
+  }
   return survey();
 }
 

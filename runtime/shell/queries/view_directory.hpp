@@ -20,7 +20,7 @@ class ViewDirectory {
 
   /// Asks all tasks, which then keep their cuts for as long as a query may take.
   SurveyPtr survey();
-  /// Returns a survey that is at most a second old. Its cuts may be outdated.
+  /// Returns a survey that is at most a second old, or a few while another thread renews it. Its cuts may be outdated.
   SurveyPtr recent_survey();
 
  private:
@@ -41,6 +41,7 @@ class ViewDirectory {
   std::map<std::pair<std::uint64_t, std::string>, ProcessingTime> seen_;  // when a task last reported a job's view
   SurveyPtr recent_;
   ProcessingTime recent_until_ = {};
+  bool is_renewing_ = false;
 };
 
 }  // namespace weir::shell

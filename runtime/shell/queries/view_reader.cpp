@@ -12,6 +12,8 @@ namespace {
 
 constexpr Duration kHoldRenewal{2000};  // a fifth of the time for which a task holds a cut
 constexpr Duration kBetweenCutRequests{150};
+constexpr Duration kSlowAnswer{1500};  // a missing answer that took this long is a timeout, and not a refusal
+constexpr int kPinnedRetries = 3;      // so that a task may be busy for about as long as it holds a cut
 constexpr Duration kJobNotesLife{60'000};
 
 const std::string& worker_address_of(const SurveyedJob& job, std::uint32_t number) {
@@ -26,7 +28,12 @@ const std::string& worker_address_of(const SurveyedJob& job, std::uint32_t numbe
 ViewReader::ViewReader(ViewAccess access) : access_(std::move(access)), maintenance_(kHoldRenewal, [this] { maintain(); }) {}
 
 std::vector<wire::TaskViews> ViewReader::ask(const SurveyedJob& job, const std::vector<wire::ViewQuestion>& questions) {
-  std::vector<wire::TaskViews> answers = send(job, questions);
+  std::vector<wire::TaskViews> answers;
+  for (int retries = job.is_pinned ? kPinnedRetries : 0; retries >= 0; --retries) {
+    const ProcessingTime asked = steady_now();
+    answers = send(job, questions);
+    if (answers.size() == questions.size() || steady_now() - asked < kSlowAnswer) break;
+  }
   return mapped(questions, [&](const wire::ViewQuestion& question) {
     const auto answer = std::ranges::find(answers, question.task, &wire::TaskViews::task);
     if (answer == answers.end() || (!question.view.empty() && !answer->has_page))
@@ -83,7 +90,16 @@ std::uint64_t ViewReader::newest_cut(const SurveyedJob& job, std::uint64_t seen)
   return notes.cut = std::max(notes.cut, seen);
 }
 
+bool ViewReader::should_poll(const SurveyedJob& job, std::uint64_t after, Duration interval) {
+  const std::lock_guard lock(mutex_);
+  JobNotes& notes = notes_of(job);
+  if (notes.cut <= after && notes.used - notes.polled < interval) return false;
+  notes.polled = notes.used;
+  return true;
+}
+
 SurveyPtr ViewReader::pin(ViewSurvey survey) {
+  for (SurveyedJob& job : survey.jobs) job.is_pinned = true;
   auto pinned = std::make_shared<const ViewSurvey>(std::move(survey));
   const std::lock_guard lock(mutex_);
   pinned_.push_back(pinned);

@@ -25,6 +25,8 @@ class ViewReader {
   void request_cut(const SurveyedJob& job);
   /// Notes that a client has seen a cut, and returns the newest one that any has seen. Reads must not go back before it.
   std::uint64_t newest_cut(const SurveyedJob& job, std::uint64_t seen);
+  /// Lets the subscribers of a job share their polling. Returns true if a later cut is known, or if no caller has got true within `interval`.
+  bool should_poll(const SurveyedJob& job, std::uint64_t after, Duration interval);
   /// The tasks keep the survey's cuts for as long as the result lives.
   SurveyPtr pin(ViewSurvey survey);
 
@@ -32,6 +34,7 @@ class ViewReader {
   struct JobNotes {
     std::uint64_t cut = 0;
     ProcessingTime cut_requested = {};
+    ProcessingTime polled = {};
     ProcessingTime used = {};
   };
 

@@ -50,6 +50,13 @@ bool SurveyedView::takes_requests() const {
   return std::ranges::none_of(tasks, [](const SurveyedTask& task) { return task.partitioning.empty(); });
 }
 
+bool SurveyedView::evaluates(const rows::ViewScan& scan) const {
+  const auto is_older = [&](const SurveyedTask& task) {
+    return rows::unpacked_partitioning(task.partitioning).scan_version < scan.version();
+  };
+  return takes_requests() && (scan.version() == 0 || std::ranges::none_of(tasks, is_older));
+}
+
 std::string SurveyedJob::title() const { return "job " + std::to_string(id) + (name.empty() ? "" : " (" + name + ")"); }
 
 const SurveyedView* SurveyedJob::view(const std::string& view_name) const {
@@ -116,6 +123,7 @@ std::vector<wire::ViewQuestion> questions_for(const FoundView& found, std::uint6
 std::vector<wire::ViewQuestion> questions_for(const FoundView& found, std::uint64_t checkpoint, const rows::ViewScan& scan,
                                               const rows::Fields& fields) {
   if (!found.view.takes_requests()) return questions_for(found, checkpoint, rows::packed_filter(scan));
+  if (!found.view.evaluates(scan)) return questions_for(found, checkpoint, scan.widened(), fields);
   std::vector<wire::ViewQuestion> questions = questions_for(found, checkpoint, rows::packed_request(scan));
   if (questions.size() <= 1) return questions;
   const auto partitioning_of = [&](std::size_t task) { return rows::unpacked_partitioning(found.view.tasks[task].partitioning); };

@@ -39,6 +39,8 @@ struct SurveyedView {
 
   /// Tasks of release 0.17 take only filters.
   bool takes_requests() const;
+  /// False if a task runs a release that would pass more rows than the scan asks for.
+  bool evaluates(const rows::ViewScan& scan) const;
 };
 WEIR_LAZY_RECORD(SurveyedView, name, columns, tasks, has_cut, refusal);
 
@@ -52,13 +54,14 @@ struct SurveyedJob {
   bool wants_cut = false;   // its cut is old, and later checkpoints were not aligned
   std::string notice = {};  // for those who read the cut
   std::vector<SurveyedView> views = {};
+  bool is_pinned = false;  // its reader cannot start again at another cut
 
   std::string schema() const { return "job_" + std::to_string(id); }
   /// Returns "job 7 (shops)".
   std::string title() const;
   const SurveyedView* view(const std::string& view_name) const;
 };
-WEIR_LAZY_RECORD(SurveyedJob, id, name, attempt, cut, age_ms, has_failed, wants_cut, notice, views);
+WEIR_LAZY_RECORD(SurveyedJob, id, name, attempt, cut, age_ms, has_failed, wants_cut, notice, views, is_pinned);
 
 /// Borrows from a survey.
 struct FoundView {

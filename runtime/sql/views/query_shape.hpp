@@ -18,6 +18,7 @@ struct QueryLiteral {
   std::optional<std::string> text = {};    // without quotes; empty for NULL
   rows::TypeId type = rows::TypeId::Null;  // Decimal for a number; Null for a string, which takes the type of its context
   std::uint32_t parameter = 0;             // N of `$N`; the caller fills in its text and type
+  bool is_array = false;                   // a parameter that is declared as an array of that type
 };
 
 struct QueryShape {

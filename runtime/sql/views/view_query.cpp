@@ -26,16 +26,6 @@ std::optional<std::size_t> written_limit(const syntax::Query& query, const Postg
   return parse_whole<std::size_t>(count.text);
 }
 
-/// In PostgreSQL, NaN is greater than all numbers.
-void order_nan_last(DirectPlan& plan, const rows::Fields& view) {
-  using Test = rows::ColumnTest::Kind;
-  for (DirectTest& test : plan.tests) {
-    const auto kind = static_cast<Test>(test.kind);
-    if (view[test.column].type.is_real() && (kind == Test::Greater || kind == Test::AtLeast))
-      test.kind = static_cast<std::uint32_t>(kind == Test::Greater ? Test::NotAtMost : Test::NotLess);
-  }
-}
-
 Reading reading_set_by(const syntax::Option& option) {
   if (option.key.text != "read") throw SqlError(option.key.location, "a query can set only 'read'");
   const std::optional<Reading> reading = reading_named(option.value.text);
@@ -94,24 +84,36 @@ void ViewQuery::plan(const QuerySettings& settings) {
   }
   check_expansion(*statement.query, catalog_);
   JobPlanner planner(query_connectors(tables_));
-  planner.add_select(*statement.query, catalog_,
-                     {.time_zone = settings.time_zone,
-                      .batch = true,
-                      .batch_operators = false,
-                      .overflow_fails = true,
-                      .dialect = settings.dialect,
-                      .postgres = settings.postgres});
+  const ScriptSettings planned_with{.time_zone = settings.time_zone,
+                                    .batch = true,
+                                    .batch_operators = false,
+                                    .overflow_fails = true,
+                                    .dialect = settings.dialect,
+                                    .postgres = settings.postgres};
+  planner.add_select(*statement.query, catalog_, planned_with);
   graph_ = planner.plan().graph;
   graph_.name = "query";
   limit_ = written_limit(*statement.query, settings.postgres);
   if (!stored_.used_objects().empty()) return;  // the shortcuts see only the query's own text
   is_constant_ = is_constant_query(*statement.query);
-  if (tables_.read.size() != 1 || tables_.read.front()->job == 0) return;
+  const bool runs = settings.postgres == nullptr || !settings.postgres->only_describes;
+  if (runs && tables_.read.size() == 1 && tables_.read.front()->job != 0) plan_direct_read(*statement.query, planned_with);
+}
+
+/// The select list is bound again without the other clauses, so that the optimizer cannot carry their values into it.
+void ViewQuery::plan_direct_read(const syntax::Query& query, const ScriptSettings& settings) {
   const rows::Fields& view = tables_.read.front()->fields;
-  direct_ = direct_plan_of(*statement.query, view, shape_of_query(text_.text()).literals);
-  const auto has_type = [&](std::uint32_t column, const rows::Field& result) { return rows::same_values(view[column].type, result.type); };
-  if (direct_ && !direct_->columns.empty() && !std::ranges::equal(direct_->columns, fields(), has_type)) direct_.reset();
-  if (direct_ && settings.dialect == Dialect::Postgres) order_nan_last(*direct_, view);
+  const auto zone = settings.dialect == Dialect::Postgres ? std::optional(settings.time_zone) : std::nullopt;
+  direct_ = direct_plan_of(query, {view, fields(), shape_of_query(text_.text()).literals, zone});
+  if (!direct_ || !direct_->computes) return;
+  const rows::Fields result = fields();
+  JobPlanner planner(query_connectors(tables_));
+  planner.add_select({.location = query.location, .items = query.items, .from = query.from}, catalog_, settings);
+  select_list_ = SelectList::of(planner.plan(), view);
+  tables_.result_fields = result;
+  if (select_list_ && !std::ranges::equal(select_list_->types(), result, rows::same_values, {}, &rows::Field::type)) select_list_.reset();
+  if (select_list_) direct_->columns = select_list_->columns();
+  else direct_.reset();
 }
 
 void ViewQuery::describe(const CatalogEntry& view) {

@@ -9,6 +9,7 @@
 #include <weir/sql/catalog.hpp>
 #include <weir/sql/direct_plan.hpp>
 #include <weir/sql/script_settings.hpp>
+#include <weir/sql/select_list.hpp>
 #include <weir/sql/statement.hpp>
 #include <weir/sql/stored_catalog.hpp>
 #include <weir/sql/view_tables.hpp>
@@ -44,6 +45,8 @@ class ViewQuery {
   const std::vector<const QueriedView*>& read_views() const { return tables_.read; }
   /// Empty unless the tasks of its only view can answer the query alone.
   const std::optional<DirectPlan>& direct_plan() const { return direct_; }
+  /// Empty unless that plan computes expressions.
+  std::optional<SelectList> take_select_list() { return std::move(select_list_); }
   /// Whether the same text always has the same result.
   bool is_constant() const { return is_constant_; }
   /// Returns the last page of the result. Enforces no time or memory limit, so run it in a process that does.
@@ -53,6 +56,7 @@ class ViewQuery {
   void add(QueriedView view);
   syntax::Statement statement_in(ScriptText& text);
   void plan(const QuerySettings& settings);
+  void plan_direct_read(const syntax::Query& query, const ScriptSettings& settings);
   void describe(const CatalogEntry& view);
 
   ScriptText text_;
@@ -62,6 +66,7 @@ class ViewQuery {
   JobGraph graph_;  // empty for DESCRIBE
   rows::Fields described_;
   std::optional<DirectPlan> direct_;
+  std::optional<SelectList> select_list_;
   bool is_constant_ = false;
   std::optional<Reading> reading_;
   std::optional<std::size_t> limit_;  // the LIMIT of the outermost SELECT; the query stops once it has this many rows

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include <weir/rows/view_filter.hpp>
-#include <weir/tables/scan_filters.hpp>
+#include <weir/sql/view_pushdown.hpp>
 #include <weir/tables/table_nodes.hpp>
 
 namespace weir::sql {
@@ -19,47 +19,6 @@ struct PagedView {
   const QueriedView* view;
   rows::ReadPlan plan;
 };
-
-/// Returns the view's column if the expression is one, and has no nested type.
-std::optional<std::uint32_t> view_column_in(const rows::Expression& value, const rows::ReadPlan& plan) {
-  if (!value.is_column() || value.type().is_nested() || plan.columns.at(value.index()).size() > 1) return std::nullopt;
-  return plan.columns[value.index()].front();
-}
-
-/// Converts a comparison with a constant, or a test for NULL. Equalities come as Restrictions.
-std::optional<rows::ColumnTest> column_test_of(const rows::Expression& conjunct, const rows::ReadPlan& plan) {
-  using Test = rows::ColumnTest;
-  if (const rows::Expression& plain = conjunct.is_call("NOT") ? conjunct.argument(0) : conjunct; plain.is_call("IS NULL")) {
-    const auto column = view_column_in(plain.argument(0), plan);
-    return column ? std::optional(Test{*column, conjunct.is_call("NOT") ? Test::Kind::IsNotNull : Test::Kind::IsNull}) : std::nullopt;
-  }
-  const auto kind = conjunct.is_call() ? rows::comparison_test(conjunct.name()) : std::nullopt;
-  if (!kind || kind == Test::Kind::In) return std::nullopt;
-  const std::size_t side = conjunct.argument(0).is_constant() ? 1 : 0;
-  const auto column = view_column_in(conjunct.argument(side), plan);
-  const rows::Expression& constant = conjunct.argument(1 - side);
-  if (!column || !constant.is_constant() || constant.is_null()) return std::nullopt;
-  Test test{*column, side == 0 ? *kind : rows::mirrored(*kind)};
-  rows::pack_value(constant.value().repeated(constant.type(), 1), 0, test.values.emplace_back());
-  return test;
-}
-
-/// The scan's columns are ascending.
-rows::ViewScan view_scan_of(const PagedView& paged) {
-  rows::ViewScan scan{mapped(paged.plan.columns, [](const rows::FieldPath& path) { return path.front(); })};
-  std::ranges::sort(scan.columns);
-  scan.columns.erase(std::ranges::unique(scan.columns).begin(), scan.columns.end());
-  for (const auto& [path, values] : paged.plan.restrictions) {
-    if (path.size() > 1) continue;
-    rows::ColumnTest& test = scan.tests.emplace_back(rows::ColumnTest{path.front()});
-    for (const rows::Datum& value : values)
-      rows::pack_value(value.repeated(paged.view->fields[test.column].type, 1), 0, test.values.emplace_back());
-  }
-  for (const rows::Expression& conjunct : paged.plan.filters ? paged.plan.filters->conjuncts : rows::Expressions()) {
-    if (auto test = column_test_of(conjunct, paged.plan)) scan.tests.push_back(*std::move(test));
-  }
-  return scan;
-}
 
 /// Holds one page at a time.
 class PageReader final : public AnySplitReader {
@@ -92,7 +51,7 @@ class PageReader final : public AnySplitReader {
 
  private:
   const PagedView& paged_;
-  const rows::ViewScan scan_ = view_scan_of(paged_);
+  const rows::ViewScan scan_ = view_scan_of(paged_.plan);
   const rows::Fields fields_ = items_at(paged_.view->fields, scan_.columns);
   NextPage next_page_ = paged_.view->pages(scan_);
   std::string page_;
