@@ -34,6 +34,7 @@ QueryRows PostgresBackend::answer(QueryOrder order, PostgresParameters parameter
   reader.snapshot = transaction_.snapshot();
   auto found = connection_.runner.answer(std::move(order), reader);
   if (!found) throw PostgresFailure(found.error());
+  if (!std::in_range<std::int16_t>(found->fields.size())) throw PostgresFailure("54011", "a result can have at most 32767 columns");
   for (const std::string& notice : found->notices) send_warning(connection_.channel, notice);
   return std::move(*found);
 }

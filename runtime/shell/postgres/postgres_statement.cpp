@@ -128,8 +128,14 @@ class PostgresStatementParser {
     assignment = {take_setting_name(), std::nullopt, is_local};
     skip_one_of({"TO", "="});
     if (cursor_.skip("DEFAULT") || (assignment.name == "timezone" && cursor_.skip("LOCAL"))) return;
+    if (assignment.name == "session_authorization" && cursor_.skip("NONE")) return;
     if (at_end()) cursor_.fail("a value");
     std::string value;
+    if (assignment.name == "timezone" && cursor_.skip("INTERVAL")) {  // it is east of Greenwich, and a POSIX offset is west
+      value = cursor_.text("an offset from UTC").text;
+      value.replace(0, value.find_first_not_of("+-"), value.starts_with('-') ? "UTC+" : "UTC-");
+      skip_one_of({"HOUR TO MINUTE", "HOUR"});
+    }
     while (!at_end()) {
       const bool is_schema = assignment.name == "search_path" && cursor_.at(TokenKind::QuotedName);
       value += cursor_.skip(",") ? ", " : is_schema ? sql::postgres_identifier(cursor_.take().text) : cursor_.take().text;
@@ -240,8 +246,11 @@ std::vector<PostgresStatement> parse_postgres_statements(const std::string& text
   sql::ScriptText script("query", text, sql::Grammar::Postgres);
   sql::TokenCursor cursor(sql::tokens_of(script, {}));
   std::vector<PostgresStatement> statements;
-  while (!cursor.at(sql::Token::Kind::End)) {
-    if (!cursor.skip(";")) statements.push_back(PostgresStatementParser(cursor).parse());
+  for (std::size_t parameters = 0; !cursor.at(sql::Token::Kind::End);) {
+    if (cursor.skip(";")) continue;
+    const PostgresStatement& statement = statements.emplace_back(PostgresStatementParser(cursor).parse());
+    parameters += statement.types.size() + statement.declared_types.size();
+    if (parameters > kMostParameters) throw PostgresFailure("54000", "the statements of a message can have at most 65535 parameters");
   }
   return statements;
 } catch (const sql::SqlError& error) {

@@ -48,7 +48,11 @@ std::string text_of_numeric(const std::string& bytes) {
     throw PostgresFailure("22003", "a numeric parameter must be finite and have at most 38 digits");
   }
   std::string digits(static_cast<std::size_t>(4 * std::max<std::int64_t>(-weight, 0)), '0');
-  while (!fields.empty()) digits += std::to_string(10'000 + fields.count() % 10'000).substr(1);
+  while (!fields.empty()) {
+    const std::size_t group = fields.count();
+    if (group >= 10'000) throw PostgresFailure("22P03", "a binary parameter is not a valid numeric");
+    sql::append_zero_padded(digits, static_cast<std::int64_t>(group), 4);
+  }
   const auto point = static_cast<std::size_t>(4 * (std::max<std::int64_t>(weight, 0) + 1));
   digits.resize(point + scale, '0');
   if (scale > 0) digits.insert(point, ".");
@@ -108,25 +112,36 @@ rows::Datum fixed_size_value(PostgresFields fields, const sql::PostgresType& typ
     case Float: return rows::Datum::of_real(std::bit_cast<float>(static_cast<std::int32_t>(number)));
     case Double: return rows::Datum::of_real(std::bit_cast<double>(number));
     case Date: return rows::Datum::of_integer(number + kEpochDays);
-    case Time: return rows::Datum::of_integer(number / 1000);
+    case Time:
+      if (number < 0 || number > sql::kMicrosPerDay) throw PostgresFailure("22008", "a time parameter is out of range");
+      return rows::Datum::of_integer(number / 1000);
     case Timestamp:
     case TimestampLtz: return rows::Datum::of_integer((Int128{number} + kEpochMicros) * 1000);
     default: return rows::Datum::of_integer(type.is_tagged ? number & 0xffff'ffff : number);
   }
 }
 
-std::string text_of_binary_array(const std::string& bytes, sql::Oid element) {
+std::string text_of_binary_array(const std::string& bytes, sql::Oid element) try {
   PostgresFields fields(bytes);
   const std::int64_t dimensions = fields.number(4);
   if (dimensions != 0 && dimensions != 1) throw PostgresFailure("0A000", "an array parameter can have at most one dimension");
-  fields.bytes(dimensions == 0 ? 8 : 16);
+  fields.bytes(4);
+  const auto sent = static_cast<sql::Oid>(fields.number(4));
+  const sql::PostgresType* const known = sql::find_postgres_type(sent);
+  if (known == nullptr || known->id != sql::find_postgres_type(element)->id)
+    throw PostgresFailure("42804", "the elements of an array parameter have the wrong type: " + sql::postgres_type_text(sent));
+  std::int64_t missing = dimensions == 0 ? 0 : fields.number(4);
+  fields.bytes(dimensions == 0 ? 0 : 4);
   std::string text = "{";
-  while (!fields.empty()) {
+  for (; !fields.empty(); --missing) {
     if (text.size() > 1) text += ',';
     const std::optional<std::string> value = fields.value();
     text += value ? sql::escaped_in_quotes(text_of_binary_parameter(*value, element), '"', '\\') : "NULL";
   }
+  if (missing != 0) throw PostgresFailure("22P03", "a binary array parameter has the wrong length");
   return text + "}";
+} catch (const ConnectionOver&) {  // the message itself is intact
+  throw PostgresFailure("22P03", "a binary array parameter is truncated");
 }
 
 }  // namespace
