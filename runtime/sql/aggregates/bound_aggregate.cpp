@@ -8,6 +8,7 @@
 #include <weir/rows/type_rules.hpp>
 #include <weir/rows/value_text.hpp>
 #include <weir/sql/postgres_calls.hpp>
+#include <weir/sql/postgres_keys.hpp>
 #include <weir/sql/postgres_types.hpp>
 #include <weir/sql/user_call_binder.hpp>
 
@@ -102,6 +103,7 @@ class AggregateBinder {
     }
     if (kind == AggregateKind::Count && !is_distinct())
       std::erase_if(arguments, [](const Expression& one) { return !one.type().nullable; });
+    if (is_distinct()) arguments.front() = postgres_group_key(arguments.front(), context_);
     const bool widens = context_.dialect != Dialect::Script && kind >= AggregateKind::Sum && kind <= AggregateKind::StddevSamp;
     if (widens) arguments.front() = widened(arguments.front());
 
@@ -122,7 +124,8 @@ class AggregateBinder {
 
  private:
   [[noreturn]] void fail(std::size_t argument, const std::string& message) const {
-    throw SqlError(argument < written_.size() ? written_[argument].location : call_.location, call_.text + " " + message);
+    throw SqlError(sqlstate::kUndefinedFunction, argument < written_.size() ? written_[argument].location : call_.location,
+                   call_.text + " " + message);
   }
 
   /// Widens an argument for a query over views, where a sum of integers must not wrap and their mean and variance have a fraction.

@@ -5,9 +5,11 @@
 
 #include <weir/base/mapped.hpp>
 #include <weir/rows/calls.hpp>
+#include <weir/sql/calc.hpp>
 #include <weir/sql/clauses.hpp>
 #include <weir/sql/former_time.hpp>
 #include <weir/sql/group_planner.hpp>
+#include <weir/sql/postgres_keys.hpp>
 #include <weir/sql/user_call_binder.hpp>
 
 namespace weir::sql {
@@ -48,7 +50,9 @@ class GroupBinder {
     aggregates.reserve(clause_.calls.size());
     for (const syntax::Expr* call : clause_.calls)
       aggregates.push_back(is_aggregate_call(*call, binder_.context()) ? add_aggregate(*call) : 0);
-    plan_ = plan_groups(binder_, rows_.relation, request_);
+    GroupRequest request = request_;
+    for (Expression& key : std::span(request.spec.keys).first(written_keys)) key = postgres_group_key(key, binder_.context());
+    plan_ = plan_groups(binder_, rows_.relation, std::move(request));
 
     Groups groups{plan_.relation, {}, {}};
     for (std::size_t key = 0; key < written_keys; ++key) groups.keys.push_back({request_.spec.keys[key], plan_.keys[key]});
@@ -199,6 +203,8 @@ Groups bind_group_by(QueryBinder& binder, const GroupClause& clause, Block rows)
 }
 
 RelationPtr bind_distinct(QueryBinder& binder, RelationPtr input, const Location& location) {
+  const Expressions normal = mapped(input->all_columns(), [&](const Expression& key) { return postgres_group_key(key, binder.context()); });
+  if (normal != input->all_columns()) input = projected(input, normal, mapped(input->columns(), &Attribute::name), location);
   Expressions keys = input->all_columns();
   return grouped(binder, std::move(input), {.keys = std::move(keys), .location = location});
 }

@@ -49,7 +49,8 @@ class GroupPlanner {
     spec.has_row_for_no_rows = binder_.settings().batch && spec.keys.empty() && !windowing_;
     spec.at_end = binder_.settings().batch && !windowing_;
     RelationPtr groups = std::make_shared<GroupBy>(input_, spec, location_);
-    if (binder_.settings().batch && sets_.size() > 1 && key_count() == 0 && !windowing_)
+    const bool has_total = key_count() == 0 || (binder_.context().follows_postgres() && std::ranges::count(sets_, ColumnList()) > 0);
+    if (binder_.settings().batch && sets_.size() > 1 && has_total && !windowing_)
       groups = with_rows_for_no_rows(groups, with_values.relation);
     return values_over(groups, spec.keys);
   }
@@ -142,7 +143,7 @@ class GroupPlanner {
     set_column_ = next;
   }
 
-  /// For grouping sets that are all empty, adds one result row per set for the case that the input is empty.
+  /// Adds one result row per empty grouping set for the case that the input is empty.
   RelationPtr with_rows_for_no_rows(const RelationPtr& groups, const RelationPtr& rows) const {
     const GroupBy::Spec count{
         .calls = {aggregate_of(rows::AggregateKind::Count, {}, location_)}, .has_row_for_no_rows = true, .at_end = true};
@@ -151,7 +152,9 @@ class GroupPlanner {
     const std::vector<std::string> names = mapped(groups->columns(), &Attribute::name);
     Relations parts = {groups};
     for (std::int64_t set = 1; set <= std::ssize(sets_); ++set) {
-      Expressions values = {rows::integer_of(set)};
+      if (!sets_[static_cast<std::size_t>(set - 1)].empty()) continue;
+      Expressions values = mapped(key_columns(), [&](std::uint32_t key) { return rows::null_of(input_->columns()[key].type); });
+      values.back() = rows::integer_of(set);
       for (const BoundAggregate& call : calls_) values.push_back(call.of_no_rows());
       parts.push_back(projected(none, std::move(values), names, location_));
     }

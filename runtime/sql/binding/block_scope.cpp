@@ -129,6 +129,10 @@ const syntax::Item* BlockScope::aliased_item(const syntax::Expr& expression) con
 }
 
 std::optional<Expression> BlockScope::intercept(const syntax::Expr& expression) {
+  if (expression.kind == syntax::Expr::Kind::Star && !expression.path.empty() && binder_.context().postgres != nullptr) {
+    const std::optional<Expression> row = bind_whole_row(block_.scope, expression.path);
+    return row && block_.grouping != nullptr && !of_rows_ ? block_.grouping->of_groups(*row, expression.location) : row;
+  }
   if (of_rows_) return std::nullopt;
   if (const syntax::Item* item = aliased_item(expression)) {
     BlockScope plain(binder_, block_, {.clause = rules_.clause, .takes_outer = rules_.takes_outer, .windows = rules_.windows});

@@ -309,6 +309,7 @@ Block QueryBinder::bind_from(const syntax::From& from, const Block* outer) {
     case FromKind::Join: {
       const bool unnests = is_lateral_call(from.inputs[1], context_);
       Block joined = unnests ? bind_unnest(from.inputs[1], bind_from(from.inputs[0], outer), &from) : bind_join(*this, from, outer);
+      if (context_.postgres != nullptr) mark_padded_tables(joined.scope, from);
       if (from.alias.text.empty()) return joined;
       Expressions values;
       std::vector<std::string> names;
@@ -391,7 +392,9 @@ Block QueryBinder::bind_unnest(const syntax::From& from, Block left, const synta
     values.push_back(Expression::column(static_cast<std::uint32_t>(i - width), column.type));
     names.push_back(!column.name.empty() ? column.name : from.alias.text.empty() ? "EXPR$0" : from.alias.text);
   }
-  block.scope = Scope::joined(left.scope, scope_of(from, values, names), width, block.relation->columns(), from.location);
+  Scope own = scope_of(from, values, names);
+  if (context_.follows_postgres()) adapt_function_columns(own, from);
+  block.scope = Scope::joined(left.scope, own, width, block.relation->columns(), from.location);
   if (join == nullptr || !join->on) return block;
   if (clause.keeps_empty && any_part(*join->on, is_subquery))
     throw SqlError(sqlstate::kFeatureNotSupported, join->on->location,

@@ -108,10 +108,13 @@ std::optional<Scope::Found> Scope::find(const syntax::Path& path) const {
       if (column != nullptr) return Found{column, tables + 1};
     }
   }
-  if (path.size() < 2) return std::nullopt;
-  const NamedColumn* column =
-      only_column(*this, path[1], [&](const NamedColumn& one) { return one.inner_table == path[0].text && one.name == path[1].text; });
-  return column == nullptr ? std::nullopt : std::optional(Found{column, 2, true});
+  if (path.empty()) return std::nullopt;
+  const std::size_t names = std::min<std::size_t>(path.size(), 2);
+  const NamedColumn* column = only_column(*this, path[names - 1], [&](const NamedColumn& one) {
+    if (path.size() == 1) return one.is_function_value && names_table(path, 1, one.table, NameCase::Counts);
+    return one.inner_table == path[0].text && one.name == path[1].text;
+  });
+  return column == nullptr ? std::nullopt : std::optional(Found{column, names, names == 2});
 }
 
 std::optional<ExpressionScope::Resolved> Scope::find_field(const syntax::Path& path) const {

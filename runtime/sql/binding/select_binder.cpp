@@ -7,6 +7,7 @@
 #include <weir/rows/simplify.hpp>
 #include <weir/sql/calc.hpp>
 #include <weir/sql/clauses.hpp>
+#include <weir/sql/postgres_keys.hpp>
 #include <weir/sql/postgres_queries.hpp>
 #include <weir/sql/postgres_rewrites.hpp>
 #include <weir/sql/select_syntax.hpp>
@@ -304,7 +305,8 @@ ColumnList SelectBinder::project(const Expressions& extra) {
 
 /// Projects to the select list, and applies DISTINCT, ORDER BY and LIMIT.
 BoundQuery SelectBinder::finish() {
-  const Expressions sort_keys = mapped(query_.order_by, [&](const syntax::SortKey& key) { return bind_sort_key(key.value); });
+  const Expressions sort_keys =
+      mapped(query_.order_by, [&](const syntax::SortKey& key) { return postgres_sort_key(bind_sort_key(key.value), binder_.context()); });
   for (const Expression& value : query_.distinct ? result_.values : sort_keys) {
     if (has_outer_columns(value)) throw OuterColumnsWanted(query_.location, "DISTINCT or ORDER BY", outer_, outer_columns_of(value));
   }

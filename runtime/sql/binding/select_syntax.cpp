@@ -6,6 +6,7 @@
 
 #include <weir/sql/block_scope.hpp>
 #include <weir/sql/clauses.hpp>
+#include <weir/sql/postgres_rewrites.hpp>
 
 namespace weir::sql {
 namespace {
@@ -87,6 +88,8 @@ std::vector<syntax::Expr> group_keys(const syntax::Query& query, const Scope& sc
       std::ranges::for_each(key.arguments, replace_alias);
     } else if (const syntax::Item* item = item_called(key, query.items); item != nullptr && !scope.find(key.path)) {
       key = item->value;
+    } else if (context.follows_postgres() && (key.kind != syntax::Expr::Kind::Name || !scope.find(key.path))) {
+      key = syntax::sort_expression(key, query.items);
     }
   };
   for (syntax::Expr& key : keys) {

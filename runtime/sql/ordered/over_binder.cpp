@@ -15,6 +15,7 @@
 #include <weir/sql/postgres_calls.hpp>
 #include <weir/sql/postgres_expressions.hpp>
 #include <weir/sql/postgres_functions.hpp>
+#include <weir/sql/postgres_keys.hpp>
 #include <weir/sql/row_counts.hpp>
 
 namespace weir::sql {
@@ -59,6 +60,7 @@ class OverBinder {
     std::optional<std::uint32_t> offset = {};  // the offset of LAG or LEAD, unless it is a constant
     OverWindow::Call call = {};
     BoundAggregate aggregate = {};
+    bool is_in_micros = false;  // it is ordered by a postgres_range_key()
   };
   struct Window {
     OverWindow::Spec spec;
@@ -77,8 +79,14 @@ class OverBinder {
   Bound bind_call(const syntax::Expr& call) {
     if (!is_aggregate_or_window_function(call.text)) require_function(call, binder_.context());
     Bound bound{.syntax = &call};
-    for (const syntax::Expr& key : call.over->partition_by) bound.keys.push_back(add_value(value_of(key)));
-    for (const syntax::SortKey& key : call.over->order_by) bound.order.push_back(add_value(value_of(key.value)));
+    for (const syntax::Expr& key : call.over->partition_by)
+      bound.keys.push_back(add_value(postgres_sort_key(value_of(key), binder_.context())));
+    for (const syntax::SortKey& key : call.over->order_by) {
+      const Expression value = value_of(key.value);
+      const std::optional<Expression> micros = postgres_range_key(value, *call.over, binder_.context());
+      bound.is_in_micros = micros.has_value();
+      bound.order.push_back(add_value(micros.value_or(postgres_sort_key(value, binder_.context()))));
+    }
     if (is_aggregate_call(call, binder_.context())) {
       bind_aggregate_call(bound);
     } else {
@@ -103,6 +111,12 @@ class OverBinder {
     bound.call.result.origin = bound.aggregate.text(*block_.relation);
   }
 
+  Expression default_of(const syntax::Expr& shift, const rows::DataType& type) {
+    const Expression value = value_of(shift.arguments[2]);
+    return binder_.context().follows_postgres() ? with_inferred_type(shift.arguments[2], value, postgres_oid(type), binder_.context())
+                                                : value;
+  }
+
   void bind_shift(Bound& bound) {
     const syntax::Expr& call = *bound.syntax;
     if (call.arguments.empty() || call.arguments.size() > 3)
@@ -114,7 +128,7 @@ class OverBinder {
     }
     Expression value = value_of(call.arguments[0]);
     if (is_postgres() && call.arguments.size() == 3) {  // PostgreSQL widens the value, whereas Flink narrows the default
-      const rows::DataType common = postgres_common_type(value.type(), value_of(call.arguments[2]).type()).value_or(value.type());
+      const rows::DataType common = postgres_common_type(value.type(), default_of(call, value.type()).type()).value_or(value.type());
       value = bind_cast(value, common, call.location, binder_.context());
     }
     Expression offset = call.arguments.size() > 1 ? value_of(call.arguments[1]) : rows::integer_of(1);
@@ -131,7 +145,7 @@ class OverBinder {
     bound.call.result.origin =
         call.text + "(" + block_.relation->text_of(value) + ", " + (bound.offset ? block_.relation->text_of(offset) : std::to_string(rows));
     if (call.arguments.size() == 3) {
-      const Expression fallback = value_of(call.arguments[2]);
+      const Expression fallback = default_of(call, value.type());
       if (!rows::common_type(value.type(), fallback.type())) {
         throw SqlError(call.arguments[2].location, "the default must be a " + rows::to_text(value.type().or_null()) +
                                                        " like the value, not " + rows::to_text(fallback.type()));
@@ -180,6 +194,7 @@ class OverBinder {
   /// Returns the offset of a RANGE frame in the units of the ORDER BY column.
   std::int64_t range_distance(const syntax::Expr& distance, const Bound& bound) const {
     if (bound.order.size() != 1) throw SqlError(distance.location, "a RANGE with an offset needs exactly one ORDER BY expression");
+    if (bound.is_in_micros) return postgres_range_offset(distance, binder_.context());
     const rows::DataType& sorted = values_[bound.order.front()].type();
     if (sorted.is_real()) return rows::measure_of_real(real_range_distance(distance));
     const bool is_time = sorted.is_timestamp() || sorted.id == rows::TypeId::Date || sorted.id == rows::TypeId::Time;

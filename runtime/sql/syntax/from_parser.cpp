@@ -86,6 +86,7 @@ From parse_table_function(TokenCursor& cursor) {
 }
 
 From parse_named_table(TokenCursor& cursor) {
+  if (cursor.grammar() == Grammar::Postgres) cursor.skip("ONLY");
   From table{.path = cursor.path("a table")};
   table.location = location_of(table.path);
   table.hints = parse_hints(cursor);
@@ -140,6 +141,7 @@ From parse_table_factor(TokenCursor& cursor) {
   From from = parse_table_primary(cursor);
   refuse_table_operators(cursor);
   parse_table_alias(cursor, from);
+  if (cursor.grammar() == Grammar::Postgres) rewrite_lateral_values(from);
   refuse_table_operators(cursor);
   if (!cursor.at("MATCH_RECOGNIZE")) return from;
   cursor.add_link();
@@ -201,6 +203,7 @@ From parse_from(TokenCursor& cursor) {
       if (cursor.one_of({"ON", "USING"}) == "ON") join.on = parse_expression(cursor);
       else join.using_columns = cursor.names("a column name");
     }
+    if (cursor.grammar() == Grammar::Postgres) rewrite_join_after_comma(join);
     left = std::move(join);
   }
 }

@@ -183,8 +183,8 @@ class Lexer {
       add(Token::Kind::Symbol, symbol == "!=" ? "<>" : symbol);
       return true;
     }
-    constexpr std::array<std::string_view, 14> kOperators = {"!~~*", "!~~", "!~*", "!~", "~~*", "~~", "~*",
-                                                             "->>",  "->",  "#>>", "#>", "@>",  "<@", "&&"};
+    constexpr std::array<std::string_view, 17> kOperators = {"!~~*", "!~~", "!~*", "!~", "~~*", "~~", "~*", "->>", "->",
+                                                             "#>>",  "#>",  "@>",  "<@", "&&",  "?|", "?&", "^@"};
     const auto* const found = std::ranges::find_if(kOperators, [&](std::string_view symbol) { return rest().starts_with(symbol); });
     if (found == kOperators.end()) return false;
     at_ += found->size();

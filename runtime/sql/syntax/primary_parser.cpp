@@ -165,7 +165,7 @@ Expr parse_primary_words(TokenCursor& cursor) {
   if (cursor.at("DECIMAL") && cursor.at(Token::Kind::Text, 1)) return parse_decimal_text(cursor);
   if (cursor.at("(")) return parse_parenthesized(cursor);
   if (cursor.skip("NULL")) return {};
-  if (cursor.skip("UNKNOWN")) {
+  if (cursor.grammar() != Grammar::Postgres && cursor.skip("UNKNOWN")) {
     Expr unknown = operation("CAST", {}, Expr{.location = cursor.location()});
     unknown.type = std::make_shared<const TypeName>(TypeName{.location = cursor.location(), .name = "BOOLEAN"});
     return unknown;

@@ -182,6 +182,7 @@ void parse_order_and_limit(TokenCursor& cursor, Query& query) {
   cursor.one_of({"FIRST", "NEXT"});
   query.limit =
       cursor.at("ROW ONLY") ? Expr{.kind = Expr::Kind::Number, .location = cursor.location(), .text = "1"} : parse_expression(cursor);
+  if (cursor.is_postgres() && cursor.at("WITH TIES", 1)) cursor.refuse("WITH TIES; filter by RANK() instead");
   cursor.one_of({"ROWS ONLY", "ROW ONLY"});
 }
 

@@ -56,7 +56,8 @@ void parse_overlay_arguments(TokenCursor& cursor, Expr& call) {
 }
 
 void parse_extract_arguments(TokenCursor& cursor, Expr& call) {
-  call.arguments.push_back(parse_unit(cursor));
+  if (cursor.is_postgres() && in_capitals(cursor.peek().text).starts_with("TIMEZONE")) call.text = '$' + in_capitals(cursor.take().text);
+  else call.arguments.push_back(parse_unit(cursor));
   if (!add_argument_after(cursor, call, "FROM")) cursor.fail();
 }
 

@@ -2,11 +2,13 @@
 
 #include <weir/base/parse_whole.hpp>
 #include <weir/base/text.hpp>
+#include <weir/sql/legacy_listings.hpp>
 #include <weir/sql/literals.hpp>
 #include <weir/sql/missing_functions.hpp>
 #include <weir/sql/postgres_calls.hpp>
 #include <weir/sql/postgres_casts.hpp>
 #include <weir/sql/postgres_functions.hpp>
+#include <weir/sql/postgres_keys.hpp>
 #include <weir/sql/postgres_routine.hpp>
 #include <weir/sql/type_names.hpp>
 
@@ -63,6 +65,7 @@ class PostgresCallBinder {
   Expression bind() {
     if (call_.type) return bind_cast();
     if (call_.is_quantified()) return bind_quantified();
+    if (auto listed = context_.follows_postgres() ? std::nullopt : legacy_listing_condition(call_, arguments_)) return std::move(*listed);
     if (!context_.follows_postgres() && std::ranges::none_of(arguments_, is_tagged, &Expression::type)) {
       try {
         return bind_flink_function();
@@ -78,7 +81,8 @@ class PostgresCallBinder {
     }
     const auto is_number = [](const Expression& value) { return value.type().is_number() || is_untyped(value); };
     const bool of_numbers = is_arithmetic_operator(name_) && std::ranges::all_of(arguments_, is_number);
-    if (of_numbers || has_operands_of_one_type(name_) || name_ == "ARRAY" || name_ == "MOD")
+    if (of_numbers || has_operands_of_one_type(name_) || name_ == "ARRAY" || name_ == "MOD" ||
+        (name_ == "OVERLAPS" && !has_postgres_interval(arguments_)))
       infer_common_type([](std::size_t) { return true; });
     else infer_special_form();
     const Routine* const routine = of_numbers ? nullptr : find_routine(name_, arguments_);
@@ -100,6 +104,10 @@ class PostgresCallBinder {
     for (std::size_t i = 0; common.id != Null && i < arguments_.size(); ++i) {
       if (takes_part(i) && common.id != Row) infer(i, postgres_oid(common));
       else if (takes_part(i) && i > 0) infer_fields(i, arguments_[0].type().fields);
+      // NULLIF(1, 0.0) is a numeric, and Flink chooses other types for the results of a CASE.
+      const bool widens = name_ == "NULLIF" ? arguments_[i].type().is_exact() && !common.is_integer() && common.is_number()
+                                            : name_ == "CASE OF" && (common.is_timestamp() || common.is_real());
+      if (widens && takes_part(i)) arguments_[i] = converted(arguments_[i], postgres_oid(common), context_);
     }
   }
 
@@ -164,10 +172,18 @@ class PostgresCallBinder {
     if ((name_ == "%" || name_ == "MOD") && arguments_.size() == 2 && arguments_[0].type().is_integer() &&
         arguments_[1].type().is_integer())
       arguments_[1] = cast_to(arguments_[1], DataType::of(std::max(arguments_[0].type().id, arguments_[1].type().id)), context_.session);
-    if (name_ == "NULLIF" && arguments_.size() == 2 && (of_arrays || has_postgres_interval(arguments_)))
+    if (name_ == "NULLIF" && arguments_.size() == 2 && (of_arrays || is_tagged(arguments_[0].type())))
       return expand("CASE WHEN a = b THEN NULL ELSE a END", arguments_, context_);
     if (has_postgres_interval(arguments_) && is_comparison_operator(name_)) {
       for (Expression& argument : arguments_) argument = expand("$span(a)", {argument}, context_);
+    }
+    const auto is_jsonb = [](const Expression& value) { return postgres_oid(value.type()) == oids::kJsonb || value.is_null(); };
+    if (is_comparison_operator(name_) && std::ranges::all_of(arguments_, is_jsonb)) {
+      for (Expression& argument : arguments_) argument = postgres_sort_key(argument, context_);
+    }
+    if (name_ == "IN" && arguments_[0].type().id == Array) {
+      const auto equals_first = [&](const Expression& array) { return expand("a = b", {arguments_[0], array}, context_); };
+      return rows::any_of(mapped(std::span(arguments_).subspan(1), equals_first));
     }
     const bool only_moves_values =
         has_operands_of_one_type(name_) || name_.starts_with("CASE") || name_.starts_with("ARRAY") || name_ == "ROW" || name_ == "IS NULL";
@@ -239,6 +255,8 @@ rows::Expression bind_postgres_call(const syntax::Expr& call, const std::functio
 }
 
 rows::Expression finish_postgres_aggregate(const syntax::Expr& call, const rows::Expression& value, const ExpressionContext& context) {
+  if (context.follows_postgres() && (call.is_call("NTILE") || call.is_call("GROUPING")))
+    return rows::cast_to(value, data_type_of(oids::kInt4), context.session);
   if ((!call.is_call("SUM") && !call.is_call("AVG")) || value.type().id != rows::TypeId::Array) return value;
   return at_location(call.location, [&] { return of_postgres::expand('$' + call.text + "(a)", {value}, context); });
 }

@@ -8,6 +8,24 @@
 #include <weir/sql/unnest.hpp>
 
 namespace weir::sql {
+namespace {
+
+/// A join does not record whether it has padded a row, so a row of only NULLs is taken to be missing.
+rows::Datum padded_row(const of_postgres::Arguments& in) {
+  return std::ranges::all_of(in.values, &rows::Datum::is_null) ? rows::Datum() : rows::Datum::of_parts(in.values);
+}
+
+constexpr of_postgres::Routine kPaddedRow{"$padded_row", "", "", &padded_row, of_postgres::kSeesNulls};
+
+void mark_padded(Scope& scope, const syntax::From& side) {
+  for (const syntax::From& input : side.inputs) mark_padded(scope, input);
+  const std::string& name = side.alias.text.empty() && !side.path.empty() ? side.path.back().text : side.alias.text;
+  for (NamedColumn& column : scope.columns) {
+    if (!column.table.empty() && equal_but_for_case(column.table.back(), name)) column.is_padded = true;
+  }
+}
+
+}  // namespace
 
 RelationPtr bind_system_table(QueryBinder& binder, const syntax::Path& path) {
   const ExpressionContext& context = binder.context();
@@ -52,9 +70,28 @@ BoundCalls bind_set_returning_calls(QueryBinder& binder, const std::vector<synta
 std::optional<Expression> bind_whole_row(const Scope& scope, const syntax::Path& path) {
   const std::vector<const NamedColumn*> columns = scope.star(path);
   if (columns.empty()) return std::nullopt;
-  const Expression row = rows::make_call("ROW", mapped(columns, [](const NamedColumn* column) { return column->value; }), {});
-  return row.with_type(
-      rows::DataType::row(mapped(columns, [](const NamedColumn* column) { return rows::Field{column->name, column->value.type()}; })));
+  Expressions values = mapped(columns, [](const NamedColumn* column) { return column->value; });
+  const auto type =
+      rows::DataType::row(mapped(columns, [](const NamedColumn* column) { return rows::Field{column->name, column->value.type()}; }));
+  if (columns.front()->is_padded) return kPaddedRow.typed_call(std::move(values), type, {});
+  return rows::make_call("ROW", std::move(values), {}).with_type(type);
+}
+
+void mark_padded_tables(Scope& scope, const syntax::From& join) {
+  if (join.join == syntax::JoinKind::Left || join.join == syntax::JoinKind::Full) mark_padded(scope, join.inputs[1]);
+  if (join.join == syntax::JoinKind::Right || join.join == syntax::JoinKind::Full) mark_padded(scope, join.inputs[0]);
+}
+
+void adapt_function_columns(Scope& scope, const syntax::From& function) {
+  const bool has_names = !function.column_aliases.empty();
+  if (function.with_ordinality) {
+    NamedColumn& number = scope.columns.back();
+    number.value = rows::cast_to(number.value, data_type_of(oids::kInt8), {});
+    if (!has_names) number.name = "ordinality";
+  }
+  if (scope.columns.empty() || function.call.path.empty()) return;
+  scope.columns.front().is_function_value = scope.columns.size() == 1;
+  if (!has_names && function.call.path.back().text.find("_array_elements") != std::string::npos) scope.columns.front().name = "value";
 }
 
 RelationPtr with_object_names(const RelationPtr& result, const ExpressionContext& context) {

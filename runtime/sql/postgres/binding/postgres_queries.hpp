@@ -17,6 +17,11 @@ BoundCalls bind_set_returning_calls(QueryBinder& binder, const std::vector<synta
 /// Binds the name of a table as a ROW of its columns, as in row_to_json(t).
 std::optional<Expression> bind_whole_row(const Scope& scope, const syntax::Path& path);
 
+/// Marks the columns of the tables that a join pads with NULLs, for bind_whole_row().
+void mark_padded_tables(Scope& scope, const syntax::From& join);
+/// Gives the columns of a function in FROM their names and types in PostgreSQL.
+void adapt_function_columns(Scope& scope, const syntax::From& function);
+
 /// Converts each regclass and similar column of a result to its name.
 RelationPtr with_object_names(const RelationPtr& result, const ExpressionContext& context);
 

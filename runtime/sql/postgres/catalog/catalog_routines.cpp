@@ -122,7 +122,7 @@ constexpr Routine kCatalogRoutines[] = {
     {"to_regrole", "text", &bind_object_id<oids::kRegrole>},
     {"to_regtype", "text", "regtype", &type_id},
     {"$object_name", "any", &bind_object_name},
-    {"pg_get_userbyid", "oid", "a::regrole::name"},
+    {"pg_get_userbyid", "oid", "(parse_ident(a::regrole::text))[1]::name"},
     {"pg_table_is_visible", "oid", &bind_is_visible},
     {"pg_type_is_visible pg_function_is_visible pg_collation_is_visible", "oid", "a = a"},
     {"pg_size_pretty", "int8", "text", &size_pretty},
@@ -131,10 +131,11 @@ constexpr Routine kCatalogRoutines[] = {
     {"has_table_privilege has_any_column_privilege has_schema_privilege has_database_privilege", "any text", "b ~* 'select|usage|connect'"},
     {"has_table_privilege has_any_column_privilege has_schema_privilege has_database_privilege has_column_privilege", "any any text",
      "has_table_privilege(b, c)"},
+    {"has_column_privilege", "any any any text", "has_table_privilege(b, d)"},
     {"pg_has_role", "any any any?", "false"},
 
     // The catalog has no sizes, comments or definitions.
-    {"pg_table_size pg_relation_size pg_total_relation_size pg_indexes_size pg_database_size", "any", "NULL::int8"},
+    {"pg_table_size pg_relation_size pg_total_relation_size pg_indexes_size pg_database_size", "any text?", "NULL::int8"},
     {"obj_description shobj_description", "oid text?", "NULL::text"},
     {"col_description", "oid int4", "NULL::text"},
     {"pg_get_expr", "text oid bool?", "a"},

@@ -29,11 +29,13 @@ Oid schema_oid(const std::string& name) { return name == "pg_catalog" ? 11 : nam
 
 std::vector<PostgresRelation> numbered_relations(const PostgresContext& context) {
   std::vector<PostgresRelation> relations = context.relations();
+  const std::string listed_as = ascii::lowercase(setting_values(context.order.settings).at("weir.list_materialized_as"));
+  const char kind = listed_as == "tables" ? 'r' : listed_as == "views" || context.order.is_legacy ? 'v' : 'm';
   std::set<Oid> taken;
   for (PostgresRelation& relation : relations) {
     relation.oid = hashed_oid(relation.schema + '.' + relation.name);
     while (!taken.insert(relation.oid).second) ++relation.oid;
-    if (relation.kind == 'm' && context.order.is_legacy) relation.kind = 'v';
+    if (relation.kind == 'm') relation.kind = kind;
   }
   return relations;
 }
@@ -111,10 +113,17 @@ SystemRows attribute_rows(const PostgresContext& context) {
   return all;
 }
 
-SystemRow relation_row(const PostgresRelation& relation) {
+/// In the legacy dialect, a materialized view is owned by its job.
+SystemObject relation_owner(const PostgresRelation& relation, const PostgresContext& context) {
+  const std::string job = "job " + std::to_string(relation.job);
+  return context.order.is_legacy && relation.job != 0 ? SystemObject{hashed_oid(job), job} : SystemObject{kOwnerRole, "weir"};
+}
+
+SystemRow relation_row(const PostgresRelation& relation, const PostgresContext& context) {
   return {{"oid", std::to_string(relation.oid)},
           {"relname", relation.name},
           {"relnamespace", std::to_string(schema_oid(relation.schema))},
+          {"relowner", std::to_string(relation_owner(relation, context).oid)},
           {"relkind", {relation.kind}},
           {"relnatts", std::to_string(relation.fields.size())},
           {"job", std::to_string(relation.job)}};
@@ -135,7 +144,8 @@ SystemRows contents_of(std::string_view table, const PostgresContext& context) {
     return mapped(system_objects(type, context),
                   [&](const SystemObject& object) { return SystemRow{{"oid", std::to_string(object.oid)}, {column, object.name}}; });
   };
-  if (table == "pg_class" || table == "weir_relations") return mapped(numbered_relations(context), relation_row);
+  if (table == "pg_class" || table == "weir_relations")
+    return mapped(numbered_relations(context), [&](const PostgresRelation& relation) { return relation_row(relation, context); });
   if (table == "pg_attribute") return attribute_rows(context);
   if (table == "pg_type") return type_rows();
   if (table == "pg_settings") return setting_rows(context);
@@ -165,6 +175,10 @@ std::vector<SystemObject> system_objects(Oid reference_type, const PostgresConte
   if (reference_type == oids::kRegrole) {
     const std::string user = setting_values(context.order.settings).at("session_authorization");
     std::vector<SystemObject> roles = {{kOwnerRole, "weir"}};
+    for (const PostgresRelation& relation : context.relations()) {
+      const SystemObject owner = relation_owner(relation, context);
+      if (std::ranges::count(roles, owner.oid, &SystemObject::oid) == 0) roles.insert(roles.begin(), owner);
+    }
     if (user != "weir") roles.push_back({hashed_oid(user), user});
     return roles;
   }

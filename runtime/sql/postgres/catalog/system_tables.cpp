@@ -48,10 +48,13 @@ constexpr SystemTable kSystemTables[] = {
      "oid:oid conname:name connamespace:oid contype:char condeferrable:bool condeferred convalidated conrelid:oid contypid conindid "
      "conparentid confrelid confupdtype:char confdeltype confmatchtype conislocal:bool coninhcount:int4 connoinherit:bool conkey:_int2 "
      "confkey conbin:text"},
+    {"pg_default_acl", 826, "oid:oid defaclrole defaclnamespace defaclobjtype:char defaclacl:_text"},
     {"pg_depend", 2608, "classid:oid objid objsubid:int4 refclassid:oid refobjid refobjsubid:int4 deptype:char"},
     {"pg_description", 2609, "objoid:oid classoid objsubid:int4 description:text"},
     {"pg_enum", 3501, "oid:oid enumtypid enumsortorder:float4 enumlabel:name"},
+    {"pg_event_trigger", 3466, "oid:oid evtname:name evtevent evtowner:oid evtfoid evtenabled:char evttags:_text"},
     {"pg_extension", 3079, "oid:oid extname:name extowner:oid extnamespace extrelocatable:bool extversion:text"},
+    {"pg_foreign_data_wrapper", 2328, "oid:oid fdwname:name fdwowner:oid fdwhandler fdwvalidator fdwacl:_text fdwoptions"},
     {"pg_foreign_server", 1417, "oid:oid srvname:name srvowner:oid srvfdw srvtype:text srvversion srvacl:_text srvoptions"},
     {"pg_foreign_table", 3118, "ftrelid:oid ftserver ftoptions:_text"},
     {"pg_index", 2610,
@@ -63,6 +66,7 @@ constexpr SystemTable kSystemTables[] = {
     {"pg_language", 2612, "oid:oid lanname:name lanowner:oid lanispl:bool lanpltrusted"},
     {"pg_opclass", 2616, "oid:oid opcmethod opcname:name opcnamespace:oid opcintype opcdefault:bool"},
     {"pg_partitioned_table", 3350, "partrelid:oid partstrat:char partnatts:int2 partattrs:_int2"},
+    {"pg_policies", 0, "schemaname:name tablename policyname permissive:text roles:_name cmd:text qual with_check"},
     {"pg_policy", 3256, "oid:oid polname:name polrelid:oid polcmd:char polpermissive:bool polroles:_oid polqual:text polwithcheck"},
     {"pg_publication", 6104, "oid:oid pubname:name pubowner:oid puballtables:bool pubinsert pubupdate pubdelete pubtruncate pubviaroot"},
     {"pg_publication_namespace", 6237, "oid:oid pnpubid pnnspid"},
@@ -70,6 +74,7 @@ constexpr SystemTable kSystemTables[] = {
     {"pg_range", 3541, "rngtypid:oid rngsubtype rngmultitypid rngcollation"},
     {"pg_rewrite", 2618, "oid:oid rulename:name ev_class:oid ev_type:char ev_enabled is_instead:bool"},
     {"pg_sequence", 2224, "seqrelid:oid seqtypid seqstart:int8 seqincrement seqmax seqmin seqcache seqcycle:bool"},
+    {"pg_sequences", 0, "schemaname:name sequencename sequenceowner start_value:int8 min_value max_value increment_by last_value"},
     {"pg_shdescription", 2396, "objoid:oid classoid description:text"},
     {"pg_stat_user_tables", 0, "relid:oid schemaname:name relname n_live_tup:int8 n_dead_tup"},
     {"pg_stat_wal_receiver", 0, "pid:int4 status:text"},
@@ -86,6 +91,13 @@ constexpr SystemTable kSystemTables[] = {
     {"information_schema.referential_constraints", 0,
      "constraint_catalog:name constraint_schema constraint_name unique_constraint_catalog unique_constraint_schema "
      "unique_constraint_name match_option:text update_rule delete_rule"},
+    {"information_schema.check_constraints", 0, "constraint_catalog:name constraint_schema constraint_name check_clause:text"},
+    {"information_schema.sequences", 0, "sequence_catalog:name sequence_schema sequence_name data_type:text start_value increment"},
+    {"information_schema.triggers", 0,
+     "trigger_catalog:name trigger_schema trigger_name event_manipulation:text event_object_catalog:name event_object_schema "
+     "event_object_table action_condition:text action_statement action_orientation action_timing"},
+    {"information_schema.parameters", 0,
+     "specific_catalog:name specific_schema specific_name ordinal_position:int4 parameter_mode:text parameter_name data_type udt_name"},
     {"information_schema.routines", 0,
      "specific_catalog:name specific_schema specific_name routine_catalog routine_schema routine_name routine_type:text data_type "
      "routine_definition"},
@@ -126,7 +138,8 @@ constexpr SystemTable kSystemTables[] = {
      "coalesce(nullif(atttypmod, -1), 6) END AS datetime_precision, NULL::name AS character_set_name, NULL::name AS collation_name, "
      "NULL::name AS domain_schema, NULL::name AS domain_name, current_catalog AS udt_catalog, 'pg_catalog'::name AS udt_schema, "
      "typname AS udt_name, 'NO' AS is_identity, NULL::text AS identity_generation, 'NEVER' AS is_generated, NULL::text AS "
-     "generation_expression, 'NO' AS is_updatable, atttypid::int8 AS type_oid, atttypmod::int8 AS type_modifier FROM pg_attribute JOIN "
+     "generation_expression, 'NO' AS is_updatable, atttypid::int8 AS type_oid, atttypmod::int8 AS type_modifier, NULL::text AS "
+     "interval_type, NULL::name AS collation_schema, attnum::text AS dtd_identifier, NULL::text AS identity_start FROM pg_attribute JOIN "
      "pg_class c ON c.oid = attrelid JOIN pg_namespace n ON n.oid = relnamespace JOIN pg_type t ON t.oid = atttypid ORDER BY 2, 3, 5"},
 };
 

@@ -2,9 +2,11 @@
 // aggregates are functions of an ARRAY_AGG; see postgres_rewrites.hpp.
 #include <cmath>
 
+#include <weir/sql/postgres_calls.hpp>
 #include <weir/sql/postgres_casts.hpp>
 #include <weir/sql/postgres_functions.hpp>
 #include <weir/sql/postgres_input.hpp>
+#include <weir/sql/postgres_keys.hpp>
 #include <weir/sql/postgres_routine.hpp>
 
 namespace weir::sql::of_postgres {
@@ -53,6 +55,31 @@ Datum compare_with_elements(const Arguments& in) {
   return result;
 }
 
+// The second argument of these three is an array of the function's other arguments.
+
+Datum array_positions(const Arguments& in) {
+  Datums positions;
+  for (std::size_t i = 0; i < in[0].parts().size(); ++i) {
+    if (in[0].parts()[i] == in[1].parts().at(0)) positions.push_back(datum(i + 1));
+  }
+  return Datum::of_parts(std::move(positions));
+}
+
+Datum array_replace(const Arguments& in) {
+  Datums all = in[0].parts();
+  std::ranges::replace(all, in[1].parts().at(0), in[1].parts().at(1));
+  return Datum::of_parts(std::move(all));
+}
+
+Datum bucket_among(const Arguments& in) {
+  const Datum& value = in[1].parts().at(0);
+  if (value.is_null()) return {};
+  return datum(std::ranges::count_if(in[0].parts(), [&](const Datum& bound) { return compare(bound, value) <= 0; }));
+}
+
+constexpr Routine kArrayPositions{"array_positions", "any any", "_int4", &array_positions};
+constexpr Routine kArrayReplace{"array_replace", "any any", "a", &array_replace};
+constexpr Routine kBucketAmong{"width_bucket", "any any", "int4", &bucket_among};
 constexpr Routine kArrayCat{"array_cat", "any any", "a", &array_cat, kSeesNulls};
 constexpr Routine kArrayContains{"operator@>", "any any", "bool",
                                  [](const Arguments& in) { return datum(shared_elements(in) == std::ssize(in[1].parts())); }};
@@ -105,6 +132,15 @@ Datum integer_series(const Arguments& in) {
   Datums all;
   for (Int128 i = 0; i < length; ++i) all.push_back(Datum::of_integer(in[0].integer() + i * step));
   return Datum::of_parts(std::move(all));
+}
+
+/// Decimals of one scale are a series of integers.
+Expression bind_numeric_series(const Expressions& given, const ExpressionContext& context) {
+  static constexpr Routine kSeries{"generate_series", "", "", &integer_series};
+  const int scale = std::max({given[0].type().scale, given[1].type().scale, given[2].type().scale});
+  const DataType type = DataType::of(TypeId::Decimal, kMaxPrecision - 1, std::min(scale, kMaxPrecision - 1));  // the length cannot overflow
+  const Expressions arguments = mapped(given, [&](const Expression& number) { return cast_to(number, type, context.session); });
+  return kSeries.typed_call(arguments, DataType::array(type), context.session);
 }
 
 Datum zip_arrays(const Arguments& in) {
@@ -183,6 +219,15 @@ Datum percentile_fraction(const Arguments& in) {
   return in[0];
 }
 
+template <bool Interpolates>
+Expression bind_percentiles(const Expressions& arguments, const ExpressionContext& context) {
+  std::optional<Expressions> values = postgres_elements_of(arguments[1]);
+  if (!values) throw CallError(sqlstate::kFeatureNotSupported, "Weir supports only a constant array of percentiles");
+  for (Expression& value : *values)
+    value = expand(Interpolates ? "$percentile_cont(a, b)" : "$percentile_disc(a, b)", {arguments[0], value}, context);
+  return expand("CASE WHEN a IS NOT NULL THEN b END", {arguments[0], make_call("ARRAY", std::move(*values), context.session)}, context);
+}
+
 constexpr Routine kArrayRoutines[] = {
     {"item", "anyarray int4", &bind_element},
     {"$slice", "anyarray int4 int4", "a", &array_slice},
@@ -195,15 +240,25 @@ constexpr Routine kArrayRoutines[] = {
     {"$quantified", "anyarray anyarray text", &with_common_type<kQuantified>},
     {"array_length array_upper", "anyarray int4", "int4", &array_length},
     {"array_lower", "anyarray int4", "CASE WHEN array_length(a, b) > 0 THEN 1 END"},
+    {"array_positions", "anyarray any", "$positions(a, ARRAY[b])"},
+    {"$positions", "anyarray anyarray", &with_common_type<kArrayPositions>},
+    {"array_replace", "anyarray any any", "$replace(a, ARRAY[b, c])"},
+    {"$replace", "anyarray anyarray", &with_common_type<kArrayReplace>},
+    {"width_bucket", "any anyarray", "$bucket(b, ARRAY[a])"},
+    {"$bucket", "anyarray anyarray", &with_common_type<kBucketAmong>},
     {"array_to_string", "anyarray text text?", "text", &array_to_string, kSeesNulls},
 
     {"generate_series $series", "int4 int4 int4?", "_int4", &integer_series},
     {"generate_series", "int8 int8 int8?", "_int8", &integer_series},
+    {"generate_series $series", "numeric numeric numeric", &bind_numeric_series},
+    {"generate_series", "numeric numeric", "$series(a, b, 1)"},
     {"generate_subscripts", "anyarray int4", "$series(1, array_length(a, b))"},
     {"_pg_expandarray", "anyarray", &bind_expand_array},
     {"$zip", "anyarray anyarray*", &bind_zip},
 
     {"$sorted", "anyarray text", &bind_sorted},
+    {"$sort_key", "any", [](const Expressions& values, const ExpressionContext& context) { return postgres_sort_key(values[0], context); }},
+    {"$nth_value", "anyarray int4", "a[b]"},
     {"$array_agg", "anyarray", "a"},
     {"$array", "anyarray", "a", [](const Arguments& in) { return in[0].is_null() ? Datum::of_parts({}) : in[0]; }, kSeesNulls},
     {"$string_agg", "anyarray", "text", &join_delimited},
@@ -211,6 +266,8 @@ constexpr Routine kArrayRoutines[] = {
     {"$mode_position", "anyarray", "int4", &mode_position},
     {"$percentile_disc", "anyarray float8", "a[CASE b WHEN 0 THEN 1 ELSE ceil($fraction(b) * cardinality(a))::int END]"},
     {"$percentile_cont", "anyarray float8", "$interpolate(a, $fraction(b) * (cardinality(a) - 1))"},
+    {"$percentile_disc", "anyarray anyarray", &bind_percentiles<false>},
+    {"$percentile_cont", "anyarray anyarray", &bind_percentiles<true>},
     {"$interpolate", "anyarray float8", "$between(a[floor(b)::int + 1], a[ceil(b)::int + 1], b - floor(b))"},
     {"$between", "float8 float8 float8", "a + (b - a) * c"},
     {"$between", "interval interval float8", "a + (b - a) * c"},

@@ -1,9 +1,8 @@
-// PostgreSQL's to_char, to_date and to_timestamp.
+// PostgreSQL's to_char of times, to_date and to_timestamp.
 #include <cmath>
 #include <map>
 
 #include <weir/base/text_input.hpp>
-#include <weir/rows/column_loops.hpp>
 #include <weir/sql/postgres_routine.hpp>
 #include <weir/sql/postgres_time.hpp>
 
@@ -37,7 +36,10 @@ template <std::int64_t Modulus>
 std::int64_t iso_year_digits(const TimeFields& time) {
   return iso_week_year(time.days) % Modulus;
 }
-std::int64_t hour_of_twelve(const TimeFields& time) { return (time.clock / kMicrosPerHour + 11) % 12 + 1; }
+std::int64_t hour_of_twelve(const TimeFields& time) {
+  const std::int64_t hour = time.clock / kMicrosPerHour % 12;
+  return hour == 0 ? 12 : hour;
+}
 std::int64_t second_of_day(const TimeFields& time) { return time.clock / kMicrosPerSecond; }
 
 // A name comes before the names that are its prefixes.
@@ -52,8 +54,8 @@ constexpr TemplateField kTemplateFields[] = {
     {"P.M."},
     {"AD"},
     {"BC"},
-    {"TZH"},
-    {"TZM"},
+    {"TZH", 2},
+    {"TZM", 2},
     {"TZ"},
     {"OF"},
     {"RM"},
@@ -106,12 +108,19 @@ struct TemplatePart {
   throw ValueError(sqlstate::kFeatureNotSupported, "Weir does not support the template pattern " + std::string(part) + " here");
 }
 
+bool spells_field(std::string_view written, std::string_view name) {
+  if (!equal_but_for_case(written, name)) return false;
+  return written == name || written == ascii::lowercase(name) || written == "Month" || written == "Mon" || written == "Day" ||
+         written == "Dy";
+}
+
 TemplatePart take_template_part(TextInput& in) {
   const auto take = [&](std::size_t size) {
     const std::string_view taken = in.rest.substr(0, size);
     in.rest.remove_prefix(taken.size());
     return taken;
   };
+  if (in.take("\\\"")) return {"\""};
   if (in.take('"')) {
     const TemplatePart quoted{take(in.rest.find('"'))};
     in.take('"');
@@ -119,7 +128,7 @@ TemplatePart take_template_part(TextInput& in) {
   }
   const bool is_padded = !in.take("FM") && !in.take("fm") && !in.take("TM");
   for (const TemplateField& field : kTemplateFields) {
-    if (!equal_but_for_case(in.rest.substr(0, field.name.size()), field.name)) continue;
+    if (!spells_field(in.rest.substr(0, field.name.size()), field.name)) continue;
     return {take(field.name.size()), &field, is_padded, take(in.rest.starts_with("TH") || in.rest.starts_with("th") ? 2 : 0)};
   }
   return {take(1)};
@@ -176,120 +185,87 @@ Datum format_interval(const Arguments& in) {
   return format_time({date, 0, micros}, in.text(1));
 }
 
-/// Consumes a field of a time, and returns the name and the value under which parse_time() uses it.
-std::pair<std::string_view, int> take_time_field(TextInput& in, const TemplateField& field) {
-  const std::string_view name = field.name;
-  const auto take_word = [&](std::string_view word) {
-    return equal_but_for_case(in.rest.substr(0, word.size()), word) && in.take(in.rest.substr(0, word.size()));
-  };
-  if (name.starts_with("MON")) {
-    for (std::size_t i = 0; i < 12; ++i) {
-      if (take_word(civil::kMonthNames.at(i).substr(0, name == "MON" ? 3 : 9))) return {"MM", static_cast<int>(i) + 1};
-    }
-  } else if (name == "AM" || name == "PM") {
-    if (take_word("AM")) return {"PM", 0};
-    if (take_word("PM")) return {"PM", 12};
-  } else if (name == "MS" || name == "US" || name.starts_with("FF")) {
-    return {"US", nanos_of_fraction(in.digits(field.digits)) / 1000};
-  } else if (std::ranges::count(words_in("YYYY YY MM DD HH24 HH12 HH MI SS"), name) == 0) {
-    refuse_template(name);
-  } else if (const std::optional<int> number = in.number(1, field.digits)) {
-    if (name == "YY") return {"YYYY", *number + (*number < 70 ? 2000 : 1900)};
-    if (name != "HH" && name != "HH12") return {name, *number};
-    if (*number >= 1 && *number <= 12) return {"HH24", *number % 12};
+using ParsedFields = std::map<std::string_view, int>;
+
+/// Consumes one of the words, or its first `size` letters, and returns its position from 1.
+int take_one_word(TextInput& in, std::span<const std::string_view> words, std::size_t size) {
+  for (std::size_t i = 0; i < words.size(); ++i) {
+    const std::string_view word = words[i].substr(0, size);
+    const std::string_view found = in.rest.substr(0, word.size());
+    if (equal_but_for_case(found, word) && in.take(found)) return static_cast<int>(i) + 1;
   }
-  throw ValueError(sqlstate::kInvalidDatetimeFormat, "invalid input for type timestamp at " + std::string(name));
+  throw ValueError(sqlstate::kInvalidDatetimeFormat, "expected a word such as " + std::string(words[0].substr(0, size)));
+}
+
+/// Consumes a field of a time, and returns the name and the value under which parse_time() uses it.
+ParsedFields::value_type take_time_field(TextInput& in, std::string_view name, std::size_t most_digits) {
+  static const std::vector<std::string_view> kNumbers = words_in("YYYY YY MM DD DDD IYYY IW ID HH24 HH12 HH MI SS TZH TZM");
+  if (name.starts_with("MON")) return {"MM", take_one_word(in, civil::kMonthNames, name == "MON" ? 3 : 9)};
+  if (name == "DAY" || name == "DY") return {"ID", (take_one_word(in, civil::kWeekdayNames, name == "DY" ? 3 : 9) + 5) % 7 + 1};
+  if (name == "AM" || name == "PM") return {"PM", take_one_word(in, words_in("AM PM"), 2) * 12 - 12};
+  const bool is_fraction = name == "MS" || name == "US" || name.starts_with("FF");
+  if (!is_fraction && std::ranges::count(kNumbers, name) == 0) refuse_template(name);
+  const std::string_view digits = in.digits(most_digits);
+  const int number = TextInput{digits}.number(1, 9).value_or(0);
+  const bool is_of_twelve = name == "HH" || name == "HH12";
+  if (digits.empty() || (is_of_twelve && (number < 1 || number > 12)) || (name == "MS" && digits.size() > 3))
+    throw ValueError(sqlstate::kInvalidDatetimeFormat, "invalid input for type timestamp at " + std::string(name));
+  if (is_fraction) return {"US", static_cast<int>(rounded_duration(nanos_of_fraction(digits) / 1000, name[0] == 'F' ? name[2] - '0' : 6))};
+  if (name == "YY") return {"YYYY", digits.size() <= 2 ? year_of_two_digits(number) : number};
+  return {is_of_twelve ? "HH24" : name, is_of_twelve ? number % 12 : number};
+}
+
+/// A number has a fixed width only if another number follows it directly.
+ParsedFields parse_time_fields(TextInput text, TextInput pattern) {
+  ParsedFields fields = {{"MM", 1}, {"DD", 1}, {"IW", 1}, {"ID", 1}};
+  while (!pattern.rest.empty() && !text.rest.empty()) {
+    const TemplatePart part = take_template_part(pattern);
+    TextInput ahead = pattern;
+    const TemplateField* const next = take_template_part(ahead).field;
+    if (part.field == nullptr) {
+      if (part.text != " " && part.text.size() == 1) text.rest = ascii::trimmed(text.rest);
+      const bool is_sign = next != nullptr && next->name == "TZH" && part.text == " ";
+      const bool at_separator = !text.rest.empty() && !ascii::is_letter_or_digit(text.rest[0]) && !is_sign;
+      if (at_separator || std::ranges::any_of(part.text, ascii::is_letter_or_digit)) text.take(text.rest.substr(0, part.text.size()));
+      continue;
+    }
+    text.rest = ascii::trimmed(text.rest);
+    if (part.field->name == "TZH") fields["sign"] = !text.take('+') && text.take('-') ? -1 : 1;
+    const auto [name, value] = take_time_field(text, part.field->name, next != nullptr && next->digits > 0 ? part.field->digits : 9);
+    fields[name] = value;
+    text.take(text.rest.substr(0, part.ordinal.size()));
+  }
+  return fields;
+}
+
+std::optional<std::int64_t> parsed_days(ParsedFields& fields) {
+  const CivilDate date{fields.contains("IYYY") ? fields["IYYY"] : fields["YYYY"], fields["MM"], fields["DD"]};
+  if (date.year > 9999 || !is_valid(date) || fields["IW"] < 1 || fields["IW"] > 53 || fields["ID"] < 1 || fields["ID"] > 7)
+    return std::nullopt;
+  if (fields.contains("IYYY") ? date.month != 1 || date.day != 1 : fields["IW"] != 1)
+    throw ValueError(sqlstate::kInvalidDatetimeFormat, "a template cannot mix ISO weeks with other fields of a date");
+  const std::int64_t fourth = days_of({date.year, 1, 4});  // always in week 1
+  if (fields.contains("IYYY")) return fourth - iso_weekday(fourth) + std::int64_t{fields["IW"] - 1} * 7 + fields["ID"];
+  const std::int64_t days = fields.contains("DDD") ? fourth - 4 + fields["DDD"] : days_of(date);
+  return date_of(days).year == date.year ? std::optional(days) : std::nullopt;
 }
 
 Datum parse_time(const Arguments& in) {
-  std::map<std::string_view, int> fields = {{"MM", 1}, {"DD", 1}};
-  TextInput text{in.text(0)};
-  for (TextInput pattern{in.text(1)}; !pattern.rest.empty() && !text.rest.empty();) {
-    const TemplatePart part = take_template_part(pattern);
-    if (part.field != nullptr) {
-      text.rest = ascii::trimmed(text.rest);
-      const auto [name, value] = take_time_field(text, *part.field);
-      fields[name] = value;
-    } else if (!ascii::is_letter_or_digit(text.rest[0]) || std::ranges::any_of(part.text, ascii::is_letter_or_digit)) {
-      text.rest.remove_prefix(std::min(part.text.size(), text.rest.size()));
-    }
-  }
-  const CivilDate date{fields["YYYY"], fields["MM"], fields["DD"]};
-  const int hour = fields["HH24"] + fields["PM"];
-  if (!is_valid(date) || hour > 23 || fields["MI"] > 59 || fields["SS"] > 59)
+  ParsedFields fields = parse_time_fields({in.text(0)}, {in.text(1)});
+  const std::optional<std::int64_t> days = parsed_days(fields);
+  const int hour = fields.contains("PM") && fields["HH24"] == 12 ? fields["PM"] : fields["HH24"] + fields["PM"];
+  if (!days || hour > 23 || std::max({fields["MI"], fields["SS"], fields["TZM"]}) > 59 || fields["TZH"] > 15)
     throw ValueError(sqlstate::kDatetimeOverflow, "the date is out of range");
-  return timestamp_datum((((days_of(date) * 24 + hour) * 60 + fields["MI"]) * 60 + fields["SS"]) * kMicrosPerSecond + fields["US"]);
-}
-
-/// pattern := ['FM'] text ['S'] ('9' | '0' | ',' | 'G')* [('.' | 'D') ('9' | '0')*] text       the texts have no letters
-struct NumberTemplate {
-  explicit NumberTemplate(std::string_view written) {
-    std::string pattern = in_capitals(written);
-    is_padded = !pattern.starts_with("FM");
-    pattern.erase(0, is_padded ? 0 : 2);
-    std::ranges::replace(pattern, 'G', ',');
-    std::ranges::replace(pattern, 'D', '.');
-    const auto take = [&](std::size_t size) {
-      std::string taken = pattern.substr(0, size);
-      pattern.erase(0, size);
-      return taken;
-    };
-    prefix = take(pattern.find_first_of("S90."));
-    has_sign = !take(pattern.starts_with('S') ? 1 : 0).empty();
-    whole = take(pattern.find_first_not_of("90,"));
-    fraction = take(pattern.starts_with('.') ? pattern.find_first_not_of("90", 1) : 0);
-    suffix = pattern;
-    if (std::ranges::any_of(prefix + suffix, [](char c) { return ascii::is_letter_or_digit(c) || c == '"'; })) refuse_template(written);
-  }
-
-  bool is_padded = true;
-  bool has_sign = false;
-  std::string prefix;
-  std::string whole;
-  std::string fraction;  // with the point
-  std::string suffix;
-};
-
-/// The digits of an argument's magnitude times 10^scale, rounded and without leading zeros.
-std::string scaled_digits(const Arguments& in, int scale) {
-  Int128 units = in[0].integer() < 0 ? -in[0].integer() : in[0].integer();
-  const int dropped = in.type(0).scale - scale;
-  if (dropped > 0) units = (units / units_of_one(dropped - 1) + 5) / 10;
-  std::string digits;
-  append_decimal(digits, {units, 0});
-  return units == 0 ? "" : digits.append(static_cast<std::size_t>(std::max(-dropped, 0)), '0');
-}
-
-Datum format_number(const Arguments& in) {
-  const NumberTemplate pattern(in.text(1));
-  std::string digits = scaled_digits(in, std::max(static_cast<int>(pattern.fraction.size()) - 1, 0));
-  const std::string sign = in[0].integer() < 0 && !digits.empty() ? "-" : pattern.has_sign ? "+" : pattern.is_padded ? " " : "";
-  std::string out = pattern.whole + pattern.fraction;
-  const bool overflows = std::ssize(digits) > std::ranges::count_if(out, ascii::is_digit);
-  const bool shows_zero =
-      pattern.fraction.empty() || (digits.empty() && !pattern.is_padded && pattern.fraction.find('0') == std::string::npos);
-  std::size_t first = std::min(pattern.whole.find('0'), pattern.whole.size() - (shows_zero && !pattern.whole.empty() ? 1 : 0));
-  for (std::size_t at = out.size(); at-- > 0;) {
-    if (!ascii::is_digit(out[at])) continue;
-    out[at] = overflows ? '#' : digits.empty() ? '0' : digits.back();
-    if (digits.empty()) continue;
-    digits.pop_back();
-    first = std::min(first, at);
-  }
-  for (std::size_t at = pattern.fraction.size(); !pattern.is_padded && at > 0 && pattern.fraction[at - 1] == '9' && out.back() == '0'; --at)
-    out.pop_back();
-  return datum(pattern.prefix + std::string(pattern.is_padded ? first : 0, ' ') + sign + out.substr(first) + pattern.suffix);
+  if (in.call.type().id == Date) return datum(*days);
+  const std::int64_t local = (((*days * 24 + hour) * 60 + fields["MI"]) * 60 + fields["SS"]) * kMicrosPerSecond + fields["US"];
+  const int offset_minutes = fields["sign"] * (fields["TZH"] * 60 + fields["TZM"]);
+  return timestamp_datum(fields["sign"] == 0 ? instant_micros(local, in.zone()) : local - offset_minutes * kMicrosPerMinute);
 }
 
 constexpr Routine kFormatRoutines[] = {
-    {"to_char", "datetime text", "text", &format_timestamp},
-    {"to_char", "interval text", "text", &format_interval},
-    {"to_char", "time text", "to_char(a::interval, b)"},
-    {"to_char", "numeric text", "text", &format_number},
-    {"to_char", "float8 text", "to_char(a::numeric, b)"},
-    {"$parse_time", "text text", "timestamp", &parse_time},
-    {"to_timestamp", "text text", "$parse_time(a, b)::timestamptz"},
-    {"to_date", "text text", "$parse_time(a, b)::date"},
+    {"to_char", "datetime text", "text", &format_timestamp}, {"to_char", "interval text", "text", &format_interval},
+    {"to_char", "time text", "to_char(a::interval, b)"},     {"to_timestamp", "text text", "timestamptz", &parse_time},
+    {"to_date", "text text", "date", &parse_time},
 };
 
 }  // namespace

@@ -7,9 +7,6 @@
 namespace weir::sql::of_postgres {
 namespace {
 
-using JsonValue = JsonDocument::Value;
-using JsonKind = JsonDocument::Kind;
-
 /// Normalizes the text if the call returns jsonb.
 Datum json_result(const Arguments& in, const std::string& text) {
   JsonDocument document;
@@ -48,16 +45,14 @@ Datum aggregate_object(const Arguments& in) {
   return datum("{ " + weir::joined(members, ", ") + " }");
 }
 
-std::vector<const JsonValue*> json_elements(const JsonValue& array) {
+JsonValues json_elements(const JsonValue& array) {
   if (array.kind != JsonKind::Array) throw ValueError("the JSON value is not an array");
-  std::vector<const JsonValue*> elements;
-  for (const JsonValue* element = array.first_inside(); element != array.after(); element = element->after()) elements.push_back(element);
-  return elements;
+  return json_parts(array);
 }
 
 const JsonValue* json_child(const JsonValue& parent, std::string_view key) {
   if (parent.kind != JsonKind::Array) return parent.is_scalar() ? nullptr : parent.member(key);
-  const std::vector<const JsonValue*> elements = json_elements(parent);
+  const JsonValues elements = json_elements(parent);
   const std::int64_t index = parse_whole<std::int64_t>(key).value_or(std::ssize(elements));
   const auto at = static_cast<std::size_t>(index < 0 ? index + std::ssize(elements) : index);
   return at < elements.size() ? elements[at] : nullptr;
@@ -90,6 +85,23 @@ Datum extract_elements(const Arguments& in) {
       mapped(json_elements(parse_postgres_json(document, in.text(0))), [&](const JsonValue* part) { return json_part(in, part); }));
 }
 
+/// Returns the keys of an object, or its rows of a key and a value if that is the call's type.
+Datum extract_members(const Arguments& in) {
+  JsonDocument document;
+  const JsonValue& object = parse_postgres_json(document, in.text(0));
+  if (object.kind != JsonKind::Object) throw ValueError("the JSON value is not an object");
+  return Datum::of_parts(mapped(json_parts(object), [&](const JsonValue* part) {
+    return in.call.type().element().id == Row ? Datum::of_parts({datum(part->name), json_part(in, part)}) : datum(part->name);
+  }));
+}
+
+template <Oid Value>
+Expression bind_each(const Expressions& arguments, const ExpressionContext& context) {
+  static constexpr Routine kEach{"json_each", "", "", &extract_members};
+  const DataType member = DataType::row({{"key", data_type_of(oids::kText)}, {"value", data_type_of(Value)}});
+  return kEach.typed_call(arguments, DataType::array(member), context.session);
+}
+
 constexpr Routine kJsonRoutines[] = {
     {"to_json row_to_json array_to_json", "any", "json",
      [](const Arguments& in) { return datum(postgres_json(in[0], in.type(0), in.zone())); }},
@@ -102,12 +114,20 @@ constexpr Routine kJsonRoutines[] = {
     {"$json_object_agg", "anyarray", "json", &aggregate_object},
     {"$jsonb_object_agg", "anyarray", "$json_object_agg(a)::jsonb"},
     {"operator->", "json any", "a", &extract_child},
-    {"operator->", "jsonb any", "a", &extract_child},
+    {"operator-> item", "jsonb any", "a", &extract_child},
     {"operator->>", "json any", "text", &extract_child},
     {"operator#>", "json _text", "a", &extract_path},
     {"operator#>", "jsonb _text", "a", &extract_path},
     {"operator#>>", "json _text", "text", &extract_path},
     {"json_extract_path_text jsonb_extract_path_text", "json text text*", "text", &extract_path},
+    {"json_extract_path", "json text text*", "a", &extract_path},
+    {"jsonb_extract_path", "jsonb text text*", "a", &extract_path},
+    {"json_object_keys", "json", "_text", &extract_members},
+    {"jsonb_object_keys", "jsonb", "_text", &extract_members},
+    {"json_each", "json", &bind_each<oids::kJson>},
+    {"jsonb_each", "jsonb", &bind_each<oids::kJsonb>},
+    {"json_each_text", "json", &bind_each<oids::kText>},
+    {"jsonb_each_text", "jsonb", &bind_each<oids::kText>},
     {"json_array_elements $json_elements", "json", "_json", &extract_elements},
     {"jsonb_array_elements", "json", "_jsonb", &extract_elements},
     {"json_array_elements_text jsonb_array_elements_text", "json", "_text", &extract_elements},

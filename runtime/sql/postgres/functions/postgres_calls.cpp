@@ -103,7 +103,8 @@ Expression compare_rows(std::string_view name, const Expressions& operands, cons
 }
 
 bool is_row_constructor(const Expression& value) {
-  return value.is_call("ROW") || (value.type().id == TypeId::Row && value.is_constant() && !value.is_null());
+  return value.is_call("ROW") || value.is_call("$padded_row") ||
+         (value.type().id == TypeId::Row && value.is_constant() && !value.is_null());
 }
 
 /// Whether the first key of a JSON_OBJECT is an array, or the text of one.

@@ -33,6 +33,22 @@ Expression object_named(const Expression& name, const DataType& type, const Expr
   throw CallError(sqlstate::kUndefinedObject, "there is no object '" + std::string(*constant) + "'");
 }
 
+/// Binds 'now', 'today' and the like. They are not folded to constants, since a plan may be used again.
+std::optional<Expression> relative_time(const Expression& value, const ExpressionContext& context) {
+  for (const auto& [word, time] :
+       {std::pair("now", "now()"), {"today", "current_date"}, {"yesterday", "current_date - 1"}, {"tomorrow", "current_date + 1"}}) {
+    if (equal_but_for_case(ascii::trimmed(sql::constant_text(value).value_or(""), " ()"), word)) return expand(time, {}, context);
+  }
+  return std::nullopt;
+}
+
+/// A cast to a time or an interval with a precision.
+Expression rounded_time(const Expression& value, const syntax::TypeName& name, const ExpressionContext& context) {
+  const DataType type = type_of(name);
+  const Expression digits = integer_of(name.numbers[0]);
+  return cast_to(expand("$round(a, b)", {converted(value, postgres_oid(type), context), digits}, context), type, context.session);
+}
+
 bool is_unconstrained_numeric(const syntax::TypeName& name) { return name.name == "DECIMAL" && name.numbers.empty(); }
 
 bool has_own_conversion(const DataType& element) { return element.is_text() || is_tagged(element); }
@@ -59,17 +75,24 @@ Expression converted(const Expression& value, const syntax::TypeName& name, cons
   const DataType to = type_of(name);
   const bool is_strict = context.follows_postgres() || is_tagged(from) || is_tagged(to);
   if (value.is_null()) return null_of(to);
+  if (context.follows_postgres() && (is_datetime(to) || is_postgres_interval(to))) {
+    if (!name.numbers.empty() && name.numbers[0] < 6) return rounded_time(value, name, context);
+    if (const auto time = relative_time(value, context)) return converted(*time, name, context);
+    if (from.is_text() && to.id == Time) return parsed(value, type_called("time"), context.session);
+  }
+  if (postgres_oid(from) == oids::kJsonb && to.is_integer()) return converted(converted(value, oids::kNumeric, context), name, context);
   if (is_tagged(to) && same_values(from, to)) return value;
   if (to.id == Array && is_strict) return converted_array(value, name, context);
   if (is_object_reference(to) && from.is_text()) return object_named(value, to, context);
   if (is_object_reference(from) && to.is_text()) return cast_to(expand("$object_name(a)", {value}, context), to, context.session);
 
+  if (is_postgres_interval(from) && to.id == Time) return expand("time '00:00' + a", {value}, context);
   const bool is_duration = from.is_interval() || is_postgres_interval(from) || from.id == Time;
   const bool has_own_text = from.id == Bytes || (is_strict && (from.is_nested() || is_duration));
-  if ((to.id == VarChar && has_own_text) || (is_duration && is_postgres_interval(to)) || (is_postgres_interval(from) && to.id == Time))
+  if ((to.id == VarChar && has_own_text) || (is_duration && is_postgres_interval(to)))
     return converted(kOutput.typed_call({value}, DataType::of(VarChar), context.session), name, context);
   if (from.is_text() && is_strict &&
-      (is_tagged(to) || to.is_integer() || to.is_real() || to.is_timestamp() || to.id == Boolean || to.id == Bytes))
+      (is_tagged(to) || to.is_integer() || to.is_real() || to.is_timestamp() || to.id == Date || to.id == Boolean || to.id == Bytes))
     return parsed(value, to, context.session);
   if (is_postgres_interval(from) || (is_tagged(to) && !to.is_integer() && !to.is_nested()))
     throw CallError(sqlstate::kCannotCoerce,

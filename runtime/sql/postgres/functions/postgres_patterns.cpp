@@ -27,6 +27,7 @@ std::string java_escape(std::string_view& rest) {
   const std::string character(take_character(rest));
   if (character == "d" || character == "D") return character == "d" ? "[0-9]" : "[^0-9]";
   if (character == "y" || character == "Z") return character == "y" ? "\\b" : "\\z";
+  if (character == "m" || character == "M") return character == "m" ? R"(\b(?=\w))" : R"(\b(?<=\w))";
   const bool is_special = rows::characters::is_letter(character[0]) || rows::characters::is_digit(character[0]);
   if (is_special && !begins_with_one_of(character, "sSwWtnrfA")) refuse_in_regex('\\' + character);
   return '\\' + character;
@@ -54,18 +55,28 @@ std::string java_class(std::string_view& rest) {
   return out;
 }
 
-std::string java_regex(std::string_view rest) {
-  std::string out = "(?sU)";
+struct JavaRegex {
+  std::string text = "(?sU)";
+  bool has_lazy = false;    // a non-greedy quantifier
+  bool has_greedy = false;  // a greedy quantifier, a quantified group or an alternative
+};
+
+JavaRegex java_regex(std::string_view rest) {
+  JavaRegex regex;
+  std::string& out = regex.text;
   while (!rest.empty()) {
     const std::string_view character = take_character(rest);
     const bool has_options = character == "(" && rest.starts_with('?') && !rest.starts_with("?i)");
-    if (has_options && !begins_with_one_of(rest.substr(1), ":=!")) refuse_in_regex('(' + std::string(rest));
-    if (begins_with_one_of(character, "*+?}") && begins_with_one_of(rest, "?+")) refuse_in_regex("non-greedy or repeated quantifiers");
+    if (has_options && !begins_with_one_of(rest.substr(rest.starts_with("?<") ? 2 : 1), ":=!")) refuse_in_regex('(' + std::string(rest));
+    if (begins_with_one_of(character, "*+?}") && rest.starts_with('+')) refuse_in_regex("repeated quantifiers");
+    if (begins_with_one_of(character, "*+?}|")) (rest.starts_with('?') ? regex.has_lazy : regex.has_greedy) = true;
+    if (character == ")" && begins_with_one_of(rest, "*+?{")) regex.has_greedy = true;
     if (character == "\\") out += java_escape(rest);
     else if (character == "[") out += java_class(rest);
     else out += character == "$" ? "\\z" : character;
+    if (begins_with_one_of(character, "(*+?}") && rest.starts_with('?')) out += take_character(rest);
   }
-  return out;
+  return regex;
 }
 
 }  // namespace
@@ -108,16 +119,19 @@ std::string posix_of_similar(std::string_view pattern, std::string_view escape) 
   return out + ")$";
 }
 
-PosixRegex::PosixRegex(std::string_view pattern) : regex_(java_regex(pattern)) {
+PosixRegex::PosixRegex(std::string_view pattern) : regex_(java_regex(pattern).text) {
   if (!regex_.is_valid())
     throw rows::ValueError(sqlstate::kInvalidRegularExpression, "'" + std::string(pattern) + "' is not a valid regular expression");
-  if (pattern.find_first_of("(|") == std::string_view::npos) return;
+  const JavaRegex java = java_regex(pattern);
+  mixes_greediness_ = java.has_lazy && java.has_greedy;
+  if (java.has_lazy || pattern.find_first_of("(|") == std::string_view::npos) return;
   // The lookahead captures the text after Java's match. Another match is longer if less than that remains after it.
-  const std::string group = "(?:" + java_regex(pattern) + ')';
+  const std::string group = "(?:" + java.text + ')';
   longer_match_.emplace("(?sU)(?=" + group + "(?<rest>.*))" + group + R"((?!.*?\k<rest>\z))");
 }
 
 rows::Regex* PosixRegex::find(std::string_view text) {
+  if (mixes_greediness_) refuse_in_regex("non-greedy quantifiers together with greedy ones or alternatives");
   if (!regex_.find(text)) return nullptr;
   if (longer_match_ && longer_match_->find(text))
     throw rows::ValueError(sqlstate::kFeatureNotSupported,

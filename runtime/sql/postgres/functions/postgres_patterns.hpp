@@ -27,6 +27,7 @@ class PosixRegex {
 
  private:
   rows::Regex regex_;
+  bool mixes_greediness_ = false;            // PostgreSQL then has its own rules for the extent of a match
   std::optional<rows::Regex> longer_match_;  // empty if the pattern has no group or alternative, since greedy matches are then the longest
 };
 

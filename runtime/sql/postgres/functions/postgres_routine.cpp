@@ -44,8 +44,8 @@ class LetterScope final : public ExpressionScope {
 std::span<const Routine* const> overloads_of(std::string_view name) {
   static const auto kOverloads = [] {
     std::map<std::string, std::vector<const Routine*>, std::less<>> all;
-    for (const auto family :
-         {scalar_routines(), time_routines(), format_routines(), array_routines(), json_routines(), catalog_routines()}) {
+    for (const auto family : {scalar_routines(), time_routines(), format_routines(), number_format_routines(), array_routines(),
+                              regression_routines(), json_routines(), jsonb_routines(), catalog_routines()}) {
       for (const Routine& routine : family) {
         for (const std::string_view word : words_in(routine.names))
           all[in_capitals(word.substr(word.starts_with("operator") ? 8 : 0))].push_back(&routine);

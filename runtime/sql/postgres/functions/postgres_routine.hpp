@@ -96,6 +96,9 @@ std::span<const Routine> array_routines();
 std::span<const Routine> catalog_routines();
 std::span<const Routine> format_routines();
 std::span<const Routine> json_routines();
+std::span<const Routine> jsonb_routines();
+std::span<const Routine> number_format_routines();
+std::span<const Routine> regression_routines();
 std::span<const Routine> scalar_routines();
 std::span<const Routine> time_routines();
 

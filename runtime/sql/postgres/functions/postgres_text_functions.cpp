@@ -5,6 +5,7 @@
 #include <weir/rows/characters.hpp>
 #include <weir/rows/prepared.hpp>
 #include <weir/sql/postgres_functions.hpp>
+#include <weir/sql/postgres_input.hpp>
 #include <weir/sql/postgres_overrides.hpp>
 #include <weir/sql/postgres_patterns.hpp>
 
@@ -94,7 +95,11 @@ Expression bind_translate(Call& call) {
 
 // Patterns.
 
-Expression bind_like(Call& call) { return default_text(call.takes({VarChar, VarChar, VarChar}, 1), 2, "\\").returns(Boolean); }
+/// Flink's LIKE is faster, and differs only in its escapes and in that `_` does not match a line break.
+Expression bind_like(Call& call) {
+  if (call.size() == 2 && sql::constant_text(call[1]).value_or("_").find_first_of("_\\") == std::string_view::npos) return flink(call);
+  return default_text(call.takes({VarChar, VarChar, VarChar}, 1), 2, "\\").returns(Boolean);
+}
 
 Expression bind_ilike(Call& call) {
   for (Expression& argument : call.arguments()) argument = flink(call, "LOWER", {argument});

@@ -4,6 +4,7 @@
 
 #include <weir/base/hex.hpp>
 #include <weir/base/text_input.hpp>
+#include <weir/encoding/base64.hpp>
 #include <weir/sql/postgres_casts.hpp>
 #include <weir/sql/postgres_input.hpp>
 #include <weir/sql/postgres_routine.hpp>
@@ -96,8 +97,7 @@ Expression bind_concatenation(const Expressions& sides, const ExpressionContext&
     return std::ranges::all_of(
         sides, [&](const Expression& side) { return is_untyped(side) || postgres_oid(side.type()) == postgres_type_named(type); });
   };
-  if (has(VarChar) && are("jsonb"))
-    throw CallError(sqlstate::kFeatureNotSupported, "Weir does not support the concatenation of jsonb values");
+  if (has(VarChar) && are("jsonb")) return expand("jsonb_concat(a, b)", sides, context);
   const Oid type = postgres_oid(DataType::of(has(Bytes) && are("bytea") ? Bytes : VarChar));
   return make_call("||", {converted(sides[0], type, context), converted(sides[1], type, context)}, context.session);
 }
@@ -111,8 +111,7 @@ PosixRegex& regex_of(const Arguments& in) {
   return in.compiled->second;
 }
 
-Datum regexp_match(const Arguments& in) {
-  const Regex* const match = regex_of(in).find(in.text(0));
+Datum matched_groups(const Regex* match) {
   if (match == nullptr) return {};
   Datums groups;
   for (std::size_t i = match->groups() == 0 ? 0 : 1; i <= match->groups(); ++i) {
@@ -120,6 +119,19 @@ Datum regexp_match(const Arguments& in) {
     groups.push_back(group ? datum(*group) : Datum());
   }
   return Datum::of_parts(std::move(groups));
+}
+
+Datum regexp_matches(const Arguments& in) {
+  Regex* const match = regex_of(in).find(in.text(0));
+  Datums all;
+  for (bool found = match != nullptr; found; found = in.text(2).find('g') != std::string_view::npos && match->find_next())
+    all.push_back(matched_groups(match));
+  return Datum::of_parts(std::move(all));
+}
+
+Expression bind_regexp_matches(const Expressions& arguments, const ExpressionContext& context) {
+  static constexpr Routine kMatches{"regexp_matches", "", "", &regexp_matches};
+  return kMatches.typed_call(arguments, DataType::array(type_called("_text")), context.session);
 }
 
 Datum regexp_split(const Arguments& in) {
@@ -143,7 +155,20 @@ Expression bind_encoding(const Expressions& arguments, const ExpressionContext& 
   if (format == "hex") return expand(Encodes ? "substr(a::bytea::text, 3)" : R"($bytea('\x' || a))", arguments, context);
   if (format != "base64") return make_call(Encodes ? "ENCODE" : "DECODE", arguments, context.session);
   if (Encodes) return expand(R"(regexp_replace(to_base64(a::bytea), '.{76}', E'\\&\n', 'g'))", arguments, context);
-  throw CallError(sqlstate::kFeatureNotSupported, "Weir does not support decode from base64; from_base64 returns text");
+  return expand(R"($base64(translate(a, E' \t\r\n', '')))", arguments, context);
+}
+
+Datum decode_base64(const Arguments& in) {
+  const std::optional<std::string> bytes = bytes_from_base64(in.text(0));
+  if (!bytes) throw ValueError("the text is not valid base64");
+  return datum(*bytes);
+}
+
+Datum common_divisor(const Arguments& in) {
+  const auto magnitude = [&](std::size_t i) { return static_cast<std::uint64_t>(std::max(in[i].integer(), -in[i].integer())); };
+  const std::uint64_t divisor = std::gcd(magnitude(0), magnitude(1));
+  if (divisor >> (in.type(0).id == BigInt ? 63U : 31U) != 0) throw ValueError(sqlstate::kNumericOutOfRange, "the result is out of range");
+  return datum(divisor);
 }
 
 /// Shifts wrap around in the width of the left operand.
@@ -176,7 +201,7 @@ constexpr Routine kScalarRoutines[] = {
     {"octet_length", "text", "int4", [](const Arguments& in) { return datum(in.text(0).size()); }},
     {"bit_length", "any", "8 * octet_length(a)"},
     {"strpos", "text text", "position(b IN a)"},
-    {"starts_with", "text text", "startswith(a, b)"},
+    {"starts_with operator^@", "text text", "startswith(a, b)"},
     {"lpad", "text int4", "lpad(a, b, ' ')"},
     {"rpad", "text int4", "rpad(a, b, ' ')"},
     {"split_part", "text text int4", "text", &split_part},
@@ -194,12 +219,18 @@ constexpr Routine kScalarRoutines[] = {
     {"operator~~*", "text text", "a ILIKE b"},
     {"operator!~~", "text text", "a NOT LIKE b"},
     {"operator!~~*", "text text", "a NOT ILIKE b"},
-    {"regexp_match", "text text text?", "_text", &regexp_match},
+    {"regexp_match", "text text text?", "_text", [](const Arguments& in) { return matched_groups(regex_of(in).find(in.text(0))); }},
+    {"regexp_matches", "text text text?", &bind_regexp_matches},
     {"regexp_split_to_array regexp_split_to_table", "text text text?", "_text", &regexp_split},
     {"substring", "text text", "(regexp_match(a, b))[1]"},
     {"encode", "any text", &bind_encoding<true>},
     {"decode", "any text", &bind_encoding<false>},
     {"$bytea", "text", "bytea", [](const Arguments& in) { return postgres_value(in.text(0), in.call.type(), {}); }},
+    {"$base64", "text", "bytea", &decode_base64},
+    {"sha224", "bytea", "unhex(sha2(a, 224))"},
+    {"sha256", "bytea", "unhex(sha2(a, 256))"},
+    {"sha384", "bytea", "unhex(sha2(a, 384))"},
+    {"sha512", "bytea", "unhex(sha2(a, 512))"},
     {"convert_to", "text text", "encode(a, b)"},
     {"convert_from", "bytea text", "decode(a, b)"},
     {"to_hex", "int4", "to_hex(a & 4294967295)"},
@@ -223,6 +254,15 @@ constexpr Routine kScalarRoutines[] = {
     {"div", "numeric numeric", "round((a - a % b) / b)"},
     {"cbrt", "float8", "a", [](const Arguments& in) { return Datum::of_real(std::cbrt(in[0].real())); }},
     {"width_bucket", "float8 float8 float8 int4", "int4", &width_bucket},
+    {"width_bucket", "numeric numeric numeric int4",
+     "CASE WHEN b <> c AND d > 0 AND a IS NOT NULL THEN least(greatest(floor((a - b) * d / (c - b)), -1), d)::int + 1 "
+     "ELSE width_bucket(a::float8, b, c, d) END"},
+    {"gcd", "int4 int4", "a", &common_divisor},
+    {"gcd", "int8 int8", "a", &common_divisor},
+    {"lcm", "any any", "abs(a / greatest(gcd(a, b), 1) * b)"},
+    {"operator~", "any", "a # -1"},
+    {"num_nonnulls", "any*", "int4", [](const Arguments& in) { return datum(std::ssize(in) - std::ranges::count(in.values, Datum())); },
+     kSeesNulls},
     {"random", "", "rand()"},
     {"num_nulls", "any*", "int4", [](const Arguments& in) { return datum(std::ranges::count(in.values, Datum())); }, kSeesNulls},
     {"$fail", "any text", "a",

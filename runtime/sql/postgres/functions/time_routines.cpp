@@ -1,6 +1,5 @@
 // PostgreSQL's functions and operators of dates, times and intervals.
 #include <cmath>
-#include <map>
 
 #include <weir/sql/postgres_input.hpp>
 #include <weir/sql/postgres_routine.hpp>
@@ -9,15 +8,11 @@
 namespace weir::sql::of_postgres {
 namespace {
 
-/// The zone named by an argument. An abbreviation stands for a fixed offset, even where a region has the same name.
+/// The zone named by an argument.
 const TimeZone& zone_argument(const Arguments& in, std::size_t index) {
   if (in.named_zone && in.named_zone->first == in.text(index)) return in.named_zone->second;
-  static const std::map<std::string, int> kHours = {{"PST", -8}, {"PDT", -7}, {"MST", -7}, {"MDT", -6}, {"CST", -6}, {"CDT", -5},
-                                                    {"EST", -5}, {"EDT", -4}, {"WET", 0},  {"BST", 1},  {"CET", 1},  {"MET", 1},
-                                                    {"CEST", 2}, {"EET", 2},  {"EEST", 3}, {"JST", 9}};
   const std::string name(in.text(index));
-  const auto hours = kHours.find(in_capitals(name));
-  const std::optional<TimeZone> zone = hours == kHours.end() ? postgres_time_zone(name) : TimeZone::fixed(hours->second * 3600);
+  const std::optional<TimeZone> zone = postgres_zone_or_abbreviation(name);
   if (!zone) throw ValueError("there is no time zone '" + name + "'");
   return in.named_zone.emplace(name, *zone).second;
 }
@@ -104,6 +99,10 @@ Expression bind_interval_field(const Expressions& arguments, const ExpressionCon
   return kField.typed_call(arguments, DataType::of(TypeId::Decimal, 19, scale), context.session);
 }
 
+Expression bind_time_field(const Expressions& arguments, const ExpressionContext& context) {
+  return bind_interval_field({arguments[0], expand("b::interval", arguments, context)}, context);
+}
+
 Expression bind_date_part(const Expressions& arguments, const ExpressionContext& context) {
   if (arguments[0].is_null()) return null_of(DataType::of(Double));
   const auto unit = sql::constant_text(arguments[0]);
@@ -144,6 +143,23 @@ Datum justify_hours(const Arguments& in) {
   return (months + PostgresInterval::of_micros(in.interval(0).span() - months.span())).stored();
 }
 
+Datum justify_days(const Arguments& in) {
+  const std::int64_t days = in.interval(0).months * 30 + in.interval(0).days;
+  return PostgresInterval{days / 30, days % 30, in.interval(0).micros}.stored();
+}
+
+Datum round_interval(const Arguments& in) {
+  return PostgresInterval{in.interval(0).months, in.interval(0).days, rounded_duration(in.interval(0).micros, in.integer(1))}.stored();
+}
+
+Datum make_clock(const Arguments& in) {
+  const PostgresInterval clock =
+      length_of_unit("second").scaled(static_cast<double>(in.integer(0) * 3600 + in.integer(1) * 60) + in[2].real());
+  if (in.integer(0) < 0 || in.integer(1) < 0 || in.integer(1) > 59 || in[2].real() < 0 || in[2].real() > 60 || clock.micros > kMicrosPerDay)
+    throw ValueError(sqlstate::kDatetimeOverflow, "the time is out of range");
+  return clock.stored();
+}
+
 Datum justify_interval(const Arguments& in) {
   const PostgresInterval length = PostgresInterval::of_micros(in.interval(0).span());
   return PostgresInterval{length.days / 30, length.days % 30, length.micros}.stored();
@@ -167,6 +183,7 @@ constexpr Routine kTimeRoutines[] = {
     {"operator+", "date int4", "a", &add_days},
     {"operator+", "date interval", "a::timestamp + b"},
     {"operator+", "date time", "a + b::interval"},
+    {"operator+", "time date", "b + a"},
     {"operator+", "int4 date", "b + a"},
     {"operator+", "interval datetime", "b + a"},
     {"operator+", "interval date", "b + a"},
@@ -192,19 +209,41 @@ constexpr Routine kTimeRoutines[] = {
     {"date_bin", "interval timestamp timestamp", "b", &date_bin},
     {"timezone", "text timestamptz", "timestamp", &at_time_zone},
     {"timezone", "text timestamp", "timestamptz", &at_time_zone},
+    {"timezone", "interval timestamptz", "timezone('UTC', b) + a"},
+    {"timezone", "interval timestamp", "timezone('UTC', b - a)"},
+    {"$timezone", "timestamptz", "round(extract(epoch FROM a::timestamp - timezone('UTC', a)))"},
+    {"$timezone_hour", "timestamptz", "div($timezone(a), 3600)"},
+    {"$timezone_minute", "timestamptz", "div($timezone(a), 60) % 60"},
     {"age", "datetime datetime", "interval", &age},
     {"age", "datetime", "age(current_date, a)"},
     {"extract", "text interval", &bind_interval_field},
+    {"extract", "text time", &bind_time_field},
     {"date_part", "text any", &bind_date_part},
+    {"date_part", "text date", "date_part(a, b::timestamp)"},
     {"generate_series", "timestamptz timestamptz interval", "_timestamptz", &time_series},
     {"generate_series", "timestamp timestamp interval", "_timestamp", &time_series},
-    {"to_timestamp", "float8", "timestamptz '1970-01-01Z' + make_interval(secs => floor(a)) + make_interval(secs => a - floor(a))"},
+    {"to_timestamp", "float8", "timestamptz '2000-01-01Z' + (a - 946684800) * interval '1 second'"},
     {"make_date", "int4 int4 int4", "date", &make_date},
-    {"make_time", "int4 int4 float8", "make_interval(hours => a, mins => b, secs => c)::time"},
-    {"make_timestamp", "int4 int4 int4 int4 int4 float8", "make_date(a, b, c) + make_interval(hours => d, mins => e, secs => f)"},
+    {"$clock", "int4 int4 float8", "interval", &make_clock},
+    {"make_time", "int4 int4 float8", "$clock(a, b, c)::text::time"},
+    {"make_timestamp", "int4 int4 int4 int4 int4 float8", "make_date(a, b, c) + $clock(d, e, f)"},
+    {"make_timestamptz", "int4 int4 int4 int4 int4 float8", "make_timestamp(a, b, c, d, e, f)::timestamptz"},
+    {"make_timestamptz", "int4 int4 int4 int4 int4 float8 text", "(make_timestamp(a, b, c, d, e, f) || ' ' || g)::timestamptz"},
     {"make_interval", "int4? int4? int4? int4? int4? int4? float8?", "interval", &make_interval},
     {"justify_hours", "interval", "a", &justify_hours},
     {"justify_interval", "interval", "a", &justify_interval},
+    {"justify_days", "interval", "a", &justify_days},
+    {"$micros", "datetime", "int8", [](const Arguments& in) { return datum(in.micros(0)); }},
+    {"$round", "datetime int4", "a", [](const Arguments& in) { return timestamp_datum(rounded_timestamp(in.micros(0), in.integer(1))); }},
+    {"$round", "time int4", "a", [](const Arguments& in) { return datum(rounded_duration(in.integer(0) * 1000, in.integer(1)) / 1000); }},
+    {"$round", "interval int4", "a", &round_interval},
+    {"current_timestamp", "int4", "$round(now(), a)"},
+    {"localtimestamp", "int4", "$round(localtimestamp, a)"},
+    {"overlaps", "any any any any", "$overlaps(least(a, b), $end(a, b), least(c, d), $end(c, d))"},
+    {"overlaps", "any interval any any", "(a, a + b) OVERLAPS (c, d)"},
+    {"overlaps", "any any any interval", "(a, b) OVERLAPS (c, c + d)"},
+    {"$end", "any any", "CASE WHEN a < b THEN b WHEN a >= b THEN a END"},
+    {"$overlaps", "any any any any", "CASE WHEN a > c AND a < d OR c > a AND c < b THEN true WHEN num_nulls(b, d) = 0 THEN a = c END"},
     {"date", "any", "a::date"},
     {"isfinite", "any", "a = a"},
     {"transaction_timestamp statement_timestamp clock_timestamp", "", "now()"},

@@ -36,8 +36,8 @@ bool at_postgres_typed_text(const TokenCursor& cursor) {
 std::string take_other_operator(TokenCursor& cursor) {
   if (cursor.skip("< <")) return "<<";
   if (cursor.skip("> >")) return ">>";
-  const bool is_operator =
-      cursor.at(Token::Kind::Symbol) && is_among_words(cursor.peek().text, " ~ ~* !~ !~* ~~ ~~* !~~ !~~* -> ->> #> #>> @> <@ && & | # ");
+  const bool is_operator = cursor.at(Token::Kind::Symbol) &&
+                           is_among_words(cursor.peek().text, " ~ ~* !~ !~* ~~ ~~* !~~ !~~* -> ->> #> #>> @> <@ && & | # ? ?| ?& ^@ ");
   if (is_operator) return cursor.take().text;
   const std::size_t like = cursor.at("NOT") ? 1 : 0;
   if ((!cursor.at("LIKE", like) && !cursor.at("ILIKE", like)) || (!cursor.at("ANY (", like + 1) && !cursor.at("ALL (", like + 1)))
@@ -68,6 +68,7 @@ void parse_collation(TokenCursor& cursor) {
 }  // namespace
 
 std::optional<Expr> parse_postgres_primary(TokenCursor& cursor) {
+  if (cursor.skip("~")) return operation("~", {}, parse_expression(cursor, Binding::Sum));
   if (!cursor.at(Token::Kind::Word)) return std::nullopt;
   if (parameter_number(cursor.peek())) return Expr{.kind = Expr::Kind::Parameter, .text = cursor.take().text.substr(1)};
   if (cursor.at("INTERVAL") && cursor.at(Token::Kind::Text, 1) && !at_unit(cursor, 2)) {

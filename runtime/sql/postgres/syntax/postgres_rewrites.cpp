@@ -17,7 +17,9 @@ namespace {
 constexpr std::string_view kUnnamedColumn = "?column?";
 constexpr std::string_view kSetReturningFunctions =
     " GENERATE_SERIES GENERATE_SUBSCRIPTS REGEXP_SPLIT_TO_TABLE STRING_TO_TABLE JSON_ARRAY_ELEMENTS JSONB_ARRAY_ELEMENTS"
-    " JSON_ARRAY_ELEMENTS_TEXT JSONB_ARRAY_ELEMENTS_TEXT _PG_EXPANDARRAY PG_PARTITION_ANCESTORS ";
+    " JSON_ARRAY_ELEMENTS_TEXT JSONB_ARRAY_ELEMENTS_TEXT _PG_EXPANDARRAY PG_PARTITION_ANCESTORS REGEXP_MATCHES"
+    " JSON_EACH JSONB_EACH JSON_EACH_TEXT JSONB_EACH_TEXT JSON_OBJECT_KEYS JSONB_OBJECT_KEYS ";
+constexpr std::string_view kRegressionFunctions = " CORR COVAR_POP COVAR_SAMP REGR_COUNT REGR_SLOPE REGR_INTERCEPT REGR_R2 ";
 
 bool calls_one_of(const Expr& call, std::string_view names) { return names.find(' ' + call.text + ' ') != std::string_view::npos; }
 
@@ -42,7 +44,7 @@ Expr over_sorted_array(Expr call, std::vector<SortKey> order) {
   std::string directions;
   for (SortKey& key : in_postgres_order(std::move(order))) {
     directions += {key.descending ? 'd' : 'a', key.nulls == SortKey::Nulls::First ? 'f' : 'l'};
-    row.arguments.push_back(std::move(key.value));
+    row.arguments.push_back(operation("$SORT_KEY", call.location, std::move(key.value)));
   }
   Expr sorted = wrapped("$SORTED", std::move(call));
   sorted.arguments.push_back(symbol(directions, sorted.location));
@@ -50,14 +52,15 @@ Expr over_sorted_array(Expr call, std::vector<SortKey> order) {
 }
 
 Expr collecting_aggregate(TokenCursor& cursor, Expr call, std::vector<SortKey> order) {
-  const bool has_pairs = call.text == "STRING_AGG" || call.text.ends_with("OBJECT_AGG");
+  const bool of_numbers = calls_one_of(call, kRegressionFunctions);
+  const bool has_pairs = of_numbers || call.text == "STRING_AGG" || call.text.ends_with("OBJECT_AGG");
   require_arguments(call, has_pairs ? 2 : 1);
   if (call.distinct && order.empty()) {
     cursor.count_copies(call.arguments[0], 1);
     order.push_back({call.arguments[0]});
   }
-  if (call.text == "STRING_AGG") {
-    for (Expr& argument : call.arguments) argument = cast_of(std::move(argument), type_name_of(oids::kText));
+  if (of_numbers || call.text == "STRING_AGG") {
+    for (Expr& argument : call.arguments) argument = cast_of(std::move(argument), type_name_of(of_numbers ? oids::kFloat8 : oids::kText));
   }
   if (has_pairs) call.arguments = {operation("ROW", call.location, std::move(call.arguments[0]), std::move(call.arguments[1]))};
   return over_sorted_array(std::move(call), std::move(order));
@@ -72,6 +75,15 @@ Expr ordered_set_aggregate(TokenCursor& cursor, Expr call, std::vector<SortKey> 
   call.filter = std::make_shared<const Expr>(call.filter ? operation("AND", call.location, *call.filter, is_known) : is_known);
   Expr result = over_sorted_array(std::move(call), std::move(order));
   std::ranges::move(fraction, std::back_inserter(result.arguments));
+  return result;
+}
+
+Expr nth_of_frame(Expr call) {
+  require_arguments(call, 2);
+  Expr position = std::move(call.arguments.back());
+  call.arguments.pop_back();
+  Expr result = over_sorted_array(std::move(call), {});
+  result.arguments.push_back(std::move(position));
   return result;
 }
 
@@ -90,14 +102,6 @@ void order_interval_arguments(Expr& call) {
 
 std::string column_name_of(const Item& item) { return item.alias.text.empty() ? postgres_column_name(item.value) : item.alias.text; }
 
-/// Replaces the position or the name of an output column by its expression.
-Expr sort_expression(const Expr& key, const std::vector<Item>& items) {
-  if (const auto position = listed_position(key, items.size())) return items[*position].value;
-  if (key.kind != Expr::Kind::Name || key.path.size() != 1) return key;
-  const auto item = std::ranges::find(items, key.path[0].text, column_name_of);
-  return item == items.end() ? key : item->value;
-}
-
 /// The name of a column or a function, which outranks the name of a type or `case`. Empty if there is none.
 std::string written_name(const Expr& value) {
   if (value.kind == Expr::Kind::Subquery) return value.query->items.empty() ? "" : column_name_of(value.query->items.front());
@@ -111,6 +115,13 @@ std::string written_name(const Expr& value) {
 }
 
 }  // namespace
+
+Expr sort_expression(const Expr& key, const std::vector<Item>& items) {
+  if (const auto position = listed_position(key, items.size())) return items[*position].value;
+  if (key.kind != Expr::Kind::Name || key.path.size() != 1) return key;
+  const auto item = std::ranges::find(items, key.path[0].text, column_name_of);
+  return item == items.end() ? key : item->value;
+}
 
 Expr cast_of(Expr value, TypeName type) {
   const Location location = value.location;
@@ -133,12 +144,14 @@ std::string postgres_column_name(const Expr& value) {
 }
 
 Expr rewrite_postgres_call(TokenCursor& cursor, Expr call, std::vector<SortKey> order) {
-  if (calls_one_of(call, " ARRAY_AGG STRING_AGG JSON_AGG JSONB_AGG JSON_OBJECT_AGG JSONB_OBJECT_AGG "))
+  if (calls_one_of(call, " ARRAY_AGG STRING_AGG JSON_AGG JSONB_AGG JSON_OBJECT_AGG JSONB_OBJECT_AGG ") ||
+      calls_one_of(call, kRegressionFunctions))
     return collecting_aggregate(cursor, std::move(call), std::move(order));
   if (calls_one_of(call, " PERCENTILE_CONT PERCENTILE_DISC MODE ")) return ordered_set_aggregate(cursor, std::move(call), std::move(order));
   if (calls_one_of(call, " BOOL_AND BOOL_OR EVERY ")) call.text = call.text == "BOOL_OR" ? "MAX" : "MIN";
   if (!order.empty() && !calls_one_of(call, " MIN MAX SUM AVG COUNT "))
     throw SqlError(sqlstate::kFeatureNotSupported, call.location, "Weir does not support ORDER BY in " + call.text);
+  if (call.text == "NTH_VALUE" && call.over) return nth_of_frame(std::move(call));
   if (call.text == "MAKE_INTERVAL") order_interval_arguments(call);
   if (call.text == "UNNEST" && call.arguments.size() > 1) call.text = "$ZIP";
   else if (!calls_one_of(call, kSetReturningFunctions)) return call;
@@ -153,6 +166,32 @@ void rewrite_postgres_table_function(From& function, Grammar grammar) {
   }
   if (!function.call.is_call("UNNEST")) function.call = wrapped("UNNEST", operation("ARRAY", name.location, std::move(function.call)));
   if (grammar == Grammar::Postgres || !equal_but_for_case(name.text, "UNNEST")) function.alias = name;
+}
+
+void rewrite_lateral_values(From& from) {
+  if (!from.lateral || from.kind != From::Kind::Subquery) return;
+  const Query& values = *from.query;
+  if (values.kind != Query::Kind::Values || from.column_aliases.empty() || !values.order_by.empty() || values.limit || values.offset)
+    return;
+  Expr array = operation("ARRAY", values.location);
+  for (const std::vector<Expr>& row : values.rows) array.arguments.emplace_back(operation("ROW", values.location)).arguments = row;
+  from.kind = From::Kind::Unnest;
+  from.call = wrapped("UNNEST", std::move(array));
+  from.query.reset();
+}
+
+void rewrite_join_after_comma(From& join) {
+  if (join.join != JoinKind::Right && join.join != JoinKind::Full && !join.natural && join.using_columns.empty()) return;
+  From* at = &join;
+  for (; at->kind == From::Kind::Join; at = &at->inputs.front()) {
+    if (at->inputs[1].lateral || at->inputs[1].kind == From::Kind::Unnest) return;  // it may refer to the tables before the comma
+    if (at->location.words() == ",") break;
+  }
+  if (at->kind != From::Kind::Join) return;
+  From comma = std::exchange(*at, {});
+  std::swap(*at, comma.inputs[1]);
+  std::swap(join, comma.inputs[1]);
+  join = std::move(comma);
 }
 
 Expr array_of_query(Query query) {

@@ -9,10 +9,10 @@
 #include <weir/base/hex.hpp>
 #include <weir/rows/calls.hpp>
 #include <weir/rows/characters.hpp>
-#include <weir/rows/column_loops.hpp>
 #include <weir/rows/evaluator.hpp>
 #include <weir/rows/value_text.hpp>
 #include <weir/sql/literals.hpp>
+#include <weir/sql/postgres_datetime.hpp>
 #include <weir/sql/postgres_interval.hpp>
 #include <weir/sql/postgres_json.hpp>
 #include <weir/sql/postgres_types.hpp>
@@ -155,6 +155,7 @@ rows::Datum postgres_value(std::string_view text, const rows::DataType& type, co
   const std::string_view trimmed = rows::characters::trimmed(text);
   if (type.is_integer()) return integer_input(trimmed, postgres_oid(type));
   if (type.is_real()) return real_input(trimmed, type);
+  if (is_datetime(type)) return parse_postgres_datetime(trimmed, type, session.zone);
   rows::JsonDocument document;
   switch (is_tagged(type) || type.id == rows::TypeId::Boolean ? postgres_oid(type) : 0) {
     case oids::kBool: return boolean_input(trimmed);
@@ -164,13 +165,7 @@ rows::Datum postgres_value(std::string_view text, const rows::DataType& type, co
     case oids::kJsonb: return rows::Datum::of_text(jsonb_text(parse_postgres_json(document, text)));
     default: break;
   }
-  const rows::Expression input = postgres_input(rows::text_of(text), type, session);
-  if (type.is_timestamp() && type.precision > rows::kMillisPrecision) {
-    const Int128 nanos = input.value().integer();
-    const Int128 unit = rows::units_of_one(9 - type.precision);
-    return rows::Datum::of_integer((nanos + (nanos < 0 ? -unit : unit) / 2) / unit * unit);
-  }
-  const rows::Expression value = rows::cast_to(input, type, session);
+  const rows::Expression value = rows::cast_to(postgres_input(rows::text_of(text), type, session), type, session);
   return value.is_constant() ? value.value() : rows::value_of(value);
 }
 

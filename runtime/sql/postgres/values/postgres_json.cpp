@@ -3,13 +3,31 @@
 #include <cmath>
 #include <map>
 
+#include <weir/base/parse_whole.hpp>
 #include <weir/base/text.hpp>
+#include <weir/encoding/ascii.hpp>
 #include <weir/rows/json_writer.hpp>
 #include <weir/rows/kernel.hpp>
 #include <weir/sql/postgres_output.hpp>
 
 namespace weir::sql {
 namespace {
+
+std::string without_exponent(std::string_view number) {
+  constexpr int kLargestExponent = 400;  // beyond that of any double
+  const std::size_t mark = number.find_first_of("eE");
+  const auto exponent = mark == std::string_view::npos ? 0 : parse_whole<int>(ascii::trimmed(number.substr(mark + 1), "+"));
+  if (!exponent || *exponent < -kLargestExponent || *exponent > kLargestExponent)
+    throw rows::ValueError(sqlstate::kNumericOutOfRange, "the exponent of a JSON number is out of range");
+  std::string digits(ascii::trimmed(number.substr(0, mark), "-"));
+  const std::size_t point = std::min(digits.find('.'), digits.size()) + static_cast<std::size_t>(std::max(*exponent, 0));
+  std::erase(digits, '.');
+  digits.insert(0, static_cast<std::size_t>(std::max(-*exponent, 0)), '0');
+  if (point < digits.size()) digits.insert(point, ".");
+  else digits.resize(point, '0');
+  digits.erase(0, std::min(digits.find_first_not_of('0'), point - 1));
+  return number.starts_with('-') && digits.find_first_not_of("0.") != std::string::npos ? '-' + digits : digits;
+}
 
 std::string nested_json(const rows::Datum& value, const rows::DataType& type, const rows::TimeZone& zone) {
   std::vector<std::string> parts;
@@ -44,16 +62,24 @@ const rows::JsonDocument::Value& parse_postgres_json(rows::JsonDocument& documen
   return *value;
 }
 
-std::string jsonb_text(const rows::JsonDocument::Value& value) {
-  using Kind = rows::JsonDocument::Kind;
-  if (value.is_scalar()) return value.kind == Kind::String ? json_string_of(value.text) : std::string(value.text);
-  std::vector<std::string> elements;
+JsonValues json_parts(const JsonValue& value) {
+  JsonValues parts;
+  for (const JsonValue* part = value.first_inside(); part != value.after(); part = part->after()) parts.push_back(part);
+  return parts;
+}
+
+std::string jsonb_text(const JsonValue& value) {
+  if (!value.is_scalar()) return jsonb_text(value.kind, json_parts(value));
+  if (value.kind == JsonKind::Null || value.kind == JsonKind::Boolean) return std::string(value.text);
+  return value.kind == JsonKind::String ? json_string_of(value.text) : without_exponent(value.text);
+}
+
+std::string jsonb_text(JsonKind kind, const JsonValues& parts) {
+  if (kind == JsonKind::Array)
+    return '[' + weir::joined(mapped(parts, [](const JsonValue* part) { return jsonb_text(*part); }), ", ") + ']';
   std::map<std::pair<std::size_t, std::string_view>, std::string> members;
-  for (const auto* part = value.first_inside(); part != value.after(); part = part->after()) {
-    if (value.kind == Kind::Array) elements.push_back(jsonb_text(*part));
-    else members[{part->name.size(), part->name}] = json_string_of(part->name) + ": " + jsonb_text(*part);
-  }
-  return value.kind == Kind::Array ? '[' + weir::joined(elements, ", ") + ']' : '{' + weir::joined(map_values(members), ", ") + '}';
+  for (const JsonValue* part : parts) members[{part->name.size(), part->name}] = json_string_of(part->name) + ": " + jsonb_text(*part);
+  return '{' + weir::joined(map_values(members), ", ") + '}';
 }
 
 std::string postgres_json(const rows::Datum& value, const rows::DataType& type, const rows::TimeZone& zone) {

@@ -52,6 +52,9 @@ Oid postgres_oid(const rows::DataType& type);
 /// Returns true for a tagged type, and for a type that contains one.
 bool is_tagged(const rows::DataType& type);
 inline bool is_postgres_interval(const rows::DataType& type) { return is_tagged(type) && postgres_oid(type) == oids::kInterval; }
+inline bool is_datetime(const rows::DataType& type) {
+  return type.is_timestamp() || type.id == rows::TypeId::Date || type.id == rows::TypeId::Time;
+}
 /// Returns true for regclass and the other OIDs that are displayed as names.
 bool is_object_reference(const rows::DataType& type);
 
