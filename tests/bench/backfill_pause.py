@@ -13,7 +13,8 @@ from pathlib import Path
 from view_reads import ROOT, call, free_address, wait_until
 
 SCRIPT = """
-CREATE TABLE t (k BIGINT, x BIGINT) WITH ('connector' = 'filesystem', 'path' = '{folder}', 'format' = 'csv', 'source.monitor-interval' = '100 ms');
+CREATE TABLE t (k BIGINT, x BIGINT)
+WITH ('connector' = 'filesystem', 'path' = '{folder}', 'format' = 'csv', 'source.monitor-interval' = '100 ms');
 CREATE MATERIALIZED VIEW v AS SELECT k, SUM(x) + {state} AS total FROM t WHERE x > -{files} GROUP BY k;
 """
 

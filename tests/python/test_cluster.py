@@ -77,6 +77,23 @@ class TestPythonOnNodes(ClusterTest):
         wanted = [{"key": x % 50, "x": x, "total": 2 * sum(range(x % 50, x + 1, 50)), "version": 1 + (x >= 3000)} for x in range(5000)]
         assert sorted(self.results(), key=lambda row: row["x"]) == wanted
 
+    def test_edited_functions_run_again_for_earlier_rows_on_request(self):
+        (self.folder / "in").mkdir()
+        (self.folder / "totals.py").write_text(JOB)
+        (self.folder / "steps.py").write_text("def step(x): return x")
+        self.environment["WEIR_PYTHON"] = sys.executable
+        self.start_nodes(1)
+        self.feed(0)
+        self.weir("submit", "totals.py", "--set", "version=1", "--parallelism", "1")
+        self.await_rows(1000)
+        (self.folder / "steps.py").write_text("def step(x): return 3 * x")
+        assert "edited Python functions apply only to rows from now on" in self.weir("upgrade", "totals", "totals.py", "--dry-run")
+        assert "the Python step 'totals' has to run again" in self.weir("upgrade", "totals", "totals.py", "--backfill", "on")
+        self.feed(1)
+        self.await_rows(2000)
+        wanted = [(x, (1 if x < 1000 else 3) * sum(range(x % 50, x + 1, 50))) for x in range(2000)]
+        assert sorted((row["x"], row["total"]) for row in self.results()) == wanted
+
     def test_a_command_brings_a_version_of_a_model_and_the_nodes_need_no_python(self):
         (self.folder / "in").mkdir()
         (self.folder / "scoring.py").write_text(SCORING)
