@@ -29,8 +29,12 @@ CachedState::CachedState(OperatorContext& context, PythonChannel& channel, Parti
   }
 }
 
+void CachedState::connect() {
+  if (calls_ == 0) python_caches_ = !channel_.ask(python_event("cache"), context_).at_end();
+}
+
 RowNumbers CachedState::begin_call(std::span<const RowKey> keys, MessageWriter& question) {
-  if (++calls_ == 1) python_caches_ = !channel_.ask(python_event("cache"), context_).at_end();
+  ++calls_;
   drop_expired(keys);
   const ProcessingTime now = context_.now();
   RowNumbers numbers;

@@ -31,6 +31,8 @@ class CachedState {
  public:
   CachedState(OperatorContext& context, PythonChannel& channel, Partitioning names, Fields key_fields, PythonState spec);
 
+  /// Precedes each call. The first time, it waits until Python has started and has opened the function.
+  void connect();
   /// Begins a call for these keys, which may repeat. Writes the keys that Python must load, and returns the number of each given key.
   RowNumbers begin_call(std::span<const RowKey> keys, MessageWriter& question);
   /// Reads the values in the answer to a call, if it has any.

@@ -144,6 +144,7 @@ class KeyedPython final : public ContextOperator {
   bool has_ended() const { return watermark_ == EventTime::max(); }
 
   MessageWriter question_of(const Call& call) {
+    state_->connect();  // before the clock is read, or timers would be early by the time that this takes
     MessageWriter question;
     question.add_number(call.by_clock ? 1 : 0).add_number(call.until).add_number(watermark_.ms).add_number(context().now().ms);
     const RowNumbers numbers = state_->begin_call(call.keys, question);
