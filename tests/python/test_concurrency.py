@@ -2,8 +2,10 @@
 
 import asyncio
 import collections
+import dataclasses
 import datetime
 import random
+import sys
 import threading
 
 import pytest
@@ -128,3 +130,20 @@ def test_calls_that_never_return_are_stored_and_repeated(tmp_path, count, savepo
 def test_invalid_options_are_refused_at_once(options):
     with pytest.raises(weir.PipelineError):
         numbers(1).map(weir.concurrent(**{"limit": 1} | options)(lambda row: 1), y=int)
+
+
+@dataclasses.dataclass(frozen=True)
+class Rejected(Exception):
+    status: int
+
+
+@pytest.mark.parametrize(("kind", "message"), [(Rejected, "Rejected: 3"), (sys.exit, "SystemExit: 3")])
+def test_an_unusual_exception_in_a_subtask_fails_the_job(kind, message):
+    async def subtask():
+        raise kind(3)
+
+    async def call(row):
+        await asyncio.gather(subtask())
+
+    with pytest.raises(weir.JobFailed, match=rf"{message}\nInput row: Row\(x=0\)"):
+        numbers(1).map(call, y=int).collect(parallelism=1)

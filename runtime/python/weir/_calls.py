@@ -11,6 +11,7 @@ from typing import Any
 from weir import _event_loop
 from weir._rows import defensive_copy
 from weir.concurrency import _Concurrency, _is_async
+from weir.errors import _add_note
 
 _LONGEST_BACKOFF_SECONDS = 30.0  # unless the first one is longer
 _CANCEL_SECONDS = 1.0  # for the finally blocks of cancelled calls
@@ -111,7 +112,7 @@ class Calls:
         with self._changed:
             if self._error is None and not self._is_closed:
                 if isinstance(call.argument, tuple):
-                    error.add_note(f"Input row: {call.argument!r:.500}")
+                    _add_note(error, f"Input row: {call.argument!r:.500}")
                 self._error = error
                 self._changed.notify()
                 self._caller.on_failure()
@@ -128,7 +129,7 @@ class Calls:
                     if settings.on_error:
                         return await self._completed(settings.on_error(self._caller.convert_argument(argument), error))
                     if attempts > 1:
-                        error.add_note(f"The call failed {attempts} times.")
+                        _add_note(error, f"The call failed {attempts} times.")
                     raise
             await asyncio.sleep(backoff)
             backoff = max(backoff, min(2 * backoff, _LONGEST_BACKOFF_SECONDS))

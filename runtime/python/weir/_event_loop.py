@@ -2,6 +2,7 @@
 
 import asyncio
 import concurrent.futures
+import contextlib
 import functools
 import queue
 import threading
@@ -11,10 +12,17 @@ from typing import Any
 _starting = threading.Lock()
 
 
+def _run_forever(started: asyncio.AbstractEventLoop) -> None:
+    """sys.exit() in a task interrupts the loop. The loop must resume, so that the exception reaches the call that awaits the task."""
+    while True:
+        with contextlib.suppress(SystemExit, KeyboardInterrupt):
+            started.run_forever()
+
+
 @functools.cache
 def _started_loop() -> asyncio.AbstractEventLoop:
     started = asyncio.new_event_loop()
-    threading.Thread(target=started.run_forever, name="weir-event-loop", daemon=True).start()
+    threading.Thread(target=_run_forever, args=[started], name="weir-event-loop", daemon=True).start()
     return started
 
 
@@ -27,10 +35,7 @@ def wait_for(awaitable: Awaitable[Any]) -> Any:
     """Blocks the calling thread, which must not be the loop's."""
 
     async def awaited() -> Any:
-        try:
-            return await awaitable
-        except (SystemExit, KeyboardInterrupt) as error:  # these would stop the loop
-            raise RuntimeError("an async function tried to exit the process") from error
+        return await awaitable
 
     return asyncio.run_coroutine_threadsafe(awaited(), loop()).result()
 

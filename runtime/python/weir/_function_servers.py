@@ -11,6 +11,7 @@ from weir._rows import defensive_copy, is_one_result, rows_of, write_results
 from weir._wire import Part, Reader
 from weir.batches import Batch
 from weir.column_types import Columns
+from weir.errors import _add_note
 
 Answer = Callable[[Reader], list[Part]]
 
@@ -78,7 +79,7 @@ def serve_rows(kind: str, function: Any, reads: Columns, adds: Columns) -> Answe
                     results.extend(map(defensive_copy, (given,) if is_one_result(given) else given))
                     sources.extend([number] * (len(results) - len(sources)))
             except Exception as error:
-                error.add_note(f"Input row: {row!r:.500}")
+                _add_note(error, f"Input row: {row!r:.500}")
                 raise
         parts: list[Part] = ["ok", len(results)] if kind == "map" else ["ok", len(results), sources]
         write_results(parts, results, adds)

@@ -7,3 +7,8 @@ class PipelineError(Exception):
 
 class JobFailed(Exception):
     """A job has failed. The message contains the position of the record, and the traceback if a function raised an exception."""
+
+
+def _add_note(error: BaseException, note: str) -> None:
+    """Unlike add_note(), this also works for an exception that is a frozen dataclass."""
+    vars(error).setdefault("__notes__", []).append(note)
