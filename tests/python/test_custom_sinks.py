@@ -1,6 +1,7 @@
 """Sinks that are written in Python."""
 
 import asyncio
+import datetime
 import threading
 
 import pytest
@@ -136,3 +137,23 @@ def test_an_invalid_sink_is_refused_at_once():
     for sink, message in ("out.csv", "a table"), ([].append, "another process"), (Unprepared, "needs an on_"), (Mistaken, "callable as"):
         with pytest.raises(weir.PipelineError, match=message):
             numbers(1).sink("out", sink)
+
+
+def test_flush_and_static_methods_are_hooks(tmp_path):
+    class Buffers:
+        def open(self):
+            self.rows = []
+
+        def write(self, rows):
+            self.rows += rows
+
+        def flush(self):
+            while self.rows:
+                log(tmp_path / "log", self.rows.pop(0).x)
+
+        @staticmethod
+        def close():
+            log(tmp_path / "log", "closed")
+
+    weir.run(numbers(2).sink("out", Buffers), parallelism=1, state_dir=tmp_path / "state", checkpoint_interval=datetime.timedelta(hours=1))
+    assert logged(tmp_path / "log") == ["0", "1", "closed"]

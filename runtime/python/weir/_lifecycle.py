@@ -3,6 +3,7 @@
 import copy
 import inspect
 import io
+import types
 import warnings
 from collections.abc import Callable
 from typing import Any
@@ -65,7 +66,7 @@ def call_hook(owner: Any, name: str, *optional: Any) -> None:
 def _hook(function: Any, name: str) -> Callable[[], Any] | None:
     """Returns the hook, or None if the method takes arguments, yields or uses keyed state, and so serves another purpose."""
     method = getattr(function, name, None)
-    if not inspect.ismethod(method) or inspect.isgeneratorfunction(method) or not accepts(method, 0):
+    if not isinstance(method, types.MethodType | types.FunctionType) or inspect.isgeneratorfunction(method) or not accepts(method, 0):
         return None
     if used := sorted(declared_in(function).keys() & inspect.unwrap(method).__code__.co_names):
         warnings.warn(f"Weir does not call {method.__qualname__}(), because it uses the keyed state self.{used[0]}", stacklevel=1)
@@ -76,9 +77,9 @@ def _hook(function: Any, name: str) -> Callable[[], Any] | None:
 class Lifecycle:
     """One task's copy of a function, from open() to close()."""
 
-    def __init__(self, function: Any, *open_arguments: Any) -> None:
+    def __init__(self, function: Any, *open_arguments: Any, checkpoint_hook: str = "on_checkpoint") -> None:
         self.function = copy.copy(function) if any(hasattr(function, name) for name in _HOOKS) else function
-        self._on_checkpoint, self._close = _hook(self.function, "on_checkpoint"), _hook(self.function, "close")
+        self._on_checkpoint, self._close = _hook(self.function, checkpoint_hook), _hook(self.function, "close")
         self._is_open = True
         call_hook(self.function, "open", *open_arguments)
 

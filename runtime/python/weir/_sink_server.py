@@ -14,6 +14,7 @@ from weir._wire import Part, Reader
 from weir.batches import Batch
 from weir.column_types import Columns
 from weir.custom_sinks import Task
+from weir.errors import _add_note
 
 _PENDING_PER_CALL = 2  # keeps all calls busy between two batches; a checkpoint waits for these writes
 
@@ -35,7 +36,7 @@ class SinkServer(LinkServer, Caller):
                 resolved(self._write(argument))
             except Exception as error:
                 if isinstance(argument, tuple):
-                    error.add_note(f"Input row: {argument!r:.500}")
+                    _add_note(error, f"Input row: {argument!r:.500}")
                 raise
         return ["ok"]
 
@@ -65,7 +66,8 @@ class SinkServer(LinkServer, Caller):
             self._lifecycle.close()
 
     def _start(self, task: Task, restored: list[memoryview]) -> None:
-        self._lifecycle = Lifecycle(fresh_copy(self._code.call), task)
+        hook = "on_checkpoint" if hasattr(self._code.call, "on_checkpoint") else "flush"
+        self._lifecycle = Lifecycle(fresh_copy(self._code.call), task, checkpoint_hook=hook)
         self._sink = self._lifecycle.function
         self._write = getattr(self._sink, "write", self._sink)
         if restored and not hasattr(self._sink, "commit"):

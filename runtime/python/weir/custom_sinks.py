@@ -3,6 +3,7 @@
     open(task)            # before the first row; the argument, a weir.Task, is optional
     write(rows)           # required; takes a list of rows
     on_checkpoint()       # before each checkpoint: flush, or prepare a transaction and return a value that identifies it
+    flush()               # takes the place of on_checkpoint() in a sink that has none
     commit(transaction)   # when that checkpoint is complete, and possibly again after a restore
     abort(task)           # at each start, after the restored commits: discard the transactions that no checkpoint has
     close()

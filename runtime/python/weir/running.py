@@ -1,6 +1,7 @@
 """Runs a job, either in a child process or, with `weir submit FILE.py`, on a cluster."""
 
 import contextlib
+import datetime
 import os
 import signal
 import sys
@@ -68,10 +69,14 @@ def _python_part(code: bytes) -> bytes:
     return encode([code, *(part for name, asked in _asked.items() for part in (name, *asked))])
 
 
+def _option_text(value: object) -> str:
+    return f"{_quoting.milliseconds(value)}ms" if isinstance(value, datetime.timedelta) else str(value)
+
+
 def _settings(time_zone: str | None, whole_transactions: bool | None, others: Options | None) -> Needs:
     named = {"table.local-time-zone": time_zone, "weir.whole-transactions": whole_transactions}
     given = {**(others or {}), **{key: value for key, value in named.items() if value is not None}}
-    settings = tuple(setting(_quoting.text(key), _quoting.text(str(value))) for key, value in given.items())
+    settings = tuple(setting(_quoting.text(key), _quoting.text(_option_text(value))) for key, value in given.items())
     if others:
         _engine.plan(script_of(settings))
     return settings
@@ -108,7 +113,7 @@ def _embedded(outputs: Sequence[Output], options: dict[str, Any]) -> EmbeddedRun
     given.pop("whole-transactions", None)
     settings = _settings(given.pop("time-zone", None), options.get("whole_transactions"), given.pop("settings", None))
     job = _job_here(outputs, given.pop("name", "job"), settings, lambda code: encode([code]))
-    return EmbeddedRun(job, [f"--{key}" if value is True else f"--{key}={value}" for key, value in given.items()])
+    return EmbeddedRun(job, [f"--{key}" if value is True else f"--{key}={_option_text(value)}" for key, value in given.items()])
 
 
 def run(*outputs: Output, **options: Any) -> None:
