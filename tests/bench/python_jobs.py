@@ -31,7 +31,7 @@ from weir._engine import binary
 
 ROOT = Path(__file__).resolve().parents[2]
 FLIGHTS, NUMBERS, READINGS = 10_000_000, 100_000_000, 500_000
-SAMPLES, POINTS = 1_000_000, 400_000  # River runs long enough for a checkpoint
+SAMPLES, POINTS = 1_000_000, 80_000  # River runs for several checkpoints
 SHORT = 100  # times fewer rows
 PR_SET_CHILD_SUBREAPER = 36
 
@@ -119,7 +119,7 @@ class Detect:
         self.model.learn_one(point)
         return score
 scores = weir.source("rows", weir.Csv("points.csv", host=str, cpu=float)).key_by("host").process(Detect, score=float)
-weir.run(scores.sink("out", weir.Console()), parallelism=1, quiet=True, state_dir=tempfile.mkdtemp(dir="."), checkpoint_interval="10s")
+weir.run(scores.sink("out", weir.Console()), parallelism=1, quiet=True, state_dir=tempfile.mkdtemp(dir="."), checkpoint_interval="2s")
 """
 RIVER_BYTEWAX = """
 import datetime, tempfile
@@ -139,7 +139,7 @@ flow = Dataflow("detect")
 rows = op.key_on("key", op.input("rows", flow, CSVSource("points.csv")), lambda row: row["host"])
 op.output("out", op.stateful_map("detect", rows, detect), StdOutSink())
 init_db_dir(folder := tempfile.mkdtemp(dir="."), 1)
-run_main(flow, epoch_interval=datetime.timedelta(seconds=10), recovery_config=RecoveryConfig(folder))
+run_main(flow, epoch_interval=datetime.timedelta(seconds=2), recovery_config=RecoveryConfig(folder))
 """
 
 

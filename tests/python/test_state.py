@@ -3,12 +3,15 @@
 import collections
 import contextlib
 import datetime
+import pickle
 import random
+import threading
 
 import pytest
 from effort import effort
 
 import weir
+from weir._pickling import StatePickler
 
 
 def model_class(size):
@@ -118,3 +121,55 @@ def test_a_ttl_can_be_added_changed_and_removed(tmp_path):
         steps = weir.source("in", weir.JsonFile(tmp_path / "in")).key_by("key").process("counts", Counts, n=int)
         options = {"savepoint": tmp_path / f"saved{run}", "from_savepoint": tmp_path / f"saved{run - 1}" if run else None}
         assert [row["n"] for row in steps.rows(parallelism=1, state_dir=tmp_path / f"state{run}", **options)] == [wanted]
+
+
+class Node:
+    def __init__(self, weight):
+        self.weight = weight
+
+
+def test_pickling_keeps_values_and_shared_dicts():
+    nodes = list(map(Node, range(100)))
+    shared, pickler = vars(nodes[0]), StatePickler()
+    for value in nodes, [*nodes, lambda: 0], nodes:
+        assert [node.weight for node in pickle.loads(pickler.dumps(value))[:100]] == list(range(100))
+    assert vars(nodes[0]) is shared
+
+
+def test_state_with_a_lambda_is_restored_and_results_may_be_lists():
+    class Counts:
+        counts = weir.Pickled(lambda: collections.defaultdict(lambda: 10))
+
+        def process(self, row, context):
+            self.counts[len(self.counts)] += 1
+            results = [] if row.key else list(self.counts.items())
+            return iter(results) if len(results) == 1 else results
+
+    steps = weir.from_rows({"key": [*range(3000), 0]}).key_by("key").process(Counts, cache_mb=0, a=int, b=int)
+    assert [(row["a"], row["b"]) for row in steps.collect(parallelism=1)] == [(0, 11), (0, 11), (1, 11)]
+
+
+def test_invalid_state_is_refused_by_name():
+    class Locks:
+        lock = weir.Pickled(threading.Lock)
+
+        def process(self, row, context):
+            return 1
+
+    keyed, function = weir.from_rows({"key": [1]}).key_by("key"), Locks()
+    with pytest.raises(weir.JobFailed, match=r"self\.lock cannot be stored"):
+        keyed.process(function, x=int).collect(parallelism=1)
+    function.total = weir.Value(int)
+    with pytest.raises(weir.PipelineError, match="'total' in the body of the class"):
+        keyed.process(function, x=int)
+
+
+def test_the_processing_time_of_the_first_row_does_not_precede_open():
+    class Opens:
+        def open(self):
+            self.opened = datetime.datetime.now(datetime.UTC).replace(tzinfo=None)
+
+        def process(self, row, context):
+            return context.now > self.opened - datetime.timedelta(milliseconds=20)  # the engine's clock is coarser
+
+    assert weir.from_rows({"key": [1]}).key_by("key").process(Opens, later=bool).collect(parallelism=1) == [{"key": 1, "later": True}]

@@ -1,5 +1,6 @@
 """The process that runs a job's functions. See runtime/shell/python/python_process.hpp."""
 
+import gc
 import os
 import signal
 import socket
@@ -31,12 +32,16 @@ def main(unpack: Callable[[bytes], dict[str, Any]] = _bundle.unpack) -> None:
         os.dup2(nothing.fileno(), 0)
     control = socket.socket(fileno=3)
     control.set_inheritable(False)
+    gc.disable()  # imports create many objects and little garbage
     try:
         codes = unpack(bytes(receive(control).take()))
     except Exception as error:
         control.sendall(encode(["refused", str(error) if isinstance(error, PipelineError) else users_traceback(error)]))
         return
+    gc.freeze()  # the modules and the functions stay, so collections need not visit them
+    gc.enable()
     control.sendall(encode(["ok"]))
     connections = serve_all(control, codes)
     control.detach()  # the engine waits until the socket is closed, which must happen only when the process exits
     _await_closing(connections)
+    gc.unfreeze()  # so that their finalizers run

@@ -9,10 +9,11 @@ import inspect
 from typing import Any
 
 from weir._columns import read_columns
-from weir._rows import defensive_copy, rows_of, write_results
+from weir._rows import defensive_copy, fields_of, rows_of, write_results
 from weir._state_cache import StateCache
 from weir._wire import Part, Reader
 from weir.column_types import Columns
+from weir.errors import _add_note
 from weir.state import _MILLISECOND, Context
 
 _NO_WATERMARK = -(2**63)
@@ -88,8 +89,17 @@ class KeyedServer:
             self._share_attributes()
         return ["ok"]
 
+    def _are_results(self, given: Any) -> bool:
+        """A list is a single result if it could be the value of the only column, or the values of all columns."""
+        if type(given) is not list:
+            return hasattr(given, "__next__")
+        first, *others = self._adds.values()
+        if not others:
+            return not first.fields
+        return not given or (not first.fields and (isinstance(given[0], dict | tuple) or fields_of(given[0]) is not None))
+
     def _take(self, given: Any, number: int) -> None:
-        for result in given if inspect.isgenerator(given) else (given,):
+        for result in given if self._are_results(given) else (given,):
             self._results.append(defensive_copy(result))
             self._sources.append(number)
 
@@ -111,7 +121,7 @@ class KeyedServer:
                 elif (given := process(row, context)) is not None:
                     self._take(given, number)
             except Exception as error:
-                error.add_note(f"Input row: {row!r:.500}")
+                _add_note(error, f"Input row: {row!r:.500}")
                 raise
         return number + 1
 
@@ -137,5 +147,5 @@ class KeyedServer:
             if (given := self._function.on_timer(context._epoch + time * _MILLISECOND, context)) is not None:
                 self._take(given, len(self._times) - 1)
         except Exception as error:
-            error.add_note(f"Timer key: {context.key!r:.500}")
+            _add_note(error, f"Timer key: {context.key!r:.500}")
             raise

@@ -67,13 +67,10 @@ def _are_fields_preserved(rows: Collection[Any], type_: ColumnType) -> bool:
 
 def pickled(name: str, value: Any) -> bytes | None:
     """Pickles a value. Warns and returns None if that is impossible."""
-    import cloudpickle
+    from weir._pickling import StatePickler
 
     try:
-        try:
-            return pickle.dumps(value)
-        except (pickle.PicklingError, AttributeError):  # such as the lambda of a defaultdict
-            return bytes(cloudpickle.dumps(value))
+        return StatePickler().dumps(value)
     except (pickle.PicklingError, TypeError):
         warnings.warn(
             f"self.{name} holds a {type(value).__name__}, which cannot be pickled; it is restored as its declared type", stacklevel=1

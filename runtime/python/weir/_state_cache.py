@@ -79,7 +79,10 @@ class StateCache:
         originals: dict[int, dict[tuple[str, str], bytes]] = {}  # by the index in `states`
         for name, type_ in self._values.items():
             declared, held = self._declared[name], [state[name] for state in states]
-            present, values = declared._store(held)
+            try:
+                present, values = declared._store(held)
+            except (pickle.PicklingError, TypeError) as error:
+                raise InvalidResult(f"self.{name} cannot be stored; create connections and locks in open() instead: {error}") from None
             flags = bytearray(present)
             parts.append(flags)
             write_column(parts, name, type_, values, len(values))

@@ -10,7 +10,7 @@ from weir.column_types import row_of, type_of
 from weir.errors import PipelineError
 from weir.expressions import Expression
 from weir.learning import Learner
-from weir.state import declared_in
+from weir.state import Value, declared_in
 from weir.stream import Order, Step, Stream, name_and_function
 from weir.windows import CountWindow, Window
 
@@ -19,6 +19,9 @@ if TYPE_CHECKING:
 
 
 def _state_arguments(function: Any) -> str:
+    for name, value in getattr(function, "__dict__", {}).items():
+        if isinstance(value, Value):
+            raise PipelineError(f"declare the state '{name}' in the body of the class, not in __init__()")
     declared = declared_in(function)
     if not declared:
         return ""
@@ -52,7 +55,9 @@ class KeyedStream:
     ) -> Stream:
         """Calls the method `process(row, context)` of a class or an object for each row; see help(weir.state).
 
-        The method yields its results, or returns one result or None. A result has the key, the event time and the declared columns.
+        The method yields its results, or returns a list of them, one result or None. A result has the key, the event time and the
+        declared columns.
+
         With `in_order`, rows are buffered until the watermark passes and are processed in event-time order, and each timer fires before
         the first later row. Pass a list of columns instead of True to break ties between equal timestamps.
 

@@ -176,7 +176,10 @@ class Pickled(Value[T]):
         return [pickle.loads(value) if value else self._factory and self._factory() for value in stored]
 
     def _store(self, values: list[Any]) -> tuple[bytes, list[Any]]:
-        stored = [None if value is None and not self._factory else pickle.dumps(value) for value in values]
+        from weir._pickling import StatePickler
+
+        dumps = StatePickler().dumps
+        stored = [None if value is None and not self._factory else dumps(value) for value in values]
         return bytes(map(bool, stored)), stored
 
     def _originals(self, name: str, values: list[Any], present: bytes) -> dict[int, bytes]:
