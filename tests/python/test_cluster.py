@@ -6,6 +6,7 @@ import pathlib
 import sys
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "sql"))
+from effort import effort  # noqa: E402
 from model_libraries import LIBRARIES, times  # noqa: E402
 from nodes import ClusterTest  # noqa: E402
 
@@ -62,17 +63,19 @@ class TestPythonOnNodes(ClusterTest):
         self.weir("submit", "job/totals.py", "--set", "version=1", "--parallelism", "3")
         self.await_rows(1000)
         self.feed(1)
-        workers = [worker for node in self.nodes for worker in children_of(node.pid)]
-        os.kill(workers[0], 9)
+        kills = effort(False, True)  # test_cluster_guarantees.py has both kinds in the fast set
+        if kills:
+            os.kill(next(worker for node in self.nodes for worker in children_of(node.pid)), 9)
         self.await_rows(2000)
-        self.weir("rescale", "totals", "4")
+        self.weir("rescale", "totals", effort("2", "4"))
         self.feed(2)
         self.await_rows(3000)
         self.weir("upgrade", "totals", "job/totals.py", "--set", "version=2")
         self.feed(3)
         self.await_rows(4000)
         self.feed(4)
-        self.kill(next(node for node in reversed(self.nodes) if children_of(node.pid)))
+        if kills:
+            self.kill(next(node for node in reversed(self.nodes) if children_of(node.pid)))
         self.await_rows(5000)
         wanted = [{"key": x % 50, "x": x, "total": 2 * sum(range(x % 50, x + 1, 50)), "version": 1 + (x >= 3000)} for x in range(5000)]
         assert sorted(self.results(), key=lambda row: row["x"]) == wanted
