@@ -162,3 +162,16 @@ def test_changelogs_conflicts_and_overwrites(tmp_path):
     for _ in range(2):
         weir.run(coded.sink("firsts", firsts.with_overwrite().with_key("id", on_conflict="nothing")))
     assert sorted(row["qty"] for row in weir.source("firsts", firsts).collect()) == [1, 2]
+
+
+def test_a_long_chain_of_dependent_steps():
+    stream = weir.from_rows({"n": [0, 1]})
+    for step in range(60):
+        stream = stream.filter(weir.col.n > -step).with_columns(n=weir.col.n - 1)
+    assert stream.collect() == [{"n": -59}]
+
+
+def test_event_time_passes_through_a_join_and_then_sql():
+    joined = weir.from_rows(READINGS).event_time("at").join(weir.from_rows([{"host": "a", "rack": 1}]), "host")
+    counts = weir.sql("SELECT rack FROM j", j=joined).window(weir.tumbling("10min")).aggregate(n=weir.count())
+    assert [row["n"] for row in counts.collect()] == [5, 5]

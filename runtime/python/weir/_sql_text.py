@@ -54,11 +54,14 @@ def _with_hidden_time(result: Stream, query: str, streams: Mapping[str, Stream])
     words = _tokens.outer_words(query)
     if [token[0].upper() for token in _tokens.tokens(query)].count("SELECT") != 1 or {"DISTINCT", "NATURAL"} & set(words):
         return None  # there, a further column could change the rows
+    if not any(stream._time for stream in streams.values()):
+        streams = {name: (stream._lost_time and stream._lost_time.replan()) or stream for name, stream in streams.items()}
+    needs = merged(result._needs, *(stream._needs for stream in streams.values()))
     inputs = {name: stream._with_time_column() for name, stream in streams.items()}
     select = _tokens.tokens(query)[0].end()
     for each in query, f"{query[:select]} `{TIME}`,{query[select:]}":
         with contextlib.suppress(PipelineError):
-            timed = Stream(_with(_views(inputs), each), result._needs)
+            timed = Stream(_with(_views(inputs), each), needs)
             if timed._time and list(timed.columns) == list(result.columns):
                 return timed
     return None
