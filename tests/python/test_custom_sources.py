@@ -1,11 +1,14 @@
 """Sources that are written in Python."""
 
 import asyncio
+import collections
 import dataclasses
 import datetime
+import decimal
 import itertools
 import threading
 import time
+import typing
 from collections.abc import AsyncIterator, Iterator
 
 import pytest
@@ -165,3 +168,26 @@ def test_a_faulty_generator_fails_the_job(generator, message):
 def test_an_invalid_source_is_refused_at_once(source, message):
     with pytest.raises(weir.PipelineError, match=message):
         weir.source("invalid", source)
+
+
+def test_parsed_json_needs_no_conversion():
+    class Trade(typing.TypedDict):
+        day: datetime.date
+        price: weir.Decimal(5, 2)
+
+    def messages():
+        yield collections.deque([{"name": "é", "trades": [{"day": "2025-05-06", "price": "1.25", "other": 1}, {"price": 0.1}]}])
+        yield {1: {"trades": []}}.values()
+
+    trades = [{"day": datetime.date(2025, 5, 6), "price": decimal.Decimal("1.25")}, {"day": None, "price": decimal.Decimal("0.1")}]
+    rows = weir.source("messages", messages, name=str, trades=list[Trade]).collect(parallelism=1)
+    assert rows == [{"name": "é", "trades": trades}, {"name": None, "trades": []}]
+
+
+def test_from_rows_warns_while_its_generator_is_silent(monkeypatch, capsys):
+    def silent():
+        wait_until(lambda: "still waiting" in capsys.readouterr().err)
+        yield {"x": 1}
+
+    monkeypatch.setattr("weir._iterators._EAGER_SECONDS", 0.01)
+    assert weir.from_rows(silent()).collect() == [{"x": 1}]

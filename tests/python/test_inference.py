@@ -2,6 +2,7 @@
 
 import dataclasses
 import datetime
+import enum
 import gzip
 import typing
 import uuid
@@ -83,3 +84,20 @@ def test_columns_of_annotations():
     assert str(rows.flat_map(letters).columns["letters"]) == "STRING"
     with pytest.raises(weir.PipelineError, match="declare the columns"):
         rows.map(lambda row: 1)
+
+
+def test_enums_new_types_and_other_collections():
+    Level, Id = enum.Enum("Level", {"HIGH": 2}), typing.NewType("Id", int)
+    Id.__module__ = "__main__"
+
+    class Result(typing.NamedTuple):
+        level: Level
+        id: Id
+        levels: set[Level]
+        point: tuple[float, ...]
+
+    def rate(row) -> Result:
+        return Result(Level(row.level), Id(7), {Level.HIGH}, (1, 2))
+
+    rows = weir.from_rows([{"level": Level.HIGH}]).map(rate).filter(weir.col.level == Level.HIGH).collect(parallelism=1)
+    assert rows == [{"level": 2, "id": 7, "levels": [2], "point": [1.0, 2.0]}]

@@ -1,6 +1,7 @@
 """Converts between Weir's types and Arrow's. Importing pyarrow takes 0.1 s, so this module is imported lazily."""
 
 import datetime
+import enum
 import uuid
 import warnings
 from typing import Any
@@ -147,6 +148,8 @@ def _is_time(wanted: Any) -> bool:
 
 def _plain_scalar(value: Any) -> Any:
     """Replaces the scalars that pyarrow does not accept."""
+    if isinstance(value, enum.Enum):
+        return value.value
     if isinstance(value, uuid.UUID):
         return str(value)
     if isinstance(value, np.float16):

@@ -17,13 +17,15 @@ import linecache
 import marshal
 import os
 import pickle
+import re
 import site
 import sys
 import sysconfig
 import types
-from typing import Any
+from typing import Any, NewType
 
 from weir import _logging
+from weir.column_types import is_alias
 from weir.errors import PipelineError
 
 _FORMAT = 2
@@ -66,6 +68,12 @@ def pack(codes: dict[str, Any], *, here: bool) -> bytes:
                 return marshal.loads, (marshal.dumps(value),)
             if isinstance(value, functools._lru_cache_wrapper) and _is_local(value):  # it would be pickled by name
                 return _cached, (value.__wrapped__, value.cache_parameters())
+            if isinstance(value, NewType) and _is_local(value):  # likewise
+                return NewType, (value.__name__, value.__supertype__)
+            if is_alias(value) and value.__module__ == "__main__":  # likewise
+                is_recursive = re.search(rf"\b{value.__name__}\b", repr(value.__value__))  # pickle cannot build such a cycle
+                alias = functools.partial(value.__class__, type_params=value.__type_params__)
+                return alias, (value.__name__, Any if is_recursive else value.__value__)
             if isinstance(value, types.ModuleType):
                 modules.add(value.__name__)
             elif isinstance(value, type | types.FunctionType):

@@ -3,6 +3,7 @@
 import contextlib
 import itertools
 import struct
+from types import NoneType
 from typing import Any
 
 import numpy as np
@@ -12,7 +13,7 @@ from weir.column_types import Columns, ColumnType
 
 _NUMBERS = {"BOOLEAN": np.bool_, "INT": np.int32, "BIGINT": np.int64, "FLOAT": np.float32, "DOUBLE": np.float64}
 _TYPE_CODES = {"BOOLEAN": "B", "BIGINT": "q", "DOUBLE": "d"}  # for struct.pack
-_CLASSES: dict[str, set[type]] = {"BOOLEAN": {bool}, "BIGINT": {int}, "DOUBLE": {float, int}}
+_CLASSES: dict[str, set[type]] = {"BOOLEAN": {bool}, "BIGINT": {int}, "DOUBLE": {float, int}, "STRING": {str}, "BYTES": {bytes}}
 
 
 class InvalidResult(Exception):
@@ -60,6 +61,22 @@ def read_columns(message: Reader, fields: Columns, size: int) -> dict[str, Colum
     return {name: Column(message, each, size) for name, each in fields.items()}
 
 
+def _plain_column(kind: str, values: Any, classes: set[type]) -> list[Part]:
+    """A fast path for built-in values: to convert a list, pyarrow imports pandas, which takes half a second."""
+    nulls = b""
+    if NoneType in classes:
+        nulls, filler = bytes([value is None for value in values]), next(iter(_CLASSES[kind]))()
+        values = [filler if value is None else value for value in values]
+    if kind in _TYPE_CODES:
+        return [nulls, struct.pack(f"{len(values)}{_TYPE_CODES[kind]}", *values)]
+    if kind == "STRING" and (text := "".join(values)).isascii():
+        joined = text.encode()
+    else:
+        values = list(map(str.encode, values)) if kind == "STRING" else values
+        joined = b"".join(values)
+    return [nulls, struct.pack(f"{len(values) + 1}I", 0, *itertools.accumulate(map(len, values))), joined]
+
+
 def write_column(parts: list[Part], name: str, type_: ColumnType, values: Any, size: int) -> None:
     """Raises InvalidResult."""
     if isinstance(values, str | bytes | dict) or not hasattr(values, "__len__"):
@@ -70,14 +87,14 @@ def write_column(parts: list[Part], name: str, type_: ColumnType, values: Any, s
         nulls = np.isnan(values) if values.dtype.kind == "f" else None
         parts += (nulls if nulls is not None and nulls.any() else b"", np.ascontiguousarray(values))
         return
-    if type(values) in (list, tuple) and (code := _TYPE_CODES.get(type_.kind)) and set(map(type, values)) <= _CLASSES[type_.kind]:
-        with contextlib.suppress(struct.error):  # a fast path: to convert a list, pyarrow imports pandas, which takes half a second
-            parts += (b"", struct.pack(f"{size}{code}", *values))
+    if (
+        type(values) in (list, tuple)
+        and type_.kind in _CLASSES
+        and (classes := set(map(type, values))) - {NoneType} <= _CLASSES[type_.kind]
+    ):
+        with contextlib.suppress(struct.error, UnicodeError):  # pyarrow has the better message
+            parts += _plain_column(type_.kind, values, classes)
             return
-    if type(values) is list and type_.kind == "BYTES" and set(map(type, values)) <= {bytes, type(None)}:  # likewise, for pickled state
-        offsets = np.array([0, *itertools.accumulate(len(value or b"") for value in values)], np.uint32)
-        parts += (bytes(value is None for value in values), offsets, b"".join(filter(None, values)))
-        return
     from weir import _arrow
 
     try:

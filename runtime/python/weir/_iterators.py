@@ -1,13 +1,14 @@
 """Lets from_rows() read an iterator that may never end."""
 
 import itertools
+import sys
 import threading
 import time
 from collections.abc import Iterator
 from typing import Any, NoReturn
 
 from weir import running
-from weir.errors import PipelineError
+from weir.errors import PipelineError, _add_note
 
 _EAGER_SECONDS = 2.0  # an iterator that ends within this time and _KEPT_ROWS rows is treated as a list
 _KEPT_ROWS = 1_000_000
@@ -49,7 +50,7 @@ class LazyRows:
                 except StopIteration:
                     break
                 except Exception as error:
-                    error.add_note("from_rows() reads a long iterator on another thread while the job runs; list(rows) reads it at once.")
+                    _add_note(error, "from_rows() reads a long iterator on another thread while the job runs; list(rows) reads it at once.")
                     self._error = error
                     raise
                 with self._keeping:
@@ -71,8 +72,14 @@ def read_ahead(rows: Any) -> tuple[Any, LazyRows | None]:
     first = []
     limit_factor = 10 if running._packing else 1  # a cluster can take the rows only as a list
     deadline = time.monotonic() + limit_factor * _EAGER_SECONDS
-    for row in rows:
-        first.append(row)
-        if len(first) > limit_factor * _KEPT_ROWS or time.monotonic() > deadline:
-            return first, LazyRows(first, rows)
+    notice = f"weir: warning: from_rows() is still waiting for the next row of its iterator; {_REMEDY}\n"
+    timer = threading.Timer(2 * limit_factor * _EAGER_SECONDS, sys.stderr.write, [notice])
+    timer.start()
+    try:
+        for row in rows:
+            first.append(row)
+            if len(first) > limit_factor * _KEPT_ROWS or time.monotonic() > deadline:
+                return first, LazyRows(first, rows)
+    finally:
+        timer.cancel()
     return first, None

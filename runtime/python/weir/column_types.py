@@ -1,16 +1,18 @@
 """Column types. Wherever a type is expected, you can also use one of Python's own:
 
 bool, int, float, str, bytes, date, time, datetime, timedelta, UUID (as a string), list[T], dict[K, V], and a dataclass, a NamedTuple, a
-TypedDict or a pydantic model for a nested row. Every column may contain None.
+TypedDict or a pydantic model for a nested row. An Enum is stored as its value, and set[T] and tuple[T, ...] as lists.
+Every column may contain None.
 """
 
 import dataclasses
 import datetime
+import enum
 import re
 import types
 import typing
 import uuid
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
 from weir import _quoting
@@ -103,6 +105,11 @@ def without_none(given: Any) -> Any:
     return parts[0] if typing.get_origin(given) in (typing.Union, types.UnionType) and len(parts) == 1 else given
 
 
+def is_alias(given: Any) -> bool:
+    """True for the result of a `type` statement, which Python has from 3.12 on."""
+    return type(given).__name__ == "TypeAliasType"
+
+
 def _fields_of(class_: type) -> dict[str, Any]:
     if hasattr(class_, "model_fields"):  # pydantic
         return {name: field.rebuild_annotation() for name, field in class_.model_fields.items()}
@@ -119,9 +126,15 @@ def type_of(given: Any) -> ColumnType:
         return type_of(next((part for part in parts if isinstance(part, ColumnType)), parts[0]))
     if origin is typing.Literal:
         return type_of(type(parts[0]))
-    if origin is list and len(parts) == 1:
+    if is_alias(given):
+        return type_of(given.__value__)
+    if isinstance(given, typing.NewType):
+        return type_of(given.__supertype__)
+    if isinstance(given, type) and issubclass(given, enum.Enum) and len(classes := {type(each.value) for each in given}) == 1:
+        return type_of(classes.pop())
+    if (origin in (list, set, frozenset, Sequence) and len(parts) == 1) or (origin is tuple and parts[1:] == (...,)):
         return array_of(type_of(parts[0]))
-    if origin is dict and len(parts) == 2:
+    if origin in (dict, Mapping) and len(parts) == 2:
         return map_of(type_of(parts[0]), type_of(parts[1]))
     if isinstance(given, type) and given in _PLAIN:
         return _PLAIN[given]

@@ -9,7 +9,9 @@ Any other value is a constant. As in SQL, a comparison with NULL is not true.
 
 import datetime
 import decimal
+import enum
 import math
+import uuid
 from collections.abc import Callable, Iterable
 from typing import Any
 
@@ -123,6 +125,10 @@ def sql_of(value: Any) -> str:
             return value.sql
         case None:
             return "NULL"
+        case enum.Enum():
+            return sql_of(value.value)
+        case uuid.UUID():
+            return sql_of(str(value))
         case bool() | int():
             return f"({value})" if value < 0 else str(value).upper()
         case float():
