@@ -5,13 +5,14 @@ import contextlib
 import datetime
 import pickle
 import random
+import sys
 import threading
 
 import pytest
 from effort import effort
 
 import weir
-from weir._pickling import StatePickler
+from weir._pickling import dumps_for
 
 
 def model_class(size):
@@ -128,12 +129,13 @@ class Node:
         self.weight = weight
 
 
-def test_pickling_keeps_values_and_shared_dicts():
+def test_pickling_replaces_only_dicts_that_have_no_other_owner():
     nodes = list(map(Node, range(100)))
-    shared, pickler = vars(nodes[0]), StatePickler()
-    for value in nodes, [*nodes, lambda: 0], nodes:
-        assert [node.weight for node in pickle.loads(pickler.dumps(value))[:100]] == list(range(100))
+    shared, address = vars(nodes[0]), id(vars(nodes[1]))
+    for value in nodes, [*nodes, lambda: 0]:
+        assert [node.weight for node in pickle.loads(dumps_for(0)(value))[:100]] == list(range(100))
     assert vars(nodes[0]) is shared
+    assert (id(vars(nodes[1])) != address) == (sys.version_info < (3, 13))
 
 
 def test_state_with_a_lambda_is_restored_and_results_may_be_lists():

@@ -67,10 +67,10 @@ def _are_fields_preserved(rows: Collection[Any], type_: ColumnType) -> bool:
 
 def pickled(name: str, value: Any) -> bytes | None:
     """Pickles a value. Warns and returns None if that is impossible."""
-    from weir._pickling import StatePickler
+    from weir._pickling import dumps
 
     try:
-        return StatePickler().dumps(value)
+        return dumps(value)
     except (pickle.PicklingError, TypeError):
         warnings.warn(
             f"self.{name} holds a {type(value).__name__}, which cannot be pickled; it is restored as its declared type", stacklevel=1

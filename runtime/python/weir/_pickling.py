@@ -9,11 +9,13 @@ import io
 import pickle
 import sys
 import types
+from collections.abc import Callable
 from typing import Any
 
 import cloudpickle
 
 _MIN_OBJECTS = 32  # of one value; an ordinary dict is larger, which is not worthwhile for many keys with little state
+_CONVERSION_PERIOD = 23  # write-backs; a prime, so that all keys get a turn if a checkpoint has several
 _OWNER_AND_ARGUMENT = 2  # references
 
 
@@ -26,37 +28,39 @@ class _CodePickler(cloudpickle.Pickler):  # type: ignore[misc]
         return super().reducer_override(value)
 
 
-class StatePickler(pickle.Pickler):
-    """Each result of dumps() is a complete pickle."""
-
-    def __init__(self) -> None:
-        self._buffer = io.BytesIO()
-        self._objects: list[Any] = []
-        super().__init__(self._buffer)
+class _ListingPickler(pickle.Pickler):
+    objects: list[Any]
 
     def reducer_override(self, value: Any) -> Any:
-        self._objects.append(value)
+        self.objects.append(value)
         return NotImplemented
 
-    def dumps(self, value: Any) -> bytes:
-        """Raises PicklingError or TypeError."""
-        try:
-            return self._dump_and_convert(value) if sys.version_info < (3, 13) else pickle.dumps(value)
-        except (pickle.PicklingError, AttributeError):  # such as for the lambda of a defaultdict
-            buffer = io.BytesIO()
-            _CodePickler(buffer).dump(value)
-            return buffer.getvalue()
 
-    def _dump_and_convert(self, value: Any) -> bytes:
-        self._buffer.seek(0)
-        self._buffer.truncate()
-        self._objects.clear()
-        self.memo = {}  # clear_memo() would keep the table of the largest value, and clear all of it each time
-        self.dump(value)
-        if len(self._objects) >= _MIN_OBJECTS:
-            for each in self._objects:
-                _unshare_keys(each)
-        return self._buffer.getvalue()
+def dumps(value: Any, plain: Callable[[Any], bytes] = pickle.dumps) -> bytes:
+    """Raises PicklingError or TypeError."""
+    try:
+        return plain(value)
+    except (pickle.PicklingError, AttributeError):  # such as for the lambda of a defaultdict
+        _CodePickler(buffer := io.BytesIO()).dump(value)
+        return buffer.getvalue()
+
+
+def dumps_for(write_back: int) -> Callable[[Any], bytes]:
+    """Returns dumps() for the write-back with this number. Conversion makes pickling slower and its effect lasts, so most skip it."""
+    if sys.version_info < (3, 13) and write_back % _CONVERSION_PERIOD < 2:
+        return lambda value: dumps(value, _dump_and_convert)
+    return dumps
+
+
+def _dump_and_convert(value: Any) -> bytes:
+    pickler = _ListingPickler(buffer := io.BytesIO())
+    pickler.objects = []
+    pickler.dump(value)
+    pickler.clear_memo()  # it refers to the dicts
+    if len(pickler.objects) >= _MIN_OBJECTS:
+        for each in pickler.objects:
+            _unshare_keys(each)
+    return buffer.getvalue()
 
 
 def _unshare_keys(instance: Any) -> None:

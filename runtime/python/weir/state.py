@@ -161,6 +161,7 @@ class Pickled(Value[T]):
     """
 
     _factory: Callable[[], Any] | None = None
+    _write_backs = 0
 
     @overload
     def __init__(self: "Pickled[Any]", factory: None = None, *, ttl: Ttl = None) -> None: ...
@@ -176,9 +177,10 @@ class Pickled(Value[T]):
         return [pickle.loads(value) if value else self._factory and self._factory() for value in stored]
 
     def _store(self, values: list[Any]) -> tuple[bytes, list[Any]]:
-        from weir._pickling import StatePickler
+        from weir._pickling import dumps_for
 
-        dumps = StatePickler().dumps
+        dumps = dumps_for(self._write_backs)
+        self._write_backs += 1
         stored = [None if value is None and not self._factory else dumps(value) for value in values]
         return bytes(map(bool, stored)), stored
 
