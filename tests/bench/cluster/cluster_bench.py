@@ -6,7 +6,6 @@
 Every figure is a median of rounds, with the least and the greatest beside it. Daemons listen on loopback and free ports, and are
 ended by their process ids.
 """
-
 import argparse
 import json
 import os
@@ -65,16 +64,8 @@ class Cluster:
         self.options = options
         self.tls, self.client = [], []
         if keys:
-            self.tls = [
-                "--tls-certificate",
-                keys / "node.pem",
-                "--tls-key",
-                keys / "node.key",
-                "--tls-ca",
-                keys / "ca.pem",
-                "--token-file",
-                keys / "token",
-            ]
+            self.tls = ["--tls-certificate", keys / "node.pem", "--tls-key", keys / "node.key", "--tls-ca", keys / "ca.pem",
+                        "--token-file", keys / "token"]
             self.client = ["--ca", keys / "ca.pem", "--token-file", keys / "token"]
         self.addresses = [f"127.0.0.1:{free_port()}" for _ in range(nodes)]
         self.https = [f"127.0.0.1:{free_port()}" for _ in range(nodes)]
@@ -95,20 +86,8 @@ class Cluster:
     def start(self, node):
         if self.processes[node]:
             return
-        words = [
-            self.weir,
-            "node",
-            "--listen",
-            self.addresses[node],
-            "--http",
-            self.https[node],
-            "--data",
-            self.directory / f"node{node}",
-            "--name",
-            f"node{node}",
-            *self.options,
-            *self.tls,
-        ]
+        words = [self.weir, "node", "--listen", self.addresses[node], "--http", self.https[node], "--data", self.directory / f"node{node}",
+                 "--name", f"node{node}", *self.options, *self.tls]
         first = node == 0 and not (self.directory / "node0").exists()
         for other, address in enumerate(self.addresses):
             if other != node and not first and (other < node or self.processes[other]):
@@ -142,7 +121,6 @@ class Cluster:
             answer = self.ask("nodes")
             names = [node["name"] for node in answer["nodes"] if node["leader"]] if answer else []
             return names[0] if names else None
-
         return int(await_true("a leader", found)[4:])
 
     def submit(self, job, *options):
@@ -208,33 +186,13 @@ def recovery(build, rounds):
     progress = Progress()
     figures = {}
     with tempfile.TemporaryDirectory() as place, Cluster(build, Path(place), 3, ["--slots", "2"]) as cluster:
-        job = cluster.submit(
-            "large_state",
-            "--set",
-            "keys=800000",
-            "--set",
-            "bytes=64",
-            "--set",
-            "rate=100000",
-            "--set",
-            f"start={int(time.time() * 1000)}",
-            "--set",
-            "every=20",
-            "--set",
-            "host=127.0.0.1",
-            "--set",
-            f"port={progress.port}",
-            "--parallelism",
-            "3",
-            "--checkpoint-interval",
-            "1s",
-        )
+        job = cluster.submit("large_state", "--set", "keys=800000", "--set", "bytes=64", "--set", "rate=100000", "--set", f"start={int(time.time() * 1000)}", "--set", "every=20", "--set",
+                             "host=127.0.0.1", "--set", f"port={progress.port}", "--parallelism", "3", "--checkpoint-interval", "1s")
 
         def checkpoint():
             found = cluster.job(job)
             newest = found and found.get("newest_checkpoint")
             return newest and newest["bytes"] >= 100 << 20 and newest
-
         first = await_true("100 MB of state are in a checkpoint", checkpoint)
         figures["state in the checkpoint (MB)"] = spread([first["bytes"] / 1e6])
 
@@ -269,9 +227,7 @@ def recovery(build, rounds):
             return spread(seconds or [float("nan")])
 
         attempts = [cluster.job(job)["attempt"]]
-        figures["kill -9 of a worker to a new result (s)"] = measure(
-            follower, lambda node: os.kill(cluster.workers(node)[0], signal.SIGKILL)
-        )
+        figures["kill -9 of a worker to a new result (s)"] = measure(follower, lambda node: os.kill(cluster.workers(node)[0], signal.SIGKILL))
         figures["kill -9 of a node to a new result (s)"] = measure(follower, cluster.kill)
         figures["kill -9 of the leader to a new result (s)"] = measure(lambda: busy([cluster.leader()]), cluster.kill)
     return figures
@@ -292,23 +248,13 @@ def remote_run(build, keys, seconds, text_bytes, fresh):
     """Bytes per second on loopback, records per second and CPU seconds per million records between two workers. The records are
     fresh, each made by the source, or the source reads the same few again and again, and only the channel has work to do."""
     with tempfile.TemporaryDirectory() as place, Cluster(build, Path(place), 2, ["--slots", "1"], keys) as cluster:
-        job = cluster.submit(
-            "remote_records",
-            "--set",
-            "count=100000000000",
-            "--set",
-            f"text-bytes={text_bytes}",
-            "--set",
-            f"fresh={str(fresh).lower()}",
-            "--parallelism",
-            "2",
-        )
+        job = cluster.submit("remote_records", "--set", "count=100000000000", "--set", f"text-bytes={text_bytes}", "--set",
+                             f"fresh={str(fresh).lower()}", "--parallelism", "2")
         await_true("records flow", lambda: (cluster.job(job) or {}).get("records_written", 0) > 1_000_000)
 
         def sample():
             pids = cluster.workers() + [process.pid for process in cluster.processes]
             return cluster.job(job)["records_written"], loopback_bytes(), sum(map(cpu_seconds, pids)), time.monotonic()
-
         first = sample()
         time.sleep(seconds)
         last = sample()
@@ -318,22 +264,8 @@ def remote_run(build, keys, seconds, text_bytes, fresh):
 
 def embedded_cpu(build, records, text_bytes):
     before = os.times()
-    subprocess.run(
-        [
-            build / "bin" / "remote_records",
-            "--count",
-            str(records),
-            "--text-bytes",
-            str(text_bytes),
-            "--fresh",
-            "--parallelism",
-            "2",
-            "--quiet",
-        ],
-        check=True,
-        stdout=subprocess.DEVNULL,
-        stderr=subprocess.DEVNULL,
-    )
+    subprocess.run([build / "bin" / "remote_records", "--count", str(records), "--text-bytes", str(text_bytes), "--fresh", "--parallelism", "2", "--quiet"], check=True,
+                   stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
     after = os.times()
     return (after.children_user + after.children_system - before.children_user - before.children_system) / (records / 1e6)
 
@@ -367,9 +299,7 @@ def throughput(build, rounds, text_bytes, seconds=3):
             figures[f"Weir's link, {name} (million records/s)"] = spread(records)
             figures[f"CPU per million records, the link, {name} (s)"] = spread(cpu)
             figures[f"CPU per million records made in one process and dropped in another, {name} (s)"] = spread(fresh_cpu)
-    figures["CPU per million records made and dropped in one process (s)"] = spread(
-        [embedded_cpu(build, 20_000_000, text_bytes) for _ in range(rounds)]
-    )
+    figures["CPU per million records made and dropped in one process (s)"] = spread([embedded_cpu(build, 20_000_000, text_bytes) for _ in range(rounds)])
     return figures
 
 
