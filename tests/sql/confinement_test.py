@@ -166,6 +166,9 @@ class Confinement(TokensTest):
             self.assertIn("must be SQL scripts", self.api("alice", "POST", "bundles", bundle, status=403)["error"])
         for function in ("'os.getcwd' LANGUAGE PYTHON", f"'a.B' LANGUAGE JAVA USING JAR '{self.home}/a.jar'"):
             self.assert_denied(f"CREATE FUNCTION f AS {function}; SELECT f();")
+        self.api("root", "POST", "query", {"sql": "CREATE FUNCTION stored AS 'os.getcwd' LANGUAGE PYTHON"})
+        self.assertIn("permission denied", self.preview("alice", "SELECT stored();"))
+        self.assertIn("only a job can call", self.api("chart", "POST", "query", {"sql": "SELECT stored()"}, status=400)["error"])
 
     def test_an_upgrade_or_a_restart_keeps_the_limits(self):
         self.start_cluster()
