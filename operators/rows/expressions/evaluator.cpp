@@ -98,6 +98,8 @@ class Evaluator::Program {
       for (const std::uint32_t column : read) one[column] = gather(*columns[column], RowNumbers{row});
       try {
         compute(one, 1);
+      } catch (const SqlFailure& failure) {
+        throw SqlFailure(failure.state(), failure.what() + shown_row(fields, one, 0));
       } catch (const PermanentFailure& failure) {
         throw PermanentFailure(failure.what() + shown_row(fields, one, 0));
       }
