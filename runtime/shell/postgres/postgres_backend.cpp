@@ -6,6 +6,7 @@
 
 #include <weir/shell/postgres_error.hpp>
 #include <weir/shell/subscription.hpp>
+#include <weir/sql/postgres_input.hpp>
 
 namespace weir::shell {
 namespace {
@@ -14,6 +15,15 @@ constexpr Duration kCheckSubscriberEvery{200};
 
 PostgresFailure subscription_failure(const QueryError& error) {
   return error.fault == QueryError::Fault::Gone ? PostgresFailure("72000", error.message) : PostgresFailure(error);
+}
+
+/// The port reports both settings as `on` by default, since rows cannot be changed. Only a client's own choice protects the catalog.
+bool is_declared_read_only(const SessionSettings& settings) {
+  for (const char* name : {"transaction_read_only", "default_transaction_read_only"}) {
+    if (settings.assigned.contains(name))
+      return sql::postgres_value(settings.value_of(name), sql::data_type_of(sql::oids::kBool), {}).integer() != 0;
+  }
+  return false;
 }
 
 }  // namespace
@@ -97,7 +107,10 @@ bool PostgresBackend::changes_catalog(const std::string& statement) const {
   return connection_.catalog.handles(statement) && !connection_.catalog.returns_rows(statement);
 }
 
-std::string PostgresBackend::change_catalog(const std::string& statement) { return ask_catalog(statement).tag; }
+std::string PostgresBackend::change_catalog(const std::string& statement) {
+  if (is_declared_read_only(*transaction_.settings())) throw PostgresFailure("25006", "a read-only transaction cannot change the catalog");
+  return ask_catalog(statement).tag;
+}
 
 PostgresRows PostgresBackend::list(const std::string& statement) {
   if (!connection_.catalog.handles(statement)) return open(statement, {});

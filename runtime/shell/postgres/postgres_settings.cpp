@@ -137,8 +137,9 @@ void SessionSettings::assign(const std::string& name, std::string value) {
 }
 
 void SessionSettings::restore(const std::string& name, const SessionSettings& from) {
-  if (!from.assigned.contains(name) && sql::find_setting_definition(name) == nullptr) assigned.erase(name);
-  else if (value_of(name) != from.value_of(name)) assign(name, from.value_of(name));
+  const bool has_value = from.assigned.contains(name) || sql::find_setting_definition(name) != nullptr;
+  if (has_value && value_of(name) != from.value_of(name)) assign(name, from.value_of(name));
+  if (!from.assigned.contains(name)) assigned.erase(name);
 }
 
 StartupSettings startup_settings(const std::string& startup, SessionSettings defaults) {

@@ -93,19 +93,21 @@ class PostgresStatementParser {
     else if (begins(Kind::Rollback, {"ROLLBACK", "ABORT"})) statement_.tag = "ROLLBACK";
     else return false;
     skip_one_of({"WORK", "TRANSACTION"});
-    if (statement_.kind == Kind::Begin) parse_transaction_modes("transaction_isolation");
+    if (statement_.kind == Kind::Begin) parse_transaction_modes("transaction_");
     if (statement_.kind == Kind::Rollback && begins(Kind::RollbackTo, {"TO SAVEPOINT", "TO"})) take_name();
     if (!cursor_.skip("AND NO CHAIN") && cursor_.at("AND CHAIN")) cursor_.refuse("AND CHAIN");
     return true;
   }
 
-  void parse_transaction_modes(const std::string& setting) {
+  void parse_transaction_modes(const std::string& prefix) {
     while (!at_end()) {
+      if (cursor_.at("READ"))
+        statement_.assignments.push_back({prefix + "read_only", cursor_.at("ONLY", 1) ? "on" : "off", !prefix.starts_with("default")});
       if (skip_one_of({",", "READ ONLY", "READ WRITE", "DEFERRABLE", "NOT DEFERRABLE"})) continue;
       if (cursor_.at("SNAPSHOT")) cursor_.refuse("exported snapshots");
       cursor_.expect("ISOLATION LEVEL");
       const std::string_view level = cursor_.one_of({"READ COMMITTED", "READ UNCOMMITTED", "REPEATABLE READ", "SERIALIZABLE"});
-      statement_.assignments.push_back({setting, std::string(level)});
+      statement_.assignments.push_back({prefix + "isolation", std::string(level)});
     }
   }
 
@@ -122,8 +124,8 @@ class PostgresStatementParser {
 
   void parse_set() {
     const bool is_local = !cursor_.skip("SESSION") && cursor_.skip("LOCAL");
-    if (cursor_.skip("TRANSACTION")) return parse_transaction_modes("transaction_isolation");
-    if (cursor_.skip("CHARACTERISTICS AS TRANSACTION")) return parse_transaction_modes("default_transaction_isolation");
+    if (cursor_.skip("TRANSACTION")) return parse_transaction_modes("transaction_");
+    if (cursor_.skip("CHARACTERISTICS AS TRANSACTION")) return parse_transaction_modes("default_transaction_");
     sql::PostgresAssignment& assignment = statement_.assignments.emplace_back();
     assignment = {take_setting_name(), std::nullopt, is_local};
     skip_one_of({"TO", "="});
