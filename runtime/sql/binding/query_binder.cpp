@@ -9,6 +9,7 @@
 #include <weir/sql/named_relations.hpp>
 #include <weir/sql/postgres_casts.hpp>
 #include <weir/sql/postgres_functions.hpp>
+#include <weir/sql/postgres_keys.hpp>
 #include <weir/sql/postgres_queries.hpp>
 #include <weir/sql/recursive_query.hpp>
 #include <weir/sql/select_binder.hpp>
@@ -281,6 +282,7 @@ BoundQuery QueryBinder::bind_set(const syntax::Query& query, const Block* outer)
     Expressions values = inputs[i]->all_columns();
     for (std::size_t column = 0; column < values.size(); ++column) {
       values[column] = in_type(values[column], fields[column].type, query.inputs[i].location, context_);
+      if (query.kind != QueryKind::Union) values[column] = postgres_group_key(values[column], context_);
     }
     inputs[i] = projected(inputs[i], std::move(values), names, query.inputs[i].location);
   }

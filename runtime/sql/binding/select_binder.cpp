@@ -205,6 +205,10 @@ void SelectBinder::bind_items() {
                              : named          ? value.path.back().text
                                               : "EXPR$" + std::to_string(result_.values.size());
     result_.values.push_back(bind_expression(value, scope, binder_.context()));
+    // A constant that is a key is NULL in the grouping sets that lack it.
+    if (Expression& last = result_.values.back();
+        follows_postgres && block_.grouping && last.is_constant() && block_.grouping->keys.contains(last))
+      last = block_.grouping->keys.at(last);
     result_.names.push_back(item.alias.text.empty() ? name : item.alias.text);
     result_.tables.push_back(value.kind == syntax::Expr::Kind::Name && value.path.size() == 2 ? value.path.front().text : "");
   }

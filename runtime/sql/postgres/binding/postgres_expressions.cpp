@@ -162,29 +162,52 @@ class PostgresCallBinder {
     return expand("$quantified(ARRAY[a], b, c)", {value, array, rows::text_of(name_)}, context_);
   }
 
+  /// Flink rounds an integer to an integer, and gives a remainder the type of its divisor.
+  void widen_numbers() {
+    const bool rounds = arguments_.size() == 1 && (name_ == "FLOOR" || name_ == "CEIL" || name_ == "ROUND" || name_ == "SIGN");
+    if (rounds && arguments_[0].type().is_integer()) arguments_[0] = converted(arguments_[0], oids::kFloat8, context_);
+    if ((name_ != "%" && name_ != "MOD") || arguments_.size() != 2 || !arguments_[1].type().is_integer()) return;
+    const DataType& dividend = arguments_[0].type();
+    if (dividend.is_exact() && dividend.id > arguments_[1].type().id)
+      arguments_[1] = converted(arguments_[1], postgres_oid(dividend), context_);
+  }
+
+  /// Whether the arguments are arrays or jsonb values, which the engine orders differently.
+  bool has_own_order() const {
+    return std::ranges::all_of(arguments_, [](const Expression& value) {
+      return value.type().id == Array || postgres_oid(value.type()) == oids::kJsonb || value.is_null();
+    });
+  }
+
+  void compare_by_keys() {
+    if (has_postgres_interval(arguments_)) {
+      for (Expression& argument : arguments_) argument = expand("$span(a)", {argument}, context_);
+    } else if (has_own_order()) {
+      for (Expression& argument : arguments_) argument = postgres_sort_key(argument, context_);
+    }
+  }
+
+  Expression bind_extreme_by_comparison() const {
+    const std::string choice = std::string("CASE WHEN a IS NULL OR a ") + (name_ == "LEAST" ? '>' : '<') + " b THEN b ELSE a END";
+    Expression best = arguments_[0];
+    for (const Expression& other : std::span(arguments_).subspan(1)) best = expand(choice, {best, other}, context_);
+    return best;
+  }
+
   Expression bind_without_routine() {
     if (name_ == "ARRAY" && arguments_.empty()) return Expression::constant(Datum::of_parts({}), type_called("_text"));
     if (!is_scalar_function(call_)) refuse_types();
-    const bool rounds = arguments_.size() == 1 && (name_ == "FLOOR" || name_ == "CEIL" || name_ == "ROUND" || name_ == "SIGN");
-    if (rounds && arguments_[0].type().is_integer()) arguments_[0] = converted(arguments_[0], oids::kFloat8, context_);
+    widen_numbers();
     const bool of_arrays = arguments_.size() == 2 && arguments_[0].type().id == Array && arguments_[1].type().id == Array;
     if (of_arrays && (name_ == "=" || name_ == "<>")) return expand(name_ == "=" ? "$array_eq(a, b)" : "NOT a = b", arguments_, context_);
-    if ((name_ == "%" || name_ == "MOD") && arguments_.size() == 2 && arguments_[0].type().is_integer() &&
-        arguments_[1].type().is_integer())
-      arguments_[1] = cast_to(arguments_[1], DataType::of(std::max(arguments_[0].type().id, arguments_[1].type().id)), context_.session);
     if (name_ == "NULLIF" && arguments_.size() == 2 && (of_arrays || is_tagged(arguments_[0].type())))
       return expand("CASE WHEN a = b THEN NULL ELSE a END", arguments_, context_);
-    if (has_postgres_interval(arguments_) && is_comparison_operator(name_)) {
-      for (Expression& argument : arguments_) argument = expand("$span(a)", {argument}, context_);
-    }
-    const auto is_jsonb = [](const Expression& value) { return postgres_oid(value.type()) == oids::kJsonb || value.is_null(); };
-    if (is_comparison_operator(name_) && std::ranges::all_of(arguments_, is_jsonb)) {
-      for (Expression& argument : arguments_) argument = postgres_sort_key(argument, context_);
-    }
+    if ((name_ == "GREATEST" || name_ == "LEAST") && arguments_.size() > 1 && has_own_order()) return bind_extreme_by_comparison();
     if (name_ == "IN" && arguments_[0].type().id == Array) {
       const auto equals_first = [&](const Expression& array) { return expand("a = b", {arguments_[0], array}, context_); };
       return rows::any_of(mapped(std::span(arguments_).subspan(1), equals_first));
     }
+    if (is_comparison_operator(name_)) compare_by_keys();
     const bool only_moves_values =
         has_operands_of_one_type(name_) || name_.starts_with("CASE") || name_.starts_with("ARRAY") || name_ == "ROW" || name_ == "IS NULL";
     if (has_postgres_interval(arguments_) && !only_moves_values) refuse_types();

@@ -25,6 +25,19 @@ PostgresInterval frame_interval(const syntax::Expr& offset, const ExpressionCont
                  "the offset of this RANGE must be a non-negative interval without months");
 }
 
+/// The engine sorts NULL first within an array or a row. Their key pairs each part with whether it is NULL.
+rows::DataType nulls_last_type(rows::DataType type) {
+  for (rows::Field& field : type.fields) field.type = rows::DataType::row({{"is_null", data_type_of(oids::kBool)}, {"part", field.type}});
+  return type;
+}
+
+rows::Datum with_nulls_last(const of_postgres::Arguments& in) {
+  const auto paired = [](const rows::Datum& part) { return rows::Datum::of_parts({of_postgres::datum(part.is_null()), part}); };
+  return rows::Datum::of_parts(mapped(in[0].parts(), paired));
+}
+
+constexpr of_postgres::Routine kNullsLast{"$nulls_last", "", "", &with_nulls_last};
+
 }  // namespace
 
 rows::Expression postgres_group_key(const rows::Expression& value, const ExpressionContext& context) {
@@ -36,6 +49,8 @@ rows::Expression postgres_sort_key(const rows::Expression& value, const Expressi
   if (!context.follows_postgres()) return value;
   if (is_postgres_interval(value.type())) return of_postgres::expand("$span(a)", {value}, context);
   if (postgres_oid(value.type()) == oids::kJsonb) return of_postgres::expand("$jsonb_key(a)", {value}, context);
+  if (value.type().id == rows::TypeId::Array || value.type().id == rows::TypeId::Row)
+    return kNullsLast.typed_call({value}, nulls_last_type(value.type()), {});
   return postgres_group_key(value, context);
 }
 

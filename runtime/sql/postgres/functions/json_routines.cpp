@@ -68,6 +68,9 @@ Datum json_part(const Arguments& in, const JsonValue* part) {
 Datum extract_child(const Arguments& in) {
   JsonDocument document;
   const JsonValue& parent = parse_postgres_json(document, in.text(0));
+  // A jsonb scalar is also an array of itself.
+  const bool indexes_scalar = parent.is_scalar() && postgres_oid(in.type(0)) == oids::kJsonb && in.type(1).is_integer();
+  if (indexes_scalar && (in.integer(1) == 0 || in.integer(1) == -1)) return json_part(in, &parent);
   return json_part(in, (parent.kind == JsonKind::Array) == in.type(1).is_integer() ? json_child(parent, in.output(1)) : nullptr);
 }
 
@@ -116,6 +119,7 @@ constexpr Routine kJsonRoutines[] = {
     {"operator->", "json any", "a", &extract_child},
     {"operator-> item", "jsonb any", "a", &extract_child},
     {"operator->>", "json any", "text", &extract_child},
+    {"operator->>", "jsonb any", "text", &extract_child},
     {"operator#>", "json _text", "a", &extract_path},
     {"operator#>", "jsonb _text", "a", &extract_path},
     {"operator#>>", "json _text", "text", &extract_path},

@@ -46,7 +46,8 @@ std::optional<Expression> relative_time(const Expression& value, const Expressio
 Expression rounded_time(const Expression& value, const syntax::TypeName& name, const ExpressionContext& context) {
   const DataType type = type_of(name);
   const Expression digits = integer_of(name.numbers[0]);
-  return cast_to(expand("$round(a, b)", {converted(value, postgres_oid(type), context), digits}, context), type, context.session);
+  const Expression rounded = expand("$round(a, b)", {converted(value, postgres_oid(type), context), digits}, context);
+  return type.id == Time ? rounded : cast_to(rounded, type, context.session);  // a cast would turn 24:00 into 00:00
 }
 
 bool is_unconstrained_numeric(const syntax::TypeName& name) { return name.name == "DECIMAL" && name.numbers.empty(); }

@@ -111,7 +111,7 @@ std::string written_name(const Expr& value) {
   if (value.path.empty() && value.text.starts_with("CASE")) return written_name(value.arguments.back());
   if (value.is_call("TRIM") && value.path.size() == 1)
     return value.arguments[0].text == "BOTH" ? "btrim" : value.arguments[0].text == "LEADING" ? "ltrim" : "rtrim";
-  return calls_one_of(value, " ARRAY ROW ") ? ascii::lowercase(value.text) : value.path.empty() ? "" : value.path.back().text;
+  return calls_one_of(value, " ARRAY ROW OVERLAPS ") ? ascii::lowercase(value.text) : value.path.empty() ? "" : value.path.back().text;
 }
 
 }  // namespace

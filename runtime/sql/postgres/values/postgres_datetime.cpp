@@ -87,8 +87,9 @@ class DatetimeParser {
     const int sign = in_.rest[0] == '-' ? -1 : 1;
     require(in_.take_one_of("+-") && !zone_ && in_.digits_ahead() <= 4);
     const int hours = in_.digits_ahead() == 3 ? in_.digits(1)[0] - '0' : two_digits();
-    const int minutes = in_.take(':') || in_.digits_ahead() > 0 ? two_digits() : 0;
-    const int seconds = in_.take(':') ? two_digits() : 0;
+    const bool has_colons = in_.take(':');
+    const int minutes = has_colons || in_.digits_ahead() > 0 ? two_digits() : 0;
+    const int seconds = has_colons && in_.take(':') ? two_digits() : 0;
     require(hours <= 18 && minutes < 60 && seconds < 60 && in_.digits_ahead() == 0);
     zone_ = rows::TimeZone::fixed(sign * ((hours * 60 + minutes) * 60 + seconds));
   }

@@ -82,11 +82,12 @@ class IntervalParser {
   }
 
   PostgresInterval unsigned_part(double count) {
-    if (in_.take('-')) return PostgresInterval{1}.scaled(count * 12 + number());
+    if (!is_iso_ && in_.take('-')) return PostgresInterval{1}.scaled(count * 12 + number());
     if (in_.take(':')) return clock(count);
     skip_blanks();
     std::string word;
     for (; !in_.rest.empty() && ascii::is_letter(in_.rest[0]) && (!is_iso_ || word.empty()); in_.rest.remove_prefix(1)) word += in_.rest[0];
+    if (word.empty() && is_iso_) fail();
     if (word.empty()) word = in_.rest.empty() ? "second" : "day";
     const std::string name = is_iso_ && !is_iso_time_ && word == "M" ? "month" : time_unit_named(word);
     for (const NamedTimeUnit& unit : kNamedTimeUnits) {
