@@ -114,6 +114,7 @@ ZONES = [
     ),
 ]
 VALUES = [
+    where("sha256('a'), (d, d + 1) OVERLAPS (date '2026-03-02', date '2026-03-03'), regexp_substr('ab', 'a.*?')"),
     where("to_date('2026-03-01', 'YYYY-MM-DD'), extract(hour FROM interval '36 hours'), ts + interval '1 month' * 1.5"),
     session("SELECT 'pay $${sum} ${sum} $$${sum}'"),
     select("round(avg(price)::numeric, 2), round(avg(part)::numeric, 3), round(CAST(avg(qty) AS decimal), 4)"),
@@ -181,13 +182,11 @@ FUNCTIONS = [
 # Weir rejects these with a message that has the given words, although PostgreSQL answers.
 UNSUPPORTED = {
     "SELECT shop::char(6) = 'Cork' FROM orders": "padding",
-    "SELECT sha256('a')": "bytea",
     "SELECT json_object('{a,b}', '{1,2}')": "json_object of arrays",
     "SELECT json_object(ARRAY['a'], ARRAY[shop]) FROM orders": "json_object of arrays",
-    "SELECT (d, d) OVERLAPS (d, d) FROM orders": "end of a period",
     "SELECT (qty, shop) IS NULL FROM orders": "fields of a row",
     "SELECT regexp_substr('ab', 'a|ab')": "longest match",
-    "SELECT regexp_substr('ab', 'a.*?')": "non-greedy",
+    "SELECT regexp_substr('ab', 'a+.*?')": "non-greedy",
     r"SELECT regexp_count('a b', '\b')": r"support \b",
 }
 REFUSED = [

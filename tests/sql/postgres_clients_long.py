@@ -18,7 +18,7 @@ class CurrentClients(ComparedTest):
         return lambda address: [sys.executable, CLIENTS / "python_clients.py", name, url_of(address)]
 
     def test_python_libraries(self):
-        for name in "psycopg", "psycopg2", "asyncpg", "sqlalchemy", "pandas", "duckdb":
+        for name in "psycopg", "psycopg2", "asyncpg", "sqlalchemy", "pandas", "polars", "duckdb":
             with self.subTest(name):
                 self.compare(self.python_client(name), PYTHONPATH=str(CACHE / "python"))
 

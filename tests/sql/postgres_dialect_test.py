@@ -17,11 +17,29 @@ from servers import skip
 JDBC = Path("/usr/share/java/postgresql.jar")
 REPORTED_AS = {19: 25, 1043: 25, 1003: 1009, 2205: 25, 2206: 25, 2249: 25}  # name, varchar, name[], regclass, regtype and record
 INEXACT = {701, 1700}  # a numeric has the scale of its column in Weir
+# Templates of expressions, each with valid texts for one of the parsers of values.
+PARSED = {
+    "{}::timestamptz": ["2026-03-01 10:20:30.123456+05:30", "Mar 1, 2026 2:05 PM PST", "20260301T102030Z"],
+    "{}::date": ["2026-03-01", "01-Mar-2026"],
+    "{}::time(2)": ["10:20:30.5", "2:05 am"],
+    "{}::interval": ["1 year 2 mons -3 days 04:05:06.7 ago", "P1Y2M3DT4H5M6.5S", "1-2 3 4:05"],
+    "{}::text[]": [r'{a, "b \"c", NULL,d\,e}'],
+    "{}::jsonb": [r'{"a": [1.50, -2e3, 0.1E-2, "\u00e4\n"], "b": null}'],
+    "{}::int8": [" -9223372036854775808"],
+    "to_char(-1234.567, {})": ["FM9,990.09", "S0999D9", '9999.99" x"MI'],
+    "to_char(timestamptz '2026-03-01 10:20:30.5Z', {})": ['YYYY-MM-DD"T"HH24:MI:SS.MS OF', "FMDay, DDth Mon"],
+    "to_timestamp({}, 'YYYY-MM-DD HH24:MI:SS.US')": ["2026-03-01 10:20:30.5"],
+    "format({}, 'a', 2)": ["%2$s %1$-5I %L %%"],
+    "regexp_match('ab 12,c', {})": [r"^(\w+) ([[:digit:]]{1,2})", "b(.*?),"],
+}
+# PostgreSQL ignores parts of malformed times and templates, so only these are compared with it.
+STRICTLY_PARSED = ("::text[]", "::int8", "'a', 2)")
+INTERNAL_ERROR = r"std::|_M_|\.[ch]pp|process ended|FATAL"
 
 
 def written_sessions():
-    """Yields the statements of each session in sessions.txt, and whether one of them is to fail."""
-    for line in (CLIENTS / "sessions.txt").read_text().replace("\n  ", " ").splitlines():
+    """Yields the statements of each session in the text files, and whether one of them is to fail."""
+    for line in "".join(path.read_text() for path in sorted(CLIENTS.glob("*.txt"))).replace("\n  ", " ").splitlines():
         if line and not line.startswith("--"):
             yield re.sub(r"EACH (.*)", r"SELECT \1 FROM orders ORDER BY orders.id", line.removeprefix("! ")).split("; "), line[0] == "!"
 
@@ -79,7 +97,44 @@ class PostgresDialect(ComparedTest):
             mutated.append(["SET statement_timeout = 200", "".join(tokens)])
         for session, results in zip(mutated, self.results(mutated), strict=True):
             with self.subTest(session):
-                self.assertNotRegex(results[-1].get("message", ""), r"std::|_M_|\.[ch]pp|process ended|FATAL")
+                self.assertNotRegex(results[-1].get("message", ""), INTERNAL_ERROR)
+
+    def test_mutated_values_cause_no_internal_error(self):
+        sessions = []
+        for template in self.chance.choices(list(PARSED), k=2 * int(os.environ.get("WEIR_QUERIES", "300"))):
+            text = self.chance.choice(PARSED[template])
+            at = self.chance.randrange(len(text))
+            other = self.chance.choice([*text, "", "", "ä", "9" * 20, text[at:] * 200])
+            sessions.append(["SELECT " + template.format(f"'{text[:at]}{other}{text[at + self.chance.choice([0, 1, 1, 99]) :]}'::text")])
+        for session, [found], [expected] in zip(sessions, self.results(sessions), self.results(sessions, reference_address()), strict=True):
+            with self.subTest(session[0][:200]):
+                self.assertNotRegex(found.get("message", ""), INTERNAL_ERROR)
+                if session[0].endswith(STRICTLY_PARSED) and "error" not in found and "error" not in expected:
+                    self.assertEqual(found["rows"], expected["rows"])
+
+    def test_deep_and_large_input_is_refused(self):
+        deep = 5000
+        values = [f"{opening * deep}1{closing * deep}" for opening, closing in (("(", ")"), ("~ ", ""), ("ARRAY[", "]"), ("", "::text"))]
+        values += [f"'{'[' * deep}{']' * deep}'::jsonb", f"'{'{' * deep}{'}' * deep}'::int[]", f"'a' ~ '{'(' * deep}{')' * deep}'"]
+        values += ["'1e999999999'::jsonb", "generate_series(0, 1, 0.000000001)", f"{'lcm(' * 40}qty{', 2)' * 40} FROM orders"]
+        for result in self.results([[f"SELECT {value}" for value in values]])[0]:
+            self.assertNotRegex(result["message"], INTERNAL_ERROR + "|timeout")
+
+    def test_a_read_only_transaction_cannot_change_the_catalog(self):
+        drop = "DROP VIEW IF EXISTS nothing"
+        read_only = "SET SESSION CHARACTERISTICS AS TRANSACTION READ ONLY"
+        refused = [["BEGIN READ ONLY", drop], [read_only, drop]]
+        allowed = [
+            ["BEGIN READ ONLY", "END", drop],
+            [read_only, "BEGIN READ WRITE", drop],
+            [read_only, "RESET default_transaction_read_only", drop],
+        ]
+        self.assertEqual([results[-1].get("error") for results in self.results(refused + allowed)], ["25006"] * 2 + [None] * 3)
+
+    def test_materialized_views_can_be_listed_as_tables_or_views(self):
+        for kind, column in ("tables", "tablename"), ("views", "viewname"):
+            [[_, result]] = self.results([[f"SET weir.list_materialized_as = {kind}", f"SELECT {column} FROM pg_{kind} ORDER BY 1"]])
+            self.assertEqual(result["rows"], [["by_shop"], ["orders"]])
 
     def test_debians_clients(self):
         self.compare_psql("psql")

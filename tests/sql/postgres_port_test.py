@@ -59,7 +59,7 @@ public class Client {
   public static void main(String[] words) throws Exception {
     try (Connection connection = DriverManager.getConnection(words[0], "me", words[1])) {
       DatabaseMetaData about = connection.getMetaData();
-      for (ResultSet r = about.getSchemas(null, "pub%"); r.next();) System.out.println(r.getString("TABLE_SCHEM"));
+      for (ResultSet r = about.getSchemas(); r.next();) System.out.println(r.getString("TABLE_SCHEM"));
       for (ResultSet r = about.getTables(null, "public", "%", new String[] {"TABLE", "VIEW"}); r.next();)
         System.out.println(r.getString("TABLE_NAME"));
       for (ResultSet r = about.getColumns(null, null, "by\\\\_shop", "%"); r.next();)
@@ -176,9 +176,9 @@ class PostgresPort(shop.ShopTest):
 
     def test_psql_lists_describes_and_reads_views(self):
         self.start_node()
-        for command in r"\d", r"\dv":
-            self.assertEqual(self.psql(command), "public|by_shop|view|weir\npublic|kinds|view|weir\n")
-        self.assertEqual(self.psql(r"\dv k*"), "public|kinds|view|weir\n")
+        for command in r"\d", r"\dv", r"\dt", r"\dm":
+            self.assertEqual(self.psql(command), "public|by_shop|view|job 1\npublic|kinds|view|job 1\n")
+        self.assertEqual(self.psql(r"\dv k*"), "public|kinds|view|job 1\n")
         self.assertEqual(self.psql(r"\d by_shop"), "shop|text|||\nqty|integer|||\nsales|bigint||not null|\n")
         self.assertEqual(
             self.psql("BEGIN; SELECT qty, ';' FROM by_shop WHERE shop = 'shop 3'; COMMIT"), f"BEGIN\n{self.qty['shop 3']}|;\nCOMMIT\n"
@@ -255,6 +255,7 @@ class PostgresPort(shop.ShopTest):
                 (large, b"2 MiB in total"),
                 (parse[:1] + bind, b"at most 32 open portals"),
                 ([message(b"P", b"\0SELECT $65536\0\0\0")], b"at most 65535 parameters"),
+                ([message(b"Q", b"SELECT $65535;" * 1000, b"\0")], b"at most 65535 parameters"),
                 ([b"Q" + struct.pack("!i", 1 << 30)], b"a protocol message exceeds the limit"),
             ],
             strict=False,
@@ -266,10 +267,14 @@ class PostgresPort(shop.ShopTest):
         self.start_node()
         values = {16: b"\1", 17: b"ab", 20: bytes(8), 25: b"a'b", 701: bytes(8), 1082: bytes(4), 1083: bytes(8), 1184: bytes(8)}
         values[1700] = struct.pack("!6h", 2, 0, 0, 3, 12, 3450)
+        values |= {26: bytes(4), 700: bytes(4), 1186: bytes(16), 2950: bytes(16), 3802: b'\1{"a": [1e2]}'}
+        for array, element in (1009, 25), (1016, 20), (1187, 1186), (1231, 1700):
+            values[array] = struct.pack("!7i", 1, 1, element, 2, 1, -1, len(values[element])) + values[element]
         statements = [
             b"SELECT $1::text, E'\\'' /* ; */ FROM kinds",
             b"SET statement_timeout TO '1 s' -- $1",
             b"SELECT $1, interval '1 day'",
+            b"COPY (SELECT $1) TO STDOUT (FORMAT csv, QUOTE '$', FORCE_QUOTE *)",
         ]
         for _ in range(400):
             oid, value = self.chance.choice(list(values.items()))
@@ -293,6 +298,15 @@ class PostgresPort(shop.ShopTest):
             self.assertTrue(b"Z" in answers or b"FATAL" in answers[b"E"], (bodies, answers))
             self.assertNotRegex(answers.get(b"E", b""), rb"std::|\.[ch]pp|process ended", bodies)
         self.assertEqual(self.psql("SELECT COUNT(*) FROM by_shop"), "23\n")
+
+    def test_a_malformed_binary_array_fails_only_its_statement(self):
+        self.start_node()
+        session = self.session()
+        for fields, state in ((1, 0), b"22P03"), ((1, 0, 23, 2, 1, 4, 7), b"22P03"), ((1, 0, 700, 1, 1, 4, 7), b"42804"):
+            array = struct.pack(f"!{1 + len(fields)}i", 4 * len(fields), *fields)
+            parse = message(b"P", b"\0SELECT $1\0", struct.pack("!hi", 1, 1007))
+            session.socket.sendall(parse + message(b"B", struct.pack("!4h", 0, 1, 1, 1), array, bytes(2)) + message(b"S"))
+            self.assertIn(b"ERROR\0C" + state, session.answers()[b"E"])
 
     def test_a_node_with_certificates_speaks_only_tls(self):
         self.weir("cert", "ca", "--out", "ca")

@@ -135,6 +135,21 @@ def with_pandas(url):
         print(frame.dtypes, frame.to_csv(index=False))
 
 
+def with_polars(url):
+    import adbc_driver_postgresql.dbapi as adbc
+    import polars as pl
+
+    for engine in "adbc", "connectorx":
+        frame = pl.read_database_uri(ALL, url, engine=engine)
+        print(frame.schema, frame.rows())
+    print(pl.read_database_uri("SELECT id, qty FROM orders", url, partition_on="id", partition_num=3).sort("id").rows())
+    with adbc.connect(url) as connection, connection.cursor() as cursor:
+        print(connection.adbc_get_table_schema("orders"))
+        print(connection.adbc_get_objects(catalog_filter="weir", table_name_filter="by_shop").read_all().to_pylist())
+        cursor.execute(where("qty > $1 AND shop = $2 AND sent < $3"), [1, "Cork", datetime(2026, 4, 1, tzinfo=UTC)])
+        print(cursor.fetchall())
+
+
 def with_duckdb(url):
     import duckdb
     import duckdb_extension_postgres_scanner as extension

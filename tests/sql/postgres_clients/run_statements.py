@@ -4,13 +4,14 @@ Reads a JSON list of sessions, each a list of statements, and prints the result 
 described."""
 
 import json
+import re
 import sys
 
 from psycopg import pq
 
 
 def result_of(connection, statement):
-    if "$1" not in statement:
+    if "$1" not in re.sub(r"'[^']*'", "", statement):
         result = connection.exec_(statement.encode())
     elif not (result := connection.prepare(b"", statement.encode())).error_message:
         result = connection.describe_prepared(b"")
