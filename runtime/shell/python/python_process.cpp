@@ -55,14 +55,19 @@ rows::MessageReader PythonProcess::ask(const rows::MessageWriter& question) cons
 }
 
 PythonPool::~PythonPool() {
-  for (const auto& [task, process] : processes_) {
-    if (process) ::shutdown(process->socket(), SHUT_WR);
+  for (const auto& [task, slot] : slots_) {
+    if (slot.process) ::shutdown(slot.process->socket(), SHUT_WR);
   }
 }
 
-Descriptor PythonPool::connect(std::uint32_t task) {
+PythonPool::Slot& PythonPool::slot_of(std::uint32_t task) {
   const std::scoped_lock lock(mutex_);
-  std::unique_ptr<PythonProcess>& process = processes_[task];
+  return slots_[task];
+}
+
+Descriptor PythonPool::connect(std::uint32_t task) {
+  auto& [mutex, process] = slot_of(task);
+  const std::scoped_lock lock(mutex);
   if (!process || process->has_ended()) {
     auto started = std::make_unique<PythonProcess>(module_, interpreter_);
     started->ask(rows::MessageWriter().add(code_));

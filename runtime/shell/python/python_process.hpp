@@ -31,11 +31,18 @@ class PythonPool final : public rows::PythonHost {
   Descriptor connect(std::uint32_t task) override;
 
  private:
+  struct Slot {
+    std::mutex mutex;  // held while the process starts, which may take seconds
+    std::unique_ptr<PythonProcess> process;
+  };
+
+  Slot& slot_of(std::uint32_t task);
+
   std::string code_;
   std::string module_;
   std::string interpreter_;
   std::mutex mutex_;
-  std::map<std::uint32_t, std::unique_ptr<PythonProcess>> processes_;
+  std::map<std::uint32_t, Slot> slots_;
 };
 
 /// The Python program that has started this process.
