@@ -9,6 +9,7 @@
 #include <CLI/CLI.hpp>
 
 #include <weir/base/moved_paths.hpp>
+#include <weir/base/system/confinement.hpp>
 #include <weir/base/text.hpp>
 #include <weir/cli/answer.hpp>
 #include <weir/cli/job_watch.hpp>
@@ -90,24 +91,25 @@ void add_state_options(api::SubmitRequest& request, const SubmitLine& line) {
 
 enum class Waiting : std::uint8_t { UntilSubmitted, UntilEnded };
 
-/// A name that is in use usually means that a deployment ran twice. Only the jobs with an id below `before` count.
-Result<void> check_name_is_free(ApiClient& client, const std::string& name,
-                                std::uint64_t before = std::numeric_limits<std::uint64_t>::max()) {
-  for (const api::JobInfo& other : answer<api::JobList>(client.get("/jobs")).jobs) {
-    if (other.id >= before || other.name != name || other.ended_ms || other.status == "stopping") continue;
+/// An active job with the same name, code and options means that a deployment ran twice. Only the jobs with an id below `before` count.
+Result<void> check_not_duplicate(ApiClient& client, const std::string& name, const api::SubmitRequest& request,
+                                 std::uint64_t before = std::numeric_limits<std::uint64_t>::max()) {
+  for (api::JobInfo& other : answer<api::JobList>(client.get("/jobs")).jobs) {
+    if (other.id >= before || other.ended_ms || other.status == "stopping") continue;
+    if (!request.options.contains(kOwnerOption)) other.options.erase(kOwnerOption);
+    if (other.name != name || other.bundle != request.bundle || other.options != request.options) continue;
     return Error{"job " + std::to_string(other.id) + " already has the name '" + name +
-                 "', and a second job might write its results twice; use 'weir upgrade " + std::to_string(other.id) +
-                 "' to replace its code, or pass --name or --allow-duplicate-name to run both"};
+                 "' and the same code and options, so every result would be written twice; to run both, pass --name or --allow-duplicate"};
   }
   return {};
 }
 
 /// Of several submissions that have passed the check at the same time, the first one wins.
-void cancel_if_duplicate(ApiClient& client, const api::JobInfo& job) {
-  const auto free = check_name_is_free(client, job.name, job.id);
-  if (free) return;
+void cancel_if_duplicate(ApiClient& client, const api::SubmitRequest& request, const api::JobInfo& job) {
+  const auto unique = check_not_duplicate(client, job.name, request, job.id);
+  if (unique) return;
   client.post(job_path(job.id) + "/cancel");
-  throw Failure("the new job " + std::to_string(job.id) + " was cancelled: " + free.error().message);
+  throw Failure("the new job " + std::to_string(job.id) + " was cancelled: " + unique.error().message);
 }
 
 /// Returns the job's path in the API.
@@ -115,7 +117,7 @@ std::string send_job(Invocation& invocation, const SubmitLine& line, ApiClient& 
   request.token = new_token();
   const std::string json = client.post("/jobs", api::to_json(request));
   const auto job = answer<api::JobInfo>(json);
-  if (job.warning && !line.allows_duplicate) cancel_if_duplicate(client, job);
+  if (job.warning && !line.allows_duplicate) cancel_if_duplicate(client, request, job);
   const bool prints_answer = invocation.json && waiting == Waiting::UntilSubmitted;  // which has the warning as a field
   if (job.warning && !prints_answer) client.warn_once(*job.warning);
   if (waiting == Waiting::UntilEnded) {
@@ -139,17 +141,22 @@ void submit_script(Invocation& invocation, const SubmitLine& line, Waiting waiti
       or_misuse([&] { return invocation.scripts.pack(invocation.scripts.read(line.bundle, given.options), given.options, catalog); });
   if (given.from_savepoint || jobs.back().savepoint) jobs.erase(jobs.begin(), jobs.end() - 1);
   ApiClient client(invocation.connection);
-  if (!line.allows_duplicate) check_name_is_free(client, given.name.value_or(jobs.back().bundle.job)).or_throw();
-  for (const PackedJob& job : jobs) {
-    const bool last = &job == &jobs.back();
+  const auto upload = [&](const PackedJob& job) {
     api::SubmitRequest request = given;
     if (!request.parallelism) request.parallelism = job.parallelism;
     if (!request.checkpoint_interval_ms) request.checkpoint_interval_ms = job.checkpoint_interval_ms;
     if (!request.from_savepoint) request.from_savepoint = job.savepoint;
     if (request.from_savepoint) or_misuse([&] { invocation.scripts.check_savepoint(job.bundle, request, line.accepted); });
     add_state_options(request, line);
-    if (request.name && !last) *request.name += "-" + std::to_string(job.bundle.number + 1);
     request.bundle = answer<api::BundleInfo>(client.post_bytes("/bundles", to_bytes(job.bundle))).bundle;
+    return request;
+  };
+  const api::SubmitRequest last_request = upload(jobs.back());
+  if (!line.allows_duplicate) check_not_duplicate(client, given.name.value_or(jobs.back().bundle.job), last_request).or_throw();
+  for (const PackedJob& job : jobs) {
+    const bool last = &job == &jobs.back();
+    api::SubmitRequest request = jobs.size() == 1 ? last_request : upload(job);  // an unused bundle expires while earlier jobs run
+    if (request.name && !last) *request.name += "-" + std::to_string(job.bundle.number + 1);
     const std::string path = send_job(invocation, line, client, request, last ? waiting : Waiting::UntilEnded);
     if (!last && answer<api::JobInfo>(client.get(path)).status != "finished") {
       throw Failure("the script's later statements were not submitted, since this job did not finish");
@@ -168,8 +175,8 @@ void submit(Invocation& invocation, const SubmitLine& line) {
   api::SubmitRequest request = request_of(line);
   add_state_options(request, line);
   ApiClient client(invocation.connection);
-  if (!line.allows_duplicate) check_name_is_free(client, request.name.value_or(mark->job)).or_throw();
   request.bundle = answer<api::BundleInfo>(client.post_file("/bundles", line.bundle)).bundle;
+  if (!line.allows_duplicate) check_not_duplicate(client, request.name.value_or(mark->job), request).or_throw();
   send_job(invocation, line, client, std::move(request), waiting);
 }
 
@@ -189,7 +196,7 @@ void add_submit_command(CLI::App& app, Invocation& invocation) {
       ->option_text("N [128]")
       ->check(whole_number(1, kMaxKeyGroups));
   command->add_option("--name", request.name, "job name")->option_text("NAME [the bundle's]");
-  command->add_flag("--allow-duplicate-name", line->allows_duplicate, "submit the job although an active job has its name");
+  command->add_flag("--allow-duplicate", line->allows_duplicate, "submit the job although an identical one is active");
   command->add_option("--checkpoint-interval", line->interval, "time between checkpoints")->option_text("TIME [the node's]");
   command->add_option("--state", line->state, "where keyed state is kept: memory, disk, or disk:OPERATOR,...")
       ->option_text("WHERE [memory]");

@@ -106,7 +106,7 @@ class Cluster(ClusterTest):
     def submit(self, file, *words, **settings):
         """Submits a bundle or script with `--set` for each setting, and returns the job's id once it runs."""
         sets = [word for name, value in settings.items() for word in ("--set", f"{name.replace('_', '-')}={value}")]
-        done = self.completed("submit", file, "--allow-duplicate-name", *words, *sets, "--json")
+        done = self.completed("submit", file, "--allow-duplicate", *words, *sets, "--json")
         self.assertEqual(done.returncode, 0, done.stderr)
         job = json.loads(done.stdout)["id"]
         self.wait_until(lambda: self.api(f"/jobs/{job}")["status"] not in ("waiting", "starting"), f"the start of job {job}")

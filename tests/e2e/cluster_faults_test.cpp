@@ -58,7 +58,7 @@ TEST_CASE("a job that would write what it reads, or what another job writes, is 
   const auto text = directory / "text";
   std::ofstream(text) << "one two two\n";
   const auto submit = [&](const std::string& job, const Words& options) {
-    Words words{"submit", Daemons::bundle(job), "--allow-duplicate-name"};
+    Words words{"submit", Daemons::bundle(job), "--allow-duplicate"};
     words.insert(words.end(), options.begin(), options.end());
     return words;
   };

@@ -244,7 +244,7 @@ TEST_CASE("submit sends the bundle, then the job as the command line has it") {
                                        "4",
                                        "--name",
                                        "counts",
-                                       "--allow-duplicate-name",
+                                       "--allow-duplicate",
                                        "--checkpoint-interval",
                                        "2s",
                                        "--max-failures",
@@ -289,7 +289,7 @@ TEST_CASE("submit --wait ends when the job does, and as it does") {
       if (request.method == "POST") return {api::to_json(job(7, "counts", "waiting"))};
       return {api::to_json(++looks < 3 ? job(7, "counts", "running") : last)};
     });
-    const Ended ended = weir_with(node, {"submit", kBundle, "--wait", "--allow-duplicate-name"});
+    const Ended ended = weir_with(node, {"submit", kBundle, "--wait", "--allow-duplicate"});
     CHECK(ended.status == status);
     CHECK(ended.printed == "submitted job 7 counts\ncounts: " + std::string(state) + ", attempt 1, 0 records in, 0 out, no checkpoint: because\n");
     CHECK(node.requests().size() == 5);
@@ -305,7 +305,7 @@ TEST_CASE("submit --wait says that the job waits, and for what, once") {
     if (request.method == "POST" || ++looks < 3) return {api::to_json(waits)};
     return {api::to_json(job(7, "counts", "finished"))};
   });
-  CHECK(weir_with(node, {"submit", kBundle, "--wait", "--allow-duplicate-name"}).printed ==
+  CHECK(weir_with(node, {"submit", kBundle, "--wait", "--allow-duplicate"}).printed ==
         "submitted job 7 counts\njob 7 counts is waiting: job 'counts' needs 9 slots\ncounts: finished, attempt 1, 0 records in, 0 out, no "
         "checkpoint\n");
 }

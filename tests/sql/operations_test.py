@@ -21,12 +21,12 @@ def is_private(path):
 
 
 class Operations(ClusterTest):
-    def test_a_second_job_of_one_name_runs_only_on_request(self):
+    def test_an_identical_job_runs_only_on_request(self):
         self.start_nodes(1)
         script = self.script("twice.sql", "CREATE MATERIALIZED VIEW sold AS TABLE sales;")
         self.assertNotIn("warning", self.weir("submit", script))
         self.assertIn("job 1 already has the name 'twice'", self.weir("submit", script, status=1))
-        insisted = self.weir("submit", script, "--allow-duplicate-name")
+        insisted = self.weir("submit", script, "--allow-duplicate")
         self.assertRegex(insisted, "weir: warning: job 1 has the name 'twice' too .*\nsubmitted job 2 twice\n$")
         self.assertIn("applies only to the newest, job 2", self.weir("cancel", "twice", "--wait"))
         self.assertNotIn("warning", self.weir("cancel", "twice", "--wait"))
@@ -34,6 +34,8 @@ class Operations(ClusterTest):
         for end in ("cancel", "stop"):
             self.weir(end, "twice")
             self.weir("submit", script)
+        edited = self.script("twice.sql", "CREATE MATERIALIZED VIEW other AS TABLE sales;")
+        self.assertIn("has the name 'twice' too", self.weir("submit", edited))
 
     def test_one_of_several_concurrent_submissions_of_a_name_remains(self):
         self.start_nodes(1)

@@ -178,7 +178,7 @@ std::string Daemons::bundle(const std::string& job) {
 }
 
 std::uint64_t Daemons::submit(const std::string& job, const std::vector<std::string>& options) {
-  std::vector<std::string> words{"submit", bundle(job), "--allow-duplicate-name"};
+  std::vector<std::string> words{"submit", bundle(job), "--allow-duplicate"};
   words.insert(words.end(), options.begin(), options.end());
   return api::from_json<api::JobInfo>(ask(words)).or_throw().id;
 }

@@ -124,7 +124,7 @@ class Cluster:
         return int(await_true("a leader", found)[4:])
 
     def submit(self, job, *options):
-        return str(self.must("submit", self.jobs / f"{job}.so", "--allow-duplicate-name", *options)["id"])
+        return str(self.must("submit", self.jobs / f"{job}.so", "--allow-duplicate", *options)["id"])
 
     def job(self, job):
         return self.ask("job", job)
