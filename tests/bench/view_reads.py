@@ -37,7 +37,10 @@ CASES = [
     ("SELECT count(*) FROM v WHERE name LIKE '%777%'", "simple", 5),
     ("SELECT price * 2, upper(name) FROM v WHERE id = :id", "prepared", 1000),
     ("SELECT * FROM v WHERE id BETWEEN :id AND :far", "prepared", 30),
-    ("SELECT * FROM v ORDER BY id DESC LIMIT 10", "simple", 5),
+    ("SELECT * FROM v ORDER BY id DESC LIMIT 10", "simple", 300),
+    ("SELECT * FROM v WHERE name > 'name :id' ORDER BY name LIMIT 20", "simple", 100),
+    ("SELECT * FROM public.v WHERE v.id = ANY('{:id,:near}'::int8[])", "simple", 3000),
+    ("SELECT sum(price) FROM v WHERE id BETWEEN :id AND :near", "prepared", 300),
 ]
 
 
@@ -138,7 +141,7 @@ def main():
         print("| Query | Protocol | Weir, ms | PostgreSQL, ms |\n|---|---|---|---|")
         for query, protocol, count in (case for case in CASES if options.only in case[0]):
             sample = query.replace(":id", "77").replace(":near", "87").replace(":far", "5077")
-            if len({tuple(psql(url, sample)) for url, _ in 2 * servers}) != 1:
+            if len({tuple(psql(url, sample)) for url, _ in 3 * servers}) != 1:
                 raise SystemExit(f"the answers differ: {sample}")
             script = folder / "query.sql"
             script.write_text(f"\\set id random(0, {options.rows - 1})\n\\set near :id + 10\n\\set far :id + 5000\n{query};\n")

@@ -7,6 +7,7 @@
 #include <weir/sql/block_scope.hpp>
 #include <weir/sql/missing_functions.hpp>
 #include <weir/sql/postgres_calls.hpp>
+#include <weir/sql/postgres_routine.hpp>
 #include <weir/sql/postgres_types.hpp>
 #include <weir/sql/type_names.hpp>
 
@@ -24,6 +25,15 @@ bool is_plain_count(const syntax::Query& query) {
   if (query.items.size() != 1 || query.limit || query.offset || !query.order_by.empty()) return false;
   const syntax::Expr& value = query.items.front().value;
   return value.is_call("COUNT") && !value.distinct && !value.filter && !value.over && value.arguments.size() == 1;
+}
+
+bool reads_session_or_catalog(const syntax::Expr& call) {
+  if (call.kind != syntax::Expr::Kind::Call) return false;
+  if (call.type) return is_object_reference(type_of(call.type->name == "ARRAY" ? call.type->children.front() : *call.type));
+  return std::ranges::any_of(of_postgres::catalog_routines(), [&](const of_postgres::Routine& routine) {
+    return std::ranges::any_of(of_postgres::words_in(routine.names),
+                               [&](std::string_view name) { return equal_but_for_case(name, call.text); });
+  });
 }
 
 /// Each add_ function returns false if the expression has another form.
@@ -88,10 +98,16 @@ class DirectPlanner {
   std::optional<DirectValue> literal_in(const Node& value, const syntax::TypeName* cast) const {
     const auto type = cast != nullptr ? cast_type_of(*cast) : rows::TypeId::Null;
     const std::vector<QueryLiteral>& literals = context_.literals;
-    const auto literal = std::ranges::lower_bound(literals, value.location.end, {}, &QueryLiteral::end);
-    if (!type || !value.arguments.empty() || literal == literals.end() || literal->end != value.location.end) return std::nullopt;
+    if (value.location.script == nullptr) return std::nullopt;
+    const std::string_view written =
+        std::string_view(value.location.script->text())
+            .substr(value.location.begin, value.location.end - value.location.begin);  // JDBC puts literals in parentheses
+    const std::size_t begin = value.location.begin + written.find_first_not_of('(');
+    const std::size_t end = value.location.begin + written.find_last_not_of(')') + 1;
+    const auto literal = std::ranges::lower_bound(literals, end, {}, &QueryLiteral::end);
+    if (!type || !value.arguments.empty() || literal == literals.end() || literal->end != end) return std::nullopt;
     const bool is_typed = value.kind == Node::Kind::Typed && value.type.get() == cast && value.text == literal->text;
-    if (value.kind == Node::Kind::Name || (!is_typed && literal->begin != value.location.begin)) return std::nullopt;
+    if (value.kind == Node::Kind::Name || (!is_typed && literal->begin != begin)) return std::nullopt;
     DirectValue found{static_cast<std::uint32_t>(literal - literals.begin()), static_cast<std::uint32_t>(*type)};
     if (cast != nullptr) found.cast_numbers = cast->numbers;
     return found;
@@ -106,7 +122,7 @@ class DirectPlanner {
   bool depends_only_on_row(const Node& value) const {
     const auto is_name = [](const Node& part) { return part.kind == Node::Kind::Name; };
     return !any_part(value, [&](const Node& part) {
-      if (is_subquery(part) || part.over || part.is_call("CURRENT_SETTING") || part.is_call("SET_CONFIG")) return true;
+      if (is_subquery(part) || part.over || reads_session_or_catalog(part)) return true;
       if (part.kind == Node::Kind::Call && is_aggregate_or_window_function(part.text)) return true;
       if (part.kind == Node::Kind::Call && !part.type && (!part.path.empty() || part.arguments.empty())) return !any_part(part, is_name);
       return is_name(part) && !column_in(part);
