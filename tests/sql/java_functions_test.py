@@ -7,6 +7,7 @@ import signal
 import sys
 import tempfile
 import unittest
+import urllib.request
 from pathlib import Path
 
 from harness import printed_by
@@ -26,6 +27,7 @@ public class Total extends AggregateFunction<Integer, Total.Sum> {
   private transient org.apache.flink.metrics.Counter rows;
   public void open(FunctionContext context) { rows = context.getMetricGroup().counter("rows"); }
   public void close() { org.apache.logging.log4j.LogManager.getLogger(Total.class).info("total is closed"); }
+  static { org.apache.log4j.Logger.getLogger(Total.class).info("loaded: " + new String("größe".getBytes())); }
   public Sum createAccumulator() { return new Sum(); }
   public void accumulate(Sum sum, Integer x) { rows.inc(); sum.value += FACTOR * x; }
   public Integer getValue(Sum sum) { return sum.value; }
@@ -38,8 +40,8 @@ class FromOneJar(FunctionTest):
         cls.jar = build_jar(Path(cls.enterClassContext(tempfile.TemporaryDirectory())) / "functions.jar")
         cls.declarations = java_declarations(cls.jar)
 
-    def test_types_are_inferred_and_converted_as_in_flink(self):
-        self.check_case("signatures", 1)
+    def test_types_are_inferred_and_converted_as_in_flink_through_kills(self):
+        self.check_case_with_kills("signatures", "overloads")
 
     def test_batch_mode_gives_flinks_rows(self):
         self.check_case("batch", 3)
@@ -76,6 +78,14 @@ class FromOneJar(FunctionTest):
             "halt(x)": "the Java process ended during a call of the function halt",
         }.items():
             self.assertRegex(self.query(f"SELECT {call} FROM (VALUES 0) AS t(x)", status=1), message)
+
+    def test_asynchronous_calls_have_limited_retries_and_a_timeout(self):
+        said = self.query("SET 'table.exec.async-scalar.max-attempts' = '1'; SELECT flaky(7, 2)", status=1)
+        self.assertRegex(said, r"arguments \[7, 2\]:\s+java.lang.IllegalStateException: attempt 2")
+        said = self.query("SET 'table.exec.async-scalar.timeout' = '10 ms'; SELECT flaky(7, -1)", status=1)
+        self.assertIn("no result within 'table.exec.async-scalar.timeout'", said)
+        said = self.query("SET 'table.exec.async-scalar.buffer-capacity' = '0'; SELECT flaky(7, 0)", status=2)
+        self.assertIn("'table.exec.async-scalar.buffer-capacity' must be", said)
 
     def test_only_a_call_needs_java(self):
         self.environment["JAVA_HOME"] = str(self.folder)
@@ -119,8 +129,25 @@ class ChangingJar(FunctionTest):
         self.build(fields="public long added;")
         self.assertIn("sink 'totals' is backfilled", self.weir("upgrade", "totals", "totals.sql", "--backfill=on"))
 
+    def post(self, path, **body):
+        url = f"http://{self.environment['WEIR_NODE']}/api/v1/{path}"
+        request = urllib.request.Request(url, json.dumps(body).encode(), {"Content-Type": "application/json"})
+        with urllib.request.urlopen(request, timeout=SECONDS) as response:
+            return json.load(response)
+
+    def test_a_script_that_is_sent_over_http_takes_its_jar_from_the_node(self):
+        self.start_nodes(1)
+        self.build()
+        script = self.folder / self.script("totals.sql", SUMS.replace("total.jar", str(self.folder / "total.jar")))
+        packed = self.post("sql/bundles", script=script.read_text(), name="totals")
+        self.assertEqual(packed["errors"], [])
+        (self.folder / "total.jar").unlink()
+        self.post("jobs", bundle=packed["jobs"][0]["bundle"], parallelism=1)
+        self.step()
+
     def test_a_stopped_job_closes_its_function_and_refuses_another_accumulator(self):
         self.build()
+        self.environment["LC_ALL"] = "C"
         job = self.start("sql", self.script("totals.sql", SUMS), *RESUME)
         self.step()
         os.kill(next(jvms_below(job.pid)), signal.SIGTERM)
@@ -128,6 +155,7 @@ class ChangingJar(FunctionTest):
         job.terminate()
         job.wait(SECONDS)
         self.assertIn("total is closed", printed_by(job))
+        self.assertIn("loaded: größe", printed_by(job))
         self.assertNotIn("process ended", printed_by(job))
         self.build(fields="public long added;")
         self.assertRegex(self.weir("sql", "totals.sql", *RESUME, status=2), f"(?s)`added` BIGINT.*--accept '{STATE}'")

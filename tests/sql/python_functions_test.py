@@ -32,6 +32,18 @@ class Total:
     def accumulate(self, total, x): total[0] += step(x) * int(open("data/factor").read())
     def get_value(self, total) -> int: return total[0]
 """
+CLIENT = """
+import asyncio
+
+class Client:
+    async def open(self): self.loop, self.attempts = asyncio.get_running_loop(), 0
+    async def close(self): print("closed in its loop:", self.loop is asyncio.get_running_loop())
+    async def eval(self, failures, seconds) -> int:
+        await asyncio.sleep(seconds)
+        self.attempts += 1
+        if self.attempts <= failures: raise OSError(f"attempt {self.attempts}")
+        return self.attempts
+"""
 
 
 def declared(module, *names):
@@ -66,6 +78,15 @@ class PythonFunctions(FunctionTest):
 
     def test_a_function_is_closed_at_the_end(self):
         self.assertIn("closed after 2 calls", self.query("SELECT greet(x) FROM (VALUES 'a', 'b') AS t(x)"))
+
+    def test_an_asynchronous_function_has_hooks_retries_and_a_timeout(self):
+        (self.folder / "own.py").write_text(CLIENT)
+        self.declarations = "SET 'python.files' = 'own.py';" + declared("own", "Client")
+        self.assertCountEqual(self.query("SELECT client(3, 0)").splitlines(), ["+I[4]", "closed in its loop: True"])
+        said = self.query("SET 'table.exec.async-scalar.retry-strategy' = 'NO_RETRY'; SELECT client(3, 0)", status=1)
+        self.assertRegex(said, r"OSError: attempt 1\s+Arguments: \(3, 0\)")
+        said = self.query("SET 'table.exec.async-scalar.timeout' = '10 ms'; SELECT client(0, 1000)", status=1)
+        self.assertIn("no result within 'table.exec.async-scalar.timeout'", said)
 
     def test_mistakes_name_their_cause(self):
         self.define(untyped="lambda: 1", tiny="udf(lambda x: 1000 // x, result_type='TINYINT')", odd="udf(abs, result_type='NUMBR')")

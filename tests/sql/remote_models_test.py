@@ -9,6 +9,7 @@ import unittest
 from harness import WeirTest, printed_by
 from run import SECONDS
 from servers import require
+from udf_cases import LIBRARIES
 from web_service import serve
 
 PREDICTED = "ML_PREDICT(TABLE texts, MODEL m, DESCRIPTOR(body))"
@@ -72,6 +73,22 @@ class Faults(RemoteModelTest):
         messages = [{"role": "system", "content": 'Say "hi"'}, {"role": "user", "content": text}]
         parameters = {"model": "small", "n": 2, "top_p": 0.5, "stop": ["a", " b"], "response_format": {"type": "json_object"}}
         self.assertEqual(self.requests, [parameters | {"messages": messages}])
+
+    @unittest.skipUnless((LIBRARIES / "weir-host.jar").exists(), "this build has no Java functions")
+    def test_long_inputs_are_cut_where_flink_cuts_them(self):
+        self.environment["WEIR_JAVA_OPTIONS"] = "-XX:TieredStopAtLevel=1"
+        texts, url = ["bad", "The quick brown fox jumps over it", "龘🙂龘 naïve 龘龘"], self.serve(choices_for) + "/chat/completions"
+        for action, sent in {
+            "truncated-tail": ["bad", "The quick brown fox", "龘🙂"],
+            "truncated-head-log": ["bad", " fox jumps over it", "\ufffd\ufffd龘"],
+            "skipped": ["bad"],
+        }.items():
+            self.define(texts, url, f", 'max-context-size' = '4', 'context-overflow-action' = '{action}'")
+            self.script = self.script.replace("'small'", "'gpt-4o'")
+            self.assertEqual(self.select("body, y"), [list(row) for row in zip(texts, sent, strict=False)])
+            self.assertEqual("max-context-size" in self.warnings, action != "truncated-tail")
+        self.define(texts, url, ", 'max-context-size' = '4'")
+        self.assertIn("no tokenizer for the model 'small'", self.error())
 
     def test_requests_overlap_up_to_the_limit(self):
         together, slots = threading.Barrier(30, timeout=SECONDS), threading.Semaphore(30)

@@ -1,8 +1,9 @@
 -- The places where functions can be called. "name:" stands for a table that gets the rows of a query.
 CREATE VIEW greeted AS SELECT *, greet(shop) AS greeting FROM sales;
--- Without COALESCE, Flink 2.3 returns -1 for a NULL field in this call of swap, and Weir returns NULL.
-scalars: SELECT id, loud, greeting, gross(price) AS g, swap(ROW(item, COALESCE(qty, -1))) AS s, lengths(ARRAY[shop, item]) AS l,
-  remote(id) AS r, CASE WHEN qty > 1 THEN inverse(qty - 1) END AS i FROM greeted WHERE shout(item) NOT LIKE 'BUN%';
+scalars: SELECT id, loud, greeting, gross(price) AS g, swap(ROW(item, qty)) AS s, lengths(ARRAY[shop, item]) AS l,
+  CASE WHEN qty > 1 THEN inverse(qty - 1) END AS i FROM greeted WHERE shout(item) NOT LIKE 'BUN%';
+-- Flink 2.3 turns a NULL number beside an asynchronous call into -1 (AsyncCodeGenerator ignores its null flag), so this query has none.
+awaited: SELECT id, remote(id) AS r FROM sales WHERE id < 20;
 joined: SELECT a.id AS x, b.id AS y FROM sales a LEFT JOIN sales b ON shout(a.item) = b.loud AND inverse(CAST(a.id + b.id AS INT)) > 4;
 laterals: SELECT id, p, n, u FROM sales LEFT JOIN LATERAL TABLE(pieces(item, 'e')) AS t(p, n) ON TRUE, LATERAL TABLE(upto(qty)) AS v(u)
   WHERE id < 20;

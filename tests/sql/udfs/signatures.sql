@@ -13,3 +13,7 @@ all_types: SELECT same(a) AS a, same(b) AS b, same(c) AS c, same(d) AS d, same(e
   ts + same(INTERVAL '2' MONTH) AS p, showany(a, b, c, d, e, f, g, h, i, j, k, l, m, n, INTERVAL '1' HOUR) AS shown FROM typed;
 counted: SELECT shop, rowcount() AS n, same(COLLECT(item)) AS items FROM sales GROUP BY shop;
 column_names: SELECT * FROM TABLE(numbered('bread', 'tea')), LATERAL TABLE(pieces(f1, 'e')), LATERAL TABLE(upto(letters));
+raw_values: SELECT a.id, countbits(a.bits) AS n, showany(a.bits, ARRAY[a.bits]) AS s, typename(b.price) AS t
+  FROM (SELECT id, tobits(qty) AS bits FROM sales) a JOIN sales b ON a.id + 9 = b.id;
+asynchronous: SELECT id, d FROM sales, LATERAL TABLE(divisors(id)) AS t(d) WHERE id < 25;
+retried: SELECT id, flaky(id, CAST(id % 4 AS INT)) AS attempts FROM sales WHERE id < 9;

@@ -4,6 +4,7 @@ import java.math.BigDecimal;
 import java.sql.Timestamp;
 import java.time.LocalDateTime;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -23,6 +24,7 @@ import org.apache.flink.table.data.StringData;
 import org.apache.flink.table.functions.AsyncScalarFunction;
 import org.apache.flink.table.functions.FunctionContext;
 import org.apache.flink.table.functions.ScalarFunction;
+import org.apache.flink.table.functions.SpecializedFunction;
 import org.apache.flink.table.types.inference.TypeInference;
 import org.apache.flink.types.Row;
 import org.slf4j.LoggerFactory;
@@ -186,6 +188,41 @@ public class Scalars {
 
   public static class Remote extends AsyncScalarFunction {
     public void eval(CompletableFuture<Long> result, Long x) { result.completeAsync(() -> x + 1000); }
+  }
+
+  /** Fails as often for each key as its second argument says, and never completes if that is negative. */
+  public static class Flaky extends AsyncScalarFunction {
+    private final TreeMap<Long, Integer> attempts = new TreeMap<>();
+
+    public void eval(CompletableFuture<Integer> result, Long key, Integer failures) {
+      int attempt = attempts.merge(key, 1, Integer::sum);
+      if (attempt <= failures) result.completeExceptionally(new IllegalStateException("attempt " + attempt));
+      else if (failures >= 0) result.complete(attempt);
+    }
+  }
+
+  public static class ToBits extends ScalarFunction {
+    @DataTypeHint(value = "RAW", bridgedTo = BitSet.class)
+    public BitSet eval(Integer x) {
+      return x == null ? null : BitSet.valueOf(new long[] {x & 0xff});
+    }
+  }
+
+  public static class CountBits extends ScalarFunction {
+    public int eval(@DataTypeHint(value = "RAW", bridgedTo = BitSet.class) BitSet bits) { return bits == null ? -1 : bits.cardinality(); }
+  }
+
+  public static class TypeName extends ScalarFunction implements SpecializedFunction {
+    private String name;
+
+    @Override
+    public TypeName specialize(SpecializedContext context) {
+      var specialized = new TypeName();
+      specialized.name = context.getCallContext().getArgumentDataTypes() + " to " + context.getCallContext().getOutputDataType().get();
+      return specialized;
+    }
+
+    public String eval(@DataTypeHint(inputGroup = InputGroup.ANY) Object value) { return name; }
   }
 
   public static class Halt extends ScalarFunction {

@@ -1,8 +1,12 @@
 package example;
 
+import java.util.Collection;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.LongStream;
 import org.apache.flink.api.java.tuple.Tuple2;
 import org.apache.flink.table.annotation.DataTypeHint;
 import org.apache.flink.table.annotation.FunctionHint;
+import org.apache.flink.table.functions.AsyncTableFunction;
 import org.apache.flink.table.functions.TableFunction;
 import org.apache.flink.types.Row;
 
@@ -21,6 +25,12 @@ public class Tables {
     public void eval(Integer end) {
       if (end == null) collect(null);
       for (int i = 2; end != null && i <= end; i++) collect(i);
+    }
+  }
+
+  public static class Divisors extends AsyncTableFunction<Long> {
+    public void eval(CompletableFuture<Collection<Long>> result, Long x) {
+      result.completeAsync(() -> LongStream.range(2, x).filter(each -> x % each == 0).boxed().toList());
     }
   }
 
