@@ -14,11 +14,8 @@ namespace {
 constexpr std::size_t kLongestQueryBytes = 64 << 10;
 constexpr Duration kFirstQueryRetry{10};
 constexpr Duration kBetweenAttempts{200};                // at most
-constexpr Duration kWaitForRecovery{30'000};             // a restart, and the 20 s for which tasks try to align a checkpoint
-constexpr Duration kWaitForSlots{5000};                  // a job without slots may wait for hours
 constexpr std::size_t kMostHeldResultBytes = 256 << 20;  // results that slow clients have not fetched yet
 constexpr std::size_t kSmallResultBytes = 64 << 10;      // a result this small is exempt from that limit
-constexpr Duration kShortQuery{1000};                    // a process is reused only after a query this short
 constexpr std::size_t kMostOpenCursors = 16;             // each has a process
 
 void throw_if_failed(const QueryReport& report) {
@@ -28,8 +25,7 @@ void throw_if_failed(const QueryReport& report) {
 
 /// A client that has lowered its time limit does not want to wait longer either.
 Duration retry_period(const ViewUnavailable& cause, const QueryClient& client) {
-  const bool lacks_slots = std::string_view(cause.what()).find(" is waiting for slots") != std::string_view::npos;
-  const Duration period = lacks_slots ? kWaitForSlots : kWaitForRecovery;
+  const Duration period = cause.retry_period();
   return client.time_limit < rows::kLongestQuery ? std::min(period, client.time_limit) : period;
 }
 
@@ -158,18 +154,16 @@ std::optional<std::string> QueryRunner::evaluate_select_list(Query& query, const
   return rows;
 }
 
-/// A process is reused only after a short query, since it may otherwise hold on to much memory.
+/// A process is reused even after a slow query: under overload all are slow, and starting processes would add to the load.
 QueryRows QueryRunner::answer_in_process(Query& query, const ViewSurvey& survey) {
   query.limits.check();
-  const ProcessingTime began = steady_now();
   query.order.survey = survey;
   query.order.plan_id = query.has_plan_for(survey) ? query.plan->id : ++last_plan_id_;
   if (entries_ != nullptr) query.order.stored = objects_for_queries(*entries_->local());
   SurveyPtr pinned = query.order.paged ? views_.pin(survey) : nullptr;
   std::unique_ptr<QueryProcess> process = take_process();
   QueryProcess::Outcome outcome = process->run(query.order, asker_for(survey), [&] { query.limits.check(); });
-  if (!outcome.report.has_more && steady_now() < began + kShortQuery && outcome.rows.size() <= kMostDirectBytes)
-    give_back(std::exchange(process, nullptr));
+  if (!outcome.report.has_more && outcome.report.sqlstate != sqlstate::kOutOfMemory.code) give_back(std::exchange(process, nullptr));
   throw_if_failed(outcome.report);
   plans_.add(query.shape, outcome, query.order);
   QueryRows result = result_of(outcome.report, std::move(outcome.rows), survey);

@@ -36,8 +36,8 @@ Result<std::unique_ptr<Subscription>, QueryError> Subscription::open(ViewReader&
     try {
       opened->connect();
       return opened;
-    } catch (const ViewUnavailable&) {
-      if (steady_now() - opened->available_ > kSubscriptionPatience) throw;
+    } catch (const ViewUnavailable& cause) {
+      if (steady_now() - opened->available_ > cause.retry_period()) throw;
     }
   }
 } catch (...) {

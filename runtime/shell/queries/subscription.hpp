@@ -44,7 +44,7 @@ struct ChangePage {
 /// Not thread-safe.
 class Subscription {
  public:
-  /// Waits a few seconds for a job that is down. The reader must outlive the subscription.
+  /// Waits as long as a query for a job that is down. The reader must outlive the subscription.
   static Result<std::unique_ptr<Subscription>, QueryError> open(ViewReader& reader, SubscribeOrder order);
 
   const rows::Fields& fields() const { return fields_; }

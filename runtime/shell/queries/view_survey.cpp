@@ -10,6 +10,8 @@ namespace weir::shell {
 namespace {
 
 constexpr std::uint64_t kOldCutMs = 10'000;  // an aligned checkpoint up to this age is used without requesting a newer one
+constexpr Duration kWaitForRecovery{30'000};  // a restart, and the 20 s for which tasks try to align a checkpoint
+constexpr Duration kWaitForIdleJob{5000};     // a job that has failed or has no slots may stay so for hours
 
 SurveyedJob job_of_answers(const std::vector<wire::TaskViews>& answers) {
   SurveyedJob job{.id = answers.front().job, .attempt = answers.front().attempt};
@@ -45,6 +47,12 @@ std::optional<std::uint64_t> hash_of_wanted_key(const rows::ColumnList& key, con
 }
 
 }  // namespace
+
+/// Only the message passes through the planner and the query process.
+Duration ViewUnavailable::retry_period() const {
+  const auto says = [this](std::string_view state) { return std::string_view(what()).find(state) != std::string_view::npos; };
+  return says(" is waiting for slots") || says(" has failed") ? kWaitForIdleJob : kWaitForRecovery;
+}
 
 bool SurveyedView::takes_requests() const {
   return std::ranges::none_of(tasks, [](const SurveyedTask& task) { return task.partitioning.empty(); });

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include <weir/base/result.hpp>
+#include <weir/base/time.hpp>
 #include <weir/rows/view_requests.hpp>
 #include <weir/wire/view_reader_messages.hpp>
 
@@ -17,6 +18,9 @@ namespace weir::shell {
 class ViewUnavailable final : public Failure {
  public:
   using Failure::Failure;
+
+  /// How long a reader should keep trying.
+  Duration retry_period() const;
 };
 
 /// Ends the refusals that are temporary.
