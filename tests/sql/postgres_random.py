@@ -37,8 +37,9 @@ GRAMMAR = {
         "<any> IS DISTINCT FROM <any>; <any> BETWEEN <any> AND <any>; <any> NOT IN (<any>, <any>); <int> >= <numeric>;"
         "<date> <= <timestamptz>; <text> ILIKE '%R_'; <text> ~ '^[a-z]'; <text> = ANY(<array>); <text> > ALL(<array>); <array> @> <array>;"
         "<array> && <array>; starts_with(<text>, <text>); <jsonb> @> <jsonb>; <jsonb> ? <text>; <jsonb> ?& <array>; <jsonb> < <jsonb>;"
-        "(<date>, <date>) OVERLAPS (<date>, <date>); (<int>, <text>) >= (<int>, <text>); (<int>, <bool>) = (<int>, <bool>); <array> < <array>;"
-        "<text> LIKE '%r%'; <any> = ANY(ARRAY[<any>, <any>]); <float8> = <numeric>; <timestamp> IN (<date>, <timestamp>)",
+        "(<date>, <date>) OVERLAPS (<date>, <date>); (<int>, <text>) >= (<int>, <text>); (<int>, <bool>) = (<int>, <bool>);"
+        "<array> < <array>; <text> LIKE '%r%'; <any> = ANY(ARRAY[<any>, <any>]); <float8> = <numeric>;"
+        "<timestamp> IN (<date>, <timestamp>)",
     ),
     "date": (
         "d; date '2024-02-29'",
@@ -100,7 +101,8 @@ QUERIES = [
     "SELECT count(*) FROM (SELECT <any> FROM orders GROUP BY 1) o",
     "SELECT id, n FROM (SELECT id, <any> AS k FROM orders) a <join> (SELECT id AS n, <any> AS k FROM orders) b USING (k) ORDER BY 1, 2",
     "SELECT id, <any> NOT IN (SELECT <any> FROM orders WHERE <bool>) FROM orders ORDER BY 1",
-    "SELECT id, lag(<any>) OVER w, last_value(<any>) OVER w, max(<int>) OVER w FROM orders WINDOW w AS (ORDER BY id ROWS <frame>) ORDER BY 1",
+    "SELECT id, lag(<any>) OVER w, last_value(<any>) OVER w, max(<int>) OVER w FROM orders "
+    "WINDOW w AS (ORDER BY id ROWS <frame>) ORDER BY 1",
     "SELECT id, sum(<numeric>) OVER (ORDER BY <int> DESC RANGE <frame>), count(*) OVER (PARTITION BY <any>) FROM orders ORDER BY 1",
     "SELECT id, count(*) OVER (ORDER BY date_trunc('day', <timestamptz>) RANGE '27 days' PRECEDING) FROM orders ORDER BY 1",
 ]

@@ -104,10 +104,9 @@ class PostgresCallBinder {
     for (std::size_t i = 0; common.id != Null && i < arguments_.size(); ++i) {
       if (takes_part(i) && common.id != Row) infer(i, postgres_oid(common));
       else if (takes_part(i) && i > 0) infer_fields(i, arguments_[0].type().fields);
-      // NULLIF(1, 0.0) is a numeric, and Flink chooses other types for the results of a CASE.
-      const bool widens = name_ == "NULLIF" ? arguments_[i].type().is_exact() && !common.is_integer() && common.is_number()
-                                            : name_ == "CASE OF" && (common.is_timestamp() || common.is_real());
-      if (widens && takes_part(i)) arguments_[i] = converted(arguments_[i], postgres_oid(common), context_);
+      // Flink chooses other types for the results of a CASE.
+      if (name_ == "CASE OF" && takes_part(i) && (common.is_timestamp() || common.is_real()))
+        arguments_[i] = converted(arguments_[i], postgres_oid(common), context_);
     }
   }
 
@@ -162,14 +161,16 @@ class PostgresCallBinder {
     return expand("$quantified(ARRAY[a], b, c)", {value, array, rows::text_of(name_)}, context_);
   }
 
-  /// Flink rounds an integer to an integer, and gives a remainder the type of its divisor.
+  /// Flink rounds an integer to an integer, and gives a remainder the type of its divisor, and NULLIF that of its first argument.
   void widen_numbers() {
     const bool rounds = arguments_.size() == 1 && (name_ == "FLOOR" || name_ == "CEIL" || name_ == "ROUND" || name_ == "SIGN");
     if (rounds && arguments_[0].type().is_integer()) arguments_[0] = converted(arguments_[0], oids::kFloat8, context_);
-    if ((name_ != "%" && name_ != "MOD") || arguments_.size() != 2 || !arguments_[1].type().is_integer()) return;
+    if (arguments_.size() != 2 || !arguments_[0].type().is_exact() || !arguments_[1].type().is_number()) return;
+    if (name_ == "NULLIF" && !arguments_[1].type().is_integer())
+      arguments_[0] = converted(arguments_[0], arguments_[1].type().is_real() ? oids::kFloat8 : oids::kNumeric, context_);
+    if ((name_ != "%" && name_ != "MOD") || !arguments_[1].type().is_integer()) return;
     const DataType& dividend = arguments_[0].type();
-    if (dividend.is_exact() && dividend.id > arguments_[1].type().id)
-      arguments_[1] = converted(arguments_[1], postgres_oid(dividend), context_);
+    if (dividend.id > arguments_[1].type().id) arguments_[1] = converted(arguments_[1], postgres_oid(dividend), context_);
   }
 
   /// Whether the arguments are arrays or jsonb values, which the engine orders differently.
