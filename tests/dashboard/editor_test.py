@@ -41,7 +41,8 @@ class Editor(SignedInTest):
         self.browser.until(lambda: sorted(self.browser.texts(".bar-chart .first > :first-child")) == list("1234"), "a bar for each shop")
 
     def test_executed_definitions_are_stored_and_their_names_are_completed(self):
-        self.write("CREATE TABLE parcels (weight INT, `weight unit` STRING) WITH ('connector' = 'datagen'); CREATE SECRET pa AS 'x';")
+        self.write("""CREATE TABLE parcels (weight INT, `weight unit` STRING) WITH ('connector' = 'datagen');
+            CREATE TABLE vans (seats INT) WITH ('connector' = 'datagen'); CREATE SECRET pa AS 'x';""")
         self.browser.click("main button", "Execute")
         self.browser.find(".output", "CREATE SECRET")
         self.paste(EDITOR, "SELECT * FROM p")
@@ -58,7 +59,10 @@ class Editor(SignedInTest):
         self.browser.press(" <> 'p'")
         self.assertEqual(self.browser.find(EDITOR).get_property("value"), "SELECT * FROM parcels WHERE `weight unit` <> 'p'")
         self.browser.find(".plan .vertex", "parcels")
-        self.paste(EDITOR, "DROP TABLE parcels; DROP SECRET pa; DROP TABLE parcels")
+        self.paste(EDITOR, "SELECT * FROM vans, parcels AS p1 WHERE p1")
+        self.browser.find(EDITOR).send_keys(".")
+        self.browser.until(lambda: len(self.browser.texts(".completions li")) == 2, "only the columns of parcels")
+        self.paste(EDITOR, "DROP TABLE parcels, vans; DROP SECRET pa; DROP TABLE parcels")
         self.browser.click("main button", "Execute")
         self.browser.find(".preview .wrong", "statement 3: there is no table 'parcels'")
         self.assertTrue(all("status of 400" in error for error in self.browser.errors()))
