@@ -68,7 +68,17 @@ std::string ChildServer::secret_reply(const std::string& request) const {
 std::string ChildServer::current_columns(const SubscribeOrder& order) const {
   const SurveyPtr survey = views_.directory().recent_survey();
   const std::optional<FoundView> found = survey->find(order.schema, order.view);
-  return found ? found->view.columns : "";
+  return found && !found->job.has_failed ? found->view.columns : "";
+}
+
+std::string ChildServer::serving_schema(JobId job, const std::string& view) {
+  std::string own = SurveyedJob{job}.schema();
+  if (!current_columns({.schema = own, .view = view}).empty()) return own;
+  const SurveyPtr survey = views_.directory().recent_survey();
+  for (const SurveyedJob& other : survey->jobs) {
+    if (other.id > job && !other.has_failed && other.view(view) != nullptr && catalog_.succeeds(other.id, job)) return other.schema();
+  }
+  return own;
 }
 
 /// A subscription continues when columns are renamed, but the source finds its columns by name. So a position is valid only for the same
@@ -78,9 +88,10 @@ void ChildServer::relay_view(NodeSocket& child, const std::string& request) {
   const std::size_t second = request.find(' ', first + 1);
   const std::string job = request.substr(0, first);
   const std::string position = request.substr(first + 1, second - first - 1);
-  SubscribeOrder order{.schema = "job_" + job, .view = request.substr(second + 1), .resets = true};
+  const std::string view = request.substr(second + 1);
+  SubscribeOrder order{.schema = serving_schema(std::stoull(job), view), .view = view, .resets = true};
   const std::string columns = current_columns(order);
-  if (columns.empty()) throw Failure("job " + job + " is not running");
+  if (columns.empty()) throw Failure("job " + job + " is not running; start it, or upgrade this job to read the view of another");
   const std::string prefix = std::to_string(hash_bytes(columns)) + ":";
   if (position.starts_with(prefix)) order.after = position.substr(prefix.size());
   const std::unique_ptr<Subscription> subscription = Subscription::open(views_, order).or_throw();
@@ -91,9 +102,9 @@ void ChildServer::relay_view(NodeSocket& child, const std::string& request) {
     if (!page.notice.empty()) child.send("W" + page.notice);
     if (page.kind == ChangePage::Kind::Reset) child.send("R");
     if (page.kind == ChangePage::Kind::Changes) child.send("C" + page.rows);
-    if (page.kind != ChangePage::Kind::Progress) continue;
+    if (page.kind == ChangePage::Kind::Changes) continue;
     if (current_columns(order) != columns) return;
-    child.send("P" + prefix + page.position);
+    if (page.kind == ChangePage::Kind::Progress) child.send("P" + prefix + page.position);
   }
 }
 

@@ -24,7 +24,9 @@ class ChildServer {
   void serve(NodeSocket& child);
   std::string secret_reply(const std::string& request) const;
   void relay_view(NodeSocket& child, const std::string& request);
-  /// Returns the view's packed columns, or an empty string if no task has it.
+  /// Returns the schema of the job, or of its successor, such as a job that was restored from its savepoint.
+  std::string serving_schema(JobId job, const std::string& view);
+  /// Returns the view's packed columns, or an empty string if no task has it or its job has failed.
   std::string current_columns(const SubscribeOrder& order) const;
 
   Descriptor listener_;

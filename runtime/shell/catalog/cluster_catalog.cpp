@@ -6,6 +6,7 @@
 #include <weir/base/node_socket.hpp>
 #include <weir/coordination/catalog_rules.hpp>
 #include <weir/node/entry_handlers.hpp>
+#include <weir/node/job_owner.hpp>
 #include <weir/rows/view_rows.hpp>
 #include <weir/shell/catalog_failure.hpp>
 #include <weir/sql/stored_catalog.hpp>
@@ -94,6 +95,25 @@ std::optional<std::string> ClusterCatalog::secret(const std::string& name, const
   if (object == nullptr || value == nullptr || !principal.owns(parse_links(object->value).or_throw().defines.at(0).owner))
     return std::nullopt;
   return value->value;
+}
+
+bool ClusterCatalog::succeeds(JobId next, JobId ended) {
+  const auto info_of = [&](JobId job) {
+    return api::from_json<api::JobInfo>(body_or_throw(cluster_.ask({"GET", "/api/v1/jobs/" + std::to_string(job)}))).or_throw();
+  };
+  const api::JobInfo before = info_of(ended);
+  const api::JobInfo after = info_of(next);
+  if (!before.ended_ms || before.name != after.name || owner_in(before.options) != owner_in(after.options)) return false;
+  const std::vector<CatalogLinks> all = links();
+  std::vector<JobId> upstream = {next};
+  for (std::size_t i = 0; i < upstream.size(); ++i) {
+    const auto user = std::ranges::find(all, upstream[i], &CatalogLinks::job);
+    if (user == all.end()) continue;
+    for (const CatalogObject& used : user->uses) {
+      if (used.job != 0 && std::ranges::count(upstream, used.job) == 0) upstream.push_back(used.job);
+    }
+  }
+  return std::ranges::count(upstream, ended) == 0;
 }
 
 std::string ClusterCatalog::code(const std::string& id) {

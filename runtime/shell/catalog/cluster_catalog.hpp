@@ -29,6 +29,10 @@ class ClusterCatalog {
   /// Returns the value, or nullopt unless the secret exists and the principal owns it. Asks the leader only if this node lacks it.
   std::optional<std::string> secret(const std::string& name, const Principal& principal) const;
 
+  /// Whether the readers of a view of job `ended` may continue with that of job `next`: the first has ended, both have the same name and
+  /// owner, and the second does not depend on the first.
+  bool succeeds(JobId next, JobId ended);
+
   /// Returns a tree of stored code (graph/stored_code.hpp), which it fetches from another node if necessary.
   std::string code(const std::string& id);
   /// Stores a tree on this node, and returns its hash.
