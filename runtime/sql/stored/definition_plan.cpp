@@ -77,6 +77,25 @@ void check_storable(const syntax::Statement& statement, ScriptText& text) {
     throw SqlError(name.location, "there is already a built-in function '" + name.text + "'");
 }
 
+/// Returns the stored views whose text contains the object's name, or that of another such view or function. They include its dependents.
+std::vector<const CatalogObject*> views_mentioning(const CatalogObject& changed, const std::vector<CatalogObject>& objects) {
+  std::vector<std::string> texts = mapped(objects, [&](const CatalogObject& object) {
+    return object.kind == CatalogObject::Kind::Table || object.key() == changed.key() ? "" : in_capitals(object.definition);
+  });
+  std::vector<const CatalogObject*> views;
+  for (std::vector<std::string> names = {changed.name}; !names.empty();) {
+    const std::string name = in_capitals(names.back().substr(0, names.back().find_first_of("`$", 1)));  // these are escaped
+    names.pop_back();
+    for (std::size_t i = 0; i < objects.size(); ++i) {
+      if (texts[i].find(name) == std::string::npos) continue;
+      texts[i].clear();
+      if (objects[i].job == 0) names.push_back(objects[i].name);
+      if (objects[i].is_relation()) views.push_back(&objects[i]);
+    }
+  }
+  return views;
+}
+
 /// Applies definitions as a script would, in a catalog of its own.
 struct DefinitionTrial {
   DefinitionTrial(StoredObjects objects, const Script& script, const rows::TableConnectors& connectors)
@@ -118,7 +137,9 @@ class DefinitionPlanner {
     written_.stored.scan(text, {});
     CatalogObject object = object_defined_by(create);
     object.definition = text_of(create);
-    plan_.links = links_text(create.materialized ? CatalogLinks{.defines = {object}} : links_of(object));
+    const CatalogLinks links = create.materialized ? CatalogLinks{.defines = {object}} : links_of(object);
+    if (old != nullptr && !create.materialized) check_dependents(links.defines[0]);
+    plan_.links = links_text(links);
     if (create.materialized) plan_.script = script_of_view(create);
     return plan_;
   }
@@ -225,6 +246,37 @@ class DefinitionPlanner {
       object.columns = {{"parameters", weir::joined(types, ", ")}};
     }
     return {.defines = {object}, .uses = stored_.stored.dependencies(StoredCatalog::Uses::Direct)};
+  }
+
+  /// The replicated state compares only columns, but a view can also need a watermark, a key, or the result type of a function. Cycles and
+  /// new names are left to that state.
+  void check_dependents(const CatalogObject& changed) {
+    if (changed.name != plan_.replaces || std::ranges::count(stored_.stored.used_objects(), changed.key(), &CatalogObject::key) > 0) return;
+    std::vector<CatalogObject> objects = objects_;
+    *std::ranges::find(objects, changed.key(), &CatalogObject::key) = changed;
+    DefinitionTrial before([this] { return objects_; }, script_, connectors_);
+    DefinitionTrial after([&] { return objects; }, script_, connectors_);
+    for (const CatalogObject* view : views_mentioning(changed, objects_)) {
+      const std::string problem = problem_of(*view, after);
+      if (!problem.empty() && problem_of(*view, before).empty())
+        throw Failure(changed.label() + " is used by " + view->label() + ", which the change would break: " + problem);
+    }
+  }
+
+  /// Returns an empty string if the view binds. A materialized view may get other types, since its job keeps the old definitions.
+  std::string problem_of(const CatalogObject& view, DefinitionTrial& trial) try {
+    const syntax::Statement create = parse_definition(texts_.emplace_back("<stored view>", view.definition), no_placeholder);
+    const std::vector<DescribedColumn> columns = trial.planner.columns_of(*create.query, trial.editor.catalog(), {});
+    if (create.materialized) return "";
+    const rows::Fields stored = fields_of_object(view);
+    if (columns.size() != stored.size()) return "it would have other columns";
+    for (std::size_t i = 0; i < stored.size(); ++i) {
+      const std::string type = catalog_column("", columns[i].type.or_null()).type;
+      if (type != catalog_column("", stored[i].type.or_null()).type) return "column '" + stored[i].name + "' would have the type " + type;
+    }
+    return "";
+  } catch (const SqlError& error) {
+    return error.message();
   }
 
   static std::string script_of_view(syntax::Statement view) {
