@@ -76,7 +76,7 @@ CatalogAnswer CatalogChange::execute(const CatalogCommand& command, const std::s
       if (attempt == kMostCatalogAttempts) throw CatalogFailure(failure.what(), http::kConflict);
     }
   }
-  if (command.verb != CatalogCommand::Verb::Drop) session_.principal.audit(command.tag() + " " + command.names[0]);
+  if (command.verb < CatalogCommand::Verb::Drop) session_.principal.audit(command.tag() + " " + command.names[0]);
   return {tag, {.notices = std::move(jobs_.notices())}};
 }
 
@@ -88,10 +88,7 @@ void CatalogChange::define(const CatalogCommand& command, const std::string& sta
   const std::string owner = old ? old->owner : own_name();
   if (command.kind == CatalogObject::Kind::Secret) return define_secret(command, {command.kind, command.names[0], owner});
 
-  const auto planned = scripts_.define(owned_script(statement, owner, session_.time_zone));
-  if (!planned) body_or_throw(http_error(planned.error()));
-  throw_script_errors(*planned);
-  const auto plan = api::from_json<sql::DefinitionPlan>(planned->printed).or_throw();
+  const sql::DefinitionPlan plan = jobs_.plan(statement, owner);
   jobs_.notices() = plan.notices;
   if (plan.links.empty()) return;
   if (old.has_value() == plan.replaces.empty()) throw CatalogFailure("the object was changed concurrently; try again", kEntryChanged);
@@ -100,7 +97,7 @@ void CatalogChange::define(const CatalogCommand& command, const std::string& sta
   object.owner = owner;
   object.job = old ? old->job : 0;
   if (object.kind != CatalogObject::Kind::MaterializedView) store(links, plan.replaces);
-  else if (old) jobs_.alter_view(object, plan);
+  else if (old) jobs_.alter_view(*old, object, plan);
   else jobs_.create_view(object, plan);
   if (!catalog_.await_copies(object)) jobs_.notices().emplace_back("some nodes do not have a copy of the function's code yet");
 }

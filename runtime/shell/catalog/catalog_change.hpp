@@ -13,7 +13,7 @@ class CatalogChange {
  public:
   /// All arguments must outlive this object.
   CatalogChange(const HttpRoutesOptions& routes, ScriptServer& scripts, const CatalogSession& session)
-      : catalog_(routes), scripts_(scripts), session_(session), jobs_(routes, scripts, session) {}
+      : catalog_(routes), session_(session), jobs_(routes, scripts, session) {}
 
   /// Throws Failure.
   CatalogAnswer execute(const CatalogCommand& command, const std::string& statement) &&;
@@ -34,7 +34,6 @@ class CatalogChange {
   std::string own_name() const { return session_.principal.is_admin() ? "" : session_.principal.name; }
 
   ClusterCatalog catalog_;
-  ScriptServer& scripts_;
   const CatalogSession& session_;
   CatalogJobs jobs_;
   EntriesPtr seen_;  // read before anything else

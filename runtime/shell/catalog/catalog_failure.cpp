@@ -10,6 +10,7 @@ namespace {
 /// Errors come from the planner's process and from the leader, as text. The first match counts.
 constexpr std::pair<std::string_view, const char*> kCatalogStates[] = {
     {"permission denied", "42501"},
+    {"the statement was cancelled", "57014"},
     {" is used by ", "2BP01"},
     {"in the meantime", "40001"},
     {"concurrently", "40001"},

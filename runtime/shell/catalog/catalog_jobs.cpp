@@ -32,8 +32,7 @@ bool may_succeed_later(const HttpAnswer& answer) {
   return answer.status == http::kUnavailable || answer.status == http::kNoAnswer;
 }
 
-}  // namespace
-
+/// Returns the request that plans a text with the rights of `owner`.
 api::ScriptRequest owned_script(std::string text, const std::string& owner, std::string time_zone) {
   api::ScriptRequest request{.script = std::move(text), .name = "statement", .time_zone = std::move(time_zone)};
   if (!owner.empty()) request.options[kOwnerOption] = owner;
@@ -44,9 +43,9 @@ void throw_script_errors(const api::ScriptInfo& info) {
   if (!info.errors.empty()) throw Failure(info.errors.front().message);
 }
 
-bool CatalogJobs::is_abandoned() const {
-  return cluster_.is_abandoned(session_.socket) || (session_.cancelled != nullptr && *session_.cancelled);
-}
+}  // namespace
+
+bool CatalogJobs::is_abandoned() const { return cluster_.is_abandoned(session_.socket) || is_cancelled(); }
 
 template <class Info, class Done>
 Info CatalogJobs::await(const std::string& path, Duration limit, const Done& done) {
@@ -62,7 +61,8 @@ Info CatalogJobs::await(const std::string& path, Duration limit, const Done& don
   }
 }
 
-std::string CatalogJobs::post(HttpHandler JobRoutes::* handler, const std::string& path, const std::string& json) {
+std::string CatalogJobs::post(HttpHandler JobRoutes::* handler, const std::string& path, const std::string& json,
+                              const std::function<void()>& check) {
   HttpCall call;
   call.method = "POST";
   call.path = path;
@@ -70,15 +70,30 @@ std::string CatalogJobs::post(HttpHandler JobRoutes::* handler, const std::strin
   call.principal = session_.principal;
   const ProcessingTime deadline = steady_now() + kJobResponseLimit;
   while (true) {
+    if (check) check();
     const HttpAnswer answer = (jobs_.*handler)(call);
     if (!may_succeed_later(answer) || steady_now() >= deadline || is_abandoned()) return body_or_throw(answer);
     std::this_thread::sleep_for(kLongestJobPoll);
   }
 }
 
+template <class Call>
+auto CatalogJobs::in_turn(const Call& call) const {
+  const ProcessingTime deadline = steady_now() + kJobResponseLimit;
+  auto result = call();
+  while (!result && result.error().fault == QueryError::Fault::NotNow && steady_now() < deadline && !is_abandoned()) result = call();
+  if (!result) body_or_throw(http_error(result.error()));
+  return result;
+}
+
+sql::DefinitionPlan CatalogJobs::plan(const std::string& statement, const std::string& owner) {
+  const auto planned = in_turn([&] { return scripts_.define(owned_script(statement, owner, session_.time_zone)); });
+  throw_script_errors(*planned);
+  return api::from_json<sql::DefinitionPlan>(planned->printed).or_throw();
+}
+
 api::SubmitRequest CatalogJobs::pack(const api::ScriptRequest& script, const std::string& definition) {
-  auto packed = scripts_.pack(script);
-  if (!packed) body_or_throw(http_error(packed.error()));
+  auto packed = in_turn([&] { return scripts_.pack(script); });
   throw_script_errors(packed->info);
   const api::ScriptJobInfo& job = packed->info.jobs.at(0);
   is_bounded_ = job.bounded.value_or(false);
@@ -107,7 +122,9 @@ api::JobInfo CatalogJobs::submit(api::SubmitRequest request) {
   const auto submitted = api::from_json<api::JobInfo>(post(&JobRoutes::submit, "/api/v1/jobs", api::to_json(request))).or_throw();
   const auto has_started = [](const api::JobInfo& job) { return job.ended_ms || job.status == "running" || waits_for_slots(job); };
   await<api::JobInfo>(path_of_job(submitted.id), kJobResponseLimit, has_started);
-  const auto has_settled = [](const api::JobInfo& job) { return job.ended_ms || job.newest_checkpoint || waits_for_slots(job); };
+  const auto has_settled = [](const api::JobInfo& job) {
+    return job.ended_ms || (job.newest_checkpoint && job.status == "running") || waits_for_slots(job);
+  };
   return await<api::JobInfo>(path_of_job(submitted.id), kFirstCheckpointLimit, has_settled);
 }
 
@@ -121,7 +138,7 @@ void CatalogJobs::create_view(const CatalogObject& view, const sql::DefinitionPl
   if (job.status != "running") notices_.push_back("the view cannot be read yet, because " + job_status_notice(job));
 }
 
-void CatalogJobs::alter_view(const CatalogObject& view, const sql::DefinitionPlan& plan) {
+void CatalogJobs::alter_view(const CatalogObject& old, const CatalogObject& view, const sql::DefinitionPlan& plan) {
   const api::SubmitRequest packed = pack(view, plan);
   api::ChangeRequest request{.bundle = packed.bundle, .alone = true, .token = cli::new_token()};
   for (const auto& [key, value] : plan.settings) {
@@ -130,7 +147,12 @@ void CatalogJobs::alter_view(const CatalogObject& view, const sql::DefinitionPla
     if (key.starts_with(sql::kUpgradeSettingPrefix)) request.options[key] = value;
   }
   const std::string path = path_of_job(view.job) + "/changes";
-  auto change = api::from_json<api::ChangeInfo>(post(&JobRoutes::change, path, api::to_json(request))).or_throw();
+  const auto check_unchanged = [&] {  // an attempt without an answer may have set the new definition
+    const std::optional<CatalogObject> now = ClusterCatalog(routes_).find(old);
+    if (!now || now->job != old.job || (now->definition != old.definition && now->definition != view.definition))
+      throw CatalogFailure("the view was changed concurrently; try again", kEntryChanged);
+  };
+  auto change = api::from_json<api::ChangeInfo>(post(&JobRoutes::change, path, api::to_json(request), check_unchanged)).or_throw();
   const auto own_in = [&](const api::ChangeList& list) {
     const auto found = std::ranges::find(list.changes, change.id, &api::ChangeInfo::id);
     return found == list.changes.end() ? change : *found;
@@ -139,9 +161,8 @@ void CatalogJobs::alter_view(const CatalogObject& view, const sql::DefinitionPla
   change = own_in(await<api::ChangeList>(path, kLongestStatementWait, has_ended));
   if (change.status == "undone") throw Failure("the view keeps its definition, because the upgrade was undone: " + change.message);
   if (change.ended_ms) return;
-  const bool is_cancelled = session_.cancelled != nullptr && *session_.cancelled;
   const LeaderRequest withdrawal{"POST", path_of_job(view.job) + "/withdraw", api::to_json(api::WithdrawRequest{change.id})};
-  if (is_cancelled && cluster_.ask(withdrawal).status == http::kAccepted) throw Failure("the statement was cancelled");
+  if (is_cancelled() && cluster_.ask(withdrawal).status == http::kAccepted) throw Failure("the statement was cancelled");
   notices_.push_back("the upgrade is still in progress; see 'weir changes " + std::to_string(view.job) + "'");
 }
 
@@ -170,10 +191,13 @@ std::uint64_t CatalogJobs::insert(const std::string& statement, const CatalogObj
   api::ScriptRequest script = owned_script(text, table.owner, session_.time_zone);
   script.name = "insert-" + table.name + (table.owner.empty() ? "" : "-" + table.owner);
   api::JobInfo job = submit(pack(script, ""));
+  session_.principal.audit("INSERT " + table.name);
   const auto is_over = [&](const api::JobInfo& info) { return info.ended_ms || !is_bounded_ || waits_for_slots(info); };
   job = await<api::JobInfo>(path_of_job(job.id), kLongestStatementWait, is_over);
   if (job.status == "finished") return job.records_written;
   if (job.ended_ms) throw Failure("job " + std::to_string(job.id) + " did not finish: " + (job.message.empty() ? job.status : job.message));
+  if (is_cancelled() && cluster_.ask({"POST", path_of_job(job.id) + "/cancel"}).status < http::kBadRequest)
+    throw Failure("the statement was cancelled; the rows that its job has already written remain");
   notices_.push_back("the statement continues in the background: " + job_status_notice(job));
   return 0;
 }

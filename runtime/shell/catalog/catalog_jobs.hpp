@@ -1,4 +1,4 @@
-// Starts, upgrades and ends the jobs of one statement. It goes through the same routes as a client, so the same checks apply. A stored
+// Plans one statement, and starts, upgrades or ends its jobs. It goes through the same routes as a client, so the same checks apply. A stored
 // materialized view has no entry: it is a job whose links carry its definition, so each statement is one command of the replicated log.
 // The functions block, and throw Failure. One thread.
 #pragma once
@@ -9,25 +9,23 @@
 #include <weir/graph/catalog_links.hpp>
 #include <weir/node/job_routes.hpp>
 #include <weir/shell/catalog_statements.hpp>
+#include <weir/shell/cluster_catalog.hpp>
+#include <weir/shell/script_server.hpp>
 #include <weir/sql/definition_plan.hpp>
 
 namespace weir::shell {
 
-/// Returns the request that plans a text with the rights of `owner`.
-api::ScriptRequest owned_script(std::string text, const std::string& owner, std::string time_zone);
-/// Throws the first error of a script.
-void throw_script_errors(const api::ScriptInfo& info);
-
 class CatalogJobs {
  public:
   /// All arguments must outlive this object.
-  CatalogJobs(const HttpRoutesOptions& routes, ScriptService& scripts, const CatalogSession& session)
+  CatalogJobs(const HttpRoutesOptions& routes, ScriptServer& scripts, const CatalogSession& session)
       : routes_(routes), scripts_(scripts), session_(session) {}
 
+  sql::DefinitionPlan plan(const std::string& statement, const std::string& owner);
   /// Waits until the job runs. If it fails at once, the view is removed again.
   void create_view(const CatalogObject& view, const sql::DefinitionPlan& plan);
-  /// Waits until the job has switched to the new definition.
-  void alter_view(const CatalogObject& view, const sql::DefinitionPlan& plan);
+  /// Waits until the job has switched to the new definition. Fails with kEntryChanged unless it still has that of `old`.
+  void alter_view(const CatalogObject& old, const CatalogObject& view, const sql::DefinitionPlan& plan);
   void drop_view(std::uint64_t job);
   /// Waits until the job of a dropped view has ended, and deletes its checkpoints.
   void forget(std::uint64_t job);
@@ -42,14 +40,20 @@ class CatalogJobs {
   api::SubmitRequest pack(const CatalogObject& view, const sql::DefinitionPlan& plan);
   api::JobInfo submit(api::SubmitRequest request);
   /// Repeats an idempotent request while the leader changes or the job is not ready. Returns the body of the response.
-  std::string post(HttpHandler JobRoutes::* handler, const std::string& path, const std::string& json);
+  /// `check` runs before each attempt.
+  std::string post(HttpHandler JobRoutes::* handler, const std::string& path, const std::string& json,
+                   const std::function<void()>& check = {});
+  /// Returns the result of a call to the script server, which it repeats while that is busy.
+  template <class Call>
+  auto in_turn(const Call& call) const;
   /// Polls a path until `done` accepts its record, the client is gone, or the time is over. Returns the last record.
   template <class Info, class Done>
   Info await(const std::string& path, Duration limit, const Done& done);
   bool is_abandoned() const;
+  bool is_cancelled() const { return session_.cancelled != nullptr && *session_.cancelled; }
 
   const HttpRoutesOptions& routes_;
-  ScriptService& scripts_;
+  ScriptServer& scripts_;
   const CatalogSession& session_;
   ClusterCalls cluster_{routes_};
   BundleReader bundles_{routes_, cluster_};
