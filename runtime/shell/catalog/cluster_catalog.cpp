@@ -5,6 +5,7 @@
 #include <weir/base/confinement.hpp>
 #include <weir/base/node_socket.hpp>
 #include <weir/coordination/catalog_rules.hpp>
+#include <weir/encoding/ascii.hpp>
 #include <weir/node/entry_handlers.hpp>
 #include <weir/node/job_owner.hpp>
 #include <weir/rows/view_rows.hpp>
@@ -31,6 +32,12 @@ void add_unlinked_views(std::vector<CatalogLinks>& all, const AskTasks& ask) {
       for (const auto& [name, type] : rows::unpacked_columns(view.columns)) views.back().columns.push_back(sql::catalog_column(name, type));
     }
   }
+}
+
+/// Whether a query, in lower case, may reach objects whose names are not in its text.
+bool may_list_objects(std::string_view text) {
+  constexpr std::string_view kWords[] = {"pg_", "information_schema", "show", "regclass", "_privilege", "u&"};
+  return std::ranges::any_of(kWords, [&](std::string_view word) { return text.find(word) != std::string_view::npos; });
 }
 
 /// A successful reply begins with the same letter as its request.
@@ -127,10 +134,25 @@ bool ClusterCatalog::await_copies(const CatalogObject& function) {
   return std::ranges::all_of(code_of_function(function), [&](const std::string& id) { return cluster_.await_copies(id); });
 }
 
-std::string objects_for_queries(const StoredEntries& entries) {
-  CatalogLinks all;
+std::string objects_for_query(const StoredEntries& entries, const std::string& sql, const std::vector<std::string>& search_path) {
+  if (entries.of_kind(kCatalogEntries).empty()) return "";
+  const std::string text = ascii::lowercase(sql);
+  const bool needs_all = may_list_objects(text) || std::ranges::count(search_path, "information_schema") > 0;
+  std::vector<std::string> open;
   for (const auto& [key, entry] : entries.of_kind(kCatalogEntries)) {
-    CatalogObject object = parse_links(entry.value).or_throw().defines.at(0);
+    const std::string_view name = std::string_view(key).substr(key.find('/') + 1);
+    if (needs_all || text.find(name.substr(0, name.find_first_of("`\"'$"))) != std::string::npos) open.push_back(key);  // up to an escape
+  }
+  std::set<std::string> seen(open.begin(), open.end());
+  CatalogLinks all;
+  for (std::size_t i = 0; i < open.size(); ++i) {
+    const StoredEntry* entry = entries.find(kCatalogEntries, open[i]);
+    if (entry == nullptr) continue;  // a materialized view
+    CatalogLinks links = parse_links(entry->value).or_throw();
+    for (const CatalogObject& used : links.uses) {
+      if (seen.insert(used.key()).second) open.push_back(used.key());
+    }
+    CatalogObject& object = links.defines.at(0);
     if (object.kind == CatalogObject::Kind::Table) object.definition.clear();
     if (object.kind != CatalogObject::Kind::Secret) all.defines.push_back(std::move(object));
   }

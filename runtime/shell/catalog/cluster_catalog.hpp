@@ -45,8 +45,9 @@ class ClusterCatalog {
   ClusterCalls cluster_;
 };
 
-/// Returns the objects that a query may name, as links_text() writes them. Tables have no definitions, since a query cannot read them.
-std::string objects_for_queries(const StoredEntries& entries);
+/// Returns the objects that a query may need, as links_text() writes them. The others are omitted, since parsing a large catalog costs more
+/// than most queries. Tables have no definitions, since a query cannot read them.
+std::string objects_for_query(const StoredEntries& entries, const std::string& sql, const std::vector<std::string>& search_path);
 
 /// In a child process of a node: returns the objects that its owner sees. Elsewhere there are none. Throws Failure.
 std::vector<CatalogObject> objects_of_parent_node();

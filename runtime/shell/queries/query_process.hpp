@@ -37,7 +37,7 @@ struct QueryOrder {
   std::vector<std::string> search_path = {kPublicSchema};
   bool packed = false;      // otherwise the values are text
   bool paged = false;       // the result comes in pages, and may have any size
-  std::string stored = {};  // the objects of the cluster's catalog; see objects_for_queries()
+  std::string stored = {};  // the objects of the cluster's catalog; see objects_for_query()
   sql::PostgresOrder postgres = {};
   std::uint64_t plan_id = 0;  // see CachedPlan
 

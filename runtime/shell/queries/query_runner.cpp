@@ -159,7 +159,7 @@ QueryRows QueryRunner::answer_in_process(Query& query, const ViewSurvey& survey)
   query.limits.check();
   query.order.survey = survey;
   query.order.plan_id = query.has_plan_for(survey) ? query.plan->id : ++last_plan_id_;
-  if (entries_ != nullptr) query.order.stored = objects_for_queries(*entries_->local());
+  if (entries_ != nullptr) query.order.stored = objects_for_query(*entries_->local(), query.order.sql, query.order.search_path);
   SurveyPtr pinned = query.order.paged ? views_.pin(survey) : nullptr;
   std::unique_ptr<QueryProcess> process = take_process();
   QueryProcess::Outcome outcome = process->run(query.order, asker_for(survey), [&] { query.limits.check(); });
