@@ -69,6 +69,18 @@ class Prompt(views_test.ViewTest):
         self.type("\x03", "weir> ")
         self.type("SELECT 8 * 9;\n", "72", "weir> ")
 
+    def test_with_a_node_it_changes_the_catalog(self):
+        self.start_nodes(1)
+        self.open_prompt("--node", self.environment["WEIR_NODE"])
+        self.type("CREATE SECRET key\nAS 'hunter;2';\n", "\nCREATE SECRET", "weir> ")
+        self.type("CREATE TABLE ticks (n INT) WITH ('connector' = 'datagen', 'rows-per-second' = '20');\n", "\nCREATE TABLE", "weir> ")
+        view = "MATERIALIZED VIEW answers WITH ('parallelism.default' = '1') AS SELECT DISTINCT"
+        self.type(f"CREATE {view} 6 * 7 FROM tic\t;\n", "\nCREATE MATERIALIZED VIEW", "weir> ")
+        self.type("SELECT * FROM answ\t;\n", "42", "weir> ")
+        self.type("DROP TABLE ticks;\n", "is used by materialized view 'answers'", "weir> ")
+        self.type("DROP TABLE ticks CASCADE;\n", "cascades to", "weir> ")
+        self.assertNotIn("hunter", (self.folder / ".weir_history").read_text())
+
 
 if __name__ == "__main__":
     unittest.main()

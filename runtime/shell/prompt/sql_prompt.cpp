@@ -132,10 +132,7 @@ class Prompt {
     for (const char* keyword : kOfferedKeywords) editor_.offer(keyword);
     if (const auto connection = connection_in(words)) cluster_.emplace(*connection);
     if (!cluster_) return;
-    for (const CatalogObject& object : cluster_->catalog()) {
-      editor_.offer(cli::printable(object.name));
-      for (const CatalogObject::Column& column : object.columns) editor_.offer(cli::printable(column.name));
-    }
+    offer_catalog();
     const api::QueryResult names = query("SELECT table_name, column_name FROM information_schema.`columns`");
     for (const auto& row : names.rows) {
       for (const auto& name : row) editor_.offer(cli::printable(name.value_or("")));
@@ -161,6 +158,13 @@ class Prompt {
   }
 
  private:
+  void offer_catalog() {
+    for (const CatalogObject& object : cluster_->catalog()) {
+      editor_.offer(cli::printable(object.name));
+      for (const CatalogObject::Column& column : object.columns) editor_.offer(cli::printable(column.name));
+    }
+  }
+
   api::QueryResult query(const std::string& statement) {
     api::QueryRequest request{statement};
     if (session_.reading == sql::Reading::Live) request.live = true;
@@ -174,6 +178,7 @@ class Prompt {
       if (!typed.has_password) editor_.remember(statement + ";");
       if (!(cluster_ ? ask_cluster(statement) : run_here(statement, typed))) return false;
       for (const std::string& name : typed.names) editor_.offer(name);
+      if (cluster_ && catalog_verb_of(statement).value_or(CatalogCommand::Verb::List) < CatalogCommand::Verb::Drop) offer_catalog();
       return true;
     } catch (const Failure& failure) {
       std::cerr << cli::printable(failure.what()) << '\n';
