@@ -1,9 +1,11 @@
 #!/usr/bin/env python3
-"""The catalog and chained views on several nodes, through kills, snapshots of the log, and an upgrade from the binary in WEIR_0_17."""
+"""The catalog and chained views on several nodes, through kills, snapshots of the log, and an upgrade from the binary in WEIR_0_18."""
 
 import os
 import signal
+import sys
 import unittest
+from concurrent.futures import ThreadPoolExecutor, wait
 from pathlib import Path
 from unittest import mock
 
@@ -11,8 +13,10 @@ import harness
 from catalogs import BY_REST, BY_SHOP, CatalogTest
 from nodes import free_addresses
 from tokens import TICKS
+from udf_cases import build_jar
+from wheels import python_environment
 
-EARLIER = os.environ.get("WEIR_0_17")
+EARLIER = os.environ.get("WEIR_0_18")
 
 
 class Failures(CatalogTest):
@@ -22,8 +26,7 @@ class Failures(CatalogTest):
             os.kill(int(self.chance.choice(workers)), signal.SIGKILL)
 
     def test_the_catalog_survives_snapshots_and_the_loss_of_any_nodes(self):
-        self.start_cluster(3)
-        self.wait_until(lambda: all(node["votes"] for node in self.api("admin", "GET", "nodes")["nodes"]), "three voters")
+        self.start_voters()
         self.kill(self.nodes[2])
         self.sql("CREATE VIEW answer AS SELECT 42;" + TICKS + "CREATE MATERIALIZED VIEW any_tick AS SELECT COUNT(*) > 0 FROM ticks")
         for turn in range(44):  # the log is compacted twice
@@ -48,7 +51,7 @@ class Failures(CatalogTest):
             self.refused("DROP TABLE ticks", "is used by", node=node)
 
     def test_random_failures_and_changes_of_both_jobs(self):
-        self.start_cluster(3)
+        self.start_voters()
         self.create_sales()
         self.sql(f"CREATE MATERIALIZED VIEW by_shop AS {BY_SHOP}; CREATE MATERIALIZED VIEW by_rest AS {BY_REST}")
 
@@ -64,7 +67,7 @@ class Failures(CatalogTest):
             lambda: self.sql(f"ALTER MATERIALIZED VIEW by_rest SET ('parallelism.default' = '{self.chance.randint(1, 5)}')"),
             lambda: edit("by_shop", BY_SHOP),
             lambda: edit("by_rest", BY_REST),
-        ] * 2
+        ] * 3
         self.chance.shuffle(steps)
         for step in steps:
             self.sell()
@@ -87,33 +90,130 @@ class Failures(CatalogTest):
         self.wait_until(lambda: results.append(self.attempt("TABLE total")) or "rows" in results[-1], "the view")
         self.assertEqual(results[-1]["rows"], [[str(rows), str(2 * rows)]])
 
-    @unittest.skipUnless(EARLIER, "needs the binary of Weir 0.17 in WEIR_0_17")
-    def test_a_cluster_of_0_17_gets_its_catalog_when_all_nodes_are_upgraded(self):
-        self.tokens = {"admin": ""}
+    def test_a_cascade_that_a_kill_interrupts_drops_all_or_nothing(self):
+        self.start_cluster()
+        views = "".join(f"CREATE MATERIALIZED VIEW m{i} AS TABLE v{i}; CREATE VIEW v{i + 1} AS TABLE m{i};" for i in range(3))
+        self.sql(TICKS + "CREATE VIEW v0 AS TABLE ticks;" + views)
+        self.weir("stop", "m2", "--wait")
+        before = self.names()
+        with ThreadPoolExecutor() as pool:
+            drop = pool.submit(self.attempt, "DROP TABLE ticks CASCADE")
+            while not drop.done() and self.names() == before:
+                pass
+            self.restart(0)
+        self.assertEqual(self.names(), [])
+        self.wait_until(lambda: all("ended_ms" in job for job in self.api("admin", "GET", "jobs")["jobs"]), "the end of the jobs")
+
+    def test_a_jar_reaches_a_node_that_was_down_and_stays_while_it_is_used(self):
+        self.start_voters()
+        self.kill(self.nodes[2])
+        source = self.folder / "Twice.java"
+        source.write_text("public class Twice extends org.apache.flink.table.functions.ScalarFunction {"
+                          "private static final long serialVersionUID = 1; public int eval(int x) { return 2 * x; } }")  # fmt: skip
+        jar = build_jar(self.folder / "twice.jar", [source])
+        self.sql(f"CREATE FUNCTION twice AS 'Twice' USING JAR '{jar}'")
+        jar.write_text("something else")
+        self.restart(2)
+        self.wait_until(lambda: len(list(self.folder.glob("n?/bundles/*.so"))) == 3, "a copy on each node")
+        copies = list(self.folder.glob("n?/bundles/*.so"))
+        for copy in copies:
+            os.utime(copy, (0, 0))  # recent files are never removed
+        self.restart(0, 1, 2)
+        self.create_sales()
+        self.sell()
+        self.sql("CREATE MATERIALIZED VIEW total AS SELECT SUM(twice(qty)) FROM sales", node=2)
+        self.await_rows("TABLE total", [[2 * self.qty.total()]])
+        self.sql("DROP FUNCTION twice CASCADE")
+        self.wait_until(lambda: not any(copy.exists() for copy in copies), "the removal of the code")
+
+    def test_every_result_is_that_of_a_checkpoint_while_either_job_is_changed_or_behind(self):
+        self.start_cluster()
+        self.create_sales()
+        # Each sale is booked twice, so the balances of any checkpoint sum to zero.
+        books = """SELECT shop || CAST(sign AS STRING) AS account, SUM(qty * sign) AS balance, COUNT(*) AS n, MAX(qty) AS most
+                   FROM sales, UNNEST(ARRAY[1, -1]) AS t (sign) WHERE qty >= 0 GROUP BY shop, sign"""
+        audit = "SELECT SUM(balance) AS rest, SUM(ABS(balance)) AS volume FROM books"
+        self.sell()
+        self.sql(f"CREATE MATERIALIZED VIEW books AS {books}; CREATE MATERIALIZED VIEW audit AS {audit}")
+        self.await_rows("TABLE audit", [[0, 2 * self.qty.total()]])
+        steps = [
+            "ALTER MATERIALIZED VIEW audit AS " + audit.replace(" FROM", ", SUM(n) AS n FROM"),
+            "ALTER MATERIALIZED VIEW books AS " + books.replace("qty >= 0", "qty >= 1"),
+            ("pause", "audit"),
+            ("rescale", "books", "3"),
+            ("resume", "audit"),
+            ("stop", "books", "--wait"),
+            "ALTER MATERIALIZED VIEW books REFRESH",
+            ("stop", "audit", "--wait"),
+            "ALTER MATERIALIZED VIEW books AS " + books.replace("qty >= 0", "qty <> 0").replace("shop ||", "UPPER(shop) ||"),
+            "ALTER MATERIALIZED VIEW audit REFRESH",
+            ("limit", "books", "sales", "100"),
+            ("limit", "audit", "books", "40"),
+            "ALTER MATERIALIZED VIEW audit AS " + audit.replace(" FROM", ", SUM(n) AS n, MAX(most) AS most FROM"),
+            ("limit", "books", "sales", "1000000"),
+            ("limit", "audit", "books", "1000000"),
+        ]
+        with ThreadPoolExecutor() as pool:
+            for step in steps:
+                change = pool.submit(self.sql, step) if isinstance(step, str) else pool.submit(self.weir, *step)
+                self.sell()
+                while wait([change], timeout=0.2).not_done:
+                    self.sell()
+                    self.assertEqual(self.attempt("SELECT rest FROM audit").get("rows", [["0"]]), [["0"]], step)
+                change.result()
+        self.await_rows("TABLE audit", [[0, 2 * self.qty.total(), 2 * self.sales.total(), 10]])
+
+    @unittest.skipUnless(EARLIER, "needs the binary of Weir 0.18 in WEIR_0_18")
+    def test_the_catalog_of_0_18_works_during_and_after_a_rolling_upgrade(self):
+        def cascade():
+            return str(self.attempt(TICKS + "CREATE MATERIALIZED VIEW v AS TABLE ticks; DROP TABLE ticks CASCADE", node=2)["notices"])
+
         with mock.patch.object(harness, "WEIR", EARLIER):
-            self.start_nodes(3)
-            self.weir("submit", self.script("old.sql", f"CREATE MATERIALIZED VIEW by_shop AS {BY_SHOP};"))
-        self.sell()
-        self.await_rows("SELECT shop, qty FROM by_shop", self.qty.items())
-        for number in (2, 0):
+            self.start_voters()
+            self.create_sales()
+            self.sql(f"CREATE MATERIALIZED VIEW by_shop AS {BY_SHOP}; CREATE MATERIALIZED VIEW by_rest AS {BY_REST}")
+        for number in (2, 0, 1):
             self.restart(number)
-            self.await_rows("SELECT shop, qty FROM by_shop", self.qty.items(), node=2)
-            for statement in (TICKS, f"CREATE MATERIALIZED VIEW by_rest AS {BY_REST}"):
-                self.refused(statement, "require Weir 0.18 or later on every node", node=2)
-        self.weir("submit", self.script("mixed.sql", f"CREATE MATERIALIZED VIEW mixed AS {BY_SHOP};"), "--parallelism", "3")
-        self.await_rows("SELECT shop, qty FROM mixed", self.qty.items())
-        self.restart(1)
-        self.await_rows("SELECT shop, qty FROM by_shop", self.qty.items())
-        self.sql(f"{TICKS} CREATE MATERIALIZED VIEW by_rest AS {BY_REST}")
-        self.sell()
-        self.await_by_rest()
-        self.assertIn("is used by", self.weir("cancel", "old", status=1))
-        self.weir("upgrade", "old", "old.sql")
+            self.sell()
+            self.await_by_rest()
+            self.assertEqual("one by one" in cascade(), number != 1)
         listen, http = free_addresses(2)
         seed = self.api("admin", "GET", "nodes")["nodes"][0]["address"]
         with mock.patch.object(harness, "WEIR", EARLIER):
-            late = self.start("node", "--data", "late", "--listen", listen, "--http", http, "--join", seed)
+            late = self.start("node", "--data", "late", "--listen", listen, "--http", http, "--join", seed, "--token-file", "token")
         self.wait_until(lambda: "upgrade the node" in harness.printed_by(late), "the refusal")
+
+
+class StoredFunctions(CatalogTest):
+    def test_the_code_outlives_its_file_and_the_node_that_read_it(self):
+        def define(verb, factor, node):
+            file = self.folder / "rates.py"
+            file.write_text(f"from pyflink.table.udf import udf\nrate = udf(lambda x: x * {factor}, result_type='INT')\n")
+            result = self.attempt(f"{verb} FUNCTION rate AS 'rates.rate' LANGUAGE PYTHON USING ARTIFACT '{file}'", node=node)
+            self.assertNotRegex(str(result), "error|cannot be loaded|copy")
+            file.unlink()
+
+        self.environment.update(python_environment(harness.WEIR), WEIR_PYTHON=sys.executable)
+        self.start_voters()
+        self.create_sales()
+        self.sell()
+        define("CREATE", 2, node=2)
+        self.kill(self.nodes[2])
+        self.wait_until(lambda: self.nodes_up() == 2, "the node's loss")
+        query = "SELECT SUM(rate(qty)) FROM sales"
+        self.sql(f"CREATE MATERIALIZED VIEW stored AS {query}", node=1)
+        self.weir("submit", self.script("own.sql", f"CREATE MATERIALIZED VIEW own AS {query};"))
+        self.await_rows("SELECT * FROM stored, own", [[2 * self.qty.total()] * 2])
+        define("ALTER", 3, node=0)
+        self.sql("ALTER MATERIALIZED VIEW stored REFRESH", node=1)
+        earlier = self.qty.total()
+        self.sell()
+        self.await_rows("SELECT * FROM stored, own", [[3 * self.qty.total() - earlier, 2 * self.qty.total()]])
+        [[definition]] = self.sql("SHOW CREATE FUNCTION rate")
+        self.sql(definition.replace("rate AS", "rate2 AS") + "; ALTER MATERIALIZED VIEW stored AS " + query.replace("rate", "rate2"))
+        self.await_rows("TABLE stored", [[3 * self.qty.total()]])
+        mistyped = definition.replace("rate AS 'rates.rate'", "other AS 'rates.rat'")
+        self.assertIn("cannot be loaded", self.attempt(mistyped)["notices"][0])
 
 
 def read(file):

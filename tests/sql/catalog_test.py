@@ -3,6 +3,7 @@
 
 import re
 import shutil
+import signal
 import subprocess
 import unittest
 from concurrent.futures import ThreadPoolExecutor
@@ -36,12 +37,14 @@ class Definitions(CatalogTest):
             "SELECT * FROM whole": "only a job can use table 'ticks'",
             "DROP TABLE ticks": "table 'ticks' is used by view 'whole'",
             "DROP VIEW ticks": "is a table, not a view",
-            "ALTER TABLE ticks DROP n": "column 'n' (INT) of table 'ticks' is used by view 'whole'",
+            "ALTER TABLE ticks DROP n": "table 'ticks' is used by view 'whole'",
             "ALTER TABLE ticks MODIFY n STRING": "is used by view 'whole'",
             "ALTER TABLE ticks RENAME TO t": "is used by view 'whole'",
             "ALTER TABLE third RENAME TO whole": "there is already a view",
             "ALTER VIEW whole AS SELECT n FROM again": "would depend on itself",
             "ALTER FUNCTION twice(x INT, y INT) AS x": "is used by view",
+            "ALTER FUNCTION twice(x INT) AS 'text'": "column 'n' would have the type",
+            "CREATE FUNCTION f AS 'F' USING JAR 'absent.jar'": "cannot read absent.jar",
             "CREATE FUNCTION upper(x INT) AS x": "built-in",
             "CREATE TABLE t (n INT)": "needs WITH",
             "CREATE TABLE t (n INT) WITH ('connector' = 'datagen', 'rows-per-secon' = '1')": "did you mean 'rows-per-second'",
@@ -88,6 +91,25 @@ class Definitions(CatalogTest):
                 self.assertEqual(self.names(), [] if "rows" in results[2] else ["ticks", "v"])
                 self.sql("DROP TABLE IF EXISTS ticks CASCADE")
 
+    def test_a_cascade_includes_the_dependents_that_are_created_meanwhile(self):
+        creates = [f"CREATE VIEW w{i} AS TABLE v{i % 2}" for i in range(6)]
+        with ThreadPoolExecutor(8) as pool:
+            for _ in range(3):
+                self.sql(TICKS + "CREATE VIEW v0 AS TABLE ticks; CREATE MATERIALIZED VIEW v1 AS TABLE v0")
+                results = pool.map(self.attempt, creates)
+                self.sql("SHOW TABLES;" * self.chance.randrange(200) + "DROP TABLE ticks CASCADE")
+                for result in results:
+                    self.assertIn("there is no table", result.get("error", "there is no table"))
+                self.assertEqual(self.names() + self.api("admin", "GET", "jobs")["jobs"], [])
+
+    def test_a_table_keeps_the_watermark_that_a_view_needs(self):
+        self.sql("""CREATE TABLE events (ts TIMESTAMP(3), WATERMARK FOR ts AS ts) WITH ('connector' = 'datagen');
+            CREATE VIEW passed AS SELECT ts FROM events;
+            CREATE VIEW pairs AS SELECT n FROM passed
+              MATCH_RECOGNIZE (ORDER BY ts MEASURES COUNT(*) AS n PATTERN (a b) DEFINE a AS TRUE)""")
+        self.refused("ALTER TABLE events DROP WATERMARK", "is used by view 'pairs', which the change would break")
+        self.sql("DROP VIEW pairs; ALTER TABLE events DROP WATERMARK")
+
     def test_a_secret_reaches_its_server_and_nothing_else(self):
         keys = []
 
@@ -122,6 +144,7 @@ class Definitions(CatalogTest):
         self.assertNotIn("sesame", str(shown) + printed_by(self.nodes[0]))
         files = [path for path in (self.folder / "n0").rglob("*") if path.is_file() and b"sesame" in path.read_bytes()]
         self.assertEqual({path.parent.name for path in files}, {"log"})
+        self.assertEqual({path.parent.stat().st_mode & 0o077 for path in files}, {0})
 
     def test_mutated_statements_get_an_answer(self):
         self.sql(TICKS)
@@ -155,6 +178,17 @@ class Definitions(CatalogTest):
         listed = ["seen", "ticks", "two", "seen|1|materialized view|admin"]
         self.assertEqual(done.stdout.splitlines(), [*created, "2", *listed, "DROP MATERIALIZED VIEW"], done.stderr)
         self.assertEqual(re.findall(r"ERROR: +(\w+)", done.stderr), ["42P07", "2BP01", "42P01"])
+
+    @unittest.skipUnless(shutil.which("psql"), "needs psql")
+    def test_a_cancel_request_ends_the_job_of_an_insert(self):
+        self.sql(TICKS + "ALTER TABLE ticks SET ('number-of-rows' = '10000'); CREATE TABLE hole (n INT) WITH ('connector' = 'blackhole')")
+        command = ["psql", "-X", f"postgresql://admin:{ADMIN_TOKEN}@{self.postgres}/weir", "-c", "INSERT INTO hole TABLE ticks"]
+        psql = subprocess.Popen(command, stderr=subprocess.PIPE, text=True)
+        self.addCleanup(psql.kill)
+        self.wait_until(lambda: self.api("admin", "GET", "jobs")["jobs"], "the job")
+        psql.send_signal(signal.SIGINT)
+        self.assertIn("the statement was cancelled", psql.communicate(timeout=SECONDS)[1])
+        self.await_job(1, "cancelled")
 
 
 class ViewsOnViews(CatalogTest):
@@ -193,16 +227,21 @@ class ViewsOnViews(CatalogTest):
         self.await_by_rest()
         without = self.script("without.sql", f"CREATE MATERIALIZED VIEW renamed AS {BY_SHOP};")
         self.assertIn("is used by", self.weir("upgrade", "first", without, "--drop-state", "view/by_shop", status=None))
+        self.weir("savepoint", "first", str(self.folder / "saved"), "--wait")
+        self.sell()
+        self.weir("submit", "first.sql", "--from-savepoint", str(self.folder / "saved"))
+        self.await_by_rest()
         self.weir("stop", "first", "--wait")
-        self.assertIn("is used by", self.weir("forget", "first", status=1))
+        self.assertIn("is used by", self.weir("forget", "1", status=1))
         self.wait_until(lambda: "job 1 is not running" in self.weir("job", "by_rest"), "the reason")
-        (self.folder / "sales/1.json").unlink()
+        for file in (self.folder / "sales").iterdir():
+            file.unlink()
         self.qty.clear()
         self.sell()
         self.weir("submit", "first.sql", "--name", "second")
         self.sql("ALTER MATERIALIZED VIEW by_rest REFRESH")
         self.await_by_rest()
-        self.weir("forget", "first")
+        self.weir("forget", "1")
 
     def test_duplicates_and_all_types_pass_from_view_to_view(self):
         self.start_cluster()

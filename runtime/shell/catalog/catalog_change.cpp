@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include <weir/base/mapped.hpp>
+#include <weir/coordination/catalog_rules.hpp>
 #include <weir/node/job_owner.hpp>
 #include <weir/shell/catalog_failure.hpp>
 
@@ -128,6 +129,9 @@ void CatalogChange::store(const CatalogLinks& links, const std::string& replaced
     jobs_.notices().push_back(user.label() + " keeps the previous definition until " +
                               (user.stored() != nullptr ? "ALTER MATERIALIZED VIEW ... REFRESH" : "its script is upgraded"));
   }
+  if (code_of_function(object).empty() || std::ranges::none_of(all, [&](const auto& user) { return has_object(user.uses, object); }))
+    return;
+  jobs_.notices().emplace_back("new code does not recompute the results of earlier rows; for that, call it under a new function name");
 }
 
 std::vector<CatalogObject> CatalogChange::objects_to_drop(const CatalogCommand& command, const std::vector<CatalogLinks>& all) {
