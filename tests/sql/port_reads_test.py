@@ -10,15 +10,24 @@ from collections import Counter
 
 from effort import effort, long_only
 from nodes import free_addresses
-from postgres_port_test import Session, message
+from postgres_port_test import TOKEN, Session, message
 from view_reads_test import ThingsTest, random_queries
 from views_test import VIEWS, query_processes
 
 
 class Client(Session):
-    def __init__(self, address):
+    def __init__(self, address, tls=None):
         super().__init__(address, password=None)
+        if tls:
+            self.socket.sendall(message(b"", struct.pack("!hh", 1234, 5679)))
+            with self.stream:
+                self.stream.read(1)
+            self.socket = tls.wrap_socket(self.socket, server_hostname="127.0.0.1")
+            self.stream = self.socket.makefile("rb")
         self.socket.sendall(message(b"", struct.pack("!i", 3 << 16), b"user\0me\0\0"))
+        if tls:
+            self.stream.read(9)  # the request for a password
+            self.socket.sendall(message(b"p", TOKEN.encode(), b"\0"))
         self.answers()
 
     def send(self, sql, values=(), oid=0):
@@ -76,26 +85,50 @@ class PortReads(ThingsTest):
             wanted = client.run(reference, *parameters)
             if wanted and isinstance(wanted[0], str):  # an invalid cast fails only if a row reaches it
                 wanted = client.run(self.uncached(query), *parameters)
-            self.assertEqual(Counter(client.run(query, *parameters)), Counter(wanted), (query, parameters))
+            self.assertEqual(client.run(query, *parameters), wanted, (query, parameters))
 
         for dialect in "legacy", "postgres":
             self.assertEqual(client.run(f"SET weir.dialect = {dialect}"), [])
             for _ in range(2):
                 compare("SELECT part FROM every_row WHERE part > 1", "SELECT part FROM every_row WHERE part + 0 > 1")
             for _ in range(effort(25, 500)):
-                oid = self.chance.choice([0, 0, 0, 20, 21, 25, 700, 701, 1082, 1114, 1700])
+                oid = self.chance.choice([0, 0, 0, 20, 21, 25, 700, 701, 1082, 1114, 1184, 1700, 1009, 1016])
+                client.run(f"SET TIME ZONE '{self.chance.choice(['UTC', 'Europe/Berlin'])}'")
                 for pair in random_queries(self.chance):
                     compare(*pair)
-                    if literal := re.search(r"(?<![EP] )'([\w .:+-]*)'(?!')", pair[0]):
+                    if literal := re.search(r"(?<![EP] )(?<=[ (\[])'([^']*)'(?!')", pair[0]):
                         compare(*(text.replace(literal[0], "$1", 1) for text in pair), [literal[1]], oid)
 
         lookups = [("SELECT name FROM every_row WHERE id = $1" + cast, oid) for cast in ("", "::int8") for oid in (0, 21, 20)]
+        others = [
+            *(("SELECT * FROM every_row WHERE id = ANY($1)", ["{1,2}"], oid) for oid in (0, 1005, 1016)),
+            ("SELECT * FROM every_row WHERE name = ANY($1::text[])", ['{a,"a "}']),
+            ("SELECT * FROM every_row WHERE instant = $1 AND seen >= $2", ["2025-01-01 01:00:00+01", "2025-01-01 00:00:00+09"]),
+            ('SELECT v.id FROM "public"."every_row" AS v WHERE v.price = $1::NUMERIC(9, 2) LIMIT $2::INTEGER', ["12.55", "3"]),
+            ("SELECT * FROM by_key WHERE (id, name) > ($1, $2) ORDER BY id, name LIMIT 5", ["7", "a"]),
+            ("SELECT * FROM by_key WHERE id = ('7'::int4) OR name::text LIKE ('a\\_%')",),
+        ]
+        first = [client.run(*statement) for statement in others]
         for sql, oid in lookups:
             client.run(sql, ["0"], oid)
         ended = self.end_query_processes()
         for key, (sql, oid) in enumerate(lookups, 1):
             self.assertCountEqual(client.run(sql, [str(key)], oid), [(thing["name"],) for thing in self.things if thing["id"] == key])
-        self.assertEqual(set(query_processes(self.nodes[0])), ended, "a lookup has started a process")
+        for statement, rows in zip(others, first, strict=True):
+            self.assertEqual(client.run(*statement), rows)
+            self.assertEqual(set(query_processes(self.nodes[0])), ended, f"a process was started, at the latest by {statement}")
+
+    def test_a_cached_select_list_keeps_its_errors_and_follows_the_session(self):
+        self.submit_shops()
+        client = self.client()
+        for qty, wanted in (1, ("50",)), (2, ("100",)), (3, "22012"), (4, ("-100",)):
+            self.assertEqual(client.run("SELECT 100 / (3 - qty) FROM sold WHERE qty = $1 LIMIT 1", [str(qty)]), [wanted])
+        for name in "a", "b":
+            client.run(f"SET application_name = {name}")
+            self.assertEqual(client.run("SELECT current_setting('application_name') FROM sold LIMIT 1"), [(name,)])
+            self.assertEqual(client.run("SELECT $1::text || qty FROM sold WHERE qty = 1 LIMIT 1", [name]), [(name + "1",)])
+        growing = "SELECT repeat('x', (qty - 1) * 1000000) FROM sold WHERE qty = $1 LIMIT 2"
+        self.assertEqual([len(row[0]) for qty in "131" for row in client.run(growing, [qty])], [0, 0, 2_000_000, 2_000_000, 0, 0])
 
     def test_subscribe_as_a_statement_a_copy_and_a_cursor(self):
         def follow(rows, copy, wanted):

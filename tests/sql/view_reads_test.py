@@ -5,13 +5,14 @@ import json
 import os
 import signal
 import unittest
+from collections import Counter
 
 from effort import effort
 from views_test import VIEWS, ViewTest, query_processes
 
 KINDS = """
 CREATE TABLE things (id BIGINT, small SMALLINT, name STRING, price DECIMAL(9, 2), wide DECIMAL(30, 1), part DOUBLE, tags ARRAY<INT>,
-  born DATE, seen TIMESTAMP(3), fine TIMESTAMP(6), open_now BOOLEAN)
+  born DATE, seen TIMESTAMP(3), fine TIMESTAMP(6), open_now BOOLEAN, instant AS CAST(seen AS TIMESTAMP_LTZ(3)))
 WITH ('connector' = 'filesystem', 'path' = '{folder}/things', 'format' = 'json', 'source.monitor-interval' = '1 s');
 CREATE MATERIALIZED VIEW every_row AS SELECT * FROM things;
 CREATE MATERIALIZED VIEW by_key AS SELECT id, name, MAX(small) AS small FROM things GROUP BY name, id;
@@ -20,7 +21,7 @@ TIMES = ["2025-01-01 00:00:00", "2025-01-01 00:00:00.5", "1969-12-31 23:59:59.99
 STORED = {
     "id": [*range(-20, 200), 2**63 - 1, -(2**63)],
     "small": [-32768, -1, 0, 1, 300],
-    "name": ["", "a", "a ", "it's", "größe", "1", "z" * 200],
+    "name": ["", "a", "a ", "it's", "größe", "1", "z" * 200, "z" * 9, "a_b", "a\nb", "a%", "a\\b"],
     "price": [-0.5, 0, 1, 12.55, 12.56],
     "wide": [-(10**25), 0, 1, 10**25],
     "part": [-0.0, 0.0, 0.1, 1.0, 12.55, "NaN"],
@@ -32,31 +33,49 @@ STORED = {
 }
 NUMBERS = ["0", "1", "-1", "7", "150", "0.1", "1.0", "-0.5", "12.55", "12.555", "70000", str(2**63 - 1), str(10**25), "1.2.3"]
 MOMENTS = [*STORED["fine"], "2025-01-01", "2025-01-01 00:00:00.5004", "2025-02-30", "1969-12-31", "2025-01-01T00:00:00+01:00"]
-NUMBER_FORMS = ["{}", "{}", "{}", "'{}'", "CAST({} AS BIGINT)", "'{}'::smallint"]
+MOMENTS += ["2025-01-01 01:00:00.5+01", "2025-01-01 +00", "2025-01-01 00:00:00.0000006Z"]
+PATTERNS = ["b", "%", "a%", "%ö%e", "_", "a\\_b", "%\\%", "a\\\\b", "z%zz"]
+NUMBER_FORMS = ["{}", "{}", "{}", "'{}'", "CAST({} AS BIGINT)", "'{}'::smallint", "'{}'::numeric", "CAST({} AS DECIMAL(4, 1))"]
 ASKED = {  # the values and the forms in which a column is compared
     **dict.fromkeys(["id", "small", "price", "wide", "part"], (NUMBERS, NUMBER_FORMS)),
-    **dict.fromkeys(["born", "seen", "fine"], (MOMENTS, ["'{}'", "DATE '{}'", "TIMESTAMP '{}'", "CAST('{}' AS TIMESTAMP)"])),
-    "name": ([name.replace("'", "''") for name in STORED["name"]] + ["b"], ["'{}'", "CAST('{}' AS STRING)", "CAST('{}' AS CHAR(2))"]),
+    **dict.fromkeys(
+        ["born", "seen", "fine", "instant"],
+        (MOMENTS, ["'{}'", "DATE '{}'", "TIMESTAMP '{}'", "CAST('{}' AS TIMESTAMP)", "'{}'::timestamptz"]),
+    ),
+    "name": (
+        [name.replace("'", "''") for name in STORED["name"]] + PATTERNS,
+        ["'{}'", "CAST('{}' AS STRING)", "CAST('{}' AS CHAR(2))", "'{}'::varchar(2)"],
+    ),
     "open_now": (["true", "false"], ["{}", "'{}'"]),
 }
 TESTS = ["# = ?", "# = ?", "# <> ?", "# < ?", "? < #", "# <= ?", "# >= ?", "# IN (?, ?)", "# BETWEEN ? AND ?", "# IS NULL", "# IS NOT NULL"]
+TESTS += ["# NOT IN (?, ?)", "# = ANY (ARRAY[?, ?])", """# = ANY ('{{"{}","{}"}}')""", "# <> ALL (ARRAY[?])", "NOT # = ?"]
+TESTS += ["(#, id) > (?, 50)", "(#, small) <= (?, 0)", "(small, #) IN ((1, ?), (0, ?))", "(# = ? OR # = ? AND small > 0)"]
+LIKES = ["# LIKE ?", "# NOT LIKE ?", "CAST(# AS STRING) LIKE ?"]
+ITEMS = ["*", "name, v.id AS n", "id / -2 AS small, UPPER(name) || '!'", "name AS id, id AS name", "1, CAST(small AS STRING)"]
 SHARES = "CREATE MATERIALIZED VIEW shares AS SELECT SUM(100 / (qty + 1)) AS total FROM sales;"
 
 
 def random_queries(chance):
     """Returns queries of one shape, each with a reference whose conditions cannot be pushed down."""
     view, columns = chance.choice([("every_row", list(ASKED))] * 3 + [("by_key", ["id", "name"])])
-    items = chance.choice(["*", "COUNT(*)", "name, v.id AS n", "MAX(id)"])
+    items = chance.choice([*ITEMS, "COUNT(*)", "COUNT(name)", "MAX(id)"])
     tested = [
-        (column, chance.choice(ASKED[column][1]), chance.choice(TESTS)) for column in chance.sample(columns, chance.choice([1, 1, 2]))
+        (column, chance.choice(ASKED[column][1]), chance.choice(LIKES if column == "name" and chance.random() < 0.4 else TESTS))
+        for column in chance.sample(columns, chance.choice([1, 1, 2]))
     ]
+    keys = (key + chance.choice(["", " DESC", " NULLS FIRST", " DESC NULLS FIRST"]) for key in chance.sample([*columns, "2", "v.id"], 2))
+    order = "ORDER BY " + ", ".join(keys)
+    ending = chance.choice(["", order, order + " LIMIT {}", order + " LIMIT {} OFFSET {}", "LIMIT {} OFFSET {}"]) if items in ITEMS else ""
+    connective = chance.choice([" AND ", " OR "])
     for _ in range(4):
-        where = " AND ".join(
+        where = connective.join(
             test.replace("#", column).replace("?", form).format(*chance.choices(ASKED[column][0], k=2)) for column, form, test in tested
         )
+        rest = ending.format(*chance.choices([0, 1, 7, 400], k=2))
         yield (
-            f"SELECT {items} FROM {view} v WHERE {where}",
-            f"SELECT {items} FROM {view} v WHERE CAST(({where}) AS STRING) IN ('TRUE', 'true')",
+            f"SELECT {items} FROM {view} v WHERE {where} {rest}",
+            f"SELECT {items} FROM {view} v WHERE CAST(({where}) AS STRING) IN ('TRUE', 'true') {rest}",
         )
 
 
@@ -81,7 +100,7 @@ class ThingsTest(ViewTest):
 class DirectReads(ThingsTest):
     def answer(self, sql):
         status, answer = self.post({"sql": sql})
-        return (answer["columns"], sorted(answer["rows"], key=str)) if status == 200 else status
+        return (answer["columns"], answer["rows"]) if status == 200 else status
 
     def test_tasks_and_the_query_engine_give_the_same_answers(self):
         self.start_nodes(2)
@@ -98,6 +117,8 @@ class DirectReads(ThingsTest):
             "SELECT 1",
             "SELECT COUNT(1) FROM every_row WHERE NOT open_now",
             "SELECT id FROM every_row LIMIT 700",
+            "SELECT name FROM public.every_row WHERE name LIKE 'a%' OR id NOT IN (1, 2) ORDER BY price DESC, 1 LIMIT 5 OFFSET 2",
+            "SELECT * FROM by_key WHERE (id, name) IN ((1, 'a'), (2, '1'))",
             lookup.format(1, 0),
         ]
         first = [self.answer(sql) for sql in others]
@@ -118,6 +139,36 @@ class DirectReads(ThingsTest):
                 + text[at + self.chance.randrange(2) :]
             )
             self.assertEqual(self.answer(text), self.answer(self.uncached(text)), text)
+
+    def test_ranges_and_first_rows_stay_exact_while_the_rows_change(self):
+        self.start_nodes(1)
+        view = "CREATE MATERIALIZED VIEW v AS SELECT shop, NULLIF(SUM(qty), 0) AS qty FROM sales GROUP BY shop;"
+        self.weir("submit", self.script("v.sql", view), "--parallelism", "1")
+        draw, model = self.chance.randrange, Counter()
+        for turn, count in enumerate([30_000, 300, 300, 9000, *effort([], [300, 2000] * 5)]):
+            sales = [(f"shop {draw(40_000)}", draw(-99, 99) * 1000) for _ in range(count)] + [("turn", 1)]
+            (self.folder / "sales/.new").write_text("".join(f'{{"shop": "{shop}", "qty": {qty}}}\n' for shop, qty in sales))
+            (self.folder / "sales/.new").rename(self.folder / f"sales/{turn}.json")
+            for shop, qty in sales:
+                model[shop] += qty
+            self.wait_until(lambda: self.rows("SELECT qty FROM v WHERE shop = 'turn'") == [[str(model["turn"])]], "the rows")
+            by_name = sorted(model)
+            by_qty = sorted(by_name, key=lambda shop: (model[shop] == 0, -model[shop]))
+            for _ in range(4):
+                low, name, limit = draw(-99, 99) * 1000, self.chance.choice(by_name), draw(300)
+                for rest, wanted in [
+                    (
+                        f"WHERE qty BETWEEN {low} AND {low + 2000} ORDER BY shop",
+                        [s for s in by_name if model[s] and 0 <= model[s] - low <= 2000],
+                    ),
+                    (f"WHERE shop > '{name}' ORDER BY shop LIMIT {limit}", [s for s in by_name if s > name][:limit]),
+                    (
+                        f"WHERE shop <= '{name}' ORDER BY qty DESC, shop LIMIT 9 OFFSET {limit}",
+                        [s for s in by_qty if s <= name][limit:][:9],
+                    ),
+                    (f"ORDER BY qty, shop DESC LIMIT {limit}", by_qty[::-1][:limit]),
+                ]:
+                    self.assertEqual(self.answer(f"SELECT shop FROM v {rest}")[1], [[shop] for shop in wanted], rest)
 
     def test_a_cached_plan_follows_the_view_to_other_columns(self):
         self.start_nodes(1)
