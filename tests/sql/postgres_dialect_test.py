@@ -143,10 +143,10 @@ class PostgresDialect(ComparedTest):
             self.compare_jdbc(JDBC)
 
     def test_the_legacy_dialect_keeps_its_results(self):
-        query = "SELECT tags, ts, INTERVAL '36' HOUR AS Long, qty >= '3.5' FROM `orders` WHERE id = 1"
+        query = "SELECT tags, ts, INTERVAL '36' HOUR AS Long, qty >= '3.5', interval '1 day' day FROM `orders` WHERE id = 1"
         [[*_, result]] = self.results([["SET weir.dialect = legacy", "BEGIN", "SELECT nothing", query]])
-        self.assertEqual(result["names"], ["tags", "ts", "Long", "EXPR$3"])
-        self.assertEqual(result["rows"], [["[a, b c]", "2026-03-01 02:00:00.000", "+1 12:00:00.000", "t"]])
+        self.assertEqual(result["names"], ["tags", "ts", "Long", "EXPR$3", "day"])
+        self.assertEqual(result["rows"], [["[a, b c]", "2026-03-01 02:00:00.000", "+1 12:00:00.000", "t", "+1 00:00:00.000"]])
 
     def test_missing_features_are_named(self):
         statements = [

@@ -97,7 +97,9 @@ QUERIES = [
     "SELECT <text> FROM orders UNION SELECT unnest(<array>) FROM orders ORDER BY 1",
     "SELECT id, <jsonb> FROM orders ORDER BY 2, 1",
     "SELECT <int>, <bool> FROM orders <set> SELECT <int>, <bool> FROM orders ORDER BY 1, 2",
-    "SELECT <text>, <bool>, count(DISTINCT <float8>), min(<date>) FROM orders WHERE <bool> GROUP BY ROLLUP (1, 2) ORDER BY 1, 2, 3, 4",
+    # Without the WITH, PostgreSQL 15 does not sort by a constant key that ROLLUP makes NULL.
+    "WITH r AS MATERIALIZED (SELECT <text>, <bool>, count(DISTINCT <float8>), min(<date>) FROM orders WHERE <bool> "
+    "GROUP BY ROLLUP (1, 2)) SELECT * FROM r ORDER BY 1, 2, 3, 4",
     "SELECT count(*) FROM (SELECT <any> FROM orders GROUP BY 1) o",
     "SELECT id, n FROM (SELECT id, <any> AS k FROM orders) a <join> (SELECT id AS n, <any> AS k FROM orders) b USING (k) ORDER BY 1, 2",
     "SELECT id, <any> NOT IN (SELECT <any> FROM orders WHERE <bool>) FROM orders ORDER BY 1",

@@ -24,6 +24,12 @@ Expr interval_of_text(const Name& text) {
   return cast_of({.kind = Expr::Kind::Text, .location = text.location, .text = text.text}, type_name_of(oids::kInterval));
 }
 
+/// In the legacy dialect, the last word of `interval '1 day' day` is an alias.
+bool at_interval_text(const TokenCursor& cursor) {
+  if (!cursor.at("INTERVAL") || !cursor.at(Token::Kind::Text, 1)) return false;
+  return !at_unit(cursor, 2) || (cursor.grammar() == Grammar::LegacyPostgres && std::ranges::any_of(cursor.peek(1).text, ascii::is_letter));
+}
+
 bool at_postgres_typed_text(const TokenCursor& cursor) {
   if (cursor.at("TIMESTAMP WITH TIME ZONE") || cursor.at("WITHOUT TIME ZONE", 1) || cursor.at("DOUBLE PRECISION")) return true;
   if (!cursor.at(Token::Kind::Word) || !cursor.at(Token::Kind::Text, 1)) return false;
@@ -71,7 +77,7 @@ std::optional<Expr> parse_postgres_primary(TokenCursor& cursor) {
   if (cursor.skip("~")) return operation("~", {}, parse_expression(cursor, Binding::Sum));
   if (!cursor.at(Token::Kind::Word)) return std::nullopt;
   if (parameter_number(cursor.peek())) return Expr{.kind = Expr::Kind::Parameter, .text = cursor.take().text.substr(1)};
-  if (cursor.at("INTERVAL") && cursor.at(Token::Kind::Text, 1) && !at_unit(cursor, 2)) {
+  if (at_interval_text(cursor)) {
     cursor.take();
     return interval_of_text(cursor.text("an interval"));
   }
