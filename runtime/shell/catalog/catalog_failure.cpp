@@ -29,13 +29,23 @@ constexpr std::pair<std::string_view, const char*> kCatalogStates[] = {
     {"expected", "42601"},
 };
 
+/// Removes the quoted names and values, which the user chooses.
+std::string without_quotations(std::string message) {
+  for (std::size_t at = message.find(" '"); at != std::string::npos; at = message.find(" '", at + 1)) {
+    const std::size_t end = message.find('\'', at + 2);
+    if (end != std::string::npos) message.erase(at + 1, end - at);
+  }
+  return message;
+}
+
 }  // namespace
 
 std::string CatalogFailure::sqlstate() const {
   if (status_ == http::kUnavailable) return "57P03";
   if (status_ == http::kNoAnswer) return "40003";
+  const std::string message = without_quotations(what());
   for (const auto& [words, state] : kCatalogStates) {
-    if (std::string_view(what()).find(words) != std::string_view::npos) return state;
+    if (message.find(words) != std::string::npos) return state;
   }
   return status_ == http::kConflict ? "55000" : "42000";
 }
@@ -51,7 +61,7 @@ CatalogFailure current_catalog_failure() {
   } catch (...) {
     message = current_exception_text();
   }
-  return {message, message.find("permission denied") != std::string::npos ? http::kForbidden : http::kBadRequest};
+  return {message, without_quotations(message).find("permission denied") != std::string::npos ? http::kForbidden : http::kBadRequest};
 }
 
 std::string body_or_throw(const HttpAnswer& answer) {
