@@ -216,6 +216,10 @@ class ViewsOnViews(CatalogTest):
         self.refused("ALTER MATERIALIZED VIEW by_shop AS TABLE by_rest", "would depend on itself")
         self.refused("DROP MATERIALIZED VIEW by_shop CASCADE", "permission denied", user="alice")
         self.assertIn("is used by materialized view 'by_rest'", self.weir("cancel", "by_shop", status=1))
+        self.weir("stop", "by_rest", "--wait")
+        self.refused("TABLE by_rest", "'weir start 2' resumes it")
+        self.weir("start", "2")
+        self.await_by_rest()
         self.sql("DROP TABLE sales CASCADE")
         self.assertEqual(self.api("admin", "GET", "jobs")["jobs"], [])
 

@@ -4,6 +4,7 @@
 #include <thread>
 #include <utility>
 
+#include <weir/base/ascii.hpp>
 #include <weir/base/clock.hpp>
 #include <weir/shell/cluster_catalog.hpp>
 #include <weir/shell/direct_read.hpp>
@@ -21,6 +22,15 @@ constexpr std::size_t kMostOpenCursors = 16;             // each has a process
 void throw_if_failed(const QueryReport& report) {
   if (report.may_succeed_later) throw ViewUnavailable(report.error);
   if (!report.error.empty()) throw SqlFailure({report.sqlstate}, report.error);
+}
+
+/// The planner does not know the views of stopped jobs, although the catalog lists them.
+void add_stopped_view_hint(QueryReport& report, const std::vector<CatalogObject>& stopped) {
+  const auto view = std::ranges::find_if(stopped, [error = ascii::lowercase(report.error)](const CatalogObject& one) {
+    return error.find("view '" + ascii::lowercase(one.name) + "'") != std::string::npos;
+  });
+  if (view == stopped.end()) return;
+  report.error += "; the job of " + view->label() + " is not running, and 'weir start " + std::to_string(view->job) + "' resumes it";
 }
 
 /// A client that has lowered its time limit does not want to wait longer either.
@@ -164,6 +174,8 @@ QueryRows QueryRunner::answer_in_process(Query& query, const ViewSurvey& survey)
   std::unique_ptr<QueryProcess> process = take_process();
   QueryProcess::Outcome outcome = process->run(query.order, asker_for(survey), [&] { query.limits.check(); });
   if (!outcome.report.has_more && outcome.report.sqlstate != sqlstate::kOutOfMemory.code) give_back(std::exchange(process, nullptr));
+  if (entries_ != nullptr && outcome.report.sqlstate == sqlstate::kUndefinedTable.code)
+    add_stopped_view_hint(outcome.report, views_.directory().stopped_views(survey));
   throw_if_failed(outcome.report);
   plans_.add(query.shape, outcome, query.order);
   QueryRows result = result_of(outcome.report, std::move(outcome.rows), survey);

@@ -6,6 +6,7 @@
 #include <weir/base/clock.hpp>
 #include <weir/base/hash.hpp>
 #include <weir/base/http_status.hpp>
+#include <weir/node/entry_handlers.hpp>
 #include <weir/shell/information_schema.hpp>
 #include <weir/wire/message.hpp>
 
@@ -62,6 +63,18 @@ SurveyPtr ViewDirectory::recent_survey() {
     if (now < recent_until_ || (now < recent_until_ + kSurveyRenewal && std::exchange(is_renewing_, true))) return recent_;
   }
   return survey();
+}
+
+std::vector<CatalogObject> ViewDirectory::stopped_views(const ViewSurvey& survey) const {
+  if (!access_.ask_leader) return {};
+  const LeaderAnswer answer = access_.ask_leader(kCatalogLinksPath);
+  if (answer.status != http::kOk) return {};
+  const std::vector<CatalogLinks> all = parse_links_list(answer.body).or_throw();
+  std::vector<CatalogObject> views;
+  for (const CatalogLinks& links : all) {
+    if (links.job != 0 && survey.job(links.job) == nullptr) views.insert(views.end(), links.defines.begin(), links.defines.end());
+  }
+  return views;
 }
 
 /// The status is 404 for a standalone job, and for a leader of release 0.17.

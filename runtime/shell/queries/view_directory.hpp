@@ -6,6 +6,7 @@
 #include <memory>
 #include <mutex>
 
+#include <weir/graph/catalog_links.hpp>
 #include <weir/shell/stored_views.hpp>
 
 namespace weir::shell {
@@ -22,6 +23,8 @@ class ViewDirectory {
   SurveyPtr survey();
   /// Returns a survey that is at most a second old, or a few while another thread renews it. Its cuts may be outdated.
   SurveyPtr recent_survey();
+  /// Returns the materialized views of the catalog whose jobs the survey lacks, or none if the leader does not respond.
+  std::vector<CatalogObject> stopped_views(const ViewSurvey& survey) const;
 
  private:
   struct LeaderList {
