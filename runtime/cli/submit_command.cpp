@@ -8,8 +8,8 @@
 
 #include <CLI/CLI.hpp>
 
+#include <weir/base/confinement.hpp>
 #include <weir/base/moved_paths.hpp>
-#include <weir/base/system/confinement.hpp>
 #include <weir/base/text.hpp>
 #include <weir/cli/answer.hpp>
 #include <weir/cli/job_watch.hpp>
