@@ -9,8 +9,7 @@ import backfills
 import objects_long
 
 ROWS = [(i % 5, i) for i in range(20_000)]
-SUMS = "CREATE MATERIALIZED VIEW sums AS SELECT k, SUM(x) FROM t WHERE x >= {} GROUP BY k;"
-ENDLESS = "CREATE MATERIALIZED VIEW endless AS SELECT * FROM e;"
+SUMS = "CREATE MATERIALIZED VIEW sums AS SELECT k, SUM(x) FROM (TABLE t UNION ALL TABLE e) WHERE x >= {} GROUP BY k;"
 
 
 def sums(rows, least):
@@ -23,7 +22,7 @@ def csv(rows):
 
 class Files(backfills.BackfillTest):
     def begin(self, options, least=0):
-        self.tables = f"CREATE TABLE t (k INT, x INT) WITH ({options}); CREATE TABLE e (k INT) WITH ({self.followed('e')}); {ENDLESS}"
+        self.tables = f"CREATE TABLE t (k INT, x INT) WITH ({options}); CREATE TABLE e (k INT, x INT) WITH ({self.followed('e')});"
         self.start_nodes(1)
         self.submit(SUMS.format(least), "--parallelism", "2", "--restart-delay", "10ms")
         self.expect_view("sums", sums(ROWS, least))

@@ -1,20 +1,38 @@
 """The base of tests that edit a running script."""
 
 import contextlib
+import functools
 import json
 import os
 import re
 import signal
 import threading
+import time
 import urllib.error
 import urllib.request
 from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-import written_rows
 from nodes import ClusterTest
 from run import SECONDS
+
+
+@functools.cache
+def committed_lines(folder, name):
+    return (folder / name).read_text().splitlines()
+
+
+@functools.cache
+def signed_rows(line, columns):
+    change = json.loads(line)
+    return [(tuple(map(change[side].get, columns)), sign) for side, sign in [("before", -1), ("after", 1)] if change.get(side)]
+
+
+def text_unless_gone(file):
+    with contextlib.suppress(OSError):
+        return file.read_text()
+    return ""
 
 
 class BackfillTest(ClusterTest):
@@ -37,7 +55,7 @@ class BackfillTest(ClusterTest):
         return f"'connector' = 'filesystem', 'path' = '{self.folder / name}', 'format' = '{form}'{nulls}"
 
     def followed(self, name, form="csv"):
-        return self.files_of(name, form) + ", 'source.monitor-interval' = '50 ms'"
+        return self.files_of(name, form) + ", 'source.monitor-interval' = '100 ms'"
 
     def rolled(self, name, form):
         return self.files_of(name, form) + ", 'sink.rolling-policy.rollover-interval' = '50 ms'"
@@ -47,11 +65,15 @@ class BackfillTest(ClusterTest):
             out.write("".join((json.dumps(row) if isinstance(row, dict) else ",".join(map(str, row))) + "\n" for row in rows))
 
     def lines_of(self, sink):
-        return [line for file in sorted((self.folder / sink).glob("part*")) for line in file.read_text().splitlines()]
+        folder = self.folder / sink
+        return [line for name in sorted(os.listdir(folder)) if name.startswith("part") for line in committed_lines(folder, name)]
 
     def net_rows(self, sink, columns):
-        rows = written_rows.rows_in(self.folder / sink)
-        return Counter({tuple(json.loads(row).get(name) for name in columns): count for (_, row), count in rows.items() if count})
+        rows = Counter()
+        for line, count in Counter(self.lines_of(sink)).items():
+            for row, sign in signed_rows(line, tuple(columns)):
+                rows[row] += sign * count
+        return Counter({row: count for row, count in rows.items() if count})
 
     def write_script(self, statements):
         (self.folder / "job.sql").write_text(self.tables + statements)
@@ -105,22 +127,21 @@ class BackfillTest(ClusterTest):
     def kill_workers(self, node):
         """Returns the number of processes that it has killed."""
         killed = 0
-        for stat in Path("/proc").glob("[0-9]*/stat"):
-            with contextlib.suppress(OSError):
-                if (
-                    int(stat.read_text().rpartition(") ")[2].split()[1]) == node.pid
-                    and b"--attempt" in (stat.parent / "cmdline").read_bytes()
-                ):
-                    os.kill(int(stat.parent.name), signal.SIGKILL)
-                    killed += 1
+        for children in Path(f"/proc/{node.pid}/task").glob("*/children"):
+            for child in text_unless_gone(children).split():
+                if "--attempt" in text_unless_gone(Path(f"/proc/{child}/cmdline")):
+                    with contextlib.suppress(ProcessLookupError):
+                        os.kill(int(child), signal.SIGKILL)
+                        killed += 1
         return killed
 
     @contextlib.contextmanager
     def repeating(self, action, seconds):
-        done = threading.Event()
+        """The interval grows, so that a slow machine does not get ever more to do."""
+        done, began = threading.Event(), time.monotonic()
 
         def repeat():
-            while not done.wait(seconds):
+            while not done.wait(seconds + (time.monotonic() - began) / 8):
                 action()
 
         with ThreadPoolExecutor(1) as pool:

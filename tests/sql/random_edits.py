@@ -70,7 +70,7 @@ FROZEN_KEYS = 4  # the rows of lower keys are all written at the start, so a rea
 
 
 class RandomEdits(BackfillTest):
-    work = (*BackfillTest.work[:-1], "500ms")
+    work = (*BackfillTest.work[:-1], "700ms")
 
     def write_input(self, count=4, least_key=FROZEN_KEYS):
         """One event in five is out of order, and many of those are late. Ticks are in order."""
@@ -165,8 +165,8 @@ class RandomEdits(BackfillTest):
         read = name if name[0] == "v" and name in before else "v1"
         answers, kill_at = [], self.chance.choice([None, "backfilling", "backfilling", "copying"])
         with (
-            self.repeating(self.write_input, 0.1),
-            self.repeating(lambda: answers.append(self.view(f"{read} WHERE k < {FROZEN_KEYS}")), 0.2),
+            self.repeating(self.write_input, 0.03),
+            self.repeating(lambda: answers.append(self.view(f"{read} WHERE k < {FROZEN_KEYS}")), 0.1),
         ):
             said = self.upgrade(self.statements(), "--backfill", "on", "--backfill-rate", str(4 * self.clock), "--detach", *words)
             if kill_at and "with a backfill" in said:
