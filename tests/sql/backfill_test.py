@@ -91,6 +91,9 @@ class Edits(backfills.BackfillTest):
             self.assertRegex(self.upgrade(statements, "--dry-run"), f"there is no backfill, because .*{reason}")
         self.assertIn("depends on the order in which rows arrive", self.upgrade(SUMS.replace("SUM(", "LAST_VALUE("), "--dry-run"))
         self.assertIn("--drop-state 'view/sums'", self.upgrade(LARGE.replace("sums", "other"), status=2))
+        said = self.upgrade("CREATE MATERIALIZED VIEW ys AS SELECT y FROM t;", "--backfill=off", "--dry-run")
+        self.assertIn("view 'sums' was removed", said)
+        self.assertNotIn("group by", said)
         self.assertIn("above 0", self.upgrade(LARGE, "--backfill-rate", "0", status=None))
         self.assertIn("cannot be set", self.upgrade(LARGE, "--set", "weir.backfill-script=job.sql", status=None))
 

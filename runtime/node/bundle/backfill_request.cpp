@@ -19,6 +19,18 @@ std::string output_title(const std::string& name) {
   return (name.starts_with(kViewPrefix) ? "view '" + name.substr(kViewPrefix.size()) : "sink '" + name) + "'";
 }
 
+bool reports_removal(const std::string& note, const std::string& name) {
+  return note.starts_with("operator " + display_name(name) + " was removed");
+}
+
+/// Consent to drop a view covers its operators, so one note about the view replaces those about them.
+void name_removed_view(std::vector<std::string>& notes, const std::string& view, const std::vector<std::string>& operators) {
+  for (const std::string& name : operators) std::erase_if(notes, [&](const std::string& note) { return reports_removal(note, name); });
+  for (std::string& note : notes) {
+    if (reports_removal(note, view)) note.replace(0, note.find(" was removed"), output_title(view));
+  }
+}
+
 /// True if an upgrade with these notes is rejected, or fails to restore its state.
 bool needs_consent(const std::vector<std::string>& notes, const std::vector<std::string>& accepted) {
   const auto blocks_restore = [](const std::string& note) {
@@ -130,6 +142,9 @@ api::StateEffects BackfillRequest::without_backfill(api::StateEffects effects) c
   if (!is_declined_ && !obstacle_.empty()) {
     notes.insert(notes.begin(), backfill::kNoBackfill + obstacle_);
     if (mode() != "auto") effects.refusal = notes.front();
+  }
+  for (const auto& [name, operators] : removed_) {
+    if (name.starts_with(kViewPrefix)) name_removed_view(effects.notes, name, operators);
   }
   effects.notes.insert(effects.notes.begin(), notes.begin(), notes.end());
   return effects;
