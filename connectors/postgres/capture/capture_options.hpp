@@ -65,8 +65,8 @@ struct CaptureOptions {
   std::string publication = {};  // empty: it has the name of the slot
   PublicationRights rights = PublicationRights::CreateAndAlter;
   bool generates_slot = false;
-  bool drops_slot = false;                   // when the job is stopped
-  std::shared_ptr<RunCleanup> cleanup = {};  // required with `generates_slot`; run_cleanup.hpp names its owners
+  bool drops_slot = false;                       // when the job is stopped
+  std::shared_ptr<RunCleanup> cleanup = {};      // required with `generates_slot`; run_cleanup.hpp names its owners
   std::shared_ptr<LogRetention> retention = {};  // log_retention.hpp names its owners
   bool borrows_slot = false;                     // another source of the job reads the slot, so this one reads a temporary copy
 

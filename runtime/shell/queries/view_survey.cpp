@@ -9,7 +9,7 @@
 namespace weir::shell {
 namespace {
 
-constexpr std::uint64_t kOldCutMs = 10'000;  // an aligned checkpoint up to this age is used without requesting a newer one
+constexpr std::uint64_t kOldCutMs = 10'000;   // an aligned checkpoint up to this age is used without requesting a newer one
 constexpr Duration kWaitForRecovery{30'000};  // a restart, and the 20 s for which tasks try to align a checkpoint
 constexpr Duration kWaitForIdleJob{5000};     // a job that has failed or has no slots may stay so for hours
 

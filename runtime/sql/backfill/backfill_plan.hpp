@@ -36,8 +36,8 @@ struct BackfillPlan {
   std::vector<BackfillOutput> outputs;
   std::set<const Relation*> rebuilt;  // the relations of the new script whose state is not kept
   Recomputation of_new;
-  Recomputation of_old;       // the old results of the sinks that receive a difference
-  std::string obstacle;       // why there can be no backfill, if so
+  Recomputation of_old;                 // the old results of the sinks that receive a difference
+  std::string obstacle;                 // why there can be no backfill, if so
   std::vector<std::string> code_notes;  // about edited code whose earlier results are kept
 
   bool is_needed() const { return !of_new.computed.empty(); }

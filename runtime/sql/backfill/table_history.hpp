@@ -30,9 +30,9 @@ struct TableHistory {
   };
   Kind kind = Kind::New;
   rows::ReplaySpec spec;
-  std::string text;             // for the user: "the files of table 'sales'"
-  OperatorFactory source = {};  // for a replay
-  NodeId live = 0;              // for a replay: the source in the old graph
+  std::string text;                       // for the user: "the files of table 'sales'"
+  OperatorFactory source = {};            // for a replay
+  NodeId live = 0;                        // for a replay: the source in the old graph
   std::optional<NodeId> slot_owner = {};  // for a snapshot: the source in the old graph whose replication slot it borrows
 };
 

@@ -27,8 +27,8 @@ struct TableFunction {
   /// Describes its state, if any. With `by_key`, rows are hash-partitioned by PARTITION BY, or sent to one task if there is none.
   std::optional<StateNote> state = {};
   bool by_key = false;
-  bool deterministic = false;  // equal rows always give equal results, so the input may be updating
-  bool starts_task = false;    // see GraphNode
+  bool deterministic = false;   // equal rows always give equal results, so the input may be updating
+  bool starts_task = false;     // see GraphNode
   bool is_python_step = false;  // of a Python job; its identity is only its position among the steps
   /// Further tables, which are broadcast with all their columns as the operator's inputs 1, 2 and so on.
   Relations tables = {};
