@@ -118,6 +118,18 @@ class PortReads(ThingsTest):
             self.assertEqual(client.run(*statement), rows)
             self.assertEqual(set(query_processes(self.nodes[0])), ended, f"a process was started, at the latest by {statement}")
 
+    def test_ranges_with_extreme_and_repeated_bounds(self):
+        self.submit_things()
+        client, widest = self.client(), "9" * 36 + ".99"
+        for column, condition, passes in (
+            ("price", f"BETWEEN -{widest} AND {widest}", lambda _: True),
+            ("price", f"BETWEEN {widest} AND -{widest}", lambda _: False),
+            ("id", f">= {2**63 - 1}", lambda value: value == 2**63 - 1),
+            ("id", "> -9999 AND id < 9999 AND id > 3 AND id <= 9 AND id >= 0", lambda value: 3 < value <= 9),
+        ):
+            wanted = sum(thing[column] is not None and passes(thing[column]) for thing in self.things)
+            self.assertEqual(client.run(f"SELECT count(*) FROM every_row WHERE {column} {condition}"), [(str(wanted),)], condition)
+
     def test_a_cached_select_list_keeps_its_errors_and_follows_the_session(self):
         self.submit_shops()
         client = self.client()

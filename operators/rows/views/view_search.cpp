@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <bit>
+#include <limits>
 #include <map>
 #include <utility>
 
@@ -26,15 +27,25 @@ Int128 bound_of_test(const ColumnTest& test) {
   return unpack_integer(value);
 }
 
+/// The inclusive bounds of a column of at most 64 bits. A test may have a value of a wider type.
+struct IndexedRange {
+  Int128 low = std::numeric_limits<std::int64_t>::min();
+  Int128 high = std::numeric_limits<std::int64_t>::max();
+};
+
 void add_short_ranges(ValueHashes& wanted, const std::vector<ColumnTest>& tests, const Fields& fields) {
   using enum ColumnTest::Kind;
-  for (const ColumnTest& low : tests) {
-    if ((low.kind != Greater && low.kind != AtLeast) || fields[low.column].type.storage() > Storage::Int64) continue;
-    const auto high = std::ranges::find_if(
-        tests, [&](const ColumnTest& test) { return test.column == low.column && (test.kind == Less || test.kind == AtMost); });
-    if (high == tests.end() || wanted.contains(low.column) || bound_of_test(*high) - bound_of_test(low) > kLongestIndexedRange) continue;
-    std::vector<std::uint64_t>& hashes = wanted[low.column];
-    for (Int128 number = bound_of_test(low), last = bound_of_test(*high); number <= last; ++number) {
+  std::map<std::uint32_t, IndexedRange> ranges;
+  for (const ColumnTest& test : tests) {
+    if (fields[test.column].type.storage() > Storage::Int64 || wanted.contains(test.column)) continue;
+    auto& [low, high] = ranges[test.column];
+    if (test.kind == Greater || test.kind == AtLeast) low = std::max(low, bound_of_test(test));
+    if (test.kind == Less || test.kind == AtMost) high = std::min(high, bound_of_test(test));
+  }
+  for (const auto& [column, range] : ranges) {
+    if (range.high > range.low + kLongestIndexedRange) continue;
+    std::vector<std::uint64_t>& hashes = wanted[column];
+    for (Int128 number = range.low; number <= range.high; ++number) {
       std::string value;
       pack_integer(number, value);
       hashes.push_back(hash_bytes(value));
