@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <fstream>
+#include <set>
 #include <sstream>
 
 #include <weir/dataflow/backfill_names.hpp>
@@ -9,6 +10,7 @@
 #include <weir/node/job_owner.hpp>
 #include <weir/operators/typed_operator.hpp>
 #include <weir/rows/history_check.hpp>
+#include <weir/rows/python_message.hpp>
 #include <weir/sql/apply.hpp>
 #include <weir/sql/backfill_graph.hpp>
 #include <weir/sql/backfill_report.hpp>
@@ -20,7 +22,8 @@ namespace {
 constexpr const char* kBackfillHelp = "set by the cluster for a backfill";
 constexpr const char* kDefaultBackfillRate = "500000";  // rows per second; a fraction of what one core processes
 constexpr const char* kEditedFunctionsNote =
-    "the code of user-defined functions changes; rename a function to have its earlier results recomputed";
+    "the new code of user-defined functions applies only to rows from now on; to recompute earlier results, pass --backfill on";
+constexpr const char* kRecomputedFunctionsNote = "the code of user-defined functions changes, so all their calls count as edited";
 constexpr const char* kEditedStepsNote =
     "edited Python functions apply only to rows from now on; to run all steps again for earlier rows, pass --backfill on";
 
@@ -95,6 +98,25 @@ bool has_python_steps(const sql::ScriptVersion& script) {
   return std::ranges::any_of(script.all(), [](const sql::RelationPtr& relation) { return sql::python_step_of(*relation) != nullptr; });
 }
 
+/// Returns the trees of an archive (script_code.hpp) without their paths.
+std::set<std::string> code_trees_of(const std::string& archive) {
+  std::set<std::string> trees;
+  if (archive.empty()) return trees;
+  for (rows::MessageReader parts(archive); !parts.at_end();) {
+    parts.take();
+    trees.emplace(parts.take());
+  }
+  return trees;
+}
+
+/// False if files are only added, only removed, or moved.
+bool replaces_code(const ScriptBundle& old, const ScriptBundle& edited) {
+  if (old.python != edited.python) return true;
+  const std::set<std::string> before = code_trees_of(old.files);
+  const std::set<std::string> after = code_trees_of(edited.files);
+  return !std::ranges::includes(before, after) && !std::ranges::includes(after, before);
+}
+
 sql::StateOutlines state_outlines_of(const sql::PlannedJob& job) { return outline_of(Plan::make(job.graph, {})).operators; }
 
 }  // namespace
@@ -113,12 +135,16 @@ JobGraph graph_with_backfill(const ScriptBundle& bundle, const sql::ScriptJob& j
   sql::run_on_deep_stack([&] {
     const sql::ScriptVersion old(job.planned, state_outlines_of(job.planned));
     const bool changes_python = bundle.python != edited_bundle.python && has_python_steps(old);
+    const bool changes_functions = old.has_user_functions() && replaces_code(bundle, edited_bundle);
     const sql::ScriptVersion now(edited.planned, state_outlines_of(edited.planned),
-                                 {&old, {accepted.begin(), accepted.end()}, changes_python && chosen.requested});
+                                 {.old = &old,
+                                  .accepted = {accepted.begin(), accepted.end()},
+                                  .changes_python = changes_python && chosen.requested,
+                                  .changes_functions = changes_functions && chosen.requested});
     sql::BackfillPlan planned = sql::plan_backfill(old, now, chosen);
     if (planned.is_needed() && planned.obstacle.empty() && !now.other_accepted().empty())
       planned.obstacle = "the upgrade accepts state as it is";
-    if (!bundle.files.empty() && bundle.files != edited_bundle.files) planned.code_notes.emplace_back(kEditedFunctionsNote);
+    if (changes_functions) planned.code_notes.emplace_back(chosen.requested ? kRecomputedFunctionsNote : kEditedFunctionsNote);
     if (changes_python && !chosen.requested) planned.code_notes.emplace_back(kEditedStepsNote);
     if (chosen.change == 0) graph = with_backfill_report(std::move(graph), sql::backfill_report(old, now, planned), planned);
     else if (planned.is_needed() && planned.obstacle.empty())

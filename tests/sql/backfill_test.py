@@ -2,17 +2,30 @@
 """An edited or new query of a running job gives the rows that it would have given had it always run."""
 
 import json
+import sys
 import unittest
 from collections import Counter
 
 import backfills
 import random_edits
 from effort import long_only
+from harness import WEIR
 from run import SEED
+from wheels import python_environment
 
 SUMS = "CREATE MATERIALIZED VIEW sums AS SELECT k, SUM(x) AS total FROM t GROUP BY k;"
 LARGE = SUMS.replace("FROM t", "FROM t WHERE y > 1")
 ROWS = [(i % 5, i, i % 4) for i in range(600)]
+FUNCTIONS = """
+from pyflink.table.udf import AggregateFunction, udaf, udf, udtf
+class Total(AggregateFunction):
+    def create_accumulator(self): return [0]
+    def accumulate(self, total, x): total[0] += FACTOR * x
+    def get_value(self, total): return total[0]
+scaled = udf(lambda x: FACTOR * x, result_type="INT")
+copies = udtf(lambda x: (x for _ in range(FACTOR)), result_types=["INT"])
+summed = udaf(Total(), result_type="INT", accumulator_type="ARRAY<INT>")
+"""
 
 
 def sums(rows, least=0):
@@ -150,6 +163,27 @@ class Edits(backfills.BackfillTest):
         )
         self.assertEqual(self.view("sums"), Counter(sums(ROWS, 2)))
         self.expect(lambda: self.net_rows("changes", ["k", "total"]), sums(ROWS, 2))
+
+    @long_only
+    def test_new_code_of_functions_is_backfilled_on_request(self):
+        self.environment.update(python_environment(WEIR), WEIR_PYTHON=sys.executable)
+        code = self.folder / "factors.py"
+        queries = {"scaled": "SUM(scaled(x)) FROM t", "summed": "summed(x) FROM t"}
+        queries["copies"] = "SUM(c) FROM t, LATERAL TABLE(copies(x)) AS l(c)"
+        script = "".join(f"CREATE FUNCTION {name} AS 'factors.{name}' LANGUAGE PYTHON USING ARTIFACT '{code}';" for name in queries)
+        script += "".join(f"CREATE MATERIALIZED VIEW of_{name} AS SELECT k, {query} GROUP BY k;" for name, query in queries.items())
+        script += SUMS + "INSERT INTO changes SELECT k, scaled(total) FROM sums;"
+        code.write_text(FUNCTIONS + "FACTOR = 2")
+        self.begin(script)
+        self.assertNotIn("is backfilled", self.upgrade(script + "-- a comment", "--backfill=on", "--dry-run"))
+        code.write_text(FUNCTIONS + "FACTOR = 3")
+        self.assertIn("to recompute earlier results, pass --backfill on", self.upgrade(script, "--dry-run"))
+        self.assertIn("view 'sums' is kept", self.upgrade(script, "--backfill=on"))
+        self.append("t/3.csv", ROWS[:7])
+        tripled = [(k, 3 * total) for k, total in sums(ROWS + ROWS[:7])]
+        for name in queries:
+            self.expect_view(f"of_{name}", tripled)
+        self.expect(lambda: self.net_rows("changes", ["k", "total"]), tripled)
 
     @long_only
     def test_a_rescale_waits_for_a_backfill(self):

@@ -38,7 +38,7 @@ struct BackfillPlan {
   Recomputation of_new;
   Recomputation of_old;                 // the old results of the sinks that receive a difference
   std::string obstacle;                 // why there can be no backfill, if so
-  std::vector<std::string> code_notes;  // about edited code whose earlier results are kept
+  std::vector<std::string> code_notes;  // about edited code
 
   bool is_needed() const { return !of_new.computed.empty(); }
 };

@@ -76,7 +76,7 @@ bool joins_on(const ScriptVersion& version, const Relation* reader, const Relati
 /// Rewrites an expression over a relation's columns into one over the held columns.
 std::optional<Expression> over_held_rows(const ScriptVersion& version, const Relation& relation, const Expression& value,
                                          const HeldRows& held) {
-  const auto found = std::ranges::find(held.print.columns, fingerprint_of(value, version.print(relation).columns));
+  const auto found = std::ranges::find(held.print.columns, version.fingerprint_of(value, version.print(relation).columns));
   if (found != held.print.columns.end() && !value.is_constant())
     return Expression::column(static_cast<std::uint32_t>(found - held.print.columns.begin()), value.type());
   if (value.is_column()) {
@@ -104,7 +104,7 @@ std::optional<rows::CalcSpec> calc_over_held_rows(const ScriptVersion& version, 
   for (const auto* calc = dynamic_cast<const Calc*>(&relation); calc != nullptr; calc = dynamic_cast<const Calc*>(&calc->input())) {
     auto next = filters.begin();
     for (const Expression& conjunct : rows::conjuncts_of(calc->condition())) {
-      if (held.print.filters.contains(fingerprint_of(conjunct, version.print(calc->input()).columns))) continue;
+      if (held.print.filters.contains(version.fingerprint_of(conjunct, version.print(calc->input()).columns))) continue;
       const std::optional<Expression> moved = over_held_rows(version, calc->input(), conjunct, held);
       if (!moved) return std::nullopt;
       next = filters.insert(next, *moved) + 1;

@@ -4,6 +4,7 @@
 
 #include <weir/base/hash.hpp>
 #include <weir/rows/edited_aggregate.hpp>
+#include <weir/rows/function.hpp>
 #include <weir/sql/apply.hpp>
 #include <weir/sql/calc.hpp>
 #include <weir/sql/group_by.hpp>
@@ -27,16 +28,11 @@ Expressions anonymous_columns(const Expressions& values) {
   return mapped(values, [](const Expression& value) { return Expression::column(0, value.type()); });
 }
 
-std::vector<Fingerprint> fingerprints_of(const Expressions& values, const std::vector<Fingerprint>& columns) {
-  return mapped(values, [&](const Expression& value) { return fingerprint_of(value, columns); });
-}
-
 std::set<Fingerprint> print_set(const std::vector<Fingerprint>& prints) { return {prints.begin(), prints.end()}; }
 
-Fingerprint print_of_watermark(const ScannedTable& table) {
-  const auto names = mapped(table.fields, [](const rows::Field& field) { return hash_bytes(field.name); });
-  return combined_prints(hash_bytes(table.table.connected.spec().name),
-                         fingerprints_of({table.watermark->time, table.watermark->value}, names));
+/// In an identity, the call of a user-defined function or aggregate ends in "#variant". A string constant can cause a false positive.
+bool names_user_function(const std::string& identity) {
+  return identity.find(")#") != std::string::npos || identity.find(" #") != std::string::npos;
 }
 
 std::string identity_across_scripts(const Relation& relation) {
@@ -52,7 +48,7 @@ std::string identity_across_scripts(const Relation& relation) {
 
 Fingerprint RelationPrint::rows() const { return combined_prints(base, filters); }
 
-Fingerprint fingerprint_of(const Expression& expression, const std::vector<Fingerprint>& columns) {
+Fingerprint ScriptVersion::fingerprint_of(const Expression& expression, const std::vector<Fingerprint>& columns) const {
   if (expression.is_column()) return columns[expression.index()];
   if (expression.is_constant()) return hash_bytes(rows::identity_of(expression));
   std::vector<Fingerprint> arguments = fingerprints_of(expression.arguments(), columns);
@@ -60,7 +56,23 @@ Fingerprint fingerprint_of(const Expression& expression, const std::vector<Finge
   // Every call has the session's time zone, which is that of the submitting machine by default.
   const std::string zone = goes_by_zone(expression) ? expression.session().zone.name() : "";
   const std::string call = std::string(expression.name()) + " " + rows::to_text(expression.type().or_null()) + " " + zone;
-  return combined_prints(hash_bytes(call), arguments);
+  const Fingerprint print = combined_prints(hash_bytes(call), arguments);
+  return comparison_.changes_functions && expression.function().user != nullptr ? hash_integer(print) : print;
+}
+
+std::vector<Fingerprint> ScriptVersion::fingerprints_of(const Expressions& values, const std::vector<Fingerprint>& columns) const {
+  return mapped(values, [&](const Expression& value) { return fingerprint_of(value, columns); });
+}
+
+Fingerprint ScriptVersion::print_of_identity(const std::string& identity) const {
+  const Fingerprint print = hash_bytes(identity);
+  return comparison_.changes_functions && names_user_function(identity) ? hash_integer(print) : print;
+}
+
+Fingerprint ScriptVersion::print_of_watermark(const ScannedTable& table) const {
+  const auto names = mapped(table.fields, [](const rows::Field& field) { return hash_bytes(field.name); });
+  return combined_prints(hash_bytes(table.table.connected.spec().name),
+                         fingerprints_of({table.watermark->time, table.watermark->value}, names));
 }
 
 ScriptVersion::ScriptVersion(const PlannedJob& job, StateOutlines outlines, ScriptComparison comparison)
@@ -124,7 +136,7 @@ RelationPrint ScriptVersion::print_of_groups(const GroupBy& groups) {
   }
   for (const BoundAggregate& call : spec.calls) {
     // A key may be the same aggregate of an aggregation further down.
-    Fingerprint print = combined_prints(hash_bytes(call.with_inputs(anonymous_columns(call.inputs())).identity()),
+    Fingerprint print = combined_prints(print_of_identity(call.with_inputs(anonymous_columns(call.inputs())).identity()),
                                         fingerprints_of(call.inputs(), input.columns));
     while (std::ranges::count(made.columns, print) > 0) print = hash_integer(print);
     made.columns.push_back(print);
@@ -149,7 +161,7 @@ RelationPrint ScriptVersion::print_of_join(const Join& join) {
 }
 
 RelationPrint ScriptVersion::print_of_other(const Relation& relation) {
-  RelationPrint made{hash_bytes(identity_across_scripts(relation))};
+  RelationPrint made{print_of_identity(identity_across_scripts(relation))};
   if (comparison_.changes_python && python_step_of(relation) != nullptr) made.base = hash_integer(made.base);
   for (const RelationPtr& input : relation.inputs())
     made.base = combined_prints(hash_join(made.base, add(*input).rows()), add(*input).columns);
@@ -178,6 +190,10 @@ void ScriptVersion::accept_edits(const GroupBy& groups, RelationPrint& made) {
 
 std::vector<const Sink*> ScriptVersion::sinks() const {
   return mapped(relations().sinks, [](const RelationPtr& sink) { return static_cast<const Sink*>(sink.get()); });
+}
+
+bool ScriptVersion::has_user_functions() const {
+  return std::ranges::any_of(all_, [](const RelationPtr& relation) { return names_user_function(identity_across_scripts(*relation)); });
 }
 
 std::optional<NodeId> ScriptVersion::node_named(const std::string& name) const {

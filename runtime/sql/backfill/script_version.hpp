@@ -23,8 +23,6 @@ struct RelationPrint {
   Fingerprint rows() const;
 };
 
-Fingerprint fingerprint_of(const Expression& expression, const std::vector<Fingerprint>& columns);
-
 using StateOutlines = std::map<std::string, StateOutline>;
 
 class ScriptVersion;
@@ -34,6 +32,7 @@ struct ScriptComparison {
   const ScriptVersion* old = nullptr;
   std::set<std::string> accepted = {};  // aggregations that count as unchanged if only arguments of their aggregates were edited
   bool changes_python = false;          // all Python steps count as changed; otherwise they are compared by name
+  bool changes_functions = false;       // the same for all Java and Python functions
 };
 
 class ScriptVersion {
@@ -48,7 +47,10 @@ class ScriptVersion {
   const Relations& all() const { return all_; }
   std::vector<const Sink*> sinks() const;
   const RelationPrint& print(const Relation& relation) const { return prints_.at(&relation); }
+  Fingerprint fingerprint_of(const Expression& expression, const std::vector<Fingerprint>& columns) const;
   const StateOutline& outline(NodeId node) const { return outlines_.at(name(node)); }
+  /// True if the script may call a Java or Python function.
+  bool has_user_functions() const;
   /// The accepted names that the constructor could not apply.
   const std::set<std::string>& other_accepted() const { return comparison_.accepted; }
 
@@ -66,6 +68,9 @@ class ScriptVersion {
 
  private:
   const RelationPrint& add(const Relation& relation);
+  std::vector<Fingerprint> fingerprints_of(const Expressions& values, const std::vector<Fingerprint>& columns) const;
+  Fingerprint print_of_identity(const std::string& identity) const;
+  Fingerprint print_of_watermark(const ScannedTable& table) const;
   RelationPrint print_of_scan(const Scan& scan) const;
   RelationPrint print_of_groups(const GroupBy& groups);
   RelationPrint print_of_join(const Join& join);
