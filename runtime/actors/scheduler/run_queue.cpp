@@ -13,9 +13,8 @@ void RunQueue::aim_at(Aim aim) {
 bool RunQueue::shares_threads() const { return aim_ == Aim::Economy && loads_.has_dominant_actor() && stand_ins_ == 0; }
 
 void RunQueue::add(Actor actor) {
-  std::unique_lock lock(mutex_);
+  const std::lock_guard lock(mutex_);
   entries_.push_back({actor, {}});
-  lock.unlock();  // otherwise the woken thread may block on the mutex and need a second wake-up
   changed_.notify_one();
 }
 
