@@ -8,16 +8,12 @@ from typing import Any
 
 import numpy as np
 
-from weir._wire import Part, Reader
+from weir._wire import InvalidResult, Part, Reader
 from weir.column_types import Columns, ColumnType
 
 _NUMBERS = {"BOOLEAN": np.bool_, "INT": np.int32, "BIGINT": np.int64, "FLOAT": np.float32, "DOUBLE": np.float64}
 _TYPE_CODES = {"BOOLEAN": "B", "BIGINT": "q", "DOUBLE": "d"}  # for struct.pack
 _CLASSES: dict[str, set[type]] = {"BOOLEAN": {bool}, "BIGINT": {int}, "DOUBLE": {float, int}, "STRING": {str}, "BYTES": {bytes}}
-
-
-class InvalidResult(Exception):
-    """A function's result does not match its declared columns. The failure is permanent, so the job does not restart."""
 
 
 class Column:

@@ -6,9 +6,9 @@ from typing import Any
 
 import numpy as np
 
-from weir._columns import InvalidResult, read_columns, write_column
+from weir._columns import read_columns, write_column
 from weir._rows import defensive_copy, is_one_result, rows_of, write_results
-from weir._wire import Part, Reader
+from weir._wire import InvalidResult, Part, Reader
 from weir.batches import Batch
 from weir.column_types import Columns
 from weir.errors import _add_note

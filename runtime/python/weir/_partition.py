@@ -11,10 +11,9 @@ from collections.abc import AsyncIterable, Callable, Iterable
 from typing import Any
 
 from weir import _event_loop
-from weir._columns import InvalidResult
 from weir._rows import defensive_copy
 from weir._source_rows import SourceRows
-from weir._wire import Part
+from weir._wire import InvalidResult, Part
 
 _FIRST_ROWS = 16  # the buffer's limit until the size of a row is known
 _MOST_ROWS = 8192

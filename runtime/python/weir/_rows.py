@@ -12,8 +12,8 @@ import warnings
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
-from weir._columns import Column, InvalidResult, write_column
-from weir._wire import Part
+from weir._columns import Column, write_column
+from weir._wire import InvalidResult, Part
 from weir.column_types import Columns
 from weir.functions import Row
 

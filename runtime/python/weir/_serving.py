@@ -11,7 +11,7 @@ from typing import Any
 
 from weir._lifecycle import Lifecycle, resolved
 from weir._script import Function
-from weir._wire import Part, Reader, encode, receive
+from weir._wire import InvalidResult, Part, Reader, encode, receive
 from weir.column_types import Columns, ColumnType, read_fields
 
 _EVENT = -1  # the first part of a request that is an event
@@ -120,9 +120,14 @@ class Connection(threading.Thread):
         self.is_answering = False
 
     def run(self) -> None:
-        with contextlib.suppress(EOFError, OSError):
-            while True:
-                self._send(self._guarded_answer(receive(self._channel)))
+        try:
+            with contextlib.suppress(EOFError, OSError):
+                while True:
+                    self._send(self._guarded_answer(receive(self._channel)))
+        finally:
+            self._close()
+
+    def _close(self) -> None:
         server, self._server = self._server, None
         try:
             if server:
@@ -138,8 +143,6 @@ class Connection(threading.Thread):
             self._channel.sendall(encode(parts))
 
     def _guarded_answer(self, request: Reader) -> list[Part]:
-        from weir._columns import InvalidResult
-
         self.is_answering = True
         try:
             return self._answer(request)

@@ -4,13 +4,13 @@ import pickle
 from typing import Any
 
 from weir._calls import Caller, Calls
-from weir._columns import InvalidResult, read_columns
+from weir._columns import read_columns
 from weir._function_servers import batch_in_form
 from weir._lifecycle import Lifecycle, accepts, call_hook, fresh_copy, resolved
 from weir._rows import rows_of
 from weir._script import Function
 from weir._serving import LinkServer
-from weir._wire import Part, Reader
+from weir._wire import InvalidResult, Part, Reader
 from weir.batches import Batch
 from weir.column_types import Columns
 from weir.custom_sinks import Task

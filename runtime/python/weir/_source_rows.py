@@ -6,9 +6,9 @@ import decimal
 from collections.abc import Callable, Iterator, Mapping, Set, ValuesView
 from typing import Any
 
-from weir._columns import InvalidResult, write_column
+from weir._columns import write_column
 from weir._rows import defensive_copy
-from weir._wire import Part
+from weir._wire import InvalidResult, Part
 from weir.column_types import Columns, ColumnType
 
 Values = tuple[Any, ...]

@@ -8,13 +8,12 @@ import time
 from typing import Any
 
 from weir import _quoting
-from weir._columns import InvalidResult
 from weir._iterators import LazyRows
 from weir._lifecycle import Lifecycle, fresh_copy, resolved
 from weir._partition import Partition, Progress
 from weir._serving import LinkServer
 from weir._source_rows import SourceRows
-from weir._wire import Part, Reader
+from weir._wire import InvalidResult, Part, Reader
 from weir.column_types import Columns
 from weir.custom_sources import _generator_of, _position_parameter
 

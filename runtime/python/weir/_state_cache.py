@@ -6,9 +6,9 @@ import resource
 from collections.abc import Sequence
 from typing import Any
 
-from weir._columns import Column, InvalidResult, read_columns, write_column
+from weir._columns import Column, read_columns, write_column
 from weir._originals import ORIGINALS
-from weir._wire import Part, Reader
+from weir._wire import InvalidResult, Part, Reader
 from weir.column_types import Columns
 from weir.state import declared_in
 

@@ -23,6 +23,10 @@ def encode(parts: list[Part]) -> bytes:
     return b"".join([struct.pack(f"<{len(sizes) + 2}Q", len(sizes), total, *sizes), *pieces])
 
 
+class InvalidResult(Exception):
+    """A function's result does not match its declared columns. The failure is permanent, so the job does not restart."""
+
+
 class Reader:
     """The parts of a message, in order."""
 

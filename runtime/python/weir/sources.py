@@ -8,6 +8,7 @@ from typing import Any
 from weir import _iterators, _sql_text, custom_sources
 from weir._script import code_of
 from weir._udf.definitions import is_function, needs_of
+from weir._wire import InvalidResult
 from weir.connectors import Table
 from weir.errors import PipelineError
 from weir.stream import Source, Stream
@@ -38,7 +39,6 @@ def from_rows(rows: Any, name: str | None = None, /, **columns: Any) -> Source:
     import pyarrow as pa
 
     from weir import _arrow, _rows
-    from weir._columns import InvalidResult
     from weir.column_types import columns_of
 
     types = columns_of(columns)

@@ -10,11 +10,10 @@ import pickle
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from weir._columns import InvalidResult
 from weir._udf.async_calls import AsyncCalls
 from weir._udf.columns import codec_of
 from weir._udf.context import FunctionContext
-from weir._wire import Part, Reader
+from weir._wire import InvalidResult, Part, Reader
 from weir.column_types import ColumnType
 from weir.sql_functions import SqlFunction
 

@@ -12,12 +12,11 @@ import zoneinfo
 from collections.abc import Mapping
 from typing import Any
 
-from weir._columns import InvalidResult
 from weir._serving import Server
 from weir._udf.context import FunctionContext, MetricGroup
 from weir._udf.definitions import declared, own_method, properties_of
 from weir._udf.runners import Runner, runner_of
-from weir._wire import Part, Reader
+from weir._wire import InvalidResult, Part, Reader
 from weir.column_types import read_fields
 from weir.errors import PipelineError
 

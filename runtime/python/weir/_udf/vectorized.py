@@ -5,7 +5,7 @@ from typing import Any
 
 import pandas as pd
 
-from weir._columns import InvalidResult
+from weir._wire import InvalidResult
 from weir.column_types import ColumnType
 
 _NUMBERS = ("TINYINT", "SMALLINT", "INT", "BIGINT", "FLOAT", "DOUBLE")
