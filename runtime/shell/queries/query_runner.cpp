@@ -4,8 +4,8 @@
 #include <thread>
 #include <utility>
 
-#include <weir/base/ascii.hpp>
 #include <weir/base/clock.hpp>
+#include <weir/encoding/ascii.hpp>
 #include <weir/shell/cluster_catalog.hpp>
 #include <weir/shell/direct_read.hpp>
 
