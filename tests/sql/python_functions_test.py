@@ -97,11 +97,11 @@ class PythonFunctions(FunctionTest):
         self.assertIn("its result 1000 is not of the type TINYINT", self.query("SELECT tiny(1)", status=1))
         self.assertRegex(self.query("SELECT tiny(0)", status=1), r"(?s)own.py.*ZeroDivisionError.*Arguments: \(0,\)")
 
-    def test_an_interpreter_without_numpy_is_reported(self):
+    def test_a_plain_function_runs_without_numpy(self):
         (self.folder / "broken").mkdir()
         (self.folder / "broken/numpy.py").write_text("raise ImportError('numpy is missing')")
         self.environment["PYTHONPATH"] = f"{self.folder}/broken:{self.environment['PYTHONPATH']}"
-        self.assertIn("numpy is missing", self.query("SELECT greet('a')", status=2))
+        self.assertIn("+I[none a]", self.query("SELECT greet('a')"))
 
     def test_files_directories_and_archives_travel_with_the_job(self):
         code = self.folder / "code"
