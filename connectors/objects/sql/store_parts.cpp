@@ -12,10 +12,11 @@ GraphNode StoreWriting::describe(GraphNode node) const {
 }
 
 StoreWriting store_writing(const FileTable& table, const WritePlan& plan) {
+  const MessageFormat format{.format = RowFormat::Text};
   const ObjectWriting parts{.server = {},
                             .directory = store_path_of(table.spec().options).folder(),
                             .prefix = "part",
-                            .format = {.format = RowFormat::Text},
+                            .format = format,
                             .roll_bytes = table.has_lines() ? table.rolling().bytes : 0,
                             .roll_after = table.rolling().age,
                             .compression = table.compression()};
