@@ -102,6 +102,16 @@ class Definitions(CatalogTest):
                     self.assertIn("there is no table", result.get("error", "there is no table"))
                 self.assertEqual(self.names() + self.api("admin", "GET", "jobs")["jobs"], [])
 
+    def test_an_edit_without_history_is_confirmed_with_the_settings_that_its_error_names(self):
+        self.sql("CREATE TABLE g (x INT) WITH ('connector' = 'datagen', 'rows-per-second' = '5')")
+        self.sql("CREATE MATERIALIZED VIEW v AS SELECT COUNT(*) AS n FROM g")
+        for query in "SELECT COUNT(*) AS n FROM g WHERE x > 1", "SELECT MAX(x) AS n FROM g GROUP BY MOD(x, 2)":
+            error = self.attempt(f"ALTER MATERIALIZED VIEW v AS {query}")["error"]
+            self.assertNotIn("--", error)
+            settings = ", ".join(set(re.findall(r"the setting ('.+?' = 'true')", error)))
+            self.sql(f"ALTER MATERIALIZED VIEW v WITH ({settings}) AS {query}")
+            self.assertNotIn("weir.", self.sql("SHOW CREATE MATERIALIZED VIEW v")[0][0])
+
     def test_a_table_keeps_the_watermark_that_a_view_needs(self):
         self.sql("""CREATE TABLE events (ts TIMESTAMP(3), WATERMARK FOR ts AS ts) WITH ('connector' = 'datagen');
             CREATE VIEW passed AS SELECT ts FROM events;

@@ -8,6 +8,7 @@
 #include <weir/node/entry_store.hpp>
 #include <weir/node/job_owner.hpp>
 #include <weir/shell/catalog_failure.hpp>
+#include <weir/sql/upgrade_settings.hpp>
 
 namespace weir::shell {
 namespace {
@@ -41,6 +42,18 @@ api::ScriptRequest owned_script(std::string text, const std::string& owner, std:
 
 void throw_script_errors(const api::ScriptInfo& info) {
   if (!info.errors.empty()) throw Failure(info.errors.front().message);
+}
+
+api::ChangeRequest view_upgrade_request(const api::SubmitRequest& packed, const sql::DefinitionPlan& plan) {
+  api::ChangeRequest request{.bundle = packed.bundle, .alone = true, .token = cli::new_token()};
+  for (const auto& [key, value] : plan.settings) {
+    if (key == "parallelism.default") request.parallelism = packed.parallelism;
+    if (key == "execution.checkpointing.interval") request.checkpoint_interval_ms = packed.checkpoint_interval_ms;
+    if (key.starts_with(sql::kBackfillPrefix)) request.options[key] = value;
+  }
+  if (const auto names = sql::confirmed_states(plan.settings, sql::kAcceptPrefix); !names.empty()) request.accept = names;
+  if (const auto names = sql::confirmed_states(plan.settings, sql::kDropStatePrefix); !names.empty()) request.drop_state = names;
+  return request;
 }
 
 }  // namespace
@@ -138,14 +151,8 @@ void CatalogJobs::create_view(const CatalogObject& view, const sql::DefinitionPl
   if (job.status != "running") notices_.push_back("the view cannot be read yet, because " + job_status_notice(job));
 }
 
-void CatalogJobs::alter_view(const CatalogObject& old, const CatalogObject& view, const sql::DefinitionPlan& plan) {
-  const api::SubmitRequest packed = pack(view, plan);
-  api::ChangeRequest request{.bundle = packed.bundle, .alone = true, .token = cli::new_token()};
-  for (const auto& [key, value] : plan.settings) {
-    if (key == "parallelism.default") request.parallelism = packed.parallelism;
-    if (key == "execution.checkpointing.interval") request.checkpoint_interval_ms = packed.checkpoint_interval_ms;
-    if (key.starts_with(sql::kUpgradeSettingPrefix)) request.options[key] = value;
-  }
+void CatalogJobs::alter_view(const CatalogObject& old, const CatalogObject& view, const sql::DefinitionPlan& plan) try {
+  const api::ChangeRequest request = view_upgrade_request(pack(view, plan), plan);
   const std::string path = path_of_job(view.job) + "/changes";
   const auto check_unchanged = [&] {  // an attempt without an answer may have set the new definition
     const std::optional<CatalogObject> now = ClusterCatalog(routes_).find(old);
@@ -164,6 +171,9 @@ void CatalogJobs::alter_view(const CatalogObject& old, const CatalogObject& view
   const LeaderRequest withdrawal{"POST", path_of_job(view.job) + "/withdraw", api::to_json(api::WithdrawRequest{change.id})};
   if (is_cancelled() && cluster_.ask(withdrawal).status == http::kAccepted) throw Failure("the statement was cancelled");
   notices_.push_back("the upgrade is still in progress; see 'weir changes " + std::to_string(view.job) + "'");
+} catch (const Failure&) {
+  const CatalogFailure failure = current_catalog_failure();
+  throw CatalogFailure(sql::with_settings_for_flags(failure.what()), failure.status());
 }
 
 void CatalogJobs::drop_view(std::uint64_t job) {

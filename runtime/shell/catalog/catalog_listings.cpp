@@ -42,7 +42,7 @@ api::QueryResult show_definition(const CatalogObject& object, const Principal& p
   if (object.kind == CatalogObject::Kind::Secret) throw Failure("permission denied: the value of a secret is never shown");
   if (object.definition.empty() && object.job != 0 && principal.owns(object.owner))
     throw Failure(object.label() + " is defined by the script of job " + std::to_string(object.job) + ", which the job's page shows");
-  if (object.definition.empty()) throw Failure("permission denied: only its owner may see the definition of " + object.label());
+  if (object.definition.empty()) throw Failure("permission denied: this token may not see the definition of " + object.label());
   api::QueryResult result = listing_with({"definition"});
   result.rows.push_back({object.definition});
   return result;

@@ -12,6 +12,7 @@
 #include <weir/sql/syntax_text.hpp>
 #include <weir/sql/table_problems.hpp>
 #include <weir/sql/type_names.hpp>
+#include <weir/sql/upgrade_settings.hpp>
 #include <weir/sql/user_functions.hpp>
 #include <weir/sql/view_source.hpp>
 
@@ -169,7 +170,7 @@ class DefinitionPlanner {
     else if (script_.time_zone != "UTC") base.table.options.push_back({{"table.local-time-zone"}, {script_.time_zone}});
     for (const syntax::Option& option : view.table.options) {
       plan_.settings[option.key.text] = option.value.text;
-      if (option.key.text.starts_with(kUpgradeSettingPrefix)) continue;
+      if (is_upgrade_setting(option.key.text)) continue;
       std::erase_if(base.table.options, [&](const syntax::Option& kept) { return kept.key.text == option.key.text; });
       base.table.options.push_back(option);
     }

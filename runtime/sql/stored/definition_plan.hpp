@@ -24,9 +24,6 @@ struct DefinitionPlan {
 };
 WEIR_LAZY_RECORD(DefinitionPlan, links, replaces, script, settings, notices);
 
-/// Settings with this prefix apply to one upgrade, and are not stored.
-inline constexpr std::string_view kUpgradeSettingPrefix = "weir.backfill";
-
 /// Returns the name without its optional qualifier `[weir.]public`. Throws SqlError.
 syntax::Name stored_name(const syntax::Path& path);
 
