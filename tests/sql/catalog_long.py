@@ -123,6 +123,10 @@ class Failures(CatalogTest):
         self.sell()
         self.sql("CREATE MATERIALIZED VIEW total AS SELECT SUM(twice(qty)) FROM sales", node=2)
         self.await_rows("TABLE total", [[2 * self.qty.total()]])
+        source.write_text(source.read_text().replace("2 * x", "3 * x"))
+        self.sql(f"ALTER FUNCTION twice AS 'Twice' USING JAR '{build_jar(self.folder / 'new.jar', [source])}'")
+        self.sql("ALTER MATERIALIZED VIEW total SET ('weir.backfill' = 'on')")
+        self.await_rows("TABLE total", [[3 * self.qty.total()]])
         self.sql("DROP FUNCTION twice CASCADE")
         self.wait_until(lambda: not any(copy.exists() for copy in copies), "the removal of the code")
 
