@@ -51,7 +51,11 @@ void Task::refuse_unclaimed(std::uint32_t node) {
   for (const std::string& state : contexts_[node]->state().unclaimed()) {
     const std::string name = nodes_[node].name + "/" + state;
     if (std::find(options_.drop_state.begin(), options_.drop_state.end(), name) != options_.drop_state.end()) continue;
-    if (name.starts_with(kViewPrefix) && std::ranges::count(options_.drop_state, nodes_[node].name) > 0) continue;
+    if (const std::string& view = nodes_[node].name; view.starts_with(kViewPrefix)) {
+      if (std::ranges::count(options_.drop_state, view) > 0) continue;
+      throw Failure("the stored rows of view '" + view.substr(kViewPrefix.size()) +
+                    "' have other columns; restore its old query, or drop the rows with --drop-state '" + view + "'");
+    }
     std::string message = "operator '" + nodes_[node].name + "' no longer has the state '" + state;
     message += "' that the checkpoint holds for it; declare it again, or drop it with --drop-state '" + name + "'";
     throw Failure(message);

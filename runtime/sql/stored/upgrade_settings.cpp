@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include <weir/encoding/ascii.hpp>
+#include <weir/sql/syntax_text.hpp>
 
 namespace weir::sql {
 namespace {
@@ -13,10 +14,9 @@ std::string with_state_setting(std::string message, std::string_view flag, std::
     const std::size_t begin = at + flag.size();
     const std::size_t end = std::min(message.find("'. ", begin), message.rfind('\''));
     if (end < begin) break;
-    std::string setting = "the setting '" + std::string(prefix);
-    for (const char letter : message.substr(begin, end - begin)) setting.append(letter == '\'' ? 2 : 1, letter);
-    setting += "' = 'true";
-    message.replace(at, end - at, setting);
+    const std::string setting =
+        "the setting " + syntax::quoted_text(std::string(prefix) + message.substr(begin, end - begin)) + " = 'true'";
+    message.replace(at, end + 1 - at, setting);
     at += setting.size();
   }
   return message;
