@@ -245,9 +245,6 @@ Result<void> check_accepted(const std::vector<std::string>& notes, const std::ve
     if (is_refusal || (asks && std::ranges::none_of(accepted, answers))) open.push_back(note);
   }
   if (open.empty()) return {};
-  for (const std::string& note : notes) {  // a view that loses its rows would fail the next attempt
-    if (note.find("without --drop-state '" + std::string(kViewPrefix)) != std::string::npos) open.push_back(note);
-  }
   const auto reason = std::ranges::find_if(notes, [](const std::string& note) { return note.starts_with(backfill::kNoBackfill); });
   if (reason != notes.end()) open.insert(open.begin(), *reason);
   return Error{"the edited script changes the meaning of its state: " + joined(open, ". ")};

@@ -56,6 +56,15 @@ api::ChangeRequest view_upgrade_request(const api::SubmitRequest& packed, const 
   return request;
 }
 
+/// A failed restore names only the first state that must be dropped, while the notes name all.
+std::string undone_upgrade_text(const api::ChangeInfo& change) {
+  std::string text = "the view keeps its definition, because the upgrade was undone: " + change.message;
+  for (const std::string& note : change.notes) {
+    if (note.find("--drop-state '") != std::string::npos) text += ". " + note;
+  }
+  return text;
+}
+
 }  // namespace
 
 bool CatalogJobs::is_abandoned() const { return cluster_.is_abandoned(session_.socket) || is_cancelled(); }
@@ -166,7 +175,7 @@ void CatalogJobs::alter_view(const CatalogObject& old, const CatalogObject& view
   };
   const auto has_ended = [&](const api::ChangeList& list) { return own_in(list).ended_ms.has_value(); };
   change = own_in(await<api::ChangeList>(path, kLongestStatementWait, has_ended));
-  if (change.status == "undone") throw Failure("the view keeps its definition, because the upgrade was undone: " + change.message);
+  if (change.status == "undone") throw Failure(undone_upgrade_text(change));
   if (change.ended_ms) return;
   const LeaderRequest withdrawal{"POST", path_of_job(view.job) + "/withdraw", api::to_json(api::WithdrawRequest{change.id})};
   if (is_cancelled() && cluster_.ask(withdrawal).status == http::kAccepted) throw Failure("the statement was cancelled");
