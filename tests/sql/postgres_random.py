@@ -79,7 +79,7 @@ SCALARS = [name for name in GRAMMAR if name not in ("array", "jsonb")]
 CHOICES = ["CASE WHEN <bool> THEN <any> ELSE <any> END", "coalesce(<any>, <any>)", "nullif(<any>, <any>)", "greatest(<any>, <any>)"]
 WORDS = {
     "unit": "minute;hour;day;week;month;quarter;year;century",
-    "digits": "9;0999;FM999.99;S9G999D0;990.999S;FM9999MI;99.9PR;SG9 999;FM0.09;FMS999;9,909;FM.99",
+    "digits": "9;0999;FM999.99;S9G999D0;990.999S;FM9999MI;99.9PR;SG9 999;FM0.09;FMS999;9,909;FM.99;99.",
     "field": "YYYY;Y;Month;FMmonth;DDth;DDD;Day;WW;W;Q;J;SSSS;FF2;a.m.;FMHH;IY",
     "join": "JOIN;LEFT JOIN;RIGHT JOIN;FULL JOIN",
     "set": "UNION;INTERSECT;EXCEPT;INTERSECT ALL;EXCEPT ALL",

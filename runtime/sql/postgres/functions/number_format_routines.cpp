@@ -14,9 +14,8 @@ class NumberTemplate {
  public:
   explicit NumberTemplate(std::string_view written) {
     for (TextInput in{written}; !in.rest.empty();) take_part(in);
-    if (places_.ends_with('.')) places_.pop_back();
     whole_ = std::min(places_.find('.'), places_.size());
-    if (places_.empty() || std::ranges::count(places_, '.') > 1)
+    if (std::ranges::none_of(places_, ascii::is_digit) || std::ranges::count(places_, '.') > 1)
       throw ValueError(sqlstate::kSyntaxError, "the template of a number needs digits, and at most one decimal point");
   }
 
@@ -85,6 +84,7 @@ class NumberTemplate {
       std::ranges::replace_if(out, ascii::is_digit, '#');
       return out;
     }
+    if (out.ends_with('.')) out.pop_back();  // PostgreSQL prints a final point only on overflow
     out.replace(0, whole_ - size + magnitude.size(), std::string(whole_ - size, '0').append(magnitude));
     for (std::size_t at = out.size() - 1; !is_padded_ && at > whole_ && out[at] == '0' && places_[at] == '9'; --at) out[at] = ' ';
     const bool has_fraction = scale() > 0 && out[whole_ + 1] != ' ';
