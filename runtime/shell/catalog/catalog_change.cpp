@@ -131,7 +131,7 @@ void CatalogChange::store(const CatalogLinks& links, const std::string& replaced
   }
   if (code_of_function(object).empty() || std::ranges::none_of(all, [&](const auto& user) { return has_object(user.uses, object); }))
     return;
-  jobs_.notices().emplace_back("new code does not recompute the results of earlier rows; for that, call it under a new function name");
+  jobs_.notices().emplace_back("to recompute earlier results with the new code, upgrade its jobs with 'weir.backfill' = 'on'");
 }
 
 std::vector<CatalogObject> CatalogChange::objects_to_drop(const CatalogCommand& command, const std::vector<CatalogLinks>& all) {
