@@ -44,7 +44,7 @@ class ChangeBuilder {
     if (request.bundle || request.restart) upgrade(request);
     else if (request.drop_state || !request.unset.empty()) throw Failure("drop_state and unset need a bundle or a restart");
     else if (request.probation_ms) throw Failure("probation needs a bundle or a restart");
-    else if (request.effects) credit(author_among(request.effects->notes));
+    else if (request.effects) record_author(author_among(request.effects->notes));
     for (const auto& [name, value] : request.options)
       set(name, value, request.bundle || request.restart ? PlanStep::Read::Anew : PlanStep::Read::Live);
     if (backfill::is_backfill(step())) add_backfill();
@@ -93,7 +93,7 @@ class ChangeBuilder {
     throw Failure("job '" + job_.spec.name + "' has no " + kind + " '" + name + "'; " + (meant ? "did you mean '" + *meant + "'?" : has));
   }
 
-  void credit(const std::string& author) {
+  void record_author(const std::string& author) {
     if (!author.empty()) step().notes.push_back(std::string(kAuthorNote) + author);
   }
 

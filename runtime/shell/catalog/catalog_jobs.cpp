@@ -100,7 +100,7 @@ std::string CatalogJobs::post(HttpHandler JobRoutes::* handler, const std::strin
 }
 
 template <class Call>
-auto CatalogJobs::in_turn(const Call& call) const {
+auto CatalogJobs::retry_while_busy(const Call& call) const {
   const ProcessingTime deadline = steady_now() + kJobResponseLimit;
   auto result = call();
   while (!result && result.error().fault == QueryError::Fault::NotNow && steady_now() < deadline && !is_abandoned()) result = call();
@@ -109,13 +109,13 @@ auto CatalogJobs::in_turn(const Call& call) const {
 }
 
 sql::DefinitionPlan CatalogJobs::plan(const std::string& statement, const std::string& owner) {
-  const auto planned = in_turn([&] { return scripts_.define(owned_script(statement, owner, session_.time_zone)); });
+  const auto planned = retry_while_busy([&] { return scripts_.define(owned_script(statement, owner, session_.time_zone)); });
   throw_script_errors(*planned);
   return api::from_json<sql::DefinitionPlan>(planned->printed).or_throw();
 }
 
 api::SubmitRequest CatalogJobs::pack(const api::ScriptRequest& script, const std::string& definition) {
-  auto packed = in_turn([&] { return scripts_.pack(script); });
+  auto packed = retry_while_busy([&] { return scripts_.pack(script); });
   throw_script_errors(packed->info);
   const api::ScriptJobInfo& job = packed->info.jobs.at(0);
   is_bounded_ = job.bounded.value_or(false);

@@ -45,7 +45,7 @@ class CatalogJobs {
                    const std::function<void()>& check = {});
   /// Returns the result of a call to the script server, which it repeats while that is busy.
   template <class Call>
-  auto in_turn(const Call& call) const;
+  auto retry_while_busy(const Call& call) const;
   /// Polls a path until `done` accepts its record, the client is gone, or the time is over. Returns the last record.
   template <class Info, class Done>
   Info await(const std::string& path, Duration limit, const Done& done);
