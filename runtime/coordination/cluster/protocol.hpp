@@ -17,13 +17,18 @@
 
 namespace weir {
 
-inline constexpr Protocols kProtocols{.oldest = 1, .newest = 4};
+inline constexpr Protocols kProtocols{.oldest = 1, .newest = 5};
 /// The first protocol version in which nodes copy the parts of complete checkpoints (wire/copy_messages.hpp).
 inline constexpr std::uint32_t kProtocolOfCopies = 2;
 /// The first protocol version with stored entries (stored_entries.hpp). A cluster that has any refuses nodes without it.
 inline constexpr std::uint32_t kProtocolOfEntries = 3;
 /// The first protocol version with the command DropObjects. A cluster that has logged one refuses nodes without it.
 inline constexpr std::uint32_t kProtocolOfDrops = 4;
+/// The first protocol version in which the stores, not the log, hold the part lists of large checkpoints (coordination/part_lists.hpp).
+/// A cluster that has logged such a checkpoint refuses nodes without it.
+inline constexpr std::uint32_t kProtocolOfPartLists = 5;
+/// The first protocol version in which nodes upload checkpoints to object storage.
+inline constexpr std::uint32_t kProtocolOfUploads = 5;
 
 /// Returns the protocol version that a node needs to read the log of a cluster with these entries, or 0 if any will do.
 std::uint32_t protocol_of_log(const StoredEntries& entries);
