@@ -1,7 +1,6 @@
 weir_connector(lake
-  BASE parquet objects
-  CLIENT libcurl zlib
+  BASE parquet s3 hdfs objects
+  CLIENT libcurl libcrypto tinyxml2 zlib
   INCLUDES nlohmann/ zlib.h
-  PACKAGES libcurl4-openssl-dev weir-sql-parquet
-  SQL_MODULE parquet
-  SQL_USES s3 hdfs)
+  PACKAGES libcurl4-openssl-dev libssl-dev libtinyxml2-dev weir-sql-parquet
+  SQL_MODULE parquet)
