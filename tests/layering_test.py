@@ -74,6 +74,7 @@ ALLOWED["shell"] = ALLOWED["cli"] | ALLOWED["sql"] | {"shell"}
 FORMAT_PARTS = ["text", "notation", "scan", "json", "formats"]
 
 # The one header that gathers what a pipeline author includes.
+PRIVATE_HEADER = r"connectors/(\w+/|lake/.*_)library\.hpp"  # not installed
 UMBRELLA = "operators/weir.hpp"
 
 # Header prefix -> layers whose sources may include it. Layers in HEADERS_TOO may do so in headers as well.
@@ -141,7 +142,7 @@ def violations(path, text):
             elif layer not in layers:
                 homes = ", ".join(sorted(FOLDERS[home] for home in layers))
                 yield f"{path}: only {homes} may include <{included}>"
-            elif is_header and layer not in HEADERS_TOO.get(prefix, set()) and path != f"connectors/{layer}/library.hpp":
+            elif is_header and layer not in HEADERS_TOO.get(prefix, set()) and not re.fullmatch(PRIVATE_HEADER, path):
                 yield f"{path}: <{included}> belongs in a .cpp"
 
 

@@ -41,6 +41,8 @@ struct ParquetField {
   bool is_utc = true;               // a Timestamp is an instant, not a reading of a wall clock
   int id = -1;                      // Parquet's field_id; -1: none
   std::vector<ParquetField> children = {};
+  int fixed_bytes = 0;   // Bytes are written with this fixed length; 0: with any length
+  bool is_uuid = false;  // of 16 fixed bytes
 
   bool is_nested() const { return type >= ParquetType::Struct; }
   friend bool operator==(const ParquetField&, const ParquetField&) = default;
