@@ -46,6 +46,7 @@ S3KeyChain::S3KeyChain(S3Server options, AwsEnvironment environment, AwsRoles::S
       roles_(environment_, region_, std::move(send)) {}
 
 bool S3KeyChain::has_secrets() const {
+  if (options_.credentials) return true;
   if (options_.instance_role == S3InstanceRole::Yes || !options_.profile.empty()) return false;
   return options_.access_key != S3Server().access_key || !environment_.variable("AWS_ACCESS_KEY_ID").empty();
 }
@@ -92,6 +93,10 @@ bool S3KeyChain::is_within_rotation_timeout() {
 }
 
 AwsKeys S3KeyChain::look_up() const {
+  if (options_.credentials) {
+    const S3Credentials given = options_.credentials();
+    return {given.access_key, given.secret_key, given.session_token};
+  }
   if (options_.instance_role == S3InstanceRole::Yes) return roles_.of_instance();
   if (has_secrets()) return of_secrets();
   if (!profile_name().empty()) return of_profile(profile_name(), 0);

@@ -1,5 +1,6 @@
 // The credential chain for S3. The first source that is configured is used, and its failure never falls through to the next:
 //
+//   0. credentials                 that function
 //   1. instance_role               the instance metadata service
 //   2. profile                     that profile
 //   3. access_key                  the three Secrets; the default access key counts only if its variable is set

@@ -14,6 +14,15 @@ namespace weir {
 /// credential_source of a profile, says so.
 enum class S3InstanceRole : std::uint8_t { No, Yes };
 
+struct S3Credentials {
+  std::string access_key;
+  std::string secret_key;
+  std::string session_token = {};
+};
+
+/// How the server verifies an upload. Crc32c takes a fraction of the processor time, and leaves the content unsigned.
+enum class S3Checksum : std::uint8_t { Sha256AndMd5, Crc32c };
+
 struct S3Server {
   std::string bucket = {};
   std::string endpoint = {};  // of a server that is not Amazon's: "http://localhost:9000"
@@ -24,6 +33,9 @@ struct S3Server {
   std::string authorities = {};  // file of the certificates (PEM) that the server's is signed with; empty: those of this system
   std::string profile = {};      // of ~/.aws/credentials and ~/.aws/config, in place of the keys above
   S3InstanceRole instance_role = S3InstanceRole::No;
+  /// Replaces all other sources of credentials. It is called for each request, from any thread, so it caches and renews them itself.
+  std::function<S3Credentials()> credentials = {};
+  S3Checksum checksum = S3Checksum::Sha256AndMd5;
 };
 
 ObjectServer object_server(const S3Server& options);
