@@ -11,6 +11,7 @@
 #include <weir/dataflow/input_gate.hpp>
 #include <weir/dataflow/operator.hpp>
 #include <weir/dataflow/partitioner.hpp>
+#include <weir/state/storage_location.hpp>
 
 namespace weir {
 
@@ -109,6 +110,7 @@ struct JobGraph {
   std::vector<GraphEdge> edges;
   bool keeps_time_open = false;  // the end of input fires no window and no timer
   WholeTransactions whole_transactions = WholeTransactions::Auto;
+  CheckpointStorage checkpoint_storage = {};  // as a script sets it; its settings may contain secrets
 
   /// Throws Failure naming the first fault: no source, two nodes of one name, an empty path, a stream that leads to no sink.
   void validate() const;

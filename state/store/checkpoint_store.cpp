@@ -8,6 +8,8 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
+#include <weir/base/bytes.hpp>
+#include <weir/state/big_endian.hpp>
 #include <weir/state/lmdb_environment.hpp>
 #include <weir/state/store_copy.hpp>
 #include <weir/state/store_layout.hpp>
@@ -211,6 +213,27 @@ Result<std::vector<std::byte>> CheckpointStore::read(const ChunkId& id) const {
   });
 }
 
+Result<std::uint64_t> CheckpointStore::append_to(std::string& bytes, const ChunkId& id) const {
+  return environment_->read([&](const LmdbTransaction& transaction) -> Result<std::uint64_t> {
+    auto content = get_sealed(transaction, key_of(id), "chunk " + to_text(id) + " in " + directory_.string());
+    if (!content.ok()) return content.error();
+    bytes += as_text(*content);
+    std::string_view seal = as_text({content->data() - kSeal, kSeal});
+    unmap_pages(*content);
+    return take_big_endian<std::uint64_t>(seal);
+  });
+}
+
+std::optional<std::uint64_t> CheckpointStore::checksum_of(const ChunkId& id) const {
+  const auto found = environment_->read([&](const LmdbTransaction& transaction) -> Result<std::uint64_t> {
+    const auto value = transaction.get(key_of(id));
+    if (!value.ok() || !value->has_value() || (*value)->size() < kSeal) return Error{};
+    std::string_view seal = as_text(**value);
+    return take_big_endian<std::uint64_t>(seal);
+  });
+  return found ? std::optional(*found) : std::nullopt;
+}
+
 Result<void> CheckpointStore::retain(std::size_t count) {
   WEIR_CHECK(count > 0, "a store must retain at least one checkpoint");
   std::vector<Manifest> kept;  // newest first
@@ -236,7 +259,10 @@ Result<void> CheckpointStore::retain(std::size_t count) {
   if (ripening) kept.push_back(std::move(*ripening));
   if (kept.empty()) return {};
   if (auto done = drop_manifests(dropped); !done.ok()) return done;
-  return drop_chunks(0, kept.front().checkpoint, chunks_of(kept));
+  std::vector<ChunkId> needed = chunks_of(kept);
+  needed.insert(needed.end(), pinned_.begin(), pinned_.end());
+  if (!pinned_.empty()) std::ranges::sort(needed);
+  return drop_chunks(0, kept.front().checkpoint, needed);
 }
 
 Result<void> CheckpointStore::drop(std::uint64_t checkpoint) {

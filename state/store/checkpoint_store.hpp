@@ -118,6 +118,13 @@ class CheckpointStore {
 
   /// One chunk, checked.
   Result<std::vector<std::byte>> read(const ChunkId& id) const;
+  /// Appends one chunk, checked, to `bytes`, and returns its checksum.
+  Result<std::uint64_t> append_to(std::string& bytes, const ChunkId& id) const;
+  /// The stored checksum of a chunk, which is not read. Empty if it is missing.
+  std::optional<std::uint64_t> checksum_of(const ChunkId& id) const;
+
+  /// Keeps retain() from dropping these chunks, until the next call or until the store is closed. An upload may outlast its checkpoint.
+  void pin(std::vector<ChunkId> chunks) { pinned_ = std::move(chunks); }
 
   /// Drops all but the newest `count` > 0 readable manifests, and every chunk up to the newest one's
   /// checkpoint that none of them references. With `count` > 1 one of those kept shares no chunk with the
@@ -160,6 +167,7 @@ class CheckpointStore {
   StoreIdentity identity_;
   std::vector<std::uint64_t> complete_;  // ascending
   std::vector<std::string> warnings_;    // about damage that opening mended
+  std::vector<ChunkId> pinned_;
 };
 
 }  // namespace weir
