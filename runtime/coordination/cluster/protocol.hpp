@@ -24,7 +24,7 @@ inline constexpr std::uint32_t kProtocolOfCopies = 2;
 inline constexpr std::uint32_t kProtocolOfEntries = 3;
 /// The first protocol version with the command DropObjects. A cluster that has logged one refuses nodes without it.
 inline constexpr std::uint32_t kProtocolOfDrops = 4;
-/// The first protocol version in which the stores, not the log, hold the part lists of large checkpoints (coordination/part_lists.hpp).
+/// The first protocol version in which the stores, not the log, hold the part lists of large checkpoints (state/part_list.hpp).
 /// A cluster that has logged such a checkpoint refuses nodes without it.
 inline constexpr std::uint32_t kProtocolOfPartLists = 5;
 /// The first protocol version in which nodes upload checkpoints to object storage.
