@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include <weir/base/mapped.hpp>
+#include <weir/objects/folder_listing.hpp>
 #include <weir/objects/http_client.hpp>
 #include <weir/objects/object_editing.hpp>
 #include <weir/objects/object_names.hpp>
@@ -56,7 +57,7 @@ struct Call {
   Duration limit{0};
 };
 
-class HdfsStore final : public ObjectStore, public ObjectEditing {
+class HdfsStore final : public ObjectStore, public WholeObjects, public ObjectEditing, public FolderListing {
  public:
   HdfsStore(HdfsServer cluster, const StopSignal& stop)
       : cluster_(std::move(cluster)),
@@ -91,6 +92,23 @@ class HdfsStore final : public ObjectStore, public ObjectEditing {
     }
     return files;
   }
+
+  std::vector<FolderEntry> list_folder(const std::string& folder, const std::string& prefix) override {
+    const Call call{.operation = "LISTSTATUS", .path = folder};
+    const StoreAnswer answer = send(call);
+    const JsonValue json = json_of(answer);
+    if (answer.status == 404 && json.contains("RemoteException")) return {};
+    const JsonValue& statuses = member(json, {"FileStatuses", "FileStatus"});
+    if (!statuses.is_array()) fail(call, answer);
+    std::vector<FolderEntry> entries;
+    for (const JsonValue& status : statuses) {
+      FolderEntry entry{text_of(member(status, {"pathSuffix"})), member(status, {"type"}) == "DIRECTORY", length_of(status).value_or(0)};
+      if (const JsonValue& time = member(status, {"modificationTime"}); time.is_number()) entry.modified_ms = time;
+      if (!entry.name.empty() && entry.name.starts_with(prefix)) entries.push_back(std::move(entry));
+    }
+    return entries;
+  }
+  void make_folder(const std::string& folder) override { ask({"PUT", "MKDIRS", folder}); }
 
   std::optional<std::uint64_t> size(const std::string& name) override {
     const auto found = version(name);
@@ -133,11 +151,16 @@ class HdfsStore final : public ObjectStore, public ObjectEditing {
 
   void tidy(const std::string& name) override { remove_all(folder_of_pieces(name)); }
 
-  void replace(const std::string& name, std::string_view bytes) override {
-    const std::string hidden = std::string(name).insert(name.rfind('/') + 1, ".") + ".new";
-    ask_data_node({"PUT", "CREATE", hidden, "&overwrite=true"}, bytes);
-    move(hidden, name);
+  bool create(const std::string& name, std::string_view bytes) override {
+    const Call call{"PUT", "RENAME", write_hidden(name, bytes), "&renameoptions=NONE&destination=" + percent_encoded(name)};
+    const StoreAnswer answer = send(call);
+    if (answer.status == 200) return true;
+    if (answer.body.find("FileAlreadyExistsException") == std::string::npos) fail(call, answer);
+    remove(call.path);
+    return false;
   }
+
+  void replace(const std::string& name, std::string_view bytes) override { move(write_hidden(name, bytes), name); }
 
   void move(const std::string& from, const std::string& to) override {
     ask({"PUT", "MKDIRS", to.substr(0, to.rfind('/') + 1)});
@@ -154,6 +177,13 @@ class HdfsStore final : public ObjectStore, public ObjectEditing {
   void remove_all(const std::string& folder) override { ask({"DELETE", "DELETE", folder, "&recursive=true"}); }
 
  private:
+  /// Writes a hidden file with a unique name beside `name`, and returns its path.
+  std::string write_hidden(const std::string& name, std::string_view bytes) {
+    std::string hidden = std::string(name).insert(name.rfind('/') + 1, ".") + "." + random_name();
+    ask_data_node({"PUT", "CREATE", hidden}, bytes);
+    return hidden;
+  }
+
   std::optional<ObjectVersion> status(const Call& call) {
     const StoreAnswer answer = send(call);
     const JsonValue json = json_of(answer);

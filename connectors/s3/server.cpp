@@ -4,7 +4,9 @@
 #include <map>
 
 #include <weir/base/mapped.hpp>
+#include <weir/base/text.hpp>
 #include <weir/connectors/number_text.hpp>
+#include <weir/objects/folder_listing.hpp>
 #include <weir/objects/http_client.hpp>
 #include <weir/objects/object_editing.hpp>
 #include <weir/s3/key_chain.hpp>
@@ -19,6 +21,8 @@ std::string bare_tag(std::string tag) {
   std::erase(tag, '"');
   return tag;
 }
+
+std::uint64_t listed_size(const tinyxml2::XMLElement* entry) { return std::strtoull(xml_text(entry, "Size").c_str(), nullptr, 10); }
 
 /// The size that ends a Content-Range: "bytes 0-99/1234".
 std::optional<std::uint64_t> whole_size(std::string_view range) {
@@ -73,7 +77,7 @@ HttpOrigin origin_of(const S3Server& options, const std::string& region) {
   return {"https://", (names_host(options) ? options.bucket + "." : "") + aws_host("s3", region)};
 }
 
-class S3Store final : public ObjectStore, public WholeObjects, public ObjectEditing {
+class S3Store final : public ObjectStore, public WholeObjects, public ObjectEditing, public FolderListing {
  public:
   S3Store(S3Server options, const StopSignal& stop)
       : options_(std::move(options)),
@@ -93,20 +97,24 @@ class S3Store final : public ObjectStore, public WholeObjects, public ObjectEdit
 
   std::vector<ListedObject> list_versions(const std::string& prefix) override {
     std::vector<ListedObject> objects;
-    Call call{.purpose = "list", .query = {{"list-type", "2"}, {"prefix", prefix}}};
-    while (true) {
-      const auto xml = ask(call, "ListBucketResult");
-      const tinyxml2::XMLElement* page = xml->root("ListBucketResult");
-      for (const auto* entry = page->FirstChildElement("Contents"); entry != nullptr; entry = entry->NextSiblingElement("Contents")) {
-        const std::uint64_t bytes = std::strtoull(xml_text(entry, "Size").c_str(), nullptr, 10);
-        objects.push_back({xml_text(entry, "Key"), bare_tag(xml_text(entry, "ETag")), bytes});
-      }
-      if (xml_text(page, "IsTruncated") != "true") return objects;
-      const std::string token = xml_text(page, "NextContinuationToken");
-      if (std::exchange(call.query["continuation-token"], token) == token || token.empty())
-        throw PermanentFailure(server_ + " returned a truncated listing without a new continuation token; it must support ListObjectsV2");
-    }
+    visit_listing({{"prefix", prefix}}, [&](const tinyxml2::XMLElement* entry) {
+      objects.push_back({xml_text(entry, "Key"), bare_tag(xml_text(entry, "ETag")), listed_size(entry)});
+    });
+    return objects;
   }
+
+  std::vector<FolderEntry> list_folder(const std::string& folder, const std::string& prefix) override {
+    std::vector<FolderEntry> entries;
+    visit_listing({{"delimiter", "/"}, {"prefix", folder + prefix}}, [&](const tinyxml2::XMLElement* entry) {
+      std::string name = (xml_text(entry, "Key") + xml_text(entry, "Prefix")).erase(0, folder.size());
+      const bool is_folder = name.ends_with('/');
+      if (is_folder) name.pop_back();
+      const EventTime modified = parse_event_time(xml_text(entry, "LastModified")).value_or(EventTime{0});
+      if (!name.empty()) entries.push_back({std::move(name), is_folder, listed_size(entry), modified.ms});
+    });
+    return entries;
+  }
+  void make_folder(const std::string& folder) override { replace(folder, ""); }
 
   std::optional<std::uint64_t> size(const std::string& name) override {
     const auto found = version(name);
@@ -194,6 +202,23 @@ class S3Store final : public ObjectStore, public WholeObjects, public ObjectEdit
   }
 
  private:
+  /// Visits the objects and the common prefixes of all pages.
+  void visit_listing(std::map<std::string, std::string> query, const std::function<void(const tinyxml2::XMLElement*)>& visit) {
+    Call call{.purpose = "list", .query = std::move(query)};
+    call.query["list-type"] = "2";
+    while (true) {
+      const auto xml = ask(call, "ListBucketResult");
+      const tinyxml2::XMLElement* page = xml->root("ListBucketResult");
+      for (const char* kind : {"Contents", "CommonPrefixes"}) {
+        for (const auto* entry = page->FirstChildElement(kind); entry != nullptr; entry = entry->NextSiblingElement(kind)) visit(entry);
+      }
+      if (xml_text(page, "IsTruncated") != "true") return;
+      const std::string token = xml_text(page, "NextContinuationToken");
+      if (std::exchange(call.query["continuation-token"], token) == token || token.empty())
+        throw PermanentFailure(server_ + " returned a truncated listing without a new continuation token; it must support ListObjectsV2");
+    }
+  }
+
   /// False if a condition does not hold.
   bool put(const std::string& name, std::string_view bytes, const std::map<std::string, std::string>& conditions) {
     const Call call{.purpose = "write", .method = "PUT", .key = name, .headers = conditions, .body = bytes};
