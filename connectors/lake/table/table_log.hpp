@@ -69,11 +69,12 @@ struct TableCommit {
   std::vector<std::string> removed_markers = {};
 };
 
-/// Replaces data files with others that have the same live rows.
+/// Replaces data files with others that have the same live rows, or equality delete files with others that have the same keys.
 struct TableRewrite {
   std::int64_t read_version = 0;  // the Delta version or the Iceberg snapshot ID whose deletes were applied
   std::vector<TableFile> removed = {};
   std::vector<TableFile> added = {};
+  std::optional<std::int64_t> sequence = {};  // Iceberg's data sequence number of the added files; by default that of `read_version`
 };
 
 enum class CommitOutcome : std::uint8_t {

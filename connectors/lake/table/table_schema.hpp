@@ -32,6 +32,7 @@ struct TableField {
   bool is_uuid = false;               // of Bytes
   int max_characters = 0;             // of Text: Spark's VARCHAR(N) and CHAR(N) in Delta; 0: unlimited
   std::string unsupported_type = {};  // the format's name of a type that Weir lacks, such as "variant"; `type` is Bytes then
+  bool has_default = false;           // an expression that Weir cannot evaluate, so a job must write this field
   std::string comment = {};
   std::vector<TableField> children = {};
 
