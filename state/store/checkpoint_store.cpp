@@ -10,6 +10,7 @@
 
 #include <weir/base/bytes.hpp>
 #include <weir/state/big_endian.hpp>
+#include <weir/state/live_chunks.hpp>
 #include <weir/state/lmdb_environment.hpp>
 #include <weir/state/store_copy.hpp>
 #include <weir/state/store_layout.hpp>
@@ -23,6 +24,9 @@ constexpr std::uint64_t kLast = std::numeric_limits<std::uint64_t>::max();
 constexpr std::size_t kDropBytes = 64ULL << 20;
 constexpr std::size_t kDropChunks = 4096;
 constexpr std::size_t kSeal = sizeof(std::uint64_t);  // bytes of a stored value's checksum
+
+/// The reference to a part list has the size of its members.
+bool has_size_of(const PartReference& part, std::size_t bytes) { return is_part_list(part.chunk) || bytes == part.bytes; }
 
 bool share_nothing(const Manifest& one, const Manifest& other) {
   const auto chunks = chunks_of({&one, 1});
@@ -54,7 +58,7 @@ Result<std::string> check_part(const LmdbTransaction& transaction, const PartRef
   if (!value->has_value()) return std::string("missing");
   const Sealed sealed = open_sealed(key, **value);
   if (!sealed.intact()) return mismatch(sealed);
-  if (sealed.content.size() == part.bytes) return std::string();
+  if (has_size_of(part, sealed.content.size())) return std::string();
   return "expected " + std::to_string(part.bytes) + " bytes, found " +
          std::to_string(sealed.content.size());
 }
@@ -77,7 +81,10 @@ Result<void> CheckpointStore::write(std::span<const Chunk> chunks, Durability du
   return put_chunks(chunks, durability);
 }
 
-Result<void> CheckpointStore::write_copies(std::span<const Chunk> chunks) { return put_chunks(chunks, Durability::Now); }
+Result<void> CheckpointStore::write_copies(std::span<const Chunk> chunks) {
+  live_.reset();
+  return put_chunks(chunks, Durability::Now);
+}
 
 Result<void> CheckpointStore::put_chunks(std::span<const Chunk> chunks, Durability durability) {
   WEIR_CHECK(access_ == StoreAccess::ReadWrite, "a store opened for reading is written to", directory_);
@@ -101,7 +108,7 @@ Result<Manifest> CheckpointStore::share_of(const Manifest& manifest) const {
       for (PartReference& part : op.parts) {
         auto value = transaction.get(key_of(part.chunk));
         if (!value.ok()) return value.error();
-        if (value->has_value() && (*value)->size() == part.bytes + kSeal) held.push_back(std::move(part));
+        if (value->has_value() && has_size_of(part, (*value)->size() - kSeal)) held.push_back(std::move(part));
       }
       op.parts = std::move(held);
     }
@@ -124,7 +131,7 @@ Result<void> CheckpointStore::commit(const Manifest& manifest) {
           for (const PartReference& part : operator_parts.parts) {
             auto value = transaction.get(key_of(part.chunk));
             if (!value.ok()) return value.error();
-            if (!value->has_value() || (*value)->size() != part.bytes + kSeal) {
+            if (!value->has_value() || !has_size_of(part, (*value)->size() - kSeal)) {
               return Error{"checkpoint " + std::to_string(manifest.checkpoint) +
                            " cannot complete: chunk " + to_text(part.chunk) + " of operator " +
                            operator_parts.name + " is not stored as " + std::to_string(part.bytes) +
@@ -236,6 +243,7 @@ std::optional<std::uint64_t> CheckpointStore::checksum_of(const ChunkId& id) con
 
 Result<void> CheckpointStore::retain(std::size_t count) {
   WEIR_CHECK(count > 0, "a store must retain at least one checkpoint");
+  if (live_ || std::ranges::any_of(pinned_, is_part_list)) return retain_with_lists(count);
   std::vector<Manifest> kept;  // newest first
   std::vector<std::uint64_t> dropped;
   // One damaged base chunk spoils all checkpoints that build on it: who keeps several keeps one that does not.
@@ -245,6 +253,7 @@ Result<void> CheckpointStore::retain(std::size_t count) {
     // A manifest that cannot be read can restore nothing, so it does not count.
     const bool wanted = kept.size() < count || !has_independent;
     auto found = wanted ? manifest(checkpoint) : Result<Manifest>(Error{});
+    if (found.ok() && has_part_lists(*found)) return retain_with_lists(count);
     const bool independent = found.ok() && !kept.empty() && share_nothing(kept.front(), *found);
     if (found.ok() && (kept.size() < count || independent)) {
       kept.push_back(std::move(found).value());
@@ -262,7 +271,60 @@ Result<void> CheckpointStore::retain(std::size_t count) {
   std::vector<ChunkId> needed = chunks_of(kept);
   needed.insert(needed.end(), pinned_.begin(), pinned_.end());
   if (!pinned_.empty()) std::ranges::sort(needed);
-  return drop_chunks(0, kept.front().checkpoint, needed);
+  return drop_chunks(0, kept.front().checkpoint, [&](const ChunkId& id) { return std::ranges::binary_search(needed, id); });
+}
+
+Result<void> CheckpointStore::retain_with_lists(std::size_t count) {
+  constexpr std::uint64_t kPins = 0;  // as an owner; no checkpoint has this number
+  if (complete_.empty()) return {};
+  std::unique_ptr<LiveChunks> live = std::move(live_);  // after a failure, the next call counts again
+  if (!live) {
+    live = std::make_unique<LiveChunks>([this](const ChunkId& list) -> Result<std::vector<PartReference>> {
+      const auto bytes = read(list);
+      if (bytes) return decode_part_list(list, *bytes);
+      if (checksum_of(list)) return bytes.error();
+      return std::vector<PartReference>();
+    });
+  }
+  std::vector<std::uint64_t> dropped;
+  std::size_t kept = 0;
+  std::uint64_t first_unvisited = 0;
+  for (const std::uint64_t checkpoint : checkpoints()) {
+    if (live->has_owner(checkpoint)) {
+      first_unvisited = std::max(first_unvisited, checkpoint + 1);
+    } else if (kept < count) {
+      const auto found = manifest(checkpoint);
+      if (found) live->hold(checkpoint, chunks_of({&*found, 1}));
+      else if (kept == 0) return found.error();
+    }
+    if (!live->has_owner(checkpoint) || ++kept > count) dropped.push_back(checkpoint);
+  }
+  live->hold(kPins, pinned_);
+  for (const std::uint64_t checkpoint : dropped) live->release(checkpoint);
+  Result<void> done = drop_manifests(dropped);
+  if (done) done = erase_chunks(live->take_garbage());
+  if (done) done = drop_chunks(first_unvisited, complete_.back(), [&](const ChunkId& id) { return live->needs(id); });
+  if (done && !live->has_corrupt_lists()) live_ = std::move(live);
+  return done;
+}
+
+Result<void> CheckpointStore::erase_chunks(std::span<const ChunkId> chunks) {
+  for (std::size_t erased = 0; !chunks.empty(); chunks = chunks.subspan(erased)) {
+    auto done = environment_->shrink([&](LmdbTransaction& transaction) -> Result<void> {
+      std::size_t bytes = 0;
+      for (erased = 0; erased < std::min(chunks.size(), kDropChunks) && bytes < kDropBytes; ++erased) {
+        const std::string key = key_of(chunks[erased]);
+        const auto value = transaction.get(key);
+        if (!value.ok()) return value.error();
+        if (!value->has_value()) continue;
+        bytes += (*value)->size();
+        if (auto gone = transaction.erase(key); !gone.ok()) return gone;
+      }
+      return {};
+    });
+    if (!done.ok()) return done;
+  }
+  return {};
 }
 
 Result<void> CheckpointStore::drop(std::uint64_t checkpoint) {
@@ -286,6 +348,7 @@ Result<void> CheckpointStore::drop_manifests(const std::vector<std::uint64_t>& d
   WEIR_CHECK(access_ == StoreAccess::ReadWrite, "a store opened for reading is written to",
              directory_);
   if (dropped.empty()) return {};
+  live_.reset();
   auto done = environment_->shrink([&](LmdbTransaction& transaction) -> Result<void> {
     for (const std::uint64_t checkpoint : dropped) {
       if (auto erased = transaction.erase(manifest_key(checkpoint)); !erased.ok()) return erased;
@@ -296,8 +359,7 @@ Result<void> CheckpointStore::drop_manifests(const std::vector<std::uint64_t>& d
   return done;
 }
 
-Result<void> CheckpointStore::drop_chunks(std::uint64_t first, std::uint64_t last,
-                                          std::span<const ChunkId> keep) {
+Result<void> CheckpointStore::drop_chunks(std::uint64_t first, std::uint64_t last, const std::function<bool(const ChunkId&)>& keep) {
   std::optional<std::string> resume = key_of({.checkpoint = first});
   while (resume) {
     const std::string from = *resume;
@@ -314,7 +376,7 @@ Result<void> CheckpointStore::drop_chunks(std::uint64_t first, std::uint64_t las
           return {};
         }
         key = (*entry)->key;
-        if (!std::binary_search(keep.begin(), keep.end(), *id)) {
+        if (!keep || !keep(*id)) {
           bytes += (*entry)->value.size();
           ++chunks;
           if (auto erased = transaction.erase(key); !erased.ok()) return erased;

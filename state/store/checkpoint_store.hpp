@@ -41,6 +41,7 @@
 
 namespace weir {
 
+class LiveChunks;
 class LmdbEnvironment;
 class LmdbTransaction;
 class StoreLock;
@@ -131,6 +132,7 @@ class CheckpointStore {
   /// newest, if there is such a one: when all newer ones do, it is kept besides. Where a sweep renews
   /// chunks a few at a time, so is the one that will be such a one next. Chunks of later checkpoints
   /// are on their way to completion and stay. Interrupted anywhere, it leaves at worst chunks for the next time.
+  /// A store with part lists keeps exactly `count`, and visits only the chunks that were added or dropped.
   Result<void> retain(std::size_t count);
 
   /// Drops the chunks of a checkpoint that was given up; nothing when it is complete. Frees room likewise.
@@ -158,7 +160,9 @@ class CheckpointStore {
   Result<void> put_chunks(std::span<const Chunk> chunks, Durability durability);
   bool complete(std::uint64_t checkpoint) const;
   Result<void> drop_manifests(const std::vector<std::uint64_t>& dropped);
-  Result<void> drop_chunks(std::uint64_t first, std::uint64_t last, std::span<const ChunkId> keep);
+  Result<void> drop_chunks(std::uint64_t first, std::uint64_t last, const std::function<bool(const ChunkId&)>& keep);
+  Result<void> retain_with_lists(std::size_t count);
+  Result<void> erase_chunks(std::span<const ChunkId> chunks);
 
   std::filesystem::path directory_;
   std::unique_ptr<StoreLock> lock_;  // held as long as the environment is open
@@ -168,6 +172,7 @@ class CheckpointStore {
   std::vector<std::uint64_t> complete_;  // ascending
   std::vector<std::string> warnings_;    // about damage that opening mended
   std::vector<ChunkId> pinned_;
+  std::unique_ptr<LiveChunks> live_;  // null without part lists, and when the references must be counted again
 };
 
 }  // namespace weir

@@ -192,6 +192,7 @@ std::map<ClusterNodeId, wire::Deploy> ClusterChange::deployments() const {
 }
 
 void ClusterChange::copy(const Manifest&) {
+  job_.freeze_parts();
   prepared_->caught_up.clear();
   for (const auto& [node, deploy] : deployments()) job_.send(node, prepared_->attempt, wire::Follow{deploy});
 }

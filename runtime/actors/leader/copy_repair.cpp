@@ -5,6 +5,8 @@
 #include <weir/actors/part_names.hpp>
 #include <weir/base/text.hpp>
 #include <weir/coordination/protocol.hpp>
+#include <weir/state/part_list.hpp>
+#include <weir/wire/list_messages.hpp>
 
 namespace weir {
 namespace {
@@ -14,6 +16,15 @@ constexpr std::uint32_t kMostRecounts = 8;    // a checkpoint drops parts only w
 constexpr Duration kCountTimeout{5000};       // a node drops a leader's messages until it learns of that leader
 constexpr Duration kCopyTimeout{60'000};      // enough for one batch at 1 Mbit/s
 
+/// Skips a corrupt list, which the next count finds.
+std::vector<PartReference> members_of(const wire::ListsCopied& copied) {
+  std::vector<PartReference> all;
+  for (const Chunk& list : chunks_of_parts(copied.lists)) {
+    if (auto members = decode_part_list(list.id, list.bytes)) std::ranges::move(*members, std::back_inserter(all));
+  }
+  return all;
+}
+
 }  // namespace
 
 bool CopyRepair::is_worth_it() const {
@@ -22,6 +33,7 @@ bool CopyRepair::is_worth_it() const {
 }
 
 void CopyRepair::doubt() {
+  job_.freeze_parts();
   if (!is_worth_it()) return require_full_checkpoint();
   stage_ = Stage::AwaitsCheckpoint;
   first_ = 0;
@@ -56,7 +68,9 @@ void CopyRepair::count() {
 bool CopyRepair::take(ClusterNodeId from, const message::Packet& packet) {
   message::on<wire::PartsCounted>(packet, [&](const auto& counted) { on_counted(from, counted); });
   message::on<wire::PartsCopied>(packet, [&](const auto& copied) { on_copied(from, copied); });
-  return packet.kind == name_of<wire::PartsCounted>() || packet.kind == name_of<wire::PartsCopied>();
+  message::on<wire::ListsCopied>(packet, [&](const auto& copied) { on_copied(from, {copied.round, ""}, members_of(copied)); });
+  return packet.kind == name_of<wire::PartsCounted>() || packet.kind == name_of<wire::ListsCopied>() ||
+         packet.kind == name_of<wire::PartsCopied>();
 }
 
 void CopyRepair::on_counted(ClusterNodeId from, const wire::PartsCounted& counted) {
@@ -77,15 +91,17 @@ void CopyRepair::on_counted(ClusterNodeId from, const wire::PartsCounted& counte
     return repaired_(std::exchange(census_, {}).staying);
   }
   job_.environment.inform(job_.id, "copying " + bytes_text(plan_.bytes) + " of its checkpoint to other nodes");
+  job_.freeze_parts();
   stage_ = Stage::Copying;
   has_copied_ = true;
   for (const auto& [node, lots] : plan_.lots) ask(node);
 }
 
-void CopyRepair::on_copied(ClusterNodeId from, const wire::PartsCopied& copied) {
+void CopyRepair::on_copied(ClusterNodeId from, const wire::PartsCopied& copied, std::span<const PartReference> members) {
   if (stage_ != Stage::Copying || copied.round != round_ || asked_.erase(from) == 0) return;
   auto& lots = plan_.lots[from];
   lots.pop_front();
+  std::ranges::move(lots_of(members), std::front_inserter(lots));  // depth first, so that few names are in memory
   if (!copied.error.empty()) {
     job_.environment.warn(job_.id, job_.node_named(from) + " cannot store checkpoint replicas: " + copied.error);
     job_.failed_disks.failed(from, job_.now());
@@ -99,9 +115,7 @@ void CopyRepair::ask(ClusterNodeId node) {
   asked_[node] = job_.now();
   ask_again_later();
   if (stage_ == Stage::Counting) return job_.send(node, job_.attempt, wire::CountParts{round_, encoded_manifest_});
-  wire::CopyParts copy{round_, {}};
-  for (const ChunkId& chunk : plan_.lots[node].front()) copy.parts.push_back(name_of_part(chunk));
-  job_.send(node, job_.attempt, copy);
+  job_.send(node, job_.attempt, wire::CopyParts{round_, names_of_parts(plan_.lots[node].front())});
 }
 
 void CopyRepair::ask_again_later() {

@@ -4,6 +4,7 @@
 //   repair := doubt  [a checkpoint that began since is complete]  count (copy count)*
 //   count  := CountParts -> PartsCounted, of each node            copy := CopyParts -> PartsCopied, in batches
 //
+// A node counts a part list only if it has all members. A list is copied before its members, which the store would otherwise delete.
 // A full checkpoint is the fallback if a part is on no node, if copying makes no progress, or if a node uses protocol 1. Part of a JobRun.
 #pragma once
 
@@ -39,7 +40,7 @@ class CopyRepair {
   void require_full_checkpoint();
   void count();
   void on_counted(ClusterNodeId from, const wire::PartsCounted& counted);
-  void on_copied(ClusterNodeId from, const wire::PartsCopied& copied);
+  void on_copied(ClusterNodeId from, const wire::PartsCopied& copied, std::span<const PartReference> members = {});
   void ask(ClusterNodeId node);
   void ask_again_later();
 

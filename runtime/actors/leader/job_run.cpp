@@ -164,8 +164,10 @@ void JobRun::take(ClusterNodeId from, const message::Packet& packet) {
     if (change_.allows_checkpoints()) supervisor.checkpoint(now);
   });
   message::on<wire::TaskPublished>(packet, [&](const wire::TaskPublished& m) { supervisor.published(known(m.task), m.checkpoint, now); });
-  message::on<wire::TaskStored>(
-      packet, [&](const wire::TaskStored& m) { supervisor.stored(known(m.task), m.checkpoint, wire::to_stored_parts(m), now); });
+  message::on<wire::TaskStored>(packet, [&](const wire::TaskStored& m) {
+    layout_.on_stored(from, m);
+    supervisor.stored(known(m.task), m.checkpoint, wire::to_stored_parts(m), now);
+  });
   message::on<wire::StoringFailed>(packet, [&](const wire::StoringFailed& m) {
     if (m.node != 0) job_.failed_disks.failed(m.node, now);
     if (m.node != 0) job_.live.refused_part = m;
@@ -354,18 +356,11 @@ void JobRun::carry_out(const effect::Restarting&) {
 
 // ---- checkpoints ----
 
-void JobRun::carry_out(const effect::Trigger& trigger) {
-  const Barrier& barrier = trigger.barrier;
-  const std::set<ClusterNodeId> usable = job_.usable();
-  const auto mode = static_cast<std::uint8_t>(barrier.mode);
-  wire::Trigger told{barrier.checkpoint, barrier.parent, mode, static_cast<std::uint8_t>(barrier.afterwards), {}, barrier.base};
-  for (const AttemptWorker& worker : job_.workers) {
-    told.keepers = keepers(job_.id, worker.node, usable, job_.record().spec.replication);
-    if (!worker.gone) job_.send(worker.node, job_.attempt, told);
-  }
-}
+void JobRun::carry_out(const effect::Trigger& trigger) { layout_.trigger(trigger.barrier); }
 
 void JobRun::carry_out(effect::Commit& commit) {
+  if (const auto readable = layout_.check(commit.manifest); !readable)
+    return job_.supervisor.commit_failed(commit.manifest.checkpoint, readable.error().message, job_.now());
   committing_ = commit.manifest.checkpoint;
   commit.manifest.completed_ms = job_.environment.wall_clock_ms();
   const bool is_cut = is_cut_through_views(commit.manifest);
@@ -385,9 +380,7 @@ void JobRun::carry_out(const effect::Complete& complete) {
   if (change_.driver().hold() != complete.checkpoint) keep_parts();  // otherwise the disks are left to the successors' reads
 }
 
-void JobRun::keep_parts() {
-  if (!job_.record().manifests.empty()) job_.tell_nodes(wire::KeepParts{job_.newest_manifest(), savepoints_.retained()});
-}
+void JobRun::keep_parts() { layout_.keep(savepoints_.retained()); }
 
 void JobRun::carry_out(const effect::GiveUp& given_up) {
   job_.tell_workers(wire::GiveUp{given_up.checkpoint});

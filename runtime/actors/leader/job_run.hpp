@@ -11,6 +11,7 @@
 #include <weir/actors/cluster_change.hpp>
 #include <weir/actors/cluster_savepoints.hpp>
 #include <weir/actors/evacuation.hpp>
+#include <weir/actors/part_layout.hpp>
 #include <weir/actors/take_over.hpp>
 #include <weir/coordination/autoscaler.hpp>
 
@@ -88,6 +89,7 @@ class JobRun {
   void autoscale();
 
   JobRunContext job_;
+  PartLayout layout_{job_};
   ClusterChange change_{job_};
   ClusterSavepoints savepoints_{job_};
   Evacuation evacuation_{job_, change_};

@@ -71,6 +71,8 @@ class JobRunContext {
                                                     const std::optional<Manifest>& state) const;
 
   void show(std::string phase, std::string why = {}) { std::tie(live.phase, live.why) = std::pair(std::move(phase), std::move(why)); }
+  /// Keeps later part lists from replacing the parts and lists that exist now, so that copies of them stay valid.
+  void freeze_parts() { frozen_until = std::max(supervisor.checkpoints().newest_used(), record().newest_checkpoint()); }
   void on_worker_gone(ClusterNodeId from, const wire::WorkerGone& gone);
   /// Proposes `command`; `then` gets the answer unless the run is gone by then.
   void log(ClusterCommand command, std::function<void(const Logged&)> then = nullptr);
@@ -106,6 +108,7 @@ class JobRunContext {
   std::uint64_t attempt = 0;
   AttemptWorkers workers;
   bool waits_for_slots = false;
+  CheckpointId frozen_until = 0;  // see freeze_parts()
   FailedDisks failed_disks;
   RateShares rate_shares;
   ReleaseFit releases;

@@ -1,6 +1,7 @@
 // A piece of a checkpoint is a chunk in a store, and a part in messages.
 #pragma once
 
+#include <algorithm>
 #include <vector>
 
 #include <weir/base/bytes.hpp>
@@ -10,6 +11,16 @@
 namespace weir {
 
 inline wire::PartName name_of_part(const ChunkId& id) { return {id.checkpoint, id.operator_index, id.task, id.sequence}; }
+
+inline std::vector<wire::PartName> names_of_parts(const std::vector<ChunkId>& chunks) {
+  std::vector<wire::PartName> names(chunks.size());
+  std::ranges::transform(chunks, names.begin(), name_of_part);
+  return names;
+}
+
+inline wire::PartBytes part_of_chunk(const Chunk& chunk) {
+  return {chunk.id.checkpoint, chunk.id.operator_index, chunk.id.task, chunk.id.sequence, std::string(as_text(chunk.bytes))};
+}
 
 inline std::vector<Chunk> chunks_of_parts(const std::vector<wire::PartBytes>& parts) {
   std::vector<Chunk> chunks;

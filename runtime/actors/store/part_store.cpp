@@ -5,9 +5,21 @@
 
 #include <weir/actors/part_names.hpp>
 #include <weir/base/version.hpp>
+#include <weir/state/part_list.hpp>
 #include <weir/state/state_backend.hpp>
 
 namespace weir {
+namespace {
+
+bool has_all_members(const CheckpointStore& store, const PartReference& list) {
+  Manifest members;
+  members.operators.emplace_back().parts = {list};
+  const auto expanded = expand_part_lists(std::move(members), [&](const ChunkId& chunk) { return store.read(chunk); });
+  const auto held = expanded ? store.share_of(*expanded) : expanded;
+  return held && held->operators.front().parts.size() == list.rows;
+}
+
+}  // namespace
 
 Result<CheckpointStore*> JobPartStore::store() {
   if (!store_) {
@@ -39,8 +51,10 @@ Result<void> JobPartStore::write_copies(const std::vector<wire::PartBytes>& part
 Result<std::string> JobPartStore::held(const Manifest& manifest) {
   auto opened = store();
   if (!opened) return opened.error();
-  const Result<Manifest> share = (*opened)->share_of(manifest);
+  Result<Manifest> share = (*opened)->share_of(manifest);
   if (!share) return share.error();
+  for (OperatorParts& op : share->operators)
+    std::erase_if(op.parts, [&](const PartReference& part) { return is_part_list(part.chunk) && !has_all_members(**opened, part); });
   const std::vector<ChunkId> here = chunks_of({&*share, 1});
   std::string marks;
   for (const ChunkId& chunk : chunks_of({&manifest, 1})) marks += std::ranges::binary_search(here, chunk) ? '1' : '0';

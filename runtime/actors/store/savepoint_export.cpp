@@ -1,7 +1,8 @@
 #include <weir/actors/savepoint_export.hpp>
 
-#include <map>
+#include <algorithm>
 #include <system_error>
+#include <utility>
 
 #include <weir/actors/part_names.hpp>
 #include <weir/base/version.hpp>
@@ -20,11 +21,25 @@ void remove_directory(const std::filesystem::path& directory) {
 
 SavepointExport::SavepointExport(Manifest manifest, std::filesystem::path directory, std::filesystem::path scratch)
     : manifest_(std::move(manifest)), directory_(std::move(directory)), scratch_directory_(std::move(scratch)) {
-  std::map<ChunkId, PartReference> parts;
-  for (const OperatorParts& op : manifest_.operators) {
-    for (const PartReference& part : op.parts) parts.emplace(part.chunk, part);
+  lists_.emplace(manifest_);
+  add_lists({}).or_throw();
+}
+
+Result<void> SavepointExport::add_lists(const std::vector<Chunk>& lists) {
+  for (const Chunk& list : lists) {
+    if (auto added = lists_->add(list.id, list.bytes); !added) return added;
   }
-  for (auto& [chunk, part] : parts) parts_.push_back(std::move(part));
+  next_lists_ = lists_->next();
+  if (!next_lists_.empty()) return {};
+  auto expanded = std::exchange(lists_, std::nullopt).value().finish();
+  if (!expanded) return expanded.error();
+  manifest_ = std::move(*expanded);
+  for (const OperatorParts& op : manifest_.operators) {
+    for (const PartReference& part : op.parts) parts_.emplace_back(part.chunk, part.bytes);
+  }
+  std::ranges::sort(parts_);
+  parts_.erase(std::unique(parts_.begin(), parts_.end()), parts_.end());
+  return {};
 }
 
 SavepointExport::~SavepointExport() {
@@ -33,10 +48,11 @@ SavepointExport::~SavepointExport() {
 }
 
 std::vector<wire::PartName> SavepointExport::next() {
+  if (lists_) return names_of_parts(next_lists_);
   std::vector<wire::PartName> names;
   for (std::uint64_t bytes = 0; asked_ < parts_.size() && bytes < kExportBytes; ++asked_) {
-    names.push_back(name_of_part(parts_[asked_].chunk));
-    bytes += parts_[asked_].bytes;
+    names.push_back(name_of_part(parts_[asked_].first));
+    bytes += parts_[asked_].second;
   }
   return names;
 }
@@ -52,6 +68,7 @@ Result<CheckpointStore*> SavepointExport::scratch() {
 }
 
 Result<void> SavepointExport::add(const std::vector<wire::PartBytes>& parts) {
+  if (lists_) return add_lists(chunks_of_parts(parts));
   auto store = scratch();
   if (!store) return store.error();
   return (*store)->write(chunks_of_parts(parts));

@@ -8,10 +8,12 @@
 #include <cstdint>
 #include <filesystem>
 #include <memory>
+#include <optional>
 #include <vector>
 
 #include <weir/base/result.hpp>
 #include <weir/state/checkpoint_store.hpp>
+#include <weir/state/part_list.hpp>
 #include <weir/wire/part_messages.hpp>
 
 namespace weir {
@@ -32,12 +34,15 @@ class SavepointExport {
 
  private:
   Result<CheckpointStore*> scratch();
+  Result<void> add_lists(const std::vector<Chunk>& lists);
   bool is_written() const;
 
   Manifest manifest_;
   std::filesystem::path directory_;
   std::filesystem::path scratch_directory_;
-  std::vector<PartReference> parts_;  // in the order in which they are asked for, each once
+  std::optional<ListExpansion> lists_;  // until the part lists are read; a savepoint names its parts directly
+  std::vector<ChunkId> next_lists_;
+  std::vector<std::pair<ChunkId, std::uint64_t>> parts_;  // with their sizes, in the order in which they are asked for, each once
   std::size_t asked_ = 0;
   std::unique_ptr<CheckpointStore> scratch_;
 };

@@ -13,8 +13,10 @@
 #include <weir/actors/remote_messages.hpp>
 #include <weir/base/bytes.hpp>
 #include <weir/base/exception_text.hpp>
+#include <weir/state/part_list.hpp>
 #include <weir/wire/control.hpp>
 #include <weir/wire/copy_messages.hpp>
+#include <weir/wire/list_messages.hpp>
 
 namespace weir {
 namespace {
@@ -308,8 +310,12 @@ class Store {
   void on_own_parts(const wire::PartsRead& read) {
     auto one = copying_.extract(read.request);
     if (one.empty()) return exports_.on_parts(read);
+    wire::ListsCopied copied{one.mapped().round, {}};
+    std::ranges::copy_if(read.parts, std::back_inserter(copied.lists),
+                         [](const auto& part) { return is_part_list({.sequence = part.sequence}); });
     with_disk([parts = read.parts](JobPartStore& store) { return store.write_copies(parts); },
-              [this, copying = one.mapped()](const Result<void>& written) {
+              [this, copying = one.mapped(), copied](const Result<void>& written) {
+                if (written && !copied.lists.empty()) return tell(copying.asker, copying.attempt, copied);
                 tell(copying.asker, copying.attempt, wire::PartsCopied{copying.round, written ? "" : written.error().message});
               });
   }

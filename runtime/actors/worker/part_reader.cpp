@@ -13,30 +13,40 @@ namespace {
 
 constexpr std::uint64_t kRequestBytes = 8 << 20;
 
+/// Returns a predicate for the parts of an operator that the tasks need.
+auto is_needed_by(const OperatorParts& op, const Plan& plan, const std::vector<bool>& here) {
+  bool known = false;  // otherwise all parts are read, so that the operator is missed by name
+  std::vector<KeyGroupRange> ranges;
+  for (std::uint32_t task = 0; task < plan.tasks.size(); ++task) {
+    const Vertex& vertex = plan.vertices[plan.tasks[task].vertex];
+    if (std::ranges::none_of(vertex.nodes, [&](NodeId node) { return plan.graph.nodes[node].name == op.name; })) continue;
+    known = true;
+    if (here[task]) ranges.push_back(plan.groups_of(task));
+  }
+  return [known, ranges](const PartReference& part) {
+    const auto overlaps = [&](const KeyGroupRange& mine) { return part.groups.first < mine.end && mine.first < part.groups.end; };
+    return !is_keyed(part.kind) || !known || std::ranges::any_of(ranges, overlaps);
+  };
+}
+
 }  // namespace
+
+Manifest parts_for_tasks(Manifest manifest, const Plan& plan, const std::vector<bool>& here) {
+  if (tells_nans_apart(manifest)) return manifest;  // its keys may be in any part
+  for (OperatorParts& op : manifest.operators) std::erase_if(op.parts, std::not_fn(is_needed_by(op, plan, here)));
+  return manifest;
+}
 
 PartReader::PartReader(Manifest manifest, const Plan& plan, const std::vector<bool>& here) : manifest_(std::move(manifest)) {
   std::set<ChunkId> named;  // several tasks may have inherited one
   for (const OperatorParts& op : manifest_.operators) {
+    if (op.parts.empty()) continue;
+    const auto is_needed = is_needed_by(op, plan, here);
     for (const PartReference& part : op.parts) {
-      if (wanted(op, part, plan, here) && named.insert(part.chunk).second) wanted_.push_back(&part);
+      if (is_needed(part) && named.insert(part.chunk).second) wanted_.push_back(&part);
     }
   }
   missing_ = wanted_.size();
-}
-
-bool PartReader::wanted(const OperatorParts& op, const PartReference& part, const Plan& plan, const std::vector<bool>& here) const {
-  if (!is_keyed(part.kind)) return true;
-  bool known = false;
-  for (std::uint32_t task = 0; task < plan.tasks.size(); ++task) {
-    const Vertex& vertex = plan.vertices[plan.tasks[task].vertex];
-    const bool runs_it = std::any_of(vertex.nodes.begin(), vertex.nodes.end(), [&](NodeId node) { return plan.graph.nodes[node].name == op.name; });
-    if (!runs_it) continue;
-    known = true;
-    const KeyGroupRange mine = plan.groups_of(task);
-    if (here[task] && part.groups.first < mine.end && mine.first < part.groups.end) return true;
-  }
-  return !known;  // so that its operator is missed by name
 }
 
 /// The shapes of functions' keys are state, so this has to wait until all that is not keyed is read.

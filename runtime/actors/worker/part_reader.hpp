@@ -13,6 +13,9 @@
 
 namespace weir {
 
+/// Removes the keyed parts and part lists that none of the tasks marked in `here` needs.
+Manifest parts_for_tasks(Manifest manifest, const Plan& plan, const std::vector<bool>& here);
+
 class PartReader {
  public:
   /// `here` tells which tasks of the plan the worker runs. The plan outlives the reader.
@@ -28,7 +31,6 @@ class PartReader {
   Result<StoredJob> job() const;
 
  private:
-  bool wanted(const OperatorParts& op, const PartReference& part, const Plan& plan, const std::vector<bool>& here) const;
   void want_scattered();
 
   Manifest manifest_;

@@ -8,11 +8,13 @@
 
 #include <weir/actors/bounded_stream.hpp>
 #include <weir/actors/messages.hpp>
+#include <weir/actors/part_names.hpp>
 #include <weir/actors/remote_messages.hpp>
 #include <weir/base/bytes.hpp>
 #include <weir/base/exception_text.hpp>
 #include <weir/base/text.hpp>
 #include <weir/wire/control.hpp>
+#include <weir/wire/stored_parts.hpp>
 
 namespace weir {
 namespace {
@@ -28,6 +30,7 @@ class PartWriter {
   void on_keepers(const message::Keepers& keepers) {
     if (!accept(keepers.checkpoint)) return;
     keepers_ = keepers.nodes;
+    list_terms_ = keepers.lists;
     keepers_known_ = true;
     if (flush_due_) flush();
   }
@@ -159,10 +162,20 @@ class PartWriter {
     if (waiting_bytes_ >= (requests_.empty() ? kLeastRequestBytes : kWriteBytes)) flush();
   }
 
+  /// The lists go to the store together with the task's last parts, so they add no round trip.
+  void write_lists(std::uint32_t task) {
+    if (!list_terms_) return;
+    const auto written = list_writers_.try_emplace(task).first->second.write(*list_terms_, wire::to_stored_parts(stored_[task]));
+    if (written.lists.empty()) return;
+    stored_[task].parts = wire::from_stored_parts(written.stored);
+    std::ranges::transform(written.lists, std::back_inserter(waiting_), part_of_chunk);
+  }
+
   void flush() {
     // A barrier may come by way of another worker, before the leader's word.
     flush_due_ = !keepers_known_;
     if (flush_due_) return;
+    for (const std::uint32_t task : done_) write_lists(task);
     Request request{checkpoint_, {}, std::exchange(done_, {}), std::exchange(held_, {})};
     for (const auto& [task, stored] : stored_) {
       if (!stored.parts.empty()) request.tasks.insert(task);
@@ -194,6 +207,8 @@ class PartWriter {
   PartWriterOptions options_;
   CheckpointId checkpoint_ = 0;  // being written
   std::vector<std::uint64_t> keepers_;  // nodes that store its parts
+  std::optional<PartListTerms> list_terms_;
+  std::map<std::uint32_t, PartListWriter> list_writers_;  // by task
   bool keepers_known_ = false;
   bool flush_due_ = false;       // as soon as they are
   std::uint32_t sequence_ = 0;

@@ -15,6 +15,7 @@
 #include <caf/event_based_actor.hpp>
 
 #include <weir/actors/job_board.hpp>
+#include <weir/coordination/part_list_writer.hpp>
 #include <weir/graph/plan.hpp>
 
 namespace weir {
@@ -34,6 +35,7 @@ namespace message {
 struct Keepers {
   CheckpointId checkpoint;
   std::vector<std::uint64_t> nodes;
+  std::optional<PartListTerms> lists = {};  // empty if a node cannot read part lists
 };
 
 }  // namespace message

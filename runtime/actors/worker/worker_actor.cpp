@@ -8,6 +8,7 @@
 #include <weir/actors/guarded_handlers.hpp>
 #include <weir/actors/link_actor.hpp>
 #include <weir/actors/messages.hpp>
+#include <weir/actors/part_names.hpp>
 #include <weir/actors/part_reader.hpp>
 #include <weir/actors/part_writer_actor.hpp>
 #include <weir/actors/process_figures.hpp>
@@ -25,10 +26,12 @@
 #include <weir/coordination/lookup_tables.hpp>
 #include <weir/graph/job_shape.hpp>
 #include <weir/state/checkpoint_store.hpp>
+#include <weir/state/part_list.hpp>
 #include <weir/state/state_disk.hpp>
 #include <weir/wire/change_reported.hpp>
 #include <weir/wire/checkpoint_wanted.hpp>
 #include <weir/wire/job_shape_codec.hpp>
+#include <weir/wire/list_messages.hpp>
 
 namespace weir {
 namespace {
@@ -103,7 +106,10 @@ class Worker {
     message::on<wire::Open>(packet, [&](const auto&) { on_open(); });
     message::on<wire::Steer>(packet, [&](const auto& m) { attempt_->steer(m, options_.json); });
     message::on<wire::Go>(packet, [&](const auto& m) { on_go(m); });
-    message::on<wire::Trigger>(packet, [&](const auto& m) { on_trigger(m); });
+    message::on<wire::Trigger>(packet, [&](const auto& m) { on_trigger(m, std::nullopt); });
+    message::on<wire::TriggerWithLists>(packet, [&](const auto& m) {
+      on_trigger(m.trigger, PartListTerms{m.trigger.checkpoint, m.trigger.keepers, m.extends, m.most_direct_parts});
+    });
     message::on<wire::CutComplete>(packet, [&](const auto& m) {
       if (attempt_) attempt_->tell_all(message::CutComplete{m.checkpoint});
     });
@@ -266,8 +272,7 @@ class Worker {
 
   void on_follow(const wire::Deploy& deploy) {
     set_up(deploy);
-    attempt_->follow(read_manifest());
-    copy_on();
+    read_manifest();
   }
 
   void copy_on() {
@@ -283,7 +288,7 @@ class Worker {
 
   /// Tasks and links, unless they are there.
   void set_up(const wire::Deploy& deploy) {
-    if (!plan_ || deployed_ || reader_) throw Failure("received an unexpected request to deploy");
+    if (!plan_ || deployed_ || reader_ || lists_) throw Failure("received an unexpected request to deploy");
     if (deploy.worker_of_task.size() != plan_->tasks.size() || deploy.self >= deploy.workers.size()) {
       throw Failure("the plan has " + std::to_string(plan_->tasks.size()) + " tasks here and " + std::to_string(deploy.worker_of_task.size()) + " at the leader");
     }
@@ -329,14 +334,33 @@ class Worker {
   }
 
   /// A shadow's sinks have nothing to publish.
-  Manifest read_manifest() {
+  void read_manifest() {
     Manifest manifest = decode_manifest(as_span(deploy_->manifest)).or_throw();
     newest_checkpoint_ = manifest.checkpoint;
     for (OperatorParts& op : manifest.operators) {
       const auto is_sink = [&](const GraphNode& node) { return node.name == op.name && node.kind == GraphNode::Kind::Sink; };
       if (shadow_ && std::ranges::any_of(plan_->graph.nodes, is_sink)) op.parts.clear();
     }
-    return manifest;
+    lists_.emplace(parts_for_tasks(std::move(manifest), *plan_, attempt_->fresh()));
+    read_lists();
+  }
+
+  void read_lists() {
+    if (const auto lists = lists_->next(); !lists.empty()) return tell_node(wire::ReadParts{.parts = names_of_parts(lists)});
+    Manifest manifest = std::exchange(lists_, std::nullopt).value().finish().or_throw();
+    if (!deployed_) {
+      attempt_->follow(manifest);
+      return copy_on();
+    }
+    if (attempt_->has_followed() || !is_read_in_pieces(manifest)) return read(attempt_->rest(manifest));
+    restoring_.emplace().manifest = std::move(manifest);
+    restore_in_pieces();
+  }
+
+  void on_lists(const wire::PartsRead& read) {
+    if (!read.error.empty()) throw Failure(read.error);
+    for (const Chunk& list : chunks_of_parts(read.parts)) lists_->add(list.id, list.bytes).or_throw();
+    read_lists();
   }
 
   void read(Manifest manifest) {
@@ -345,12 +369,7 @@ class Worker {
   }
 
   void restore() {
-    if (!deploy_->manifest.empty()) {
-      Manifest manifest = read_manifest();
-      if (attempt_->has_followed() || !is_read_in_pieces(manifest)) return read(attempt_->rest(manifest));
-      restoring_.emplace().manifest = std::move(manifest);
-      return restore_in_pieces();
-    }
+    if (!deploy_->manifest.empty()) return read_manifest();
     if (deploy_->savepoint.empty()) {
       stored_.emplace();
       return ask_to_open();
@@ -360,6 +379,7 @@ class Worker {
       savepoint_of_ = state.manifest->job;
       newest_checkpoint_ = state.manifest->checkpoint;
       if (!state.is_in_pieces) return take_saved(std::move(state.job));
+      state.manifest = parts_for_tasks(std::move(*state.manifest), *plan_, attempt_->fresh());
       restoring_ = std::move(state);
       restore_in_pieces();
     });
@@ -435,7 +455,8 @@ class Worker {
   }
 
   void on_node_answer(const message::Packet& packet) {
-    if (packet.kind != name_of<wire::PartsRead>() || !reader_) return;
+    if (packet.kind != name_of<wire::PartsRead>() || (!reader_ && !lists_)) return;
+    if (lists_) return on_lists(wire::decode<wire::PartsRead>(packet.bytes).or_throw());
     reader_->take(wire::decode<wire::PartsRead>(packet.bytes).or_throw()).or_throw();
     read_on();
   }
@@ -466,10 +487,10 @@ class Worker {
     if (!shadow_) options_.views->show(options_.attempt, attempt_->tasks());
   }
 
-  void on_trigger(const wire::Trigger& trigger) {
+  void on_trigger(const wire::Trigger& trigger, std::optional<PartListTerms> lists) {
     newest_checkpoint_ = std::max(newest_checkpoint_, trigger.checkpoint);
     if (static_cast<Barrier::Afterwards>(trigger.afterwards) == Barrier::Afterwards::End) last_checkpoint_ = trigger.checkpoint;
-    self_->send(writer_, message::Keepers{trigger.checkpoint, trigger.keepers});
+    self_->send(writer_, message::Keepers{trigger.checkpoint, trigger.keepers, std::move(lists)});
     attempt_->tell_all(message::Trigger{{trigger.checkpoint, trigger.parent, static_cast<Barrier::Mode>(trigger.mode),
                                          static_cast<Barrier::Afterwards>(trigger.afterwards), trigger.base}});
   }
@@ -492,6 +513,7 @@ class Worker {
   std::unique_ptr<Attempt> attempt_;
   WorkerLinks links_{self_, options_};
   std::vector<std::uint32_t> ready_;     // tasks that are, and are not reported yet
+  std::optional<ListExpansion> lists_;   // while part lists are read
   std::unique_ptr<PartReader> reader_;   // while state is read
   std::optional<StoredState> restoring_;  // while its pieces go to the tasks
   std::optional<StoredJob> stored_;      // until the tasks may open

@@ -7,6 +7,8 @@
 #include <weir/coordination/catalog_rules.hpp>
 #include <weir/coordination/change_history.hpp>
 #include <weir/coordination/part_chains.hpp>
+#include <weir/coordination/protocol.hpp>
+#include <weir/state/part_list.hpp>
 
 namespace weir {
 namespace {
@@ -209,6 +211,9 @@ Result<Applied> ClusterState::on(JobRecord& job, const command::CommitCheckpoint
   }
   if (manifest.checkpoint <= job.checkpoints_used) {
     return Error{what + " is not new: ids up to " + std::to_string(job.checkpoints_used) + " are already used"};
+  }
+  if (content_.entries.find(kClusterEntries, kPartListsEntry) == nullptr && has_part_lists(manifest)) {
+    if (const auto marked = content_.entries.apply({{kClusterEntries, kPartListsEntry, "true"}}); !marked) return marked.error();
   }
   if (!job.pending.empty() && job.pending.front().attempt == manifest.attempt) {
     finish_first_change(job, {.ended_ms = manifest.completed_ms,

@@ -49,4 +49,18 @@ CopyPlan plan_copies(JobId job, const PartCensus& census) {
   return plan;
 }
 
+std::vector<std::vector<ChunkId>> lots_of(std::span<const PartReference> parts) {
+  std::vector<std::vector<ChunkId>> lots;
+  std::uint64_t bytes = kLotBytes;
+  for (const PartReference& part : parts) {
+    if (bytes >= kLotBytes) {
+      lots.emplace_back();
+      bytes = 0;
+    }
+    lots.back().push_back(part.chunk);
+    bytes += part.bytes;
+  }
+  return lots;
+}
+
 }  // namespace weir

@@ -29,5 +29,7 @@ struct CopyPlan {
 
 /// A task's parts go to the same nodes, and those of different tasks are spread.
 CopyPlan plan_copies(JobId job, const PartCensus& census);
+/// Divides the members of copied part lists into batches.
+std::vector<std::vector<ChunkId>> lots_of(std::span<const PartReference> parts);
 
 }  // namespace weir

@@ -30,6 +30,9 @@ inline constexpr std::uint32_t kProtocolOfPartLists = 5;
 /// The first protocol version in which nodes upload checkpoints to object storage.
 inline constexpr std::uint32_t kProtocolOfUploads = 5;
 
+/// The entry of kind kClusterEntries that the first checkpoint with part lists creates.
+inline constexpr const char* kPartListsEntry = "part-lists";
+
 /// Returns the protocol version that a node needs to read the log of a cluster with these entries, or 0 if any will do.
 std::uint32_t protocol_of_log(const StoredEntries& entries);
 

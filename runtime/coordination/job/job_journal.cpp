@@ -15,6 +15,7 @@ void JobJournal::stored(CheckpointId checkpoint, std::uint32_t task, const Store
   for (const auto& [node, references] : parts.parts) {
     for (const PartReference& part : references) open_->new_bytes += part.bytes;
   }
+  for (const auto& [chunk, bytes] : parts.replaced) open_->new_bytes -= bytes;
 }
 
 void JobJournal::all_stored(const Manifest& manifest, std::string last_task, ProcessingTime now) {

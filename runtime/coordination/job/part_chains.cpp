@@ -64,10 +64,13 @@ PartChains PartChains::extended(const JobShape& shape, const std::map<std::uint3
     if (!of_task.parts.contains(owner.first)) next.chains_[owner].parts = kept(owner, of_task.mode, {});
   }
   for (const auto& [task, of_task] : stored) {
+    const auto is_replaced = [&replaced = of_task.replaced](const PartReference& part) { return replaced.contains(part.chunk); };
+    std::size_t replaced = 0;
     for (const auto& [node, added] : of_task.parts) {
       Chain& chain = next.chains_[{node, task}];
       chain.on_disk = tables_marked(added, is_chain_mark);
       chain.parts = inherited_ ? inherited(operator_name_of(shape, task, node), added) : kept({node, task}, of_task.mode, added);
+      replaced += std::erase_if(chain.parts, is_replaced);
       // Within one snapshot in memory tombstones are applied before entries: a key erased and put again is there.
       const auto goes_first = [&](const PartReference& part) {
         return part.kind == ChunkKind::Tombstones && !chain.on_disk.contains(part.table);
@@ -78,6 +81,8 @@ PartChains PartChains::extended(const JobShape& shape, const std::map<std::uint3
         if (!goes_first(part) && part.kind != ChunkKind::Continues && part.kind != ChunkKind::RoundEnds) chain.parts.push_back(part);
       }
     }
+    if (replaced != of_task.replaced.size())
+      throw Failure("a part list of " + shape.task_name(task) + " does not extend the previous checkpoint");
   }
   return next;
 }

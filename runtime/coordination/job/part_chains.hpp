@@ -20,6 +20,7 @@ namespace weir {
 struct StoredParts {
   SnapshotMode mode = SnapshotMode::Full;
   std::map<NodeId, std::vector<PartReference>> parts;
+  std::map<ChunkId, std::uint64_t> replaced = {};  // earlier parts and their sizes; new part lists among `parts` include them
 };
 
 /// Whether a table was on disk when the checkpoint was taken.
@@ -37,7 +38,8 @@ class PartChains {
 
   /// Whether superseded parts leave the chains. They are kept during a handover, when each checkpoint must extend the previous one.
   enum class Swept : std::uint8_t { Dropped, Kept };
-  /// Returns the chains extended by the parts that each task has stored for the next checkpoint.
+  /// Returns the chains extended by the parts that each task has stored for the next checkpoint. Throws Failure if a task
+  /// replaces a part that its chain lacks.
   PartChains extended(const JobShape& shape, const std::map<std::uint32_t, StoredParts>& stored, Swept swept) const;
 
   /// Whether there are tables on disk, and they may build on these chains.

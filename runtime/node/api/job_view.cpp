@@ -11,6 +11,7 @@
 
 #include <weir/graph/catalog_links.hpp>
 #include <weir/node/operator_report.hpp>
+#include <weir/state/part_list.hpp>
 
 namespace weir {
 namespace {
@@ -22,7 +23,7 @@ api::CheckpointInfo checkpoint_info(const Manifest& manifest) {
   info.attempt = manifest.attempt;
   info.completed_ms = manifest.completed_ms;
   info.bytes = stored_bytes(manifest);
-  for (const OperatorParts& one : manifest.operators) info.parts += one.parts.size();
+  for (const OperatorParts& one : manifest.operators) info.parts += count_parts(one.parts);
   return info;
 }
 

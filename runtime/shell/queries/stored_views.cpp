@@ -10,6 +10,7 @@
 #include <weir/dataflow/premises.hpp>
 #include <weir/rows/view_rows.hpp>
 #include <weir/rows/view_store.hpp>
+#include <weir/state/part_list.hpp>
 
 namespace weir::shell {
 namespace {
@@ -82,8 +83,14 @@ StoredViews::Description StoredViews::read_description(const JobCheckpoint& want
   const auto& [job, checkpoint] = wanted;
   const LeaderAnswer answer = access_.ask_leader(std::string(wire::kViewJobsPath) + "/" + std::to_string(job));
   if (answer.status != http::kOk) throw Failure(std::string("the leader does not respond") + kTryAgain);
-  const Manifest manifest = decode_manifest(as_span(answer.body)).or_throw();
+  Manifest manifest = decode_manifest(as_span(answer.body)).or_throw();
   if (manifest.checkpoint != checkpoint) throw Failure(std::string("the job has been started again") + kTryAgain);
+  const auto read_list = [&](const ChunkId& list) {
+    const Result<wire::PartsRead> read = access_.read_parts(wanted.first, {.parts = {name_of_part(list)}});
+    if (!read) throw ViewUnavailable(read.error().message + kTryAgain);
+    return chunks_of_parts(read->parts).at(0).bytes;
+  };
+  manifest = expand_part_lists(std::move(manifest), read_list).or_throw();
   Description description{.key_groups = manifest.key_groups, .completed_ms = manifest.completed_ms};
   for (const OperatorParts& stored : manifest.operators) {
     std::vector<StateChunk> signature;

@@ -5,6 +5,7 @@
 #include <weir/wire/control.hpp>
 #include <weir/wire/copy_messages.hpp>
 #include <weir/wire/history_messages.hpp>
+#include <weir/wire/list_messages.hpp>
 #include <weir/wire/machine_figures.hpp>
 #include <weir/wire/packet_piece.hpp>
 #include <weir/wire/view_messages.hpp>
@@ -20,13 +21,13 @@ bool is_one_of(std::string_view kind) {
 }  // namespace
 
 bool is_for_worker(std::string_view kind) {
-  return is_one_of<Deploy, Open, Steer, Go, Trigger, CutComplete, Complete, GiveUp, Follow, Release, Retire>(kind);
+  return is_one_of<Deploy, Open, Steer, Go, Trigger, TriggerWithLists, CutComplete, Complete, GiveUp, Follow, Release, Retire>(kind);
 }
 
 bool is_for_leader(std::string_view kind) {
-  return is_one_of<WorkerUp, ReadyToOpen, TaskReady, TaskFailed, TaskFinished, TaskStored, StoringFailed, TaskPublished, WorkerFailed,
-                   WorkerReport, Figures, WorkerGone, SavepointWritten, CaughtUp, SeenRows, CheckpointWanted, ChangeReported, PartsCounted,
-                   PartsCopied>(kind);
+  return is_one_of<WorkerUp, ListsCopied, ReadyToOpen, TaskReady, TaskFailed, TaskFinished, TaskStored, StoringFailed, TaskPublished,
+                   WorkerFailed, WorkerReport, Figures, WorkerGone, SavepointWritten, CaughtUp, SeenRows, CheckpointWanted, ChangeReported,
+                   PartsCounted, PartsCopied>(kind);
 }
 
 bool is_for_monitor(std::string_view kind) { return is_one_of<api::MachineInfo, HistorySteps, HistoryWanted, HistoryCopy>(kind); }
