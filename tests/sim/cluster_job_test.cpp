@@ -9,6 +9,9 @@
 #include <string>
 #include <vector>
 
+#include <weir/coordination/protocol.hpp>
+#include <weir/state/part_list.hpp>
+
 #include "support/effort.hpp"
 #include "support/seeds.hpp"
 #include "support/simulated_cluster.hpp"
@@ -42,7 +45,7 @@ class Story {
         cluster_({.seed = seed,
                   .nodes = nodes_,
                   .slots = 2 + static_cast<std::uint32_t>(below(3)),
-                  .protocols = {1, 1 + static_cast<std::uint32_t>(seed % 2)}}) {}
+                  .protocols = {1, seed % 3 == 0 ? kProtocolOfPartLists : 1 + static_cast<std::uint32_t>(seed % 2)}}) {}
 
   /// What went wrong, empty if nothing did.
   std::vector<std::string> run() {
@@ -226,6 +229,7 @@ TEST_CASE("no job hangs, whatever happens to nodes, workers, connections, disks 
   const Seeds seeds(weir::testing::effort(200, 600));
   Exercised exercised;
   for (std::uint64_t seed = seeds.first; seed < seeds.end(); ++seed) {
+    INFO("WEIR_SEED=" << seed);
     for (const std::string& fault : Story(seed, exercised).run()) FAIL_CHECK("WEIR_SEED=" << seed << ": " << fault);
   }
   std::cout << seeds.count << " seeds: " << exercised.troubles << " troubles, " << exercised.attempts << " attempts, " << exercised.finished
@@ -240,4 +244,28 @@ TEST_CASE("no job hangs, whatever happens to nodes, workers, connections, disks 
   CHECK(exercised.spared > seeds.count / 4);
   CHECK(exercised.changed > seeds.count);
   CHECK(exercised.undone > seeds.count / 4);
+}
+
+TEST_CASE("part lists and their members survive the loss of one node after another, at any step of a checkpoint") {
+  const Seeds seeds(weir::testing::effort(10, 200));
+  for (std::uint64_t seed = seeds.first; seed < seeds.end(); ++seed) {
+    INFO("WEIR_SEED=" << seed);
+    SimulatedCluster cluster({.seed = seed, .nodes = 6, .protocols = {1, kProtocolOfPartLists}});
+    JobSpec spec = SimulatedCluster::spec(3, 0);
+    spec.checkpoint_interval = Duration(2000);
+    const JobId job = cluster.submit(spec);
+    REQUIRE(cluster.run_until([&] { return cluster.job(job).newest_checkpoint() >= 6; }));
+    REQUIRE(has_part_lists(cluster.job(job).manifests.front()));
+    for (ClusterNodeId lost = 1; lost <= 4; ++lost) {
+      const auto is_triggered = [&] { return cluster.node(cluster.leader())->coordinator().live(job)->journal->open().has_value(); };
+      REQUIRE(cluster.run_until(is_triggered));
+      cluster.run_for(cluster.time().between(0, 120));
+      cluster.kill(lost);
+      if (cluster.leader() == 0) cluster.elect(lost + 1 + seed % 2);
+      REQUIRE(cluster.fewest_replicas(job) >= 1);
+      cluster.run_for(Duration(8000));
+      REQUIRE(cluster.run_until([&] { return cluster.fewest_replicas(job) >= 2; }, Duration(40'000)));
+    }
+    for (const std::string& fault : cluster.faults()) FAIL_CHECK(fault);
+  }
 }

@@ -148,8 +148,8 @@ void SimulatedCluster::drained(ClusterNodeId id, bool with_leave) {
   for (const auto& [job, record] : logged_.jobs()) {
     if (!with_leave || record.ended() || record.manifests.empty()) continue;
     for (const OperatorParts& op : record.manifests.front().operators) {
-      for (const PartReference& part : op.parts) {
-        const std::set<ClusterNodeId>& holders = copies_[{job, part.chunk}];
+      for (const PartReference& part : copies_.reachable(job, op.parts)) {
+        const std::set<ClusterNodeId>& holders = copies_.holders[{job, part.chunk}];
         const bool is_copied = options_.protocols.newest >= kProtocolOfCopies && holders.size() > 1;
         if (!holders.contains(id) || is_copied) continue;
         wrong("node " + std::to_string(id) + " leaves with a copy of chunk " + to_text(part.chunk));
@@ -157,6 +157,18 @@ void SimulatedCluster::drained(ClusterNodeId id, bool with_leave) {
     }
   }
   leave(id);
+}
+
+std::size_t SimulatedCluster::fewest_replicas(JobId id) {
+  std::size_t fewest = nodes_running();
+  for (const OperatorParts& op : job(id).manifests.at(0).operators) {
+    for (const PartReference& part : copies_.reachable(id, op.parts)) {
+      const auto running =
+          std::ranges::count_if(copies_.holders[{id, part.chunk}], [&](ClusterNodeId holder) { return node(holder) != nullptr; });
+      fewest = std::min(fewest, static_cast<std::size_t>(running));
+    }
+  }
+  return fewest;
 }
 
 void SimulatedCluster::cut(ClusterNodeId one, ClusterNodeId other) {
@@ -298,6 +310,7 @@ void SimulatedCluster::log(SimulatedEntry entry) {
     }
     if (record.ended() && record != *now && (!record.failed() || now->ended())) wrong(name + " changed after it had ended");
     if (now->newest_checkpoint() < record.newest_checkpoint()) wrong(name + " lost checkpoint " + std::to_string(record.newest_checkpoint()));
+    if (now->newest_checkpoint() > record.newest_checkpoint() && !copies_.lists.empty()) copies_.rows_read(job, now->manifests.front());
     if (record.ended() || !now->ended()) continue;
     const bool finished = now->outcome->state == JobOutcome::State::Finished;
     const auto rows = static_cast<std::uint32_t>(std::stoul(now->spec.options.at("rows")));
@@ -312,7 +325,7 @@ void SimulatedCluster::log(SimulatedEntry entry) {
       }
       continue;
     }
-    for (const auto& [task, read] : rows_read(now->manifests.front())) {
+    for (const auto& [task, read] : copies_.rows_read(job, now->manifests.front())) {
       if (ledger_[{job, task}] == read) continue;
       wrong(name + " stopped with " + std::to_string(ledger_[{job, task}]) + " of " + std::to_string(read) + " rows of task " + std::to_string(task) + " published");
     }

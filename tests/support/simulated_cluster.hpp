@@ -72,6 +72,8 @@ class SimulatedCluster final : private SimulatedNetwork {
   std::string phase(JobId job);
   std::string why(JobId job);
   const Ledger& ledger() const { return ledger_; }
+  /// Of any part or list in the job's newest checkpoint, on running nodes.
+  std::size_t fewest_replicas(JobId id);
   /// Nodes that drained and left because no job needed them.
   std::uint64_t spared() const { return spared_; }
 

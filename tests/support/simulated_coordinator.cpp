@@ -133,6 +133,7 @@ void SimulatedCoordinator::propose(ClusterCommand command, ClusterControl::Done 
 }
 
 void SimulatedCoordinator::log(NodeServices::Level, const std::string& text) {
+  if (text.find("a part list of") != std::string::npos) surroundings_.wrong(text);
   if (std::getenv("WEIR_SIM_LOG")) std::cerr << now().ms << " node " << self_.node.id << ": " << text << "\n";
 }
 

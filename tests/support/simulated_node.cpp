@@ -2,8 +2,11 @@
 
 #include <algorithm>
 
+#include <weir/actors/part_names.hpp>
 #include <weir/base/bytes.hpp>
+#include <weir/state/part_list.hpp>
 #include <weir/wire/copy_messages.hpp>
+#include <weir/wire/list_messages.hpp>
 #include <weir/wire/routes.hpp>
 
 namespace weir::testing {
@@ -217,6 +220,7 @@ void SimulatedNode::from_node(ClusterNodeId from, const message::Packet& packet)
     if (!workers_.contains({packet.job, packet.attempt})) not_there(packet);
   }
   if (is_one_of<wire::CountParts, wire::CopyParts>(packet)) after(time_.between(1, 100), [this, packet] { count_or_copy_parts(packet); });
+  message::on<wire::KeepParts>(packet, [&](const auto& m) { keep_parts(packet.job, m); });
   message::on<wire::ExportSavepoint>(packet, [&](const auto& m) {
     const CheckpointId checkpoint = decode_manifest(as_span(m.manifest)).or_throw().checkpoint;
     after(time_.between(1, 300), [this, packet, checkpoint] {
@@ -226,19 +230,48 @@ void SimulatedNode::from_node(ClusterNodeId from, const message::Packet& packet)
   });
 }
 
+/// Deletes what the two newest checkpoints do not need. Only runs with part lists pay for this.
+void SimulatedNode::keep_parts(JobId job, const wire::KeepParts& keep) {
+  if (copies_.lists.empty()) return;
+  const Manifest manifest = decode_manifest(as_span(keep.manifest)).or_throw();
+  auto& kept = kept_[job];
+  if (!kept.empty() && kept.rbegin()->first >= manifest.checkpoint) return;
+  for (const OperatorParts& op : manifest.operators) std::ranges::copy(op.parts, std::back_inserter(kept[manifest.checkpoint]));
+  if (kept.size() > 2) kept.erase(kept.begin());
+  std::set<ChunkId> needed;
+  for (const auto& [checkpoint, parts] : kept) {
+    for (const PartReference& part : copies_.reachable(job, parts, id())) needed.insert(part.chunk);
+  }
+  for (auto& [key, nodes] : copies_.holders) {
+    if (key.first == job && key.second.checkpoint <= manifest.checkpoint && !needed.contains(key.second)) nodes.erase(id());
+  }
+  std::erase_if(copies_.holders, [](const auto& chunk) { return chunk.second.empty(); });
+}
+
 void SimulatedNode::count_or_copy_parts(const message::Packet& packet) {
   message::on<wire::CountParts>(packet, [&](const wire::CountParts& count) {
     const Manifest manifest = decode_manifest(as_span(count.manifest)).or_throw();
     wire::PartsCounted counted{count.round, ""};
-    for (const ChunkId& chunk : chunks_of({&manifest, 1})) counted.held += copies_[{packet.job, chunk}].contains(id()) ? '1' : '0';
+    const auto is_here = [&](const PartReference& part) { return copies_.holders[{packet.job, part.chunk}].contains(id()); };
+    std::map<ChunkId, bool> whole;
+    for (const OperatorParts& op : manifest.operators) {
+      for (const PartReference& part : op.parts)
+        whole[part.chunk] = std::ranges::all_of(copies_.reachable(packet.job, {&part, 1}, id()), is_here);
+    }
+    for (const auto& [chunk, is_whole] : whole) counted.held += is_whole ? '1' : '0';
     to_leader(message::make_packet(packet.job, packet.attempt, counted));
   });
   message::on<wire::CopyParts>(packet, [&](const wire::CopyParts& copy) {
     const bool fails = network_.disk_fails(id());
+    wire::ListsCopied copied{copy.round, {}};
     for (const wire::PartName& part : copy.parts) {
-      std::set<ClusterNodeId>& holders = copies_[{packet.job, {part.checkpoint, part.node, part.index, part.sequence}}];
+      const ChunkId chunk{part.checkpoint, part.node, part.index, part.sequence};
+      std::set<ClusterNodeId>& holders = copies_.holders[{packet.job, chunk}];
       if (!fails && std::ranges::any_of(holders, [&](ClusterNodeId node) { return handles_.contains(node); })) holders.insert(id());
+      if (is_part_list(chunk) && holders.contains(id()))
+        copied.lists.push_back(part_of_chunk({chunk, copies_.lists.at({packet.job, chunk})}));
     }
+    if (!fails && !copied.lists.empty()) return to_leader(message::make_packet(packet.job, packet.attempt, copied));
     to_leader(message::make_packet(packet.job, packet.attempt, wire::PartsCopied{copy.round, fails ? "the disk is full" : ""}));
   });
 }

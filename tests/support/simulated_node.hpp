@@ -108,6 +108,7 @@ class SimulatedNode final : public CoordinatorSurroundings {
   bool leads(ClusterNodeId node) const;
   void from_node(ClusterNodeId from, const message::Packet& packet);
   void to_leader(message::Packet packet);
+  void keep_parts(JobId job, const wire::KeepParts& keep);
   void count_or_copy_parts(const message::Packet& packet);
 
   void start_worker(const message::Packet& packet);
@@ -136,6 +137,7 @@ class SimulatedNode final : public CoordinatorSurroundings {
   std::map<ClusterNodeId, ProcessingTime> waits_for_call_;
   std::map<Key, OneWorker> workers_;
   std::set<std::string> bundles_;
+  std::map<JobId, std::map<CheckpointId, std::vector<PartReference>>> kept_;
   std::shared_ptr<const bool> alive_ = std::make_shared<const bool>(true);
 };
 

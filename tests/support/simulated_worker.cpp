@@ -5,7 +5,11 @@
 #include <doctest/doctest.h>
 
 #include <weir/base/bytes.hpp>
+#include <weir/state/part_list.hpp>
+#include <weir/state/store_copy.hpp>
 #include <weir/wire/job_shape_codec.hpp>
+#include <weir/wire/list_messages.hpp>
+#include <weir/wire/stored_parts.hpp>
 
 namespace weir::testing {
 
@@ -20,10 +24,28 @@ JobShape SimulatedWorker::shape_of(std::uint32_t parallelism) {
   return shape;
 }
 
-std::map<std::uint32_t, std::uint32_t> rows_read(const Manifest& manifest) {
+std::vector<PartReference> Copies::reachable(JobId job, std::span<const PartReference> parts, std::optional<ClusterNodeId> on) {
+  std::vector<PartReference> all;
+  const auto read = [&](const ChunkId& list) { return lists.at({job, list}); };
+  walk_parts(parts, read, [&](const PartReference& part) {
+    all.push_back(part);
+    return !on || holders[{job, part.chunk}].contains(*on);
+  }).or_throw();
+  return all;
+}
+
+/// The schema of a part on disk is the number of the checkpoint that it builds on.
+std::map<std::uint32_t, std::uint32_t> Copies::rows_read(JobId job, const Manifest& manifest) {
   std::map<std::uint32_t, std::uint32_t> rows;
+  std::map<std::uint32_t, CheckpointId> previous;
   for (const OperatorParts& op : manifest.operators) {
-    for (const PartReference& part : op.parts) rows[part.chunk.operator_index * op.parallelism + part.chunk.task] = part.rows;
+    for (const PartReference& part : reachable(job, op.parts)) {
+      CHECK_FALSE(holders[std::pair(job, part.chunk)].empty());
+      if (is_part_list(part.chunk) || !is_keyed(part.kind)) continue;
+      const std::uint32_t task = part.chunk.operator_index * op.parallelism + part.chunk.task;
+      if (!part.schema.empty()) CHECK(part.schema == std::to_string(std::exchange(previous[task], part.chunk.checkpoint)));
+      rows[task] = part.rows;
+    }
   }
   return rows;
 }
@@ -56,7 +78,9 @@ void SimulatedWorker::on_packet(const message::Packet& packet) {
     for (const Task& one : tasks_) after(time_.between(1, 30), [number = one.number](SimulatedWorker& self) { self.tell(wire::TaskReady{number, self.restored_from_}); });
   });
   message::on<wire::Go>(packet, [&](const auto& m) { on_go(m); });
-  message::on<wire::Trigger>(packet, [&](const auto& m) { on_trigger(m); });
+  message::on<wire::Trigger>(packet, [&](const auto& m) { on_trigger(m, std::nullopt); });
+  message::on<wire::TriggerWithLists>(
+      packet, [&](const auto& m) { on_trigger(m.trigger, PartListTerms{m.trigger.checkpoint, m.trigger.keepers, m.extends, 1}); });
   message::on<wire::Complete>(packet, [&](const auto& m) { complete(m.checkpoint); });
   message::on<wire::GiveUp>(packet, [&](const auto& m) { given_up_ = std::max(given_up_, m.checkpoint); });
   message::on<wire::ReportWorker>(packet, [&](const auto&) {
@@ -76,7 +100,7 @@ void SimulatedWorker::on_deploy(const wire::Deploy& deploy) {
   if (!deploy.manifest.empty()) {
     const Manifest manifest = decode_manifest(as_span(deploy.manifest)).or_throw();
     restored_from_ = manifest.checkpoint;
-    restored = rows_read(manifest);
+    restored = surroundings_.copies->rows_read(job_, manifest);
   } else if (!deploy.savepoint.empty()) {
     restored_from_ = kSavepoint;
     for (std::uint32_t number = 0; number < deploy.worker_of_task.size(); ++number) restored[number] = kSavepointRows;
@@ -131,29 +155,47 @@ SimulatedWorker::Task& SimulatedWorker::task(std::uint32_t number) {
   return *std::find_if(tasks_.begin(), tasks_.end(), [&](const Task& one) { return one.number == number; });
 }
 
-void SimulatedWorker::on_trigger(const wire::Trigger& trigger) {
+void SimulatedWorker::on_trigger(const wire::Trigger& trigger, const std::optional<PartListTerms>& lists) {
   if (!went_) return;
   CHECK_MESSAGE(held_ <= std::max(released_, given_up_), "a checkpoint is asked of tasks that hold");
   if (static_cast<Barrier::Afterwards>(trigger.afterwards) == Barrier::Afterwards::Hold) held_ = trigger.checkpoint;
   triggered_ = std::max(triggered_, trigger.checkpoint);
   for (const Task& one : tasks_) {
-    after(time_.between(1, 50), [number = one.number, trigger](SimulatedWorker& self) { self.store(number, trigger); });
+    after(time_.between(1, 50), [number = one.number, trigger, lists](SimulatedWorker& self) { self.store(number, trigger, lists); });
   }
 }
 
-void SimulatedWorker::store(std::uint32_t number, const wire::Trigger& trigger) {
+void SimulatedWorker::store(std::uint32_t number, const wire::Trigger& trigger, const std::optional<PartListTerms>& lists) {
   const CheckpointId checkpoint = trigger.checkpoint;
   if (given_up_ >= checkpoint) return;
   if (surroundings_.disk_fails()) return tell(wire::StoringFailed{checkpoint, "the disk is full", node_});
   Task& one = task(number);
   one.frozen[checkpoint] = rows_of(one);
   const ShapeTask& where = shape_.tasks[number];
-  (*surroundings_.copies)[{job_, {checkpoint, where.vertex, where.index, 0}}] = {trigger.keepers.begin(), trigger.keepers.end()};
-  tell(wire::TaskStored{number,
-                        checkpoint,
-                        trigger.parent == 0,
-                        {{checkpoint, where.vertex, where.index, 0, "rows", static_cast<std::uint8_t>(ChunkKind::Entries), "",
-                          one.frozen[checkpoint], 64 << 20, 0, 1}}});
+  StoredParts stored{trigger.parent == 0 ? SnapshotMode::Full : SnapshotMode::Delta, {}};
+  const auto write = [&](const ChunkId& chunk) {
+    surroundings_.copies->holders[{job_, chunk}] = {trigger.keepers.begin(), trigger.keepers.end()};
+  };
+  const auto add = [&](const std::string& table, ChunkKind kind, const std::string& schema) {
+    const ChunkId chunk{checkpoint, where.vertex, where.index, static_cast<std::uint32_t>(kind)};
+    stored.parts[where.vertex].push_back({chunk, table, kind, schema, one.frozen[checkpoint], 64 << 20, {where.index, where.index + 1}});
+    write(chunk);
+  };
+  if (lists) {  // the table is on disk, so that its lists outlive attempts and leaders
+    const CheckpointId base = checkpoint % 64 == 0 ? 0 : trigger.base;
+    add("rows", base == 0 ? ChunkKind::RoundBegins : ChunkKind::Continues, "");
+    add("rows", ChunkKind::Entries, std::to_string(base));
+    add(kStoreCopies, ChunkKind::Union, "");
+    auto written = one.lists.write(*lists, stored);
+    for (const Chunk& list : written.lists) {
+      write(list.id);
+      surroundings_.copies->lists[{job_, list.id}] = list.bytes;
+    }
+    stored = std::move(written.stored);
+  } else {
+    add("rows", ChunkKind::Entries, "");
+  }
+  tell(wire::TaskStored{number, checkpoint, trigger.parent == 0, wire::from_stored_parts(stored)});
 }
 
 /// Publishes what the tasks had when they froze for it.

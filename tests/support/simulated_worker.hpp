@@ -17,6 +17,7 @@
 
 #include <weir/actors/remote_messages.hpp>
 #include <weir/coordination/cluster_state.hpp>
+#include <weir/coordination/part_list_writer.hpp>
 #include <weir/graph/job_shape.hpp>
 #include <weir/wire/control.hpp>
 
@@ -27,14 +28,19 @@ namespace weir::testing {
 /// What the jobs' sinks have published: by job and task the number of rows.
 using Ledger = std::map<std::pair<JobId, std::uint32_t>, std::uint32_t>;
 
-/// Who keeps what: the nodes that have a chunk, by job.
-using Copies = std::map<std::pair<JobId, ChunkId>, std::set<ClusterNodeId>>;
+/// The disks of all nodes.
+struct Copies {
+  std::map<std::pair<JobId, ChunkId>, std::set<ClusterNodeId>> holders;
+  std::map<std::pair<JobId, ChunkId>, std::vector<std::byte>> lists;
+
+  /// Returns these parts, each list followed by its members. With `on`, it opens only the lists which that node holds.
+  std::vector<PartReference> reachable(JobId job, std::span<const PartReference> parts, std::optional<ClusterNodeId> on = {});
+  /// Returns how far each task was, by the task's number. Checks that every part is on a node, and that no chain has a gap.
+  std::map<std::uint32_t, std::uint32_t> rows_read(JobId job, const Manifest& manifest);
+};
 
 constexpr CheckpointId kSavepoint = 17;
 constexpr std::uint32_t kSavepointRows = 10;  // of each task
-
-/// How far each task was, by the task's number.
-std::map<std::uint32_t, std::uint32_t> rows_read(const Manifest& manifest);
 
 /// How a worker's surroundings are.
 struct WorkerSurroundings {
@@ -67,6 +73,7 @@ class SimulatedWorker : public std::enable_shared_from_this<SimulatedWorker> {
     std::uint32_t from = 0;  // rows, when it went
     std::map<std::uint64_t, std::uint32_t> frozen;  // by checkpoint
     bool finished = false;
+    PartListWriter lists{2};
   };
 
   template <NamedRecord M>
@@ -83,8 +90,8 @@ class SimulatedWorker : public std::enable_shared_from_this<SimulatedWorker> {
 
   void on_deploy(const wire::Deploy& deploy);
   void on_go(const wire::Go& go);
-  void on_trigger(const wire::Trigger& trigger);
-  void store(std::uint32_t task, const wire::Trigger& trigger);
+  void on_trigger(const wire::Trigger& trigger, const std::optional<PartListTerms>& lists);
+  void store(std::uint32_t task, const wire::Trigger& trigger, const std::optional<PartListTerms>& lists);
   void complete(std::uint64_t checkpoint);
   void figures();
   std::uint32_t rows_of(const Task& task) const;

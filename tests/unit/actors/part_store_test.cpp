@@ -2,7 +2,9 @@
 
 #include <doctest/doctest.h>
 
+#include <weir/actors/part_names.hpp>
 #include <weir/base/bytes.hpp>
+#include <weir/state/part_list.hpp>
 
 #include "support/checkpoint_samples.hpp"
 #include "support/temporary_directory.hpp"
@@ -100,4 +102,33 @@ TEST_CASE("a directory that cannot be used fails what is written and has nothing
   JobPartStore store(7, directory / "7");
   CHECK(!store.write({part(here(1))}));
   CHECK(store.read({name(here(1))}).missing.size() == 1);
+}
+
+TEST_CASE("a part list counts when all its members are there, and keeps them until it is dropped") {
+  const TemporaryDirectory directory;
+  JobPartStore store(1, directory.path());
+  PartReference list = part_of({2, 2, 0, kPartListBit}, 2 * kBytes);
+  list.rows = 2;
+  const std::vector members{part_of(here(1), kBytes), part_of(here(2), kBytes)};
+  const auto listed = [&](CheckpointId checkpoint) { return sample_manifest(checkpoint, {list}); };
+  REQUIRE(store.write({part(here(1)), part(here(3))}));
+  REQUIRE(store.write_copies({part_of_chunk({list.chunk, encode_part_list(members)})}));
+  REQUIRE(store.keep(listed(3), 1));
+  CHECK(*store.held(listed(3)) == "0");
+  CHECK_FALSE(has(store, 3));
+  REQUIRE(store.write_copies({part(here(2))}));
+  CHECK(*store.held(listed(3)) == "1");
+  SUBCASE("in one process") {}
+  SUBCASE("after a restart") { store.close(); }
+  SUBCASE("if it is corrupt") {
+    REQUIRE(store.write_copies({part(list.chunk)}));
+    CHECK(*store.held(listed(3)) == "0");
+  }
+  REQUIRE(store.keep(listed(4), 1));
+  complete(store, 5);
+  CHECK((has(store, 1) && has(store, 2)));
+  complete(store, 6);
+  CHECK_FALSE((has(store, 1) || has(store, 2)));
+  CHECK(store.read({name(list.chunk)}).parts.empty());
+  CHECK((has(store, 5) && has(store, 6)));
 }
