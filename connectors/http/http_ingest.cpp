@@ -120,6 +120,7 @@ void IngestTransport::on_snapshot(CheckpointId checkpoint, const SplitPositions&
 }
 
 void IngestTransport::on_complete(CheckpointId checkpoint) {
+  if (!snapshots_.empty() && checkpoint < snapshots_.begin()->first) return;  // the upload is behind, and more checkpoints would not help
   while (!snapshots_.empty() && snapshots_.begin()->first <= checkpoint) durable_ = snapshots_.extract(snapshots_.begin()).mapped();
   while (!waiting_.empty() && waiting_.begin()->first <= durable_) waiting_.extract(waiting_.begin()).mapped()();
   if (!waiting_.empty()) request_checkpoint(*context_);

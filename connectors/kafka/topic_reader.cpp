@@ -15,7 +15,6 @@ namespace {
 constexpr Duration kFirstPatience{8'000};    // who starts a job with a wrong address hears of it within ten seconds
 constexpr Duration kPatience{2'000};         // of a job that will wait anyway
 constexpr Duration kOffsetPatience{10'000};  // of a cluster that has just answered
-constexpr std::size_t kMostUncommitted = 8;  // checkpoints; older ones were given up
 
 /// librdkafka would reset an offset without a word, so the reader does that, and the setting is taken out.
 KafkaReset take_reset(std::map<std::string, std::string>& settings) {
@@ -232,16 +231,11 @@ void TopicReader::on_snapshot(CheckpointId checkpoint, const SplitPositions& pos
     if (choice_.is_pattern() && watch_->is_read_to_end(split).value_or(read_to_end_.contains(split))) stored_read_to_end_->push_back(split);
     if (position.offset > 0 && choice_.has(kafka::topic_of(split))) offsets[split] = position.offset - 1;
   }
-  if (!group_) return;
-  if (uncommitted_.size() == kMostUncommitted) uncommitted_.erase(uncommitted_.begin());
-  uncommitted_[checkpoint] = std::move(offsets);
+  if (group_) uncommitted_.add(checkpoint, std::move(offsets));
 }
 
 void TopicReader::on_complete(CheckpointId checkpoint) {
-  const auto complete = uncommitted_.find(checkpoint);
-  if (complete == uncommitted_.end()) return;
-  group_->commit(std::move(complete->second));
-  uncommitted_.erase(uncommitted_.begin(), std::next(complete));
+  if (auto offsets = uncommitted_.take(checkpoint)) group_->commit(*std::move(offsets));
 }
 
 }  // namespace weir

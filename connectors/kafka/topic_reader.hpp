@@ -14,6 +14,7 @@
 
 #include <weir/dataflow/checkpoint_listener.hpp>
 #include <weir/dataflow/log_splits.hpp>
+#include <weir/dataflow/pending_snapshots.hpp>
 #include <weir/kafka/partition_reader.hpp>
 #include <weir/kafka/topic_choice.hpp>
 
@@ -83,7 +84,7 @@ class TopicReader : public LogSplits, public CheckpointListener {
   std::vector<LastKafkaMessage>* stored_ = nullptr;
   kafka::PartitionNames read_to_end_;  // as the restored checkpoint has them
   std::vector<std::string>* stored_read_to_end_ = nullptr;
-  std::map<CheckpointId, KafkaOffsets> uncommitted_;
+  PendingSnapshots<KafkaOffsets> uncommitted_;
 
   std::unique_ptr<KafkaClient> asker_;
   std::shared_ptr<kafka::Fetcher> fetcher_;  // owned with the watch and the partitions' queues

@@ -113,14 +113,12 @@ ReadResult QueueSplit::await_checkpoint() {
   return ReadResult::cannot_read(*requested_ + kAskForCheckpointAgain - now);
 }
 
-void QueueSplit::on_snapshot(CheckpointId checkpoint, const SplitPositions&) {
-  frozen_ = read_;
-  frozen_for_ = checkpoint;
-}
+void QueueSplit::on_snapshot(CheckpointId checkpoint, const SplitPositions&) { frozen_.add(checkpoint, read_); }
 
 void QueueSplit::on_complete(CheckpointId checkpoint) {
-  if (!inbox_ || !acknowledges_late() || checkpoint != frozen_for_) return;
-  acknowledged_ = frozen_;
+  const std::optional<std::uint64_t> covered = frozen_.take(checkpoint);
+  if (!inbox_ || !acknowledges_late() || !covered) return;
+  acknowledged_ = *covered;
   inbox_->acknowledge(acknowledged_);
   if (std::exchange(requested_, std::nullopt)) context_->wake_at(context_->now());  // more may have been read since the snapshot
 }

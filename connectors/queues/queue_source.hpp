@@ -7,6 +7,7 @@
 #include <weir/connectors/untyped_reader.hpp>
 #include <weir/dataflow/checkpoint_listener.hpp>
 #include <weir/dataflow/log_splits.hpp>
+#include <weir/dataflow/pending_snapshots.hpp>
 #include <weir/queues/queue_input.hpp>
 #include <weir/queues/topic_message.hpp>
 
@@ -61,8 +62,7 @@ class QueueSplit : public LogSplits, public CheckpointListener {
   OperatorContext* context_ = nullptr;
   std::vector<QueuePlace>* place_ = nullptr;  // state: of the last message that was read, if it has one
   std::uint64_t read_ = 0;                    // messages since the task began
-  std::uint64_t frozen_ = 0;                  // that count at the last snapshot
-  CheckpointId frozen_for_ = 0;
+  PendingSnapshots<std::uint64_t> frozen_;    // that count at each snapshot
   std::uint64_t acknowledged_ = 0;
   std::optional<ProcessingTime> requested_;  // when a checkpoint was last asked for
   std::unique_ptr<QueueInbox> inbox_;

@@ -8,6 +8,7 @@
 #include <weir/dataflow/checkpoint_request.hpp>
 #include <weir/dataflow/ordered_splits.hpp>
 #include <weir/dataflow/split_control.hpp>
+#include <weir/dataflow/uploaded_checkpoints.hpp>
 #include <weir/operators/lag_meter.hpp>
 #include <weir/operators/split_files.hpp>
 
@@ -112,7 +113,8 @@ void ReadSplits::on_complete(CheckpointId checkpoint) {
     context_->wake_at(context_->now());
   }
   auto* listener = dynamic_cast<CheckpointListener*>(source_.get());
-  if (listener != nullptr && context_->checkpointed()) listener->on_complete(checkpoint);
+  if (listener == nullptr || !context_->checkpointed()) return;
+  if (const CheckpointId durable = acknowledgeable(*context_, checkpoint); durable != 0) listener->on_complete(durable);
 }
 
 void ReadSplits::on_paused() {

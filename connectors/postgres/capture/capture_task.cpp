@@ -47,7 +47,7 @@ void CaptureTask::declare_state(OperatorContext& context) {
   source_ = context.name();
   progress_ = &context.state().list<CaptureProgress>("capture", ChunkKind::Union);
   if (context.task() != 0) progress_->clear();
-  frozen_ = complete_ = needed_from(*progress_);
+  complete_ = needed_from(*progress_);
   generated_ = &context.state().list<std::string>("slot", ChunkKind::Union);
   if (context.task() != 0) generated_->clear();
   if (options_.generates_slot && !generated_->empty()) options_.slot = generated_->front();
@@ -129,18 +129,17 @@ SourceConsistency CaptureTask::consistency() const {
 }
 
 void CaptureTask::on_snapshot(CheckpointId checkpoint) {
-  frozen_ = needed_from(*progress_);
-  frozen_for_ = checkpoint;
-  is_last_ = context_->last_snapshot();
+  frozen_.add(checkpoint, needed_from(*progress_));
+  last_ = context_->last_snapshot() ? checkpoint : 0;
 }
 
 /// The slot stays one checkpoint behind, since a job falls back to that one if the newest cannot be read. A restored position is
 /// not confirmed either: if it is that of a backfill, the old script may still take over again from an earlier one.
 void CaptureTask::on_complete(CheckpointId checkpoint) {
-  if (checkpoint != frozen_for_ || context_->task() != 0) return;
-  if (std::exchange(completed_, checkpoint) == checkpoint) return;
-  places_.confirmed = options_.retention->release(std::exchange(complete_, frozen_));
-  drops_slot_ = options_.drops_slot && is_last_;
+  const std::optional<Lsn> covered = frozen_.take(checkpoint);
+  if (!covered || context_->task() != 0) return;
+  places_.confirmed = options_.retention->release(std::exchange(complete_, *covered));
+  drops_slot_ = options_.drops_slot && checkpoint == last_;
 }
 
 void CaptureTask::report(const CaptureStep::Notice& notice) {

@@ -4,6 +4,7 @@
 
 #include <set>
 
+#include <weir/dataflow/pending_snapshots.hpp>
 #include <weir/postgres/log_reader.hpp>
 #include <weir/postgres/row_source.hpp>
 
@@ -53,11 +54,9 @@ class CaptureTask {
   SlotProgress* progress_ = nullptr;               // of what the task has read; in its state
   std::vector<std::string>* generated_ = nullptr;  // the generated name of the slot, if any; in its state
   std::int64_t count_ = 0;                         // of records
-  CheckpointId frozen_for_ = 0;                    // the last one that this task has taken
-  CheckpointId completed_ = 0;
-  Lsn frozen_ = 0;                      // the place in that snapshot, or in the restored one
+  PendingSnapshots<Lsn> frozen_;
   Lsn complete_ = 0;                    // in the newest complete checkpoint
-  bool is_last_ = false;                // the job ends with that snapshot
+  CheckpointId last_ = 0;               // the checkpoint with which the job ends
   bool drops_slot_ = false;             // when the task ends
   std::set<std::string> superseded_;    // the tables for which that was reported
   std::optional<EventTime> committed_;  // of the last change that was read, unless the source has caught up since

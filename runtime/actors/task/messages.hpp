@@ -73,6 +73,12 @@ struct Trigger {
 struct Complete {
   CheckpointId checkpoint;
 };
+
+/// To a task of a job that uploads its checkpoints, before the first Complete and after each upload.
+struct Uploaded {
+  static constexpr CheckpointId kNoUploads = ~CheckpointId{0};
+  CheckpointId checkpoint = 0;  // the newest one in the object store, or 0
+};
 struct Abandon {
   CheckpointId checkpoint;
 };
@@ -226,6 +232,7 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::Deliver)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::Credit)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::Trigger)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::Complete)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::Uploaded)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::Abandon)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::Run)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::Tick)

@@ -22,6 +22,7 @@
 #include <weir/base/text.hpp>
 #include <weir/dataflow/checkpoint_request.hpp>
 #include <weir/dataflow/late_publishing.hpp>
+#include <weir/dataflow/uploaded_checkpoints.hpp>
 
 namespace weir {
 namespace {
@@ -35,6 +36,7 @@ constexpr std::size_t kLargestBatch = BoundedStream::kLongestMessage - (1 << 20)
 
 class TaskShell final : public TaskEnvironment,
                         public LatePublishing,
+                        public UploadedCheckpoints,
                         public CheckpointRequests,
                         public IngestHost,
                         public ChangeReports,
@@ -193,6 +195,23 @@ class TaskShell final : public TaskEnvironment,
     });
   }
 
+  void trigger(const Barrier& barrier) {
+    if (barrier.afterwards == Barrier::Afterwards::End) last_checkpoint_ = barrier.checkpoint;
+    with_task([&](Task& task) { task.on_trigger(barrier); });
+  }
+
+  void uploaded(CheckpointId checkpoint) {
+    uploaded_ = checkpoint;
+    if (!acknowledges_) return;
+    still_publishing_ = false;
+    with_task([&](Task& task) {
+      task.on_uploaded();
+      if (!std::exchange(end_awaits_upload_, false)) return;
+      if (still_publishing_) publishing_.push_back(last_checkpoint_);
+      else completed(last_checkpoint_);
+    });
+  }
+
   void wake() {
     with_task([&](Task& task) {
       task.on_wake();
@@ -281,6 +300,10 @@ class TaskShell final : public TaskEnvironment,
     self_->send(options_.job, message::Finished{options_.number});
   }
   void completed(CheckpointId checkpoint) {
+    if (acknowledges_ && checkpoint == last_checkpoint_ && uploaded_ < checkpoint) {
+      end_awaits_upload_ = true;
+      return;
+    }
     reporter_.report(*task_);  // whoever hears this looks at the figures next
     self_->send(options_.job, message::Completed{options_.number, checkpoint});
   }
@@ -291,6 +314,10 @@ class TaskShell final : public TaskEnvironment,
     self_->delayed_send(self_, delay_until(time, now()), message::Tick{time});
   }
   void still_publishing() override { still_publishing_ = true; }
+  CheckpointId acknowledgeable(CheckpointId complete) override {
+    acknowledges_ = true;
+    return std::min(complete, uploaded_);
+  }
   void report_change(const ChangeReport& report) override { self_->send(options_.job, report); }
   bool request_checkpoint() override {
     if (!options_.writer) return false;
@@ -423,6 +450,10 @@ class TaskShell final : public TaskEnvironment,
 
   std::vector<CheckpointId> publishing_;  // the oldest and the newest complete checkpoint whose rows are still being published
   bool still_publishing_ = false;
+  CheckpointId uploaded_ = message::Uploaded::kNoUploads;
+  CheckpointId last_checkpoint_ = 0;  // with which the job ends
+  bool acknowledges_ = false;         // the task's source is a CheckpointListener
+  bool end_awaits_upload_ = false;
   std::optional<CreditWait> credit_wait_;  // once a call of this run has had to wait
 };
 
@@ -440,7 +471,8 @@ caf::behavior task_actor(caf::event_based_actor* self, TaskActorOptions options)
       [shell](const message::Taken& taken) { shell->taken(taken.bytes); },
       [shell](const message::Wake&) { shell->wake(); },
       [shell](const message::Measure&) { shell->measure(); },
-      [shell](const message::Trigger& trigger) { shell->with_task([&](Task& task) { task.on_trigger(trigger.barrier); }); },
+      [shell](const message::Trigger& trigger) { shell->trigger(trigger.barrier); },
+      [shell](const message::Uploaded& uploaded) { shell->uploaded(uploaded.checkpoint); },
       [shell](const message::Complete& complete) { shell->complete(complete.checkpoint); },
       [shell](const message::Abandon& abandon) { shell->with_task([&](Task& task) { task.on_abandoned(abandon.checkpoint); }); },
       [shell](message::Setup& setup) { shell->setup(setup); },

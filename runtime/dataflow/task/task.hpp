@@ -151,6 +151,8 @@ class Task {
   /// them any more: all channels have ended, though the task may still drain or the loop that it heads go on.
   void on_trigger(const Barrier& barrier);
   void on_complete(CheckpointId checkpoint);
+  /// Repeats the last on_complete() for the source alone; see uploaded_checkpoints.hpp.
+  void on_uploaded();
   void on_abandoned(CheckpointId checkpoint);
   void on_time();
   void on_wake();

@@ -17,6 +17,7 @@
 #include <weir/dataflow/task.hpp>
 #include <weir/dataflow/task_meter.hpp>
 #include <weir/dataflow/task_transactions.hpp>
+#include <weir/dataflow/uploaded_checkpoints.hpp>
 
 namespace weir {
 
@@ -25,6 +26,7 @@ class Task::Context final : public OperatorContext,
                             public SnapshotContext,
                             public AwaitedBarrier,
                             public LatePublishing,
+                            public UploadedCheckpoints,
                             public IngestHost,
                             public CheckpointRequests,
                             public ChangeReports,
@@ -94,6 +96,10 @@ class Task::Context final : public OperatorContext,
   bool is_savepoint() const override { return task_.snapshot_ && task_.snapshot_->barrier.exact(); }
   void still_publishing() override {
     if (auto* environment = dynamic_cast<LatePublishing*>(&task_.environment_)) environment->still_publishing();
+  }
+  CheckpointId acknowledgeable(CheckpointId complete) override {
+    auto* environment = dynamic_cast<UploadedCheckpoints*>(&task_.environment_);
+    return environment != nullptr ? environment->acknowledgeable(complete) : complete;
   }
   void report_change(const ChangeReport& report) override {
     if (auto* environment = dynamic_cast<ChangeReports*>(&task_.environment_)) environment->report_change(report);

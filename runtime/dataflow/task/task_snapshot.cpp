@@ -32,6 +32,11 @@ void Task::on_complete(CheckpointId checkpoint) {
   }
 }
 
+void Task::on_uploaded() {
+  enter(0);
+  nodes_.front().op->on_complete(last_complete_);
+}
+
 void Task::on_abandoned(CheckpointId checkpoint) {
   note_phase(checkpoint, wire::CheckpointPhase::Abandoned);
   gate_.abandon(checkpoint);

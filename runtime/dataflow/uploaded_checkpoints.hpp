@@ -1,0 +1,23 @@
+// A job that uploads its checkpoints may be restored from the newest uploaded one, which can be older than the newest complete one. A source
+// must therefore not acknowledge input before the upload, and a CheckpointListener hears only of uploaded checkpoints.
+#pragma once
+
+#include <weir/dataflow/operator.hpp>
+
+namespace weir {
+
+/// Implemented by a task's contexts, and by environments that know about uploads.
+class UploadedCheckpoints {
+ public:
+  virtual ~UploadedCheckpoints() = default;
+  virtual CheckpointId acknowledgeable(CheckpointId complete) = 0;
+};
+
+/// Returns the newest checkpoint whose input may be acknowledged, or 0. Call it within the on_complete() of a source operator, which is then
+/// called again after each upload.
+inline CheckpointId acknowledgeable(OperatorContext& context, CheckpointId complete) {
+  auto* task = dynamic_cast<UploadedCheckpoints*>(&context);
+  return task != nullptr ? task->acknowledgeable(complete) : complete;
+}
+
+}  // namespace weir
