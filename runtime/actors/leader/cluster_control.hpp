@@ -18,6 +18,7 @@
 #include <weir/coordination/job_journal.hpp>
 #include <weir/coordination/key_balance.hpp>
 #include <weir/coordination/membership.hpp>
+#include <weir/coordination/upload_status.hpp>
 #include <weir/graph/job_shape.hpp>
 #include <weir/wire/control.hpp>
 
@@ -40,6 +41,7 @@ struct LiveJob {
   std::map<ClusterNodeId, wire::ProcessFigures> processes = {};         // of the attempt's workers
   std::shared_ptr<const JobJournal> journal = {};                       // owned with the supervisor, and read on its thread alone
   std::optional<wire::StoringFailed> refused_part = {};                 // the last one for which a node's disk was at fault
+  std::optional<UploadStatus> upload = {};                              // absent unless checkpoints go to object storage
 
   /// Adds rows to the taps that are open.
   void add_tapped(const std::vector<SeenRow>& rows);
@@ -93,6 +95,7 @@ inline Logged to_logged(const Result<Applied>& applied) {
 }
 
 class AdminService;
+class ClusterBackup;
 class ClusterMonitor;
 
 class ClusterControl {
@@ -114,6 +117,8 @@ class ClusterControl {
   virtual const LiveJob* live(JobId job) const = 0;
   /// Health and history. Null where none are kept.
   virtual const ClusterMonitor* monitor() const { return nullptr; }
+  /// Null unless this node leads a real cluster.
+  virtual ClusterBackup* backup() { return nullptr; }
   /// Has up to `rate` rows a second of an operator's stream come to the job's taps, for the next few seconds.
   virtual void tap(JobId job, const std::string& stream, double rate) = 0;
   /// The admin actor, which owns all changes of jobs.

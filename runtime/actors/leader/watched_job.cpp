@@ -25,6 +25,7 @@ api::EventInfo event_of_change(const EndedChange& change) {
 CheckpointSight checkpoint_sight(const JobRecord& record, const LiveJob* live, const JobWhereabouts& where, Moment now) {
   CheckpointSight sight{.interval = record.plan.checkpoint_interval};
   if (!record.manifests.empty()) sight.completed_ms = record.manifests.front().completed_ms;
+  if (live != nullptr) sight.upload = live->upload;
   if (live == nullptr || !live->journal) return sight;
   if (live->checkpoint_took_ms != 0) sight.took_ms = live->checkpoint_took_ms;
   const JobJournal& journal = *live->journal;

@@ -59,6 +59,23 @@ Finding failing_checkpoints(const JobObservation& job, const std::string& none_f
   return finding;
 }
 
+void find_failing_uploads(const UploadStatus& upload, std::int64_t now_ms, Findings& findings) {
+  constexpr std::int64_t kOverdueUploadMs = 600'000;  // the timeout of a checkpoint
+  const std::int64_t lag_ms = now_ms - upload.behind_since_ms.value_or(now_ms);
+  if (upload.error.empty() && lag_ms < kOverdueUploadMs) return;
+  const bool holds_sinks = upload.publish_after == PublishAfter::Upload;
+  findings.push_back(
+      {.cause = Cause::FailingUploads,
+       .level = holds_sinks ? Level::Stuck : Level::Warning,
+       .sentence = upload.error.empty() ? "checkpoint uploads are " + phrase::rough_time(seconds_of(lag_ms)) + " behind"
+                                        : "cannot upload checkpoints: " + phrase::line(upload.error),
+       .advice = "Check the object store and the credentials. Uploads resume automatically, without data loss.",
+       .facts = {"checkpoints are uploaded to " + upload.directory,
+                 holds_sinks ? "sinks publish nothing until an upload succeeds" : "sources acknowledge no input until an upload succeeds"},
+       .began_ms = upload.behind_since_ms,
+       .linger = 3s});
+}
+
 void find_full_disks(const JobObservation& job, const std::set<std::string>& refusing, Findings& findings) {
   if (job.nodes == nullptr || !job.checkpoints.interval) return;
   std::set<std::string> nodes = refusing;
@@ -118,6 +135,7 @@ void CheckpointWatch::find(const JobObservation& job, std::int64_t running_ms, F
   }
   if (!checkpoints.failure_node.empty()) refusing_.insert(checkpoints.failure_node);
   find_full_disks(job, refusing_, findings);
+  if (checkpoints.upload) find_failing_uploads(*checkpoints.upload, job.now_ms, findings);
 }
 
 }  // namespace weir::diagnosis

@@ -26,6 +26,7 @@ enum class Cause : std::uint8_t {
   ServerAway,
   Restarts,
   FailingCheckpoints,
+  FailingUploads,
   SilentPartition,
   SlowEventTime,
   ExplodingJoin,  // from here to Backpressure: bottlenecks

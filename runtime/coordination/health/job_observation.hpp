@@ -9,6 +9,7 @@
 #include <vector>
 
 #include <weir/coordination/node_monitor.hpp>
+#include <weir/coordination/upload_status.hpp>
 #include <weir/dataflow/task_figures.hpp>
 #include <weir/graph/job_shape.hpp>
 #include <weir/state/state_backend.hpp>
@@ -24,6 +25,7 @@ struct CheckpointSight {
   std::vector<std::uint32_t> waits_for = {};  // tasks that have not stored their part of it
   std::string failure = {};                   // why the last one was aborted; empty once a later one is complete
   std::string failure_node = {};              // whose disk was at fault, if one was
+  std::optional<UploadStatus> upload = {};
 };
 
 /// The process that runs a job's tasks on one node.

@@ -47,6 +47,8 @@ class JobHost {
   virtual std::int64_t now_ms() const = 0;
   /// Returns the admin actor, through which all changes are requested, listed and withdrawn.
   virtual AdminService& admin() const = 0;
+  /// Whether the catalog or a job cannot be uploaded. Absent without a backup.
+  virtual std::optional<bool> is_backup_failing() const { return std::nullopt; }
   /// When a request for a change is answered.
   enum class Answers : std::uint8_t { WhenAccepted, WhenOver };
   virtual Answers answers() const { return Answers::WhenAccepted; }

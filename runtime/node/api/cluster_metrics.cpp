@@ -76,6 +76,29 @@ void write_jobs(MetricsText& text, const JobHost& host) {
        }));
 }
 
+void write_uploads(MetricsText& text, const JobHost& host) {
+  const auto each = [&](std::string_view name, Type type, std::string_view help, auto value) {
+    text.family(name, type, help);
+    for (const JobRecord* job : host.records()) {
+      const LiveJob* live = job->ended() ? nullptr : host.live(job->id);
+      if (live == nullptr || !live->upload) continue;
+      text.sample({{"job", std::to_string(job->id)}, {"job_name", job->spec.name}}, static_cast<double>(value(*live->upload)));
+    }
+  };
+  each("weir_job_upload_checkpoint_number", Type::Gauge, "Number of the newest checkpoint in object storage.",
+       [](const UploadStatus& upload) { return upload.checkpoint; });
+  each("weir_job_upload_bytes_total", Type::Counter, "Bytes of state that were uploaded to object storage.",
+       [](const UploadStatus& upload) { return upload.bytes; });
+  each("weir_job_upload_failing", Type::Gauge, "Whether the last try to upload a checkpoint failed.",
+       [](const UploadStatus& upload) { return !upload.error.empty(); });
+  each("weir_job_upload_lag_seconds", Type::Gauge, "Age of the oldest checkpoint that no upload covers; 0 if there is none.",
+       [now = host.now_ms()](const UploadStatus& upload) {
+         return static_cast<double>(now - upload.behind_since_ms.value_or(now)) / kPerSecond;
+       });
+  text.family("weir_backup_failing", Type::Gauge, "Whether the catalog or any job, active or ended, cannot be written to object storage.");
+  if (const std::optional<bool> failing = host.is_backup_failing()) text.sample({}, *failing ? 1 : 0);
+}
+
 }  // namespace
 
 std::string metrics_text_of(const JobHost& host) {
@@ -87,6 +110,7 @@ std::string metrics_text_of(const JobHost& host) {
   write_machine_metrics(text, nodes);
   write_job_counts(text, host);
   write_jobs(text, host);
+  write_uploads(text, host);
   write_monitor_metrics(text, host);
   return text.take();
 }

@@ -32,6 +32,15 @@ api::LiveSavepointInfo live_savepoint_info(const LiveSavepoint& savepoint) {
   return {savepoint.directory, status, savepoint.error};
 }
 
+api::UploadInfo upload_info(const UploadStatus& status) {
+  api::UploadInfo info{status.directory, status.publish_after == PublishAfter::Upload ? "upload" : "checkpoint"};
+  if (status.checkpoint != 0) info.checkpoint = status.checkpoint;
+  info.behind_since_ms = status.behind_since_ms;
+  info.bytes = status.bytes;
+  if (!status.error.empty()) info.error = status.error;
+  return info;
+}
+
 /// It is known of the newest alone, and only while the job runs.
 std::optional<std::int64_t> duration_of_newest(const LiveJob* live) {
   if (live == nullptr || live->checkpoint_took_ms == 0) return {};
@@ -148,6 +157,9 @@ api::JobInfo job_info(const JobRecord& record, const LiveJob* live) {
   if (live->shape && !live->shape->live.empty()) info.live_options = live_options_of(*live->shape, record.plan);
   if (!record.outcome) info.message = live->why.empty() ? held_back(record.plan) : live->why;
   if (const std::string waits = waits_text(operators); !waits.empty()) info.message += (info.message.empty() ? "" : "; ") + waits;
+  if (live->upload) info.upload = upload_info(*live->upload);
+  if (info.upload && info.upload->error && !record.outcome)
+    info.message += (info.message.empty() ? "" : "; ") + ("cannot upload checkpoints: " + *info.upload->error);
   info.last_lines = live->last_lines;
   return info;
 }

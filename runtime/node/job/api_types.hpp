@@ -113,6 +113,17 @@ struct OperatorFiguresInfo {
 };
 WEIR_LAZY_RECORD(OperatorFiguresInfo, name, records_late, metrics);
 
+/// The uploads of a job's checkpoints to object storage.
+struct UploadInfo {
+  std::string directory;
+  std::string publish_after;                         // checkpoint, upload
+  std::optional<std::uint64_t> checkpoint = {};      // the newest uploaded one
+  std::optional<std::int64_t> behind_since_ms = {};  // absent: that is the job's newest checkpoint
+  std::uint64_t bytes = 0;
+  std::optional<std::string> error = {};
+};
+WEIR_LAZY_RECORD(UploadInfo, directory, publish_after, checkpoint, behind_since_ms, bytes, error);
+
 struct JobInfo {
   std::uint64_t id = 0;
   std::string name;
@@ -142,10 +153,11 @@ struct JobInfo {
   std::optional<std::vector<LiveOptionInfo>> live_options = {};  // absent: none is known
   std::optional<std::int64_t> now_ms = {};                       // where it is asked for by itself
   std::optional<std::string> warning = {};                       // in the answer to its submission
+  std::optional<UploadInfo> upload = {};
 };
 WEIR_LAZY_RECORD(JobInfo, id, name, status, message, bundle, options, parallelism, key_groups, attempt, restarts, submitted_ms, ended_ms,
                  newest_checkpoint, from_savepoint, savepoint, live_savepoint, records_read, records_written, last_lines, operators, health,
-                 rates, trend, paused, live_options, now_ms, warning);
+                 rates, trend, paused, live_options, now_ms, warning, upload);
 
 struct JobList {
   std::vector<JobInfo> jobs;  // by id
