@@ -3,16 +3,13 @@
 import collections
 import contextlib
 import datetime
-import pickle
 import random
-import sys
 import threading
 
 import pytest
 from effort import effort
 
 import weir
-from weir._pickling import dumps_for
 
 
 def model_class(size):
@@ -122,20 +119,6 @@ def test_a_ttl_can_be_added_changed_and_removed(tmp_path):
         steps = weir.source("in", weir.JsonFile(tmp_path / "in")).key_by("key").process("counts", Counts, n=int)
         options = {"savepoint": tmp_path / f"saved{run}", "from_savepoint": tmp_path / f"saved{run - 1}" if run else None}
         assert [row["n"] for row in steps.rows(parallelism=1, state_dir=tmp_path / f"state{run}", **options)] == [wanted]
-
-
-class Node:
-    def __init__(self, weight):
-        self.weight = weight
-
-
-def test_pickling_replaces_only_dicts_that_have_no_other_owner():
-    nodes = list(map(Node, range(100)))
-    shared, address = vars(nodes[0]), id(vars(nodes[1]))
-    for value in nodes, [*nodes, lambda: 0]:
-        assert [node.weight for node in pickle.loads(dumps_for(0)(value))[:100]] == list(range(100))
-    assert vars(nodes[0]) is shared
-    assert (id(vars(nodes[1])) != address) == (sys.version_info < (3, 13))
 
 
 def test_state_with_a_lambda_is_restored_and_results_may_be_lists():

@@ -161,7 +161,7 @@ class Pickled(Value[T]):
     """
 
     _factory: Callable[[], Any] | None = None
-    _write_backs = 0
+    _pickler: Any = None  # created in the process that runs the function
 
     @overload
     def __init__(self: "Pickled[Any]", factory: None = None, *, ttl: Ttl = None) -> None: ...
@@ -177,10 +177,10 @@ class Pickled(Value[T]):
         return [pickle.loads(value) if value else self._factory and self._factory() for value in stored]
 
     def _store(self, values: list[Any]) -> tuple[bytes, list[Any]]:
-        from weir._pickling import dumps_for
+        from weir._pickling import StatePickler
 
-        dumps = dumps_for(self._write_backs)
-        self._write_backs += 1
+        self._pickler = self._pickler or StatePickler()
+        dumps = self._pickler.begin_write_back()
         stored = [None if value is None and not self._factory else dumps(value) for value in values]
         return bytes(map(bool, stored)), stored
 
