@@ -36,8 +36,10 @@ class IcebergTableHandle {
   /// namespace. Returns false if the table exists. The catalog may assign other field ids, so load() the table afterwards.
   virtual bool create(const Json& request) = 0;
   /// Takes arrays of TableRequirement and TableUpdate, and adds assert-table-uuid. The catalog maintains the snapshot log, the metadata log
-  /// and old metadata files. If it throws, nothing was committed. The table must have been loaded.
+  /// and old metadata files. If it throws, nothing was committed. Both arrays must derive from the last load() or commit.
   virtual CatalogCommit commit(const Json& requirements, const Json& updates) = 0;
+  /// Completes a commit whose writer has crashed. Writers call it after load().
+  virtual void repair() {}
   /// The table's files, with the credentials that the catalog vends, which are renewed. It loads the table if it has to. The reference is
   /// valid as long as the handle.
   virtual TableFolder& folder() = 0;
@@ -47,18 +49,19 @@ class IcebergCatalog {
  public:
   virtual ~IcebergCatalog() = default;
 
-  /// Includes nested namespaces, as "outer.inner".
-  virtual std::vector<std::string> namespaces() = 0;
-  /// Returns false if it exists.
-  virtual bool create_namespace(const std::string& name, const std::map<std::string, std::string>& properties) = 0;
-  /// Returns false if it does not exist. It must be empty.
-  virtual bool drop_namespace(const std::string& name) = 0;
+  /// The last levels of the namespaces directly within `parent`, which is empty for the top level.
+  virtual std::vector<std::string> namespaces(const std::string& parent) = 0;
+  /// Does nothing if it exists.
+  virtual void create_namespace(const std::string& name, const Properties& properties) = 0;
+  virtual void alter_namespace(const std::string& name, const Properties& properties) = 0;
+  /// Does nothing if it does not exist. It must be empty.
+  virtual void drop_namespace(const std::string& name) = 0;
 
   virtual std::vector<std::string> tables(const std::string& database) = 0;
   /// Sends nothing yet. The handle shares the catalog's connection, and may outlive the catalog.
   virtual std::unique_ptr<IcebergTableHandle> table(const LakeTableName& name) = 0;
-  /// Deletes the table's files too. Returns false if it does not exist.
-  virtual bool drop_table(const LakeTableName& name) = 0;
+  /// Deletes the table's files too. Does nothing if it does not exist.
+  virtual void drop_table(const LakeTableName& name) = 0;
   virtual void rename_table(const LakeTableName& from, const LakeTableName& to) = 0;
 };
 

@@ -18,6 +18,7 @@ struct LakeProperties {
   std::string text(std::initializer_list<const char*> keys) const;
   /// The same for a setting that may be in either map.
   Secret secret(std::initializer_list<const char*> keys) const;
+  bool enabled(const char* key) const;
 };
 
 struct LakeTableName {

@@ -1,129 +1,161 @@
 #include <weir/lake/table_folder.hpp>
 
-#include <weir/base/file_failure.hpp>
-#include <weir/connectors/file_system.hpp>
-#include <weir/connectors/input_file.hpp>
-#include <weir/objects/object_names.hpp>
+#include <weir/base/confinement.hpp>
+#include <weir/base/mapped.hpp>
+#include <weir/lake/file_store.hpp>
+#include <weir/lake/table_storage.hpp>
 
-namespace weir {
+namespace weir::lake {
 namespace {
 
-class LocalFolder final : public TableFolder {
+/// Sends each call to the store that the file's URL names.
+class RoutedFolder final : public TableFolder {
  public:
-  explicit LocalFolder(const std::string& path) : root_(std::filesystem::absolute(path + "/").lexically_normal().parent_path()) {}
+  RoutedFolder(LakeAddress address, StorageVendor* vendor, const StopSignal* stop)
+      : address_(std::move(address)), location_(address_.text()), own_(location_), vendor_(vendor), stop_(stop) {}
 
-  std::string location() const override { return root_; }
-  std::vector<std::string> list(const std::string& folder, const std::string& prefix) override {
-    std::vector<std::string> names;
-    for (const auto& file : files_.list(root_ / folder, FileSystem::Depth::Flat)) {
-      if (file.filename().string().starts_with(prefix)) names.push_back(file.filename());
+  std::string location() const override { return location_; }
+
+  std::vector<ListedFile> list_files(const std::string& folder, const std::string& prefix) override {
+    std::vector<ListedFile> files;
+    for (FolderEntry& entry : entries_of(folder, prefix)) {
+      if (!entry.is_folder) files.push_back({std::move(entry.name), entry.bytes, entry.modified_ms});
     }
-    return names;
+    return files;
   }
-  bool has(const std::string& name) override { return files_.size(root_ / name).has_value(); }
-  std::optional<std::string> read(const std::string& name) override {
-    if (!has(name)) return std::nullopt;
-    try {
-      const InputFile file(root_ / name);
-      std::string bytes(file.size(), '\0');
-      bytes.resize(file.read(0, bytes));
-      return bytes;
-    } catch (const Failure&) {
-      if (has(name)) throw;
-      return std::nullopt;  // another writer has just removed it
-    }
+  std::vector<std::string> list(const std::string& folder, const std::string& prefix) override {
+    return mapped(list_files(folder, prefix), &ListedFile::name);
+  }
+  std::vector<std::string> list_folders(const std::string& folder) override {
+    std::vector<FolderEntry> entries = entries_of(folder, "");
+    std::erase_if(entries, [](const FolderEntry& entry) { return !entry.is_folder; });
+    return mapped(entries, &FolderEntry::name);
+  }
+  void make_folder(const std::string& folder) override { call(&FileStore::make_folder, url_of(folder, FileAccess::Write) + "/"); }
+  void remove_folder(const std::string& folder) override { call(&FileStore::remove_folder, url_of(folder, FileAccess::Write) + "/"); }
+
+  std::optional<std::uint64_t> size(const std::string& name) override { return call(&FileStore::size, url_of(name, FileAccess::Read)); }
+  std::optional<std::string> read_range(const std::string& name, std::uint64_t offset, std::uint64_t bytes) override {
+    return call(&FileStore::read, url_of(name, FileAccess::Read), offset, bytes);
+  }
+  std::optional<std::string> local_path(const std::string& name) const override {
+    const std::string url = url_of(name, FileAccess::Read);
+    return url.starts_with('/') ? std::optional(url) : std::nullopt;
   }
 
   bool create(const std::string& name, std::string_view bytes) override {
-    const std::filesystem::path hidden = write_hidden(name, bytes);
-    std::error_code error;
-    std::filesystem::create_hard_link(hidden, root_ / name, error);
-    files_.remove(hidden);
-    if (error && error != std::errc::file_exists) throw_file_failure("link", root_ / name, error.value());
-    files_.sync_directory(hidden.parent_path());
-    return !error;
+    const auto creates_probe = [&] { return call(&FileStore::create, location_ + "/_weir_probe", std::string_view("\n")); };
+    if (own_.scheme == "s3" && !is_probed_ && creates_probe() && creates_probe())
+      throw PermanentFailure("the server of " + location_ + " ignores If-None-Match, so that commits could overwrite each other");
+    is_probed_ = true;
+    return call(&FileStore::create, url_of(name, FileAccess::Write), bytes);
   }
   void replace(const std::string& name, std::string_view bytes) override {
-    files_.rename(write_hidden(name, bytes), root_ / name);
-    files_.sync_directory(directory_of(root_ / name));
+    call(&FileStore::replace, url_of(name, FileAccess::Write), bytes);
   }
-  void remove(const std::string& name) override { files_.remove(root_ / name); }
+  void remove(const std::string& name) override { call(&FileStore::remove, url_of(name, FileAccess::Write)); }
 
  private:
-  void make_folder(const std::filesystem::path& folder) {
-    if (files_.size(folder)) return;
-    make_folder(folder.parent_path());
-    files_.make_directories(folder);
-    files_.sync_directory(folder.parent_path());
-  }
-
-  std::filesystem::path write_hidden(const std::string& name, std::string_view bytes) {
-    std::filesystem::path hidden = directory_of(root_ / name) / ("." + random_name() + ".tmp");
-    make_folder(hidden.parent_path());
-    const auto file = files_.open(hidden, 0);
+  template <class Method, class... Arguments>
+  std::invoke_result_t<Method, FileStore&, std::string, Arguments...> call(Method method, const std::string& url,
+                                                                           const Arguments&... arguments) {
+    const FileUrl parts(url);
+    current_url_ = url;
     try {
-      file->append(bytes);
-      file->sync();
+      return (store_of(parts).*method)(parts.name, arguments...);
     } catch (const Failure&) {
-      files_.remove(hidden);  // the disk may be full
-      throw;
+      if (vendor_ == nullptr || parts.scheme != "s3" || !vendor_->renew()) throw;
     }
-    return hidden;
+    return (store_of(parts).*method)(parts.name, arguments...);
   }
 
-  const std::filesystem::path root_;
-  FileSystem& files_ = real_file_system();
-};
-
-class StoredFolder final : public TableFolder {
- public:
-  StoredFolder(const ObjectServer& server, std::string prefix, const StopSignal& stop)
-      : prefix_(std::move(prefix)),
-        url_(server.root + prefix_),
-        store_(server.open(stop)),
-        whole_(dynamic_cast<WholeObjects*>(store_.get())) {
-    if (whole_ == nullptr) throw PermanentFailure("a table cannot be in " + url_ + "; only local files and S3 are supported");
-    store_->check(prefix_);
-    const auto creates = [&] { return whole_->create(prefix_ + "_weir_probe", "\n"); };
-    if (creates() && creates())
-      throw PermanentFailure("the server of " + url_ + " ignores If-None-Match, so that commits could overwrite each other");
+  std::vector<FolderEntry> entries_of(const std::string& folder, const std::string& prefix) {
+    return call(&FileStore::list_folder, url_of(folder, FileAccess::Read) + "/", prefix);
   }
 
-  std::string location() const override { return url_.substr(0, url_.size() - 1); }
-  std::vector<std::string> list(const std::string& folder, const std::string& prefix) override {
-    std::vector<std::string> names = store_->list(prefix_ + folder + "/" + prefix);
-    for (std::string& name : names) name.erase(0, prefix_.size() + folder.size() + 1);
-    return names;
+  std::string url_of(const std::string& name, FileAccess access) const {
+    if (name.find('\0') != std::string::npos) throw PermanentFailure("the name of a file in " + location_ + " has a zero byte");
+    std::string url = normalized_location(name);
+    if (!FileUrl(url).scheme.empty()) return url;
+    if (!url.starts_with('/')) url = url.empty() ? location_ : location_ + "/" + url;
+    else if (!own_.scheme.empty() && name.starts_with('/')) url.insert(0, own_.root());
+    else if (!own_.scheme.empty()) throw PermanentFailure("a table in " + own_.root() + " cannot refer to the local file " + name);
+    if (confinement() == nullptr || !url.starts_with('/')) return url;
+    if (const auto allowed = confinement()->check(url, access); !allowed) throw PermanentFailure(allowed.error().message);
+    return url;
   }
-  bool has(const std::string& name) override { return store_->size(prefix_ + name).has_value(); }
-  std::optional<std::string> read(const std::string& name) override {
-    auto whole = store_->read_version(prefix_ + name, 0, INT32_MAX, "");
-    if (!whole) return std::nullopt;
-    if (whole->bytes.size() != whole->version.bytes) throw Failure("only part of " + url_ + name + " was received");
-    return std::move(whole->bytes);
-  }
-  bool create(const std::string& name, std::string_view bytes) override { return whole_->create(prefix_ + name, bytes); }
-  void replace(const std::string& name, std::string_view bytes) override { whole_->replace(prefix_ + name, bytes); }
-  void remove(const std::string& name) override { whole_->remove(prefix_ + name); }
 
- private:
-  const std::string prefix_;
-  const std::string url_;  // with a slash at the end
-  const std::unique_ptr<ObjectStore> store_;
-  WholeObjects* const whole_;
+  FileStore& store_of(const FileUrl& url) {
+    std::unique_ptr<FileStore>& store = stores_[url.root()];
+    if (store) return *store;
+    if (url.scheme.empty()) return *(store = local_file_store());
+    const bool is_own = url.scheme == own_.scheme && (url.authority == own_.authority || own_.authority.empty());
+    if (stop_ == nullptr || (address_.server && !is_own))
+      throw PermanentFailure("the table has files in " + url.root() + ", which is not the server that it was opened with");
+    return *(store = remote_file_store(address_.server ? *address_.server : server_of(url), *stop_));
+  }
+
+  ObjectServer server_of(const FileUrl& url) {
+    const LakeProperties settings = vendor_ != nullptr ? vendor_->settings_for(current_url_) : address_.properties;
+    if (url.scheme != "s3") {
+      // Metadata must not direct the user's token to another host, and 'hdfs.web-url' stands for only one cluster.
+      const bool is_own = url.authority.empty() || url.authority == own_.authority || own_.authority.empty();
+      if (!is_own) throw PermanentFailure("a table in " + own_.root() + " cannot refer to files in " + url.root());
+      return hdfs_server_of(url.authority.empty() && url.scheme == own_.scheme ? own_ : url, settings);
+    }
+    S3Server server = s3_server_of(settings);
+    server.bucket = url.authority;
+    if (vendor_ != nullptr && !settings.secret({"s3.access-key-id"}).empty()) {
+      server.credentials = [this] {
+        const S3Server now = s3_server_of(vendor_->settings_for(current_url_));
+        const std::string purpose = "a credential for S3";
+        return S3Credentials{now.access_key.read(purpose), now.secret_key.read(purpose), now.session_token.read(purpose)};
+      };
+    }
+    return object_server(server);
+  }
+
+  const LakeAddress address_;
+  const std::string location_;
+  const FileUrl own_;
+  StorageVendor* const vendor_;
+  const StopSignal* const stop_;                              // null if only local files can be reached
+  std::map<std::string, std::unique_ptr<FileStore>> stores_;  // by FileUrl::root()
+  std::string current_url_;                                   // of the call in progress, since credentials are vended by prefix
+  bool is_probed_ = false;
 };
 
 }  // namespace
 
+std::unique_ptr<TableFolder> vended_table_folder(const std::string& location, StorageVendor& vendor, const StopSignal& stop) {
+  return std::make_unique<RoutedFolder>(LakeAddress{location}, &vendor, &stop);
+}
+
+}  // namespace weir::lake
+
+namespace weir {
+
+std::string normalized_location(std::string url) {
+  if (url.starts_with("file:")) url.erase(0, url.starts_with("file://") ? 7 : 5);
+  if (url.starts_with("s3a://") || url.starts_with("s3n://")) url.erase(2, 1);
+  if (url.starts_with("hdfs:/") && !url.starts_with("hdfs://")) url.insert(5, "//");
+  while (url.size() > 1 && url.ends_with('/') && !url.ends_with("://")) url.pop_back();
+  return url;
+}
+
+std::unique_ptr<TableFolder> open_table_folder(const LakeAddress& address, const StopSignal& stop) {
+  if (address.path.empty() && !address.server) throw PermanentFailure("a table without a server needs the path of a folder");
+  return std::make_unique<lake::RoutedFolder>(address, nullptr, &stop);
+}
+
 std::unique_ptr<TableFolder> local_table_folder(const std::string& path) {
   if (path.empty() || path.find("://") != std::string::npos)
     throw PermanentFailure("a table without a server needs the path of a folder, not '" + path + "'");
-  return std::make_unique<LocalFolder>(path);
+  return std::make_unique<lake::RoutedFolder>(LakeAddress{path}, nullptr, nullptr);
 }
 
 std::unique_ptr<TableFolder> stored_table_folder(const ObjectServer& server, std::string path, const StopSignal& stop) {
-  if (!path.empty() && !path.ends_with('/')) path += '/';
-  return std::make_unique<StoredFolder>(server, std::move(path), stop);
+  return open_table_folder({std::move(path), server}, stop);
 }
 
 }  // namespace weir

@@ -1,0 +1,188 @@
+#include <algorithm>
+#include <array>
+
+#include <weir/base/parse_whole.hpp>
+#include <weir/connectors/decompressor.hpp>
+#include <weir/encoding/ascii.hpp>
+#include <weir/lake/catalog_library.hpp>
+#include <weir/lake/hadoop_catalog.hpp>
+#include <weir/lake/table_storage.hpp>
+
+namespace weir::lake {
+namespace {
+
+constexpr const char* kVersionHint = "metadata/version-hint.text";
+/// Spark fails if the version with which a statement began is deleted before the statement ends.
+constexpr std::int64_t kDefaultVersionAgeMs = std::int64_t{6} * 60 * 60 * 1000;
+
+std::string version_file(std::int64_t version, Compression compression) {
+  return "v" + std::to_string(version).append(extension_of(compression)) + ".metadata.json";
+}
+
+std::string inflated_metadata(std::string_view bytes, const std::string& name) {
+  constexpr std::size_t kMostBytes = 256 << 20;  // as for a response of a REST catalog
+  const auto decompressor = make_decompressor(Compression::Gzip, name);
+  std::string text;
+  for (std::array<char, 1 << 14> block{}; !bytes.empty() || !decompressor->is_between_members();) {
+    const auto [read, written] = decompressor->run(bytes, block);
+    if (read + written == 0 || text.size() > kMostBytes) refuse_corrupt(name);
+    bytes.remove_prefix(read);
+    text.append(block.data(), written);
+  }
+  return text;
+}
+
+class HadoopTable final : public IcebergTableHandle {
+ public:
+  explicit HadoopTable(std::unique_ptr<TableFolder> folder) : folder_(std::move(folder)) {}
+
+  MetadataPtr load() override {
+    constexpr int kMostAttempts = 10;
+    for (int attempt = 0; attempt < kMostAttempts; ++attempt) {
+      if (attempt > 0 || !probe_versions()) list_versions();
+      if (newest() < version_) throw PermanentFailure(kTableReplaced);
+      if (versions_.empty()) return nullptr;
+      auto bytes = folder_->read(newest_file());
+      if (!bytes) continue;
+      if (newest() != version_ || *bytes != bytes_) adopt(*std::move(bytes));
+      return metadata_;
+    }
+    throw Failure("the metadata files of " + folder_->location() + " were removed while they were read");
+  }
+
+  bool create(const Json& request) override {
+    if (load()) return false;
+    const bool created = folder_->create("metadata/" + version_file(1, Compression::None), first_metadata(request, folder_->location()).dump());
+    load();
+    repair();
+    return created;
+  }
+
+  /// Any other commit since the last load() is a conflict, so the requirements need no check.
+  CatalogCommit commit(const Json& /*requirements*/, const Json& updates) override {
+    if (const MetadataPtr base = metadata_; load() != base) return conflict();
+    auto next = std::make_shared<const Json>(updated_metadata(*metadata_, updates, newest_file()));
+    const bool is_gzip = ascii::lowercase(text_member(member(*next, "properties"), "write.metadata.compression-codec")) == "gzip";
+    const std::string name = version_file(version_ + 1, is_gzip ? Compression::Gzip : Compression::None);
+    std::string bytes = is_gzip ? compressed(Compression::Gzip, next->dump()) : next->dump();
+    bool is_sent = false;
+    try {
+      const bool created = folder_->create("metadata/" + name, bytes);
+      is_sent = true;
+      // A request that was sent twice may have met its own file.
+      if (!created && required_file(*folder_, "metadata/" + name) != bytes) return conflict();
+      // After a long pause, the name may have been free only because that version was already deleted.
+      if ((hint_ = read_hint()) > version_ + 1) return {.reason = "the table already has later versions"};
+      versions_[++version_] = {name, bytes.size(), now_ms()};
+      metadata_ = std::move(next);
+      bytes_ = std::move(bytes);
+      write_hint();
+      remove_old_versions();
+    } catch (const Failure& failure) {
+      if (!is_sent && dynamic_cast<const PermanentFailure*>(&failure) != nullptr) throw;
+      return {.reason = failure.what()};
+    }
+    return {CatalogCommit::Outcome::Committed, metadata_};
+  }
+
+  /// Some readers trust the hint, which a writer may have failed to update, or have set back.
+  void repair() override {
+    if (metadata_ && hint_ != version_ && read_hint() == hint_) write_hint();
+  }
+
+  TableFolder& folder() override { return *folder_; }
+
+ private:
+  static CatalogCommit conflict() { return {CatalogCommit::Outcome::Conflict, nullptr, "another writer has committed first"}; }
+  std::int64_t newest() const { return versions_.empty() ? 0 : versions_.rbegin()->first; }
+  std::string newest_file() const { return "metadata/" + versions_.rbegin()->second.name; }
+
+  std::int64_t read_hint() {
+    return parse_whole<std::int64_t>(ascii::trimmed(folder_->read(kVersionHint).value_or(""), " \r\n")).value_or(0);
+  }
+  void write_hint() {
+    folder_->replace(kVersionHint, std::to_string(version_));
+    hint_ = version_;
+  }
+
+  /// Finds new versions without a listing, whose cost grows with the table's history. Old versions are deleted, so a missing successor
+  /// proves nothing unless the hint agrees.
+  bool probe_versions() {
+    if (versions_.empty()) return false;
+    hint_ = read_hint();
+    const auto finds_next = [&](Compression compression) {
+      const std::string name = version_file(newest() + 1, compression);
+      return folder_->has("metadata/" + name) && versions_.emplace(newest() + 1, ListedFile{name, 0, now_ms()}).second;
+    };
+    while (finds_next(Compression::None) || finds_next(Compression::Gzip)) {}
+    return hint_ == newest();
+  }
+
+  void list_versions() {
+    std::vector<ListedFile> files = folder_->list_files("metadata", "v");
+    if (!metadata_) {
+      for (const std::string& name : folder_->list("metadata", "0")) {
+        if (name.ends_with(".metadata.json"))
+          throw PermanentFailure("its versions are managed by a catalog, such as " + name + "; access it with 'catalog-type' = 'rest'");
+      }
+      hint_ = read_hint();
+    }
+    versions_ = hadoop_versions(std::move(files));
+  }
+
+  void adopt(std::string bytes) {
+    const std::string name = newest_file();
+    Json parsed = parse_catalog_json(bytes.starts_with("\x1f\x8b") ? inflated_metadata(bytes, name) : bytes);
+    const std::string location = text_member(parsed, "location");
+    if (location.empty()) refuse_corrupt(name);
+    if (metadata_ && member(parsed, "table-uuid") != member(*metadata_, "table-uuid")) throw PermanentFailure(kTableReplaced);
+    // The metadata of a copy refers to the files of the original. HDFS has several names for one cluster.
+    const FileUrl stated(normalized_location(location));
+    const FileUrl actual(folder_->location());
+    if (stated.name != actual.name || (!actual.scheme.ends_with("hdfs") && stated.root() != actual.root()))
+      throw PermanentFailure("its metadata says that it is in " + location + "; use that path");
+    metadata_ = std::make_shared<const Json>(std::move(parsed));
+    version_ = newest();
+    bytes_ = std::move(bytes);
+  }
+
+  void remove_old_versions() {
+    constexpr int kMostPerCommit = 16;  // spreads a backlog over many commits
+    const Json& properties = member(*metadata_, "properties");
+    if (ascii::lowercase(text_member(properties, "write.metadata.delete-after-commit.enabled")) != "true") {
+      versions_.erase(versions_.begin(), std::prev(versions_.end()));
+      return;
+    }
+    const std::int64_t cutoff = now_ms() - number_setting(properties, "weir.metadata.min-age-ms", kDefaultVersionAgeMs);
+    const std::int64_t oldest_logged = version_ - std::ssize(member(*metadata_, "metadata-log"));
+    for (int i = 0; i < kMostPerCommit && versions_.begin()->first < oldest_logged; ++i) {
+      if (std::next(versions_.begin())->second.modified_ms > cutoff) return;  // a version is in use until its successor appears
+      folder_->remove("metadata/" + versions_.begin()->second.name);
+      versions_.erase(versions_.begin());
+    }
+  }
+
+  const std::unique_ptr<TableFolder> folder_;
+  std::map<std::int64_t, ListedFile> versions_;
+  std::int64_t hint_ = 0;
+  std::int64_t version_ = 0;  // of the metadata
+  MetadataPtr metadata_;
+  std::string bytes_;  // of its file, to tell the table from another in its place
+};
+
+}  // namespace
+
+std::map<std::int64_t, ListedFile> hadoop_versions(std::vector<ListedFile> metadata) {
+  std::map<std::int64_t, ListedFile> versions;
+  for (ListedFile& file : metadata) {
+    const auto version = parse_whole<std::int32_t>(std::string_view(file.name).substr(1, file.name.find('.') - 1));
+    if (version && (file.name.ends_with(".metadata.json") || file.name.ends_with(".metadata.json.gz"))) versions[*version] = std::move(file);
+  }
+  return versions;
+}
+
+std::unique_ptr<IcebergTableHandle> hadoop_table(std::unique_ptr<TableFolder> folder) {
+  return std::make_unique<HadoopTable>(std::move(folder));
+}
+
+}  // namespace weir::lake

@@ -1,0 +1,155 @@
+#include <algorithm>
+
+#include <weir/lake/catalog_library.hpp>
+#include <weir/lake/rest_client.hpp>
+#include <weir/lake/table_storage.hpp>
+
+namespace weir::lake {
+namespace {
+
+class RestTable final : public IcebergTableHandle, private StorageVendor {
+ public:
+  RestTable(std::shared_ptr<RestClient> client, LakeTableName name) : client_(std::move(client)), name_(std::move(name)) {}
+
+  MetadataPtr load() override {
+    const StoreAnswer answer = client_->send({.path = client_->table_path(name_), .unless_tag = tag_});
+    if (answer.status == 304 && metadata_) return metadata_;
+    Json result = result_of(answer);
+    if (result.is_null()) return nullptr;
+    take_metadata(result);
+    take_credentials(result);
+    tag_ = answer.tag;
+    return metadata_;
+  }
+
+  bool create(const Json& request) override {
+    const std::string parent = "namespaces/" + client_->encoded_namespace(name_.database);
+    if (client_->send({.path = parent}).status == 404) create_rest_namespace(*client_, name_.database, {});
+    Json body = request;
+    body["name"] = name_.table;
+    body["stage-create"] = false;
+    if (const std::string location = text_member(member(body, "properties"), "location"); !location.empty()) {
+      body["location"] = location;
+      body["properties"].erase("location");
+    }
+    const StoreAnswer answer = client_->send({"POST", parent + "/tables", {}, body.dump()});
+    if (answer.status != 200 && load()) return false;  // not all servers report a lost race as a conflict
+    client_->require(answer, "create " + name_.text());
+    return true;
+  }
+
+  CatalogCommit commit(const Json& requirements, const Json& updates) override {
+    Json body{{"requirements", requirements}, {"updates", updates}};
+    body["identifier"] = {{"namespace", namespace_levels(name_.database)}, {"name", name_.table}};
+    body["requirements"].push_back({{"type", "assert-table-uuid"}, {"uuid", member(*metadata_, "table-uuid")}});
+    StoreAnswer answer;
+    try {
+      answer = client_->send({"POST", client_->table_path(name_), {}, body.dump()});
+    } catch (const PermanentFailure&) {
+      throw;
+    } catch (const Failure& failure) {
+      return {.reason = failure.what()};
+    }
+    if (answer.status != 200) return outcome_of_error(answer);
+    Json result = parse_catalog_json(answer.body);
+    if (!has_metadata(result)) return {.reason = "the catalog's response to a commit has no metadata"};
+    take_metadata(result);
+    tag_ = answer.tag;
+    return {CatalogCommit::Outcome::Committed, metadata_};
+  }
+
+  TableFolder& folder() override {
+    if (!metadata_ && !load()) throw PermanentFailure("it does not exist");
+    if (!folder_) folder_ = vended_table_folder(text_member(*metadata_, "location"), *this, client_->stop());
+    return *folder_;
+  }
+
+ private:
+  static bool has_metadata(const Json& result) { return !text_member(member(result, "metadata"), "location").empty(); }
+
+  CatalogCommit outcome_of_error(const StoreAnswer& answer) {
+    const std::string purpose = "commit to " + name_.text();
+    const std::string reason = client_->error_of(answer, purpose);
+    if (answer.status / 100 == 2 || is_transient_status(answer.status)) return {.reason = reason};
+    // A commit to another branch takes the sequence number without violating a requirement, which servers report as a bad request.
+    const MetadataPtr base = metadata_;
+    const bool is_outdated = answer.status == 409 || ((answer.status == 400 || answer.status == 404) && load() != base);
+    if (!is_outdated) client_->require(answer, purpose);
+    return {CatalogCommit::Outcome::Conflict, nullptr, reason};
+  }
+
+  /// Returns null if the table does not exist.
+  Json result_of(const StoreAnswer& answer) const {
+    client_->require(answer, "load " + name_.text(), 404);
+    if (answer.status == 404 && metadata_) throw PermanentFailure(kTableReplaced);
+    if (answer.status == 404) return nullptr;
+    Json result = parse_catalog_json(answer.body);
+    if (result.is_null()) client_->refuse_response();
+    return result;
+  }
+
+  void take_metadata(Json& result) {
+    if (!has_metadata(result)) client_->refuse_response();
+    Json& metadata = result["metadata"];
+    if (metadata_ && member(metadata, "table-uuid") != member(*metadata_, "table-uuid")) throw PermanentFailure(kTableReplaced);
+    const std::string file = text_member(result, "metadata-location");
+    if (!metadata_ || (file.empty() ? metadata != *metadata_ : file != file_)) metadata_ = std::make_shared<const Json>(std::move(metadata));
+    file_ = file;
+  }
+
+  void take_credentials(const Json& result) {
+    if (result.contains("metadata")) storage_ = {{"", text_members(member(result, "config"))}};
+    const Json& vended = member(result, "storage-credentials");
+    for (const Json& credential : vended) {
+      const std::string prefix = text_member(credential, "prefix");
+      const std::string normalized = normalized_location(prefix);
+      storage_[prefix.ends_with('/') && !normalized.ends_with('/') ? normalized + "/" : normalized] = text_members(member(credential, "config"));
+    }
+    expires_ms_ = INT64_MAX;
+    for (const auto& [prefix, config] : storage_) {
+      if (!prefix.empty() || storage_.size() == 1)
+        expires_ms_ = std::min(expires_ms_, number_property(config, "s3.session-token-expires-at-ms", INT64_MAX));
+    }
+    renew_ms_ = renewal_time(expires_ms_);
+  }
+
+  LakeProperties settings_for(const std::string& url) override {
+    try {
+      if (now_ms() >= renew_ms_) renew();
+    } catch (const Failure&) {
+      if (now_ms() >= expires_ms_) throw;
+      renew_ms_ = renewal_time(expires_ms_);
+    }
+    LakeProperties settings = client_->properties();
+    for (const auto& [prefix, config] : storage_) {  // the longest prefix comes last
+      if (url.starts_with(prefix)) override_properties(settings, config);
+    }
+    return settings;
+  }
+
+  bool renew() override {
+    if (std::ranges::none_of(storage_, [](const auto& entry) { return entry.second.contains("s3.access-key-id"); })) return false;
+    const bool has_endpoint = client_->has_endpoint("GET /v1/{prefix}/namespaces/{namespace}/tables/{table}/credentials");
+    const auto before = storage_;
+    take_credentials(result_of(client_->send({.path = client_->table_path(name_) + (has_endpoint ? "/credentials" : "")})));
+    return storage_ != before;
+  }
+
+  const std::shared_ptr<RestClient> client_;
+  const LakeTableName name_;
+  MetadataPtr metadata_;
+  std::string file_;                           // of the metadata
+  std::string tag_;                            // its ETag
+  std::map<std::string, Properties> storage_;  // the catalog's settings, by the prefix of the URLs that they apply to
+  std::int64_t expires_ms_ = INT64_MAX;
+  std::int64_t renew_ms_ = INT64_MAX;
+  std::unique_ptr<TableFolder> folder_;
+};
+
+}  // namespace
+
+std::unique_ptr<IcebergTableHandle> rest_table(std::shared_ptr<RestClient> client, LakeTableName name) {
+  return std::make_unique<RestTable>(std::move(client), std::move(name));
+}
+
+}  // namespace weir::lake

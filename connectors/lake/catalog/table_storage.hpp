@@ -1,0 +1,37 @@
+// Finds the server and the credentials for the URL of a table's file. One thread at a time.
+#pragma once
+
+#include <weir/lake/lake_address.hpp>
+#include <weir/s3/server.hpp>
+
+namespace weir::lake {
+
+/// A normalized location in its parts. Only `name` is set for a local file.
+struct FileUrl {
+  explicit FileUrl(const std::string& location);
+  std::string root() const { return scheme + "://" + authority; }
+
+  std::string scheme;
+  std::string authority;
+  std::string name;  // as its store has it
+};
+
+/// The storage settings of a table in a REST catalog, which may include temporary credentials.
+class StorageVendor {
+ public:
+  virtual ~StorageVendor() = default;
+  /// Renews credentials that are about to expire.
+  virtual LakeProperties settings_for(const std::string& url) = 0;
+  /// Asks for credentials after a request has failed. Returns true if they have changed.
+  virtual bool renew() = 0;
+};
+
+/// Without a bucket.
+S3Server s3_server_of(const LakeProperties& properties);
+/// Throws PermanentFailure unless the URL is in HDFS.
+ObjectServer hdfs_server_of(const FileUrl& url, const LakeProperties& properties);
+
+/// The vendor and the signal must outlive the folder.
+std::unique_ptr<TableFolder> vended_table_folder(const std::string& location, StorageVendor& vendor, const StopSignal& stop);
+
+}  // namespace weir::lake
