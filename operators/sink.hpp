@@ -43,6 +43,12 @@ concept TransactionalSink = requires(const S& description) {
   { description.commit_group() } -> std::convertible_to<std::optional<std::string>>;
 };
 
+/// A sink that supplies its own operators, because it has a committer; see graph/sink_committers.hpp.
+template <class S, class T>
+concept CommittingSink = requires(const S& description) {
+  { description.template make_with_committer<T>() } -> std::convertible_to<OperatorFactory>;
+};
+
 template <class T>
 class WriteSink : public ContextOperator {
  public:
@@ -92,6 +98,7 @@ NodeId add_sink(const Stream<T>& stream, const std::string& name, const HeldDesc
   if constexpr (LimitedSink<Sink>) most = static_cast<std::uint32_t>(Sink::max_parallelism);
   JobGraph& graph = stream.graph();
   const NodeId node = add_sink_node(graph, name, options, most, [sink] { return make_as<Operator, Write>(sink.get().template make<T>()); });
+  if constexpr (CommittingSink<Sink, T>) graph.nodes[node].make = sink.get().template make_with_committer<T>();
   if constexpr (FileWriting<Sink>) graph.nodes[node].writes = sink.get().writes();
   if constexpr (RefusingSink<Sink>) graph.nodes[node].starts_task = true;
   if constexpr (TransactionalSink<Sink>) graph.nodes[node].commit_group = sink.get().commit_group();

@@ -8,6 +8,7 @@
 #include <parquet/arrow/schema.h>
 
 #include <weir/parquet/parquet_file.hpp>
+#include <weir/parquet/parquet_writer.hpp>
 
 namespace weir {
 
@@ -58,6 +59,9 @@ struct ParquetFile::Library {
   std::unique_ptr<parquet::arrow::FileReader> nanos = {};  // see ReadArrays
   FileMatch match = {};
 };
+
+/// Adds the paths, sizes and bounds in the footer of a file that was just written.
+void add_footer_statistics(const parquet::FileMetaData& footer, EncodedParquet& file);
 
 parquet::ReaderProperties page_properties();
 /// Throws if the chunk is not within the file.

@@ -37,7 +37,7 @@ struct ParquetField {
   bool is_signed = true;
   DecimalType digits = {};
   std::int64_t unit_ns = kMillis;
-  std::int64_t stored_unit_ns = 0;  // in which a Time is written; 0: `unit_ns`
+  std::int64_t stored_unit_ns = 0;  // in which it is written; 0: `unit_ns` for a Time, and the file's unit for a Timestamp
   bool is_utc = true;               // a Timestamp is an instant, not a reading of a wall clock
   int id = -1;                      // Parquet's field_id; -1: none
   std::vector<ParquetField> children = {};

@@ -1,6 +1,8 @@
 #include <weir/parquet/parquet_writer.hpp>
 
+#include <algorithm>
 #include <array>
+#include <cmath>
 #include <numeric>
 #include <utility>
 
@@ -11,6 +13,7 @@
 #include <parquet/file_writer.h>
 
 #include <weir/encoding/text_scan.hpp>
+#include <weir/parquet/library.hpp>
 
 namespace weir {
 namespace {
@@ -35,23 +38,26 @@ std::int64_t unit_of(ParquetTimestamps timestamps) {
                                                    : 1;
 }
 
-std::int64_t time_unit_of(const ParquetField& time) { return time.stored_unit_ns == 0 ? time.unit_ns : time.stored_unit_ns; }
+std::int64_t stored_unit_of(const ParquetField& field, const ParquetEncoding& encoding) {
+  if (field.stored_unit_ns != 0) return field.stored_unit_ns;
+  return field.type == ParquetType::Time ? field.unit_ns : unit_of(encoding.timestamps);
+}
 
 parquet::LogicalType::TimeUnit::unit logical_unit(std::int64_t unit_ns) {
   using Unit = parquet::LogicalType::TimeUnit;
   return unit_ns == ParquetField::kMillis ? Unit::MILLIS : unit_ns == ParquetField::kMicros ? Unit::MICROS : Unit::NANOS;
 }
 
-parquet::schema::NodePtr schema_node(const ParquetField& field, ParquetTimestamps timestamps);
+parquet::schema::NodePtr schema_node(const ParquetField& field, const ParquetEncoding& encoding);
 
-parquet::schema::NodeVector schema_nodes(const ParquetField& outer, ParquetTimestamps timestamps) {
+parquet::schema::NodeVector schema_nodes(const ParquetField& outer, const ParquetEncoding& encoding) {
   if (outer.children.empty()) throw PermanentFailure("Parquet cannot hold '" + outer.name + "', which has no fields");
   parquet::schema::NodeVector nodes;
-  for (const ParquetField& field : outer.children) nodes.push_back(schema_node(field, timestamps));
+  for (const ParquetField& field : outer.children) nodes.push_back(schema_node(field, encoding));
   return nodes;
 }
 
-parquet::schema::NodePtr schema_node(const ParquetField& field, ParquetTimestamps timestamps) {
+parquet::schema::NodePtr schema_node(const ParquetField& field, const ParquetEncoding& encoding) {
   using Logical = parquet::LogicalType;
   using parquet::Repetition;
   using parquet::Type;
@@ -63,7 +69,7 @@ parquet::schema::NodePtr schema_node(const ParquetField& field, ParquetTimestamp
     return parquet::schema::GroupNode::Make(field.name, repetition, nodes, logical, field.id);
   };
   const auto repeated = [&](const char* name, const ParquetField& outer) {
-    return parquet::schema::GroupNode::Make(name, Repetition::REPEATED, schema_nodes(outer, timestamps));
+    return parquet::schema::GroupNode::Make(name, Repetition::REPEATED, schema_nodes(outer, encoding));
   };
   switch (field.type) {
     case ParquetType::Boolean: return leaf(Type::BOOLEAN);
@@ -71,24 +77,28 @@ parquet::schema::NodePtr schema_node(const ParquetField& field, ParquetTimestamp
       return leaf(field.bits == 64 ? Type::INT64 : Type::INT32,
                   field.is_signed && field.bits >= 32 ? Logical::None() : Logical::Int(field.bits, field.is_signed));
     case ParquetType::Decimal:
+      if (encoding.integer_decimals && field.digits.precision <= 18)
+        return leaf(field.digits.precision <= 9 ? Type::INT32 : Type::INT64, Logical::Decimal(field.digits.precision, field.digits.scale));
       return leaf(Type::FIXED_LEN_BYTE_ARRAY, Logical::Decimal(field.digits.precision, field.digits.scale),
                   arrow::DecimalType::DecimalSize(field.digits.precision));
     case ParquetType::Date: return leaf(Type::INT32, Logical::Date());
     case ParquetType::Time:
-      return leaf(time_unit_of(field) == ParquetField::kMillis ? Type::INT32 : Type::INT64,
-                  Logical::Time(false, logical_unit(time_unit_of(field))));
+      return leaf(stored_unit_of(field, encoding) == ParquetField::kMillis ? Type::INT32 : Type::INT64,
+                  Logical::Time(false, logical_unit(stored_unit_of(field, encoding))));
     case ParquetType::Timestamp:
-      if (timestamps == ParquetTimestamps::Int96) return leaf(Type::INT96);
-      return leaf(Type::INT64, Logical::Timestamp(field.is_utc, logical_unit(unit_of(timestamps))));
+      if (encoding.timestamps == ParquetTimestamps::Int96) return leaf(Type::INT96);
+      return leaf(Type::INT64, Logical::Timestamp(field.is_utc, logical_unit(stored_unit_of(field, encoding))));
     case ParquetType::Float: return leaf(Type::FLOAT);
     case ParquetType::Double: return leaf(Type::DOUBLE);
     case ParquetType::Text: return leaf(Type::BYTE_ARRAY, Logical::String());
-    case ParquetType::Bytes: return leaf(Type::BYTE_ARRAY);
+    case ParquetType::Bytes:
+      if (field.fixed_bytes == 0) return leaf(Type::BYTE_ARRAY);
+      return leaf(Type::FIXED_LEN_BYTE_ARRAY, field.is_uuid ? Logical::UUID() : Logical::None(), field.fixed_bytes);
     case ParquetType::List: return group({repeated("list", field)}, Logical::List());
     case ParquetType::Map: return group({repeated("key_value", field.children[0])}, Logical::Map());
     case ParquetType::Struct: break;
   }
-  return group(schema_nodes(field, timestamps), nullptr);
+  return group(schema_nodes(field, encoding), nullptr);
 }
 
 std::shared_ptr<parquet::WriterProperties> writer_properties(const ParquetEncoding& encoding) {
@@ -97,6 +107,7 @@ std::shared_ptr<parquet::WriterProperties> writer_properties(const ParquetEncodi
   parquet::WriterProperties::Builder builder;
   builder.memory_pool(arrow::system_memory_pool())->enable_page_checksum();
   builder.compression(kCodecs.at(static_cast<std::size_t>(encoding.compression)));
+  if (encoding.compression_level) builder.compression_level(*encoding.compression_level);
   builder.data_pagesize(static_cast<std::int64_t>(encoding.page_bytes));
   if (!encoding.dictionaries) builder.disable_dictionary();
   return builder.build();
@@ -180,12 +191,28 @@ struct LeafWriting {
     });
   }
 
-  void put_all(std::int64_t timestamp_unit_ns) const {
+  void put_fixed_bytes() const {
+    put<parquet::FLBAType>([&](std::size_t row) {
+      const std::string_view bytes = column.text(row);
+      if (std::ssize(bytes) != field.fixed_bytes)
+        refuse_value(field, "it must have " + std::to_string(field.fixed_bytes) + " bytes, but has " + std::to_string(bytes.size()));
+      return parquet::FixedLenByteArray(reinterpret_cast<const std::uint8_t*>(bytes.data()));
+    });
+  }
+
+  void count_into(ParquetStatistics& statistics) const {
+    statistics.nulls += std::ssize(levels.definitions) - std::ssize(levels.values);
+    if (field.type != ParquetType::Float && field.type != ParquetType::Double) return;
+    const auto is_nan = [&](std::uint32_t row) { return std::isnan(column.reals[row]); };
+    statistics.nans = statistics.nans.value_or(0) + std::ranges::count_if(levels.values, is_nan);
+  }
+
+  void put_all(std::int64_t stored_unit_ns) const {
     const bool is_time = field.type == ParquetType::Time;
     const auto integer = [&](std::size_t row) { return column.integers[row]; };
     const auto real = [&](std::size_t row) { return column.reals[row]; };
     const auto timestamp = [&](std::size_t row) {
-      const Int128 count = in_unit(column.integers[row], field.unit_ns, is_time ? time_unit_of(field) : timestamp_unit_ns);
+      const Int128 count = in_unit(column.integers[row], field.unit_ns, stored_unit_ns);
       if (count < INT64_MIN || count > INT64_MAX) refuse_value(field, "a timestamp lies beyond the years that its unit holds");
       return count;
     };
@@ -203,7 +230,7 @@ struct LeafWriting {
       case parquet::Type::FLOAT: return put<parquet::FloatType>(real);
       case parquet::Type::DOUBLE: return put<parquet::DoubleType>(real);
       case parquet::Type::BYTE_ARRAY: return put<parquet::ByteArrayType>(text);
-      default: put_decimals();
+      default: return field.type == ParquetType::Decimal ? put_decimals() : put_fixed_bytes();
     }
   }
 };
@@ -220,6 +247,7 @@ struct ParquetWriter::Encoders {
   std::uint64_t dictionary_bytes = 0;  // among them
   std::int64_t rows = 0;
   int next_leaf = 0;
+  std::vector<ParquetStatistics> statistics = {};  // by leaf
 
   void write(const ParquetField& field, const ParquetColumn& column, const FieldLevels& outer) {
     const FieldLevels levels = without_nulls(outer, field, column);
@@ -228,8 +256,10 @@ struct ParquetWriter::Encoders {
     } else if (field.is_nested()) {
       write(field.children[0], column.children[0], element_levels(levels, column));
     } else {
-      parquet::ColumnWriter& leaf = *group->column(next_leaf++);
-      LeafWriting{leaf, field, column, levels}.put_all(unit_of(encoding.timestamps));
+      parquet::ColumnWriter& leaf = *group->column(next_leaf);
+      const LeafWriting writing{leaf, field, column, levels};
+      writing.put_all(stored_unit_of(field, encoding));
+      writing.count_into(statistics[next_leaf++]);
       group_bytes += leaf.total_compressed_bytes_written() + leaf.total_compressed_bytes() + leaf.estimated_buffered_value_bytes() +
                      leaf.estimated_buffered_dict_bytes();
       dictionary_bytes += leaf.estimated_buffered_dict_bytes();
@@ -239,9 +269,10 @@ struct ParquetWriter::Encoders {
 
 ParquetWriter::ParquetWriter(const ParquetField& schema, const ParquetEncoding& encoding)
     : gathered_(schema), encoders_(std::make_unique<Encoders>(Encoders{schema, encoding})) {
-  const auto root = parquet::schema::GroupNode::Make("schema", parquet::Repetition::REQUIRED, schema_nodes(schema, encoding.timestamps));
+  const auto root = parquet::schema::GroupNode::Make("schema", parquet::Repetition::REQUIRED, schema_nodes(schema, encoding));
   encoders_->file = parquet::ParquetFileWriter::Open(encoders_->output, std::static_pointer_cast<parquet::schema::GroupNode>(root),
                                                      writer_properties(encoding));
+  encoders_->statistics.resize(encoders_->file->num_columns());
 }
 
 ParquetWriter::~ParquetWriter() = default;
@@ -287,7 +318,9 @@ std::uint64_t ParquetWriter::held_bytes() const {
 EncodedParquet ParquetWriter::finish() {
   encode_gathered();
   encoders_->file->Close();
-  return {std::move(encoders_->output->bytes), encoders_->rows};
+  EncodedParquet file{std::move(encoders_->output->bytes), encoders_->rows, std::move(encoders_->statistics)};
+  add_footer_statistics(*encoders_->file->metadata(), file);
+  return file;
 }
 
 }  // namespace weir

@@ -3,7 +3,9 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <span>
+#include <variant>
 
 #include <weir/parquet/parquet_column.hpp>
 
@@ -20,11 +22,28 @@ struct ParquetEncoding {
   std::uint64_t row_group_bytes = 128 << 20;
   std::uint64_t page_bytes = 1 << 20;
   bool dictionaries = true;
+  bool integer_decimals = false;  // stores up to 9 digits as INT32 and up to 18 as INT64, instead of fixed bytes
+  std::optional<int> compression_level = {};
+};
+
+/// Describes a leaf column of a written file.
+struct ParquetStatistics {
+  using Bound = std::variant<std::monostate, Int128, double, std::string>;
+
+  std::vector<std::string> path = {};
+  std::int64_t bytes = 0;
+  std::int64_t nulls = 0;
+  std::optional<std::int64_t> nans = {};  // of a Float or a Double
+  /// Of the values other than NULL and NaN, in the stored unit. Empty if there are none, or if the footer lacks a bound.
+  Bound lower = {};
+  Bound upper = {};
 };
 
 struct EncodedParquet {
   std::string bytes;
   std::int64_t rows = 0;
+  std::vector<ParquetStatistics> columns = {};
+  std::vector<std::int64_t> group_offsets = {};
 };
 
 class ParquetWriter {

@@ -6,6 +6,7 @@
 #include <unordered_map>
 
 #include <weir/graph/commit_groups.hpp>
+#include <weir/graph/sink_committers.hpp>
 
 namespace weir {
 namespace {
@@ -212,6 +213,7 @@ std::vector<NodeInput> inputs_of_node(const JobGraph& graph, NodeId node, const 
 Plan Plan::make(JobGraph graph, const PlanOptions& options) {
   graph.validate();
   join_commit_groups(graph);
+  add_committers(graph);
   Plan plan;
   plan.graph = std::move(graph);
   plan.options = options;
@@ -299,6 +301,8 @@ TaskPorts Plan::make_ports(std::uint32_t task) const {
   const TaskWiring& wiring = tasks[task];
   const auto& ids = vertices[wiring.vertex].nodes;
   TaskPorts made(ids.size());
+  // The input of an operator without ports counts as written records, but a committer receives only their descriptions.
+  if (is_committer(graph.nodes[ids.front()])) made.front().resize(1);
   const auto add = [&](const GraphEdge& edge, const PortTarget& target) {
     const auto from = static_cast<std::size_t>(std::find(ids.begin(), ids.end(), edge.from) - ids.begin());
     auto& ports = made[from];

@@ -67,6 +67,7 @@ ParquetField stored_field(const TableField& field) {
                       .bits = field.bits,
                       .digits = field.digits,
                       .unit_ns = field.unit_ns,
+                      .stored_unit_ns = field.unit_ns,
                       .is_utc = field.is_utc,
                       .id = field.id,
                       .fixed_bytes = field.fixed_bytes,

@@ -6,12 +6,16 @@
 
 namespace weir::lake {
 
+/// Begins the name of every file that a sink or its compaction writes.
+inline constexpr const char* kFilePrefix = "part-weir-";
+
 class FileLayout {
  public:
   /// Throws PermanentFailure for a property with an invalid value.
   FileLayout(LakeFormat format, const TableDescription& table);
 
   const ParquetEncoding& encoding() const { return encoding_; }
+  const std::string& directory() const { return directory_; }
   std::uint64_t target_bytes() const { return target_bytes_; }
 
   /// Describes a file with its statistics, and gives it a new path whose last part begins with `prefix`. The caller sets the partition and
@@ -24,6 +28,8 @@ class FileLayout {
     std::size_t bound_length = 0;  // in characters or bytes; 0: only counts
     bool is_text = false;
   };
+
+  void choose_metrics(LakeFormat format, const TableDescription& table);
 
   ParquetEncoding encoding_;
   std::uint64_t target_bytes_ = 0;

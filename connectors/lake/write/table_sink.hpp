@@ -1,23 +1,28 @@
-// Appends Parquet files to a table exactly once. Each task start chooses a random writer id ("lane") and numbers its files under it. A
-// checkpoint lists the files that may be uncommitted, with the contents of those that are not uploaded yet. When it completes, a thread
-// commits the files after the writer's marker together with the new marker. A restore does the same for the restored writer ids.
+// The operators that write to a Delta or Iceberg table exactly once. Parallel writers store files, and send their descriptions to one
+// committer before each barrier. The committer adds them to the table when the checkpoint is complete.
 #pragma once
 
-#include <weir/lake/table_log.hpp>
-#include <weir/parquet/sink_parts.hpp>
+#include <weir/dataflow/operator.hpp>
+#include <weir/lake/sink_options.hpp>
 
-namespace weir {
+namespace weir::lake {
 
-struct LakeWriting {
-  LakeFormat format = LakeFormat::Delta;
-  std::string path;
-  std::optional<ObjectServer> server;  // empty: on this machine
-  std::vector<std::string> partitioned_by;
+/// A batch in the job's schema. A negative sign deletes the row's key; `signs` is empty if there are no deletions.
+struct SignedRows {
+  ParquetColumn rows;
+  std::vector<std::int8_t> signs = {};
 };
 
-std::unique_ptr<PartStore> table_part_store(LakeWriting writing);
+struct TableSink {
+  SinkOptions options;
+  std::function<SignedRows(const AnyBatch& batch)> convert;  // returns one row for each record; any thread
+  bool is_keyed = false;                                     // the input is already partitioned by the primary key
+};
 
-/// Writes rows to parts that have such a store.
-void write_table_rows(const ParquetColumn& rows, const LakeWriting& writing, ParquetParts& parts);
+/// The GraphNode::make of the sink, to which the planner adds the committer. Throws PermanentFailure for options that no table can have.
+OperatorFactory table_sink_factory(const TableSink& sink);
 
-}  // namespace weir
+/// A writer that commits its own files, for a sink that wraps it and therefore cannot have a separate committer.
+std::unique_ptr<Operator> self_committing_writer(const TableSink& sink);
+
+}  // namespace weir::lake

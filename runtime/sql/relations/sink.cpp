@@ -70,8 +70,11 @@ void Sink::check_changes() const {
   }
   if (table_->writing.takes != rows::RowChanges::Appends || table_->writing.takes_any) return;
   const std::string& connector = table_->table.connected.connector();
-  const bool has_upserts = connector == "jdbc" || connector.starts_with("elasticsearch") || connector.starts_with("opensearch");
-  const std::string remedy = has_upserts ? "declare a PRIMARY KEY" : "set 'format' = 'debezium-json'";
+  const bool has_upserts =
+      connector == "jdbc" || connector == "iceberg" || connector.starts_with("elasticsearch") || connector.starts_with("opensearch");
+  const std::string remedy = has_upserts            ? "declare a PRIMARY KEY"
+                             : connector == "delta" ? "append its changes with TO_CHANGELOG"
+                                                    : "set 'format' = 'debezium-json'";
   throw SqlError(location(), name() + " is append-only, but the query is updating (" + known.update_cause + "): group by a window, or " +
                                  remedy + ", or set 'changes' = 'final' to write the final rows of bounded input");
 }

@@ -1,0 +1,98 @@
+#include <weir/lake/legacy_commits.hpp>
+
+#include <algorithm>
+
+#include <weir/lake/library.hpp>
+#include <weir/lake/schema_matching.hpp>
+#include <weir/parquet/parquet_reader.hpp>
+
+namespace weir::lake {
+namespace legacy {
+
+struct DataFile {
+  std::string name;
+  std::int64_t number = 0;  // in its lane, from 1
+  std::string partition;    // a JSON array of values, with dates as days; empty without partitions
+  std::int64_t rows = 0;
+  std::int64_t bytes = 0;
+};
+WEIR_LAZY_RECORD(DataFile, name, number, partition, rows, bytes);
+
+struct StagedFile {
+  DataFile data;
+  std::string unsent;  // all its bytes, unless the store has them
+};
+WEIR_LAZY_RECORD(StagedFile, data, unsent);
+
+struct StagedLane {
+  std::string lane;
+  std::string location;
+  std::vector<std::string> partitioned_by;
+  std::vector<StagedFile> files;
+};
+WEIR_LAZY_RECORD(StagedLane, lane, location, partitioned_by, files);
+
+namespace {
+
+void store_files(TableFolder& folder, StagedLane& lane) {
+  for (StagedFile& file : lane.files) {
+    if (!file.unsent.empty() && lane.location == folder.location()) folder.replace(file.data.name, std::exchange(file.unsent, {}));
+    if (folder.has(file.data.name)) continue;
+    throw PermanentFailure("it lacks rows that the job wrote to " + lane.location + "/" + file.data.name +
+                           "; continue with that table, restore the file, or start over");
+  }
+}
+
+void require_same_shape(TableFolder& folder, const StagedLane& lane, const SinkOptions& options, const TableDescription& table) {
+  const auto former = [](const std::string& what) {
+    return "the job has files for its former " + what + "; change them back until it has resumed";
+  };
+  const auto is_column = [](const PartitionField& field, const std::string& name) { return field == PartitionField{{name}}; };
+  if (!std::equal(table.spec.fields.begin(), table.spec.fields.end(), lane.partitioned_by.begin(), lane.partitioned_by.end(), is_column))
+    throw PermanentFailure(former("partitions"));
+  if (options.format == LakeFormat::Iceberg) return;       // its columns have IDs, and their types only widen
+  const std::string& name = lane.files.front().data.name;  // all files of a lane have the same columns
+  const ParquetField schema = stored_field(matched_fields(options.format, options.schema, table.schema));
+  try {
+    ParquetReader({name, parquet_in_memory(required_file(folder, name)), schema}).read(1);
+  } catch (const PermanentFailure& unfit) {
+    throw PermanentFailure(former("columns") + ": " + unfit.what());
+  }
+}
+
+TableFile described(const DataFile& data, int spec_id) {
+  TableFile file{.path = data.name, .rows = data.rows, .bytes = data.bytes, .spec_id = spec_id};
+  for (const Json& value : data.partition.empty() ? Json() : Json::parse(data.partition)) {
+    Scalar& scalar = file.partition.emplace_back();
+    if (value.is_string()) scalar = value.get<std::string>();
+    else if (value.is_boolean()) scalar = Int128{value.get<bool>()};
+    else if (value.is_number()) scalar = Int128{value.get<std::int64_t>()};
+  }
+  return file;
+}
+
+void commit_lane(TableLog& log, const SinkOptions& options, StagedLane lane) {
+  while (true) {
+    const TableDescription& table = *log.refresh();
+    if (const auto marker = table.markers.find(lane.lane); marker != table.markers.end())
+      std::erase_if(lane.files, [&](const StagedFile& file) { return file.data.number <= marker->second; });
+    if (lane.files.empty()) return;
+    store_files(log.folder(), lane);
+    require_same_shape(log.folder(), lane, options, table);
+    TableCommit commit;
+    commit.set_markers[lane.lane] = lane.files.back().data.number;
+    commit.groups.emplace_back();
+    for (const StagedFile& file : lane.files) commit.groups[0].push_back(described(file.data, table.spec.id));
+    log.commit(commit);
+  }
+}
+
+}  // namespace
+}  // namespace legacy
+
+void commit_legacy_files(TableLog& log, const SinkOptions& options, OperatorState& state) {
+  for (legacy::StagedLane& lane : std::exchange(state.list<legacy::StagedLane>("commits", ChunkKind::Split), {}))
+    legacy::commit_lane(log, options, std::move(lane));
+}
+
+}  // namespace weir::lake

@@ -1,0 +1,48 @@
+#include <weir/graph/sink_committers.hpp>
+
+#include <algorithm>
+#include <map>
+
+namespace weir {
+namespace {
+
+struct CommitterFactory {
+  OperatorFactory make;
+
+  std::unique_ptr<Operator> operator()() const { return make(); }
+};
+
+void add_committer(JobGraph& graph, const std::map<std::string, NodeId>& sinks) {
+  const auto id = static_cast<NodeId>(graph.nodes.size());
+  GraphNode committer;
+  committer.name = sinks.begin()->first + " committer";
+  while (std::ranges::count(graph.nodes, committer.name, &GraphNode::name) > 0) committer.name += "'";
+  committer.kind = GraphNode::Kind::Sink;
+  committer.parallelism = committer.most_parallelism = 1;
+  for (std::uint32_t input = 0; const auto& [name, sink] : sinks) {
+    const FactoryWithCommitter& factory = *graph.nodes[sink].make.target<FactoryWithCommitter>();
+    if (input == 0) committer.make = CommitterFactory{factory.make_committer};
+    for (GraphEdge& edge : graph.edges) {
+      if (edge.to != sink || !factory.input_routing) continue;
+      edge.routing = *factory.input_routing;
+      edge.key_routing.reset();
+    }
+    graph.edges.push_back({sink, FactoryWithCommitter::kPort, id, input++, broadcast_routing(), factory.type, InputChannel::Kind::Copies});
+  }
+  graph.nodes.push_back(std::move(committer));
+}
+
+}  // namespace
+
+bool is_committer(const GraphNode& node) { return node.make.target<CommitterFactory>() != nullptr; }
+
+void add_committers(JobGraph& graph) {
+  if (std::ranges::any_of(graph.nodes, is_committer)) return;
+  std::map<std::string, std::map<std::string, NodeId>> targets;  // sorted by name, so that reordering sinks does not rename state
+  for (NodeId id = 0; id < graph.nodes.size(); ++id) {
+    if (const auto* factory = graph.nodes[id].make.target<FactoryWithCommitter>()) targets[factory->target][graph.nodes[id].name] = id;
+  }
+  for (const auto& [target, sinks] : targets) add_committer(graph, sinks);
+}
+
+}  // namespace weir
