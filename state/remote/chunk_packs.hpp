@@ -50,4 +50,8 @@ void upload_chunks(RemoteFolder& folder, const UploadPlan& plan, const AppendChu
 /// a chunk is missing or corrupt.
 void download_chunks(RemoteFolder& folder, const PackedChunks& chunks, const std::function<void(std::vector<Chunk>)>& take);
 
+using ChunkContents = std::map<ChunkId, std::vector<std::byte>>;
+/// Likewise, into memory.
+ChunkContents download_all_chunks(RemoteFolder& folder, const PackedChunks& chunks);
+
 }  // namespace weir

@@ -5,6 +5,7 @@
 // store has refused, and Failure if a retry may help; a failed write may still take effect, even later. Thread-safe.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -15,6 +16,9 @@
 #include <weir/state/storage_location.hpp>
 
 namespace weir {
+
+/// Where an object is first written under a temporary name, list() deletes such files once they are this old.
+inline constexpr std::chrono::hours kAbandonedUploadAge{1};
 
 struct RemoteRange {
   std::uint64_t offset = 0;

@@ -1,0 +1,96 @@
+// Copies the checkpoints of a local store to an object store, on a thread of its own. It uploads one checkpoint at a time, whose chunks it
+// pins in the store, and then skips to the newest. Failures are retried for ever; only a takeover by another writer ends the uploads.
+//
+// Thread-safe. The store's other user must hold lock_store() during each call of the store.
+#pragma once
+
+#include <condition_variable>
+#include <mutex>
+#include <thread>
+
+#include <weir/state/remote_writer.hpp>
+
+namespace weir {
+
+struct UploaderStatus {
+  std::uint64_t checkpoint = 0;   // the newest uploaded one of the job's current history; 0: none
+  std::int64_t completed_ms = 0;  // when that was taken
+  std::uint64_t uploads = 0;      // this and the next two count since the start
+  std::uint64_t bytes = 0;        // of chunks
+  std::uint64_t failures = 0;
+  std::string error = {};  // why the last try failed; empty if it succeeded
+  bool is_fenced = false;
+};
+
+struct UploaderEvent {
+  enum class Kind : std::uint8_t { Uploaded, Warning, Recovered, Fenced };
+  Kind kind = Kind::Uploaded;
+  std::string text = {};
+};
+
+class CheckpointUploader {
+ public:
+  /// Claims the folder, and throws as RemoteWriter does. The attachments go with every checkpoint.
+  CheckpointUploader(const StorageLocation& location, RemoteWriterOptions options, CheckpointAttachments attachments);
+  ~CheckpointUploader() { stop(); }
+  CheckpointUploader(const CheckpointUploader&) = delete;
+  CheckpointUploader& operator=(const CheckpointUploader&) = delete;
+
+  // Only before start(): the checkpoint that was found in the folder, and its download into an empty store, which throws Failure.
+  const std::optional<RemoteCheckpoint>& found() const { return writer_.newest(); }
+  void download_into(CheckpointStore& store);
+
+  /// Shares the store with its writer until stop(). The listener runs on the uploader's thread.
+  void start(std::shared_ptr<CheckpointStore> store, std::function<void(UploaderEvent)> listener);
+  /// Abandons the running upload, and releases the store and the listener.
+  void stop();
+
+  std::unique_lock<std::mutex> lock_store() { return std::unique_lock(store_mutex_); }
+  /// Asks for an upload of the store's newest checkpoint.
+  void request();
+  /// Call it under lock_store() when complete checkpoints were given up, since their numbers may be used again.
+  void on_rewound();
+  /// Stores the newest checkpoint again, with one more attachment.
+  void attach(const std::string& key, std::string value);
+
+  enum class Patience : std::uint8_t { ThroughOutages, UntilFailure };
+  /// Waits until all that was requested is uploaded and the garbage is deleted. Returns false if that has failed.
+  bool wait(Patience patience);
+
+  const std::string& url() const { return url_; }
+  UploaderStatus status() const;
+
+ private:
+  void run();
+  /// Returns the pause before the next try.
+  std::chrono::milliseconds try_upload();
+  void pin_newest();
+  void upload_pinned();
+  void collect_garbage();
+  std::chrono::milliseconds on_failure(const std::string& error);
+
+  const std::string url_;
+  const std::unique_ptr<RemoteFolder> folder_;
+  std::function<void(UploaderEvent)> listener_;
+
+  // Only the thread uses these.
+  RemoteWriter writer_;
+  std::optional<Manifest> pinned_;
+  std::uint64_t failures_in_a_row_ = 0;
+  std::uint64_t failed_deletions_ = 0;
+
+  std::mutex store_mutex_;  // taken before mutex_
+  std::shared_ptr<CheckpointStore> store_;
+  bool is_history_new_ = true;
+
+  mutable std::mutex mutex_;
+  std::condition_variable changed_;
+  CheckpointAttachments attachments_;
+  UploaderStatus status_;
+  bool is_requested_ = false;
+  bool is_busy_ = false;
+  bool is_stopped_ = false;
+  std::thread thread_;
+};
+
+}  // namespace weir

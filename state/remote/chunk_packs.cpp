@@ -1,0 +1,129 @@
+#include <weir/state/chunk_packs.hpp>
+
+#include <algorithm>
+#include <tuple>
+
+#include <weir/base/bytes.hpp>
+#include <weir/base/process_memory.hpp>
+#include <weir/state/object_fields.hpp>
+#include <weir/state/request_window.hpp>
+#include <weir/state/store_layout.hpp>
+
+namespace weir {
+namespace {
+
+constexpr std::uint64_t kPackBytes = 8 << 20;       // its transfer takes longer than the latency of a request
+constexpr std::uint64_t kPackSlackBytes = 1 << 20;  // for the chunk that fills a pack
+constexpr std::uint64_t kPackReadBytes = 4 << 20;   // so that a piece of a restore is read by several requests
+constexpr std::uint64_t kPackGapBytes = 256 << 10;  // of garbage, which is cheaper to read than another request
+
+using PackedChunk = const PackedChunks::value_type*;
+
+/// Reads chunks of one pack, ordered by offset, with one request.
+std::vector<Chunk> read_neighbours(RemoteFolder& folder, std::span<const PackedChunk> wanted) {
+  const PackRange& first = wanted.front()->second;
+  const PackRange& last = wanted.back()->second;
+  const std::optional<std::string> bytes = folder.read(first.pack, {first.offset, last.offset + last.bytes - first.offset});
+  if (!bytes) throw PermanentFailure("the object " + first.pack + " is missing");
+  std::vector<Chunk> chunks;
+  for (const PackedChunk one : wanted) {
+    const auto& [id, range] = *one;
+    const std::string_view content = std::string_view(*bytes).substr(std::min(range.offset - first.offset, bytes->size()), range.bytes);
+    if (chunk_checksum(id, content) != range.checksum)
+      throw PermanentFailure("the object " + range.pack + " is corrupt: the checksum of chunk " + to_text(id) + " does not match");
+    const auto span = as_span(content);
+    chunks.push_back({id, {span.begin(), span.end()}});
+  }
+  return chunks;
+}
+
+}  // namespace
+
+// packed := { checkpoint operator task sequence offset bytes checksum pack_bytes pack:text }      an empty name repeats the previous one
+std::string encode_packed_chunks(const PackedChunks& chunks) {
+  ObjectFieldWriter out;
+  std::string_view previous;
+  for (const auto& [id, range] : chunks) {
+    out.number(id.checkpoint);
+    for (const std::uint32_t number : {id.operator_index, id.task, id.sequence}) out.number(number);
+    for (const std::uint64_t number : {range.offset, range.bytes, range.checksum, range.pack_bytes}) out.number(number);
+    out.text(range.pack == previous ? std::string_view() : range.pack);
+    previous = range.pack;
+  }
+  return std::move(out.bytes);
+}
+
+Result<PackedChunks> decode_packed_chunks(std::string_view bytes) try {
+  PackedChunks chunks;
+  std::string_view pack;
+  for (ObjectFieldReader in{bytes}; !in.rest.empty();) {
+    ChunkId id{in.number()};
+    for (std::uint32_t* number : {&id.operator_index, &id.task, &id.sequence}) *number = static_cast<std::uint32_t>(in.number());
+    PackRange& range = chunks[id];
+    for (std::uint64_t* number : {&range.offset, &range.bytes, &range.checksum, &range.pack_bytes}) *number = in.number();
+    if (const std::string_view name = in.text(); !name.empty()) pack = name;
+    range.pack = pack;
+    const bool is_in_folder = pack.starts_with("data/") && pack.find("..") == std::string_view::npos;
+    if (!is_in_folder || range.offset > range.pack_bytes || range.bytes > range.pack_bytes - range.offset)
+      return Error{"the location of the uploaded chunk " + to_text(id) + " is invalid"};
+  }
+  return chunks;
+} catch (const Failure& truncated) {
+  return Error{truncated.what()};
+}
+
+std::uint64_t chunk_checksum(const ChunkId& id, std::string_view bytes) { return checksum(key_of(id), as_span(bytes)); }
+
+void upload_chunks(RemoteFolder& folder, const UploadPlan& plan, const AppendChunk& append,
+                   const std::function<void(const PackedChunks&)>& uploaded) {
+  const std::uint64_t full_bytes = within_memory_limit(kPackBytes);
+  RequestWindow<PackedChunks> requests(uploaded);
+  for (auto next = plan.chunks.begin(); next != plan.chunks.end();) {
+    const std::string name = plan.prefix + random_object_id();
+    PackedChunks chunks;
+    std::string pack;
+    pack.reserve(full_bytes + kPackSlackBytes);
+    for (; next != plan.chunks.end() && pack.size() < full_bytes; ++next) {
+      const std::size_t offset = pack.size();
+      const std::uint64_t sum = append(*next, pack);
+      chunks[*next] = {.pack = name, .offset = offset, .bytes = pack.size() - offset, .checksum = sum};
+    }
+    for (auto& [id, range] : chunks) range.pack_bytes = pack.size();
+    requests.start([&folder, name, pack = std::move(pack), chunks = std::move(chunks)] {
+      folder.write(name, pack);
+      return chunks;
+    });
+  }
+  requests.finish();
+}
+
+void download_chunks(RemoteFolder& folder, const PackedChunks& chunks, const std::function<void(std::vector<Chunk>)>& take) {
+  std::vector<PackedChunk> ordered;
+  ordered.reserve(chunks.size());
+  for (const auto& chunk : chunks) ordered.push_back(&chunk);
+  std::ranges::sort(ordered, {}, [](PackedChunk one) { return std::tie(one->second.pack, one->second.offset, one->second.bytes); });
+  const std::uint64_t most_bytes = within_memory_limit(kPackReadBytes);
+  RequestWindow<std::vector<Chunk>> requests(take);
+  for (auto first = ordered.begin(); first != ordered.end();) {
+    const auto needs_own_request = [&](PackedChunk previous, PackedChunk next) {
+      const PackRange& range = next->second;
+      return range.pack != previous->second.pack || range.offset > previous->second.offset + previous->second.bytes + kPackGapBytes ||
+             range.offset - (*first)->second.offset >= most_bytes;
+    };
+    auto end = std::adjacent_find(first, ordered.end(), needs_own_request);
+    if (end != ordered.end()) ++end;
+    requests.start([&folder, first, end] { return read_neighbours(folder, {first, end}); });
+    first = end;
+  }
+  requests.finish();
+}
+
+ChunkContents download_all_chunks(RemoteFolder& folder, const PackedChunks& chunks) {
+  ChunkContents contents;
+  download_chunks(folder, chunks, [&](std::vector<Chunk> some) {
+    for (Chunk& chunk : some) contents[chunk.id] = std::move(chunk.bytes);
+  });
+  return contents;
+}
+
+}  // namespace weir

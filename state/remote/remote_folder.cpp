@@ -1,0 +1,70 @@
+#include <weir/state/remote_folder.hpp>
+
+#include <dlfcn.h>
+
+#include <weir/base/confinement.hpp>
+#include <weir/base/hash.hpp>
+#include <weir/state/big_endian.hpp>
+#include <weir/state/mounted_folder.hpp>
+
+// Null unless the program is linked with that connector.
+extern "C" {
+[[gnu::weak]] weir::RemoteFolderEntry weir_s3_remote_folder;
+[[gnu::weak]] weir::RemoteFolderEntry weir_hdfs_remote_folder;
+}
+
+namespace weir {
+namespace {
+
+constexpr std::string_view kObjectMagic = "WEIR";
+constexpr std::uint32_t kObjectFormat = 1;
+constexpr std::size_t kObjectHeaderBytes = 16;
+
+RemoteFolderEntry* load_folder_entry(const std::string& connector) {
+  std::error_code ignored;
+  const auto file = std::filesystem::read_symlink("/proc/self/exe", ignored).parent_path().parent_path() / "lib/weir/objects.so";
+  return outside_confinement([&] {
+    void* const code = dlopen(file.c_str(), RTLD_LAZY | RTLD_LOCAL | RTLD_NODELETE);
+    void* const entry = code == nullptr ? nullptr : dlsym(code, ("weir_" + connector + "_remote_folder").c_str());
+    if (entry != nullptr) return reinterpret_cast<RemoteFolderEntry*>(entry);
+    throw PermanentFailure("this program has no client for " + connector +
+                           "://; install the package weir-sql-objects, or for a C++ program " + "add CONNECTORS " + connector +
+                           " to its weir_add_job(): " + dlerror());
+  });
+}
+
+}  // namespace
+
+std::unique_ptr<RemoteFolder> open_remote_folder(const StorageLocation& location) {
+  if (const auto valid = check_storage_url(location.url); !valid) throw PermanentFailure(valid.error().message);
+  if (!location.is_remote()) return open_mounted_folder(location.url.substr(std::string_view("file://").size()));
+  const bool is_s3 = location.url.starts_with("s3");
+  RemoteFolderEntry* entry = is_s3 ? &weir_s3_remote_folder : &weir_hdfs_remote_folder;
+  if (entry == nullptr) entry = load_folder_entry(is_s3 ? "s3" : "hdfs");
+  std::unique_ptr<RemoteFolder> folder;
+  entry(location, folder);
+  return folder;
+}
+
+std::string seal_object(std::string_view content) {
+  std::string bytes(kObjectMagic);
+  append_big_endian(bytes, kObjectFormat);
+  append_big_endian(bytes, hash_bytes(content));
+  bytes += content;
+  return bytes;
+}
+
+std::optional<std::string> read_sealed_object(RemoteFolder& folder, const std::string& name) {
+  const std::optional<std::string> bytes = folder.read(name, {});
+  if (!bytes) return std::nullopt;
+  if (bytes->size() < kObjectHeaderBytes || !bytes->starts_with(kObjectMagic))
+    throw PermanentFailure("the object " + name + " is corrupt, or was not written by Weir");
+  std::string_view rest = std::string_view(*bytes).substr(kObjectMagic.size());
+  if (const auto format = take_big_endian<std::uint32_t>(rest); format != kObjectFormat)
+    throw PermanentFailure("the object " + name + " needs a newer release of Weir; it has format " + std::to_string(format));
+  const auto expected = take_big_endian<std::uint64_t>(rest);
+  if (hash_bytes(rest) != expected) throw PermanentFailure("the object " + name + " is corrupt: its checksum does not match");
+  return std::string(rest);
+}
+
+}  // namespace weir
