@@ -40,7 +40,9 @@ void add_committers(JobGraph& graph) {
   if (std::ranges::any_of(graph.nodes, is_committer)) return;
   std::map<std::string, std::map<std::string, NodeId>> targets;  // sorted by name, so that reordering sinks does not rename state
   for (NodeId id = 0; id < graph.nodes.size(); ++id) {
-    if (const auto* factory = graph.nodes[id].make.target<FactoryWithCommitter>()) targets[factory->target][graph.nodes[id].name] = id;
+    const GraphNode& node = graph.nodes[id];
+    const auto* factory = node.make.target<FactoryWithCommitter>();
+    if (factory != nullptr) targets[factory->target.empty() ? '\0' + node.name : factory->target][node.name] = id;
   }
   for (const auto& [target, sinks] : targets) add_committer(graph, sinks);
 }

@@ -29,15 +29,14 @@ std::optional<std::int64_t> integer_property(const Properties& properties, const
 }
 
 ParquetEncoding encoding_of(const Properties& properties) {
-  constexpr std::array kCodecs{"uncompressed", "snappy", "gzip", "zstd", "lz4_raw", "brotli"};
   constexpr std::array kHighestLevels{0, 0, 9, 22, 0, 11};
   const std::string key =
       properties.contains("write.parquet.compression-codec") ? "write.parquet.compression-codec" : "delta.parquet.compression.codec";
   std::string name = keyword_property(properties, key, "snappy");
   if (name == "none") name = "uncompressed";
   if (name == "lz4") name = "lz4_raw";
-  const std::size_t codec = std::ranges::find(kCodecs, name) - kCodecs.begin();
-  if (codec == kCodecs.size()) refuse_property(properties, key, "one of " + joined({kCodecs.begin(), kCodecs.end()}, ", "));
+  const std::size_t codec = std::ranges::find(kCodecNames, name) - kCodecNames.begin();
+  if (codec == kCodecNames.size()) refuse_property(properties, key, "one of " + joined({kCodecNames.begin(), kCodecNames.end()}, ", "));
   ParquetEncoding encoding{.compression = static_cast<ParquetCompression>(codec), .integer_decimals = true};
   if (kHighestLevels[codec] > 0)
     encoding.compression_level = integer_property(properties, "write.parquet.compression-level", 1, kHighestLevels[codec]);

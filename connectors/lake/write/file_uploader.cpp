@@ -11,6 +11,7 @@ void FileUploader::start(const std::string& directory, const std::vector<UnsentF
   for (const UnsentFiles& files : restored) {
     for (const auto& [path, bytes] : files) store(path, bytes);
   }
+  for (Upload& upload : unsent_) upload.checkpoint = 0;
   thread_.end_checking();
   if (!is_local_) thread_.start([this] { options_.naming_table([this] { serve(); }); });
 }
@@ -18,7 +19,7 @@ void FileUploader::start(const std::string& directory, const std::vector<UnsentF
 void FileUploader::store(const std::string& path, const std::string& bytes) {
   if (is_local_) return log_->folder().replace(path, bytes);
   const auto lock = thread_.lock();
-  unsent_.emplace_back(path, bytes);
+  unsent_.push_back({path, bytes});
   unsent_bytes_ += bytes.size();
   thread_.notify();
 }
@@ -28,20 +29,28 @@ std::size_t FileUploader::unsent_bytes() const {
   return unsent_bytes_;
 }
 
-std::vector<UnsentFiles> FileUploader::snapshot() const {
+std::vector<UnsentFiles> FileUploader::snapshot(CheckpointId checkpoint) {
   const auto lock = thread_.lock();
-  std::vector<UnsentFiles> state;
-  if (!unsent_.empty()) state.emplace_back(unsent_.begin(), unsent_.end());
+  std::vector<UnsentFiles> state(unsent_.empty() ? 0 : 1);
+  for (Upload& upload : unsent_) {
+    upload.checkpoint = std::min(upload.checkpoint, checkpoint);
+    state[0].emplace_back(upload.path, upload.bytes);
+  }
   return state;
+}
+
+bool FileUploader::has_stored(CheckpointId checkpoint) const {
+  const auto lock = thread_.lock();
+  return unsent_.empty() || unsent_.front().checkpoint > checkpoint;
 }
 
 void FileUploader::serve() {
   for (auto lock = thread_.lock(); thread_.await(lock, [&] { return !unsent_.empty(); }); lock.lock()) {
-    const auto& [path, bytes] = unsent_.front();
+    const Upload& upload = unsent_.front();
     lock.unlock();
-    log_->folder().replace(path, bytes);
+    log_->folder().replace(upload.path, upload.bytes);
     lock.lock();
-    unsent_bytes_ -= bytes.size();
+    unsent_bytes_ -= upload.bytes.size();
     unsent_.pop_front();
     lock.unlock();
     thread_.answered();

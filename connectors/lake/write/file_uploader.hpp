@@ -23,15 +23,23 @@ class FileUploader {
 
   void store(const std::string& path, const std::string& bytes);
   std::size_t unsent_bytes() const;
-  std::vector<UnsentFiles> snapshot() const;
+  std::vector<UnsentFiles> snapshot(CheckpointId checkpoint);
+  /// Whether the store has all files that the checkpoint covers.
+  bool has_stored(CheckpointId checkpoint) const;
 
  private:
+  struct Upload {
+    std::string path;
+    std::string bytes;
+    CheckpointId checkpoint = std::numeric_limits<CheckpointId>::max();  // the first that covers it
+  };
+
   void serve();
 
   const SinkOptions options_;
   std::unique_ptr<TableLog> log_;
   bool is_local_ = false;
-  std::deque<UnsentFiles::value_type> unsent_;  // only the thread removes a file, so the thread reads it without the lock
+  std::deque<Upload> unsent_;  // only the thread removes a file, so the thread reads it without the lock
   std::size_t unsent_bytes_ = 0;
   ServerThread thread_;
 };

@@ -67,6 +67,9 @@ TableField match_field(LakeFormat format, const TableField& job, const TableFiel
     matched.children.push_back(match_field(format, field, *column, path_below(path, column->name)));
   }
   for (const TableField& column : table.children) {
+    if (column.has_default && !is_matched(column))
+      throw PermanentFailure("its column '" + joined(path_below(path, column.name), ".") +
+                             "' has a default value, which Weir does not compute; write the column in the job");
     if (!column.nullable && !is_matched(column))
       throw PermanentFailure("its column '" + joined(path_below(path, column.name), ".") +
                              "' cannot be NULL, but the job does not write it");
@@ -81,7 +84,8 @@ void check_partition_field(LakeFormat format, const TableField& schema, const Pa
     field = field->type == ParquetType::Struct ? find_field(*field, ColumnPath{step}) : nullptr;
     if (field == nullptr) throw PermanentFailure("there is no column '" + name + "' to partition by");
   }
-  if (field->is_nested())
+  const bool lacks_text_form = field->type == ParquetType::Float || field->type == ParquetType::Double || field->type == ParquetType::Bytes;
+  if (field->is_nested() || (format == LakeFormat::Delta && lacks_text_form))
     throw PermanentFailure("a table cannot be partitioned by '" + name + "', which has the type " + table_type(format, *field));
   if (format == LakeFormat::Delta && (partition.transform.kind != Transform::Kind::Identity || partition.source.size() > 1))
     throw PermanentFailure("Delta partitions only by top-level columns, not by " + to_text(std::vector{partition}));

@@ -2,13 +2,28 @@
 
 #include <weir/encoding/ascii.hpp>
 #include <weir/lake/delta_log.hpp>
+#include <weir/lake/file_layout.hpp>
 #include <weir/lake/iceberg_log.hpp>
 #include <weir/lake/library.hpp>
 
 namespace weir::lake {
 
+void SinkOptions::set_target_bytes(std::uint64_t bytes) {
+  overrides["write.target-file-size-bytes"] = std::to_string(std::clamp<std::uint64_t>(bytes, 1, INT64_MAX));
+}
+
 std::unique_ptr<TableLog> SinkOptions::open(const StopSignal& stop) const {
   return format == LakeFormat::Delta ? delta_log(open_table_folder(address, stop)) : iceberg_log(address, stop);
+}
+
+std::unique_ptr<Compactor> SinkOptions::start_compactor() const {
+  if (!compaction) return nullptr;
+  const auto open_log = [*this](const StopSignal& stop) { return open(stop); };
+  const auto open_scan = [*this](const StopSignal& stop) {
+    return (format == LakeFormat::Delta ? open_delta_scan : open_iceberg_scan)(address, stop);
+  };
+  return std::make_unique<Compactor>(CompactedTable{format, address.text(), open_log, open_scan, kFilePrefix, configured({}).properties},
+                                     *compaction);
 }
 
 TableDescription SinkOptions::configured(TableDescription table) const {

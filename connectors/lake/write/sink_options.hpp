@@ -1,10 +1,16 @@
 // What a sink writes to a Delta or Iceberg table, and how. A value.
 #pragma once
 
+#include <array>
+
+#include <weir/lake/compactor.hpp>
 #include <weir/lake/lake_address.hpp>
 #include <weir/lake/table_log.hpp>
 
 namespace weir::lake {
+
+/// The values of write.parquet.compression-codec, in the order of ParquetCompression.
+inline constexpr std::array kCodecNames{"uncompressed", "snappy", "gzip", "zstd", "lz4_raw", "brotli"};
 
 struct SinkOptions {
   LakeFormat format = LakeFormat::Delta;
@@ -27,8 +33,12 @@ struct SinkOptions {
   /// At the end of the input, one commit replaces the partitions that have received rows, and the one that `static_partition` names.
   bool overwrites = false;
   std::map<std::string, Scalar> static_partition = {};
+  std::optional<CompactionOptions> compaction = {};
 
+  void set_target_bytes(std::uint64_t bytes);
   std::unique_ptr<TableLog> open(const StopSignal& stop) const;
+  /// Null without `compaction`.
+  std::unique_ptr<Compactor> start_compactor() const;
   /// Applies `properties` and `overrides`.
   TableDescription configured(TableDescription table) const;
   /// Runs `work`, and adds the table's name to the message of a PermanentFailure.

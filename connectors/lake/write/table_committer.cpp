@@ -1,5 +1,8 @@
 #include <weir/lake/table_committer.hpp>
 
+#include <algorithm>
+#include <ranges>
+
 #include <weir/base/operator_warning.hpp>
 #include <weir/dataflow/late_publishing.hpp>
 #include <weir/dataflow/snapshot_context.hpp>
@@ -32,12 +35,13 @@ void TableCommitter::seal(CheckpointId checkpoint) {
   for (auto& [order, group] : std::exchange(open_, {})) held_.push_back(std::move(group));
   flushes_.clear();
   const bool overwrites = options_.overwrites && !has_overwritten_;
-  if (overwrites ? !context_.last_snapshot() : held_.empty()) return;
-  if (overwrites && !input_ended_)
+  const bool ends_input = input_ended_ && context_.last_snapshot();
+  if (overwrites ? !context_.last_snapshot() : held_.empty() && !ends_input) return;
+  if (overwrites && !ends_input)
     return warn(context_.name(), "the job stops before the end of its input, so INSERT OVERWRITE has not changed the table");
   has_overwritten_ |= overwrites;
   number_ = std::max(number_ + 1, now_ms());
-  waiting_.push_back({{id_, number_, std::exchange(held_, {}), overwrites}, checkpoint});
+  waiting_.push_back({{id_, number_, std::exchange(held_, {}), overwrites}, checkpoint, ends_input});
 }
 
 std::vector<CommitterState> TableCommitter::snapshot(CheckpointId checkpoint) {
@@ -69,12 +73,25 @@ std::vector<const PendingCommit*> TableCommitter::due() const {
   return commits;
 }
 
+void TableCommitter::commit(std::vector<const PendingCommit*> commits) {
+  std::erase_if(commits, [](const PendingCommit* pending) { return pending->groups.empty() && !pending->overwrites; });
+  if (commits.empty()) return;
+  if (!log_) log_ = options_.open(thread_.stop());
+  commit_once(*log_, options_, commits, thread_.stop());
+  std::size_t files = 0;
+  for (const PendingCommit* pending : commits) {
+    for (const FileSet& set : pending->groups | std::views::join) files += set.files.size();
+  }
+  if (compactor_) compactor_->committed(files);
+}
+
 void TableCommitter::serve() {
   for (auto lock = thread_.lock(); thread_.await(lock, [&] { return released_ > 0; }); lock.lock()) {
     const std::vector<const PendingCommit*> commits = due();
+    const bool ends_input = waiting_[commits.size() - 1].ends_input;
     lock.unlock();
-    if (!log_) log_ = options_.open(thread_.stop());
-    commit_once(*log_, options_, commits, thread_.stop());
+    commit(commits);
+    if (ends_input && compactor_) compactor_->finish(thread_.stop());
     lock.lock();
     waiting_.erase(waiting_.begin(), waiting_.begin() + std::ssize(commits));
     released_ -= commits.size();

@@ -35,11 +35,13 @@ class TableCommitter {
   struct Waiting {
     PendingCommit commit;  // it does not change, and only the thread removes it, so the thread reads it without the lock
     CheckpointId checkpoint = 0;
+    bool ends_input = false;  // it may have no files then
   };
 
   void seal(CheckpointId checkpoint);
   std::vector<const PendingCommit*> due() const;
   void serve();
+  void commit(std::vector<const PendingCommit*> commits);
 
   const SinkOptions options_;
   OperatorContext& context_;
@@ -54,6 +56,7 @@ class TableCommitter {
   std::deque<Waiting> waiting_;  // this member and the next are shared with the thread
   std::size_t released_ = 0;     // so many of them belong to complete checkpoints
   std::unique_ptr<TableLog> log_;
+  const std::unique_ptr<Compactor> compactor_ = options_.start_compactor();
   ServerThread thread_;
 };
 

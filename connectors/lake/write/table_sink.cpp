@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include <weir/dataflow/late_publishing.hpp>
 #include <weir/dataflow/rejecting_sink.hpp>
 #include <weir/graph/sink_committers.hpp>
 #include <weir/lake/file_uploader.hpp>
@@ -65,7 +66,6 @@ class WriterOperator final : public Operator, public RejectingSinkOperator {
     constexpr std::size_t kMostUnsentBytes = 64 << 20;  // as in other sinks to servers
     return uploader_->unsent_bytes() < kMostUnsentBytes;
   }
-  void on_wake() override { uploader_->unsent_bytes(); }  // throws if an upload has failed, for which the committer would wait forever
   void on_split(const SplitEvent& /*event*/) override {}
 
   Progress finish() override {
@@ -75,11 +75,12 @@ class WriterOperator final : public Operator, public RejectingSinkOperator {
 
   void before_snapshot(CheckpointId checkpoint) override {
     flush();
-    *stored_ = uploader_->snapshot();
+    *stored_ = uploader_->snapshot(checkpoint);
     if (own_committer_) own_committer_->before_snapshot(checkpoint);
   }
 
   void on_complete(CheckpointId checkpoint) override {
+    if (!uploader_->has_stored(checkpoint)) still_publishing(*context_);
     if (own_committer_) own_committer_->on_complete(checkpoint);
   }
 
@@ -149,16 +150,22 @@ std::vector<PartitionField> distribution_of(const TableSink& sink) {
   return key;
 }
 
+/// Equal for sinks that certainly write to the same table. Two ObjectServers cannot be compared.
+std::string shared_target(const SinkOptions& options) {
+  if (options.overwrites || options.address.server) return {};
+  std::string target = (options.format == LakeFormat::Delta ? "delta " : "iceberg ") + options.address.text();
+  for (const char* key : {"uri", "warehouse", "prefix", "s3.endpoint"}) target += '\n' + options.address.properties.text({key});
+  return target;
+}
+
 }  // namespace
 
 OperatorFactory table_sink_factory(const TableSink& sink) {
   table_definition(sink.options);
-  FactoryWithCommitter factory{
-      .make = [sink] { return std::make_unique<WriterOperator>(sink); },
-      .make_committer = [options = sink.options] { return std::make_unique<CommitterOperator>(options); },
-      .type = &record_type<FileSet>(),
-      .target =
-          sink.options.overwrites ? "" : (sink.options.format == LakeFormat::Delta ? "delta " : "iceberg ") + sink.options.address.text()};
+  FactoryWithCommitter factory{.make = [sink] { return std::make_unique<WriterOperator>(sink); },
+                               .make_committer = [options = sink.options] { return std::make_unique<CommitterOperator>(options); },
+                               .type = &record_type<FileSet>(),
+                               .target = shared_target(sink.options)};
   if (const std::vector<PartitionField> fields = distribution_of(sink); !fields.empty()) {
     const PartitionerFactory make = [sink, fields](std::uint32_t /*sender*/) { return std::make_unique<FieldPartitioner>(sink, fields); };
     factory.input_routing = {Routing::Kind::Custom, [make](const EdgeShape& /*shape*/) { return make; }};
