@@ -1,278 +1,256 @@
-// The Delta transaction log protocol, for blind appends.
-//
-//   _delta_log := (version ".json" | version ".checkpoint" ("." part "." parts)? ".parquet" | "_last_checkpoint")*
-//
-// A commit has one action in each line, and a log checkpoint all actions that still hold. A lane's marker is a `txn` action.
+#include <weir/lake/delta_log.hpp>
+
 #include <algorithm>
-#include <array>
-#include <sstream>
 
-#include <weir/encoding/percent.hpp>
-#include <weir/lake/library.hpp>
-#include <weir/record/calendar.hpp>
+#include <weir/base/operator_warning.hpp>
+#include <weir/lake/delta_replay_library.hpp>
+#include <weir/objects/http_client.hpp>
 
-namespace weir::lake {
+namespace weir::lake::delta {
 namespace {
 
-constexpr std::size_t kVersionDigits = 20;
-constexpr const char* kLastCheckpoint = "_delta_log/_last_checkpoint";
+enum class DataChange : std::uint8_t { No, Yes };
 
-std::string log_name(std::int64_t version, const std::string& suffix = ".json") {
-  const std::string digits = std::to_string(version);
-  return "_delta_log/" + std::string(kVersionDigits - digits.size(), '0') + digits + suffix;
+std::string action_line(const char* kind, const Json& body) { return std::string("{\"") + kind + "\":" + body.dump() + "}\n"; }
+
+std::string remove_line(const Json& add, DataChange change) {
+  Json remove{{"deletionTimestamp", now_ms()}, {"dataChange", change == DataChange::Yes}, {"extendedFileMetadata", true}};
+  for (const char* key : {"path", "partitionValues", "size", "tags", "deletionVector", "baseRowId", "defaultRowCommitVersion"}) {
+    if (!member(add, key).is_null()) remove[key] = add.at(key);
+  }
+  return action_line("remove", remove);
 }
 
-[[noreturn]] void refuse_feature(const std::string& feature) { throw PermanentFailure("it uses " + feature + ", which is not supported"); }
-
-Json delta_type(const ParquetField& field) {
-  if (!field.is_nested()) return table_type(LakeFormat::Delta, field);
-  const ParquetField& first = field.children.at(0);
-  if (field.type == ParquetType::List) return {{"type", "array"}, {"elementType", delta_type(first)}, {"containsNull", first.nullable}};
-  if (field.type == ParquetType::Map) {
-    const ParquetField& value = first.children[1];
-    return {{"type", "map"},
-            {"keyType", delta_type(first.children[0])},
-            {"valueType", delta_type(value)},
-            {"valueContainsNull", value.nullable}};
+std::string marker_lines(const TableCommit& commit, const Markers& current) {
+  // A marker must outlive delta.setTransactionRetentionDuration, under which Spark drops one without a time at once.
+  constexpr std::int64_t kFarFutureMs = 253'370'764'800'000;  // 9999-01-01
+  std::string lines;
+  const auto add = [&](const std::string& name, std::int64_t number, std::int64_t updated_ms) {
+    lines += action_line("txn", {{"appId", std::string(kMarkerPrefix) + name}, {"version", number}, {"lastUpdated", updated_ms}});
+  };
+  for (const auto& [name, number] : commit.set_markers) add(name, number, kFarFutureMs);
+  for (const std::string& name : commit.removed_markers) {
+    if (current.contains(name) && !commit.set_markers.contains(name)) add(name, current.at(name), 0);
   }
-  Json fields = Json::array();
-  for (const ParquetField& child : field.children)
-    fields.push_back({{"name", child.name}, {"type", delta_type(child)}, {"nullable", child.nullable}, {"metadata", Json::object()}});
-  return {{"type", "struct"}, {"fields", fields}};
+  return lines;
 }
 
-TableField delta_field(const std::string& name, const Json& type, const Json& nullable) {
-  TableField field{name, type.is_string() ? type : type.at("type"), nullable};
-  if (field.type == "array") field.children.push_back(delta_field("element", type.at("elementType"), type.at("containsNull")));
-  if (field.type == "map") {
-    field.children.push_back({.children = {delta_field("key", type.at("keyType"), false),
-                                           delta_field("value", type.at("valueType"), type.at("valueContainsNull"))}});
-  }
-  for (const Json& child : member(type, "fields")) {
-    field.children.push_back(delta_field(child.at("name"), child.at("type"), child.at("nullable")));
-    for (const std::string rule : {"delta.invariants", "delta.generationExpression", "delta.identity.start"}) {
-      if (member(child, "metadata").contains(rule)) refuse_feature(rule + " on the column '" + field.children.back().name + "'");
-    }
-  }
-  return field;
+/// Empty if the table assigns no row IDs.
+std::optional<std::int64_t> highest_row_id(const TableState& table) {
+  if (!supports(table, "rowTracking") || table.is_enabled("delta.rowTrackingSuspended")) return std::nullopt;
+  const auto domain = table.domains.find("delta.rowTracking");
+  if (domain == table.domains.end()) return -1;
+  return parse_shallow(domain->second.at("configuration").get<std::string>()).at("rowIdHighWaterMark").get<std::int64_t>();
 }
 
-bool has_local_timestamp(const ParquetField& field) { return !field.is_utc || std::ranges::any_of(field.children, has_local_timestamp); }
-
-void require_supported(const Json& protocol, const Json& metadata) {
-  // These ask nothing of an append, or are refused where the table makes use of them.
-  constexpr std::array kKnown{"appendOnly",      "changeDataFeed", "checkConstraints", "columnMapping",      "generatedColumns",
-                              "identityColumns", "invariants",     "timestampNtz",     "vacuumProtocolCheck"};
-  if (protocol.at("minReaderVersion") > 3 || protocol.at("minWriterVersion") > 7) refuse_feature("the protocol " + protocol.dump());
-  Json unknown;
-  for (const Json& feature : member(protocol, "writerFeatures")) {
-    if (std::ranges::count(kKnown, feature.get<std::string>()) == 0) unknown.push_back(feature);
+TableDescription description_of(const TableState& table) {
+  TableDescription description{table.metadata.at("id").get<std::string>(), table_schema(table)};
+  for (const TableField& column : partition_columns(table, description.schema)) description.spec.fields.push_back({{column.name}});
+  for (const auto& [key, value] : table.properties().items()) {
+    if (value.is_string()) description.properties[key] = value.get<std::string>();
   }
-  if (!unknown.empty()) throw PermanentFailure("it has features that are not supported: " + unknown.dump());
-  for (const auto& [key, value] : member(metadata, "configuration").items()) {
-    if (key.starts_with("delta.constraints.") || (key == "delta.columnMapping.mode" && value != "none")) refuse_feature(key);
+  if (supports(table, "clustering")) {  // its clustering columns must have statistics
+    description.properties.erase("delta.dataSkippingStatsColumns");
+    description.properties["delta.dataSkippingNumIndexedCols"] = "-1";
   }
+  for (const auto& [id, transaction] : table.transactions) {
+    if (id.starts_with(kMarkerPrefix)) description.markers[id.substr(kMarkerPrefix.size())] = transaction.at("version").get<std::int64_t>();
+  }
+  return description;
 }
 
-/// A later action replaces one of the same key. Empty for those that no checkpoint keeps.
-std::string action_key(const Json& action) {
-  for (const auto& [kind, body] : action.items()) {
-    if (body.is_null()) continue;
-    if (kind == "protocol" || kind == "metaData") return kind;
-    if (kind == "txn") return "txn " + body.at("appId").get<std::string>();
-    if (kind != "add" && kind != "remove") continue;
-    return "file " + percent_decoded(body.at("path").get<std::string>());  // writers escape different characters
-  }
-  return {};
-}
-
-struct LogListing {
-  std::int64_t newest = -1;
-  std::int64_t checkpoint = -1;  // the newest that has all its parts
-  std::vector<std::string> parts;
-};
-
-LogListing list_log(TableFolder& folder) {
-  constexpr std::size_t kPartDigits = 10;
-  LogListing log;
-  std::map<std::pair<std::int64_t, std::size_t>, std::vector<std::string>> checkpoints;  // by version and number of parts
-  for (const std::string& name : folder.list("_delta_log", "00")) {
-    std::string form = name;
-    std::ranges::replace_if(form, [](char c) { return c >= '0' && c <= '9'; }, '0');
-    if (form.find_first_not_of('0') != kVersionDigits) continue;
-    form.erase(0, kVersionDigits);
-    const std::int64_t version = std::stoll(name);
-    if (form == ".json") log.newest = std::max(log.newest, version);
-    if (form == ".checkpoint.parquet") checkpoints[{version, 0}].push_back("_delta_log/" + name);
-    if (form == ".checkpoint.0000000000.0000000000.parquet")
-      checkpoints[{version, std::stoull(name.substr(name.rfind('.') - kPartDigits))}].push_back("_delta_log/" + name);
-  }
-  for (const auto& [key, parts] : checkpoints) {
-    if (parts.size() >= key.second) log = {std::max(log.newest, key.first), key.first, parts};
-  }
-  return log;
+/// A checkpoint lists all files. By default, the interval therefore grows with the table, which keeps the cost per commit constant.
+bool is_checkpoint_due(const TableState& table, std::int64_t version, CheckpointHint last) {
+  constexpr std::int64_t kMinInterval = 100;
+  constexpr std::int64_t kMaxInterval = 1'000;  // bounds the number of commits that a reader replays
+  constexpr std::int64_t kActionsPerCommit = 20;
+  if (const std::int64_t interval = number_setting(table.properties(), "delta.checkpointInterval", 0); interval > 0)
+    return version % interval == 0;
+  return version % kMinInterval == 0 && version - last.version >= std::min(last.actions / kActionsPerCommit, kMaxInterval);
 }
 
 class DeltaLog final : public TableLog {
  public:
-  DeltaLog(TableFolder& folder, TableShape shape) : folder_(folder), shape_(std::move(shape)) {}
+  explicit DeltaLog(std::unique_ptr<TableFolder> folder) : folder_(std::move(folder)), tail_(*folder_) {}
 
-  ParquetField refresh() override {
-    const bool is_same_log = commit_ && folder_.read(log_name(version_)) == commit_;
-    if (is_same_log) replay();
-    // A cleanup removes the commits before a checkpoint in any order, so there a missing successor proves nothing.
-    if (!is_same_log || version_ < std::max(listed_, last_checkpoint())) load();
-    require_supported(actions_.at("protocol").at("protocol"), metadata());
-    require_partitions(shape_, metadata().at("partitionColumns"));
-    return conformed(LakeFormat::Delta, shape_.schema,
-                     delta_field("", Json::parse(metadata().at("schemaString").get<std::string>()), false));
+  const TableDescription* refresh() override {
+    return checking_json([&]() -> const TableDescription* {
+      const std::int64_t known = table().version;
+      tail_.refresh();
+      if (table().version < known || (description_ && member(table().metadata, "id") != description_->uuid))
+        throw PermanentFailure("it was removed or replaced while the job ran");
+      if (table().version == kNoVersion) return nullptr;
+      require_writable(table());
+      return &description_.emplace(description_of(table()));
+    });
   }
 
-  std::int64_t marker(const std::string& lane) const override {
-    const Json& action = member(actions_, "txn weir-" + lane);
-    return action.is_null() ? 0 : action.at("txn").at("version").get<std::int64_t>();
+  TableFolder& folder() override { return *folder_; }
+
+  void create(const TableDefinition& definition) override {
+    checking_json([&] {
+      const TableState first = new_table(definition);
+      folder_->create(log_name(0), info_line(first, {{"operation", "CREATE TABLE"}}) + action_line("protocol", first.protocol) +
+                                       action_line("metaData", first.metadata));
+    });
   }
 
-  void append(const std::string& lane, std::span<const DataFile> files) override {
-    constexpr std::int64_t kDefaultInterval = 100;  // commits between two log checkpoints, each of which lists all files
-    // A marker must outlive delta.setTransactionRetentionDuration, under which Spark drops one without a time at once.
-    constexpr std::int64_t kFarFutureMs = 253'370'764'800'000;  // 9999-01-01
-    std::string commit = commit_info("STREAMING UPDATE") +
-                         line("txn", {{"appId", "weir-" + lane}, {"version", files.back().number}, {"lastUpdated", kFarFutureMs}});
-    for (const DataFile& file : files) {
-      commit += line("add", {{"path", file.name},
-                             {"partitionValues", partition_values(file)},
-                             {"size", file.bytes},
-                             {"modificationTime", now_ms()},
-                             {"dataChange", true},
-                             {"stats", Json{{"numRecords", file.rows}}.dump()}});
-    }
-    if (!folder_.create(log_name(version_ + 1), commit)) return;
-    const Json& settings = member(metadata(), "configuration");
-    if (member(settings, "delta.checkpoint.writeStatsAsJson") == "false") return;  // a checkpoint of ours would lose its statistics
-    if ((version_ + 1) % number_setting(settings, "delta.checkpointInterval", kDefaultInterval) != 0) return;
-    try {
-      checkpoint(version_ + 1);
-    } catch (const MissingFile&) {
-      return;  // another writer has a newer checkpoint, and has cleaned up
-    }
+  CommitOutcome alter(const TableAlteration& alteration) override {
+    return checking_json([&] {
+      const TableState next = altered(table(), alteration);
+      const std::string protocol = next.protocol == table().protocol ? "" : action_line("protocol", next.protocol);
+      return publish({{"operation", "UPDATE SCHEMA"}}, protocol + action_line("metaData", next.metadata));
+    });
+  }
+
+  CommitOutcome commit(const TableCommit& commit) override {
+    return checking_json([&] {
+      const std::string lines = marker_lines(commit, description_->markers) + add_lines(commit.groups, DataChange::Yes);
+      if (!commit.overwritten) return publish({{"operation", "STREAMING UPDATE"}, {"isBlindAppend", true}}, lines);
+      return publish({{"operation", "WRITE"}, {"operationParameters", {{"mode", "Overwrite"}}}},
+                     lines + overwrite_lines(*commit.overwritten));
+    });
+  }
+
+  CommitOutcome rewrite(const TableRewrite& rewrite) override {
+    return checking_json([&] {
+      try {
+        if (!prepare(rewrite)) return CommitOutcome::Obsolete;
+      } catch (const MissingFile&) {
+        return CommitOutcome::Obsolete;  // its version has expired
+      }
+      return publish({{"operation", "OPTIMIZE"}}, removal_.lines + add_lines({&rewrite.added, 1}, DataChange::No));
+    });
   }
 
  private:
-  static std::string line(const char* kind, const Json& body) { return Json{{kind, body}}.dump() + "\n"; }
-  static std::string commit_info(const char* operation) {
-    return line("commitInfo", {{"timestamp", now_ms()},
-                               {"operation", operation},
-                               {"operationParameters", Json::object()},
-                               {"isBlindAppend", true},
-                               {"engineInfo", "Weir"}});
+  /// Kept between the attempts of a rewrite, so that a retry is short enough to fit between the commits of other writers.
+  struct Removal {
+    std::set<std::string> paths;
+    std::int64_t read_version = kNoVersion;
+    std::int64_t checked_version = kNoVersion;  // no commit up to this one conflicts
+    std::string lines;
+  };
+
+  const TableState& table() const { return tail_.state(); }
+
+  std::string info_line(const TableState& parent, Json info) {
+    info.emplace("timestamp", now_ms());
+    info.emplace("operationParameters", Json::object());
+    info.emplace("isBlindAppend", false);
+    info.emplace("engineInfo", "Weir");
+    if (parent.is_enabled("delta.enableRowTracking"))
+      info["tags"]["delta.rowTracking.preserved"] = info["operation"] == "OPTIMIZE" ? "false" : "true";
+    if (has_commit_timestamps(parent))
+      info["inCommitTimestamp"] = std::max(now_ms(), parent.version == kNoVersion ? 0 : in_commit_timestamp(*folder_, parent.version) + 1);
+    return action_line("commitInfo", info);
   }
 
-  static void apply(const std::string& commit, Actions wanted, Json& actions) {
-    std::istringstream lines(commit);
-    for (std::string text; std::getline(lines >> std::ws, text);) {
-      Json action = Json::parse(text);
-      const std::string key = action_key(action);
-      if (!key.empty() && (wanted == Actions::All || !key.starts_with("file "))) actions[key] = std::move(action);
-    }
-  }
-
-  const Json& metadata() const { return actions_.at("metaData").at("metaData"); }
-
-  /// -1 if there is no such hint, or its writer is not done.
-  std::int64_t last_checkpoint() {
-    const Json hint = Json::parse(folder_.read(kLastCheckpoint).value_or(""), nullptr, false);
-    return member(hint, "version").is_number() ? hint.at("version").get<std::int64_t>() : -1;
-  }
-
-  void replay() {
-    for (; auto commit = folder_.read(log_name(version_ + 1)); ++version_) {
-      apply(*commit, Actions::WithoutFiles, actions_);
-      commit_.swap(commit);
-    }
-  }
-
-  void load() {
-    while (true) {
-      const LogListing log = list_log(folder_);
-      try {
-        return load(log);
-      } catch (const MissingFile&) {
-        if (list_log(folder_).checkpoint == log.checkpoint) throw;
+  std::string add_lines(std::span<const std::vector<TableFile>> groups, DataChange change) const {
+    const std::vector<TableField> partitions = partition_columns(table(), description_->schema);
+    const ParquetField statistics = statistics_type(table());
+    std::optional<std::int64_t> row_id = highest_row_id(table());
+    std::string lines;
+    for (const auto& group : groups) {
+      for (const TableFile& file : group) {
+        Json add{{"path", percent_encoded(file.path, "/=")},
+                 {"partitionValues", partition_texts(file.partition, partitions)},
+                 {"size", file.bytes},
+                 {"modificationTime", now_ms()},
+                 {"dataChange", change == DataChange::Yes},
+                 {"stats", statistics_text(file, statistics)}};
+        if (row_id) {
+          add["baseRowId"] = *row_id + 1;
+          add["defaultRowCommitVersion"] = table().version + 1;
+          *row_id += file.rows;
+        }
+        lines += action_line("add", add);
       }
     }
+    if (!row_id || lines.empty()) return lines;
+    const Json mark{{"rowIdHighWaterMark", *row_id}};
+    return lines + action_line("domainMetadata", {{"domain", "delta.rowTracking"}, {"configuration", mark.dump()}, {"removed", false}});
   }
 
-  void load(const LogListing& log) {
-    if (log.newest < version_) throw PermanentFailure("it was removed or replaced while the job ran");
-    if (log.newest < 0) create();
-    Json actions = Json::object();
-    for (const std::string& part : log.parts)
-      read_checkpoint(folder_, part, Actions::WithoutFiles, [&](const Json& action) { actions[action_key(action)] = action; });
-    commit_ = log.checkpoint < 0 ? std::nullopt : folder_.read(log_name(log.checkpoint));
-    actions_ = std::move(actions);
-    version_ = log.checkpoint;
-    listed_ = log.newest;
-    replay();
-    if (version_ < listed_) throw MissingFile("its log lacks " + log_name(version_ + 1) + ", and v2Checkpoint is not supported");
+  std::string remove_lines(std::int64_t version, DataChange change, const std::function<bool(const Json& add)>& is_removed) {
+    std::string lines;
+    const auto visit = [&](const Json& add) {
+      if (is_removed(add)) lines += remove_line(add, change);
+    };
+    read_live_files(*folder_, version, visit, [&] { lines.clear(); });
+    return lines;
   }
 
-  void create() {
-    Json protocol{{"minReaderVersion", 1}, {"minWriterVersion", 2}};
-    if (has_local_timestamp(shape_.schema)) {
-      protocol = {{"minReaderVersion", 3},
-                  {"minWriterVersion", 7},
-                  {"readerFeatures", Json::array({"timestampNtz"})},
-                  {"writerFeatures", Json::array({"invariants", "timestampNtz"})}};
-    }
-    const Json table{{"id", random_uuid()},
-                     {"format", {{"provider", "parquet"}, {"options", Json::object()}}},
-                     {"schemaString", delta_type(shape_.schema).dump()},
-                     {"partitionColumns", shape_.partitioned_by},
-                     {"configuration", Json::object()},
-                     {"createdTime", now_ms()}};
-    folder_.create(log_name(0), commit_info("CREATE TABLE") + line("protocol", protocol) + line("metaData", table));
-  }
-
-  Json partition_values(const DataFile& file) const {
-    Json texts = Json::object();
-    for (const std::string& name : shape_.partitioned_by) {
-      const Json value = Json::parse(file.partition).at(texts.size());
-      const bool is_date = shape_.schema.children[column_index(shape_.schema, name)].type == ParquetType::Date;
-      if (value.is_null() || value.is_string()) texts[name] = value;
-      else texts[name] = is_date ? to_text(Date{value.get<std::int32_t>()}) : value.dump();
-    }
-    return texts;
-  }
-
-  void checkpoint(std::int64_t version) {
-    const LogListing log = list_log(folder_);
-    if (log.checkpoint >= version) return;
-    Json newer;
-    for (std::int64_t next = log.checkpoint + 1; next <= version; ++next)
-      apply(required_file(folder_, log_name(next)), Actions::All, newer);
-    const std::int64_t size = write_checkpoint(folder_, log_name(version, ".checkpoint.parquet"), [&](const ActionVisitor& keep) {
-      for (const Json& action : newer) keep(action);
-      for (const std::string& part : log.parts) {
-        read_checkpoint(folder_, part, Actions::All, [&](const Json& action) {
-          if (!action.empty() && !newer.contains(action_key(action))) keep(action);
-        });
-      }
+  std::string overwrite_lines(const std::vector<std::vector<Scalar>>& partitions) {
+    if (table().is_enabled("delta.appendOnly"))
+      throw PermanentFailure("it cannot be overwritten, because its property delta.appendOnly is true");
+    const std::vector<TableField> columns = partition_columns(table(), description_->schema);
+    std::set<std::string> texts;  // in which an empty string equals NULL
+    for (const auto& tuple : partitions) texts.insert(tuple.empty() ? "" : partition_texts(tuple, columns).dump());
+    return remove_lines(table().version, DataChange::Yes, [&](const Json& add) {
+      return texts.contains("") || texts.contains(partition_texts(partition_tuple(add, columns), columns).dump());
     });
-    folder_.replace(kLastCheckpoint, Json{{"version", version}, {"size", size}}.dump());
   }
 
-  TableFolder& folder_;
-  const TableShape shape_;
-  std::int64_t version_ = -1;
-  std::optional<std::string> commit_;  // of that version, to tell the log from another in its place
-  std::int64_t listed_ = -1;           // the newest version when the log was listed
-  Json actions_;                       // by key, without those of files
+  /// Brings `removal_` up to date. Returns false if a commit since the rewrite's version has changed one of its files, or the metadata.
+  bool prepare(const TableRewrite& rewrite) {
+    std::set<std::string> paths;
+    for (const TableFile& file : rewrite.removed) paths.insert(file.path);
+    const auto is_removed = [&](const Json& action) { return paths.contains(file_path(action)); };
+    if (removal_.paths != paths || removal_.read_version != rewrite.read_version)
+      removal_ = {paths, rewrite.read_version, rewrite.read_version, remove_lines(rewrite.read_version, DataChange::No, is_removed)};
+    for (; removal_.checked_version < table().version; ++removal_.checked_version) {
+      bool conflicts = false;
+      read_commit(*folder_, removal_.checked_version + 1, [&](const std::string& kind, const Json& body) {
+        conflicts = conflicts || kind == "metaData" || ((kind == "add" || kind == "remove") && is_removed(body));
+      });
+      if (conflicts) return false;
+    }
+    return std::ranges::count(removal_.lines, '\n') == std::ssize(paths);
+  }
+
+  CommitOutcome publish(Json info, const std::string& lines) {
+    const std::int64_t version = table().version + 1;
+    if (!folder_->create(log_name(version), info_line(table(), std::move(info)) + lines)) return CommitOutcome::Conflict;
+    const CheckpointHint last = read_hint(*folder_);
+    if (last.version > version && list_recent_log(*folder_).newest() > version) {
+      tail_.invalidate();  // the name may have been free only because of a cleanup, and then no reader sees this commit
+      return CommitOutcome::Conflict;
+    }
+    if (!is_checkpoint_due(table(), version, last)) return CommitOutcome::Committed;
+    try {
+      TableState next = table();
+      read_commit(*folder_, ++next.version, std::bind_front(&TableState::apply, &next));
+      checking_json([&] { write_checkpoint(*folder_, next); });
+      clean_up(version - std::min(last.version, version));
+    } catch (const Failure& failure) {
+      if (read_hint(*folder_).version <= version)  // otherwise another writer has done the work
+        warn(folder_->location(),
+             std::string("cannot checkpoint or clean up the log of this table, and will retry later: ") + failure.what());
+    }
+    return CommitOutcome::Committed;
+  }
+
+  void clean_up(std::int64_t new_commits) {
+    constexpr std::int64_t kListingsPerRetention = 30;  // once a day by default
+    constexpr std::int64_t kDeletionsPerCommit = 4;     // catches up with a backlog without stalling the sink
+    constexpr std::int64_t kMinDeletions = 400;
+    if (table().property("delta.enableExpiredLogCleanup") == "false" || supports(table(), "checkpointProtection")) return;
+    const std::int64_t retention_ms = table().interval_ms("delta.logRetentionDuration", "30 days");
+    if (now_ms() < cleaned_ms_ + retention_ms / kListingsPerRetention) return;
+    if (clean_log(*folder_, now_ms() - retention_ms, std::max(kMinDeletions, kDeletionsPerCommit * new_commits))) cleaned_ms_ = now_ms();
+  }
+
+  const std::unique_ptr<TableFolder> folder_;
+  LogTail tail_;
+  std::optional<TableDescription> description_;
+  Removal removal_;
+  std::int64_t cleaned_ms_ = 0;
 };
 
 }  // namespace
-}  // namespace weir::lake
+}  // namespace weir::lake::delta
 
-std::unique_ptr<weir::TableLog> weir::delta_log(TableFolder& folder, TableShape shape) {
-  return std::make_unique<lake::DeltaLog>(folder, std::move(shape));
+std::unique_ptr<weir::lake::TableLog> weir::lake::delta_log(std::unique_ptr<TableFolder> folder) {
+  return std::make_unique<delta::DeltaLog>(std::move(folder));
 }
