@@ -154,6 +154,7 @@ nav:
       - Installation: operations/install.md
       - Running a cluster: operations/cluster.md
       - Docker and Kubernetes: operations/containers.md
+      - Deploying with Helm: operations/helm.md
       - Security: operations/security.md
       - Roles and named tokens: operations/roles.md
       - Rescaling and upgrading jobs: operations/changes.md

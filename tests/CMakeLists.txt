@@ -233,7 +233,8 @@ if(WEIR_BUILD_TESTS)
     set_tests_properties(sql/${folder} PROPERTIES LABELS sql TIMEOUT 600 ENVIRONMENT "${WEIR_TEST_ENVIRONMENT}")
   endforeach()
   # A connector's own programs, tests/connectors/NAME/*.py, import the modules in tests/sql.
-  file(GLOB sql_programs CONFIGURE_DEPENDS "sql/*_test.py" "sql/*_long.py" "connectors/*/*_test.py" "connectors/*/*_long.py")
+  file(GLOB sql_programs CONFIGURE_DEPENDS "sql/*_test.py" "sql/*_long.py" "connectors/*/*_test.py" "connectors/*/*_long.py"
+    "helm/*_long.py")
   list(FILTER sql_programs EXCLUDE REGEX "/backfill_long.py$")
   foreach(job RANGE 19)
     add_test(NAME sql/backfill_${job}_long

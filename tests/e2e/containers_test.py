@@ -294,6 +294,14 @@ class Kubernetes(Trial):
                                                              "capabilities": {"drop": ["ALL"]}})
 
 
+class Chart(unittest.TestCase):
+    """tests/helm installs the chart."""
+
+    def test_it_has_the_version_of_the_release(self):
+        (chart,) = documents(DEPLOY / "helm/weir/Chart.yaml")
+        self.assertEqual({chart["version"], chart["appVersion"]}, {weir("--version").split()[1]})
+
+
 class Image(unittest.TestCase):
     def test_it_runs_as_the_user_that_the_manifests_name_and_ends_as_a_node_should(self):
         self.assertEqual(instructions("USER"), ["7070:7070"])
