@@ -5,13 +5,16 @@
 
 #include <weir/base/mapped.hpp>
 #include <weir/base/text.hpp>
+#include <weir/connectors/crc32c.hpp>
 #include <weir/connectors/number_text.hpp>
+#include <weir/encoding/base64.hpp>
 #include <weir/objects/folder_listing.hpp>
 #include <weir/objects/http_client.hpp>
 #include <weir/objects/object_editing.hpp>
 #include <weir/s3/key_chain.hpp>
 #include <weir/s3/library.hpp>
 #include <weir/s3/signature.hpp>
+#include <weir/state/big_endian.hpp>
 
 namespace weir {
 namespace {
@@ -53,6 +56,19 @@ StoreAnswer send_again_while_busy(const std::function<StoreAnswer()>& send, cons
 bool passes(long status, const std::string& code) {
   return status == 200 || is_busy(status) || code == "RequestTimeout" || code == "RequestTimeTooSkewed" || code == "IncompleteBody" ||
          code == "ExpiredToken" || code == "InvalidPart" || code == "BadDigest" || code.ends_with("QuotaExceeded");
+}
+
+/// Buckets with Object Lock accept no upload without a checksum.
+std::map<std::string, std::string> checksum_headers(S3Checksum checksum, std::string_view body) {
+  if (checksum == S3Checksum::Crc32c && has_crc32c()) {
+    std::string crc;
+    append_big_endian(crc, crc32c(body));
+    std::string text;
+    append_base64(text, crc);
+    return {{"x-amz-checksum-crc32c", text}, {"x-amz-content-sha256", "UNSIGNED-PAYLOAD"}};
+  }
+  if (const std::string digest = s3_content_md5(body); !digest.empty()) return {{"content-md5", digest}};
+  return {};
 }
 
 struct Call {
@@ -263,9 +279,7 @@ class S3Store final : public ObjectStore, public WholeObjects, public ObjectEdit
       parts.query.append(parts.query.empty() ? "" : "&").append(name).append("=").append(percent_encoded(value));
     parts.headers["host"] = origin_.host;
     if (call.method == "PUT" || call.method == "POST") parts.headers["content-type"] = "application/octet-stream";
-    // Buckets with Object Lock accept no upload without this header.
-    if (std::string digest = call.method == "PUT" ? s3_content_md5(call.body) : ""; !digest.empty())
-      parts.headers["content-md5"] = std::move(digest);
+    if (call.method == "PUT") parts.headers.merge(checksum_headers(options_.checksum, call.body));
     StoreRequest request{.method = call.method, .url = origin_.scheme + origin_.host + parts.path, .body = call.body, .limit = call.limit};
     if (!parts.query.empty()) request.url += "?" + parts.query;
     request.headers = s3_signed_headers({keys.access_key, keys.secret_key, keys_.region(), "s3", keys.session_token}, parts, call.body);

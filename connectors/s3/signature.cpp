@@ -65,7 +65,7 @@ std::string s3_authorization(const S3Signer& signer, const S3SignedParts& reques
 std::vector<std::string> s3_signed_headers(const S3Signer& signer, S3SignedParts request, std::string_view body) {
   if (!signer.access_key.empty()) {
     request.headers["x-amz-date"] = s3_time_of_request();
-    request.headers["x-amz-content-sha256"] = s3_content_hash(body);
+    if (std::string& hash = request.headers["x-amz-content-sha256"]; hash.empty()) hash = s3_content_hash(body);
     if (!signer.session_token.empty()) request.headers["x-amz-security-token"] = signer.session_token;
     request.headers.emplace("authorization", s3_authorization(signer, request));
   }

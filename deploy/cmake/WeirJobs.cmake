@@ -22,6 +22,7 @@ function(weir_add_job name)
   set(clients "")
   foreach(connector IN LISTS job_CONNECTORS)
     target_link_libraries(${name} PRIVATE Weir::${connector})
+    target_link_options(${name} PRIVATE LINKER:--undefined=weir_${connector}_remote_folder)  # for checkpoints, if it is a store
     get_property(base GLOBAL PROPERTY WEIR_BASE_${connector})
     foreach(library IN ITEMS ${connector} ${base})
       list(REMOVE_ITEM connectors $<TARGET_FILE:Weir::${library}>)  # a base must stand behind all that use it

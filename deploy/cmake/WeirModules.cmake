@@ -62,6 +62,9 @@ function(weir_add_to_module name module)
   target_link_options(${target} PRIVATE LINKER:--undefined=weir_${name}_connector LINKER:--undefined=weir_${name}_format
     LINKER:--undefined=weir_${name}_database_source LINKER:--undefined=weir_${name}_database_sink
     LINKER:--undefined=weir_${name}_catalog)
+  foreach(connector IN LISTS connectors)
+    target_link_options(${target} PRIVATE LINKER:--undefined=weir_${connector}_remote_folder)
+  endforeach()
   weir_connector_values(depends SQL_DEPENDS ${connectors})
   set_property(GLOBAL APPEND PROPERTY WEIR_MODULE_DEPENDS_${module} ${depends})
   weir_connector_values(bundled CLIENT_TARGET ${connectors})

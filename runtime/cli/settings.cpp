@@ -4,6 +4,7 @@
 #include <system_error>
 
 #include <weir/base/result.hpp>
+#include <weir/state/storage_location.hpp>
 
 namespace weir::cli {
 
@@ -19,6 +20,12 @@ std::map<std::string, std::string> parse_settings(const std::vector<std::string>
     if (!parsed.emplace(name, setting.substr(equals + 1)).second) throw Failure("--set " + name + " was given twice");
   }
   return parsed;
+}
+
+std::string savepoint_path(const std::string& text) {
+  if (!is_remote_url(text)) return absolute_path(text);
+  const Result<void> valid = check_storage_url(text);
+  return valid ? "" : valid.error().message;
 }
 
 std::string absolute_path(const std::string& text) {

@@ -12,5 +12,7 @@ std::map<std::string, std::string> parse_settings(const std::vector<std::string>
 
 /// For CLI11: what is wrong with a path that nodes are to find, whose directory is another than this process's; empty: nothing.
 std::string absolute_path(const std::string& text);
+/// Likewise, but also accepts the URL of an object store.
+std::string savepoint_path(const std::string& text);
 
 }  // namespace weir::cli

@@ -207,9 +207,11 @@ void add_submit_command(CLI::App& app, Invocation& invocation) {
       ->check(whole_number(1, kMostTries));
   command->add_option("--restart-delay", line->restart_delay, "delay before the first restart; doubles each time")
       ->option_text("TIME [100ms]");
-  command->add_option("--from-savepoint", request.from_savepoint, "restore from a savepoint: an absolute path that every node can read")
+  command
+      ->add_option("--from-savepoint", request.from_savepoint,
+                   "restore from a savepoint: an absolute path or a URL that every node can read")
       ->option_text("DIR")
-      ->check(absolute_path);
+      ->check(savepoint_path);
   add_repeatable_option(*command, "--drop-state", line->drop_state, "NAME",
                         "discard saved state that the job lacks: OPERATOR or OPERATOR/STATE");
   add_repeatable_option(*command, "--accept", line->accepted, "NAME",

@@ -9,11 +9,13 @@
 #include <weir/base/text.hpp>
 #include <weir/base/version.hpp>
 #include <weir/cli/printable.hpp>
+#include <weir/coordination/cluster_state.hpp>
 #include <weir/dataflow/kept_view.hpp>
 #include <weir/graph/commit_groups.hpp>
 #include <weir/node/exit_status.hpp>
 #include <weir/node/job_plan.hpp>
 #include <weir/node/script_edits.hpp>
+#include <weir/node/uploaded_state.hpp>
 #include <weir/shell/query_runner.hpp>
 #include <weir/shell/script_source.hpp>
 #include <weir/shell/state_changes.hpp>
@@ -26,6 +28,7 @@ constexpr const char* kSqlSummary =
     "Run a SQL script in this process. The script is a file, -e TEXT, or standard input; --NAME VALUE fills in its ${NAME}.\n"
     "'weir sql --check FILE...' runs nothing, and lists everything in the scripts that Weir does not support.";
 constexpr const char* kRowsTo = "rows-to";
+constexpr const char* kCatalogsAttachment = "catalogs";
 
 /// Returns an argv that points into `words`.
 std::vector<char*> arguments_of(std::vector<std::string>& words) {
@@ -53,6 +56,16 @@ StateDirectory state_directory_of(const Plan& plan, const RunOptions& options) {
   return {options.state_dir, {.job = plan.graph.name, .weir_version = kVersion, .limit_bytes = options.state_limit_bytes}};
 }
 
+bool is_declared(const Options& options, const std::string& name) {
+  return std::ranges::count(options.declared(), name, &DeclaredOption::name) > 0;
+}
+
+bool has_job_finished(const Plan& plan, const RunOptions& options) {
+  if (!options.state_dir.empty()) return state_directory_of(plan, options).finished();
+  const std::optional<RemoteCheckpoint> uploaded = peek_uploaded(options.checkpoint_dir);
+  return uploaded && uploaded->attachments.contains(kFinishedAttachment);
+}
+
 std::shared_ptr<QueryService> queries_of_run(EmbeddedJob& job, const RunOptions& options) {
   return start_run_queries([&job](const wire::ViewQuestion& wanted) { return job.ask_views(wanted); },
                            options.state_dir.empty() ? sql::Reading::Live : sql::Reading::Checkpoint);
@@ -73,7 +86,10 @@ ScriptRun::ScriptRun(const sql::Script& script, std::vector<std::string> words, 
   described_.get(kRowsTo, {.help = "write each sink's rows to a subdirectory of this directory instead of to the sink", .fallback = ""});
 
   // Options such as --resume need a state directory, which the script may name later.
-  const auto line = parse(given_.contains("state-dir") ? std::vector<std::string>() : std::vector<std::string>{"--state-dir", "-"});
+  std::vector<std::string> placeholders;
+  if (!given_.contains("state-dir")) placeholders.emplace_back("--state-dir=-");
+  if (has_option("publish-after") && !given_.contains("checkpoint-dir")) placeholders.emplace_back("--checkpoint-dir=file:///");
+  const auto line = parse(placeholders);
   if (!line) return;
   explains_ = line->wanted == CommandLine::Wanted::Explain;
   rows::TableConnectors connectors = python.connectors();
@@ -112,11 +128,13 @@ std::optional<CommandLine> ScriptRun::parse(const std::vector<std::string>& more
   return std::nullopt;
 }
 
+bool ScriptRun::has_option(const std::string& name) const { return given_.contains(name) && !is_declared(described_, name); }
+
 // Options that need state to outlive this run still require a real directory.
 bool ScriptRun::keeps_temporary_checkpoints(const sql::ScriptSettings& settings) const {
-  const auto is_given = [&](const char* option) { return given_.contains(option); };
+  const auto is_given = [&](const char* option) { return has_option(option); };
   return (settings.checkpoint_interval || is_given("checkpoint-interval")) && settings.checkpoint_directory.empty() &&
-         std::ranges::none_of(std::array{"state-dir", "resume", "start-over", "savepoint", "admin"}, is_given);
+         std::ranges::none_of(std::array{"state-dir", "checkpoint-dir", "resume", "start-over", "savepoint", "admin"}, is_given);
 }
 
 std::vector<std::string> ScriptRun::options_of_settings(const sql::ScriptSettings& settings) const {
@@ -124,17 +142,41 @@ std::vector<std::string> ScriptRun::options_of_settings(const sql::ScriptSetting
   const auto is_unset = [&](const char* option) { return !given_.contains(option); };
   if (settings.parallelism && is_unset("parallelism")) words.push_back("--parallelism=" + std::to_string(*settings.parallelism));
   if (!settings.savepoint.empty() && is_unset("from-savepoint"))
-    words.push_back("--from-savepoint=" + local_path(settings.savepoint, "--from-savepoint"));
+    words.push_back("--from-savepoint=" + state_path(settings.savepoint, "--from-savepoint"));
+  if (settings.publish_after && is_unset("publish-after"))
+    words.emplace_back(settings.publish_after == PublishAfter::Upload ? "--publish-after=upload" : "--publish-after=checkpoint");
   if (keeps_temporary_checkpoints(settings)) {
     words.emplace_back("--state-dir=-");  // a placeholder, so that the interval is accepted
-  } else if (is_unset("state-dir")) {
+  } else if (has_own_directory()) {
     if (settings.checkpoint_directory.empty()) return words;
-    words.push_back("--state-dir=" + local_path(settings.checkpoint_directory, "--state-dir") + "/" + directory_name_);
+    if (!is_remote_url(settings.checkpoint_directory))
+      words.push_back("--state-dir=" + state_path(settings.checkpoint_directory, "--state-dir") + "/" + directory_name_);
+    else if (is_declared(described_, "checkpoint-dir"))
+      throw Failure("the placeholder ${checkpoint-dir} hides a built-in option; rename it");
+    else words.push_back("--checkpoint-dir=" + settings.checkpoint_directory);
   }
+  if (settings.retained_checkpoints && is_unset("retain"))
+    words.push_back("--retain=" + std::to_string(std::min(*settings.retained_checkpoints, kMostRetained)));
   if (settings.checkpoint_interval && is_unset("checkpoint-interval")) {
     words.push_back("--checkpoint-interval=" + std::to_string(settings.checkpoint_interval->count()) + "ms");
   }
   return words;
+}
+
+RunOptions ScriptRun::run_options(const sql::ScriptSettings& settings) {
+  RunOptions options = parse(options_of_settings(settings))->run;
+  if (keeps_temporary_checkpoints(settings)) options.state_dir.clear();  // run_to_end() creates a temporary one
+  options.job.storage.insert(settings.storage.begin(), settings.storage.end());
+  options.checkpoint_dir.settings = options.job.storage;
+  options.checkpoint_dir = job_checkpoint_dir(options, directory_name_);
+  if (const std::string& parent = settings.savepoint_directory; !parent.empty() && options.job.checkpoint.interval) {
+    const StorageLocation savepoints(parent.starts_with("file:") ? state_path(parent, "--savepoint") : parent);
+    options.live_savepoints = (savepoints / ("savepoint-" + storage_folder_name(directory_name_))).url;
+  }
+  if (!planned_.catalogs.empty()) options.attachments[kCatalogsAttachment] = planned_.catalogs;
+  options.is_script = true;
+  options.start_queries = queries_of_run;
+  return options;
 }
 
 void ScriptRun::prepare_jobs(const std::string& name) {
@@ -146,14 +188,18 @@ void ScriptRun::prepare_jobs(const std::string& name) {
     sql::ScriptSettings settings = planned[i]->settings;
     // Without checkpoints of its own, a job that has finished would run again when a later one is resumed.
     if (settings.checkpoint_directory.empty()) settings.checkpoint_directory = planned.back()->settings.checkpoint_directory;
-    RunOptions options = parse(options_of_settings(settings))->run;
-    if (keeps_temporary_checkpoints(settings)) options.state_dir.clear();  // run_to_end() creates a temporary one
-    options.is_script = true;
-    options.start_queries = queries_of_run;
+    settings.storage.insert(planned.back()->settings.storage.begin(), planned.back()->settings.storage.end());
+    RunOptions options = run_options(settings);
     if (i + 1 < planned.size()) {
       if (!options.state_dir.empty()) options.state_dir /= "job-" + std::to_string(i + 1);
+      if (!options.checkpoint_dir.empty()) options.checkpoint_dir = options.checkpoint_dir / ("job-" + std::to_string(i + 1));
+      options.live_savepoints.clear();
       options.savepoint = options.from_savepoint = options.stats = "";
       options.admin.reset();
+    } else if (is_remote_url(settings.checkpoint_directory) && options.checkpoint_dir.empty()) {
+      planned_.notices.push_back({planned[i]->location,
+                                  "--state-dir overrides the script's checkpoint directory, so checkpoints are not uploaded; to use both, "
+                                  "also pass its URL to --checkpoint-dir"});
     } else if (keeps_temporary_checkpoints(settings)) {
       planned_.notices.push_back({planned[i]->location,
                                   "checkpoints go to a temporary directory, so this job cannot be resumed; to keep them, set "
@@ -174,22 +220,28 @@ void ScriptRun::prepare_jobs(const std::string& name) {
                                   "submit', or pass that option"});
     }
     Plan plan = Plan::make(std::move(graph), options.plan);
-    jobs_.push_back({std::move(plan), std::move(options), !given_.contains("state-dir")});
+    jobs_.push_back({std::move(plan), std::move(options), has_own_directory()});
   }
 }
 
-// The job is restored from its state directory if that has a checkpoint, and otherwise from the savepoint.
-std::filesystem::path ScriptRun::stored_state_of(const Job& job) {
+// The job is restored from its newest checkpoint, local or uploaded, and otherwise from the savepoint.
+StorageLocation ScriptRun::stored_state_of(const Job& job) {
   const RunOptions& options = job.options;
-  const bool resumes = options.start == StartMode::Resume && !state_directory_of(job.plan, options).newest().empty();
-  return resumes ? options.state_dir : options.from_savepoint;
+  if (options.start == StartMode::Resume) {
+    const auto local =
+        options.state_dir.empty() ? std::vector<std::uint64_t>() : state_directory_of(job.plan, options).store().checkpoints();
+    if (resumes_from_upload(peek_uploaded(options.checkpoint_dir), local.empty() ? 0 : local.front(), options))
+      return options.checkpoint_dir;
+    if (!local.empty()) return options.state_dir;
+  }
+  return {options.from_savepoint, options.job.storage};
 }
 
 std::map<std::size_t, std::string> ScriptRun::stored_plans_if_different() const {
   std::map<std::size_t, std::string> records;
   bool differs = false;
   for (std::size_t i = 0; i < jobs_.size(); ++i) {
-    const std::filesystem::path stored = stored_state_of(jobs_[i]);
+    const StorageLocation stored = stored_state_of(jobs_[i]);
     if (stored.empty()) continue;
     records[i] = stored_plan_record(stored);
     differs = differs || records[i] != planned_.jobs()[i]->planned.record;
@@ -204,7 +256,7 @@ std::set<std::string> ScriptRun::stored_joins_if_edited() const {
   for (const Job& job : jobs_) {
     std::set<std::string> planned;
     for (const GraphNode& node : job.plan.graph.nodes) planned.insert(node.name);
-    const std::filesystem::path stored = joins_among(planned).empty() ? std::filesystem::path() : stored_state_of(job);
+    const StorageLocation stored = joins_among(planned).empty() ? StorageLocation() : stored_state_of(job);
     if (stored.empty()) continue;
     for (const std::string& name : joins_among(stored_operators(stored))) {
       is_edited = is_edited || !planned.contains(name);
@@ -215,7 +267,7 @@ std::set<std::string> ScriptRun::stored_joins_if_edited() const {
 }
 
 std::vector<std::string> ScriptRun::state_changes(const Job& job) {
-  const std::filesystem::path stored = stored_state_of(job);
+  const StorageLocation stored = stored_state_of(job);
   return stored.empty() ? std::vector<std::string>() : changes_of_stored_state(stored, job.plan);
 }
 
@@ -227,17 +279,24 @@ std::vector<std::string> ScriptRun::state_changes() const {
 // all jobs is deleted before the first one starts, in reverse order, so that a crash in between leaves a valid prefix of a run.
 void ScriptRun::start_over_if_needed() {
   const Job& last = jobs_.back();
-  if (last.options.state_dir.empty()) return;
-  const bool again = last.options.start == StartMode::Start && last.own_directory && state_directory_of(last.plan, last.options).finished();
+  const bool again = last.options.start == StartMode::Start && last.own_directory && has_job_finished(last.plan, last.options);
   if (!again && (last.options.start != StartMode::StartOver || jobs_.size() == 1)) return;
-  for (Job& job : std::views::reverse(jobs_)) state_directory_of(job.plan, job.options).begin(StartMode::StartOver);
+  for (Job& job : std::views::reverse(jobs_)) {
+    if (!job.options.state_dir.empty()) state_directory_of(job.plan, job.options).begin(StartMode::StartOver);
+    discard_uploaded(job.options.checkpoint_dir);
+  }
 }
 
 std::string ScriptRun::resumed_catalogs(const sql::ScriptSettings& settings, const std::string& name) {
   if (!given_.contains("resume")) return {};
   directory_name_ = settings.job_name.empty() ? name : settings.job_name;
   std::ranges::replace(directory_name_, '/', '_');
-  return read_stored_catalogs(parse(options_of_settings(settings))->run.state_dir);
+  const RunOptions options = run_options(settings);
+  if (options.checkpoint_dir.empty()) return read_stored_catalogs(options.state_dir);
+  for (const StorageLocation& folder : {options.checkpoint_dir, options.checkpoint_dir / "job-1"}) {
+    if (auto uploaded = peek_uploaded(folder)) return uploaded->attachments[kCatalogsAttachment];
+  }
+  return options.state_dir.empty() ? "" : read_stored_catalogs(options.state_dir);
 }
 
 void ScriptRun::store_catalogs() const {

@@ -37,11 +37,15 @@ class ScriptRun {
 
   /// Returns nullopt if --help was given.
   std::optional<CommandLine> parse(const std::vector<std::string>& more);
+  /// Whether the command line has this option of the engine. A placeholder of the same name takes precedence.
+  bool has_option(const std::string& name) const;
+  bool has_own_directory() const { return !has_option("state-dir") && !has_option("checkpoint-dir"); }
+  RunOptions run_options(const sql::ScriptSettings& settings);
   bool keeps_temporary_checkpoints(const sql::ScriptSettings& settings) const;
   std::vector<std::string> options_of_settings(const sql::ScriptSettings& settings) const;
   void prepare_jobs(const std::string& name);
-  /// Returns the directory from which the job's state is restored, or an empty path if it starts without state.
-  static std::filesystem::path stored_state_of(const Job& job);
+  /// Returns the directory from which the job's state is restored, or an empty one if it starts without state.
+  static StorageLocation stored_state_of(const Job& job);
   /// Returns the plan records of the stored jobs if a job is planned differently, and otherwise an empty map.
   std::map<std::size_t, std::string> stored_plans_if_different() const;
   /// Returns the names of the stored joins if a job lacks one of them, and otherwise an empty set.

@@ -92,12 +92,12 @@ std::string job_name(const sql::PlannedScript& planned, std::size_t number, cons
   return (given.empty() ? fallback : given) + (number + 1 < jobs.size() ? "-" + std::to_string(number + 1) : "");
 }
 
-std::string local_path(const std::string& url, const std::string& option) {
+std::string state_path(const std::string& url, const std::string& option) {
   if (url.starts_with("file:")) return url.substr(url.starts_with("file://") ? 7 : 5);
   const std::size_t scheme = url.find("://");
-  if (scheme == std::string::npos) return url;
+  if (scheme == std::string::npos || is_remote_url(url)) return url;
   throw Failure("the script stores checkpoints at " + url.substr(0, scheme) +
-                "://, but Weir stores them only in directories; choose one with " + option);
+                "://, but Weir stores them only in directories, S3 and HDFS; choose one with " + option);
 }
 
 std::optional<std::uint32_t> checkpoint_interval_ms(const sql::ScriptSettings& settings) {

@@ -30,9 +30,9 @@ sql::PlannedScript plan_with_options(const sql::Script& script, const Options& o
 /// Returns 'pipeline.name', or else `fallback`. All jobs of a script except the last get their number as a suffix.
 std::string job_name(const sql::PlannedScript& planned, std::size_t number, const std::string& fallback);
 
-/// Returns the path of a plain path or a `file:` URL. For any other URL it throws, and the message suggests passing a directory to
-/// `option`.
-std::string local_path(const std::string& url, const std::string& option);
+/// Turns a `file:` URL into a path, and returns paths and the URLs of S3 and HDFS unchanged. For any other URL it throws, and the message
+/// suggests passing a directory to `option`.
+std::string state_path(const std::string& url, const std::string& option);
 
 /// Returns the interval in the form that a cluster takes.
 std::optional<std::uint32_t> checkpoint_interval_ms(const sql::ScriptSettings& settings);

@@ -61,7 +61,9 @@ cli::PackedJob packed_job(ScriptBundle bundle, const sql::PlannedScript& planned
   bundle.links = planned.links_text(*planned.jobs()[number]);
   cli::PackedJob job{.bundle = std::move(bundle), .parallelism = settings.parallelism};
   job.checkpoint_interval_ms = checkpoint_interval_ms(settings);
-  if (!settings.savepoint.empty()) job.savepoint = std::filesystem::absolute(local_path(settings.savepoint, "--from-savepoint")).string();
+  if (is_remote_url(settings.savepoint)) job.savepoint = settings.savepoint;
+  else if (!settings.savepoint.empty())
+    job.savepoint = std::filesystem::absolute(state_path(settings.savepoint, "--from-savepoint")).string();
   return job;
 }
 

@@ -8,7 +8,7 @@
 
 namespace weir::shell {
 
-std::vector<std::string> changes_of_stored_state(const std::filesystem::path& directory, const Plan& plan) {
+std::vector<std::string> changes_of_stored_state(const StorageLocation& directory, const Plan& plan) {
   if (const auto fit = check_rows_in_flight(directory, plan); !fit) throw cli::ScriptRefused("weir: error: " + fit.error().message);
   return notes_on_stored_state(directory, outline_of(plan), plan.options.drop_state);
 }

@@ -36,8 +36,10 @@ void upload_savepoint(const CheckpointStore& store, Manifest manifest, RemoteFol
 }  // namespace
 
 SavepointReader::SavepointReader(const StorageLocation& location) : place_(location.url) {
-  if (!location.is_remote() && !place_.starts_with("file://")) {
-    local_ = CheckpointStore::open(place_, {.job = "", .weir_version = kVersion, .access = StoreAccess::ReadOnly}).or_throw();
+  const std::string directory = place_.substr(place_.starts_with("file://") ? std::string_view("file://").size() : 0);
+  std::error_code ignored;
+  if (!location.is_remote() && (directory == place_ || std::filesystem::exists(directory + "/data.mdb", ignored))) {
+    local_ = CheckpointStore::open(directory, {.job = "", .weir_version = kVersion, .access = StoreAccess::ReadOnly}).or_throw();
     return;
   }
   const std::size_t slash = place_.rfind("/index/");

@@ -1,6 +1,7 @@
 // Where checkpoints or a savepoint are stored, and how to get access. Values.
 #pragma once
 
+#include <concepts>
 #include <cstdint>
 #include <filesystem>
 #include <map>
@@ -27,8 +28,9 @@ Result<void> check_storage_url(std::string_view url);
 
 struct StorageLocation {
   StorageLocation() = default;
-  StorageLocation(const std::filesystem::path& path_or_url, StorageSettings access = {})
-      : url(path_or_url.string()), settings(std::move(access)) {}
+  template <std::convertible_to<std::filesystem::path> Path>
+  StorageLocation(const Path& path_or_url, StorageSettings access = {})
+      : url(std::filesystem::path(path_or_url).string()), settings(std::move(access)) {}
 
   bool empty() const { return url.empty(); }
   bool is_remote() const { return is_remote_url(url); }

@@ -1,14 +1,11 @@
-// The checksum of Kafka's record batches: CRC-32C (Castagnoli), by the instruction of SSE 4.2.
+// The checksum of Kafka's record batches.
 #pragma once
 
-#include <cstdint>
-#include <string_view>
+#include <weir/connectors/crc32c.hpp>
 
 namespace weir::kafka {
 
-/// Whether this processor has the instruction.
-bool has_crc32c();
-/// Only if has_crc32c().
-std::uint32_t crc32c(std::string_view bytes);
+using weir::crc32c;
+using weir::has_crc32c;
 
 }  // namespace weir::kafka

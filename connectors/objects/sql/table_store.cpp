@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <cstdlib>
 
+#include <weir/hdfs/hadoop_defaults.hpp>
 #include <weir/hdfs/server.hpp>
 #include <weir/objects/object_editing.hpp>
-#include <weir/objects_tables/hadoop_defaults.hpp>
 #include <weir/s3/server.hpp>
 #include <weir/tables/table_overwrite.hpp>
 

@@ -67,12 +67,14 @@ struct EmbeddedJob::Parts {
       : plan(std::make_shared<const Plan>(std::move(planned))),
         board(std::make_shared<JobBoard>(plan->tasks.size())),
         state_backend(options.state),
+        uploader(options.uploader),
         config(make_config(options.threads)),
         system(config) {}
 
   std::shared_ptr<const Plan> plan;
   std::shared_ptr<JobBoard> board;
   StateBackend state_backend;
+  std::shared_ptr<CheckpointUploader> uploader;
   std::mutex tasks_mutex;
   PlannedTasks tasks{plan, board};
   SystemClock clock;
@@ -88,8 +90,9 @@ EmbeddedJob::EmbeddedJob(Plan plan, EmbeddedJobOptions options, std::unique_ptr<
   tune_allocator();
   parts_ = std::make_unique<Parts>(std::move(plan), options);
   Parts& parts = *parts_;
-  if (store) {
-    WriterOptions writer{std::shared_ptr<CheckpointStore>(std::move(store)), parts.plan.get(), options.retained};
+  const std::shared_ptr<CheckpointStore> shared_store = std::move(store);  // owned by the writer and the uploader
+  if (shared_store) {
+    WriterOptions writer{shared_store, parts.plan.get(), options.retained, parts.uploader.get(), options.storage};
     parts.writer = parts.system.spawn<caf::detached>(writer_actor, std::move(writer));
   }
   JobActorOptions job;
@@ -104,10 +107,12 @@ EmbeddedJob::EmbeddedJob(Plan plan, EmbeddedJobOptions options, std::unique_ptr<
   };
   job.ended = [&parts](JobOutcome outcome) { parts.ended.set_value(std::move(outcome)); };
   parts.job = parts.system.spawn(job_actor, std::move(job));
+  if (parts.uploader) parts.uploader->start(shared_store, [&parts](UploaderEvent event) { caf::anon_send(parts.job, std::move(event)); });
   caf::anon_send(parts.job, message::StartJob{});
 }
 
 EmbeddedJob::~EmbeddedJob() {
+  if (parts_->uploader) parts_->uploader->stop();
   caf::anon_send(parts_->job, message::Quit{});
   if (parts_->writer) caf::anon_send_exit(parts_->writer, caf::exit_reason::user_shutdown);
 }
@@ -115,6 +120,7 @@ EmbeddedJob::~EmbeddedJob() {
 const JobBoard& EmbeddedJob::board() const { return *parts_->board; }
 const Plan& EmbeddedJob::plan() const { return *parts_->plan; }
 const StateBackend& EmbeddedJob::state_backend() const { return parts_->state_backend; }
+const CheckpointUploader* EmbeddedJob::uploader() const { return parts_->uploader.get(); }
 
 PlannedTasks EmbeddedJob::tasks() const {
   const std::lock_guard lock(parts_->tasks_mutex);

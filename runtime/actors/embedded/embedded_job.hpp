@@ -23,6 +23,8 @@
 
 namespace weir {
 
+class CheckpointUploader;
+
 struct EmbeddedJobOptions {
   std::uint32_t threads = 0;  // 0: one per core
   CheckpointOptions checkpoint;
@@ -37,6 +39,9 @@ struct EmbeddedJobOptions {
   std::function<void(const std::string&)> inform = [](const std::string&) {};  // likewise
   StateBackend state = {};
   std::shared_ptr<StateDisk> disk = {};  // if that uses one; owned with the tasks
+  StorageSettings storage = {};          // for savepoints at URLs
+  std::shared_ptr<CheckpointUploader> uploader = {};      // owned with the caller; the job starts and stops it
+  PublishAfter publish_after = PublishAfter::Checkpoint;  // with an uploader
 };
 
 /// Whether a plan was made from the same graph as the one before, so that tasks can stay.
@@ -98,6 +103,8 @@ class EmbeddedJob {
   const JobBoard& board() const;
   const Plan& plan() const;
   const StateBackend& state_backend() const;
+  /// Null unless its checkpoints are uploaded.
+  const CheckpointUploader* uploader() const;
   /// Of the plan that it has now.
   PlannedTasks tasks() const;
 

@@ -56,6 +56,8 @@ class Job final : private ChangeEnvironment {
 
   void on_read(const message::NewestRead& read) {
     if (supervisor_.phase() != Phase::Beginning || read.attempt != supervisor_.attempt()) return;
+    if (read.state->manifest && awaits_upload(read.state->manifest->checkpoint))
+      return after_upload_.push_back([this, read] { on_read(read); });
     for (const std::string& warning : read.state->warnings) options_.job.warn(warning);
     if (read.state->manifest) supervisor_.builds_on(attempt_->has_followed() ? *newest_ : *read.state->manifest);
     deploy(read.state->manifest ? Result<StoredState>(std::move(*read.state)) : initial_state());
@@ -144,7 +146,20 @@ class Job final : private ChangeEnvironment {
     if (attempt_ && attempt_->number() == stored.attempt) attempt_->board()->tasks[stored.task].stored(stored.checkpoint);
     if (supervisor_.running(stored.attempt)) supervisor_.stored(stored.task, stored.checkpoint, std::move(*stored.parts), steady_now());
   }
-  void on_committed(const message::Committed& committed) { supervisor_.committed(committed.checkpoint, steady_now()); }
+  void on_committed(const message::Committed& committed) {
+    if (awaits_upload(committed.checkpoint)) return after_upload_.push_back([this, committed] { on_committed(committed); });
+    supervisor_.committed(committed.checkpoint, steady_now());
+  }
+  void on_uploader(const UploaderEvent& event) {
+    switch (event.kind) {
+      case UploaderEvent::Kind::Warning: return options_.job.warn(event.text);
+      case UploaderEvent::Kind::Recovered: return options_.job.inform(event.text);
+      case UploaderEvent::Kind::Fenced: fallback_.reset(); return supervisor_.fail(event.text);
+      case UploaderEvent::Kind::Uploaded: break;
+    }
+    for (const auto& retry : std::exchange(after_upload_, {})) retry();
+    if (supervisor_.phase() == Phase::Deploying || supervisor_.phase() == Phase::Running) announce_upload();
+  }
   /// Handles a failure to store a part, or to commit a checkpoint of any attempt.
   void on_store_failed(const message::StoreFailed& failed) {
     supervisor_.commit_failed(failed.checkpoint, failed.message, steady_now());
@@ -226,6 +241,17 @@ class Job final : private ChangeEnvironment {
   }
 
   bool sent_by(std::uint32_t task) const { return attempt_ && attempt_->sent_by(task); }
+
+  /// With PublishAfter::Upload, a checkpoint is neither complete nor restored before it is uploaded, since sinks publish on both occasions.
+  bool awaits_upload(CheckpointId checkpoint) const {
+    const auto& uploader = options_.job.uploader;
+    return uploader && options_.job.publish_after == PublishAfter::Upload && uploader->status().checkpoint < checkpoint;
+  }
+  /// Otherwise sources must learn how far they may acknowledge their input.
+  void announce_upload() {
+    if (!options_.job.uploader || options_.job.publish_after == PublishAfter::Upload) return;
+    attempt_->tell_all(message::Uploaded{std::max(initial_savepoint_, options_.job.uploader->status().checkpoint)});
+  }
 
   void steer_tasks() {
     steer_->shares = rate_shares_.shares();
@@ -398,11 +424,12 @@ class Job final : private ChangeEnvironment {
   }
 
   /// Returns the initial state of a job that has no checkpoint of its own.
-  Result<StoredState> initial_state() const {
+  Result<StoredState> initial_state() {
     if (!options_.job.savepoint) return StoredState{};
     const std::filesystem::path& directory = *options_.job.savepoint;
-    auto state = load_savepoint(directory, Reading::Pieces);
+    auto state = load_savepoint({directory, options_.job.storage}, Reading::Pieces);
     if (!state) return state;
+    initial_savepoint_ = state->manifest->checkpoint;
     const std::string& mine = options_.plan->graph.name;
     const std::string& theirs = state->manifest->job;
     if (theirs != mine) return Error{directory.string() + " holds the state of job '" + theirs + "', not of '" + mine + "'"};
@@ -435,6 +462,7 @@ class Job final : private ChangeEnvironment {
     supervisor_.restored(stored.manifest ? stored.manifest->checkpoint : 0);
     if (stored.manifest) options_.job.inform("continuing from " + describe(*stored.manifest) + " in " + stored.place);
     if (attempt_->tasks().empty()) spawn_tasks(*attempt_, {});
+    announce_upload();
     if (!stored.is_in_pieces) return hand_to_tasks(stored.job);
     restoring_ = std::move(stored);
     attempt_->restore(*restoring_->manifest);
@@ -458,7 +486,7 @@ class Job final : private ChangeEnvironment {
   /// The next attempt looks for an older checkpoint that is intact.
   void on_damaged(const std::string& why) {
     const std::string message = describe(*restoring_->manifest) + ", is corrupt: " + why;
-    if (restoring_->savepoint) return supervisor_.fail(message);
+    if (restoring_->savepoint) return supervisor_.fail(is_remote_url(restoring_->place) ? why : message);
     if (found_ == restoring_->manifest->checkpoint) found_.reset();
     reading_ = Reading::CheckedPieces;
     supervisor_.lost({"", "", message}, steady_now());
@@ -516,6 +544,8 @@ class Job final : private ChangeEnvironment {
   std::optional<FallbackPlan> fallback_;
   ProcessingTime probation_until_;
   std::uint32_t fallbacks_ = 0;  // the number of rollbacks so far
+  CheckpointId initial_savepoint_ = 0;  // counts as uploaded
+  std::vector<std::function<void()>> after_upload_;
 };
 
 }  // namespace
@@ -528,7 +558,7 @@ caf::behavior job_actor(caf::event_based_actor* self, JobActorOptions options) {
                           &Job::on_views_read, &Job::on_quit, &Job::on_take_savepoint, &Job::on_savepoint_written, &Job::on_replan,
                           &Job::on_piece, &Job::on_preloaded, &Job::on_retired, &Job::on_steer, &Job::on_withdraw,
                           &Job::on_checkpoint_wanted, &Job::on_follow, &Job::on_tap, &Job::on_seen, &Job::on_follow_reports,
-                          &Job::on_change_report);
+                          &Job::on_change_report, &Job::on_uploader);
 }
 
 }  // namespace weir

@@ -10,6 +10,7 @@
 
 #include <weir/actors/embedded_job.hpp>
 #include <weir/actors/job_board.hpp>
+#include <weir/state/checkpoint_uploader.hpp>
 
 namespace weir {
 namespace message {
@@ -57,6 +58,7 @@ caf::behavior job_actor(caf::event_based_actor* self, JobActorOptions options);
 
 }  // namespace weir
 
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::UploaderEvent)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::Replan)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::WithdrawReplan)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::SteerJob)

@@ -7,6 +7,7 @@
 #include <weir/actors/messages.hpp>
 #include <weir/actors/stored_state.hpp>
 #include <weir/base/process_memory.hpp>
+#include <weir/state/savepoint_storage.hpp>
 
 namespace weir {
 namespace {
@@ -26,10 +27,12 @@ class Writer {
     if (!state) return fail(state.error().message);
     // What came after the checkpoint restored from belongs to a history that is given up.
     if (auto dropped = drop_after(state->manifest ? state->manifest->checkpoint : 0); !dropped) return fail(dropped.error().message);
+    if (options_.uploader != nullptr && state->manifest) options_.uploader->request();
     self_->send(job_, message::NewestRead{attempt_, std::make_shared<StoredState>(std::move(state).or_throw())});
   }
 
   void read(const message::ReadPiece& read) {
+    const auto lock = lock_store();
     self_->send(job_, message::PieceRead{read.attempt, std::make_shared<Result<StoredState>>(load(*options_.store, read.piece))});
   }
 
@@ -71,6 +74,7 @@ class Writer {
     if (manifest.attempt != attempt_) return;
     if (auto result = options_.store->commit(manifest); !result) return fail(result.error().message);
     self_->send(job_, message::Committed{attempt_, manifest.checkpoint});
+    if (options_.uploader != nullptr) options_.uploader->request();
     // What cannot be dropped now is dropped next time.
     (void)options_.store->retain(options_.retained);
   }
@@ -89,7 +93,8 @@ class Writer {
     std::string error = "the store failed";
     guarded([&] {
       const auto manifest = options_.store->manifest(wanted.checkpoint);
-      const Result<void> written = manifest ? options_.store->export_savepoint(*manifest, wanted.directory) : manifest.error();
+      const Result<void> written =
+          manifest ? store_savepoint(*options_.store, *manifest, {wanted.directory, options_.storage}) : manifest.error();
       error = written ? "" : written.error().message;
     });
     self_->send(job_, message::SavepointWritten{wanted.directory, std::move(error)});
@@ -99,6 +104,7 @@ class Writer {
   template <class Act>
   void guarded(Act&& act) {
     try {
+      const auto lock = lock_store();
       act();
     } catch (const std::exception& exception) {
       fail(exception.what());
@@ -106,6 +112,10 @@ class Writer {
   }
 
  private:
+  std::unique_lock<std::mutex> lock_store() const {
+    return options_.uploader != nullptr ? options_.uploader->lock_store() : std::unique_lock<std::mutex>();
+  }
+
   void start(CheckpointId checkpoint) {
     checkpoint_ = checkpoint;
     sequence_ = 0;
@@ -141,6 +151,8 @@ class Writer {
   }
 
   Result<void> drop_after(CheckpointId newest) {
+    const auto complete = options_.store->checkpoints();
+    if (options_.uploader != nullptr && !complete.empty() && complete.front() > newest) options_.uploader->on_rewound();
     return newest == 0 ? options_.store->clear() : options_.store->rewind_to(newest);
   }
 

@@ -14,14 +14,16 @@
 #include <caf/event_based_actor.hpp>
 
 #include <weir/graph/plan.hpp>
-#include <weir/state/checkpoint_store.hpp>
+#include <weir/state/checkpoint_uploader.hpp>
 
 namespace weir {
 
 struct WriterOptions {
-  std::shared_ptr<CheckpointStore> store;  // used by this actor alone while tasks run
+  std::shared_ptr<CheckpointStore> store;  // shared with the uploader
   const Plan* plan = nullptr;              // outlives the actor
   std::size_t retained = 2;                // complete checkpoints to keep
+  CheckpointUploader* uploader = nullptr;  // outlives the actor
+  StorageSettings storage = {};            // for savepoints at URLs
 };
 
 caf::behavior writer_actor(caf::event_based_actor* self, WriterOptions options);

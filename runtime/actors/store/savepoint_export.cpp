@@ -6,6 +6,7 @@
 
 #include <weir/actors/part_names.hpp>
 #include <weir/base/version.hpp>
+#include <weir/state/savepoint_storage.hpp>
 
 namespace weir {
 namespace {
@@ -86,7 +87,7 @@ Result<void> SavepointExport::finish() {
   auto store = scratch();
   if (!store) return store.error();
   if (auto committed = (*store)->commit(manifest_); !committed) return committed;
-  const auto exported = (*store)->export_savepoint(manifest_, directory_);
+  const auto exported = store_savepoint(**store, manifest_, directory_);
   return !exported && is_written() ? Result<void>() : exported;  // by a leader that was faster
 }
 

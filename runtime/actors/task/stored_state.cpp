@@ -2,9 +2,9 @@
 
 #include <cstring>
 
-#include <weir/base/version.hpp>
 #include <weir/coordination/nan_keys.hpp>
 #include <weir/coordination/part_chains.hpp>
+#include <weir/state/savepoint_storage.hpp>
 
 namespace weir {
 namespace {
@@ -29,6 +29,41 @@ Column moved_texts(const Column& texts, const MovedPaths& paths) {
     begin = end;
   }
   return made;
+}
+
+Result<StoredState> load_from(const auto& store, const std::string& place, Manifest manifest) {
+  auto job = assemble(manifest, [&](const ChunkId& chunk) -> Result<std::optional<Columns>> {
+    const Result<std::vector<std::byte>> bytes = store.read(chunk);
+    if (!bytes) return bytes.error();
+    auto block = unpack(*bytes);
+    if (!block) return Error{"chunk " + to_text(chunk) + ": " + block.error().message};
+    return std::optional(std::move(block).or_throw());
+  });
+  if (!job) return job.error();
+  StoredState state;
+  state.place = place;
+  state.job = std::move(job).or_throw();
+  state.manifest = std::move(manifest);
+  return state;
+}
+
+Result<StoredState> load_newest_from(const auto& store, const std::string& place, Reading reading) {
+  StoredState state;
+  auto newest = store.newest([&](const Manifest& manifest) -> Result<void> {
+    if (reading != Reading::Whole && is_read_in_pieces(manifest)) {
+      state.manifest = manifest;
+      state.place = place;
+      state.is_in_pieces = true;
+      return reading == Reading::CheckedPieces ? store.check(manifest) : Result<void>();
+    }
+    auto loaded = load(store, manifest);
+    if (!loaded) return loaded.error();
+    state = std::move(loaded).or_throw();
+    return {};
+  });
+  if (!newest) return newest.error();
+  state.warnings = std::move(newest->warnings);
+  return state;
 }
 
 }  // namespace
@@ -72,47 +107,29 @@ bool is_read_in_pieces(const Manifest& manifest) {
 }
 
 Result<StoredState> load(const CheckpointStore& store, Manifest manifest) {
-  auto job = assemble(manifest, [&](const ChunkId& chunk) -> Result<std::optional<Columns>> {
-    auto bytes = store.read(chunk);
-    if (!bytes) return bytes.error();
-    auto block = unpack(*bytes);
-    if (!block) return Error{"chunk " + to_text(chunk) + ": " + block.error().message};
-    return std::optional(std::move(block).or_throw());
-  });
-  if (!job) return job.error();
-  StoredState state;
-  state.place = store.directory().string();
-  state.job = std::move(job).or_throw();
-  state.manifest = std::move(manifest);
-  return state;
+  return load_from(store, store.directory(), std::move(manifest));
+}
+
+Result<StoredState> load(const SavepointReader& savepoint, Manifest manifest) {
+  if (const Result<void> fetched = savepoint.prefetch(manifest); !fetched) return fetched.error();
+  return load_from(savepoint, savepoint.place(), std::move(manifest));
 }
 
 Result<StoredState> load_newest(const CheckpointStore& store, Reading reading) {
-  StoredState state;
-  auto newest = store.newest([&](const Manifest& manifest) -> Result<void> {
-    if (reading != Reading::Whole && is_read_in_pieces(manifest)) {
-      state.manifest = manifest;
-      state.place = store.directory().string();
-      state.is_in_pieces = true;
-      return reading == Reading::CheckedPieces ? store.check(manifest) : Result<void>();
-    }
-    auto loaded = load(store, manifest);
-    if (!loaded) return loaded.error();
-    state = std::move(loaded).or_throw();
-    return {};
-  });
-  if (!newest) return newest.error();
-  state.warnings = std::move(newest->warnings);
-  return state;
+  return load_newest_from(store, store.directory(), reading);
 }
 
-Result<StoredState> load_savepoint(const std::filesystem::path& directory, Reading reading) {
-  auto store = CheckpointStore::open(directory, {.job = "", .weir_version = kVersion, .access = StoreAccess::ReadOnly});
-  if (!store) return store.error();
-  auto state = load_newest(**store, reading);
-  if (state && state->is_in_pieces) state->savepoint = std::move(*store);
+Result<StoredState> load_savepoint(const StorageLocation& location, Reading reading) {
+  std::shared_ptr<const SavepointReader> savepoint;
+  try {
+    savepoint = std::make_shared<SavepointReader>(location);
+  } catch (const Failure& failure) {
+    return Error{failure.what()};
+  }
+  auto state = load_newest_from(*savepoint, location.url, reading);
+  if (state && state->is_in_pieces) state->savepoint = std::move(savepoint);
   if (!state || state->manifest) return state;
-  return Error{directory.string() + " holds no complete checkpoint to start from; name a savepoint, or start without one"};
+  return Error{location.url + " holds no complete checkpoint to start from; name a savepoint, or start without one"};
 }
 
 }  // namespace weir

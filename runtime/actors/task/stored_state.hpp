@@ -10,8 +10,11 @@
 #include <weir/base/moved_paths.hpp>
 #include <weir/coordination/restore.hpp>
 #include <weir/state/checkpoint_store.hpp>
+#include <weir/state/storage_location.hpp>
 
 namespace weir {
+
+class SavepointReader;
 
 /// The rows of a chunk; nothing where they are of no interest here.
 using ReadChunk = std::function<Result<std::optional<Columns>>(const ChunkId&)>;
@@ -29,7 +32,7 @@ struct StoredState {
   std::string place;                  // the directory it was read from
   std::vector<std::string> warnings;  // about corrupt newer checkpoints
   bool is_in_pieces = false;          // `job` is empty: see Attempt::restore()
-  std::shared_ptr<const CheckpointStore> savepoint = {};  // to read such pieces from; owned with copies of this
+  std::shared_ptr<const SavepointReader> savepoint = {};  // to read such pieces from; owned with copies of this
 };
 
 /// Whether its keyed state is large, or was on disk and may still be there.
@@ -46,9 +49,10 @@ enum class Reading : std::uint8_t {
 Result<StoredState> load_newest(const CheckpointStore& store, Reading reading = Reading::Whole);
 
 /// The newest checkpoint in a directory that was named as a savepoint; its manifest names the job. An Error where none is complete.
-Result<StoredState> load_savepoint(const std::filesystem::path& directory, Reading reading = Reading::Whole);
+Result<StoredState> load_savepoint(const StorageLocation& location, Reading reading = Reading::Whole);
 
 /// One checkpoint, such as a savepoint's.
 Result<StoredState> load(const CheckpointStore& store, Manifest manifest);
+Result<StoredState> load(const SavepointReader& savepoint, Manifest manifest);
 
 }  // namespace weir

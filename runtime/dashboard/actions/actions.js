@@ -4,7 +4,7 @@ import { open_action, unseen_actions } from './action_dialog.js';
 import { open_submit } from './submit.js';
 import { can_upgrade, open_upgrade } from './upgrade.js';
 
-const DIRECTORY_HELP = 'The absolute path of a new directory that every node can write to.';
+const DIRECTORY_HELP = 'The absolute path or the URL of a new directory that every node can write to.';
 
 /** @param {string} label @param {() => void} onclick */
 const button = (label, onclick) => h('button', { key: label, onclick }, `${label}…`);

@@ -46,21 +46,29 @@ async function submit(action, code, duplicate) {
 /** @param {import('./code.js').Edited} [edited] absent: the user chooses a file */
 export function open_submit(edited) {
   const code = new Code(), { values } = code, duplicate = { found: false, allowed: false };
-  open_action({
-    title: 'Submit a job', verb: 'Submit',
-    form: (action) => [
-      !edited && code.file_field(action, 'Bundle or script', 'The job’s shared object, or a .sql file.'),
-      h('div.fields', null, field('Job name', values, 'name', { placeholder: code.name }),
-        field('Parallelism', values, 'parallelism', { type: 'number', min: 1, placeholder: 'default' })),
-      code.fields({}, [
-        field('Checkpoint interval in seconds', values, 'interval', { type: 'number', min: 0.001, step: 'any', placeholder: 'default' }),
-        field('Start from a savepoint', values, 'savepoint', { help: 'An absolute path that every node can read.' }),
-      ]),
-      code.consents.fields([action.error]),
-      duplicate.found && checkbox('Run a second job with this name, which may write results twice', duplicate.allowed, (allowed) => {
-        duplicate.allowed = allowed;
-      }),
-    ],
-    run: (action) => submit(action, code, duplicate),
-  }, edited && ((action) => code.take_script(action, edited)));
+  open_action(
+      {
+        title: 'Submit a job',
+        verb: 'Submit',
+        form: (action) =>
+            [!edited && code.file_field(action, 'Bundle or script', 'The job’s shared object, or a .sql file.'),
+             h('div.fields', null, field('Job name', values, 'name', {placeholder: code.name}),
+               field('Parallelism', values, 'parallelism', {type: 'number', min: 1, placeholder: 'default'})),
+             code.fields(
+                 {},
+                 [
+                   field(
+                       'Checkpoint interval in seconds', values, 'interval',
+                       {type: 'number', min: 0.001, step: 'any', placeholder: 'default'}),
+                   field('Start from a savepoint', values, 'savepoint', {help: 'An absolute path or a URL that every node can read.'}),
+                 ]),
+             code.consents.fields([action.error]),
+             duplicate.found &&
+                 checkbox(
+                     'Run a second job with this name, which may write results twice', duplicate.allowed,
+                     (allowed) => { duplicate.allowed = allowed; }),
+  ],
+        run: (action) => submit(action, code, duplicate),
+      },
+      edited && ((action) => code.take_script(action, edited)));
 }

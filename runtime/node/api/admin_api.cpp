@@ -22,6 +22,7 @@
 #include <weir/node/job_changes.hpp>
 #include <weir/node/job_view.hpp>
 #include <weir/node/monitor_view.hpp>
+#include <weir/state/storage_location.hpp>
 
 namespace weir {
 namespace {
@@ -37,6 +38,7 @@ bool is_line(const std::string& text, std::size_t longest) {
 }
 
 Result<void> check_path(const std::string& field, const std::string& path) {
+  if (is_line(path, kLongestPath) && is_remote_url(path)) return check_storage_url(path);
   if (is_line(path, kLongestPath) && std::filesystem::path(path).is_absolute()) return {};
   return Error{field + ": expected an absolute path of at most " + std::to_string(kLongestPath) + " bytes that every node can access"};
 }
@@ -110,6 +112,7 @@ bool is_mount_point(const std::filesystem::path& directory) {
 /// Checks that the savepoint directory can be created, before the job is stopped for it.
 Result<void> check_can_be_made(const std::filesystem::path& directory) {
   constexpr std::size_t kLongestDirectory = 200;  // bytes; the temporary directory next to it has a longer name
+  if (is_remote_url(directory.native())) return {};  // the node that took the request has checked it, since that blocks
   std::error_code error;
   if (directory.filename().string().size() > kLongestDirectory)
     return Error{"the name of the directory is longer than " + std::to_string(kLongestDirectory) + " bytes"};

@@ -12,8 +12,8 @@
 #include <weir/dataflow/premises.hpp>
 #include <weir/dataflow/task_parts.hpp>
 #include <weir/graph/inserted_operators.hpp>
-#include <weir/state/checkpoint_store.hpp>
 #include <weir/state/overflow_rows.hpp>
+#include <weir/state/savepoint_storage.hpp>
 #include <weir/state/snapshot_rows.hpp>
 
 namespace weir {
@@ -69,11 +69,7 @@ std::optional<std::string> former_name(const std::string& name, const JobOutline
   return std::nullopt;
 }
 
-auto open_to_read(const std::filesystem::path& directory) {
-  return CheckpointStore::open(directory, {.job = "", .weir_version = kVersion, .access = StoreAccess::ReadOnly}).or_throw();
-}
-
-std::vector<std::string> stored_texts(const CheckpointStore& store, const PartReference& part) {
+std::vector<std::string> stored_texts(const SavepointReader& store, const PartReference& part) {
   std::vector<StateChunk> chunks;
   chunks.push_back({part.table, part.kind, part.schema, unpack(store.read(part.chunk).or_throw()).or_throw()});
   OperatorState state({.operator_name = "", .ownership = {}}, std::move(chunks));
@@ -95,7 +91,7 @@ bool has_fields(const PartReference& part) {
 
 /// Reconstructs an operator's state schema from a checkpoint. Empty tables are not stored, so the new schema fills in for them. Sources and
 /// sinks declare nothing before they run, and a keyed table may have a list beside its rows, so these are compared only by name.
-StateOutline stored_outline(const CheckpointStore& store, const OperatorParts& stored, const StateOutline* now) {
+StateOutline stored_outline(const SavepointReader& store, const OperatorParts& stored, const StateOutline* now) {
   StateOutline outline = now != nullptr ? *now : StateOutline();
   if (now != nullptr && now->tables.empty()) return outline;
   for (const PartReference& part : stored.parts) {
@@ -111,7 +107,7 @@ StateOutline stored_outline(const CheckpointStore& store, const OperatorParts& s
 
 }  // namespace
 
-std::set<std::string> stored_operators(const std::filesystem::path& directory) {
+std::set<std::string> stored_operators(const StorageLocation& directory) {
   std::set<std::string> names;
   const auto take = [&](const Manifest& manifest) -> Result<void> {
     for (const OperatorParts& stored : manifest.operators) {
@@ -119,7 +115,7 @@ std::set<std::string> stored_operators(const std::filesystem::path& directory) {
     }
     return {};
   };
-  open_to_read(directory)->newest(take).or_throw();
+  SavepointReader(directory).newest(take).or_throw();
   return names;
 }
 
@@ -128,8 +124,8 @@ std::set<std::string> joins_among(std::set<std::string> operators) {
   return operators;
 }
 
-std::string stored_plan_record(const std::filesystem::path& directory) {
-  const auto store = open_to_read(directory);
+std::string stored_plan_record(const StorageLocation& directory) {
+  const SavepointReader store(directory);
   JobOutline outline;
   const auto take = [&](const Manifest& manifest) -> Result<void> {
     try {
@@ -138,7 +134,7 @@ std::string stored_plan_record(const std::filesystem::path& directory) {
         if (backfill::change_of(stored.name) != 0) continue;
         StateOutline& state = outline.operators[stored.name];
         for (const PartReference& part : stored.parts) {
-          if (part.table == premises::kTable && part.rows > 0) state.settings = stored_settings(stored_texts(*store, part));
+          if (part.table == premises::kTable && part.rows > 0) state.settings = stored_settings(stored_texts(store, part));
         }
       }
       return {};
@@ -146,7 +142,7 @@ std::string stored_plan_record(const std::filesystem::path& directory) {
       return Error{damaged.what()};
     }
   };
-  store->newest(take).or_throw();
+  store.newest(take).or_throw();
   return plan_record_of(outline);
 }
 
@@ -190,9 +186,9 @@ std::vector<std::string> notes_on_edits(const JobOutline& before, const JobOutli
   return notes;
 }
 
-std::vector<std::string> notes_on_stored_state(const std::filesystem::path& directory, const JobOutline& now,
+std::vector<std::string> notes_on_stored_state(const StorageLocation& directory, const JobOutline& now,
                                                const std::vector<std::string>& drop_state) {
-  const auto store = open_to_read(directory);
+  const SavepointReader store(directory);
   JobOutline before;
   const auto take = [&](const Manifest& manifest) -> Result<void> {
     try {
@@ -200,18 +196,18 @@ std::vector<std::string> notes_on_stored_state(const std::filesystem::path& dire
       for (const OperatorParts& stored : manifest.operators) {
         if (backfill::change_of(stored.name) != 0) continue;
         const auto same = now.operators.find(stored.name);
-        before.operators[stored.name] = stored_outline(*store, stored, same == now.operators.end() ? nullptr : &same->second);
+        before.operators[stored.name] = stored_outline(store, stored, same == now.operators.end() ? nullptr : &same->second);
       }
       return {};
     } catch (const Failure& damaged) {
       return Error{damaged.what()};  // an older checkpoint is tried, as it will be when the job starts
     }
   };
-  store->newest(take).or_throw();
+  store.newest(take).or_throw();
   return before.operators.empty() ? std::vector<std::string>() : effects_of_upgrade(before, now, drop_state).notes;
 }
 
-Result<void> check_rows_in_flight(const std::filesystem::path& directory, const Plan& plan) {
+Result<void> check_rows_in_flight(const StorageLocation& directory, const Plan& plan) {
   const auto fits = [&](const PartReference& part) {
     if (part.kind != ChunkKind::InFlight || part.schema == to_text(Codec<EventTime>::schema())) return true;
     for (std::size_t edge = 0; edge < plan.labels.size(); ++edge) {
@@ -227,7 +223,7 @@ Result<void> check_rows_in_flight(const std::filesystem::path& directory, const 
     all_fit = std::ranges::all_of(manifest.operators, [&](const OperatorParts& one) { return std::ranges::all_of(one.parts, fits); });
     return {};
   };
-  open_to_read(directory)->newest(look).or_throw();
+  SavepointReader(directory).newest(look).or_throw();
   if (all_fit) return {};
   return Error{
       "the checkpoint is unaligned and has in-flight rows that the edited script cannot read; resume the old script, stop it "

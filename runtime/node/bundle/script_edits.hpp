@@ -8,6 +8,7 @@
 #include <vector>
 
 #include <weir/node/job_outline.hpp>
+#include <weir/state/storage_location.hpp>
 
 namespace weir {
 
@@ -16,13 +17,13 @@ namespace weir {
 inline constexpr const char* kStoredJoinsOption = "stored-joins";
 
 /// The operators of the newest checkpoint of a state directory or savepoint. Throws Failure when that cannot be read.
-std::set<std::string> stored_operators(const std::filesystem::path& directory);
+std::set<std::string> stored_operators(const StorageLocation& directory);
 /// The names of joins among those of operators.
 std::set<std::string> joins_among(std::set<std::string> operators);
 
 /// Returns the plan record (dataflow/plan_record.hpp) of the newest checkpoint of a state directory or savepoint. State without one was
 /// built by the streaming operators, with its joins as written. Throws Failure if it cannot be read.
-std::string stored_plan_record(const std::filesystem::path& directory);
+std::string stored_plan_record(const StorageLocation& directory);
 /// The same for the state that a job declares.
 std::string plan_record_of(const JobOutline& outline);
 
@@ -34,12 +35,12 @@ std::string display_name(const std::string& stored);
 std::vector<std::string> notes_on_edits(const JobOutline& before, const JobOutline& now);
 
 /// Returns a job's effects on the newest checkpoint of a state directory or savepoint. Throws Failure if that cannot be read.
-std::vector<std::string> notes_on_stored_state(const std::filesystem::path& directory, const JobOutline& now,
+std::vector<std::string> notes_on_stored_state(const StorageLocation& directory, const JobOutline& now,
                                                const std::vector<std::string>& drop_state);
 
 /// In-flight rows are matched to an edge by column name, and a missing column would become NULL. This therefore returns an Error unless the
 /// in-flight rows of the newest checkpoint have exactly the columns of their edges. Throws Failure if it cannot be read.
-Result<void> check_rows_in_flight(const std::filesystem::path& directory, const Plan& plan);
+Result<void> check_rows_in_flight(const StorageLocation& directory, const Plan& plan);
 
 /// Returns the end of a note that refuses an upgrade until it drops this state.
 std::string wants_drop(const std::string& name);

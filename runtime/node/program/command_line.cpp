@@ -38,6 +38,8 @@ struct EngineText {
   std::vector<std::string> moved;
   std::optional<std::string> admin;
   std::optional<std::string> dashboard;
+  std::string publish_after;
+  std::vector<std::string> storage;
   bool explain = false;
   std::map<std::string, bool> job_flags;
 };
@@ -70,6 +72,17 @@ void add_state_options(CLI::App& app, RunOptions& run, EngineText& text) {
   const auto option = [&](const std::string& name, auto& value, const std::string& takes, const std::string& help) {
     if (is_free(app, name)) app.add_option("--" + name, value, help)->group("Running")->option_text(takes)->check(not_empty);
   };
+  option("checkpoint-dir", run.checkpoint_dir.url, "URL", "upload checkpoints to s3://, hdfs:// or file://; turns them on");
+  option("publish-after", text.publish_after, "checkpoint|upload",
+         "when sinks publish; by default checkpoint with --state-dir, else upload");
+  if (is_free(app, "storage-option")) {
+    app.add_option("--storage-option", text.storage,
+                   "access to checkpoints and savepoints at URLs, such as s3.endpoint=URL; may be repeated")
+        ->group("Running")
+        ->option_text("KEY=VALUE")
+        ->expected(1)
+        ->take_all();
+  }
   option("worker-memory", text.worker_memory, "BYTES [no limit]", "memory that the process may use, for state, batches and buffers");
   option("state", text.state, "WHERE [memory]", "where keyed state is kept: memory, disk, or disk:OPERATOR,...");
   option("state-memory", text.state_memory, "BYTES",
@@ -205,9 +218,31 @@ std::vector<std::string> with_dashboard_value(std::vector<std::string> words) {
   return words;
 }
 
+void resolve_storage(RunOptions& run, const EngineText& text) {
+  const auto check_url = [](const std::string& option, const std::string& url) {
+    if (const Result<void> valid = check_storage_url(url); !valid) throw Failure("option " + option + ": " + valid.error().message);
+  };
+  for (const std::string& one : text.storage) run.job.storage = option_value("storage-option", with_storage_setting(run.job.storage, one));
+  if (is_remote_url(run.state_dir.native())) throw Failure("--state-dir is a local directory; pass the URL to --checkpoint-dir");
+  if (run.savepoint.native().starts_with("file:///")) run.savepoint = run.savepoint.native().substr(std::string_view("file://").size());
+  if (run.savepoint.native().find("://") != std::string::npos) check_url("--savepoint", run.savepoint);
+  if (run.from_savepoint.native().find("://") != std::string::npos) check_url("--from-savepoint", run.from_savepoint);
+  if (!text.publish_after.empty() && text.publish_after != "checkpoint" && text.publish_after != "upload")
+    throw Failure("option --publish-after must be checkpoint or upload");
+  // A temporary local store is lost in every crash, so the uploaded checkpoint is the only one.
+  const bool waits = text.publish_after.empty() ? run.state_dir.empty() : text.publish_after == "upload";
+  if (run.checkpoint_dir.empty() && text.publish_after == "upload") throw Failure("publishing after the upload needs --checkpoint-dir URL");
+  if (run.checkpoint_dir.empty()) return;
+  check_url("--checkpoint-dir", run.checkpoint_dir.url);
+  run.checkpoint_dir.settings = run.job.storage;
+  if (waits) run.job.publish_after = PublishAfter::Upload;
+}
+
 void resolve(RunOptions& run, const EngineText& text) {
   run.plan.parallelism = text.parallelism.value_or(std::min(cores(), std::max(1U, run.plan.key_groups)));
-  if (run.state_dir.empty()) {
+  resolve_storage(run, text);
+  const bool has_checkpoints = !run.state_dir.empty() || !run.checkpoint_dir.empty();
+  if (!has_checkpoints) {
     if (text.interval_given) throw Failure("--checkpoint-interval needs --state-dir, the directory for checkpoints");
     if (text.resume) throw Failure("--resume needs --state-dir, the directory with the checkpoints");
     if (text.start_over) throw Failure("--start-over needs --state-dir, the directory with the checkpoints");
@@ -225,13 +260,13 @@ void resolve(RunOptions& run, const EngineText& text) {
   run.start = text.resume ? StartMode::Resume : text.start_over ? StartMode::StartOver : StartMode::Start;
   const Duration interval = option_value("checkpoint-interval", parse_duration(text.interval));
   if (interval.count() == 0) throw Failure("option --checkpoint-interval must be longer than 0");
-  if (!run.state_dir.empty()) run.job.checkpoint.interval = interval;
+  if (has_checkpoints) run.job.checkpoint.interval = interval;
   if (!text.state_limit.empty()) run.state_limit_bytes = option_value("state-limit", parse_bytes(text.state_limit));
   if (!text.worker_memory.empty()) run.memory_bytes = option_value("worker-memory", parse_bytes(text.worker_memory));
   if (run.memory_bytes != 0 && run.memory_bytes < kLeastMemoryBytes) throw Failure("--worker-memory must be at least 64MiB");
   run.job.state = parse_state_backend(text.state, text.state_memory).or_throw();
   if (!run.job.state.uses_disk && !run.state_scratch.empty()) throw Failure("--state-scratch needs --state disk");
-  if (run.job.state.uses_disk && run.state_dir.empty() && run.state_scratch.empty())
+  if (run.job.state.uses_disk && !has_checkpoints && run.state_scratch.empty())
     throw Failure("--state disk needs --state-dir or --state-scratch: a directory for the state that does not fit into memory");
   run.job.alignment_limit = option_value("alignment-limit", parse_duration(text.alignment_limit));
   run.job.restart.first_delay = option_value("restart-delay", parse_duration(text.restart_delay));

@@ -30,7 +30,9 @@
 #include <weir/node/output_files.hpp>
 #include <weir/node/progress_report.hpp>
 #include <weir/node/repeated_signal.hpp>
+#include <weir/node/run_savepoints.hpp>
 #include <weir/node/temporary_state_directory.hpp>
+#include <weir/node/uploaded_state.hpp>
 #include <weir/state/state_disk.hpp>
 
 namespace weir {
@@ -66,7 +68,8 @@ class InterruptGuard {
     action.sa_handler = on_savepoint_wanted;
     action.sa_flags = SA_RESTART;
     sigaction(SIGUSR1, &action, &old_usr1_);
-    if (options.savepoint.empty() && old_usr1_.sa_handler != SIG_DFL) sigaction(SIGUSR1, &old_usr1_, nullptr);
+    if (options.savepoint.empty() && options.live_savepoints.empty() && old_usr1_.sa_handler != SIG_DFL)
+      sigaction(SIGUSR1, &old_usr1_, nullptr);
   }
   ~InterruptGuard() {
     sigaction(SIGINT, &old_int_, nullptr);
@@ -90,38 +93,6 @@ std::shared_ptr<spdlog::logger> make_log(const std::string& job, const RunOption
   return log;
 }
 
-/// A job may run for days before its savepoint is written: a place that is taken, or cannot be written, is found out before.
-void require_free(const std::filesystem::path& savepoint) {
-  if (savepoint.empty()) return;
-  std::error_code error;
-  if (std::filesystem::is_directory(savepoint, error) && std::filesystem::is_empty(savepoint, error)) return;
-  if (std::filesystem::exists(savepoint, error)) {
-    throw Failure("the savepoint cannot be written to " + savepoint.string() + ": it already exists; specify a new directory");
-  }
-  std::filesystem::create_directories(savepoint, error);
-  if (error) throw Failure("the savepoint cannot be written to " + savepoint.string() + ": " + error.message());
-  std::filesystem::remove(savepoint, error);
-}
-
-/// Before a state directory is made for nothing. A savepoint that a resumed job does not need may be gone.
-void require_savepoint(const std::string& job, const RunOptions& options) {
-  std::error_code error;
-  const bool may_be_gone = options.start == StartMode::Resume && std::filesystem::exists(options.state_dir, error);
-  if (options.from_savepoint.empty() || may_be_gone) return;
-  const StoreOptions opening{.job = job, .weir_version = kVersion, .access = StoreAccess::ReadOnly};
-  const auto store = CheckpointStore::open(options.from_savepoint, opening).or_throw();
-  if (store->job() == job || options.is_script) return;
-  const std::string savepoint = "the savepoint in " + options.from_savepoint.string();
-  throw Failure(savepoint + " belongs to job '" + store->job() + "', not to '" + job + "'");
-}
-
-void write_savepoint(CheckpointId checkpoint, const std::string& job, const RunOptions& options) {
-  if (checkpoint == 0) throw Failure("no savepoint was written: the job failed while it was stopping; stop it again after --resume");
-  const StoreOptions opening{.job = job, .weir_version = kVersion, .access = StoreAccess::ReadOnly};
-  auto store = CheckpointStore::open(options.state_dir, opening).or_throw();
-  store->export_savepoint(store->manifest(checkpoint).or_throw(), options.savepoint).or_throw();
-}
-
 /// Says what --resume finds when that is not a checkpoint to continue from; true when the job has finished before.
 bool nothing_to_do(const StateDirectory& state, const RunOptions& options, spdlog::logger& log) {
   if (options.start != StartMode::Resume) return false;
@@ -130,7 +101,8 @@ bool nothing_to_do(const StateDirectory& state, const RunOptions& options, spdlo
     return true;
   }
   if (state.newest().empty() && options.from_savepoint.empty()) {
-    log.info("{} holds no checkpoint yet; starting from the beginning", options.state_dir.string());
+    const std::string place = options.checkpoint_dir.empty() ? options.state_dir.string() : options.checkpoint_dir.url;
+    log.info("{} holds no checkpoint yet; starting from the beginning", place);
   }
   return false;
 }
@@ -147,16 +119,23 @@ void report(const JobOutcome& outcome, const std::string& summary, const RunOpti
   }
 }
 
-/// One while the job runs on goes beside the one that it ends with: DIR-1, DIR-2, and so on.
 void take_savepoint(EmbeddedJob& job, const RunOptions& options, spdlog::logger& log) {
-  if (options.savepoint.empty())
-    return log.warn("warning: SIGUSR1 requests a savepoint, but --savepoint is not set; the job keeps running without one");
-  std::error_code error;
-  std::filesystem::path directory;
-  for (int number = 1; directory.empty() || std::filesystem::exists(directory, error); ++number) {
-    directory = (options.savepoint / "").parent_path().string() + "-" + std::to_string(number);
+  try {
+    job.take_savepoint(next_live_savepoint(options));
+  } catch (const Failure& failure) {
+    log.warn("warning: SIGUSR1 requests a savepoint, but {}; the job keeps running without one", failure.what());
   }
-  job.take_savepoint(directory);
+}
+
+/// Waits for the upload of the final checkpoint. A job that has failed does not wait through an outage.
+JobOutcome finish_uploads(CheckpointUploader& uploader, JobOutcome outcome, spdlog::logger& log) {
+  using Patience = CheckpointUploader::Patience;
+  if (outcome.state == JobOutcome::State::Finished) uploader.attach(kFinishedAttachment, "");
+  if (uploader.wait(Patience::UntilFailure) || outcome.state == JobOutcome::State::Failed) return outcome;
+  if (!uploader.status().is_fenced)
+    log.warn("warning: waiting until the final checkpoint is uploaded; a second interrupt exits without it");
+  if (uploader.wait(Patience::ThroughOutages)) return outcome;
+  return {JobOutcome::State::Failed, uploader.status().error};
 }
 
 JobLanguage language_of(const RunOptions& options) { return options.is_script ? JobLanguage::Sql : JobLanguage::Cpp; }
@@ -185,6 +164,18 @@ void announce(const Address& port, const RunOptions& options, spdlog::logger& lo
 
 }  // namespace
 
+StorageLocation job_checkpoint_dir(const RunOptions& options, const std::string& job) {
+  if (options.checkpoint_dir.empty()) return {};
+  const auto without_scheme = [](const std::string& url) { return url.substr(std::min(url.find("://"), url.size())) + "/"; };
+  StorageLocation folder = options.checkpoint_dir / storage_folder_name(job);
+  for (const std::filesystem::path& savepoint : {options.savepoint, options.from_savepoint}) {
+    if (!without_scheme(savepoint.string()).starts_with(without_scheme(folder.url))) continue;
+    throw Failure("the savepoint " + savepoint.string() +
+                  " lies in the job's own checkpoint directory; specify another place for one of them");
+  }
+  return folder;
+}
+
 JobOutcome::State run_to_end(Plan plan, RunOptions options) {
   const std::string name = plan.graph.name;
   if (!options.job.checkpoint.interval) options.job.checkpoint.interval = implied_checkpoint_interval(plan.graph);
@@ -193,19 +184,23 @@ JobOutcome::State run_to_end(Plan plan, RunOptions options) {
   std::optional<TemporaryStateDirectory> temporary;
   if (options.state_dir.empty() && options.job.checkpoint.interval) options.state_dir = temporary.emplace().path();
   std::optional<TemporaryRun> cleanup;
-  if (temporary && options.savepoint.empty()) cleanup.emplace(plan.graph);
+  const bool uploads = !options.checkpoint_dir.empty();
+  if (temporary && !uploads && options.savepoint.empty()) cleanup.emplace(plan.graph);
   check_state_backend(options.job.state, plan.graph);
   require_savepoint(name, options);
-  require_free(options.savepoint);
+  require_free_savepoint(options);
   if (options.admin) check_free(*options.admin, "--admin").or_throw();
   if (options.dashboard && options.dashboard->port != 0) check_free(*options.dashboard, "--dashboard").or_throw();
   if (!options.stats.empty()) require_own_file(plan.graph, "stats", options.stats);
   const auto log = make_log(name, options);
+  options.job.warn = [log](const std::string& text) { log->warn("warning: {}", without_escape_codes(text)); };
+  options.job.inform = [log](const std::string& text) { log->info("{}", text); };
   const OutputClaims claims(plan.graph);
   std::unique_ptr<CheckpointStore> store;
   if (!options.state_dir.empty()) {
     StateDirectory state(options.state_dir, {.job = name, .weir_version = kVersion, .limit_bytes = options.state_limit_bytes});
-    if (nothing_to_do(state, options, *log)) return JobOutcome::State::Finished;
+    if (uploads) options.job.uploader = begin_uploads(state, options);
+    if ((uploads && !options.job.uploader) || nothing_to_do(state, options, *log)) return JobOutcome::State::Finished;
     state.begin(options.start);
     store = state.take_store();
   }
@@ -214,8 +209,6 @@ JobOutcome::State run_to_end(Plan plan, RunOptions options) {
   if (options.job.state.uses_disk) options.job.disk = open_state_disk(scratch, state_memory_bytes(options.job.state)).or_throw();
   if (!options.from_savepoint.empty()) options.job.savepoint = options.from_savepoint;
   if (!options.savepoint.empty()) options.job.last_checkpoint = ManifestKind::Savepoint;
-  options.job.warn = [log](const std::string& text) { log->warn("warning: {}", without_escape_codes(text)); };
-  options.job.inform = [log](const std::string& text) { log->info("{}", text); };
 
   JobOutcome outcome;
   std::string summary;
@@ -226,6 +219,7 @@ JobOutcome::State run_to_end(Plan plan, RunOptions options) {
     if (port) announce(port->address(), options, *log);
     outcome = watch(job, progress, options, *log);
     progress.clear();
+    if (uploads) outcome = finish_uploads(*options.job.uploader, outcome, *log);
     summary = progress.summary(outcome.state);
     for (const std::string& line : metric_lines(progress.operators())) log->info("{}", line);
     const JobLanguage language = language_of(options);
@@ -234,10 +228,10 @@ JobOutcome::State run_to_end(Plan plan, RunOptions options) {
   }
   if (options.job.disk && outcome.state == JobOutcome::State::Finished) options.job.disk->stores->drop_abandoned_copies();
   if (outcome.state != JobOutcome::State::Failed && !options.savepoint.empty()) {
-    write_savepoint(outcome.ended_with, name, options);
+    write_final_savepoint(outcome.ended_with, name, options);
     log->info("savepoint written to {}", options.savepoint.string());
   }
-  if (temporary) options.state_dir.clear();  // nothing can be resumed
+  if (temporary && !uploads) options.state_dir.clear();  // nothing can be resumed
   report(outcome, summary, options, *log);
   return outcome.state;
 }

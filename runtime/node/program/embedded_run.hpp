@@ -42,7 +42,13 @@ struct RunOptions {
   PortSecrets secrets = {};
   std::filesystem::path state_scratch = {};  // for state on disk; empty: in `state_dir`
   std::uint64_t memory_bytes = 0;            // that the process may use from then on; 0: no limit
+  StorageLocation checkpoint_dir = {};  // this job's folder for uploads; empty: none. Without `state_dir`, the local store is temporary.
+  std::map<std::string, std::string> attachments = {};  // uploaded with each checkpoint
+  std::string live_savepoints = {};                     // replaces an empty `savepoint` for SIGUSR1
 };
+
+/// Turns --checkpoint-dir into the job's own folder below it. Throws Failure if a savepoint option names a place in that folder.
+StorageLocation job_checkpoint_dir(const RunOptions& options, const std::string& job);
 
 /// Returns Finished also if the job had already finished. Throws Failure if state, output or the savepoint directory cannot be used.
 JobOutcome::State run_to_end(Plan plan, RunOptions options);

@@ -50,6 +50,7 @@ int run(int argc, char** argv, const JobDefinition& job) {
     const Options options(line.job_options);
     plan = Plan::make(job.build(options), line.run.plan);
     plan.live = options.live_options();
+    line.run.checkpoint_dir = job_checkpoint_dir(line.run, plan.graph.name);
   } catch (const MissingOption&) {
     return misused(job, missing_options(described, line.job_options) + "; --help lists the options");
   } catch (const Failure& failure) {

@@ -31,6 +31,8 @@ class StateDirectory {
 
   /// Refuses what the table above refuses, and drops what is to be dropped.
   void begin(StartMode mode);
+  /// Until take_store().
+  CheckpointStore& store() { return *store_; }
   /// The store, once.
   std::unique_ptr<CheckpointStore> take_store() { return std::move(store_); }
 

@@ -16,6 +16,7 @@
 #include <weir/node/job_links.hpp>
 #include <weir/node/route_access.hpp>
 #include <weir/node/script_edits.hpp>
+#include <weir/state/savepoint_storage.hpp>
 
 namespace weir {
 namespace {
@@ -297,10 +298,13 @@ HttpAnswer JobRoutes::start(const HttpCall& call) {
 }
 
 HttpAnswer JobRoutes::savepoint(const HttpCall& call) {
+  const auto request = api::from_json<api::SavepointRequest>(call.json, api::UnknownFields::Refuse);
   if (!call.principal.is_admin()) {
-    const auto request = api::from_json<api::SavepointRequest>(call.json, api::UnknownFields::Refuse);
     if (!request) return bad_request(request.error());
     if (const auto allowed = check_savepoint_directory(request->directory, call.principal); !allowed) return forbidden(allowed.error());
+  }
+  if (request && is_remote_url(request->directory)) {
+    if (const auto usable = check_savepoint_url(request->directory); !usable) return bad_request(usable.error());
   }
   return cluster_.ask({"POST", call.path, call.json, options_.savepoint_timeout, call.socket});
 }

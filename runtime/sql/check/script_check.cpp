@@ -91,7 +91,9 @@ class ScriptCheck {
       if (!of_checkpoints && key.text != "execution.state-recovery.path" && key.text != "execution.savepoint.path") continue;
       const std::string option = of_checkpoints ? "state-dir" : "from-savepoint";
       if (value.text.find("://") == std::string::npos || value.text.starts_with("file:") || given_.contains(option)) continue;
-      record({value.location, "Weir stores state only in directories; override this setting with --" + option + " DIR"}, Severity::Error);
+      if (const Result<void> valid = check_storage_url(value.text); !valid)
+        record({value.location, valid.error().message + "; correct this setting, or override it with --" + option + " DIR"},
+               Severity::Error);
     }
   }
 

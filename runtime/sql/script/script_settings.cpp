@@ -4,6 +4,7 @@
 #include <array>
 #include <limits>
 
+#include <weir/base/parse_whole.hpp>
 #include <weir/dataflow/premises.hpp>
 #include <weir/rows/time_zone.hpp>
 #include <weir/sql/code_settings.hpp>
@@ -53,6 +54,17 @@ void set_parallelism(ScriptSettings& settings, const SettingValue& value) {
 
 void set_checkpoint_directory(ScriptSettings& settings, const SettingValue& value) { settings.checkpoint_directory = value.text(); }
 void set_savepoint(ScriptSettings& settings, const SettingValue& value) { settings.savepoint = value.text(); }
+void set_savepoint_directory(ScriptSettings& settings, const SettingValue& value) { settings.savepoint_directory = value.text(); }
+
+/// Flink also falls back to its default if the number is invalid.
+void set_retained_checkpoints(ScriptSettings& settings, const SettingValue& value) {
+  const std::optional<std::uint32_t> number = parse_whole<std::uint32_t>(value.text());
+  settings.retained_checkpoints = number == 0U ? std::nullopt : number;
+}
+
+void set_publish_after(ScriptSettings& settings, const SettingValue& value) {
+  settings.publish_after = value.choice({"checkpoint", "upload"}) == 0 ? PublishAfter::Checkpoint : PublishAfter::Upload;
+}
 
 struct Setting {
   std::string_view key;
@@ -81,6 +93,11 @@ constexpr auto kSettings = std::to_array<Setting>({
     {"execution.checkpointing.interval", [](S& s, const V& v) { s.checkpoint_interval = v.duration(); }},
     {"execution.checkpointing.dir", set_checkpoint_directory},
     {"state.checkpoints.dir", set_checkpoint_directory},
+    {"execution.checkpointing.savepoint-dir", set_savepoint_directory},
+    {"state.savepoints.dir", set_savepoint_directory},
+    {"execution.checkpointing.num-retained", set_retained_checkpoints},
+    {"state.checkpoints.num-retained", set_retained_checkpoints},
+    {"weir.checkpointing.publish-after", set_publish_after},
     {"execution.state-recovery.path", set_savepoint},
     {"execution.savepoint.path", set_savepoint},
     {"parallelism.default", set_parallelism},
@@ -124,7 +141,7 @@ constexpr std::string_view kTuningSettings =
     "table.display.* "
     "table.resources.* table.catalog-* table.rtas-ctas.* table.dynamic-table-options.enabled table.planner "
     "execution.checkpointing.mode execution.checkpointing.timeout execution.checkpointing.min-pause execution.checkpointing.storage "
-    "execution.checkpointing.incremental execution.checkpointing.num-retained execution.checkpointing.savepoint-dir "
+    "execution.checkpointing.incremental s3.* fs.s3a.* presto.s3.* "
     "execution.checkpointing.max-* execution.checkpointing.tolerable-* execution.checkpointing.externalized-* "
     "execution.checkpointing.unaligned* execution.checkpointing.aligned-* execution.checkpointing.interval-during-backlog "
     "execution.checkpointing.local-backup.* execution.checkpointing.file-merging.* execution.checkpointing.checkpoints-after-* "
@@ -134,7 +151,7 @@ constexpr std::string_view kTuningSettings =
     "execution.detached execution.shutdown-on-* "
     "execution.attached execution.target execution.result-mode pipeline.object-reuse pipeline.max-parallelism pipeline.operator-chaining* "
     "pipeline.auto-* pipeline.generic-types pipeline.time-characteristic pipeline.watermark-alignment.* "
-    "pipeline.vertex-* pipeline.force-* state.backend* state.savepoints.dir state.checkpoint-storage state.checkpoints.num-retained "
+    "pipeline.vertex-* pipeline.force-* state.backend* state.checkpoint-storage "
     "state.changelog.* state.storage.* restart-strategy* taskmanager.* jobmanager.* rest.* metrics.* sql-client.* sql-gateway.* python.* "
     "high-availability* heartbeat.* env.* classloader.* cluster.* yarn.* kubernetes.* web.* pekko.* akka.* ";
 
@@ -185,11 +202,18 @@ std::optional<Notice> apply_setting(ScriptSettings& settings, const syntax::Opti
     if (key.find('/') == std::string::npos || option.value.text.find('/') == std::string::npos) {
       throw SqlError(option.key.location, "write SET 'state-name.NEW' = 'OLD' with two state names, such as 'totals/group by sales.shop'");
     }
+  } else if (const std::string name = storage_setting_name(key); !name.empty()) {
+    settings.storage[name] = option.value.text;
   } else if (!is_code_setting(key)) {
     notice = ignored_setting(option.key);
   }
   settings.given[key] = option.value.text;
   return notice;
+}
+
+CheckpointStorage checkpoint_storage_of(const ScriptSettings& settings) {
+  const std::string url = is_remote_url(settings.checkpoint_directory) ? settings.checkpoint_directory : "";
+  return {{url, settings.storage}, settings.publish_after.value_or(PublishAfter::Checkpoint)};
 }
 
 }  // namespace weir::sql

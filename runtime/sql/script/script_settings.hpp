@@ -9,6 +9,7 @@
 #include <vector>
 
 #include <weir/sql/syntax.hpp>
+#include <weir/state/storage_location.hpp>
 
 namespace weir::sql {
 
@@ -42,6 +43,10 @@ struct ScriptSettings {
   std::optional<Milliseconds> checkpoint_interval = {};  // execution.checkpointing.interval
   std::string checkpoint_directory = {};                 // execution.checkpointing.dir
   std::string savepoint = {};                            // execution.state-recovery.path
+  std::string savepoint_directory = {};                  // execution.checkpointing.savepoint-dir
+  std::optional<std::uint32_t> retained_checkpoints = {};  // execution.checkpointing.num-retained
+  std::optional<PublishAfter> publish_after = {};          // weir.checkpointing.publish-after
+  StorageSettings storage = {};                            // s3.* and hdfs.*
 
   Dialect dialect = Dialect::Script;    // no SET changes it
   PostgresContext* postgres = nullptr;  // only for a query of the PostgreSQL port
@@ -53,5 +58,8 @@ struct ScriptSettings {
 /// Throws SqlError for a misspelt key of Weir's own, for an unsupported setting that would change results, and for an invalid value. A key
 /// that is unknown or only tunes Flink gives a notice.
 std::optional<Notice> apply_setting(ScriptSettings& settings, const syntax::Option& option);
+
+/// Its location is empty unless the checkpoint directory is in an object store.
+CheckpointStorage checkpoint_storage_of(const ScriptSettings& settings);
 
 }  // namespace weir::sql

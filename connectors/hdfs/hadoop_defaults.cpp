@@ -1,4 +1,4 @@
-#include <weir/objects_tables/hadoop_defaults.hpp>
+#include <weir/hdfs/hadoop_defaults.hpp>
 
 #include <cstdlib>
 #include <fstream>
@@ -7,7 +7,7 @@
 #include <weir/base/text_input.hpp>
 #include <weir/encoding/ascii.hpp>
 
-namespace weir::rows {
+namespace weir {
 namespace {
 
 /// Returns the file without its comments, or an empty string.
@@ -44,4 +44,4 @@ std::string default_name_node() {
       "core-site.xml has an hdfs:// URL as fs.defaultFS");
 }
 
-}  // namespace weir::rows
+}  // namespace weir

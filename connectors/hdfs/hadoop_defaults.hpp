@@ -3,9 +3,9 @@
 
 #include <string>
 
-namespace weir::rows {
+namespace weir {
 
 /// Returns the host of fs.defaultFS in core-site.xml, which HADOOP_CONF_DIR or HADOOP_HOME locates. Throws PermanentFailure.
 std::string default_name_node();
 
-}  // namespace weir::rows
+}  // namespace weir

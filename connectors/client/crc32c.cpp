@@ -1,4 +1,4 @@
-#include <weir/kafka/crc32c.hpp>
+#include <weir/connectors/crc32c.hpp>
 
 #include <weir/base/check.hpp>
 #include <weir/record/value_type.hpp>
@@ -7,7 +7,7 @@
 #include <nmmintrin.h>
 #endif
 
-namespace weir::kafka {
+namespace weir {
 
 #ifdef __x86_64__
 
@@ -65,4 +65,4 @@ std::uint32_t crc32c(std::string_view /*bytes*/) {
 
 #endif
 
-}  // namespace weir::kafka
+}  // namespace weir
