@@ -103,6 +103,7 @@ void ProgramJobs::refresh() {
   record_.changed_attempts = record_.attempt - 1 - restarted;
   const auto& restarts = live_.journal->restarts();
   live_.why = live_.phase == "restarting" && !restarts.empty() ? restarts.back().why : "";
+  live_.upload = job_.upload_status();
   live_.checkpoint_took_ms = job_.board().last_checkpoint_ms;
   const PlannedTasks tasks = job_.tasks();
   if (tasks.board != tasks_.board || tasks.began != tasks_.began) {

@@ -142,7 +142,7 @@ std::vector<std::string> ScriptRun::options_of_settings(const sql::ScriptSetting
   const auto is_unset = [&](const char* option) { return !given_.contains(option); };
   if (settings.parallelism && is_unset("parallelism")) words.push_back("--parallelism=" + std::to_string(*settings.parallelism));
   if (!settings.savepoint.empty() && is_unset("from-savepoint"))
-    words.push_back("--from-savepoint=" + state_path(settings.savepoint, "--from-savepoint"));
+    words.push_back("--from-savepoint=" + local_path(settings.savepoint, "--from-savepoint"));
   if (settings.publish_after && is_unset("publish-after"))
     words.emplace_back(settings.publish_after == PublishAfter::Upload ? "--publish-after=upload" : "--publish-after=checkpoint");
   if (keeps_temporary_checkpoints(settings)) {
@@ -150,7 +150,7 @@ std::vector<std::string> ScriptRun::options_of_settings(const sql::ScriptSetting
   } else if (has_own_directory()) {
     if (settings.checkpoint_directory.empty()) return words;
     if (!is_remote_url(settings.checkpoint_directory))
-      words.push_back("--state-dir=" + state_path(settings.checkpoint_directory, "--state-dir") + "/" + directory_name_);
+      words.push_back("--state-dir=" + local_path(settings.checkpoint_directory, "--state-dir") + "/" + directory_name_);
     else if (is_declared(described_, "checkpoint-dir"))
       throw Failure("the placeholder ${checkpoint-dir} hides a built-in option; rename it");
     else words.push_back("--checkpoint-dir=" + settings.checkpoint_directory);
@@ -170,7 +170,7 @@ RunOptions ScriptRun::run_options(const sql::ScriptSettings& settings) {
   options.checkpoint_dir.settings = options.job.storage;
   options.checkpoint_dir = job_checkpoint_dir(options, directory_name_);
   if (const std::string& parent = settings.savepoint_directory; !parent.empty() && options.job.checkpoint.interval) {
-    const StorageLocation savepoints(parent.starts_with("file:") ? state_path(parent, "--savepoint") : parent);
+    const StorageLocation savepoints(parent.starts_with("file:") ? local_path(parent, "--savepoint") : parent);
     options.live_savepoints = (savepoints / ("savepoint-" + storage_folder_name(directory_name_))).url;
   }
   if (!planned_.catalogs.empty()) options.attachments[kCatalogsAttachment] = planned_.catalogs;

@@ -92,7 +92,7 @@ std::string job_name(const sql::PlannedScript& planned, std::size_t number, cons
   return (given.empty() ? fallback : given) + (number + 1 < jobs.size() ? "-" + std::to_string(number + 1) : "");
 }
 
-std::string state_path(const std::string& url, const std::string& option) {
+std::string local_path(const std::string& url, const std::string& option) {
   if (url.starts_with("file:")) return url.substr(url.starts_with("file://") ? 7 : 5);
   const std::size_t scheme = url.find("://");
   if (scheme == std::string::npos || is_remote_url(url)) return url;

@@ -32,7 +32,7 @@ std::string job_name(const sql::PlannedScript& planned, std::size_t number, cons
 
 /// Turns a `file:` URL into a path, and returns paths and the URLs of S3 and HDFS unchanged. For any other URL it throws, and the message
 /// suggests passing a directory to `option`.
-std::string state_path(const std::string& url, const std::string& option);
+std::string local_path(const std::string& url, const std::string& option);
 
 /// Returns the interval in the form that a cluster takes.
 std::optional<std::uint32_t> checkpoint_interval_ms(const sql::ScriptSettings& settings);

@@ -63,7 +63,7 @@ cli::PackedJob packed_job(ScriptBundle bundle, const sql::PlannedScript& planned
   job.checkpoint_interval_ms = checkpoint_interval_ms(settings);
   if (is_remote_url(settings.savepoint)) job.savepoint = settings.savepoint;
   else if (!settings.savepoint.empty())
-    job.savepoint = std::filesystem::absolute(state_path(settings.savepoint, "--from-savepoint")).string();
+    job.savepoint = std::filesystem::absolute(local_path(settings.savepoint, "--from-savepoint")).string();
   return job;
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <bit>
 
+#include <weir/base/clock.hpp>
 #include <weir/base/process_memory.hpp>
 #include <weir/state/request_window.hpp>
 
@@ -41,6 +42,8 @@ void CheckpointUploader::stop() {
 void CheckpointUploader::request() {
   const std::lock_guard lock(mutex_);
   is_requested_ = true;
+  if (!requested_ms_) requested_ms_ = SystemClock().now().ms;
+  if (!status_.behind_since_ms) status_.behind_since_ms = requested_ms_;
   changed_.notify_all();
 }
 
@@ -116,6 +119,8 @@ void CheckpointUploader::pin_newest() {
     writer_.reuse([&](const ChunkId& id, std::uint64_t checksum) { return store_->checksum_of(id) == checksum; });
   pinned_ = store_->manifest(complete.front()).or_throw();
   store_->pin(chunks_of({&*pinned_, 1}));
+  const std::lock_guard status_lock(mutex_);
+  requested_ms_.reset();
 }
 
 void CheckpointUploader::upload_pinned() {
@@ -141,8 +146,8 @@ void CheckpointUploader::upload_pinned() {
   const auto store_lock = lock_same_history();
   store_->pin({});
   lock.lock();
-  status_.uploads += std::exchange(status_.checkpoint, pinned_->checkpoint) == pinned_->checkpoint ? 0U : 1U;
-  status_.completed_ms = pinned_->completed_ms;
+  status_.checkpoint = pinned_->checkpoint;
+  status_.behind_since_ms = requested_ms_;
   status_.error.clear();
 }
 
@@ -169,7 +174,6 @@ std::chrono::milliseconds CheckpointUploader::on_failure(const std::string& erro
   if (is_stopped_) return {};
   is_requested_ = true;
   status_.error = error;
-  ++status_.failures;
   const std::string newest = status_.checkpoint == 0 ? "" : "; the newest uploaded checkpoint is " + std::to_string(status_.checkpoint);
   lock.unlock();
   if (failures_in_a_row_++ % kFailuresPerWarning == 0)

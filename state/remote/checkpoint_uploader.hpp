@@ -14,10 +14,8 @@ namespace weir {
 
 struct UploaderStatus {
   std::uint64_t checkpoint = 0;   // the newest uploaded one of the job's current history; 0: none
-  std::int64_t completed_ms = 0;  // when that was taken
-  std::uint64_t uploads = 0;      // this and the next two count since the start
-  std::uint64_t bytes = 0;        // of chunks
-  std::uint64_t failures = 0;
+  std::optional<std::int64_t> behind_since_ms = {};  // the time of the oldest request that no upload covers
+  std::uint64_t bytes = 0;                           // of the chunks uploaded since the start
   std::string error = {};  // why the last try failed; empty if it succeeded
   bool is_fenced = false;
 };
@@ -87,6 +85,7 @@ class CheckpointUploader {
   std::condition_variable changed_;
   CheckpointAttachments attachments_;
   UploaderStatus status_;
+  std::optional<std::int64_t> requested_ms_;  // the first request since a checkpoint was pinned
   bool is_requested_ = false;
   bool is_busy_ = false;
   bool is_stopped_ = false;

@@ -52,6 +52,7 @@ SavepointReader::SavepointReader(const StorageLocation& location) : place_(locat
   }).or_throw();
   if (!found) throw Failure("there is no savepoint of Weir at " + place_);
   remote_ = std::move(*found);
+  std::erase_if(remote_.manifest.operators, [](const OperatorParts& op) { return op.name.empty(); });  // a cluster's part lists
 }
 
 Result<Restorable> SavepointReader::newest(const CheckpointStore::Take& take) const {

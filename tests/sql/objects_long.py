@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """Tables of files in a real S3 server and a real HDFS."""
 
+import itertools
 import json
 import subprocess
 import unittest
@@ -177,6 +178,26 @@ class Tables:
             self.kill(job)
             self.assertEqual(len(self.rows(marked + f"SELECT ts FROM marked WHERE d = '2025-05-0{day}';")), day)
             self.assertFalse(self.store.has(f"marked/d=2025-05-0{day + 1}/_SUCCESS"))
+
+    def test_partitions_of_every_format_are_committed_while_the_job_runs(self):
+        forms = ["csv", "json", "raw", "debezium-json", *filter(has_module, ["avro", "parquet"])]
+        (self.folder / "days").mkdir()
+        (self.folder / "days/1").write_text("2025-05-01 09:00:00\n2025-05-01 10:00:00\n2025-05-02 08:00:00\n")
+        triggers = {"partition-time": "1 d", "process-time": "0 s"}
+        tables = {}
+        for form, (trigger, delay) in itertools.product(forms, triggers.items()):
+            commit = {"policy.kind": "success-file", "trigger": trigger, "delay": delay}
+            options = f"'format' = '{form}'" + "".join(f", 'sink.partition-commit.{key}' = '{value}'" for key, value in commit.items())
+            name = f"{trigger}_{form}".replace("-", "_")
+            tables[name] = self.table(name, "s STRING, d STRING", options, "PARTITIONED BY (d)")
+        script = """CREATE TABLE days (ts TIMESTAMP(3), WATERMARK FOR ts AS ts)
+            WITH ('connector' = 'filesystem', 'path' = 'days', 'format' = 'csv', 'source.monitor-interval' = '20ms');"""
+        inserts = "".join(f"INSERT INTO {name} SELECT 'x', DATE_FORMAT(ts, 'yyyy-MM-dd') FROM days;" for name in tables)
+        job = self.run_on(script + "".join(tables.values()) + inserts, 2)
+        for name, table in tables.items():
+            self.wait_for(job, lambda name=name: self.store.has(f"{name}/d=2025-05-01/_SUCCESS"), f"the success file of {name}")
+            self.assertEqual(self.rows(table + f"SELECT s FROM {name} WHERE d = '2025-05-01';"), ["+I[x]"] * 2, name)
+            self.assertFalse(name.startswith("partition") and self.store.has(f"{name}/d=2025-05-02/_SUCCESS"), name)
 
     def test_partitions_are_overwritten_through_a_kill(self):
         for form in ["csv", *(["parquet"] if has_module("parquet") else [])]:

@@ -68,6 +68,7 @@ struct EmbeddedJob::Parts {
         board(std::make_shared<JobBoard>(plan->tasks.size())),
         state_backend(options.state),
         uploader(options.uploader),
+        publish_after(options.publish_after),
         config(make_config(options.threads)),
         system(config) {}
 
@@ -75,6 +76,7 @@ struct EmbeddedJob::Parts {
   std::shared_ptr<JobBoard> board;
   StateBackend state_backend;
   std::shared_ptr<CheckpointUploader> uploader;
+  PublishAfter publish_after;
   std::mutex tasks_mutex;
   PlannedTasks tasks{plan, board};
   SystemClock clock;
@@ -120,7 +122,13 @@ EmbeddedJob::~EmbeddedJob() {
 const JobBoard& EmbeddedJob::board() const { return *parts_->board; }
 const Plan& EmbeddedJob::plan() const { return *parts_->plan; }
 const StateBackend& EmbeddedJob::state_backend() const { return parts_->state_backend; }
-const CheckpointUploader* EmbeddedJob::uploader() const { return parts_->uploader.get(); }
+
+std::optional<UploadStatus> EmbeddedJob::upload_status() const {
+  if (!parts_->uploader) return std::nullopt;
+  const UploaderStatus status = parts_->uploader->status();
+  return UploadStatus{parts_->uploader->url(), parts_->publish_after, status.checkpoint,
+                      status.behind_since_ms,  status.bytes,          status.error};
+}
 
 PlannedTasks EmbeddedJob::tasks() const {
   const std::lock_guard lock(parts_->tasks_mutex);

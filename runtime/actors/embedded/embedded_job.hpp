@@ -14,6 +14,7 @@
 #include <weir/base/clock.hpp>
 #include <weir/base/moved_paths.hpp>
 #include <weir/coordination/job_supervisor.hpp>
+#include <weir/coordination/upload_status.hpp>
 #include <weir/dataflow/change_report.hpp>
 #include <weir/dataflow/credit.hpp>
 #include <weir/graph/plan.hpp>
@@ -103,8 +104,8 @@ class EmbeddedJob {
   const JobBoard& board() const;
   const Plan& plan() const;
   const StateBackend& state_backend() const;
-  /// Null unless its checkpoints are uploaded.
-  const CheckpointUploader* uploader() const;
+  /// Empty unless its checkpoints are uploaded.
+  std::optional<UploadStatus> upload_status() const;
   /// Of the plan that it has now.
   PlannedTasks tasks() const;
 

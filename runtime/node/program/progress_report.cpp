@@ -13,7 +13,6 @@
 #include <weir/base/terminal.hpp>
 #include <weir/base/text.hpp>
 #include <weir/node/operator_report.hpp>
-#include <weir/state/checkpoint_uploader.hpp>
 
 namespace weir {
 namespace {
@@ -86,7 +85,7 @@ void ProgressReport::update() {
   if (const auto checkpoint = job_.board().last_checkpoint.load()) {
     line << ", checkpoint " << checkpoint << " (" << job_.board().last_checkpoint_ms.load() << " ms)";
   }
-  if (job_.uploader() != nullptr) line << ", " << bytes_text(job_.uploader()->status().bytes) << " uploaded";
+  if (const auto upload = job_.upload_status()) line << ", " << bytes_text(upload->bytes) << " uploaded";
   if (const auto restarts = job_.board().restarts.load()) line << ", " << counted(restarts, "restart");
   // Not between the pieces of what is being printed: whoever prints to a terminal holds the stream meanwhile.
   if (ftrylockfile(stdout) != 0) return;
@@ -132,10 +131,7 @@ void ProgressReport::write(const std::filesystem::path& file) const {
       << ", \"snapshot_seconds\": " << static_cast<double>(current.snapshot_ns) / 1e9
       << ", \"longest_pause_ms\": " << static_cast<double>(current.longest_pause_ns) / 1e6 << ", \"state_bytes\": " << current.state_bytes
       << ", \"peak_memory_kb\": " << usage.ru_maxrss;
-  if (job_.uploader() != nullptr) {
-    const UploaderStatus status = job_.uploader()->status();
-    out << ", \"uploads\": " << status.uploads << ", \"uploaded_bytes\": " << status.bytes << ", \"upload_failures\": " << status.failures;
-  }
+  if (const auto upload = job_.upload_status()) out << ", \"uploaded_bytes\": " << upload->bytes;
   out << ", \"operators\": [";
   const char* between = "";
   for (const api::OperatorFiguresInfo& one : operators()) out << std::exchange(between, ", ") << api::to_json(one);

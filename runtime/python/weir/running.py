@@ -121,6 +121,7 @@ def run(*outputs: Output, **options: Any) -> None:
 
     The options are those of the command line, such as parallelism=4, state_dir="state", checkpoint_interval="1s", resume=True and
     dashboard=True, as well as the job's `name`, `time_zone`, `whole_transactions` and `settings`; see weir.main().
+    checkpoint_dir="s3://bucket/path" uploads the checkpoints, with `settings` such as {"s3.endpoint": URL}.
     """
     if _packing:
         raise PipelineError("a submitted file must pass its job to weir.main(), not to weir.run()")

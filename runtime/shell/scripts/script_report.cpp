@@ -122,7 +122,7 @@ class ScriptReporter {
     info.parallelism = job.settings.parallelism;
     if (job.bounded) info.bounded = true;
     info.checkpoint_interval_ms = checkpoint_interval_ms(job.settings);
-    if (!job.settings.savepoint.empty()) info.savepoint = state_path(job.settings.savepoint, "from_savepoint");
+    if (!job.settings.savepoint.empty()) info.savepoint = local_path(job.settings.savepoint, "from_savepoint");
   }
 
   void add_plan(api::ScriptJobInfo& info, const sql::ScriptJob& job, const JobGraph& graph) {
