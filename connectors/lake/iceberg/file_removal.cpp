@@ -1,0 +1,102 @@
+#include <weir/lake/file_removal.hpp>
+
+#include <algorithm>
+
+#include <weir/base/mapped.hpp>
+#include <weir/lake/delete_index.hpp>
+#include <weir/lake/snapshot_writer_library.hpp>
+
+namespace weir::lake::iceberg {
+namespace {
+
+using EntrySet = std::set<const ManifestEntry*>;
+
+/// The live entries of the head.
+struct HeadFiles {
+  HeadFiles(TableFolder& folder, const SnapshotWriter& writer) : manifests(writer.manifests()) {
+    for (const Manifest& manifest : manifests) {
+      for (const ManifestEntry& entry : entries.emplace_back(read_live_entries(folder, writer.table(), manifest)))
+        (manifest.has_deletes ? deletes : data).push_back(&entry);
+    }
+  }
+
+  EntrySet find(const Metadata& table, const std::vector<TableFile>& files) const {
+    std::set<std::string> paths;
+    for (const TableFile& file : files) paths.insert(table.url_of(file.path));
+    EntrySet found;
+    for (const auto& group : entries) {
+      for (const ManifestEntry& entry : group) {
+        if (paths.contains(entry.file.path)) found.insert(&entry);
+      }
+    }
+    return found;
+  }
+
+  std::vector<Manifest> manifests;
+  std::vector<std::vector<ManifestEntry>> entries;  // of each manifest
+  DeleteIndex::Entries data;
+  DeleteIndex::Entries deletes;
+};
+
+bool has_newer_position_deletes(const DeleteIndex& index, const EntrySet& files, std::int64_t sequence) {
+  const auto is_newer = [&](const ManifestEntry* deletes) { return deletes->sequence > sequence; };
+  return std::ranges::any_of(files, [&](const ManifestEntry* entry) {
+    return entry->file.content == FileContent::Data && std::ranges::any_of(index.position_deletes(*entry), is_newer);
+  });
+}
+
+EntrySet unused_deletes(DeleteIndex index, const DeleteIndex::Entries& deletes, const DeleteIndex::Entries& data) {
+  EntrySet unused(deletes.begin(), deletes.end());
+  for (const ManifestEntry* entry : data) {
+    for (const ManifestEntry* used : index.position_deletes(*entry)) unused.erase(used);
+    for (const ManifestEntry* used : index.take_equality_deletes(*entry)) unused.erase(used);
+  }
+  return unused;
+}
+
+}  // namespace
+
+void remove_partitions(TableFolder& folder, SnapshotWriter& writer, const std::vector<std::vector<Scalar>>& partitions) {
+  if (partitions.empty()) return;
+  const Metadata& table = writer.table();
+  std::set<std::string> keys;
+  for (const auto& values : partitions) keys.insert(partition_key(table.spec_id, values));
+  const bool removes_all = keys.contains(partition_key(table.spec_id, {})) || table.spec(table.spec_id).is_unpartitioned();
+  for (const Manifest& manifest : std::vector(writer.manifests())) {
+    if (!removes_all && manifest.spec_id != table.spec_id && !manifest.has_deletes && manifest.files.live() > 0)
+      throw PermanentFailure(
+          "it has data files of an earlier partition spec, so single partitions cannot be overwritten; rewrite these files first, for "
+          "example with Spark's rewrite_data_files");
+    writer.remove(manifest, read_live_entries(folder, table, manifest),
+                  [&](const ManifestEntry& entry) { return removes_all || keys.contains(entry.partition()); });
+  }
+}
+
+std::optional<CommitOutcome> write_replacement(TableFolder& folder, SnapshotWriter& writer, const TableRewrite& rewrite) {
+  const Metadata& table = writer.table();
+  if (table.format_version > 2)
+    throw PermanentFailure("compaction does not preserve the row lineage of format version 3; turn off 'auto-compaction'");
+  HeadFiles head(folder, writer);
+  if (!head.find(table, rewrite.added).empty()) return CommitOutcome::Committed;
+  const Snapshot* start = table.snapshot(rewrite.read_version);
+  EntrySet removed = head.find(table, rewrite.removed);
+  DeleteIndex index(table, head.deletes);
+  if (std::ranges::count(table.ancestry(table.head()), start) == 0 || removed.size() != rewrite.removed.size() ||
+      has_newer_position_deletes(index, removed, start->sequence))
+    return CommitOutcome::Obsolete;
+
+  std::vector<ManifestEntry> added = mapped(rewrite.added, [&](const TableFile& file) { return writer.entry_for(file); });
+  std::erase_if(head.data, [&](const ManifestEntry* entry) { return removed.contains(entry); });
+  for (ManifestEntry& entry : added) {
+    entry.sequence = rewrite.sequence.value_or(start->sequence);  // so that the equality deletes since then apply
+    if (entry.file.content == FileContent::Data) head.data.push_back(&entry);
+  }
+  removed.merge(unused_deletes(std::move(index), head.deletes, head.data));
+  for (std::size_t i = 0; i < head.manifests.size(); ++i)
+    writer.remove(head.manifests[i], head.entries[i], [&](const ManifestEntry& entry) { return removed.contains(&entry); });
+  writer.add(std::move(added));
+  writer.finish_snapshot({{"operation", "replace"}});
+  return std::nullopt;
+}
+
+}  // namespace weir::lake::iceberg

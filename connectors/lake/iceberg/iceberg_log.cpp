@@ -1,0 +1,182 @@
+#include <weir/lake/iceberg_log.hpp>
+
+#include <weir/base/mapped.hpp>
+#include <weir/base/operator_warning.hpp>
+#include <weir/base/parse_whole.hpp>
+#include <weir/lake/expired_files.hpp>
+#include <weir/lake/file_removal.hpp>
+#include <weir/lake/snapshot_expiry_library.hpp>
+#include <weir/lake/snapshot_writer_library.hpp>
+
+namespace weir::lake {
+namespace iceberg {
+namespace {
+
+constexpr std::string_view kMarkerProperty = "weir.lane.";
+
+std::string marker_property(const std::string& name) { return std::string(kMarkerProperty) + name; }
+
+TableDescription describe_table(const Metadata& table) {
+  TableDescription description{.uuid = table.uuid,
+                               .schema = table.schema,
+                               .spec = {table.spec_id},
+                               .has_other_specs = table.specs.size() > 1,
+                               .accepts_deletes = table.format_version > 1};
+  table.spec(table.spec_id).require_writable();
+  for (const SpecField& field : table.spec(table.spec_id).fields) {
+    description.spec.fields.push_back({path_of(table.schema, field.source_id), field.transform});
+    if (description.spec.fields.back().source.empty() && field.transform.kind != Transform::Kind::Void)
+      throw PermanentFailure("the source column of its partition field '" + field.name + "' does not exist");
+  }
+  for (const Json& id : member(*table.schemas.at(table.schema_id), "identifier-field-ids")) description.identifier_ids.push_back(id);
+  for (const auto& [key, value] : table.properties) {
+    if (!key.starts_with(kMarkerProperty)) description.properties[key] = value;
+    else if (const auto number = parse_whole<std::int64_t>(value)) description.markers[key.substr(kMarkerProperty.size())] = *number;
+    else throw PermanentFailure("its property '" + key + "' is not a number");
+  }
+  description.properties["format-version"] = std::to_string(table.format_version);
+  return description;
+}
+
+class IcebergLog final : public TableLog {
+ public:
+  IcebergLog(const LakeAddress& address, const StopSignal& stop) : name_(address.text()), handle_(open_iceberg_table(address, stop)) {}
+
+  const TableDescription* refresh() override {
+    return reporting_invalid_metadata([&]() -> const TableDescription* {
+      const MetadataPtr json = handle_->load();
+      if (!json) return nullptr;
+      if (table_ && table_->json == json) return &description_;
+      Metadata table(json);
+      if (normalized_location(table.location) != folder().location())
+        throw PermanentFailure("its metadata says that it is in " + table.location + "; use that path");
+      handle_->repair();
+      retention_ = retention_of(table);
+      description_ = describe_table(table);
+      table_ = std::move(table);
+      return &description_;
+    });
+  }
+
+  TableFolder& folder() override { return handle_->folder(); }
+
+  void create(const TableDefinition& definition) override {
+    reporting_invalid_metadata([&] { handle_->create(create_request(definition)); });
+  }
+
+  CommitOutcome alter(const TableAlteration& alteration) override {
+    return reporting_invalid_metadata([&] {
+      const CommitRequest request = alter_request(table_->json, alteration);
+      return request.updates.empty() || send(request) ? CommitOutcome::Committed : CommitOutcome::Conflict;
+    });
+  }
+
+  CommitOutcome commit(const TableCommit& commit) override {
+    return attempt([&](SnapshotWriter& writer) {
+      if (commit.overwritten) remove_partitions(folder(), writer, *commit.overwritten);
+      for (const std::vector<TableFile>& group : commit.groups) {
+        writer.add(mapped(group, [&](const TableFile& file) { return writer.entry_for(file); }));
+        writer.finish_snapshot();
+      }
+      Properties markers;
+      for (const auto& [name, number] : commit.set_markers) markers[marker_property(name)] = std::to_string(number);
+      CommitRequest request = writer.request();
+      request.change_properties(markers, mapped(commit.removed_markers, marker_property));
+      return publish(writer, std::move(request));
+    });
+  }
+
+  CommitOutcome rewrite(const TableRewrite& rewrite) override {
+    return attempt([&](SnapshotWriter& writer) {
+      const auto outcome = write_replacement(folder(), writer, rewrite);
+      return outcome ? *outcome : publish(writer, writer.request());
+    });
+  }
+
+ private:
+  CommitOutcome attempt(const std::function<CommitOutcome(SnapshotWriter&)>& write) {
+    return reporting_invalid_metadata([&] {
+      try {
+        SnapshotWriter writer(folder(), *table_, head_manifests());
+        return write(writer);
+      } catch (const MissingFile&) {
+        if (Metadata(handle_->load()).head() == table_->head()) throw;
+        return CommitOutcome::Conflict;  // another writer has expired the snapshot
+      }
+    });
+  }
+
+  std::vector<Manifest> head_manifests() {
+    const Snapshot* head = table_->snapshot(table_->head());
+    if (!head) return {};
+    return head->id == last_committed_ ? last_manifests_ : read_manifest_list(folder(), *table_, *head);
+  }
+
+  CommitOutcome publish(SnapshotWriter& writer, CommitRequest request) {
+    const auto expired = retention_ ? expire_snapshots(writer.table(), *retention_, request) : std::vector<VersionId>();
+    const MetadataPtr after = send(request);
+    if (!after) {
+      writer.discard();
+      return CommitOutcome::Conflict;
+    }
+    last_committed_ = writer.table().head();
+    last_manifests_ = writer.manifests();
+    if (retention_) clean_up(after, expired);
+    return CommitOutcome::Committed;
+  }
+
+  /// Returns the new metadata, or null if nothing was committed.
+  MetadataPtr send(const CommitRequest& request) {
+    CatalogCommit result;
+    try {
+      result = handle_->commit(request.requirements, request.updates);
+    } catch (const PermanentFailure& refusal) {
+      // No requirement covers a sequence number that a commit to another branch has taken, and some catalogs call that a bad request.
+      if (Metadata(handle_->load()).last_sequence == table_->last_sequence) throw;
+      throw Failure(refusal.what());
+    }
+    if (result.outcome == CatalogCommit::Outcome::Unknown)
+      throw Failure("the outcome of a commit to " + name_ + " is unknown: " + result.reason);
+    if (result.outcome == CatalogCommit::Outcome::Conflict) return nullptr;
+    return result.metadata ? result.metadata : handle_->load();
+  }
+
+  /// The commit has succeeded, so a failure here only leaves orphan files.
+  void clean_up(const MetadataPtr& after, std::span<const VersionId> expired) try {
+    reporting_invalid_metadata([&] {
+      if (!expired.empty()) deletions_.add(folder(), *table_, unreachable_files(folder(), *table_, Metadata(after), expired));
+      deletions_.delete_due(folder(), *table_, retention_->delete_delay_ms);
+    });
+  } catch (const MissingFile&) {
+    return;  // another engine is expiring the same snapshots
+  } catch (const Failure& failure) {
+    if (!std::exchange(has_warned_, true)) warn(name_, std::string("cannot delete the files of expired snapshots: ") + failure.what());
+  }
+
+  const std::string name_;
+  const std::unique_ptr<IcebergTableHandle> handle_;
+  std::optional<Metadata> table_;
+  TableDescription description_;
+  std::optional<Retention> retention_;
+  VersionId last_committed_ = kNoVersion;
+  std::vector<Manifest> last_manifests_;
+  DeletionQueue deletions_;
+  bool has_warned_ = false;
+};
+
+}  // namespace
+}  // namespace iceberg
+
+std::unique_ptr<TableLog> iceberg_log(const LakeAddress& address, const StopSignal& stop) {
+  return std::make_unique<iceberg::IcebergLog>(address, stop);
+}
+
+Properties with_iceberg_defaults(Properties given) {
+  if (given.try_emplace(iceberg::kMaxSnapshotAge, std::to_string(iceberg::kOwnSnapshotAgeMs)).second)
+    given.try_emplace(iceberg::kMinSnapshots, std::to_string(iceberg::kOwnMinSnapshots));
+  // By default, Spark gives up after losing five races against the job's commits.
+  given.insert({{"format-version", "2"}, {"commit.retry.num-retries", "100"}, {"commit.retry.max-wait-ms", "1000"}});
+  return given;
+}
+
+}  // namespace weir::lake

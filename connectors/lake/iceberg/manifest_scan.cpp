@@ -1,0 +1,130 @@
+#include <weir/lake/manifest_scan.hpp>
+
+#include <algorithm>
+#include <set>
+
+#include <weir/base/mapped.hpp>
+#include <weir/lake/delete_index.hpp>
+#include <weir/lake/iceberg_metadata_library.hpp>
+#include <weir/lake/manifest_pruning.hpp>
+
+namespace weir::lake::iceberg {
+namespace {
+
+void require_parquet(const ManifestEntry& entry) {
+  if (entry.format == "PARQUET") return;
+  throw PermanentFailure("its file " + entry.file.path + " has the format " + entry.format +
+                         ", but only Parquet is supported; set 'write.format.default' to 'parquet' and rewrite the table's files");
+}
+
+PositionDeletes planned_positions(const ManifestEntry* entry) {
+  const TableFile& file = entry->file;
+  if (entry->is_vector()) return {PositionDeletes::Kind::StoredVector, file.path, *entry->content_offset, *entry->content_bytes, file.rows};
+  require_parquet(*entry);
+  return {.path = file.path, .bytes = file.bytes, .rows = file.rows};
+}
+
+class ManifestScanner {
+ public:
+  ManifestScanner(TableFolder& folder, const Metadata& table, const ManifestSelection& selection, const ScanRequest& request)
+      : folder_(folder), table_(table), selection_(selection), request_(request) {}
+
+  ScanPlan plan() && {
+    std::vector<ManifestEntry> deletes;
+    for (const Manifest& manifest : selection_.manifests) {
+      if (manifest.has_deletes) std::ranges::move(matching_entries(manifest), std::back_inserter(deletes));
+    }
+    for (const ManifestEntry& entry : deletes) key_ids_.insert(entry.file.equality_ids.begin(), entry.file.equality_ids.end());
+    DeleteIndex index(table_, mapped(deletes, [](const ManifestEntry& entry) { return &entry; }));
+    for (const Manifest& manifest : selection_.manifests) {
+      if (manifest.has_deletes) continue;
+      const std::vector<ManifestEntry> entries = matching_entries(manifest);
+      plan_.pruned_files += std::max<std::int64_t>(0, selected_count(manifest) - std::ssize(entries));
+      for (const ManifestEntry& entry : entries) {
+        plan_.files.push_back(
+            {planned_file(entry), entry.sequence, constants(entry.file), mapped(index.position_deletes(entry), planned_positions)});
+        for (const ManifestEntry* keys : index.take_equality_deletes(entry)) add_equality_deletes(*keys);
+      }
+    }
+    return std::move(plan_);
+  }
+
+ private:
+  std::int64_t selected_count(const Manifest& manifest) const {
+    return selection_.added_by ? manifest.files[Status::Added] : manifest.files.live();
+  }
+
+  std::vector<ManifestEntry> matching_entries(const Manifest& manifest) const {
+    const Spec& spec = table_.spec(manifest.spec_id);
+    if (selected_count(manifest) == 0 || !may_match(request_, spec, manifest)) return {};
+    std::vector<ManifestEntry> entries = read_live_entries(folder_, table_, manifest);
+    std::erase_if(entries, [&](const ManifestEntry& entry) {
+      const bool is_selected = !selection_.added_by || (entry.status == Status::Added && entry.snapshot == selection_.added_by);
+      return !is_selected || !may_match(request_, spec, entry);
+    });
+    return entries;
+  }
+
+  /// Keeps only the statistics of equality fields.
+  TableFile planned_file(const ManifestEntry& entry) const {
+    require_parquet(entry);
+    TableFile file = entry.file;
+    std::vector<ColumnStatistics> keys;
+    for (const int id : key_ids_) {
+      const TableField* field = find_field(request_.schema.root, id);
+      if (!field || entry.column(id).id != id) continue;
+      Bounds bounds = entry.bounds(*field);
+      keys.push_back(entry.column(id));
+      keys.back().lower = std::move(bounds.lower);
+      keys.back().upper = std::move(bounds.upper);
+    }
+    file.columns = std::move(keys);
+    return file;
+  }
+
+  std::map<ColumnPath, Scalar> constants(const TableFile& file) const {
+    std::map<ColumnPath, Scalar> values;
+    const std::vector<SpecField>& fields = table_.spec(file.spec_id).fields;
+    for (std::size_t i = 0; i < fields.size(); ++i) {
+      if (fields[i].transform.kind != Transform::Kind::Identity) continue;
+      const ColumnPath path = path_of(request_.schema.root, fields[i].source_id);
+      const TableField* source = path.empty() ? nullptr : find_field(request_.schema.root, path);
+      if (source && source->id == fields[i].source_id && fits(*source, file.partition[i])) values[path] = file.partition[i];
+    }
+    return values;
+  }
+
+  void add_equality_deletes(const ManifestEntry& entry) {
+    plan_.equality_deletes.push_back({planned_file(entry), entry.sequence});
+    if (table_.spec(entry.file.spec_id).is_unpartitioned()) plan_.equality_deletes.back().file.partition.clear();
+    for (const int id : entry.file.equality_ids) {
+      if (!find_field(request_.schema.root, id) && std::ranges::count(plan_.dropped_keys, id, &TableField::id) == 0)
+        plan_.dropped_keys.push_back(dropped_key(id));
+    }
+  }
+
+  TableField dropped_key(int id) const {
+    for (auto entry = table_.schemas.rbegin(); entry != table_.schemas.rend(); ++entry) {
+      for (const TableField& column : parse_schema(*entry->second).children) {
+        if (column.id == id) return column;
+      }
+    }
+    throw PermanentFailure("it has equality deletes on the nested or unknown field " + std::to_string(id) +
+                           ", which was dropped; compact the table to apply them");
+  }
+
+  TableFolder& folder_;
+  const Metadata& table_;
+  const ManifestSelection& selection_;
+  const ScanRequest& request_;
+  std::set<int> key_ids_;
+  ScanPlan plan_;
+};
+
+}  // namespace
+
+ScanPlan scan_manifests(TableFolder& folder, const Metadata& table, const ManifestSelection& selection, const ScanRequest& request) {
+  return ManifestScanner(folder, table, selection, request).plan();
+}
+
+}  // namespace weir::lake::iceberg

@@ -1,0 +1,16 @@
+// Turns manifests into the files that a scan reads, with their deletes. It holds one data manifest in memory at a time.
+#pragma once
+
+#include <weir/lake/manifests.hpp>
+
+namespace weir::lake::iceberg {
+
+struct ManifestSelection {
+  std::vector<Manifest> manifests;
+  std::optional<VersionId> added_by = {};  // if set, only the files that this snapshot has added
+};
+
+/// Throws PermanentFailure if the scan needs a file in another format than Parquet.
+ScanPlan scan_manifests(TableFolder& folder, const Metadata& table, const ManifestSelection& selection, const ScanRequest& request);
+
+}  // namespace weir::lake::iceberg
