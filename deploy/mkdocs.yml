@@ -161,6 +161,7 @@ nav:
       - Changing jobs from a program: operations/admin-api.md
       - Autoscaling: operations/autoscaling.md
       - Savepoints: operations/savepoints.md
+      - Checkpoints in S3 and HDFS: operations/checkpoint-storage.md
       - Large state: operations/large-state.md
       - Dashboard: operations/dashboard.md
       - weir top: operations/top.md

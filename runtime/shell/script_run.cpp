@@ -166,7 +166,7 @@ std::vector<std::string> ScriptRun::options_of_settings(const sql::ScriptSetting
 RunOptions ScriptRun::run_options(const sql::ScriptSettings& settings) {
   RunOptions options = parse(options_of_settings(settings))->run;
   if (keeps_temporary_checkpoints(settings)) options.state_dir.clear();  // run_to_end() creates a temporary one
-  options.job.storage.insert(settings.storage.begin(), settings.storage.end());
+  options.job.storage = with_default_settings(options.job.storage, settings.storage);
   options.checkpoint_dir.settings = options.job.storage;
   options.checkpoint_dir = job_checkpoint_dir(options, directory_name_);
   if (const std::string& parent = settings.savepoint_directory; !parent.empty() && options.job.checkpoint.interval) {
@@ -188,7 +188,7 @@ void ScriptRun::prepare_jobs(const std::string& name) {
     sql::ScriptSettings settings = planned[i]->settings;
     // Without checkpoints of its own, a job that has finished would run again when a later one is resumed.
     if (settings.checkpoint_directory.empty()) settings.checkpoint_directory = planned.back()->settings.checkpoint_directory;
-    settings.storage.insert(planned.back()->settings.storage.begin(), planned.back()->settings.storage.end());
+    settings.storage = with_default_settings(settings.storage, planned.back()->settings.storage);
     RunOptions options = run_options(settings);
     if (i + 1 < planned.size()) {
       if (!options.state_dir.empty()) options.state_dir /= "job-" + std::to_string(i + 1);

@@ -1,5 +1,8 @@
 #include <weir/state/remote_folder.hpp>
 
+#include <cstdlib>
+#include <sstream>
+
 #include <dlfcn.h>
 
 #include <weir/base/confinement.hpp>
@@ -19,6 +22,24 @@ namespace {
 constexpr std::string_view kObjectMagic = "WEIR";
 constexpr std::uint32_t kObjectFormat = 1;
 constexpr std::size_t kObjectHeaderBytes = 16;
+constexpr const char* kStorageVariable = "WEIR_STORAGE_OPTIONS";
+
+std::string storage_defaults() {
+  const char* const lines = std::getenv(kStorageVariable);
+  return lines == nullptr ? "" : lines;
+}
+
+StorageLocation with_storage_defaults(StorageLocation location) {
+  StorageSettings defaults;
+  std::istringstream lines(storage_defaults());
+  for (std::string line; std::getline(lines >> std::ws, line);) {
+    const Result<StorageSettings> more = with_storage_setting(defaults, line);
+    if (!more) throw PermanentFailure(kStorageVariable + (": " + more.error().message));
+    defaults = *more;
+  }
+  location.settings = with_default_settings(location.settings, defaults);
+  return location;
+}
 
 RemoteFolderEntry* load_folder_entry(const std::string& connector) {
   std::error_code ignored;
@@ -42,8 +63,14 @@ std::unique_ptr<RemoteFolder> open_remote_folder(const StorageLocation& location
   RemoteFolderEntry* entry = is_s3 ? &weir_s3_remote_folder : &weir_hdfs_remote_folder;
   if (entry == nullptr) entry = load_folder_entry(is_s3 ? "s3" : "hdfs");
   std::unique_ptr<RemoteFolder> folder;
-  entry(location, folder);
+  entry(with_storage_defaults(location), folder);
   return folder;
+}
+
+void export_storage_defaults(const StorageSettings& settings) {
+  std::string lines = storage_defaults();
+  for (const auto& [key, value] : settings) lines.append("\n").append(key).append("=").append(value);
+  if (!settings.empty()) ::setenv(kStorageVariable, lines.c_str(), 1);
 }
 
 std::string seal_object(std::string_view content) {

@@ -47,6 +47,10 @@ class RemoteFolder {
 /// is not installed.
 std::unique_ptr<RemoteFolder> open_remote_folder(const StorageLocation& location);
 
+/// Adds settings to WEIR_STORAGE_OPTIONS, where this process and its children find the defaults of all locations. Call it before the
+/// process has other threads.
+void export_storage_defaults(const StorageSettings& settings);
+
 /// The connectors define `extern "C" weir_s3_remote_folder` and `weir_hdfs_remote_folder` with this signature.
 using RemoteFolderEntry = void(const StorageLocation& location, std::unique_ptr<RemoteFolder>& folder);
 

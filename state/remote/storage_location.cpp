@@ -52,6 +52,15 @@ Result<StorageSettings> with_storage_setting(StorageSettings settings, std::stri
   return settings;
 }
 
+StorageSettings with_default_settings(StorageSettings settings, StorageSettings defaults) {
+  for (const auto& given : settings) {
+    const std::string name = given.first.substr(0, given.first.find(".from-"));
+    std::erase_if(defaults, [&](const auto& other) { return other.first.starts_with(name); });
+  }
+  settings.merge(defaults);
+  return settings;
+}
+
 bool is_remote_url(std::string_view text) {
   constexpr std::array kSchemes = {"s3://", "s3a://", "s3p://", "hdfs://", "webhdfs://"};
   return std::ranges::any_of(kSchemes, [&](const char* scheme) { return text.starts_with(scheme); });

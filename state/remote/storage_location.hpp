@@ -20,6 +20,8 @@ using StorageSettings = std::map<std::string, std::string>;
 std::string storage_setting_name(std::string_view key);
 /// Adds "KEY=VALUE" from a command line. The Error does not contain the value.
 Result<StorageSettings> with_storage_setting(StorageSettings settings, std::string_view assignment);
+/// Adds the defaults that are not set. A secret counts as set in any of its forms, such as KEY.from-file.
+StorageSettings with_default_settings(StorageSettings settings, StorageSettings defaults);
 
 /// Whether the text begins with s3://, s3a://, s3p://, hdfs:// or webhdfs://.
 bool is_remote_url(std::string_view text);

@@ -78,7 +78,8 @@ class InStore(Checkpoints):
         self.count_more(self.launch("--start-over", script=f"SET 'execution.state-recovery.path' = '{last}';" + COUNTING))
 
     def test_a_cluster_writes_and_restores_savepoints(self):
-        self.start_nodes(2, *(f"--storage-option={key}={value}" for key, value in self.access.items()))
+        self.environment.update(AWS_ACCESS_KEY_ID="weir", AWS_SECRET_ACCESS_KEY="sesame")
+        self.start_nodes(2, *(f"--storage-option={key}={value}" for key, value in self.access.items() if not key.endswith("key")))
         (self.folder / "job.sql").write_text(COUNTING.replace("'path' = '", f"'path' = '{self.folder}/"))
         self.weir("submit", "job.sql", "--parallelism", "3")
         self.count_more(self.nodes[0])
@@ -135,8 +136,8 @@ class InS3(InStore, ScriptTest, ClusterTest):
     def test_a_python_job_is_resumed(self):
         (self.folder / "job.py").write_text(
             f"""import weir
-table = weir.Table(connector="datagen", options={{"number-of-rows": 3}})
-rows = weir.source("rows", table, {{"n": int}}).sink("shown", weir.Table(connector="print"))
+table = weir.Table({{"connector": "datagen", "number-of-rows": 3}}, n=int)
+rows = weir.source("rows", table).sink("shown", weir.Table({{"connector": "print"}}))
 for _ in range(2):
     weir.run(rows, checkpoint_dir={self.url!r}, settings={self.access | {"s3.checksum": "sha256"}!r}, resume=True)"""
         )
