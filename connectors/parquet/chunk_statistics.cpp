@@ -82,7 +82,7 @@ std::optional<std::int64_t> entries_in_dictionary_header(std::span<const char> h
 }  // namespace
 
 ChunkStatistics ParquetFile::statistics(int group, std::size_t field) const {
-  if (!library_->match.root.children[field].is_stored) return {.nulls = rows_of(group)};
+  if (!library_->match.root.children[field].is_stored) return {.nulls = constant(field) ? 0 : rows_of(group)};
   std::shared_ptr<parquet::Statistics> stored;
   const auto chunk = library_->flat_chunk(group, field);
   try {

@@ -2,7 +2,9 @@
 
 #include <arrow/type.h>
 #include <arrow/type_traits.h>
+#include <arrow/util/key_value_metadata.h>
 
+#include <weir/base/mapped.hpp>
 #include <weir/connectors/field_names.hpp>
 #include <weir/parquet/library.hpp>
 
@@ -11,18 +13,19 @@ namespace {
 
 using StoredField = parquet::arrow::SchemaField;
 
-bool converts(arrow::Type::type stored, ParquetType wanted) {
+/// Most conversions between neighboring types also check each value.
+bool converts(arrow::Type::type stored, const ParquetField& wanted) {
   using arrow::Type;
   if (stored == Type::NA) return true;
-  switch (wanted) {
+  switch (wanted.type) {
     case ParquetType::Boolean: return stored == Type::BOOL;
-    case ParquetType::Integer: return arrow::is_integer(stored);
+    case ParquetType::Integer:
+    case ParquetType::Double: return arrow::is_integer(stored) || arrow::is_floating(stored) || stored == Type::DECIMAL128;
     case ParquetType::Decimal: return stored == Type::DECIMAL128 || arrow::is_integer(stored);
-    case ParquetType::Date: return stored == Type::DATE32;
+    case ParquetType::Date: return stored == Type::DATE32 || stored == Type::TIMESTAMP;
     case ParquetType::Time: return stored == Type::TIME32 || stored == Type::TIME64;
-    case ParquetType::Timestamp: return stored == Type::TIMESTAMP;
-    case ParquetType::Float: return stored == Type::FLOAT || stored == Type::HALF_FLOAT;
-    case ParquetType::Double: return arrow::is_floating(stored) || arrow::is_integer(stored);
+    case ParquetType::Timestamp: return stored == Type::TIMESTAMP || (stored == Type::DATE32 && !wanted.is_utc);
+    case ParquetType::Float: return arrow::is_floating(stored);
     case ParquetType::Text:
     case ParquetType::Bytes: return stored == Type::STRING || stored == Type::BINARY || stored == Type::FIXED_SIZE_BINARY;
     case ParquetType::Struct: return stored == Type::STRUCT;
@@ -60,6 +63,29 @@ std::optional<ParquetField> logical_type_of(const arrow::DataType& type) {
   }
 }
 
+std::string declaration_of(const arrow::DataType& type) {
+  using arrow::Type;
+  switch (type.id()) {
+    case Type::STRING: return "STRING";
+    case Type::FIXED_SIZE_BINARY: return "BYTES";
+    case Type::HALF_FLOAT: return "FLOAT";
+    case Type::STRUCT: return "ROW";
+    case Type::LIST: return "ARRAY";
+    case Type::MAP: return "MAP";
+    default: break;
+  }
+  std::optional<ParquetField> field = logical_type_of(type);
+  if (!field) return type.ToString();
+  field->is_utc = type.id() == Type::TIMESTAMP && !static_cast<const arrow::TimestampType&>(type).timezone().empty();
+  return sql_type_name(*field);
+}
+
+FieldResolver::Stored name_and_id(const StoredField& stored) {
+  const auto notes = stored.field->metadata();
+  const int note = notes ? notes->FindKey("PARQUET:field_id") : -1;
+  return {stored.field->name(), note < 0 ? -1 : std::stoi(notes->value(note))};
+}
+
 std::optional<FlatColumn> flat_column_of(const parquet::ColumnDescriptor& column, const arrow::DataType& type) {
   static_assert(static_cast<int>(FlatColumn::Physical::FixedBytes) == parquet::Type::FIXED_LEN_BYTE_ARRAY);
   std::optional<ParquetField> stored = logical_type_of(type);
@@ -86,7 +112,7 @@ const StoredField* stored_field(const std::vector<StoredField>& fields, const st
 /// Finds each requested field in a file's schema, checks its type, and collects the leaf columns to read.
 class ColumnMatcher {
  public:
-  explicit ColumnMatcher(const parquet::arrow::SchemaManifest& file) : file_(file) {}
+  ColumnMatcher(const parquet::arrow::SchemaManifest& file, const FieldResolver* resolver) : file_(file), resolver_(resolver) {}
 
   FileMatch match_all(const ParquetField& wanted) && {
     found_.root = {&wanted, "", true, false, "", {}};
@@ -98,28 +124,36 @@ class ColumnMatcher {
 
  private:
   void match_children(ColumnMatch& outer, const std::vector<StoredField>& stored) {
+    const auto names = resolver_ != nullptr ? mapped(stored, name_and_id) : std::vector<FieldResolver::Stored>();
+    const auto find = [&](const ParquetField& wanted) {
+      if (resolver_ == nullptr) return stored_field(stored, wanted.name);
+      const std::optional<std::size_t> index = resolver_->find(wanted, names);
+      return index ? &stored[*index] : nullptr;
+    };
     for (const ParquetField& wanted : outer.wanted->children) {
       const std::string path = outer.path + (outer.path.empty() ? "" : ".") + wanted.name;
-      if (const StoredField* field = stored_field(stored, wanted.name)) {
+      if (const StoredField* field = find(wanted)) {
         outer.children.push_back(match(wanted, *field, path));
         continue;
       }
+      ColumnMatch& absent = outer.children.emplace_back(ColumnMatch{&wanted, path, false, false, "", {}});
+      if (resolver_ != nullptr) absent.constant = resolver_->constant(wanted);
+      if (absent.constant) continue;
       if (!wanted.nullable) throw PermanentFailure("it has no column '" + path + "', which cannot be NULL");
       found_.missing.push_back(path);
-      outer.children.push_back({&wanted, path, false, false, "", {}});
     }
   }
 
   ColumnMatch match(const ParquetField& wanted, const StoredField& stored, const std::string& path) {
     const arrow::DataType& type = *stored.field->type();
-    if (!converts(type.id(), wanted.type))
-      throw PermanentFailure("its column '" + path + "' has the type " + type.ToString() + ", which cannot be read as " +
-                             type_name(wanted));
     ColumnMatch column{&wanted, path, true, false, stored.field->name(), {}};
+    column.stored_type = declaration_of(type);
+    column.converts = converts(type.id(), wanted);
+    if (!column.converts && !(stored.is_leaf() && wanted.nullable)) refuse_stored_type(column);
     if (stored.is_leaf()) {
       found_.leaves.push_back(stored.column_index);
       column.leaf = stored.column_index;
-      column.flat = flat_column_of(*file_.descr->Column(stored.column_index), type);
+      if (column.converts) column.flat = flat_column_of(*file_.descr->Column(stored.column_index), type);
       column.is_int96 = file_.descr->Column(stored.column_index)->physical_type() == parquet::Type::INT96;
       found_.needs_int96_nanos |= column.is_int96 && wanted.unit_ns == 1;
       const parquet::LogicalType& meaning = *file_.descr->Column(stored.column_index)->logical_type();
@@ -145,13 +179,19 @@ class ColumnMatcher {
   static int first_leaf(const StoredField& field) { return field.is_leaf() ? field.column_index : first_leaf(field.children.at(0)); }
 
   const parquet::arrow::SchemaManifest& file_;
+  const FieldResolver* resolver_;
   FileMatch found_;
 };
 
 }  // namespace
 
-FileMatch match_columns(const ParquetField& wanted, const parquet::arrow::SchemaManifest& file) {
-  return ColumnMatcher(file).match_all(wanted);
+void refuse_stored_type(const ColumnMatch& match) {
+  throw PermanentFailure("its column '" + match.path + "' cannot be read as " + sql_type_name(*match.wanted) + "; declare it as " +
+                         match.stored_type);
+}
+
+FileMatch match_columns(const ParquetField& wanted, const parquet::arrow::SchemaManifest& file, const FieldResolver* resolver) {
+  return ColumnMatcher(file, resolver).match_all(wanted);
 }
 
 }  // namespace weir

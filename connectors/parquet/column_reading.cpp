@@ -1,12 +1,13 @@
 #include <algorithm>
 #include <array>
+#include <cmath>
 
 #include <arrow/array/array_binary.h>
 #include <arrow/array/array_nested.h>
 #include <arrow/array/array_primitive.h>
 #include <arrow/util/float16.h>
 
-#include <weir/base/hex.hpp>
+#include <weir/base/mapped.hpp>
 #include <weir/encoding/text_scan.hpp>
 #include <weir/parquet/library.hpp>
 
@@ -17,10 +18,18 @@ namespace {
   throw PermanentFailure("its column '" + match.path + "' has " + what);
 }
 
+[[noreturn]] void refuse_lossy(const ColumnMatch& match, const std::string& value) {
+  refuse_stored(match, value + ", which does not fit " + type_name(*match.wanted) + "; declare it as " + match.stored_type);
+}
+
+int stored_scale(const arrow::DataType& type) {
+  return type.id() == arrow::Type::DECIMAL128 ? static_cast<const arrow::DecimalType&>(type).scale() : 0;
+}
+
 [[noreturn]] void refuse_number(const ColumnMatch& match, Scaled number) {
   std::string digits;
   append_decimal(digits, number);
-  refuse_stored(match, digits + ", which does not fit " + type_name(*match.wanted));
+  refuse_lossy(match, digits);
 }
 
 template <class Stored, class Wide>
@@ -54,11 +63,34 @@ std::vector<double> stored_reals(const arrow::Array& array) {
   if (array.type_id() == arrow::Type::FLOAT) return widened<float, double>(array);
   if (array.type_id() != arrow::Type::HALF_FLOAT) {
     const std::vector<Int128> integers = stored_integers(array);
-    return {integers.begin(), integers.end()};
+    const int scale = stored_scale(*array.type());
+    if (scale == 0) return {integers.begin(), integers.end()};
+    return mapped(integers, [scale](Int128 units) { return nearest_double({units, scale}); });
   }
   std::vector<double> halves = widened<std::uint16_t, double>(array);
   for (double& half : halves) half = arrow::util::Float16::FromBits(static_cast<std::uint16_t>(half)).ToDouble();
   return halves;
+}
+
+void read_reals(const ColumnMatch& match, const arrow::Array& array, ParquetColumn& column) {
+  column.reals = stored_reals(array);
+  if (match.wanted->type == ParquetType::Double || array.type_id() == arrow::Type::FLOAT) return;
+  for (std::size_t row = 0; row < column.size(); ++row) {
+    const double real = column.reals[row];
+    if (column.nulls[row] == 0 && !std::isnan(real) && static_cast<float>(real) != real) refuse_lossy(match, std::to_string(real));
+  }
+}
+
+/// pandas stores integers with gaps as doubles.
+std::vector<Int128> whole_numbers(const ColumnMatch& match, const arrow::Array& array, std::span<const std::uint8_t> nulls) {
+  constexpr double kBeyondIntegers = 0x1p64;
+  std::vector<Int128> integers;
+  for (const double stored : stored_reals(array)) {
+    const double real = nulls[integers.size()] == 0 ? stored : 0;
+    if (std::trunc(real) != real || std::abs(real) >= kBeyondIntegers) refuse_lossy(match, std::to_string(real));
+    integers.push_back(static_cast<Int128>(real));
+  }
+  return integers;
 }
 
 void require_within(const ColumnMatch& match, const ParquetColumn& column, Int128 least, Int128 beyond) {
@@ -68,8 +100,8 @@ void require_within(const ColumnMatch& match, const ParquetColumn& column, Int12
 }
 
 void convert_decimals(const ColumnMatch& match, const arrow::DataType& type, ParquetColumn& column) {
-  const DecimalType digits = match.wanted->digits;
-  const int scale = type.id() == arrow::Type::DECIMAL128 ? static_cast<const arrow::DecimalType&>(type).scale() : 0;
+  const DecimalType digits = match.wanted->type == ParquetType::Decimal ? match.wanted->digits : DecimalType{38, 0};
+  const int scale = stored_scale(type);
   if (scale == digits.scale) {
     Int128 beyond = 1;
     for (int digit = 0; digit < digits.precision; ++digit) beyond *= 10;
@@ -83,9 +115,8 @@ void convert_decimals(const ColumnMatch& match, const arrow::DataType& type, Par
 }
 
 void convert_times(const ColumnMatch& match, const ReadArrays& arrays, ParquetColumn& column) {
-  constexpr std::int64_t kDayNs = 86'400'000'000'000;
-  const std::int64_t unit_ns = unit_ns_of(*arrays.values->type());
-  if (match.wanted->type == ParquetType::Time) require_within(match, column, 0, kDayNs / unit_ns + 1);
+  const std::int64_t unit_ns = arrays.values->type_id() == arrow::Type::DATE32 ? ParquetField::kDays : unit_ns_of(*arrays.values->type());
+  if (match.wanted->type == ParquetType::Time) require_within(match, column, 0, ParquetField::kDays / unit_ns + 1);
   change_unit(column.integers, unit_ns, match.wanted->unit_ns);
   column.was_int96 = match.is_int96;
   if (!match.is_int96 || match.wanted->unit_ns != 1) return;
@@ -95,22 +126,34 @@ void convert_times(const ColumnMatch& match, const ReadArrays& arrays, ParquetCo
   }
 }
 
-bool always_fits(const arrow::IntegerType& stored, const ParquetField& wanted) {
-  return stored.is_signed() == wanted.is_signed && stored.bit_width() <= wanted.bits;
+/// pandas stores dates as timestamps.
+void convert_midnights(const ColumnMatch& match, const arrow::DataType& type, ParquetColumn& column) {
+  const std::int64_t per_day = ParquetField::kDays / unit_ns_of(type);
+  for (Int128& count : column.integers) {
+    if (count % per_day != 0) refuse_lossy(match, "a time other than midnight");
+    count /= per_day;
+  }
+  require_within(match, column, INT32_MIN, INT32_MAX);
+}
+
+bool always_fits(const arrow::DataType& stored, const ParquetField& wanted) {
+  return arrow::is_integer(stored.id()) && arrow::is_signed_integer(stored.id()) == wanted.is_signed && stored.bit_width() <= wanted.bits;
 }
 
 void read_integers(const ColumnMatch& match, const ReadArrays& arrays, ParquetColumn& column) {
   const ParquetField& wanted = *match.wanted;
-  column.integers = stored_integers(*arrays.values);
+  const arrow::DataType& type = *arrays.values->type();
+  column.integers = arrow::is_floating(type.id()) ? whole_numbers(match, *arrays.values, column.nulls) : stored_integers(*arrays.values);
   if (column.has_nulls()) {
     const std::uint8_t* null = column.nulls.data();
     for (Int128& number : column.integers) number &= Int128{*null++} - 1;  // 0 for a NULL, without a branch
   }
-  if (wanted.type == ParquetType::Integer && !always_fits(static_cast<const arrow::IntegerType&>(*arrays.values->type()), wanted)) {
+  if (wanted.type == ParquetType::Decimal || stored_scale(type) != 0) convert_decimals(match, type, column);
+  if (wanted.type == ParquetType::Integer && !always_fits(type, wanted)) {
     const Int128 beyond = Int128{1} << (wanted.bits - (wanted.is_signed ? 1 : 0));
     require_within(match, column, wanted.is_signed ? -beyond : 0, beyond);
   }
-  if (wanted.type == ParquetType::Decimal) convert_decimals(match, *arrays.values->type(), column);
+  if (wanted.type == ParquetType::Date && type.id() == arrow::Type::TIMESTAMP) convert_midnights(match, type, column);
   if (wanted.type == ParquetType::Time || wanted.type == ParquetType::Timestamp) convert_times(match, arrays, column);
 }
 
@@ -120,13 +163,6 @@ void read_ends(const Array& array, ParquetColumn& column) {
   const std::int32_t* const offsets = array.raw_value_offsets();
   std::transform(offsets + 1, offsets + 1 + column.size(), column.ends.begin(),
                  [first = *offsets](std::int32_t end) { return end - first; });
-}
-
-/// Of 16 bytes, in groups of 8, 4, 4, 4 and 12 digits.
-std::string uuid_text(std::string_view bytes) {
-  std::string text = hex_text(bytes);
-  for (const std::size_t place : {8U, 13U, 18U, 23U}) text.insert(place, 1, '-');
-  return text;
 }
 
 void read_texts(const ColumnMatch& match, const arrow::Array& array, ParquetColumn& column) {
@@ -160,6 +196,15 @@ ParquetColumn null_column(const ParquetField& field, std::size_t rows) {
   return column;
 }
 
+ParquetColumn absent_column(const ColumnMatch& match, std::span<const std::uint8_t> outer_nulls) {
+  ParquetColumn column(*match.wanted);
+  for (const std::uint8_t is_null : outer_nulls) {
+    if (match.constant && is_null == 0) column.add(*match.constant, 0);
+    else column.add_null(*match.wanted);
+  }
+  return column;
+}
+
 void read_fields(const ColumnMatch& match, const ReadArrays& arrays, ParquetColumn& column) {
   for (std::size_t i = 0; const ColumnMatch& child : match.children) {
     const auto field = [&](const arrow::Array& array) {
@@ -168,7 +213,7 @@ void read_fields(const ColumnMatch& match, const ReadArrays& arrays, ParquetColu
       return found;
     };
     column.children[i++] =
-        child.is_stored ? to_column(child, inner_arrays(arrays, field), column.nulls) : null_column(*child.wanted, column.size());
+        child.is_stored ? to_column(child, inner_arrays(arrays, field), column.nulls) : absent_column(child, column.nulls);
   }
 }
 
@@ -209,10 +254,11 @@ ParquetColumn to_column(const ColumnMatch& match, const ReadArrays& arrays, std:
   column.nulls.assign(outer_nulls.begin(), outer_nulls.end());
   column.nulls.resize(array.length());
   read_nulls(match, array, column.nulls);
-  if (array.length() == 0 || array.type_id() == arrow::Type::NA) return null_column(*match.wanted, column.size());
+  if (!match.converts && std::ranges::count(column.nulls, 0) > 0) refuse_stored_type(match);
+  if (!match.converts || array.length() == 0 || array.type_id() == arrow::Type::NA) return null_column(*match.wanted, column.size());
   switch (match.wanted->type) {
     case ParquetType::Float:
-    case ParquetType::Double: column.reals = stored_reals(array); break;
+    case ParquetType::Double: read_reals(match, array, column); break;
     case ParquetType::Text:
     case ParquetType::Bytes: read_texts(match, array, column); break;
     case ParquetType::Struct: read_fields(match, arrays, column); break;

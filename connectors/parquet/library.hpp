@@ -26,13 +26,16 @@ T checked(arrow::Result<T> result) {
 struct ColumnMatch {
   const ParquetField* wanted = nullptr;
   std::string path;        // for messages: "driver.name"
-  bool is_stored = false;  // otherwise it is NULL
+  bool is_stored = false;  // otherwise it is NULL or `constant`
   bool is_int96 = false;
   std::string stored_name;
   std::vector<ColumnMatch> children;
   bool is_uuid = false;
   int leaf = -1;  // the number of the file's column, unless the field is nested
   std::optional<FlatColumn> flat = {};
+  std::optional<ParquetColumn> constant = {};
+  std::string stored_type = {};  // as SQL declares it
+  bool converts = true;          // otherwise all its values must be NULL
 };
 
 struct FileMatch {
@@ -43,7 +46,8 @@ struct FileMatch {
 };
 
 /// `wanted` must outlive the result. Throws PermanentFailure for a type that does not convert, or a missing field that cannot be NULL.
-FileMatch match_columns(const ParquetField& wanted, const parquet::arrow::SchemaManifest& file);
+FileMatch match_columns(const ParquetField& wanted, const parquet::arrow::SchemaManifest& file, const FieldResolver* resolver);
+[[noreturn]] void refuse_stored_type(const ColumnMatch& match);
 
 struct ParquetFile::Library {
   /// Null unless the field is flat.

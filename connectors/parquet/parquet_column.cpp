@@ -1,6 +1,9 @@
 #include <weir/parquet/parquet_column.hpp>
 
 #include <array>
+#include <charconv>
+
+#include <weir/base/hex.hpp>
 
 namespace weir {
 
@@ -9,6 +12,35 @@ std::string type_name(const ParquetField& field) {
                               "double",  "string", "binary", "struct", "list", "map"};
   if (field.type == ParquetType::Integer) return (field.is_signed ? "int" : "uint") + std::to_string(field.bits);
   return field.type == ParquetType::Decimal ? to_text(field.digits) : kNames.at(static_cast<std::size_t>(field.type));
+}
+
+std::string sql_type_name(const ParquetField& field) {
+  constexpr std::array kNames{"BOOLEAN", "", "", "DATE", "TIME(3)", "", "FLOAT", "DOUBLE", "STRING", "BYTES", "ROW", "ARRAY", "MAP"};
+  const int bits = field.is_signed ? field.bits : 2 * field.bits;
+  switch (field.type) {
+    case ParquetType::Integer:
+      return bits == 8 ? "TINYINT" : bits == 16 ? "SMALLINT" : bits == 32 ? "INT" : bits == 64 ? "BIGINT" : "DECIMAL(20, 0)";
+    case ParquetType::Decimal: return "DECIMAL(" + std::to_string(field.digits.precision) + ", " + std::to_string(field.digits.scale) + ")";
+    case ParquetType::Timestamp:
+      return std::string(field.is_utc ? "TIMESTAMP_LTZ" : "TIMESTAMP") + (field.unit_ns == 1                       ? "(9)"
+                                                                          : field.unit_ns == ParquetField::kMicros ? "(6)"
+                                                                                                                   : "(3)");
+    default: return kNames.at(static_cast<std::size_t>(field.type));
+  }
+}
+
+double nearest_double(Scaled number) {
+  std::string digits;
+  append_decimal(digits, number);
+  double nearest = 0;
+  std::from_chars(digits.data(), digits.data() + digits.size(), nearest);
+  return nearest;
+}
+
+std::string uuid_text(std::string_view bytes) {
+  std::string text = hex_text(bytes);
+  for (const std::size_t place : {8U, 13U, 18U, 23U}) text.insert(place, 1, '-');
+  return text;
 }
 
 ParquetColumn::ParquetColumn(const ParquetField& field) : children(field.children.begin(), field.children.end()) {}

@@ -29,6 +29,7 @@ enum class ParquetType : std::uint8_t { Boolean, Integer, Decimal, Date, Time, T
 struct ParquetField {
   static constexpr std::int64_t kMicros = 1'000;  // as a unit
   static constexpr std::int64_t kMillis = 1'000'000;
+  static constexpr std::int64_t kDays = 86'400'000'000'000;
 
   std::string name = {};
   ParquetType type = ParquetType::Struct;
@@ -50,6 +51,8 @@ struct ParquetField {
 
 /// For messages: "int32", "decimal(10,2)", "list".
 std::string type_name(const ParquetField& field);
+/// The SQL type that holds all values of the field: "INT", "DECIMAL(10, 2)", "ARRAY".
+std::string sql_type_name(const ParquetField& field);
 
 struct ParquetColumn {
   /// Without values.
@@ -74,6 +77,11 @@ struct ParquetColumn {
   std::vector<ParquetColumn> children;
   bool was_int96 = false;  // timestamps that were read: the file does not say whether they are instants
 };
+
+/// Returns the nearest double.
+double nearest_double(Scaled number);
+/// Formats 16 bytes in groups of 8, 4, 4, 4 and 12 hexadecimal digits.
+std::string uuid_text(std::string_view bytes);
 
 /// A count of one unit of time in another, rounded down. One unit must be a multiple of the other.
 Int128 in_unit(Int128 count, std::int64_t from_ns, std::int64_t to_ns);

@@ -108,6 +108,17 @@ ParquetInput::Range chunk_range(const parquet::ColumnChunkMetaData& chunk, std::
   return {offset, std::min(bytes + kPaddingBytes, file_bytes - offset)};
 }
 
+std::vector<ParquetInput::Range> joined_ranges(std::vector<ParquetInput::Range> ranges) {
+  constexpr std::uint64_t kGapBytes = 64 << 10;
+  std::ranges::sort(ranges);
+  std::vector<ParquetInput::Range> joined;
+  for (const auto& range : ranges) {
+    if (joined.empty() || range.offset > joined.back().offset + joined.back().bytes + kGapBytes) joined.push_back(range);
+    else joined.back().bytes = std::max(joined.back().bytes, range.offset + range.bytes - joined.back().offset);
+  }
+  return joined;
+}
+
 std::unique_ptr<ParquetInput> parquet_in_memory(std::string bytes) { return std::make_unique<BytesInput>(std::move(bytes)); }
 
 ParquetFile::ParquetFile(Start start) : start_(std::move(start)), position_(start_.from) {}
@@ -158,14 +169,14 @@ bool ParquetFile::open() {
   const auto tail = read_tail(*footer_bytes_ + kTrailerBytes);
   if (!tail) return false;
   const auto hash = static_cast<std::int64_t>(hash_bytes(*tail) >> 16 | 1);  // short, so that sums of positions cannot overflow
-  if (position_.rows > 0 && position_.footer_hash != hash)
+  if (position_.rows > 0 && position_.footer_hash != 0 && position_.footer_hash != hash)
     throw PermanentFailure("it was replaced while it was read; restore it or start over");
   position_.footer_hash = hash;
 
   const auto footer = parse_footer(std::string_view(*tail).substr(0, *footer_bytes_));
   const auto input = std::make_shared<ArrowInput>(*start_.input, size_);
   auto library = std::make_unique<Library>(Library{*start_.input, size_, footer, array_reader(input, footer, arrow::TimeUnit::MICRO)});
-  library->match = match_columns(start_.wanted, library->values->manifest());
+  library->match = match_columns(start_.wanted, library->values->manifest(), start_.resolver);
   if (library->match.needs_int96_nanos) library->nanos = array_reader(input, footer, arrow::TimeUnit::NANO);
   library_ = std::move(library);
   return true;
@@ -182,6 +193,8 @@ std::int64_t ParquetFile::rows_of(int group) const {
 
 const std::optional<FlatColumn>& ParquetFile::flat_column(std::size_t field) const { return library_->match.root.children[field].flat; }
 
+const std::optional<ParquetColumn>& ParquetFile::constant(std::size_t field) const { return library_->match.root.children[field].constant; }
+
 bool ParquetFile::find_group() {
   if (!open()) return false;
   while (group_end_ <= position_.rows) {
@@ -189,6 +202,7 @@ bool ParquetFile::find_group() {
     if (has_ended_) return false;
     group_begin_ = std::exchange(group_end_, group_end_ + rows_of(++group_));
     batch_rows_ = 0;
+    if (group_ * start_.parts / groups() != start_.part) position_.rows = std::max(position_.rows, group_end_);
   }
   return true;
 }

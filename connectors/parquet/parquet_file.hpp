@@ -10,7 +10,7 @@
 #include <optional>
 #include <span>
 
-#include <weir/parquet/parquet_column.hpp>
+#include <weir/parquet/field_resolver.hpp>
 
 namespace weir {
 
@@ -31,6 +31,9 @@ class ParquetInput {
   /// Returns how much of `block` it has filled.
   virtual std::size_t read(std::uint64_t offset, std::span<char> block) = 0;
 };
+
+/// Sorts ranges, and joins two if the bytes between them cost less than a request.
+std::vector<ParquetInput::Range> joined_ranges(std::vector<ParquetInput::Range> ranges);
 
 std::unique_ptr<ParquetInput> parquet_in_memory(std::string bytes);
 
@@ -68,6 +71,10 @@ class ParquetFile {
     std::unique_ptr<ParquetInput> input;
     ParquetField wanted;  // a Struct
     ParquetPosition from = {};
+    const FieldResolver* resolver = nullptr;  // must outlive the file
+    /// The row groups are divided into `parts` consecutive runs, and only one of them is read.
+    std::int64_t part = 0;
+    std::int64_t parts = 1;
   };
   struct Library;  // see library.hpp
 
@@ -82,11 +89,12 @@ class ParquetFile {
   bool find_group();
   /// Requests the wanted columns of the current row group. Returns false until they can be read.
   bool fetch_group();
-  /// Moves the position forwards, at most to the end of the current row group.
+  /// Moves the position forwards. Beyond the end of the current row group, find_group() must follow.
   void advance(std::int64_t rows) { position_.rows += rows; }
 
   const std::string& name() const { return start_.name; }
   const ParquetField& wanted() const { return start_.wanted; }
+  const FieldResolver* resolver() const { return start_.resolver; }
   ParquetPosition position() const { return position_; }
   bool has_ended() const { return has_ended_; }
   int group() const { return group_; }
@@ -103,6 +111,8 @@ class ParquetFile {
   std::int64_t rows_of(int group) const;
   /// Empty if the field is missing or nested, or has a rare type.
   const std::optional<FlatColumn>& flat_column(std::size_t field) const;
+  /// The value of all rows, if the resolver has given one for a field that the file lacks.
+  const std::optional<ParquetColumn>& constant(std::size_t field) const;
   ChunkStatistics statistics(int group, std::size_t field) const;
   /// The number of entries of a flat column's dictionary, if that has all its values. Reads a few bytes, so the input must be local.
   std::optional<std::int64_t> dictionary_size(int group, std::size_t field) const;

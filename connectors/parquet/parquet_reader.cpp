@@ -27,7 +27,7 @@ struct ParquetRows::Decoders {
 ParquetRows::ParquetRows(ParquetFile& file, ParquetField wanted)
     : file_(file),
       wanted_(std::move(wanted)),
-      decoders_(std::make_unique<Decoders>(Decoders{match_columns(wanted_, file.library().values->manifest())})) {}
+      decoders_(std::make_unique<Decoders>(Decoders{match_columns(wanted_, file.library().values->manifest(), file.resolver())})) {}
 
 ParquetRows::~ParquetRows() = default;
 

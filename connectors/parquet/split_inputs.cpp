@@ -48,18 +48,6 @@ class FileInput final : public ParquetInput {
   std::uint64_t tail_hash_ = 0;
 };
 
-/// In order, and joined where the bytes between two cost less than a request.
-std::vector<ParquetInput::Range> joined_ranges(std::vector<ParquetInput::Range> ranges) {
-  constexpr std::uint64_t kGapBytes = 64 << 10;
-  std::ranges::sort(ranges);
-  std::vector<ParquetInput::Range> joined;
-  for (const auto& range : ranges) {
-    if (joined.empty() || range.offset > joined.back().offset + joined.back().bytes + kGapBytes) joined.push_back(range);
-    else joined.back().bytes = std::max(joined.back().bytes, range.offset + range.bytes - joined.back().offset);
-  }
-  return joined;
-}
-
 class ObjectInput final : public ParquetInput {
  public:
   using Learn = std::function<void(const ObjectVersion&)>;

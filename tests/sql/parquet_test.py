@@ -105,13 +105,28 @@ class Parquet(ParquetTest):
         for column, message in {
             "n TINYINT": "its column 'n' has 300, which does not fit int8",
             "n INT NOT NULL": "its column 'n' has a NULL",
-            "n STRING": "its column 'n' has the type int64, which cannot be read as string",
+            "n STRING": "its column 'n' cannot be read as STRING; declare it as BIGINT",
+            "d BIGINT": "1.25, which does not fit int64; declare it as DECIMAL(3, 2)",
             "s STRING": "not UTF-8",
             "d DECIMAL(5, 1)": "1.25, which does not fit decimal(5,1)",
             "gone INT NOT NULL": "it has no column 'gone'",
         }.items():
             self.fails(files("t", column) + "SELECT * FROM t;", message)
         self.refused(files("t", "n INT", ", 'parquet.compression' = 'lzo'") + "INSERT INTO t VALUES (1);", "parquet.compression")
+
+    def test_neighboring_types_are_converted(self):
+        def write(name, **changes):
+            values = {"n": [3.0, None], "d": [Decimal("0.10"), None], "w": [Decimal("7.00"), None], "f": [0.5, None], "s": ["x", None]}
+            self.write(name, values | {"dt": [date(1969, 1, 2), None], "ts": [datetime(1969, 1, 2), None]} | changes)
+
+        table = files("t", "n BIGINT, d DOUBLE, w INT, f FLOAT, dt TIMESTAMP(0), ts DATE, s STRING")
+        write("t/a")
+        write("t/b", s=pa.nulls(2, pa.float64()))
+        query = "SELECT n, d, f, s FROM t WHERE w = 7 AND dt = TIMESTAMP '1969-01-02 00:00:00' AND ts = DATE '1969-01-02';"
+        self.assertEqual(self.rows(table + query), ["+I[3, 0.1, 0.5, x]", "+I[3, 0.1, 0.5, null]"])
+        for column, value in {"n": 3.5, "f": 0.1, "s": 1.0, "ts": datetime(1969, 1, 2, 3)}.items():
+            write("t/b", **{column: [value, None]})
+            self.fails(table + "SELECT * FROM t;", "declare it as " + ("TIMESTAMP(6)" if column == "ts" else "DOUBLE"))
 
     def test_damaged_files_fail_with_their_name(self):
         _, columns = self.write_all_types(20)

@@ -47,6 +47,10 @@ VectorPtr FieldDecoder::values(const RowWindow& window) {
 }
 
 void FieldDecoder::load(const RowWindow& window) {
+  if (const std::optional<ParquetColumn>& constant = file_.constant(field_)) {
+    if (!values_ || values_->size() != window.size) values_ = gather(from_parquet(*constant, type_, int96_zone_), RowNumbers(window.size));
+    return;
+  }
   if (group_ == file_.group() && first_ == window.first) return;
   if (std::exchange(group_, file_.group()) != file_.group() && plain_) chunk_.emplace(file_, field_, *plain_);
   first_ = window.first;

@@ -8,6 +8,7 @@
 #include <weir/objects_tables/table_store.hpp>
 #include <weir/parquet/sink_parts.hpp>
 #include <weir/parquet/split_rows.hpp>
+#include <weir/parquet_tables/field_selection.hpp>
 #include <weir/parquet_tables/footer_estimates.hpp>
 #include <weir/parquet_tables/parquet_options.hpp>
 #include <weir/parquet_tables/vector_columns.hpp>
@@ -21,62 +22,30 @@
 namespace weir::rows {
 namespace {
 
-/// A ROW with only the fields that the paths lead to or through.
-DataType pruned(DataType row, const std::vector<FieldPath>& paths) {
-  if (std::ranges::any_of(paths, &FieldPath::empty)) return row;
-  const Fields all = std::exchange(row.fields, {});
-  for (std::uint32_t i = 0; i < all.size(); ++i) {
-    std::vector<FieldPath> inner;
-    for (const FieldPath& path : paths) {
-      if (path.front() == i) inner.emplace_back(path.begin() + 1, path.end());
-    }
-    if (!inner.empty()) row.fields.push_back({all[i].name, pruned(all[i].type, inner)});
-  }
-  return row;
-}
-
 /// What a query reads from the files themselves.
 struct ParquetScan {
   ParquetScan(const TableSpec& table, const ReadPlan& plan)
       : files(FileTable(table, nullptr), plan),
-        reading{
-            pruned(DataType::row(files.reading().fields), files.reading().columns).fields, int96_zone(table), {}, plan.rows_per_second > 0},
-        schema(parquet_schema(reading.fields)),
-        paths(files.reading().columns) {
-    for (FieldPath& path : paths) {
-      const Fields* all = &files.reading().fields;
-      const Fields* kept = &reading.fields;
-      for (std::uint32_t& step : path) {
-        const Field& field = (*all)[step];
-        step = std::ranges::find(*kept, field.name, &Field::name) - kept->begin();
-        all = &field.type.fields;
-        kept = &(*kept)[step].type.fields;
-      }
-    }
+        selection(files.reading().fields, files.reading().columns),
+        reading{selection.fields, int96_zone(table), {}, plan.rows_per_second > 0},
+        schema(parquet_schema(reading.fields)) {
     if (plan.filters) add_filters(*plan.filters);
   }
 
   /// Keeps the filters on the top-level columns of the files.
   void add_filters(const ScanFilters& filters) {
-    constexpr std::uint32_t kNoField = UINT32_MAX;
     ColumnList fields;  // for each column of the plan
-    for (auto stored = paths.begin(); const FieldPath& column : files.plan().columns) {
+    for (auto stored = selection.paths.begin(); const FieldPath& column : files.plan().columns) {
       const FieldPath* const path = index_among(files.table().stored(), column.front()) ? &*stored++ : nullptr;
-      fields.push_back(path != nullptr && path->size() == 1 ? path->front() : kNoField);
+      fields.push_back(path != nullptr && path->size() == 1 ? path->front() : FieldSelection::kNoField);
     }
-    const auto is_field = [&](std::uint32_t column) { return fields[column] != kNoField; };
-    for (const Expression& conjunct : filters.conjuncts) {
-      if (std::ranges::all_of(columns_of(conjunct), is_field)) reading.filters.conjuncts.push_back(renumber(conjunct, fields));
-    }
-    for (const auto& [column, filter] : filters.runtime_filters) {
-      if (is_field(column)) reading.filters.runtime_filters.push_back({fields[column], filter});
-    }
+    reading.filters = filters_on_fields(filters, fields);
   }
 
   FileScan files;
+  FieldSelection selection;
   VectorReader::Plan reading;
   ParquetField schema;
-  std::vector<FieldPath> paths;  // into the fields of `reading`
 };
 
 /// Returns true if a complete runtime filter rejects the value of a partition column.
@@ -103,8 +72,8 @@ class ParquetBatches final : public AnySplitReader {
     return split_->read(max_records, [&](const VectorReader::Rows& rows) {
       if (rows.size == 0) return;
       Vectors columns;
-      columns.reserve(scan_.paths.size() + constants_.size());
-      for (const FieldPath& path : scan_.paths) columns.push_back(field_at(rows.fields[path.front()], path));
+      columns.reserve(scan_.selection.paths.size() + constants_.size());
+      for (const FieldPath& path : scan_.selection.paths) columns.push_back(field_at(rows.fields[path.front()], path));
       for (FileConstant& constant : constants_) constant.insert_into(columns, *rows_of(batch).row_type, rows.size);
       fill_batch(batch, std::move(columns), rows.size);
     });

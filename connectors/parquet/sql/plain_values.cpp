@@ -67,6 +67,7 @@ bool PlainValues::plan_number() {
   const ParquetField& stored = column_.stored;
   if (!type_.is_exact() || column_.width == 0 || column_.width > sizeof(Int128)) return false;
   if (type_.is_integer()) {
+    if (stored.type == ParquetType::Decimal) return false;
     most_ = (Int128{1} << ((8 << (static_cast<int>(type_.id) - static_cast<int>(TypeId::TinyInt))) - 1)) - 1;
     least_ = -most_ - 1;
   } else {
@@ -87,6 +88,7 @@ bool PlainValues::plan_time(const TimeZone& int96_zone) {
   constexpr int kNanosPrecision = 9;
   const bool is_int96 = column_.physical == Physical::Int96;
   const std::int64_t stored_ns = is_int96 ? 1 : column_.stored.unit_ns;
+  if ((type_.id == TypeId::Date) != (column_.stored.type == ParquetType::Date)) return false;
   if (type_.id == TypeId::Date) {
     least_ = std::numeric_limits<std::int32_t>::min();
     most_ = std::numeric_limits<std::int32_t>::max();

@@ -40,6 +40,7 @@ ValueRange value_range(const Expression& value, const ColumnRanges& ranges) {
   ValueRange range = value_range(value.argument(0), ranges);
   if (!range.may_have_values) return range;
   if (!range.bounds || !keeps_order(value, *range.bounds)) return {};
+  if (!value.type().is_integer() && !value.type().is_text()) range.may_contain = {};  // the cast changes the representation
   try {
     for (Datum* bound : {&range.bounds->min, &range.bounds->max}) {
       *bound = value_of(value.with_arguments({Expression::constant(*bound, value.argument(0).type())}));
@@ -51,9 +52,14 @@ ValueRange value_range(const Expression& value, const ColumnRanges& ranges) {
   return range;
 }
 
+bool excludes(const ValueRange& range, const ValueRange& value) {
+  return range.may_contain && value.bounds && value.bounds->min == value.bounds->max && !range.may_contain(value.bounds->min);
+}
+
 /// A comparison with NaN is FALSE, except for <>.
 bool may_compare(std::string_view comparison, const ValueRange& a, const ValueRange& b) {
   if (!a.may_have_values || !b.may_have_values) return false;
+  if (comparison == "=" && (excludes(a, b) || excludes(b, a))) return false;
   if (!a.bounds || !b.bounds) return true;
   const int lowest = compare(a.bounds->min, b.bounds->max);
   const int highest = compare(a.bounds->max, b.bounds->min);
@@ -71,6 +77,12 @@ bool may_be_false(const Expression& condition, const ColumnRanges& ranges) {
 }
 
 }  // namespace
+
+bool may_have_keys(const ValueRange& range, const KeySet& keys) {
+  const std::optional<IntegerRange>& bounds = keys.range();
+  if (!range.may_have_values) return false;
+  return !range.bounds || !bounds || (range.bounds->min.integer() <= bounds->max && range.bounds->max.integer() >= bounds->min);
+}
 
 bool may_be_true(const Expression& condition, const ColumnRanges& ranges) {
   if (!condition.is_call()) {

@@ -55,6 +55,11 @@ VectorReader::Rows VectorReader::scan_group(std::size_t most) {
     RowWindow window{file_.rows_into_group(), size, std::span(all_rows_).first(size)};
     if (!plan_.is_paced) window = filter_->select(window);
     for (std::size_t i = 0; i < fields_.size() && !window.selected.empty(); ++i) pieces[i].push_back(fields_[i].values(window));
+    if (plan_.numbers_rows) {
+      rows.positions.resize(rows.size + window.selected.size());
+      std::ranges::transform(window.selected, rows.positions.data() + rows.size,
+                             [first = file_.position().rows](std::uint32_t row) { return first + row; });
+    }
     rows.size += window.selected.size();
     file_.advance(static_cast<std::int64_t>(size));
   }

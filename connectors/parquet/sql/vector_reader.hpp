@@ -14,10 +14,12 @@ class VectorReader {
     ScanFilters filters;  // over `fields`
     /// A rate limit counts the rows that are returned. So a paced source skips only whole row groups, and keeps the pace of its rows.
     bool is_paced = false;
+    bool numbers_rows = false;
   };
   struct Rows {
     Vectors fields;
     std::size_t size = 0;
+    std::vector<std::int64_t> positions;  // of the rows in the file, if the plan numbers them
   };
 
   /// The plan must outlive every call of read().

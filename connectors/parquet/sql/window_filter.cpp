@@ -44,11 +44,7 @@ bool WindowFilter::may_pass_group(const ParquetFile& file) const {
     return ValueRange{fields_[field].bounds(statistics), statistics.nulls != 0, statistics.nulls != file.rows_of(file.group())};
   };
   return std::ranges::all_of(filters_, [&](const Filter& filter) {
-    if (!filter.keys) return may_be_true(filter.condition, ranges);
-    const ValueRange range = ranges(filter.columns.front());
-    const std::optional<IntegerRange>& keys = filter.keys->range();
-    if (!range.may_have_values) return false;
-    return !range.bounds || !keys || (range.bounds->min.integer() <= keys->max && range.bounds->max.integer() >= keys->min);
+    return filter.keys ? may_have_keys(ranges(filter.columns.front()), *filter.keys) : may_be_true(filter.condition, ranges);
   });
 }
 
