@@ -12,6 +12,8 @@ namespace weir::rows {
 struct ScanFilters {
   Expressions conjuncts = {};
   std::vector<ColumnFilter> runtime_filters = {};
+  std::optional<std::uint64_t> limit = {};  // the query needs only this many rows, and any will do
+  bool advances_watermark = false;          // the query uses the table's watermark, so the order of rows matters
 };
 
 }  // namespace weir::rows

@@ -13,6 +13,7 @@
 #include <weir/sql/postgres_queries.hpp>
 #include <weir/sql/recursive_query.hpp>
 #include <weir/sql/select_binder.hpp>
+#include <weir/sql/time_travel.hpp>
 #include <weir/sql/union_all.hpp>
 #include <weir/sql/unnest.hpp>
 #include <weir/sql/user_call_binder.hpp>
@@ -305,7 +306,8 @@ Scope QueryBinder::scope_of(const syntax::From& from, const Expressions& values,
 Block QueryBinder::bind_from(const syntax::From& from, const Block* outer) {
   switch (from.kind) {
     case FromKind::Table:
-      if (from.as_of) throw SqlError(from.as_of->location, "FOR SYSTEM_TIME AS OF is allowed only on the right side of a join");
+      if (from.as_of && !is_time_travel(from))
+        throw SqlError(from.as_of->location, "FOR SYSTEM_TIME AS OF a time attribute is allowed only on the right side of a join");
       return bind_table(from, outer);
     case FromKind::Subquery: return named_block(from, as_relation(bind_any(*from.query, outer), {}, from.query->location), outer);
     case FromKind::Join: {
@@ -341,7 +343,9 @@ Block QueryBinder::bind_table(const syntax::From& from, const Block* outer) {
     throw SqlError(from.hints.front().name.location, syntax::text_of(from.path) + " is a view, and only a table can have a hint");
   }
   const ScopedValue without_hint(settings_.state_ttl, script_ttl_);
-  if (entry != nullptr) relation = is_table ? named_.table({entry, from.hints, location}, settings_, context_) : bind_view(entry);
+  std::vector<syntax::Hint> hints = from.hints;
+  if (is_time_travel(from)) hints.push_back(time_travel_hint(*this, from, is_table ? entry.get() : nullptr));
+  if (entry != nullptr) relation = is_table ? named_.table({entry, hints, location}, settings_, context_) : bind_view(entry);
   Block block = named_block(from, relation, outer);
   if (!from.alias.text.empty()) return block;
   const std::vector<std::string> table = entry == nullptr ? mapped(from.path, &syntax::Name::text)

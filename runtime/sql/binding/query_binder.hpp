@@ -87,7 +87,7 @@ class QueryBinder {
   Subquery bind_subquery(const syntax::Query& query, const Block& outer);
   /// Binds an item of FROM, such as a table or a join, under its alias. `outer` is passed on to the result.
   Block bind_from(const syntax::From& from, const Block* outer);
-  /// The same for a From of the kind Table, but leaves `as_of` to the caller. For tables of the catalog see scan.hpp.
+  /// The same for a From of the kind Table, but leaves a temporal join to the caller. For tables of the catalog see scan.hpp.
   Block bind_table(const syntax::From& from, const Block* outer);
   /// Returns a scope for `values`, with the table alias and the column aliases of `from` applied.
   static Scope scope_of(const syntax::From& from, const Expressions& values, const std::vector<std::string>& names);

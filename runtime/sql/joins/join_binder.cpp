@@ -8,6 +8,7 @@
 #include <weir/sql/join.hpp>
 #include <weir/sql/join_operators.hpp>
 #include <weir/sql/subquery_join.hpp>
+#include <weir/sql/time_travel.hpp>
 
 namespace weir::sql {
 namespace {
@@ -42,7 +43,8 @@ class JoinBinder {
     if (right_from_.kind == syntax::From::Kind::Subquery && right_from_.lateral) return bind_lateral();
     const Block right = right_from_.as_of ? binder_.bind_table(right_from_, outer_) : binder_.bind_from(right_from_, outer_);
     JoinClause clause = all_pairs_with(right.relation);
-    if (right_from_.as_of) bind_as_of(clause, right);
+    const bool is_temporal = right_from_.as_of && !is_time_travel(right_from_);
+    if (is_temporal) bind_as_of(clause, right);
 
     Block block = block_of(joined(clause), right.scope);
     const RelationPtr all_pairs = block.relation;
@@ -51,7 +53,7 @@ class JoinBinder {
     if (block.relation == all_pairs) {
       block = block_of(joined(std::move(clause)), right.scope);
     } else if (clause.type != JoinType::Inner) {
-      if (right_from_.as_of) refuse_subquery_in_outer_join();
+      if (is_temporal) refuse_subquery_in_outer_join();
       return bind_with_subqueries_first(right);
     } else {
       block.relation = filtered(block.relation, clause.condition, from_.location);

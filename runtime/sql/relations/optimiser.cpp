@@ -19,6 +19,7 @@
 #include <weir/sql/join_merging.hpp>
 #include <weir/sql/join_ordering.hpp>
 #include <weir/sql/over_window.hpp>
+#include <weir/sql/ranked_rows.hpp>
 #include <weir/sql/shared_sources.hpp>
 #include <weir/sql/sink.hpp>
 #include <weir/sql/updating_windows.hpp>
@@ -294,9 +295,22 @@ class Optimiser {
       spec.in_order = ordered.contains(&old);
       spec.watermark_grid = Duration(grids.at(&old));
       const auto scan = std::make_shared<Scan>(std::move(spec), now->location());
-      const RelationPtr pushed_filters = scan->with_pushed_filters(common_conjuncts(readers.at(&old)));
-      return pushed_filters != nullptr ? pushed_filters : RelationPtr(scan);
+      const std::optional<std::uint64_t> limit = limit_on(old, readers);
+      const RelationPtr narrowed = limit ? scan->with_limit(*limit) : scan->with_pushed_filters(common_conjuncts(readers.at(&old)));
+      return narrowed != nullptr ? narrowed : RelationPtr(scan);
     });
+  }
+
+  /// Returns how many rows are needed if the relation is read only by a LIMIT without ORDER BY, directly or through projections.
+  static std::optional<std::uint64_t> limit_on(const Relation& relation, const Readers& readers) {
+    if (readers.at(&relation).size() != 1) return std::nullopt;
+    const Relation* const reader = readers.at(&relation).front();
+    if (const auto* calc = dynamic_cast<const Calc*>(reader)) return calc->condition().is_true() ? limit_on(*calc, readers) : std::nullopt;
+    const auto* ranked = dynamic_cast<const RankedRows*>(reader);
+    if (ranked == nullptr || ranked->spec().ranks.last == rows::RankRange::kAll) return std::nullopt;
+    const Partitions& partitions = ranked->spec().partitions;
+    if (!partitions.order.columns.empty() || partitions.by_arrival || !partitions.keys.empty()) return std::nullopt;
+    return ranked->spec().ranks.last;
   }
 
   /// Returns conditions that hold for every row that any reader accepts. With several readers, only conditions on one column are

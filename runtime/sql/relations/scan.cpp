@@ -82,7 +82,8 @@ std::optional<rows::Restriction> restriction_of(const Expression& conjunct, cons
 /// Returns true if a table of files, or a view in a query, may evaluate the conjunct, in addition to its readers.
 bool is_file_filter(const Expression& conjunct, const ScannedTable& table) {
   const bool is_view = table.table.connected.connector() == "view";
-  if ((!is_view && table.reading.file_order == rows::FileOrder::NoFiles) || !conjunct.is_deterministic()) return false;
+  if ((!is_view && !table.reading.columnar && table.reading.file_order == rows::FileOrder::NoFiles) || !conjunct.is_deterministic())
+    return false;
   const ColumnList named = rows::columns_of(conjunct);
   if (named.empty() || named.back() >= table.paths.size()) return false;
   const ColumnList& keys = table.table.connected.spec().partition_keys;
@@ -277,9 +278,18 @@ RelationPtr Scan::with_pushed_filters(const Expressions& conjuncts) const {
   return spec.pushed_filters.empty() ? nullptr : std::make_shared<Scan>(std::move(spec), location());
 }
 
+RelationPtr Scan::with_limit(std::uint64_t limit) const {
+  const std::string& connector = table().table.connected.connector();
+  if (!may_skip_rows() || !table().reading.bounded || (connector != "delta" && connector != "iceberg")) return nullptr;
+  Spec spec = spec_;
+  spec.limit = limit;
+  return std::make_shared<Scan>(std::move(spec), location());
+}
+
 std::string Scan::identity() const {
   std::string text = "scan " + table().identity + " " + identity_of(spec_.columns) + (spec_.as_upserts ? " upserts" : "");
   for (const Expression& filter : spec_.pushed_filters) text += ";" + rows::identity_of(filter);
+  if (spec_.limit) text += " limit " + std::to_string(*spec_.limit);
   return text + (spec_.timed ? "" : " untimed") + " copy " + std::to_string(spec_.copy);
 }
 
@@ -325,6 +335,7 @@ Description Scan::describe() const {
   const auto listed = [&](const ColumnList& numbers) { return weir::joined(items_at(names, numbers), ", "); };
   Description description{"scan " + described.name + " (" + listed(paths_to_read()) + ")"};
   if (!spec_.pushed_filters.empty()) description.text += " where " + rows::to_text(rows::all_of(spec_.pushed_filters), names);
+  if (spec_.limit) description.text += " limit " + std::to_string(*spec_.limit);
   if (table().watermark && spec_.timed) description.text += ", watermark " + rows::to_text(watermark_of_time(table()), names);
   if (normalises()) description.states.push_back({"a row per " + listed(described.primary_key), until_unused_for(table().time_to_live)});
   if (restores_metadata()) description.states.push_back({"the metadata of all current rows"});
@@ -342,7 +353,7 @@ RowStream Scan::add_source(GraphBuilder& builder, const ColumnList& numbers, boo
   plan.rows_per_second = table().rows_per_second;
   plan.in_order = spec_.in_order;
 
-  rows::ScanFilters filters;
+  rows::ScanFilters filters{.limit = spec_.limit, .advances_watermark = table().watermark && spec_.timed};
   const ColumnList among_read = inverse_mapping(numbers, table().paths.size());
   for (const Expression& filter : spec_.pushed_filters) {
     if (auto restriction = restriction_of(filter, table())) plan.restrictions.push_back(*std::move(restriction));

@@ -72,6 +72,7 @@ class Scan final : public Relation {
     bool metadata_matched = false;  // see changelog_metadata.hpp
     std::uint32_t copy = 0;         // scans with different numbers are not shared
     bool in_order = false;          // see ReadPlan
+    std::optional<std::uint64_t> limit = {};  // see ScanFilters
   };
 
   Scan(Spec spec, const Location& location);
@@ -84,6 +85,8 @@ class Scan final : public Relation {
   Expression with_fields_as_columns(const Expression& expression) const;
   /// Returns the scan with these conjuncts pushed into the connector, or null if it can use none. All readers must apply the conjuncts.
   RelationPtr with_pushed_filters(const Expressions& conjuncts) const;
+  /// Returns null unless the connector can stop after a number of rows.
+  RelationPtr with_limit(std::uint64_t limit) const;
   /// Returns true if rows may be skipped by the value of this column.
   bool takes_runtime_filter(std::uint32_t column) const { return may_skip_rows() && path_of(column) != nullptr; }
   /// Returns true if the scan stores its current rows, so that a retraction has the metadata of the row that it retracts.
