@@ -1,4 +1,4 @@
-// All that a pipeline needs to write to Delta Lake and Apache Iceberg tables, exactly once:
+// All that a pipeline needs to read (lake_rows.hpp) and write Delta Lake and Apache Iceberg tables, exactly once:
 //
 //   trips.sink("lake", DeltaTable{.path = "trips", .partitioned_by = {"city"}});
 //   totals.sink("totals", IcebergTable{.path = "totals", .primary_key = {"city"}});
@@ -6,6 +6,7 @@
 // A missing table is created with the record's fields. Guarantees and limits: deploy/manual/connectors/lake.md.
 #pragma once
 
+#include <weir/lake/lake_rows.hpp>
 #include <weir/lake/partitioning.hpp>
 #include <weir/lake/table_sink.hpp>
 #include <weir/parquet/parquet.hpp>

@@ -1,6 +1,6 @@
 // Copies the records of Parquet files, for parquet_test.py and lake_test.py.
 //
-//   --input PATH --output DIR
+//   --input PATH --output DIR [--delta]
 #include <weir/lake/lake.hpp>
 #include <weir/weir.hpp>
 
@@ -28,7 +28,10 @@ WEIR_RECORD(Package, id, paid, size, price, at, day, seal, route, counts);
 
 WEIR_JOB(parquet_copy) {
   const std::string output = options.get("output");
-  const auto packages = pipeline.source("packages", weir::Parquet<Package>{.path = options.get("input")});
+  const std::string input = options.get("input");
+  const auto packages = options.flag("delta", "the input is a Delta table")
+                            ? pipeline.source("packages", weir::DeltaRows<Package>{.table = {.path = input}})
+                            : pipeline.source("packages", weir::Parquet<Package>{.path = input});
   const auto folder = [](const Package& package) { return package.paid ? "paid" : "open"; };
   packages.sink("files", weir::ParquetFiles{.directory = output + "/files"}.partitioned_by(folder));
   packages.sink("delta", weir::DeltaTable{.path = output + "/delta", .partitioned_by = {"size"}});

@@ -1,0 +1,114 @@
+#include <weir/lake/plan_deletes.hpp>
+
+#include <algorithm>
+#include <numeric>
+#include <set>
+#include <utility>
+
+#include <weir/lake/data_input.hpp>
+#include <weir/lake/deletion_bitmap.hpp>
+
+namespace weir::lake {
+namespace {
+
+/// Empty for a file without partition values.
+std::string delete_scope(const TableFile& file) {
+  std::string scope = file.partition.empty() ? "" : std::to_string(file.spec_id);
+  for (const Scalar& value : file.partition) append_equality_key(scope, value);
+  return scope;
+}
+
+std::string load_vector(TableFolder& folder, const PositionDeletes& deletes) {
+  if (deletes.kind == PositionDeletes::Kind::InlineVector) return deletes.vector;
+  const ParquetInput::Range range{static_cast<std::uint64_t>(deletes.offset), static_cast<std::uint64_t>(deletes.bytes)};
+  return std::string(unframed_vector(read_listed_range(folder, deletes.path, range)));
+}
+
+}  // namespace
+
+PlanDeletes::PlanDeletes(TableFolder& folder, ScanSchema schema, const ScanPlan& plan) : folder_(folder), schema_(std::move(schema)) {
+  for (const TableField& dropped : plan.dropped_keys)
+    schema_.root.children.emplace_back(dropped).name += " (dropped field " + std::to_string(dropped.id) + ")";  // its name may be in use
+  for (const EqualityDeletes& deletes : plan.equality_deletes) {
+    const std::vector<int>& ids = deletes.file.equality_ids;
+    indexes_[delete_scope(deletes.file)].try_emplace(ids, schema_, ids).first->second.add(deletes);
+  }
+}
+
+const PlanDeletes::Positions& PlanDeletes::positions_in(const PositionDeletes& deletes) {
+  if (const auto cached = positions_.find(deletes.path); cached != positions_.end()) return cached->second;
+  const ParquetField wanted{.children = {{.name = "file_path", .type = ParquetType::Bytes}, {.name = "pos", .type = ParquetType::Integer}}};
+  ParquetReader reader({deletes.path, open_data_input(folder_, deletes.path, deletes.bytes), wanted});
+  Positions found;
+  while (const std::optional<ParquetColumn> rows = reader.read(INT32_MAX)) {
+    const ParquetColumn& paths = rows->children[0];
+    std::vector<std::int64_t>* of_file = nullptr;
+    for (std::size_t row = 0; row < rows->size(); ++row) {
+      if (row == 0 || paths.text(row) != paths.text(row - 1)) of_file = &found[std::string(paths.text(row))];
+      of_file->push_back(static_cast<std::int64_t>(rows->children[1].integers[row]));
+    }
+  }
+  return positions_[deletes.path] = std::move(found);
+}
+
+std::vector<bool> PlanDeletes::deleted_positions(const ScanFile& file, std::int64_t rows) {
+  std::vector<bool> deleted(file.position_deletes.empty() ? 0 : rows);
+  for (const PositionDeletes& deletes : file.position_deletes) {
+    if (deletes.kind != PositionDeletes::Kind::ParquetFile) {
+      if (mark_deleted_rows(load_vector(folder_, deletes), deleted) != deletes.rows)
+        throw PermanentFailure("its deletion vector is corrupt: its cardinality differs from that in the table's metadata");
+    } else if (const Positions& all = positions_in(deletes); all.contains(file.file.path)) {
+      for (const std::int64_t position : all.at(file.file.path)) {
+        if (position >= 0 && position < rows) deleted[position] = true;
+      }
+    }
+  }
+  return deleted;
+}
+
+std::vector<EqualityIndex*> PlanDeletes::indexes_for(const ScanFile& file) {
+  std::vector<EqualityIndex*> applying;
+  for (const std::string& scope : std::set{std::string(), delete_scope(file.file)}) {
+    for (auto& [ids, index] : indexes_[scope]) {
+      if (index.load_after(file.sequence, folder_)) applying.push_back(&index);
+    }
+  }
+  return applying;
+}
+
+FileDeletes::KeyReader::KeyReader(EqualityIndex& applying, const ScanFile& file, TableFolder& folder)
+    : index(applying),
+      sequence(file.sequence),
+      fields(index.keys(), file.constants),
+      reader({file.file.path, open_data_input(folder, file.file.path, file.file.bytes), index.keys().wanted(), {}, &fields}) {}
+
+bool FileDeletes::KeyReader::is_deleted(std::int64_t position) {
+  if (const std::int64_t unread = reader.file().position().rows; position >= unread) {
+    reader.file().advance(position - unread);
+    keys = reader.read(INT32_MAX);
+    first = position;
+  }
+  return index.deletes(keys.value(), position - first, sequence);
+}
+
+void FileDeletes::load(const ParquetFile& data) {
+  try {
+    std::int64_t rows = 0;
+    for (int group = 0; group < data.groups(); ++group) rows += data.rows_of(group);
+    deleted_ = plan_.deleted_positions(file_, rows);
+  } catch (const PermanentFailure& failure) {
+    throw PermanentFailure("cannot read " + data.name() + ": " + failure.what());
+  }
+  for (EqualityIndex* index : plan_.indexes_for(file_)) key_readers_.emplace_back(*index, file_, plan_.folder());
+}
+
+std::vector<std::uint32_t> FileDeletes::live(const ParquetFile& data, std::span<const std::int64_t> positions) {
+  if (!positions.empty() && !std::exchange(is_loaded_, true)) load(data);
+  std::vector<std::uint32_t> rows(positions.size());
+  std::iota(rows.begin(), rows.end(), 0);
+  if (!deleted_.empty()) std::erase_if(rows, [&](std::uint32_t row) -> bool { return deleted_[positions[row]]; });
+  for (KeyReader& keys : key_readers_) std::erase_if(rows, [&](std::uint32_t row) { return keys.is_deleted(positions[row]); });
+  return rows;
+}
+
+}  // namespace weir::lake

@@ -1,0 +1,67 @@
+// Plans and decodes one task's share of a table, on the thread of a Feed. After a Failure, run() continues behind the last item that it has
+// queued, so an outage of the store or the catalog repeats and loses nothing.
+#pragma once
+
+#include <weir/connectors/feed.hpp>
+#include <weir/dataflow/metric.hpp>
+#include <weir/lake/row_decoder.hpp>
+#include <weir/lake/table_reading.hpp>
+
+namespace weir::lake {
+
+struct CursorItem {
+  ReadPosition position;  // after its rows
+  DecodedRows rows = {};
+  std::optional<ReadOrigin> origin = {};  // of the first item; not confirmed if the table has changed since it was proposed
+};
+
+class TableCursor {
+ public:
+  struct Start {
+    std::optional<ReadOrigin> origin;  // restored or proposed
+    ReadProgress progress;
+    bool counts_plans = false;  // all tasks make the same plans, so one counts them in the metrics
+  };
+
+  /// The first two arguments must outlive the cursor.
+  TableCursor(const TableReading& reading, const RowDecoder& decoder, Start start)
+      : reading_(reading),
+        decoder_(decoder),
+        origin_(std::move(start.origin)),
+        progress_(std::move(start.progress)),
+        counts_plans_(start.counts_plans) {}
+
+  void run(Feed<CursorItem>& feed);
+  /// Any thread.
+  void set_batch_rows(std::size_t rows) { batch_rows_.store(rows, std::memory_order_relaxed); }
+
+ private:
+  struct FilePart {
+    const ScanFile& file;
+    ReadPosition from;
+    std::int64_t part = 0;
+    std::int64_t parts = 1;
+  };
+
+  bool settle_origin(TableScan& scan);
+  void read_available(TableScan& scan);
+  bool accepts(const CommitPlan& commit) const;
+  void read_step(TableFolder& folder, const Projection& projection, CommitPlan step);
+  void read_part(const FilePart& part, const Projection& projection, PlanDeletes& deletes);
+  void push(CursorItem item);
+  bool has_enough() const { return rows_ >= reading_.limit; }
+
+  const TableReading& reading_;
+  const RowDecoder& decoder_;
+  std::optional<ReadOrigin> origin_;
+  ReadProgress progress_;
+  const bool counts_plans_;
+  Feed<CursorItem>* feed_ = nullptr;
+  std::uint64_t rows_ = 0;
+  std::atomic<std::size_t> batch_rows_ = 0;
+  metric::Counter files_opened_{"files_opened"};
+  metric::Counter files_pruned_{"files_pruned"};
+  metric::Counter commits_skipped_{"commits_skipped"};
+};
+
+}  // namespace weir::lake

@@ -1,0 +1,160 @@
+#include <weir/lake_tables/lake_reading.hpp>
+
+#include <future>
+
+#include <weir/base/mapped.hpp>
+#include <weir/lake/table_source.hpp>
+#include <weir/lake_tables/file_pruning.hpp>
+#include <weir/lake_tables/scan_options.hpp>
+#include <weir/lake_tables/table_address.hpp>
+#include <weir/parquet_tables/field_selection.hpp>
+#include <weir/parquet_tables/vector_columns.hpp>
+#include <weir/parquet_tables/vector_reader.hpp>
+#include <weir/tables/table_nodes.hpp>
+#include <weir/tables/table_reader.hpp>
+#include <weir/tables/table_statistics.hpp>
+
+namespace weir::rows {
+namespace {
+
+Vectors rows_between(const Vectors& columns, std::size_t first, std::size_t count) {
+  return mapped(columns, [&](const VectorPtr& column) {
+    if (count == column->size()) return column;
+    Vector part = column->empty_copy();
+    part.append(*column, first, count);
+    return share(std::move(part));
+  });
+}
+
+class VectorDecoder final : public lake::RowDecoder {
+ public:
+  VectorDecoder(const TableSpec& table, const ReadPlan& plan)
+      : plan_(plan),
+        selection_(fields_of(table, physical_columns(table)), plan.columns),
+        declared_(parquet_schema(selection_.fields)),
+        reading_{.fields = selection_.fields, .int96_zone = {}, .filters = {}, .is_paced = plan.rows_per_second > 0, .numbers_rows = true} {
+    const auto top_level = [](const FieldPath& path) { return path.size() == 1 ? path.front() : FieldSelection::kNoField; };
+    if (plan.filters) reading_.filters = filters_on_fields(*plan.filters, mapped(selection_.paths, top_level));
+  }
+
+  ParquetField declared() const override { return declared_; }
+
+  std::function<bool(const lake::RangeLookup&)> pruning(const lake::Projection& projection) const override {
+    if (!plan_.filters || (plan_.filters->conjuncts.empty() && plan_.filters->runtime_filters.empty())) return {};
+    return FilePruning(plan_, selection_.paths, projection);
+  }
+
+  NextRows open(ParquetFile::Start file, lake::FileDeletes& deletes) const override {
+    return [this, &deletes, reader = std::make_shared<VectorReader>(std::move(file), reading_)](std::size_t most) {
+      return next(*reader, deletes, most);
+    };
+  }
+
+ private:
+  std::optional<lake::DecodedRows> next(VectorReader& reader, lake::FileDeletes& deletes, std::size_t most) const {
+    std::optional<VectorReader::Rows> rows = reader.read(most);
+    if (!rows) return std::nullopt;
+    const RowNumbers live = deletes.live(reader.file(), rows->positions);
+    if (live.empty()) return lake::DecodedRows();
+    Vectors columns = mapped(selection_.paths, [&](const FieldPath& path) { return field_at(rows->fields[path.front()], path); });
+    if (live.size() < rows->size) {
+      columns = gather(columns, live);
+      rows->positions = mapped(live, [&](std::uint32_t row) { return rows->positions[row]; });
+    }
+    return lake::DecodedRows{std::move(rows->positions), [columns](AnyBatch& batch, std::size_t first, std::size_t count) {
+                               fill_batch(batch, rows_between(columns, first, count), count);
+                             }};
+  }
+
+  const ReadPlan plan_;
+  const FieldSelection selection_;
+  const ParquetField declared_;
+  VectorReader::Plan reading_;
+};
+
+class LakeTableSource final : public AnySource, public lake::TableSource {
+ public:
+  LakeTableSource(lake::TableReading reading, const VectorDecoder& decoder, ReadPlan plan)
+      : TableSource(std::move(reading), std::make_unique<VectorDecoder>(decoder)), plan_(std::move(plan)) {}
+
+  std::vector<std::string> discover() override { return splits(); }
+  const RecordType& any_type() const override { return *plan_.type; }
+  std::unique_ptr<AnySplitReader> open_any(const std::string& /*split*/, const SplitPosition& from, OperatorContext& context) override {
+    return table_reader(open_reader(from, context), plan_.rows_per_second, context);
+  }
+
+ private:
+  const ReadPlan plan_;
+};
+
+double estimated_rows(const lake::ScanPlan& plan) {
+  constexpr std::int64_t kTypicalRowBytes = 50;  // for Delta files without statistics
+  double rows = 0;
+  for (const lake::ScanFile& file : plan.files) {
+    rows += static_cast<double>(file.file.rows >= 0 ? file.file.rows : file.file.bytes / kTypicalRowBytes);
+    for (const lake::PositionDeletes& deletes : file.position_deletes) {
+      if (deletes.kind != lake::PositionDeletes::Kind::ParquetFile) rows -= static_cast<double>(deletes.rows);
+    }
+  }
+  return rows;
+}
+
+/// Has the bounds of integers and dates, from which the planner estimates the distinct values of join keys.
+TableStatistics estimate_from_metadata(const TableSpec& table, const lake::TableReading& reading, const StopSignal& stop) {
+  const std::unique_ptr<lake::TableScan> scan = reading.open_scan(stop);
+  const lake::VersionId version = lake::choose_origin(*scan, reading.options).last;
+  const lake::ScanSchema schema = scan->schema(std::nullopt);
+  const auto fields = mapped(table.columns, [&](const TableColumn& column) {
+    const lake::TableField* const field = lake::find_field(schema.root, lake::ColumnPath{column.name});
+    return field != nullptr && !field->is_nested() && (column.type.is_integer() || column.type.id == TypeId::Date) ? field : nullptr;
+  });
+  std::vector<ColumnStatistics> columns(fields.size());
+  const auto widen_bounds = [&](const lake::RangeLookup& lookup) {
+    for (std::size_t i = 0; i < fields.size(); ++i) {
+      const lake::ColumnRange range = fields[i] != nullptr ? lookup(*fields[i]) : lake::ColumnRange();
+      if (!std::holds_alternative<Int128>(range.lower) || !std::holds_alternative<Int128>(range.upper)) continue;
+      const auto lower = static_cast<double>(std::get<Int128>(range.lower));
+      const auto upper = static_cast<double>(std::get<Int128>(range.upper));
+      columns[i].min = std::min(columns[i].min.value_or(lower), lower);
+      columns[i].max = std::max(columns[i].max.value_or(upper), upper);
+    }
+    return true;
+  };
+  const double rows = estimated_rows(scan->plan_version(version, {schema, widen_bounds}));
+  return {rows, std::move(columns)};
+}
+
+}  // namespace
+
+SourceProperties lake_source_properties(LakeFormat format, const TableSpec& table) {
+  return {.bounded = !lake_read_options(format, table.options).monitor_interval, .late_per_split = false, .columnar = true};
+}
+
+std::shared_ptr<const TableStatistics> lake_statistics(LakeFormat format, const TableSpec& table) {
+  constexpr Duration kTimeout{5000};  // planning must not wait for a server that is down
+  const lake::TableReading reading{format, lake_address(table), lake_read_options(format, table.options)};
+  StopSignal stop;
+  auto estimate = std::async(std::launch::async, [&] { return estimate_from_metadata(table, reading, stop); });
+  estimate.wait_for(kTimeout);
+  stop.raise();
+  try {
+    return std::make_shared<const TableStatistics>(estimate.get());
+  } catch (const Failure&) {
+    return nullptr;  // the job reports it
+  }
+}
+
+GraphNode lake_source(LakeFormat format, const TableSpec& table, const ReadPlan& plan, std::shared_ptr<lake::SharedOrigin> origin) {
+  const ScanFilters filters = plan.filters ? *plan.filters : ScanFilters();
+  const lake::TableReading reading{format, lake_address(table), lake_read_options(format, table.options), std::move(origin),
+                                   filters.limit.value_or(UINT64_MAX)};
+  GraphNode node = source_node(
+      [reading, plan, decoder = VectorDecoder(table, plan)] { return std::make_unique<LakeTableSource>(reading, decoder, plan); });
+  node.rereadable = true;
+  // Of several tasks, one that gets no file of the recent commits would hold back the watermark.
+  const bool needs_order = plan.in_order || (filters.advances_watermark && reading.options.monitor_interval);
+  if (needs_order && !table.options.has("scan.parallelism")) node.parallelism = node.most_parallelism = 1;
+  return node;
+}
+
+}  // namespace weir::rows
