@@ -29,7 +29,6 @@ import peers
 import sql_peers
 from peers import ROOT, Failure, call
 
-JAR = peers.WORK / "flink-cdc/flink-sql.jar"
 PASSWORD = "benchmark"
 CHECKED_ROWS = 1000
 TRANSACTION_ROWS = 100
@@ -151,11 +150,11 @@ def changes_among(lines):
 
 
 class Flink:
-    def __init__(self, stack):
-        sources = sql_peers.FLINK_SOURCES
-        if not JAR.exists() or any(JAR.stat().st_mtime < file.stat().st_mtime for file in sources.rglob("*.*")):
-            call(["mvn", "--quiet", "--file", sources / "pom.xml", "-Pcdc", f"-Dbuild={JAR.parent}", "package"])
-        command = kafka.on_core(-1, [*peers.JAVA.split(), JAR, "-", "--set", "pipeline.object-reuse=true"])
+    def __init__(self, stack, profile="cdc"):
+        sources, jar = sql_peers.FLINK_SOURCES, peers.WORK / f"flink-{profile}/flink-sql.jar"
+        if not jar.exists() or any(jar.stat().st_mtime < file.stat().st_mtime for file in sources.rglob("*.*")):
+            call(["mvn", "--quiet", "--file", sources / "pom.xml", f"-P{profile}", f"-Dbuild={jar.parent}", "package"])
+        command = kafka.on_core(-1, [*peers.JAVA.split(), jar, "-", "--set", "pipeline.object-reuse=true"])
         pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "stderr": subprocess.DEVNULL}
         self.process = kafka.start(stack, command, env=os.environ | {"LC_ALL": "C.UTF-8"}, **pipes)
         self.lines = []

@@ -2,14 +2,22 @@
 """Delta and Iceberg tables in a real S3 server, and written by a cluster."""
 
 import os
+import shutil
+import signal
 import unittest
 from pathlib import Path
+from unittest import mock
 
-from harness import WEIR
+from harness import WEIR, printed_by
+from lake_tables import KEYED, Changelog, OfDelta, OfIceberg
 from nodes import ClusterTest
 from objects_long import S3, ask
 from parquet_rows import ParquetTest, files
+from run import SECONDS
+from spark_session import spark
 from wheels import wheel
+
+PREVIOUS = os.environ.get("WEIR_PREVIOUS")
 
 
 class InS3(ParquetTest):
@@ -83,6 +91,70 @@ class InCluster(ParquetTest, ClusterTest):
         bundle = Path(WEIR).parents[1] / "lib/jobs/parquet_copy.so"
         self.weir("submit", bundle, "--wait", "--set", f"input={self.folder}/given", "--set", f"output={self.folder}/again")
         self.assert_same(wheel("deltalake").DeltaTable(self.folder / "again/delta").to_pyarrow_table(), given)
+
+
+class UpsertsInCluster(OfIceberg, ClusterTest):
+    def test_the_table_equals_the_model_after_live_changes(self):
+        self.start_nodes(3)
+        changelog, saved = Changelog(self.folder / "changes", self.chance), str(self.folder / "saved")
+        table = self.table(KEYED, "k").replace("'out'", f"'{self.folder}/out'")
+        self.create_empty(table)
+        (self.folder / "copy.sql").write_text(f"""SET 'execution.checkpointing.interval' = '300ms'; SET 'weir.source.rows-per-second' = '200';
+            {changelog.table(more=", 'source.monitor-interval' = '50ms'")} {table} INSERT INTO copied SELECT * FROM changes;""")
+        steps = [
+            lambda: self.weir("submit", "copy.sql"),
+            lambda: self.weir("rescale", "copy", "5"),
+            lambda: self.weir("rescale", "copy", "2"),
+            lambda: self.weir("upgrade", "copy", "copy.sql"),
+            lambda: self.weir("savepoint", "copy", saved, "--wait") + self.weir("submit", "copy.sql", "--from-savepoint", saved),
+            self.nodes[1].kill,
+        ]
+        for step in steps:
+            changelog.add(200)
+            step()
+            changelog.add(100)
+            version = self.version()
+            self.wait_until(lambda version=version: self.version() > version, "a commit")
+        self.wait_until(lambda: self.live_rows() == changelog.rows(), "the model's rows")
+        name = spark().catalog(type="hadoop", warehouse=str(self.folder / "out")) + ".lake.copied"
+        self.assertEqual([(row["id"], row.get("k"), row["s"]) for row in spark().sql(f"SELECT * FROM {name} ORDER BY id")], changelog.rows())
+
+
+class FromPreviousRelease:
+    def test_pending_files_are_committed_once(self):
+        table = self.table
+        self.table = lambda: table(parts="k")
+        with mock.patch("harness.WEIR", PREVIOUS):
+            script, committed = self.stop_before_a_commit()
+        shutil.copytree(self.folder / "state", self.folder / "twin")
+        (self.folder / "job.sql").write_text(script.replace("'20'", "'1000000'"))
+        for runs, state in enumerate(["state", "twin"], 1):
+            self.weir("sql", "job.sql", "--state-dir", state, "--resume", "--parallelism", "3")
+            self.assertEqual(self.ids(), sorted(committed + runs * list(range(committed[-1] + 1, 10_000))))
+
+    def test_a_savepoint_is_restored(self):
+        self.write("given", {"id": range(1, 10_000)})
+        columns = "id BIGINT PRIMARY KEY NOT ENFORCED, k INT"
+        script = files("given", "id INT") + self.table(columns) + "INSERT INTO copied SELECT id, 0 FROM given;"
+        with mock.patch("harness.WEIR", PREVIOUS):
+            self.sql(self.insert(0, columns=columns))
+            job = self.run_on("SET 'weir.source.rows-per-second' = '200';" + script, 2, "--savepoint-to", "saved")
+        self.wait_for(job, lambda: self.version() > 3, "commits")
+        job.send_signal(signal.SIGTERM)
+        job.wait(SECONDS)
+        self.assertTrue((self.folder / "saved").exists(), printed_by(job))
+        self.sql(script, "--from-savepoint", "saved")
+        self.assertEqual(self.ids(), list(range(10_000)))
+
+
+@unittest.skipUnless(PREVIOUS, "needs the binary of the previous release in WEIR_PREVIOUS")
+class DeltaFromPreviousRelease(FromPreviousRelease, OfDelta):
+    pass
+
+
+@unittest.skipUnless(PREVIOUS, "needs the binary of the previous release in WEIR_PREVIOUS")
+class IcebergFromPreviousRelease(FromPreviousRelease, OfIceberg):
+    pass
 
 
 if __name__ == "__main__":

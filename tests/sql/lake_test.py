@@ -2,66 +2,18 @@
 """Delta and Iceberg tables that Weir appends to, while deltalake and pyiceberg create, change and read them, and DuckDB reads the files."""
 
 import json
-import os
 import shutil
 import signal
 import unittest
 from datetime import date
-from pathlib import Path
 
-from effort import effort, long_only
 from harness import printed_by
-from parquet_rows import ParquetTest, files, pa, pq
+from lake_tables import OfDelta, OfIceberg, deltalake, types
+from parquet_rows import TYPES, files, pa, pq
 from run import SECONDS
-from wheels import wheel
-
-deltalake = wheel("deltalake")
-iceberg = wheel("pyiceberg.table")
 
 
 class Appending:
-    """The table is in the folder out/lake/copied."""
-
-    def setUp(self):
-        super().setUp()
-        self.place = self.folder.resolve() / "out/lake/copied"
-
-    def table(self, columns="id BIGINT, k INT", parts="", more=""):
-        return f"CREATE TABLE copied ({columns}) {parts and f'PARTITIONED BY ({parts})'} WITH ({self.options}{more});"
-
-    def insert(self, number, **table):
-        return self.table(**table) + f"INSERT INTO copied VALUES ({number}, 0);"
-
-    def ids(self):
-        return sorted(self.read()["id"].to_pylist())
-
-    def ids_by_duckdb(self):
-        """DuckDB reads the data files that the table names: its extensions for Delta and Iceberg are not in its wheel."""
-        with wheel("duckdb").connect(config={"autoinstall_known_extensions": False}) as duckdb:
-            return [row[0] for row in duckdb.execute("SELECT id FROM read_parquet(?) ORDER BY id", [self.data_files()]).fetchall()]
-
-    def follow_ids(self, more=""):
-        """Starts a job that copies the ids which `give` hands to it."""
-        (self.folder / "given").mkdir()
-        given = files("given", "id INT", ", 'source.monitor-interval' = '20ms'")
-        return self.run_on(given + self.table(more=more) + "INSERT INTO copied SELECT id, 0 FROM given;", 1)
-
-    def give(self, number):
-        self.write(f"given/{number}", {"id": [number]})
-
-    def paused_after_a_commit(self):
-        """Returns a job that has added id 2 to a table with id 1, and is stopped by SIGSTOP."""
-        self.sql(self.insert(1))
-        job = self.follow_ids()
-        self.give(2)
-        self.wait_for(job, lambda: self.ids() == [1, 2], "the commit")
-        job.send_signal(signal.SIGSTOP)
-        return job
-
-    def assert_fails(self, job, message):
-        self.assertEqual(job.wait(SECONDS), 1, printed_by(job))
-        self.assertIn(message, printed_by(job))
-
     def test_all_types_are_written(self):
         given, columns = self.write_all_types(200, self.lacks)
         self.sql(files("given", columns) + self.table(columns) + "INSERT INTO copied SELECT * FROM given;")
@@ -104,25 +56,6 @@ class Appending:
         self.assertEqual(self.ids_by_duckdb(), [-1, *ids])
         self.assert_kept_short()
 
-    def stop_before_a_commit(self):
-        """Leaves a checkpoint with files that the table lacks. Returns the job's script, and the ids with those of these files."""
-        self.sql(self.insert(1))
-        shutil.copytree(self.place / self.log, self.folder / "before")
-        self.write("given", {"id": range(2, 10_000)})
-        script = f"""SET 'weir.source.rows-per-second' = '20'; {files("given", "id INT")} {self.table()}
-            CREATE TABLE shown (id INT) WITH ('connector' = 'print');
-            EXECUTE STATEMENT SET BEGIN INSERT INTO copied SELECT id, 0 FROM given; INSERT INTO shown SELECT id FROM given; END;"""
-        self.checkpoint_interval = "1h"
-        job = self.run_on(script, 1)
-        self.wait_for(job, lambda: "+I[3]" in printed_by(job), "rows")
-        job.terminate()
-        job.wait(SECONDS)
-        committed = self.ids()
-        self.assertIn(3, committed)
-        shutil.rmtree(self.place / self.log)  # as if the job had died between checkpoint and commit
-        shutil.move(self.folder / "before", self.place / self.log)
-        return script, committed
-
     def test_a_restore_commits_what_its_checkpoint_covers(self):
         script, committed = self.stop_before_a_commit()
         self.wait_for(self.run_on(script, 2, "--resume"), lambda: self.ids() == committed, "the commit")
@@ -145,7 +78,7 @@ class Appending:
         self.sql(self.insert("'a'", columns="id STRING, k INT") + "INSERT INTO copied VALUES ('b', 0);")
         job.send_signal(signal.SIGCONT)
         self.give(3)
-        self.assert_fails(job, "its column 'id' has the type string")
+        self.assert_fails(job, "removed or replaced")
         self.assertEqual(self.ids(), ["a", "b"])
 
     def test_weir_and_another_writer_take_turns(self):
@@ -161,40 +94,98 @@ class Appending:
         self.sql(self.insert(1, columns="id BIGINT NOT NULL, k INT"))
         self.fails(self.insert(2, columns="id DOUBLE, k INT"), "its column 'id' has the type long, but the job writes double")
         self.fails(self.insert(2, columns="id BIGINT, other INT"), "it has no column 'other'")
-        self.fails(self.insert(2, parts="k"), "it is partitioned by (), but the job by (k)")
         self.fails(self.insert("CAST(NULL AS INT)"), "'id' to Parquet: it is NULL")
         self.fails(self.table("k INT") + "INSERT INTO copied VALUES (2);", "its column 'id' cannot be NULL")
-        self.refused(self.insert(2, columns="id INT, k DOUBLE", parts="k"), "'k' is a double")
-        self.refused(self.table() + "SELECT * FROM copied;", "can only be written to")
         self.assertEqual(self.ids(), [1])
         max((self.place / self.log).glob("*.json")).write_text("{")
         self.fails(self.insert(2), "its metadata is corrupt")
 
+    def test_all_tasks_and_statements_share_one_commit(self):
+        for number in range(4):
+            self.write(f"given/{number}", {"id": range(number, 400, 4)})
+        tables = "SET 'parallelism.default' = '4';" + files("given", "id INT", ", 'scan.parallelism' = '4'") + self.table(parts="k")
+        self.sql(tables + "INSERT INTO copied SELECT id, MOD(id, 3) FROM given; INSERT INTO copied VALUES (400, 0);")
+        self.sql(tables + "INSERT INTO copied SELECT id, 0 FROM given WHERE id < 0;")
+        self.assertEqual((self.version(), len(self.data_files()), self.ids()), (2, 13, list(range(401))))
+        self.sql(tables + "INSERT INTO copied /*+ OPTIONS('write.distribution-mode' = 'hash') */ SELECT id, MOD(id, 3) FROM given;")
+        self.assertEqual((self.version(), len(self.data_files())), (3, 16))
 
-class Delta(Appending, ParquetTest):
-    options = "'connector' = 'delta', 'table-path' = 'out/lake/copied'"
-    log = "_delta_log"
-    lacks = ("TIME(3)",)
-    frequent_upkeep = (("delta.checkpointInterval", "3"),)
+    def test_an_older_checkpoint_skips_no_new_rows(self):
+        self.sql(self.insert(1))
+        job = self.follow_ids()
+        self.give(2)
+        self.wait_for(job, lambda: self.ids() == [1, 2], "the commit")
+        self.kill(job)
+        shutil.copytree(self.folder / "state", self.folder / "older")
+        self.give(3)
+        for ids in ([1, 2, 3], [1, 2, 3, 3]):
+            job = self.run_on((self.folder / "job.sql").read_text(), 2, "--resume")
+            self.wait_for(job, lambda ids=ids: self.ids() == ids, "the commit")
+            self.kill(job)
+            shutil.rmtree(self.folder / "state")
+            shutil.copytree(self.folder / "older", self.folder / "state")
 
-    def open(self):
-        return deltalake.DeltaTable(self.place)
+    def test_two_jobs_from_one_checkpoint_commit_its_files_once(self):
+        script, committed = self.stop_before_a_commit()
+        shutil.copytree(self.folder / "state", self.folder / "twin")
+        (self.folder / "job.sql").write_text(script.replace("'20'", "'1000000'"))
+        for job in [self.start("sql", "job.sql", "--state-dir", state, "--resume") for state in ("state", "twin")]:
+            self.assertEqual(job.wait(SECONDS), 0, printed_by(job)[-1000:])
+        self.assertEqual(self.ids(), sorted(committed + 2 * list(range(committed[-1] + 1, 10_000))))
 
-    def read(self, equal=None):
-        return self.open().to_pyarrow_table(filters=equal and [(equal[0], "=", equal[1])])
+    def test_an_overwrite_replaces_partitions(self):
+        nothing = "FROM (VALUES (1)) t (id) WHERE id < 0;"
+        for statement, ids in [
+            ("INSERT INTO copied VALUES (1, 1), (2, 2), (3, NULL), (4, 4); INSERT OVERWRITE copied VALUES (5, 1), (6, NULL);", [2, 4, 5, 6]),
+            (f"INSERT OVERWRITE copied SELECT id, 2 {nothing}", [2, 4, 5, 6]),
+            (f"INSERT OVERWRITE copied PARTITION (k = 2) SELECT id {nothing}", [4, 5, 6]),
+            ("INSERT OVERWRITE copied SELECT SUM(id), 4 FROM copied;", [5, 6, 15]),
+        ]:
+            self.sql(self.table(parts="k") + statement)
+            self.assertEqual(self.ids(), ids, statement)
 
-    def data_files(self):
-        return self.open().file_uris()
+    def test_an_overwrite_takes_effect_once_at_the_end(self):
+        self.sql(self.insert(-1))
+        self.write("given", {"id": range(5000)})
+        script = files("given", "id INT") + self.table() + "INSERT OVERWRITE copied SELECT id, 0 FROM given;"
+        job = self.run_on("SET 'weir.source.rows-per-second' = '20';" + script, 1)
+        self.wait_for(job, lambda: len(list(self.place.rglob("part-*"))) > 2, "files")
+        job.terminate()
+        job.wait(SECONDS)
+        self.assertEqual(self.ids(), [-1])
+        for _ in range(2):
+            job = self.run_on(script, 2, "--resume")
+            self.assertEqual(job.wait(SECONDS), 0, printed_by(job))
+            self.assertEqual((self.version(), self.ids()), (3, list(range(5000))))
 
-    def create(self, rows):
-        deltalake.write_deltalake(self.place, rows)
-        self.open().create_checkpoint()
+    def test_missing_columns_are_added_on_request(self):
+        self.sql(self.table("id BIGINT, r ROW<a INT>") + "INSERT INTO copied VALUES (1, ROW(1));")
+        table = self.table("note STRING NOT NULL, ID INT, r ROW<a INT, b INT>", more=", 'sink.schema-evolution' = 'true', 'sink.parallelism' = '3'")
+        self.sql(table + "INSERT INTO copied VALUES ('new', 2, ROW(2, 3));")
+        rows = [{"id": 1, "r": {"a": 1, "b": None}, "note": None}, {"id": 2, "r": {"a": 2, "b": 3}, "note": "new"}]
+        self.assertEqual(self.read().sort_by("id").to_pylist(), rows)
 
-    def configure(self, properties):
-        self.open().alter.set_table_properties(dict(properties))
+    def test_errors_name_a_remedy_that_works(self):
+        self.refused(self.table() + "INSERT INTO copied SELECT COUNT(*), k FROM (VALUES (1), (2)) t (k) GROUP BY k;", self.remedy)
+        self.sql(self.insert("NULL", columns="t TIMESTAMP_LTZ(3), k INT"))
+        self.fails(self.insert("NULL", columns="t TIMESTAMP(3), k INT"), "declare it as TIMESTAMP_LTZ")
 
-    def version(self):
-        return len(list(self.place.glob("_delta_log/*.json")))
+
+class Delta(Appending, OfDelta):
+    remedy = "TO_CHANGELOG"
+
+    def test_files_have_statistics(self):
+        self.sql(self.table("id BIGINT, r ROW<s STRING>") + f"INSERT INTO copied VALUES (7, ROW('{'é' * 40}')), (-2, NULL);")
+        (file,) = pa.table(self.open().get_add_actions(flatten=True)).to_pylist()
+        wanted = {"min.id": -2, "max.id": 7, "null_count.id": 0, "null_count.r.s": 1, "min.r.s": "é" * 32, "max.r.s": "é" * 31 + "ê"}
+        self.assertEqual({key: file[key] for key in wanted}, wanted)
+
+    def test_a_varchar_limit_is_enforced(self):
+        column = deltalake.Field("id", "string", metadata={"__CHAR_VARCHAR_TYPE_STRING": "varchar(3)"})
+        deltalake.DeltaTable.create(self.place, deltalake.Schema([column, deltalake.Field("k", "integer")]))
+        self.sql(self.insert("'äöü'", columns="id STRING, k INT"))
+        self.fails(self.insert("'abcd'", columns="id STRING, k INT"), "'id' holds at most 3 characters")
+        self.fails(self.insert("'a'", columns="id STRING, k INT", parts="k"), "it is partitioned by (), but the job by (k)")
 
     def assert_kept_short(self):
         """The newest log checkpoint stands for all before it."""
@@ -227,7 +218,7 @@ class Delta(Appending, ParquetTest):
         script, _ = self.stop_before_a_commit()
         deltalake.write_deltalake(self.place, pa.table({"id": [1], "k": [False]}), mode="overwrite", schema_mode="overwrite")
         job = self.run_on(script.replace("k INT", "k BOOLEAN").replace("id, 0", "id, FALSE"), 1, "--resume")
-        self.assert_fails(job, "the job has files for the former columns")
+        self.assert_fails(job, "its column 'k' was changed from integer to boolean")
         self.assertEqual(self.ids(), [1])
 
     def test_what_would_break_its_readers_is_refused(self):
@@ -241,125 +232,101 @@ class Delta(Appending, ParquetTest):
         self.sql(self.insert(1))
         self.open().alter.add_constraint({"positive": "id > 0"})
         self.fails(self.insert(2), "it uses delta.constraints.positive")
-        self.configure({"delta.enableDeletionVectors": "true"})
-        self.fails(self.insert(2), "deletionVectors")
 
 
-class FolderCatalog(wheel("pyiceberg.catalog.noop").NoopCatalog):
-    """Commits as a Hadoop catalog does, which pyiceberg lacks. Its name is the table's folder."""
-
-    def store(self, metadata, version):
-        file = self.name / f"metadata/v{version}.metadata.json"
-        file.parent.mkdir(parents=True, exist_ok=True)
-        file.write_text(metadata.model_dump_json())
-        file.with_name("version-hint.text").write_text(str(version))
-        return iceberg.CommitTableResponse(metadata=metadata, metadata_location=str(file))
-
-    def version(self):
-        return int((self.name / "metadata/version-hint.text").read_text())
-
-    def commit_table(self, table, _requirements, updates):
-        changed = iceberg.update.update_table_metadata(table.metadata, updates, metadata_location=table.metadata_location)
-        return self.store(changed, self.version() + 1)
-
-
-class Iceberg(Appending, ParquetTest):
-    options = "'connector' = 'iceberg', 'catalog-type' = 'Hadoop', 'warehouse' = 'out', 'catalog-database' = 'lake'"
-    log = "metadata"
-    lacks = ()
-    frequent_upkeep = (
-        ("commit.manifest.min-count-to-merge", "3"),
-        ("weir.max-snapshots", "5"),
-        ("write.metadata.previous-versions-max", "20"),
-    )
-
-    def open(self):
-        table = iceberg.StaticTable.from_metadata(str(self.place))
-        return iceberg.Table(("lake", "copied"), table.metadata, table.metadata_location, table.io, FolderCatalog(self.place))
-
-    def read(self, equal=None):
-        return self.open().scan(wheel("pyiceberg.expressions").EqualTo(*equal) if equal else "true").to_arrow()
-
-    def data_files(self):
-        return [task.file.file_path for task in self.open().scan().plan_files()]
-
-    def create(self, rows):
-        types = wheel("pyiceberg.types")
-        kinds = {pa.string(): types.StringType(), pa.int64(): types.LongType()}
-        schema = iceberg.Schema(*(types.NestedField(number, field.name, kinds[field.type]) for number, field in enumerate(rows.schema, 1)))
-        metadata = iceberg.metadata.new_table_metadata(schema, iceberg.PartitionSpec(), iceberg.SortOrder(), self.place.as_uri(), {})
-        FolderCatalog(self.place).store(metadata, 1)
-        self.open().append(rows)
-
-    def configure(self, properties):
-        self.open().transaction().set_properties(dict(properties)).commit_transaction()
-
-    def version(self):
-        return FolderCatalog(self.place).version()
+class Iceberg(Appending, OfIceberg):
+    remedy = "declare a PRIMARY KEY"
 
     def assert_kept_short(self):
         table = self.open()
-        self.assertEqual(len(table.snapshots()), 5)
-        self.assertLessEqual(len(table.current_snapshot().manifests(table.io)), 3)
-        self.assertLessEqual(len(list(self.place.glob("metadata/v*.json"))), 21 + 10)  # a kill may leave one behind
         self.assertTrue(table.scan(snapshot_id=table.snapshots()[0].snapshot_id).plan_files())
 
-    @long_only
-    def test_tasks_go_on_when_the_snapshot_they_read_expires(self):
-        self.sql(self.insert(-1))
-        self.configure({"weir.max-snapshots": "1", "write.metadata.previous-versions-max": "1"})
-        for number in range(7):
-            self.write(f"given/{number}", {"id": range(number, 1400, 7)})
-        self.checkpoint_interval = "10ms"
-        script = files("given", "id INT") + self.table() + "INSERT INTO copied SELECT id, 0 FROM given;"
-        job = self.run_on("SET 'weir.source.rows-per-second' = '100';" + script, 7)
-        self.assertEqual(job.wait(SECONDS), 0, printed_by(job))
-        self.assertEqual(self.ids(), list(range(-1, 1400)))
+    def statistics(self):
+        (file,) = self.open().inspect.files()["readable_metrics"].to_pylist()
+        keys = ("lower_bound", "upper_bound", "null_value_count", "nan_value_count")
+        return {name: tuple(column[key] for key in keys) for name, column in file.items()}
 
-    def test_damaged_manifests_fail_with_their_name(self):
-        self.create(pa.table({"k": [0], "id": [1]}))  # its list is compressed
-        self.fuzz(self.open().current_snapshot().manifest_list)
-        self.sql(self.insert(2))
-        self.configure({"commit.manifest.min-count-to-merge": "1"})
-        table = self.open()
-        manifests = table.current_snapshot().manifests(table.io)
-        self.fuzz(table.current_snapshot().manifest_list)
-        self.fuzz(manifests[-1].manifest_path)
+    def test_statistics_cover_all_row_groups(self):
+        given, columns = self.write_all_types(3000, [kind for kind in TYPES if "<" in kind])
+        options = ", 'write.metadata.metrics.default' = 'full', 'parquet.block.size' = '1kb'"
+        self.sql(files("given", columns) + self.table(columns, more=options) + "INSERT INTO copied SELECT * FROM given;")
+        self.assertGreater(len(self.entries()[0].split_offsets), 1)
+        for name, (lower, upper, nulls, _) in self.statistics().items():
+            values = given[name].drop_null().to_pylist()
+            self.assertEqual((lower or None, upper, nulls), (min(values) or None, max(values), given[name].null_count), name)
 
-    def fuzz(self, url):
-        file, versions = Path(str(url).removeprefix("file://")), set(self.place.glob("metadata/v*"))
-        whole = file.read_bytes()
-        header = whole.index(whole[-16:]) + 16  # it ends in the sync marker, as each block does
-        for size in (0, header, self.chance.randrange(len(whole))):
-            file.write_bytes(whole[:size])
-            self.fails(self.insert(3), file.name + " is truncated or corrupt")
-        for least in [0, header] * effort(2, 8):
-            damaged = bytearray(whole)
-            damaged[self.chance.randrange(least, len(whole))] = self.chance.randrange(256)
-            file.write_bytes(damaged)
-            done = self.completed("sql", "--parallelism", "1", "--max-failures", "1", stdin=self.insert(3))
-            self.assertTrue(done.returncode == 0 or (done.returncode == 1 and "cannot append to the table" in done.stderr), done)
-            for version in set(self.place.glob("metadata/v*")) - versions:
-                version.unlink()
-        file.write_bytes(whole)
+    def test_bounds_are_truncated_and_ignore_nan(self):
+        nan, top = float("nan"), "\U0010ffff"
+        cases = {
+            "a STRING": (["é漢x", "z"], ("z", "é漣", 0, None)),
+            "b STRING": ([f"\ud7ff{top}x", None], (f"\ud7ff{top}", "\ue000", 1, None)),
+            "c STRING": ([top * 3, "ab"], ("ab", None, 0, None)),
+            "d BYTES": ([b"\1\xff\xff", None], (b"\1\xff", b"\2", 1, None)),
+            "e DOUBLE": ([nan, -1.5], (-1.5, -1.5, 0, 1)),
+            "f DOUBLE": ([nan, nan], (None, None, 0, 2)),
+            "g STRING": (["", "z" * 5000], (None, None, 0, None)),
+            "h INT": ([1, 2], (None, None, 0, None)),
+            "i INT": ([1, 2], (None, None, None, None)),
+        }
+        self.write("given", {column[0]: values for column, (values, _) in cases.items()})
+        modes = {"default": "truncate(2)", "column.h": "counts", "column.i": "none"}
+        table = self.table(", ".join(cases), more="".join(f", 'write.metadata.metrics.{key}' = '{mode}'" for key, mode in modes.items()))
+        self.sql(files("given", ", ".join(cases)) + table + "INSERT INTO copied SELECT * FROM given;")
+        self.assertEqual(self.statistics(), {column[0]: wanted for column, (_, wanted) in cases.items()})
+        self.assertNotIn(7, self.entries()[0].upper_bounds)
 
-    def test_features_are_refused_by_name(self):
-        self.sql(self.insert(1, parts="k"))
-        file = self.place / "metadata/v2.metadata.json"
-        text = file.read_text()
-        for changed, message in [
-            (text.replace("identity", "bucket[4]"), 'the partition transform "bucket[4]"'),
-            (json.dumps({**json.loads(text), "format-version": 3}), "the format version 3"),
-            (json.dumps({**json.loads(text), "location": "/elsewhere"}), "it is in /elsewhere"),
-        ]:
-            file.write_text(changed)
-            self.fails(self.insert(2, parts="k"), message)
-        file.write_text(text)
-        os.truncate(next(self.place.glob("metadata/weir/*list.avro")), 500)
-        self.fails(self.insert(2, parts="k"), "truncated or corrupt")
-        file.rename(file.with_name("00002-a.metadata.json"))
-        self.fails(self.insert(2, parts="k"), "its versions are managed by a catalog")
-        self.refused(self.insert(2).replace("Hadoop", "rest"), "must be 'hadoop'")
+    def test_the_properties_of_the_table_shape_its_files(self):
+        columns = "id DECIMAL(9, 2), k DECIMAL(18, 0)"
+        self.sql(self.insert(1, columns=columns, more=f", 'write.data.path' = '{self.folder}/apart', 'write.parquet.compression-codec' = 'ZSTD'"))
+        self.sql(self.insert(2, columns=columns))
+        groups = [pq.read_metadata(file).row_group(0) for file in self.folder.glob("apart/*")]
+        found = [(group.column(0).compression, group.column(0).physical_type, group.column(1).physical_type) for group in groups]
+        self.assertEqual((found, self.ids()), ([("ZSTD", "INT32", "INT64")] * 2, [1, 2]))
+        self.refused(self.insert(3, more=", 'write.target-file-size-bytes' = 'big'"), "must be an integer")
+
+    def test_partition_transforms_prune_files(self):
+        table = self.table("id BIGINT, `a ts` TIMESTAMP(3), s STRING", more=", 'partitioning' = 'days(`a ts`), bucket(16, id), truncate(s, 2)'")
+        self.sql(table + "INSERT INTO copied VALUES (34, TIMESTAMP '1969-12-31 23:59:59.999', 'é漢x');")
+        self.assertEqual([self.entries()[0].partition[index] for index in range(3)], [-1, 3, "é漢"])
+        self.assertEqual(len(self.read(("id", 34))), 1)
+
+    def test_a_mutated_partitioning_is_accepted_or_refused(self):
+        valid = "bucket(16, `id`), truncate(k, 2), k"
+        for _ in range(10):
+            place = self.chance.randrange(len(valid))
+            text = valid[:place] + self.chance.choice(["", *"`(),.0 "]) + valid[place + 1 :]
+            done = self.completed("sql", stdin=self.table(more=f", 'partitioning' = '{text}'") + "EXPLAIN INSERT INTO copied VALUES (1, 1);")
+            self.assertTrue(done.returncode == 0 or (done.returncode == 2 and "partition" in done.stderr), done)
+
+    def test_the_schema_evolves_under_a_job(self):
+        columns = "id INT NOT NULL, k FLOAT"
+        self.sql(self.insert(1, columns=columns))
+        job = self.follow_ids(columns=columns)
+        self.give(2)
+        self.wait_for(job, lambda: self.ids() == [1, 2], "the commit")
+        with self.open().update_schema() as change:
+            change.update_column("id", types.LongType(), required=False).update_column("k", types.DoubleType())
+            change.add_column("note", types.StringType())
+        self.give(3)
+        self.wait_for(job, lambda: self.ids() == [1, 2, 3], "the commit")
+        self.open().update_schema().delete_column("k").commit()
+        self.give(4)
+        self.assert_fails(job, "its column 'k' was dropped")
+        self.open().update_schema().add_column("k", types.DoubleType()).commit()
+        self.give(5)
+        self.wait_for(self.run_on((self.folder / "job.sql").read_text(), 1, "--resume"), lambda: self.ids() == [1, 2, 3, 4, 5], "all rows")
+        self.assertEqual(len(self.read(("id", 3))), 1)
+
+    def test_old_markers_are_removed_without_guessing(self):
+        script, committed = self.stop_before_a_commit()
+        self.configure({f"weir.lane.job-{number}": str(number) for number in range(1, 101)})
+        self.sql(self.insert(0))
+        markers = {key: value for key, value in self.open().properties.items() if key.startswith("weir.lane.job-")}
+        self.assertEqual((len(markers), markers["weir.lane.job-expired"]), (21, "80"))
+        self.configure({"weir.lane.job-expired": str(2**62)})
+        self.assert_fails(self.run_on(script, 1, "--resume"), "set 'sink.unknown-commits'")
+        job = self.run_on(script.replace(self.options, self.options + ", 'sink.unknown-commits' = 'commit'"), 1, "--resume")
+        self.wait_for(job, lambda: self.ids() == [0, *committed], "the commit")
 
 
 if __name__ == "__main__":

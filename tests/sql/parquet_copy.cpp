@@ -36,4 +36,8 @@ WEIR_JOB(parquet_copy) {
   packages.sink("files", weir::ParquetFiles{.directory = output + "/files"}.partitioned_by(folder));
   packages.sink("delta", weir::DeltaTable{.path = output + "/delta", .partitioned_by = {"size"}});
   packages.sink("iceberg", weir::IcebergTable{.path = output + "/iceberg", .partitioned_by = {"size"}});
+  const auto keep_paid = [](const Package& package) {
+    return package.paid ? weir::Change<Package>::insert(package) : weir::Change<Package>::remove(package);
+  };
+  packages.map(keep_paid).sink("paid", weir::IcebergTable{.path = output + "/paid", .partitioned_by = {"days(at)"}, .primary_key = {"id"}});
 }

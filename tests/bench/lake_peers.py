@@ -1,0 +1,94 @@
+#!/usr/bin/env python3
+"""Appends and upserts to an Iceberg table, on Weir and on Flink. Run by deploy/test --bench peers --lake.
+
+The engines take turns on one core. They copy a CSV file to a new table of a Hadoop catalog, with Snappy and a checkpoint every second.
+Each key has four rows in random places. A round copies a large and a small file, so that the difference in processor time excludes
+startup and planning. The case `blackhole` shows the share of reading. DuckDB verifies the tables.
+"""
+
+import argparse
+import random
+import shutil
+import sys
+import tempfile
+from contextlib import ExitStack
+from pathlib import Path
+from statistics import median
+
+from mysql_peers import Flink, Weir
+from peers import ROOT, Failure, call
+
+sys.path.insert(0, str(ROOT / "tests/sql"))
+from rest_catalog import rows_by_duckdb
+
+SMALL_ROWS = 1000
+COLUMNS = "id BIGINT, n BIGINT, city STRING, note STRING, price DECIMAL(9, 2)"
+ICEBERG = "'connector' = 'iceberg', 'catalog-name' = 'lake', 'catalog-type' = 'hadoop', 'warehouse' = '{warehouse}'{codec}"
+SINKS = {
+    "blackhole": f"({COLUMNS}) WITH ('connector' = 'blackhole')",
+    "append": f"({COLUMNS}) WITH ({ICEBERG})",
+    "partitioned": f"({COLUMNS}) PARTITIONED BY (city) WITH ({ICEBERG})",
+    "upsert": f"({COLUMNS}, PRIMARY KEY (id) NOT ENFORCED) WITH ({ICEBERG}, 'write.upsert.enabled' = 'true')",
+}
+
+
+def generate(file, rows):
+    """Returns the number of rows and the sum of their column n, for each case."""
+    keys = [n // 4 for n in range(rows)]
+    random.Random(1).shuffle(keys)
+    with file.open("w") as out:
+        out.writelines(f"{key},{n},city {key % 10},order {n * 2654435761 % 2**40:x},{n % 9973}.25\n" for n, key in enumerate(keys))
+    last = {key: n for n, key in enumerate(keys)}
+    return dict.fromkeys(["append", "partitioned"], (rows, sum(range(rows)))) | {"upsert": (len(last), sum(last.values()))}
+
+
+def copy(engine, case, file):
+    out, script = file.with_name("out"), file.with_name("copy.sql")
+    shutil.rmtree(out, ignore_errors=True)
+    codec = ", 'write.parquet.compression-codec' = 'snappy'" if isinstance(engine, Flink) else ""
+    script.write_text(f"""SET 'parallelism.default' = '1'; SET 'execution.checkpointing.interval' = '1s';
+        SET 'execution.checkpointing.dir' = '{out.as_uri()}/state';
+        CREATE TABLE given ({COLUMNS}) WITH ('connector' = 'filesystem', 'path' = '{file}', 'format' = 'csv');
+        CREATE TABLE copied {SINKS[case].format(warehouse=out, codec=codec)};
+        INSERT INTO copied SELECT * FROM given;""")
+    return engine.seconds(script)
+
+
+def measure(engines, case, work, expected, options):
+    for name, engine in engines.items():  # this run also warms Flink up
+        copy(engine, case, work / "large")
+        if expected and (found := rows_by_duckdb(work / "out/default_database/copied", "SELECT COUNT(*), SUM(n) FROM t")) != [expected]:
+            raise Failure(f"{case}: {name} wrote {found}, not {expected}")
+    costs = {name: [] for name in engines}
+    for number in range(options.rounds):
+        for name in reversed(engines) if number % 2 else engines:
+            seconds = copy(engines[name], case, work / "large") - copy(engines[name], case, work / "small")
+            costs[name].append(seconds / (options.rows - SMALL_ROWS) * 1e9)
+    return ", ".join(f"{name} {median(all_):.0f} ns ({min(all_):.0f} to {max(all_):.0f})" for name, all_ in costs.items())
+
+
+def main():
+    parser = argparse.ArgumentParser(prog="deploy/test --bench peers --lake", description=__doc__.splitlines()[0])
+    parser.add_argument("--cases", nargs="+", choices=SINKS, default=list(SINKS))
+    parser.add_argument("--rows", type=int, default=2_000_000)
+    parser.add_argument("--rounds", type=int, default=3)
+    parser.add_argument("--weir", type=Path, metavar="PROGRAM", help="default: build/bin/weir, which is built first")
+    parser.add_argument("--against", type=Path, metavar="PROGRAM", help="another build of Weir to compare with, instead of Flink")
+    options = parser.parse_args()
+    if not options.weir:
+        call([ROOT / "deploy/build", "weir"])
+    with ExitStack() as stack:
+        work = Path(stack.enter_context(tempfile.TemporaryDirectory()))
+        engines = {"Weir": Weir(options.weir or ROOT / "build/bin/weir")}
+        engines |= {"the other build": Weir(options.against)} if options.against else {"Flink": Flink(stack, "iceberg")}
+        generate(work / "small", SMALL_ROWS)
+        expected = generate(work / "large", options.rows)
+        for case in options.cases:
+            print(f"{case}, per row: {measure(engines, case, work, expected.get(case), options)}", flush=True)
+
+
+if __name__ == "__main__":
+    try:
+        main()
+    except Failure as failure:
+        sys.exit(f"deploy/test --bench peers --lake: {failure}")
