@@ -138,7 +138,7 @@ class FromPreviousRelease:
         script = files("given", "id INT") + self.table(columns) + "INSERT INTO copied SELECT id, 0 FROM given;"
         with mock.patch("harness.WEIR", PREVIOUS):
             self.sql(self.insert(0, columns=columns))
-            job = self.run_on("SET 'weir.source.rows-per-second' = '200';" + script, 2, "--savepoint-to", "saved")
+            job = self.run_on("SET 'weir.source.rows-per-second' = '200';" + script, 2, "--savepoint", "saved")
         self.wait_for(job, lambda: self.version() > 3, "commits")
         job.send_signal(signal.SIGTERM)
         job.wait(SECONDS)
