@@ -99,7 +99,9 @@ class UpsertsInCluster(OfIceberg, ClusterTest):
         changelog, saved = Changelog(self.folder / "changes", self.chance), str(self.folder / "saved")
         table = self.table(KEYED, "k").replace("'out'", f"'{self.folder}/out'")
         self.create_empty(table)
-        (self.folder / "copy.sql").write_text(f"""SET 'execution.checkpointing.interval' = '300ms'; SET 'weir.source.rows-per-second' = '200';
+        (
+            self.folder / "copy.sql"
+        ).write_text(f"""SET 'execution.checkpointing.interval' = '300ms'; SET 'weir.source.rows-per-second' = '200';
             {changelog.table(more=", 'source.monitor-interval' = '50ms'")} {table} INSERT INTO copied SELECT * FROM changes;""")
         steps = [
             lambda: self.weir("submit", "copy.sql"),
@@ -117,7 +119,9 @@ class UpsertsInCluster(OfIceberg, ClusterTest):
             self.wait_until(lambda version=version: self.version() > version, "a commit")
         self.wait_until(lambda: self.live_rows() == changelog.rows(), "the model's rows")
         name = spark().catalog(type="hadoop", warehouse=str(self.folder / "out")) + ".lake.copied"
-        self.assertEqual([(row["id"], row.get("k"), row["s"]) for row in spark().sql(f"SELECT * FROM {name} ORDER BY id")], changelog.rows())
+        self.assertEqual(
+            [(row["id"], row.get("k"), row["s"]) for row in spark().sql(f"SELECT * FROM {name} ORDER BY id")], changelog.rows()
+        )
 
 
 class FromPreviousRelease:

@@ -39,7 +39,8 @@ class Changelog:
         (self.folder / ".next").rename(self.folder / f"{self.count:09}")
 
     def table(self, columns=KEYED, more=""):
-        return f"CREATE TABLE changes ({columns}) WITH ('connector' = 'filesystem', 'path' = '{self.folder}', 'format' = 'debezium-json'{more});"
+        options = f"'connector' = 'filesystem', 'path' = '{self.folder}', 'format' = 'debezium-json'{more}"
+        return f"CREATE TABLE changes ({columns}) WITH ({options});"
 
     def rows(self):
         return sorted(tuple(row.values()) for row in self.current.values())
@@ -193,4 +194,8 @@ class OfIceberg(LakeTest):
 
     def entries(self):
         table = self.open()
-        return [entry.data_file for manifest in table.current_snapshot().manifests(table.io) for entry in manifest.fetch_manifest_entry(table.io)]
+        return [
+            entry.data_file
+            for manifest in table.current_snapshot().manifests(table.io)
+            for entry in manifest.fetch_manifest_entry(table.io)
+        ]

@@ -136,7 +136,10 @@ class Appending:
     def test_an_overwrite_replaces_partitions(self):
         nothing = "FROM (VALUES (1)) t (id) WHERE id < 0;"
         for statement, ids in [
-            ("INSERT INTO copied VALUES (1, 1), (2, 2), (3, NULL), (4, 4); INSERT OVERWRITE copied VALUES (5, 1), (6, NULL);", [2, 4, 5, 6]),
+            (
+                "INSERT INTO copied VALUES (1, 1), (2, 2), (3, NULL), (4, 4); INSERT OVERWRITE copied VALUES (5, 1), (6, NULL);",
+                [2, 4, 5, 6],
+            ),
             (f"INSERT OVERWRITE copied SELECT id, 2 {nothing}", [2, 4, 5, 6]),
             (f"INSERT OVERWRITE copied PARTITION (k = 2) SELECT id {nothing}", [4, 5, 6]),
             ("INSERT OVERWRITE copied SELECT SUM(id), 4 FROM copied;", [5, 6, 15]),
@@ -160,7 +163,9 @@ class Appending:
 
     def test_missing_columns_are_added_on_request(self):
         self.sql(self.table("id BIGINT, r ROW<a INT>") + "INSERT INTO copied VALUES (1, ROW(1));")
-        table = self.table("note STRING NOT NULL, ID INT, r ROW<a INT, b INT>", more=", 'sink.schema-evolution' = 'true', 'sink.parallelism' = '3'")
+        table = self.table(
+            "note STRING NOT NULL, ID INT, r ROW<a INT, b INT>", more=", 'sink.schema-evolution' = 'true', 'sink.parallelism' = '3'"
+        )
         self.sql(table + "INSERT INTO copied VALUES ('new', 2, ROW(2, 3));")
         rows = [{"id": 1, "r": {"a": 1, "b": None}, "note": None}, {"id": 2, "r": {"a": 2, "b": 3}, "note": "new"}]
         self.assertEqual(self.read().sort_by("id").to_pylist(), rows)
@@ -277,7 +282,9 @@ class Iceberg(Appending, OfIceberg):
 
     def test_the_properties_of_the_table_shape_its_files(self):
         columns = "id DECIMAL(9, 2), k DECIMAL(18, 0)"
-        self.sql(self.insert(1, columns=columns, more=f", 'write.data.path' = '{self.folder}/apart', 'write.parquet.compression-codec' = 'ZSTD'"))
+        self.sql(
+            self.insert(1, columns=columns, more=f", 'write.data.path' = '{self.folder}/apart', 'write.parquet.compression-codec' = 'ZSTD'")
+        )
         self.sql(self.insert(2, columns=columns))
         groups = [pq.read_metadata(file).row_group(0) for file in self.folder.glob("apart/*")]
         found = [(group.column(0).compression, group.column(0).physical_type, group.column(1).physical_type) for group in groups]
@@ -285,7 +292,9 @@ class Iceberg(Appending, OfIceberg):
         self.refused(self.insert(3, more=", 'write.target-file-size-bytes' = 'big'"), "must be an integer")
 
     def test_partition_transforms_prune_files(self):
-        table = self.table("id BIGINT, `a ts` TIMESTAMP(3), s STRING", more=", 'partitioning' = 'days(`a ts`), bucket(16, id), truncate(s, 2)'")
+        table = self.table(
+            "id BIGINT, `a ts` TIMESTAMP(3), s STRING", more=", 'partitioning' = 'days(`a ts`), bucket(16, id), truncate(s, 2)'"
+        )
         self.sql(table + "INSERT INTO copied VALUES (34, TIMESTAMP '1969-12-31 23:59:59.999', 'é漢x');")
         self.assertEqual([self.entries()[0].partition[index] for index in range(3)], [-1, 3, "é漢"])
         self.assertEqual(len(self.read(("id", 34))), 1)
@@ -295,7 +304,9 @@ class Iceberg(Appending, OfIceberg):
         for _ in range(10):
             place = self.chance.randrange(len(valid))
             text = valid[:place] + self.chance.choice(["", *"`(),.0 "]) + valid[place + 1 :]
-            done = self.completed("sql", stdin=self.table(more=f", 'partitioning' = '{text}'") + "EXPLAIN INSERT INTO copied VALUES (1, 1);")
+            done = self.completed(
+                "sql", stdin=self.table(more=f", 'partitioning' = '{text}'") + "EXPLAIN INSERT INTO copied VALUES (1, 1);"
+            )
             self.assertTrue(done.returncode == 0 or (done.returncode == 2 and "partition" in done.stderr), done)
 
     def test_the_schema_evolves_under_a_job(self):

@@ -39,7 +39,10 @@ class Upserts(OfIceberg):
         self.assertEqual(self.live_rows(), changelog.rows())
 
     def test_a_replay_from_an_older_checkpoint_converges(self):
-        changelog, table = self.changes(3000), self.table(KEYED, more=", 'partitioning' = 'bucket(3, id)', 'write.distribution-mode' = 'hash'")
+        changelog, table = (
+            self.changes(3000),
+            self.table(KEYED, more=", 'partitioning' = 'bucket(3, id)', 'write.distribution-mode' = 'hash'"),
+        )
         self.create_empty(table)
         script = changelog.table(KEYED.replace("PRIMARY KEY NOT ENFORCED", "")) + table + "INSERT INTO copied SELECT * FROM changes;"
         self.kill_after_commits(script)

@@ -18,7 +18,7 @@ from weir.aggregates import count, count_distinct, max, mean, min, stddev, sum, 
 from weir.batches import Batch
 from weir.column_types import Decimal, Float32, Instant, Int32, Time, schema
 from weir.concurrency import concurrent
-from weir.connectors import Console, Csv, Faker, Http, HttpIngest, JsonFile, Kafka, Metadata, Parquet, Socket, Table
+from weir.connectors import Console, Csv, Delta, Faker, Http, HttpIngest, Iceberg, JsonFile, Kafka, Metadata, Parquet, Socket, Table
 from weir.custom_sinks import Task
 from weir.custom_sources import CustomSource
 from weir.databases import Database, Mirror
@@ -79,6 +79,8 @@ __all__ = [
     "Model",
     "Output",
     "Parquet",
+    "Delta",
+    "Iceberg",
     "Pickled",
     "PipelineError",
     "Query",

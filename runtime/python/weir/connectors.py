@@ -84,7 +84,7 @@ class Table:
         return table
 
     def with_overwrite(self) -> "Table":
-        """Returns a copy of a table of files whose sink replaces the existing files when the job ends, as INSERT OVERWRITE does."""
+        """Returns a copy of a file or lake table whose sink replaces the existing rows when the job ends, as INSERT OVERWRITE does."""
         table = self.with_options({})
         table._overwrites = True
         return table
@@ -121,9 +121,13 @@ class Table:
         return f"CREATE TABLE {_quoting.name(name)} ({', '.join([*lines, *more])}) WITH ({options_text(self.options)})"
 
 
-def _files(path: Path, format_: str) -> dict[str, str]:
+def _location(path: Path) -> str:
     place = os.fspath(path)
-    return {"connector": "filesystem", "path": place if "://" in place or place == "-" else os.path.abspath(place), "format": format_}
+    return place if "://" in place or place == "-" else os.path.abspath(place)
+
+
+def _files(path: Path, format_: str) -> dict[str, str]:
+    return {"connector": "filesystem", "path": _location(path), "format": format_}
 
 
 _JSON = {"json.timestamp-format.standard": "ANY", "json.exact-values": "true", "json.encode.decimal-as-plain-number": "true"}
@@ -167,6 +171,23 @@ def JsonFile(path: Path, /, **columns: Any) -> Table:
 def Parquet(path: Path, /, **columns: Any) -> Table:
     """Parquet files: a file, a directory or a glob pattern. A sink writes a directory."""
     return Table(_files(path, "parquet") | {"parquet.write.int64.timestamp": "true"}, **columns)
+
+
+def Delta(path: Path, /, **columns: Any) -> Table:
+    """A Delta Lake table in a directory. A sink appends to the table, and creates it if necessary."""
+    return Table({"connector": "delta", "table-path": _location(path)}, **columns)
+
+
+def Iceberg(catalog: Path, name: str, /, **columns: Any) -> Table:
+    """The Iceberg table "DATABASE.TABLE". `catalog` is the HTTP URL of a REST catalog, or the directory of a Hadoop catalog.
+
+    A sink creates the table if necessary. An updating stream needs a key: `weir.Iceberg("lake", "shop.sums").with_key("id")`.
+    """
+    database, _, table = name.rpartition(".")
+    place = _location(catalog)
+    kind, key = ("rest", "uri") if place.startswith(("http://", "https://")) else ("hadoop", "warehouse")
+    names = {"catalog-database": database or "default_database", "catalog-table": table}
+    return Table({"connector": "iceberg", "catalog-type": kind, key: place} | names, **columns)
 
 
 def Kafka(servers: str, topic: str, /, **columns: Any) -> Table:

@@ -153,7 +153,7 @@
         <dependency>
           <groupId>org.apache.flink</groupId>
           <artifactId>flink-metrics-dropwizard</artifactId>
-          <version>${flink.version}</version>
+          <version>1.20.1</version>
           <scope>runtime</scope>
         </dependency>
       </dependencies>

@@ -1,0 +1,28 @@
+"""Delta and Iceberg tables as sinks and sources."""
+
+import pytest
+
+import weir
+
+
+def numbers(*values):
+    return weir.source("numbers", [{"key": value % 2, "x": value} for value in values])
+
+
+def rows_of(table):
+    return sorted((row["key"], row["x"]) for row in weir.source("table", table).collect())
+
+
+@pytest.mark.parametrize("make", [weir.Delta, lambda path, **columns: weir.Iceberg(path, "shop.numbers", **columns)])
+def test_an_overwrite_replaces_one_partition(tmp_path, make):
+    table = make(tmp_path).with_options({"partitioning": "key"})
+    weir.run(numbers(1, 2, 3).sink("first", table))
+    weir.run(numbers(5).sink("second", table.with_overwrite()))
+    assert rows_of(make(tmp_path, key=int, x=int)) == [(0, 2), (1, 5)]
+
+
+def test_an_aggregation_is_upserted(tmp_path):
+    table = weir.Iceberg(tmp_path, "shop.sums", key=int, x=int).with_key("key")
+    for values in [(1, 2, 3, 4), (5, 7)]:
+        weir.run(numbers(*values).key_by("key").aggregate(x=weir.sum("x")).sink("sums", table), parallelism=2)
+    assert rows_of(table) == [(0, 6), (1, 12)]
