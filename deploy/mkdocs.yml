@@ -124,6 +124,7 @@ nav:
           - HDFS: connectors/hdfs.md
           - Parquet: connectors/parquet.md
           - Delta Lake and Iceberg: connectors/lake.md
+          - Reading lake tables: connectors/lake-reading.md
       - Elasticsearch and OpenSearch: connectors/elasticsearch.md
       - Apache Kafka: connectors/kafka.md
       - MySQL and MariaDB (JDBC): connectors/mysql.md

@@ -7,6 +7,7 @@ import shutil
 import signal
 import subprocess
 import unittest
+from datetime import date, datetime
 from decimal import Decimal
 from pathlib import Path
 
