@@ -35,7 +35,7 @@ std::vector<CommandGroup> command_groups(const CLI::App& app) {
       {"Inspect jobs", {"jobs", "job", "top", "checkpoints", "logs", "tap", "query"}},
       {"Scale and place a running job", {"rescale", "autoscale", "rebalance", "move"}},
       {"Change a running job", {"upgrade", "set", "pause", "resume", "limit", "tune", "attach", "detach", "changes", "withdraw"}},
-      {"Manage the cluster", {"node", "nodes", "drain", "log", "token", "cert"}},
+      {"Manage the cluster", {"node", "nodes", "drain", "log", "restore", "token", "cert"}},
       {"Other", {}}};
   for (const std::string& name : command_names(app)) {
     const auto lists = [&](const CommandGroup& group) { return std::ranges::find(group.names, name) != group.names.end(); };
@@ -202,6 +202,7 @@ int run_weir(int argc, char** argv, const NodeProgram& node, const ScriptSupport
   add_query_command(app, invocation);
   add_change_commands(app, invocation);
   add_node_list_command(app, invocation);
+  add_restore_command(app, invocation);
   add_token_command(app, invocation);
   add_cert_command(app, invocation);
   add_completion_command(app, invocation);

@@ -92,6 +92,9 @@ void print_job(const api::JobInfo& job) {
   title = "metrics";
   for (const std::string& each : metric_lines(job.operators)) line(std::exchange(title, ""), each);
   line("checkpoint", job.newest_checkpoint ? std::to_string(job.newest_checkpoint->id) + ", taken " + time_text(job.newest_checkpoint->completed_ms) : "none yet");
+  if (const auto& upload = job.upload)
+    line("uploaded",
+         (upload->checkpoint ? "checkpoint " + std::to_string(*upload->checkpoint) : "nothing yet") + " to " + upload->directory);
   line("from savepoint", job.from_savepoint.value_or(""));
   line("savepoint", job.savepoint.value_or(""));
   if (const auto& live = job.live_savepoint) {

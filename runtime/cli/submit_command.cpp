@@ -17,6 +17,7 @@
 #include <weir/cli/settings.hpp>
 #include <weir/node/bundle.hpp>
 #include <weir/node/job_description.hpp>
+#include <weir/node/job_plan.hpp>
 #include <weir/node/usage_text.hpp>
 #include <weir/state/key_group.hpp>
 #include <weir/state/state_backend.hpp>
@@ -35,6 +36,8 @@ struct SubmitLine {
   std::string restart_delay;
   std::string state;
   std::string state_memory;
+  std::string checkpoint_dir;
+  std::string publish_after;
   bool wait = false;
   bool detach = false;
   bool options = false;
@@ -87,6 +90,8 @@ api::SubmitRequest request_of(const SubmitLine& line) {
 void add_state_options(api::SubmitRequest& request, const SubmitLine& line) {
   if (!line.state.empty()) request.options[kStateBackendOption] = line.state;
   if (!line.state_memory.empty()) request.options[kStateMemoryOption] = line.state_memory;
+  if (!line.checkpoint_dir.empty()) request.options[kCheckpointDirOption] = line.checkpoint_dir;
+  if (!line.publish_after.empty()) request.options[kPublishAfterOption] = line.publish_after;
 }
 
 enum class Waiting : std::uint8_t { UntilSubmitted, UntilEnded };
@@ -198,6 +203,9 @@ void add_submit_command(CLI::App& app, Invocation& invocation) {
   command->add_option("--name", request.name, "job name")->option_text("NAME [the bundle's]");
   command->add_flag("--allow-duplicate", line->allows_duplicate, "submit the job although an identical one is active");
   command->add_option("--checkpoint-interval", line->interval, "time between checkpoints")->option_text("TIME [the node's]");
+  command->add_option("--checkpoint-dir", line->checkpoint_dir, "upload checkpoints to S3 or HDFS")->option_text("URL [the node's]");
+  command->add_option("--publish-after", line->publish_after, "when sinks publish: checkpoint, or upload")
+      ->option_text("WHEN [the node's]");
   command->add_option("--state", line->state, "where keyed state is kept: memory, disk, or disk:OPERATOR,...")
       ->option_text("WHERE [memory]");
   command->add_option("--state-memory", line->state_memory, "with --state disk: memory for state in each worker")

@@ -7,6 +7,7 @@
 #include <caf/all.hpp>
 
 #include <weir/actors/alarms.hpp>
+#include <weir/actors/cluster_backup.hpp>
 #include <weir/actors/cluster_monitor.hpp>
 #include <weir/actors/guarded_handlers.hpp>
 #include <weir/actors/job_leader.hpp>
@@ -43,6 +44,7 @@ class Coordinator final : public ChangeControl, public LeaderSurroundings {
   void guarded(Act&& act) {
     try {
       act();
+      if (backup_) backup_->settle();
     } catch (...) {
       options_.services->log(Level::Error, "a message was dropped: " + current_exception_text());
     }
@@ -57,6 +59,7 @@ class Coordinator final : public ChangeControl, public LeaderSurroundings {
     const std::uint64_t revision = state_.entries().revision;
     const Result<Applied> applied = state_.apply(logged.command);
     if (leading_ && state_.entries().revision != revision) publish_entries();
+    if (backup_ && applied) backup_->on_applied(logged.command, *applied);
     if (logged.proposer == options_.self.node.id) answer(logged.number, to_logged(applied));
     if (!applied) return;
     const auto* drop = std::get_if<command::DropObjects>(&logged.command);
@@ -79,11 +82,13 @@ class Coordinator final : public ChangeControl, public LeaderSurroundings {
     if (!leads.self) {
       options_.services->log(Level::Info, "no longer the leader");
       monitor_.on_follows();
+      backup_.reset();
       return leading_.reset();
     }
     options_.services->log(Level::Info, "leading the cluster (term " + std::to_string(leads.term) + ")");
     if (state_.nodes().empty()) record_founding();
     publish_entries();
+    start_backup(leads.term);
     leading_.emplace(static_cast<LeaderSurroundings&>(*this), LeaderOptions{options_.lease, began_ + options_.patience, options_.kept});
     votes_ = VoteKeeper(options_.votes);
     change_votes();
@@ -96,6 +101,7 @@ class Coordinator final : public ChangeControl, public LeaderSurroundings {
       if (leading_ && held < state_.entries().revision) send(from.node, entries_copy());
       return;
     }
+    if (backup_ && backup_->on_packet(from.node, *from.packet)) return;
     if (!monitor_.on_packet(from.node, *from.packet, moment()) && leading_) leading_->on_packet(from.node, *from.packet);
   }
 
@@ -105,6 +111,7 @@ class Coordinator final : public ChangeControl, public LeaderSurroundings {
     monitor_.on_members(changed.events, moment());
     if (!leading_) return;
     publish_entries();  // before a node that has just come up starts workers that need secrets
+    backup_->on_members(changed.events);
     leading_->on_members(changed.events);
     change_votes();
   }
@@ -144,6 +151,8 @@ class Coordinator final : public ChangeControl, public LeaderSurroundings {
     return live || ended == last_seen_.end() ? live : &ended->second;
   }
   const ClusterMonitor* monitor() const override { return &monitor_; }
+  ClusterBackup* backup() override { return backup_.get(); }
+  std::optional<UploadProgress> upload_progress(JobId job) const override { return backup_ ? backup_->progress(job) : std::nullopt; }
   bool leads() const override { return leading_.has_value(); }
   AdminService& admin() override { return *options_.admin; }
   void propose(ClusterCommand command, Done done) override {
@@ -190,6 +199,22 @@ class Coordinator final : public ChangeControl, public LeaderSurroundings {
 
  private:
   Moment moment() const { return {now(), wall_clock_ms()}; }
+
+  void start_backup(std::uint64_t term) {
+    const auto post = [address = self_->address()](std::function<void()> work) {
+      if (const auto self = caf::actor_cast<caf::actor>(address))
+        caf::anon_send(self, message::Visit{[work = std::move(work)](ChangeControl&) { work(); }});
+    };
+    const auto live = [this](JobId job) { return leading_ ? leading_->live(job) : nullptr; };
+    const auto changed = [this](JobId job) {
+      if (leading_) leading_->on_upload_progress(job);
+      const auto ended = last_seen_.find(job);
+      if (const auto progress = upload_progress(job); progress && ended != last_seen_.end()) ended->second.upload = progress->status;
+    };
+    backup_ = std::make_unique<ClusterBackup>(backup::BackupContext{*this, *options_.services, post, options_.backup.storage, cipher_,
+                                                                    options_.cluster(), term, options_.patience},
+                                              ClusterBackup::Jobs{live, changed});
+  }
 
   void act_on(const ClusterCommand& logged, const Applied& applied) {
     const bool forgets_node = std::holds_alternative<command::ForgetNode>(logged);
@@ -290,7 +315,7 @@ class Coordinator final : public ChangeControl, public LeaderSurroundings {
 
   void arm() {
     if (!leading_) return;
-    const auto next = earliest({leading_->next_event(), votes_.next_event(), monitor_.next_event()});
+    const auto next = earliest({leading_->next_event(), votes_.next_event(), backup_->next_event(), monitor_.next_event()});
     if (!next || !alarms_.set(*next)) return;
     self_->delayed_send(self_, delay_until(*next, now()), CoordinatorTick{*next});
   }
@@ -304,6 +329,8 @@ class Coordinator final : public ChangeControl, public LeaderSurroundings {
   bool ends_soon_ = false;                 // this node
   const ProcessingTime began_ = now();
   std::optional<JobLeader> leading_;  // while this node leads
+  std::unique_ptr<ClusterBackup> backup_;  // likewise
+  const BackupCipher cipher_{options_.backup.key};
   VoteKeeper votes_{options_.votes};  // of this time of leading
   std::map<JobId, LiveJob> last_seen_;  // of jobs that have ended
   std::uint64_t last_proposal_ = 0;

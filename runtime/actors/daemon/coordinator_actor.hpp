@@ -17,6 +17,7 @@
 #include <caf/event_based_actor.hpp>
 
 #include <weir/actors/admin_runtime.hpp>
+#include <weir/actors/backup_options.hpp>
 #include <weir/actors/cluster_control.hpp>
 #include <weir/actors/entry_replica.hpp>
 #include <weir/actors/node_messages.hpp>
@@ -51,6 +52,8 @@ struct CoordinatorOptions {
   std::function<void(const std::shared_ptr<AdminCall>&, ClusterControl&)> answer = {};
   AdminRuntime* admin = nullptr;    // outlives the actor
   EntryReplica* entries = nullptr;  // outlives the actor
+  BackupOptions backup = {};
+  std::function<std::string()> cluster = [] { return std::string(); };  // returns its id
 };
 
 namespace message {

@@ -26,6 +26,7 @@
 #include <weir/actors/node_services.hpp>
 #include <weir/base/serial_thread.hpp>
 #include <weir/coordination/membership.hpp>
+#include <weir/state/storage_location.hpp>
 
 namespace weir {
 
@@ -53,6 +54,7 @@ struct NodeActorOptions {
   std::function<std::map<std::uint64_t, std::string>()> voters = [] { return std::map<std::uint64_t, std::string>(); };
   SerialThread* savepoints = nullptr;  // as StoreActorOptions has it
   EntryReplica* entries = nullptr;     // outlives the actor
+  std::function<StorageLocation(JobId)> remote_folder = {};  // as StoreActorOptions has it
 };
 
 caf::behavior node_actor(caf::event_based_actor* self, NodeActorOptions options);

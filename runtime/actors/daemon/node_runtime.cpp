@@ -7,14 +7,25 @@
 
 #include <weir/actors/actor_network.hpp>
 #include <weir/actors/actor_process.hpp>
+#include <weir/actors/backup_layout.hpp>
 #include <weir/actors/cluster_log.hpp>
 #include <weir/actors/coordinator_actor.hpp>
+#include <weir/actors/job_storage.hpp>
 #include <weir/actors/node_actor.hpp>
 #include <weir/actors/node_messages.hpp>
 #include <weir/actors/view_client.hpp>
 #include <weir/coordination/founders.hpp>
 
 namespace weir {
+namespace {
+
+StorageLocation remote_folder_of(const EntryReplica& replica, const StorageSettings& settings, JobId job) {
+  const EntriesPtr entries = replica.get();
+  const std::optional<wire::JobStorage> storage = backup::storage_of(*entries, job);
+  return storage ? backup::job_folder(backup::directory_of(*storage, settings), backup::backup_id(*entries), job) : StorageLocation();
+}
+
+}  // namespace
 
 struct NodeRuntime::Parts {
   explicit Parts(const NodeRuntimeOptions& options)
@@ -61,6 +72,8 @@ Result<std::unique_ptr<NodeRuntime>> NodeRuntime::start(NodeRuntimeOptions optio
   coordinator.answer = options.answer;
   coordinator.admin = &parts->admin;
   coordinator.entries = &parts->entries;
+  coordinator.backup = options.backup;
+  coordinator.cluster = [log] { return log->cluster(); };
   coordinator.propose = [log](const LoggedCommand& logged) { log->propose(logged); };
   coordinator.admit = [log](const NodeAnnouncement& node) { log->admit({node.voter, node.node.address}); };
   coordinator.voters = [log] { return log->voters(); };
@@ -71,6 +84,7 @@ Result<std::unique_ptr<NodeRuntime>> NodeRuntime::start(NodeRuntimeOptions optio
                         &parts->network, options.services, &parts->disk, parts->coordinator, {}, {}, {}};
   node.savepoints = &parts->savepoints;
   node.entries = &parts->entries;
+  node.remote_folder = std::bind_front(remote_folder_of, std::cref(parts->entries), options.backup.storage.location.settings);
   const Founders founders(options.self.node.address, options.seeds);
   const bool first = node.cluster.empty() && (options.seeds.empty() || founders.begins_here());
   if (first && !eligible) return Error{"a node that may not lead cannot create a cluster; pass --join with the address of another node"};

@@ -13,6 +13,7 @@
 #include <weir/actors/actor_process_options.hpp>
 #include <weir/actors/admin_call.hpp>
 #include <weir/actors/admin_service.hpp>
+#include <weir/actors/backup_options.hpp>
 #include <weir/actors/bundle_call.hpp>
 #include <weir/actors/cluster_control.hpp>
 #include <weir/actors/entry_replica.hpp>
@@ -39,6 +40,7 @@ struct NodeRuntimeOptions {
   std::function<void(const std::shared_ptr<AdminCall>&, ClusterControl&)> answer;
   /// Makes the service of this node's admin actor.
   std::function<std::unique_ptr<AdminService>(VisitCoordinator, AdminPost)> admin;
+  BackupOptions backup = {};
 };
 
 class NodeRuntime {

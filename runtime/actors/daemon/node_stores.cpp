@@ -48,6 +48,7 @@ const caf::actor& NodeStores::store_of(JobId job) {
   if (!store) {
     const auto directory = options_.directory / std::to_string(job);
     StoreActorOptions options{options_.self, job, directory, options_.limit_bytes, options_.disk, others_, options_.savepoints};
+    options.remote_folder = options_.remote_folder;
     store = node_->spawn<caf::linked>(store_actor, std::move(options));
   }
   return store;

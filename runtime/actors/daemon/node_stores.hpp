@@ -26,6 +26,7 @@ struct NodeStoresOptions {
   std::uint64_t limit_bytes = 0;    // the most that one may take; 0: what the disk holds
   SerialThread* disk = nullptr;     // outlives the stores
   SerialThread* savepoints = nullptr;  // as StoreActorOptions has it
+  std::function<StorageLocation(JobId)> remote_folder = {};  // likewise
 };
 
 class NodeStores {

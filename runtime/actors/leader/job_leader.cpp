@@ -71,6 +71,17 @@ void JobLeader::on_applied(const ClusterCommand& command, const Applied& applied
     else if (change != nullptr && change->step.revives) revived_.insert(applied.job);
   }
   if (const auto* end = std::get_if<command::EndJob>(&command)) on_end(*end);
+  if (const auto* restore = std::get_if<command::RestoreCluster>(&command)) {
+    for (const JobRecord& job : restore->jobs) {
+      if (!job.ended()) make_run(job.id).start();
+    }
+  }
+  if (const auto* rewind = std::get_if<command::RewindJob>(&command)) {
+    tell_all_nodes(message::make_packet(applied.job, rewind->job.attempt, wire::KillWorker{}));
+    runs_.erase(applied.job);
+    revived_.insert(applied.job);
+    slots_free_ = true;
+  }
   if (const auto* forget = std::get_if<command::ForgetNode>(&command)) {
     for (const ClusterMember& member : around_.members()) {
       if (member.node.node.id == forget->node) admit(member.node);  // it has come back meanwhile
@@ -125,6 +136,10 @@ void JobLeader::on_members(const std::vector<MembershipEvent>& events) {
     }
   }
   each_run([](JobRun& run) { run.on_nodes_changed(); });
+}
+
+void JobLeader::on_upload_progress(JobId job) {
+  if (const auto run = runs_.find(job); run != runs_.end()) run->second->on_upload_progress();
 }
 
 void JobLeader::tick() {

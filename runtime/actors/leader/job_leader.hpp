@@ -38,6 +38,7 @@ class LeaderSurroundings {
   virtual void last_seen(JobId job, const LiveJob& live) = 0;
   /// As JobRunEnvironment has it.
   virtual std::string against_scaling(JobId) const { return ""; }
+  virtual std::optional<UploadProgress> upload_progress(JobId) const { return std::nullopt; }
 };
 
 struct LeaderOptions {
@@ -59,6 +60,7 @@ class JobLeader final : private JobRunEnvironment {
   void on_packet(ClusterNodeId from, const message::Packet& packet);
   /// The members have changed already.
   void on_members(const std::vector<MembershipEvent>& events);
+  void on_upload_progress(JobId job);
   void tick();
   /// As ClusterControl has it.
   void export_savepoint(JobId job, const std::string& directory, ClusterControl::Written done);
@@ -110,6 +112,7 @@ class JobLeader final : private JobRunEnvironment {
   void inform(JobId job, const std::string& text) override;
   void slots_are_free() override { slots_free_ = true; }
   std::string against_scaling(JobId job) const override { return around_.against_scaling(job); }
+  std::optional<UploadProgress> upload_progress(JobId job) const override { return around_.upload_progress(job); }
   bool all_speak(std::uint32_t protocol) const override;
 
   LeaderSurroundings& around_;

@@ -43,6 +43,7 @@ void JobRun::advance() {
     evacuation_.pursue();
     apply_wish(job_.record().wish);
   }
+  uploads_.pursue();
   carry_out();
   if (ending_) return;
   savepoints_.pursue();
@@ -271,7 +272,7 @@ void JobRun::start_workers() {
   if (job_.supervisor.phase() != JobSupervisor::Phase::Beginning) return end_if_gone();
   const auto prepared = change_.take_prepared();
   // After a switch there is nothing to rewind, and the job would wait for the disks.
-  if (prepared.empty()) job_.tell_nodes(wire::RewindParts{job_.newest_manifest(), savepoints_.retained()});
+  if (prepared.empty()) job_.tell_nodes(wire::RewindParts{job_.newest_manifest(), retained()});
   // A node that was away while an older attempt was given up may have a worker of it. Nodes that come later hear it, too.
   for (const ClusterNodeId node : job_.environment.nodes_up()) job_.send(node, job_.attempt - 1, wire::KillWorker{});
   if (prepared.empty()) job_.tell_workers(job_.start_message(change_.plan()));
@@ -303,6 +304,14 @@ void JobRun::on_worker_up(ClusterNodeId from, const wire::WorkerUp& up) {
   shaped_records_ = up.records;
   if (!job_.workers.all_up() || job_.supervisor.phase() != JobSupervisor::Phase::Beginning) return;
   const CheckpointId newest = job_.record().newest_checkpoint();
+  if (!uploads_.is_publishable(newest)) job_.show("starting", "waiting for the upload of checkpoint " + std::to_string(newest));
+  uploads_.when_publishable(newest, [this, shape, attempt = job_.attempt] {
+    if (attempt == job_.attempt && job_.supervisor.phase() == JobSupervisor::Phase::Beginning) deploy_tasks(shape);
+  });
+}
+
+void JobRun::deploy_tasks(const JobShape& shape) {
+  const CheckpointId newest = job_.record().newest_checkpoint();
   job_.supervisor.take_shape(shape);
   job_.supervisor.restored(newest);
   const std::optional<Manifest> state = newest != 0 ? std::optional(change_.restored()) : std::nullopt;
@@ -323,6 +332,7 @@ void JobRun::carry_out(const effect::Go& go) {
   const bool is_cut = !manifests.empty() && manifests.front().checkpoint == go.restored_from && is_cut_through_views(manifests.front());
   // An upgrade without a backfill may have dropped rows, and is undone if its first checkpoint fails.
   if (is_cut && (!change_.tries_upgrade() || change_.tries_revival())) job_.tell_workers(wire::CutComplete{go.restored_from});
+  uploads_.tell_workers();
   job_.tell_workers(wire::Go{go.restored_from});
   if (change_.tried() != 0) keep_parts();
   apply_wish(job_.record().wish);
@@ -368,19 +378,24 @@ void JobRun::carry_out(effect::Commit& commit) {
   if (const auto pause = change_.pause()) command.pause_ms = pause->count();
   // A complete checkpoint must be published, even if the attempt has changed by then.
   job_.log(std::move(command), [this, checkpoint = committing_, is_cut](const Logged& applied) {
-    if (applied && is_cut) job_.tell_workers(wire::CutComplete{checkpoint});
-    if (applied) job_.supervisor.committed(checkpoint, job_.now());
-    else job_.supervisor.commit_failed(checkpoint, applied.error().message, job_.now());
+    if (!applied) return job_.supervisor.commit_failed(checkpoint, applied.error().message, job_.now());
+    uploads_.when_publishable(checkpoint, [this, checkpoint, is_cut] {
+      if (is_cut) job_.tell_workers(wire::CutComplete{checkpoint});
+      job_.supervisor.committed(checkpoint, job_.now());
+    });
   });
 }
 
 void JobRun::carry_out(const effect::Complete& complete) {
   job_.live.checkpoint_took_ms = complete.took.count();
-  job_.tell_workers(wire::Complete{complete.checkpoint});
+  uploads_.tell_workers();
+  uploads_.when_publishable(complete.checkpoint, [this, checkpoint = complete.checkpoint, attempt = job_.attempt] {
+    if (attempt == job_.attempt) job_.tell_workers(wire::Complete{checkpoint});  // it waits only after a change of leader
+  });
   if (change_.driver().hold() != complete.checkpoint) keep_parts();  // otherwise the disks are left to the successors' reads
 }
 
-void JobRun::keep_parts() { layout_.keep(savepoints_.retained()); }
+void JobRun::keep_parts() { layout_.keep(retained()); }
 
 void JobRun::carry_out(const effect::GiveUp& given_up) {
   job_.tell_workers(wire::GiveUp{given_up.checkpoint});
@@ -393,6 +408,7 @@ void JobRun::carry_out(const effect::GiveUp& given_up) {
 /// A requested savepoint whose checkpoint is complete is written first.
 void JobRun::end(const JobOutcome& outcome) {
   if (savepoints_.is_to_be_written()) return job_.show("writing the savepoint");
+  if (!uploads_.allows_end(outcome)) return job_.show("ending", "waiting for the last upload");
   ending_ = true;
   job_.show("ending");
   if (job_.record().wish != JobWish::Savepoint || outcome.state == JobOutcome::State::Failed) return log_end(outcome);

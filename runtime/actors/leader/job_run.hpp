@@ -13,6 +13,7 @@
 #include <weir/actors/evacuation.hpp>
 #include <weir/actors/part_layout.hpp>
 #include <weir/actors/take_over.hpp>
+#include <weir/actors/upload_gate.hpp>
 #include <weir/coordination/autoscaler.hpp>
 
 namespace weir {
@@ -40,6 +41,7 @@ class JobRun {
   void on_wish(JobWish wish);
   /// Call it when a savepoint of the running job is requested.
   void on_savepoint_wanted() { advance(); }
+  void on_upload_progress() { advance(); }
   /// Call it when the plan has changed, or a change was requested or has ended.
   void on_change();
   /// Returns the node of each slot after this change, or an Error if too few slots are free.
@@ -79,7 +81,9 @@ class JobRun {
   void start_workers();
   void spread_bundle();
   void on_worker_up(ClusterNodeId from, const wire::WorkerUp& up);
+  void deploy_tasks(const JobShape& shape);
   void keep_parts();
+  std::uint32_t retained() const { return std::max(savepoints_.retained(), uploads_.retained()); }
   void end_if_gone();
   void end(const JobOutcome& outcome);
   void log_end(const JobOutcome& outcome);
@@ -92,6 +96,7 @@ class JobRun {
   PartLayout layout_{job_};
   ClusterChange change_{job_};
   ClusterSavepoints savepoints_{job_};
+  UploadGate uploads_{job_};
   Evacuation evacuation_{job_, change_};
   std::optional<TakeOver> take_over_;
   std::uint64_t shaped_in_ = 0;       // the attempt that reported the job's shape

@@ -14,6 +14,14 @@
 
 namespace weir {
 
+/// What the cluster's backup knows of a job.
+struct UploadProgress {
+  UploadStatus status;
+  CheckpointId unpinned = 0;  // a checkpoint that is being uploaded, and whose parts the nodes have not pinned yet
+  bool is_recorded = false;   // the cluster's record has all changes of the job, such as a request to end
+  bool is_fenced = false;     // another cluster has restored the job
+};
+
 /// The coordinator's services for a JobRun.
 class JobRunEnvironment {
  public:
@@ -40,6 +48,8 @@ class JobRunEnvironment {
   virtual std::string against_scaling(JobId) const { return ""; }
   /// Whether all nodes that are up speak this protocol.
   virtual bool all_speak(std::uint32_t) const { return false; }
+  /// Absent unless the job's checkpoints go to object storage.
+  virtual std::optional<UploadProgress> upload_progress(JobId) const { return std::nullopt; }
 };
 
 inline constexpr const char* kReleasesPlanApart = "two releases of Weir plan the job differently; it continues on only one of them";

@@ -12,6 +12,12 @@ namespace weir {
 
 inline wire::PartName name_of_part(const ChunkId& id) { return {id.checkpoint, id.operator_index, id.task, id.sequence}; }
 
+/// Of a PartName or PartBytes.
+template <class Part>
+ChunkId id_of_part(const Part& part) {
+  return {part.checkpoint, part.node, part.index, part.sequence};
+}
+
 inline std::vector<wire::PartName> names_of_parts(const std::vector<ChunkId>& chunks) {
   std::vector<wire::PartName> names(chunks.size());
   std::ranges::transform(chunks, names.begin(), name_of_part);

@@ -61,6 +61,19 @@ Result<std::string> JobPartStore::held(const Manifest& manifest) {
   return marks;
 }
 
+Result<std::string> JobPartStore::pin(const std::vector<wire::PartName>& names) {
+  auto opened = store();
+  if (!opened) return opened.error();
+  std::string marks;
+  std::vector<ChunkId> here;
+  for (const wire::PartName& name : names) {
+    marks += (*opened)->checksum_of(id_of_part(name)) ? '1' : '0';
+    if (marks.back() == '1') here.push_back(id_of_part(name));
+  }
+  (*opened)->pin(std::move(here));
+  return marks;
+}
+
 JobPartStore::Found JobPartStore::read(const std::vector<wire::PartName>& names) {
   auto opened = store();
   if (!opened) return {{}, names};

@@ -32,6 +32,8 @@ class JobPartStore {
   Result<void> write_copies(const std::vector<wire::PartBytes>& parts);
   /// As wire::PartsCounted has it.
   Result<std::string> held(const Manifest& manifest);
+  /// As wire::UploadStep::Pin has it.
+  Result<std::string> pin(const std::vector<wire::PartName>& names);
 
   struct Found {
     std::vector<wire::PartBytes> parts;

@@ -10,6 +10,7 @@
 #include <weir/actors/export_queue.hpp>
 #include <weir/actors/long_packets.hpp>
 #include <weir/actors/part_store.hpp>
+#include <weir/actors/part_transfer.hpp>
 #include <weir/actors/remote_messages.hpp>
 #include <weir/base/bytes.hpp>
 #include <weir/base/exception_text.hpp>
@@ -68,7 +69,13 @@ class Store {
     dispatch<wire::DropParts>(packet, [&](const auto& m) { on_drop(m); });
     dispatch<wire::RewindParts>(packet, [&](const auto& m) { on_rewind(packet.attempt, m); });
     dispatch<wire::ExportSavepoint>(packet, [&](const auto& m) { on_export(packet.attempt, m); });
-    dispatch<wire::CloseParts>(packet, [&](const auto&) { on_disk([](JobPartStore& store) { store.close(); }); });
+    dispatch<wire::CloseParts>(packet, [&](const auto&) {
+      transfer_.close();
+      on_disk([](JobPartStore& store) { store.close(); });
+    });
+    dispatch<wire::UploadRequest>(packet, [&](const auto& m) {
+      transfer_.answer(m, [this, leader = asker()](const wire::UploadReply& reply) { tell(leader, 0, reply); });
+    });
     dispatch<wire::PacketPiece>(packet, [&](const auto& m) { on_piece(packet, m); });
     dispatch<wire::PieceTaken>(packet, [&](const auto& m) { on_piece_taken(m); });
   }
@@ -282,10 +289,28 @@ class Store {
   void finish_reading(std::map<std::uint64_t, Reading>::iterator one) {
     Reading& reading = one->second;
     if (!reading.read_here || (!reading.missing.empty() && !reading.waiting.empty())) return;
+    if (reading.missing.empty() || !transfer_.has_folder()) return answer_reading(one, "");
+    reading.read_here = false;  // until the download has ended
+    transfer_.download(reading.missing, [this, number = one->first](const auto& parts) { on_downloaded(number, parts); });
+  }
+
+  /// The parts stay here, so that the next checkpoint can build on them.
+  void on_downloaded(std::uint64_t number, const backup::StorageResult<std::vector<wire::PartBytes>>& parts) {
+    if (!parts) return answer_reading(reading_.find(number), ", and cannot be downloaded: " + parts.error().message);
+    Reading& reading = reading_.at(number);
+    for (const wire::PartBytes& part : *parts) {
+      if (reading.missing.erase({part.checkpoint, part.node, part.index, part.sequence}) > 0) reading.found.push_back(part);
+    }
+    with_disk([copies = *parts](JobPartStore& store) { return store.write_copies(copies); },
+              [this, number](const Result<void>&) { answer_reading(reading_.find(number), ", nor in the checkpoint directory"); });
+  }
+
+  void answer_reading(std::map<std::uint64_t, Reading>::iterator one, const std::string& of_download) {
+    Reading& reading = one->second;
     std::string error;
     if (!reading.missing.empty()) {
       error = "part " + describe(*reading.missing.begin()) + " and " + std::to_string(reading.missing.size() - 1) +
-              " others are not available on any running node";
+              " others are not available on any running node" + of_download;
     }
     const wire::PartsRead answer{reading.request, std::move(reading.found), error};
     reading.for_store ? tell_store(reading.asker, reading.attempt, answer) : tell(reading.asker, reading.attempt, answer);
@@ -375,6 +400,14 @@ class Store {
   std::map<std::uint64_t, Copying> copying_;
   std::map<caf::node_id, PacketCutter> cutters_;                          // by the processes of other nodes
   std::map<std::pair<caf::node_id, std::string>, PacketJoiner> joiners_;  // and kinds of packets, since these take different ways
+  backup::PartTransfer transfer_{
+      {.store = parts_,
+       .disk = options_.disk,
+       .folder = [this] { return options_.remote_folder ? options_.remote_folder(options_.job) : StorageLocation(); },
+       .post =
+           [address = self_->address()](std::function<void()> then) {
+             if (const auto self = caf::actor_cast<caf::actor>(address)) caf::anon_send(self, DiskDone{std::move(then)});
+           }}};
   ExportQueue exports_{options_.directory.string() + kExportExtension, [this](auto work, auto then) {
                          on_thread(options_.savepoints ? *options_.savepoints : *options_.disk, std::move(work), std::move(then));
                        }};

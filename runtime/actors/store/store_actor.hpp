@@ -8,6 +8,7 @@
 //   CountParts   which parts of a checkpoint are here; CopyParts: some that are not are read from other nodes, and kept
 //   RewindParts  an attempt begins: what older ones still store is refused, and what came after its checkpoint dropped
 //   ExportSavepoint  all parts of a checkpoint, from wherever they are, are written as a savepoint; SavepointWritten
+//   UploadRequest  parts go to object storage, from where ReadParts gets those that no node has (part_transfer.hpp)
 //   CloseParts   the job has ended: nothing is open any more, until it is read, and all of it stays
 //   ForgetParts  the job was forgotten: all of it is deleted
 //
@@ -25,6 +26,7 @@
 
 #include <weir/base/serial_thread.hpp>
 #include <weir/coordination/cluster_state.hpp>
+#include <weir/state/storage_location.hpp>
 
 namespace weir {
 
@@ -42,6 +44,7 @@ struct StoreActorOptions {
   SerialThread* disk = nullptr;  // outlives the actor
   std::shared_ptr<const NodeActors> others;
   SerialThread* savepoints = nullptr;  // where they are written, since parts would wait for a large one; outlives the actor; null: disk
+  std::function<StorageLocation(JobId)> remote_folder = {};  // of a job's uploaded checkpoints; empty if it has none
 };
 
 namespace message {

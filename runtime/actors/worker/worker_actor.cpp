@@ -24,10 +24,12 @@
 #include <weir/base/release_series.hpp>
 #include <weir/base/version.hpp>
 #include <weir/coordination/lookup_tables.hpp>
+#include <weir/dataflow/backfill_names.hpp>
 #include <weir/graph/job_shape.hpp>
 #include <weir/state/checkpoint_store.hpp>
 #include <weir/state/part_list.hpp>
 #include <weir/state/state_disk.hpp>
+#include <weir/wire/backup_messages.hpp>
 #include <weir/wire/change_reported.hpp>
 #include <weir/wire/checkpoint_wanted.hpp>
 #include <weir/wire/job_shape_codec.hpp>
@@ -114,6 +116,7 @@ class Worker {
       if (attempt_) attempt_->tell_all(message::CutComplete{m.checkpoint});
     });
     message::on<wire::Complete>(packet, [&](const auto& m) { attempt_->tell_all(message::Complete{m.checkpoint}); });
+    message::on<wire::Uploaded>(packet, [&](const auto& m) { attempt_->tell_all(message::Uploaded{m.checkpoint}); });
     message::on<wire::ReportWorker>(packet, [&](const auto&) { on_report(); });
     message::on<wire::GiveUp>(packet, [&](const auto& m) { on_give_up(m); });
     on_node_answer(packet);
@@ -243,7 +246,16 @@ class Worker {
     if (options_.address.empty()) {
       options_.address = to_text(Address{assign.host, options_.network->listen(options_.door, Address{assign.host, 0}).or_throw()});
     }
+    backfills_ = assign.options.contains(backfill::kScriptOption);
+    declare_storage();
     tell_node(wire::WorkerUp{options_.address, wire::encode(JobShape::of(*plan_)), hash_of_streams(*plan_), series_});
+  }
+
+  /// The plan of a backfill is made of two scripts, and keeps the storage that the job has.
+  void declare_storage() {
+    if (!plan_ || backfills_) return;
+    const CheckpointStorage& storage = plan_->graph.checkpoint_storage;
+    tell_node(wire::StorageDeclared{storage.location.url, storage.location.settings, storage.publish_after == PublishAfter::Upload});
   }
 
   void spawn_next(std::uint64_t attempt) {
@@ -475,6 +487,7 @@ class Worker {
   }
 
   void on_report() {
+    declare_storage();
     tell_node(wire::WorkerReport{
         running_, plan_ ? wire::encode(JobShape::of(*plan_)) : "", {finished_.begin(), finished_.end()}, newest_checkpoint_, series_});
     if (failure_) self_->send(options_.node, *failure_);
@@ -529,6 +542,7 @@ class Worker {
   CheckpointId last_checkpoint_ = 0;     // that the job is to end with
   ProcessingTime began_ = steady_now();
   bool shadow_ = false;
+  bool backfills_ = false;
   bool deployed_ = false;  // before, it only follows
   bool retiring_ = false;
   caf::actor next_;                  // the worker that it has spawned last,

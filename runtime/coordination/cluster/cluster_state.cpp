@@ -306,6 +306,27 @@ Result<Applied> ClusterState::on(const command::DropObjects& drop) {
   return Applied{};
 }
 
+Result<Applied> ClusterState::on(const command::RestoreCluster& restore) {
+  if (content_.next_job != 1) return Error{"a job was submitted during the restore; restore into a new cluster"};
+  Content content = content_;
+  content.next_job = restore.next_job;
+  for (const JobRecord& job : restore.jobs) content.jobs[job.id] = job;
+  if (const auto applied = content.entries.apply(restore.changes); !applied) return applied.error();
+  auto restored = of(std::move(content));
+  if (!restored) return restored.error();
+  *this = std::move(*restored);
+  return Applied{};
+}
+
+Result<Applied> ClusterState::on(const command::RewindJob& rewind) {
+  const JobRecord* known = job(rewind.job.id);
+  if (known == nullptr || known->newest_checkpoint() != rewind.lost || known->wish != rewind.wish || known->attempt >= rewind.job.attempt)
+    return Error{name_of(rewind.job) + " has changed since its checkpoint was found to be lost"};
+  if (const std::string what = contradiction(rewind.job); !what.empty()) return Error{name_of(rewind.job) + ": " + what};
+  content_.jobs[rewind.job.id] = rewind.job;
+  return Applied{.job = rewind.job.id};
+}
+
 Result<Applied> ClusterState::on(const command::ForgetNode& forget) {
   if (content_.nodes.erase(forget.node) == 0) return Error{"the cluster has no node " + std::to_string(forget.node)};
   return Applied{Effect::Changed, 0, {forget.node}};

@@ -250,12 +250,30 @@ struct DropObjects {
   friend bool operator==(const DropObjects&, const DropObjects&) = default;
 };
 
+/// Fills a cluster that has never had a job from a backup. Requires protocol 5 on every node, as does the next command.
+struct RestoreCluster {
+  JobId next_job = 1;
+  std::vector<JobRecord> jobs = {};  // in the order in which they start
+  std::vector<EntryChange> changes = {};
+
+  friend bool operator==(const RestoreCluster&, const RestoreCluster&) = default;
+};
+
+/// Replaces a job by its record from the backup, provided that it still has this newest checkpoint and this wish.
+struct RewindJob {
+  JobRecord job;
+  CheckpointId lost = 0;
+  JobWish wish = JobWish::Run;
+
+  friend bool operator==(const RewindJob&, const RewindJob&) = default;
+};
+
 }  // namespace command
 
-using ClusterCommand =
-    std::variant<command::Submit, command::BeginAttempt, command::CommitCheckpoint, command::Wish, command::EndJob, command::ForgetJob,
-                 command::AdmitNode, command::ForgetNode, command::TakeSavepoint, command::SavepointTaken, command::ChangeJob,
-                 command::EndChange, command::EnterStage, command::ChangeEntries, command::DropObjects>;
+using ClusterCommand = std::variant<command::Submit, command::BeginAttempt, command::CommitCheckpoint, command::Wish, command::EndJob,
+                                    command::ForgetJob, command::AdmitNode, command::ForgetNode, command::TakeSavepoint,
+                                    command::SavepointTaken, command::ChangeJob, command::EndChange, command::EnterStage,
+                                    command::ChangeEntries, command::DropObjects, command::RestoreCluster, command::RewindJob>;
 
 /// What an accepted command did.
 struct Applied {
@@ -302,6 +320,8 @@ class ClusterState {
   Result<Applied> on(const command::ChangeJob& change);
   Result<Applied> on(const command::ChangeEntries& change);
   Result<Applied> on(const command::DropObjects& drop);
+  Result<Applied> on(const command::RestoreCluster& restore);
+  Result<Applied> on(const command::RewindJob& rewind);
   /// All other commands apply to a job that has not ended.
   template <class Command>
   Result<Applied> on(const Command& command);

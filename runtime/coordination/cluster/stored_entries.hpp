@@ -23,6 +23,9 @@ inline constexpr const char* kFoundedByEntry = "founded-by";
 /// Exists once the log has had a DropObjects command, which Weir 0.18 cannot read.
 inline constexpr const char* kAtomicDropsEntry = "atomic-drops";
 
+/// The id of the cluster's backup in object storage (actors/backup), once it has begun or restored one.
+inline constexpr const char* kBackupEntry = "backup";
+
 struct StoredEntry {
   std::string value;
   std::uint64_t version = 0;

@@ -95,6 +95,7 @@ Result<void> check_sql_directories(const NodeOptions& options) {
   std::error_code ignored;
   const std::vector<std::filesystem::path> own{options.data,
                                                options.token_file,
+                                               options.checkpoint.key_file,
                                                options.tls.certificate,
                                                options.tls.key,
                                                options.tls.ca,

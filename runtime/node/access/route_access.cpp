@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include <weir/actors/restore_types.hpp>
 #include <weir/node/admin_api.hpp>
 #include <weir/node/job_owner.hpp>
 #include <weir/node/route_table.hpp>
@@ -51,6 +52,12 @@ std::optional<std::string> audit_details(const RouteMatch& found, const HttpAnsw
   if (is_route_among(found, " savepointJob ")) {
     const auto job = answered_record<api::JobInfo>(answer);
     return ": " + job.savepoint.value_or(job.live_savepoint.value_or(api::LiveSavepointInfo()).directory);
+  }
+  if (is_route_among(found, " restoreCluster ")) {
+    const auto restore = answered_record<api::RestoreInfo>(answer);
+    return restore.outcome == "planned"
+               ? std::nullopt
+               : std::optional(": backup " + restore.backup + " from " + restore.directory + ", " + restore.outcome);
   }
   if (is_route_among(found, " createToken ")) {
     const auto token = answered_record<api::TokenInfo>(answer);

@@ -66,6 +66,7 @@ class LeaderJobs final : public JobHost {
   api::NodeList nodes() const override;
   std::int64_t now_ms() const override { return now_.ms; }
   AdminService& admin() const override { return control_.admin(); }
+  std::optional<bool> is_backup_failing() const override;
 
  private:
   ClusterControl& control_;
@@ -90,7 +91,7 @@ using LeaderHandler = void(const LeaderCall&);
 namespace handlers {
 JobsHandler get_version, get_jobs, get_job, get_plan, get_tasks, get_checkpoints, get_changes, change, withdraw;
 JobsHandler get_nodes, get_metrics, get_flow, get_history, tap;
-LeaderHandler submit, cancel, stop, savepoint, forget, forget_node, drain_node, set_log_level;
+LeaderHandler submit, cancel, stop, savepoint, forget, forget_node, drain_node, set_log_level, restore;
 LeaderHandler get_view_jobs, get_view_manifest;
 }  // namespace handlers
 }  // namespace weir

@@ -35,6 +35,7 @@
 #include <weir/node/node_identity.hpp>
 #include <weir/node/repeated_signal.hpp>
 #include <weir/node/systemd.hpp>
+#include <weir/node/tls_files.hpp>
 
 namespace weir {
 namespace {
@@ -109,6 +110,12 @@ api::SubmitRequest submit_defaults(const NodeOptions& options) {
   return defaults;
 }
 
+BackupOptions backup_options(const CheckpointDefaults& checkpoint) {
+  const PublishAfter publish_after = checkpoint.publish_after == "upload" ? PublishAfter::Upload : PublishAfter::Checkpoint;
+  return {{{checkpoint.dir, checkpoint.storage_options}, publish_after},
+          checkpoint.key_file.empty() ? "" : read_token(checkpoint.key_file).or_throw()};
+}
+
 NodeAnnouncement announcement(const NodeOptions& options, const NodeIdentity& identity) {
   const std::string address = to_text(options.listen);
   const std::string http = to_text(is_wildcard(options.http) ? Address{options.listen.host, options.http.port} : options.http);
@@ -171,6 +178,7 @@ int run(const NodeOptions& options, const std::string& program, const StartQueri
   runtime_options.services = services.get();
   runtime_options.answer = answer_admin_call;
   runtime_options.admin = make_leader_admin;
+  runtime_options.backup = backup_options(options.checkpoint);
   auto runtime = NodeRuntime::start(std::move(runtime_options)).or_throw();
   told = runtime.get();
 

@@ -101,6 +101,9 @@ Result<void> check_node_options(const NodeOptions& options) {
   if (options.tls.given()) {
     if (auto files = read_tls_files(options.tls); !files) return Error{files.error().message + kMakeCertificates};
   }
+  if (!options.checkpoint.key_file.empty()) {
+    if (auto key = read_token(options.checkpoint.key_file); !key) return Error{"--checkpoint-key-file: " + key.error().message};
+  }
   if (!options.token_file.empty()) {
     if (auto token = read_token(options.token_file); !token) return token.error();
   }

@@ -49,6 +49,10 @@ struct CheckpointDefaults {
   std::uint32_t retained = 2;
   Duration alignment_limit{1000};
   std::uint64_t store_bytes = 0;   // the most that a job's may take on a node; 0: what the disk holds
+  std::string dir = {};            // the URL that checkpoints are uploaded to; empty: none
+  std::string publish_after = "checkpoint";
+  std::map<std::string, std::string> storage_options = {};
+  std::filesystem::path key_file = {};
 
   friend bool operator==(const CheckpointDefaults&, const CheckpointDefaults&) = default;
 };

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cctype>
 
+#include <weir/actors/job_storage.hpp>
 #include <weir/base/nearest_word.hpp>
 #include <weir/base/parse_whole.hpp>
 #include <weir/base/text.hpp>
@@ -134,6 +135,34 @@ Result<std::string> parse_postgres_dialect(const std::string& text) {
   return Error{"'" + text + "' is not one of auto, postgres, legacy"};
 }
 
+Result<std::string> parse_checkpoint_dir(const std::string& text) {
+  if (const auto valid = text.empty() ? Result<void>() : check_storage_url(text); !valid) return valid.error();
+  return backup::without_final_slashes(text);
+}
+
+Result<std::string> parse_publish_after(const std::string& text) {
+  if (text == "checkpoint" || text == "upload") return text;
+  return Error{"'" + text + "' is neither checkpoint nor upload"};
+}
+
+/// A node prints its settings, so they must not contain credentials.
+Result<StorageSettings> parse_storage_options(const std::string& text) {
+  Result<StorageSettings> settings = StorageSettings();
+  for (std::size_t begin = 0, end = 0; settings && begin < text.size(); begin = end + 1) {
+    end = std::min(text.find(',', begin), text.size());
+    settings = with_storage_setting(*settings, text.substr(begin, end - begin));
+  }
+  if (settings && std::ranges::any_of(*settings, backup::is_credential, &StorageSettings::value_type::first))
+    return Error{"it must not contain credentials; put them in the environment, or append .from-file to the key"};
+  return settings;
+}
+
+std::string print_storage_options(const StorageSettings& settings) {
+  std::string text;
+  for (const auto& [name, value] : settings) text.append(text.empty() ? "" : ",").append(name).append("=").append(value);
+  return text;
+}
+
 Result<std::string> parse_name(const std::string& text) {
   const auto fits = [](char c) { return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '-' || c == '_' || c == '.'; };
   if (text.size() <= kLongestNodeName && std::all_of(text.begin(), text.end(), fits)) return text;
@@ -198,6 +227,17 @@ std::vector<NodeSetting> make_settings() {
            [](O& o) -> auto& { return o.checkpoint.alignment_limit; }),
       size("checkpoint.store", "disk limit for a job's checkpoints on this node; 0: no limit",
            [](O& o) -> auto& { return o.checkpoint.store_bytes; }),
+      setting<std::string>(
+          "checkpoint.dir", "URL", "s3:// or hdfs:// directory that checkpoints, jobs and the catalog are uploaded to; empty: none",
+          [](O& o) -> auto& { return o.checkpoint.dir; }, parse_checkpoint_dir, text),
+      setting<std::string>(
+          "checkpoint.publish_after", "checkpoint|upload", "when sinks publish; upload: a restore repeats no output",
+          [](O& o) -> auto& { return o.checkpoint.publish_after; }, parse_publish_after, text),
+      setting<StorageSettings>(
+          "checkpoint.storage_options", "KEY=VALUE,...", "options of S3 or HDFS for the checkpoint directory, such as s3.endpoint",
+          [](O& o) -> auto& { return o.checkpoint.storage_options; }, parse_storage_options, print_storage_options, SettingKind::List),
+      path("checkpoint.key_file", "FILE", "key that encrypts uploaded code, catalog, secrets and tokens; empty: the last two are left out",
+           [](O& o) -> auto& { return o.checkpoint.key_file; }),
       number(
           "ended_jobs.kept", "ended jobs to keep with their last checkpoints: N finished and N others; the leader's value applies",
           [](O& o) -> auto& { return o.ended_jobs.kept; }, 0),

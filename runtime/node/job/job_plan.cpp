@@ -31,6 +31,18 @@ void refuse_unknown(const Options& described, const std::map<std::string, std::s
   }
 }
 
+CheckpointStorage with_submitted_storage(CheckpointStorage storage, const std::string& directory, const std::string& publish_after) {
+  if (!directory.empty()) {
+    if (!is_remote_url(directory)) throw Failure("--checkpoint-dir must be an s3:// or hdfs:// URL");
+    check_storage_url(directory).or_throw();
+    storage.location.url = directory;
+  }
+  if (publish_after.empty()) return storage;
+  if (publish_after != "checkpoint" && publish_after != "upload") throw Failure("--publish-after must be checkpoint or upload");
+  storage.publish_after = publish_after == "upload" ? PublishAfter::Upload : PublishAfter::Checkpoint;
+  return storage;
+}
+
 }  // namespace
 
 Options described_options(const JobDefinition& job, const std::map<std::string, std::string>& given) {
@@ -85,6 +97,8 @@ Plan plan_job(const JobDefinition& job, const std::map<std::string, std::string>
     return found ? std::move(found.mapped()) : std::string();
   };
   take(kOwnerOption);
+  const std::string checkpoint_dir = take(kCheckpointDirOption);
+  const std::string publish_after = take(kPublishAfterOption);
   const StateBackend state = parse_state_backend(take(kStateBackendOption), take(kStateMemoryOption)).or_throw();
   try {
     refuse_unknown(described, given);
@@ -97,6 +111,7 @@ Plan plan_job(const JobDefinition& job, const std::map<std::string, std::string>
     plan.live = own.live_options();
     check_state_backend(state, plan.graph);
     plan.state = state;
+    plan.graph.checkpoint_storage = with_submitted_storage(plan.graph.checkpoint_storage, checkpoint_dir, publish_after);
     return plan;
   } catch (const MissingOption&) {
     throw MissingOption(missing_options(described, given) + "; pass options with --set NAME=VALUE");

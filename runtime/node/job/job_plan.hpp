@@ -11,6 +11,10 @@
 
 namespace weir {
 
+/// The job options that `weir submit --checkpoint-dir` and `--publish-after` set. They take precedence over a script's settings.
+inline constexpr const char* kCheckpointDirOption = "weir-checkpoint-dir";
+inline constexpr const char* kPublishAfterOption = "weir-publish-after";
+
 /// Lets the job ask for its options. Values that it refuses are refused when it is built in earnest.
 Options described_options(const JobDefinition& job, const std::map<std::string, std::string>& given);
 

@@ -1,5 +1,6 @@
 #include <weir/node/route_table.hpp>
 
+#include <weir/actors/restore_types.hpp>
 #include <weir/base/exception_text.hpp>
 #include <weir/base/parse_whole.hpp>
 #include <weir/node/admin_api.hpp>
@@ -60,6 +61,9 @@ std::span<const Route> route_table() {
     {"POST", "/api/v1/log-level", "setLogLevel", Cluster, {.leader = set_log_level},
      "Sets the log level of all running nodes until they restart", {{204, "the level was sent to the nodes"}},
      kJsonOf<api::LogLevelRequest>},
+    {"POST", "/api/v1/restore", "restoreCluster", Cluster, {.leader = handlers::restore},
+     "Restores the jobs and the catalog of a backup in object storage into an empty cluster",
+     {{200, "what was restored, or would be", kJsonOf<api::RestoreInfo>}, {409}}, kJsonOf<api::RestoreRequest>},
     {"GET", "/api/v1/tokens", "listTokens", Cluster, {.node = &TokenRoutes::list},
      "Lists the names and roles of the named tokens", {{200, "the tokens", kJsonOf<api::TokenList>}}},
     {"POST", "/api/v1/tokens", "createToken", Cluster, {.node = &TokenRoutes::create},

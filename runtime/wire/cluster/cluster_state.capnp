@@ -22,12 +22,26 @@ struct Command {
     enterStage @12 :EnterStage;
     changeEntries @13 :List(EntryChange);
     dropObjects @14 :DropObjects;
+    restoreCluster @15 :RestoreCluster;
+    rewindJob @16 :RewindJob;
   }
 }
 
 struct DropObjects {
   changes @0 :List(EntryChange);
   jobs @1 :List(UInt64);
+}
+
+struct RestoreCluster {
+  nextJob @0 :UInt64;
+  jobs @1 :List(Job);
+  changes @2 :List(EntryChange);
+}
+
+struct RewindJob {
+  job @0 :Job;
+  lost @1 :UInt64;
+  wish @2 :JobWish;
 }
 
 struct Submit {

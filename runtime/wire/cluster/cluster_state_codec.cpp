@@ -301,6 +301,21 @@ class CommandWriter {
     write_changes(drop.initChanges(size_of(ours.changes)), ours.changes);
     drop.setJobs(kj::arrayPtr(ours.jobs.data(), ours.jobs.size()));
   }
+  void operator()(const command::RestoreCluster& ours) {
+    auto restore = stored_.initRestoreCluster();
+    restore.setNextJob(ours.next_job);
+    auto jobs = restore.initJobs(size_of(ours.jobs));
+    for (capnp::uint i = 0; i < jobs.size(); ++i) write(ours.jobs[i], jobs[i]);
+    write_changes(restore.initChanges(size_of(ours.changes)), ours.changes);
+  }
+
+  void operator()(const command::RewindJob& ours) {
+    auto rewind = stored_.initRewindJob();
+    write(ours.job, rewind.initJob());
+    rewind.setLost(ours.lost);
+    rewind.setWish(static_cast<schema::JobWish>(ours.wish));
+  }
+
   static void write_changes(capnp::List<schema::EntryChange>::Builder changes, const std::vector<EntryChange>& ours) {
     capnp::uint next = 0;
     for (const EntryChange& change : ours) {
@@ -377,6 +392,14 @@ command::DropObjects read(schema::DropObjects::Reader stored) {
   return ours;
 }
 
+command::RestoreCluster read(schema::RestoreCluster::Reader stored) {
+  command::RestoreCluster ours{stored.getNextJob(), {}, read(stored.getChanges()).changes};
+  for (const auto job : stored.getJobs()) ours.jobs.push_back(read(job));
+  return ours;
+}
+
+command::RewindJob read(schema::RewindJob::Reader stored) { return {read(stored.getJob()), stored.getLost(), read(stored.getWish())}; }
+
 void write(const StoredEntries& ours, schema::Entries::Builder stored) {
   stored.setRevision(ours.revision);
   capnp::uint count = 0;
@@ -418,6 +441,8 @@ ClusterCommand read(schema::Command::Reader stored) {
     case schema::Command::ENTER_STAGE: return read(stored.getEnterStage());
     case schema::Command::CHANGE_ENTRIES: return read(stored.getChangeEntries());
     case schema::Command::DROP_OBJECTS: return read(stored.getDropObjects());
+    case schema::Command::RESTORE_CLUSTER: return read(stored.getRestoreCluster());
+    case schema::Command::REWIND_JOB: return read(stored.getRewindJob());
   }
   throw Failure("this Weir does not know command " + std::to_string(static_cast<unsigned>(stored.which())));
 }

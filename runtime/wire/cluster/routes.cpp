@@ -1,5 +1,6 @@
 #include <weir/wire/routes.hpp>
 
+#include <weir/wire/backup_messages.hpp>
 #include <weir/wire/change_reported.hpp>
 #include <weir/wire/checkpoint_wanted.hpp>
 #include <weir/wire/control.hpp>
@@ -21,26 +22,27 @@ bool is_one_of(std::string_view kind) {
 }  // namespace
 
 bool is_for_worker(std::string_view kind) {
-  return is_one_of<Deploy, Open, Steer, Go, Trigger, TriggerWithLists, CutComplete, Complete, GiveUp, Follow, Release, Retire>(kind);
+  return is_one_of<Deploy, Open, Steer, Go, Trigger, TriggerWithLists, CutComplete, Complete, GiveUp, Follow, Release, Retire, Uploaded>(
+      kind);
 }
 
 bool is_for_leader(std::string_view kind) {
   return is_one_of<WorkerUp, ListsCopied, ReadyToOpen, TaskReady, TaskFailed, TaskFinished, TaskStored, StoringFailed, TaskPublished,
                    WorkerFailed, WorkerReport, Figures, WorkerGone, SavepointWritten, CaughtUp, SeenRows, CheckpointWanted, ChangeReported,
-                   PartsCounted, PartsCopied>(kind);
+                   PartsCounted, PartsCopied, StorageDeclared, UploadReply>(kind);
 }
 
 bool is_for_monitor(std::string_view kind) { return is_one_of<api::MachineInfo, HistorySteps, HistoryWanted, HistoryCopy>(kind); }
 
 bool is_for_store(std::string_view kind) {
   return is_one_of<StoreParts, ReadParts, KeepParts, RewindParts, DropParts, CloseParts, ExportSavepoint, PacketPiece, CountParts,
-                   CopyParts>(kind);
+                   UploadRequest, CopyParts>(kind);
 }
 
 bool is_from_leader(std::string_view kind) {
   return is_for_worker(kind) ||
          is_one_of<StartWorker, KillWorker, ReportWorker, KeepBundle, MayLeave, EndNode, SetLogLevel, RewindParts, KeepParts, DropParts,
-                   CloseParts, KnownJobs, ExportSavepoint, HistorySteps, CountParts, CopyParts>(kind);
+                   CloseParts, KnownJobs, ExportSavepoint, HistorySteps, CountParts, UploadRequest, CopyParts>(kind);
 }
 
 }  // namespace weir::wire

@@ -1,0 +1,15 @@
+// A node's settings for the cluster's backup. A value that contains secrets.
+#pragma once
+
+#include <string>
+
+#include <weir/state/storage_location.hpp>
+
+namespace weir {
+
+struct BackupOptions {
+  CheckpointStorage storage = {};  // the default for all jobs
+  std::string key = {};            // encrypts everything but state; empty: secrets and tokens are left out
+};
+
+}  // namespace weir

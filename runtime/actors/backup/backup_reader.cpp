@@ -1,0 +1,121 @@
+#include <weir/actors/backup_reader.hpp>
+
+#include <algorithm>
+
+#include <weir/actors/record_writer.hpp>
+#include <weir/base/clock.hpp>
+#include <weir/base/mapped.hpp>
+#include <weir/base/parse_whole.hpp>
+#include <weir/base/text.hpp>
+#include <weir/coordination/catalog_rules.hpp>
+
+namespace weir::backup {
+namespace {
+
+std::optional<RemoteCheckpoint> read_and_check_packs(RemoteFolder& folder) {
+  std::optional<RemoteCheckpoint> newest = read_newest_checkpoint(folder);
+  if (!newest) return newest;
+  const std::vector<std::string> packs = folder.list("data/");
+  for (const auto& [chunk, range] : newest->chunks) {
+    if (!std::ranges::binary_search(packs, range.pack)) throw Failure("the object " + range.pack + " is missing");
+  }
+  return newest;
+}
+
+}  // namespace
+
+BackupReader::BackupReader(const BackupContext& context, StorageThread& thread, api::RestoreRequest request)
+    : context_(context),
+      thread_(thread),
+      request_(std::move(request)),
+      directory_(context.directory_of({.directory = request_.directory.value_or(""), .settings = request_.storage_options})),
+      root_(thread.open(directory_)) {}
+
+std::string BackupReader::choose(const std::string& own) {
+  std::set<std::string> ids;
+  for (const std::string& object : root_->list(kRecordsFolder)) {
+    const std::string name = object.substr(std::string_view(kRecordsFolder).size());
+    ids.insert(name.substr(0, name.find('/')));
+  }
+  if (ids.empty()) throw Failure("there is no backup in " + directory_.url + "; name the checkpoint directory of the lost cluster's nodes");
+  if (ids.contains(request_.backup.value_or(own))) return request_.backup.value_or(own);
+  if (ids.size() == 1 && !request_.backup) return *ids.begin();
+  throw Failure(directory_.url + (request_.backup ? " has no such backup" : " has the backups of several clusters") +
+                "; pass --backup with one of " +
+                joined(mapped(ids, [&](const std::string& id) { return id + " (" + describe(id) + ")"; }), ", "));
+}
+
+std::string BackupReader::describe(const std::string& id) {
+  try {
+    const ClusterRecord record = read_record(id, read_newest_checkpoint).record;
+    return "jobs: " + std::to_string(record.content.jobs.size()) + ", written " + to_text(EventTime{record.written_ms});
+  } catch (const Failure& failure) {
+    return failure.what();
+  }
+}
+
+FoundBackup BackupReader::inspect(const std::string& id) {
+  FoundBackup found = read_record(id, read_newest_checkpoint);
+  const std::string heartbeat = root_->read(heartbeat_object(found.record.cluster), {}).value_or("");
+  found.is_alive = parse_whole<std::int64_t>(heartbeat).value_or(0) > SystemClock().now().ms;
+  if (found.is_alive && !request_.dry_run && !request_.force) return found;
+  read_jobs(found, found.is_alive ? read_newest_checkpoint : read_and_check_packs);  // a running cluster deletes packs at any time
+  read_code(found);
+  return found;
+}
+
+/// The records go first, because a cluster uploads no job that they do not list.
+FoundBackup BackupReader::take_over(const std::string& id) {
+  const ReadNewest claim = [this](RemoteFolder& folder) {
+    return RemoteWriter(folder, context_.writer(RemoteWriterOptions::Claim::TakeOver)).newest();
+  };
+  FoundBackup found = read_record(id, claim);
+  std::map<std::string, StorageLocation> others{{context_.defaults.location.url, context_.defaults.location}};
+  for (const auto& [job, storage] : found.storages) {
+    if (storage.has_record) others[storage.directory] = context_.directory_of(storage);
+  }
+  for (const auto& [url, directory] : others) {
+    if (!url.empty() && url != directory_.url) claim(*thread_.open(record_folder(directory, id)));
+  }
+  read_jobs(found, claim);
+  read_code(found);
+  return found;
+}
+
+FoundBackup BackupReader::read_record(const std::string& id, const ReadNewest& newest) {
+  const std::optional<RemoteCheckpoint> checkpoint = newest(*thread_.open(record_folder(directory_, id)));
+  if (!checkpoint) throw Failure("backup " + id + " is empty");
+  FoundBackup found{id, directory_.url, attached_record(*checkpoint, context_.cipher)};
+  found.storages = job_storages(found.record.content.entries);
+  for (auto& [job, storage] : found.storages) {
+    if (storage.directory == found.record.directory) storage.directory = directory_.url;  // which may be a copy
+    if (storage.declared.directory.empty()) storage.configured = context_.defaults.location.url;
+    for (const auto& [name, value] : request_.storage_options) storage.settings[name] = value;
+  }
+  for (const JobId job : request_.skip_jobs) {
+    found.storages.erase(job);
+    found.record.content.jobs.erase(job);
+  }
+  return found;
+}
+
+void BackupReader::read_jobs(FoundBackup& found, const ReadNewest& newest) {
+  for (const auto& [job, storage] : found.storages) {
+    const StorageLocation folder = job_folder(context_.directory_of(storage), found.id, job);
+    try {
+      if (const auto checkpoint = newest(*thread_.open(folder))) found.saved[job] = attached_job(*checkpoint, context_.cipher);
+    } catch (const Failure& failure) {
+      throw Failure("cannot read " + folder.url + ": " + failure.what() + "; to restore the rest, pass --skip-job " + std::to_string(job));
+    }
+  }
+}
+
+void BackupReader::read_code(FoundBackup& found) {
+  std::set<std::string> code = code_in_catalog(found.record.content.entries);
+  for (const auto& [id, job] : found.record.content.jobs) code.merge(code_of(found.saved.contains(id) ? found.saved.at(id) : job));
+  for (const std::string& hash : code) {
+    if (!context_.services.has_bundle(hash) && !download_code(context_, *root_, found.id, hash)) found.missing_code.insert(hash);
+  }
+}
+
+}  // namespace weir::backup

@@ -1,0 +1,77 @@
+#include <weir/actors/job_storage.hpp>
+
+#include <algorithm>
+#include <array>
+
+#include <weir/base/confinement.hpp>
+#include <weir/graph/catalog_links.hpp>
+
+namespace weir::backup {
+
+JobStorages job_storages(const StoredEntries& entries) {
+  JobStorages all;
+  for (const auto& [name, entry] : entries.of_kind(kStorageEntries))
+    all[std::stoull(name)] = wire::decode<wire::JobStorage>(entry.value).or_throw();
+  return all;
+}
+
+std::optional<wire::JobStorage> storage_of(const StoredEntries& entries, JobId job) {
+  const StoredEntry* entry = entries.find(kStorageEntries, std::to_string(job));
+  return entry != nullptr ? std::optional(wire::decode<wire::JobStorage>(entry->value).or_throw()) : std::nullopt;
+}
+
+EntryChange storage_change(JobId job, const std::optional<wire::JobStorage>& storage) {
+  return {kStorageEntries, std::to_string(job), storage ? std::optional(wire::encode(*storage)) : std::nullopt};
+}
+
+std::string backup_id(const StoredEntries& entries) {
+  const StoredEntry* entry = entries.find(kClusterEntries, kBackupEntry);
+  return entry != nullptr ? entry->value : "";
+}
+
+std::optional<wire::JobStorage> choose_storage(const JobRecord& job, std::optional<wire::JobStorage> current,
+                                               wire::StorageDeclared declared, const std::string& node_directory) {
+  // Nodes upload with their own credentials and outside any confinement, so a developer must not choose the destination.
+  if (job.plan.options.contains(kOwnerOption) || !is_remote_url(declared.directory))
+    declared = {.publishes_after_upload = declared.publishes_after_upload};
+  const std::string configured = without_final_slashes(declared.directory.empty() ? node_directory : declared.directory);
+  if (current && (current->configured == configured || current->directory == configured)) {
+    if (declared.settings != current->declared.settings) current->settings = declared.settings;
+    current->declared = std::move(declared);
+    current->configured = configured;
+    current->has_record = current->has_record || node_directory.empty();
+    return current;
+  }
+  // The only copy of an ended job's state may be in its present directory.
+  if (job.ended() && (current || job.wish == JobWish::Cancel || job.outcome->state == JobOutcome::State::Finished)) return current;
+  if (configured.empty()) return std::nullopt;
+  return wire::JobStorage{.declared = declared,
+                          .configured = configured,
+                          .directory = configured,
+                          .settings = declared.settings,
+                          .has_record = node_directory.empty() || configured == node_directory,
+                          .is_from_start = job.manifests.empty()};
+}
+
+StorageLocation directory_of(const wire::JobStorage& storage, const StorageSettings& node_settings) {
+  StorageLocation directory(storage.directory, storage.settings);
+  directory.settings.insert(node_settings.begin(), node_settings.end());
+  return directory;
+}
+
+bool is_in_backup(const JobRecord& job, const JobStorages& storages) {
+  const auto links = job.plan.options.find(kCatalogOption);
+  return storages.contains(job.id) || (links != job.plan.options.end() && !links->second.empty());
+}
+
+std::string without_final_slashes(std::string url) {
+  url.erase(url.find_last_not_of('/') + 1);
+  return url;
+}
+
+bool is_credential(std::string_view setting) {
+  constexpr std::array kEndings{"key", "token", "password", "secret"};
+  return std::ranges::any_of(kEndings, [&](const char* ending) { return setting.ends_with(ending); });
+}
+
+}  // namespace weir::backup
