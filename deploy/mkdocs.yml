@@ -124,6 +124,8 @@ nav:
           - HDFS: connectors/hdfs.md
           - Parquet: connectors/parquet.md
           - Delta Lake and Iceberg: connectors/lake.md
+          - Delta Lake features: connectors/delta.md
+          - Lake compaction: connectors/lake-compaction.md
           - Reading lake tables: connectors/lake-reading.md
       - Elasticsearch and OpenSearch: connectors/elasticsearch.md
       - Apache Kafka: connectors/kafka.md

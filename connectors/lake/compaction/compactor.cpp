@@ -3,9 +3,9 @@
 #include <algorithm>
 
 #include <weir/base/operator_warning.hpp>
-#include <weir/encoding/ascii.hpp>
 #include <weir/lake/file_layout.hpp>
 #include <weir/lake/file_merger.hpp>
+#include <weir/lake/sink_options.hpp>
 
 namespace weir::lake {
 namespace {
@@ -51,9 +51,9 @@ class CompactionRounds {
     const TableDescription* found = log_->refresh();
     if (found == nullptr || scan_->refresh().uuid != found->uuid) throw PermanentFailure("it was removed or replaced");
     TableDescription description = *found;
-    if (const auto tracking = found->properties.find("delta.enableRowTracking");
-        tracking != found->properties.end() && ascii::lowercase(tracking->second) == "true")
-      throw PermanentFailure("it has row tracking, and Weir would not preserve the row IDs; compact it with Spark's OPTIMIZE");
+    if (table_.format == LakeFormat::Delta ? keyword_property(found->properties, "delta.enableRowTracking") == "true"
+                                           : keyword_property(found->properties, "format-version") == "3")
+      throw PermanentFailure("it has row IDs, which Weir would not preserve; turn off 'auto-compaction', and compact it with Spark");
     for (const auto& [key, value] : table_.properties) description.properties[key] = value;
     const VersionId id = scan_->resolve({});
     ScanSchema schema = scan_->schema(std::nullopt);
@@ -95,7 +95,8 @@ class CompactionRounds {
     const EncodedParquet encoded = merger.merge(group, layout.encoding());
     for (const ScanFile& input : group) rewrite.removed.push_back(input.file);
     if (encoded.rows == 0) return;
-    TableFile& file = rewrite.added.emplace_back(layout.describe(encoded, table_.file_prefix));
+    const std::string prefix = table_.file_prefix + (group[0].file.content == FileContent::Data ? "" : "deletes-");
+    TableFile& file = rewrite.added.emplace_back(layout.describe(encoded, prefix));
     file.content = group[0].file.content;
     file.spec_id = group[0].file.spec_id;
     file.partition = group[0].file.partition;

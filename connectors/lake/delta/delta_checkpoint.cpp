@@ -2,6 +2,7 @@
 #include <numeric>
 
 #include <weir/encoding/percent.hpp>
+#include <weir/lake/data_input.hpp>
 #include <weir/lake/delta_replay_library.hpp>
 #include <weir/parquet/parquet_reader.hpp>
 #include <weir/parquet/parquet_writer.hpp>
@@ -20,7 +21,10 @@ bool has_struct_statistics(const TableState& table) {
 }
 
 ParquetReader open_part(TableFolder& folder, const std::string& name, const ParquetField& columns) {
-  return ParquetReader({name, parquet_in_memory(required_file(folder, name)), columns});
+  constexpr std::int64_t kWholeFileBytes = 4 << 20;  // up to this size, one request is faster than reading only some columns
+  const auto bytes = static_cast<std::int64_t>(folder.size(name).value_or(0));
+  auto input = bytes > kWholeFileBytes ? open_data_input(folder, name, bytes) : parquet_in_memory(required_file(folder, name));
+  return ParquetReader({name, std::move(input), columns});
 }
 
 /// Visits the kinds of action that `columns` has.
