@@ -44,16 +44,16 @@ class IcebergLog final : public TableLog {
 
   const TableDescription* refresh() override {
     return reporting_invalid_metadata([&]() -> const TableDescription* {
-      const MetadataPtr json = handle_->load();
+      const MetadataPtr json = reload();
       if (!json) return nullptr;
-      if (table_ && table_->json == json) return &description_;
-      Metadata table(json);
-      if (normalized_location(table.location) != folder().location())
-        throw PermanentFailure("its metadata says that it is in " + table.location + "; use that path");
+      if (!table_ || table_->json != json) {
+        Metadata table(json);
+        retention_ = retention_of(table);
+        description_ = describe_table(table);
+        table_ = std::move(table);
+      }
       handle_->repair();
-      retention_ = retention_of(table);
-      description_ = describe_table(table);
-      table_ = std::move(table);
+      is_refreshed_ = true;
       return &description_;
     });
   }
@@ -94,13 +94,18 @@ class IcebergLog final : public TableLog {
   }
 
  private:
+  MetadataPtr reload() {
+    is_refreshed_ = false;
+    return handle_->load();
+  }
+
   CommitOutcome attempt(const std::function<CommitOutcome(SnapshotWriter&)>& write) {
     return reporting_invalid_metadata([&] {
       try {
         SnapshotWriter writer(folder(), *table_, head_manifests());
         return write(writer);
       } catch (const MissingFile&) {
-        if (Metadata(handle_->load()).head() == table_->head()) throw;
+        if (Metadata(reload()).head() == table_->head()) throw;
         return CommitOutcome::Conflict;  // another writer has expired the snapshot
       }
     });
@@ -127,18 +132,19 @@ class IcebergLog final : public TableLog {
 
   /// Returns the new metadata, or null if nothing was committed.
   MetadataPtr send(const CommitRequest& request) {
+    if (!std::exchange(is_refreshed_, false)) return nullptr;
     CatalogCommit result;
     try {
       result = handle_->commit(request.requirements, request.updates);
     } catch (const PermanentFailure& refusal) {
       // No requirement covers a sequence number that a commit to another branch has taken, and some catalogs call that a bad request.
-      if (Metadata(handle_->load()).last_sequence == table_->last_sequence) throw;
+      if (Metadata(reload()).last_sequence == table_->last_sequence) throw;
       throw Failure(refusal.what());
     }
     if (result.outcome == CatalogCommit::Outcome::Unknown)
       throw Failure("the outcome of a commit to " + name_ + " is unknown: " + result.reason);
     if (result.outcome == CatalogCommit::Outcome::Conflict) return nullptr;
-    return result.metadata ? result.metadata : handle_->load();
+    return result.metadata;
   }
 
   /// The commit has succeeded, so a failure here only leaves orphan files.
@@ -156,6 +162,7 @@ class IcebergLog final : public TableLog {
   const std::string name_;
   const std::unique_ptr<IcebergTableHandle> handle_;
   std::optional<Metadata> table_;
+  bool is_refreshed_ = false;  // `table_` is the version that the handle has seen last, and would commit to
   TableDescription description_;
   std::optional<Retention> retention_;
   VersionId last_committed_ = kNoVersion;
