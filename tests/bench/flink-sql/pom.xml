@@ -203,7 +203,7 @@
             </manifest>
             <manifestEntries>
               <!-- Flink looks into these packages by reflection. -->
-              <Add-Opens>java.base/java.lang java.base/java.util java.base/java.time</Add-Opens>
+              <Add-Opens>java.base/java.lang java.base/java.nio java.base/java.util java.base/java.time</Add-Opens>
             </manifestEntries>
           </archive>
         </configuration>
