@@ -13,9 +13,10 @@ using EntrySet = std::set<const ManifestEntry*>;
 
 /// The live entries of the head.
 struct HeadFiles {
-  HeadFiles(TableFolder& folder, const SnapshotWriter& writer) : manifests(writer.manifests()) {
+  HeadFiles(const SnapshotWriter& writer, EntryCache& cache) : manifests(writer.manifests()) {
     for (const Manifest& manifest : manifests) {
-      for (const ManifestEntry& entry : entries.emplace_back(read_live_entries(folder, writer.table(), manifest)))
+      if (!cache.contains(manifest.path)) cache.emplace(manifest.path, read_live_entries(writer.folder(), writer.table(), manifest));
+      for (const ManifestEntry& entry : entries.emplace_back(cache.at(manifest.path)))
         (manifest.has_deletes ? deletes : data).push_back(&entry);
     }
   }
@@ -33,7 +34,7 @@ struct HeadFiles {
   }
 
   std::vector<Manifest> manifests;
-  std::vector<std::vector<ManifestEntry>> entries;  // of each manifest
+  std::vector<std::span<const ManifestEntry>> entries;  // of each manifest
   DeleteIndex::Entries data;
   DeleteIndex::Entries deletes;
 };
@@ -56,7 +57,7 @@ EntrySet unused_deletes(DeleteIndex index, const DeleteIndex::Entries& deletes, 
 
 }  // namespace
 
-void remove_partitions(TableFolder& folder, SnapshotWriter& writer, const std::vector<std::vector<Scalar>>& partitions) {
+void remove_partitions(SnapshotWriter& writer, const std::vector<std::vector<Scalar>>& partitions) {
   if (partitions.empty()) return;
   const Metadata& table = writer.table();
   std::set<std::string> keys;
@@ -67,16 +68,16 @@ void remove_partitions(TableFolder& folder, SnapshotWriter& writer, const std::v
       throw PermanentFailure(
           "it has data files of an earlier partition spec, so single partitions cannot be overwritten; rewrite these files first, for "
           "example with Spark's rewrite_data_files");
-    writer.remove(manifest, read_live_entries(folder, table, manifest),
+    writer.remove(manifest, read_live_entries(writer.folder(), table, manifest),
                   [&](const ManifestEntry& entry) { return removes_all || keys.contains(entry.partition()); });
   }
 }
 
-std::optional<CommitOutcome> write_replacement(TableFolder& folder, SnapshotWriter& writer, const TableRewrite& rewrite) {
+std::optional<CommitOutcome> write_replacement(SnapshotWriter& writer, const TableRewrite& rewrite, EntryCache& cache) {
   const Metadata& table = writer.table();
   if (table.format_version > 2)
     throw PermanentFailure("compaction does not preserve the row lineage of format version 3; turn off 'auto-compaction'");
-  HeadFiles head(folder, writer);
+  HeadFiles head(writer, cache);
   if (!head.find(table, rewrite.added).empty()) return CommitOutcome::Committed;
   const Snapshot* start = table.snapshot(rewrite.read_version);
   EntrySet removed = head.find(table, rewrite.removed);

@@ -73,7 +73,7 @@ class IcebergLog final : public TableLog {
 
   CommitOutcome commit(const TableCommit& commit) override {
     return attempt([&](SnapshotWriter& writer) {
-      if (commit.overwritten) remove_partitions(folder(), writer, *commit.overwritten);
+      if (commit.overwritten) remove_partitions(writer, *commit.overwritten);
       for (const std::vector<TableFile>& group : commit.groups) {
         writer.add(mapped(group, [&](const TableFile& file) { return writer.entry_for(file); }));
         writer.finish_snapshot();
@@ -87,10 +87,12 @@ class IcebergLog final : public TableLog {
   }
 
   CommitOutcome rewrite(const TableRewrite& rewrite) override {
-    return attempt([&](SnapshotWriter& writer) {
-      const auto outcome = write_replacement(folder(), writer, rewrite);
-      return outcome ? *outcome : publish(writer, writer.request());
+    const CommitOutcome outcome = attempt([&](SnapshotWriter& writer) {
+      const auto known = write_replacement(writer, rewrite, entries_);
+      return known ? *known : publish(writer, writer.request());
     });
+    if (outcome != CommitOutcome::Conflict) entries_.clear();
+    return outcome;
   }
 
  private:
@@ -121,7 +123,8 @@ class IcebergLog final : public TableLog {
     const auto expired = retention_ ? expire_snapshots(writer.table(), *retention_, request) : std::vector<VersionId>();
     const MetadataPtr after = send(request);
     if (!after) {
-      writer.discard();
+      // A request that was sent twice, for example by a proxy, conflicts with itself.
+      if (const Metadata now(reload()); now.head() != table_->head() && !now.snapshot(writer.table().head())) writer.discard();
       return CommitOutcome::Conflict;
     }
     last_committed_ = writer.table().head();
@@ -130,17 +133,10 @@ class IcebergLog final : public TableLog {
     return CommitOutcome::Committed;
   }
 
-  /// Returns the new metadata, or null if nothing was committed.
+  /// Returns the new metadata, or null after a conflict.
   MetadataPtr send(const CommitRequest& request) {
     if (!std::exchange(is_refreshed_, false)) return nullptr;
-    CatalogCommit result;
-    try {
-      result = handle_->commit(request.requirements, request.updates);
-    } catch (const PermanentFailure& refusal) {
-      // No requirement covers a sequence number that a commit to another branch has taken, and some catalogs call that a bad request.
-      if (Metadata(reload()).last_sequence == table_->last_sequence) throw;
-      throw Failure(refusal.what());
-    }
+    const CatalogCommit result = handle_->commit(request.requirements, request.updates);
     if (result.outcome == CatalogCommit::Outcome::Unknown)
       throw Failure("the outcome of a commit to " + name_ + " is unknown: " + result.reason);
     if (result.outcome == CatalogCommit::Outcome::Conflict) return nullptr;
@@ -167,6 +163,7 @@ class IcebergLog final : public TableLog {
   std::optional<Retention> retention_;
   VersionId last_committed_ = kNoVersion;
   std::vector<Manifest> last_manifests_;
+  EntryCache entries_;
   DeletionQueue deletions_;
   bool has_warned_ = false;
 };

@@ -25,6 +25,7 @@ class SnapshotWriter {
   /// Deletes the files of an attempt that has certainly failed.
   void discard();
 
+  TableFolder& folder() const { return folder_; }
   /// The table with the finished snapshots, which have no JSON, and the manifests of the last one.
   const Metadata& table() const { return table_; }
   const std::vector<Manifest>& manifests() const { return manifests_; }
