@@ -127,6 +127,7 @@ nav:
           - Delta Lake features: connectors/delta.md
           - Lake compaction: connectors/lake-compaction.md
           - Reading lake tables: connectors/lake-reading.md
+          - Iceberg snapshots and maintenance: connectors/iceberg-format.md
       - Elasticsearch and OpenSearch: connectors/elasticsearch.md
       - Apache Kafka: connectors/kafka.md
       - MySQL and MariaDB (JDBC): connectors/mysql.md
