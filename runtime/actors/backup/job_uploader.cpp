@@ -3,22 +3,13 @@
 #include <algorithm>
 
 #include <weir/actors/part_names.hpp>
+#include <weir/base/mapped.hpp>
 #include <weir/state/part_list.hpp>
 
 namespace weir::backup {
 namespace {
 
 constexpr std::uint64_t kUploadBatchBytes = 32 << 20;  // a node holds a batch in memory, and its checkpoints wait while it reads one
-
-std::map<ChunkId, std::uint64_t> sizes_of(const Manifest& manifest, const std::vector<ChunkId>& sorted) {
-  std::map<ChunkId, std::uint64_t> sizes;
-  for (const OperatorParts& op : manifest.operators) {
-    for (const PartReference& part : op.parts) {
-      if (std::ranges::binary_search(sorted, part.chunk)) sizes[part.chunk] = part.bytes;
-    }
-  }
-  return sizes;
-}
 
 }  // namespace
 
@@ -73,7 +64,7 @@ void JobUploader::write(const JobRecord& job) {
   const bool has_parts = is_whole_ && newest && newest->manifest.checkpoint == job.newest_checkpoint();
   const Manifest manifest = has_parts ? newest->manifest : expanded(job.manifests.front());
   is_whole_ = false;
-  if (!has_parts) upload_parts(manifest);
+  if (!has_parts) upload_parts(job.manifests.front(), writer().plan(manifest));
   unpinned_ = 0;
   writer().commit(manifest, attachments_of(job, context_.cipher));
   if (writer().collect_garbage() > 0) throw Failure("objects were deleted from " + location_.url + "; uploading them again");
@@ -133,45 +124,76 @@ StoreCalls::Replies JobUploader::ask_all(wire::UploadStep step, const std::vecto
   return replies;
 }
 
-JobUploader::Holders JobUploader::pin(const std::vector<ChunkId>& chunks) {
-  Holders holders;
-  for (const auto& [node, reply] : ask_all(wire::UploadStep::Pin, chunks)) {
-    for (std::size_t at = reply.content.find('1'); at < chunks.size(); at = reply.content.find('1', at + 1))
-      holders[chunks[at]].push_back(node);
+std::vector<JobUploader::Group> JobUploader::groups_of(const Manifest& logged, const UploadPlan& plan) const {
+  std::map<ChunkId, const PartReference*> references;  // several tasks may have inherited one
+  for (const OperatorParts& op : logged.operators) {
+    for (const PartReference& part : op.parts) references[part.chunk] = &part;
   }
-  unpinned_ = 0;
-  for (const ChunkId& chunk : chunks) {
-    if (!holders.contains(chunk)) fail_for_missing(chunk);
+  std::vector<Group> groups;
+  const auto read = [&](const ChunkId& list) { return lists_.at(list); };
+  for (const auto& [chunk, reference] : references) {
+    Group group{chunk};
+    walk_parts({reference, 1}, read, [&](const PartReference& part) {
+      if (std::ranges::binary_search(plan.chunks, part.chunk))
+        group.sizes[part.chunk] = is_part_list(part.chunk) ? lists_.at(part.chunk).size() : part.bytes;
+      return true;
+    }).or_throw();
+    if (!group.sizes.empty()) groups.push_back(std::move(group));
   }
-  return holders;
+  return groups;
 }
 
-/// Each round gives every node one batch. A part that turns out to be corrupt goes to its next holder.
-void JobUploader::upload_parts(const Manifest& manifest) {
-  const UploadPlan plan = writer().plan(manifest);
-  const std::map<ChunkId, std::uint64_t> sizes = sizes_of(manifest, plan.chunks);
-  const wire::UploadRequest empty{
-      .step = static_cast<std::uint8_t>(wire::UploadStep::Upload), .prefix = plan.prefix, .folder = location_.url};
-  for (Holders remaining = pin(plan.chunks); !remaining.empty();) {
-    StoreCalls::Requests requests;
-    std::map<ClusterNodeId, std::uint64_t> batch_bytes;
-    for (auto& [chunk, holders] : remaining) {
-      if (holders.empty()) fail_for_missing(chunk);
-      const ClusterNodeId node = holders[chunk.task % holders.size()];
-      if (batch_bytes[node] >= kUploadBatchBytes) continue;
-      batch_bytes[node] += sizes.at(chunk);
-      requests.try_emplace(node, empty).first->second.parts.push_back(name_of_part(chunk));
-      std::erase(holders, node);
-    }
-    std::string error;
-    for (const auto& [node, reply] : calls_.ask(std::move(requests))) {
-      if (!reply.error.empty()) error = reply.error;
-      const PackedChunks packed = reply.error.empty() ? decode_packed_chunks(reply.content).or_throw() : PackedChunks();
-      writer().add(packed);
-      for (const auto& [chunk, range] : packed) bytes_ += remaining.erase(chunk) * range.bytes;
-    }
-    if (!error.empty()) throw Failure(error);
+/// Pinning a list pins its members, so the message to all nodes stays small.
+void JobUploader::pin(std::span<Group> groups) {
+  for (const auto& [node, reply] : ask_all(wire::UploadStep::Pin, mapped(groups, [](const Group& group) { return group.reference; }))) {
+    for (std::size_t at = reply.content.find('1'); at < groups.size(); at = reply.content.find('1', at + 1))
+      groups[at].holders.push_back(node);
   }
+  unpinned_ = 0;
+}
+
+/// Each round gives every node one batch.
+void JobUploader::upload_parts(const Manifest& logged, const UploadPlan& plan) {
+  std::vector<Group> groups = groups_of(logged, plan);
+  pin(groups);
+  while (!groups.empty()) {
+    std::vector<Group> batches;
+    std::map<ClusterNodeId, std::uint64_t> batch_bytes;
+    for (Group& group : groups) {
+      if (group.holders.empty()) fail_for_missing(group.sizes.begin()->first);
+      Group& batch = batches.emplace_back(Group{group.reference, {}, group.holders});
+      for (std::uint64_t& bytes = batch_bytes[group.uploader()]; bytes < kUploadBatchBytes && !group.sizes.empty();) {
+        bytes += group.sizes.begin()->second;
+        batch.sizes.insert(group.sizes.extract(group.sizes.begin()));
+      }
+    }
+    std::ranges::move(upload_batches(std::move(batches), plan.prefix), std::back_inserter(groups));
+    std::erase_if(groups, [](const Group& group) { return group.sizes.empty(); });
+  }
+}
+
+/// Returns the chunks that were missing or corrupt, with their remaining holders.
+std::vector<JobUploader::Group> JobUploader::upload_batches(std::vector<Group> batches, const std::string& prefix) {
+  const wire::UploadRequest empty{.step = static_cast<std::uint8_t>(wire::UploadStep::Upload), .prefix = prefix, .folder = location_.url};
+  StoreCalls::Requests requests;
+  for (const Group& batch : batches) {
+    for (const auto& [chunk, bytes] : batch.sizes)
+      requests.try_emplace(batch.uploader(), empty).first->second.parts.push_back(name_of_part(chunk));
+  }
+  PackedChunks packed;
+  std::string error;
+  for (const auto& [node, reply] : calls_.ask(std::move(requests))) {
+    if (reply.error.empty()) packed.merge(decode_packed_chunks(reply.content).or_throw());
+    else error = reply.error;
+  }
+  writer().add(packed);
+  for (const auto& [chunk, range] : packed) bytes_ += range.bytes;
+  if (!error.empty()) throw Failure(error);
+  for (Group& batch : batches) {
+    std::erase_if(batch.sizes, [&](const auto& chunk) { return packed.contains(chunk.first); });
+    std::erase(batch.holders, batch.uploader());
+  }
+  return batches;
 }
 
 void JobUploader::fail_for_missing(const ChunkId& chunk) const {

@@ -36,15 +36,24 @@ class JobUploader {
   void read_job(const std::function<void(const StorageResult<JobRecord>&)>& done);
 
  private:
-  using Holders = std::map<ChunkId, std::vector<ClusterNodeId>>;
+  /// The chunks to upload of one reference in the logged manifest: a part, or a part list and its members, which have the same holders.
+  struct Group {
+    ChunkId reference;
+    std::map<ChunkId, std::uint64_t> sizes = {};
+    std::vector<ClusterNodeId> holders = {};
+
+    ClusterNodeId uploader() const { return holders[reference.task % holders.size()]; }
+  };
 
   RemoteWriter& writer();
   void write(const JobRecord& job);
   Manifest expanded(const Manifest& manifest);
   void read_lists(const std::vector<ChunkId>& lists);
   StoreCalls::Replies ask_all(wire::UploadStep step, const std::vector<ChunkId>& chunks);
-  Holders pin(const std::vector<ChunkId>& chunks);
-  void upload_parts(const Manifest& manifest);
+  std::vector<Group> groups_of(const Manifest& logged, const UploadPlan& plan) const;
+  void pin(std::span<Group> groups);
+  void upload_parts(const Manifest& logged, const UploadPlan& plan);
+  std::vector<Group> upload_batches(std::vector<Group> batches, const std::string& prefix);
   [[noreturn]] void fail_for_missing(const ChunkId& chunk) const;
 
   const BackupContext& context_;
