@@ -31,10 +31,12 @@ set_target_properties(pattern_speed pattern_speed_bundle PROPERTIES EXCLUDE_FROM
 weir_add_job(accounts disk/accounts.cpp)
 set_target_properties(accounts accounts_bundle PROPERTIES EXCLUDE_FROM_ALL TRUE)
 
-add_executable(growth EXCLUDE_FROM_ALL growth/growth.cpp)
-target_link_libraries(growth PRIVATE weir_actors_cluster Weir::weir)
-target_compile_options(growth PRIVATE -Wno-missing-field-initializers)
-target_include_directories(growth PRIVATE "${PROJECT_SOURCE_DIR}/tests")
+foreach(name IN ITEMS growth terabyte)
+  add_executable(${name} EXCLUDE_FROM_ALL ${name}/${name}.cpp)
+  target_link_libraries(${name} PRIVATE weir_actors_cluster Weir::weir)
+  target_compile_options(${name} PRIVATE -Wno-missing-field-initializers)
+  target_include_directories(${name} PRIVATE "${PROJECT_SOURCE_DIR}/tests")
+endforeach()
 
 # The programs of feed_peers.py.
 weir_add_job(feeds feeds/feeds.cpp)
