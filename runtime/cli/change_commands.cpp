@@ -157,14 +157,14 @@ void tune(api::ChangeRequest& request, const std::vector<std::string>& words) {
 
 /// A script is planned here first, with the options that the job will have, so that errors come with their lines. Of several jobs in
 /// it, the last one is the one that runs on.
-std::string upload_script(const api::ChangeRequest& request, const ChangeLine& line, ChangeClient& client) {
+PackedJob pack_upgrade(const api::ChangeRequest& request, const ChangeLine& line, ChangeClient& client) {
   std::map<std::string, std::string> options = request.options;
   options.merge(client.job_info(client.find_job(line.job)).options);
   for (const std::string& name : line.unset) options.erase(name);
   std::erase_if(options, [](const auto& option) { return backfill::is_option(option.first); });
   const ScriptBundle script = line.scripts->read(line.bundle, options);
-  const ReadCatalog catalog{[&] { return client.catalog(); }, [&](const std::string& id) { return client.function_code(id); }};
-  return client.upload_bytes(to_bytes(line.scripts->pack(script, options, catalog).back().bundle));
+  const ReadCatalog catalog{[&] { return client.catalog(); }, [&](const std::string& id) { return client.function_code(id); }, true};
+  return last_job_of(line.scripts->pack(script, options, catalog));
 }
 
 /// Only the cluster has the old script, so a dry run there tells what the new one does to state.
@@ -188,8 +188,11 @@ void upgrade(api::ChangeRequest& request, ChangeLine& line, ChangeClient& client
   request.restart = line.bundle.empty();
   if (request.restart) return;
   if (is_script(line.bundle)) {
-    request.bundle = upload_script(request, line, client);
-    if (!request.dry_run) check_script_state(request, line, client);
+    const PackedJob job = pack_upgrade(request, line, client);
+    request.bundle = client.upload_bytes(to_bytes(job.bundle));
+    if (request.dry_run) return;
+    check_script_state(request, line, client);
+    for (const auto& change : job.before) change();
     return;
   }
   if (const auto mark = read_bundle_mark(line.bundle); !mark) throw Misuse(mark.error().message);

@@ -20,13 +20,27 @@ struct SubmitRequest;
 
 namespace weir::cli {
 
+/// Statements that change external catalogs. They throw Failure.
+using CatalogChanges = std::vector<std::function<void()>>;
+
 /// One job of a script, with the execution settings from its SET statements.
 struct PackedJob {
   ScriptBundle bundle;
   std::optional<std::uint32_t> parallelism = {};
   std::optional<std::uint32_t> checkpoint_interval_ms = {};
   std::optional<std::string> savepoint = {};
+  CatalogChanges before = {};
+  CatalogChanges after = {};  // of the last job, when it has finished
+  bool has_ddl = false;       // so its bundle changes once it has run
 };
+
+/// A script that continues from existing state runs only its last job, after the catalog changes of all jobs.
+inline PackedJob last_job_of(const std::vector<PackedJob>& jobs) {
+  PackedJob last = jobs.back();
+  last.before.clear();
+  for (const PackedJob& job : jobs) last.before.insert(last.before.end(), job.before.begin(), job.before.end());
+  return last;
+}
 
 /// The errors of a script, one per line, each starting with its position. They are printed unchanged.
 class ScriptRefused final : public Failure {
@@ -38,6 +52,7 @@ class ScriptRefused final : public Failure {
 struct ReadCatalog {
   std::function<std::vector<CatalogObject>()> objects;
   ReadStoredCode code;
+  bool continues = false;  // the script is for an upgrade or a savepoint
 };
 
 struct ScriptSupport {

@@ -97,14 +97,15 @@ void add_state_options(api::SubmitRequest& request, const SubmitLine& line) {
 enum class Waiting : std::uint8_t { UntilSubmitted, UntilEnded };
 
 /// An active job with the same name, code and options means that a deployment ran twice. Only the jobs with an id below `before` count.
+/// A request without a bundle matches any code.
 Result<void> check_not_duplicate(ApiClient& client, const std::string& name, const api::SubmitRequest& request,
                                  std::uint64_t before = std::numeric_limits<std::uint64_t>::max()) {
   for (api::JobInfo& other : answer<api::JobList>(client.get("/jobs")).jobs) {
     if (other.id >= before || other.ended_ms || other.status == "stopping") continue;
     if (!request.options.contains(kOwnerOption)) other.options.erase(kOwnerOption);
-    if (other.name != name || other.bundle != request.bundle || other.options != request.options) continue;
+    if (other.name != name || (!request.bundle.empty() && other.bundle != request.bundle) || other.options != request.options) continue;
     return Error{"job " + std::to_string(other.id) + " already has the name '" + name +
-                 "' and the same code and options, so every result would be written twice; to run both, pass --name or --allow-duplicate"};
+                 "' and the same " + (request.bundle.empty() ? "" : "code and ") + "options, so every result would be written twice; to run both, pass --name or --allow-duplicate"};
   }
   return {};
 }
@@ -141,10 +142,10 @@ std::string send_job(Invocation& invocation, const SubmitLine& line, ApiClient& 
 void submit_script(Invocation& invocation, const SubmitLine& line, Waiting waiting) {
   const api::SubmitRequest given = request_of(line);
   const ReadCatalog catalog{[&] { return ApiClient(invocation.connection).catalog(); },
-                            [&](const std::string& id) { return ApiClient(invocation.connection).function_code(id); }};
+                            [&](const std::string& id) { return ApiClient(invocation.connection).function_code(id); }, given.from_savepoint.has_value()};
   std::vector<PackedJob> jobs =
       or_misuse([&] { return invocation.scripts.pack(invocation.scripts.read(line.bundle, given.options), given.options, catalog); });
-  if (given.from_savepoint || jobs.back().savepoint) jobs.erase(jobs.begin(), jobs.end() - 1);
+  if (given.from_savepoint || jobs.back().savepoint) jobs = {last_job_of(jobs)};
   ApiClient client(invocation.connection);
   const auto upload = [&](const PackedJob& job) {
     api::SubmitRequest request = given;
@@ -157,15 +158,20 @@ void submit_script(Invocation& invocation, const SubmitLine& line, Waiting waiti
     return request;
   };
   const api::SubmitRequest last_request = upload(jobs.back());
-  if (!line.allows_duplicate) check_not_duplicate(client, given.name.value_or(jobs.back().bundle.job), last_request).or_throw();
+  api::SubmitRequest compared = last_request;
+  if (jobs.back().has_ddl) compared.bundle.clear();
+  if (!line.allows_duplicate) check_not_duplicate(client, given.name.value_or(jobs.back().bundle.job), compared).or_throw();
   for (const PackedJob& job : jobs) {
     const bool last = &job == &jobs.back();
     api::SubmitRequest request = jobs.size() == 1 ? last_request : upload(job);  // an unused bundle expires while earlier jobs run
     if (request.name && !last) *request.name += "-" + std::to_string(job.bundle.number + 1);
-    const std::string path = send_job(invocation, line, client, request, last ? waiting : Waiting::UntilEnded);
-    if (!last && answer<api::JobInfo>(client.get(path)).status != "finished") {
+    const bool ends_script = last && job.after.empty();
+    for (const auto& change : job.before) change();
+    const std::string path = send_job(invocation, line, client, request, ends_script ? waiting : Waiting::UntilEnded);
+    if (!ends_script && answer<api::JobInfo>(client.get(path)).status != "finished") {
       throw Failure("the script's later statements were not submitted, since this job did not finish");
     }
+    for (const auto& change : job.after) change();
   }
 }
 

@@ -109,6 +109,7 @@ ScriptRun::ScriptRun(const sql::Script& script, std::vector<std::string> words, 
   restored.stored_catalogs = [&](const sql::ScriptSettings& settings) {
     return planned_.text ? planned_.catalogs : resumed_catalogs(settings, std::filesystem::path(script.name).stem().string());
   };
+  restored.continues = [&](const sql::ScriptSettings& settings) { return continues_job(settings); };
   plan(restored);
   // The location of the state is known only after planning, so the script is planned again if stored plans or joins matter.
   restored.stored_plans = stored_plans_if_different();
@@ -299,10 +300,27 @@ std::string ScriptRun::resumed_catalogs(const sql::ScriptSettings& settings, con
   return options.state_dir.empty() ? "" : read_stored_catalogs(options.state_dir);
 }
 
+bool ScriptRun::continues_job(const sql::ScriptSettings& settings) {
+  if (!given_.contains("resume") || given_.contains("from-savepoint")) return given_.contains("from-savepoint");
+  return has_checkpoints(parse(options_of_settings(settings))->run.state_dir);
+}
+
+bool ScriptRun::will_be_refused() const {
+  if (jobs_.empty()) return false;
+  const RunOptions& options = jobs_.back().options;
+  return options.start == StartMode::Start && !options.state_dir.empty() && has_checkpoints(options.state_dir);
+}
+
+void ScriptRun::change_catalog(const sql::CatalogStep& change) {
+  if (given_.contains(kRowsTo)) return;
+  change.apply();
+  planned_.catalogs += change.receipt;
+  store_catalogs();
+}
+
 void ScriptRun::store_catalogs() const {
   if (planned_.catalogs.empty() || jobs_.empty() || jobs_.back().options.state_dir.empty()) return;
   const RunOptions& options = jobs_.back().options;
-  if (options.start == StartMode::Start && has_checkpoints(options.state_dir)) return;  // this run will be refused
   const StateDirectory locked = state_directory_of(jobs_.back().plan, options);
   write_stored_catalogs(options.state_dir, planned_.catalogs);
 }
@@ -325,10 +343,12 @@ int ScriptRun::run() && {
     return kDone;
   }
   if (!jobs_.empty()) start_over_if_needed();
-  store_catalogs();
+  const bool is_refused = will_be_refused();
+  if (!is_refused) store_catalogs();
   std::size_t number = 0;
   for (const sql::ScriptStep& step : planned_.steps) {
     std::cout << cli::printable_lines(step.printed) << std::flush;
+    if (step.change && !is_refused) change_catalog(*step.change);
     if (!step.job) continue;
     Job& job = jobs_[number++];
     if (number <= first_job) continue;

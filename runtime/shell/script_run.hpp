@@ -54,7 +54,10 @@ class ScriptRun {
   void start_over_if_needed();
   /// Returns the catalog snapshot of the run that is resumed, or an empty string.
   std::string resumed_catalogs(const sql::ScriptSettings& settings, const std::string& name);
+  bool continues_job(const sql::ScriptSettings& settings);
+  bool will_be_refused() const;
   void store_catalogs() const;
+  void change_catalog(const sql::CatalogStep& change);
   void explain() const;
 
   std::string python_file_;  // empty for a script in SQL

@@ -60,6 +60,7 @@ cli::PackedJob packed_job(ScriptBundle bundle, const sql::PlannedScript& planned
   bundle.stored = planned.stored_text();
   bundle.links = planned.links_text(*planned.jobs()[number]);
   cli::PackedJob job{.bundle = std::move(bundle), .parallelism = settings.parallelism};
+  job.has_ddl = sql::CatalogSnapshot::has_ddl(planned.catalogs);
   job.checkpoint_interval_ms = checkpoint_interval_ms(settings);
   if (is_remote_url(settings.savepoint)) job.savepoint = settings.savepoint;
   else if (!settings.savepoint.empty())
@@ -74,18 +75,23 @@ std::vector<cli::PackedJob> pack_for_cluster(const ScriptBundle& bundle, const s
     const auto code = std::make_shared<ScriptCode>(catalog.code);
     sql::Script script = with_code(script_in(bundle, given), code);
     script.stored_objects = catalog.objects;
+    script.continues = [&](const sql::ScriptSettings&) { return catalog.continues; };
     const sql::PlannedScript planned = plan_with_options(script, given, PythonJob(bundle.python).connectors());
     refuse_secrets(planned);
     print_notices(planned);
     std::vector<cli::PackedJob> jobs;
+    cli::CatalogChanges changes;
     for (const sql::ScriptStep& step : planned.steps) {
       std::cerr << cli::printable_lines(step.printed);
+      if (step.change) changes.push_back(step.change->apply);
       if (!step.job) continue;
       jobs.push_back(packed_job(bundle, planned, jobs.size()));
       jobs.back().bundle.files = code->archive();
+      jobs.back().before = std::exchange(changes, {});
       print_unbounded_state(*step.job, jobs.back().bundle.job);
     }
     if (jobs.empty()) throw Failure(bundle.file + " has no INSERT and no SELECT, so there is no job");
+    jobs.back().after = std::move(changes);
     if (!planned.jobs().back()->settings.checkpoint_directory.empty()) {
       std::cerr << cli::printable(bundle.file) << ": notice: a cluster keeps checkpoints on its nodes; the script's directory is ignored\n";
     }

@@ -4,6 +4,7 @@
 
 #include <weir/base/durable_file.hpp>
 #include <weir/base/version.hpp>
+#include <weir/sql/catalog_snapshot.hpp>
 #include <weir/state/checkpoint_store.hpp>
 
 namespace weir::shell {
@@ -18,8 +19,8 @@ bool has_checkpoints(const std::filesystem::path& directory) {
 
 std::string read_stored_catalogs(const std::filesystem::path& directory) {
   std::string snapshot;
-  if (has_checkpoints(directory)) std::getline(std::ifstream(directory / "catalogs"), snapshot);
-  return snapshot;
+  std::getline(std::ifstream(directory / "catalogs"), snapshot);
+  return sql::CatalogSnapshot::has_ddl(snapshot) || has_checkpoints(directory) ? snapshot : "";
 }
 
 void write_stored_catalogs(const std::filesystem::path& directory, const std::string& snapshot) {

@@ -10,7 +10,7 @@ namespace weir::shell {
 /// Whether the first or the last job of a script has a checkpoint in this state directory.
 bool has_checkpoints(const std::filesystem::path& directory);
 
-/// Empty if there is no snapshot, or no checkpoint that depends on it.
+/// Empty if there is no snapshot, or if neither a checkpoint nor DDL depends on it.
 std::string read_stored_catalogs(const std::filesystem::path& directory);
 /// Replaces the snapshot atomically and durably. Throws Failure.
 void write_stored_catalogs(const std::filesystem::path& directory, const std::string& snapshot);

@@ -12,6 +12,7 @@ struct CatalogTable {
   struct Column {
     std::string name;
     std::string type;  // as in CREATE TABLE: "DECIMAL(10, 2) NOT NULL"
+    std::string comment = {};
   };
 
   std::string name;  // as tables() lists it
@@ -19,6 +20,7 @@ struct CatalogTable {
   std::vector<std::string> primary_key = {};
   std::vector<std::string> partition_keys = {};
   TableOptions::Values options = {};  // in addition to, or instead of, those of table_options(); a location, for example
+  TableOptions::Values properties = {};  // that DDL sets and shows
 };
 
 /// Its functions block for a limited time, and throw Failure. One thread.
@@ -39,6 +41,8 @@ class TableCatalog {
   virtual TableOptions table_options(const std::string& database, const std::string& table) const = 0;
   /// The reader may borrow this catalog.
   virtual std::unique_ptr<CatalogReader> connect() const = 0;
+  /// If so, connect() returns a CatalogWriter (catalog_change.hpp), and contacts no server yet.
+  virtual bool is_writable() const { return false; }
 };
 
 /// A module that reads catalogs defines `extern "C" void weir_NAME_catalog(...)` with this signature.

@@ -7,7 +7,7 @@
 namespace weir::rows {
 
 struct DatabaseWrite {
-  TableOptions connection;  // for a JDBC catalog: as of a jdbc table in its default database
+  TableOptions connection;  // for a catalog: as of a table in its default database
   std::string database;
   TableOptions options;  // of the WITH clause, with their rules
   MirrorPolicy policy;

@@ -31,9 +31,12 @@ databases::TableFilter mirrored_tables(const MirrorSpec& spec) {
   };
 }
 
-/// The CDC connector of a database, or the connector kafka. Its module has the entry points.
+bool is_iceberg_side(const MirrorSpec::Side& side) { return side.connection && side.connection->text("connector") == "iceberg"; }
+
+/// The CDC connector of a database, or the connector kafka or iceberg. Its module has the entry points.
 const OptionTable& connector_of_side(const MirrorSpec::Side& side) {
   const char* name = !side.connection                                                   ? "kafka"
+ : is_iceberg_side(side) ? "iceberg"
                      : side.connection->required("url").starts_with("jdbc:postgresql:") ? "postgres-cdc"
                                                                                         : "mysql-cdc";
   return *find_option_table(OptionTable::Kind::Connector, name);
@@ -45,7 +48,7 @@ Entry& mirror_entry(const MirrorSpec::Side& side, std::string_view suffix) {
   return *reinterpret_cast<Entry*>(module_function(folder, suffix, "", "the connector for '" + side.name() + "'"));
 }
 
-TableOptions with_jdbc_rules(TableOptions connection) {
+TableOptions with_connector_rules(TableOptions connection) {
   const TableConnectors modules{.by_name = {}, .load = load_connector};
   return ConnectedTable({.name = "", .columns = {}, .options = std::move(connection)}, modules).spec().options;
 }
@@ -76,7 +79,7 @@ MirrorPolicy mirror_policy_of(const MirrorSpec& spec, const Options& job_options
 
 GraphNode mirror_sink_node(const MirrorSpec& spec, const Options& job_options) {
   const MirrorSpec::Side& target = spec.target;
-  const DatabaseWrite write{target.connection ? with_jdbc_rules(*target.connection) : TableOptions(), target.database, target.options,
+  const DatabaseWrite write{target.connection ? with_connector_rules(*target.connection) : TableOptions(), target.database, target.options,
                             mirror_policy_of(spec, job_options)};
   MirrorFactory factory;
   mirror_entry<DatabaseSinkEntry>(target, "database_sink")(write, factory);
@@ -97,12 +100,12 @@ void check_table_pattern(const std::string& pattern) {
 
 MirrorGraph mirror_graph(MirrorSpec spec, const Options& job_options) {
   MirrorGraph made{.graph = {}, .notices = apply_capture_rules(spec)};
-  const bool is_kafka = !spec.target.connection;
-  for (OptionNotice& notice : spec.target.options.apply(option_group(is_kafka ? "mirror-kafka" : "mirror-database"), "mirror"))
+  const char* const group = !spec.target.connection ? "mirror-kafka" : is_iceberg_side(spec.target) ? "mirror-iceberg" : "mirror-database";
+  for (OptionNotice& notice : spec.target.options.apply(option_group(group), "mirror"))
     made.notices.push_back(std::move(notice));
 
   GraphNode source;
-  const DatabaseScan scan{with_jdbc_rules(spec.source.connection.value()), spec.source.database, spec.source.options,
+  const DatabaseScan scan{with_connector_rules(spec.source.connection.value()), spec.source.database, spec.source.options,
                           mirrored_tables(spec)};
   mirror_entry<DatabaseSourceEntry>(spec.source, "database_source")(scan, source);
   source.transactional = true;

@@ -29,7 +29,7 @@ void check_confined_options(const TableOptions& options, FileAccess access) {
                      "secret, or '.from-file' with a file in your own directory");
     }
     const bool is_remote = value.find("://") != std::string::npos && !value.starts_with("file:") && !value.starts_with('/');
-    const bool is_data = key == "path" || key == "connector.path" || key == "table-path" || key == "warehouse";
+    const bool is_data = key == "path" || key == "connector.path" || key == "table-path" || (key == "warehouse" && !options.has("uri"));
     if (is_data && !is_remote) check_confined_path(options, key, value, access);
     const std::string name = ascii::lowercase(key);
     if (std::ranges::none_of(kFileOptionEndings, [&](std::string_view ending) { return name.ends_with(ending); })) continue;

@@ -109,11 +109,13 @@ bool is_declared_secret(std::string_view key) {
 
 /// Any HTTP header may carry a credential, except for a few well-known ones.
 bool is_secret_header(std::string_view key) {
-  constexpr std::string_view kInfix = ".header.";
-  constexpr std::string_view kPublic = " accept accept-language cache-control content-type origin user-agent x-content-type-options ";
-  const std::size_t at = key.find(kInfix);
-  if (at == std::string_view::npos || key.find("http.") > at || key.ends_with("version")) return false;
-  return kPublic.find(" " + std::string(key.substr(at + kInfix.size())) + " ") == std::string_view::npos;
+  constexpr std::string_view kPrefix = "header.";
+  constexpr std::string_view kPublic =
+      " accept accept-language cache-control content-type origin user-agent x-content-type-options x-iceberg-access-delegation "
+      "polaris-realm ";
+  if (const std::size_t at = key.find(".header."); at != std::string_view::npos && key.find("http.") < at) key.remove_prefix(at + 1);
+  if (!key.starts_with(kPrefix) || key.ends_with("version")) return false;
+  return kPublic.find(" " + std::string(key.substr(kPrefix.size())) + " ") == std::string_view::npos;
 }
 
 }  // namespace
@@ -181,7 +183,8 @@ bool is_secret_option(std::string_view key, std::string_view value) {
   if (name.starts_with("fields.")) return false;  // the rest of the key contains a column's name
   if (is_declared_secret(name) || is_secret_header(name)) return true;
   const bool is_about_token = (name.starts_with("max") && name.find("tokens") != std::string::npos) ||
-                              name.ends_with("oidc.token.endpoint.url") || name.ends_with("oidc.token.expiry.reduction");
+                              name.ends_with("oidc.token.endpoint.url") || name.ends_with("oidc.token.expiry.reduction") ||
+ name == "token-refresh-enabled" || name == "token-exchange-enabled";
   for (const std::string_view word :
        {"passw", "pasw", "pwd", "secret", "token", "jaas", "user-info", "user.info", "credential", "keystore.key"}) {
     if (name.find(word) != std::string::npos && !is_about_token) return true;

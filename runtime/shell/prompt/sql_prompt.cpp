@@ -204,7 +204,8 @@ class Prompt {
     if (typed.defines_and_runs)
       throw Failure("CREATE TABLE ... AS and CREATE MATERIALIZED VIEW are not supported at the prompt; put them in a script");
     const std::string script = definitions_ + statement + "\n;";
-    if (run_in_child([&] { return run_({"prompt", script, machine_time_zone()}); }) != 0) return false;
+    const sql::Script session{.name = "prompt", .text = script, .time_zone = machine_time_zone(), .replayed_bytes = definitions_.size()};
+    if (run_in_child([&] { return run_(session); }) != 0) return false;
     if (typed.defines) definitions_ = script + "\n";
     return true;
   }

@@ -10,9 +10,8 @@ using MessageAdvice = std::pair<std::string_view, std::string_view>;  // a part 
 
 constexpr auto kFeatureAlternatives = std::to_array<MessageAdvice>({
     {"' cannot be read: ", "the statements that use its tables are checked only in part; check again where its server is reachable"},
-    {"of the type 'iceberg'", "the connector 'iceberg' appends to a table of a Hadoop catalog"},
     {"of the type 'hive'", "the connector 'filesystem' reads and writes the files of a Hive table"},
-    {"of the type 'paimon'", "append to an 'iceberg' or 'delta' table, or keep an updating table in 'upsert-kafka' or 'jdbc'"},
+    {"of the type 'paimon'", "a catalog of the type 'iceberg' has tables with primary keys and upserts"},
     {"of the type 'fluss'", "use 'kafka' for a log table, and 'upsert-kafka' or 'jdbc' for a table with a primary key"},
     {"the format 'orc'", "'parquet' is the columnar format that Weir supports"},
     {"'properties.sasl.", "authenticate with SASL/PLAIN, SASL/SCRAM or a TLS client certificate"},

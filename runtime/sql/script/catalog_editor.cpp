@@ -46,7 +46,10 @@ void require_kind(const CatalogEntry& entry, const syntax::Statement& statement)
 }
 
 void refuse_if_external(const Catalog& catalog, const std::string& name, const syntax::Statement& statement, const std::string& remedy) {
-  if (catalog.external(name) != nullptr)
+  const ExternalCatalog* const server = catalog.external(name);
+  if (server != nullptr && server->is_writable())
+    throw SqlError(location_of(statement.name), "a temporary table or a view has the same name; drop that first");
+  if (server != nullptr)
     throw SqlError(location_of(statement.name), "the definitions in the catalog '" + name + "' are read-only; " + remedy);
 }
 
@@ -287,7 +290,7 @@ void CatalogEditor::create_catalog(const syntax::Statement& create) {
   }
   const auto& options = create.table.options;
   const auto type = std::ranges::find_if(options, [](const syntax::Option& option) { return option.key.text == "type"; });
-  if (type == options.end()) throw SqlError(create.name[0].location, "the catalog needs the option 'type' = 'generic_in_memory' or 'jdbc'");
+  if (type == options.end()) throw SqlError(create.name[0].location, "the catalog needs the option 'type' = 'generic_in_memory', 'iceberg' or 'jdbc'");
   if (rows::is_catalog_type(type->value.text)) {
     const auto external = std::make_shared<const ExternalCatalog>(create, snapshot_);
     default_databases_[database.catalog] = database.name = external->default_database();

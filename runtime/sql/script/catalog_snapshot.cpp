@@ -52,4 +52,15 @@ const CatalogSnapshot::Texts& CatalogSnapshot::answer(const Texts& request, cons
   return answers_.emplace(request, read()).first->second;
 }
 
+bool CatalogSnapshot::continues() { return answers_.emplace(Texts{"ddl"}, Texts{continues_ ? "continues" : "starts"}).first->second == Texts{"continues"}; }
+
+bool CatalogSnapshot::has_ddl(std::string_view text) { return text.starts_with("ddl,=") || text.find(";ddl,=") != std::string_view::npos; }
+
+std::optional<std::string> CatalogSnapshot::new_receipt(Texts change) {
+  change.insert(change.begin(), "applied");
+  change.push_back(std::to_string(++created_[snapshot_list(change)]));
+  if (answers_.contains(change)) return std::nullopt;
+  return snapshot_list(change) + "=;";
+}
+
 }  // namespace weir::sql

@@ -8,10 +8,18 @@
 
 #include <functional>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
 namespace weir::sql {
+
+/// A change of an external catalog, which whoever runs the script applies.
+struct CatalogStep {
+  std::function<void()> apply;  // throws Failure
+  std::string receipt;          // a script that is planned with this text at the end of its snapshot omits the step
+  std::string where;            // the position of its statement
+};
 
 class CatalogSnapshot {
  public:
@@ -26,6 +34,14 @@ class CatalogSnapshot {
   /// Returns the recorded answer, or else records that of `read`. Throws PermanentFailure if that is needed but not allowed.
   const Texts& answer(const Texts& request, const std::function<Texts()>& read);
 
+  /// Whether the script continues a job whose DDL has already run. The first answer is recorded, and later plans get the same one.
+  bool continues();
+  void assume_continuation() { continues_ = true; }
+  /// Whether a snapshot's script has DDL, after which the servers no longer give the same answers.
+  static bool has_ddl(std::string_view text);
+  /// Returns the receipt for the next change with this identity, or nothing if the snapshot has that receipt.
+  std::optional<std::string> new_receipt(Texts change);
+
   /// Returns the name for a new catalog's requests, which differs from that of a dropped catalog with the same name.
   std::string new_id(const std::string& catalog) { return catalog + "." + std::to_string(++created_[catalog]); }
 
@@ -33,6 +49,7 @@ class CatalogSnapshot {
   std::map<Texts, Texts> answers_;
   std::map<std::string, int> created_;
   bool may_read_ = false;
+  bool continues_ = false;
 };
 
 }  // namespace weir::sql

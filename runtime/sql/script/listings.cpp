@@ -191,7 +191,12 @@ std::string show_catalog(const Catalog& catalog, const syntax::Statement& show) 
   if (what == "CURRENT CATALOG") return boxed({"current catalog name"}, {{catalog.current().catalog}});
   if (what == "CURRENT DATABASE") return boxed({"current database name"}, {{catalog.current().name}});
   if (what == "CREATE MODEL") return create_statement_of(*catalog.model(show.name, catalog.current()));
-  if (what.starts_with("CREATE")) return create_statement_of(*catalog.table(show.name, catalog.current()));
+  if (what.starts_with("CREATE")) {
+    CatalogEntry entry = *catalog.table(show.name, catalog.current());
+    const ExternalCatalog* const server = catalog.external(entry.database.catalog);
+    if (entry.external && server->is_writable()) entry.table = server->stored_definition(entry);
+    return create_statement_of(entry);
+  }
   if (what != "CATALOGS" && what != "DATABASES") return show_entries(catalog, show);
   const std::string& chosen = show.name.empty() ? catalog.current().catalog : show.name[0].text;
   std::set<std::string> names;

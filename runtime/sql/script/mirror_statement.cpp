@@ -37,18 +37,18 @@ rows::MirrorSpec mirror_spec_of(const syntax::Statement& create, const Catalog& 
     (how.text == "INCLUDING" ? spec.including : spec.excluding) = pattern.text;
   }
   const ExternalCatalog* const source = catalog.external(spec.source.catalog);
-  if (source == nullptr)
+  if (source == nullptr || source->options().text("type") != "jdbc")
     throw SqlError(location_of(create.like),
                    "the source must be a database of a JDBC catalog; see CREATE CATALOG ... WITH ('type' = 'jdbc')");
   spec.source.connection = source->table_options(spec.source.database, kAnyTable);
   if (spec.target.options.has("connector")) {
     if (spec.target.options.text("connector") != "kafka")
-      spec.target.options.refuse("connector", "must be 'kafka'; to mirror into a database, name one of a JDBC catalog instead");
+      spec.target.options.refuse("connector", "must be 'kafka'; to mirror into a database, name one of a JDBC or Iceberg catalog instead");
     return spec;
   }
   const ExternalCatalog* const target = catalog.external(spec.target.catalog);
   if (target == nullptr)
-    throw SqlError(location_of(create.name), "the target must be a database of a JDBC catalog, or have WITH ('connector' = 'kafka', ...)");
+    throw SqlError(location_of(create.name), "the target must be a database of a JDBC or Iceberg catalog, or have WITH ('connector' = 'kafka', ...)");
   if (target->table_options(spec.target.database, kAnyTable).text("url") == spec.source.connection->text("url"))
     throw SqlError(location_of(create.name), "a database cannot be mirrored into itself");
   spec.target.connection = target->table_options(target->default_database(), kAnyTable);

@@ -8,6 +8,7 @@
 #include <weir/base/text.hpp>
 #include <weir/sql/catalog_editor.hpp>
 #include <weir/sql/deep_stack.hpp>
+#include <weir/sql/external_ddl.hpp>
 #include <weir/sql/listings.hpp>
 #include <weir/sql/mirror_statement.hpp>
 #include <weir/sql/parser.hpp>
@@ -29,11 +30,21 @@ std::string lines_of_errors(const std::vector<SqlError>& errors) {
 /// The storage locations of tables whose contents a statement reads when it starts, as paths that end in a slash.
 using Stores = std::set<std::string>;
 
+/// Never overlaps a table of files, since stored state depends on where jobs end.
+std::string lake_store(std::map<std::string, std::string> options, const std::string& name) {
+  options.insert({{"catalog-database", "default_database"}, {"catalog-table", name}});
+  std::string path = options["connector"] == "delta" ? options["table-path"] : options["uri"].empty() ? options["warehouse"] : options["uri"];
+  if (options["connector"] == "iceberg") path += "/" + options["catalog-database"] + "/" + options["catalog-table"];
+  if (path.starts_with("file:")) path.erase(0, 5);
+  return "lake " + std::filesystem::path(path + "/").lexically_normal().string();
+}
+
 /// Adds the storage location of a table, unless the table is monitored continuously or stores nothing.
 void add_store(Stores& stores, const CatalogEntry& table) {
   std::map<std::string, std::string> options;
   for (const auto& [key, value] : table.table.options) options[key.text] = value.text;
   if (options["connector"] == "jdbc") stores.insert(options["url"] + " " + options["table-name"] + "/");
+  if (options["connector"] == "delta" || options["connector"] == "iceberg") stores.insert(lake_store(options, table.name.text));
   if (options["connector"] != "filesystem" || options.contains("source.monitor-interval")) return;
   std::string path = options["path"];
   if (path.starts_with("file:")) path.erase(0, path.starts_with("file://") ? 7 : 5);
@@ -101,7 +112,8 @@ class ScriptPlanner {
     for (const syntax::Statement& statement : parsed.invalid_definitions) diagnosis_.skip(statement);
     for (const syntax::Statement& statement : parsed.statements) {
       if (reporting == Reporting::FirstErrors && diagnosis_.errors().size() >= kMostErrors) break;
-      attempt(statement);
+      if (statement.location.begin < script_.replayed_bytes) replay(statement);
+      else attempt(statement);
     }
     diagnosis_.attempt([&] { end_job(); });
     planned_.catalogs = editor_.snapshot().text();
@@ -114,10 +126,20 @@ class ScriptPlanner {
     take_notices(*job_);
   }
 
+  /// A definition may refer to something that a later statement has dropped from an external catalog. It is then left out.
+  void replay(const syntax::Statement& statement) {
+    try {
+      if (!is_external_ddl(statement, catalog())) carry_out(statement);
+    } catch (const SqlError& error) {
+      if (statement.kind != StatementKind::Use) return note({statement.location, "this definition no longer applies: " + error.message()});
+      if (statement.name.size() <= 2) editor_.catalog().use({statement.name.size() == 2 ? statement.name[0].text : catalog().current().catalog, statement.name.back().text});
+    }
+  }
+
   /// The script's settings may say where its snapshot is stored, so a second planner applies them in advance.
   void restore_catalogs(const std::vector<syntax::Statement>& statements) {
     if (script_.reads_catalogs && connectors_.load) editor_.snapshot().allow_reading();
-    if (!script_.stored_catalogs || std::ranges::count(statements, StatementKind::CreateCatalog, &syntax::Statement::kind) == 0) return;
+    if (std::ranges::count(statements, StatementKind::CreateCatalog, &syntax::Statement::kind) == 0) return;
     PlannedScript unused;
     ScriptPlanner ahead(script_, connectors_, unused, nullptr);
     ScriptSettings last;
@@ -125,7 +147,8 @@ class ScriptPlanner {
       if (statement.kind == StatementKind::Set || statement.kind == StatementKind::Reset) ahead.attempt(statement);
       else last = ahead.settings_;
     }
-    editor_.snapshot().restore(script_.stored_catalogs(last));
+    if (script_.stored_catalogs) editor_.snapshot().restore(script_.stored_catalogs(last));
+    if (!last.savepoint.empty() || (script_.continues && script_.continues(last))) editor_.snapshot().assume_continuation();
   }
 
   void carry_out(const syntax::Statement& statement) {
@@ -148,10 +171,32 @@ class ScriptPlanner {
 
   void define(const syntax::Statement& statement) {
     const bool fills = statement.kind == StatementKind::CreateTable && statement.query;
-    const CatalogEntryPtr made = editor_.apply(statement, *job_, settings_);
+    const CatalogEntryPtr made = is_external_ddl(statement, catalog()) ? change_catalog(statement) : editor_.apply(statement, *job_, settings_);
     if (made && made->kind == CatalogEntry::Kind::MaterializedView) keep(made, statement.location);
     if (!made || !fills) return;
     attempt(insert_of_create(statement, job_->columns_of(*statement.query, catalog(), settings_)));
+  }
+
+  PlannedDdl plan_ddl(const syntax::Statement& statement, Catalog& changed) {
+    return plan_external_ddl(statement, changed, [&](const syntax::Query& query) {
+      check_expansion(query, catalog());
+      return job_->columns_of(query, catalog(), settings_);
+    });
+  }
+
+  /// The change runs before the job that is being assembled, unless that job uses a table that it changes. Returns a created table.
+  CatalogEntryPtr change_catalog(const syntax::Statement& statement) {
+    const PlannedDdl ddl = plan_ddl(statement, editor_.catalog());
+    if (ddl.notice) note(*ddl.notice);
+    Stores changed;
+    for (const CatalogEntryPtr& table : ddl.changed) add_store(changed, *table);
+    if (overlap(changed, read_) || overlap(changed, written_)) {
+      if (!job_->bounded())
+        throw SqlError(statement.location, "an earlier statement uses the table and never ends; move this statement before it");
+      end_job();
+    }
+    if (ddl.step) planned_.steps.push_back({.change = ddl.step});
+    return ddl.created;
   }
 
   /// A materialized view lives only as long as its job, so a view over bounded input is not materialized.
@@ -211,7 +256,8 @@ class ScriptPlanner {
   /// The table is created in a copy of the catalog.
   void explain_filling(const syntax::Statement& create, JobPlanner& planner) {
     CatalogEditor trial = editor_;
-    trial.apply(create, planner, settings_);
+    if (is_external_ddl(create, catalog())) plan_ddl(create, trial.catalog());
+    else trial.apply(create, planner, settings_);
     planner.add_insert(insert_of_create(create, planner.columns_of(*create.query, catalog(), settings_)), trial.catalog(), settings_);
     print(planner.plan({.reads_statistics = script_.reads_statistics}).text);
     take_notices(planner);

@@ -1,5 +1,5 @@
-// Turns the text of a script into its steps: texts to print and jobs to run, in order. The whole script is checked and planned before any
-// of it runs. Apart from the statistics of tables, external catalogs and user code, planning reads no file, clock or environment.
+// Turns the text of a script into its steps: texts to print, catalogs to change and jobs to run, in order. The whole script is planned
+// before any of it runs. Apart from table statistics, external catalogs and user code, planning reads no file, clock or environment.
 // Given the plan record, the catalog snapshot and the code of a job, every node of a cluster therefore derives the same job.
 //
 // Consecutive INSERTs and SELECTs form one job, and share their sources. The job ends, and the next statement begins a new one,
@@ -14,6 +14,7 @@
 #include <string>
 #include <vector>
 
+#include <weir/sql/catalog_snapshot.hpp>
 #include <weir/sql/job_planner.hpp>
 #include <weir/sql/lexer.hpp>
 #include <weir/sql/stored_catalog.hpp>
@@ -41,6 +42,10 @@ struct Script {
   bool reads_catalogs = true;           // may ask the servers of external catalogs for what that snapshot lacks
   std::shared_ptr<UserCode> code = {};  // loads functions in Java and Python; shared by the copies of this script, and may be null
   StoredObjects stored_objects = {};    // of the cluster's catalog; empty outside a cluster
+  /// Whether the job continues from existing state, so that DDL in external catalogs must not fail or destroy data when it is repeated.
+  /// It is called like `stored_catalogs`. A snapshot that has an answer overrides it.
+  std::function<bool(const ScriptSettings&)> continues = {};
+  std::size_t replayed_bytes = 0;  // the statements before this offset have run before, and only restore the definitions of a session
 };
 
 struct ScriptJob {
@@ -55,6 +60,7 @@ struct ScriptStep {
   std::string printed = {};
   std::optional<ScriptJob> job = {};
   std::vector<DescribedColumn> described = {};  // the result of a DESCRIBE
+  std::optional<CatalogStep> change = {};
 };
 
 struct PlannedScript {

@@ -92,7 +92,9 @@ void merge_like_columns(const syntax::Statement& create, TableDefinition& table)
 
 void merge_like_options(const syntax::Statement& create, TableDefinition& table) {
   const std::string how = like_rule_for(create, "OPTIONS");
-  if (how == "EXCLUDING") table.options.clear();
+  std::erase_if(table.options, [&](const syntax::Option& option) {
+    return (option.key.text == "partitioning" ? like_rule_for(create, "PARTITIONS") : how) == "EXCLUDING";
+  });
   std::set<std::string> inherited;
   for (const syntax::Option& option : table.options) inherited.insert(option.key.text);
   for (const syntax::Option& own : create.table.options) {

@@ -3,6 +3,9 @@
 
 #include <utility>
 
+#include <weir/base/text.hpp>
+#include <weir/sql/syntax_text.hpp>
+
 namespace weir::sql::syntax {
 namespace {
 
@@ -65,14 +68,37 @@ void parse_like(TokenCursor& cursor, Statement& statement) {
   }
 }
 
+/// A list with transforms, such as days(ts) or bucket(16, id), is short for the option 'partitioning'.
+void parse_partitions(TokenCursor& cursor, TableDefinition& table) {
+  const Location first = cursor.location();
+  std::vector<std::string> fields;
+  cursor.expect("(");
+  do {
+    const Name name = cursor.any_name("a column name");
+    if (!cursor.skip("(")) {
+      fields.push_back(text_of(table.partitioned_by.emplace_back(name)));
+      continue;
+    }
+    std::vector<std::string> arguments;
+    do arguments.push_back(cursor.at(Token::Kind::Number) ? cursor.take().text : text_of(cursor.path("a column name")));
+    while (cursor.accept(","));
+    cursor.expect(")");
+    fields.push_back(name.text + "(" + weir::joined(arguments, ", ") + ")");
+  } while (cursor.accept(","));
+  cursor.expect(")");
+  if (fields.size() == table.partitioned_by.size()) return;
+  table.partitioned_by.clear();
+  table.options.push_back({{"partitioning", cursor.since(first)}, {weir::joined(fields, ", "), cursor.since(first)}});
+}
+
 void parse_create_table(TokenCursor& cursor, Statement& statement) {
   TableDefinition& table = statement.table;
   if (cursor.at("(") && cursor.at_name(1) && (cursor.at(",", 2) || cursor.at(")", 2))) statement.columns = cursor.names("a column name");
   else if (cursor.accept("(")) parse_table_elements(cursor, table);
   table.comment = parse_comment(cursor);
   if (cursor.at("DISTRIBUTED")) cursor.refuse("DISTRIBUTED BY and DISTRIBUTED INTO: none of its connectors has buckets");
-  if (cursor.begin("PARTITIONED BY")) table.partitioned_by = cursor.names("a column name");
-  if (cursor.accept("WITH")) table.options = parse_options(cursor);
+  if (cursor.begin("PARTITIONED BY")) parse_partitions(cursor, table);
+  if (cursor.accept("WITH")) std::ranges::copy(parse_options(cursor), std::back_inserter(table.options));
   if (cursor.accept("LIKE")) parse_like(cursor, statement);
   else if (cursor.accept("AS")) statement.query = parse_query(cursor);
   if (!statement.query && !statement.columns.empty()) throw SqlError(statement.columns[0].location, "this column needs a type");
