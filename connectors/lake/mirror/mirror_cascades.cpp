@@ -1,0 +1,89 @@
+#include <weir/lake/mirror_cascades.hpp>
+
+#include <algorithm>
+
+namespace weir::lake {
+namespace {
+
+/// Empty if a column is missing, as it is between the definitions of two tables that one statement has changed.
+std::vector<std::uint32_t> columns_named(const databases::TableDefinition& table, const std::vector<std::string>& names) {
+  std::vector<std::uint32_t> columns;
+  for (const std::string& name : names) {
+    const auto found = std::ranges::find(table.columns, name, &databases::ColumnDefinition::name);
+    if (found == table.columns.end()) return {};
+    columns.push_back(static_cast<std::uint32_t>(found - table.columns.begin()));
+  }
+  return columns;
+}
+
+std::vector<MirrorChange> consequences(const databases::UnloggedCascade& key, const std::vector<std::uint32_t>& referenced,
+                                       const std::vector<MirrorChange>& changes, TableChanges& child) {
+  using enum databases::ReferentialAction;
+  const std::vector<std::uint32_t> columns = columns_named(child.source(), key.columns);
+  if (columns.empty() || referenced.empty()) return {};
+  const auto action_of = [&](const MirrorChange& change) { return change.after.exists() ? key.on_update : key.on_delete; };
+  std::map<std::string, const MirrorChange*> causes;
+  std::set<std::string> wanted;
+  for (const MirrorChange& change : changes) {
+    const std::string values = change.before.packed(referenced);
+    const bool has_null = std::ranges::any_of(referenced, [&](std::uint32_t column) { return change.before.values[column].index() == 0; });
+    const bool is_unchanged = change.after.exists() && change.after.packed(referenced) == values;
+    if (action_of(change) == None || has_null || is_unchanged || child.table().has(change.position)) continue;
+    causes.emplace(values, &change);
+    wanted.insert(values);
+  }
+  std::vector<MirrorChange> results;
+  if (wanted.empty()) return results;
+  for (const MirrorRow& row : child.rows_with(columns, wanted)) {
+    const MirrorChange& cause = *causes.at(row.packed(columns));
+    MirrorRow after = action_of(cause) == Cascade && !cause.after.exists() ? MirrorRow() : row;
+    for (std::size_t i = 0; after.exists() && i < columns.size(); ++i)
+      after.values[columns[i]] = action_of(cause) == Cascade ? cause.after.values[referenced[i]] : Scalar();
+    results.push_back({cause.position, row, std::move(after)});
+  }
+  return results;
+}
+
+}  // namespace
+
+void MirrorCascades::add(TableChanges& table, MirrorChange change, ForeignKeys keys) {
+  const bool is_deletion = !change.after.exists();
+  if (parent_ != &table || !is_deletion) propagate_deferred();
+  table.add(change);
+  if (keys == ForeignKeys::Disabled || !change.before.exists() || target_.children_of(table.source()).empty()) return;
+  parent_ = &table;
+  deferred_.push_back(std::move(change));
+  if (!is_deletion) propagate_deferred();
+}
+
+void MirrorCascades::propagate_deferred() {
+  if (parent_ != nullptr) propagate(*std::exchange(parent_, nullptr), std::exchange(deferred_, {}));
+}
+
+/// The recursion ends, also in a cycle, because changed rows no longer match their old values.
+void MirrorCascades::propagate(const TableChanges& parent, const std::vector<MirrorChange>& changes) {
+  if (changes.empty()) return;
+  for (const std::string& name : target_.children_of(parent.source())) {
+    TableChanges& child = target_.changes(name);
+    for (const databases::UnloggedCascade& key : child.source().cascades) {
+      if (key.parent != parent.source().id()) continue;
+      const std::vector<MirrorChange> results = consequences(key, columns_named(parent.source(), key.parent_columns), changes, child);
+      for (const MirrorChange& result : results) child.add(result);
+      propagate(child, results);
+    }
+  }
+}
+
+void MirrorCascades::commit() {
+  propagate_deferred();
+  std::set<std::string> visited;
+  for (const std::string& name : target_.changed_tables()) commit_with_children(name, visited);
+}
+
+void MirrorCascades::commit_with_children(const std::string& name, std::set<std::string>& visited) {
+  if (!visited.insert(name).second || target_.changes(name).empty()) return;
+  for (const std::string& child : target_.children_of(target_.changes(name).source())) commit_with_children(child, visited);
+  target_.changes(name).commit();
+}
+
+}  // namespace weir::lake
