@@ -6,6 +6,7 @@
 // A missing table is created with the record's fields. Guarantees and limits: deploy/manual/connectors/lake.md.
 #pragma once
 
+#include <weir/lake/iceberg_mirror.hpp>
 #include <weir/lake/lake_rows.hpp>
 #include <weir/lake/partitioning.hpp>
 #include <weir/lake/table_sink.hpp>

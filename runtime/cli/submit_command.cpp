@@ -104,8 +104,9 @@ Result<void> check_not_duplicate(ApiClient& client, const std::string& name, con
     if (other.id >= before || other.ended_ms || other.status == "stopping") continue;
     if (!request.options.contains(kOwnerOption)) other.options.erase(kOwnerOption);
     if (other.name != name || (!request.bundle.empty() && other.bundle != request.bundle) || other.options != request.options) continue;
-    return Error{"job " + std::to_string(other.id) + " already has the name '" + name +
-                 "' and the same " + (request.bundle.empty() ? "" : "code and ") + "options, so every result would be written twice; to run both, pass --name or --allow-duplicate"};
+    return Error{"job " + std::to_string(other.id) + " already has the name '" + name + "' and the same " +
+                 (request.bundle.empty() ? "" : "code and ") +
+                 "options, so every result would be written twice; to run both, pass --name or --allow-duplicate"};
   }
   return {};
 }
@@ -142,7 +143,8 @@ std::string send_job(Invocation& invocation, const SubmitLine& line, ApiClient& 
 void submit_script(Invocation& invocation, const SubmitLine& line, Waiting waiting) {
   const api::SubmitRequest given = request_of(line);
   const ReadCatalog catalog{[&] { return ApiClient(invocation.connection).catalog(); },
-                            [&](const std::string& id) { return ApiClient(invocation.connection).function_code(id); }, given.from_savepoint.has_value()};
+                            [&](const std::string& id) { return ApiClient(invocation.connection).function_code(id); },
+                            given.from_savepoint.has_value()};
   std::vector<PackedJob> jobs =
       or_misuse([&] { return invocation.scripts.pack(invocation.scripts.read(line.bundle, given.options), given.options, catalog); });
   if (given.from_savepoint || jobs.back().savepoint) jobs = {last_job_of(jobs)};

@@ -16,7 +16,7 @@ class Statement(MirrorTest):
         whole = "AS DATABASE c.a INCLUDING ALL TABLES"
         for statement, message in [
             (f"c.a {whole}", "into itself"),
-            (f"b {whole}", "the target must be a database of a JDBC catalog"),
+            (f"b {whole}", "the target must be a database of a JDBC or Iceberg catalog"),
             ("c.b AS DATABASE a INCLUDING ALL TABLES", "the source must be a database of a JDBC catalog"),
             ("c.b AS DATABASE c.a", "INCLUDING"),
             ("c.b AS DATABASE c.a INCLUDING TABLE '*'", "not a valid regular expression"),

@@ -7,6 +7,8 @@ namespace weir::lake {
 
 inline constexpr const char* kTableReplaced = "it was removed or replaced while the job ran";
 inline constexpr const char* kHadoopCannotRename = "a Hadoop catalog cannot rename tables; copy the table with CREATE TABLE ... AS SELECT";
+inline constexpr const char* kHadoopHasNoProperties = "a database of a Hadoop catalog cannot have properties or a comment";
+inline constexpr const char* kDeletesOldMetadata = "write.metadata.delete-after-commit.enabled";
 
 /// Returns null for a text that is not a JSON object, or that is nested too deeply for recursive functions.
 Json parse_catalog_json(const std::string& text);

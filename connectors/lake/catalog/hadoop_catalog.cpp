@@ -37,7 +37,7 @@ class HadoopCatalog final : public IcebergCatalog {
   }
 
   void alter_namespace(const std::string& /*name*/, const Properties& properties) override {
-    if (!properties.empty()) throw PermanentFailure("a database of a Hadoop catalog cannot have properties or a comment");
+    if (!properties.empty()) throw PermanentFailure(kHadoopHasNoProperties);
   }
 
   void drop_namespace(const std::string& name) override {

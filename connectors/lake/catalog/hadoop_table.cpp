@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <array>
 
+#include <weir/base/operator_warning.hpp>
 #include <weir/base/parse_whole.hpp>
 #include <weir/connectors/decompressor.hpp>
 #include <weir/encoding/ascii.hpp>
@@ -12,8 +13,8 @@ namespace weir::lake {
 namespace {
 
 constexpr const char* kVersionHint = "metadata/version-hint.text";
-/// Spark fails if the version with which a statement began is deleted before the statement ends.
-constexpr std::int64_t kDefaultVersionAgeMs = std::int64_t{6} * 60 * 60 * 1000;
+constexpr const char* kVersionAge = "weir.metadata.max-age-ms";
+constexpr std::int64_t kDefaultVersionAgeMs = 86'400'000;  // longer than a statement of Spark takes
 
 std::string version_file(std::int64_t version, Compression compression) {
   return "v" + std::to_string(version).append(extension_of(compression)) + ".metadata.json";
@@ -43,7 +44,7 @@ class HadoopTable final : public IcebergTableHandle {
       if (newest() < version_) throw PermanentFailure(kTableReplaced);
       if (versions_.empty()) return nullptr;
       auto bytes = folder_->read(newest_file());
-      if (!bytes) continue;
+      if (!bytes || (bytes->empty() && attempt == 0)) continue;
       if (newest() != version_ || *bytes != bytes_) adopt(*std::move(bytes));
       return metadata_;
     }
@@ -52,7 +53,9 @@ class HadoopTable final : public IcebergTableHandle {
 
   bool create(const Json& request) override {
     if (load()) return false;
-    const bool created = folder_->create("metadata/" + version_file(1, Compression::None), first_metadata(request, folder_->location()).dump());
+    Json first = first_metadata(request, folder_->location());
+    first["properties"].emplace(kVersionAge, std::to_string(kDefaultVersionAgeMs));
+    const bool created = folder_->create("metadata/" + version_file(1, Compression::None), first.dump());
     load();
     repair();
     return created;
@@ -70,13 +73,17 @@ class HadoopTable final : public IcebergTableHandle {
       const bool created = folder_->create("metadata/" + name, bytes);
       is_sent = true;
       // A request that was sent twice may have met its own file.
-      if (!created && required_file(*folder_, "metadata/" + name) != bytes) return conflict();
+      if (!created) {
+        const std::string stored = required_file(*folder_, "metadata/" + name);
+        if (stored != bytes) return stored.empty() ? CatalogCommit{.reason = "the table already has later versions"} : conflict();
+      }
       // After a long pause, the name may have been free only because that version was already deleted.
-      if ((hint_ = read_hint()) > version_ + 1) return {.reason = "the table already has later versions"};
+      hint_ = read_hint();
+      if (hint_ > version_ + 1 && !is_in_history(name)) return {.reason = "the table already has later versions"};
       versions_[++version_] = {name, bytes.size(), now_ms()};
       metadata_ = std::move(next);
       bytes_ = std::move(bytes);
-      write_hint();
+      if (hint_ < version_) write_hint();
       remove_old_versions();
     } catch (const Failure& failure) {
       if (!is_sent && dynamic_cast<const PermanentFailure*>(&failure) != nullptr) throw;
@@ -87,7 +94,10 @@ class HadoopTable final : public IcebergTableHandle {
 
   /// Some readers trust the hint, which a writer may have failed to update, or have set back.
   void repair() override {
-    if (metadata_ && hint_ != version_ && read_hint() == hint_) write_hint();
+    if (!metadata_ || hint_ == version_) return;
+    hint_ = read_hint();
+    const auto exists = [&](Compression compression) { return folder_->has("metadata/" + version_file(hint_, compression)); };
+    if (hint_ < version_ || (!exists(Compression::None) && !exists(Compression::Gzip))) write_hint();
   }
 
   TableFolder& folder() override { return *folder_; }
@@ -96,6 +106,11 @@ class HadoopTable final : public IcebergTableHandle {
   static CatalogCommit conflict() { return {CatalogCommit::Outcome::Conflict, nullptr, "another writer has committed first"}; }
   std::int64_t newest() const { return versions_.empty() ? 0 : versions_.rbegin()->first; }
   std::string newest_file() const { return "metadata/" + versions_.rbegin()->second.name; }
+
+  /// Whether the version that the hint names has this file in its metadata log, from which no version is deleted.
+  bool is_in_history(const std::string& name) {
+    return folder_->read("metadata/" + version_file(hint_, Compression::None)).value_or("").find("/" + name) != std::string::npos;
+  }
 
   std::int64_t read_hint() {
     return parse_whole<std::int64_t>(ascii::trimmed(folder_->read(kVersionHint).value_or(""), " \r\n")).value_or(0);
@@ -112,7 +127,8 @@ class HadoopTable final : public IcebergTableHandle {
     hint_ = read_hint();
     const auto finds_next = [&](Compression compression) {
       const std::string name = version_file(newest() + 1, compression);
-      return folder_->has("metadata/" + name) && versions_.emplace(newest() + 1, ListedFile{name, 0, now_ms()}).second;
+      const auto bytes = folder_->size("metadata/" + name);
+      return bytes && versions_.emplace(newest() + 1, ListedFile{name, *bytes, now_ms()}).second;
     };
     while (finds_next(Compression::None) || finds_next(Compression::Gzip)) {}
     return hint_ == newest();
@@ -125,7 +141,6 @@ class HadoopTable final : public IcebergTableHandle {
         if (name.ends_with(".metadata.json"))
           throw PermanentFailure("its versions are managed by a catalog, such as " + name + "; access it with 'catalog-type' = 'rest'");
       }
-      hint_ = read_hint();
     }
     versions_ = hadoop_versions(std::move(files));
   }
@@ -146,24 +161,34 @@ class HadoopTable final : public IcebergTableHandle {
     bytes_ = std::move(bytes);
   }
 
-  void remove_old_versions() {
+  /// Spark fails if the version with which a statement began no longer exists, but does not read it again. A version that has left the
+  /// metadata log is therefore emptied at once, and deleted much later.
+  void remove_old_versions() try {
     constexpr int kMostPerCommit = 16;  // spreads a backlog over many commits
     const Json& properties = member(*metadata_, "properties");
-    if (ascii::lowercase(text_member(properties, "write.metadata.delete-after-commit.enabled")) != "true") {
-      versions_.erase(versions_.begin(), std::prev(versions_.end()));
+    const std::string deletes = ascii::lowercase(text_member(properties, kDeletesOldMetadata));
+    const auto logged = versions_.lower_bound(version_ - std::ssize(member(*metadata_, "metadata-log")));
+    if (deletes.empty() ? !properties.contains(kVersionAge) : deletes != "true") {
+      versions_.erase(versions_.begin(), logged);
       return;
     }
-    const std::int64_t cutoff = now_ms() - number_setting(properties, "weir.metadata.min-age-ms", kDefaultVersionAgeMs);
-    const std::int64_t oldest_logged = version_ - std::ssize(member(*metadata_, "metadata-log"));
-    for (int i = 0; i < kMostPerCommit && versions_.begin()->first < oldest_logged; ++i) {
-      if (std::next(versions_.begin())->second.modified_ms > cutoff) return;  // a version is in use until its successor appears
+    const std::int64_t cutoff = now_ms() - number_setting(properties, kVersionAge, kDefaultVersionAgeMs);
+    for (int i = 0; i < kMostPerCommit && versions_.begin() != logged && std::next(versions_.begin())->second.modified_ms < cutoff; ++i) {
       folder_->remove("metadata/" + versions_.begin()->second.name);
       versions_.erase(versions_.begin());
     }
+    auto old = std::make_reverse_iterator(logged);
+    for (int i = 0; i < kMostPerCommit && old != versions_.rend() && old->second.bytes > 0; ++i, ++old) {
+      folder_->replace("metadata/" + old->second.name, "");
+      old->second.bytes = 0;
+    }
+  } catch (const Failure& failure) {
+    if (!std::exchange(has_warned_, true)) warn(folder_->location(), std::string("cannot delete old metadata files: ") + failure.what());
   }
 
   const std::unique_ptr<TableFolder> folder_;
   std::map<std::int64_t, ListedFile> versions_;
+  bool has_warned_ = false;
   std::int64_t hint_ = 0;
   std::int64_t version_ = 0;  // of the metadata
   MetadataPtr metadata_;
@@ -176,7 +201,8 @@ std::map<std::int64_t, ListedFile> hadoop_versions(std::vector<ListedFile> metad
   std::map<std::int64_t, ListedFile> versions;
   for (ListedFile& file : metadata) {
     const auto version = parse_whole<std::int32_t>(std::string_view(file.name).substr(1, file.name.find('.') - 1));
-    if (version && (file.name.ends_with(".metadata.json") || file.name.ends_with(".metadata.json.gz"))) versions[*version] = std::move(file);
+    if (version && (file.name.ends_with(".metadata.json") || file.name.ends_with(".metadata.json.gz")))
+      versions[*version] = std::move(file);
   }
   return versions;
 }

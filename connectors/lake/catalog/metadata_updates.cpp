@@ -35,9 +35,13 @@ void add_spec(Json& table, const Json& spec) {
   table["last-partition-id"] = highest_id(spec, {"field-id"}, table.value("last-partition-id", kLastReservedPartitionId));
 }
 
-void use_added_schema(Json& table) {
-  table["current-schema-id"] = table["schemas"].back().at("schema-id");
-  if (table["format-version"] == 1) table["schema"] = table["schemas"].back();
+/// The ID -1 stands for the schema that was added last.
+void use_schema(Json& table, int id) {
+  const Json schemas = table.at("schemas");
+  table["current-schema-id"] = id == -1 ? schemas.back().at("schema-id").get<int>() : id;
+  for (const Json& schema : schemas) {
+    if (table["format-version"] == 1 && schema.at("schema-id") == table["current-schema-id"]) table["schema"] = schema;
+  }
 }
 
 void add_snapshot(Json& table, const Json& snapshot) {
@@ -101,7 +105,7 @@ void apply_update(Json& table, const Json& update) {
   else if (action == "set-properties") table["properties"].update(update.at("updates"));
   else if (action == "remove-properties") remove_properties(table, update.at("removals"));
   else if (action == "add-schema") add_schema(table, update.at("schema"));
-  else if (action == "set-current-schema" && update.at("schema-id") == -1) use_added_schema(table);
+  else if (action == "set-current-schema") use_schema(table, update.at("schema-id"));
   else if (action == "add-spec") add_spec(table, update.at("spec"));
   else if (action == "upgrade-format-version") set_format_version(table, update.at("format-version"));
   else WEIR_CHECK(false, "the Hadoop catalog does not know an update", action);
@@ -120,7 +124,7 @@ Json first_metadata(const Json& request, const std::string& location) {
   table["properties"].erase("format-version");
   if (table["format-version"] < 3) table["current-snapshot-id"] = -1;
   add_schema(table, request.at("schema"));
-  use_added_schema(table);
+  use_schema(table, -1);
   add_spec(table, request.value("partition-spec", Json{{"fields", Json::array()}}));
   if (table["format-version"] == 1) table["partition-spec"] = table["partition-specs"][0].at("fields");
   return table;
@@ -132,7 +136,7 @@ Json updated_metadata(Json metadata, const Json& updates, const std::string& fil
   metadata["last-updated-ms"] = std::max(now_ms(), previous_ms + 1);
   if (!metadata.contains("schemas")) {  // optional in format version 1
     add_schema(metadata, metadata.at("schema"));
-    use_added_schema(metadata);
+    use_schema(metadata, -1);
   }
   for (const Json& update : updates) apply_update(metadata, update);
 

@@ -58,8 +58,9 @@ std::vector<std::string> RestAuthenticator::headers(S3SignedParts request, std::
   sent_secrets_["session"] = keys.session_token;
   const std::string service = properties_.text({"rest.signing-name"});
   request.path = percent_encoded(request.path, "/");  // all services but S3 sign a path that is encoded twice
-  return s3_signed_headers({keys.access_key, keys.secret_key, aws_keys_->region(), service.empty() ? "execute-api" : service, keys.session_token},
-                           std::move(request), body);
+  return s3_signed_headers(
+      {keys.access_key, keys.secret_key, aws_keys_->region(), service.empty() ? "execute-api" : service, keys.session_token},
+      std::move(request), body);
 }
 
 std::string RestAuthenticator::authorization() {
@@ -95,7 +96,8 @@ void RestAuthenticator::fetch_token() {
     if (!value.empty()) form.append("&").append(name).append("=").append(percent_encoded(value));
   }
   std::string url = properties_.text({"oauth2-server-uri"});
-  if (url.find("://") == std::string::npos) url = normalized_location(properties_.text({"uri"})) + "/" + (url.empty() ? "v1/oauth/tokens" : url);
+  if (url.find("://") == std::string::npos)
+    url = normalized_location(properties_.text({"uri"})) + "/" + (url.empty() ? "v1/oauth/tokens" : url);
   StoreRequest request{"POST", url, {"Content-Type: application/x-www-form-urlencoded"}, form, kFirstRequestLimit};
   for (const auto& [name, value] : custom_headers()) {
     if (name != "content-type") request.headers.emplace_back(name).append(": ").append(value);
@@ -110,7 +112,8 @@ void RestAuthenticator::fetch_token() {
   }
   token_ = sent_secrets_["token"] = text_member(response, "access_token");
   const Json& seconds = member(response, "expires_in");
-  expires_ms_ = now_ms() + static_cast<std::int64_t>(std::clamp(seconds.is_number() ? seconds.get<double>() : kDefaultSeconds, 0.0, kMostSeconds) * 1000);
+  expires_ms_ = now_ms() + static_cast<std::int64_t>(
+                               std::clamp(seconds.is_number() ? seconds.get<double>() : kDefaultSeconds, 0.0, kMostSeconds) * 1000);
   renew_ms_ = renewal_time(expires_ms_);
 }
 
@@ -125,7 +128,8 @@ std::string RestAuthenticator::redacted(std::string message) const {
   for (const auto& [key, secret] : sent_secrets_) {
     if (secret.size() < kShortestSecret) continue;
     for (const std::string& text : {secret, percent_encoded(secret)}) {
-      for (std::size_t at = message.find(text); at < kLongestMessage; at = message.find(text, at + 1)) message.replace(at, text.size(), "***");
+      for (std::size_t at = message.find(text); at < kLongestMessage; at = message.find(text, at + 1))
+        message.replace(at, text.size(), "***");
     }
   }
   return message.substr(0, std::min(message.find('\n'), kLongestMessage));

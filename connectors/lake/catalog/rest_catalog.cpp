@@ -25,14 +25,18 @@ class RestCatalog final : public IcebergCatalog {
     return names;
   }
 
-  void create_namespace(const std::string& name, const Properties& properties) override { create_rest_namespace(*client_, name, properties); }
+  void create_namespace(const std::string& name, const Properties& properties) override {
+    create_rest_namespace(*client_, name, properties);
+  }
 
   void alter_namespace(const std::string& name, const Properties& properties) override {
     const Json body{{"updates", properties}, {"removals", Json::array()}};
     client_->require(client_->send({"POST", namespace_path(name) + "/properties", {}, body.dump()}), "alter " + name);
   }
 
-  void drop_namespace(const std::string& name) override { client_->require(client_->send({"DELETE", namespace_path(name)}), "drop " + name, 404); }
+  void drop_namespace(const std::string& name) override {
+    client_->require(client_->send({"DELETE", namespace_path(name)}), "drop " + name, 404);
+  }
 
   std::vector<std::string> tables(const std::string& database) override {
     return mapped(all_pages({.path = namespace_path(database) + "/tables"}, "identifiers"),

@@ -60,7 +60,8 @@ RestClient::RestClient(const LakeProperties& properties, const StopSignal& stop)
 const LakeProperties& RestClient::properties() {
   if (is_configured_) return properties_;
   RestRequest request{.path = "config"};
-  if (const std::string warehouse = properties_.text({"warehouse"}); !warehouse.empty()) request.query["warehouse"] = percent_encoded(warehouse);
+  if (const std::string warehouse = properties_.text({"warehouse"}); !warehouse.empty())
+    request.query["warehouse"] = percent_encoded(warehouse);
   const StoreAnswer answer = send_with_retries(request);
   if (answer.status == 404)
     throw PermanentFailure(error_of(answer, "return its configuration") + "; check 'warehouse', and 'uri', which must not include /v1");
@@ -71,7 +72,8 @@ const LakeProperties& RestClient::properties() {
   Properties defaults = text_members(member(config, "defaults"));
   const bool has_own_keys = !properties_.secret({"s3.access-key-id", "s3.access-key"}).empty();
   std::erase_if(defaults, [&](const auto& entry) {
-    return properties_.values.contains(entry.first) || (has_own_keys && (entry.first.starts_with("s3.access") || entry.first.starts_with("s3.se")));
+    return properties_.values.contains(entry.first) ||
+           (has_own_keys && (entry.first.starts_with("s3.access") || entry.first.starts_with("s3.se")));
   });
   override_properties(properties_, defaults);
   override_properties(properties_, text_members(member(config, "overrides")));

@@ -28,6 +28,7 @@ class RestTable final : public IcebergTableHandle, private StorageVendor {
     Json body = request;
     body["name"] = name_.table;
     body["stage-create"] = false;
+    body["properties"].emplace(kDeletesOldMetadata, "true");
     if (const std::string location = text_member(member(body, "properties"), "location"); !location.empty()) {
       body["location"] = location;
       body["properties"].erase("location");
@@ -93,7 +94,8 @@ class RestTable final : public IcebergTableHandle, private StorageVendor {
     Json& metadata = result["metadata"];
     if (metadata_ && member(metadata, "table-uuid") != member(*metadata_, "table-uuid")) throw PermanentFailure(kTableReplaced);
     const std::string file = text_member(result, "metadata-location");
-    if (!metadata_ || (file.empty() ? metadata != *metadata_ : file != file_)) metadata_ = std::make_shared<const Json>(std::move(metadata));
+    if (!metadata_ || (file.empty() ? metadata != *metadata_ : file != file_))
+      metadata_ = std::make_shared<const Json>(std::move(metadata));
     file_ = file;
   }
 
@@ -103,7 +105,8 @@ class RestTable final : public IcebergTableHandle, private StorageVendor {
     for (const Json& credential : vended) {
       const std::string prefix = text_member(credential, "prefix");
       const std::string normalized = normalized_location(prefix);
-      storage_[prefix.ends_with('/') && !normalized.ends_with('/') ? normalized + "/" : normalized] = text_members(member(credential, "config"));
+      storage_[prefix.ends_with('/') && !normalized.ends_with('/') ? normalized + "/" : normalized] =
+          text_members(member(credential, "config"));
     }
     expires_ms_ = INT64_MAX;
     for (const auto& [prefix, config] : storage_) {

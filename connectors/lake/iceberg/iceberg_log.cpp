@@ -16,31 +16,17 @@ constexpr std::string_view kMarkerProperty = "weir.lane.";
 
 std::string marker_property(const std::string& name) { return std::string(kMarkerProperty) + name; }
 
-TableDescription describe_table(const Metadata& table) {
-  TableDescription description{.uuid = table.uuid,
-                               .schema = table.schema,
-                               .spec = {table.spec_id},
-                               .has_other_specs = table.specs.size() > 1,
-                               .accepts_deletes = table.format_version > 1};
+void require_writable_spec(const Metadata& table) {
   table.spec(table.spec_id).require_writable();
   for (const SpecField& field : table.spec(table.spec_id).fields) {
-    description.spec.fields.push_back({path_of(table.schema, field.source_id), field.transform});
-    if (description.spec.fields.back().source.empty() && field.transform.kind != Transform::Kind::Void)
+    if (path_of(table.schema, field.source_id).empty() && field.transform.kind != Transform::Kind::Void)
       throw PermanentFailure("the source column of its partition field '" + field.name + "' does not exist");
   }
-  for (const Json& id : member(*table.schemas.at(table.schema_id), "identifier-field-ids")) description.identifier_ids.push_back(id);
-  for (const auto& [key, value] : table.properties) {
-    if (!key.starts_with(kMarkerProperty)) description.properties[key] = value;
-    else if (const auto number = parse_whole<std::int64_t>(value)) description.markers[key.substr(kMarkerProperty.size())] = *number;
-    else throw PermanentFailure("its property '" + key + "' is not a number");
-  }
-  description.properties["format-version"] = std::to_string(table.format_version);
-  return description;
 }
 
 class IcebergLog final : public TableLog {
  public:
-  IcebergLog(const LakeAddress& address, const StopSignal& stop) : name_(address.text()), handle_(open_iceberg_table(address, stop)) {}
+  IcebergLog(std::string name, std::unique_ptr<IcebergTableHandle> handle) : name_(std::move(name)), handle_(std::move(handle)) {}
 
   const TableDescription* refresh() override {
     return reporting_invalid_metadata([&]() -> const TableDescription* {
@@ -48,6 +34,7 @@ class IcebergLog final : public TableLog {
       if (!json) return nullptr;
       if (!table_ || table_->json != json) {
         Metadata table(json);
+        require_writable_spec(table);
         retention_ = retention_of(table);
         description_ = describe_table(table);
         table_ = std::move(table);
@@ -169,10 +156,34 @@ class IcebergLog final : public TableLog {
 };
 
 }  // namespace
+
+TableDescription describe_table(const Metadata& table) {
+  TableDescription description{.uuid = table.uuid,
+                               .schema = table.schema,
+                               .spec = {table.spec_id},
+                               .has_other_specs = table.specs.size() > 1,
+                               .accepts_deletes = table.format_version > 1};
+  for (const SpecField& field : table.spec(table.spec_id).fields) {
+    description.spec.fields.push_back({path_of(table.schema, field.source_id), field.transform});
+  }
+  for (const Json& id : member(*table.schemas.at(table.schema_id), "identifier-field-ids")) description.identifier_ids.push_back(id);
+  for (const auto& [key, value] : table.properties) {
+    if (!key.starts_with(kMarkerProperty)) description.properties[key] = value;
+    else if (const auto number = parse_whole<std::int64_t>(value)) description.markers[key.substr(kMarkerProperty.size())] = *number;
+    else throw PermanentFailure("its property '" + key + "' is not a number");
+  }
+  description.properties["format-version"] = std::to_string(table.format_version);
+  return description;
+}
+
 }  // namespace iceberg
 
 std::unique_ptr<TableLog> iceberg_log(const LakeAddress& address, const StopSignal& stop) {
-  return std::make_unique<iceberg::IcebergLog>(address, stop);
+  return iceberg_log(address.text(), open_iceberg_table(address, stop));
+}
+
+std::unique_ptr<TableLog> iceberg_log(std::string name, std::unique_ptr<IcebergTableHandle> handle) {
+  return std::make_unique<iceberg::IcebergLog>(std::move(name), std::move(handle));
 }
 
 Properties with_iceberg_defaults(Properties given) {

@@ -85,6 +85,8 @@ struct Metadata {
   std::map<std::string, Reference> references;
 };
 
+TableDescription describe_table(const Metadata& table);
+
 /// The `fields` of a partition spec.
 Json spec_json(const Spec& spec);
 

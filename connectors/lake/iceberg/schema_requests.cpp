@@ -92,6 +92,17 @@ bool can_promote(const TableField& from, const TableField& to) {
   return from.type == ParquetType::Integer ? from.bits <= to.bits : !from.is_nested() && type_text(from) == type_text(to);
 }
 
+void set_identifiers(Json& schema, const std::vector<std::string>& primary_key) {
+  const TableField columns = parse_schema(schema);
+  schema.erase("identifier-field-ids");
+  for (const std::string& name : primary_key) {
+    const TableField& key = required_field(columns, {name});
+    if (key.is_nested() || is_real(key))
+      throw PermanentFailure("Iceberg does not allow '" + name + "' in a primary key, because it has the type " + type_text(key));
+    schema["identifier-field-ids"].push_back(key.id);
+  }
+}
+
 /// Edits the JSON of the current schema, so that attributes that Weir does not know are preserved.
 class SchemaEditor {
  public:
@@ -118,6 +129,10 @@ class SchemaEditor {
     } else if (change.kind == Kind::Rename) {
       require_unused(parent, change.field.name);
       child(parent, field.name)->at("name") = change.field.name;
+    } else if (change.kind == Kind::Comment) {
+      (*child(parent, field.name))["doc"] = change.field.comment;
+    } else if (change.kind == Kind::MoveFirst) {
+      std::rotate(parent.at("fields").begin(), child(parent, field.name), child(parent, field.name) + 1);
     } else {
       drop(parent, field);
     }
@@ -199,12 +214,7 @@ Json create_request(const TableDefinition& definition) {
   Json schema = FieldNumbering().type_json(columns);
   schema["schema-id"] = 0;
   columns = parse_schema(schema);
-  for (const std::string& name : definition.primary_key) {
-    const TableField& key = required_field(columns, {name});
-    if (key.is_nested() || is_real(key))
-      throw PermanentFailure("Iceberg does not allow '" + name + "' in a primary key, because it has the type " + type_text(key));
-    schema["identifier-field-ids"].push_back(key.id);
-  }
+  set_identifiers(schema, definition.primary_key);
   const Properties properties = with_iceberg_defaults(definition.properties);
   if (const std::string& version = properties.at("format-version"); version != "1" && version != "2" && version != "3")
     throw PermanentFailure("'format-version' must be 1, 2 or 3, but is '" + version + "'");
@@ -232,6 +242,7 @@ CommitRequest alter_request(const MetadataPtr& metadata, const TableAlteration& 
   SchemaEditor editor(table);
   const std::int64_t last_id = editor.numbering.last_id;
   for (const ColumnChange& change : alteration.columns) editor.apply(change);
+  if (alteration.primary_key) set_identifiers(editor.schema, *alteration.primary_key);
   if (editor.schema == *table.schemas.at(table.schema_id)) return request;
   request.requirements.push_back({{"type", "assert-current-schema-id"}, {"current-schema-id", table.schema_id}});
   request.requirements.push_back({{"type", "assert-last-assigned-field-id"}, {"last-assigned-field-id", last_id}});

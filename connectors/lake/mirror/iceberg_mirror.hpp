@@ -19,6 +19,7 @@ struct IcebergMirror {
   lake::Properties table_properties = {};  // of new tables
   std::optional<lake::CompactionOptions> compaction = {};
 
+  static std::string commit_group() { return {}; }
   databases::MirrorWriterPtr writer() const;
   template <std::same_as<DatabaseChange> T>
   std::unique_ptr<SinkWriter<T>> make() const {

@@ -97,7 +97,9 @@ std::string mirrored_name(const databases::TableDefinition& source) {
   return safe == name ? name : safe + "_" + short_hash(name);
 }
 
-std::string retired_name(const std::string& name, databases::SchemaVersion event) { return name + "_old_" + short_hash(std::to_string(event)); }
+std::string retired_name(const std::string& name, databases::SchemaVersion event) {
+  return name + "_old_" + short_hash(std::to_string(event));
+}
 
 TableDefinition mirrored_table(const databases::TableDefinition& source) {
   TableDefinition table;
@@ -121,7 +123,8 @@ std::optional<Scalar> mirrored_value(std::string_view text, const databases::Col
     case ParquetType::Integer: return scalar_if<Int128>(parse_whole<std::int64_t>(text));
     case ParquetType::Decimal: return scalar_if<Int128>(parse_decimal(text, field.digits, Rounding::Refuse));
     case ParquetType::Float:
-    case ParquetType::Double: return type.size == 32 ? scalar_if<double>(parse_whole<float>(text)) : scalar_if<double>(parse_whole<double>(text));
+    case ParquetType::Double:
+      return type.size == 32 ? scalar_if<double>(parse_whole<float>(text)) : scalar_if<double>(parse_whole<double>(text));
     case ParquetType::Date:
       if (const auto date = parse_date(text); date && *date != Date::min() && *date != Date::max()) return Int128{date->days};
       return std::nullopt;

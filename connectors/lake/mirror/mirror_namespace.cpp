@@ -47,7 +47,7 @@ MirrorTable& MirrorNamespace::table(const std::string& name) {
   SinkOptions sink{.format = LakeFormat::Iceberg, .address = iceberg_address(options_.catalog, {options_.database, name})};
   sink.properties = options_.table_properties;
   sink.compaction = options_.compaction;
-  return tables_.try_emplace(name, sink, iceberg_log(catalog_->table(sink.address.name)), stop_).first->second;
+  return tables_.try_emplace(name, sink, iceberg_log(sink.address.text(), catalog_->table(sink.address.name)), stop_).first->second;
 }
 
 TableChanges& MirrorNamespace::changes(const std::string& name) {
@@ -107,7 +107,8 @@ void MirrorNamespace::require_replaceable(MirrorTable& existing, const databases
     throw PermanentFailure("both " + source.id() + " and " + earlier->definition.id() + " map to this name; exclude or rename one of them");
   }
   if (options_.policy.existing_rows == ExistingRows::Fail && !existing.is_empty())
-    throw PermanentFailure("it has rows that no mirror of " + source.database + " has written; to delete them, set 'sink.existing-rows' = 'replace'");
+    throw PermanentFailure("it has rows that no mirror of " + source.database +
+                           " has written; to delete them, set 'sink.existing-rows' = 'replace'");
 }
 
 void MirrorNamespace::rename(const databases::SchemaEvent& event) {
@@ -131,7 +132,8 @@ void MirrorNamespace::evolve(const databases::SchemaEvent& event, SchemaChangeBe
   const bool has_kept_data = keeps_data(target) || (alteration && alteration->set_properties.contains(kMirrorKeeps));
   if (alteration && !(starts_anew(event) && has_kept_data)) return target.alter(*alteration);
   if (is_restated(event)) refuse_foreign_change();
-  if (!target.source()) throw PermanentFailure("its columns do not have the types that the source needs; drop it, so that the mirror creates it");
+  if (!target.source())
+    throw PermanentFailure("its columns do not have the types that the source needs; drop it, so that the mirror creates it");
   move(name, retired_name(name, event.table.version));
 }
 

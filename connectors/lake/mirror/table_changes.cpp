@@ -12,7 +12,8 @@ namespace {
 std::size_t place_in(const TableField& schema, const std::string& name) {
   const auto found = std::ranges::find(schema.children, name, &TableField::name);
   if (found != schema.children.end()) return found - schema.children.begin();
-  throw PermanentFailure("its column '" + name + "' was dropped or renamed by another program; undo that, or start the job without its state");
+  throw PermanentFailure("its column '" + name +
+                         "' was dropped or renamed by another program; undo that, or start the job without its state");
 }
 
 std::string number_text(Scaled number) {
@@ -217,12 +218,14 @@ void TableChanges::refill(MirrorTable& from, const databases::TableDefinition& b
       while (filled.size() < live.size()) append_scalar(filled, field, value);
       return;
     }
-    const std::size_t old = &from == &table_ ? place : place_in(old_schema, before.columns[*find_column(before, source_.columns.at(index))].name);
+    const std::size_t old =
+        &from == &table_ ? place : place_in(old_schema, before.columns[*find_column(before, source_.columns.at(index))].name);
     const TableField& old_field = old_schema.children[old];
     const bool converts = (old_field.type == ParquetType::Integer || old_field.type == ParquetType::Decimal) && &from != &table_;
     for (const std::uint32_t row : live) {
       if (rows.children[old].nulls[row] != 0) filled.add_null(field);
-      else if (converts) append_scalar(filled, field, value_of(number_text({rows.children[old].integers[row], old_field.digits.scale}), index));
+      else if (converts)
+        append_scalar(filled, field, value_of(number_text({rows.children[old].integers[row], old_field.digits.scale}), index));
       else filled.add(rows.children[old], row);
     }
   };

@@ -7,12 +7,13 @@
 
 namespace weir::rows {
 
-/// The rules that depend on the catalog and the storage, for TableConnector::options(). Refuses unsupported types of catalog.
+/// For TableConnector::options(). Refuses an unsupported type of catalog before its options are reported as unknown.
 OptionRules lake_address_options(const TableSpec& table);
 
 LakeAddress lake_address(const TableSpec& table);
 
 /// For the options of an Iceberg catalog or of one of its tables.
 LakeProperties iceberg_catalog_properties(const TableOptions& options);
+std::string iceberg_namespace(const TableOptions& options, const std::string& database);
 
 }  // namespace weir::rows

@@ -46,6 +46,8 @@ struct ColumnChange {
     MakeNullable,
     Rename,  // to the name of `field`
     Drop,
+    Comment,    // sets that of `field`; only in Iceberg
+    MoveFirst,  // within its Struct; only in Iceberg
   };
   Kind kind = Kind::Add;
   ColumnPath path;  // includes the name of an added field
@@ -56,6 +58,7 @@ struct TableAlteration {
   std::vector<ColumnChange> columns = {};
   Properties set_properties = {};
   std::vector<std::string> removed_properties = {};
+  std::optional<std::vector<std::string>> primary_key = {};  // replaces Iceberg's identifier fields
 };
 
 /// Adds files and sets markers atomically.

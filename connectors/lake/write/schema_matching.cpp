@@ -11,16 +11,6 @@
 namespace weir::lake {
 namespace {
 
-/// Whether every value of `narrow` can be written as `wide`. Does not look at children.
-bool holds_values_of(const TableField& wide, const TableField& narrow) {
-  using enum ParquetType;
-  if (!wide.unsupported_type.empty() || !narrow.unsupported_type.empty()) return false;
-  if (wide.type != narrow.type) return (wide.type == Double && narrow.type == Float) || (wide.is_uuid && narrow.type == Text);
-  if (wide.type == Integer) return wide.bits >= narrow.bits;
-  if (wide.type == Decimal) return wide.digits.scale == narrow.digits.scale && wide.digits.precision >= narrow.digits.precision;
-  return wide.type != Timestamp || wide.is_utc == narrow.is_utc;
-}
-
 /// Prefers the exact name. Otherwise ignores case, unless the job also has a field with that other spelling.
 const TableField* column_named(const TableField& table, const std::string& name, const TableField& job) {
   auto found = std::ranges::find(table.children, name, &TableField::name);
@@ -106,6 +96,15 @@ void parse_uuids(ParquetColumn& column, const ParquetField& field) {
 }
 
 }  // namespace
+
+bool holds_values_of(const TableField& wide, const TableField& narrow) {
+  using enum ParquetType;
+  if (!wide.unsupported_type.empty() || !narrow.unsupported_type.empty()) return false;
+  if (wide.type != narrow.type) return (wide.type == Double && narrow.type == Float) || (wide.is_uuid && narrow.type == Text);
+  if (wide.type == Integer) return wide.bits >= narrow.bits;
+  if (wide.type == Decimal) return wide.digits.scale == narrow.digits.scale && wide.digits.precision >= narrow.digits.precision;
+  return wide.type != Timestamp || wide.is_utc == narrow.is_utc;
+}
 
 TableDefinition table_definition(const SinkOptions& options) {
   TableDefinition table{table_field(options.format, options.schema), options.partitioning, {}, options.properties};

@@ -6,6 +6,9 @@
 
 namespace weir::lake {
 
+/// Whether every value of `narrow` can be written as `wide`. Does not look at children.
+bool holds_values_of(const TableField& wide, const TableField& narrow);
+
 /// Checks what can be checked without the table, and returns the table that the sink would create.
 TableDefinition table_definition(const SinkOptions& options);
 

@@ -1,7 +1,5 @@
 #include <weir/tables/lake_catalog.hpp>
 
-#include <algorithm>
-
 #include <weir/encoding/ascii.hpp>
 #include <weir/tables/table_modules.hpp>
 
@@ -17,7 +15,6 @@ class LakeCatalog final : public TableCatalog {
 
   TableOptions table_options(const std::string& database, const std::string& table) const override {
     TableOptions::Values values = options_.all();
-    std::erase_if(values, [](const auto& option) { return option.first == "type" || option.first == "default-database"; });
     values.insert({{"connector", "iceberg"}, {"catalog-database", database}, {"catalog-table", table}});
     return TableOptions(std::move(values));
   }
@@ -48,9 +45,10 @@ bool is_rest_catalog(const TableOptions& options) {
   if (type.empty()) options.refuse(key, "must be 'rest' or 'hadoop'");
   const std::string remedy = "; set 'catalog-type' = 'rest' and 'uri' ";
   if (is("glue")) {
-    options.refuse(key, "names AWS Glue, whose own API is not supported" + remedy +
-                            "= 'https://glue.REGION.amazonaws.com/iceberg', with 'warehouse' = 'ACCOUNT_ID', 'rest.sigv4-enabled' = 'true', "
-                            "'rest.signing-name' = 'glue' and 'rest.signing-region' = 'REGION'");
+    options.refuse(key,
+                   "names AWS Glue, whose own API is not supported" + remedy +
+                       "= 'https://glue.REGION.amazonaws.com/iceberg', with 'warehouse' = 'ACCOUNT_ID', 'rest.sigv4-enabled' = 'true', "
+                       "'rest.signing-name' = 'glue' and 'rest.signing-region' = 'REGION'");
   }
   options.refuse(options.has(key) ? key : "uri", std::string("names ") + (is("hive") ? "a Hive Metastore" : "a catalog") +
                                                      ", which is supported only through Iceberg's REST protocol" + remedy +

@@ -36,7 +36,7 @@ bool is_iceberg_side(const MirrorSpec::Side& side) { return side.connection && s
 /// The CDC connector of a database, or the connector kafka or iceberg. Its module has the entry points.
 const OptionTable& connector_of_side(const MirrorSpec::Side& side) {
   const char* name = !side.connection                                                   ? "kafka"
- : is_iceberg_side(side) ? "iceberg"
+                     : is_iceberg_side(side)                                            ? "iceberg"
                      : side.connection->required("url").starts_with("jdbc:postgresql:") ? "postgres-cdc"
                                                                                         : "mysql-cdc";
   return *find_option_table(OptionTable::Kind::Connector, name);
@@ -101,8 +101,7 @@ void check_table_pattern(const std::string& pattern) {
 MirrorGraph mirror_graph(MirrorSpec spec, const Options& job_options) {
   MirrorGraph made{.graph = {}, .notices = apply_capture_rules(spec)};
   const char* const group = !spec.target.connection ? "mirror-kafka" : is_iceberg_side(spec.target) ? "mirror-iceberg" : "mirror-database";
-  for (OptionNotice& notice : spec.target.options.apply(option_group(group), "mirror"))
-    made.notices.push_back(std::move(notice));
+  for (OptionNotice& notice : spec.target.options.apply(option_group(group), "mirror")) made.notices.push_back(std::move(notice));
 
   GraphNode source;
   const DatabaseScan scan{with_connector_rules(spec.source.connection.value()), spec.source.database, spec.source.options,

@@ -184,7 +184,7 @@ bool is_secret_option(std::string_view key, std::string_view value) {
   if (is_declared_secret(name) || is_secret_header(name)) return true;
   const bool is_about_token = (name.starts_with("max") && name.find("tokens") != std::string::npos) ||
                               name.ends_with("oidc.token.endpoint.url") || name.ends_with("oidc.token.expiry.reduction") ||
- name == "token-refresh-enabled" || name == "token-exchange-enabled";
+                              name == "token-refresh-enabled" || name == "token-exchange-enabled";
   for (const std::string_view word :
        {"passw", "pasw", "pwd", "secret", "token", "jaas", "user-info", "user.info", "credential", "keystore.key"}) {
     if (name.find(word) != std::string::npos && !is_about_token) return true;

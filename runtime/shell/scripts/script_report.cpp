@@ -107,7 +107,10 @@ class ScriptReporter {
     for (const sql::ScriptStep& step : planned.steps) {
       info.printed += step.printed;
       if (step.change) {  // a bundle may be used any number of times, or only for a dry run
-        (use_ == ScriptUse::Pack ? info.errors : info.notices).push_back({step.change->where + ": the HTTP API does not change external catalogs; run this statement with 'weir sql', or the script with 'weir submit'"});
+        (use_ == ScriptUse::Pack ? info.errors : info.notices)
+            .push_back(
+                {step.change->where +
+                 ": the HTTP API does not change external catalogs; run this statement with 'weir sql', or the script with 'weir submit'"});
       }
       if (step.job) add(*step.job, job_name(planned, info.jobs.size(), request_.name.value()));
     }

@@ -290,7 +290,8 @@ void CatalogEditor::create_catalog(const syntax::Statement& create) {
   }
   const auto& options = create.table.options;
   const auto type = std::ranges::find_if(options, [](const syntax::Option& option) { return option.key.text == "type"; });
-  if (type == options.end()) throw SqlError(create.name[0].location, "the catalog needs the option 'type' = 'generic_in_memory', 'iceberg' or 'jdbc'");
+  if (type == options.end())
+    throw SqlError(create.name[0].location, "the catalog needs the option 'type' = 'generic_in_memory', 'iceberg' or 'jdbc'");
   if (rows::is_catalog_type(type->value.text)) {
     const auto external = std::make_shared<const ExternalCatalog>(create, snapshot_);
     default_databases_[database.catalog] = database.name = external->default_database();

@@ -52,7 +52,9 @@ const CatalogSnapshot::Texts& CatalogSnapshot::answer(const Texts& request, cons
   return answers_.emplace(request, read()).first->second;
 }
 
-bool CatalogSnapshot::continues() { return answers_.emplace(Texts{"ddl"}, Texts{continues_ ? "continues" : "starts"}).first->second == Texts{"continues"}; }
+bool CatalogSnapshot::continues() {
+  return answers_.emplace(Texts{"ddl"}, Texts{continues_ ? "continues" : "starts"}).first->second == Texts{"continues"};
+}
 
 bool CatalogSnapshot::has_ddl(std::string_view text) { return text.starts_with("ddl,=") || text.find(";ddl,=") != std::string_view::npos; }
 

@@ -96,7 +96,8 @@ std::vector<std::string> ExternalCatalog::databases() const {
 
 std::vector<std::string> ExternalCatalog::tables(const std::string& database) const {
   Texts names;
-  if (!changed_databases_.contains(database)) names = ask({"tables", database}, [&](rows::CatalogReader& reader) { return reader.tables(database); });
+  if (!changed_databases_.contains(database))
+    names = ask({"tables", database}, [&](rows::CatalogReader& reader) { return reader.tables(database); });
   for (const auto& [name, table] : changed_tables_) {
     if (name.first != database) continue;
     std::erase(names, name.second);
@@ -108,7 +109,8 @@ std::vector<std::string> ExternalCatalog::tables(const std::string& database) co
 ExternalCatalog::Texts ExternalCatalog::recorded_texts(const TableName& name) const {
   if (const auto changed = changed_tables_.find(name); changed != changed_tables_.end()) return changed->second;
   if (changed_databases_.contains(name.first)) return {};
-  return ask({"table", name.first, name.second}, [&](rows::CatalogReader& reader) { return recorded_table(reader.table(name.first, name.second)); });
+  return ask({"table", name.first, name.second},
+             [&](rows::CatalogReader& reader) { return recorded_table(reader.table(name.first, name.second)); });
 }
 
 CatalogEntryPtr ExternalCatalog::find_table(const std::string& database, const syntax::Name& name) const {

@@ -24,13 +24,15 @@ syntax::Path table_path_of(const syntax::Statement& statement) {
 
 rows::TableDraft draft_of(const syntax::TableDefinition& table) {
   constexpr const char* kNotStored =
-      "a table in this catalog cannot have computed columns, metadata columns or a watermark; add them with CREATE TEMPORARY TABLE ... LIKE";
+      "a table in this catalog cannot have computed columns, metadata columns or a watermark; add them with CREATE TEMPORARY TABLE ... "
+      "LIKE";
   rows::TableDraft draft{.primary_key = mapped(table.primary_key, &syntax::Name::text),
                          .partition_keys = mapped(table.partitioned_by, &syntax::Name::text)};
   for (const auto& [key, value] : table.options) {
     if (key.text == "connector") {
-      throw SqlError(key.location,
-                     "a table in this catalog cannot have the option 'connector'; write CREATE TEMPORARY TABLE for a table of another system");
+      throw SqlError(
+          key.location,
+          "a table in this catalog cannot have the option 'connector'; write CREATE TEMPORARY TABLE for a table of another system");
     }
     if (rows::is_secret_option(key.text, value.text))
       throw SqlError(key.location, "all users of the catalog can read these properties; set credentials in CREATE CATALOG instead");
@@ -60,9 +62,11 @@ class DdlPlanner {
 
   PlannedDdl plan(const ColumnsOf& columns_of) && {
     const DdlKind kind = statement_.kind;
-    const bool is_unrepeatable = kind == DdlKind::Drop || kind == DdlKind::DropFromTable || kind == DdlKind::Rename || kind == DdlKind::RenameColumn;
+    const bool is_unrepeatable =
+        kind == DdlKind::Drop || kind == DdlKind::DropFromTable || kind == DdlKind::Rename || kind == DdlKind::RenameColumn;
     if (continues_ && is_unrepeatable)
-      return {.notice = Notice{statement_.location, "the statement is skipped, because the job continues from existing state; run it by itself if it is new"}};
+      return {.notice = Notice{statement_.location,
+                               "the statement is skipped, because the job continues from existing state; run it by itself if it is new"}};
     if (statement_.object == syntax::Statement::Object::Database) change_database();
     else if (kind == DdlKind::CreateTable) create_table(columns_of);
     else change_table();
@@ -100,7 +104,8 @@ class DdlPlanner {
       if (other.starts_with(database_.name + ".")) refuse("the database contains the database '" + other + "'; drop that first");
     }
     change_.cascades = statement_.cascade;
-    if (!change_.cascades && !server().tables(database_.name).empty()) refuse("the database '" + database_.name + "' is not empty; write CASCADE");
+    if (!change_.cascades && !server().tables(database_.name).empty())
+      refuse("the database '" + database_.name + "' is not empty; write CASCADE");
     planned_.changed = server().used_tables(database_.name);
     record(DdlEffect::DropDatabase);
     if (database_.name != server().default_database()) catalog_.remove(database_);
@@ -109,7 +114,8 @@ class DdlPlanner {
   void create_table(const ColumnsOf& columns_of) {
     if (statement_.or_replace) refuse("a table in this catalog cannot be replaced; use INSERT OVERWRITE, or DROP TABLE first");
     if (const CatalogEntryPtr existing = find_table()) {
-      if (!statement_.if_exists && !continues_) refuse("there is already a table '" + change_.table + "'; write CREATE TABLE IF NOT EXISTS");
+      if (!statement_.if_exists && !continues_)
+        refuse("there is already a table '" + change_.table + "'; write CREATE TABLE IF NOT EXISTS");
       if (continues_) planned_.created = existing;
       return;
     }
@@ -154,8 +160,9 @@ class DdlPlanner {
     record(DdlEffect::RenameTable);
   }
 
-  void alter_table(const syntax::TableDefinition& before) {
+  void alter_table(syntax::TableDefinition before) {
     change_.before = draft_of(before);
+    before.partitioned_by.clear();  // the catalog follows a renamed column, and refuses to drop one
     syntax::Statement alter = statement_;
     if (continues_ && alter.kind == DdlKind::AddToTable) {
       std::erase_if(alter.table.columns, [&](const syntax::Column& column) {
@@ -164,6 +171,7 @@ class DdlPlanner {
       if (!before.primary_key.empty()) alter.table.primary_key.clear();
     }
     change_.after = draft_of(checked_definition(altered_definition(alter, before)));
+    change_.after.partition_keys = change_.before.partition_keys;
     for (std::size_t i = 0; alter.kind == DdlKind::RenameColumn && i < before.columns.size(); ++i)
       change_.old_names[change_.after.columns[i].name] = change_.before.columns[i].name;
     record(DdlEffect::AlterTable);

@@ -48,7 +48,8 @@ rows::MirrorSpec mirror_spec_of(const syntax::Statement& create, const Catalog& 
   }
   const ExternalCatalog* const target = catalog.external(spec.target.catalog);
   if (target == nullptr)
-    throw SqlError(location_of(create.name), "the target must be a database of a JDBC or Iceberg catalog, or have WITH ('connector' = 'kafka', ...)");
+    throw SqlError(location_of(create.name),
+                   "the target must be a database of a JDBC or Iceberg catalog, or have WITH ('connector' = 'kafka', ...)");
   if (target->table_options(spec.target.database, kAnyTable).text("url") == spec.source.connection->text("url"))
     throw SqlError(location_of(create.name), "a database cannot be mirrored into itself");
   spec.target.connection = target->table_options(target->default_database(), kAnyTable);

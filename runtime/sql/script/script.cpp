@@ -33,7 +33,9 @@ using Stores = std::set<std::string>;
 /// Never overlaps a table of files, since stored state depends on where jobs end.
 std::string lake_store(std::map<std::string, std::string> options, const std::string& name) {
   options.insert({{"catalog-database", "default_database"}, {"catalog-table", name}});
-  std::string path = options["connector"] == "delta" ? options["table-path"] : options["uri"].empty() ? options["warehouse"] : options["uri"];
+  std::string path = options["connector"] == "delta" ? options["table-path"]
+                     : options["uri"].empty()        ? options["warehouse"]
+                                                     : options["uri"];
   if (options["connector"] == "iceberg") path += "/" + options["catalog-database"] + "/" + options["catalog-table"];
   if (path.starts_with("file:")) path.erase(0, 5);
   return "lake " + std::filesystem::path(path + "/").lexically_normal().string();
@@ -132,7 +134,9 @@ class ScriptPlanner {
       if (!is_external_ddl(statement, catalog())) carry_out(statement);
     } catch (const SqlError& error) {
       if (statement.kind != StatementKind::Use) return note({statement.location, "this definition no longer applies: " + error.message()});
-      if (statement.name.size() <= 2) editor_.catalog().use({statement.name.size() == 2 ? statement.name[0].text : catalog().current().catalog, statement.name.back().text});
+      if (statement.name.size() <= 2)
+        editor_.catalog().use(
+            {statement.name.size() == 2 ? statement.name[0].text : catalog().current().catalog, statement.name.back().text});
     }
   }
 
@@ -171,7 +175,8 @@ class ScriptPlanner {
 
   void define(const syntax::Statement& statement) {
     const bool fills = statement.kind == StatementKind::CreateTable && statement.query;
-    const CatalogEntryPtr made = is_external_ddl(statement, catalog()) ? change_catalog(statement) : editor_.apply(statement, *job_, settings_);
+    const CatalogEntryPtr made =
+        is_external_ddl(statement, catalog()) ? change_catalog(statement) : editor_.apply(statement, *job_, settings_);
     if (made && made->kind == CatalogEntry::Kind::MaterializedView) keep(made, statement.location);
     if (!made || !fills) return;
     attempt(insert_of_create(statement, job_->columns_of(*statement.query, catalog(), settings_)));
