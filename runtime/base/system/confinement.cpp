@@ -102,7 +102,7 @@ void remove_private_variables() {
   std::vector<std::string> names;
   for (char** entry = environ; *entry != nullptr; ++entry) names.emplace_back(*entry, std::strcspn(*entry, "="));
   for (const std::string& name : names) {
-    const bool is_setting = name.starts_with("WEIR_") && name != "WEIR_TOKEN";
+    const bool is_setting = name.starts_with("WEIR_") && name != "WEIR_TOKEN" && name != "WEIR_STORAGE_OPTIONS";
     if (!is_setting && std::ranges::count(kPublicVariables, name) + std::ranges::count(kPublicFileVariables, name) == 0)
       ::unsetenv(name.c_str());
   }

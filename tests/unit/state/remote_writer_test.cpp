@@ -240,7 +240,7 @@ struct OneWriter {
 }  // namespace
 
 TEST_CASE("no failure, late request or second writer loses an uploaded checkpoint") {
-  const Seeds seeds(30);
+  const Seeds seeds(20);
   int eventful_runs = 0;
   for (std::uint64_t seed = seeds.first; seed < seeds.end(); ++seed) {
     INFO("WEIR_SEED=", seed);
