@@ -14,6 +14,7 @@ namespace weir {
 namespace {
 
 constexpr int kPollMs = 1'000;                    // libcurl looks at its timeouts between two waits
+constexpr long kUploadBufferBytes = 256 << 10;    // each costs several system calls, and a larger one leaves the cache
 constexpr curl_off_t kMaxRetrySeconds = 60 * 60;  // a longer Retry-After is probably a mistake
 
 bool is_unreserved(char byte) { return ascii::is_letter_or_digit(byte) || std::string_view("-._~").find(byte) != std::string_view::npos; }
@@ -85,6 +86,7 @@ void describe(CURL* transfer, const StoreRequest& request) {
   }
   if (request.method == "HEAD") curl_easy_setopt(transfer, CURLOPT_NOBODY, 1L);
   if (request.method == "PUT" || request.method == "POST" || request.method == "PATCH") {
+    if (std::ssize(request.body) > kUploadBufferBytes) curl_easy_setopt(transfer, CURLOPT_UPLOAD_BUFFERSIZE, kUploadBufferBytes);
     curl_easy_setopt(transfer, CURLOPT_POSTFIELDSIZE_LARGE, static_cast<curl_off_t>(request.body.size()));
     curl_easy_setopt(transfer, CURLOPT_POSTFIELDS, request.body.empty() ? "" : request.body.data());
   }

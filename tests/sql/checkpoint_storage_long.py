@@ -79,7 +79,8 @@ class InStore(Checkpoints):
 
     def test_a_cluster_writes_and_restores_savepoints(self):
         self.environment.update(AWS_ACCESS_KEY_ID="weir", AWS_SECRET_ACCESS_KEY="sesame")
-        self.start_nodes(2, *(f"--storage-option={key}={value}" for key, value in self.access.items() if not key.endswith("key")))
+        options = ",".join(f"{key}={value}" for key, value in self.access.items() if not key.endswith("key"))
+        self.start_nodes(2, "--checkpoint-storage-options", options)
         (self.folder / "job.sql").write_text(COUNTING.replace("'path' = '", f"'path' = '{self.folder}/"))
         self.weir("submit", "job.sql", "--parallelism", "3")
         self.count_more(self.nodes[0])

@@ -36,6 +36,7 @@
 #include <weir/node/repeated_signal.hpp>
 #include <weir/node/systemd.hpp>
 #include <weir/node/tls_files.hpp>
+#include <weir/state/remote_folder.hpp>
 
 namespace weir {
 namespace {
@@ -240,6 +241,7 @@ int run_node_with_queries(const NodeOptions& options, const std::string& program
     }
     if (!options.worker.python.empty()) ::setenv("WEIR_PYTHON", options.worker.python.c_str(), 1);  // no thread runs yet
     export_sql_directories(options);
+    export_storage_defaults(options.checkpoint.storage_options);  // for savepoints
     return run(options, program, queries);
   } catch (...) {
     std::cerr << "weir node: error: " << current_exception_text() << '\n';
