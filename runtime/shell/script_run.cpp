@@ -60,6 +60,18 @@ bool is_declared(const Options& options, const std::string& name) {
   return std::ranges::count(options.declared(), name, &DeclaredOption::name) > 0;
 }
 
+/// The checkpoint of the latest of a script's jobs that has uploaded one. `folder` is that of its last job.
+std::optional<RemoteCheckpoint> newest_upload(const StorageLocation& folder) {
+  std::optional<RemoteCheckpoint> newest = peek_uploaded(folder);
+  if (newest || folder.empty()) return newest;
+  for (int job = 1; auto uploaded = peek_uploaded(folder / ("job-" + std::to_string(job))); ++job) newest = std::move(uploaded);
+  return newest;
+}
+
+bool has_any_checkpoint(const RunOptions& options) {
+  return (!options.state_dir.empty() && has_checkpoints(options.state_dir)) || newest_upload(options.checkpoint_dir);
+}
+
 bool has_job_finished(const Plan& plan, const RunOptions& options) {
   if (!options.state_dir.empty()) return state_directory_of(plan, options).finished();
   const std::optional<RemoteCheckpoint> uploaded = peek_uploaded(options.checkpoint_dir);
@@ -174,7 +186,6 @@ RunOptions ScriptRun::run_options(const sql::ScriptSettings& settings) {
     const StorageLocation savepoints(parent.starts_with("file:") ? local_path(parent, "--savepoint") : parent);
     options.live_savepoints = (savepoints / ("savepoint-" + storage_folder_name(directory_name_))).url;
   }
-  if (!planned_.catalogs.empty()) options.attachments[kCatalogsAttachment] = planned_.catalogs;
   options.is_script = true;
   options.start_queries = queries_of_run;
   return options;
@@ -281,7 +292,8 @@ std::vector<std::string> ScriptRun::state_changes() const {
 void ScriptRun::start_over_if_needed() {
   const Job& last = jobs_.back();
   const bool again = last.options.start == StartMode::Start && last.own_directory && has_job_finished(last.plan, last.options);
-  if (!again && (last.options.start != StartMode::StartOver || jobs_.size() == 1)) return;
+  const bool is_one_step = jobs_.size() == 1 && !sql::CatalogSnapshot::has_ddl(planned_.catalogs);
+  if (!again && (last.options.start != StartMode::StartOver || is_one_step)) return;
   for (Job& job : std::views::reverse(jobs_)) {
     if (!job.options.state_dir.empty()) state_directory_of(job.plan, job.options).begin(StartMode::StartOver);
     discard_uploaded(job.options.checkpoint_dir);
@@ -293,22 +305,19 @@ std::string ScriptRun::resumed_catalogs(const sql::ScriptSettings& settings, con
   directory_name_ = settings.job_name.empty() ? name : settings.job_name;
   std::ranges::replace(directory_name_, '/', '_');
   const RunOptions options = run_options(settings);
-  if (options.checkpoint_dir.empty()) return read_stored_catalogs(options.state_dir);
-  for (const StorageLocation& folder : {options.checkpoint_dir, options.checkpoint_dir / "job-1"}) {
-    if (auto uploaded = peek_uploaded(folder)) return uploaded->attachments[kCatalogsAttachment];
-  }
+  if (auto uploaded = newest_upload(options.checkpoint_dir)) return uploaded->attachments[kCatalogsAttachment];
   return options.state_dir.empty() ? "" : read_stored_catalogs(options.state_dir);
 }
 
 bool ScriptRun::continues_job(const sql::ScriptSettings& settings) {
   if (!given_.contains("resume") || given_.contains("from-savepoint")) return given_.contains("from-savepoint");
-  return has_checkpoints(parse(options_of_settings(settings))->run.state_dir);
+  return has_any_checkpoint(run_options(settings));
 }
 
 bool ScriptRun::will_be_refused() const {
-  if (jobs_.empty()) return false;
+  if (jobs_.empty() || planned_.catalogs.empty()) return false;
   const RunOptions& options = jobs_.back().options;
-  return options.start == StartMode::Start && !options.state_dir.empty() && has_checkpoints(options.state_dir);
+  return options.start == StartMode::Start && has_any_checkpoint(options);
 }
 
 void ScriptRun::change_catalog(const sql::CatalogStep& change) {
@@ -352,6 +361,7 @@ int ScriptRun::run() && {
     if (!step.job) continue;
     Job& job = jobs_[number++];
     if (number <= first_job) continue;
+    if (!planned_.catalogs.empty()) job.options.attachments[kCatalogsAttachment] = planned_.catalogs;
     if (!job.options.quiet) print_unbounded_state(*step.job, job.plan.graph.name);
     const JobOutcome::State end = run_to_end(std::move(job.plan), job.options);
     if (end == JobOutcome::State::Finished) continue;
