@@ -166,6 +166,7 @@ nav:
       - Autoscaling: operations/autoscaling.md
       - Savepoints: operations/savepoints.md
       - Checkpoints in S3 and HDFS: operations/checkpoint-storage.md
+      - Disaster recovery: operations/disaster-recovery.md
       - Large state: operations/large-state.md
       - Dashboard: operations/dashboard.md
       - weir top: operations/top.md

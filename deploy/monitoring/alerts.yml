@@ -52,6 +52,20 @@ groups:
         annotations:
           summary: "The latest checkpoint of job {{ $labels.job_name }} is {{ $value | humanizeDuration }} old."
 
+      - alert: WeirBackupFailing
+        expr: max without (instance) (weir_backup_failing) > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: The cluster cannot write to its checkpoint directory; 'weir jobs' and the leader's log name the cause.
+
+      - alert: WeirUploadLagging
+        expr: max without (instance) (weir_job_upload_lag_seconds) > 600
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The uploaded checkpoint of job {{ $labels.job_name }} is {{ $value | humanizeDuration }} behind."
+
       # Full CPU usage is not a failure. A job that it slows down raises its own alert.
       - alert: WeirNodeProblem
         expr: max without (instance) (weir_node_problem{cause!="no_free_cores"})

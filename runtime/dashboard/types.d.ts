@@ -35,6 +35,7 @@ declare namespace Api {
     parallelism: number; key_groups: number; attempt: number; restarts: number; submitted_ms: number; ended_ms?: number;
     newest_checkpoint?: Checkpoint; from_savepoint?: string; savepoint?: string;
     live_savepoint?: { directory: string; status: string; message: string };
+    upload?: { checkpoint?: number; behind_since_ms?: number; error?: string };
     records_read: number; records_written: number; last_lines: string[]; operators: OperatorMetrics[];
     health?: Health; rates?: Rates; trend?: (number | null)[]; paused?: string[]; live_options?: Option[]; warning?: string;
   }

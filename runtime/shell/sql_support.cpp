@@ -92,7 +92,8 @@ std::vector<cli::PackedJob> pack_for_cluster(const ScriptBundle& bundle, const s
     }
     if (jobs.empty()) throw Failure(bundle.file + " has no INSERT and no SELECT, so there is no job");
     jobs.back().after = std::move(changes);
-    if (!planned.jobs().back()->settings.checkpoint_directory.empty()) {
+    if (const std::string& directory = planned.jobs().back()->settings.checkpoint_directory;
+        !directory.empty() && !is_remote_url(directory)) {
       std::cerr << cli::printable(bundle.file) << ": notice: a cluster keeps checkpoints on its nodes; the script's directory is ignored\n";
     }
     return jobs;

@@ -243,8 +243,8 @@ class Roles(TokensTest):
             for user in USERS:
                 with self.subTest(route=route, user=user):
                     status = self.status(user, method, path.format(**places), bodies.get(path, {}) if method == "POST" else None)
-                    # The first user who is allowed may have used the object up. There is no such node, and no change to withdraw.
-                    may_be_gone = method != "GET" and (user != allowed[0] or re.search("{node}|withdraw", path))
+                    # The first user who is allowed may have used the object up. There is no such node, change or backup.
+                    may_be_gone = method != "GET" and (user != allowed[0] or re.search("{node}|withdraw|restore", path))
                     granted = [200, 201, 202, 204, *([404, 409] if may_be_gone else [])]
                     granted += [404] if path.startswith("catalog/code") else []  # the bundle is not the code of a function
                     self.assertIn(status, granted if user in allowed else [401 if user == "nobody" else 403])

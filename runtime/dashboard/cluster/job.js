@@ -13,7 +13,7 @@ import { badge, diagnosis, health_of, lag_text, shape_and_word } from './health.
 
 /** @param {Api.Job} job @param {number} now */
 function key_metrics(job, now) {
-  const { rates, newest_checkpoint: newest, ended_ms } = job, lag = rates?.lag, latency = rates?.latency_ms;
+  const { rates, newest_checkpoint: newest, ended_ms, upload } = job, lag = rates?.lag, latency = rates?.latency_ms;
   const late = job.operators.reduce((sum, { records_late = 0 }) => sum + records_late, 0),
     dropped = late > 0 && `${count(late, 'late record')} dropped`;
   const bad = job.operators.flatMap(({ metrics }) => metrics).filter(({ name }) => name === 'bad_rows')
@@ -31,7 +31,8 @@ function key_metrics(job, now) {
     ['State', bytes(rates?.state_bytes)],
   ];
   entries.push(['Last checkpoint', ago(newest?.completed_ms, now),
-    newest && `${bytes(newest.bytes)}${newest.duration_ms === undefined ? '' : ` in ${span(newest.duration_ms)}`}`],
+    newest && `${bytes(newest.bytes)}${newest.duration_ms === undefined ? '' : ` in ${span(newest.duration_ms)}`}`,
+    upload && (upload.error ? 'upload failing' : upload.behind_since_ms ? 'uploading' : upload.checkpoint && 'uploaded')],
     ['Restarts', exact(job.restarts), !ended_ms && `in ${age(job.submitted_ms, now)}`]);
   return h('dl.figures', null, entries.map(([name, value, ...more]) => h('div', null, h('dt', null, name),
     h('dd', { class: value === NONE && 'quiet' }, value, more.map((text) => Boolean(text) && h('small', null, text))))));

@@ -43,6 +43,8 @@ NodeOptions unusual() {
   options.tls = {"c.pem", "k.pem", "ca.pem"};
   options.worker = {.memory_bytes = (3ULL << 30) + 1, .hang_timeout = Duration(7000), .threads = 9};
   options.checkpoint = {.interval = Duration(1), .retained = 7, .alignment_limit = Duration(2), .store_bytes = 5 << 20};
+  options.checkpoint.dir = "s3://bucket/weir";
+  options.checkpoint.storage_options = {{"s3.region", "north"}, {"hdfs.user", "weir"}};
   options.ended_jobs = {.kept = 3, .kept_for = Duration(4)};
   return options;
 }

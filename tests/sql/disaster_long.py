@@ -1,0 +1,209 @@
+#!/usr/bin/env python3
+"""Restores of clusters from a real S3 server and a real HDFS, and with real sources and sinks.
+
+WEIR_STATE_MB sets the size of the state in InS3.test_large_state_survives_the_loss_of_all_nodes."""
+
+import os
+import shutil
+import sys
+import unittest
+
+import harness
+from disasters import DisasterTest
+from objects_long import S3, Hdfs
+from queue_servers import Mosquitto
+from servers import PASSWORD, Database, require
+from shop import TOTALS
+from tokens import TICKS
+from wheels import python_environment
+
+STATE_BYTES = int(os.environ.get("WEIR_STATE_MB", "128")) << 20
+
+
+class InS3(DisasterTest):
+    @classmethod
+    def setUpClass(cls):
+        require("objects")
+        cls.store = S3()
+
+    def setUp(self):
+        super().setUp()
+        self.url = "s3://shop/" + self.id().rpartition(".")[2]
+        self.environment.update(AWS_ACCESS_KEY_ID="weir", AWS_SECRET_ACCESS_KEY="sesame", AWS_ENDPOINT_URL=self.store.url)
+
+    def test_large_state_survives_the_loss_of_all_nodes(self):
+        self.lose_three_nodes_under(STATE_BYTES, "--state", "disk", "--state-memory", "32MiB", "--checkpoint-interval", "2s")
+
+    def test_a_script_names_its_directory_and_credentials_unless_a_developer_owns_it(self):
+        self.environment["AWS_SECRET_ACCESS_KEY"] = "barley"
+        settings = f"SET 'execution.checkpointing.dir' = '{self.url}'; SET 's3.access-key' = 'weir'; SET 's3.secret-key' = 'sesame';"
+        self.new_cluster(2, url="")
+        self.assertNotIn("ignored", self.weir("submit", self.script("totals.sql", settings + TOTALS), "--parallelism", "2"))
+        self.tokens["bob"] = self.api("admin", "POST", "tokens", {"name": "bob", "role": "developer"})["token"]
+        self.assertNotIn("upload", self.await_job(self.submit("bob", settings + TICKS + "TABLE ticks;"), "running"))
+        self.sell()
+        self.wait_for_totals()
+        self.await_upload(1)
+        self.destroy_cluster()
+        self.new_cluster(1, url="")
+        self.assertIn("SignatureDoesNotMatch", self.weir("restore", self.url, status=1))
+        self.weir("restore", self.url, "--storage-option", "s3.access-key=weir", "--storage-option", "s3.secret-key=sesame")
+        self.sell()
+        self.wait_for_totals()
+        self.await_upload(1)
+        self.assertNotIn("sesame", self.logged() + self.weir("jobs", "--json"))
+
+
+class InHdfs(DisasterTest):
+    def test_state_survives_the_loss_of_all_nodes(self):
+        store = Hdfs()
+        self.url = f"hdfs://{store.name_node}/backup"
+        self.environment["WEIR_NODE_CHECKPOINT_STORAGE_OPTIONS"] = f"hdfs.web-url={store.url},hdfs.user=weir"
+        self.lose_three_nodes_under(4 << 20, "--checkpoint-interval", "1s")
+
+
+class InDirectory(DisasterTest):
+    def restore_after_outage(self):
+        self.destroy_cluster()
+        self.set_outage(False)
+        self.new_cluster(1)
+        self.restore()
+
+    def test_part_lists_are_uploaded_once_across_a_leader_change_and_two_restores(self):
+        def sell_and_check():
+            self.sell_in(shops, 1)
+            self.qty.update(shops)
+            self.await_rows("TABLE squares", [[sum(qty * qty for qty in self.qty.values())]])
+
+        def has_lists():
+            self.sell_in(some := self.chance.sample(shops, 30), 1)
+            self.qty.update(some)
+            return self.state_of(1)["newest_checkpoint"]["parts"] > 1200
+
+        def check_incremental():
+            self.await_upload(1)
+            self.assertLess(self.upload_of(1)["bytes"], self.state_of(1)["newest_checkpoint"]["bytes"] / 2)
+
+        shops = range(30_000)
+        view = "CREATE MATERIALIZED VIEW squares AS SELECT SUM(n * n) FROM (SELECT COUNT(*) AS n FROM sales GROUP BY shop);"
+        options = ["--parallelism", "6", "--state", "disk", "--state-memory", "64KiB", "--checkpoint-interval", "100ms"]
+        self.new_cluster(3)
+        self.weir("submit", self.script("squares.sql", view), *options)
+        sell_and_check()
+        self.wait_until(has_lists, "a checkpoint with many parts")
+        self.await_upload(1)
+        self.kill(self.nodes[0])
+        self.start_again(0)
+        self.wait_until(lambda: self.nodes_up() == 3, "the node")
+        check_incremental()
+        for nodes in (2, 1):
+            self.destroy_cluster()
+            self.new_cluster(nodes)
+            self.restore()
+            check_incremental()
+        sell_and_check()
+        self.assertNotIn("cannot be copied", self.logged())
+
+    def test_postgres_loses_no_change_and_a_sink_repeats_only_what_was_not_uploaded(self):
+        def script(name):
+            database.run(f"""CREATE TABLE {name} (id int PRIMARY KEY); ALTER TABLE {name} REPLICA IDENTITY FULL;
+                             CREATE TABLE {name}_log (id int); INSERT INTO {name} VALUES (1)""")
+            return f"""CREATE TABLE orders (id INT PRIMARY KEY NOT ENFORCED) WITH ({database.capture_options(name)});
+                CREATE TABLE copy (id INT PRIMARY KEY NOT ENFORCED) WITH ({database.options(name + "_copy")});
+                INSERT INTO copy TABLE orders;"""
+
+        def await_log(name, *ids):
+            self.wait_until(lambda: database.run(f"TABLE {name}_log ORDER BY id") == list(map(str, ids)), f"{ids} in {name}")
+
+        database = Database()
+        database.run("""CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql AS
+                        $$BEGIN EXECUTE format('INSERT INTO %I VALUES ($1)', TG_ARGV[0]) USING NEW.id; RETURN NEW; END$$""")
+        self.environment["SHOP_PASSWORD"] = PASSWORD
+        self.new_cluster(1)
+        for name, mode in (("eager", "checkpoint"), ("careful", "upload")):
+            database.run(f"""CREATE TABLE {name}_copy (id int PRIMARY KEY);
+                             CREATE TRIGGER noted BEFORE INSERT ON {name}_copy FOR EACH ROW EXECUTE FUNCTION note('{name}_log')""")
+            self.weir("submit", self.script(f"{name}.sql", script(name)), "--publish-after", mode)
+            await_log(name, 1)
+        self.begin_outage(1)
+        (position,) = database.run("INSERT INTO eager VALUES (2); INSERT INTO careful VALUES (2); SELECT pg_current_wal_lsn()")
+        await_log("eager", 1, 2)
+        newest = self.state_of(1)["newest_checkpoint"]["id"]
+        self.wait_until(lambda: self.state_of(1)["newest_checkpoint"]["id"] > newest + 15, "more checkpoints")
+        confirmed = f"SELECT slot_name FROM pg_replication_slots WHERE confirmed_flush_lsn >= '{position}'"
+        self.assertEqual(database.run(confirmed), [])
+        self.restore_after_outage()
+        database.run("INSERT INTO eager VALUES (3); INSERT INTO careful VALUES (3)")
+        await_log("eager", 1, 2, 2, 3)
+        await_log("careful", 1, 2, 3)
+        self.wait_until(lambda: len(database.run(confirmed)) == 2, "the acknowledgements")
+        for job in ("1", "2"):
+            self.weir("stop", job, "--wait")
+
+    def test_a_broker_delivers_again_what_was_not_uploaded(self):
+        def publish(first, end):
+            broker.tool("mosquitto_pub", "-t", "numbers", "-l", stdin="".join(f"{n}\n" for n in range(first, end)))
+            self.await_rows("TABLE seen", [[end]])
+
+        broker = Mosquitto()
+        broker.subscribe("reader", "numbers")
+        self.environment["SHOP_PASSWORD"] = PASSWORD
+        self.new_cluster(1)
+        table = broker.table("numbers", "n INT", "'topic' = 'numbers', 'client-id' = 'reader', 'format' = 'csv'")
+        self.submit("admin", table + "CREATE MATERIALIZED VIEW seen AS SELECT COUNT(DISTINCT n) FROM numbers;")
+        publish(0, 100)
+        self.begin_outage(1)
+        publish(100, 110)
+        self.restore_after_outage()
+        publish(110, 200)
+
+    def test_a_copy_of_the_directory_has_the_code_of_stored_functions(self):
+        self.environment.update(python_environment(harness.WEIR), WEIR_PYTHON=sys.executable)
+        self.new_cluster(2)
+        file = self.folder / "rates.py"
+        file.write_text("from pyflink.table.udf import udf\nrate = udf(lambda x: x * 2, result_type='INT')\n")
+        self.sql(f"CREATE FUNCTION rate AS 'rates.rate' LANGUAGE PYTHON USING ARTIFACT '{file}'", node=1)
+        file.unlink()
+        self.create_sales()
+        self.sql("CREATE MATERIALIZED VIEW earlier AS SELECT SUM(rate(qty)) FROM sales", node=1)
+        self.sell()
+        self.await_upload(1)
+        self.destroy_cluster()
+        self.url = self.bucket.rename(self.folder / "copy").as_uri()
+        self.new_cluster(2)
+        self.restore()
+        self.sql("CREATE MATERIALIZED VIEW later AS SELECT SUM(rate(qty)) FROM sales", node=1)
+        self.sell()
+        self.await_rows("SELECT * FROM earlier, later", [[2 * self.qty.total()] * 2])
+
+    def test_a_damaged_job_is_found_before_anything_changes_and_can_be_skipped(self):
+        self.new_cluster(1)
+        for _ in range(2):
+            self.await_upload(self.submit("admin", TICKS + "SELECT COUNT(*) FROM ticks;"))
+        self.destroy_cluster()
+        for folder in [*self.bucket.glob("jobs/*/1/data"), self.bucket / "heartbeats"]:
+            shutil.rmtree(folder)
+        before = self.stored()
+        self.new_cluster(1)
+        self.assertIn("is missing; to restore the rest, pass --skip-job 1", self.weir("restore", status=1))
+        self.assertEqual(self.stored(), before)
+        self.weir("restore", "--skip-job", "1")
+        self.await_upload(2)
+
+    def test_old_code_and_packs_are_deleted_and_a_backfill_keeps_uploading(self):
+        self.new_cluster(1, "--checkpoint-publish-after", "upload")
+        self.create_sales()
+        self.sell()
+        self.sql("CREATE MATERIALIZED VIEW total AS SELECT COUNT(*) AS n FROM sales")
+        self.await_upload(1)
+        old = [*self.bucket.glob("code/*/*"), *self.bucket.glob("jobs/*/1/data/*")]
+        self.sql("ALTER MATERIALIZED VIEW total AS SELECT SUM(qty) AS n FROM sales")
+        self.await_rows("TABLE total", [[self.qty.total()]])
+        self.wait_until(lambda: not any(file.exists() for file in old), "the deletion")
+        self.restore_after_outage()
+        self.sell()
+        self.await_rows("TABLE total", [[self.qty.total()]])
+
+
+if __name__ == "__main__":
+    unittest.main()
