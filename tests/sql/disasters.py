@@ -50,7 +50,7 @@ class DisasterTest(CatalogTest):
         self.clusters += 1
         directory = self.url if url is None else url
         words = ["--token-file", "token", "--slots", str(slots), *(["--checkpoint-dir", directory] if directory else []), *options]
-        self.start_nodes(count, *words, data=f"cluster{self.clusters}")
+        self.start_nodes(count, *words, data=f"cluster{self.clusters}/")
 
     def disk_of(self, node):
         return self.folder / f"cluster{self.clusters}/n{node}"

@@ -3,7 +3,6 @@
 import atexit
 import contextlib
 import json
-import os
 import random
 import socket
 
@@ -35,13 +34,13 @@ def free_addresses(count):
 class ClusterTest(ShopTest):
     work = ("--slots", "2", "--worker-threads", "1", "--checkpoint-interval", "300ms")
 
-    def start_nodes(self, count, *options, each=(), data="."):
-        """`each` has further options for each node."""
+    def start_nodes(self, count, *options, each=(), data=""):
+        """`each` has further options for each node. `data` is the prefix of their data directories."""
         addresses = free_addresses(2 * count)
         self.environment["WEIR_NODE"] = ",".join(addresses[count:])
         self.nodes = []
         for i in range(count):
-            places = ["--name", f"n{i}", "--data", os.path.normpath(f"{data}/n{i}"), "--listen", addresses[i], "--http", addresses[count + i]]
+            places = ["--name", f"n{i}", "--data", f"{data}n{i}", "--listen", addresses[i], "--http", addresses[count + i]]
             places += each[i] if each else ()
             self.nodes.append(self.start("node", *places, *self.work, *options, *(["--join", addresses[0]] if i > 0 else [])))
             self.wait_for(self.nodes[i], lambda: self.nodes_up() == len(self.nodes), "the node")

@@ -26,7 +26,6 @@ struct BackupContext {
   RemoteWriterOptions writer(RemoteWriterOptions::Claim claim = RemoteWriterOptions::Claim::Continue) const {
     return {.holder = "cluster " + cluster, .term = term, .claim = claim};
   }
-  StorageLocation directory_of(const wire::JobStorage& storage) const { return backup::directory_of(storage, defaults.location.settings); }
   /// The directory of the record that lists a job.
   const std::string& record_url(const wire::JobStorage& storage) const {
     return storage.has_record ? storage.directory : defaults.location.url;

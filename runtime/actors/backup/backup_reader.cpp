@@ -28,7 +28,7 @@ BackupReader::BackupReader(const BackupContext& context, StorageThread& thread, 
     : context_(context),
       thread_(thread),
       request_(std::move(request)),
-      directory_(context.directory_of({.directory = request_.directory.value_or(""), .settings = request_.storage_options})),
+      directory_(request_.directory.value_or(""), request_.storage_options),
       root_(thread.open(directory_)) {}
 
 std::string BackupReader::choose(const std::string& own) {
@@ -72,7 +72,7 @@ FoundBackup BackupReader::take_over(const std::string& id) {
   FoundBackup found = read_record(id, claim);
   std::map<std::string, StorageLocation> others{{context_.defaults.location.url, context_.defaults.location}};
   for (const auto& [job, storage] : found.storages) {
-    if (storage.has_record) others[storage.directory] = context_.directory_of(storage);
+    if (storage.has_record) others[storage.directory] = directory_of(storage);
   }
   for (const auto& [url, directory] : others) {
     if (!url.empty() && url != directory_.url) claim(*thread_.open(record_folder(directory, id)));
@@ -101,7 +101,7 @@ FoundBackup BackupReader::read_record(const std::string& id, const ReadNewest& n
 
 void BackupReader::read_jobs(FoundBackup& found, const ReadNewest& newest) {
   for (const auto& [job, storage] : found.storages) {
-    const StorageLocation folder = job_folder(context_.directory_of(storage), found.id, job);
+    const StorageLocation folder = job_folder(directory_of(storage), found.id, job);
     try {
       if (const auto checkpoint = newest(*thread_.open(folder))) found.saved[job] = attached_job(*checkpoint, context_.cipher);
     } catch (const Failure& failure) {

@@ -17,7 +17,7 @@ std::map<std::string, StorageLocation> ClusterRecords::wanted_directories() cons
   if (!context_.defaults.location.empty()) wanted[context_.defaults.location.url] = context_.defaults.location;
   for (const auto& [job, storage] : context_.storages) {
     if (storage.has_record && (!storage.settings.empty() || !wanted.contains(storage.directory)))
-      wanted[storage.directory] = context_.directory_of(storage);
+      wanted[storage.directory] = directory_of(storage);
   }
   return wanted;
 }

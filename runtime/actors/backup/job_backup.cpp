@@ -54,7 +54,7 @@ void JobBackup::update(const LiveJob* live) {
   if (job != nullptr) choose(*job);
   else storage_ = is_removed_ ? std::nullopt : logged();
   const std::string backup = context_.id().empty() ? context_.cluster : context_.id();
-  const StorageLocation folder = storage_ ? job_folder(context_.directory_of(*storage_), backup, id_) : StorageLocation();
+  const StorageLocation folder = storage_ ? job_folder(directory_of(*storage_), backup, id_) : StorageLocation();
   if (folder != folder_) {
     if (job != nullptr && status_.checkpoint != 0 && folder.url != folder_.url)
       log(NodeServices::Level::Warning,

@@ -53,12 +53,6 @@ std::optional<wire::JobStorage> choose_storage(const JobRecord& job, std::option
                           .is_from_start = job.manifests.empty()};
 }
 
-StorageLocation directory_of(const wire::JobStorage& storage, const StorageSettings& node_settings) {
-  StorageLocation directory(storage.directory, storage.settings);
-  directory.settings.insert(node_settings.begin(), node_settings.end());
-  return directory;
-}
-
 bool is_in_backup(const JobRecord& job, const JobStorages& storages) {
   const auto links = job.plan.options.find(kCatalogOption);
   return storages.contains(job.id) || (links != job.plan.options.end() && !links->second.empty());

@@ -26,8 +26,8 @@ std::string backup_id(const StoredEntries& entries);
 /// Returns the entry that the job should have, given what its code declares and the node's directory.
 std::optional<wire::JobStorage> choose_storage(const JobRecord& job, std::optional<wire::JobStorage> current,
                                                wire::StorageDeclared declared, const std::string& node_directory);
-/// The job's settings take precedence over the node's.
-StorageLocation directory_of(const wire::JobStorage& storage, const StorageSettings& node_settings);
+/// The node's own settings are the defaults of its process (state/remote_folder.hpp).
+inline StorageLocation directory_of(const wire::JobStorage& storage) { return {storage.directory, storage.settings}; }
 
 /// A job without storage is listed only if the catalog may depend on it.
 bool is_in_backup(const JobRecord& job, const JobStorages& storages);

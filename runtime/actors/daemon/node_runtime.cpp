@@ -19,10 +19,10 @@
 namespace weir {
 namespace {
 
-StorageLocation remote_folder_of(const EntryReplica& replica, const StorageSettings& settings, JobId job) {
+StorageLocation remote_folder_of(const EntryReplica& replica, JobId job) {
   const EntriesPtr entries = replica.get();
   const std::optional<wire::JobStorage> storage = backup::storage_of(*entries, job);
-  return storage ? backup::job_folder(backup::directory_of(*storage, settings), backup::backup_id(*entries), job) : StorageLocation();
+  return storage ? backup::job_folder(backup::directory_of(*storage), backup::backup_id(*entries), job) : StorageLocation();
 }
 
 }  // namespace
@@ -84,7 +84,7 @@ Result<std::unique_ptr<NodeRuntime>> NodeRuntime::start(NodeRuntimeOptions optio
                         &parts->network, options.services, &parts->disk, parts->coordinator, {}, {}, {}};
   node.savepoints = &parts->savepoints;
   node.entries = &parts->entries;
-  node.remote_folder = std::bind_front(remote_folder_of, std::cref(parts->entries), options.backup.storage.location.settings);
+  node.remote_folder = std::bind_front(remote_folder_of, std::cref(parts->entries));
   const Founders founders(options.self.node.address, options.seeds);
   const bool first = node.cluster.empty() && (options.seeds.empty() || founders.begins_here());
   if (first && !eligible) return Error{"a node that may not lead cannot create a cluster; pass --join with the address of another node"};

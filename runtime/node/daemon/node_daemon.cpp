@@ -113,8 +113,7 @@ api::SubmitRequest submit_defaults(const NodeOptions& options) {
 
 BackupOptions backup_options(const CheckpointDefaults& checkpoint) {
   const PublishAfter publish_after = checkpoint.publish_after == "upload" ? PublishAfter::Upload : PublishAfter::Checkpoint;
-  return {{{checkpoint.dir, checkpoint.storage_options}, publish_after},
-          checkpoint.key_file.empty() ? "" : read_token(checkpoint.key_file).or_throw()};
+  return {{StorageLocation(checkpoint.dir), publish_after}, checkpoint.key_file.empty() ? "" : read_token(checkpoint.key_file).or_throw()};
 }
 
 NodeAnnouncement announcement(const NodeOptions& options, const NodeIdentity& identity) {
@@ -241,7 +240,7 @@ int run_node_with_queries(const NodeOptions& options, const std::string& program
     }
     if (!options.worker.python.empty()) ::setenv("WEIR_PYTHON", options.worker.python.c_str(), 1);  // no thread runs yet
     export_sql_directories(options);
-    export_storage_defaults(options.checkpoint.storage_options);  // for savepoints
+    export_storage_defaults(options.checkpoint.storage_options);
     return run(options, program, queries);
   } catch (...) {
     std::cerr << "weir node: error: " << current_exception_text() << '\n';
