@@ -47,6 +47,12 @@ void CheckpointUploader::request() {
   changed_.notify_all();
 }
 
+void CheckpointUploader::stop_pacing() {
+  const std::lock_guard lock(mutex_);
+  is_paced_ = false;
+  changed_.notify_all();
+}
+
 void CheckpointUploader::on_rewound() {
   is_history_new_ = true;
   const std::lock_guard lock(mutex_);
@@ -61,6 +67,7 @@ void CheckpointUploader::attach(const std::string& key, std::string value) {
 }
 
 bool CheckpointUploader::wait(Patience patience) {
+  stop_pacing();
   std::unique_lock lock(mutex_);
   const auto has_failed = [&] { return status_.is_fenced || (patience == Patience::UntilFailure && !status_.error.empty()); };
   changed_.wait(lock, [&] { return has_failed() || (!is_requested_ && !is_busy_); });
@@ -83,11 +90,13 @@ void CheckpointUploader::run() {
     lock.lock();
     is_busy_ = false;
     changed_.notify_all();
-    changed_.wait_for(lock, pause, [&] { return is_stopped_; });
+    changed_.wait_for(lock, pause, [&] { return is_stopped_ || (!is_paced_ && status_.error.empty()); });
   }
 }
 
 std::chrono::milliseconds CheckpointUploader::try_upload() {
+  constexpr std::uint64_t kPacedBytesPerMs = 25'000;  // about 3 % of a core
+  constexpr std::uint64_t kLongestPauseMs = 10'000;   // the default checkpoint interval
   const std::uint64_t bytes_before = status().bytes;
   try {
     if (!pinned_) pin_newest();
@@ -108,7 +117,7 @@ std::chrono::milliseconds CheckpointUploader::try_upload() {
     if (status().bytes == bytes_before) pinned_.reset();  // otherwise a large upload over a flaky connection would never end
     return on_failure(failure.what());
   }
-  return {};
+  return std::chrono::milliseconds(std::min((status().bytes - bytes_before) / kPacedBytesPerMs, kLongestPauseMs));
 }
 
 void CheckpointUploader::pin_newest() {

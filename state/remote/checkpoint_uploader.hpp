@@ -1,5 +1,6 @@
 // Copies the checkpoints of a local store to an object store, on a thread of its own. It uploads one checkpoint at a time, whose chunks it
 // pins in the store, and then skips to the newest. Failures are retried for ever; only a takeover by another writer ends the uploads.
+// After a large upload it pauses, because most of a quickly changing state would be outdated by the next checkpoint anyway.
 //
 // Thread-safe. The store's other user must hold lock_store() during each call of the store.
 #pragma once
@@ -46,6 +47,8 @@ class CheckpointUploader {
   std::unique_lock<std::mutex> lock_store() { return std::unique_lock(store_mutex_); }
   /// Asks for an upload of the store's newest checkpoint.
   void request();
+  /// Ends those pauses for good, since somebody waits for the uploads.
+  void stop_pacing();
   /// Call it under lock_store() when complete checkpoints were given up, since their numbers may be used again.
   void on_rewound();
   /// Stores the newest checkpoint again, with one more attachment.
@@ -87,6 +90,7 @@ class CheckpointUploader {
   UploaderStatus status_;
   std::optional<std::int64_t> requested_ms_;  // the first request since a checkpoint was pinned
   bool is_requested_ = false;
+  bool is_paced_ = true;
   bool is_busy_ = false;
   bool is_stopped_ = false;
   std::thread thread_;

@@ -367,6 +367,8 @@ class Job final : private ChangeEnvironment {
   void carry_out(effect::Commit& commit) {
     commit.manifest.completed_ms = options_.clock->now().ms;
     newest_ = commit.manifest;
+    const bool is_awaited = options_.job.publish_after == PublishAfter::Upload || commit.afterwards == Barrier::Afterwards::End;
+    if (options_.job.uploader && is_awaited) options_.job.uploader->stop_pacing();
     if (change_.stage() == Stage::Settling) {  // from here on the old plan may not be able to read the newest checkpoint
       plan_ = wanted_.plan;
       fallback_ = wanted_.terms.fallback;
