@@ -124,6 +124,7 @@ nav:
           - HDFS: connectors/hdfs.md
           - Parquet: connectors/parquet.md
           - Delta Lake and Iceberg: connectors/lake.md
+          - Iceberg catalogs: connectors/iceberg-catalogs.md
           - Delta Lake features: connectors/delta.md
           - Lake compaction: connectors/lake-compaction.md
           - Reading lake tables: connectors/lake-reading.md
@@ -135,6 +136,7 @@ nav:
       - PostgreSQL CDC: connectors/postgres-cdc.md
       - MySQL CDC: connectors/mysql-cdc.md
       - Mirroring a database: connectors/mirror.md
+      - Mirroring into Iceberg: connectors/mirror-iceberg.md
       - Message queues:
           - Common options: connectors/queues.md
           - Redis: connectors/redis.md

@@ -30,7 +30,7 @@ def output_of(script):
 
 
 class S3(Server):
-    def __init__(self):
+    def __init__(self, *settings):
         program = output_of("s3/seaweedfs.sh") or skip("there is no micromamba, which fetches the S3 server SeaweedFS")
         names = [
             "s3.port",
@@ -78,6 +78,7 @@ class S3(Server):
                 "-s3.config=users.json",
                 "-s3.localSocket=s3.socket",
                 "-s3.port.iceberg=0",
+                *settings,
                 *(f"-{name}={port}" for name, port in self.ports.items()),
             ],
             folder,

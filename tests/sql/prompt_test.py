@@ -10,6 +10,7 @@ import unittest
 import views_test
 from harness import WEIR
 from run import SECONDS
+from servers import has_module
 
 
 class Prompt(views_test.ViewTest):
@@ -51,6 +52,14 @@ class Prompt(views_test.ViewTest):
 
         self.open_prompt()
         self.type("\x1b[A", "n + 1 FROM numbers;")
+
+    @unittest.skipUnless(has_module("parquet"), "needs the module parquet")
+    def test_a_statement_changes_an_iceberg_catalog_once(self):
+        self.open_prompt()
+        self.type("CREATE CATALOG c WITH ('type' = 'iceberg', 'catalog-type' = 'hadoop', 'warehouse' = 'lake');\n", "weir> ")
+        self.type("CREATE DATABASE c.old; USE c.old; USE `default`; DROP DATABASE old;\n", "weir> ")
+        self.type("DROP TABLE IF EXISTS t; CREATE TABLE t (a INT); INSERT INTO t VALUES (1); ALTER TABLE t ADD b INT;\n", "weir> ")
+        self.type("TABLE t;\n", "+I[1, null]", "weir> ")
 
     def test_with_a_node_it_reads_the_views_of_the_cluster(self):
         self.start_nodes(1)

@@ -9,7 +9,7 @@ import subprocess
 import sys
 from pathlib import Path
 
-VERSIONS = {"chdb": "4.5.1", "deltalake": "1.7.0", "duckdb": "2.0.1", "pyarrow": "27.0.0", "pyiceberg": "0.12.0"}
+VERSIONS = {"botocore": "1.44.5", "chdb": "4.5.1", "deltalake": "1.7.0", "duckdb": "2.0.1", "pyarrow": "27.0.0", "pyiceberg": "0.12.0"}
 PYTHON_PACKAGES = [
     "cloudpickle==3.1.3",
     "ipykernel==7.4.0",

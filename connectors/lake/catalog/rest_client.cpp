@@ -127,11 +127,12 @@ StoreAnswer RestClient::send_once(const RestRequest& request) {
                              {"content-type", request.body.empty() ? "" : "application/json"},
                              {"host", endpoint_.origin.host},
                              {"if-none-match", request.unless_tag},
-                             {"user-agent", "weir/" + std::string(kVersion)},
                              {"x-iceberg-access-delegation", "vended-credentials"}}};
+  std::vector<std::string> headers = authenticator_.headers(parts, request.body);
+  headers.push_back("user-agent: weir/" + std::string(kVersion));  // not signed, since proxies change it
   return http_.send({.method = request.method,
                      .url = endpoint_.origin.scheme + endpoint_.origin.host + parts.path + (query.empty() ? "" : "?") + query,
-                     .headers = authenticator_.headers(parts, request.body),
+                     .headers = std::move(headers),
                      .body = request.body,
                      .limit = is_configured_ ? Duration(0) : kFirstRequestLimit,
                      .accepts_compression = true});

@@ -38,7 +38,7 @@ class ChangeStager {
 class IcebergMirrorPublisher final : public Publisher {
  public:
   IcebergMirrorPublisher(const IcebergMirror& options, std::shared_ptr<databases::SchemaChangeLog> log, const PublisherContext& context)
-      : database_(options.database), log_(std::move(log)), target_(options, context) {
+      : database_(options.database), log_(std::move(log)), target_(options, context), rows_(target_, context.sink) {
     naming_table([&] {
       progress_ = &target_.table(kProgressTable);
       if (!progress_->exists()) progress_->create({{.children = {{.name = "unused", .type = ParquetType::Boolean, .nullable = true}}}});
@@ -109,7 +109,7 @@ class IcebergMirrorPublisher final : public Publisher {
   const std::string database_;
   const std::shared_ptr<databases::SchemaChangeLog> log_;
   MirrorNamespace target_;
-  MirrorCascades rows_{target_};
+  MirrorCascades rows_;
   MirrorTable* progress_ = nullptr;
   SchemaChangeBehavior behavior_ = SchemaChangeBehavior::Lenient;
   std::vector<databases::SchemaChange> published_;

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include <weir/base/operator_warning.hpp>
+
 namespace weir::lake {
 namespace {
 
@@ -82,7 +84,12 @@ void MirrorCascades::commit() {
 
 void MirrorCascades::commit_with_children(const std::string& name, std::set<std::string>& visited) {
   if (!visited.insert(name).second || target_.changes(name).empty()) return;
-  for (const std::string& child : target_.children_of(target_.changes(name).source())) commit_with_children(child, visited);
+  for (const std::string& child : target_.children_of(target_.changes(name).source())) {
+    commit_with_children(child, visited);
+    if (child != name && !target_.changes(child).empty() && !std::exchange(has_warned_, true))
+      warn(sink_, "the cascading foreign keys of " + name +
+                      " form a cycle with other tables, so a crash between their commits can lose a cascaded change");
+  }
   target_.changes(name).commit();
 }
 

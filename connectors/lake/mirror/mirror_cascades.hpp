@@ -8,7 +8,8 @@ namespace weir::lake {
 
 class MirrorCascades {
  public:
-  explicit MirrorCascades(MirrorNamespace& target) : target_(target) {}
+  /// `sink` is the name for warnings.
+  MirrorCascades(MirrorNamespace& target, std::string sink) : target_(target), sink_(std::move(sink)) {}
 
   enum class ForeignKeys : std::uint8_t { Enabled, Disabled };
   /// Adds a change to its table, and its consequences to the others.
@@ -22,6 +23,8 @@ class MirrorCascades {
   void commit_with_children(const std::string& name, std::set<std::string>& visited);
 
   MirrorNamespace& target_;
+  const std::string sink_;
+  bool has_warned_ = false;
   TableChanges* parent_ = nullptr;
   std::vector<MirrorChange> deferred_;  // of that table
 };

@@ -1,4 +1,4 @@
-"""Mirrors a whole MySQL, MariaDB or PostgreSQL database into another database or into Kafka."""
+"""Mirrors a whole MySQL, MariaDB or PostgreSQL database into another database, Iceberg or Kafka."""
 
 from weir import _engine, _quoting
 from weir._script import Definition, script_of
@@ -10,12 +10,19 @@ class Database:
     """A database of the server at a JDBC URL. The options are those of a JDBC catalog:
 
     weir.Database("jdbc:mysql://db:3306", "shop", {"username": "weir", "password.from-environment": "SHOP_PASSWORD"})
+
+    Any other URL names an Iceberg catalog: the HTTP URL of a REST catalog, or the directory of a Hadoop catalog.
     """
 
     def __init__(self, url: str, name: str, options: Options | None = None) -> None:
         self.name = name
-        existing = "postgres" if url.startswith("jdbc:postgresql:") else name
-        self.options = {"type": "jdbc", "base-url": url, "default-database": existing, **(options or {})}
+        if url.startswith(("http://", "https://")):
+            catalog = {"type": "iceberg", "catalog-type": "rest", "uri": url}
+        elif url.startswith("jdbc:"):
+            catalog = {"type": "jdbc", "base-url": url, "default-database": "postgres" if url.startswith("jdbc:postgresql:") else name}
+        else:
+            catalog = {"type": "iceberg", "catalog-type": "hadoop", "warehouse": url}
+        self.options = {**catalog, **(options or {})}
 
 
 class Mirror(Output):

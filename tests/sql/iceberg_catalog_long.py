@@ -1,0 +1,280 @@
+#!/usr/bin/env python3
+"""Iceberg catalogs on real servers: the REST protocol with its authentication and faults, vended credentials, S3 and HDFS."""
+
+import base64
+import functools
+import json
+import re
+import time
+import unittest
+import uuid
+from datetime import datetime
+from urllib.parse import parse_qsl
+
+from catalog_gateway import Gateway, error
+from harness import printed_by
+from iceberg_catalog_test import CatalogTest, Statements
+from objects_long import S3, Hdfs, ask
+from rest_catalog import RestCatalog
+from wheels import wheel
+
+rest, s3, hdfs = functools.cache(RestCatalog), functools.cache(S3), functools.cache(Hdfs)
+
+
+def aws_signer(service):
+    return wheel("botocore.auth").SigV4Auth(wheel("botocore.credentials").Credentials("weir", "sesame"), service, "us-east-1")
+
+
+class InS3(Statements, CatalogTest):
+    def options(self):
+        return f"""'catalog-impl' = 'org.apache.iceberg.hadoop.HadoopCatalog', 'warehouse' = 's3a://shop/lake/', 'property-version' = '1',
+            'io-impl' = 'org.apache.iceberg.aws.s3.S3FileIO', 's3.endpoint' = '{s3().url}', 's3.path-style-access' = 'true',
+            's3.access-key-id' = 'weir', 's3.secret-access-key' = 'sesame', 'client.region' = 'us-east-1'"""
+
+    def test_a_job_that_resumes_from_a_bucket_repeats_no_statement(self):
+        self.environment.update(AWS_ENDPOINT_URL=s3().url, AWS_ACCESS_KEY_ID="weir", AWS_SECRET_ACCESS_KEY="sesame")
+        (self.folder / "job.sql").write_text(self.copying("DROP TABLE IF EXISTS t; CREATE TABLE t (id INT);"))
+        words = [
+            "sql",
+            "job.sql",
+            "--checkpoint-dir",
+            f"s3://shop/{self.database}",
+            "--checkpoint-interval",
+            "200ms",
+            "--publish-after",
+            "upload",
+        ]
+        for count in (1, 2):
+            self.give(count)
+            job = self.start(*words, "--resume")
+            self.await_rows(job, *range(1, count + 1))
+            self.kill(job)
+        self.assertIn("--resume", self.weir(*words, status=1))
+        self.assertEqual(self.lake("TABLE t;"), ["+I[1]", "+I[2]"])
+
+
+class InHdfs(Statements, CatalogTest):
+    def options(self):
+        return "'catalog-type' = 'hadoop', " + hdfs().options("lake").replace("'path'", "'warehouse'")
+
+
+class InRest(Statements, CatalogTest):
+    def options(self):
+        return f"'catalog-type' = 'rest', 'uri' = '{rest().url}/', 'rest-page-size' = '2'"
+
+    def test_pyiceberg_sees_the_definitions(self):
+        self.lake(f"""CREATE TABLE t (id INT PRIMARY KEY NOT ENFORCED, r ROW<a INT>, ts TIMESTAMP) PARTITIONED BY (hours(ts), truncate(5, id));
+            INSERT INTO t (id) VALUES (1); ALTER TABLE t RENAME TO `a?b#c&d`; ALTER DATABASE {self.database} SET ('owner' = 'me');
+            CREATE TABLE x (a INT); CREATE TABLE y LIKE x; CREATE TABLE z WITH ('location' = '{self.folder}/z') AS SELECT 1 AS a;""")
+        self.assertEqual(self.names("SHOW TABLES; ALTER TABLE `a?b#c&d` RENAME TO u;"), ["a?b#c&d", "x", "y", "z"])
+        table = rest().pyiceberg().load_table(f"{self.database}.u")
+        self.assertEqual([str(field.transform) for field in table.spec().fields], ["hour", "truncate[5]"])
+        self.assertEqual(table.schema().identifier_field_names(), {"id"})
+        self.assertEqual(table.scan().to_arrow()["id"].to_pylist(), [1])
+        self.assertEqual(rest().ask(f"namespaces/{self.database}")["properties"]["owner"], "me")
+        self.assertTrue(list(self.folder.glob("z/data/*.parquet")))
+
+    def test_parallel_tasks_create_a_table_and_its_namespace(self):
+        self.weir(
+            "sql", "--parallelism", "4", "-e", f"CREATE TABLE t (id INT) WITH ({rest().options(self.database)}); INSERT INTO t VALUES (1);"
+        )
+        self.assertEqual(self.lake("TABLE t;"), ["+I[1]"])
+
+
+class GatewayTest(CatalogTest):
+    def serve(self, answer, login="", catalog=None, tls=False):
+        self.gateway, self.login = Gateway(self, catalog or rest(), tls), login
+        self.gateway.answer = answer
+
+    def options(self):
+        return f"'uri' = '{self.gateway.url}' {self.login}"
+
+
+class Protocol(GatewayTest):
+    def test_oauth_tokens_are_renewed_over_tls(self):
+        tokens, secret = set(), "se&sa:me"
+
+        def answer(request):
+            if request.path == "/realm/token":
+                form = dict(parse_qsl(request.body.decode()))
+                if form != {"grant_type": "client_credentials", "client_id": "weir", "client_secret": secret, "scope": "ROLE:ALL"}:
+                    return 401, {"error": "invalid_client", "error_description": str(form)}
+                tokens.add(token := uuid.uuid4().hex)
+                return 200, {"access_token": token, "token_type": "bearer", "expires_in": 3600}
+            if request.headers["Authorization"].removeprefix("Bearer ") not in tokens or request.headers["X-Tenant"] != "open sesame":
+                return error(401, "expired")
+            if request.path == "/v1/config?warehouse=a%20b":
+                return 200, {"defaults": {"prefix": "wrong"}, "overrides": {"prefix": "main%7Cwh/x"}}
+            request.path = "/v1/" + request.path.removeprefix("/v1/main%7Cwh/x/")
+            return self.gateway.forward(request)
+
+        self.serve(answer, tls=True)
+        self.login = f""", 'credential.from-file' = 'login', 'scope' = 'ROLE:ALL', 'oauth2-server-uri' = '{self.gateway.url}/realm/token',
+            'warehouse' = 'a b', 'header.X-Tenant.from-environment' = 'SHOP_PASSWORD'"""
+        (self.folder / "login").write_text("weir:hunter2")
+        self.refused(self.within(""), "certificate")
+        self.login += ", 'ca-file' = 'certificate.pem'"
+        self.assertRegex(self.sql(self.within(""), status=2), r"invalid_client.*'client_secret': '\*\*\*'.*'credential'")
+        (self.folder / "login").write_text(f"weir:{secret}")
+        job = self.run_on(self.copying(), 2, "--max-failures", "1")
+        for count in (1, 2):
+            self.give(count)
+            self.await_rows(job, *range(1, count + 1))
+            tokens.clear()
+        self.kill(job)
+        self.assertFalse([file for file in self.folder.glob("state/**/*") if file.is_file() and secret.encode() in file.read_bytes()])
+
+    def test_tokens_passwords_and_signatures_are_sent(self):
+        def is_signed(request):
+            names, signature = re.search(r"SignedHeaders=(.*),Signature=(.*)", request.headers["Authorization"]).groups()
+            headers = {name: request.headers[name] for name in names.split(";")}
+            signed = wheel("botocore.awsrequest").AWSRequest(request.method, self.gateway.url + request.path, headers, request.body)
+            signed.context["timestamp"], signer = headers["x-amz-date"], aws_signer("glue")
+            return signer.signature(signer.string_to_sign(signed, signer.canonical_request(signed)), signed) == signature
+
+        aws_signer("glue")  # installs botocore
+        keys = "'rest.access-key-id' = 'weir', 'rest.secret-access-key' = 'sesame', 'rest.signing-region' = 'us-east-1'"
+        for login, check in [
+            ("'token' = 'sesame'", lambda request: request.headers["Authorization"] == "Bearer sesame"),
+            (
+                "'rest.auth.basic.username' = 'weir', 'rest.auth.basic.password' = 'sesame'",
+                lambda request: request.headers["Authorization"] == "Basic " + base64.b64encode(b"weir:sesame").decode(),
+            ),
+            (f"'rest.sigv4-enabled' = 'true', 'rest.signing-name' = 'glue', {keys}", is_signed),
+        ]:
+            self.serve(lambda request, check=check: self.gateway.forward(request) if check(request) else error(401, "no"), f", {login}")
+            self.assertEqual(self.lake("DROP TABLE IF EXISTS `ü`; CREATE TABLE `ü` AS SELECT 1 AS n; TABLE `ü`;"), ["+I[1]"])
+            self.refused(self.within("").replace("sesame", "wrong"), "HTTP status 401")
+
+    def test_each_row_arrives_once_whatever_happens_to_a_commit(self):
+        faults, delayed, outage = [], [], []
+
+        def answer(request):
+            if outage:
+                return outage.pop()
+            if request.is_commit() and delayed:
+                self.gateway.forward(delayed.pop())
+            return faults.pop()(request) if request.is_commit() and faults else self.gateway.forward(request)
+
+        self.serve(answer)
+        job = self.run_on(self.copying(), 2, "--max-failures", "1")
+        for number, fault in enumerate(
+            [
+                self.gateway.forward,
+                lambda request: self.gateway.forward(request) and None,
+                lambda request: self.gateway.forward(request) and error(504, "timeout"),
+                lambda request: self.gateway.forward(request) and (200, {}),
+                delayed.append,
+                lambda _: error(429, "slow down"),
+                lambda _: outage.extend([None, (404, "no route"), *[error(503, "starting")] * 5]),
+                self.gateway.forward,
+            ]
+        ):
+            faults.append(fault)
+            self.give(number)
+            self.wait_for(job, lambda: not faults and not outage, "the fault")
+            self.await_rows(job, *range(number + 1))
+        self.assertIn("the Iceberg catalog at", printed_by(job))
+
+    def test_damaged_responses_are_reported(self):
+        def damaged(value):
+            if isinstance(value, dict) and value and self.chance.random() < 0.8:
+                key = self.chance.choice(sorted(value))
+                return value | {key: damaged(value[key])}
+            return self.chance.choice([None, -1, "", [], {}, [{}], [[]], [[1]]])
+
+        def answer(request):
+            status, body = self.gateway.forward(request)
+            return status, damaged(body) if self.chance.random() < 0.4 else body
+
+        self.serve(lambda request: self.gateway.forward(request))
+        self.lake("CREATE TABLE t (id INT);")
+        self.gateway.answer, self.login = answer, f", 'default-database' = '{self.database}'"
+        for _ in range(60):
+            done = self.completed("sql", "-e", self.catalog() + "USE CATALOG lake; SHOW TABLES; DESCRIBE t;")
+            self.assertIn(done.returncode, (0, 2), done.stderr)
+
+
+class Vending(GatewayTest):
+    """The S3 server's own token service issues credentials that it accepts for a few seconds. The job has no others."""
+
+    ROLE = "arn:aws:iam::role/lake"
+
+    def start_store(self):
+        def allowing(action, **more):
+            return {"Version": "2012-10-17", "Statement": [{"Effect": "Allow", "Action": [action], **more}]}
+
+        key = base64.b64encode(uuid.uuid4().hex.encode()).decode()
+        role = {
+            "roleName": "lake",
+            "roleArn": self.ROLE,
+            "attachedPolicies": ["all"],
+            "trustPolicy": allowing("sts:AssumeRole", Principal="*"),
+        }
+        settings = {
+            "sts": {"tokenDuration": "4s", "maxSessionLength": "4s", "issuer": "test", "signingKey": key},
+            "policies": [{"name": "all", "document": allowing("s3:*", Resource=["*"])}],
+            "roles": [role],
+        }
+        (self.folder / "iam.json").write_text(json.dumps(settings))
+        self.store = S3(f"-s3.iam.config={self.folder}/iam.json")
+
+    def credentials(self):
+        form = f"Action=AssumeRole&Version=2011-06-15&RoleArn={self.ROLE}&RoleSessionName=job".encode()
+        request = wheel("botocore.awsrequest").AWSRequest(
+            "POST", self.store.url, {"Content-Type": "application/x-www-form-urlencoded"}, form
+        )
+        aws_signer("sts").add_auth(request)
+        fields = dict(re.findall(r"<(\w+)>([^<]+)", ask("POST", self.store.url, form, dict(request.headers))))
+        self.expiry = datetime.fromisoformat(fields["Expiration"]).timestamp()
+        return {
+            "s3.access-key-id": fields["AccessKeyId"],
+            "s3.secret-access-key": fields["SecretAccessKey"],
+            "s3.session-token": fields["SessionToken"],
+        }
+
+    def answer(self, request):
+        renews = request.path.endswith("/credentials")
+        status, body = (200, {}) if renews else self.gateway.forward(request)
+        if request.path == "/v1/config":
+            body["defaults"]["s3.endpoint"] = self.store.url
+            body["endpoints"] += ["GET /v1/{prefix}/namespaces/{namespace}/tables/{table}/credentials"] * (self.style == "by prefix")
+        if status == 200 and request.method == "GET" and "/tables/" in request.path:
+            self.assertEqual(request.headers["X-Iceberg-Access-Delegation"], "vended-credentials")
+            self.vended = self.vended if self.style == "stale" else self.credentials()
+            if self.style == "by prefix":
+                right = self.vended | {"s3.session-token-expires-at-ms": str(int(self.expiry * 1000))}
+                wrong = right | {"s3.secret-access-key": "wrong"}
+                body["storage-credentials"] = [
+                    {"prefix": f"s3://shop/lake/{self.database}/t", "config": right},
+                    {"prefix": "s3", "config": wrong},
+                ]
+            else:
+                body["config"] = self.vended
+        return status, body
+
+    def outlive_credentials(self):
+        expiry = self.expiry
+        self.wait_until(lambda: time.time() > expiry + 1, "the expiry")
+
+    def test_a_job_outlives_its_credentials(self):
+        self.environment.update(AWS_ACCESS_KEY_ID="nobody", AWS_SECRET_ACCESS_KEY="none")
+        self.start_store()
+        self.environment["AWS_ENDPOINT_URL"] = self.store.url
+        self.credentials()
+        self.serve(self.answer, catalog=RestCatalog("s3://shop/lake"))
+        for turn, style in enumerate(["by prefix", "without an expiry time"]):
+            self.style = style
+            job = self.run_on(self.copying(), 2, "--resume", "--max-failures", "1")
+            for number in (2 * turn, 2 * turn + 1):
+                self.give(number)
+                self.await_rows(job, *range(number + 1))
+                self.outlive_credentials()
+            self.kill(job)
+        self.style = "stale"
+        self.outlive_credentials()
+        self.assertIn("failed to read s3://shop/lake", self.sql(self.within("TABLE t;"), status=1))
+
+
+if __name__ == "__main__":
+    unittest.main()
