@@ -1,4 +1,4 @@
-"""A proxy in front of Iceberg's reference server, with which tests add what that server lacks: TLS, authentication, credentials and faults."""
+"""A proxy in front of Iceberg's reference server, which adds what that server lacks: TLS, authentication, credentials and faults."""
 
 import contextlib
 import dataclasses

@@ -22,7 +22,7 @@ rest, s3, hdfs = functools.cache(RestCatalog), functools.cache(S3), functools.ca
 
 
 def aws_signer(service):
-    return wheel("botocore.auth").SigV4Auth(wheel("botocore.credentials").Credentials("weir", "sesame"), service, "us-east-1")
+    return wheel("botocore.auth").SigV4Auth(wheel("botocore.credentials").Credentials("catalog", "sesame"), service, "us-east-1")
 
 
 class InS3(Statements, CatalogTest):
@@ -63,7 +63,8 @@ class InRest(Statements, CatalogTest):
         return f"'catalog-type' = 'rest', 'uri' = '{rest().url}/', 'rest-page-size' = '2'"
 
     def test_pyiceberg_sees_the_definitions(self):
-        self.lake(f"""CREATE TABLE t (id INT PRIMARY KEY NOT ENFORCED, r ROW<a INT>, ts TIMESTAMP) PARTITIONED BY (hours(ts), truncate(5, id));
+        self.lake(f"""CREATE TABLE t (id INT PRIMARY KEY NOT ENFORCED, r ROW<a INT>, ts TIMESTAMP)
+            PARTITIONED BY (hours(ts), truncate(5, id));
             INSERT INTO t (id) VALUES (1); ALTER TABLE t RENAME TO `a?b#c&d`; ALTER DATABASE {self.database} SET ('owner' = 'me');
             CREATE TABLE x (a INT); CREATE TABLE y LIKE x; CREATE TABLE z WITH ('location' = '{self.folder}/z') AS SELECT 1 AS a;""")
         self.assertEqual(self.names("SHOW TABLES; ALTER TABLE `a?b#c&d` RENAME TO u;"), ["a?b#c&d", "x", "y", "z"])
@@ -133,7 +134,7 @@ class Protocol(GatewayTest):
             return signer.signature(signer.string_to_sign(signed, signer.canonical_request(signed)), signed) == signature
 
         aws_signer("glue")  # installs botocore
-        keys = "'rest.access-key-id' = 'weir', 'rest.secret-access-key' = 'sesame', 'rest.signing-region' = 'us-east-1'"
+        keys = "'rest.access-key-id' = 'catalog', 'rest.secret-access-key' = 'sesame', 'rest.signing-region' = 'us-east-1'"
         for login, check in [
             ("'token' = 'sesame'", lambda request: request.headers["Authorization"] == "Bearer sesame"),
             (

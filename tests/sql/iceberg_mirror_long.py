@@ -45,8 +45,9 @@ class BesideSpark(IcebergMirrorTest):
         session, chance = Session(self.source.product, self.source.name), random.Random(SEED)
         while not stopped.wait(0.05):
             a, b, c, d, e = chance.sample(range(10_000), 5)
-            session.run(f"""BEGIN; REPLACE INTO orders (id, shop, note) VALUES ({a}, 0, 'ü{b}'), ({b}, 1, NULL); DELETE FROM orders WHERE id = {c};
-                UPDATE orders SET id = {c} WHERE id = {d}; UPDATE orders SET shop = {a % 3}, total = total + 1 WHERE id BETWEEN {e} AND {e + 9};
+            session.run(f"""BEGIN; REPLACE INTO orders (id, shop, note) VALUES ({a}, 0, 'ü{b}'), ({b}, 1, NULL);
+                DELETE FROM orders WHERE id = {c}; UPDATE orders SET id = {c} WHERE id = {d};
+                UPDATE orders SET shop = {a % 3}, total = total + 1 WHERE id BETWEEN {e} AND {e + 9};
                 COMMIT""")
 
     def call(self, procedure, arguments):
@@ -172,8 +173,9 @@ class Faults(IcebergMirrorTest):
             return self.query("TABLE c", None) == ["last"]
 
         gateway.answer = answer
-        self.source.run("""INSERT INTO b VALUES (3); DELETE FROM a WHERE id = 1; ALTER TABLE a MODIFY p decimal(9, 3); INSERT INTO c VALUES (1);
-            ALTER TABLE c ADD m int DEFAULT 5; INSERT INTO c VALUES (2, 2); RENAME TABLE c TO d; CREATE TABLE c (k int); INSERT INTO c VALUES (7);
+        self.source.run("""INSERT INTO b VALUES (3); DELETE FROM a WHERE id = 1; ALTER TABLE a MODIFY p decimal(9, 3);
+            INSERT INTO c VALUES (1); ALTER TABLE c ADD m int DEFAULT 5; INSERT INTO c VALUES (2, 2); RENAME TABLE c TO d;
+            CREATE TABLE c (k int); INSERT INTO c VALUES (7);
             DROP TABLE c; CREATE TABLE c (t text); INSERT INTO c VALUES ('x'); TRUNCATE c; INSERT INTO c VALUES ('last')""")
         self.wait_until(is_done, "the last row")
         gateway.answer = gateway.forward

@@ -16,7 +16,8 @@ class Mirror(IcebergMirrorTest):
             {self.source.keyless("b", "x int, y text")}; INSERT INTO b VALUES (1, NULL), (1, NULL), (2, 'b')""")
         self.mirror(self.EVOLVE)
         self.expect_rows("SELECT x FROM b", "1", "1", "2")
-        self.source.run("""UPDATE a SET n = 0; UPDATE a SET id = 9 WHERE id = 1; UPDATE a SET id = 1 WHERE id = 2; DELETE FROM a WHERE id = 3;
+        self.source.run("""UPDATE a SET n = 0; UPDATE a SET id = 9 WHERE id = 1; UPDATE a SET id = 1 WHERE id = 2;
+            DELETE FROM a WHERE id = 3;
             DELETE FROM b WHERE ctid = '(0,1)'; ALTER TABLE b ADD z int DEFAULT 7; UPDATE b SET x = 3 WHERE x = 2""")
         self.catch_up()
         self.assertEqual(self.query("TABLE a"), sorted(self.source.run("TABLE a")))

@@ -50,6 +50,7 @@ class S3(Server):
                 {
                     "identities": [
                         {"name": "anonymous", "actions": ["Admin"]},
+                        {"name": "catalog", "actions": ["Admin"], "credentials": [{"accessKey": "catalog", "secretKey": "sesame"}]},
                         {
                             "name": "weir",
                             "actions": ["Read", "Write", "List"],

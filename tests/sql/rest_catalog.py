@@ -90,7 +90,7 @@ print(json.dumps(database.execute("WITH t AS (FROM iceberg_scan(?)) " + query, [
 
 
 def rows_by_duckdb(metadata, query="SELECT * FROM t"):
-    """Queries the table of a local metadata file. Unlike PyIceberg, DuckDB applies equality deletes. It verifies its extensions' signatures."""
+    """Queries the table of a local metadata file. Unlike PyIceberg, DuckDB applies equality deletes."""
     packages = [f"duckdb{suffix}=={DUCKDB}" for suffix in ("", "-extension-avro", "-extension-iceberg")]
     site = installed(f"duckdb-iceberg-{DUCKDB}-{sys.implementation.cache_tag}", packages)
     command = [sys.executable, "-c", DUCKDB_READER, site, str(metadata), query]

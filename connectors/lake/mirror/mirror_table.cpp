@@ -31,6 +31,7 @@ TableScan& MirrorTable::newest_scan() {
 }
 
 bool MirrorTable::is_empty() {
+  if (is_new_) return true;
   TableScan& scan = newest_scan();
   const ScanSchema schema = scan.schema(std::nullopt);
   const bool has_no_files = scan.plan_version(scan.resolve({}), {schema}).files.empty();
@@ -42,6 +43,7 @@ void MirrorTable::create(TableDefinition definition) {
   definition.properties.insert(options_.properties.begin(), options_.properties.end());
   log_->create(definition);
   load();
+  is_new_ = table_.markers.empty();
   if (!exists_) throw Failure("the table " + name() + " was created, but the catalog does not have it");
 }
 
@@ -121,6 +123,7 @@ void MirrorTable::commit(const std::vector<FileSet>& files, const Markers& posit
   std::vector<TableFile>& added = commit.groups.emplace_back();
   for (const FileSet& set : files) std::ranges::transform(set.files, std::back_inserter(added), unpack_file);
   if (old_rows == OldRows::Go) commit.overwritten.emplace(1);
+  is_new_ = false;
   retry([&] { return log_->commit(commit); });
   for (const std::string& name : commit.removed_markers) table_.markers.erase(name);
   for (const auto& [name, number] : positions) table_.markers[name] = number;

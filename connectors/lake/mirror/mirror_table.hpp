@@ -57,6 +57,7 @@ class MirrorTable {
   const StopSignal& stop_;
   const std::unique_ptr<TableLog> log_;
   bool exists_ = false;
+  bool is_new_ = false;  // this object has created it, and has committed nothing
   TableDescription table_;
   std::optional<databases::SourceTable> source_;
   std::unique_ptr<TableScan> scan_;
