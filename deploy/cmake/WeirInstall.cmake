@@ -9,7 +9,7 @@ set(weir_package_dir "${CMAKE_INSTALL_LIBDIR}/cmake/Weir")
 function(weir_install_layer layer export)
   install(TARGETS weir_${layer} EXPORT ${export} ARCHIVE DESTINATION "${CMAKE_INSTALL_LIBDIR}")
   get_property(headers GLOBAL PROPERTY WEIR_HEADERS_${layer})
-  list(FILTER headers EXCLUDE REGEX "/(weir|library|lake/.*_library)\\.hpp$")  # library.hpp is for a connector's own sources
+  list(FILTER headers EXCLUDE REGEX "/(weir|library|lake/.*_library|iceberg_catalog)\\.hpp$")  # library.hpp is for a connector's own sources
   install(FILES ${headers} DESTINATION "${CMAKE_INSTALL_INCLUDEDIR}/weir/${layer}")
 endfunction()
 

@@ -3,12 +3,12 @@
 
 import base64
 import functools
+import hmac
 import json
 import re
 import time
 import unittest
 import uuid
-from datetime import datetime
 from urllib.parse import parse_qsl
 
 from catalog_gateway import Gateway, error
@@ -205,7 +205,7 @@ class Vending(GatewayTest):
         def allowing(action, **more):
             return {"Version": "2012-10-17", "Statement": [{"Effect": "Allow", "Action": [action], **more}]}
 
-        key = base64.b64encode(uuid.uuid4().hex.encode()).decode()
+        self.key = uuid.uuid4().hex.encode()
         role = {
             "roleName": "lake",
             "roleArn": self.ROLE,
@@ -213,12 +213,24 @@ class Vending(GatewayTest):
             "trustPolicy": allowing("sts:AssumeRole", Principal="*"),
         }
         settings = {
-            "sts": {"tokenDuration": "4s", "maxSessionLength": "4s", "issuer": "test", "signingKey": key},
+            "sts": {"tokenDuration": "1h", "maxSessionLength": "1h", "issuer": "test", "signingKey": base64.b64encode(self.key).decode()},
             "policies": [{"name": "all", "document": allowing("s3:*", Resource=["*"])}],
             "roles": [role],
         }
         (self.folder / "iam.json").write_text(json.dumps(settings))
         self.store = S3(f"-s3.iam.config={self.folder}/iam.json")
+
+    def shortened(self, token):
+        """The service grants an hour, so the test signs the token again with the key that it has given to the server."""
+
+        def encoded(data):
+            return base64.urlsafe_b64encode(data).decode().rstrip("=")
+
+        self.expiry = int(time.time()) + 5
+        header, claims, _ = token.split(".")
+        claims = json.loads(base64.urlsafe_b64decode(claims + "==")) | {"exp": self.expiry}
+        signed = f"{header}.{encoded(json.dumps(claims).encode())}"
+        return f"{signed}.{encoded(hmac.digest(self.key, signed.encode(), 'sha256'))}"
 
     def credentials(self):
         form = f"Action=AssumeRole&Version=2011-06-15&RoleArn={self.ROLE}&RoleSessionName=job".encode()
@@ -227,11 +239,10 @@ class Vending(GatewayTest):
         )
         aws_signer("sts").add_auth(request)
         fields = dict(re.findall(r"<(\w+)>([^<]+)", ask("POST", self.store.url, form, dict(request.headers))))
-        self.expiry = datetime.fromisoformat(fields["Expiration"]).timestamp()
         return {
             "s3.access-key-id": fields["AccessKeyId"],
             "s3.secret-access-key": fields["SecretAccessKey"],
-            "s3.session-token": fields["SessionToken"],
+            "s3.session-token": self.shortened(fields["SessionToken"]),
         }
 
     def answer(self, request):
