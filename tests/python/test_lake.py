@@ -6,7 +6,7 @@ import weir
 
 
 def numbers(*values):
-    return weir.source("numbers", [{"key": value % 2, "x": value} for value in values])
+    return weir.from_rows([{"key": value % 2, "x": value} for value in values])
 
 
 def rows_of(table):

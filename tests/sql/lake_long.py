@@ -4,10 +4,13 @@
 import os
 import shutil
 import signal
+import socketserver
+import threading
 import unittest
 from pathlib import Path
 from unittest import mock
 
+from checkpoint_storage_long import Relay
 from harness import WEIR, printed_by
 from lake_tables import KEYED, Changelog, OfDelta, OfIceberg
 from nodes import ClusterTest
@@ -52,6 +55,55 @@ class InS3(ParquetTest):
         access = {"s3.endpoint": self.store.url, "s3.access-key-id": "weir", "s3.secret-access-key": "sesame", "s3.region": "us-east-1"}
         table = wheel("pyiceberg.table").StaticTable.from_metadata(f"s3://shop/{place}", access)
         self.assertEqual(sorted(table.scan().to_arrow()["id"].to_pylist()), ids)
+
+    def start_relay(self):
+        relay = self.enterContext(socketserver.ThreadingTCPServer(("127.0.0.1", 0), Relay))
+        relay.target, relay.daemon_threads = ("127.0.0.1", self.store.ports["s3.port"]), True
+        relay.is_down, relay.flowing = False, threading.Event()
+        relay.flowing.set()
+        threading.Thread(target=relay.serve_forever).start()
+        self.addCleanup(relay.shutdown)
+        return relay
+
+    def test_the_checkpoints_of_an_outage_are_committed_once_and_in_order(self):
+        """A successor takes over the pending uploads and commits, and then the first job wakes up with the same ones."""
+        relay, changelog = self.start_relay(), Changelog(self.folder / "changes", self.chance)
+        place = self.store.options("outage").replace("'path'", "'warehouse'")
+        table = f"CREATE TABLE copied ({KEYED}) PARTITIONED BY (k) WITH ('connector' = 'iceberg', 'catalog-type' = 'hadoop', {place});"
+        script = (
+            changelog.table(more=", 'source.monitor-interval' = '20ms'")
+            + table
+            + """
+            CREATE TABLE shown WITH ('connector' = 'filesystem', 'path' = 'shown', 'format' = 'debezium-json',
+              'sink.rolling-policy.file-size' = '1b') LIKE copied (EXCLUDING ALL);
+            INSERT INTO copied SELECT * FROM changes; INSERT INTO shown SELECT * FROM changes;"""
+        )
+        hint = f"{self.store.url}/shop/outage/default_database/copied/metadata/version-hint.text"
+
+        def checkpoint_changes():
+            changelog.add(100)
+            newest = max((row[2] for row in changelog.rows()), key=lambda text: int(text.split()[1]))
+            self.wait_for(first, lambda: any(newest in file.read_text() for file in self.folder.glob("shown/part-*")), "a checkpoint")
+
+        first = self.run_on(script.replace(self.store.url, f"http://127.0.0.1:{relay.server_address[1]}"), 3)
+        checkpoint_changes()
+        relay.is_down = True
+        for _ in range(4):
+            checkpoint_changes()
+        first.send_signal(signal.SIGSTOP)
+        shutil.copytree(self.folder / "state", self.folder / "twin")
+        shutil.copytree(self.folder / "shown", self.folder / "shown again")
+        (self.folder / "job.sql").write_text(script.replace("'shown'", "'shown again'"))
+        moved = f"{self.folder}/shown={self.folder}/shown again"
+        second = self.start("sql", "job.sql", "--state-dir", "twin", "--resume", "--parallelism", "2", "--moved", moved)
+        wanted = sorted(f"+I[{key}, {text}]" for key, _, text in changelog.rows())
+        self.wait_for(second, lambda: sorted(self.rows(table + "SELECT id, s FROM copied;")) == wanted, "the model's rows")
+        second.terminate()
+        second.wait(SECONDS)
+        version, relay.is_down = ask("GET", hint), False
+        first.send_signal(signal.SIGCONT)
+        first.terminate()
+        self.assertEqual((first.wait(SECONDS), ask("GET", hint)), (second.returncode, version), printed_by(first))
 
 
 class InCluster(ParquetTest, ClusterTest):
@@ -147,7 +199,8 @@ class FromPreviousRelease:
         job.send_signal(signal.SIGTERM)
         job.wait(SECONDS)
         self.assertTrue((self.folder / "saved").exists(), printed_by(job))
-        self.sql(script, "--from-savepoint", "saved")
+        (self.folder / "job.sql").write_text(script)
+        self.weir("sql", "job.sql", "--from-savepoint", "saved")
         self.assertEqual(self.ids(), list(range(10_000)))
 
 

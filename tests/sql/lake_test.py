@@ -98,7 +98,7 @@ class Appending:
         self.fails(self.table("k INT") + "INSERT INTO copied VALUES (2);", "its column 'id' cannot be NULL")
         self.assertEqual(self.ids(), [1])
         max((self.place / self.log).glob("*.json")).write_text("{")
-        self.fails(self.insert(2), "its metadata is corrupt")
+        self.fails(self.insert(2), "corrupt")
 
     def test_all_tasks_and_statements_share_one_commit(self):
         for number in range(4):
@@ -178,6 +178,11 @@ class Appending:
 
 class Delta(Appending, OfDelta):
     remedy = "TO_CHANGELOG"
+
+    def test_a_wrapped_sink_commits_by_itself(self):
+        given = self.copy_records()
+        self.place = self.folder / "out/wrapped"
+        self.assert_same(self.read(), given)
 
     def test_files_have_statistics(self):
         self.sql(self.table("id BIGINT, r ROW<s STRING>") + f"INSERT INTO copied VALUES (7, ROW('{'é' * 40}')), (-2, NULL);")

@@ -84,6 +84,11 @@ class Upserts(OfIceberg):
         self.sql(table + "INSERT INTO copied VALUES (1, 0, 'c');")
         self.assertEqual(self.live_rows(), [(1, 0, "c"), (2, 0, "b")])
 
+    def test_times_that_are_stored_alike_are_one_key(self):
+        table = self.table("t TIMESTAMP(9) PRIMARY KEY NOT ENFORCED, k INT", more=", 'upsert-enabled' = 'true', 'sink.parallelism' = '3'")
+        self.sql(table + "INSERT INTO copied VALUES " + ", ".join(f"(TIMESTAMP '2025-01-01 00:00:00.00000000{n}', {n})" for n in range(9)))
+        self.assertEqual(self.live_rows("k"), [(8,)])
+
     def test_records_are_upserted(self):
         self.copy_records()
         self.copy_records()

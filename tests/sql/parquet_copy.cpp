@@ -26,6 +26,16 @@ struct Package {
 };
 WEIR_RECORD(Package, id, paid, size, price, at, day, seal, route, counts);
 
+/// A program's own sink that delegates to a lake sink.
+struct WrappedTable {
+  weir::DeltaTable table;
+
+  template <class T>
+  std::unique_ptr<weir::SinkWriter<T>> make() const {
+    return table.make<T>();
+  }
+};
+
 WEIR_JOB(parquet_copy) {
   const std::string output = options.get("output");
   const std::string input = options.get("input");
@@ -36,6 +46,7 @@ WEIR_JOB(parquet_copy) {
   packages.sink("files", weir::ParquetFiles{.directory = output + "/files"}.partitioned_by(folder));
   packages.sink("delta", weir::DeltaTable{.path = output + "/delta", .partitioned_by = {"size"}});
   packages.sink("iceberg", weir::IcebergTable{.path = output + "/iceberg", .partitioned_by = {"size"}});
+  packages.sink("wrapped", WrappedTable{{.path = output + "/wrapped"}});
   const auto keep_paid = [](const Package& package) {
     return package.paid ? weir::Change<Package>::insert(package) : weir::Change<Package>::remove(package);
   };

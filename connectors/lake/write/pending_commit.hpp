@@ -16,6 +16,8 @@ struct PendingCommit {
   bool overwrites = false;
   bool in_savepoint = false;  // a savepoint is written only after its commits have succeeded
   bool restored = false;      // not stored
+
+  bool is_empty() const { return groups.empty() && !overwrites; }
 };
 WEIR_LAZY_RECORD(PendingCommit, committer, number, groups, overwrites, in_savepoint);
 

@@ -47,12 +47,13 @@ void TableCommitter::seal(CheckpointId checkpoint) {
 std::vector<CommitterState> TableCommitter::snapshot(CheckpointId checkpoint) {
   const auto lock = thread_.lock();
   seal(checkpoint);
-  if (waiting_.empty() && held_.empty() && !has_overwritten_) return {};
   const auto* task = dynamic_cast<const SnapshotContext*>(&context_);
-  std::vector<CommitterState> state{{.held = held_, .has_overwritten = has_overwritten_}};
-  for (const Waiting& waiting : waiting_)
-    state[0].commits.emplace_back(waiting.commit).in_savepoint |= task != nullptr && task->is_savepoint();
-  return state;
+  CommitterState state{.held = held_, .has_overwritten = has_overwritten_};
+  for (const Waiting& waiting : waiting_) {
+    if (!waiting.commit.is_empty()) state.commits.emplace_back(waiting.commit).in_savepoint |= task != nullptr && task->is_savepoint();
+  }
+  if (state.commits.empty() && held_.empty() && !has_overwritten_) return {};
+  return {std::move(state)};
 }
 
 void TableCommitter::on_complete(CheckpointId checkpoint) {
@@ -74,7 +75,7 @@ std::vector<const PendingCommit*> TableCommitter::due() const {
 }
 
 void TableCommitter::commit(std::vector<const PendingCommit*> commits) {
-  std::erase_if(commits, [](const PendingCommit* pending) { return pending->groups.empty() && !pending->overwrites; });
+  std::erase_if(commits, [](const PendingCommit* pending) { return pending->is_empty(); });
   if (commits.empty()) return;
   if (!log_) log_ = options_.open(thread_.stop());
   commit_once(*log_, options_, commits, thread_.stop());

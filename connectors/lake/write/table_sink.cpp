@@ -144,10 +144,13 @@ std::vector<PartitionField> distribution_of(const TableSink& sink) {
   if (mode != "none" && !options.partitioning.empty() && std::ranges::all_of(options.partitioning, follows_key))
     return options.partitioning;
   std::vector<PartitionField> key;
+  bool is_keyed = sink.is_keyed;
   for (const ParquetField& field : options.schema.children) {
-    if (!sink.is_keyed && !field.is_nested() && std::ranges::count(options.primary_key, field.name) > 0) key.push_back({{field.name}});
+    if (field.is_nested() || std::ranges::count(options.primary_key, field.name) == 0) continue;
+    key.push_back({{field.name}});
+    if (field.unit_ns < ParquetField::kMicros) is_keyed = false;  // different keys of the job may be one key in the table
   }
-  return key;
+  return is_keyed ? std::vector<PartitionField>() : key;
 }
 
 /// Equal for sinks that certainly write to the same table. Two ObjectServers cannot be compared.
