@@ -12,14 +12,16 @@ struct CommitterFactory {
   std::unique_ptr<Operator> operator()() const { return make(); }
 };
 
-void add_committer(JobGraph& graph, const std::map<std::string, NodeId>& sinks) {
+void add_committer(JobGraph& graph, const std::vector<NodeId>& sinks) {
   const auto id = static_cast<NodeId>(graph.nodes.size());
   GraphNode committer;
-  committer.name = sinks.begin()->first + " committer";
+  // Reordering the sinks must not rename the committer's state.
+  const auto name_of_sink = [&](NodeId sink) { return graph.nodes[sink].name; };
+  committer.name = name_of_sink(std::ranges::min(sinks, {}, name_of_sink)) + " committer";
   while (std::ranges::count(graph.nodes, committer.name, &GraphNode::name) > 0) committer.name += "'";
   committer.kind = GraphNode::Kind::Sink;
   committer.parallelism = committer.most_parallelism = 1;
-  for (std::uint32_t input = 0; const auto& [name, sink] : sinks) {
+  for (std::uint32_t input = 0; const NodeId sink : sinks) {
     const FactoryWithCommitter& factory = *graph.nodes[sink].make.target<FactoryWithCommitter>();
     if (input == 0) committer.make = CommitterFactory{factory.make_committer};
     for (GraphEdge& edge : graph.edges) {
@@ -38,11 +40,11 @@ bool is_committer(const GraphNode& node) { return node.make.target<CommitterFact
 
 void add_committers(JobGraph& graph) {
   if (std::ranges::any_of(graph.nodes, is_committer)) return;
-  std::map<std::string, std::map<std::string, NodeId>> targets;  // sorted by name, so that reordering sinks does not rename state
+  std::map<std::string, std::vector<NodeId>> targets;
   for (NodeId id = 0; id < graph.nodes.size(); ++id) {
     const GraphNode& node = graph.nodes[id];
     const auto* factory = node.make.target<FactoryWithCommitter>();
-    if (factory != nullptr) targets[factory->target.empty() ? '\0' + node.name : factory->target][node.name] = id;
+    if (factory != nullptr) targets[factory->target.empty() ? '\0' + node.name : factory->target].push_back(id);
   }
   for (const auto& [target, sinks] : targets) add_committer(graph, sinks);
 }

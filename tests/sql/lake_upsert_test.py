@@ -73,8 +73,8 @@ class Upserts(OfIceberg):
         self.sql(self.table(KEYED) + "INSERT INTO copied VALUES (1, 0, 'a'), (1, 0, 'b'), (2, 0, 'c');")
         self.assertEqual(self.ids(), [1, 1, 2])
         self.configure({"write.upsert.enabled": "true"})
-        self.sql(self.table("id BIGINT, k INT, s STRING") + "INSERT INTO copied VALUES (1, 0, 'd'); INSERT INTO copied VALUES (1, 0, 'e');")
-        self.assertEqual(self.live_rows(), [(1, 0, "e"), (2, 0, "c")])
+        self.sql(self.table("id BIGINT, k INT, s STRING") + "".join(f"INSERT INTO copied VALUES (1, 0, '{n}');" for n in range(12)))
+        self.assertEqual(self.live_rows(), [(1, 0, "11"), (2, 0, "c")])
 
     def test_deletes_reach_the_files_of_an_earlier_partitioning_and_type(self):
         table = self.table("id INT, k INT, s STRING, PRIMARY KEY (id, k) NOT ENFORCED", "k", ", 'write.upsert.enabled' = 'true'")
