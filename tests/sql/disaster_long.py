@@ -3,15 +3,18 @@
 
 WEIR_STATE_MB sets the size of the state in InS3.test_large_state_survives_the_loss_of_all_nodes."""
 
+import itertools
 import os
 import shutil
 import sys
 import unittest
+from unittest import mock
 
 import harness
 from disasters import DisasterTest
 from objects_long import S3, Hdfs
 from queue_servers import Mosquitto
+from run import SECONDS
 from servers import PASSWORD, Database, require
 from shop import TOTALS
 from tokens import TICKS
@@ -35,8 +38,9 @@ class InS3(DisasterTest):
         self.lose_three_nodes_under(STATE_BYTES, "--state", "disk", "--state-memory", "32MiB", "--checkpoint-interval", "2s")
 
     def test_a_script_names_its_directory_and_credentials_unless_a_developer_owns_it(self):
-        self.environment["AWS_SECRET_ACCESS_KEY"] = "barley"
-        settings = f"SET 'execution.checkpointing.dir' = '{self.url}'; SET 's3.access-key' = 'weir'; SET 's3.secret-key' = 'sesame';"
+        self.environment.update(AWS_SECRET_ACCESS_KEY="barley", JOB_KEY="sesame")
+        settings = f"SET 'execution.checkpointing.dir' = '{self.url}'; SET 's3.access-key' = 'weir';"
+        settings += "SET 's3.secret-key.from-environment' = 'JOB_KEY';"
         self.new_cluster(2, url="")
         self.assertNotIn("ignored", self.weir("submit", self.script("totals.sql", settings + TOTALS), "--parallelism", "2"))
         self.tokens["bob"] = self.api("admin", "POST", "tokens", {"name": "bob", "role": "developer"})["token"]
@@ -75,10 +79,10 @@ class InDirectory(DisasterTest):
             self.qty.update(shops)
             self.await_rows("TABLE squares", [[sum(qty * qty for qty in self.qty.values())]])
 
-        def has_lists():
+        def grow():
             self.sell_in(some := self.chance.sample(shops, 30), 1)
             self.qty.update(some)
-            return self.state_of(1)["newest_checkpoint"]["parts"] > 1200
+            return self.state_of(1)["newest_checkpoint"]["parts"]
 
         def check_incremental():
             self.await_upload(1)
@@ -90,7 +94,7 @@ class InDirectory(DisasterTest):
         self.new_cluster(3)
         self.weir("submit", self.script("squares.sql", view), *options)
         sell_and_check()
-        self.wait_until(has_lists, "a checkpoint with many parts")
+        self.await_progress(grow, 1200, "more parts")  # a table with more than 1,024 has lists
         self.await_upload(1)
         self.kill(self.nodes[0])
         self.start_again(0)
@@ -103,6 +107,63 @@ class InDirectory(DisasterTest):
             check_incremental()
         sell_and_check()
         self.assertNotIn("cannot be copied", self.logged())
+
+    def test_totals_are_exact_through_random_faults(self):
+        def kill_node():
+            node = self.chance.randrange(3)
+            self.kill(self.nodes[node])
+            self.start_again(node)
+
+        def lose_all_parts():
+            for node in range(3):
+                self.kill(self.nodes[node])
+                (self.disk_of(node) / "jobs").mkdir(exist_ok=True)
+                (self.disk_of(node) / "jobs").rename(self.folder / f"lost-{self.files}-{node}")
+            for node in range(3):
+                self.start_again(node)
+
+        def lose_cluster():
+            self.destroy_cluster()
+            self.set_outage(False)
+            self.new_cluster(3, "--checkpoint-publish-after", next(modes))
+            self.restore()
+
+        def rescale():
+            self.status("admin", "POST", "jobs/1/changes", {"parallelism": self.chance.randint(1, 6)})
+
+        modes = itertools.cycle(["upload", "checkpoint"])
+        self.new_cluster(3)
+        self.weir("submit", self.script("totals.sql", TOTALS), "--parallelism", "3", "--state", "disk", "--state-memory", "64KiB")
+        self.await_upload(1)
+        for fault in [each for _ in range(3) for each in [*self.chance.sample([kill_node, lose_all_parts, rescale], 3), lose_cluster]]:
+            if self.chance.random() < 0.6:
+                self.begin_outage(1)
+            self.sell()
+            rescale()
+            fault()
+            self.wait_until(lambda: self.nodes_up() == 3, "the nodes")
+            self.set_outage(False)
+            self.sell()
+            self.wait_for_totals()
+        self.assertNotIn("a message was dropped", self.logged())
+
+    @unittest.skipUnless(os.environ.get("WEIR_PREVIOUS"), "WEIR_PREVIOUS does not name the previous release")
+    def test_a_job_of_the_previous_release_is_uploaded_after_a_rolling_upgrade(self):
+        with mock.patch.object(harness, "WEIR", os.environ["WEIR_PREVIOUS"]):
+            self.new_cluster(3, url="")
+            self.weir("submit", self.script("totals.sql", TOTALS), "--parallelism", "3")
+        self.environment["WEIR_NODE_CHECKPOINT_DIR"] = self.url
+        for node in range(3):
+            self.nodes[node].terminate()
+            self.nodes[node].wait(SECONDS)
+            self.start_again(node)
+            self.wait_until(lambda: self.nodes_up() == 3, "the node")
+            self.sell()
+            self.wait_for_totals()
+        self.await_upload(1)
+        self.restore_after_outage()
+        self.sell()
+        self.wait_for_totals()
 
     def test_postgres_loses_no_change_and_a_sink_repeats_only_what_was_not_uploaded(self):
         def script(name):

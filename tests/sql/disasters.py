@@ -129,4 +129,4 @@ class DisasterTest(CatalogTest):
         values = (hashlib.sha256(str(shop).encode()).hexdigest() * (VALUE_BYTES // 64) for shop in shops)
         wanted = {f'{{"qty":111,"sales":3,"shop":"{hashlib.md5(value.encode()).hexdigest()}"}}': 1 for value in values}
         self.assertEqual(list(self.written().items() ^ wanted.items())[:10], [])
-        self.assertEqual(self.state_of(1)["restarts"], 0)
+        self.assertEqual(self.state_of(1)["restarts"], 1)

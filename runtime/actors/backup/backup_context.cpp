@@ -20,4 +20,14 @@ std::map<ClusterNodeId, std::string> BackupContext::nodes() const {
   return up;
 }
 
+void Cleanup::run(NodeServices& services, const std::function<void()>& deletions) {
+  try {
+    deletions();
+    is_failing_ = false;
+  } catch (const Failure& failure) {
+    if (!std::exchange(is_failing_, true))
+      services.log(NodeServices::Level::Warning, std::string("cannot delete old objects of the backup: ") + failure.what());
+  }
+}
+
 }  // namespace weir::backup

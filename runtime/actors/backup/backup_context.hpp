@@ -36,4 +36,13 @@ struct BackupContext {
   std::map<ClusterNodeId, std::string> nodes() const;
 };
 
+/// An upload is durable without the deletions that follow it, so their failure is only logged, once until they succeed again.
+class Cleanup {
+ public:
+  void run(NodeServices& services, const std::function<void()>& deletions);
+
+ private:
+  bool is_failing_ = false;
+};
+
 }  // namespace weir::backup

@@ -80,6 +80,7 @@ void JobBackup::pursue() {
   if (is_fenced(written.error)) return;
   if (job == nullptr) return remove(written);
   if (!is_due_ || job->manifests.empty() || is_final()) return;
+  if (is_running_ && job->ending == 0 && context_.leader.now() < paused_until_) return;
   const auto listed = written.jobs.find(id_);
   if (listed == written.jobs.end() || listed->second != storage_->directory) return;
   if (job->ended() || written.code.contains(job->plan.bundle)) upload(*job);
@@ -113,9 +114,12 @@ void JobBackup::upload(const JobRecord& job) {
   const auto has_all_nodes = [this] {
     return std::ranges::includes(map_keys(context_.nodes()), map_keys(context_.leader.state().nodes()));
   };
-  const auto done = [this, has_all_nodes, had_all_nodes = has_all_nodes(), checkpoint = job.newest_checkpoint(), code = code_of(job),
+  const auto done = [this, has_all_nodes, had_all_nodes = has_all_nodes(), bytes_before = status_.bytes,
+                     checkpoint = job.newest_checkpoint(), code = code_of(job),
                      mark = job.ended() ? final_mark(job, context_.cipher) : ""](const StorageResult<CheckpointId>& uploaded) {
     if (uploaded) {
+      status_.bytes += uploader_->take_bytes();
+      pause_after(status_.bytes - bytes_before);
       status_.checkpoint = checkpoint;
       status_.behind_since_ms = next_behind_ms_;
       code_ = code;
@@ -130,6 +134,16 @@ void JobBackup::upload(const JobRecord& job) {
     finish(std::move(error));
   };
   begin_operation().upload(job, done);
+}
+
+/// Bounds the processor time of a job that rewrites its state at every checkpoint. The checkpoints of the pause are skipped.
+void JobBackup::pause_after(std::uint64_t bytes) {
+  constexpr std::uint64_t kBytesPerMsAndNode = 25'000;
+  constexpr Duration kShortestPause{250};  // a shorter one would be rounded up to the next review
+  constexpr Duration kLongestPause{10'000};
+  const Duration pause(static_cast<std::int64_t>(bytes / kBytesPerMsAndNode / context_.nodes().size()));
+  if (status_.publish_after == PublishAfter::Checkpoint && pause >= kShortestPause)
+    paused_until_ = context_.leader.now() + std::min(pause, kLongestPause);
 }
 
 /// A running job replaces lost parts with a full checkpoint, unless its checkpoints wait for this upload.

@@ -37,6 +37,7 @@ class JobBackup {
   void choose(const JobRecord& job);
   JobUploader& begin_operation();
   void upload(const JobRecord& job);
+  void pause_after(std::uint64_t bytes);
   void remove(const ClusterRecords::Written& written);
   void finish(std::optional<StorageError> error);
   bool must_fall_back() const;
@@ -58,6 +59,7 @@ class JobBackup {
   std::uint64_t version_ = 1;
   CheckpointId seen_ = 0;
   ProcessingTime next_try_;
+  ProcessingTime paused_until_;
   std::optional<ProcessingTime> forgotten_since_;
   bool is_due_ = true;
   bool is_busy_ = false;

@@ -64,7 +64,7 @@ std::string without_final_slashes(std::string url) {
 }
 
 bool is_credential(std::string_view setting) {
-  constexpr std::array kEndings{"key", "token", "password", "secret"};
+  constexpr std::array kEndings{"secret-key", "token", "password"};
   return std::ranges::any_of(kEndings, [&](const char* ending) { return setting.ends_with(ending); });
 }
 

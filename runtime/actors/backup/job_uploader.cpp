@@ -67,7 +67,9 @@ void JobUploader::write(const JobRecord& job) {
   if (!has_parts) upload_parts(job.manifests.front(), writer().plan(manifest));
   unpinned_ = 0;
   writer().commit(manifest, attachments_of(job, context_.cipher));
-  if (writer().collect_garbage() > 0) throw Failure("objects were deleted from " + location_.url + "; uploading them again");
+  std::size_t lost = 0;
+  cleanup_.run(context_.services, [&] { lost = writer().collect_garbage(); });
+  if (lost > 0) throw Failure("objects were deleted from " + location_.url + "; uploading them again");
   is_whole_ = true;
 }
 

@@ -64,6 +64,7 @@ class JobUploader {
   // These belong to the storage thread.
   FolderPtr folder_;
   std::optional<RemoteWriter> writer_;
+  Cleanup cleanup_;
   bool is_whole_ = true;                             // the writer can reuse all chunks of its newest checkpoint
   std::map<ChunkId, std::vector<std::byte>> lists_;  // of the last manifest
   std::string node_error_;                           // why a node could not tell which parts it has

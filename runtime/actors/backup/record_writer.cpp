@@ -34,13 +34,15 @@ void RecordWriter::write(ClusterRecord record, NeededCode code, const Done& done
     needed_ = code.hashes;
     std::set<std::string> available = copy_code();
     writer_->commit({}, attachments_of(record, context_.cipher));  // which also proves that no other cluster has taken over
-    writer_->collect_garbage();
-    for (const std::string& object : listed) {
-      const std::string name = object.substr(code_folder(id_).size());
-      const std::string hash = name.substr(0, name.find('-'));
-      const bool has_old_key = available.contains(hash) && object != object_of(hash);
-      if (has_old_key || (code.is_complete && !needed_.contains(hash))) root_->remove(object);
-    }
+    cleanup_.run(context_.services, [&] {
+      writer_->collect_garbage();
+      for (const std::string& object : listed) {
+        const std::string name = object.substr(code_folder(id_).size());
+        const std::string hash = name.substr(0, name.find('-'));
+        const bool has_old_key = available.contains(hash) && object != object_of(hash);
+        if (has_old_key || (code.is_complete && !needed_.contains(hash))) root_->remove(object);
+      }
+    });
     return available;
   };
   thread_.run<std::set<std::string>>(work, done);

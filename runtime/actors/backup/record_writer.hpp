@@ -37,6 +37,7 @@ class RecordWriter {
   FolderPtr root_;
   FolderPtr folder_;
   std::optional<RemoteWriter> writer_;
+  Cleanup cleanup_;
   std::set<std::string> needed_;   // hashes
   std::set<std::string> objects_;  // in the folder of the code
   StorageThread thread_;
