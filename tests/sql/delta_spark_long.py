@@ -7,6 +7,8 @@ from datetime import datetime
 from decimal import Decimal
 
 from delta_tables import DeltaTest
+from parquet_rows import files
+from run import SECONDS
 from spark_session import spark
 
 
@@ -40,14 +42,14 @@ class WithSpark(DeltaTest):
     def test_renamed_and_widened_columns(self):
         properties = {"columnMapping.mode": "id", "enableTypeWidening": "true", "checkpoint.writeStatsAsJson": "false"}
         definition = "(old INT, f FLOAT, n INT, d DATE, r STRUCT<a: INT>, p STRING) USING delta PARTITIONED BY (p)"
-        self.create(definition, {**properties, "checkpointInterval": 5})
+        self.create(definition, {**properties, "checkpointInterval": 5, "feature.timestampNtz": "supported"})
         changes = ["ALTER f TYPE DOUBLE", "ALTER n TYPE DECIMAL(12, 2)", "ALTER d TYPE TIMESTAMP_NTZ", "RENAME COLUMN old TO id"]
         self.spark("INSERT INTO $t VALUES (1, 0.1, 2, '2020-01-02', struct(3), 'x y')", *(f"ALTER TABLE $t {text}" for text in changes))
         self.columns = "id BIGINT, f DOUBLE, n DECIMAL(12, 2), d TIMESTAMP(6), r ROW<a INT, b INT>, p STRING"
         rows = [f"{2**40 + number}, 0, 1.25, NULL, ROW(4, 5), 'z'" for number in range(4)]
         self.sql(self.inserts(*rows, options={"sink.schema-evolution": "true"}))
         self.assertEqual(self.ids("f > 0.1 AND n = 2 AND d = TIMESTAMP '2020-01-02 00:00:00' AND r.a = 3 AND p = 'x y'"), [1])
-        self.assertEqual(min(add["stats_parsed"]["numRecords"] for add in self.checkpointed("add")), 1)
+        self.assertEqual([add["stats_parsed"]["numRecords"] for add in self.checkpointed("add") if "weir" in add["path"]], [1] * 4)
         self.drop_history()
         self.assertEqual(self.spark(f"SELECT id, r.b, p FROM $t WHERE id <= {2**40} ORDER BY id"), [(1, None, "x y"), (2**40, 5, "z")])
 
@@ -67,6 +69,20 @@ class WithSpark(DeltaTest):
         self.sql(self.inserts(rows[2], options=compacting))
         self.assertTrue(any("deletionVector" in remove for remove in self.actions("remove", self.versions()[-1])))
         self.assertEqual(self.spark("ALTER TABLE $t SET TBLPROPERTIES ('a' = 'b')", "SELECT id FROM $t ORDER BY id"), [(1,), (2,), (2,)])
+
+    def test_spark_deletes_and_optimizes_while_a_job_appends(self):
+        """Spark detects conflicts by partition, so its DELETE must exclude the partition that the job appends to."""
+        self.columns = "id BIGINT, k INT"
+        self.sql(self.inserts("1, 0", "2, 1", "3, 1", options={"delta.checkpointInterval": 4}, parts="k"))
+        self.write("given", {"id": range(4, 10_000)})
+        script = files("given", "id BIGINT") + self.table() + "INSERT INTO t SELECT id, 1 FROM given;"
+        self.checkpoint_interval = "4s"  # Spark must check the new commits between two of them
+        job = self.run_on("SET 'weir.source.rows-per-second' = '10';" + script, 2)
+        self.wait_for(job, lambda: 4 in self.versions(), "a commit")
+        self.spark("DELETE FROM $t WHERE id = 1 AND k = 0", "OPTIMIZE $t")
+        self.kill(job)
+        self.assertEqual(self.run_on(script, 1, "--resume").wait(SECONDS), 0)
+        self.assert_ids(range(2, 10_000))
 
     def test_lengths_and_defaults_are_enforced(self):
         definition = "(id BIGINT DEFAULT 1, s VARCHAR(3), r STRUCT<string: STRING, c: ARRAY<VARCHAR(2)>>) USING delta"

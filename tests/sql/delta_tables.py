@@ -6,6 +6,7 @@ from parquet_rows import ParquetTest, pa, pq
 from wheels import wheel
 
 deltalake = wheel("deltalake")
+ONE_BY_ONE = "SET 'table.dml-sync' = 'true';"
 
 
 class DeltaTest(ParquetTest):
@@ -23,7 +24,7 @@ class DeltaTest(ParquetTest):
 
     def inserts(self, *rows, **table):
         """A script with one commit for each row."""
-        return self.table(**table) + "".join(f"INSERT INTO t VALUES ({row});" for row in rows)
+        return ONE_BY_ONE + self.table(**table) + "".join(f"INSERT INTO t VALUES ({row});" for row in rows)
 
     def query(self, where="TRUE", **options):
         return self.table(options) + f"SELECT id FROM t WHERE {where};"

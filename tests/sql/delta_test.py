@@ -15,6 +15,7 @@ from decimal import Decimal
 from delta_tables import DeltaTest
 from effort import effort
 from parquet_rows import files, pa, pq
+from wheels import wheel
 
 
 def z85(data):
@@ -48,6 +49,15 @@ class Writing(DeltaTest):
         self.assertEqual(found["maxValues"], {**exact, "ts": "1969-01-02T03:04:05.007"})
         self.assertEqual(found["nullCount"], {"id": 0, "n": 0, "ts": 0, "d": 0, "r": {"s": 0, "e": 1}})
         self.assert_ids([1], "ts = TIMESTAMP '1969-01-02 03:04:05.006007'")
+
+    def test_columns_without_bounds_hide_no_row(self):
+        self.columns = "id BIGINT, b BOOLEAN, d DOUBLE"
+        self.sql(self.inserts("1, TRUE, 1", "2, FALSE, CAST('Infinity' AS DOUBLE)", "3, TRUE, CAST('NaN' AS DOUBLE)), (4, NULL, 1"))
+        self.assert_ids([1, 3], "b")
+        self.assert_ids([1, 4], "d = 1")
+        dataset, field = self.open().to_pyarrow_dataset(), wheel("pyarrow.dataset").field
+        for condition, wanted in [(field("b") == pa.scalar(True), [1, 3]), (field("d") == 1, [1, 4]), (field("d") > 1, [2])]:
+            self.assertCountEqual(dataset.to_table(filter=condition)["id"].to_pylist(), wanted, condition)
 
     def test_a_query_for_one_id_opens_one_file(self):
         self.sql(self.inserts(1, 2, 3, options={"delta.checkpointInterval": 2}))

@@ -7,7 +7,7 @@ import math
 import unittest
 from collections import Counter
 
-from delta_tables import DeltaTest, deltalake
+from delta_tables import ONE_BY_ONE, DeltaTest, deltalake
 from effort import IN_LONG_SET, effort, long_only
 from harness import printed_by
 from parquet_rows import ParquetTest, files
@@ -34,7 +34,7 @@ class Delta(DeltaTest):
         self.columns = "id BIGINT"
         self.sql(files("given", self.columns) + self.table(EAGER) + "INSERT INTO t SELECT id + 50 FROM given;")
         self.assertEqual(len(self.open().file_uris()), 1)
-        self.assert_same(self.open().to_pyarrow_table(filters=[("id", "<", 50)]), given)
+        self.assert_same(self.by_delta_rs("SELECT * FROM t WHERE id < 50"), given)
 
     def test_large_files_and_those_of_other_writers_stay(self):
         self.append({"id": [0]})
@@ -105,7 +105,7 @@ class Iceberg(ParquetTest):
             self.assertCountEqual(rows_by_duckdb(self.metadata(), "SELECT id, v FROM t"), wanted.items())
 
     def test_partitions_stay_apart_and_streams_see_no_rewrites(self):
-        self.sql(self.table("", "PARTITIONED BY (k)") + "".join(f"INSERT INTO t VALUES ({n}, {n % 2}, 0);" for n in range(7)))
+        self.sql(ONE_BY_ONE + self.table("", "PARTITIONED BY (k)") + "".join(f"INSERT INTO t VALUES ({n}, {n % 2}, 0);" for n in range(7)))
         self.assertCountEqual([(file.partition[0], file.record_count) for file in self.live_files()], [(0, 3), (1, 3), (0, 1)])
         self.assertCountEqual(self.open().scan("k = 1").to_arrow()["id"].to_pylist(), [1, 3, 5])
         stream = self.table("", more=", 'streaming' = 'true', 'starting-strategy' = 'INCREMENTAL_FROM_EARLIEST_SNAPSHOT'")
@@ -115,7 +115,7 @@ class Iceberg(ParquetTest):
         self.sql(self.table() + self.load(1000))
         base = {file.file_path for file in self.live_files() if file.content == 0}
         updates = [(self.chance.randint(1, 100), value) for value in range(effort(20, 150))]
-        self.sql(self.table() + "".join(f"INSERT INTO t VALUES ({id_}, 0, {value});" for id_, value in updates))
+        self.sql(ONE_BY_ONE + self.table() + "".join(f"INSERT INTO t VALUES ({id_}, 0, {value});" for id_, value in updates))
         self.assert_rows(dict.fromkeys(range(1, 1001), 1000) | dict(updates))
         self.assertLess(base, {file.file_path for file in self.live_files()})
         self.assertLessEqual(max(Counter(file.content for file in self.live_files()).values()), 2 * math.log2(len(updates)))
@@ -125,7 +125,7 @@ class Iceberg(ParquetTest):
 
     @long_only
     def test_more_deletes_than_fit_in_memory(self):
-        self.sql(self.table(compacts=False) + self.load(1_300_000) + self.load(1_200_000))
+        self.sql(ONE_BY_ONE + self.table(compacts=False) + self.load(1_300_000) + self.load(1_200_000))
         self.sql(self.table() + self.load(1_100_000))
         found = Counter(self.open().scan().to_arrow()["v"].to_pylist())
         self.assertEqual(found, {1_100_000: 1_100_000, 1_200_000: 100_000, 1_300_000: 100_000})

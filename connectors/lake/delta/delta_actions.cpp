@@ -40,6 +40,11 @@ Json parse_shallow(std::string_view text) {
   });
 }
 
+std::string json_problem(const Json::exception& error) {
+  const std::string text = error.what();
+  return text.substr(0, text.find("; last read"));
+}
+
 void visit_actions(const std::string& name, std::string_view lines, const ActionVisitor& visit) {
   if (lines.empty()) refuse_corrupt(name);
   try {
@@ -52,7 +57,7 @@ void visit_actions(const std::string& name, std::string_view lines, const Action
       }
     }
   } catch (const Json::exception& error) {
-    throw PermanentFailure("its metadata is corrupt: " + name + ": " + error.what());
+    throw PermanentFailure("its metadata is corrupt: " + name + ": " + json_problem(error));
   }
 }
 

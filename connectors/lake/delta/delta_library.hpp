@@ -48,13 +48,16 @@ std::optional<Scalar> partition_value(const Json& add, const TableField& column)
 std::vector<Scalar> partition_tuple(const Json& add, const std::vector<TableField>& columns);
 Json partition_texts(const std::vector<Scalar>& tuple, const std::vector<TableField>& columns);
 
+/// Omits the input that a parse error quotes, which may be long and need not be UTF-8.
+std::string json_problem(const Json::exception& error);
+
 /// Reports JSON of an unexpected form as a PermanentFailure.
 template <class Work>
 auto checking_json(const Work& work) {
   try {
     return work();
   } catch (const Json::exception& error) {
-    throw PermanentFailure(std::string("its metadata is corrupt: ") + error.what());
+    throw PermanentFailure("its metadata is corrupt: " + json_problem(error));
   }
 }
 

@@ -212,17 +212,18 @@ class DeltaLog final : public TableLog {
   CommitOutcome publish(Json info, const std::string& lines) {
     const std::int64_t version = table().version + 1;
     if (!folder_->create(log_name(version), info_line(table(), std::move(info)) + lines)) return CommitOutcome::Conflict;
-    const CheckpointHint last = read_hint(*folder_);
+    CheckpointHint last = read_hint(*folder_);
     if (last.version > version && list_recent_log(*folder_).newest() > version) {
       tail_.invalidate();  // the name may have been free only because of a cleanup, and then no reader sees this commit
       return CommitOutcome::Conflict;
     }
+    if (last.version > version) last = {};  // the hint is wrong
     if (!is_checkpoint_due(table(), version, last)) return CommitOutcome::Committed;
     try {
       TableState next = table();
       read_commit(*folder_, ++next.version, std::bind_front(&TableState::apply, &next));
       checking_json([&] { write_checkpoint(*folder_, next); });
-      clean_up(version - std::min(last.version, version));
+      clean_up(version - last.version);
     } catch (const Failure& failure) {
       if (read_hint(*folder_).version <= version)  // otherwise another writer has done the work
         warn(folder_->location(),
