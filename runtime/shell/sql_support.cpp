@@ -96,6 +96,10 @@ std::vector<cli::PackedJob> pack_for_cluster(const ScriptBundle& bundle, const s
         !directory.empty() && !is_remote_url(directory)) {
       std::cerr << cli::printable(bundle.file) << ": notice: a cluster keeps checkpoints on its nodes; the script's directory is ignored\n";
     }
+    if (const sql::ScriptSettings& last = planned.jobs().back()->settings; last.retained_checkpoints || !last.savepoint_directory.empty()) {
+      std::cerr << cli::printable(bundle.file)
+                << ": notice: a cluster ignores the script's savepoint directory and number of retained checkpoints\n";
+    }
     return jobs;
   } catch (const sql::ScriptErrors& errors) {
     throw cli::ScriptRefused(errors.what());

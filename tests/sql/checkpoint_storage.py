@@ -13,7 +13,7 @@ COUNTING = """
 CREATE TABLE clicks (id INT, pt AS PROCTIME())
   WITH ('connector' = 'filesystem', 'path' = 'in', 'format' = 'csv', 'source.monitor-interval' = '20ms');
 CREATE TABLE counts (id INT, n BIGINT) WITH ('connector' = 'filesystem', 'path' = 'out', 'format' = 'csv',
-  'sink.rolling-policy.rollover-interval' = '10ms', 'sink.rolling-policy.check-interval' = '10ms');
+  'sink.rolling-policy.rollover-interval' = '10ms');
 INSERT INTO counts SELECT id, COUNT(*) OVER (PARTITION BY id ORDER BY pt) FROM clicks;"""
 LOCAL = ("--state-dir", "state")
 
@@ -150,5 +150,9 @@ class Checkpoints(CountingJob):
 
     def test_an_edit_is_checked_against_the_uploaded_state(self):
         self.stop(self.count_more(self.launch()))
-        self.ends(self.launch("--resume", script=COUNTING.replace("COUNT(*)", "SUM(id)")), 2, "not compatible with the stored state")
+        self.ends(
+            self.launch("--resume", script=COUNTING.replace("FROM clicks", "FROM clicks WHERE id > 5")),
+            2,
+            "not compatible with the stored state",
+        )
         self.count_more(self.launch("--checkpoint-dir", self.url + "/copy", "--from-savepoint", self.url + "/job"))

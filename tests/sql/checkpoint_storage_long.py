@@ -74,7 +74,7 @@ class InStore(Checkpoints):
         last = f"{self.url}/last"
         self.stop(self.count_more(self.launch("--start-over", "--from-savepoint", f"{self.url}/live/savepoint-job-2", "--savepoint", last)))
         self.ends(self.launch("--resume", "--savepoint", last), 1, "it already exists")
-        self.ends(self.launch("--start-over", "--from-savepoint", last + "x"), 1, "there is no savepoint")
+        self.ends(self.launch("--start-over", "--from-savepoint", last + "x"), 2, "there is no savepoint")
         self.count_more(self.launch("--start-over", script=f"SET 'execution.state-recovery.path' = '{last}';" + COUNTING))
 
     def test_a_cluster_writes_and_restores_savepoints(self):
@@ -88,8 +88,8 @@ class InStore(Checkpoints):
         self.assertIn("it already exists", self.weir("savepoint", "1", f"{self.url}/live", status=None))
         self.count_more(self.nodes[0])
         self.weir("savepoint", "1", f"{self.url}/last", "--wait")
-        (self.folder / "edited.sql").write_text((self.folder / "job.sql").read_text().replace("COUNT(*)", "SUM(id)"))
-        self.assertIn("--drop-state", self.weir("submit", "edited.sql", "--from-savepoint", f"{self.url}/last", status=None))
+        (self.folder / "edited.sql").write_text((self.folder / "job.sql").read_text().replace("FROM clicks", "FROM clicks WHERE id > 5"))
+        self.assertIn("--accept", self.weir("submit", "edited.sql", "--from-savepoint", f"{self.url}/last", status=None))
         self.weir("submit", "job.sql", "--parallelism", "4", "--from-savepoint", f"{self.url}/last")
         self.count_more(self.nodes[0])
         self.weir("stop", "2", "--wait")
@@ -142,7 +142,7 @@ rows = weir.source("rows", table).sink("shown", weir.Table({{"connector": "print
 for _ in range(2):
     weir.run(rows, checkpoint_dir={self.url!r}, settings={self.access | {"s3.checksum": "sha256"}!r}, resume=True)"""
         )
-        environment = {**self.environment, "WEIR": WEIR, "PYTHONPATH": str(Path(__file__).resolve().parents[2] / "runtime/python")}
+        environment = {**self.environment, "WEIR_ENGINE": WEIR, "PYTHONPATH": str(Path(__file__).resolve().parents[2] / "runtime/python")}
         printed = subprocess.check_output([sys.executable, "-B", "job.py"], cwd=self.folder, env=environment, timeout=SECONDS, text=True)
         self.assertEqual(printed.count("+I["), 3)
 

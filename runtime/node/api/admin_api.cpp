@@ -17,6 +17,7 @@
 #include <weir/base/mapped.hpp>
 #include <weir/base/parse_whole.hpp>
 #include <weir/base/version.hpp>
+#include <weir/coordination/protocol.hpp>
 #include <weir/node/api_handlers.hpp>
 #include <weir/node/cluster_metrics.hpp>
 #include <weir/node/job_changes.hpp>
@@ -125,6 +126,16 @@ Result<void> check_can_be_made(const std::filesystem::path& directory) {
   const std::string why = error ? error.message() : std::strerror(errno);
   if (made) std::filesystem::remove(directory, error);  // the savepoint appears atomically later
   return usable ? Result<void>() : Error{directory.string() + " cannot be written on the leader's node: " + why};
+}
+
+/// A node of an earlier release would take a URL for a relative path.
+Result<void> check_nodes_accept(const ClusterControl& control, const std::string& savepoint) {
+  for (const ClusterMember& member : control.members()) {
+    if (!is_remote_url(savepoint) || member.node.protocols.newest >= kProtocolOfUploads) continue;
+    return Error{"node '" + member.node.node.name + "' runs Weir " + member.node.version +
+                 ", which has no savepoints at URLs; finish the upgrade first"};
+  }
+  return {};
 }
 
 /// Exports the last checkpoint of a job that has ended, and responds once the savepoint is written.
@@ -241,6 +252,8 @@ void submit(const LeaderCall& asked) {
   if (!request) return refuse_call(asked.call, http::kBadRequest, request.error().message);
   auto spec = job_spec(*request);
   if (!spec) return refuse_call(asked.call, http::kBadRequest, spec.error().message);
+  if (const auto can = check_nodes_accept(asked.control, spec->from_savepoint); !can)
+    return refuse_call(asked.call, http::kConflict, can.error().message);
   propose(asked, command::Submit{std::move(*spec), request->token.value_or(""), asked.now.ms}, http::kCreated, http::kOk);
 }
 
@@ -258,6 +271,8 @@ void savepoint(const LeaderCall& asked) {
   const JobRecord* job = find_job(asked);
   if (job == nullptr) return;
   if (const auto can = check_can_be_made(request->directory); !can) return refuse_call(asked.call, http::kConflict, can.error().message);
+  if (const auto can = check_nodes_accept(asked.control, request->directory); !can)
+    return refuse_call(asked.call, http::kConflict, can.error().message);
   if (job->ended()) return export_savepoint(asked, request->directory);
   if (request->keep_running.value_or(false))
     return propose(asked, command::TakeSavepoint{asked.id, std::move(request->directory)}, http::kAccepted, http::kAccepted);

@@ -105,6 +105,7 @@ std::string ProgressReport::summary(JobOutcome::State state) const {
        << " in, " << current.written << " out";
   if (current.dropped > 0) line << ", " << current.dropped << " dropped on unconsumed outputs";
   if (const auto checkpoints = job_.board().checkpoints.load(); checkpoints > 0) line << ", " << counted(checkpoints, "checkpoint");
+  if (const auto upload = job_.upload_status()) line << ", " << bytes_text(upload->bytes) << " uploaded";
   if (const auto restarts = job_.board().restarts.load())
     line << ", " << counted(restarts, "restart") << " (records are counted since the last restart)";
   if (job_.tasks().plan.get() != &job_.plan()) line << "; records are counted since the last change";
