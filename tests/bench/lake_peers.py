@@ -3,7 +3,7 @@
 
 The engines take turns on one core. They copy a CSV file to a new table of a Hadoop catalog, with Snappy and a checkpoint every second.
 Each key has four rows in random places. A round copies a large and a small file, so that the difference in processor time excludes
-startup and planning. The case `blackhole` shows the share of reading. DuckDB verifies the tables.
+startup and planning. The case `blackhole` shows the share of reading. Weir reads the tables back to verify them.
 """
 
 import argparse
@@ -17,9 +17,6 @@ from statistics import median
 
 from mysql_peers import Flink, Weir
 from peers import ROOT, Failure, call
-
-sys.path.insert(0, str(ROOT / "tests/sql"))
-from rest_catalog import rows_by_duckdb
 
 SMALL_ROWS = 1000
 COLUMNS = "id BIGINT, n BIGINT, city STRING, note STRING, price DECIMAL(9, 2)"
@@ -54,10 +51,15 @@ def copy(engine, case, file):
     return engine.seconds(script)
 
 
+def totals(weir, work):
+    table = f"CREATE TABLE copied {SINKS['append'].format(warehouse=work / 'out', codec='')};"
+    return call(weir.command, input=f"SET 'execution.runtime-mode' = 'batch'; {table} SELECT COUNT(*), SUM(n) FROM copied;").strip()
+
+
 def measure(engines, case, work, expected, options):
     for name, engine in engines.items():  # this run also warms Flink up
         copy(engine, case, work / "large")
-        if expected and (found := rows_by_duckdb(work / "out/default_database/copied", "SELECT COUNT(*), SUM(n) FROM t")) != [expected]:
+        if expected and (found := totals(engines["Weir"], work)) != f"+I{list(expected)}":
             raise Failure(f"{case}: {name} wrote {found}, not {expected}")
     costs = {name: [] for name in engines}
     for number in range(options.rounds):
