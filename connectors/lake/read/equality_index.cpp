@@ -4,6 +4,7 @@
 #include <cmath>
 #include <limits>
 
+#include <weir/base/hash.hpp>
 #include <weir/lake/data_input.hpp>
 #include <weir/parquet/parquet_reader.hpp>
 
@@ -65,21 +66,31 @@ bool EqualityIndex::load_after(std::int64_t sequence, TableFolder& folder) {
     newest_ = std::max(newest_, next->first);
     ParquetReader reader({file.path, open_data_input(folder, file.path, file.bytes), keys_.wanted(), {}, &fields});
     while (const std::optional<ParquetColumn> keys = reader.read(INT32_MAX)) {
-      for (std::size_t row = 0; row < keys->size(); ++row) sequences_.try_emplace(encoded(*keys, row), next->first);
+      for (std::size_t row = 0; row < keys->size(); ++row) {
+        const std::uint64_t hash = encode(*keys, row);
+        if (find(hash) != SlotIndex::kNone) continue;  // newer files are read first
+        index_.insert(hash, slots_.size());
+        slots_.push_back({all_keys_.size(), next->first});
+        all_keys_ += key_;
+      }
     }
   }
   return newest_ > sequence;
 }
 
 bool EqualityIndex::deletes(const ParquetColumn& keys, std::size_t row, std::int64_t sequence) {
-  const auto found = sequences_.find(encoded(keys, row));
-  return found != sequences_.end() && found->second > sequence;
+  const std::uint32_t slot = find(encode(keys, row));
+  return slot != SlotIndex::kNone && slots_[slot].sequence > sequence;
 }
 
-const std::string& EqualityIndex::encoded(const ParquetColumn& keys, std::size_t row) {
+std::uint32_t EqualityIndex::find(std::uint64_t hash) const {
+  return index_.find(hash, [this](std::uint32_t slot) { return all_keys_.compare(slots_[slot].key_offset, key_.size(), key_) == 0; });
+}
+
+std::uint64_t EqualityIndex::encode(const ParquetColumn& keys, std::size_t row) {
   key_.clear();
   append_key_fields(key_, keys, row);
-  return key_;
+  return hash_bytes(key_);
 }
 
 }  // namespace weir::lake

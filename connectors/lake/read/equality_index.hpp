@@ -2,9 +2,8 @@
 // number that deletes it, so a row costs one lookup however many delete files apply. Calls block. One thread.
 #pragma once
 
-#include <unordered_map>
-
 #include <weir/lake/projection.hpp>
+#include <weir/state/slot_index.hpp>
 
 namespace weir::lake {
 
@@ -21,12 +20,22 @@ class EqualityIndex {
   bool deletes(const ParquetColumn& keys, std::size_t row, std::int64_t sequence);
 
  private:
-  const std::string& encoded(const ParquetColumn& keys, std::size_t row);
+  struct Slot {
+    std::size_t key_offset = 0;  // in all_keys_
+    std::int64_t sequence = 0;
+  };
+
+  /// Sets key_, and returns its hash.
+  std::uint64_t encode(const ParquetColumn& keys, std::size_t row);
+  /// Returns the slot of key_, or SlotIndex::kNone.
+  std::uint32_t find(std::uint64_t hash) const;
 
   const Projection keys_;
   std::multimap<std::int64_t, const TableFile*, std::greater<>> unread_;
   std::int64_t newest_ = INT64_MIN;
-  std::unordered_map<std::string, std::int64_t> sequences_;
+  SlotIndex index_;
+  std::vector<Slot> slots_;
+  std::string all_keys_;  // no key is a prefix of another, so they need no lengths
   std::string key_;
 };
 
