@@ -62,7 +62,7 @@ def main():
     options = parser.parse_args()
     os.environ["WEIR"] = str(options.weir)
     sys.path.append(str(ROOT / "tests/sql"))
-    from lake_peers import DeltaPeer, IcebergPeer
+    from lake_writers import DeltaPeer, IcebergPeer
     from wheels import wheel
 
     lines, step = [], options.rows // COMMITS

@@ -103,7 +103,12 @@ class ConfinedConnectors(TokensTest):
             f"'delta', 'table-path' = '{self.home}/delta'",
             f"'iceberg', 'catalog-type' = 'hadoop', 'warehouse' = '{self.home}/iceberg', 'catalog-database' = 'shop'",
         ):
-            self.run_job(table("'connector' = " + options) + FILL)
+            self.write_and_read(table("'connector' = " + options))
+        commit = self.home / f"delta/_delta_log/{1:020}.json"
+        for file in list(self.home.glob("delta/*.parquet")):
+            commit.write_text(commit.read_text().replace(file.name, f"file://{shutil.move(file, self.folder)}"))
+        outside = self.submit("alice", table(f"'connector' = 'delta', 'table-path' = '{self.home}/delta'") + "SELECT * FROM t;")
+        self.assertIn("permission denied", self.await_job(outside, "finished", "failed", "restarting")["message"])
         self.run_job(
             table(f"'connector' = 'filesystem', 'format' = 'csv', 'path' = '{self.home}/csv'")
             + "SET 'execution.runtime-mode' = 'batch'; SET 'table.local-time-zone' = 'Asia/Tokyo';"

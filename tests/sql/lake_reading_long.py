@@ -1,15 +1,19 @@
 #!/usr/bin/env python3
 """Weir reads tables that Spark has written, updated and evolved, tables in S3 and HDFS, and a busy table on a cluster."""
 
+import socketserver
 import threading
 import unittest
 from concurrent.futures import ThreadPoolExecutor
 
-from lake_peers import DeltaPeer, LakeReadingTest, delta_options, iceberg_options, ids_among
+from checkpoint_storage_long import Relay
+from harness import printed_by
+from lake_writers import DeltaPeer, LakeReadingTest, delta_options, iceberg_options, ids_among
 from nodes import ClusterTest
 from objects_long import S3, Hdfs, ask
 from parquet_rows import files, pq
-from servers import require
+from run import SECONDS
+from servers import require, rows_printed_by
 from spark_session import spark
 
 
@@ -83,10 +87,28 @@ class InStores(LakeReadingTest):
             self.assert_same(self.copied(columns, ", 'split-size' = '1mb'"), pq.read_table(self.folder / "given"))
             self.assertEqual(self.files_opened_and_pruned(self.table() + "SELECT * FROM t WHERE id = 3;"), (1, 1))
 
+    def check_outage(self, store):
+        """The store goes down in the middle of a file."""
+        relay = self.enterContext(socketserver.ThreadingTCPServer(("127.0.0.1", 0), Relay))
+        relay.target, relay.daemon_threads = ("127.0.0.1", store.ports["s3.port"]), True
+        relay.is_down, relay.flowing = False, threading.Event()
+        relay.flowing.set()
+        threading.Thread(target=relay.serve_forever).start()
+        self.addCleanup(relay.shutdown)
+        table = self.table().replace(store.url, f"http://127.0.0.1:{relay.server_address[1]}")
+        job = self.follow(f"SET 'weir.source.rows-per-second' = '5000'; {table} SELECT * FROM t;")
+        self.wait_for(job, lambda: len(rows_printed_by(job)) > 100, "some rows")
+        relay.is_down = True
+        self.wait_for(job, lambda: "nothing is lost" in printed_by(job), "the warning")
+        relay.is_down = False
+        self.assertEqual(job.wait(SECONDS), 0)
+        self.assertEqual(ids_among(rows_printed_by(job)), list(range(40_000)))
+
     def test_s3(self):
         store = S3()
         ask("PUT", f"{store.url}/shop/ready", b"\n", {"If-None-Match": "*"})  # the server's first conditional write is slow
         self.check(store)
+        self.check_outage(store)
 
     def test_hdfs(self):
         self.check(Hdfs())

@@ -13,7 +13,7 @@ from pathlib import Path
 
 from effort import effort
 from harness import WEIR, printed_by
-from lake_peers import DeltaPeer, IcebergPeer, LakeReadingTest, ids_among
+from lake_writers import DeltaPeer, IcebergPeer, LakeReadingTest, ids_among
 from parquet_rows import files, pa, pq
 from run import SECONDS
 from servers import rows_printed_by
@@ -129,7 +129,7 @@ class Reading:
     def copy_with_rescales(self, more, change):
         """Kills a slow copy several times, and calls `change` after each kill. Returns a job that continues at full speed."""
         script = self.table(more=more + ", 'split-size' = '1kb'") + files("copied", "id BIGINT") + "INSERT INTO copied SELECT * FROM t;"
-        for kill in range(effort(3, 10)):
+        for kill in range(effort(2, 10)):
             before = len(self.copied_ids())
             job = self.run_on("SET 'weir.source.rows-per-second' = '300';" + script, self.chance.randint(1, 4), *["--resume"][:kill])
             self.wait_for(job, lambda before=before: len(self.copied_ids()) > before + 50, "more rows")

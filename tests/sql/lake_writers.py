@@ -62,6 +62,9 @@ class IcebergPeer:
     def _delete_old_metadata(self, *_):
         pass
 
+    def supports_server_side_planning(self):
+        return False
+
     def create(self, columns):
         (self.place / "metadata").mkdir(parents=True)
         schema = wheel("pyiceberg.catalog").Catalog._convert_schema_if_needed(columns)
