@@ -6,8 +6,10 @@ WEIR_STATE_MB sets the size of the state in InS3.test_large_state_survives_the_l
 import itertools
 import os
 import shutil
+import signal
 import sys
 import unittest
+from concurrent.futures import ThreadPoolExecutor
 from unittest import mock
 
 import harness
@@ -36,6 +38,23 @@ class InS3(DisasterTest):
 
     def test_large_state_survives_the_loss_of_all_nodes(self):
         self.lose_three_nodes_under(STATE_BYTES, "--state", "disk", "--state-memory", "32MiB", "--checkpoint-interval", "2s")
+
+    def test_a_store_that_hangs_blocks_neither_a_change_of_leader_nor_a_cancellation(self):
+        self.new_cluster(3)
+        self.weir("submit", self.script("totals.sql", TOTALS), "--parallelism", "3")
+        self.await_upload(1)
+        self.store.process.send_signal(signal.SIGSTOP)
+        self.addCleanup(self.store.process.send_signal, signal.SIGCONT)
+        self.sell()
+        self.wait_for_totals()
+        self.nodes[0].terminate()
+        self.assertEqual(self.nodes[0].wait(SECONDS), 0)
+        self.sell()
+        self.wait_for_totals()
+        self.weir("cancel", "1", "--wait")
+        self.store.process.send_signal(signal.SIGCONT)
+        self.wait_until(lambda: "cancelled" in self.weir("restore", "--dry-run", status=None), "the record")
+        self.assertNotIn("did not complete", self.logged())
 
     def test_a_script_names_its_directory_and_credentials_unless_a_developer_owns_it(self):
         self.environment.update(AWS_SECRET_ACCESS_KEY="barley", JOB_KEY="sesame")
@@ -218,6 +237,37 @@ class InDirectory(DisasterTest):
         self.restore_after_outage()
         publish(110, 200)
 
+    def test_posted_rows_are_acknowledged_after_their_upload(self):
+        self.new_cluster(1)
+        table = "CREATE TABLE posted (n INT) WITH ('connector' = 'http-ingest', 'format' = 'json');"
+        self.begin_outage(self.submit("admin", table + "CREATE MATERIALIZED VIEW total AS SELECT SUM(n) FROM posted;"))
+        response = self.enterContext(ThreadPoolExecutor()).submit(self.status, "admin", "POST", "ingest/posted", b'{"n": 7}')
+        self.await_rows("TABLE total", [[7]])
+        self.assertFalse(response.done())
+        self.set_outage(False)
+        self.assertEqual(response.result(), 200)
+        self.restore_after_outage()
+        self.await_rows("TABLE total", [[7]])
+
+    def test_a_python_job_survives_an_interrupted_restore(self):
+        self.environment.update(python_environment(harness.WEIR), WEIR_PYTHON=sys.executable)
+        (self.folder / "job.py").write_text("""import weir
+rows = weir.source("rows", weir.Table({"connector": "datagen", "rows-per-second": 20}, n=int))
+weir.main(rows.filter(lambda row: row.n is not None).sink("shown", weir.Table({"connector": "blackhole"})))""")
+        self.new_cluster(1)
+        self.weir("submit", "job.py")
+        self.await_upload(1)
+        (self.folder / "job.py").unlink()
+        self.destroy_cluster()
+        self.new_cluster(1)
+        claims = set(self.bucket.glob("clusters/*/writers/*"))
+        client = self.start("restore", "--force")
+        while client.poll() is None and set(self.bucket.glob("clusters/*/writers/*")) == claims:
+            os.sched_yield()
+        self.restore_after_outage()
+        self.wait_until(lambda: self.state_of(1)["records_written"] > 0, "the output")
+        self.await_upload(1)
+
     def test_a_copy_of_the_directory_has_the_code_of_stored_functions(self):
         self.environment.update(python_environment(harness.WEIR), WEIR_PYTHON=sys.executable)
         self.new_cluster(2)
@@ -230,9 +280,12 @@ class InDirectory(DisasterTest):
         self.sell()
         self.await_upload(1)
         self.destroy_cluster()
-        self.url = self.bucket.rename(self.folder / "copy").as_uri()
+        copy = shutil.copytree(self.bucket, self.folder / "copy").as_uri()
         self.new_cluster(2)
-        self.restore()
+        self.assertIn("would be overwritten", self.weir("restore", copy, "--force", status=1))
+        for folder in self.bucket.iterdir():
+            shutil.rmtree(folder)
+        self.restore(copy)
         self.sql("CREATE MATERIALIZED VIEW later AS SELECT SUM(rate(qty)) FROM sales", node=1)
         self.sell()
         self.await_rows("SELECT * FROM earlier, later", [[2 * self.qty.total()] * 2])

@@ -54,10 +54,29 @@ std::string BackupReader::describe(const std::string& id) {
   }
 }
 
+/// A copy has an old heartbeat, so the original decides if the restore would take over folders outside of the copy.
+bool BackupReader::is_alive(const FoundBackup& found) {
+  const auto beats = [&](RemoteFolder& root) {
+    return parse_whole<std::int64_t>(root.read(heartbeat_object(found.record.cluster), {}).value_or("")).value_or(0) >
+           SystemClock().now().ms;
+  };
+  const auto is_outside = [&](const auto& job) { return job.second.directory != directory_.url; };
+  if (found.record.directory == directory_.url || request_.force || std::ranges::none_of(found.storages, is_outside)) return beats(*root_);
+  try {
+    return beats(*thread_.open({found.record.directory, request_.storage_options}));
+  } catch (const Failure& failure) {
+    throw Failure("cannot tell whether the cluster of " + found.record.directory +
+                  " is still running; pass --force if it is not: " + failure.what());
+  }
+}
+
 FoundBackup BackupReader::inspect(const std::string& id) {
   FoundBackup found = read_record(id, read_newest_checkpoint);
-  const std::string heartbeat = root_->read(heartbeat_object(found.record.cluster), {}).value_or("");
-  found.is_alive = parse_whole<std::int64_t>(heartbeat).value_or(0) > SystemClock().now().ms;
+  if (const StorageLocation& own = context_.defaults.location;
+      !own.empty() && own.url != directory_.url && read_newest_checkpoint(*thread_.open(record_folder(own, id))))
+    throw Failure("the nodes' checkpoint directory " + own.url +
+                  " also has this backup, which would be overwritten; restore from there, or give the nodes another directory");
+  found.is_alive = is_alive(found);
   if (found.is_alive && !request_.dry_run && !request_.force) return found;
   read_jobs(found, found.is_alive ? read_newest_checkpoint : read_and_check_packs);  // a running cluster deletes packs at any time
   read_code(found);

@@ -23,6 +23,7 @@ class BackupReader {
   using ReadNewest = std::function<std::optional<RemoteCheckpoint>(RemoteFolder&)>;
 
   std::string describe(const std::string& id);
+  bool is_alive(const FoundBackup& found);
   FoundBackup read_record(const std::string& id, const ReadNewest& newest);
   void read_jobs(FoundBackup& found, const ReadNewest& newest);
   void read_code(FoundBackup& found);
