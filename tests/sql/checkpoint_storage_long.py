@@ -41,6 +41,9 @@ class Relay(socketserver.BaseRequestHandler):
             while True:
                 ready = select.select(list(other), [], [])[0][0]
                 data = ready.recv(1 << 20)
+                self.server.transfers += 1
+                if self.server.transfers == self.server.stalls_at:
+                    self.server.flowing.clear()
                 self.server.flowing.wait()
                 if not data or self.server.is_down:
                     return
@@ -53,6 +56,7 @@ class InStore(Checkpoints):
         self.relay = relay = self.enterContext(socketserver.ThreadingTCPServer(("127.0.0.1", 0), Relay))
         relay.target, relay.daemon_threads = ("127.0.0.1", urlsplit(self.store.url).port), True
         relay.is_down, relay.flowing = False, threading.Event()
+        relay.transfers, relay.stalls_at = 0, None
         relay.flowing.set()
         threading.Thread(target=relay.serve_forever).start()
         self.addCleanup(relay.shutdown)
@@ -129,6 +133,18 @@ class InS3(InStore, ScriptTest, ClusterTest):
 
     def locate(self, endpoint, name):
         return f"s3a://shop/{name}", {"s3.endpoint": endpoint, "s3.access-key": "weir", "fs.s3a.secret.key": "sesame"}
+
+    def test_kills_at_any_request_and_lost_disks_repeat_no_row(self):
+        for _ in range(25):
+            self.click()
+            self.relay.stalls_at = self.relay.transfers + self.chance.randrange(10, 200)
+            job = self.launch(*LOCAL, "--resume", "--publish-after", "upload", "--state", self.chance.choice(["memory", "disk"]))
+            self.wait_for(job, lambda: not self.relay.flowing.is_set(), "the request")
+            self.kill(job)
+            self.relay.flowing.set()
+            if self.chance.random() < 0.5:
+                shutil.rmtree(self.folder / "state")
+        self.count_more(self.launch(*LOCAL, "--resume"))
 
     def test_a_wrong_key_fails_the_start(self):
         self.ends(job := self.launch("--storage-option", "s3.secret-key=barley"), 1, "SignatureDoesNotMatch")

@@ -33,7 +33,9 @@ class Mounted(Checkpoints, ScriptTest):
         self.ends(self.launch("--checkpoint-dir", self.url + "/taken", script="SELECT 1;"), 0)
         self.ends(self.launch(*LOCAL, "--resume", "--checkpoint-dir", self.url + "/taken"), 2, "unrelated runs")
         self.stop(self.count_more(self.launch(*LOCAL, "--resume")))
-        self.count_more(self.launch("--resume"))
+        self.stop(self.count_more(self.launch("--resume")))
+        self.ends(self.run_on("SELECT 1;", 1, "--start-over"), 0)
+        self.ends(self.launch(*LOCAL, "--resume"), 2, "unrelated runs")
 
     def test_a_state_directory_still_overrides_the_url_of_a_script(self):
         said = self.weir("sql", *LOCAL, stdin="SET 'state.checkpoints.dir' = 'webhdfs://127.0.0.1:1/jobs'; SELECT 1;")

@@ -201,7 +201,7 @@ JobOutcome::State run_to_end(Plan plan, RunOptions options) {
     StateDirectory state(options.state_dir, {.job = name, .weir_version = kVersion, .limit_bytes = options.state_limit_bytes});
     if (uploads) options.job.uploader = begin_uploads(state, options);
     if ((uploads && !options.job.uploader) || nothing_to_do(state, options, *log)) return JobOutcome::State::Finished;
-    state.begin(options.start);
+    state.begin(uploads ? StartMode::Resume : options.start);  // begin_uploads() has applied the mode
     store = state.take_store();
   }
   if (options.memory_bytes != 0) limit_memory(limit_with_stacks(options.memory_bytes, options.job.threads));

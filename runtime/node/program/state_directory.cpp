@@ -4,6 +4,7 @@
 
 #include <weir/base/durable_file.hpp>
 #include <weir/base/time.hpp>
+#include <weir/node/uploaded_state.hpp>
 
 namespace weir {
 namespace {
@@ -41,7 +42,9 @@ void StateDirectory::begin(StartMode mode) {
   // Before the checkpoints: their numbers come again.
   std::error_code ignored;  // there may be none
   if (std::filesystem::remove(directory_ / kFinished, ignored)) sync_directory(directory_).or_throw();
-  if (mode != StartMode::Resume) store_->clear().or_throw();
+  if (mode == StartMode::Resume) return;
+  store_->clear().or_throw();
+  std::filesystem::remove(directory_ / kUploadsFile, ignored);  // the new run does not continue the uploaded ones
 }
 
 void StateDirectory::mark_finished(const std::filesystem::path& directory, std::uint64_t checkpoint) {

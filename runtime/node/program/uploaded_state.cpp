@@ -14,7 +14,6 @@
 namespace weir {
 namespace {
 
-constexpr const char* kUploadsFile = "uploads";
 constexpr const char* kRunAttachment = "run";
 
 template <class Work>
