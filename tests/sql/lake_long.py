@@ -114,14 +114,17 @@ class InCluster(ParquetTest, ClusterTest):
         iceberg = wheel("pyiceberg.table").StaticTable.from_metadata(f"{self.folder}/ice/default_database/b").scan().to_arrow()
         return [sorted(rows["id"].to_pylist()) for rows in (delta, iceberg)]
 
-    def test_each_row_is_there_once_through_changes(self):
-        self.start_nodes(3)
+    def write_script(self):
         self.write("given/0", {"id": [0]})
         given = files("given", "id INT", ", 'source.monitor-interval' = '50ms'").replace("'given'", f"'{self.folder}/given'")
         (self.folder / "copy.sql").write_text(f"""SET 'execution.checkpointing.interval' = '200ms'; {given}
             CREATE TABLE a (id INT) WITH ('connector' = 'delta', 'table-path' = '{self.folder}/a');
             CREATE TABLE b (id INT) WITH ('connector' = 'iceberg', 'catalog-type' = 'hadoop', 'warehouse' = '{self.folder}/ice');
             EXECUTE STATEMENT SET BEGIN INSERT INTO a SELECT id FROM given; INSERT INTO b SELECT id FROM given; END;""")
+
+    def test_each_row_is_there_once_through_changes(self):
+        self.start_nodes(3)
+        self.write_script()
         saved = str(self.folder / "saved")
         steps = [
             lambda: self.weir("submit", "copy.sql"),
@@ -136,6 +139,22 @@ class InCluster(ParquetTest, ClusterTest):
             step()
             if number != len(steps) - 1:  # the savepoint stops the job
                 self.wait_until(lambda number=number: self.ids() == [list(range(number + 1))] * 2, f"row {number}")
+
+    @unittest.skipUnless(PREVIOUS, "needs the binary of the previous release in WEIR_PREVIOUS")
+    def test_each_row_is_there_once_through_a_rolling_upgrade(self):
+        self.write_script()
+        with mock.patch("harness.WEIR", PREVIOUS):
+            self.start_nodes(3)
+            self.weir("submit", "copy.sql", "--parallelism", "3")
+        self.wait_until(lambda: self.ids() == [[0]] * 2, "the first row")
+        for number, node in enumerate(self.nodes, 1):
+            self.write(f"given/{number}", {"id": [number]})
+            node.terminate()
+            node.wait(SECONDS)
+            self.wait_for(self.start(*node.args[1:]), lambda: self.nodes_up() == 3, "the node")
+            self.wait_until(lambda number=number: self.ids() == [list(range(number + 1))] * 2, f"row {number}")
+        self.write("given/4", {"id": [4]})
+        self.wait_until(lambda: self.ids() == [list(range(5))] * 2, "the last row")
 
     def test_a_bundle_loads_arrow(self):
         given = self.copy_records()
@@ -174,6 +193,24 @@ class UpsertsInCluster(OfIceberg, ClusterTest):
         self.assertEqual(
             [(row["id"], row.get("k"), row["s"]) for row in spark().sql(f"SELECT * FROM {name} ORDER BY id")], changelog.rows()
         )
+
+
+class BesideSpark(OfIceberg):
+    def test_statistics_let_spark_delete_a_row_while_the_job_appends(self):
+        self.sql(self.insert(-1))
+        self.write("given", {"id": range(10_000)})
+        self.checkpoint_interval = "500ms"
+        script = files("given", "id INT") + self.table() + "INSERT INTO copied SELECT id, 0 FROM given;"
+        job = self.run_on("SET 'weir.source.rows-per-second' = '20';" + script, 1)
+        self.wait_for(job, lambda: 4 in self.ids(), "commits")
+        catalog = spark().catalog(type="hadoop", warehouse=str(self.folder / "out"), **{"cache-enabled": "true"})  # Spark's default
+        spark().sql(f"DELETE FROM {catalog}.lake.copied WHERE id = 3")
+        job.terminate()
+        job.wait(SECONDS)
+        ids = self.ids()
+        self.assertEqual(ids, [number for number in range(-1, ids[-1] + 1) if number != 3])
+        self.assertEqual(len(self.open().scan("id = 4").plan_files()), 1)
+        self.assertTrue(self.open().inspect.entries())
 
 
 class FromPreviousRelease:
