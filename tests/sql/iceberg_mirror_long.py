@@ -67,7 +67,7 @@ class BesideSpark(IcebergMirrorTest):
         with ThreadPoolExecutor() as pool:
             running = pool.submit(work, stopped := threading.Event())
             try:
-                yield
+                yield running
             finally:
                 stopped.set()
                 running.result()
@@ -96,9 +96,11 @@ class BesideSpark(IcebergMirrorTest):
         gateway.answer = answer
         with self.meanwhile(self.write):
             start(0)
-            with self.meanwhile(self.maintain):
+            with self.meanwhile(self.maintain) as maintenance:
                 for turn in range(1, 11):
-                    self.wait_for(self.process, lambda turn=turn: self.maintained["rounds"] >= turn // 3, "Spark's maintenance")
+                    self.wait_for(
+                        self.process, lambda turn=turn: maintenance.done() or self.maintained["rounds"] >= turn // 3, "Spark's maintenance"
+                    )
                     if turn == 5:
                         self.source.run("ALTER TABLE orders ADD coupon int")
                     if turn > 5:
@@ -134,6 +136,40 @@ class BesideSpark(IcebergMirrorTest):
 
         table = f"lake.{self.database}.orders"
         self.survive(script("", ""), script(", coupon INT", f"ALTER TABLE {table} ADD coupon INT;"))
+
+
+class SparkLosesARace(IcebergMirrorTest):
+    def compact_during(self, before, during):
+        """Each change is one commit. Those of `during` come between Spark's first attempt to commit and its second."""
+
+        def apply(changes):
+            while changes:
+                self.source.run(changes.pop(0))
+                self.expect_rows("TABLE t", *self.source.run("SELECT * FROM t"))
+
+        def answer(request):
+            if request.is_commit():
+                apply(during)
+            return gateway.forward(request)
+
+        self.start_source("mysql", rest())
+        self.mirror("'table-properties.commit.manifest.min-count-to-merge' = '3'")
+        apply(["CREATE TABLE t (id int PRIMARY KEY, n int); INSERT INTO t VALUES (1, 0), (2, 0)", *before])
+        gateway = Gateway(self, rest())
+        gateway.answer = answer
+        catalog = spark().catalog(type="rest", uri=gateway.url)
+        spark().sql(f"CALL {catalog}.system.rewrite_data_files(table => '{self.database}.t', options => map('rewrite-all', 'true'))")
+        self.assertEqual(during, [])
+        apply(["INSERT INTO t VALUES (8, 0), (9, 0)", "DELETE FROM t WHERE id = 9"])
+        wanted = self.source.run("SELECT * FROM t")
+        self.assertEqual(lines(row.values() for row in spark().sql(f"TABLE {catalog}.{self.database}.t")), wanted)
+        self.assertEqual(lines(rows_by_duckdb(rest().load(self.database, "t")["metadata-location"])), wanted)
+
+    def test_the_job_merges_delete_manifests(self):
+        self.compact_during(["UPDATE t SET n = n + 1"] * 2, ["UPDATE t SET n = n + 1"] * 3)
+
+    def test_a_commit_only_deletes(self):
+        self.compact_during([], ["DELETE FROM t WHERE id = 1", "INSERT INTO t VALUES (3, 0)"])
 
 
 class Faults(IcebergMirrorTest):

@@ -217,7 +217,9 @@ std::string encode_listed(const Metadata& table, const Manifest& manifest) {
         .optional(summary.bounds.lower)
         .optional(summary.bounds.upper);
   }
-  const bool is_summarized = manifest.partitions.size() == table.spec(manifest.spec_id).fields.size();
+  // When Iceberg 1.10 for Java retries a compaction, it fails if its obsolete delete files have moved to a manifest that has summaries.
+  const bool has_moved_deletes = manifest.has_deletes && manifest.files[Status::Existing] > 0;
+  const bool is_summarized = !has_moved_deletes && manifest.partitions.size() == table.spec(manifest.spec_id).fields.size();
   (is_summarized ? record.array(std::ssize(manifest.partitions), summaries) : record.null()).null();
   if (version > 2) record.optional(manifest.first_row_id);
   return std::move(record.out);
@@ -254,7 +256,7 @@ int schema_for(const Metadata& table, const Spec& spec) {
 }  // namespace
 
 std::string encode_manifest(const Metadata& table, std::span<const ManifestEntry> entries) {
-  const TableFile& first = entries.front().file;
+  const TableFile first = entries.empty() ? TableFile{.spec_id = table.spec_id} : entries.front().file;
   const Spec& spec = table.spec(first.spec_id);
   spec.require_writable();
   const int schema_id = schema_for(table, spec);

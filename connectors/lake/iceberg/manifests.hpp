@@ -70,9 +70,9 @@ std::vector<Manifest> read_manifest_list(TableFolder& folder, const Metadata& ta
 std::vector<ManifestEntry> read_manifest(TableFolder& folder, const Metadata& table, const Manifest& manifest);
 std::vector<ManifestEntry> read_live_entries(TableFolder& folder, const Metadata& table, const Manifest& manifest);
 
-/// The entries must be data files or delete files of one spec, and at least one.
+/// The entries must be data files or delete files of one spec.
 std::string encode_manifest(const Metadata& table, std::span<const ManifestEntry> entries);
-/// The record of such a manifest in a list, without its path and size.
+/// The record in a list of such a manifest with at least one entry, without its path and size.
 Manifest describe_manifest(const Metadata& table, const Snapshot& snapshot, std::span<const ManifestEntry> entries);
 std::string encode_manifest_list(const Metadata& table, const Snapshot& snapshot, std::span<const Manifest> manifests);
 

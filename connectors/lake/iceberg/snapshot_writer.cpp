@@ -10,10 +10,13 @@ namespace {
 /// A subfolder keeps the listing of a Hadoop table's versions short. Weir 0.19 assumes that all manifests in "weir/" are its own.
 constexpr const char* kManifestFolder = "manifests/";
 constexpr std::string_view kManifestSuffix = "-manifest.avro";
+constexpr std::string_view kGuardSuffix = "-guard.avro";
 constexpr std::int64_t kDefaultMergeCount = 10;
 constexpr std::int64_t kDefaultManifestBytes = 8 << 20;  // as in Iceberg's Java library
 constexpr std::int64_t kFullManifestFiles = 1000;        // such a manifest is not merged again, which bounds the work of a commit
 constexpr std::size_t kMaxManifestFiles = 10'000;        // bounds the memory of readers
+
+bool is_guard(const Manifest& manifest) { return manifest.path.ends_with(kGuardSuffix); }
 
 /// Size-tiered merging: manifests are merged with others of the same order of magnitude, so an entry is rewritten once for each tier.
 std::vector<std::vector<Manifest>> groups_to_merge(const Metadata& table, std::span<const Manifest> manifests, VersionId next) {
@@ -113,6 +116,7 @@ void SnapshotWriter::remove(const Manifest& manifest, std::span<const ManifestEn
     ManifestEntry& entry = rewritten.emplace_back(original);
     entry.status = is_removed(original) ? Status::Deleted : Status::Existing;
     if (entry.is_live()) continue;
+    if (!manifest.has_deletes) oldest_removed_ = std::min(oldest_removed_, entry.sequence);
     entry.snapshot = snapshot_.id;
     summary_.count(entry);
   }
@@ -121,7 +125,9 @@ void SnapshotWriter::remove(const Manifest& manifest, std::span<const ManifestEn
 }
 
 void SnapshotWriter::merge_manifests() {
-  std::erase_if(manifests_, [&](const Manifest& manifest) { return manifest.files.live() == 0 && manifest.snapshot != snapshot_.id; });
+  std::erase_if(manifests_, [&](const Manifest& manifest) {
+    return manifest.files.live() == 0 && manifest.snapshot != snapshot_.id && !is_guard(manifest);
+  });
   for (const std::vector<Manifest>& group : groups_to_merge(table_, manifests_, snapshot_.id)) {
     std::vector<ManifestEntry> merged;
     for (const Manifest& manifest : group) {
@@ -133,8 +139,33 @@ void SnapshotWriter::merge_manifests() {
   }
 }
 
+/// A compaction by Iceberg 1.10 for Java drops the delete files that are older than all data manifests, but overlooks the files that it
+/// adds. A concurrent deletion is therefore lost unless a data manifest of its age remains. Where none might, an empty one stands in.
+void SnapshotWriter::guard_deletes() {
+  const auto has = [&](const auto& condition) { return std::ranges::any_of(manifests_, condition); };
+  if (!has([](const Manifest& manifest) { return manifest.has_deletes && manifest.files.live() > 0; })) {
+    std::erase_if(manifests_, is_guard);
+    return;
+  }
+  const bool adds_data = has([&](const Manifest& manifest) {
+    return !manifest.has_deletes && manifest.snapshot == snapshot_.id && manifest.files[Status::Added] > 0;
+  });
+  const std::int64_t sequence = std::min(oldest_removed_, adds_data ? INT64_MAX : snapshot_.sequence);
+  if (sequence == INT64_MAX || has([&](const Manifest& manifest) { return is_guard(manifest) && manifest.min_sequence <= sequence; }))
+    return;
+  std::erase_if(manifests_, is_guard);
+  const std::string bytes = encode_manifest(table_, {});
+  manifests_.push_back({.path = write_file(kGuardSuffix, bytes),
+                        .bytes = std::ssize(bytes),
+                        .spec_id = table_.spec_id,
+                        .sequence = snapshot_.sequence,
+                        .min_sequence = sequence,
+                        .snapshot = snapshot_.id});
+}
+
 void SnapshotWriter::finish_snapshot(Properties summary) {
   merge_manifests();
+  guard_deletes();
   summary.merge(summary_.fields(parent_summary_));
   Json json{{"snapshot-id", snapshot_.id}, {"schema-id", table_.schema_id}, {"summary", summary}};
   if (snapshot_.parent != kNoVersion) json["parent-snapshot-id"] = snapshot_.parent;

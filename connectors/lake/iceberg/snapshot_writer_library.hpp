@@ -34,6 +34,7 @@ class SnapshotWriter {
   void begin_snapshot();
   int unpartitioned_spec();
   void merge_manifests();
+  void guard_deletes();
   void write_manifests(std::span<const ManifestEntry> entries);
   std::string write_file(std::string_view suffix, std::string_view bytes);
 
@@ -45,6 +46,7 @@ class SnapshotWriter {
   Snapshot snapshot_;
   SnapshotSummary summary_;
   CommitRequest request_;
+  std::int64_t oldest_removed_ = INT64_MAX;  // the lowest sequence number of a removed data file
   std::vector<std::string> written_;
 };
 
