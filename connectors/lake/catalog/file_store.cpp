@@ -112,6 +112,9 @@ class RemoteFileStore final : public FileStore {
   void make_folder(const std::string& folder) override { as<FolderListing>().make_folder(folder); }
   void remove_folder(const std::string& folder) override {
     as<ObjectEditing>().remove_all(folder);
+    for (const FolderEntry& entry : list_folder(folder, "")) {  // some S3 servers keep empty folders
+      if (entry.is_folder) remove_folder(folder + entry.name + "/");
+    }
     remove(folder);
   }
 

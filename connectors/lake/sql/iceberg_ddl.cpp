@@ -4,6 +4,7 @@
 #include <weir/lake/hadoop_catalog.hpp>
 #include <weir/lake/iceberg_metadata_library.hpp>
 #include <weir/lake/iceberg_mirror.hpp>
+#include <weir/lake/sink_options.hpp>
 #include <weir/lake_tables/iceberg_definitions.hpp>
 #include <weir/lake_tables/lake_writing.hpp>
 #include <weir/lake_tables/table_address.hpp>
@@ -27,6 +28,12 @@ auto about_object(const std::string& database, const std::string& table, const W
 
 iceberg::CommitRequest request_for(const CatalogChange& change, const lake::MetadataPtr& table) {
   return iceberg::alter_request(table, iceberg_alteration(change, iceberg::Metadata(table).schema));
+}
+
+void check_file_properties(const lake::TableDescription& table) {
+  [[maybe_unused]] const lake::FileLayout checked(LakeFormat::Iceberg, table);
+  if (const std::string format = lake::keyword_property(table.properties, "write.format.default", "parquet"); format != "parquet")
+    throw PermanentFailure("Weir reads and writes only Parquet files, so 'write.format.default' cannot be '" + format + "'");
 }
 
 class IcebergDdl final : public CatalogWriter {
@@ -63,7 +70,7 @@ class IcebergDdl final : public CatalogWriter {
       if (change.kind == Kind::AlterTable)
         metadata = std::make_shared<const lake::Json>(lake::updated_metadata(*metadata, request_for(change, metadata).updates, ""));
       lake::TableDescription table = iceberg::describe_table(iceberg::Metadata(metadata));
-      if (change.kind == Kind::CreateTable) lake::FileLayout(LakeFormat::Iceberg, table).target_bytes();  // validates the properties
+      if (change.kind == Kind::CreateTable) check_file_properties(table);
       else table.properties = iceberg_definition(change.after).properties;  // without the defaults of a new table
       return catalog_table_of(change.table, table);
     });
