@@ -192,6 +192,10 @@ class Faults(IcebergMirrorTest):
         self.catalog = self.catalog.replace(rest().url, gateway.url)
         self.source.run("""CREATE TABLE a (id int PRIMARY KEY, p decimal(5, 1)); INSERT INTO a VALUES (1, 1), (2, 2), (3, 3);
             CREATE TABLE b (a int, FOREIGN KEY (a) REFERENCES a (id) ON DELETE CASCADE); INSERT INTO b VALUES (1), (2), (2);
+            CREATE TABLE x (id int PRIMARY KEY, y int); CREATE TABLE y (id int PRIMARY KEY, x int);
+            INSERT INTO x VALUES (1, NULL), (2, 1); INSERT INTO y VALUES (1, 1), (2, 2);
+            ALTER TABLE x ADD FOREIGN KEY (y) REFERENCES y (id) ON DELETE CASCADE;
+            ALTER TABLE y ADD FOREIGN KEY (x) REFERENCES x (id) ON DELETE CASCADE;
             CREATE TABLE c (n int); INSERT INTO c VALUES (1)""")
         self.mirror(self.EVOLVE)
         self.expect_equal()
@@ -211,7 +215,7 @@ class Faults(IcebergMirrorTest):
         gateway.answer = answer
         self.source.run("""INSERT INTO b VALUES (3); DELETE FROM a WHERE id = 1; ALTER TABLE a MODIFY p decimal(9, 3);
             INSERT INTO c VALUES (1); ALTER TABLE c ADD m int DEFAULT 5; INSERT INTO c VALUES (2, 2); RENAME TABLE c TO d;
-            CREATE TABLE c (k int); INSERT INTO c VALUES (7);
+            DELETE FROM x WHERE id = 1; CREATE TABLE c (k int); INSERT INTO c VALUES (7);
             DROP TABLE c; CREATE TABLE c (t text); INSERT INTO c VALUES ('x'); TRUNCATE c; INSERT INTO c VALUES ('last')""")
         self.wait_until(is_done, "the last row")
         gateway.answer = gateway.forward

@@ -38,10 +38,11 @@ class ChangeStager {
 class IcebergMirrorPublisher final : public Publisher {
  public:
   IcebergMirrorPublisher(const IcebergMirror& options, std::shared_ptr<databases::SchemaChangeLog> log, const PublisherContext& context)
-      : database_(options.database), log_(std::move(log)), target_(options, context), rows_(target_, context.sink) {
+      : database_(options.database), log_(std::move(log)), target_(options, context) {
     naming_table([&] {
       progress_ = &target_.table(kProgressTable);
       if (!progress_->exists()) progress_->create({{.children = {{.name = "unused", .type = ParquetType::Boolean, .nullable = true}}}});
+      rows_.emplace(target_, progress_->folder(), context.sink);
     });
   }
 
@@ -53,7 +54,7 @@ class IcebergMirrorPublisher final : public Publisher {
         if (static_cast<DatabaseAction>(fields.number()) <= DatabaseAction::Delete) take_row(fields, position);
         else take_event(databases::SchemaEvent::unpacked(fields.field()), position);
       }
-      rows_.commit();
+      rows_->commit();
     });
     log_->published(std::exchange(published_, {}), behavior_);
     return parcel.number;
@@ -84,7 +85,7 @@ class IcebergMirrorPublisher final : public Publisher {
     if (table.has(position)) return;
     if (!table.source() || table.source()->version != version) refuse_foreign_change();
     TableChanges& changes = target_.changes(name);
-    rows_.add(changes, {position, changes.row_of(before), changes.row_of(after)}, keys);
+    rows_->add(changes, {position, changes.row_of(before), changes.row_of(after)}, keys);
   }
 
   void take_event(const databases::SchemaEvent& event, const ChangePosition& position) {
@@ -94,7 +95,7 @@ class IcebergMirrorPublisher final : public Publisher {
       const auto& stored = target_.table(mirrored_name(event.table.definition)).source();
       if (stored && stored->version == event.table.version) return;
     }
-    rows_.commit();
+    rows_->commit();
     mark({position.writer, position.number - 1});
     log_->admit(published_.back(), behavior_);
     target_.apply(event, position, behavior_);
@@ -109,7 +110,7 @@ class IcebergMirrorPublisher final : public Publisher {
   const std::string database_;
   const std::shared_ptr<databases::SchemaChangeLog> log_;
   MirrorNamespace target_;
-  MirrorCascades rows_;
+  std::optional<MirrorCascades> rows_;
   MirrorTable* progress_ = nullptr;
   SchemaChangeBehavior behavior_ = SchemaChangeBehavior::Lenient;
   std::vector<databases::SchemaChange> published_;

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include <weir/base/operator_warning.hpp>
+#include <weir/base/hash.hpp>
 
 namespace weir::lake {
 namespace {
@@ -48,6 +48,19 @@ std::vector<MirrorChange> consequences(const databases::UnloggedCascade& key, co
 
 }  // namespace
 
+MirrorCascades::MirrorCascades(MirrorNamespace& target, TableFolder& folder, const std::string& sink)
+    : target_(target), folder_(folder), journal_("_cascades-" + std::to_string(hash_bytes(sink))) {
+  const auto journal = folder_.read(journal_);
+  if (!journal) return;
+  for (std::string_view rest = *journal; !rest.empty();) {
+    const std::string name(databases::take_value(rest).text);
+    const databases::SchemaVersion version = databases::take_number(rest);
+    const std::string_view changes = databases::take_value(rest).text;
+    if (const auto& source = target_.table(name).source(); source && source->version == version) target_.changes(name).recover(changes);
+  }
+  folder_.remove(journal_);
+}
+
 void MirrorCascades::add(TableChanges& table, MirrorChange change, ForeignKeys keys) {
   const bool is_deletion = !change.after.exists();
   if (parent_ != &table || !is_deletion) propagate_deferred();
@@ -71,6 +84,7 @@ void MirrorCascades::propagate(const TableChanges& parent, const std::vector<Mir
       if (key.parent != parent.source().id()) continue;
       const std::vector<MirrorChange> results = consequences(key, columns_named(parent.source(), key.parent_columns), changes, child);
       for (const MirrorChange& result : results) child.add(result);
+      if (!results.empty()) linked_.insert({parent.table().name(), name});
       propagate(child, results);
     }
   }
@@ -78,19 +92,15 @@ void MirrorCascades::propagate(const TableChanges& parent, const std::vector<Mir
 
 void MirrorCascades::commit() {
   propagate_deferred();
-  std::set<std::string> visited;
-  for (const std::string& name : target_.changed_tables()) commit_with_children(name, visited);
-}
-
-void MirrorCascades::commit_with_children(const std::string& name, std::set<std::string>& visited) {
-  if (!visited.insert(name).second || target_.changes(name).empty()) return;
-  for (const std::string& child : target_.children_of(target_.changes(name).source())) {
-    commit_with_children(child, visited);
-    if (child != name && !target_.changes(child).empty() && !std::exchange(has_warned_, true))
-      warn(sink_, "the cascading foreign keys of " + name +
-                      " form a cycle with other tables, so a crash between their commits can lose a cascaded change");
+  std::string journal;
+  for (const std::string& name : std::exchange(linked_, {})) {
+    databases::pack_text(journal, name);
+    databases::pack_number(journal, target_.table(name).source()->version);
+    databases::pack_text(journal, target_.changes(name).packed());
   }
-  target_.changes(name).commit();
+  if (!journal.empty()) folder_.replace(journal_, journal);
+  for (const std::string& name : target_.changed_tables()) target_.changes(name).commit();
+  if (!journal.empty()) folder_.remove(journal_);
 }
 
 }  // namespace weir::lake

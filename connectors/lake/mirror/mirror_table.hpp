@@ -28,6 +28,7 @@ class MirrorTable {
   const std::optional<databases::SourceTable>& source() const { return source_; }
   bool has(const ChangePosition& position) const;
   bool is_empty();
+  TableFolder& folder() { return log_->folder(); }
 
   void create(TableDefinition definition);
   void alter(const TableAlteration& alteration);

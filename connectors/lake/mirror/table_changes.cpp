@@ -189,7 +189,38 @@ FileSet TableChanges::write_remaining_rows() {
   return writer->flush();
 }
 
+std::string TableChanges::packed() const {
+  std::string bytes;
+  databases::pack_number(bytes, positions_.size());
+  const auto add_entry = [&](const std::string& text, std::int64_t number) {
+    databases::pack_text(bytes, text);
+    databases::pack_number(bytes, static_cast<std::uint64_t>(number));
+  };
+  for (const auto& [writer, number] : positions_) add_entry(writer, number);
+  for (const auto& [identity, change] : pending_) add_entry(change.row, change.count);
+  return bytes;
+}
+
+void TableChanges::recover(std::string_view packed) {
+  Markers positions;
+  for (std::uint64_t count = databases::take_number(packed); count > 0; --count) {
+    const ChangePosition position{std::string(databases::take_value(packed).text),
+                                  static_cast<std::int64_t>(databases::take_number(packed))};
+    if (table_.has(position)) return;
+    positions[position.writer] = position.number;
+  }
+  positions_ = std::move(positions);
+  while (!packed.empty()) {
+    const Pending change{std::string(databases::take_value(packed).text), static_cast<std::int64_t>(databases::take_number(packed))};
+    const MirrorRow row{unpack_scalars(change.row)};
+    if (row.values.size() != all_.size()) throw PermanentFailure("its journal in the table weir_mirror is corrupt");
+    pending_[row.packed(source_.key.empty() ? all_ : source_.key)] = change;
+  }
+  commit();
+}
+
 void TableChanges::commit() {
+  if (positions_.empty()) return;
   fill_absent_values();
   const auto loses_rows = [&] { return std::ranges::any_of(pending_, [](const auto& entry) { return entry.second.count < 0; }); };
   const bool rewrites = source_.key.empty() && loses_rows();

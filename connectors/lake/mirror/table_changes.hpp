@@ -37,8 +37,11 @@ class TableChanges {
   void add(const MirrorChange& change);
   /// Returns the rows, as of the last add(), whose packed values in these columns are among `wanted`.
   std::vector<MirrorRow> rows_with(const std::vector<std::uint32_t>& columns, const std::set<std::string>& wanted);
-  bool empty() const { return positions_.empty(); }
   void commit();
+  /// The uncommitted changes, which must have no absent values.
+  std::string packed() const;
+  /// Commits such changes, unless the table has them.
+  void recover(std::string_view packed);
 
   /// These two commit at once, and need all changes to be committed. Afterwards the table is empty, or has the rows of `from`, which may
   /// be the table itself. Columns that `before` lacks get their backfill.
