@@ -4,9 +4,11 @@
 import collections
 import contextlib
 import functools
+import itertools
 import random
 import subprocess
 import threading
+import time
 import unittest
 from concurrent.futures import ThreadPoolExecutor
 from datetime import UTC, date, datetime
@@ -31,6 +33,7 @@ class BesideSpark(IcebergMirrorTest):
     """MySQL to Iceberg with upserts, through ten kills, a rescale and an added column, while Spark compacts and expires the table."""
 
     checkpoint_interval = "500ms"
+    called = None  # when Spark's current procedure began
 
     def setUp(self):
         super().setUp()
@@ -43,7 +46,11 @@ class BesideSpark(IcebergMirrorTest):
 
     def write(self, stopped):
         session, chance = Session(self.source.product, self.source.name), random.Random(SEED)
-        while not stopped.wait(0.05):
+        for number in itertools.count(1):
+            # Spark commits only in a gap between the job's commits, so the pauses grow until they suffice on a busy machine.
+            pause = (time.monotonic() - self.called) / 3 if self.called and number % 20 == 0 else 0
+            if stopped.wait(0.05 + pause):
+                return
             a, b, c, d, e = chance.sample(range(10_000), 5)
             session.run(f"""BEGIN; REPLACE INTO orders (id, shop, note) VALUES ({a}, 0, 'ü{b}'), ({b}, 1, NULL);
                 DELETE FROM orders WHERE id = {c}; UPDATE orders SET id = {c} WHERE id = {d};
@@ -51,7 +58,10 @@ class BesideSpark(IcebergMirrorTest):
                 COMMIT""")
 
     def call(self, procedure, arguments):
-        return spark().sql(f"CALL {self.spark_catalog}.system.{procedure}(table => '{self.database}.orders', {arguments})")[0]
+        self.called = time.monotonic()
+        [result] = spark().sql(f"CALL {self.spark_catalog}.system.{procedure}(table => '{self.database}.orders', {arguments})")
+        self.called = None
+        return result
 
     def compact(self):
         return self.call("rewrite_data_files", "options => map('rewrite-all', 'true')")
@@ -122,7 +132,7 @@ class BesideSpark(IcebergMirrorTest):
         self.assertEqual(lines(row.values() for row in spark().sql(f"TABLE {self.spark_catalog}.{self.database}.orders")), wanted)
         self.assertEqual(lines(rows_by_duckdb(rest().load(self.database, "orders")["metadata-location"])), wanted)
         self.assertEqual(self.query("TABLE orders"), wanted)
-        print(f"{len(wanted)} rows; Spark: {dict(self.maintained)}")
+        print(f"{len(wanted)} rows; Spark: {dict(self.maintained)}", flush=True)
 
     def test_a_mirror(self):
         self.survive(self.statement(), self.statement())

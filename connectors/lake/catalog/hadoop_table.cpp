@@ -94,8 +94,7 @@ class HadoopTable final : public IcebergTableHandle {
 
   /// Some readers trust the hint, which a writer may have failed to update, or have set back.
   void repair() override {
-    if (!metadata_ || hint_ == version_) return;
-    hint_ = read_hint();
+    if (!metadata_ || hint_ == version_ || !refresh_hint()) return;
     const auto exists = [&](Compression compression) { return folder_->has("metadata/" + version_file(hint_, compression)); };
     if (hint_ < version_ || (!exists(Compression::None) && !exists(Compression::Gzip))) write_hint();
   }
@@ -115,6 +114,13 @@ class HadoopTable final : public IcebergTableHandle {
   std::int64_t read_hint() {
     return parse_whole<std::int64_t>(ascii::trimmed(folder_->read(kVersionHint).value_or(""), " \r\n")).value_or(0);
   }
+  /// HDFS fails a read during which the file is replaced.
+  bool refresh_hint() try {
+    hint_ = read_hint();
+    return true;
+  } catch (const Failure&) {
+    return false;
+  }
   void write_hint() {
     folder_->replace(kVersionHint, std::to_string(version_));
     hint_ = version_;
@@ -123,8 +129,7 @@ class HadoopTable final : public IcebergTableHandle {
   /// Finds new versions without a listing, whose cost grows with the table's history. Old versions are deleted, so a missing successor
   /// proves nothing unless the hint agrees.
   bool probe_versions() {
-    if (versions_.empty()) return false;
-    hint_ = read_hint();
+    if (versions_.empty() || !refresh_hint()) return false;
     const auto finds_next = [&](Compression compression) {
       const std::string name = version_file(newest() + 1, compression);
       const auto bytes = folder_->size("metadata/" + name);
