@@ -3,6 +3,7 @@
 
 import json
 import re
+import tempfile
 import time
 import unittest
 from collections import defaultdict
@@ -44,7 +45,8 @@ def served_labels(text):
 
 class Monitoring(unittest.TestCase):
     def test_a_node_serves_every_metric_and_label(self):
-        stage = self.enterContext(Stage())
+        backup = self.enterContext(tempfile.TemporaryDirectory())
+        stage = self.enterContext(Stage(3, "--checkpoint-dir", f"file://{backup}"))
         stage.kill(stage.nodes[2])  # for a node's problem
         stage.wait_until(lambda: '"away"' in stage.weir("nodes", "--json", status=None), "the loss of the node")
         for case in SIDE_BY_SIDE:

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Restores of clusters from a real S3 server and a real HDFS, and with real sources and sinks.
 
-WEIR_STATE_MB sets the size of the state in InS3.test_large_state_survives_the_loss_of_all_nodes."""
+WEIR_STATE_MB sets the size of the state in InS3.test_large_state_survives_the_loss_of_all_nodes. It needs six times that much space."""
 
 import itertools
 import os

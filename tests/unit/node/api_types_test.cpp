@@ -6,6 +6,7 @@
 #include <doctest/doctest.h>
 
 #include <support/json_schema.hpp>
+#include <weir/actors/restore_types.hpp>
 #include <weir/node/catalog_support.hpp>
 #include <weir/node/openapi.hpp>
 #include <weir/node/query_types.hpp>
@@ -219,7 +220,11 @@ TEST_CASE("the description names every field of every struct, and no other") {
   agrees_with_description<TokenRequest>(api);
   agrees_with_description<CatalogObjectInfo>(api);
   agrees_with_description<CatalogInfo>(api);
-  CHECK(api.description()["components"]["schemas"].size() == 78);
+  agrees_with_description<UploadInfo>(api);
+  agrees_with_description<RestoreRequest>(api);
+  agrees_with_description<RestoreInfo>(api);
+  agrees_with_description<RestoredJobInfo>(api);
+  CHECK(api.description()["components"]["schemas"].size() == 82);
 }
 
 TEST_CASE("a whole job is as the description says, and one of an unknown status is not") {
