@@ -4,12 +4,13 @@
 import functools
 import json
 import os
+import signal
 import unittest
 import uuid
 from unittest import mock
 
 from harness import printed_by
-from iceberg_format_test import AGE, COUNT, DELAY, FormatTest
+from iceberg_format_test import AGE, COUNT, FormatTest
 from rest_catalog import RestCatalog
 from run import SECONDS
 from spark_session import spark
@@ -24,24 +25,29 @@ class WithSpark:
         names = {"t": f"{self.catalog}.{self.database}.copied", "call": f"CALL {self.catalog}.system"}
         return [tuple(row.values()) for row in spark().sql(*(statement.format(**names) for statement in statements))]
 
+    def cache_tables(self):
+        """Spark does so by default, and its DELETE fails beside any other writer without the cache."""
+        self.catalog = spark().catalog(**self.address, **{"cache-enabled": "true", "cache.expiration-interval-ms": -1})
+
     def assert_ids(self, ids):
-        self.assertEqual(self.spark("SELECT id FROM {t} ORDER BY id"), [(number,) for number in ids])
+        self.assertEqual(self.spark("REFRESH TABLE {t}", "SELECT id FROM {t} ORDER BY id"), [(number,) for number in ids])
         self.assertEqual(self.selected(), ids)
 
     def test_spark_maintains_the_table_beside_a_job(self):
         self.append(1, 2, 3)
-        self.checkpoint_interval = "500ms"
+        self.cache_tables()
+        self.checkpoint_interval = "100ms"
         source = """CREATE TABLE g (id INT) WITH ('connector' = 'datagen', 'rows-per-second' = '20', 'fields.id.kind' = 'sequence',
             'fields.id.start' = '4', 'fields.id.end' = '1000000');"""
         job = self.run_on(source + self.table("id INT, k INT") + "INSERT INTO copied SELECT id, 0 FROM g;", 1)
         self.wait_for(job, lambda: self.metadata()["last-sequence-number"] > 5, "commits")
         self.assertGreater(self.spark("{call}.rewrite_data_files('{t}')")[0][0], 5)
-        self.spark(
-            "INSERT INTO {t} VALUES (0, 0)",
-            "DELETE FROM {t} WHERE id = 3",
-            "ALTER TABLE {t} ADD PARTITION FIELD bucket(2, id)",
-            "{call}.expire_snapshots('{t}', TIMESTAMP '2999-01-01', 1)",
-        )
+        self.spark("INSERT INTO {t} VALUES (0, 0)")
+        self.spark("DELETE FROM {t} WHERE id = 3")
+        self.spark("{call}.expire_snapshots('{t}', TIMESTAMP '2999-01-01', 1)")
+        job.send_signal(signal.SIGSTOP)  # Spark does not retry this statement
+        self.spark("REFRESH TABLE {t}", "ALTER TABLE {t} ADD PARTITION FIELD bucket(2, id)")
+        job.send_signal(signal.SIGCONT)
         sequence = self.metadata()["last-sequence-number"]
         self.wait_for(job, lambda: self.metadata()["last-sequence-number"] > sequence + 2, "more commits")
         job.terminate()
@@ -73,7 +79,7 @@ class WithSpark:
 
     def test_compaction_drops_the_deletes_that_it_has_applied(self):
         keyed = {"columns": "id BIGINT PRIMARY KEY NOT ENFORCED, k INT"}
-        more = f", 'write.upsert.enabled' = 'true', 'write.delete.mode' = 'merge-on-read', '{AGE}' = '0', '{DELAY}' = '0'"
+        more = f", 'write.upsert.enabled' = 'true', 'write.delete.mode' = 'merge-on-read', '{AGE}' = '0'"
         self.sql(self.table(**keyed, more=more) + "INSERT INTO copied VALUES (1, 0), (2, 0), (3, 0);")
         self.spark("DELETE FROM {t} WHERE id = 2")
         self.append(1, 3, **keyed)
@@ -90,16 +96,15 @@ class Hadoop(WithSpark, FormatTest):
 
     def setUp(self):
         super().setUp()
-        self.catalog = spark().catalog(type="hadoop", warehouse=self.place.parents[1])
+        self.address = {"type": "hadoop", "warehouse": self.place.parents[1]}
+        self.catalog = spark().catalog(**self.address)
 
     def metadata(self):
         return json.loads(self.metadata_file().read_text())
 
     def test_a_statement_outlasts_many_commits(self):
         self.append(*range(5))
-        self.catalog = spark().catalog(
-            type="hadoop", warehouse=self.place.parents[1], **{"cache-enabled": "true", "cache.expiration-interval-ms": -1}
-        )
+        self.cache_tables()
         self.spark("SELECT * FROM {t}")  # the cache makes the next statement start from this version
         self.append(*range(5, 135))
         self.assertEqual(self.spark("{call}.rewrite_data_files('{t}')")[0][0], 5)
@@ -135,7 +140,8 @@ class Rest(WithSpark, FormatTest):
         super().setUp()
         self.database = f"d{uuid.uuid4().hex}"
         self.options = rest_catalog().options(self.database)
-        self.catalog = spark().catalog(type="rest", uri=rest_catalog().url)
+        self.address = {"type": "rest", "uri": rest_catalog().url}
+        self.catalog = spark().catalog(**self.address)
 
     def metadata(self):
         return rest_catalog().load(self.database, "copied")["metadata"]

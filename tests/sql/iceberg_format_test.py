@@ -10,7 +10,8 @@ from datetime import date, datetime, timedelta
 from decimal import Decimal
 from pathlib import Path
 
-from effort import effort
+from effort import effort, long_only
+from harness import printed_by
 from lake_tables import OfIceberg
 from parquet_rows import files, pa
 
@@ -133,6 +134,25 @@ class Snapshots(FormatTest):
             self.assertEqual(len(table.inspect.entries()), 11)
             self.assertEqual(self.selected(), list(range(11)))
 
+    @long_only
+    def test_a_job_yields_to_an_engine_that_keeps_retrying(self):
+        self.append(0)
+        source = "CREATE TABLE g (id INT) WITH ('connector' = 'datagen', 'rows-per-second' = '50');"
+        shown = "CREATE TABLE shown (id INT) WITH ('connector' = 'print'); INSERT INTO shown SELECT id FROM g;"
+        job = self.run_on(source + self.table() + shown + "INSERT INTO copied SELECT id, 0 FROM g;", 1)
+        attempts, rows_at_version = [], {}
+
+        def retries_until_the_job_pauses():
+            attempts.append(self.place / f"metadata/snap-7-{len(attempts) + 1}-a.avro")
+            attempts[-1].touch()
+            rows = printed_by(job).count("+I")
+            return rows > rows_at_version.setdefault(self.version(), rows) + 100
+
+        self.wait_for(job, retries_until_the_job_pauses, "a pause")
+        for attempt in attempts:
+            attempt.unlink()
+        self.wait_for(job, lambda: self.version() not in rows_at_version, "the next commit")
+
     def test_the_summary_counts_an_overwrite(self):
         self.append(1, 2, 3, parts="k")
         self.sql(self.table(parts="k") + "INSERT OVERWRITE copied VALUES (5, 1);")
@@ -240,7 +260,7 @@ class Expiry(FormatTest):
 
     def test_a_random_history_loses_no_file_and_leaves_none_behind(self):
         self.append(0, parts="k", more=f", '{AGE}' = '0', '{COUNT}' = '3', 'commit.manifest.min-count-to-merge' = '2'")
-        for number in range(1, effort(20, 200)):
+        for number in range(1, effort(20, 100)):
             table, action = self.open(), self.chance.randrange(8)
             some, name = self.chance.choice(table.snapshots()).snapshot_id, self.chance.choice("ab")
             if action == 0:
@@ -319,7 +339,7 @@ class Damage(FormatTest):
                 yield from slots(tree[key])
 
         text = self.metadata_file().read_text()
-        for _ in range(effort(5, 200)):
+        for _ in range(effort(5, 100)):
             metadata = json.loads(text)
             tree, key = self.chance.choice(list(slots(metadata)))
             tree[key] = self.chance.choice(

@@ -3,6 +3,7 @@
 #include <weir/base/mapped.hpp>
 #include <weir/base/operator_warning.hpp>
 #include <weir/base/parse_whole.hpp>
+#include <weir/lake/contention_monitor.hpp>
 #include <weir/lake/expired_files.hpp>
 #include <weir/lake/file_removal.hpp>
 #include <weir/lake/snapshot_expiry_library.hpp>
@@ -59,6 +60,7 @@ class IcebergLog final : public TableLog {
   }
 
   CommitOutcome commit(const TableCommit& commit) override {
+    if (contention_.should_yield(folder(), *table_)) return CommitOutcome::Conflict;
     return attempt([&](SnapshotWriter& writer) {
       if (commit.overwritten) remove_partitions(writer, *commit.overwritten);
       for (const std::vector<TableFile>& group : commit.groups) {
@@ -150,6 +152,7 @@ class IcebergLog final : public TableLog {
   std::optional<Retention> retention_;
   VersionId last_committed_ = kNoVersion;
   std::vector<Manifest> last_manifests_;
+  ContentionMonitor contention_;
   EntryCache entries_;
   DeletionQueue deletions_;
   bool has_warned_ = false;
