@@ -71,16 +71,15 @@ class WithSpark(DeltaTest):
         self.assertEqual(self.spark("ALTER TABLE $t SET TBLPROPERTIES ('a' = 'b')", "SELECT id FROM $t ORDER BY id"), [(1,), (2,), (2,)])
 
     def test_spark_deletes_and_optimizes_while_a_job_appends(self):
-        """Spark detects conflicts by partition, so its DELETE must exclude the partition that the job appends to."""
-        self.columns = "id BIGINT, k INT"
-        self.sql(self.inserts("1, 0", "2, 1", "3, 1", options={"delta.checkpointInterval": 4}, parts="k"))
+        self.sql(self.inserts(1, 2, 3, options={"delta.checkpointInterval": 4, "delta.isolationLevel": "WriteSerializable"}))
         self.write("given", {"id": range(4, 10_000)})
-        script = files("given", "id BIGINT") + self.table() + "INSERT INTO t SELECT id, 1 FROM given;"
-        self.checkpoint_interval = "4s"  # Spark must check the new commits between two of them
+        script = files("given", "id BIGINT") + self.table() + "INSERT INTO t SELECT * FROM given;"
+        self.checkpoint_interval = "1s"
         job = self.run_on("SET 'weir.source.rows-per-second' = '10';" + script, 2)
         self.wait_for(job, lambda: 4 in self.versions(), "a commit")
-        self.spark("DELETE FROM $t WHERE id = 1 AND k = 0", "OPTIMIZE $t")
+        self.spark("DELETE FROM $t WHERE id = 1", "OPTIMIZE $t")
         self.kill(job)
+        self.spark("ALTER TABLE $t SET TBLPROPERTIES ('a' = 'b')")
         self.assertEqual(self.run_on(script, 1, "--resume").wait(SECONDS), 0)
         self.assert_ids(range(2, 10_000))
 

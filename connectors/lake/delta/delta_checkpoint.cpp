@@ -14,7 +14,7 @@ constexpr std::size_t kActionsPerBatch = 1'024;
 
 bool has_json_statistics(const TableState& table) { return table.property("delta.checkpoint.writeStatsAsJson") != "false"; }
 
-/// Spark writes the struct by default, so it may be the only copy when the text is disabled.
+/// A table that only disables the text would otherwise lose its statistics.
 bool has_struct_statistics(const TableState& table) {
   const std::string setting = table.property("delta.checkpoint.writeStatsAsStruct");
   return setting == "true" || (setting.empty() && !has_json_statistics(table));

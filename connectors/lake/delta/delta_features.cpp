@@ -72,7 +72,8 @@ void require_valid_property(const std::string& key, const std::string& value) {
   if (is({"dataSkippingNumIndexedCols"})) return require(number_from<int>(value) >= -1, "an integer of at least -1");
   if (is({"columnMapping.mode"})) return require(is_one_of(value, {"none", "name", "id"}), "'none', 'name' or 'id'");
   if (is({"checkpointPolicy"})) return require(is_one_of(value, {"classic", "v2"}), "'classic' or 'v2'");
-  if (is({"isolationLevel"})) return require(value == "serializable", "'Serializable'");
+  if (is({"isolationLevel"}))
+    return require(is_one_of(value, {"serializable", "writeserializable"}), "'Serializable' or 'WriteSerializable'");
   if (key.starts_with("delta.feature.")) return require(is_one_of(value, {"supported", "enabled"}), "'supported'");
   if (!is({"dataSkippingStatsColumns", "targetFileSize", "parquet.compression.codec", "minReaderVersion", "minWriterVersion"}))
     throw PermanentFailure("Weir cannot create a table with the property " + key + "; check its spelling, or set it with another engine");
