@@ -9,6 +9,7 @@ import argparse
 import contextlib
 import json
 import os
+import re
 import socket
 import subprocess
 import sys
@@ -20,6 +21,7 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 WINDOW = 100  # commits over which costs are averaged
+READS, WRITES = ("read", "pread64", "recvfrom"), ("write", "pwrite64", "sendto")
 SCRIPT = """
 CREATE TABLE ids (id BIGINT) WITH ('connector' = 'socket', 'hostname' = '127.0.0.1', 'port' = '{port}', 'format' = 'csv');
 CREATE TABLE t (id BIGINT, name STRING, price DOUBLE) WITH ({options});
@@ -40,37 +42,40 @@ class Job:
                     sys.exit("the job has failed")
                 time.sleep(0.003)
 
-    def counters(self):
-        process = Path(f"/proc/{self.process.pid}")
-        io = dict(line.split(": ") for line in (process / "io").read_text().splitlines())
-        cpu_ns = sum(int(file.read_text().split()[0]) for file in process.glob("task/*/schedstat"))
-        return {
-            "elapsed_ms": time.monotonic() * 1e3,
-            "cpu_ms": cpu_ns / 1e6,
-            "read_kb": int(io["rchar"]) / 1e3,
-            "written_kb": int(io["wchar"]) / 1e3,
-        }
+    def cpu_ms(self):
+        files = Path(f"/proc/{self.process.pid}").glob("task/*/schedstat")
+        return {file.parent.name: int(file.read_text().split()[0]) / 1e6 for file in files}
 
-    def requests(self, database):
-        """Counts the system calls that name a file of the table, and the requests to its catalog."""
-        with tempfile.NamedTemporaryFile("r") as trace:
-            command = ["strace", "-f", "-s", "200", "-e", "trace=%file,sendto", "-o", trace.name, "-p", str(self.process.pid)]
-            with subprocess.Popen(command, stderr=subprocess.PIPE, text=True) as tracer:
+    def traced_calls(self, database):
+        """The system calls on the table's files and on sockets during a window, for each thread that accesses the table."""
+        with tempfile.TemporaryDirectory() as traces:
+            command = ["strace", "-ff", "-y", "-s", "100", "-e", f"trace=%file,{','.join(READS + WRITES)}", "-o", f"{traces}/thread"]
+            with subprocess.Popen([*command, "-p", str(self.process.pid)], stderr=subprocess.PIPE, text=True) as tracer:
                 if "attached" not in (message := tracer.stderr.readline()):
                     sys.exit(message)
                 self.commit(WINDOW)
                 tracer.terminate()
-            calls = [line for line in trace if database in line]
-        return {"file_calls": sum("sendto(" not in call for call in calls), "http_requests": sum("HTTP/1" in call for call in calls)}
+            texts = {file.suffix[1:]: file.read_text() for file in Path(traces).iterdir()}
+        return {
+            thread: re.findall(rf"^(\w+)\((.*(?:/{database}/|<socket:).*) = (-?\d+)", text, re.MULTILINE)
+            for thread, text in texts.items()
+            if re.search(rf"^openat.*/{database}/", text, re.MULTILINE)
+        }
 
     def measure(self, database):
-        """The window grows with the table, so that it includes a fair share of large merges and log checkpoints."""
-        window = max(WINDOW, self.commits // 10)
-        before = self.counters()
+        """Time is averaged over a window that grows with the table, so that it includes a fair share of rare, larger work."""
+        window, before = max(WINDOW, self.commits // 10), self.cpu_ms()
         self.commit(window)
-        costs = {name: round((value - before[name]) / window, 1) for name, value in self.counters().items()}
-        costs |= {name: round(total / WINDOW, 1) for name, total in self.requests(database).items()}
-        return {**costs, "version_kb": round(self.version_file(self.commits - 1).stat().st_size / 1e3, 1)}
+        after, threads = self.cpu_ms(), self.traced_calls(database)
+        calls = [call for traced in threads.values() for call in traced]
+        costs = {
+            "cpu_ms": sum(after[thread] - before[thread] for thread in threads) / window,
+            "read_kb": sum(max(int(size), 0) for name, _, size in calls if name in READS) / 1e3 / WINDOW,
+            "written_kb": sum(max(int(size), 0) for name, _, size in calls if name in WRITES) / 1e3 / WINDOW,
+            "file_calls": sum(name not in READS + WRITES for name, _, _ in calls) / WINDOW,
+            "http_requests": sum(name in WRITES and "HTTP/1" in arguments for name, arguments, _ in calls) / WINDOW,
+        }
+        return {name: round(cost, 2) for name, cost in costs.items()}
 
 
 def existing(path):
@@ -86,7 +91,7 @@ def table_of(kind, folder, snapshots, stack):
         options = (
             f"'connector' = 'iceberg', 'catalog-type' = 'hadoop', 'warehouse' = '{folder.parent}', 'catalog-database' = '{folder.name}'"
         )
-        options += f", {retention}, 'table-properties.weir.metadata.min-age-ms' = '1'"
+        options += f", {retention}, 'table-properties.weir.metadata.max-age-ms' = '1'"
         return options, lambda commit: existing(folder / f"t/metadata/v{commit + 1}.metadata.json")
     from rest_catalog import RestCatalog
 

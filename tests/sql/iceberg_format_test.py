@@ -12,7 +12,7 @@ from pathlib import Path
 
 from effort import effort, long_only
 from harness import printed_by
-from lake_tables import OfIceberg
+from lake_tables import KEYED, Changelog, OfIceberg
 from parquet_rows import files, pa
 
 AGE, COUNT, DELAY = "history.expire.max-snapshot-age-ms", "history.expire.min-snapshots-to-keep", "weir.expire.delete-delay-ms"
@@ -257,6 +257,24 @@ class Expiry(FormatTest):
         self.sql(self.table() + "INSERT OVERWRITE copied VALUES (3, 0);")
         self.append(4)
         self.assertTrue((self.folder / "imported.parquet").exists())
+
+    @long_only
+    def test_upserts_compaction_and_immediate_expiry_survive_kills(self):
+        more = f", '{AGE}' = '0', '{COUNT}' = '4', 'auto-compaction' = 'true', 'compaction.min-files' = '2'"
+        table = self.table(KEYED, "k", more + ", 'commit.manifest.min-count-to-merge' = '2'")
+        self.create_empty(table)
+        changelog = Changelog(self.folder / "changes", self.chance)
+        script = changelog.table(more=", 'source.monitor-interval' = '20ms'") + table + "INSERT INTO copied SELECT * FROM changes;"
+        for kill in range(6):
+            job = self.run_on(script, self.chance.randint(1, 3), *["--resume"][:kill])
+            for _ in range(10):
+                version = self.version()
+                changelog.add(30)
+                self.wait_for(job, lambda version=version: self.version() > version, "a commit")
+            self.kill(job)
+            self.assertEqual(self.reachable_files() - self.stored_files(), set())
+        job = self.run_on(script.replace("'auto-compaction' = 'true'", "'auto-compaction' = 'false'"), 2, "--resume")
+        self.wait_for(job, lambda: self.live_rows() == changelog.rows(), "all changes")
 
     def test_a_random_history_loses_no_file_and_leaves_none_behind(self):
         self.append(0, parts="k", more=f", '{AGE}' = '0', '{COUNT}' = '3', 'commit.manifest.min-count-to-merge' = '2'")
