@@ -3,6 +3,7 @@
 //   terabyte [GIGABYTES=1000 [upload]]
 #include <cstdio>
 
+#include <dlfcn.h>
 #include <malloc.h>
 
 #include "model_uploads.hpp"
@@ -18,7 +19,14 @@ extern "C" void weir_hdfs_remote_folder(const StorageLocation&, std::unique_ptr<
 namespace {
 
 double megabytes(std::uint64_t bytes) { return static_cast<double>(bytes) / 1e6; }
-double heap_megabytes() { return megabytes(mallinfo2().uordblks + mallinfo2().hblkhd); }
+
+/// Asks tcmalloc, if it is linked.
+double heap_megabytes() {
+  const auto property = reinterpret_cast<int (*)(const char*, std::size_t*)>(::dlsym(RTLD_DEFAULT, "MallocExtension_GetNumericProperty"));
+  std::size_t bytes = mallinfo2().uordblks + mallinfo2().hblkhd;
+  if (property != nullptr) property("generic.current_allocated_bytes", &bytes);
+  return megabytes(bytes);
+}
 
 /// Prints the run with the median time.
 void measure(ModelCluster& cluster, const std::string& what, std::size_t runs, const std::function<void()>& act) {
