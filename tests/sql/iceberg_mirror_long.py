@@ -235,6 +235,31 @@ class Faults(IcebergMirrorTest):
         self.assertGreater(len(self.started), 20)
 
 
+class Copies(IcebergMirrorTest):
+    def test_a_copy_that_exceeds_the_buffer_needs_no_deletes(self):
+        self.start_source("postgres")
+        self.source.run("CREATE TABLE t (id int PRIMARY KEY, s text)")
+        self.source.run("INSERT INTO t SELECT i, repeat(md5(i::text), 100) FROM generate_series(1, 50000) i")
+        self.mirror()
+        self.expect_rows("SELECT id FROM t WHERE id = 50000", "50000")
+        self.assertEqual(self.query("SET 'execution.runtime-mode' = 'batch'; SELECT COUNT(*), COUNT(DISTINCT id) FROM t"), ["50000|50000"])
+        self.assertEqual(list(self.folder.glob("lake/*/t/data/*deletes*")), [])
+
+    def test_an_older_savepoint_converges(self):
+        self.start_source("mysql")
+        self.source.run("CREATE TABLE t (id int PRIMARY KEY, n int); INSERT INTO t VALUES (1, 1), (2, 2)")
+        self.mirror(self.EVOLVE, "--savepoint", "saved")
+        self.expect_rows("TABLE t", "1|1", "2|2")
+        self.process.terminate()
+        self.process.wait(SECONDS)
+        self.source.run("""UPDATE t SET n = 5 WHERE id = 1; ALTER TABLE t ADD m int DEFAULT 3; ALTER TABLE t CHANGE n k bigint;
+            INSERT INTO t VALUES (3, 9000000000, 4)""")
+        for _ in range(2):
+            self.mirror(self.EVOLVE, "--start-over", "--from-savepoint", "saved")
+            self.expect_equal()
+            self.kill(self.process)
+
+
 class Types(IcebergMirrorTest):
     def check(self, product, cases):
         """One row comes from the snapshot, and one from the log."""
