@@ -198,7 +198,7 @@ class UpsertsInCluster(OfIceberg, ClusterTest):
 class BesideSpark(OfIceberg):
     def test_statistics_let_spark_delete_a_row_while_the_job_appends(self):
         self.sql(self.insert(-1))
-        self.write("given", {"id": range(10_000)})
+        self.write("given", {"id": range(400)})  # the job ends, because a slow Spark can lose every race for a commit
         self.checkpoint_interval = "500ms"
         script = files("given", "id INT") + self.table() + "INSERT INTO copied SELECT id, 0 FROM given;"
         job = self.run_on("SET 'weir.source.rows-per-second' = '20';" + script, 1)

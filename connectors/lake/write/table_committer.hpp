@@ -1,5 +1,5 @@
 // Collects the files that all tasks have written for one table, and commits those of a checkpoint on its own thread when that checkpoint
-// is complete. If several checkpoints are due, they share one commit. Call it on the task's thread; calls rethrow the other thread's failure.
+// is complete. If several checkpoints are due, they share one commit. Call it on the task's thread; calls rethrow a failed commit.
 #pragma once
 
 #include <array>
