@@ -17,9 +17,9 @@ struct FactoryWithCommitter {
   static constexpr std::uint32_t kPort = 1;
 
   OperatorFactory make;
-  OperatorFactory make_committer;    // it gets one input for each sink
-  const RecordType* type = nullptr;  // of the descriptions
-  std::string target;                // if it is empty, the committer is not shared
+  OperatorFactory make_committer;             // it gets one input for each sink
+  const RecordType* type = nullptr;           // of the descriptions
+  std::string target;                         // if it is empty, the committer is not shared
   std::optional<Routing> input_routing = {};  // replaces the routing of the sink's input
 
   std::unique_ptr<Operator> operator()() const { return make(); }

@@ -14,10 +14,10 @@
 namespace weir {
 
 struct UploaderStatus {
-  std::uint64_t checkpoint = 0;   // the newest uploaded one of the job's current history; 0: none
+  std::uint64_t checkpoint = 0;                      // the newest uploaded one of the job's current history; 0: none
   std::optional<std::int64_t> behind_since_ms = {};  // the time of the oldest request that no upload covers
   std::uint64_t bytes = 0;                           // of the chunks uploaded since the start
-  std::string error = {};  // why the last try failed; empty if it succeeded
+  std::string error = {};                            // why the last try failed; empty if it succeeded
   bool is_fenced = false;
 };
 

@@ -31,7 +31,10 @@ public class RestCatalog {
     context.getServletHandler().setDecodeAmbiguousURIs(true);
     var server = new Server(new InetSocketAddress("127.0.0.1", Integer.parseInt(arguments[1])));
     // Nested namespaces have %1F in their paths, which Jetty rejects by default.
-    server.getConnectors()[0].getConnectionFactory(HttpConnectionFactory.class).getHttpConfiguration().setUriCompliance(UriCompliance.UNSAFE);
+    server.getConnectors()[0]
+        .getConnectionFactory(HttpConnectionFactory.class)
+        .getHttpConfiguration()
+        .setUriCompliance(UriCompliance.UNSAFE);
     server.setHandler(context);
     server.start();
   }
