@@ -124,6 +124,17 @@ class Disasters(DisasterTest):
         self.wait_for_totals()
         self.assertIn("are lost; going back to checkpoint", self.logged())
 
+    def test_a_script_that_an_earlier_release_packed_ignores_its_directory_until_it_is_upgraded(self):
+        self.new_cluster(1, url="")
+        script = "SET 'execution.checkpointing.dir' = 'webhdfs://127.0.0.1:1/jobs';" + TICKS + "TABLE ticks;"
+        head = "-- weir script 1\n-- job: ticks\n-- time zone: UTC\n-- number: 0\n\n"
+        self.api("admin", "POST", "jobs", {"bundle": self.api("admin", "POST", "bundles", (head + script).encode())["bundle"]})
+        self.wait_until(lambda: "newest_checkpoint" in self.state_of(1), "a checkpoint")
+        self.assertEqual(self.upload_of(1), {})
+        (self.folder / "ticks.sql").write_text(script)
+        self.weir("upgrade", "1", "ticks.sql")
+        self.wait_until(lambda: self.upload_of(1).get("directory", "").startswith("webhdfs:"), "the directory")
+
     def test_other_clusters_leave_a_backup_alone_and_a_restore_fences_its_owner(self):
         self.new_cluster(1)
         self.await_upload(self.submit("admin", TICKS + "SELECT COUNT(*) FROM ticks;"))

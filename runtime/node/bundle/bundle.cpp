@@ -13,6 +13,7 @@
 
 #include <weir/base/release_series.hpp>
 #include <weir/node/job_owner.hpp>
+#include <weir/node/script_uploads.hpp>
 
 namespace weir {
 namespace {
@@ -128,6 +129,15 @@ std::string load_error(std::string_view said) {
 
 std::string named(const BundleMark& mark) { return "Weir " + mark.version + " (" + mark.abi + ")"; }
 
+JobDefinition without_checkpoint_dir(JobDefinition job) {
+  job.build = [build = job.build](const Options& options) {
+    JobGraph graph = build(options);
+    graph.checkpoint_storage.location = StorageLocation();
+    return graph;
+  };
+  return job;
+}
+
 }  // namespace
 
 Result<BundleMark> find_bundle_mark(std::string_view file) {
@@ -176,6 +186,7 @@ Result<LoadedBundle> LoadedBundle::load(const std::filesystem::path& file, const
     const auto bytes = content(file);
     const auto script = bytes ? script_bundle_of(*bytes) : bytes.error();
     if (!script) return script.error();
+    if (ignores_checkpoint_dir(*script, *bytes)) return LoadedBundle(std::move(*mark), without_checkpoint_dir(scripts(*script)));
     return LoadedBundle(std::move(*mark), scripts(*script));
   }
   // A path with a slash: a bare name would be looked for among the system's libraries.

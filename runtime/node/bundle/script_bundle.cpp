@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <charconv>
 
+#include <weir/node/script_uploads.hpp>
+
 namespace weir {
 namespace {
 
@@ -16,7 +18,16 @@ std::string script_field(const std::string& name, std::string value) {
   return "-- " + name + ": " + value + "\n";
 }
 
+bool may_name_upload_dir(const ScriptBundle& bundle) {
+  const auto has = [&](const char* part) { return bundle.text.find(part) != std::string::npos; };
+  return (has("checkpointing.dir") || has("checkpoints.dir")) && (has("s3") || has("hdfs") || has("${"));
+}
+
 }  // namespace
+
+bool ignores_checkpoint_dir(const ScriptBundle& bundle, std::string_view bytes) {
+  return may_name_upload_dir(bundle) && bytes.substr(0, bytes.find("\n\n")).find("\n-- uploads: ") == std::string_view::npos;
+}
 
 std::string to_bytes(const ScriptBundle& bundle) {
   const bool has_files = !bundle.files.empty();
@@ -26,6 +37,7 @@ std::string to_bytes(const ScriptBundle& bundle) {
          (bundle.catalogs.empty() ? "" : script_field("catalogs", bundle.catalogs)) +
          (bundle.stored.empty() ? "" : script_field("stored", bundle.stored)) +
          (bundle.links.empty() ? "" : script_field("links", bundle.links)) +
+         (may_name_upload_dir(bundle) ? script_field("uploads", "true") : "") +
          (has_files ? script_field("python bytes", std::to_string(bundle.python.size())) : "") +
          (format != kScriptFormat ? script_field("text bytes", std::to_string(bundle.text.size())) : "") + "\n" + bundle.text +
          bundle.python + bundle.files;
