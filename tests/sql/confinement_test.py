@@ -231,6 +231,12 @@ class Confinement(TokensTest):
             words = ["node", "--check-config", "--data", "data", "--token-file", "keys/token"]
             self.assertIn("would give developers access", self.weir(*words, "--sql-directories", f"{self.folder}/{directory}", status=2))
 
+    def test_a_directory_must_not_contain_the_backup_or_its_credentials(self):
+        shared = self.folder / "mounted"
+        words = ["node", "--check-config", "--data", "data", "--sql-directories", str(shared)]
+        for option, value in (("dir", f"file://{shared}/backup"), ("storage-options", f"s3.secret-key.from-file={shared}/key")):
+            self.assertIn("would give developers access", self.weir(*words, f"--checkpoint-{option}", value, status=2))
+
 
 if __name__ == "__main__":
     unittest.main()

@@ -93,15 +93,21 @@ Result<std::string> owned_bundle(std::string bytes, const std::string& owner) {
 
 Result<void> check_sql_directories(const NodeOptions& options) {
   std::error_code ignored;
-  const std::vector<std::filesystem::path> own{options.data,
-                                               options.token_file,
-                                               options.checkpoint.key_file,
-                                               options.tls.certificate,
-                                               options.tls.key,
-                                               options.tls.ca,
-                                               "/tmp/weir-" + std::to_string(::geteuid()),
-                                               std::filesystem::read_symlink("/proc/self/exe", ignored),
-                                               "/proc"};
+  constexpr std::string_view kMounted = "file://";
+  const std::string mount = options.checkpoint.dir.starts_with(kMounted) ? options.checkpoint.dir.substr(kMounted.size()) : "";
+  std::vector<std::filesystem::path> own{options.data,
+                                         options.token_file,
+                                         options.checkpoint.key_file,
+                                         mount,
+                                         options.tls.certificate,
+                                         options.tls.key,
+                                         options.tls.ca,
+                                         "/tmp/weir-" + std::to_string(::geteuid()),
+                                         std::filesystem::read_symlink("/proc/self/exe", ignored),
+                                         "/proc"};
+  for (const auto& [key, value] : options.checkpoint.storage_options) {
+    if (key.ends_with(".from-file")) own.emplace_back(value);
+  }
   for (const auto* list : {&options.sql_directories, &options.sql_read_only_directories}) {
     for (const std::string& directory : *list) {
       const std::size_t name = directory.find(kNamePlaceholder);
