@@ -15,6 +15,7 @@
 #include <weir/dataflow/checkpoint_listener.hpp>
 #include <weir/dataflow/log_splits.hpp>
 #include <weir/dataflow/pending_snapshots.hpp>
+#include <weir/dataflow/uploaded_checkpoints.hpp>
 #include <weir/kafka/partition_reader.hpp>
 #include <weir/kafka/topic_choice.hpp>
 
@@ -25,7 +26,7 @@ class GroupOffsets;
 class TopicWatch;
 }  // namespace kafka
 
-class TopicReader : public LogSplits, public CheckpointListener {
+class TopicReader : public LogSplits, public CheckpointListener, public RetainedInput {
  public:
   static constexpr std::size_t kConcurrentSplits = 1 << 20;  // all partitions
 

@@ -114,7 +114,9 @@ void ReadSplits::on_complete(CheckpointId checkpoint) {
   }
   auto* listener = dynamic_cast<CheckpointListener*>(source_.get());
   if (listener == nullptr || !context_->checkpointed()) return;
-  if (const CheckpointId durable = acknowledgeable(*context_, checkpoint); durable != 0) listener->on_complete(durable);
+  const bool is_retained = dynamic_cast<RetainedInput*>(source_.get()) != nullptr;
+  const CheckpointId durable = is_retained ? reportable(*context_, checkpoint) : acknowledgeable(*context_, checkpoint);
+  if (durable != 0) listener->on_complete(durable);
 }
 
 void ReadSplits::on_paused() {

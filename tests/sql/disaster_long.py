@@ -17,7 +17,7 @@ from disasters import DisasterTest
 from objects_long import S3, Hdfs
 from queue_servers import Mosquitto
 from run import SECONDS
-from servers import PASSWORD, Database, require
+from servers import PASSWORD, Broker, Database, require
 from shop import TOTALS
 from tokens import TICKS
 from wheels import python_environment
@@ -236,6 +236,21 @@ class InDirectory(DisasterTest):
         publish(100, 110)
         self.restore_after_outage()
         publish(110, 200)
+
+    def test_a_kafka_job_stops_during_an_outage_and_commits_its_offsets(self):
+        broker = Broker()
+        broker.create("numbers")
+        script = f"""CREATE TABLE numbers (n INT) WITH ({broker.options("numbers")}, 'format' = 'json',
+                       'properties.group.id' = 'readers', 'properties.auto.offset.reset' = 'earliest');
+                     CREATE MATERIALIZED VIEW total AS SELECT SUM(n) FROM numbers;"""
+        self.new_cluster(1)
+        self.begin_outage(self.submit("admin", script))
+        broker.send("numbers", [{"n": 1}], partition=0)
+        self.await_rows("TABLE total", [[1]])
+        self.weir("stop", "1", "--wait")
+        self.submit("admin", script.replace("VIEW total", "VIEW rest"))
+        broker.send("numbers", [{"n": 10}], partition=0)
+        self.await_rows("TABLE rest", [[10]])
 
     def test_posted_rows_are_acknowledged_after_their_upload(self):
         self.new_cluster(1)

@@ -11,13 +11,14 @@
 #include <weir/dataflow/checkpoint_listener.hpp>
 #include <weir/dataflow/log_splits.hpp>
 #include <weir/dataflow/pruned_splits.hpp>
+#include <weir/dataflow/uploaded_checkpoints.hpp>
 #include <weir/lake/row_decoder.hpp>
 #include <weir/lake/table_reading.hpp>
 
 namespace weir::lake {
 
 /// A base of a source, in addition to AnySource or Source<T>.
-class TableSource : public LogSplits, public PrunedSplits, public CheckpointListener {
+class TableSource : public LogSplits, public PrunedSplits, public CheckpointListener, public RetainedInput {
  public:
   TableSource(TableReading reading, std::unique_ptr<RowDecoder> decoder) : reading_(std::move(reading)), decoder_(std::move(decoder)) {}
 

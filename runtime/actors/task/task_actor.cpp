@@ -318,6 +318,7 @@ class TaskShell final : public TaskEnvironment,
     acknowledges_ = true;
     return std::min(complete, uploaded_);
   }
+  CheckpointId reportable(CheckpointId complete) override { return uploaded_ != 0 || complete == last_checkpoint_ ? complete : 0; }
   void report_change(const ChangeReport& report) override { self_->send(options_.job, report); }
   bool request_checkpoint() override {
     if (!options_.writer) return false;

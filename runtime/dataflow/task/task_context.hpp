@@ -101,6 +101,10 @@ class Task::Context final : public OperatorContext,
     auto* environment = dynamic_cast<UploadedCheckpoints*>(&task_.environment_);
     return environment != nullptr ? environment->acknowledgeable(complete) : complete;
   }
+  CheckpointId reportable(CheckpointId complete) override {
+    auto* environment = dynamic_cast<UploadedCheckpoints*>(&task_.environment_);
+    return environment != nullptr ? environment->reportable(complete) : complete;
+  }
   void report_change(const ChangeReport& report) override {
     if (auto* environment = dynamic_cast<ChangeReports*>(&task_.environment_)) environment->report_change(report);
   }
