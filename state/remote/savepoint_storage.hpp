@@ -14,6 +14,8 @@ class SavepointReader {
 
   const std::string& place() const { return place_; }
   const std::string& job() const { return local_ ? local_->job() : remote_.manifest.job; }
+  /// Null for a URL.
+  const CheckpointStore* local_store() const { return local_.get(); }
 
   /// These three work as in CheckpointStore.
   Result<Restorable> newest(const CheckpointStore::Take& take) const;

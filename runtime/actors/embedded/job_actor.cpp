@@ -474,7 +474,7 @@ class Job final : private ChangeEnvironment {
   /// Reads the next piece, or at last the rest.
   void continue_restoring() {
     Manifest wanted = attempt_->piece() != nullptr ? *attempt_->piece() : attempt_->rest(*restoring_->manifest);
-    if (restoring_->savepoint) take_piece(load(*restoring_->savepoint, std::move(wanted)));
+    if (restoring_->reader) take_piece(load(*restoring_->reader, std::move(wanted)));
     else self_->send(options_.writer, message::ReadPiece{attempt_->number(), std::move(wanted)});
   }
 
@@ -488,7 +488,7 @@ class Job final : private ChangeEnvironment {
   /// The next attempt looks for an older checkpoint that is intact.
   void on_damaged(const std::string& why) {
     const std::string message = describe(*restoring_->manifest) + ", is corrupt: " + why;
-    if (restoring_->savepoint) return supervisor_.fail(is_remote_url(restoring_->place) ? why : message);
+    if (restoring_->reader) return supervisor_.fail(is_remote_url(restoring_->place) ? why : message);
     if (found_ == restoring_->manifest->checkpoint) found_.reset();
     reading_ = Reading::CheckedPieces;
     supervisor_.lost({"", "", message}, steady_now());

@@ -127,7 +127,10 @@ Result<StoredState> load_savepoint(const StorageLocation& location, Reading read
     return Error{failure.what()};
   }
   auto state = load_newest_from(*savepoint, location.url, reading);
-  if (state && state->is_in_pieces) state->savepoint = std::move(savepoint);
+  if (state && state->is_in_pieces) {
+    state->savepoint = {savepoint, savepoint->local_store()};
+    state->reader = std::move(savepoint);
+  }
   if (!state || state->manifest) return state;
   return Error{location.url + " holds no complete checkpoint to start from; name a savepoint, or start without one"};
 }

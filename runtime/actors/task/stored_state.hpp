@@ -32,7 +32,8 @@ struct StoredState {
   std::string place;                  // the directory it was read from
   std::vector<std::string> warnings;  // about corrupt newer checkpoints
   bool is_in_pieces = false;          // `job` is empty: see Attempt::restore()
-  std::shared_ptr<const SavepointReader> savepoint = {};  // to read such pieces from; owned with copies of this
+  std::shared_ptr<const CheckpointStore> savepoint = {};  // the store of `reader`, if that is local
+  std::shared_ptr<const SavepointReader> reader = {};     // to read such pieces from; owned with copies of this
 };
 
 /// Whether its keyed state is large, or was on disk and may still be there.

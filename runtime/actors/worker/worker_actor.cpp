@@ -405,8 +405,8 @@ class Worker {
   /// Reads the next piece, or at last the rest.
   void restore_on() {
     Manifest wanted = attempt_->piece() != nullptr ? *attempt_->piece() : attempt_->rest(*restoring_->manifest);
-    if (!restoring_->savepoint) return read(std::move(wanted));
-    from_savepoint([&] { take_saved(load(*restoring_->savepoint, std::move(wanted)).or_throw().job); });
+    if (!restoring_->reader) return read(std::move(wanted));
+    from_savepoint([&] { take_saved(load(*restoring_->reader, std::move(wanted)).or_throw().job); });
   }
 
   void take_saved(StoredJob stored) {
