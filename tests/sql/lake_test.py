@@ -21,6 +21,13 @@ class Appending:
         maps = [field.name for field in given.schema if pa.types.is_map(field.type)]  # pyiceberg reads a NULL map of structs as empty
         self.assert_same(self.read(), given.drop_columns(maps))
 
+    def test_the_interfaces_of_release_0_19_append(self):
+        given = self.copy_records()
+        self.place = self.folder / f"out/{type(self).__name__.lower()}_parts"
+        self.assert_same(self.read(), given)
+        self.place = self.folder / f"out/{type(self).__name__.lower()}_log"
+        self.assertCountEqual(self.read().to_pylist(), [{"x": 1, "name": "Oslo"}, {"x": 2, "name": "Oslo"}])
+
     def test_records_are_written(self):
         given = self.copy_records()
         self.place = self.folder / "out" / type(self).__name__.lower()

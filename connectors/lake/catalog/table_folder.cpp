@@ -38,6 +38,8 @@ class RoutedFolder final : public TableFolder {
   std::optional<std::string> read_range(const std::string& name, std::uint64_t offset, std::uint64_t bytes) override {
     return call(&FileStore::read, url_of(name, FileAccess::Read), offset, bytes);
   }
+  std::optional<std::string> read(const std::string& name) override { return read_range(name, 0, UINT64_MAX); }
+  bool has(const std::string& name) override { return size(name).has_value(); }
   std::optional<std::string> local_path(const std::string& name) const override {
     const std::string url = url_of(name, FileAccess::Read);
     return url.starts_with('/') ? std::optional(url) : std::nullopt;

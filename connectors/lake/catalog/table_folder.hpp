@@ -16,27 +16,28 @@ struct ListedFile {
 };
 
 /// The first create() in S3 verifies that the server honors If-None-Match. Use replace() for files with unique names.
+/// The default implementations suffice for appending. They read whole files, and list every file as new and without its size.
 class TableFolder : public WholeObjects {
  public:
   /// An absolute path or a URL, without a slash at the end, as normalized_location() spells it.
   virtual std::string location() const = 0;
   /// The files directly in a folder whose names begin with a prefix, in any order. Empty if the folder does not exist.
-  virtual std::vector<ListedFile> list_files(const std::string& folder, const std::string& prefix) = 0;
+  virtual std::vector<ListedFile> list_files(const std::string& folder, const std::string& prefix);
   /// The names of the same files.
   virtual std::vector<std::string> list(const std::string& folder, const std::string& prefix) = 0;
   /// The names of the folders directly in a folder, in any order. The table's own folder is "".
-  virtual std::vector<std::string> list_folders(const std::string& folder) = 0;
-  virtual void make_folder(const std::string& folder) = 0;
-  virtual void remove_folder(const std::string& folder) = 0;
+  virtual std::vector<std::string> list_folders(const std::string& folder);
+  virtual void make_folder(const std::string& folder);
+  virtual void remove_folder(const std::string& folder);
 
   /// These three return nothing if the file does not exist. A range is shorter than requested only at the end of the file.
-  virtual std::optional<std::uint64_t> size(const std::string& name) = 0;
-  virtual std::optional<std::string> read_range(const std::string& name, std::uint64_t offset, std::uint64_t bytes) = 0;
-  std::optional<std::string> read(const std::string& name) { return read_range(name, 0, UINT64_MAX); }
-  bool has(const std::string& name) { return size(name).has_value(); }
+  virtual std::optional<std::uint64_t> size(const std::string& name);
+  virtual std::optional<std::string> read_range(const std::string& name, std::uint64_t offset, std::uint64_t bytes);
+  virtual std::optional<std::string> read(const std::string& name) = 0;
+  virtual bool has(const std::string& name) = 0;
 
   /// The absolute path of a file on this machine, for callers that open it themselves. Nothing for a file in an object store.
-  virtual std::optional<std::string> local_path(const std::string& name) const = 0;
+  virtual std::optional<std::string> local_path(const std::string& name) const;
 };
 
 /// Writers spell one location in several ways. Removes "file:" and slashes at the end, and turns s3a:// and s3n:// into s3://.

@@ -8,6 +8,7 @@
 #include <functional>
 #include <map>
 
+#include <weir/lake/append_log.hpp>  // released programs expect its names here
 #include <weir/lake/table_file.hpp>
 #include <weir/lake/table_folder.hpp>
 

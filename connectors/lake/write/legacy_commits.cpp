@@ -9,15 +9,6 @@
 namespace weir::lake {
 namespace legacy {
 
-struct DataFile {
-  std::string name;
-  std::int64_t number = 0;  // in its lane, from 1
-  std::string partition;    // a JSON array of values, with dates as days; empty without partitions
-  std::int64_t rows = 0;
-  std::int64_t bytes = 0;
-};
-WEIR_LAZY_RECORD(DataFile, name, number, partition, rows, bytes);
-
 struct StagedFile {
   DataFile data;
   std::string unsent;  // all its bytes, unless the store has them
@@ -60,17 +51,6 @@ void require_same_shape(TableFolder& folder, const StagedLane& lane, const SinkO
   }
 }
 
-TableFile described(const DataFile& data, int spec_id) {
-  TableFile file{.path = data.name, .rows = data.rows, .bytes = data.bytes, .spec_id = spec_id};
-  for (const Json& value : data.partition.empty() ? Json() : Json::parse(data.partition)) {
-    Scalar& scalar = file.partition.emplace_back();
-    if (value.is_string()) scalar = value.get<std::string>();
-    else if (value.is_boolean()) scalar = Int128{value.get<bool>()};
-    else if (value.is_number()) scalar = Int128{value.get<std::int64_t>()};
-  }
-  return file;
-}
-
 void commit_lane(TableLog& log, const SinkOptions& options, StagedLane lane) {
   while (true) {
     const TableDescription& table = *log.refresh();
@@ -82,13 +62,24 @@ void commit_lane(TableLog& log, const SinkOptions& options, StagedLane lane) {
     TableCommit commit;
     commit.set_markers[lane.lane] = lane.files.back().data.number;
     commit.groups.emplace_back();
-    for (const StagedFile& file : lane.files) commit.groups[0].push_back(described(file.data, table.spec.id));
+    for (const StagedFile& file : lane.files) commit.groups[0].push_back(to_table_file(file.data, table.spec.id));
     log.commit(commit);
   }
 }
 
 }  // namespace
 }  // namespace legacy
+
+TableFile to_table_file(const DataFile& data, int spec_id) {
+  TableFile file{.path = data.name, .rows = data.rows, .bytes = data.bytes, .spec_id = spec_id};
+  for (const Json& value : data.partition.empty() ? Json() : Json::parse(data.partition)) {
+    Scalar& scalar = file.partition.emplace_back();
+    if (value.is_string()) scalar = value.get<std::string>();
+    else if (value.is_boolean()) scalar = Int128{value.get<bool>()};
+    else if (value.is_number()) scalar = Int128{value.get<std::int64_t>()};
+  }
+  return file;
+}
 
 void commit_legacy_files(TableLog& log, const SinkOptions& options, OperatorState& state) {
   for (legacy::StagedLane& lane : std::exchange(state.list<legacy::StagedLane>("commits", ChunkKind::Split), {}))

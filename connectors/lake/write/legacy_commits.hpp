@@ -7,6 +7,8 @@
 
 namespace weir::lake {
 
+TableFile to_table_file(const DataFile& data, int spec_id);
+
 /// Commits the files in such a task's state that the table lacks, and empties that state. The table must exist. Blocks.
 void commit_legacy_files(TableLog& log, const SinkOptions& options, OperatorState& state);
 

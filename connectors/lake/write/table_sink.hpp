@@ -4,6 +4,7 @@
 
 #include <weir/dataflow/operator.hpp>
 #include <weir/lake/sink_options.hpp>
+#include <weir/lake/table_part_store.hpp>  // released programs expect its names here
 
 namespace weir::lake {
 

@@ -26,11 +26,11 @@ class TableWriter {
   std::size_t buffered_upsert_bytes() const { return upserts_ ? upserts_->held_bytes() : 0; }
   /// Closes all files, and returns those since the last call. The sets must be committed in order.
   FileSet flush();
+  /// Stores a file that is already encoded. `kind` has its spec, partition and equality IDs.
+  void add(TableFile kind, const EncodedParquet& encoded);
 
  private:
   class PartitionedFiles;
-
-  void add(TableFile kind, const EncodedParquet& encoded);
 
   const LakeFormat format_;
   const ParquetField job_schema_;
