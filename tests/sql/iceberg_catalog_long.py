@@ -75,6 +75,15 @@ class InRest(Statements, CatalogTest):
         self.assertEqual(rest().ask(f"namespaces/{self.database}")["properties"]["owner"], "me")
         self.assertTrue(list(self.folder.glob("z/data/*.parquet")))
 
+    def test_the_location_changes_while_a_job_writes(self):
+        job = self.run_on(self.copying(), 1)
+        self.give(1)
+        self.await_rows(job, 1)
+        update = {"action": "set-location", "location": f"{self.folder}/moved"}
+        rest().ask(f"namespaces/{self.database}/tables/t", {"requirements": [], "updates": [update]})
+        self.give(2)
+        self.await_rows(job, 1, 2)
+
     def test_parallel_tasks_create_a_table_and_its_namespace(self):
         self.weir(
             "sql", "--parallelism", "4", "-e", f"CREATE TABLE t (id INT) WITH ({rest().options(self.database)}); INSERT INTO t VALUES (1);"

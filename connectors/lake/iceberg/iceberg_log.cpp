@@ -165,7 +165,8 @@ TableDescription describe_table(const Metadata& table) {
                                .schema = table.schema,
                                .spec = {table.spec_id},
                                .has_other_specs = table.specs.size() > 1,
-                               .accepts_deletes = table.format_version > 1};
+                               .accepts_deletes = table.format_version > 1,
+                               .location = table.location};
   for (const SpecField& field : table.spec(table.spec_id).fields) {
     description.spec.fields.push_back({path_of(table.schema, field.source_id), field.transform});
   }

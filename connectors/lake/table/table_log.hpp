@@ -38,6 +38,7 @@ struct TableDescription {
   std::vector<int> identifier_ids = {};
   Properties properties = {};
   Markers markers = {};
+  std::string location = {};  // of an Iceberg table, without a slash at the end
 };
 
 struct ColumnChange {

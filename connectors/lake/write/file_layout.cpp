@@ -132,7 +132,7 @@ FileLayout::FileLayout(LakeFormat format, const TableDescription& table)
       target_bytes_(integer_property(table.properties, "write.target-file-size-bytes", 1, INT64_MAX).value_or(kDefaultTargetBytes)) {
   choose_metrics(format, table);
   if (format == LakeFormat::Delta) return;
-  directory_ = "data";
+  directory_ = table.location + "/data";  // absolute, because the location can change before a file is committed
   for (const char* key : {"write.folder-storage.path", "write.data.path"}) {
     if (const auto path = table.properties.find(key); path != table.properties.end() && !path->second.empty()) directory_ = path->second;
   }
