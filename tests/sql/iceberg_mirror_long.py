@@ -245,6 +245,18 @@ class Copies(IcebergMirrorTest):
         self.assertEqual(self.query("SET 'execution.runtime-mode' = 'batch'; SELECT COUNT(*), COUNT(DISTINCT id) FROM t"), ["50000|50000"])
         self.assertEqual(list(self.folder.glob("lake/*/t/data/*deletes*")), [])
 
+    def test_deletes_reach_files_that_another_engine_has_repartitioned(self):
+        self.start_source("postgres", rest())
+        self.source.run("CREATE TABLE t (id int PRIMARY KEY, n int); INSERT INTO t VALUES (1, 1), (2, 2)")
+        self.lake("CREATE TABLE t (id INT, n INT) PARTITIONED BY (id)")
+        self.mirror()
+        self.expect_rows("TABLE t", "1|1", "2|2")
+        table = self.rest.pyiceberg().load_table(f"{self.database}.t")
+        table.update_spec().add_identity("n").commit()
+        table.overwrite(table.scan().to_arrow())
+        self.source.run("UPDATE t SET n = 3 WHERE id = 1")
+        self.expect_rows("TABLE t", "1|3", "2|2")
+
     def test_an_older_savepoint_converges(self):
         self.start_source("mysql")
         self.source.run("CREATE TABLE t (id int PRIMARY KEY, n int); INSERT INTO t VALUES (1, 1), (2, 2)")

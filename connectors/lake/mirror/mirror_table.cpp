@@ -121,10 +121,15 @@ std::unique_ptr<TableWriter> MirrorTable::writer(const TableField& columns, cons
 void MirrorTable::commit(const std::vector<FileSet>& files, const Markers& positions, OldRows old_rows) {
   TableCommit commit{.set_markers = positions, .removed_markers = obsolete_markers(positions)};
   std::vector<TableFile>& added = commit.groups.emplace_back();
-  for (const FileSet& set : files) std::ranges::transform(set.files, std::back_inserter(added), unpack_file);
   if (old_rows == OldRows::Go) commit.overwritten.emplace(1);
   is_new_ = false;
-  retry([&] { return log_->commit(commit); });
+  retry([&] {
+    added.clear();
+    for (const FileSet& set : files) {
+      for (const PackedFile& file : set.files) added.push_back(unpack_file(file, table_));
+    }
+    return log_->commit(commit);
+  });
   for (const std::string& name : commit.removed_markers) table_.markers.erase(name);
   for (const auto& [name, number] : positions) table_.markers[name] = number;
   if (!compactor_) compactor_ = options_.start_compactor();

@@ -65,7 +65,7 @@ PackedFile pack_file(const TableFile& file) {
   return packed;
 }
 
-TableFile unpack_file(const PackedFile& file) {
+TableFile unpack_file(const PackedFile& file, const TableDescription& table) {
   TableFile unpacked{.path = file.path,
                      .content = file.equality_ids.empty() ? FileContent::Data : FileContent::EqualityDeletes,
                      .rows = file.rows,
@@ -81,6 +81,10 @@ TableFile unpack_file(const PackedFile& file) {
       return number == nullptr ? std::nullopt : std::optional(static_cast<std::int64_t>(*number));
     };
     unpacked.columns.push_back({column.id, column.path, count(0), file.rows, count(1), count(2), values.at(3), values.at(4)});
+  }
+  if (unpacked.content != FileContent::Data && (file.spec_id != table.spec.id || table.has_other_specs)) {
+    unpacked.spec_id = TableFile::kAllPartitions;
+    unpacked.partition.clear();
   }
   return unpacked;
 }

@@ -32,7 +32,8 @@ struct PackedFile {
 WEIR_LAZY_RECORD(PackedFile, path, rows, bytes, spec_id, partition, equality_ids, split_offsets, columns);
 
 PackedFile pack_file(const TableFile& file);
-TableFile unpack_file(const PackedFile& file);
+/// For a commit to this version of the table. Deletes apply to all partitions if data files may have another spec than theirs.
+TableFile unpack_file(const PackedFile& file, const TableDescription& table);
 
 /// A field of the table, at any depth, as it was when the files were written.
 struct WrittenColumn {

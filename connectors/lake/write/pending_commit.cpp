@@ -107,12 +107,7 @@ std::vector<std::vector<Scalar>> overwritten_partitions(const PendingCommit& pen
 void add_group(TableCommit& commit, const FileGroup& group, const TableDescription& table) {
   if (!commit.groups.back().empty() && std::ranges::any_of(group, &FileSet::has_deletes)) commit.groups.emplace_back();
   for (const FileSet& files : group) {
-    for (const PackedFile& packed : files.files) {
-      TableFile& file = commit.groups.back().emplace_back(unpack_file(packed));
-      if (file.content == FileContent::Data || (file.spec_id == table.spec.id && !table.has_other_specs)) continue;
-      file.spec_id = TableFile::kAllPartitions;  // a delete file of one spec does not apply to the data files of another
-      file.partition.clear();
-    }
+    for (const PackedFile& packed : files.files) commit.groups.back().push_back(unpack_file(packed, table));
   }
 }
 
