@@ -49,8 +49,8 @@ void MirrorTable::create(TableDefinition definition) {
 
 /// Maintenance by other programs leaves all of this alone. Any other change invalidates what the caller has prepared.
 void MirrorTable::retry(const std::function<CommitOutcome()>& attempt) {
-  constexpr int kAttempts = 20;
-  for (int i = 0; i < kAttempts && stop_.sleep(Duration(i * i)); ++i) {
+  constexpr int kLongestPauseMs = 500;  // attempts are unlimited, because the log reports conflicts while it yields to another engine
+  for (int pause_ms = 0; stop_.sleep(Duration(pause_ms)); pause_ms = std::min(2 * pause_ms + 1, kLongestPauseMs)) {
     const TableDescription& now = *log_->refresh();
     if (now.markers != table_.markers || now.schema != table_.schema ||
         keyword_property(now.properties, kMirrorSource) != keyword_property(table_.properties, kMirrorSource))
