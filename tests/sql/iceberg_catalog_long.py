@@ -186,6 +186,20 @@ class Protocol(GatewayTest):
             self.await_rows(job, *range(number + 1))
         self.assertIn("the Iceberg catalog at", printed_by(job))
 
+    def test_snapshots_that_the_catalog_does_not_remove_keep_their_files(self):
+        def answer(request):
+            if request.is_commit():
+                body = json.loads(request.body)
+                body["updates"] = [update for update in body["updates"] if update["action"] != "remove-snapshots"]
+                request.body = json.dumps(body).encode()
+            return self.gateway.forward(request)
+
+        self.serve(answer)
+        self.lake("CREATE TABLE t (id INT) WITH ('history.expire.max-snapshot-age-ms' = '1', 'weir.expire.delete-delay-ms' = '0');")
+        for number in range(3):
+            self.lake(f"INSERT INTO t VALUES ({number});")
+        self.assertEqual(self.lake("TABLE t;"), ["+I[0]", "+I[1]", "+I[2]"])
+
     def test_damaged_responses_are_reported(self):
         def damaged(value):
             if isinstance(value, dict) and value and self.chance.random() < 0.8:

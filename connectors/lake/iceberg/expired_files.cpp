@@ -57,7 +57,8 @@ bool belongs_to(const Metadata& table, const std::string& path) {
 
 std::set<std::string> unreachable_files(TableFolder& folder, const Metadata& before, const Metadata& after,
                                         std::span<const VersionId> expired) {
-  const std::set<VersionId> ids(expired.begin(), expired.end());
+  std::set<VersionId> ids(expired.begin(), expired.end());
+  std::erase_if(ids, [&](VersionId id) { return after.snapshot(id) != nullptr; });  // the catalog has kept them
   const auto is_expired = [&](const Snapshot* snapshot) { return ids.contains(snapshot->id); };
   // Usually the oldest snapshots of the main branch expire. Their files then remain live until a later snapshot marks them as deleted.
   const bool is_linear = std::ranges::count_if(before.ancestry(before.head()), is_expired) == std::ssize(ids);
