@@ -311,6 +311,10 @@ class Iceberg(Appending, OfIceberg):
         self.assertEqual([self.entries()[0].partition[index] for index in range(3)], [-1, 3, "é漢"])
         self.assertEqual(len(self.read(("id", 34))), 1)
 
+    def test_a_transform_of_the_wrong_type_is_refused(self):
+        more = ", 'partitioning' = 'days(s)', 'write.distribution-mode' = 'hash', 'sink.parallelism' = '2'"
+        self.refused(self.table("s STRING", more=more) + "INSERT INTO copied VALUES ('a');", "cannot be applied to 's'")
+
     def test_a_mutated_partitioning_is_accepted_or_refused(self):
         valid = "bucket(16, `id`), truncate(k, 2), k"
         for _ in range(10):

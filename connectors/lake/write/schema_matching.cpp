@@ -7,6 +7,7 @@
 #include <weir/encoding/ascii.hpp>
 #include <weir/lake/file_layout.hpp>
 #include <weir/lake/partitioning.hpp>
+#include <weir/lake/transforms.hpp>
 
 namespace weir::lake {
 namespace {
@@ -79,6 +80,9 @@ void check_partition_field(LakeFormat format, const TableField& schema, const Pa
     throw PermanentFailure("a table cannot be partitioned by '" + name + "', which has the type " + table_type(format, *field));
   if (format == LakeFormat::Delta && (partition.transform.kind != Transform::Kind::Identity || partition.source.size() > 1))
     throw PermanentFailure("Delta partitions only by top-level columns, not by " + to_text(std::vector{partition}));
+  if (!can_transform(partition.transform, *field))
+    throw PermanentFailure("the partition transform " + transform_name(partition.transform) + " cannot be applied to '" + name +
+                           "', which has the type " + table_type(format, *field));
 }
 
 void parse_uuids(ParquetColumn& column, const ParquetField& field) {
