@@ -290,6 +290,12 @@ class Iceberg(Reading, LakeReadingTest):
             "id BIGINT, k STRING, n INT", {"id": range(20), "k": ["'a'", "'b'"], "n": range(600)}, effort(15, 100)
         )
 
+    def test_expired_first_snapshots_are_reported(self):
+        first, _, last = self.append(1), self.append(2), self.append(3)
+        self.peer.table.maintenance.expire_snapshots().by_ids([first]).commit()
+        self.fails(self.table(more=", 'start-snapshot-timestamp' = '1'") + "SELECT * FROM t;", "may have expired")
+        self.assertEqual(self.ids(f", 'end-snapshot-id' = '{last}'"), [2, 3])
+
     def test_lost_history_and_columns_are_reported(self):
         first, second = self.append(1), self.append(2)
         self.stop_after([1, 2])

@@ -30,6 +30,14 @@ const Snapshot& required_snapshot(const Metadata& table, VersionId id) {
   throw PermanentFailure("its snapshot " + std::to_string(id) + " does not exist or has expired; " + history_text(table, table.head()));
 }
 
+/// PyIceberg erases the ID of a parent that it expires. A snapshot that has inherited files then gets a placeholder for that ID, so that it
+/// is not mistaken for the table's first commit. Checkpoints may store the placeholder.
+VersionId parent_version(const Snapshot& snapshot) {
+  if (snapshot.parent != kNoVersion || snapshot.sequence == 1) return snapshot.parent;
+  const Json& summary = snapshot.summary();
+  return number_setting(summary, "total-data-files", 0) > number_setting(summary, "added-data-files", 0) ? ~snapshot.id : kNoVersion;
+}
+
 bool names_main(const VersionChoice& choice) { return choice.reference.empty() || choice.reference == kMainBranch; }
 
 VersionId referenced_snapshot(const Metadata& table, const VersionChoice& choice) {
@@ -60,7 +68,7 @@ VersionId snapshot_before(const Metadata& table, std::int64_t time_ms, VersionId
     if (snapshot->time_ms < time_ms) return snapshot->id;
   }
   if (chain.empty()) return kNoVersion;
-  if (chain.back()->parent == kNoVersion || chain.back()->time_ms == time_ms) return chain.back()->parent;
+  if (const VersionId parent = parent_version(*chain.back()); parent == kNoVersion || chain.back()->time_ms == time_ms) return parent;
   throw PermanentFailure("snapshots since " + instant_text(time_ms) + " may have expired; " + history_text(table, head));
 }
 
@@ -69,10 +77,10 @@ VersionId resolve_choice(const Metadata& table, const VersionChoice& choice) {
   const VersionId head = referenced_snapshot(table, choice);
   switch (choice.kind) {
     case Kind::Id: return required_snapshot(table, choice.number).id;
-    case Kind::BeforeId: return required_snapshot(table, choice.number).parent;
+    case Kind::BeforeId: return parent_version(required_snapshot(table, choice.number));
     case Kind::AsOf: return snapshot_as_of(table, choice, head);
     case Kind::BeforeTime: return snapshot_before(table, choice.number, head);
-    case Kind::Earliest: return head == kNoVersion ? head : table.ancestry(head).back()->parent;
+    case Kind::Earliest: return head == kNoVersion ? head : parent_version(*table.ancestry(head).back());
     default: return head;
   }
 }
@@ -136,14 +144,15 @@ class IcebergScan final : public TableScan {
   const Snapshot& successor(VersionId after, VersionId last) {
     if (indexed_head_ != last) {
       successors_.clear();
-      for (const Snapshot* snapshot : table_->ancestry(last)) successors_[snapshot->parent] = snapshot;
+      for (const Snapshot* snapshot : table_->ancestry(last)) successors_[parent_version(*snapshot)] = snapshot;
       indexed_head_ = last;
     }
     if (const auto found = successors_.find(after); found != successors_.end()) return *found->second;
     if (after == kNoVersion) throw PermanentFailure(std::string("its first snapshots expired before they were read") + kRetentionAdvice);
     const auto chain = table_->ancestry(last);
     const Snapshot* read = table_->snapshot(after);
-    if (last == kNoVersion || (read && !chain.empty() && (chain.back()->parent == kNoVersion || chain.back()->time_ms <= read->time_ms)))
+    if (last == kNoVersion ||
+        (read && !chain.empty() && (parent_version(*chain.back()) == kNoVersion || chain.back()->time_ms <= read->time_ms)))
       throw PermanentFailure("its snapshot " + std::to_string(after) + " is not an ancestor of the snapshot " + std::to_string(last) +
                              "; the table may have been rolled back or replaced");
     throw PermanentFailure("the snapshots after " + std::to_string(after) + " expired before they were read" + kRetentionAdvice);
