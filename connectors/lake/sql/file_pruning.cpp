@@ -48,7 +48,8 @@ bool FilePruning::operator()(const lake::RangeLookup& lookup) {
     return may_be_true(conjunct, ranges) && may_hold_for_constants(conjunct, ranges);
   };
   const auto may_join = [&](const ColumnFilter& filter) {
-    const RuntimeFilter::Keys keys = filter.filter->keys().value_or(nullptr);
+    RuntimeFilter::Keys& keys = keys_[filter.filter.get()];
+    if (!keys) keys = filter.filter->keys().value_or(nullptr);
     return !keys || may_have_keys(ranges(filter.column), *keys);
   };
   return std::ranges::all_of(plan_.filters->conjuncts, may_hold) && std::ranges::all_of(plan_.filters->runtime_filters, may_join);

@@ -24,6 +24,8 @@ class FilePruning {
   const lake::Projection& projection_;
   std::vector<const ParquetField*> wanted_;  // for each column of the plan
   std::map<std::string, bool> verdicts_;     // of conjuncts with constants in place of their columns
+  /// A runtime filter builds its key set again for each call, unless a caller holds it.
+  std::map<const RuntimeFilter*, RuntimeFilter::Keys> keys_;
 };
 
 }  // namespace weir::rows
