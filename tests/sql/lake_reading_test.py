@@ -296,6 +296,11 @@ class Iceberg(Reading, LakeReadingTest):
         self.fails(self.table(more=", 'start-snapshot-timestamp' = '1'") + "SELECT * FROM t;", "may have expired")
         self.assertEqual(self.ids(f", 'end-snapshot-id' = '{last}'"), [2, 3])
 
+    def test_another_connector_can_be_like_a_table_with_transforms(self):
+        script = f"CREATE TABLE t (id BIGINT) PARTITIONED BY (bucket(2, id)) WITH ({self.options});"
+        script += "CREATE TABLE printed WITH ('connector' = 'print') LIKE t (EXCLUDING OPTIONS); INSERT INTO printed VALUES (1);"
+        self.assertEqual(self.rows(script), ["+I[1]"])
+
     def test_lost_history_and_columns_are_reported(self):
         first, second = self.append(1), self.append(2)
         self.stop_after([1, 2])

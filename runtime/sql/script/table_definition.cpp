@@ -92,8 +92,11 @@ void merge_like_columns(const syntax::Statement& create, TableDefinition& table)
 
 void merge_like_options(const syntax::Statement& create, TableDefinition& table) {
   const std::string how = like_rule_for(create, "OPTIONS");
+  // The option 'partitioning' stands for PARTITIONED BY, but only Iceberg has its transforms.
+  const bool takes_transforms = std::ranges::none_of(
+      create.table.options, [](const syntax::Option& option) { return option.key.text == "connector" && option.value.text != "iceberg"; });
   std::erase_if(table.options, [&](const syntax::Option& option) {
-    return (option.key.text == "partitioning" ? like_rule_for(create, "PARTITIONS") : how) == "EXCLUDING";
+    return (takes_transforms && option.key.text == "partitioning" ? like_rule_for(create, "PARTITIONS") : how) == "EXCLUDING";
   });
   std::set<std::string> inherited;
   for (const syntax::Option& option : table.options) inherited.insert(option.key.text);
