@@ -73,7 +73,9 @@ class Upserts(OfIceberg):
         self.sql(self.table(KEYED) + "INSERT INTO copied VALUES (1, 0, 'a'), (1, 0, 'b'), (2, 0, 'c');")
         self.assertEqual(self.ids(), [1, 1, 2])
         self.configure({"write.upsert.enabled": "true"})
-        self.sql(self.table("id BIGINT, k INT, s STRING") + "".join(f"INSERT INTO copied VALUES (1, 0, '{n}');" for n in range(12)))
+        single, parallel = (self.table("id BIGINT, k INT, s STRING", more=f", 'sink.parallelism' = '{n}'") for n in (1, 2))
+        self.fails(parallel + "INSERT INTO copied VALUES (1, 0, 'd');", "declare its identifier fields as the PRIMARY KEY")
+        self.sql(single + "".join(f"INSERT INTO copied VALUES (1, 0, '{n}');" for n in range(12)))
         self.assertEqual(self.live_rows(), [(1, 0, "11"), (2, 0, "c")])
 
     def test_deletes_reach_the_files_of_an_earlier_partitioning_and_type(self):

@@ -89,6 +89,10 @@ class WriterOperator final : public Operator, public RejectingSinkOperator {
     TableLog& log = uploader_.emplace(sink_.options, *context_).log();
     writer_.emplace(sink_.options, prepare_table(log, sink_.options),
                     [this](const std::string& path, const std::string& bytes) { uploader_->store(path, bytes); });
+    // The input is routed before the table's identifier fields are known.
+    if (writer_->upserts() && sink_.options.primary_key.empty() && context_->parallelism() > 1)
+      throw PermanentFailure(
+          "parallel upserts must be routed by key; declare its identifier fields as the PRIMARY KEY, or set 'sink.parallelism' = '1'");
     commit_legacy_files(log, sink_.options, context_->state());
     uploader_->start(writer_->layout().directory(), std::exchange(*stored_, {}));
   }

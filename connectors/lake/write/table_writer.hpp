@@ -20,6 +20,7 @@ class TableWriter {
   TableWriter& operator=(const TableWriter&) = delete;
 
   const FileLayout& layout() const { return layout_; }
+  bool upserts() const { return upserts_.has_value(); }
 
   /// `rows` has the job's schema. A negative sign deletes the row's key; `signs` is empty if there are no deletions.
   void write(ParquetColumn rows, std::span<const std::int8_t> signs = {});
