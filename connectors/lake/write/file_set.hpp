@@ -55,9 +55,10 @@ struct FileSet {
   bool uploading = false;                           // the store may not have all of them yet
   std::uint32_t task = 0;
   bool owns_keys = false;  // no other task of the sink has the same keys
+  std::string committer_options = {};  // those that the sink asks for, as text
 
   bool has_deletes() const;
 };
-WEIR_LAZY_RECORD(FileSet, table, table_uuid, columns, partition_columns, files, started_ms, uploading, task, owns_keys);
+WEIR_LAZY_RECORD(FileSet, table, table_uuid, columns, partition_columns, files, started_ms, uploading, task, owns_keys, committer_options);
 
 }  // namespace weir::lake

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include <weir/base/operator_warning.hpp>
 #include <weir/dataflow/late_publishing.hpp>
 #include <weir/dataflow/rejecting_sink.hpp>
 #include <weir/graph/sink_committers.hpp>
@@ -15,6 +16,17 @@
 namespace weir::lake {
 namespace {
 
+/// The options that a shared committer takes from its first sink.
+std::string committer_options_text(const SinkOptions& options) {
+  std::string text = options.compaction ? "auto-compaction=true" : "auto-compaction=false";
+  if (const auto& compaction = options.compaction) {
+    text += ", compaction.min-files=" + std::to_string(compaction->min_files);
+    if (compaction->file_bytes > 0) text += ", compaction.file-size=" + std::to_string(compaction->file_bytes);
+  }
+  return text + ", sink.schema-evolution=" + (options.evolves_schema ? "true" : "false") +
+         ", sink.unknown-commits=" + keyword_property(options.configured({}).properties, "sink.unknown-commits", "fail");
+}
+
 class CommitterOperator final : public Operator {
  public:
   explicit CommitterOperator(SinkOptions options) : options_(std::move(options)) {}
@@ -24,7 +36,12 @@ class CommitterOperator final : public Operator {
     committer_.emplace(options_, context, std::exchange(*stored_, {}));
   }
   void process(BatchPtr batch, std::uint32_t input) override {
-    for (const FileSet& files : batch_of<FileSet>(*batch).records) committer_->add(files, input);
+    for (const FileSet& files : batch_of<FileSet>(*batch).records) {
+      if (const std::string used = committer_options_text(options_); files.committer_options != used && !std::exchange(has_warned_, true))
+        warn(files.table, "the sinks of this table share a committer, which uses (" + used + ") and ignores (" + files.committer_options +
+                              "); give all of them the same options");
+      committer_->add(files, input);
+    }
   }
   void on_input_end(std::uint32_t /*input*/, EventTime reached) override {
     if (reached == EventTime::max()) committer_->end_input();
@@ -37,6 +54,7 @@ class CommitterOperator final : public Operator {
   const SinkOptions options_;
   std::vector<CommitterState>* stored_ = nullptr;
   std::optional<TableCommitter> committer_;
+  bool has_warned_ = false;
 };
 
 class WriterOperator final : public Operator, public RejectingSinkOperator {
@@ -101,6 +119,7 @@ class WriterOperator final : public Operator, public RejectingSinkOperator {
     FileSet files = writer_->flush();
     if (files.files.empty()) return;
     files.task = context_->task();
+    files.committer_options = committer_options_text(sink_.options);
     files.uploading = uploader_->unsent_bytes() > 0;
     auto batch = std::make_unique<Batch<FileSet>>();
     batch->push(std::move(files), EventTime::min());
