@@ -101,6 +101,14 @@ class GatewayTest(CatalogTest):
 
 
 class Protocol(GatewayTest):
+    def test_endless_conflicts_are_reported(self):
+        self.serve(lambda request: error(409, "frozen") if b"add-snapshot" in (request.body or b"") else self.gateway.forward(request))
+        job = self.run_on(self.copying(), 1)
+        self.give(1)
+        self.wait_for(job, lambda: re.search("commits in a row.*frozen", printed_by(job)), "the warning")
+        self.gateway.answer = self.gateway.forward
+        self.await_rows(job, 1)
+
     def test_oauth_tokens_are_renewed_over_tls(self):
         tokens, secret = set(), "se&sa:me"
 

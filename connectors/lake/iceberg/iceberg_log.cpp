@@ -128,8 +128,21 @@ class IcebergLog final : public TableLog {
     const CatalogCommit result = handle_->commit(request.requirements, request.updates);
     if (result.outcome == CatalogCommit::Outcome::Unknown)
       throw Failure("the outcome of a commit to " + name_ + " is unknown: " + result.reason);
-    if (result.outcome == CatalogCommit::Outcome::Conflict) return nullptr;
+    if (result.outcome == CatalogCommit::Outcome::Conflict) {
+      count_conflict(result.reason);
+      return nullptr;
+    }
+    conflicts_ = 0;
     return result.metadata;
+  }
+
+  void count_conflict(const std::string& reason) {
+    constexpr std::int64_t kFirstReported = 15;
+    constexpr std::int64_t kReportInterval = 120;  // about a minute of retries
+    if (++conflicts_ % kReportInterval != kFirstReported) return;
+    warn(name_, "the catalog has rejected " + std::to_string(conflicts_) +
+                    " commits in a row as conflicts; still retrying, check the catalog and the table's other writers" +
+                    (reason.empty() ? "" : ": " + reason));
   }
 
   /// The commit has succeeded, so a failure here only leaves orphan files.
@@ -155,6 +168,7 @@ class IcebergLog final : public TableLog {
   ContentionMonitor contention_;
   EntryCache entries_;
   DeletionQueue deletions_;
+  std::int64_t conflicts_ = 0;  // since the last commit
   bool has_warned_ = false;
 };
 

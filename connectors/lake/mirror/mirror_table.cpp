@@ -80,7 +80,12 @@ void MirrorTable::mark(const ChangePosition& position) {
   if (has(position)) return;
   TableAlteration alteration{.set_properties = {{prefix + position.writer, std::to_string(position.number)}}};
   for (const std::string& name : obsolete_markers({{position.writer, 0}})) alteration.removed_properties.push_back(prefix + name);
-  while (log_->alter(alteration) != CommitOutcome::Committed && !has(position)) load();
+  constexpr Duration kLongestPause{500};
+  for (Duration pause{1}; !has(position) && log_->alter(alteration) != CommitOutcome::Committed;
+       pause = std::min(2 * pause, kLongestPause)) {
+    if (!stop_.sleep(pause)) throw Failure("the job is stopping");
+    load();
+  }
   table_.markers[position.writer] = position.number;
 }
 

@@ -1,6 +1,7 @@
 #include <weir/lake/legacy_commits.hpp>
 
 #include <algorithm>
+#include <thread>
 
 #include <weir/lake/library.hpp>
 #include <weir/lake/schema_matching.hpp>
@@ -52,7 +53,9 @@ void require_same_shape(TableFolder& folder, const StagedLane& lane, const SinkO
 }
 
 void commit_lane(TableLog& log, const SinkOptions& options, StagedLane lane) {
-  while (true) {
+  constexpr int kAttempts = 100;  // limited, because the task cannot stop meanwhile
+  constexpr Duration kPauseStep{10};
+  for (int attempt = 0; attempt < kAttempts; ++attempt) {
     const TableDescription& table = *log.refresh();
     if (const auto marker = table.markers.find(lane.lane); marker != table.markers.end())
       std::erase_if(lane.files, [&](const StagedFile& file) { return file.data.number <= marker->second; });
@@ -63,8 +66,10 @@ void commit_lane(TableLog& log, const SinkOptions& options, StagedLane lane) {
     commit.set_markers[lane.lane] = lane.files.back().data.number;
     commit.groups.emplace_back();
     for (const StagedFile& file : lane.files) commit.groups[0].push_back(to_table_file(file.data, table.spec.id));
-    log.commit(commit);
+    if (log.commit(commit) != CommitOutcome::Committed) std::this_thread::sleep_for(attempt * kPauseStep);
   }
+  throw Failure("cannot commit restored files to the table " + options.address.text() +
+                ", because every attempt conflicts; check its catalog and its other writers");
 }
 
 }  // namespace
