@@ -279,6 +279,13 @@ class Mutations(DeltaTest):
             for file, content in intact.items():
                 file.write_bytes(content)
 
+    def test_a_binary_partition_value_must_be_utf8(self):
+        self.columns = "id BIGINT, y BYTES"
+        self.append({"id": [1], "y": [b"a"]}, partition_by=["y"])
+        self.fails(self.inserts("2, x'ff'"), "a value of 'y' is not valid UTF-8")
+        self.sql(self.inserts("3, x'62'"))
+        self.assertEqual(self.ids(), [1, 3])
+
 
 if __name__ == "__main__":
     unittest.main()

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include <weir/encoding/utf8.hpp>
 #include <weir/lake/library.hpp>
 #include <weir/lake/partitioning.hpp>
 #include <weir/lake/schema_drift.hpp>
@@ -19,6 +20,9 @@ void require_delta_partition(const TableField& field, const Scalar& value) {
   constexpr std::int64_t kDayNs = 86'400'000'000'000;
   if (!field.nullable && value == Scalar(std::string()))
     throw PermanentFailure("the partition column '" + field.name + "' cannot be NULL, but Delta reads an empty string as NULL");
+  if (const auto* text = std::get_if<std::string>(&value); text != nullptr && !is_utf8(*text))
+    throw PermanentFailure("Delta stores partition values as text, but a value of '" + field.name +
+                           "' is not valid UTF-8; encode it, for example in Base64");
   if (value.index() == 0 || (field.type != ParquetType::Date && field.type != ParquetType::Timestamp)) return;
   const Int128 day = in_unit(std::get<Int128>(value), field.type == ParquetType::Date ? kDayNs : field.unit_ns, kDayNs);
   if (day < kFirstDay || day > kLastDay)
