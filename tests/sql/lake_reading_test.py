@@ -290,6 +290,13 @@ class Iceberg(Reading, LakeReadingTest):
             "id BIGINT, k STRING, n INT", {"id": range(20), "k": ["'a'", "'b'"], "n": range(600)}, effort(15, 100)
         )
 
+    def test_the_last_snapshot_that_was_read_may_expire(self):
+        read = [self.append(1), self.append(2)]
+        self.stop_after([1, 2])
+        self.append(3)
+        self.peer.table.maintenance.expire_snapshots().by_ids(read).commit()
+        self.assert_prints(self.run_on(self.stream(), 2, "--resume"), [3])
+
     def test_expired_first_snapshots_are_reported(self):
         first, _, last = self.append(1), self.append(2), self.append(3)
         self.peer.table.maintenance.expire_snapshots().by_ids([first]).commit()

@@ -107,6 +107,11 @@ class IcebergScan final : public TableScan {
     return reporting_invalid_metadata([&] { return resolve_choice(*table_, choice); });
   }
 
+  std::int64_t sequence_of(VersionId version) override {
+    const Snapshot* snapshot = table_->snapshot(version);
+    return snapshot ? snapshot->sequence : 0;
+  }
+
   ScanSchema schema(std::optional<VersionId> version) override {
     return reporting_invalid_metadata([&] {
       int id = table_->schema_id;
@@ -126,7 +131,7 @@ class IcebergScan final : public TableScan {
 
   CommitPlan plan_commit(VersionId after, VersionId last, const ScanRequest& request) override {
     return reporting_invalid_metadata([&] {
-      const Snapshot& snapshot = successor(after, last);
+      const Snapshot& snapshot = successor(after, request.after_sequence, last);
       CommitPlan plan{.version = snapshot.id, .operation = snapshot.operation()};
       if (plan.operation == "replace") return plan;
       std::vector<Manifest> manifests = read_manifest_list(folder(), *table_, snapshot);
@@ -141,7 +146,7 @@ class IcebergScan final : public TableScan {
   }
 
  private:
-  const Snapshot& successor(VersionId after, VersionId last) {
+  const Snapshot& successor(VersionId after, std::int64_t after_sequence, VersionId last) {
     if (indexed_head_ != last) {
       successors_.clear();
       for (const Snapshot* snapshot : table_->ancestry(last)) successors_[parent_version(*snapshot)] = snapshot;
@@ -151,6 +156,9 @@ class IcebergScan final : public TableScan {
     if (after == kNoVersion) throw PermanentFailure(std::string("its first snapshots expired before they were read") + kRetentionAdvice);
     const auto chain = table_->ancestry(last);
     const Snapshot* read = table_->snapshot(after);
+    // If the parent's ID was erased, consecutive sequence numbers show that no commit lies in between.
+    if (!read && after_sequence > 0 && !chain.empty() && chain.back()->parent == kNoVersion && chain.back()->sequence == after_sequence + 1)
+      return *chain.back();
     if (last == kNoVersion ||
         (read && !chain.empty() && (parent_version(*chain.back()) == kNoVersion || chain.back()->time_ms <= read->time_ms)))
       throw PermanentFailure("its snapshot " + std::to_string(after) + " is not an ancestor of the snapshot " + std::to_string(last) +

@@ -26,7 +26,8 @@ ReadOrigin choose_origin(TableScan& scan, const ReadOptions& options) {
           .last = options.reads_commits() && !options.monitor_interval ? scan.resolve(options.end) : first,
           .has_snapshot = options.start == ReadOptions::Start::Snapshot,
           .split_bytes = std::max<std::int64_t>(options.split_bytes, 1),
-          .bounds = bounds_of(options)};
+          .bounds = bounds_of(options),
+          .first_sequence = scan.sequence_of(first)};
 }
 
 ReadProgress::ReadProgress(const std::vector<ShardPositions>& restored, std::uint32_t task, std::uint32_t tasks) {

@@ -20,8 +20,9 @@ struct ReadOrigin {
   std::int64_t split_bytes = 0;
   std::string bounds = {};    // see bounds_of()
   bool is_confirmed = false;  // otherwise it is one task's proposal; see table_source.hpp
+  std::int64_t first_sequence = 0;  // see TableScan::sequence_of()
 };
-WEIR_LAZY_RECORD(ReadOrigin, uuid, revision, first, last, has_snapshot, split_bytes, bounds, is_confirmed);
+WEIR_LAZY_RECORD(ReadOrigin, uuid, revision, first, last, has_snapshot, split_bytes, bounds, is_confirmed, first_sequence);
 
 /// Identifies the versions that the options of a bounded source select. Empty for an unbounded source.
 std::string bounds_of(const ReadOptions& options);
@@ -38,11 +39,12 @@ struct ReadPosition {
   std::int64_t row = 0;           // the next one of the file
   VersionId base = kNoVersion;    // the version of the snapshot, or the one before the step's commit
   VersionId commit = kNoVersion;  // known once the step has begun
+  std::int64_t base_sequence = 0;  // see TableScan::sequence_of()
 
   bool is_between_steps() const { return path.empty(); }
   friend auto operator<=>(const ReadPosition&, const ReadPosition&) = default;
 };
-WEIR_LAZY_RECORD(ReadPosition, step, sequence, path, part, row, base, commit);
+WEIR_LAZY_RECORD(ReadPosition, step, sequence, path, part, row, base, commit, base_sequence);
 
 struct ShardPositions {
   std::vector<std::uint32_t> shards;

@@ -40,7 +40,7 @@ bool TableCursor::settle_origin(TableScan& scan) {
     const ReadOrigin now = choose_origin(scan, reading_.options);
     origin_->is_confirmed = now.uuid == origin_->uuid && now.first == origin_->first && now.last == origin_->last;
   }
-  progress_.advance({.step = origin_->has_snapshot ? 0 : 1, .base = origin_->first});
+  progress_.advance({.step = origin_->has_snapshot ? 0 : 1, .base = origin_->first, .base_sequence = origin_->first_sequence});
   push({.position = progress_.position(), .origin = origin_});
   return origin_->is_confirmed;
 }
@@ -54,18 +54,18 @@ void TableCursor::read_available(TableScan& scan) {
   const ScanSchema current = scan.schema(std::nullopt);
   const ScanSchema schema = uses_schema_of_version(reading_) && last != kNoVersion ? scan.schema(last) : current;
   const Projection projection(decoder_.declared(), schema, &current.root);
-  const ScanRequest request{schema, decoder_.pruning(projection)};
+  ScanRequest request{schema, decoder_.pruning(projection)};
 
-  if (position.step == 0)
-    read_step(scan.folder(), projection, {.version = origin_->first, .added = scan.plan_version(origin_->first, request)});
+  if (position.step == 0) read_step(scan, projection, {.version = origin_->first, .added = scan.plan_version(origin_->first, request)});
   while (position.base != last && !has_enough()) {
+    request.after_sequence = position.base_sequence;
     CommitPlan commit = scan.plan_commit(position.base, last, request);
     progress_.require_next_commit(commit.version);
     if (!accepts(commit)) {
       commit.added = {};
       if (counts_plans_) commits_skipped_.add();
     }
-    read_step(scan.folder(), projection, std::move(commit));
+    read_step(scan, projection, std::move(commit));
   }
   if (!has_enough()) progress_.require_next_commit(std::nullopt);
 }
@@ -85,13 +85,16 @@ bool TableCursor::accepts(const CommitPlan& commit) const {
                          option + "' = 'true' to skip such commits" + (adds_files ? ", including the rows that they add" : ""));
 }
 
-void TableCursor::read_step(TableFolder& folder, const Projection& projection, CommitPlan step) {
+void TableCursor::read_step(TableScan& scan, const Projection& projection, CommitPlan step) {
   ScanPlan& plan = step.added;
   if (counts_plans_) files_pruned_.add(plan.pruned_files);
   if (!plan.files.empty()) feed_->caught_up_for(Duration(0));
   std::ranges::sort(plan.files, {}, [](const ScanFile& file) { return std::tie(file.sequence, file.file.path); });
-  PlanDeletes deletes(folder, projection.schema(), plan);
-  ReadPosition next{.step = progress_.position().step, .base = progress_.position().base, .commit = step.version};
+  PlanDeletes deletes(scan.folder(), projection.schema(), plan);
+  ReadPosition next{.step = progress_.position().step,
+                    .base = progress_.position().base,
+                    .commit = step.version,
+                    .base_sequence = progress_.position().base_sequence};
   for (const ScanFile& file : plan.files) {
     if (next.sequence != file.sequence || next.path != file.file.path) next.part = 0;  // a table may list a file twice
     next.sequence = file.sequence;
@@ -105,7 +108,7 @@ void TableCursor::read_step(TableFolder& folder, const Projection& projection, C
       if (has_enough()) return;
     }
   }
-  push({{.step = next.step + 1, .base = step.version}});
+  push({{.step = next.step + 1, .base = step.version, .base_sequence = scan.sequence_of(step.version)}});
 }
 
 void TableCursor::read_part(const FilePart& part, const Projection& projection, PlanDeletes& deletes) {

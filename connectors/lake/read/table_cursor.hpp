@@ -46,7 +46,7 @@ class TableCursor {
   bool settle_origin(TableScan& scan);
   void read_available(TableScan& scan);
   bool accepts(const CommitPlan& commit) const;
-  void read_step(TableFolder& folder, const Projection& projection, CommitPlan step);
+  void read_step(TableScan& scan, const Projection& projection, CommitPlan step);
   void read_part(const FilePart& part, const Projection& projection, PlanDeletes& deletes);
   void push(CursorItem item);
   bool has_enough() const { return rows_ >= reading_.limit; }

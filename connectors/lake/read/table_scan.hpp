@@ -63,6 +63,8 @@ struct ScanRequest {
   const ScanSchema& schema;
   /// Returns false if no row within the ranges is needed. If it is not set, all files are.
   std::function<bool(const RangeLookup&)> may_match = {};
+  /// For plan_commit(): what sequence_of() returned for `after` while it existed.
+  std::int64_t after_sequence = 0;
 };
 
 /// Names deleted rows of a data file by their positions.
@@ -121,6 +123,8 @@ class TableScan {
   virtual TableFolder& folder() = 0;
   /// Throws PermanentFailure that says which versions or times exist, if the chosen one does not.
   virtual VersionId resolve(const VersionChoice& choice) = 0;
+  /// Iceberg's sequence number of a snapshot; 0 if it has none, or has expired.
+  virtual std::int64_t sequence_of(VersionId /*version*/) { return 0; }
   /// The schema of a version, or the table's current schema.
   virtual ScanSchema schema(std::optional<VersionId> version) = 0;
   /// Throws PermanentFailure if the version has expired, or needs a feature that Weir lacks. kNoVersion has no files.
