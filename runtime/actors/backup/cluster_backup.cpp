@@ -6,6 +6,19 @@
 #include <weir/coordination/catalog_rules.hpp>
 
 namespace weir {
+namespace {
+
+/// For a job that is about to lose its storage entry.
+void warn_of_missing_directory(const backup::BackupContext& context, JobId job) {
+  const auto logged = context.storages.find(job);
+  if (context.leader.state().job(job) == nullptr || logged == context.storages.end() || !logged->second.declared.directory.empty()) return;
+  context.leader.log(NodeServices::Level::Warning,
+                     "job " + std::to_string(job) + ": uploads to " + logged->second.directory + " are turned off, because the leader '" +
+                         context.leader.self().node.name +
+                         "' has no checkpoint.dir; to keep the backup up to date, start every node with the same --checkpoint-dir");
+}
+
+}  // namespace
 
 ClusterBackup::ClusterBackup(backup::BackupContext context, Jobs jobs) : context_(std::move(context)), callbacks_(std::move(jobs)) {
   follow_entries();
@@ -109,7 +122,9 @@ void ClusterBackup::log_storages() {
   if (*is_logging_ || !context_.obstacle().empty()) return;
   command::ChangeEntries command;
   for (const auto& [id, one] : jobs_) {
-    if (!one.is_logged()) command.changes.push_back(backup::storage_change(id, one.storage()));
+    if (one.is_logged()) continue;
+    if (!one.storage()) warn_of_missing_directory(context_, id);
+    command.changes.push_back(backup::storage_change(id, one.storage()));
   }
   if (context_.id().empty() &&
       (!command.changes.empty() || (!context_.defaults.location.empty() && !backup::is_empty(context_.leader.state()))))
