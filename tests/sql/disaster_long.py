@@ -305,6 +305,13 @@ weir.main(rows.filter(lambda row: row.n is not None).sink("shown", weir.Table({"
         self.sell()
         self.await_rows("SELECT * FROM earlier, later", [[2 * self.qty.total()] * 2])
 
+    def test_a_leader_without_the_directory_warns_that_uploads_stop(self):
+        self.new_cluster(1)
+        self.await_upload(self.submit("admin", TICKS + "SELECT COUNT(*) FROM ticks;"))
+        self.kill(self.nodes[0])
+        self.nodes[0] = self.start(*(word for word in self.nodes[0].args[1:] if word not in ("--checkpoint-dir", self.url)))
+        self.wait_until(lambda: f"uploads to {self.url} are turned off" in self.logged(), "the warning")
+
     def test_a_damaged_job_is_found_before_anything_changes_and_can_be_skipped(self):
         self.new_cluster(1)
         for _ in range(2):
