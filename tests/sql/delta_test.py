@@ -141,6 +141,13 @@ class Writing(DeltaTest):
         self.sql(self.table(parts="s") + "INSERT OVERWRITE t VALUES (4, 'a b%'), (5, '');")
         self.assert_ids([3, 4, 5])
 
+    def test_a_binary_partition_value_must_be_utf8(self):
+        self.columns = "id BIGINT, y BYTES"
+        self.append({"id": [1], "y": [b"a"]}, partition_by=["y"])
+        self.fails(self.inserts("2, x'ff'"), "a value of 'y' is not valid UTF-8")
+        self.sql(self.inserts("3, x'62'"))
+        self.assertEqual(self.ids(), [1, 3])
+
 
 class Reading(DeltaTest):
     def test_statistics_of_all_types_never_hide_a_row(self):
@@ -278,13 +285,6 @@ class Mutations(DeltaTest):
                 file.unlink()
             for file, content in intact.items():
                 file.write_bytes(content)
-
-    def test_a_binary_partition_value_must_be_utf8(self):
-        self.columns = "id BIGINT, y BYTES"
-        self.append({"id": [1], "y": [b"a"]}, partition_by=["y"])
-        self.fails(self.inserts("2, x'ff'"), "a value of 'y' is not valid UTF-8")
-        self.sql(self.inserts("3, x'62'"))
-        self.assertEqual(self.ids(), [1, 3])
 
 
 if __name__ == "__main__":
