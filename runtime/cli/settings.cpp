@@ -15,7 +15,7 @@ std::map<std::string, std::string> parse_settings(const std::vector<std::string>
     const std::string name = setting.substr(0, equals);
     if (name.empty() || name.starts_with('-')) throw Failure("--set expects NAME=VALUE, not '" + setting + "'");
     if (equals == std::string::npos) {
-      throw Failure("--set expects NAME=VALUE, not '" + setting + "'; set a flag with " + name + "=true");
+      throw Failure(("--set expects NAME=VALUE, not '" + setting + "'; set a flag with ").append(name).append("=true"));
     }
     if (!parsed.emplace(name, setting.substr(equals + 1)).second) throw Failure("--set " + name + " was given twice");
   }

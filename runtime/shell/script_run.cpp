@@ -64,7 +64,7 @@ bool is_declared(const Options& options, const std::string& name) {
 std::optional<RemoteCheckpoint> newest_upload(const StorageLocation& folder) {
   std::optional<RemoteCheckpoint> newest = peek_uploaded(folder);
   if (newest || folder.empty()) return newest;
-  for (int job = 1; auto uploaded = peek_uploaded(folder / ("job-" + std::to_string(job))); ++job) newest = std::move(uploaded);
+  for (int job = 1; auto uploaded = peek_uploaded(folder / ("job-" + std::to_string(job))); ++job) newest.swap(uploaded);
   return newest;
 }
 

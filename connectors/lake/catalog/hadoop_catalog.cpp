@@ -8,7 +8,7 @@
 namespace weir::lake {
 namespace {
 
-const std::string& checked_folder_name(const std::string& name) {
+std::string checked_folder_name(const std::string& name) {
   if (!name.empty() && !name.starts_with('.') && name.find_first_of(std::string_view("/:\0", 3)) == std::string::npos) return name;
   throw PermanentFailure("a name in a Hadoop catalog cannot be empty, begin with a dot, or contain '/' or ':': '" + name + "'");
 }

@@ -142,7 +142,8 @@ class AvroDecoder {
   template <class Real>
   double real() {
     Real number{};
-    std::memcpy(&number, input.take(sizeof number).data(), sizeof number);
+    const std::string_view bytes = input.take(sizeof number);
+    std::memcpy(&number, bytes.data(), bytes.size());
     return number;
   }
 

@@ -193,8 +193,8 @@ OperatorFactory table_sink_factory(const TableSink& sink) {
                                .type = &record_type<FileSet>(),
                                .target = shared_target(sink.options)};
   if (const std::vector<PartitionField> fields = distribution_of(sink); !fields.empty()) {
-    const PartitionerFactory make = [sink, fields](std::uint32_t /*sender*/) { return std::make_unique<FieldPartitioner>(sink, fields); };
-    factory.input_routing = {Routing::Kind::Custom, [make](const EdgeShape& /*shape*/) { return make; }};
+    PartitionerFactory make = [sink, fields](std::uint32_t /*sender*/) { return std::make_unique<FieldPartitioner>(sink, fields); };
+    factory.input_routing = {Routing::Kind::Custom, [make = std::move(make)](const EdgeShape& /*shape*/) { return make; }};
   }
   return factory;
 }

@@ -56,8 +56,10 @@ class Job final : private ChangeEnvironment {
 
   void on_read(const message::NewestRead& read) {
     if (supervisor_.phase() != Phase::Beginning || read.attempt != supervisor_.attempt()) return;
-    if (read.state->manifest && awaits_upload(read.state->manifest->checkpoint))
-      return after_upload_.push_back([this, read] { on_read(read); });
+    if (read.state->manifest && awaits_upload(read.state->manifest->checkpoint)) {
+      after_upload_.emplace_back([this, read] { on_read(read); });
+      return;
+    }
     for (const std::string& warning : read.state->warnings) options_.job.warn(warning);
     if (read.state->manifest) supervisor_.builds_on(attempt_->has_followed() ? *newest_ : *read.state->manifest);
     deploy(read.state->manifest ? Result<StoredState>(std::move(*read.state)) : initial_state());
@@ -147,7 +149,10 @@ class Job final : private ChangeEnvironment {
     if (supervisor_.running(stored.attempt)) supervisor_.stored(stored.task, stored.checkpoint, std::move(*stored.parts), steady_now());
   }
   void on_committed(const message::Committed& committed) {
-    if (awaits_upload(committed.checkpoint)) return after_upload_.push_back([this, committed] { on_committed(committed); });
+    if (awaits_upload(committed.checkpoint)) {
+      after_upload_.emplace_back([this, committed] { on_committed(committed); });
+      return;
+    }
     supervisor_.committed(committed.checkpoint, steady_now());
   }
   void on_uploader(const UploaderEvent& event) {

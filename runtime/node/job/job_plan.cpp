@@ -49,7 +49,7 @@ Options described_options(const JobDefinition& job, const std::map<std::string, 
   const Options options(given, Options::Mode::Describe);
   try {
     job.build(options);
-  } catch (const Failure&) {
+  } catch (const Failure&) {  // NOLINT(bugprone-empty-catch): only the declared options are needed
   }
   return options;
 }
