@@ -10,6 +10,17 @@ constexpr std::uint64_t kSweptChunkBytes = 2 << 20;  // larger than other chunks
 constexpr std::uint64_t kLongestRound = 4096;        // checkpoints with changes; each adds to the manifest until the sweep completes
 constexpr std::uint64_t kLogSlackBytes = 64 << 20;
 constexpr Duration kCopyTimeout{2};
+constexpr std::uint64_t kIdleRoundBytes = 256 << 10;  // small enough to be rewritten whenever a table's changes pause
+
+bool fits_in_idle_round(SweptStore& rows) {
+  const auto scan = rows.scan_rows({});
+  for (std::uint64_t bytes = 0; bytes <= kIdleRoundBytes;) {
+    const auto entry = scan->next();
+    if (!entry) return true;
+    bytes += entry->key.size() + entry->value.size();
+  }
+  return false;
+}
 
 }  // namespace
 
@@ -40,6 +51,8 @@ void ColdSnapshots::begin(const SnapshotTerms& terms) {
   snapshot_ = Snapshot{terms, terms.base != 0 && first_base_ && terms.base >= *first_base_};
   if (const auto base = checkpoints_.find(terms.base); snapshot_->continues && base != checkpoints_.end())
     snapshot_->sweep = base->second.sweep;
+  // Offers an idle round if the base had changes, or if a failed checkpoint may have had that round. at_barrier() decides.
+  if (terms.sweeps && (log_.bytes() > 0 || terms.base + 1 != terms.checkpoint)) snapshot_->sweep_bytes = kIdleRoundBytes;
   log_.drop_until(terms.base);
   // Only the newest complete checkpoint or this one can be restored, so other copies are not needed.
   checkpoints_.erase(checkpoints_.upper_bound(terms.complete), checkpoints_.end());
@@ -54,7 +67,11 @@ void ColdSnapshots::at_barrier() {
   snapshot.is_cut = true;
   log_.cut(snapshot.terms.checkpoint);
   if (!first_base_) first_base_ = snapshot.terms.checkpoint;
-  if (!snapshot.continues) snapshot.sweep_bytes = std::numeric_limits<std::uint64_t>::max();
+  // Only changes advance the sweep, so a table that has been emptied would keep its deleted rows in all later checkpoints.
+  const bool is_offered = std::exchange(snapshot.sweep_bytes, 0) > 0;
+  const bool is_idle_round = is_offered && snapshot.continues && log_.bytes() == 0 && fits_in_idle_round(rows_);
+  if (is_idle_round) snapshot.sweep = {};
+  if (!snapshot.continues || is_idle_round) snapshot.sweep_bytes = std::numeric_limits<std::uint64_t>::max();
   else if (snapshot.terms.sweeps && log_.bytes() > 0) snapshot.sweep_bytes = std::max(log_.bytes(), rows_.store().bytes() / kLongestRound);
   if (snapshot.sweep_bytes > 0) snapshot.scan = rows_.scan_rows(snapshot.sweep.next);
   // A copy from before a compaction has the same rows, but pins the space that the compaction freed, so it is replaced too.

@@ -352,6 +352,29 @@ class Cluster(ClusterTest):
         self.wait_until(lambda: newest_bytes() > 1_000_000, "the rows in a checkpoint")
         self.wait_until(lambda: newest_bytes() < 200_000, "the end of their lives")
 
+    def test_rows_deleted_on_disk_leave_the_checkpoints_of_an_idle_job(self):
+        self.start_nodes(1)
+        (self.folder / "changes").mkdir()
+        script = f"""CREATE TABLE t (k INT, text STRING) WITH ('connector' = 'filesystem', 'path' = '{self.folder}/changes',
+              'format' = 'debezium-json', 'source.monitor-interval' = '50 ms');
+            CREATE TABLE newest (k INT PRIMARY KEY NOT ENFORCED, text STRING) WITH ('connector' = 'print');
+            INSERT INTO newest SELECT * FROM t"""
+        self.weir("submit", self.script("newest.sql", script), "--parallelism", "1", *ON_DISK)
+        rows = [{"k": k, "text": self.chance.randbytes(500).hex()} for k in range(4000)]
+
+        def add_file(name, inserted, deleted):
+            changes = [{"op": "c", "after": row} for row in inserted] + [{"op": "d", "before": row} for row in deleted]
+            (self.folder / name).write_text("".join(json.dumps(change) + "\n" for change in changes))
+            (self.folder / name).rename(self.folder / "changes" / name)
+
+        def newest_bytes():
+            return next((checkpoint["bytes"] for checkpoint in self.checkpoints("newest")["checkpoints"]), 0)
+
+        add_file("1", rows[:2000], [])
+        self.wait_until(lambda: newest_bytes() > 1_000_000, "the rows in a checkpoint")
+        add_file("2", rows[2000:], rows[20:])  # the last round of the sweep then contains both inserts and their deletes
+        self.wait_until(lambda: 10_000 < newest_bytes() < 200_000, "a checkpoint with only the remaining rows")
+
 
 if __name__ == "__main__":
     SmallDisk.may_mount = enter_mount_namespace()
