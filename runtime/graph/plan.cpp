@@ -4,6 +4,7 @@
 #include <set>
 #include <sstream>
 #include <unordered_map>
+#include <utility>
 
 #include <weir/graph/commit_groups.hpp>
 #include <weir/graph/sink_committers.hpp>
@@ -341,7 +342,9 @@ std::set<NodeId> origins_of_time(const JobGraph& graph, NodeId last) {
 }
 
 /// InputChannel::together of each of a task's channels. Branches of one stream are idle together also where they are different edges.
+/// The channels of a direct branch also name the group of their stream's shuffled branches: see shuffled_group() in input_gate.cpp.
 std::vector<std::optional<std::uint32_t>> idle_groups(const Plan& plan, const TaskWiring& wiring) {
+  constexpr std::uint32_t kGroupBits = 16;            // as in shuffled_group()
   std::map<std::uint32_t, std::set<NodeId>> origins;  // by edge
   for (const std::uint32_t edge : wiring.input_edges) {
     const GraphEdge& graph_edge = plan.graph_edge(plan.edges[edge]);
@@ -354,13 +357,17 @@ std::vector<std::optional<std::uint32_t>> idle_groups(const Plan& plan, const Ta
     if (own == origins.end()) continue;
     const std::uint32_t from = plan.edges[own->first].from;
     const bool together = plan.vertices[from].idle_together;
-    const auto is_sibling = [&](const auto& other) {
-      const std::uint32_t other_from = plan.edges[other.first].from;
-      return other.second == own->second && (together ? plan.vertices[other_from].idle_together : other_from == from);
+    const auto is_sibling = [&](const auto& other) { return other.second == own->second && plan.edges[other.first].from == from; };
+    const auto shuffled = std::ranges::find_if(origins, [&](const auto& other) {
+      return other.second == own->second && plan.vertices[plan.edges[other.first].from].idle_together;
+    });
+    const auto has_all_senders = [&] {
+      return std::cmp_equal(std::ranges::count(wiring.input_edges, own->first), plan.vertices[from].parallelism);
     };
-    if (together) groups[channel] = std::ranges::find_if(origins, is_sibling)->first;
-    else if (std::ranges::count_if(origins, is_sibling) > 1)  // the channels of one sending task
-      groups[channel] = static_cast<std::uint32_t>(plan.edges.size()) + wiring.senders[channel].task;
+    const std::uint32_t of_sender = static_cast<std::uint32_t>(plan.edges.size()) + wiring.senders[channel].task;
+    if (together) groups[channel] = shuffled->first;
+    else if (shuffled != origins.end() && has_all_senders()) groups[channel] = ((shuffled->first + 1) << kGroupBits) | of_sender;
+    else if (std::ranges::count_if(origins, is_sibling) > 1) groups[channel] = of_sender;
   }
   return groups;
 }

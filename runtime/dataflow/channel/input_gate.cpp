@@ -2,9 +2,38 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <utility>
 
 namespace weir {
+namespace {
+
+/// A stream may reach a task both directly from its source tasks, which become idle one by one, and through a shuffle. Either branch may
+/// become active first, so the direct branch as a whole counts as one member of the shuffled branch's group. Returns that group for a
+/// channel of a direct branch. idle_groups() in plan.cpp assigns the numbers:
+///
+///   together := (shuffled group + 1, or 0) << 16 | own group
+std::optional<std::uint32_t> shuffled_group(const InputChannel& channel) {
+  constexpr std::uint32_t kGroupBits = 16;
+  const std::uint32_t upper = channel.together.value_or(0) >> kGroupBits;
+  return upper != 0 && channel.keeps_time() ? std::optional(upper - 1) : std::nullopt;
+}
+
+/// Returns the watermark of a direct branch without active channels, which is that of its most advanced sending task.
+template <class Channels>
+EventTime idle_branch_watermark(const Channels& channels, std::uint32_t group) {
+  std::map<std::optional<std::uint32_t>, EventTime> senders;
+  for (const auto& channel : channels) {
+    if (shuffled_group(channel.spec) != group) continue;
+    EventTime& least = senders.try_emplace(channel.spec.together, channel.watermark).first->second;
+    least = std::min(least, channel.watermark);
+  }
+  EventTime greatest = EventTime::min();
+  for (const auto& [sender, least] : senders) greatest = std::max(greatest, least);
+  return greatest;
+}
+
+}  // namespace
 
 InputGate::InputGate(std::vector<InputChannel> channels, Recorder recorder)
     : channels_(channels.size()), recorder_(std::move(recorder)) {
@@ -192,7 +221,9 @@ std::optional<GateEvent> InputGate::become_idle(Channel& channel, const Idle& id
   // tasks that list in turns might never all be up to date at the same moment.
   if (idle.listing.exists() && is_idle(channel)) {
     EventTime least = EventTime::max();
+    const auto group = shuffled_group(channel.spec);
     for (const Channel& other : channels_) {
+      if (group && shuffled_group(other.spec) != group) continue;  // another branch may be ahead of this one's records
       if (other.spec.keeps_time() && !other.idle && !other.at_end_of_time) least = std::min(least, other.watermark);
     }
     if (least != EventTime::max()) channel.watermark = std::max(channel.watermark, least);
@@ -402,20 +433,29 @@ bool InputGate::is_idle(const Channel& channel) const {
 std::optional<std::pair<std::uint32_t, EventTime>> InputGate::holding() const {
   // An idle channel counts all the same when one of those that it is idle with does not.
   std::vector<std::uint32_t> awake;
+  std::set<std::uint32_t> counted_branches;  // direct branches that already take part in the minimum, by shuffled group
   if (std::ranges::any_of(channels_, [this](const Channel& channel) { return is_idle(channel); })) {
     for (const Channel& channel : channels_) {
       if (!channel.spec.together || is_idle(channel)) continue;
       if (awake.empty() || awake.back() != *channel.spec.together) awake.push_back(*channel.spec.together);
+      const auto group = shuffled_group(channel.spec);
+      if (group && !channel.at_end_of_time && counted_branches.insert(*group).second) awake.push_back(*group);
     }
   }
+  const auto is_awake = [&](std::optional<std::uint32_t> group) { return group && std::ranges::find(awake, *group) != awake.end(); };
   std::optional<std::pair<std::uint32_t, EventTime>> lowest;
   for (std::uint32_t index = 0; index < channels_.size(); ++index) {
     const Channel& channel = channels_[index];
     if (!channel.spec.keeps_time()) continue;
-    if (is_idle(channel) && !(channel.spec.together && std::ranges::find(awake, *channel.spec.together) != awake.end())) continue;
     if (channel.at_end_of_time) continue;
+    EventTime watermark = channel.watermark;
+    if (is_idle(channel) && !is_awake(channel.spec.together)) {
+      const auto group = shuffled_group(channel.spec);
+      if (!group || !is_awake(group) || !counted_branches.insert(*group).second) continue;
+      watermark = idle_branch_watermark(channels_, *group);
+    }
     // Of equals the last, since watermarks mostly come in turn: then it holds until all have come.
-    if (!lowest || channel.watermark <= lowest->second) lowest = {index, channel.watermark};
+    if (!lowest || watermark <= lowest->second) lowest = {index, watermark};
   }
   return lowest;
 }
@@ -440,15 +480,22 @@ std::optional<GateEvent> InputGate::update_watermark() {
     bool all_at_end = true;
     // Channels that are idle together come to the same watermark. One that is behind has yet to wake, and to send its results.
     std::map<std::uint32_t, EventTime> groups;
+    std::set<std::uint32_t> direct_branches;  // by shuffled group
     for (const Channel& channel : channels_) {
       if (!channel.spec.keeps_time()) continue;
       all_at_end &= channel.at_end_of_time;
-      if (channel.spec.together && !channel.at_end_of_time) {
+      if (const auto group = shuffled_group(channel.spec)) {
+        direct_branches.insert(*group);
+      } else if (channel.spec.together && !channel.at_end_of_time) {
         EventTime& least = groups.try_emplace(*channel.spec.together, channel.watermark).first->second;
         least = std::min(least, channel.watermark);
       } else {
         event.time = std::max(event.time, channel.watermark);
       }
+    }
+    for (const std::uint32_t group : direct_branches) {
+      EventTime& least = groups.try_emplace(group, EventTime::max()).first->second;
+      least = std::min(least, idle_branch_watermark(channels_, group));
     }
     for (const auto& [group, least] : groups) event.time = std::max(event.time, least);
     if (event.time <= joint_ && all_at_end) {

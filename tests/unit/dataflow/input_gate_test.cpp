@@ -121,6 +121,27 @@ TEST_CASE("of channels that are idle together none is left out once one is back"
   CHECK(gate.all() == "w20");
 }
 
+TEST_CASE("a direct and a shuffled branch of one stream wait for each other, but not for an idle source task") {
+  constexpr std::uint32_t kDirect = 2 << 16;  // a branch of the stream whose shuffled group is 1
+  Gate gate({{0, {}, kDirect | 2}, {0, {}, kDirect | 3}, {1, {}, 1}});
+  for (const std::uint32_t channel : {0, 2}) gate.gate.enqueue(channel, Watermark{EventTime{5}});
+  for (const std::uint32_t channel : {0, 1, 2}) gate.gate.enqueue(channel, Idle{});
+  CHECK(gate.all() == "w5 idle");
+  std::uint32_t first = 0;
+  SUBCASE("the direct branch is first") {}
+  SUBCASE("the shuffled branch is first") { first = 2; }
+  gate.gate.enqueue(first, Watermark{EventTime{20}});
+  CHECK(gate.all() == "active");
+  gate.gate.enqueue(1, Idle{{.fingerprint = 7}});
+  CHECK(gate.all() == "");
+  gate.gate.enqueue(first, Idle{});
+  CHECK(gate.all() == "idle");
+  gate.gate.enqueue(2 - first, Watermark{EventTime{20}});
+  CHECK(gate.all() == "w20");
+  for (const std::uint32_t channel : {0, 1, 2}) gate.gate.enqueue(channel, Watermark{EventTime::max()});
+  CHECK(gate.all() == "wend");
+}
+
 TEST_CASE("a channel at the end of time counts for nothing until all are there") {
   Gate gate(std::vector<InputChannel>(2));
   gate.gate.enqueue(0, Watermark{EventTime{5}});
