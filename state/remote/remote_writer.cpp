@@ -4,6 +4,7 @@
 #include <deque>
 #include <ranges>
 #include <set>
+#include <unordered_map>
 
 #include <weir/state/remote_index.hpp>
 #include <weir/state/request_window.hpp>
@@ -17,24 +18,27 @@ constexpr int kCommitsPerListing = 100;               // a listing takes a reque
 
 /// The locations of the wanted chunks, except in packs that they fill less than half. So packs take at most twice the space of their live
 /// chunks, and compaction uploads fewer bytes than it frees.
-PackedChunks worth_keeping(const PackedChunks& uploaded, const std::vector<ChunkId>& wanted) {
-  PackedChunks kept;
-  std::map<std::string_view, std::uint64_t> live_bytes;
-  for (const ChunkId& id : wanted) {
-    const auto found = uploaded.find(id);
-    if (found == uploaded.end()) continue;
-    kept.insert(kept.end(), *found);
-    live_bytes[found->second.pack] += found->second.bytes;
+PackedChunks worth_keeping(PackedChunks uploaded, const std::vector<ChunkId>& sorted_wanted) {
+  std::unordered_map<std::string, std::uint64_t> live_bytes;
+  auto wanted = sorted_wanted.begin();
+  for (auto chunk = uploaded.begin(); chunk != uploaded.end();) {
+    while (wanted != sorted_wanted.end() && *wanted < chunk->first) ++wanted;
+    const bool is_wanted = wanted != sorted_wanted.end() && *wanted == chunk->first;
+    if (is_wanted) live_bytes[chunk->second.pack] += chunk->second.bytes;
+    chunk = is_wanted ? std::next(chunk) : uploaded.erase(chunk);
   }
-  std::erase_if(kept, [&](const auto& chunk) { return 2 * live_bytes.at(chunk.second.pack) < chunk.second.pack_bytes; });
-  return kept;
+  std::erase_if(uploaded, [&](const auto& chunk) { return 2 * live_bytes.at(chunk.second.pack) < chunk.second.pack_bytes; });
+  return uploaded;
 }
 
 std::set<std::string> objects_of_index(const std::string& name, const RemoteIndex& index) {
   std::set<std::string> objects{name};
   if (!index.checkpoint) return objects;
   for (const PackedChunks* chunks : {&index.checkpoint->chunks, &index.stored_pages}) {
-    for (const auto& [id, range] : *chunks) objects.insert(range.pack);
+    std::string_view previous;  // consecutive chunks usually share a pack
+    for (const auto& [id, range] : *chunks) {
+      if (std::exchange(previous, range.pack) != range.pack) objects.insert(range.pack);
+    }
   }
   return objects;
 }
@@ -181,9 +185,10 @@ void RemoteWriter::reuse(const std::function<bool(const ChunkId&, std::uint64_t)
 
 UploadPlan RemoteWriter::plan(const Manifest& manifest) {
   if (std::exchange(state_->has_open_plan, true)) state_->commits_until_listing = 0;  // the failed upload may have left packs
-  UploadPlan plan{state_->pack_prefix(), chunks_of({&manifest, 1})};
-  state_->reusable = worth_keeping(state_->reusable, plan.chunks);
-  std::erase_if(plan.chunks, [&](const ChunkId& id) { return state_->reusable.contains(id); });
+  const std::vector<ChunkId> wanted = chunks_of({&manifest, 1});
+  state_->reusable = worth_keeping(std::exchange(state_->reusable, {}), wanted);
+  UploadPlan plan{state_->pack_prefix(), {}};
+  std::ranges::set_difference(wanted, std::views::keys(state_->reusable), std::back_inserter(plan.chunks));
   return plan;
 }
 
@@ -197,12 +202,13 @@ void RemoteWriter::add(const PackedChunks& uploaded) {
 
 void RemoteWriter::commit(const Manifest& manifest, CheckpointAttachments attachments) {
   RemoteCheckpoint checkpoint{manifest, state_->reusable, std::move(attachments)};
-  checkpoint.chunks = checkpoint.chunks_for(manifest);
+  const bool is_as_planned = std::ranges::equal(std::views::keys(checkpoint.chunks), chunks_of({&manifest, 1}));
+  if (!is_as_planned) checkpoint.chunks = checkpoint.chunks_for(manifest);
   const std::vector<IndexPage> pages = index_pages(checkpoint);
   PackedChunks stored_pages = state_->store_pages(pages);
   const std::string content = encode_index(checkpoint, pages, stored_pages);
   state_->publish(content, {std::move(checkpoint), std::move(stored_pages)});
-  state_->reusable = newest()->chunks;
+  if (!is_as_planned) state_->reusable = newest()->chunks;
 }
 
 void RemoteWriter::clear() {
