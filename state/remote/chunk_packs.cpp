@@ -1,9 +1,11 @@
 #include <weir/state/chunk_packs.hpp>
 
 #include <algorithm>
+#include <array>
 #include <tuple>
 
 #include <weir/base/bytes.hpp>
+#include <weir/base/page_allocator.hpp>
 #include <weir/base/process_memory.hpp>
 #include <weir/state/object_fields.hpp>
 #include <weir/state/request_window.hpp>
@@ -77,19 +79,23 @@ std::uint64_t chunk_checksum(const ChunkId& id, std::string_view bytes) { return
 void upload_chunks(RemoteFolder& folder, const UploadPlan& plan, const AppendChunk& append,
                    const std::function<void(const PackedChunks&)>& uploaded) {
   const std::uint64_t full_bytes = within_memory_limit(kPackBytes);
+  std::array<std::string, kParallelStoreRequests> buffers;  // used in turn; they outlive the requests
   RequestWindow<PackedChunks> requests(uploaded);
-  for (auto next = plan.chunks.begin(); next != plan.chunks.end();) {
+  std::size_t number = 0;
+  for (auto next = plan.chunks.begin(); next != plan.chunks.end(); ++number) {
     const std::string name = plan.prefix + random_object_id();
     PackedChunks chunks;
-    std::string pack;
+    std::string& pack = buffers[number % buffers.size()];
+    pack.clear();
     pack.reserve(full_bytes + kPackSlackBytes);
+    if (number > 0) prefer_huge_pages(pack.data(), pack.capacity());  // a small upload would not fill one
     for (; next != plan.chunks.end() && pack.size() < full_bytes; ++next) {
       const std::size_t offset = pack.size();
       const std::uint64_t sum = append(*next, pack);
       chunks[*next] = {.pack = name, .offset = offset, .bytes = pack.size() - offset, .checksum = sum};
     }
     for (auto& [id, range] : chunks) range.pack_bytes = pack.size();
-    requests.start([&folder, name, pack = std::move(pack), chunks = std::move(chunks)] {
+    requests.start([&folder, name, &pack, chunks = std::move(chunks)] {
       folder.write(name, pack);
       return chunks;
     });

@@ -79,9 +79,9 @@ JobPartStore::Found JobPartStore::read(const std::vector<wire::PartName>& names)
   if (!opened) return {{}, names};
   Found found;
   for (const wire::PartName& name : names) {
-    const auto bytes = (*opened)->read({name.checkpoint, name.node, name.index, name.sequence});
-    if (!bytes) found.missing.push_back(name);
-    else found.parts.push_back({name.checkpoint, name.node, name.index, name.sequence, std::string(as_text(*bytes))});
+    std::string bytes;
+    if (!(*opened)->append_to(bytes, {name.checkpoint, name.node, name.index, name.sequence})) found.missing.push_back(name);
+    else found.parts.push_back({name.checkpoint, name.node, name.index, name.sequence, std::move(bytes)});
   }
   return found;
 }

@@ -311,3 +311,13 @@ TEST_CASE_FIXTURE(OneWriter, "a flipped bit is detected, and a mutated index wit
   }
   CHECK(refused > 100);
 }
+
+TEST_CASE("an upload of more packs than parallel requests arrives intact") {
+  MemoryFolder folder;
+  RemoteWriter writer(folder, {.holder = "a"});
+  LocalState state{1, {}};
+  for (std::uint32_t i = 0; i < 11; ++i) state.chunks[{1, 2, 0, i}].assign(5 << 20, static_cast<std::byte>(i));
+  state.upload(folder, writer);
+  CHECK(folder.list("data/").size() == 6);
+  CHECK(state.equals(folder, *read_newest_checkpoint(folder)));
+}
