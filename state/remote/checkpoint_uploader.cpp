@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <bit>
 
+#include <pthread.h>
+
 #include <weir/base/clock.hpp>
 #include <weir/base/process_memory.hpp>
 #include <weir/state/request_window.hpp>
@@ -80,6 +82,7 @@ UploaderStatus CheckpointUploader::status() const {
 }
 
 void CheckpointUploader::run() {
+  ::pthread_setname_np(::pthread_self(), "weir.upload");  // for profiles; the threads of the requests inherit it
   for (std::unique_lock lock(mutex_); !status_.is_fenced;) {
     changed_.wait(lock, [&] { return is_requested_ || is_stopped_; });
     if (is_stopped_) return;
