@@ -12,36 +12,36 @@ namespace weir::bench {
 class MemoryBucket final : public RemoteFolder {
  public:
   void write(const std::string& name, std::string_view bytes) override {
-    const std::scoped_lock lock(mutex_);
+    const std::scoped_lock lock(mutex);
     written_bytes += bytes.size();
-    objects_[name] = bytes;
+    objects[name] = bytes;
   }
   bool create(const std::string& name, std::string_view bytes) override {
-    const std::scoped_lock lock(mutex_);
-    return objects_.emplace(name, bytes).second;
+    const std::scoped_lock lock(mutex);
+    return objects.emplace(name, bytes).second;
   }
   std::optional<std::string> read(const std::string& name, RemoteRange range) override {
-    const std::scoped_lock lock(mutex_);
-    if (!objects_.contains(name)) return std::nullopt;
-    return objects_[name].substr(range.offset, range.bytes == 0 ? std::string::npos : range.bytes);
+    const std::scoped_lock lock(mutex);
+    if (!objects.contains(name)) return std::nullopt;
+    return objects[name].substr(range.offset, range.bytes == 0 ? std::string::npos : range.bytes);
   }
   std::vector<std::string> list(const std::string& folder) override {
-    const std::scoped_lock lock(mutex_);
+    const std::scoped_lock lock(mutex);
     std::vector<std::string> names;
-    for (auto at = objects_.lower_bound(folder); at != objects_.end() && at->first.starts_with(folder); ++at) names.push_back(at->first);
+    for (auto at = objects.lower_bound(folder); at != objects.end() && at->first.starts_with(folder); ++at) names.push_back(at->first);
     return names;
   }
   void remove(const std::string& name) override {
-    const std::scoped_lock lock(mutex_);
-    objects_.erase(name);
+    const std::scoped_lock lock(mutex);
+    objects.erase(name);
   }
   void interrupt() override {}
 
   static inline std::atomic<std::uint64_t> written_bytes = 0;
 
  private:
-  static inline std::mutex mutex_;
-  static inline std::map<std::string, std::string> objects_;
+  static inline std::mutex mutex;
+  static inline std::map<std::string, std::string> objects;
 };
 
 class ModelUploads {
@@ -73,12 +73,12 @@ class ModelUploads {
 
  private:
   void post(std::function<void()> act) {
-    const std::scoped_lock lock(mutex_);
+    const std::scoped_lock lock(mutex);
     posted_.push_back(std::move(act));
     has_posted_.notify_one();
   }
   std::vector<std::function<void()>> take_posted() {
-    std::unique_lock lock(mutex_);
+    std::unique_lock lock(mutex);
     has_posted_.wait(lock, [&] { return !posted_.empty(); });
     return std::exchange(posted_, {});
   }
@@ -118,7 +118,7 @@ class ModelUploads {
   ModelCluster& cluster_;
   const ModelJob& job_;
   std::uint64_t packs_ = 1'000'000'000'000'000;  // as many digits as a real name
-  std::mutex mutex_;
+  std::mutex mutex;
   std::condition_variable has_posted_;
   std::vector<std::function<void()>> posted_;
   testing::SilentServices services_;
