@@ -21,6 +21,12 @@
 namespace weir {
 namespace {
 
+std::uint64_t state_bytes_of(const JobBoard& board) {
+  std::uint64_t bytes = 0;
+  for (std::size_t task = 0; task < board.task_count; ++task) bytes += board.tasks[task].state_bytes;
+  return bytes;
+}
+
 SupervisorOptions supervisor_options(const JobActorOptions& options) {
   using Keeps = SupervisorOptions::Keeps;
   return {options.job.checkpoint, options.job.restart, options.job.last_checkpoint, options.writer ? Keeps::Checkpoints : Keeps::Nothing};
@@ -153,6 +159,7 @@ class Job final : private ChangeEnvironment {
       after_upload_.emplace_back([this, committed] { on_committed(committed); });
       return;
     }
+    if (attempt_) supervisor_.set_state_bytes(state_bytes_of(*attempt_->board()));
     supervisor_.committed(committed.checkpoint, steady_now());
   }
   void on_uploader(const UploaderEvent& event) {

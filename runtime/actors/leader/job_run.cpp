@@ -381,6 +381,9 @@ void JobRun::carry_out(effect::Commit& commit) {
     if (!applied) return job_.supervisor.commit_failed(checkpoint, applied.error().message, job_.now());
     uploads_.when_publishable(checkpoint, [this, checkpoint, is_cut] {
       if (is_cut) job_.tell_workers(wire::CutComplete{checkpoint});
+      std::uint64_t state_bytes = 0;
+      for (const auto& [number, task] : job_.live.figures) state_bytes += task.state_bytes;
+      job_.supervisor.set_state_bytes(state_bytes);
       job_.supervisor.committed(checkpoint, job_.now());
     });
   });

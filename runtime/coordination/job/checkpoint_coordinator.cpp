@@ -71,6 +71,7 @@ bool CheckpointCoordinator::committed(CheckpointId checkpoint, ProcessingTime no
   const bool all_full = std::all_of(pending_->stored.begin(), pending_->stored.end(),
                                     [](const auto& entry) { return entry.second.mode == SnapshotMode::Full; });
   chain_length_ = all_full ? 0 : chain_length_ + 1;
+  if (all_full) base_state_bytes_ = state_bytes_;
   chains_ = std::move(next_chains_);
   complete_ = checkpoint;
   parent_usable_ = true;
@@ -92,12 +93,22 @@ std::optional<ProcessingTime> CheckpointCoordinator::next_event() const {
   return followed_ ? std::nullopt : due_;
 }
 
+/// Whether the state has grown about as much as its chain, so that a full checkpoint would free little space.
+bool CheckpointCoordinator::is_mostly_growth(const PartChains::Weight& weight) const {
+  constexpr double kMaxChainPerState = 1.5;
+  constexpr std::uint64_t kMaxDeltasPerBase = 4;  // because the size of the state is an estimate
+  const bool includes_disk = chains_.is_base(shape_);
+  if (base_state_bytes_ == 0 || includes_disk || weight.delta_bytes > kMaxDeltasPerBase * weight.base_bytes) return false;
+  const double growth = static_cast<double>(state_bytes_) / static_cast<double>(base_state_bytes_);
+  return static_cast<double>(weight.base_bytes + weight.delta_bytes) <= kMaxChainPerState * growth * static_cast<double>(weight.base_bytes);
+}
+
 /// A large base is renewed seldom, so that checkpoints cost about what has changed.
 bool CheckpointCoordinator::wants_full() const {
   constexpr std::uint64_t kRenewedBytes = 4 << 20;   // of the base, on average for each checkpoint
   constexpr std::uint64_t kMostDeltaParts = 20'000;  // every manifest names them: a megabyte
   const PartChains::Weight weight = chains_.weight();
-  if (weight.delta_bytes > weight.base_bytes) return true;
+  if (weight.delta_bytes > weight.base_bytes && !is_mostly_growth(weight)) return true;
   return chain_length_ >= options_.longest_chain &&
          (chain_length_ >= weight.base_bytes / kRenewedBytes || weight.delta_parts > kMostDeltaParts);
 }

@@ -73,6 +73,8 @@ class CheckpointCoordinator {
 
   /// A task has stored its part. The manifest to commit when it was the last one; said again it is empty.
   std::optional<CommitRequest> stored(std::uint32_t task, CheckpointId checkpoint, StoredParts parts);
+  /// Before committed(): the size of the state as the tasks report it. Only its growth matters.
+  void set_state_bytes(std::uint64_t bytes) { state_bytes_ = bytes; }
   /// The manifest is durable. True when the checkpoint is thereby complete.
   bool committed(CheckpointId checkpoint, ProcessingTime now);
   void abandon(CheckpointId checkpoint);
@@ -92,6 +94,7 @@ class CheckpointCoordinator {
   };
 
   bool wants_full() const;
+  bool is_mostly_growth(const PartChains::Weight& weight) const;
   Manifest make_manifest(const PartChains& chains) const;
 
   const JobShape& shape_;  // outlives the coordinator
@@ -111,6 +114,8 @@ class CheckpointCoordinator {
   std::pair<CheckpointId, PartChains> inherited_;
   CheckpointId no_base_until_ = 0;
   std::uint32_t chain_length_ = 0;
+  std::uint64_t state_bytes_ = 0;
+  std::uint64_t base_state_bytes_ = 0;  // at the last full checkpoint
 };
 
 }  // namespace weir

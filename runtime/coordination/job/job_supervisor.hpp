@@ -127,6 +127,7 @@ class JobSupervisor {
 
   /// The next checkpoint builds on none.
   void require_full() { coordinator_.require_full(); }
+  void set_state_bytes(std::uint64_t bytes) { coordinator_.set_state_bytes(bytes); }
   /// Before the tasks are ready: see CheckpointCoordinator.
   void builds_on(const Manifest& manifest) { coordinator_.builds_on(manifest); }
 

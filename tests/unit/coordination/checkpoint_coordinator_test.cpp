@@ -186,6 +186,23 @@ TEST_CASE("deltas build on the last complete checkpoint until they outweigh it")
   CHECK(chain(bench.complete(full)) == std::vector<std::uint64_t>{4});
 }
 
+TEST_CASE("state that grows with its deltas is rewritten later than state that is updated") {
+  const auto deltas_before_full = [](std::uint64_t growth) {
+    Bench bench;
+    bench.coordinator.set_state_bytes(5000);
+    bench.complete(bench.trigger());
+    std::uint64_t deltas = 0;
+    while (!bench.coordinator.next_is_full()) {
+      bench.coordinator.set_state_bytes(5000 + ++deltas * growth);
+      bench.complete(bench.trigger(), 600);
+    }
+    return deltas;
+  };
+  CHECK(deltas_before_full(0) == 2);
+  CHECK(deltas_before_full(500) == 2);
+  CHECK(deltas_before_full(3000) == 7);
+}
+
 TEST_CASE("a chain of deltas is no longer than the options say") {
   Bench bench({.interval = {}, .longest_chain = 2});
   bench.complete(bench.trigger());
