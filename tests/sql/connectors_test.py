@@ -67,7 +67,7 @@ class Connectors(WeirTest):
     def test_every_connector_of_a_module_is_loaded_and_checks_its_options(self):
         for table in self.listing["connectors"]:
             if table["package"] and has_module(table["package"].removeprefix("weir-sql-")):
-                required = [option for option in table["options"] if option["required"]]
+                required = [option for option in table["options"] if option["required"] or option["key"] in ("catalog-type", "warehouse")]
                 values = {"url": "jdbc:postgresql://127.0.0.1:1/db", "catalog-type": "hadoop"}
                 given = {each["key"]: values.get(each["key"], "json") for each in required} | {"connector": table["name"], "nonsense": "1"}
                 options = ", ".join(f"'{key}' = '{value}'" for key, value in given.items())

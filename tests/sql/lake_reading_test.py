@@ -295,7 +295,7 @@ class Iceberg(Reading, LakeReadingTest):
         self.stop_after([1, 2])
         self.append(3)
         self.peer.table.maintenance.expire_snapshots().by_ids(read).commit()
-        self.assert_prints(self.run_on(self.stream(), 2, "--resume"), [3])
+        self.assert_prints(self.run_on(self.stream(), 1, "--resume"), [3])
 
     def test_expired_first_snapshots_are_reported(self):
         first, _, last = self.append(1), self.append(2), self.append(3)

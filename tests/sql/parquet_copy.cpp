@@ -76,7 +76,8 @@ static void append_places(weir::LakeFormat format, const std::string& path) {
   OwnFolder folder(path);
   for (const int number : {1, 2}) {
     const auto log = format == weir::LakeFormat::Delta ? weir::delta_log(folder, shape) : weir::iceberg_log(folder, shape);
-    weir::ParquetWriter writer(log->refresh(), {});
+    const weir::ParquetField schema = log->refresh();
+    weir::ParquetWriter writer(schema, {});
     weir::Batch<Place> batch;
     batch.push({static_cast<float>(number), "Oslo"}, {});
     writer.write(weir::detail::parquet_rows(batch, shape.schema), std::vector<std::uint32_t>{0});
