@@ -14,7 +14,8 @@ class IcebergMirrorTest(MirrorTest):
         require("parquet")
         self.source, self.rest, self.database = Session(product).create(), rest, f"d{uuid.uuid4().hex}"
         self.addCleanup(self.source.close)
-        hadoop = f"CREATE CATALOG lake WITH ('type' = 'iceberg', 'catalog-type' = 'hadoop', 'warehouse' = '{self.folder}/lake');"
+        hadoop = "CREATE CATALOG lake WITH ('type' = 'iceberg', 'property-version' = '1', "
+        hadoop += f"'catalog-type' = 'hadoop', 'warehouse' = '{self.folder}/lake');"
         self.catalog = rest.statement() if rest else hadoop
 
     def statement(self, options="", tables="ALL TABLES"):

@@ -84,7 +84,7 @@ site, metadata, query = sys.argv[1:]
 database = duckdb.connect(config={"autoinstall_known_extensions": False, "threads": 1})
 for name in ("avro", "iceberg"):
     database.load_extension(str(next(pathlib.Path(site).rglob(name + ".duckdb_extension"))))
-database.execute("SET TimeZone = 'UTC'")
+database.execute("SET TimeZone = 'UTC'; SET enable_progress_bar = false")
 print(json.dumps(database.execute("WITH t AS (FROM iceberg_scan(?)) " + query, [metadata]).fetchall(), default=str))
 """
 

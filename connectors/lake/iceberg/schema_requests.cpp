@@ -96,7 +96,8 @@ void set_identifiers(Json& schema, const std::vector<std::string>& primary_key) 
   const TableField columns = parse_schema(schema);
   schema.erase("identifier-field-ids");
   for (const std::string& name : primary_key) {
-    const TableField& key = required_field(columns, {name});
+    const ColumnPath path{name};
+    const TableField& key = required_field(columns, path);
     if (key.is_nested() || is_real(key))
       throw PermanentFailure("Iceberg does not allow '" + name + "' in a primary key, because it has the type " + type_text(key));
     schema["identifier-field-ids"].push_back(key.id);

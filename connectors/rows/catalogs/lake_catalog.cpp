@@ -15,6 +15,7 @@ class LakeCatalog final : public TableCatalog {
 
   TableOptions table_options(const std::string& database, const std::string& table) const override {
     TableOptions::Values values = options_.all();
+    values.erase("property-version");
     values.insert({{"connector", "iceberg"}, {"catalog-database", database}, {"catalog-table", table}});
     return TableOptions(std::move(values));
   }
