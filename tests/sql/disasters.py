@@ -124,7 +124,7 @@ class DisasterTest(CatalogTest):
         for qty in (10, 100):
             self.sell_in(shops[1::2], qty)
         self.await_progress(lambda: self.state_of(1)["records_written"], len(shops) // 2, "the output")
-        self.wait_until(lambda: len(self.written()) >= len(shops), "all rows")
+        self.await_progress(lambda: len(self.written()), len(shops), "all rows")
         self.weir("stop", "1", "--wait")
         values = (hashlib.sha256(str(shop).encode()).hexdigest() * (VALUE_BYTES // 64) for shop in shops)
         wanted = {f'{{"qty":111,"sales":3,"shop":"{hashlib.md5(value.encode()).hexdigest()}"}}': 1 for value in values}
