@@ -18,8 +18,8 @@ struct ReadOrigin {
   VersionId last = kNoVersion;   // of a bounded source
   bool has_snapshot = false;     // of `first`
   std::int64_t split_bytes = 0;
-  std::string bounds = {};    // see bounds_of()
-  bool is_confirmed = false;  // otherwise it is one task's proposal; see table_source.hpp
+  std::string bounds = {};          // see bounds_of()
+  bool is_confirmed = false;        // otherwise it is one task's proposal; see table_source.hpp
   std::int64_t first_sequence = 0;  // see TableScan::sequence_of()
 };
 WEIR_LAZY_RECORD(ReadOrigin, uuid, revision, first, last, has_snapshot, split_bytes, bounds, is_confirmed, first_sequence);
@@ -36,9 +36,9 @@ struct ReadPosition {
   std::int64_t sequence = INT64_MIN;  // these three identify a part of a file
   std::string path = {};
   std::int64_t part = 0;
-  std::int64_t row = 0;           // the next one of the file
-  VersionId base = kNoVersion;    // the version of the snapshot, or the one before the step's commit
-  VersionId commit = kNoVersion;  // known once the step has begun
+  std::int64_t row = 0;            // the next one of the file
+  VersionId base = kNoVersion;     // the version of the snapshot, or the one before the step's commit
+  VersionId commit = kNoVersion;   // known once the step has begun
   std::int64_t base_sequence = 0;  // see TableScan::sequence_of()
 
   bool is_between_steps() const { return path.empty(); }

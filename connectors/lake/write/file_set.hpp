@@ -54,7 +54,7 @@ struct FileSet {
   std::int64_t started_ms = 0;                      // when the first was finished
   bool uploading = false;                           // the store may not have all of them yet
   std::uint32_t task = 0;
-  bool owns_keys = false;  // no other task of the sink has the same keys
+  bool owns_keys = false;              // no other task of the sink has the same keys
   std::string committer_options = {};  // those that the sink asks for, as text
 
   bool has_deletes() const;

@@ -19,7 +19,7 @@ struct CatalogTable {
   std::vector<Column> columns = {};
   std::vector<std::string> primary_key = {};
   std::vector<std::string> partition_keys = {};
-  TableOptions::Values options = {};  // in addition to, or instead of, those of table_options(); a location, for example
+  TableOptions::Values options = {};     // in addition to, or instead of, those of table_options(); a location, for example
   TableOptions::Values properties = {};  // that DDL sets and shows
 };
 

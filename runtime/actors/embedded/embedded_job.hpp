@@ -39,8 +39,8 @@ struct EmbeddedJobOptions {
   std::function<void(const std::string&)> warn = [](const std::string&) {};    // called from any thread
   std::function<void(const std::string&)> inform = [](const std::string&) {};  // likewise
   StateBackend state = {};
-  std::shared_ptr<StateDisk> disk = {};  // if that uses one; owned with the tasks
-  StorageSettings storage = {};          // for savepoints at URLs
+  std::shared_ptr<StateDisk> disk = {};                   // if that uses one; owned with the tasks
+  StorageSettings storage = {};                           // for savepoints at URLs
   std::shared_ptr<CheckpointUploader> uploader = {};      // owned with the caller; the job starts and stops it
   PublishAfter publish_after = PublishAfter::Checkpoint;  // with an uploader
 };

@@ -557,7 +557,7 @@ class Job final : private ChangeEnvironment {
   ProcessingTime shared_at_;
   std::optional<FallbackPlan> fallback_;
   ProcessingTime probation_until_;
-  std::uint32_t fallbacks_ = 0;  // the number of rollbacks so far
+  std::uint32_t fallbacks_ = 0;         // the number of rollbacks so far
   CheckpointId initial_savepoint_ = 0;  // counts as uploaded
   std::vector<std::function<void()>> after_upload_;
 };

@@ -112,7 +112,7 @@ bool is_mount_point(const std::filesystem::path& directory) {
 
 /// Checks that the savepoint directory can be created, before the job is stopped for it.
 Result<void> check_can_be_made(const std::filesystem::path& directory) {
-  constexpr std::size_t kLongestDirectory = 200;  // bytes; the temporary directory next to it has a longer name
+  constexpr std::size_t kLongestDirectory = 200;     // bytes; the temporary directory next to it has a longer name
   if (is_remote_url(directory.native())) return {};  // the node that took the request has checked it, since that blocks
   std::error_code error;
   if (directory.filename().string().size() > kLongestDirectory)

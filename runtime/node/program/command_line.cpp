@@ -17,7 +17,7 @@
 namespace weir {
 namespace {
 
-constexpr std::uint32_t kMostThreads = 1024;  // far beyond what helps, and far below what a machine can start
+constexpr std::uint32_t kMostThreads = 1024;           // far beyond what helps, and far below what a machine can start
 constexpr std::uint64_t kLeastMemoryBytes = 64 << 20;  // twice what a job without state takes
 constexpr const char* kAnyAddress = "auto";            // what --dashboard without a value stands for
 constexpr const char* kUnits = "TIME is 250ms, 10s, 5min, 2h or 7d; BYTES is 512, 64KiB, 16MiB or 1GiB.";
@@ -97,7 +97,9 @@ void add_engine_options(CLI::App& app, RunOptions& run, EngineText& text) {
   const auto directory = [&](const std::string& name, auto& value, const std::string& help) {
     option(name, value, "DIR", help)->check(not_empty);
   };
-  const auto flag = [&](const std::string& name, bool& value, const std::string& help) { app.add_flag("--" + name, value, help)->group("Running"); };
+  const auto flag = [&](const std::string& name, bool& value, const std::string& help) {
+    app.add_flag("--" + name, value, help)->group("Running");
+  };
 
   option("parallelism", text.parallelism, "N [one per core: " + std::to_string(cores()) + "]", "tasks per operator")
       ->check(whole_number(1, kMaxKeyGroups));
@@ -108,13 +110,16 @@ void add_engine_options(CLI::App& app, RunOptions& run, EngineText& text) {
   directory("state-dir", run.state_dir, "directory for checkpoints; turns them on");
   option("state-limit", text.state_limit, "BYTES [the disk's capacity]", "size limit of --state-dir");
   add_state_options(app, run, text);
-  option("checkpoint-interval", text.interval, "TIME [10s]", "time between checkpoints")->each([&](const std::string&) { text.interval_given = true; });
+  option("checkpoint-interval", text.interval, "TIME [10s]", "time between checkpoints")->each([&](const std::string&) {
+    text.interval_given = true;
+  });
   option("alignment-limit", text.alignment_limit, "TIME [1s]", "alignment time after which a checkpoint becomes unaligned");
   option("retain", run.job.retained, "N [" + std::to_string(run.job.retained) + "]", "complete checkpoints to keep")
       ->check(whole_number(1, kMostRetained));
   flag("resume", text.resume, "continue from the newest checkpoint in --state-dir");
   flag("start-over", text.start_over, "delete the checkpoints in --state-dir and start from the beginning");
-  directory("from-savepoint", run.from_savepoint, "start with the state of a savepoint; with --resume: unless --state-dir has a checkpoint");
+  directory("from-savepoint", run.from_savepoint,
+            "start with the state of a savepoint; with --resume: unless --state-dir has a checkpoint");
   option("moved", text.moved, "OLD=NEW", "files named in the state have moved from OLD to NEW; may be repeated")->expected(1)->take_all();
   option("drop-state", run.plan.drop_state, "NAME",
          "discard restored state that the job lacks: OPERATOR or OPERATOR/STATE; may be repeated")
@@ -145,7 +150,8 @@ void add_job_options(CLI::App& app, CommandLine& line, EngineText& text, const O
     else if (!spec.fallback->empty()) takes += " [" + *spec.fallback + "]";
     app.add_option_function<std::string>(
            "--" + option.name, [&line, name = option.name](const std::string& value) { line.job_options[name] = value; }, spec.help)
-        ->group("Job")->option_text(takes);
+        ->group("Job")
+        ->option_text(takes);
   }
 }
 

@@ -66,12 +66,12 @@ class Scan final : public Relation {
     ColumnList columns;
     Expressions pushed_filters = {};  // filters over `paths` that every reader applies, so the connector may apply them too
     bool as_upserts = false;
-    bool timed = true;              // false if no reader uses the watermark
-    Duration watermark_grid{0};     // see RowEventTimeSpec
-    bool compacted = false;         // a changelog in batch mode: only the rows that remain are emitted, at its end
-    bool metadata_matched = false;  // see changelog_metadata.hpp
-    std::uint32_t copy = 0;         // scans with different numbers are not shared
-    bool in_order = false;          // see ReadPlan
+    bool timed = true;                        // false if no reader uses the watermark
+    Duration watermark_grid{0};               // see RowEventTimeSpec
+    bool compacted = false;                   // a changelog in batch mode: only the rows that remain are emitted, at its end
+    bool metadata_matched = false;            // see changelog_metadata.hpp
+    std::uint32_t copy = 0;                   // scans with different numbers are not shared
+    bool in_order = false;                    // see ReadPlan
     std::optional<std::uint64_t> limit = {};  // see ScanFilters
   };
 

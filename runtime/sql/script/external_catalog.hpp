@@ -49,7 +49,7 @@ class ExternalCatalog {
   std::vector<syntax::Option> written_;
   rows::TableOptions options_;
   std::shared_ptr<const rows::TableCatalog> catalog_;  // shared with the results of after() and step_of()
-  std::shared_ptr<CatalogSnapshot> snapshot_;  // shared by all catalogs of the script
+  std::shared_ptr<CatalogSnapshot> snapshot_;          // shared by all catalogs of the script
   std::string id_;
 
   // The predicted results of the script's DDL.
@@ -57,7 +57,7 @@ class ExternalCatalog {
   std::map<std::string, bool> changed_databases_;  // whether it exists; either way, none of the server's tables remains in it
 
   mutable std::shared_ptr<rows::CatalogReader> reader_;  // shared with the results of after()
-  mutable std::string failure_;  // so that a script waits for an unreachable server only once
+  mutable std::string failure_;                          // so that a script waits for an unreachable server only once
   mutable std::map<TableName, CatalogEntryPtr> entries_;
 };
 

@@ -38,12 +38,12 @@ struct ScriptSettings {
   bool no_late_rows = false;                      // late-rows: 'possible' or 'none', a promise about all sources
   bool dml_sync = false;                          // table.dml-sync
 
-  std::string job_name = {};                             // pipeline.name
-  std::optional<std::uint32_t> parallelism = {};         // parallelism.default
-  std::optional<Milliseconds> checkpoint_interval = {};  // execution.checkpointing.interval
-  std::string checkpoint_directory = {};                 // execution.checkpointing.dir
-  std::string savepoint = {};                            // execution.state-recovery.path
-  std::string savepoint_directory = {};                  // execution.checkpointing.savepoint-dir
+  std::string job_name = {};                               // pipeline.name
+  std::optional<std::uint32_t> parallelism = {};           // parallelism.default
+  std::optional<Milliseconds> checkpoint_interval = {};    // execution.checkpointing.interval
+  std::string checkpoint_directory = {};                   // execution.checkpointing.dir
+  std::string savepoint = {};                              // execution.state-recovery.path
+  std::string savepoint_directory = {};                    // execution.checkpointing.savepoint-dir
   std::optional<std::uint32_t> retained_checkpoints = {};  // execution.checkpointing.num-retained
   std::optional<PublishAfter> publish_after = {};          // weir.checkpointing.publish-after
   StorageSettings storage = {};                            // s3.* and hdfs.*
