@@ -73,12 +73,12 @@ class ModelUploads {
 
  private:
   void post(std::function<void()> act) {
-    const std::scoped_lock lock(mutex);
+    const std::scoped_lock lock(mutex_);
     posted_.push_back(std::move(act));
     has_posted_.notify_one();
   }
   std::vector<std::function<void()>> take_posted() {
-    std::unique_lock lock(mutex);
+    std::unique_lock lock(mutex_);
     has_posted_.wait(lock, [&] { return !posted_.empty(); });
     return std::exchange(posted_, {});
   }
@@ -118,7 +118,7 @@ class ModelUploads {
   ModelCluster& cluster_;
   const ModelJob& job_;
   std::uint64_t packs_ = 1'000'000'000'000'000;  // as many digits as a real name
-  std::mutex mutex;
+  std::mutex mutex_;
   std::condition_variable has_posted_;
   std::vector<std::function<void()>> posted_;
   testing::SilentServices services_;
