@@ -1,5 +1,7 @@
 #include <weir/mysql/source_server.hpp>
 
+#include <algorithm>
+
 #include <mysqld_error.h>
 
 #include <weir/base/mapped.hpp>
