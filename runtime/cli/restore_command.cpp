@@ -25,14 +25,14 @@ struct RestoreLine {
 
 /// The request is idempotent, so it is repeated for as long as the leader works on it.
 std::string await_restore(ApiClient& client, const api::RestoreRequest& request) {
-  constexpr Duration kPatience{20'000};  // for the last heartbeat of a lost cluster to expire
+  constexpr Duration kRetryTimeout{20'000};  // for the last heartbeat of a lost cluster to expire
   constexpr Duration kPause{500};
-  for (ProcessingTime deadline = steady_now() + kPatience;; std::this_thread::sleep_for(kPause)) {
+  for (ProcessingTime deadline = steady_now() + kRetryTimeout;; std::this_thread::sleep_for(kPause)) {
     try {
       return client.post("/restore", api::to_json(request));
     } catch (const NoAnswer&) {
       client.warn_once("the restore is still in progress");
-      deadline = steady_now() + kPatience;
+      deadline = steady_now() + kRetryTimeout;
     } catch (const NotReady&) {
       if (steady_now() >= deadline) throw;
     }

@@ -68,10 +68,10 @@ void CheckpointUploader::attach(const std::string& key, std::string value) {
   changed_.notify_all();
 }
 
-bool CheckpointUploader::wait(Patience patience) {
+bool CheckpointUploader::wait(WaitMode mode) {
   stop_pacing();
   std::unique_lock lock(mutex_);
-  const auto has_failed = [&] { return status_.is_fenced || (patience == Patience::UntilFailure && !status_.error.empty()); };
+  const auto has_failed = [&] { return status_.is_fenced || (mode == WaitMode::UntilFailure && !status_.error.empty()); };
   changed_.wait(lock, [&] { return has_failed() || (!is_requested_ && !is_busy_); });
   return !has_failed();
 }

@@ -54,9 +54,9 @@ class CheckpointUploader {
   /// Stores the newest checkpoint again, with one more attachment.
   void attach(const std::string& key, std::string value);
 
-  enum class Patience : std::uint8_t { ThroughOutages, UntilFailure };
+  enum class WaitMode : std::uint8_t { ThroughOutages, UntilFailure };
   /// Waits until all that was requested is uploaded and the garbage is deleted. Returns false if that has failed.
-  bool wait(Patience patience);
+  bool wait(WaitMode mode);
 
   const std::string& url() const { return url_; }
   UploaderStatus status() const;

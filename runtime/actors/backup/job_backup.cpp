@@ -88,9 +88,9 @@ void JobBackup::pursue() {
 
 /// The record must not list the job any more, or a restore would find it without a checkpoint.
 void JobBackup::remove(const ClusterRecords::Written& written) {
-  constexpr Duration kRemovalPatience{3'600'000};  // the directory may never have existed
+  constexpr Duration kRemovalTimeout{3'600'000};  // the directory may never have existed
   if (!forgotten_since_) forgotten_since_ = context_.leader.now();
-  if (context_.leader.now() - *forgotten_since_ > kRemovalPatience) {
+  if (context_.leader.now() - *forgotten_since_ > kRemovalTimeout) {
     log(NodeServices::Level::Warning, "cannot delete " + folder_.url + "; delete that folder yourself");
     is_removed_ = true;
   } else if (written.version >= version_) {

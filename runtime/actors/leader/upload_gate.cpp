@@ -38,12 +38,12 @@ void UploadGate::tell_workers() {
 }
 
 bool UploadGate::allows_end(const JobOutcome& outcome) {
-  constexpr Duration kCancelPatience{3000};  // a store that hangs takes much longer to fail
+  constexpr Duration kCancelTimeout{3000};  // a store that hangs takes much longer to fail
   const std::optional<UploadProgress> now = progress();
   if (!now || !now->status.error.empty() || outcome.state == JobOutcome::State::Failed) return true;
   if (job_.record().wish != JobWish::Cancel) return now->is_recorded && now->status.checkpoint >= job_.record().newest_checkpoint();
   if (!ending_since_) ending_since_ = job_.now();
-  return now->is_recorded || job_.now() - *ending_since_ >= kCancelPatience;
+  return now->is_recorded || job_.now() - *ending_since_ >= kCancelTimeout;
 }
 
 std::uint32_t UploadGate::retained() const {

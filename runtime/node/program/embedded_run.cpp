@@ -129,12 +129,12 @@ void take_savepoint(EmbeddedJob& job, const RunOptions& options, spdlog::logger&
 
 /// Waits for the upload of the final checkpoint. A job that has failed does not wait through an outage.
 JobOutcome finish_uploads(CheckpointUploader& uploader, JobOutcome outcome, spdlog::logger& log) {
-  using Patience = CheckpointUploader::Patience;
+  using WaitMode = CheckpointUploader::WaitMode;
   if (outcome.state == JobOutcome::State::Finished) uploader.attach(kFinishedAttachment, "");
-  if (uploader.wait(Patience::UntilFailure) || outcome.state == JobOutcome::State::Failed) return outcome;
+  if (uploader.wait(WaitMode::UntilFailure) || outcome.state == JobOutcome::State::Failed) return outcome;
   if (!uploader.status().is_fenced)
     log.warn("warning: waiting until the final checkpoint is uploaded; a second interrupt exits without it");
-  if (uploader.wait(Patience::ThroughOutages)) return outcome;
+  if (uploader.wait(WaitMode::ThroughOutages)) return outcome;
   return {JobOutcome::State::Failed, uploader.status().error};
 }
 
