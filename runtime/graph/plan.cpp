@@ -341,17 +341,22 @@ std::set<NodeId> origins_of_time(const JobGraph& graph, NodeId last) {
   return origins;
 }
 
-/// InputChannel::together of each of a task's channels. Branches of one stream are idle together also where they are different edges.
-/// The channels of a direct branch also name the group of their stream's shuffled branches: see shuffled_group() in input_gate.cpp.
-std::vector<std::optional<std::uint32_t>> idle_groups(const Plan& plan, const TaskWiring& wiring) {
-  constexpr std::uint32_t kGroupBits = 16;            // as in shuffled_group()
+/// InputChannel::together and InputChannel::shuffled_group.
+struct IdleGroups {
+  std::optional<std::uint32_t> own = {};
+  std::optional<std::uint32_t> shuffled = {};
+};
+
+/// Returns the groups of each of a task's channels. Branches of one stream are idle together also where they are different edges.
+std::vector<IdleGroups> idle_groups(const Plan& plan, const TaskWiring& wiring) {
   std::map<std::uint32_t, std::set<NodeId>> origins;  // by edge
   for (const std::uint32_t edge : wiring.input_edges) {
     const GraphEdge& graph_edge = plan.graph_edge(plan.edges[edge]);
     if (graph_edge.channel != InputChannel::Kind::Feedback && !origins.contains(edge))
       origins[edge] = origins_of_time(plan.graph, graph_edge.from);
   }
-  std::vector<std::optional<std::uint32_t>> groups(wiring.senders.size());
+  std::map<std::pair<std::uint32_t, std::optional<std::uint32_t>>, std::uint32_t> sender_groups;  // by task and shuffled group
+  std::vector<IdleGroups> groups(wiring.senders.size());
   for (std::size_t channel = 0; channel < groups.size(); ++channel) {
     const auto own = origins.find(wiring.input_edges[channel]);
     if (own == origins.end()) continue;
@@ -364,10 +369,13 @@ std::vector<std::optional<std::uint32_t>> idle_groups(const Plan& plan, const Ta
     const auto has_all_senders = [&] {
       return std::cmp_equal(std::ranges::count(wiring.input_edges, own->first), plan.vertices[from].parallelism);
     };
-    const std::uint32_t of_sender = static_cast<std::uint32_t>(plan.edges.size()) + wiring.senders[channel].task;
-    if (together) groups[channel] = shuffled->first;
-    else if (shuffled != origins.end() && has_all_senders()) groups[channel] = ((shuffled->first + 1) << kGroupBits) | of_sender;
-    else if (std::ranges::count_if(origins, is_sibling) > 1) groups[channel] = of_sender;
+    const auto of_sender = [&](std::optional<std::uint32_t> shuffled_group) {
+      const auto next = static_cast<std::uint32_t>(plan.edges.size() + sender_groups.size());
+      return IdleGroups{sender_groups.try_emplace({wiring.senders[channel].task, shuffled_group}, next).first->second, shuffled_group};
+    };
+    if (together) groups[channel].own = shuffled->first;
+    else if (shuffled != origins.end() && has_all_senders()) groups[channel] = of_sender(shuffled->first);
+    else if (std::ranges::count_if(origins, is_sibling) > 1) groups[channel] = of_sender(std::nullopt);
   }
   return groups;
 }
@@ -376,12 +384,13 @@ std::vector<std::optional<std::uint32_t>> idle_groups(const Plan& plan, const Ta
 
 std::vector<TaskInput> Plan::make_inputs(std::uint32_t task) const {
   const TaskWiring& wiring = tasks[task];
-  const std::vector<std::optional<std::uint32_t>> groups = idle_groups(*this, wiring);
+  const std::vector<IdleGroups> groups = idle_groups(*this, wiring);
   std::vector<TaskInput> inputs;
   for (std::size_t channel = 0; channel < wiring.senders.size(); ++channel) {
     const PlanEdge& edge = edges[wiring.input_edges[channel]];
     const GraphEdge& e = graph_edge(edge);
-    const InputChannel spec{e.input, e.channel, groups[channel], is_dealable(*this, edge), edge.one_to_one};
+    InputChannel spec{e.input, e.channel, groups[channel].own, is_dealable(*this, edge), edge.one_to_one};
+    if (spec.keeps_time()) spec.shuffled_group = groups[channel].shuffled;
     inputs.push_back({spec,
                       channel_label(*this, edge, tasks[wiring.senders[channel].task].index, wiring.index),
                       {},

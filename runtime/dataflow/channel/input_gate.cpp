@@ -8,23 +8,12 @@
 namespace weir {
 namespace {
 
-/// A stream may reach a task both directly from its source tasks, which become idle one by one, and through a shuffle. Either branch may
-/// become active first, so the direct branch as a whole counts as one member of the shuffled branch's group. Returns that group for a
-/// channel of a direct branch. idle_groups() in plan.cpp assigns the numbers:
-///
-///   together := (shuffled group + 1, or 0) << 16 | own group
-std::optional<std::uint32_t> shuffled_group(const InputChannel& channel) {
-  constexpr std::uint32_t kGroupBits = 16;
-  const std::uint32_t upper = channel.together.value_or(0) >> kGroupBits;
-  return upper != 0 && channel.keeps_time() ? std::optional(upper - 1) : std::nullopt;
-}
-
 /// Returns the watermark of a direct branch without active channels, which is that of its most advanced sending task.
 template <class Channels>
 EventTime idle_branch_watermark(const Channels& channels, std::uint32_t group) {
   std::map<std::optional<std::uint32_t>, EventTime> senders;
   for (const auto& channel : channels) {
-    if (shuffled_group(channel.spec) != group) continue;
+    if (channel.spec.shuffled_group != group) continue;
     EventTime& least = senders.try_emplace(channel.spec.together, channel.watermark).first->second;
     least = std::min(least, channel.watermark);
   }
@@ -221,9 +210,9 @@ std::optional<GateEvent> InputGate::become_idle(Channel& channel, const Idle& id
   // tasks that list in turns might never all be up to date at the same moment.
   if (idle.listing.exists() && is_idle(channel)) {
     EventTime least = EventTime::max();
-    const auto group = shuffled_group(channel.spec);
+    const auto group = channel.spec.shuffled_group;
     for (const Channel& other : channels_) {
-      if (group && shuffled_group(other.spec) != group) continue;  // another branch may be ahead of this one's records
+      if (group && other.spec.shuffled_group != group) continue;  // another branch may be ahead of this one's records
       if (other.spec.keeps_time() && !other.idle && !other.at_end_of_time) least = std::min(least, other.watermark);
     }
     if (least != EventTime::max()) channel.watermark = std::max(channel.watermark, least);
@@ -438,7 +427,7 @@ std::optional<std::pair<std::uint32_t, EventTime>> InputGate::holding() const {
     for (const Channel& channel : channels_) {
       if (!channel.spec.together || is_idle(channel)) continue;
       if (awake.empty() || awake.back() != *channel.spec.together) awake.push_back(*channel.spec.together);
-      const auto group = shuffled_group(channel.spec);
+      const auto group = channel.spec.shuffled_group;
       if (group && !channel.at_end_of_time && counted_branches.insert(*group).second) awake.push_back(*group);
     }
   }
@@ -450,7 +439,7 @@ std::optional<std::pair<std::uint32_t, EventTime>> InputGate::holding() const {
     if (channel.at_end_of_time) continue;
     EventTime watermark = channel.watermark;
     if (is_idle(channel) && !is_awake(channel.spec.together)) {
-      const auto group = shuffled_group(channel.spec);
+      const auto group = channel.spec.shuffled_group;
       if (!group || !is_awake(group) || !counted_branches.insert(*group).second) continue;
       watermark = idle_branch_watermark(channels_, *group);
     }
@@ -484,7 +473,7 @@ std::optional<GateEvent> InputGate::update_watermark() {
     for (const Channel& channel : channels_) {
       if (!channel.spec.keeps_time()) continue;
       all_at_end &= channel.at_end_of_time;
-      if (const auto group = shuffled_group(channel.spec)) {
+      if (const auto group = channel.spec.shuffled_group) {
         direct_branches.insert(*group);
       } else if (channel.spec.together && !channel.at_end_of_time) {
         EventTime& least = groups.try_emplace(*channel.spec.together, channel.watermark).first->second;

@@ -51,6 +51,10 @@ struct InputChannel {
   /// Whether the sender has no other channel on this edge. The task then passes its listings on, since it cannot compare them with those
   /// of the sender's sibling tasks.
   bool one_to_one = false;
+  /// A stream may reach a task both directly from its source tasks, which become idle one by one, and through a shuffle. Either branch may
+  /// become active first, so the direct branch as a whole counts as one member of the shuffled branch's group. For a channel of the direct
+  /// branch, this is the `together` of that group.
+  std::optional<std::uint32_t> shuffled_group = {};
 
   bool copies() const { return kind == Kind::Copies || kind == Kind::Table; }
   /// Whether the task's event time follows this channel's.
