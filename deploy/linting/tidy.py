@@ -73,7 +73,7 @@ def join_runs(runs: dict[str, list[Change]], groups: dict[str, str]) -> list[dic
     return list(joined.values())
 
 
-def run(runs: dict[str, list[Change]], options: list[str]) -> bool:
+def clang_tidy(runs: dict[str, list[Change]], options: list[str]) -> subprocess.CompletedProcess[str]:
     lines = [{"name": name, "lines": change.ranges} for checked in runs.values() for change in checked for name in included_as(change.path)]
     command = ["clang-tidy-22", "--quiet", "--warnings-as-errors=*", "--config-file=.clang-tidy", f"--line-filter={json.dumps(lines)}"]
     for workaround in "capnp_before_1.h", "recursive_schema.h":
@@ -82,7 +82,15 @@ def run(runs: dict[str, list[Change]], options: list[str]) -> bool:
         group.writelines(f'#include "{pathlib.Path(path).absolute()}"\n' for path in sorted(runs))
         group.flush()
         command += runs if len(runs) == 1 else ["--header-filter=.*", group.name]
-        done = subprocess.run([*command, "--", *options], capture_output=True, text=True, check=False)
+        return subprocess.run([*command, "--", *options], capture_output=True, text=True, check=False)
+
+
+def run(runs: dict[str, list[Change]], options: list[str], groups: dict[str, str]) -> bool:
+    """A source that compiles only with the headers of its group is checked in that group, so that no sample fails by chance."""
+    done = clang_tidy(runs, options)
+    others = [source for source, group in groups.items() if group == groups.get(min(runs)) and source not in runs]
+    if others and "[clang-diagnostic-error]" in done.stdout:
+        done = clang_tidy(runs | {source: [] for source in others}, options)
     if done.returncode != 0:
         print(done.stdout or done.stderr, end="", flush=True)
     return done.returncode == 0
@@ -103,10 +111,11 @@ def check(changes: list[Change], build: pathlib.Path) -> bool:
     entries = {change.path: entry_of(change.path) for change in changes}
     known = still_passed()
     known -= sample_of(known.intersection(entries.values()))
-    runs = join_runs(plan_runs([change for change in changes if entries[change.path] not in known]), commands.groups_of_sources(build))
+    groups = commands.groups_of_sources(build)
+    runs = join_runs(plan_runs([change for change in changes if entries[change.path] not in known]), groups)
     sources = commands.of_sources(build)
     with concurrent.futures.ThreadPoolExecutor(int(os.environ.get("WEIR_JOBS") or os.cpu_count() or 1)) as pool:
-        started = {pool.submit(run, together, commands.of_file(min(together), sources)): together for together in runs}
+        started = {pool.submit(run, together, commands.of_file(min(together), sources), groups): together for together in runs}
         for count, future in enumerate(concurrent.futures.as_completed(started), 1):
             print(f"[{count}/{len(runs)}] clang-tidy {' '.join(started[future])}", flush=True)
             if future.result():
