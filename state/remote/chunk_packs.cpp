@@ -8,6 +8,7 @@
 #include <weir/base/page_allocator.hpp>
 #include <weir/base/process_memory.hpp>
 #include <weir/state/object_fields.hpp>
+#include <weir/state/packed_chunk_writer.hpp>
 #include <weir/state/request_window.hpp>
 #include <weir/state/store_layout.hpp>
 
@@ -41,18 +42,10 @@ std::vector<Chunk> read_neighbours(RemoteFolder& folder, std::span<const PackedC
 
 }  // namespace
 
-// packed := { checkpoint operator task sequence offset bytes checksum pack_bytes pack:text }      an empty name repeats the previous one
 std::string encode_packed_chunks(const PackedChunks& chunks) {
-  ObjectFieldWriter out;
-  std::string_view previous;
-  for (const auto& [id, range] : chunks) {
-    out.number(id.checkpoint);
-    for (const std::uint32_t number : {id.operator_index, id.task, id.sequence}) out.number(number);
-    for (const std::uint64_t number : {range.offset, range.bytes, range.checksum, range.pack_bytes}) out.number(number);
-    out.text(range.pack == previous ? std::string_view() : range.pack);
-    previous = range.pack;
-  }
-  return std::move(out.bytes);
+  PackedChunkWriter out;
+  for (const auto& [id, range] : chunks) out.add(id, range, range.pack, range.pack_bytes);
+  return std::move(out).finish();
 }
 
 Result<PackedChunks> decode_packed_chunks(std::string_view bytes) try {

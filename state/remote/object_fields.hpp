@@ -6,6 +6,8 @@
 #include <cstdint>
 #include <random>
 
+#include <endian.h>
+
 #include <weir/base/hex.hpp>
 #include <weir/base/result.hpp>
 #include <weir/state/big_endian.hpp>
@@ -13,7 +15,10 @@
 namespace weir {
 
 struct ObjectFieldWriter {
-  void number(std::uint64_t value) { append_big_endian(bytes, value); }
+  void number(std::uint64_t value) {
+    const std::uint64_t big_endian = htobe64(value);
+    bytes.append(reinterpret_cast<const char*>(&big_endian), sizeof big_endian);
+  }
   void text(std::string_view value) {
     number(value.size());
     bytes += value;

@@ -16,12 +16,8 @@ PackedChunks RemoteCheckpoint::chunks_for(const Manifest& piece) const {
 }
 
 std::optional<RemoteCheckpoint> read_newest_checkpoint(RemoteFolder& folder) {
-  for (std::string missing;;) {  // a running writer deletes an index only after it has written a newer one
-    const std::vector<std::string> names = list_numbered_objects(folder, "index/");
-    if (names.empty()) return std::nullopt;
-    if (const auto content = read_sealed_object(folder, names.back())) return decode_index(folder, *content).checkpoint;
-    if (std::exchange(missing, names.back()) == names.back()) throw Failure("the object " + missing + " is listed but cannot be read");
-  }
+  const std::optional<IndexOutline> outline = read_newest_outline(folder);
+  return outline ? expand_index(folder, *outline).checkpoint : std::nullopt;
 }
 
 }  // namespace weir

@@ -12,10 +12,6 @@ namespace {
 constexpr std::uint64_t kAveragePageParts = 64;  // 8 KiB to rewrite for a change, and two bytes of each index for a part
 constexpr std::size_t kObjectNumberDigits = 10;
 
-bool ends_index_page(const ChunkId& id) {
-  return hash_join(hash_join(hash_integer(id.checkpoint), id.task), id.sequence) % kAveragePageParts == 0;
-}
-
 ChunkId index_page_id(std::uint64_t hash, std::uint64_t bytes) {
   return {.checkpoint = hash, .sequence = static_cast<std::uint32_t>(bytes)};
 }
@@ -42,6 +38,83 @@ void add_index_page(RemoteCheckpoint& checkpoint, std::uint64_t position, std::s
 
 }  // namespace
 
+bool ends_index_page(const ChunkId& id) {
+  return hash_join(hash_join(hash_integer(id.checkpoint), id.task), id.sequence) % kAveragePageParts == 0;
+}
+
+IndexPage encode_index_page(const Manifest& parts, std::string_view packed) {
+  ObjectFieldWriter out;
+  out.text(as_text(encode(parts)));
+  out.text(packed);
+  return {0, index_page_id(hash_bytes(out.bytes), out.bytes.size()), std::move(out.bytes)};
+}
+
+PackedChunks IndexOutline::page_locations() const { return from_index(decode_packed_chunks(stored_pages)); }
+
+std::string encode_index_outline(const IndexOutline& outline) {
+  ObjectFieldWriter out;
+  out.text(as_text(encode(outline.head.manifest)));
+  out.number(outline.head.attachments.size());
+  for (const auto& [key, value] : outline.head.attachments) {
+    out.text(key);
+    out.text(value);
+  }
+  out.bytes.reserve(out.bytes.size() + 2 * outline.stored_pages.size());
+  out.text(outline.stored_pages);
+  for (const IndexPage& page : outline.pages) {
+    out.number(page.operator_position);
+    out.number(page.id.checkpoint);
+    out.number(page.id.sequence);
+    out.text(page.content);
+  }
+  return std::move(out.bytes);
+}
+
+IndexOutline decode_index_outline(std::string_view content) {
+  ObjectFieldReader in{content};
+  IndexOutline outline{{from_index(decode_manifest(as_span(in.text())))}};
+  for (std::uint64_t left = in.number(); left > 0; --left) {
+    const std::string key(in.text());
+    outline.head.attachments[key] = in.text();
+  }
+  outline.stored_pages = in.text();
+  while (!in.rest.empty()) {
+    const std::uint64_t position = in.number();
+    const std::uint64_t hash = in.number();
+    const ChunkId id = index_page_id(hash, in.number());
+    outline.pages.push_back({position, id, std::string(in.text())});
+  }
+  return outline;
+}
+
+std::optional<IndexOutline> read_newest_outline(RemoteFolder& folder) {
+  for (std::string missing;;) {  // a running writer deletes an index only after it has written a newer one
+    const std::vector<std::string> names = list_numbered_objects(folder, "index/");
+    if (names.empty()) return std::nullopt;
+    if (const auto content = read_sealed_object(folder, names.back()))
+      return content->empty() ? std::nullopt : std::optional(decode_index_outline(*content));
+    if (std::exchange(missing, names.back()) == names.back()) throw Failure("the object " + missing + " is listed but cannot be read");
+  }
+}
+
+void read_chunk_locations(RemoteFolder& folder, const IndexOutline& outline,
+                          const std::function<void(const ChunkId&, const PackedChunks&)>& take) {
+  const auto decode = [&](const ChunkId& page, std::string_view content) {
+    ObjectFieldReader in{content};
+    in.text();  // the parts
+    take(page, from_index(decode_packed_chunks(in.text())));
+  };
+  const PackedChunks stored = outline.page_locations();
+  PackedChunks wanted;
+  for (const IndexPage& page : outline.pages) {
+    if (const auto found = stored.find(page.id); found != stored.end()) wanted.insert(*found);
+    else decode(page.id, page.content);
+  }
+  download_chunks(folder, wanted, [&](const std::vector<Chunk>& pages) {
+    for (const Chunk& page : pages) decode(page.id, as_text(page.bytes));
+  });
+}
+
 std::vector<IndexPage> index_pages(const RemoteCheckpoint& checkpoint) {
   std::vector<IndexPage> pages;
   Manifest page;
@@ -51,10 +124,7 @@ std::vector<IndexPage> index_pages(const RemoteCheckpoint& checkpoint) {
     for (const PartReference& part : parts) {
       collected.push_back(part);
       if (!ends_index_page(part.chunk) && &part != &parts.back()) continue;
-      ObjectFieldWriter out;
-      out.text(as_text(encode(page)));
-      out.text(encode_packed_chunks(checkpoint.chunks_for(page)));
-      pages.push_back({position, index_page_id(hash_bytes(out.bytes), out.bytes.size()), std::move(out.bytes)});
+      pages.emplace_back(encode_index_page(page, encode_packed_chunks(checkpoint.chunks_for(page)))).operator_position = position;
       collected.clear();
     }
   }
@@ -62,41 +132,23 @@ std::vector<IndexPage> index_pages(const RemoteCheckpoint& checkpoint) {
 }
 
 std::string encode_index(const RemoteCheckpoint& checkpoint, const std::vector<IndexPage>& pages, const PackedChunks& stored_pages) {
-  ObjectFieldWriter out;
-  out.text(as_text(encode(index_head(checkpoint.manifest))));
-  out.number(checkpoint.attachments.size());
-  for (const auto& [key, value] : checkpoint.attachments) {
-    out.text(key);
-    out.text(value);
+  IndexOutline outline{{index_head(checkpoint.manifest), {}, checkpoint.attachments}, encode_packed_chunks(stored_pages), pages};
+  for (IndexPage& page : outline.pages) {
+    if (stored_pages.contains(page.id)) page.content.clear();
   }
-  out.text(encode_packed_chunks(stored_pages));
-  for (const IndexPage& page : pages) {
-    out.number(page.operator_position);
-    out.number(page.id.checkpoint);
-    out.number(page.id.sequence);
-    out.text(stored_pages.contains(page.id) ? std::string_view() : page.content);
-  }
-  return std::move(out.bytes);
+  return encode_index_outline(outline);
 }
 
 RemoteIndex decode_index(RemoteFolder& folder, std::string_view content) {
-  if (content.empty()) return {};
-  ObjectFieldReader in{content};
-  RemoteCheckpoint checkpoint{from_index(decode_manifest(as_span(in.text())))};
-  for (std::uint64_t left = in.number(); left > 0; --left) {
-    const std::string key(in.text());
-    checkpoint.attachments[key] = in.text();
-  }
-  PackedChunks stored_pages = from_index(decode_packed_chunks(in.text()));
-  auto downloaded = download_all_chunks(folder, stored_pages);
-  while (!in.rest.empty()) {
-    const std::uint64_t position = in.number();
-    const std::uint64_t hash = in.number();
-    const ChunkId id = index_page_id(hash, in.number());
-    const std::string_view included = in.text();
-    add_index_page(checkpoint, position, included.empty() ? as_text(downloaded[id]) : included);
-  }
-  return {std::move(checkpoint), std::move(stored_pages)};
+  return content.empty() ? RemoteIndex() : expand_index(folder, decode_index_outline(content));
+}
+
+RemoteIndex expand_index(RemoteFolder& folder, const IndexOutline& outline) {
+  RemoteIndex index{outline.head, outline.page_locations()};
+  auto downloaded = download_all_chunks(folder, index.stored_pages);
+  for (const IndexPage& page : outline.pages)
+    add_index_page(*index.checkpoint, page.operator_position, page.content.empty() ? as_text(downloaded[page.id]) : page.content);
+  return index;
 }
 
 std::string object_number(std::uint64_t number) {

@@ -1,5 +1,5 @@
 // The object that makes an uploaded checkpoint complete. A large checkpoint names millions of parts, most of them unchanged, so their list
-// is divided into pages at boundaries that depend only on the parts. Pages are stored in packs like chunks, under the hash of their
+// is divided into pages (index_layout.hpp; readers accept any division). Pages are stored in packs like chunks, under the hash of their
 // content, and later indexes share them. A few new pages are stored in the index itself, which saves a request.
 //
 //   index := sealed(nothing)                                   the folder has no checkpoint
@@ -20,6 +20,30 @@ struct IndexPage {
   std::string content;
 };
 
+/// Whether a page of parts that are in no list ends with this chunk. A change thus affects only its own page.
+bool ends_index_page(const ChunkId& id);
+/// `packed` locates the parts. Leaves the operator's position to the caller.
+IndexPage encode_index_page(const Manifest& parts, std::string_view packed);
+
+/// An index without the pages that are stored in packs.
+struct IndexOutline {
+  RemoteCheckpoint head;              // without parts and chunks
+  std::string stored_pages = {};      // packed chunks
+  std::vector<IndexPage> pages = {};  // without content if stored
+
+  PackedChunks page_locations() const;
+};
+
+std::string encode_index_outline(const IndexOutline& outline);
+/// The content must not be empty.
+IndexOutline decode_index_outline(std::string_view content);
+/// Empty if no checkpoint is complete.
+std::optional<IndexOutline> read_newest_outline(RemoteFolder& folder);
+/// Passes the locations of each page's chunks to `take`, in any order. Downloads the pages a few MiB at a time.
+void read_chunk_locations(RemoteFolder& folder, const IndexOutline& outline,
+                          const std::function<void(const ChunkId& page, const PackedChunks& chunks)>& take);
+
+// The next four functions hold a whole index in memory, which takes gigabytes for a terabyte of state.
 std::vector<IndexPage> index_pages(const RemoteCheckpoint& checkpoint);
 /// Includes the content of the pages that are not among `stored_pages`.
 std::string encode_index(const RemoteCheckpoint& checkpoint, const std::vector<IndexPage>& pages, const PackedChunks& stored_pages);
@@ -29,7 +53,8 @@ struct RemoteIndex {
   PackedChunks stored_pages = {};
 };
 
-/// Downloads the pages.
+// These download the pages.
+RemoteIndex expand_index(RemoteFolder& folder, const IndexOutline& outline);
 RemoteIndex decode_index(RemoteFolder& folder, std::string_view content);
 
 /// A number in an object's name. Its fixed width makes the names sort by it.

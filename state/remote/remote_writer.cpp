@@ -4,48 +4,42 @@
 #include <deque>
 #include <ranges>
 #include <set>
-#include <unordered_map>
 
-#include <weir/state/remote_index.hpp>
+#include <weir/base/mapped.hpp>
+#include <weir/state/index_builder.hpp>
+#include <weir/state/part_list.hpp>
 #include <weir/state/request_window.hpp>
 #include <weir/state/writer_claim.hpp>
 
 namespace weir {
 namespace {
 
-constexpr std::size_t kIncludedPageBytes = 32 << 10;  // of new pages; fewer are not worth a request of their own
-constexpr int kCommitsPerListing = 100;               // a listing takes a request for every thousand packs
+constexpr int kCommitsPerListing = 100;  // a listing takes a request for every thousand packs
 
-/// The locations of the wanted chunks, except in packs that they fill less than half. So packs take at most twice the space of their live
-/// chunks, and compaction uploads fewer bytes than it frees.
-PackedChunks worth_keeping(PackedChunks uploaded, const std::vector<ChunkId>& sorted_wanted) {
-  std::unordered_map<std::string, std::uint64_t> live_bytes;
-  auto wanted = sorted_wanted.begin();
-  for (auto chunk = uploaded.begin(); chunk != uploaded.end();) {
-    while (wanted != sorted_wanted.end() && *wanted < chunk->first) ++wanted;
-    const bool is_wanted = wanted != sorted_wanted.end() && *wanted == chunk->first;
-    if (is_wanted) live_bytes[chunk->second.pack] += chunk->second.bytes;
-    chunk = is_wanted ? std::next(chunk) : uploaded.erase(chunk);
+/// Deletes the objects, and erases them from `existing`.
+void remove_objects(RemoteFolder& folder, std::span<const std::string> names, std::set<std::string>& existing) {
+  constexpr std::size_t kMostPerThread = 64;  // starting a thread costs about as much as a request
+  const std::size_t per_thread = std::clamp<std::size_t>(names.size() / kParallelStoreRequests, 1, kMostPerThread);
+  RequestWindow<std::span<const std::string>> requests([&](std::span<const std::string> removed) {
+    for (const std::string& name : removed) existing.erase(name);
+  });
+  for (std::size_t first = 0; first < names.size(); first += per_thread) {
+    requests.start([&folder, some = names.subspan(first, std::min(per_thread, names.size() - first))] {
+      for (const std::string& name : some) folder.remove(name);
+      return some;
+    });
   }
-  std::erase_if(uploaded, [&](const auto& chunk) { return 2 * live_bytes.at(chunk.second.pack) < chunk.second.pack_bytes; });
-  return uploaded;
-}
-
-std::set<std::string> objects_of_index(const std::string& name, const RemoteIndex& index) {
-  std::set<std::string> objects{name};
-  if (!index.checkpoint) return objects;
-  for (const PackedChunks* chunks : {&index.checkpoint->chunks, &index.stored_pages}) {
-    std::string_view previous;  // consecutive chunks usually share a pack
-    for (const auto& [id, range] : *chunks) {
-      if (std::exchange(previous, range.pack) != range.pack) objects.insert(range.pack);
-    }
-  }
-  return objects;
+  requests.finish();
 }
 
 }  // namespace
 
 struct RemoteWriter::State {
+  struct Retained {
+    std::string name;
+    EncodedPages pages;
+  };
+
   State(RemoteFolder& remote, RemoteWriterOptions given) : folder(remote), options(std::move(given)), claim(folder, options) {}
 
   std::string stamp(std::uint64_t number) const { return object_number(claim.epoch()) + "-" + object_number(number); }
@@ -54,12 +48,15 @@ struct RemoteWriter::State {
   /// Copies the newest index into this epoch, and finds the older ones to retain.
   void adopt() {
     std::vector<std::string> names = list_numbered_objects(folder, "index/");
-    if (names.empty() || options.claim == RemoteWriterOptions::Claim::StartOver) return publish("", {});
+    if (names.empty() || options.claim == RemoteWriterOptions::Claim::StartOver) return publish({});
     const std::optional<std::string> content = read_sealed_object(folder, names.back());
     if (!content) throw Failure("another writer has deleted " + names.back());
-    publish(*content, decode_index(folder, *content));
+    if (content->empty()) return publish({});
+    const IndexOutline outline = decode_index_outline(*content);
+    publish({outline, read_pages(outline, &locations)});
+    remember_newest_pages();
     names.pop_back();
-    if (newest.checkpoint) retain_older(names, *content);
+    retain_older(names, *content);
   }
 
   void retain_older(const std::vector<std::string>& names, std::string newer) {
@@ -68,7 +65,7 @@ struct RemoteWriter::State {
       try {
         std::string content = read_sealed_object(folder, name).value_or("");
         if (content.empty()) return;
-        if (content != newer) retained.push_back(objects_of_index(name, decode_index(folder, content)));
+        if (content != newer) retained.push_back({name, read_pages(decode_index_outline(content), nullptr)});
         newer = std::move(content);
       } catch (const PermanentFailure&) {
         continue;  // a corrupt checkpoint is not worth retaining
@@ -76,95 +73,132 @@ struct RemoteWriter::State {
     }
   }
 
+  /// Downloads only the pages that the newest index does not share.
+  EncodedPages read_pages(IndexOutline outline, ChunkLocations* into) {
+    const PackedChunks stored = outline.page_locations();
+    EncodedPages pages;
+    std::erase_if(outline.pages, [&](const IndexPage& page) {
+      const auto shared = earlier_pages.find(page.id);
+      if (shared == earlier_pages.end() || !stored.contains(page.id) || shared->second->stored.range() != stored.at(page.id)) return false;
+      pages.push_back(shared->second);
+      return true;
+    });
+    read_chunk_locations(folder, outline, [&](const ChunkId& id, const PackedChunks& chunks) {
+      EncodedPage& page = *pages.emplace_back(std::make_shared<EncodedPage>(EncodedPage{id}));
+      if (stored.contains(id)) page.stored = packs.locate(stored.at(id));
+      for (const auto& [chunk, range] : chunks) {
+        PackLocation location = packs.locate(range);
+        if (page.packs.empty() || page.packs.back() != location.pack) page.packs.push_back(location.pack);
+        if (into != nullptr) into->add(chunk, std::move(location));
+      }
+    });
+    return pages;
+  }
+
+  void remember_newest_pages() {
+    for (const EncodedPagePtr& page : retained.front().pages) {
+      if (page->stored.pack) earlier_pages.try_emplace(page->id, page);
+    }
+  }
+
   /// Each try has its own name, because the write of a failed one may still arrive.
-  void publish(std::string_view content, RemoteIndex index) {
+  void publish(ReferencedIndex index) {
     const std::string name = "index/" + stamp(++sequence);
-    existing.insert(name);
-    folder.write(name, seal_object(content));
+    indexes.insert(name);
+    folder.write(name, seal_object(index.outline ? encode_index_outline(*index.outline) : ""));
     if (!claim.confirm()) {
-      forget_packs_if([](const std::string&) { return true; });
+      find_lost_packs({});
+      commits_until_listing = 0;
       throw Failure("the checkpoint directory was deleted; all state will be uploaded again");
     }
-    const bool is_same = index.checkpoint && newest.checkpoint && index.checkpoint->manifest == newest.checkpoint->manifest;
-    if (is_same) retained.pop_front();
-    retained.push_front(objects_of_index(name, index));
-    retained.resize(index.checkpoint ? std::min(retained.size(), std::max<std::size_t>(options.retained, 1)) : 1);
-    existing.insert(retained.front().begin(), retained.front().end());
-    newest = std::move(index);
-    newest_name = name;
+    if (index.outline && newest && index.outline->head.manifest == newest->head.manifest) retained.pop_front();
+    retained.push_front({name, std::move(index.pages)});
+    retained.resize(index.outline ? std::min(retained.size(), std::max<std::size_t>(options.retained, 1)) : 1);
+    newest = std::move(index.outline);
+    expanded.reset();
     ++round;
     first_open_pack = pack_prefix();
     --commits_until_listing;
     has_open_plan = false;
+    is_settled = true;
   }
 
-  /// Returns the locations of the pages that the index need not include.
-  PackedChunks store_pages(const std::vector<IndexPage>& pages) const {
-    std::map<ChunkId, std::string_view> contents;
-    for (const IndexPage& page : pages) contents.emplace(page.id, page.content);
-    UploadPlan plan{pack_prefix(), {}};
-    std::ranges::copy(std::views::keys(contents), std::back_inserter(plan.chunks));
-    PackedChunks stored = worth_keeping(newest.stored_pages, plan.chunks);
-    std::erase_if(plan.chunks, [&](const ChunkId& id) { return stored.contains(id); });
-    std::size_t new_bytes = 0;
-    for (const ChunkId& id : plan.chunks) new_bytes += contents.at(id).size();
-    if (new_bytes <= kIncludedPageBytes) return stored;
-    const auto append = [&](const ChunkId& id, std::string& pack) {
-      pack += contents.at(id);
-      return chunk_checksum(id, contents.at(id));
-    };
-    upload_chunks(folder, plan, append, [&](const PackedChunks& packed) { stored.insert(packed.begin(), packed.end()); });
-    return stored;
+  /// Forgets all lists, since their ids may repeat too.
+  void begin_history(const ChunkLocations::Filter& keeps) {
+    laid_out.reset();
+    layout.emplace(locations);
+    locations.reset(keeps);
   }
 
-  /// Returns their number.
-  std::size_t forget_packs_if(const std::function<bool(const std::string&)>& is_lost) {
-    std::set<std::string> lost;
-    for (PackedChunks* chunks : {&reusable, &newest.stored_pages}) {
-      for (const auto& [id, range] : *chunks) {
-        if (is_lost(range.pack)) lost.insert(range.pack);
-      }
-      std::erase_if(*chunks, [&](const auto& chunk) { return lost.contains(chunk.second.pack); });
-    }
-    return lost.size();
+  /// Call it before anything is uploaded or forgotten.
+  void begin_upload() {
+    if (!layout) begin_history([](const ChunkId&, const PackLocation&) { return false; });
+    is_settled = false;
+  }
+
+  void lay_out(const Manifest& manifest, const ReadPartLists& read) {
+    laid_out.reset();
+    layout->update(manifest, read);
+    laid_out = manifest;
   }
 
   std::size_t list_objects() {
-    std::set<std::string> listed;
-    for (const char* subfolder : {"writers/", "index/", "data/"})
-      std::ranges::move(list_numbered_objects(folder, subfolder), std::inserter(listed, listed.end()));
-    existing = std::move(listed);
+    const auto list = [&](const char* subfolder) {
+      const std::vector<std::string> names = list_numbered_objects(folder, subfolder);
+      return std::set(names.begin(), names.end());
+    };
+    claims = list("writers/");
+    indexes = list("index/");
+    const std::size_t lost = find_lost_packs(list_numbered_objects(folder, "data/"));
     commits_until_listing = kCommitsPerListing;
-    return forget_packs_if([&](const std::string& pack) { return !existing.contains(pack); });
+    return lost;
+  }
+
+  /// Returns how many of them the newest checkpoint needs.
+  std::size_t find_lost_packs(const std::vector<std::string>& existing) {
+    std::set<PackPtr> lost = packs.on_listed(existing);
+    if (lost.empty() || retained.empty()) return 0;
+    if (layout) layout->drop_outdated_encodings();
+    std::size_t needed = 0;
+    for (const EncodedPagePtr& page : retained.front().pages) {
+      needed += lost.erase(page->stored.pack);
+      for (const PackPtr& pack : page->packs) needed += lost.erase(pack);
+    }
+    if (needed > 0) is_settled = false;
+    return needed;
   }
 
   /// Names from `end` on belong to an upload in progress or to a later writer.
-  void remove_unneeded(const std::string& subfolder, const std::string& end) {
-    const std::vector<std::string> candidates(existing.lower_bound(subfolder), existing.lower_bound(end));
-    RequestWindow<std::string> requests([&](const std::string& removed) { existing.erase(removed); });
-    for (const std::string& name : candidates) {
-      if (std::ranges::any_of(retained, [&](const auto& objects) { return objects.contains(name); })) continue;
-      requests.start([this, name] {
-        folder.remove(name);
-        return name;
-      });
-    }
-    requests.finish();
+  void remove_unneeded(std::set<std::string>& existing, const std::string& end) {
+    std::vector<std::string> names(existing.begin(), existing.lower_bound(end));
+    for (const Retained& index : retained) std::erase(names, index.name);
+    remove_objects(folder, names, existing);
   }
 
   RemoteFolder& folder;
   const RemoteWriterOptions options;
   const WriterClaim claim;
-  std::uint64_t sequence = 0;  // of the last index that was tried
-  std::uint64_t round = 0;     // of the packs that are being uploaded
-  RemoteIndex newest;
-  std::string newest_name;
-  std::string first_open_pack;                 // the prefix right after the last commit
-  PackedChunks reusable;                       // of the newest checkpoint, and uploaded since
-  std::deque<std::set<std::string>> retained;  // the objects of each checkpoint, newest first
-  std::set<std::string> existing;              // as far as is known
+  std::uint64_t sequence = 0;   // of the last index that was tried
+  std::uint64_t round = 0;      // of the packs that are being uploaded
+  std::string first_open_pack;  // the prefix right after the last commit
   int commits_until_listing = 0;
   bool has_open_plan = false;
+  bool is_settled = false;  // no upload has begun since the last commit, and none of that commit's packs is lost
+
+  // The objects in the folder, as far as they are known.
+  std::set<std::string> claims;
+  std::set<std::string> indexes;
+  PackTable packs;  // outlives the members below
+
+  std::deque<Retained> retained;  // newest first
+  std::optional<IndexOutline> newest;
+  std::optional<RemoteCheckpoint> expanded;  // the newest, on demand
+
+  // The next index. It names only packs of the newest one, and packs from first_open_pack on.
+  ChunkLocations locations;
+  std::optional<IndexLayout> layout;  // empty until it is decided which chunks are reused
+  std::optional<Manifest> laid_out;
+  EncodedPagesById earlier_pages;  // the stored pages of the newest index, unless the layout has them
 };
 
 RemoteWriter::RemoteWriter(RemoteFolder& folder, RemoteWriterOptions options)
@@ -174,55 +208,96 @@ RemoteWriter::RemoteWriter(RemoteFolder& folder, RemoteWriterOptions options)
 
 RemoteWriter::~RemoteWriter() = default;
 
-const std::optional<RemoteCheckpoint>& RemoteWriter::newest() const { return state_->newest.checkpoint; }
+const std::optional<RemoteCheckpoint>& RemoteWriter::newest() const {
+  if (state_->newest && !state_->expanded) state_->expanded = expand_index(state_->folder, *state_->newest).checkpoint;
+  return state_->expanded;
+}
+
+std::optional<RemoteCheckpoint> RemoteWriter::newest_head() const {
+  return state_->newest ? std::optional(state_->newest->head) : std::nullopt;
+}
+
+std::optional<PackRange> RemoteWriter::locate(const ChunkId& id) const {
+  const PackLocation* location = state_->layout ? state_->locations.find(id) : nullptr;
+  return location != nullptr ? std::optional(location->range()) : std::nullopt;
+}
 
 void RemoteWriter::reuse(const std::function<bool(const ChunkId&, std::uint64_t)>& is_same) {
   ++state_->round;
   state_->commits_until_listing = 0;
-  state_->reusable = newest() ? newest()->chunks : PackedChunks();
-  std::erase_if(state_->reusable, [&](const auto& chunk) { return !is_same(chunk.first, chunk.second.checksum); });
+  state_->remember_newest_pages();
+  state_->begin_history([&](const ChunkId& id, const PackLocation& location) {
+    const bool keeps = location.pack->name < state_->first_open_pack && is_same(id, location.checksum);
+    if (!keeps) state_->is_settled = false;
+    return keeps;
+  });
 }
 
 UploadPlan RemoteWriter::plan(const Manifest& manifest) {
-  if (std::exchange(state_->has_open_plan, true)) state_->commits_until_listing = 0;  // the failed upload may have left packs
-  const std::vector<ChunkId> wanted = chunks_of({&manifest, 1});
-  state_->reusable = worth_keeping(std::exchange(state_->reusable, {}), wanted);
-  UploadPlan plan{state_->pack_prefix(), {}};
-  std::ranges::set_difference(wanted, std::views::keys(state_->reusable), std::back_inserter(plan.chunks));
+  const ListedUploadPlan listed = plan(manifest, nullptr);
+  return {listed.prefix, map_keys(listed.roots)};
+}
+
+ListedUploadPlan RemoteWriter::plan(const Manifest& manifest, const ReadPartLists& read) {
+  State& state = *state_;
+  if (std::exchange(state.has_open_plan, true)) state.commits_until_listing = 0;  // the failed upload may have left packs
+  state.begin_upload();
+  state.lay_out(manifest, read);
+  state.locations.forget_unreferenced();
+  state.locations.retire_sparse_packs();
+  state.layout->drop_outdated_encodings();
+  ListedUploadPlan plan{state.pack_prefix()};
+  for (const auto& [position, page] : state.layout->pages()) {
+    if (!page->encoded) state.layout->add_missing(*page, plan);
+  }
   return plan;
 }
 
 void RemoteWriter::add(const PackedChunks& uploaded) {
   const std::string prefix = state_->pack_prefix();
-  for (const auto& chunk : uploaded) {
-    state_->existing.insert(chunk.second.pack);
-    if (chunk.second.pack.starts_with(prefix)) state_->reusable.insert(chunk);
+  for (const auto& [id, range] : uploaded) {
+    PackLocation location = state_->packs.locate(range);  // an ignored pack thus becomes known as garbage
+    if (range.pack.starts_with(prefix)) state_->locations.add(id, std::move(location));
   }
 }
 
 void RemoteWriter::commit(const Manifest& manifest, CheckpointAttachments attachments) {
-  RemoteCheckpoint checkpoint{manifest, state_->reusable, std::move(attachments)};
-  const bool is_as_planned = std::ranges::equal(std::views::keys(checkpoint.chunks), chunks_of({&manifest, 1}));
-  if (!is_as_planned) checkpoint.chunks = checkpoint.chunks_for(manifest);
-  const std::vector<IndexPage> pages = index_pages(checkpoint);
-  PackedChunks stored_pages = state_->store_pages(pages);
-  const std::string content = encode_index(checkpoint, pages, stored_pages);
-  state_->publish(content, {std::move(checkpoint), std::move(stored_pages)});
-  if (!is_as_planned) state_->reusable = newest()->chunks;
+  State& state = *state_;
+  state.begin_upload();
+  if (state.laid_out != manifest) {
+    WEIR_CHECK(!has_part_lists(manifest), "a manifest with part lists is committed without a plan", manifest.checkpoint);
+    state.lay_out(manifest, nullptr);
+  }
+  state.locations.forget_unreferenced();
+  IndexBuilder builder({state.folder, state.packs, state.locations, *state.layout, state.earlier_pages, state.pack_prefix()});
+  state.publish(std::move(builder).build(std::move(attachments)));
+  state.earlier_pages.clear();
+}
+
+bool RemoteWriter::can_recommit(std::uint64_t checkpoint) const {
+  return state_->is_settled && state_->newest && state_->newest->head.manifest.checkpoint == checkpoint;
+}
+
+void RemoteWriter::recommit(CheckpointAttachments attachments) {
+  WEIR_CHECK(state_->is_settled && state_->newest, "the newest checkpoint cannot be committed again");
+  ReferencedIndex index{state_->newest, state_->retained.front().pages};
+  index.outline->head.attachments = std::move(attachments);
+  state_->publish(std::move(index));
 }
 
 void RemoteWriter::clear() {
-  state_->reusable.clear();
-  state_->newest.stored_pages.clear();
-  state_->publish("", {});
+  state_->layout.reset();
+  state_->begin_upload();
+  state_->earlier_pages.clear();
+  state_->publish({});
   state_->commits_until_listing = 0;
 }
 
 std::size_t RemoteWriter::collect_garbage() {
   const std::size_t lost = state_->commits_until_listing <= 0 ? state_->list_objects() : 0;
-  state_->remove_unneeded("index/", state_->newest_name);  // first, so that no index outlives its packs
-  state_->remove_unneeded("data/", state_->first_open_pack);
-  state_->remove_unneeded("writers/", state_->claim.name());
+  state_->remove_unneeded(state_->indexes, state_->retained.front().name);  // first, so that no index outlives its packs
+  state_->remove_unneeded(state_->packs.unreferenced(), state_->first_open_pack);
+  state_->remove_unneeded(state_->claims, state_->claim.name());
   return lost;
 }
 

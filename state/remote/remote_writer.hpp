@@ -9,9 +9,10 @@
 // this checkpoint needs. The new writer copies the index into its own epoch, so a late index of the predecessor is never the newest.
 //
 // After a Failure, call plan() again, with the same or a newer checkpoint; packs that were added are not uploaded twice. The constructor,
-// commit(), clear() and collect_garbage() block. One thread at a time.
+// newest(), commit(), recommit(), clear() and collect_garbage() block. One thread at a time.
 #pragma once
 
+#include <weir/state/listed_upload.hpp>
 #include <weir/state/remote_checkpoint.hpp>
 
 namespace weir {
@@ -43,7 +44,12 @@ class RemoteWriter {
   RemoteWriter(const RemoteWriter&) = delete;
   RemoteWriter& operator=(const RemoteWriter&) = delete;
 
+  /// The first call for a checkpoint downloads its whole index. The result is valid until the next commit.
   const std::optional<RemoteCheckpoint>& newest() const;
+  /// The same without parts and chunks, which needs no request.
+  std::optional<RemoteCheckpoint> newest_head() const;
+  /// Empty unless the chunk is uploaded and can be reused.
+  std::optional<PackRange> locate(const ChunkId& id) const;
 
   /// Chunk ids repeat when a job goes back to an older checkpoint, so a new writer reuses no uploaded chunk. This selects the chunks of
   /// newest() that are the same in the job's current history, and forgets all others. Call it again whenever the job goes back.
@@ -51,10 +57,17 @@ class RemoteWriter {
 
   /// The chunks to upload: the new ones, and those in packs that are more than half garbage.
   UploadPlan plan(const Manifest& manifest);
+  /// The same for a manifest with part lists, of which it reads only the new ones. commit() must get this manifest too. The index names
+  /// the members in place of each list, and has the lists themselves as the parts of an additional operator without a name.
+  ListedUploadPlan plan(const Manifest& manifest, const ReadPartLists& read);
   /// Ignores packs that were planned before the last commit() or reuse().
   void add(const PackedChunks& uploaded);
   /// When this returns, the checkpoint is durable and every later writer sees it. Throws WriterFenced, and Failure if a chunk is missing.
   void commit(const Manifest& manifest, CheckpointAttachments attachments = {});
+  /// Whether this is the newest checkpoint, no other upload has begun since, and none of its packs is known to be lost.
+  bool can_recommit(std::uint64_t checkpoint) const;
+  /// If so, this commits it again with other attachments, without the need for its manifest or its lists.
+  void recommit(CheckpointAttachments attachments);
   /// Discards all checkpoints atomically. collect_garbage() then deletes their objects.
   void clear();
 

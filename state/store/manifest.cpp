@@ -4,6 +4,7 @@
 #include <array>
 #include <map>
 #include <optional>
+#include <tuple>
 #include <utility>
 
 #include <capnp/message.h>
@@ -47,13 +48,12 @@ std::optional<ChunkKind> from_stored(schema::ChunkKind kind) {
   return found == kStoredChunkKinds.end() ? std::nullopt : std::optional(found->first);
 }
 
-using TableIndex = std::map<std::pair<std::string, std::string>, capnp::uint>;
+using TableIndex = std::map<std::tuple<const std::string&, const std::string&>, capnp::uint>;  // refers to the manifest
 
 TableIndex tables_of(const Manifest& manifest) {
   TableIndex tables;
   for (const OperatorParts& operator_parts : manifest.operators) {
-    for (const PartReference& part : operator_parts.parts)
-      tables.try_emplace({part.table, part.schema}, 0);
+    for (const PartReference& part : operator_parts.parts) tables.try_emplace(std::tie(part.table, part.schema), 0);
   }
   capnp::uint next = 0;
   for (auto& [table, index] : tables) index = next++;
@@ -65,7 +65,7 @@ void write_part(const PartReference& part, const TableIndex& tables, schema::Par
   stored.setOperator(part.chunk.operator_index);
   stored.setTask(part.chunk.task);
   stored.setSequence(part.chunk.sequence);
-  stored.setTable(tables.at({part.table, part.schema}));
+  stored.setTable(tables.at(std::tie(part.table, part.schema)));
   if (!part.is_inherited) stored.setKind(to_stored(part.kind));
   else stored.setKind(part.kind == ChunkKind::Entries ? schema::ChunkKind::INHERITED_ENTRIES : schema::ChunkKind::INHERITED_TOMBSTONES);
   stored.setRows(part.rows);
@@ -151,8 +151,8 @@ std::vector<std::byte> encode(const Manifest& manifest) {
   const TableIndex tables = tables_of(manifest);
   auto stored_tables = root.initTables(static_cast<capnp::uint>(tables.size()));
   for (const auto& [table, index] : tables) {
-    stored_tables[index].setName(table.first);
-    stored_tables[index].setSchema(table.second);
+    stored_tables[index].setName(std::get<0>(table));
+    stored_tables[index].setSchema(std::get<1>(table));
   }
   auto operators = root.initOperators(static_cast<capnp::uint>(manifest.operators.size()));
   for (capnp::uint i = 0; i < operators.size(); ++i) {

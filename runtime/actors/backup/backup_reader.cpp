@@ -8,21 +8,9 @@
 #include <weir/base/parse_whole.hpp>
 #include <weir/base/text.hpp>
 #include <weir/coordination/catalog_rules.hpp>
+#include <weir/state/newest_index.hpp>
 
 namespace weir::backup {
-namespace {
-
-std::optional<RemoteCheckpoint> read_and_check_packs(RemoteFolder& folder) {
-  std::optional<RemoteCheckpoint> newest = read_newest_checkpoint(folder);
-  if (!newest) return newest;
-  const std::vector<std::string> packs = folder.list("data/");
-  for (const auto& [chunk, range] : newest->chunks) {
-    if (!std::ranges::binary_search(packs, range.pack)) throw Failure("the object " + range.pack + " is missing");
-  }
-  return newest;
-}
-
-}  // namespace
 
 BackupReader::BackupReader(const BackupContext& context, StorageThread& thread, api::RestoreRequest request)
     : context_(context),
@@ -78,7 +66,7 @@ FoundBackup BackupReader::inspect(const std::string& id) {
                   " also has this backup, which would be overwritten; restore from there, or give the nodes another directory");
   found.is_alive = is_alive(found);
   if (found.is_alive && !request_.dry_run && !request_.force) return found;
-  read_jobs(found, found.is_alive ? read_newest_checkpoint : read_and_check_packs);  // a running cluster deletes packs at any time
+  read_jobs(found, found.is_alive ? read_newest_head : read_head_and_check_packs);  // a running cluster deletes packs at any time
   read_code(found);
   return found;
 }
@@ -86,7 +74,7 @@ FoundBackup BackupReader::inspect(const std::string& id) {
 /// The records go first, because a cluster uploads no job that they do not list.
 FoundBackup BackupReader::take_over(const std::string& id) {
   const ReadNewest claim = [this](RemoteFolder& folder) {
-    return RemoteWriter(folder, context_.writer(RemoteWriterOptions::Claim::TakeOver)).newest();
+    return RemoteWriter(folder, context_.writer(RemoteWriterOptions::Claim::TakeOver)).newest_head();
   };
   FoundBackup found = read_record(id, claim);
   std::map<std::string, StorageLocation> others{{context_.defaults.location.url, context_.defaults.location}};

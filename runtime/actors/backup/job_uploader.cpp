@@ -4,12 +4,11 @@
 
 #include <weir/actors/part_names.hpp>
 #include <weir/base/mapped.hpp>
-#include <weir/state/part_list.hpp>
 
 namespace weir::backup {
 namespace {
 
-constexpr std::uint64_t kUploadBatchBytes = 32 << 20;  // a node holds a batch in memory, and its checkpoints wait while it reads one
+constexpr std::uint64_t kUploadBatchBytes = 32 << 20;  // a pack for each parallel request; a node of release 0.20 holds it in memory
 
 }  // namespace
 
@@ -43,7 +42,7 @@ void JobUploader::remove(const Done& done) {
 
 void JobUploader::read_job(const std::function<void(const StorageResult<JobRecord>&)>& done) {
   const auto work = [this] {
-    const std::optional<RemoteCheckpoint>& newest = writer().newest();
+    const std::optional<RemoteCheckpoint> newest = writer().newest_head();
     if (!newest) throw Failure("no checkpoint was uploaded");
     return attached_job(*newest, context_.cipher);
   };
@@ -59,64 +58,60 @@ RemoteWriter& JobUploader::writer() {
 }
 
 void JobUploader::write(const JobRecord& job) {
-  const std::optional<RemoteCheckpoint>& newest = writer().newest();
-  // No node may have the parts of a checkpoint that was just restored.
-  const bool has_parts = is_whole_ && newest && newest->manifest.checkpoint == job.newest_checkpoint();
-  const Manifest manifest = has_parts ? newest->manifest : expanded(job.manifests.front());
-  is_whole_ = false;
-  if (!has_parts) upload_parts(job.manifests.front(), writer().plan(manifest));
-  unpinned_ = 0;
-  writer().commit(manifest, attachments_of(job, context_.cipher));
+  if (writer().can_recommit(job.newest_checkpoint())) {  // no node may have the parts of a checkpoint that was just restored
+    unpinned_ = 0;
+    writer().recommit(attachments_of(job, context_.cipher));
+  } else {
+    list_holders_.clear();
+    upload_parts(writer().plan(job.manifests.front(), [this](const WantedLists& lists) { return read_lists(lists); }));
+    writer().commit(job.manifests.front(), attachments_of(job, context_.cipher));
+  }
   std::size_t lost = 0;
   cleanup_.run(context_.services, [&] { lost = writer().collect_garbage(); });
   if (lost > 0) throw Failure("objects were deleted from " + location_.url + "; uploading them again");
-  is_whole_ = true;
 }
 
-/// Returns the manifest without lists. An additional operator without a name has the lists themselves, which a restored job reads.
-Manifest JobUploader::expanded(const Manifest& manifest) {
-  if (!has_part_lists(manifest)) return manifest;
-  ListExpansion expansion(manifest);
-  std::set<ChunkId> used;
-  for (std::vector<ChunkId> next = expansion.next(); !next.empty(); next = expansion.next()) {
-    read_lists(next);
-    for (const ChunkId& list : next) expansion.add(list, lists_.at(list)).or_throw();
-    used.insert(next.begin(), next.end());
-  }
-  std::erase_if(lists_, [&](const auto& list) { return !used.contains(list.first); });
-  Manifest flat = std::move(expansion).finish().or_throw();
-  std::vector<PartReference>& parts = flat.operators.emplace_back().parts;
-  for (const auto& [list, bytes] : lists_) {
-    parts.emplace_back().chunk = list;
-    parts.back().bytes = bytes.size();
-  }
-  return flat;
-}
-
-void JobUploader::read_lists(const std::vector<ChunkId>& lists) {
-  std::vector<ChunkId> unread = lists;
-  const auto take = [&](std::vector<Chunk> chunks) {
-    for (Chunk& chunk : chunks) lists_[chunk.id] = std::move(chunk.bytes);
-    std::erase_if(unread, [&](const ChunkId& list) { return lists_.contains(list); });
+/// Asks a node that had the list's root, then all nodes, and then the bucket.
+ChunkContents JobUploader::read_lists(const WantedLists& lists) {
+  ChunkContents contents;
+  std::vector<ChunkId> unread = map_keys(lists);
+  const auto take = [&](const StoreCalls::Replies& replies) {
+    for (const auto& [node, reply] : replies) {
+      for (Chunk& chunk : chunks_of_parts(wire::decode<wire::PartsRead>(reply.content).or_throw().parts)) {
+        list_holders_[lists.at(chunk.id)] = node;
+        contents[chunk.id] = std::move(chunk.bytes);
+      }
+    }
+    std::erase_if(unread, [&](const ChunkId& list) { return contents.contains(list); });
   };
-  take({});
-  for (const auto& [node, reply] : ask_all(wire::UploadStep::ReadLists, unread))
-    take(chunks_of_parts(wire::decode<wire::PartsRead>(reply.content).or_throw().parts));
-  PackedChunks uploaded;
-  const std::optional<RemoteCheckpoint>& newest = writer().newest();
-  for (const ChunkId& list : unread) {
-    if (!newest || !newest->chunks.contains(list)) fail_for_missing(list);
-    uploaded[list] = newest->chunks.at(list);
+  const wire::UploadRequest empty{.step = static_cast<std::uint8_t>(wire::UploadStep::ReadLists)};
+  StoreCalls::Requests requests;
+  for (const auto& [list, root] : lists) {
+    if (const auto holder = list_holders_.find(root); holder != list_holders_.end())
+      requests.try_emplace(holder->second, empty).first->second.parts.push_back(name_of_part(list));
   }
-  download_chunks(*folder_, uploaded, take);
+  take(ask(std::move(requests)));
+  take(ask_all(wire::UploadStep::ReadLists, unread));
+  PackedChunks uploaded;
+  for (const ChunkId& list : unread) {
+    const std::optional<PackRange> range = writer().locate(list);
+    if (!range) fail_for_missing(list);
+    uploaded[list] = *range;
+  }
+  contents.merge(download_all_chunks(*folder_, uploaded));
+  return contents;
 }
 
-/// Returns the replies without errors, since other nodes may have the parts of a node whose disk has failed.
 StoreCalls::Replies JobUploader::ask_all(wire::UploadStep step, const std::vector<ChunkId>& chunks) {
   if (chunks.empty()) return {};
   const wire::UploadRequest request{.step = static_cast<std::uint8_t>(step), .parts = names_of_parts(chunks)};
   StoreCalls::Requests requests;
   for (const auto& [node, name] : calls_.nodes()) requests[node] = request;
+  return ask(std::move(requests));
+}
+
+/// Returns the replies without errors, since other nodes may have the parts of a node whose disk has failed.
+StoreCalls::Replies JobUploader::ask(StoreCalls::Requests requests) {
   StoreCalls::Replies replies = calls_.ask(std::move(requests));
   node_error_.clear();
   for (const auto& [node, reply] : replies) {
@@ -124,25 +119,6 @@ StoreCalls::Replies JobUploader::ask_all(wire::UploadStep step, const std::vecto
   }
   std::erase_if(replies, [](const auto& reply) { return !reply.second.error.empty(); });
   return replies;
-}
-
-std::vector<JobUploader::Group> JobUploader::groups_of(const Manifest& logged, const UploadPlan& plan) const {
-  std::map<ChunkId, const PartReference*> references;  // several tasks may have inherited one
-  for (const OperatorParts& op : logged.operators) {
-    for (const PartReference& part : op.parts) references[part.chunk] = &part;
-  }
-  std::vector<Group> groups;
-  const auto read = [&](const ChunkId& list) { return lists_.at(list); };
-  for (const auto& [chunk, reference] : references) {
-    Group group{chunk};
-    walk_parts({reference, 1}, read, [&](const PartReference& part) {
-      if (std::ranges::binary_search(plan.chunks, part.chunk))
-        group.sizes[part.chunk] = is_part_list(part.chunk) ? lists_.at(part.chunk).size() : part.bytes;
-      return true;
-    }).or_throw();
-    if (!group.sizes.empty()) groups.push_back(std::move(group));
-  }
-  return groups;
 }
 
 /// Pinning a list pins its members, so the message to all nodes stays small.
@@ -155,8 +131,10 @@ void JobUploader::pin(std::span<Group> groups) {
 }
 
 /// Each round gives every node one batch.
-void JobUploader::upload_parts(const Manifest& logged, const UploadPlan& plan) {
-  std::vector<Group> groups = groups_of(logged, plan);
+void JobUploader::upload_parts(ListedUploadPlan plan) {
+  std::vector<Group> groups;
+  groups.reserve(plan.roots.size());
+  for (auto& [root, sizes] : plan.roots) groups.push_back({root, std::move(sizes)});
   pin(groups);
   while (!groups.empty()) {
     std::vector<Group> batches;
@@ -166,7 +144,7 @@ void JobUploader::upload_parts(const Manifest& logged, const UploadPlan& plan) {
       Group& batch = batches.emplace_back(Group{group.reference, {}, group.holders});
       for (std::uint64_t& bytes = batch_bytes[group.uploader()]; bytes < kUploadBatchBytes && !group.sizes.empty();) {
         bytes += group.sizes.begin()->second;
-        batch.sizes.insert(group.sizes.extract(group.sizes.begin()));
+        batch.sizes.insert(batch.sizes.end(), group.sizes.extract(group.sizes.begin()));
       }
     }
     std::ranges::move(upload_batches(std::move(batches), plan.prefix), std::back_inserter(groups));
@@ -182,17 +160,16 @@ std::vector<JobUploader::Group> JobUploader::upload_batches(std::vector<Group> b
     for (const auto& [chunk, bytes] : batch.sizes)
       requests.try_emplace(batch.uploader(), empty).first->second.parts.push_back(name_of_part(chunk));
   }
-  PackedChunks packed;
+  std::map<ClusterNodeId, PackedChunks> packed;
   std::string error;
   for (const auto& [node, reply] : calls_.ask(std::move(requests))) {
-    if (reply.error.empty()) packed.merge(decode_packed_chunks(reply.content).or_throw());
-    else error = reply.error;
+    if (!reply.error.empty()) error = reply.error;
+    else writer().add(packed[node] = decode_packed_chunks(reply.content).or_throw());
+    for (const auto& [chunk, range] : packed[node]) bytes_ += range.bytes;
   }
-  writer().add(packed);
-  for (const auto& [chunk, range] : packed) bytes_ += range.bytes;
   if (!error.empty()) throw Failure(error);
   for (Group& batch : batches) {
-    std::erase_if(batch.sizes, [&](const auto& chunk) { return packed.contains(chunk.first); });
+    std::erase_if(batch.sizes, [&done = packed[batch.uploader()]](const auto& chunk) { return done.contains(chunk.first); });
     std::erase(batch.holders, batch.uploader());
   }
   return batches;

@@ -47,12 +47,11 @@ class JobUploader {
 
   RemoteWriter& writer();
   void write(const JobRecord& job);
-  Manifest expanded(const Manifest& manifest);
-  void read_lists(const std::vector<ChunkId>& lists);
+  ChunkContents read_lists(const WantedLists& lists);
   StoreCalls::Replies ask_all(wire::UploadStep step, const std::vector<ChunkId>& chunks);
-  std::vector<Group> groups_of(const Manifest& logged, const UploadPlan& plan) const;
+  StoreCalls::Replies ask(StoreCalls::Requests requests);
   void pin(std::span<Group> groups);
-  void upload_parts(const Manifest& logged, const UploadPlan& plan);
+  void upload_parts(ListedUploadPlan plan);
   std::vector<Group> upload_batches(std::vector<Group> batches, const std::string& prefix);
   [[noreturn]] void fail_for_missing(const ChunkId& chunk) const;
 
@@ -65,8 +64,7 @@ class JobUploader {
   FolderPtr folder_;
   std::optional<RemoteWriter> writer_;
   Cleanup cleanup_;
-  bool is_whole_ = true;                             // the writer can reuse all chunks of its newest checkpoint
-  std::map<ChunkId, std::vector<std::byte>> lists_;  // of the last manifest
+  std::map<ChunkId, ClusterNodeId> list_holders_;    // by root, during an upload
   std::string node_error_;                           // why a node could not tell which parts it has
   StorageThread thread_;
 };

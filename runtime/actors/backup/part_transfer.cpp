@@ -5,7 +5,6 @@
 #include <weir/actors/part_names.hpp>
 #include <weir/base/exception_text.hpp>
 #include <weir/base/mapped.hpp>
-#include <weir/state/remote_checkpoint.hpp>
 
 namespace weir::backup {
 
@@ -70,18 +69,10 @@ void PartTransfer::download(const std::set<wire::PartName>& names, const std::fu
 }
 
 PartTransfer::Parts PartTransfer::read(const std::set<wire::PartName>& names) {
-  PackedChunks index = std::exchange(index_, {});  // a failure may mean that it is outdated
-  if (!std::ranges::all_of(names, [&](const wire::PartName& name) { return index.contains(id_of_part(name)); }))
-    index = read_newest_checkpoint(*folder_).value_or(RemoteCheckpoint{}).chunks;
-  PackedChunks wanted;
-  for (const wire::PartName& name : names) {
-    if (const auto found = index.find(id_of_part(name)); found != index.end()) wanted.insert(*found);
-  }
   Parts parts;
-  download_chunks(*folder_, wanted, [&](const std::vector<Chunk>& chunks) {
+  index_.download(*folder_, mapped(names, id_of_part<wire::PartName>), [&](const std::vector<Chunk>& chunks) {
     for (const Chunk& chunk : chunks) parts.push_back(part_of_chunk(chunk));
   });
-  index_ = std::move(index);
   return parts;
 }
 

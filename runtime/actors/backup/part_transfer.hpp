@@ -6,7 +6,7 @@
 
 #include <weir/actors/part_store.hpp>
 #include <weir/actors/storage_thread.hpp>
-#include <weir/state/chunk_packs.hpp>
+#include <weir/state/newest_index.hpp>
 #include <weir/wire/backup_messages.hpp>
 
 namespace weir::backup {
@@ -43,7 +43,7 @@ class PartTransfer {
   // These three belong to the storage thread.
   StorageLocation location_;
   FolderPtr folder_;
-  PackedChunks index_;
+  NewestChunks index_;
   std::unique_ptr<StorageThread> thread_;
 };
 

@@ -23,7 +23,9 @@ class MemoryBucket final : public RemoteFolder {
   std::optional<std::string> read(const std::string& name, RemoteRange range) override {
     const std::scoped_lock lock(mutex);
     if (!objects.contains(name)) return std::nullopt;
-    return objects[name].substr(range.offset, range.bytes == 0 ? std::string::npos : range.bytes);
+    std::string bytes = objects[name].substr(range.offset, range.bytes == 0 ? std::string::npos : range.bytes);
+    read_bytes += bytes.size();
+    return bytes;
   }
   std::vector<std::string> list(const std::string& folder) override {
     const std::scoped_lock lock(mutex);
@@ -37,9 +39,16 @@ class MemoryBucket final : public RemoteFolder {
   }
   void interrupt() override {}
 
-  static inline std::atomic<std::uint64_t> written_bytes = 0;
+  /// Adds the traffic since the last call.
+  static void charge(Cost& cost) {
+    const std::scoped_lock lock(mutex);
+    cost.in_bytes += std::exchange(read_bytes, 0);
+    cost.written_bytes += std::exchange(written_bytes, 0);
+  }
 
  private:
+  static inline std::uint64_t read_bytes = 0;
+  static inline std::uint64_t written_bytes = 0;
   static inline std::mutex mutex;
   static inline std::map<std::string, std::string> objects;
 };
@@ -68,7 +77,7 @@ class ModelUploads {
       cluster_.run();
     }
     cluster_.cost.cpu_ms += leader_ms() - began;
-    cluster_.cost.written_bytes += MemoryBucket::written_bytes.exchange(0);
+    MemoryBucket::charge(cluster_.cost);
   }
 
  private:

@@ -6,6 +6,8 @@
 #include <dlfcn.h>
 #include <malloc.h>
 
+#include <weir/state/newest_index.hpp>
+
 #include "model_uploads.hpp"
 
 using namespace weir;
@@ -70,19 +72,47 @@ void measure_checkpoints(ModelCluster& cluster, ModelJob& job) {
   WEIR_CHECK(cluster.last_line.ends_with("fully replicated again"), "the repair failed:", cluster.last_line);
 }
 
+/// The calls of BackupReader on the leader, and of PartTransfer on each node.
+void measure_restore(ModelCluster& cluster) {
+  MemoryBucket bucket;
+  const auto measure_step = [&](const std::string& what, const std::function<void()>& act) {
+    measure(cluster, what, 1, [&] {
+      const double began = cpu_ms(CLOCK_PROCESS_CPUTIME_ID);
+      act();
+      cluster.cost.cpu_ms = cpu_ms(CLOCK_PROCESS_CPUTIME_ID) - began;
+      MemoryBucket::charge(cluster.cost);
+    });
+  };
+  measure_step("restore: check and takeover", [&] {
+    read_head_and_check_packs(bucket);
+    RemoteWriter(bucket, {.holder = "cluster bench", .claim = RemoteWriterOptions::Claim::TakeOver}).newest_head();
+  });
+  const double without = heap_megabytes();
+  NewestChunks chunks;
+  measure_step("restore: a node reads the index", [&] { chunks.download(bucket, {}, nullptr); });
+  std::printf("memory of that node: %.0f MB\n", heap_megabytes() - without);
+}
+
 void measure_uploads(ModelCluster& cluster, ModelJob& job) {
+  constexpr std::size_t kRuns = 5;
   std::optional<ModelUploads> uploads(std::in_place, cluster, job);
+  const auto upload_next = [&] {
+    cluster.checkpoint();
+    cluster.cost = {};
+    uploads->upload();
+  };
   measure(cluster, "first upload", 1, [&] { uploads->upload(); });
   for (const std::string percent : {"0.1", "10", "1"}) {
     job.changed = [share = std::stod(percent) / 100](std::uint32_t) { return share; };
-    cluster.checkpoint();
-    measure(cluster, "upload, " + percent + "% changed", 1, [&] { uploads->upload(); });
+    measure(cluster, "upload, " + percent + "% changed", kRuns, upload_next);
   }
   const double with_uploader = heap_megabytes();
   uploads.reset();
   std::printf("memory between uploads: %.0f MB\n", with_uploader - heap_megabytes());
-  cluster.checkpoint();
-  measure(cluster, "upload after a failover", 1, [&] { uploads.emplace(cluster, job).upload(); });
+  uploads.emplace(cluster, job);
+  measure(cluster, "upload after a failover", 1, upload_next);
+  uploads.reset();
+  measure_restore(cluster);
 }
 
 }  // namespace
