@@ -3,13 +3,21 @@
 #include <algorithm>
 #include <map>
 
+#include <weir/graph/shared_committer.hpp>
+
 namespace weir {
 namespace {
 
 struct CommitterFactory {
-  OperatorFactory make;
+  std::vector<OperatorFactory> of_sinks;
 
-  std::unique_ptr<Operator> operator()() const { return make(); }
+  std::unique_ptr<Operator> operator()() const {
+    std::unique_ptr<Operator> committer = of_sinks.front()();
+    if (auto* shared = dynamic_cast<SharedCommitter*>(committer.get())) {
+      for (std::size_t i = 1; i < of_sinks.size(); ++i) shared->merge(dynamic_cast<const SharedCommitter&>(*of_sinks[i]()));
+    }
+    return committer;
+  }
 };
 
 void add_committer(JobGraph& graph, const std::vector<NodeId>& sinks) {
@@ -21,9 +29,10 @@ void add_committer(JobGraph& graph, const std::vector<NodeId>& sinks) {
   while (std::ranges::count(graph.nodes, committer.name, &GraphNode::name) > 0) committer.name += "'";
   committer.kind = GraphNode::Kind::Sink;
   committer.parallelism = committer.most_parallelism = 1;
+  CommitterFactory make;
   for (std::uint32_t input = 0; const NodeId sink : sinks) {
     const FactoryWithCommitter& factory = *graph.nodes[sink].make.target<FactoryWithCommitter>();
-    if (input == 0) committer.make = CommitterFactory{factory.make_committer};
+    make.of_sinks.push_back(factory.make_committer);
     for (GraphEdge& edge : graph.edges) {
       if (edge.to != sink || !factory.input_routing) continue;
       edge.routing = *factory.input_routing;
@@ -31,6 +40,7 @@ void add_committer(JobGraph& graph, const std::vector<NodeId>& sinks) {
     }
     graph.edges.push_back({sink, FactoryWithCommitter::kPort, id, input++, broadcast_routing(), factory.type, InputChannel::Kind::Copies});
   }
+  committer.make = std::move(make);
   graph.nodes.push_back(std::move(committer));
 }
 

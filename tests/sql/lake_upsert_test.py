@@ -102,11 +102,13 @@ class Upserts(OfIceberg):
         self.fails(self.insert(1, columns="id DOUBLE, k INT", more=upserts), "declare a PRIMARY KEY")
         self.fails(self.insert(1, columns="id DOUBLE PRIMARY KEY NOT ENFORCED, k INT", more=upserts), "cannot identify rows by 'id'")
 
-    def test_options_that_a_shared_committer_ignores_are_reported(self):
-        inserts = "INSERT INTO copied VALUES (1, 0); INSERT INTO copied /*+ OPTIONS('auto-compaction' = 'true') */ VALUES (2, 0);"
-        done = self.completed("sql", stdin=f"{self.table()} EXECUTE STATEMENT SET BEGIN {inserts} END;")
-        self.assertIn("ignores (auto-compaction=true", done.stderr)
-        self.assertEqual(self.ids(), [1, 2])
+    def test_a_shared_committer_compacts_if_any_sink_asks_for_it(self):
+        compacting = "/*+ OPTIONS('auto-compaction' = 'true', 'compaction.min-files' = '2') */"
+        for first, second in [("", compacting), (compacting, "")]:
+            self.setUp()
+            inserts = f"INSERT INTO copied {first} VALUES (1, 0); INSERT INTO copied {second} VALUES (2, 0);"
+            self.sql(f"{self.table()} EXECUTE STATEMENT SET BEGIN {inserts} END;")
+            self.assertEqual((self.ids(), len(self.data_files())), ([1, 2], 1))
 
 
 if __name__ == "__main__":

@@ -44,6 +44,8 @@ struct WrittenColumn {
 };
 WEIR_LAZY_RECORD(WrittenColumn, identity, name, type, nullable);
 
+inline constexpr std::string_view kEvolvesSchema = "sink.schema-evolution=true";
+
 /// Its delete files apply to earlier sets, and not to its own data files.
 struct FileSet {
   std::string table;  // its address, for messages
@@ -55,7 +57,7 @@ struct FileSet {
   bool uploading = false;                           // the store may not have all of them yet
   std::uint32_t task = 0;
   bool owns_keys = false;              // no other task of the sink has the same keys
-  std::string committer_options = {};  // those that the sink asks for, as text
+  std::string committer_options = {};  // contains kEvolvesSchema if the sink has that option
 
   bool has_deletes() const;
 };

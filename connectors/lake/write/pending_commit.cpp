@@ -61,8 +61,9 @@ bool await_files(TableLog& log, const PendingCommit& pending, const SinkOptions&
 void require_schemas(const PendingCommit& pending, const SinkOptions& options, const TableDescription& table) {
   for (const FileSet& files : pending.groups | std::views::join) {
     const std::vector<std::string> dropped = check_file_set(options.format, files, table);
+    const bool evolves_schema = options.evolves_schema || files.committer_options.find(kEvolvesSchema) != std::string::npos;
     // The files stay valid, but the job would go on writing values that nobody can read.
-    if (!dropped.empty() && !pending.restored && !options.evolves_schema)
+    if (!dropped.empty() && !pending.restored && !evolves_schema)
       throw PermanentFailure("its column '" + dropped.front() +
                              "' was dropped; remove it from the job or add it again, and resume the job");
   }

@@ -1,10 +1,11 @@
 #include <weir/lake/table_sink.hpp>
 
 #include <algorithm>
+#include <set>
 
-#include <weir/base/operator_warning.hpp>
 #include <weir/dataflow/late_publishing.hpp>
 #include <weir/dataflow/rejecting_sink.hpp>
+#include <weir/graph/shared_committer.hpp>
 #include <weir/graph/sink_committers.hpp>
 #include <weir/lake/file_uploader.hpp>
 #include <weir/lake/legacy_commits.hpp>
@@ -16,32 +17,35 @@
 namespace weir::lake {
 namespace {
 
-/// The options that a shared committer takes from its first sink.
-std::string committer_options_text(const SinkOptions& options) {
-  std::string text = options.compaction ? "auto-compaction=true" : "auto-compaction=false";
-  if (const auto& compaction = options.compaction) {
-    text += ", compaction.min-files=" + std::to_string(compaction->min_files);
-    if (compaction->file_bytes > 0) text += ", compaction.file-size=" + std::to_string(compaction->file_bytes);
+/// A committer does what any of its sinks asks for. It starts from the options of a sink that compacts, which include the file settings.
+SinkOptions committer_options(const std::vector<SinkOptions>& sinks) {
+  constexpr const char* kUnknownCommits = "sink.unknown-commits";
+  const auto compacting = std::ranges::find_if(sinks, [](const SinkOptions& sink) { return sink.compaction.has_value(); });
+  SinkOptions merged = compacting == sinks.end() ? sinks.front() : *compacting;
+  std::set<std::string> choices;
+  for (const SinkOptions& sink : sinks) {
+    choices.insert(keyword_property(sink.configured({}).properties, kUnknownCommits));
+    merged.evolves_schema &= sink.evolves_schema;  // otherwise each FileSet has the choice of its sink
+    if (!sink.compaction) continue;
+    merged.compaction->min_files = std::min(merged.compaction->min_files, sink.compaction->min_files);
+    merged.compaction->file_bytes = std::max(merged.compaction->file_bytes, sink.compaction->file_bytes);
   }
-  return text + ", sink.schema-evolution=" + (options.evolves_schema ? "true" : "false") +
-         ", sink.unknown-commits=" + keyword_property(options.configured({}).properties, "sink.unknown-commits", "fail");
+  choices.erase("");
+  if (!choices.empty()) merged.overrides[kUnknownCommits] = choices.size() == 1 ? *choices.begin() : "fail";
+  return merged;
 }
 
-class CommitterOperator final : public Operator {
+class CommitterOperator final : public Operator, public SharedCommitter {
  public:
-  explicit CommitterOperator(SinkOptions options) : options_(std::move(options)) {}
+  explicit CommitterOperator(SinkOptions options) : sinks_{std::move(options)} {}
 
+  void merge(const SharedCommitter& other) override { sinks_.push_back(dynamic_cast<const CommitterOperator&>(other).sinks_.front()); }
   void open(OperatorContext& context) override {
     stored_ = &context.state().list<CommitterState>("pending commits", ChunkKind::Split);
-    committer_.emplace(options_, context, std::exchange(*stored_, {}));
+    committer_.emplace(committer_options(sinks_), context, std::exchange(*stored_, {}));
   }
   void process(BatchPtr batch, std::uint32_t input) override {
-    for (const FileSet& files : batch_of<FileSet>(*batch).records) {
-      if (const std::string used = committer_options_text(options_); files.committer_options != used && !std::exchange(has_warned_, true))
-        warn(files.table, "the sinks of this table share a committer, which uses (" + used + ") and ignores (" + files.committer_options +
-                              "); give all of them the same options");
-      committer_->add(files, input);
-    }
+    for (const FileSet& files : batch_of<FileSet>(*batch).records) committer_->add(files, input);
   }
   void on_input_end(std::uint32_t /*input*/, EventTime reached) override {
     if (reached == EventTime::max()) committer_->end_input();
@@ -51,10 +55,9 @@ class CommitterOperator final : public Operator {
   void on_complete(CheckpointId checkpoint) override { committer_->on_complete(checkpoint); }
 
  private:
-  const SinkOptions options_;
+  std::vector<SinkOptions> sinks_;
   std::vector<CommitterState>* stored_ = nullptr;
   std::optional<TableCommitter> committer_;
-  bool has_warned_ = false;
 };
 
 class WriterOperator final : public Operator, public RejectingSinkOperator {
@@ -119,7 +122,7 @@ class WriterOperator final : public Operator, public RejectingSinkOperator {
     FileSet files = writer_->flush();
     if (files.files.empty()) return;
     files.task = context_->task();
-    files.committer_options = committer_options_text(sink_.options);
+    if (sink_.options.evolves_schema) files.committer_options = kEvolvesSchema;
     files.uploading = uploader_->unsent_bytes() > 0;
     auto batch = std::make_unique<Batch<FileSet>>();
     batch->push(std::move(files), EventTime::min());
