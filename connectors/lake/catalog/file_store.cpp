@@ -1,5 +1,7 @@
 #include <weir/lake/file_store.hpp>
 
+#include <dirent.h>
+
 #include <algorithm>
 
 #include <weir/base/file_failure.hpp>
@@ -15,15 +17,20 @@ class LocalFileStore final : public FileStore {
  public:
   std::vector<FolderEntry> list_folder(const std::string& folder, const std::string& prefix) override {
     std::vector<FolderEntry> entries;
-    std::error_code error;
-    for (std::filesystem::directory_iterator next(folder, error), end; !error && next != end; next.increment(error)) {
-      std::string name = next->path().filename();
+    // std::filesystem would build a path for each of the many names that lack the prefix.
+    const std::unique_ptr<DIR, int (*)(DIR*)> directory(::opendir(folder.c_str()), ::closedir);
+    while (directory) {
+      errno = 0;
+      const dirent* const next = ::readdir(directory.get());
+      if (next == nullptr) break;
+      const std::string_view name = next->d_name;
+      if (!name.starts_with(prefix) || name == "." || name == "..") continue;
       struct stat status{};
-      if (!name.starts_with(prefix) || ::stat(next->path().c_str(), &status) != 0) continue;
-      entries.push_back({std::move(name), S_ISDIR(status.st_mode), static_cast<std::uint64_t>(status.st_size),
+      if (::fstatat(::dirfd(directory.get()), next->d_name, &status, 0) != 0) continue;
+      entries.push_back({std::string(name), S_ISDIR(status.st_mode), static_cast<std::uint64_t>(status.st_size),
                          status.st_mtim.tv_sec * 1000 + status.st_mtim.tv_nsec / 1'000'000});
     }
-    if (error && error != std::errc::no_such_file_or_directory) throw_file_failure("list", folder, error.value());
+    if (const int error = errno; error != 0 && error != ENOENT) throw_file_failure("list", folder, error);
     return entries;
   }
 

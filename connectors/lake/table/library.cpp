@@ -1,6 +1,8 @@
 #include <weir/lake/library.hpp>
 
-#include <random>
+#include <unistd.h>
+
+#include <array>
 
 #include <weir/base/clock.hpp>
 #include <weir/base/hex.hpp>
@@ -33,10 +35,11 @@ std::int64_t number_property(const Properties& properties, const std::string& ke
 }
 
 std::string random_uuid() {
-  std::random_device random;
+  std::array<unsigned char, 30> random{};  // std::random_device is slow in virtual machines
+  if (::getentropy(random.data(), random.size()) != 0) throw Failure("the system provides no random numbers");
   std::string text = "xxxxxxxx-xxxx-4xxx-8xxx-xxxxxxxxxxxx";
-  for (char& digit : text) {
-    if (digit == 'x') digit = kHexDigits[random() % kHexDigits.size()];
+  for (std::size_t next = 0; char& digit : text) {
+    if (digit == 'x') digit = kHexDigits[random[next++] % kHexDigits.size()];
   }
   return text;
 }

@@ -50,6 +50,12 @@ std::vector<std::size_t> upsert_key(const SinkOptions& options, const TableDescr
   return key;
 }
 
+/// A key occurs once in a delete file, so a dictionary of its only column would save nothing.
+ParquetEncoding encoding_for(const TableFile& kind, ParquetEncoding encoding) {
+  encoding.dictionaries &= kind.equality_ids.size() != 1;
+  return encoding;
+}
+
 }  // namespace
 
 /// The open files of one kind, one for each partition.
@@ -59,7 +65,8 @@ class TableWriter::PartitionedFiles {
   PartitionedFiles(TableWriter& writer, const ParquetField& schema, const TableFile& kind)
       : partitions_(kind.spec_id == TableFile::kAllPartitions ? std::vector<PartitionField>() : writer.table_.spec.fields,
                     writer.table_.schema, schema),
-        parts_({schema, writer.layout_.encoding(), writer.layout_.target_bytes()}, std::make_unique<Receiver>(writer, kind)) {}
+        parts_({schema, encoding_for(kind, writer.layout_.encoding()), writer.layout_.target_bytes()},
+               std::make_unique<Receiver>(writer, kind)) {}
 
   void write(const ParquetColumn& rows) {
     parts_.write(rows, [&](std::size_t row) { return partitions_.of(rows, row); });

@@ -1,6 +1,7 @@
 #include <weir/lake/upsert_buffer.hpp>
 
 #include <algorithm>
+#include <array>
 #include <utility>
 
 #include <weir/base/hash.hpp>
@@ -15,13 +16,13 @@ UpsertBuffer::UpsertBuffer(ParquetField schema, std::vector<std::size_t> key)
 
 void UpsertBuffer::add(const ParquetColumn& rows, std::span<const std::int8_t> signs) {
   constexpr std::size_t kRowsPerKey = 3;  // so that two rows are added for each that is copied
+  const std::size_t first = rows_.size();
   for (std::size_t row = 0; row < rows.size(); ++row) add_row(rows, row, signs.empty() || signs[row] > 0 ? Fate::Written : Fate::Deleted);
+  index_rows(first);
   if (rows_.size() > kRowsPerKey * keys_) drop_superseded();
 }
 
 void UpsertBuffer::add_row(const ParquetColumn& rows, std::size_t row, Fate fate) {
-  if (2 * keys_ >= index_.size()) grow_index();
-  const auto added = static_cast<std::uint32_t>(rows_.size());
   rows_.add(rows, row);
   fates_.push_back(fate);
   for (const std::size_t column : key_) {  // times that are stored alike are one key
@@ -30,14 +31,39 @@ void UpsertBuffer::add_row(const ParquetColumn& rows, std::size_t row, Fate fate
     Int128& time = rows_.children[column].integers.back();
     time = in_unit(in_unit(time, field.unit_ns, field.stored_unit_ns), field.stored_unit_ns, field.unit_ns);
   }
-  const std::uint32_t hash = hash_of_key(added);
-  for (std::size_t probe = hash;; ++probe) {
+}
+
+/// A lookup misses the cache for its slot, and again for the key of the slot's row. The misses of several lookups overlap.
+void UpsertBuffer::index_rows(std::size_t first) {
+  std::array<Slot, 32> batch;
+  const ParquetColumn& key = rows_.children[key_.front()];
+  while (first < rows_.size()) {
+    const std::span added(batch.data(), std::min(batch.size(), rows_.size() - first));
+    while (2 * (keys_ + added.size()) > index_.size()) grow_index();
+    for (Slot& one : added) {
+      one = {hash_of_key(first), static_cast<std::uint32_t>(first)};
+      __builtin_prefetch(&index_[one.hash & (index_.size() - 1)]);
+      ++first;
+    }
+    for (const Slot& one : added) {
+      const std::uint32_t row = index_[one.hash & (index_.size() - 1)].row;
+      if (row == kEmpty) continue;
+      __builtin_prefetch(&key.nulls[row]);
+      if (key.integers.empty()) __builtin_prefetch(&key.ends[row]);
+      else __builtin_prefetch(&key.integers[row]);
+    }
+    for (const Slot& one : added) index_row(one);
+  }
+}
+
+void UpsertBuffer::index_row(Slot added) {
+  for (std::size_t probe = added.hash;; ++probe) {
     Slot& slot = index_[probe & (index_.size() - 1)];
-    const auto is_equal = [&](std::size_t column) { return has_equal_values(rows_.children[column], slot.row, added); };
+    const auto is_equal = [&](std::size_t column) { return has_equal_values(rows_.children[column], slot.row, added.row); };
     if (slot.row == kEmpty) ++keys_;
-    else if (slot.hash == hash && std::ranges::all_of(key_, is_equal)) fates_[slot.row] = Fate::Superseded;
+    else if (slot.hash == added.hash && std::ranges::all_of(key_, is_equal)) fates_[slot.row] = Fate::Superseded;
     else continue;
-    slot = {hash, added};
+    slot = added;
     return;
   }
 }

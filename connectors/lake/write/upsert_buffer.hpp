@@ -31,6 +31,8 @@ class UpsertBuffer {
   static constexpr std::uint32_t kEmpty = UINT32_MAX;
 
   void add_row(const ParquetColumn& rows, std::size_t row, Fate fate);
+  void index_rows(std::size_t first);
+  void index_row(Slot added);
   std::uint32_t hash_of_key(std::size_t row) const;
   void grow_index();
   void drop_superseded();
