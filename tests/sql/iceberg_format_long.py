@@ -55,6 +55,21 @@ class WithSpark:
         self.assertNotRegex(printed_by(job), "restart|warning|error")
         self.assert_ids([0, 1, 2, *range(4, self.selected()[-1] + 1)])
 
+    def test_spark_compacts_beside_upserts_at_a_short_interval(self):
+        self.checkpoint_interval = "50ms"
+        table = self.table("id INT PRIMARY KEY NOT ENFORCED, k INT", more=", 'write.upsert.enabled' = 'true'")
+        self.sql(table + "INSERT INTO copied VALUES (0, 0);")
+        self.spark("TABLE {t}")
+        source = """CREATE TABLE g (n INT) WITH ('connector' = 'datagen', 'rows-per-second' = '50', 'fields.n.kind' = 'sequence',
+            'fields.n.start' = '1', 'fields.n.end' = '1000000');"""
+        job = self.run_on(source + table + "INSERT INTO copied SELECT MOD(n, 10), n FROM g;", 1)
+        self.wait_for(job, lambda: self.metadata()["last-sequence-number"] > 10, "commits")
+        self.assertGreater(self.spark("{call}.rewrite_data_files('{t}')")[0][0], 10)
+        job.terminate()
+        job.wait(SECONDS)
+        found = self.selected("SELECT k FROM copied")
+        self.assertEqual(found, list(range(found[-1] - 9, found[-1] + 1)))
+
     def test_row_ids_and_deletion_vectors_survive_commits(self):
         properties = "'format-version' = '3', 'write.delete.mode' = 'merge-on-read', 'commit.manifest.min-count-to-merge' = '2'"
         self.sql(self.table(parts="k", more=f", {properties}") + "INSERT INTO copied VALUES (1, 1), (2, 0), (3, 1), (4, 0);")

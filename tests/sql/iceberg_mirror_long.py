@@ -4,11 +4,9 @@
 import collections
 import contextlib
 import functools
-import itertools
 import random
 import subprocess
 import threading
-import time
 import unittest
 from concurrent.futures import ThreadPoolExecutor
 from datetime import UTC, date, datetime
@@ -33,7 +31,6 @@ class BesideSpark(IcebergMirrorTest):
     """MySQL to Iceberg with upserts, through ten kills, a rescale and an added column, while Spark compacts and expires the table."""
 
     checkpoint_interval = "500ms"
-    called = None  # when Spark's current procedure began
 
     def setUp(self):
         super().setUp()
@@ -46,11 +43,7 @@ class BesideSpark(IcebergMirrorTest):
 
     def write(self, stopped):
         session, chance = Session(self.source.product, self.source.name), random.Random(SEED)
-        for number in itertools.count(1):
-            # Spark commits only in a gap between the job's commits, so the pauses grow until they suffice on a busy machine.
-            pause = (time.monotonic() - self.called) / 3 if self.called and number % 20 == 0 else 0
-            if stopped.wait(0.05 + pause):
-                return
+        while not stopped.wait(0.05):
             a, b, c, d, e = chance.sample(range(10_000), 5)
             session.run(f"""BEGIN; REPLACE INTO orders (id, shop, note) VALUES ({a}, 0, 'ü{b}'), ({b}, 1, NULL);
                 DELETE FROM orders WHERE id = {c}; UPDATE orders SET id = {c} WHERE id = {d};
@@ -58,9 +51,7 @@ class BesideSpark(IcebergMirrorTest):
                 COMMIT""")
 
     def call(self, procedure, arguments):
-        self.called = time.monotonic()
         [result] = spark().sql(f"CALL {self.spark_catalog}.system.{procedure}(table => '{self.database}.orders', {arguments})")
-        self.called = None
         return result
 
     def compact(self):

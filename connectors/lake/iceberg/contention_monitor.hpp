@@ -23,7 +23,7 @@ class ContentionMonitor {
 
   void find_retry(TableFolder& folder, const Metadata& table);
 
-  int attempts_ = 0;  // since the next listing became due
+  int attempts_ = 0;  // since the last listing
   Clock::time_point next_listing_;
   std::optional<std::set<std::string>> listed_;  // the retries in the previous listing, which may be those of a crashed writer
   std::string awaited_;                          // the name of a new one
