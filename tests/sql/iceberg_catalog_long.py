@@ -9,6 +9,7 @@ import re
 import time
 import unittest
 import uuid
+from pathlib import Path
 from urllib.parse import parse_qsl
 
 from catalog_gateway import Gateway, error
@@ -101,11 +102,51 @@ class GatewayTest(CatalogTest):
 
 
 class Protocol(GatewayTest):
+    def metadata(self):
+        return rest().load(self.database, "t")["metadata"]
+
+    def update(self, update):
+        rest().ask(f"namespaces/{self.database}/tables/t", {"requirements": [], "updates": [update]})
+
+    def manifest_files(self):
+        return list(Path(self.metadata()["location"].removeprefix("file:")).rglob("*.avro"))
+
+    def commit(self, job, *numbers):
+        for number in numbers:
+            self.give(number)
+            self.wait_for(job, lambda number=number: self.metadata()["last-sequence-number"] == number, "a commit")
+
+    def test_failed_attempts_leave_no_files(self):
+        faults = [error(409, "changed"), None, error(409, "changed")]
+
+        def answer(request):
+            if not request.is_commit() or not faults:
+                return self.gateway.forward(request)
+            self.update({"action": "set-properties", "updates": {"left": str(len(faults))}})
+            return faults.pop()
+
+        self.serve(answer)
+        job = self.run_on(self.copying(), 1)
+        self.give(1)
+        self.await_rows(job, 1)
+        self.wait_for(job, lambda: len(self.manifest_files()) == 2, "one manifest and its list")
+        self.await_rows(job, 1)
+
+    def test_a_tag_that_is_created_between_commits_keeps_its_snapshot(self):
+        self.serve(lambda request: self.gateway.forward(request))
+        self.lake("CREATE TABLE t (id INT) WITH ('history.expire.max-snapshot-age-ms' = '0');")
+        job = self.run_on(self.copying(""), 1)
+        self.commit(job, 1, 2, 3)
+        self.update({"action": "set-snapshot-ref", "ref-name": "a", "type": "tag", "snapshot-id": self.metadata()["current-snapshot-id"]})
+        self.commit(job, 4, 5)
+        self.assertCountEqual([snapshot["sequence-number"] for snapshot in self.metadata()["snapshots"]], [3, 5])
+
     def test_endless_conflicts_are_reported(self):
         self.serve(lambda request: error(409, "frozen") if b"add-snapshot" in (request.body or b"") else self.gateway.forward(request))
         job = self.run_on(self.copying(), 1)
         self.give(1)
         self.wait_for(job, lambda: re.search("commits in a row.*frozen", printed_by(job)), "the warning")
+        self.assertEqual(len(self.manifest_files()), 2)
         self.gateway.answer = self.gateway.forward
         self.await_rows(job, 1)
 

@@ -296,6 +296,57 @@ class Expiry(FormatTest):
         self.assertEqual(self.stored_files(), self.reachable_files())
 
 
+class LongHistory(FormatTest):
+    def commit(self, job, *ids):
+        for number in ids:
+            version = self.version()
+            self.give(number)
+            self.wait_for(job, lambda version=version: self.version() > version, "a commit")
+
+    def with_ancestors(self, count):
+        """Returns the metadata of a table whose only row was added `count` snapshots ago."""
+        self.append(0)
+        metadata = json.loads(self.metadata_file().read_text())
+        [head] = metadata["snapshots"]
+        older = [head | {"snapshot-id": n + 1, "parent-snapshot-id": n, "timestamp-ms": n, "note": '"]},ü\\'} for n in range(count)]
+        metadata["snapshots"] = [*older, head | {"parent-snapshot-id": count}]
+        metadata["snapshot-log"] = [{key: one[key] for key in ("snapshot-id", "timestamp-ms")} for one in metadata["snapshots"]]
+        return metadata
+
+    def test_snapshots_are_preserved_in_any_order_and_layout(self):
+        for layout in ({"separators": (",", ":")}, {"indent": 1}):
+            self.setUp()
+            metadata = self.with_ancestors(2500)
+            metadata["properties"][COUNT] = "2200"
+            kept = metadata["snapshots"][303:]
+            if "indent" in layout:
+                self.chance.shuffle(metadata["snapshots"])
+            self.metadata_file().write_text(json.dumps(metadata, **layout))
+            job = self.follow_ids()
+            self.commit(job, 1, 2, 3)
+            self.append(4)
+            self.commit(job, 5)
+            after = json.loads(self.metadata_file().read_text())
+            snapshots = sorted(after["snapshots"], key=operator.itemgetter("timestamp-ms"))
+            self.assertEqual(snapshots[:-5], kept)
+            self.assertEqual([entry["snapshot-id"] for entry in after["snapshot-log"]], [one["snapshot-id"] for one in snapshots])
+            self.assertEqual(self.ids(), list(range(6)))
+            self.assertEqual(printed_by(job).count("raise the checkpoint interval"), 1)
+            self.kill(job)
+
+    def test_commits_do_not_read_the_history_again(self):
+        def bytes_read():
+            return int(Path(f"/proc/{job.pid}/io").read_text().split()[1])
+
+        metadata = self.with_ancestors(1000) | {"properties": {}}
+        size = self.metadata_file().write_text(json.dumps(metadata))
+        job = self.follow_ids()
+        self.commit(job, 1)
+        before = bytes_read()
+        self.commit(job, 2, 3, 4)
+        self.assertLess(bytes_read() - before, size)
+
+
 def avro_long(number):
     groups = [number << 1 >> shift & 127 for shift in range(0, number.bit_length() + 1, 7)]
     return bytes([*(group | 128 for group in groups[:-1]), groups[-1]])
@@ -366,6 +417,13 @@ class Damage(FormatTest):
             self.metadata_file().write_text(json.dumps(metadata))
             with self.subTest(key=key, value=tree[key]):
                 self.assert_survives()
+
+    def test_damaged_text_of_metadata_is_accepted_or_refused(self):
+        whole = self.metadata_file().read_bytes()
+        nested = whole.replace(b'"summary":', b'"a":' + b"[" * 100_000 + b"]" * 100_000 + b',"summary":')
+        for damaged in [nested, whole[: self.chance.randrange(len(whole))], *(self.mutated(whole) for _ in range(effort(3, 100)))]:
+            self.metadata_file().write_bytes(damaged)
+            self.assert_survives()
 
     def test_unsupported_features_are_refused_by_name(self):
         text = self.metadata_file().read_text()

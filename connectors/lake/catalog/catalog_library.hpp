@@ -9,6 +9,7 @@ inline constexpr const char* kTableReplaced = "it was removed or replaced while 
 inline constexpr const char* kHadoopCannotRename = "a Hadoop catalog cannot rename tables; copy the table with CREATE TABLE ... AS SELECT";
 inline constexpr const char* kHadoopHasNoProperties = "a database of a Hadoop catalog cannot have properties or a comment";
 inline constexpr const char* kDeletesOldMetadata = "write.metadata.delete-after-commit.enabled";
+inline constexpr int kMaxMetadataDepth = 400;  // of JSON; a nested struct takes three levels
 
 /// Returns null for a text that is not a JSON object, or that is nested too deeply for recursive functions.
 Json parse_catalog_json(const std::string& text);
@@ -19,8 +20,8 @@ Properties text_members(const Json& object);
 std::vector<std::string> namespace_levels(const std::string& name);
 
 /// These two do for a Hadoop catalog what the server of a REST catalog does. `file` has the current metadata, relative to the table.
-Json first_metadata(const Json& request, const std::string& location);
-Json updated_metadata(Json metadata, const Json& updates, const std::string& file);
+MetadataFile first_metadata(const Json& request, const std::string& location);
+MetadataFile updated_metadata(MetadataFile metadata, const Json& updates, const std::string& file);
 
 std::unique_ptr<IcebergCatalog> rest_catalog(const LakeProperties& properties, const StopSignal& stop);
 

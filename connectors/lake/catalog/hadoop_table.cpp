@@ -33,6 +33,24 @@ std::string inflated_metadata(std::string_view bytes, const std::string& name) {
   return text;
 }
 
+/// Tells a metadata file from that of another table in its place, without reading the snapshots. It has the file's size, and its end from
+/// the last time of a commit on. A file without such a time is compared as a whole.
+class MetadataFingerprint {
+ public:
+  explicit MetadataFingerprint(std::string_view bytes = {}) : offset_(bytes.rfind(R"("timestamp-ms")")) {
+    if (offset_ == std::string_view::npos) offset_ = 0;
+    end_ = bytes.substr(offset_);
+  }
+
+  bool matches(TableFolder& folder, const std::string& name) const {
+    return folder.size(name) == offset_ + end_.size() && folder.read_range(name, offset_, end_.size()) == end_;
+  }
+
+ private:
+  std::size_t offset_;
+  std::string end_;
+};
+
 class HadoopTable final : public IcebergTableHandle {
  public:
   explicit HadoopTable(std::unique_ptr<TableFolder> folder) : folder_(std::move(folder)) {}
@@ -43,9 +61,10 @@ class HadoopTable final : public IcebergTableHandle {
       if (attempt > 0 || !probe_versions()) list_versions();
       if (newest() < version_) throw PermanentFailure(kTableReplaced);
       if (versions_.empty()) return nullptr;
-      auto bytes = folder_->read(newest_file());
+      if (metadata_ && newest() == version_ && fingerprint_.matches(*folder_, newest_file())) return metadata_;
+      const auto bytes = folder_->read(newest_file());
       if (!bytes || (bytes->empty() && attempt == 0)) continue;
-      if (newest() != version_ || *bytes != bytes_) adopt(*std::move(bytes));
+      adopt(*bytes);
       return metadata_;
     }
     throw Failure("the metadata files of " + folder_->location() + " were removed while they were read");
@@ -53,9 +72,9 @@ class HadoopTable final : public IcebergTableHandle {
 
   bool create(const Json& request) override {
     if (load()) return false;
-    Json first = first_metadata(request, folder_->location());
-    first["properties"].emplace(kVersionAge, std::to_string(kDefaultVersionAgeMs));
-    const bool created = folder_->create("metadata/" + version_file(1, Compression::None), first.dump());
+    MetadataFile first = first_metadata(request, folder_->location());
+    first.fields["properties"].emplace(kVersionAge, std::to_string(kDefaultVersionAgeMs));
+    const bool created = folder_->create("metadata/" + version_file(1, Compression::None), serializer_.text_of(first));
     load();
     repair();
     return created;
@@ -64,10 +83,12 @@ class HadoopTable final : public IcebergTableHandle {
   /// Any other commit since the last load() is a conflict, so the requirements need no check.
   CatalogCommit commit(const Json& /*requirements*/, const Json& updates) override {
     if (const MetadataPtr base = metadata_; load() != base) return conflict();
-    auto next = std::make_shared<const Json>(updated_metadata(*metadata_, updates, newest_file()));
-    const bool is_gzip = ascii::lowercase(text_member(member(*next, "properties"), "write.metadata.compression-codec")) == "gzip";
+    auto next = std::make_shared<const MetadataFile>(updated_metadata(*metadata_, updates, newest_file()));
+    const bool is_gzip = ascii::lowercase(text_member(member(next->fields, "properties"), "write.metadata.compression-codec")) == "gzip";
     const std::string name = version_file(version_ + 1, is_gzip ? Compression::Gzip : Compression::None);
-    std::string bytes = is_gzip ? compressed(Compression::Gzip, next->dump()) : next->dump();
+    const std::string_view text = serializer_.text_of(*next);
+    const std::string deflated = is_gzip ? compressed(Compression::Gzip, text) : "";
+    const std::string_view bytes = is_gzip ? deflated : text;
     bool is_sent = false;
     try {
       const bool created = folder_->create("metadata/" + name, bytes);
@@ -82,7 +103,7 @@ class HadoopTable final : public IcebergTableHandle {
       if (hint_ > version_ + 1 && !is_in_history(name)) return {.reason = "the table already has later versions"};
       versions_[++version_] = {name, bytes.size(), now_ms()};
       metadata_ = std::move(next);
-      bytes_ = std::move(bytes);
+      fingerprint_ = MetadataFingerprint(bytes);
       if (hint_ < version_) write_hint();
       remove_old_versions();
     } catch (const Failure& failure) {
@@ -150,29 +171,29 @@ class HadoopTable final : public IcebergTableHandle {
     versions_ = hadoop_versions(std::move(files));
   }
 
-  void adopt(std::string bytes) {
+  void adopt(std::string_view bytes) {
     const std::string name = newest_file();
-    Json parsed = parse_catalog_json(bytes.starts_with("\x1f\x8b") ? inflated_metadata(bytes, name) : bytes);
-    const std::string location = text_member(parsed, "location");
+    MetadataFile parsed = parse_metadata_file(bytes.starts_with("\x1f\x8b") ? inflated_metadata(bytes, name) : bytes, metadata_.get());
+    const std::string location = text_member(parsed.fields, "location");
     if (location.empty()) refuse_corrupt(name);
-    if (metadata_ && member(parsed, "table-uuid") != member(*metadata_, "table-uuid")) throw PermanentFailure(kTableReplaced);
+    if (metadata_ && member(parsed.fields, "table-uuid") != member(metadata_->fields, "table-uuid")) throw PermanentFailure(kTableReplaced);
     // The metadata of a copy refers to the files of the original. HDFS has several names for one cluster.
     const FileUrl stated(normalized_location(location));
     const FileUrl actual(folder_->location());
     if (stated.name != actual.name || (!actual.scheme.ends_with("hdfs") && stated.root() != actual.root()))
       throw PermanentFailure("its metadata says that it is in " + location + "; use that path");
-    metadata_ = std::make_shared<const Json>(std::move(parsed));
+    metadata_ = std::make_shared<const MetadataFile>(std::move(parsed));
     version_ = newest();
-    bytes_ = std::move(bytes);
+    fingerprint_ = MetadataFingerprint(bytes);
   }
 
   /// Spark fails if the version with which a statement began no longer exists, but does not read it again. A version that has left the
   /// metadata log is therefore emptied at once, and deleted much later.
   void remove_old_versions() try {
     constexpr int kMostPerCommit = 16;  // spreads a backlog over many commits
-    const Json& properties = member(*metadata_, "properties");
+    const Json& properties = member(metadata_->fields, "properties");
     const std::string deletes = ascii::lowercase(text_member(properties, kDeletesOldMetadata));
-    const auto logged = versions_.lower_bound(version_ - std::ssize(member(*metadata_, "metadata-log")));
+    const auto logged = versions_.lower_bound(version_ - std::ssize(member(metadata_->fields, "metadata-log")));
     if (deletes.empty() ? !properties.contains(kVersionAge) : deletes != "true") {
       versions_.erase(versions_.begin(), logged);
       return;
@@ -197,7 +218,8 @@ class HadoopTable final : public IcebergTableHandle {
   std::int64_t hint_ = 0;
   std::int64_t version_ = 0;  // of the metadata
   MetadataPtr metadata_;
-  std::string bytes_;  // of its file, to tell the table from another in its place
+  MetadataFingerprint fingerprint_;
+  MetadataSerializer serializer_;
 };
 
 }  // namespace

@@ -5,7 +5,6 @@
 namespace weir::lake {
 
 Json parse_catalog_json(const std::string& text) {
-  constexpr int kMostDepth = 400;  // a nested struct takes three levels
   int depth = 0;
   bool is_quoted = false;
   for (std::size_t i = 0; i < text.size(); ++i) {
@@ -15,7 +14,7 @@ Json parse_catalog_json(const std::string& text) {
     if (is_quoted) continue;
     if (byte == ']' || byte == '}') --depth;
     if (byte == '[' || byte == '{') ++depth;
-    if (depth > kMostDepth) return nullptr;
+    if (depth > kMaxMetadataDepth) return nullptr;
   }
   Json parsed = Json::parse(text, nullptr, false);
   if (!parsed.is_object()) return nullptr;

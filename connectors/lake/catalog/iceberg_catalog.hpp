@@ -5,12 +5,12 @@
 #pragma once
 
 #include <weir/lake/lake_address.hpp>
-#include <weir/lake/library.hpp>
+#include <weir/lake/metadata_file_library.hpp>
 
 namespace weir::lake {
 
 /// A table's metadata file. It is shared by the handle's cache and its callers.
-using MetadataPtr = std::shared_ptr<const Json>;
+using MetadataPtr = std::shared_ptr<const MetadataFile>;
 
 struct CatalogCommit {
   enum class Outcome : std::uint8_t {

@@ -44,40 +44,40 @@ void use_schema(Json& table, int id) {
   }
 }
 
-void add_snapshot(Json& table, const Json& snapshot) {
-  table["snapshots"].push_back(snapshot);
+void add_snapshot(MetadataFile& metadata, const Json& snapshot) {
+  Json& table = metadata.fields;
+  metadata.snapshots.append_json(snapshot);
   table["last-updated-ms"] = std::max(table["last-updated-ms"], snapshot.at("timestamp-ms"));
   if (table["format-version"] >= 2) table["last-sequence-number"] = snapshot.at("sequence-number");
   if (table["format-version"] >= 3)
     table["next-row-id"] = snapshot.at("first-row-id").get<std::int64_t>() + snapshot.at("added-rows").get<std::int64_t>();
 }
 
-void set_reference(Json& table, Json update) {
+/// Weir moves the main branch only to a snapshot that the same commit adds.
+void set_reference(MetadataFile& metadata, Json update) {
+  Json& table = metadata.fields;
   const std::string name = update.at("ref-name");
   update.erase("action");
   update.erase("ref-name");
   table["refs"][name] = update;
   const Json& id = update.at("snapshot-id");
   if (name != "main" || table["current-snapshot-id"] == id) return;
-  const Json& added = table["snapshots"].back();
-  const Json time = added.at("snapshot-id") == id ? added.at("timestamp-ms") : table["last-updated-ms"];
   table["current-snapshot-id"] = id;
-  table["snapshot-log"].push_back({{"timestamp-ms", time}, {"snapshot-id", id}});
+  metadata.snapshot_log.append_json({{"timestamp-ms", metadata.snapshots.find(id)->time_ms}, {"snapshot-id", id}});
 }
 
-void remove_entries(Json& table, const char* list, const std::set<Json>& snapshots) {
+void remove_entries(Json& table, const char* list, const std::set<VersionId>& snapshots) {
   if (!member(table, list).is_array()) return;
-  std::erase_if(table[list].get_ref<Json::array_t&>(), [&](const Json& entry) { return snapshots.contains(entry.at("snapshot-id")); });
+  std::erase_if(table[list].get_ref<Json::array_t&>(),
+                [&](const Json& entry) { return snapshots.contains(entry.at("snapshot-id").get<VersionId>()); });
 }
 
 /// A gap in the log would make time travel find the wrong snapshot, so all entries before a removed one go too.
-void remove_snapshots(Json& table, const Json& ids) {
-  const std::set<Json> removed(ids.begin(), ids.end());
-  for (const char* list : {"snapshots", "statistics", "partition-statistics"}) remove_entries(table, list, removed);
-  if (!member(table, "snapshot-log").is_array()) return;
-  auto& log = table["snapshot-log"].get_ref<Json::array_t&>();
-  const auto is_removed = [&](const Json& entry) { return removed.contains(entry.at("snapshot-id")); };
-  log.erase(log.begin(), std::find_if(log.rbegin(), log.rend(), is_removed).base());
+void remove_snapshots(MetadataFile& metadata, const std::set<VersionId>& removed) {
+  for (const char* list : {"statistics", "partition-statistics"}) remove_entries(metadata.fields, list, removed);
+  metadata.snapshots.erase_if([&](const iceberg::Snapshot& entry) { return removed.contains(entry.id); });
+  bool has_gap = false;
+  metadata.snapshot_log.erase_if([&](const iceberg::Snapshot& entry) { return has_gap |= removed.contains(entry.id); });
 }
 
 void remove_properties(Json& table, const Json& keys) {
@@ -94,14 +94,15 @@ void set_format_version(Json& table, std::int64_t version) {
   if (version >= 3) table.emplace("next-row-id", 0);
 }
 
-void apply_update(Json& table, const Json& update) {
+void apply_update(MetadataFile& metadata, const Json& update) {
+  Json& table = metadata.fields;
   const std::string action = update.at("action");
-  if (action == "add-snapshot") add_snapshot(table, update.at("snapshot"));
-  else if (action == "set-snapshot-ref") set_reference(table, update);
+  if (action == "add-snapshot") add_snapshot(metadata, update.at("snapshot"));
+  else if (action == "set-snapshot-ref") set_reference(metadata, update);
   else if (action == "remove-snapshot-ref") table["refs"].erase(update.at("ref-name").get<std::string>());
-  else if (action == "remove-snapshots") remove_snapshots(table, update.at("snapshot-ids"));
-  else if (action == "remove-statistics") remove_entries(table, "statistics", {update.at("snapshot-id")});
-  else if (action == "remove-partition-statistics") remove_entries(table, "partition-statistics", {update.at("snapshot-id")});
+  else if (action == "remove-statistics") remove_entries(table, "statistics", {update.at("snapshot-id").get<VersionId>()});
+  else if (action == "remove-partition-statistics")
+    remove_entries(table, "partition-statistics", {update.at("snapshot-id").get<VersionId>()});
   else if (action == "set-properties") table["properties"].update(update.at("updates"));
   else if (action == "remove-properties") remove_properties(table, update.at("removals"));
   else if (action == "add-schema") add_schema(table, update.at("schema"));
@@ -113,9 +114,8 @@ void apply_update(Json& table, const Json& update) {
 
 }  // namespace
 
-Json first_metadata(const Json& request, const std::string& location) {
-  Json table = Json::parse(R"({"default-spec-id": 0, "default-sort-order-id": 0, "sort-orders": [{"order-id": 0, "fields": []}],
-    "snapshots": []})");
+MetadataFile first_metadata(const Json& request, const std::string& location) {
+  Json table = Json::parse(R"({"default-spec-id": 0, "default-sort-order-id": 0, "sort-orders": [{"order-id": 0, "fields": []}]})");
   table["table-uuid"] = random_uuid();
   table["location"] = location;
   table["last-updated-ms"] = now_ms();
@@ -127,23 +127,29 @@ Json first_metadata(const Json& request, const std::string& location) {
   use_schema(table, -1);
   add_spec(table, request.value("partition-spec", Json{{"fields", Json::array()}}));
   if (table["format-version"] == 1) table["partition-spec"] = table["partition-specs"][0].at("fields");
-  return table;
+  return {std::move(table)};
 }
 
-Json updated_metadata(Json metadata, const Json& updates, const std::string& file) {
+MetadataFile updated_metadata(MetadataFile metadata, const Json& updates, const std::string& file) {
   constexpr std::int64_t kDefaultLoggedVersions = 100;
-  const std::int64_t previous_ms = metadata.at("last-updated-ms");
-  metadata["last-updated-ms"] = std::max(now_ms(), previous_ms + 1);
-  if (!metadata.contains("schemas")) {  // optional in format version 1
-    add_schema(metadata, metadata.at("schema"));
-    use_schema(metadata, -1);
+  Json& table = metadata.fields;
+  const std::int64_t previous_ms = table.at("last-updated-ms");
+  table["last-updated-ms"] = std::max(now_ms(), previous_ms + 1);
+  if (!table.contains("schemas")) {  // optional in format version 1
+    add_schema(table, table.at("schema"));
+    use_schema(table, -1);
   }
-  for (const Json& update : updates) apply_update(metadata, update);
+  std::set<VersionId> removed;  // in one pass
+  for (const Json& update : updates) {
+    if (update.at("action") == "remove-snapshots") removed.merge(update.at("snapshot-ids").get<std::set<VersionId>>());
+    else apply_update(metadata, update);
+  }
+  if (!removed.empty()) remove_snapshots(metadata, removed);
 
-  const std::string location = metadata.at("location");
-  Json& log = metadata["metadata-log"];
+  const std::string location = table.at("location");
+  Json& log = table["metadata-log"];
   log.push_back({{"timestamp-ms", previous_ms}, {"metadata-file", location + (location.ends_with('/') ? "" : "/") + file}});
-  const std::int64_t kept = number_setting(member(metadata, "properties"), "write.metadata.previous-versions-max", kDefaultLoggedVersions);
+  const std::int64_t kept = number_setting(member(table, "properties"), "write.metadata.previous-versions-max", kDefaultLoggedVersions);
   if (std::ssize(log) > kept) log.erase(log.begin(), log.end() - kept);
   return metadata;
 }

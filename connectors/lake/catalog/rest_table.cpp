@@ -12,12 +12,13 @@ class RestTable final : public IcebergTableHandle, private StorageVendor {
   RestTable(std::shared_ptr<RestClient> client, LakeTableName name) : client_(std::move(client)), name_(std::move(name)) {}
 
   MetadataPtr load() override {
-    const StoreAnswer answer = client_->send({.path = client_->table_path(name_), .unless_tag = tag_});
+    // This is the default, but the reference server matches the ETag of a commit only if it is stated.
+    const StoreAnswer answer = client_->send({.path = client_->table_path(name_), .query = {{"snapshots", "all"}}, .unless_tag = tag_});
     if (answer.status == 304 && metadata_) return metadata_;
-    Json result = result_of(answer);
-    if (result.is_null()) return nullptr;
+    MetadataFile result = result_of(answer);
+    if (result.fields.is_null()) return nullptr;
     take_metadata(result);
-    take_credentials(result);
+    take_credentials(result.fields);
     tag_ = answer.tag;
     return metadata_;
   }
@@ -42,7 +43,7 @@ class RestTable final : public IcebergTableHandle, private StorageVendor {
   CatalogCommit commit(const Json& requirements, const Json& updates) override {
     Json body{{"requirements", requirements}, {"updates", updates}};
     body["identifier"] = {{"namespace", namespace_levels(name_.database)}, {"name", name_.table}};
-    body["requirements"].push_back({{"type", "assert-table-uuid"}, {"uuid", member(*metadata_, "table-uuid")}});
+    body["requirements"].push_back({{"type", "assert-table-uuid"}, {"uuid", member(metadata_->fields, "table-uuid")}});
     StoreAnswer answer;
     try {
       answer = client_->send({"POST", client_->table_path(name_), {}, body.dump()});
@@ -52,8 +53,8 @@ class RestTable final : public IcebergTableHandle, private StorageVendor {
       return {.reason = failure.what()};
     }
     if (answer.status != 200) return outcome_of_error(answer);
-    Json result = parse_catalog_json(answer.body);
-    if (!has_metadata(result)) return {.reason = "the catalog's response to a commit has no metadata"};
+    MetadataFile result = parse_metadata_file(answer.body, metadata_.get(), "metadata");
+    if (!has_metadata(result.fields)) return {.reason = "the catalog's response to a commit has no metadata"};
     take_metadata(result);
     tag_ = answer.tag;
     return {CatalogCommit::Outcome::Committed, metadata_};
@@ -61,7 +62,7 @@ class RestTable final : public IcebergTableHandle, private StorageVendor {
 
   TableFolder& folder() override {
     if (!metadata_ && !load()) throw PermanentFailure("it does not exist");
-    if (!folder_) folder_ = vended_table_folder(text_member(*metadata_, "location"), *this, client_->stop());
+    if (!folder_) folder_ = vended_table_folder(text_member(metadata_->fields, "location"), *this, client_->stop());
     return *folder_;
   }
 
@@ -79,23 +80,24 @@ class RestTable final : public IcebergTableHandle, private StorageVendor {
     return {CatalogCommit::Outcome::Conflict, nullptr, reason};
   }
 
-  /// Returns null if the table does not exist.
-  Json result_of(const StoreAnswer& answer) const {
+  /// The fields are those of the response, or null if the table does not exist.
+  MetadataFile result_of(const StoreAnswer& answer) const {
     client_->require(answer, "load " + name_.text(), 404);
     if (answer.status == 404 && metadata_) throw PermanentFailure(kTableReplaced);
-    if (answer.status == 404) return nullptr;
-    Json result = parse_catalog_json(answer.body);
-    if (result.is_null()) client_->refuse_response();
+    if (answer.status == 404) return {};
+    MetadataFile result = parse_metadata_file(answer.body, metadata_.get(), "metadata");
+    if (result.fields.is_null()) client_->refuse_response();
     return result;
   }
 
-  void take_metadata(Json& result) {
-    if (!has_metadata(result)) client_->refuse_response();
-    Json& metadata = result["metadata"];
-    if (metadata_ && member(metadata, "table-uuid") != member(*metadata_, "table-uuid")) throw PermanentFailure(kTableReplaced);
-    const std::string file = text_member(result, "metadata-location");
+  void take_metadata(MetadataFile& result) {
+    if (!has_metadata(result.fields)) client_->refuse_response();
+    MetadataFile metadata{std::move(result.fields["metadata"]), std::move(result.snapshots), std::move(result.snapshot_log)};
+    if (metadata_ && member(metadata.fields, "table-uuid") != member(metadata_->fields, "table-uuid"))
+      throw PermanentFailure(kTableReplaced);
+    const std::string file = text_member(result.fields, "metadata-location");
     if (!metadata_ || (file.empty() ? metadata != *metadata_ : file != file_))
-      metadata_ = std::make_shared<const Json>(std::move(metadata));
+      metadata_ = std::make_shared<const MetadataFile>(std::move(metadata));
     file_ = file;
   }
 
@@ -134,7 +136,10 @@ class RestTable final : public IcebergTableHandle, private StorageVendor {
     if (std::ranges::none_of(storage_, [](const auto& entry) { return entry.second.contains("s3.access-key-id"); })) return false;
     const bool has_endpoint = client_->has_endpoint("GET /v1/{prefix}/namespaces/{namespace}/tables/{table}/credentials");
     const auto before = storage_;
-    take_credentials(result_of(client_->send({.path = client_->table_path(name_) + (has_endpoint ? "/credentials" : "")})));
+    RestRequest request{.path = client_->table_path(name_)};
+    if (has_endpoint) request.path += "/credentials";
+    else request.query["snapshots"] = "refs";
+    take_credentials(result_of(client_->send(request)).fields);
     return storage_ != before;
   }
 

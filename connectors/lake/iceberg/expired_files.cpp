@@ -2,10 +2,8 @@
 
 #include <algorithm>
 
-#include <weir/base/mapped.hpp>
 #include <weir/base/parse_whole.hpp>
 #include <weir/lake/iceberg_metadata_library.hpp>
-#include <weir/lake/snapshot_summary.hpp>
 
 namespace weir::lake::iceberg {
 namespace {
@@ -27,20 +25,21 @@ ManifestsByPath manifests_of(TableFolder& folder, const Metadata& table, const s
 /// The retained snapshots that may share files with expired ones. Weir's snapshots only inherit files from their parents and add new ones, so
 /// one whose parent is retained need not be read, unless an expired snapshot may descend from it.
 std::vector<const Snapshot*> snapshots_to_check(const Metadata& after, const std::vector<const Snapshot*>& descendants) {
-  std::set<VersionId> covered;
+  std::vector<const Snapshot*> covered;
   for (const Snapshot* snapshot : descendants) {
-    if (after.snapshot(snapshot->parent) && member(snapshot->summary(), "engine-name") == kEngineName) covered.insert(snapshot->id);
+    if (snapshot->is_own && snapshot != descendants.back()) covered.push_back(snapshot);
   }
+  std::ranges::sort(covered);
   std::vector<const Snapshot*> others;
-  for (const auto& [id, snapshot] : after.snapshots) {
-    if (!covered.contains(id)) others.push_back(&snapshot);
+  for (const Snapshot& snapshot : after.snapshots.entries()) {
+    if (!std::ranges::binary_search(covered, &snapshot)) others.push_back(&snapshot);
   }
   return others;
 }
 
-std::set<std::string> files_named_in(const Metadata& table) {
+std::set<std::string> files_named_in(const Metadata& table, const std::vector<const Snapshot*>& snapshots) {
   std::set<std::string> paths;
-  for (const auto& [id, snapshot] : table.snapshots) paths.insert(normalized_location(snapshot.manifest_list()));
+  for (const Snapshot* snapshot : snapshots) paths.insert(normalized_location(snapshot->manifest_list()));
   for (const char* kind : {"statistics", "partition-statistics"}) {
     for (const Json& file : member(*table.json, kind)) paths.insert(normalized_location(file.at("statistics-path")));
   }
@@ -58,16 +57,20 @@ bool belongs_to(const Metadata& table, const std::string& path) {
 std::set<std::string> unreachable_files(TableFolder& folder, const Metadata& before, const Metadata& after,
                                         std::span<const VersionId> expired) {
   std::set<VersionId> ids(expired.begin(), expired.end());
-  std::erase_if(ids, [&](VersionId id) { return after.snapshot(id) != nullptr; });  // the catalog has kept them
+  for (const Snapshot& kept : after.snapshots.entries()) ids.erase(kept.id);  // a catalog may ignore a removal
+  std::vector<const Snapshot*> removed;
+  for (const Snapshot& snapshot : before.snapshots.entries()) {
+    if (ids.contains(snapshot.id)) removed.push_back(&snapshot);
+  }
   const auto is_expired = [&](const Snapshot* snapshot) { return ids.contains(snapshot->id); };
   // Usually the oldest snapshots of the main branch expire. Their files then remain live until a later snapshot marks them as deleted.
   const bool is_linear = std::ranges::count_if(before.ancestry(before.head()), is_expired) == std::ssize(ids);
-  const ManifestsByPath retained =
-      manifests_of(folder, after, snapshots_to_check(after, after.ancestry(is_linear ? after.head() : kNoVersion)));
-  std::set<std::string> unused = files_named_in(before);
-  for (const std::string& path : files_named_in(after)) unused.erase(path);
+  const auto checked = snapshots_to_check(after, after.ancestry(is_linear ? after.head() : kNoVersion));
+  const ManifestsByPath retained = manifests_of(folder, after, checked);
+  std::set<std::string> unused = files_named_in(before, removed);
+  for (const std::string& path : files_named_in(after, checked)) unused.erase(path);
   std::set<std::string> candidates;
-  for (const auto& [path, manifest] : manifests_of(folder, before, mapped(ids, [&](VersionId id) { return before.snapshot(id); }))) {
+  for (const auto& [path, manifest] : manifests_of(folder, before, removed)) {
     if (!retained.contains(path)) unused.insert(path);
     const bool may_be_last_use = !is_linear && !retained.contains(path);
     if (!may_be_last_use && (manifest.files[Status::Deleted] == 0 || !ids.contains(manifest.snapshot))) continue;

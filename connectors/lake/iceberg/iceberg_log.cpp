@@ -3,6 +3,7 @@
 #include <weir/base/mapped.hpp>
 #include <weir/base/operator_warning.hpp>
 #include <weir/base/parse_whole.hpp>
+#include <weir/lake/commit_attempts_library.hpp>
 #include <weir/lake/contention_monitor.hpp>
 #include <weir/lake/expired_files.hpp>
 #include <weir/lake/file_removal.hpp>
@@ -14,6 +15,8 @@ namespace iceberg {
 namespace {
 
 constexpr std::string_view kMarkerProperty = "weir.lane.";
+/// For so long after a commit, the table's only writer does not load it again. The requirements of the next commit detect other writers.
+constexpr std::chrono::seconds kMetadataCacheTime{2};
 
 std::string marker_property(const std::string& name) { return std::string(kMarkerProperty) + name; }
 
@@ -31,17 +34,20 @@ class IcebergLog final : public TableLog {
 
   const TableDescription* refresh() override {
     return reporting_invalid_metadata([&]() -> const TableDescription* {
-      const MetadataPtr json = reload();
-      if (!json) return nullptr;
-      if (!table_ || table_->json != json) {
-        Metadata table(json);
+      const bool is_cached = std::chrono::steady_clock::now() < std::exchange(cached_until_, {});
+      const MetadataPtr file = is_cached ? committed_->file : reload();
+      if (!file) return nullptr;
+      if (!table_ || table_->file != file) {
+        Metadata table = committed_ && committed_->file == file ? *committed_ : Metadata(file);
         require_writable_spec(table);
         retention_ = retention_of(table);
         description_ = describe_table(table);
         table_ = std::move(table);
+        writer_.reset();
+        attempts_.clean_up(folder(), *table_);
       }
       handle_->repair();
-      is_refreshed_ = true;
+      freshness_ = is_cached ? Freshness::Cached : Freshness::Loaded;
       return &description_;
     });
   }
@@ -54,52 +60,76 @@ class IcebergLog final : public TableLog {
 
   CommitOutcome alter(const TableAlteration& alteration) override {
     return reporting_invalid_metadata([&] {
-      const CommitRequest request = alter_request(table_->json, alteration);
+      const CommitRequest request = alter_request(table_->file, alteration);
+      if (!confirm_version()) return CommitOutcome::Conflict;
       return request.updates.empty() || send(request) ? CommitOutcome::Committed : CommitOutcome::Conflict;
     });
   }
 
   CommitOutcome commit(const TableCommit& commit) override {
     if (contention_.should_yield(folder(), *table_)) return CommitOutcome::Conflict;
-    return attempt([&](SnapshotWriter& writer) {
-      if (commit.overwritten) remove_partitions(writer, *commit.overwritten);
-      for (const std::vector<TableFile>& group : commit.groups) {
-        writer.add(mapped(group, [&](const TableFile& file) { return writer.entry_for(file); }));
-        writer.finish_snapshot();
-      }
+    return reporting_invalid_metadata([&] {
+      if (const auto known = prepare(commit)) return *known;
       Properties markers;
       for (const auto& [name, number] : commit.set_markers) markers[marker_property(name)] = std::to_string(number);
-      CommitRequest request = writer.request();
+      CommitRequest request = writer_->request();
       request.change_properties(markers, mapped(commit.removed_markers, marker_property));
-      return publish(writer, std::move(request));
+      return publish(std::move(request));
     });
   }
 
   CommitOutcome rewrite(const TableRewrite& rewrite) override {
-    const CommitOutcome outcome = attempt([&](SnapshotWriter& writer) {
-      const auto known = write_replacement(writer, rewrite, entries_);
-      return known ? *known : publish(writer, writer.request());
+    const CommitOutcome outcome = reporting_invalid_metadata([&] {
+      if (!confirm_version()) return CommitOutcome::Conflict;
+      const auto known = write([&](SnapshotWriter& writer) { return write_replacement(writer, rewrite, entries_); });
+      return known ? *known : publish(writer_->request());
     });
     if (outcome != CommitOutcome::Conflict) entries_.clear();
     return outcome;
   }
 
  private:
+  /// Unless it is stale, `table_` is the version that the handle has seen last, and would commit to.
+  enum class Freshness : std::uint8_t { Stale, Cached, Loaded };
+  /// Empty if the attempt is ready to be published.
+  using KnownOutcome = std::optional<CommitOutcome>;
+
   MetadataPtr reload() {
-    is_refreshed_ = false;
+    freshness_ = Freshness::Stale;
     return handle_->load();
   }
 
-  CommitOutcome attempt(const std::function<CommitOutcome(SnapshotWriter&)>& write) {
-    return reporting_invalid_metadata([&] {
-      try {
-        SnapshotWriter writer(folder(), *table_, head_manifests());
-        return write(writer);
-      } catch (const MissingFile&) {
-        if (Metadata(reload()).head() == table_->head()) throw;
-        return CommitOutcome::Conflict;  // another writer has expired the snapshot
+  /// No requirement covers properties and new tags, so a change that depends on them must not rely on a cached version.
+  bool confirm_version() {
+    if (freshness_ == Freshness::Cached && reload() == table_->file) freshness_ = Freshness::Loaded;
+    return freshness_ == Freshness::Loaded;
+  }
+
+  /// A retry on the same version of the table reuses its manifests.
+  KnownOutcome prepare(const TableCommit& commit) {
+    std::vector<std::string> paths;
+    for (const TableFile& file : commit.groups | std::views::join) paths.push_back(file.path);
+    if (commit.overwritten) paths.clear();
+    if (writer_ && !paths.empty() && paths == prepared_paths_) return std::nullopt;
+    return write([&](SnapshotWriter& writer) {
+      if (commit.overwritten) remove_partitions(writer, *commit.overwritten);
+      for (const std::vector<TableFile>& group : commit.groups) {
+        writer.add(mapped(group, [&](const TableFile& file) { return writer.entry_for(file); }));
+        writer.finish_snapshot();
       }
+      prepared_paths_ = std::move(paths);
+      return std::nullopt;
     });
+  }
+
+  KnownOutcome write(const std::function<KnownOutcome(SnapshotWriter&)>& write_snapshots) try {
+    prepared_paths_.clear();
+    writer_.reset();
+    return write_snapshots(writer_.emplace(folder(), *table_, head_manifests()));
+  } catch (const Failure& failure) {
+    if (writer_) discard_files(folder(), writer_->written_files());
+    if (dynamic_cast<const MissingFile*>(&failure) == nullptr || Metadata(reload()).head() == table_->head()) throw;
+    return CommitOutcome::Conflict;  // another writer has expired the snapshot
   }
 
   std::vector<Manifest> head_manifests() {
@@ -108,23 +138,37 @@ class IcebergLog final : public TableLog {
     return head->id == last_committed_ ? last_manifests_ : read_manifest_list(folder(), *table_, *head);
   }
 
-  CommitOutcome publish(SnapshotWriter& writer, CommitRequest request) {
-    const auto expired = retention_ ? expire_snapshots(writer.table(), *retention_, request) : std::vector<VersionId>();
+  CommitOutcome publish(CommitRequest request) {
+    const Metadata& next = writer_->table();
+    attempts_.add(next.head(), {table_->head(), writer_->written_files()});
+    const std::size_t updates = request.updates.size();
+    const auto expired = retention_ ? expire_snapshots(next, *retention_, request) : std::vector<VersionId>();
+    if (request.updates.size() > updates && !confirm_version()) return CommitOutcome::Conflict;
     const MetadataPtr after = send(request);
-    if (!after) {
-      // A request that was sent twice, for example by a proxy, conflicts with itself.
-      if (const Metadata now(reload()); now.head() != table_->head() && !now.snapshot(writer.table().head())) writer.discard();
-      return CommitOutcome::Conflict;
-    }
-    last_committed_ = writer.table().head();
-    last_manifests_ = writer.manifests();
-    if (retention_) clean_up(after, expired);
+    if (!after) return CommitOutcome::Conflict;
+    const bool is_only_writer = committed_ && committed_->file == table_->file;
+    committed_ = Metadata(after);
+    if (is_only_writer) cached_until_ = std::chrono::steady_clock::now() + kMetadataCacheTime;
+    last_committed_ = next.head();
+    last_manifests_ = writer_->manifests();
+    attempts_.clean_up(folder(), *committed_);
+    if (retention_) clean_up(expired);
+    report_long_history();
     return CommitOutcome::Committed;
+  }
+
+  void report_long_history() {
+    constexpr std::size_t kLongHistory = 2'000;  // snapshots, which take more than 1 MB
+    const std::size_t count = committed_->snapshots.size();
+    if (count < kLongHistory || std::exchange(has_reported_history_, true)) return;
+    warn(name_, "the table retains " + std::to_string(count) + " snapshots, and Iceberg lists all of them in the metadata file of every " +
+                    "commit; raise the checkpoint interval, or " + (retention_ ? "lower" : "set") + " its property '" + kMaxSnapshotAge +
+                    "'");
   }
 
   /// Returns the new metadata, or null after a conflict.
   MetadataPtr send(const CommitRequest& request) {
-    if (!std::exchange(is_refreshed_, false)) return nullptr;
+    if (std::exchange(freshness_, Freshness::Stale) == Freshness::Stale) return nullptr;
     const CatalogCommit result = handle_->commit(request.requirements, request.updates);
     if (result.outcome == CatalogCommit::Outcome::Unknown)
       throw Failure("the outcome of a commit to " + name_ + " is unknown: " + result.reason);
@@ -146,9 +190,9 @@ class IcebergLog final : public TableLog {
   }
 
   /// The commit has succeeded, so a failure here only leaves orphan files.
-  void clean_up(const MetadataPtr& after, std::span<const VersionId> expired) try {
+  void clean_up(std::span<const VersionId> expired) try {
     reporting_invalid_metadata([&] {
-      if (!expired.empty()) deletions_.add(folder(), *table_, unreachable_files(folder(), *table_, Metadata(after), expired));
+      if (!expired.empty()) deletions_.add(folder(), *table_, unreachable_files(folder(), *table_, *committed_, expired));
       deletions_.delete_due(folder(), *table_, retention_->delete_delay_ms);
     });
   } catch (const MissingFile&) {
@@ -160,9 +204,14 @@ class IcebergLog final : public TableLog {
   const std::string name_;
   const std::unique_ptr<IcebergTableHandle> handle_;
   std::optional<Metadata> table_;
-  bool is_refreshed_ = false;  // `table_` is the version that the handle has seen last, and would commit to
+  Freshness freshness_ = Freshness::Stale;
   TableDescription description_;
   std::optional<Retention> retention_;
+  std::optional<SnapshotWriter> writer_;     // of the last attempt on `table_`
+  std::vector<std::string> prepared_paths_;  // the files that it adds, if it is complete and removes none
+  CommitAttempts attempts_;
+  std::optional<Metadata> committed_;  // after the last commit
+  std::chrono::steady_clock::time_point cached_until_;
   VersionId last_committed_ = kNoVersion;
   std::vector<Manifest> last_manifests_;
   ContentionMonitor contention_;
@@ -170,6 +219,7 @@ class IcebergLog final : public TableLog {
   DeletionQueue deletions_;
   std::int64_t conflicts_ = 0;  // since the last commit
   bool has_warned_ = false;
+  bool has_reported_history_ = false;
 };
 
 }  // namespace

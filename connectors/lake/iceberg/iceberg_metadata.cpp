@@ -86,13 +86,15 @@ Json spec_json(const Spec& spec) {
   return fields;
 }
 
-Metadata::Metadata(MetadataPtr file)
-    : json(std::move(file)),
+Metadata::Metadata(MetadataPtr source)
+    : file(std::move(source)),
+      json(&file->fields),
       format_version(supported_version(*json)),
       uuid(json->value("table-uuid", "")),
       location(without_final_slashes(json->at("location"))),
       last_sequence(optional_count(*json, "last-sequence-number").value_or(0)),
       updated_ms(optional_count(*json, "last-updated-ms").value_or(0)),
+      snapshots(file->snapshots),
       references(parse_references(*json)) {
   if (const Json& given = member(*json, "properties"); !given.is_null()) given.get_to(properties);
   if (properties.contains("encryption.key-id") || !member(*json, "encryption-keys").empty())
@@ -108,35 +110,16 @@ Metadata::Metadata(MetadataPtr file)
   if (specs.empty()) specs[0] = parse_spec(*this, json->at("partition-spec"));
   else spec_id = json->at("default-spec-id");
 
-  for (const Json& entry : member(*json, "snapshots")) {
-    const Snapshot parsed{.id = entry.at("snapshot-id"),
-                          .parent = snapshot_id_in(member(entry, "parent-snapshot-id")),
-                          .sequence = optional_count(entry, "sequence-number").value_or(0),
-                          .time_ms = optional_count(entry, "timestamp-ms").value_or(updated_ms),
-                          .json = &entry};
-    if (parsed.id == kNoVersion || parsed.sequence > last_sequence || !snapshots.emplace(parsed.id, parsed).second)
-      throw PermanentFailure("its metadata has an invalid snapshot " + std::to_string(parsed.id));
+  for (const Snapshot& entry : snapshots.entries()) {
+    if (entry.id == kNoVersion || entry.sequence > last_sequence)
+      throw PermanentFailure("its metadata has an invalid snapshot " + std::to_string(entry.id));
   }
   for (const auto& [name, reference] : references) {
     if (!snapshot(reference.snapshot)) refuse_undefined("snapshot", reference.snapshot);
   }
 }
 
-const Snapshot* Metadata::snapshot(VersionId id) const {
-  const auto found = snapshots.find(id);
-  return found == snapshots.end() ? nullptr : &found->second;
-}
-
 VersionId Metadata::head() const { return references.contains(kMainBranch) ? references.at(kMainBranch).snapshot : kNoVersion; }
-
-std::vector<const Snapshot*> Metadata::ancestry(VersionId id) const {
-  std::vector<const Snapshot*> chain;
-  for (const Snapshot* next = snapshot(id); next; next = snapshot(next->parent)) {
-    if (chain.size() == snapshots.size()) throw PermanentFailure("its snapshot " + std::to_string(next->id) + " is its own ancestor");
-    chain.push_back(next);
-  }
-  return chain;
-}
 
 const Spec& Metadata::spec(int id) const {
   if (!specs.contains(id)) refuse_undefined("partition spec", id);

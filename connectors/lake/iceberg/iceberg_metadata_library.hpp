@@ -10,19 +10,6 @@ namespace weir::lake::iceberg {
 
 inline constexpr const char* kMainBranch = "main";
 
-struct Snapshot {
-  VersionId id = kNoVersion;
-  VersionId parent = kNoVersion;  // may have expired
-  std::int64_t sequence = 0;
-  std::int64_t time_ms = 0;
-  const Json* json = nullptr;
-
-  const Json& summary() const { return member(*json, "summary"); }
-  /// Both may be empty in format version 1.
-  std::string operation() const { return summary().is_object() ? summary().value("operation", "") : ""; }
-  std::string manifest_list() const { return json->value("manifest-list", ""); }
-};
-
 struct Reference {
   VersionId snapshot = kNoVersion;
   bool is_branch = true;
@@ -50,14 +37,14 @@ struct Spec {
 
 struct Metadata {
   /// Throws PermanentFailure for an encrypted table or an unknown format version.
-  explicit Metadata(MetadataPtr file);
+  explicit Metadata(MetadataPtr source);
 
   /// Null if it does not exist.
-  const Snapshot* snapshot(VersionId id) const;
+  const Snapshot* snapshot(VersionId id) const { return snapshots.find(id); }
   /// The current snapshot of the main branch, or kNoVersion.
   VersionId head() const;
   /// A snapshot and its retained ancestors, newest first.
-  std::vector<const Snapshot*> ancestry(VersionId id) const;
+  std::vector<const Snapshot*> ancestry(VersionId id) const { return snapshots.ancestry(id); }
   const Spec& spec(int id) const;
   /// Finds a field in the current schema, or else in the newest schema that has it.
   std::optional<TableField> field(int id) const;
@@ -69,7 +56,8 @@ struct Metadata {
   std::string url_of(const std::string& path) const;
   std::string metadata_url(const std::string& name) const;
 
-  MetadataPtr json;
+  MetadataPtr file;
+  const Json* json;  // its fields
   int format_version;
   std::string uuid;
   std::string location;  // without a slash at the end
@@ -81,7 +69,7 @@ struct Metadata {
   TableField schema;
   std::map<int, Spec> specs;
   int spec_id = 0;
-  std::unordered_map<VersionId, Snapshot> snapshots;
+  SnapshotList snapshots;
   std::map<std::string, Reference> references;
 };
 

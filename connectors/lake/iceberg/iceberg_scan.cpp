@@ -34,7 +34,7 @@ const Snapshot& required_snapshot(const Metadata& table, VersionId id) {
 /// is not mistaken for the table's first commit. Checkpoints may store the placeholder.
 VersionId parent_version(const Snapshot& snapshot) {
   if (snapshot.parent != kNoVersion || snapshot.sequence == 1) return snapshot.parent;
-  const Json& summary = snapshot.summary();
+  const Json summary = snapshot.summary();
   return number_setting(summary, "total-data-files", 0) > number_setting(summary, "added-data-files", 0) ? ~snapshot.id : kNoVersion;
 }
 
@@ -50,10 +50,11 @@ VersionId referenced_snapshot(const Metadata& table, const VersionChoice& choice
 /// The snapshot log also reflects rollbacks, but covers only the main branch.
 VersionId snapshot_as_of(const Metadata& table, const VersionChoice& choice, VersionId head) {
   if (names_main(choice)) {
-    const Json& log = member(*table.json, "snapshot-log");
-    for (auto entry = log.rbegin(); entry != log.rend(); ++entry) {
-      if (entry->at("timestamp-ms").get<std::int64_t>() <= choice.number) return required_snapshot(table, entry->at("snapshot-id")).id;
+    std::optional<VersionId> current;
+    for (const Snapshot& entry : table.file->snapshot_log.entries()) {
+      if (entry.time_ms <= choice.number) current = entry.id;
     }
+    if (current) return required_snapshot(table, *current).id;
   } else {
     for (const Snapshot* snapshot : table.ancestry(head)) {
       if (snapshot->time_ms <= choice.number) return snapshot->id;
@@ -93,7 +94,7 @@ class IcebergScan final : public TableScan {
     return reporting_invalid_metadata([&] {
       const MetadataPtr json = handle_->load();
       if (!json) throw PermanentFailure("it does not exist");
-      if (!table_ || table_->json != json) {
+      if (!table_ || table_->file != json) {
         table_ = Metadata(json);
         indexed_head_.reset();
       }
@@ -116,7 +117,7 @@ class IcebergScan final : public TableScan {
     return reporting_invalid_metadata([&] {
       int id = table_->schema_id;
       if (version.value_or(kNoVersion) != kNoVersion)
-        id = static_cast<int>(optional_count(*required_snapshot(*table_, *version).json, "schema-id").value_or(id));
+        id = static_cast<int>(optional_count(required_snapshot(*table_, *version).json(), "schema-id").value_or(id));
       if (!table_->schemas.contains(id)) throw PermanentFailure("its metadata does not define the schema " + std::to_string(id));
       return parse_scan_schema(*table_->schemas.at(id), table_->properties);
     });

@@ -2,7 +2,7 @@
 // PermanentFailure, or Json::exception for malformed metadata.
 #pragma once
 
-#include <weir/lake/library.hpp>
+#include <weir/lake/iceberg_catalog.hpp>
 #include <weir/lake/table_scan.hpp>
 
 namespace weir::lake::iceberg {
@@ -27,6 +27,6 @@ struct CommitRequest {
   void change_properties(const Properties& set, const std::vector<std::string>& removed);
 };
 
-CommitRequest alter_request(const std::shared_ptr<const Json>& metadata, const TableAlteration& alteration);
+CommitRequest alter_request(const MetadataPtr& metadata, const TableAlteration& alteration);
 
 }  // namespace weir::lake::iceberg

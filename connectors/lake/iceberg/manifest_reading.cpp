@@ -142,7 +142,7 @@ void Manifest::count(const ManifestEntry& entry) {
 std::vector<Manifest> read_manifest_list(TableFolder& folder, const Metadata& table, const Snapshot& snapshot) {
   std::vector<Manifest> manifests;
   if (const std::string path = snapshot.manifest_list(); path.empty()) {
-    for (const Json& name : snapshot.json->at("manifests")) manifests.push_back(unlisted_manifest(folder, name));
+    for (const Json json = snapshot.json(); const Json& name : json.at("manifests")) manifests.push_back(unlisted_manifest(folder, name));
   } else {
     read_avro_container(required_file(folder, path), path, [&](const AvroValue& record) { manifests.push_back(parse_manifest(record)); });
     // A file that was cut after its header is valid Avro.

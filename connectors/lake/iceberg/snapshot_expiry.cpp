@@ -1,9 +1,10 @@
 #include <weir/lake/snapshot_expiry_library.hpp>
 
 #include <algorithm>
-#include <unordered_set>
+#include <unordered_map>
 
 #include <weir/base/civil_date.hpp>
+#include <weir/base/mapped.hpp>
 #include <weir/base/parse_whole.hpp>
 
 namespace weir::lake::iceberg {
@@ -13,8 +14,6 @@ constexpr const char* kMaxReferenceAge = "history.expire.max-ref-age-ms";
 constexpr const char* kDeleteDelay = "weir.expire.delete-delay-ms";
 constexpr const char* kLegacySnapshots = "weir.max-snapshots";         // of tables that Weir 0.19 created
 constexpr std::int64_t kStandardSnapshotAgeMs = 5 * civil::kMsPerDay;  // Iceberg's default
-/// Snapshots expire in batches, which share the cost of finding their files. A short history has smaller ones.
-constexpr std::size_t kExpiryBatch = 10;
 constexpr std::size_t kMaxExpiryBatch = 200;  // bounds the work of one commit
 
 std::optional<std::int64_t> retention_number(const Properties& properties, const std::string& key) {
@@ -24,30 +23,43 @@ std::optional<std::int64_t> retention_number(const Properties& properties, const
   return number;
 }
 
+/// Snapshots expire in batches, which share the cost of finding their files. That search passes over the list of snapshots, and reads a
+/// manifest list for each snapshot of another engine. A short history has smaller batches.
+std::size_t expiry_batch(const SnapshotList& snapshots) {
+  constexpr std::size_t kUsualBatch = 10;
+  constexpr std::size_t kPassedPerExpired = 100;
+  const auto foreign = static_cast<std::size_t>(std::ranges::count(snapshots.entries(), false, &Snapshot::is_own));
+  return std::min(
+      {std::max({kUsualBatch, foreign, snapshots.size() / kPassedPerExpired}), snapshots.size() / kUsualBatch, kMaxExpiryBatch});
+}
+
 /// Oldest first. As in Iceberg's Java library, a snapshot outside all branches, such as a staged one, is retained by its age.
 std::vector<VersionId> due_snapshots(const Metadata& table, const Retention& retention, const std::vector<Reference>& references,
                                      std::int64_t now) {
-  std::unordered_set<VersionId> retained;
-  std::unordered_set<VersionId> in_branch;
+  std::int64_t min_age_ms = retention.max_snapshot_age_ms;
+  for (const Reference& reference : references) min_age_ms = std::min(min_age_ms, reference.max_snapshot_age_ms.value_or(min_age_ms));
+  const auto may_expire = [&](const Snapshot& snapshot) { return now - snapshot.time_ms > min_age_ms && !snapshot.text.empty(); };
+  if (std::ranges::none_of(table.snapshots.entries(), may_expire)) return {};
+  std::unordered_map<VersionId, bool> is_retained;  // of the snapshots in references that may expire
   for (const Reference& reference : references) {
-    retained.insert(reference.snapshot);
+    is_retained[reference.snapshot] = true;
     if (!reference.is_branch) continue;
     std::int64_t count = 0;
     bool retains = true;
     for (const Snapshot* snapshot : table.ancestry(reference.snapshot)) {
       retains &= ++count <= reference.min_snapshots.value_or(retention.min_snapshots) ||
                  now - snapshot->time_ms <= reference.max_snapshot_age_ms.value_or(retention.max_snapshot_age_ms);
-      (retains ? retained : in_branch).insert(snapshot->id);
+      if (may_expire(*snapshot)) is_retained[snapshot->id] |= retains;
     }
   }
-  std::vector<VersionId> due;
-  for (const auto& [id, snapshot] : table.snapshots) {
-    const bool is_committed = snapshot.json != nullptr;
-    if (is_committed && !retained.contains(id) && (in_branch.contains(id) || now - snapshot.time_ms > retention.max_snapshot_age_ms))
-      due.push_back(id);
-  }
-  std::ranges::sort(due, {}, [&](VersionId id) { return std::pair(table.snapshot(id)->sequence, table.snapshot(id)->time_ms); });
-  return due;
+  std::vector<Snapshot> due;
+  std::ranges::copy_if(table.snapshots.entries(), std::back_inserter(due), [&](const Snapshot& snapshot) {
+    if (!may_expire(snapshot)) return false;
+    const auto found = is_retained.find(snapshot.id);
+    return found == is_retained.end() ? now - snapshot.time_ms > retention.max_snapshot_age_ms : !found->second;
+  });
+  std::ranges::sort(due, {}, [](const Snapshot& snapshot) { return std::pair(snapshot.sequence, snapshot.time_ms); });
+  return mapped(due, [](const Snapshot& snapshot) { return snapshot.id; });
 }
 
 }  // namespace
@@ -83,7 +95,7 @@ std::vector<VersionId> expire_snapshots(const Metadata& table, const Retention& 
       request.requirements.push_back({{"type", "assert-ref-snapshot-id"}, {"ref", name}, {"snapshot-id", reference.snapshot}});
   }
   std::vector<VersionId> due = due_snapshots(table, retention, references, now);
-  if (due.size() < std::min(kExpiryBatch, table.snapshots.size() / kExpiryBatch)) return {};
+  if (due.empty() || due.size() < expiry_batch(table.snapshots)) return {};
   due.resize(std::min(due.size(), kMaxExpiryBatch));
   for (const char* kind : {"statistics", "partition-statistics"}) {
     for (const Json& file : member(*table.json, kind)) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include <weir/base/hash.hpp>
+#include <weir/lake/catalog_library.hpp>
 
 namespace weir::lake::iceberg {
 namespace {
@@ -47,7 +48,7 @@ SnapshotWriter::SnapshotWriter(TableFolder& folder, Metadata table, std::vector<
       manifests_(std::move(manifests)),
       next_row_id_(optional_count(*table_.json, "next-row-id").value_or(0)) {
   const Snapshot* parent = table_.snapshot(table_.head());
-  if (parent) parent_summary_ = parent->summary().is_null() ? Properties() : parent->summary().get<Properties>();
+  if (parent) parent_summary_ = text_members(parent->summary());
   request_.requirements.push_back(
       {{"type", "assert-ref-snapshot-id"}, {"ref", kMainBranch}, {"snapshot-id", parent ? Json(parent->id) : Json()}});
   request_.requirements.push_back({{"type", "assert-current-schema-id"}, {"current-schema-id", table_.schema_id}});
@@ -58,7 +59,8 @@ SnapshotWriter::SnapshotWriter(TableFolder& folder, Metadata table, std::vector<
 void SnapshotWriter::begin_snapshot() {
   snapshot_ = {.id = static_cast<VersionId>(hash_bytes(random_uuid()) >> 1),
                .parent = table_.head(),
-               .sequence = table_.format_version == 1 ? 0 : table_.last_sequence + 1};
+               .sequence = table_.format_version == 1 ? 0 : table_.last_sequence + 1,
+               .is_own = true};
   summary_ = {};
 }
 
@@ -184,7 +186,7 @@ void SnapshotWriter::finish_snapshot(Properties summary) {
   json["timestamp-ms"] = snapshot_.time_ms;
   request_.updates.push_back({{"action", "add-snapshot"}, {"snapshot", std::move(json)}});
 
-  table_.snapshots[snapshot_.id] = snapshot_;
+  table_.snapshots.append({&snapshot_, 1});
   table_.references[kMainBranch].snapshot = snapshot_.id;
   table_.last_sequence = snapshot_.sequence;
   parent_summary_ = std::move(summary);
@@ -196,12 +198,6 @@ CommitRequest SnapshotWriter::request() const {
   Json& update = request.updates.emplace_back(member(member(*table_.json, "refs"), kMainBranch));  // keeps the branch's retention
   update.update({{"action", "set-snapshot-ref"}, {"ref-name", kMainBranch}, {"type", "branch"}, {"snapshot-id", table_.head()}});
   return request;
-}
-
-void SnapshotWriter::discard() try {
-  for (const std::string& path : written_) folder_.remove(path);
-} catch (const Failure&) {
-  return;  // orphan files are harmless, and a writer needs no permission to delete
 }
 
 void SnapshotWriter::write_manifests(std::span<const ManifestEntry> entries) {

@@ -22,8 +22,7 @@ class SnapshotWriter {
   void finish_snapshot(Properties summary = {});
 
   CommitRequest request() const;
-  /// Deletes the files of an attempt that has certainly failed.
-  void discard();
+  const std::vector<std::string>& written_files() const { return written_; }
 
   TableFolder& folder() const { return folder_; }
   /// The table with the finished snapshots, which have no JSON, and the manifests of the last one.

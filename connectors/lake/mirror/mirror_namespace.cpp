@@ -62,7 +62,7 @@ const std::vector<std::string>& MirrorNamespace::children_of(const databases::Ta
   if (!std::exchange(has_all_children_, true)) {
     for (const std::string& name : catalog_->tables(options_.database)) {
       const MetadataPtr metadata = tables_.contains(name) ? nullptr : catalog_->table({options_.database, name})->load();
-      if (metadata && member(*metadata, "properties").contains(kMirrorSource)) table(name);
+      if (metadata && member(metadata->fields, "properties").contains(kMirrorSource)) table(name);
     }
   }
   for (const auto& [name, child] : tables_) {

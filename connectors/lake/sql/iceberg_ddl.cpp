@@ -66,9 +66,9 @@ class IcebergDdl final : public CatalogWriter {
       if (change.kind != Kind::CreateTable && change.kind != Kind::AlterTable) return CatalogTable();
       const lake::Json request =
           iceberg::create_request(iceberg_definition(change.kind == Kind::CreateTable ? change.after : change.before));
-      auto metadata = std::make_shared<const lake::Json>(lake::first_metadata(request, "/"));
+      auto metadata = std::make_shared<const lake::MetadataFile>(lake::first_metadata(request, "/"));
       if (change.kind == Kind::AlterTable)
-        metadata = std::make_shared<const lake::Json>(lake::updated_metadata(*metadata, request_for(change, metadata).updates, ""));
+        metadata = std::make_shared<const lake::MetadataFile>(lake::updated_metadata(*metadata, request_for(change, metadata).updates, ""));
       lake::TableDescription table = iceberg::describe_table(iceberg::Metadata(metadata));
       if (change.kind == Kind::CreateTable) check_file_properties(table);
       else table.properties = iceberg_definition(change.after).properties;  // without the defaults of a new table
