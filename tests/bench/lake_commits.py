@@ -1,12 +1,17 @@
 #!/usr/bin/env python3
 """The cost of a commit to a lake table after 100 commits and after 10,000. A job receives one row for each commit.
 
-Commits follow each other without a pause, so Iceberg's retention by age is set to zero. The table then keeps its minimum of 100 snapshots,
-as it does by default at a checkpoint interval of 10 s. `--snapshots` shows the cost of a longer history.
+Commits follow each other without a pause, so an Iceberg table with the default retention keeps all snapshots. A `bounded` table keeps 100,
+as a default table does at a checkpoint interval of 10 s. Costs are those of the committer's thread. `floor_ms` is the processor time of a
+loop that only moves as many bytes as the metadata file has: to a file for a Hadoop catalog, and from a socket for a REST catalog.
+
+The REST server's own cost grows with the snapshots. The history of its default tables is therefore written through a Hadoop catalog, and
+then registered. A default table needs about 1 GB, and its commits write 30 GB, so set TMPDIR=/dev/shm to spare the disk.
 """
 
 import argparse
 import contextlib
+import functools
 import json
 import os
 import re
@@ -14,6 +19,7 @@ import socket
 import subprocess
 import sys
 import tempfile
+import threading
 import time
 import unittest
 import uuid
@@ -21,16 +27,19 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 WINDOW = 100  # commits over which costs are averaged
+BOUNDED = ", 'history.expire.max-snapshot-age-ms' = '0', 'history.expire.min-snapshots-to-keep' = '100'"
+CASES = ["hadoop", "hadoop-bounded", "hadoop-bounded-upsert", "rest", "rest-bounded", "delta"]
 READS, WRITES = ("read", "pread64", "recvfrom"), ("write", "pwrite64", "sendto")
 SCRIPT = """
 CREATE TABLE ids (id BIGINT) WITH ('connector' = 'socket', 'hostname' = '127.0.0.1', 'port' = '{port}', 'format' = 'csv');
-CREATE TABLE t (id BIGINT, name STRING, price DOUBLE) WITH ({options});
+CREATE TABLE t (id BIGINT, name STRING, price DOUBLE {key}) WITH ({options});
 INSERT INTO t SELECT id, CONCAT('item ', CAST(id AS STRING)), id / 7e0 FROM ids;
 """
 
 
 class Job:
     def __init__(self, process, connection, version_file):
+        """`version_file` finds the metadata file of the job's n-th commit."""
         self.process, self.connection, self.version_file, self.commits = process, connection, version_file, 0
 
     def commit(self, count):
@@ -40,14 +49,14 @@ class Job:
             while not self.version_file(self.commits):
                 if self.process.poll() is not None:
                     sys.exit("the job has failed")
-                time.sleep(0.003)
+                time.sleep(0.002)
 
     def cpu_ms(self):
         files = Path(f"/proc/{self.process.pid}").glob("task/*/schedstat")
         return {file.parent.name: int(file.read_text().split()[0]) / 1e6 for file in files}
 
     def traced_calls(self, database):
-        """The system calls on the table's files and on sockets during a window, for each thread that accesses the table."""
+        """The system calls on the table's files and on sockets during a window, for each thread that accesses its metadata."""
         with tempfile.TemporaryDirectory() as traces:
             command = ["strace", "-ff", "-y", "-s", "100", "-e", f"trace=%file,{','.join(READS + WRITES)}", "-o", f"{traces}/thread"]
             with subprocess.Popen([*command, "-p", str(self.process.pid)], stderr=subprocess.PIPE, text=True) as tracer:
@@ -59,7 +68,7 @@ class Job:
         return {
             thread: re.findall(rf"^(\w+)\((.*(?:/{database}/|<socket:).*) = (-?\d+)", text, re.MULTILINE)
             for thread, text in texts.items()
-            if re.search(rf"^openat.*/{database}/", text, re.MULTILINE)
+            if re.search(rf"^openat.*/{database}/t/(metadata|_delta_log)/", text, re.MULTILINE)
         }
 
     def measure(self, database):
@@ -78,63 +87,112 @@ class Job:
         return {name: round(cost, 2) for name, cost in costs.items()}
 
 
+@contextlib.contextmanager
+def running(weir, case, options, version_file):
+    upserts = "upsert" in case
+    options += BOUNDED * ("bounded" in case) + ", 'write.upsert.enabled' = 'true'" * upserts
+    with tempfile.TemporaryDirectory() as state, socket.create_server(("127.0.0.1", 0)) as server:
+        server.settimeout(60)
+        script = SCRIPT.format(port=server.getsockname()[1], options=options, key=", PRIMARY KEY (id) NOT ENFORCED" * upserts)
+        settings = ["--state-dir", state, "--checkpoint-interval", "5ms", "--parallelism", "1", "--quiet"]
+        with subprocess.Popen([weir, "sql", "-e", script, *settings]) as process:
+            try:
+                yield Job(process, server.accept()[0], version_file)
+            finally:
+                process.kill()
+
+
+def writing_ms(content):
+    with tempfile.TemporaryDirectory() as folder:
+        before = time.thread_time()
+        for number in range(WINDOW):
+            with Path(folder, str(number)).open("wb", buffering=0) as file:
+                file.write(content)
+                os.fsync(file)
+    return (time.thread_time() - before) * 1e3 / WINDOW
+
+
+def receiving_ms(content):
+    with (
+        socket.create_server(("127.0.0.1", 0)) as server,
+        socket.create_connection(server.getsockname()) as receiver,
+        server.accept()[0] as sender,
+    ):
+        threading.Thread(target=lambda: [sender.sendall(content) for _ in range(WINDOW)]).start()
+        buffer, before = bytearray(content), time.thread_time()
+        for _ in range(WINDOW):
+            receiver.recv_into(buffer, len(buffer), socket.MSG_WAITALL)
+        return (time.thread_time() - before) * 1e3 / WINDOW
+
+
+def iceberg_costs(job, database, floor_ms):
+    """Adds the average size of the metadata file. The newest one may still be incomplete."""
+    before = job.version_file(job.commits - 1).stat().st_size
+    costs = job.measure(database)
+    size = (before + job.version_file(job.commits - 1).stat().st_size) // 2
+    return costs | {"metadata_kb": round(size / 1e3), "floor_ms": round(floor_ms(b"x" * size), 2)}
+
+
+@functools.cache
+def rest_catalog():
+    from rest_catalog import RestCatalog
+
+    return RestCatalog()
+
+
+def register(database, file):
+    """Moves a table to the REST catalog, which numbers its further versions from 0."""
+    for other in set(file.parent.glob("v*")) - {file}:
+        other.unlink()
+    rest_catalog().ask("namespaces", {"namespace": [database]})
+    rest_catalog().ask(f"namespaces/{database}/register", {"name": "t", "metadata-location": str(file)})
+
+
 def existing(path):
     return path if path.exists() else None
 
 
-def table_of(kind, folder, snapshots, stack):
-    """Returns the table's options, and a function that finds the metadata file of a commit. The folder's name is that of the database."""
-    if kind == "delta":
-        return f"'connector' = 'delta', 'table-path' = '{folder}'", lambda commit: existing(folder / f"_delta_log/{commit:020}.json")
-    retention = f"'history.expire.max-snapshot-age-ms' = '0', 'history.expire.min-snapshots-to-keep' = '{snapshots}'"
-    if kind == "hadoop":
-        options = (
-            f"'connector' = 'iceberg', 'catalog-type' = 'hadoop', 'warehouse' = '{folder.parent}', 'catalog-database' = '{folder.name}'"
-        )
-        options += f", {retention}, 'table-properties.weir.metadata.max-age-ms' = '1'"
-        return options, lambda commit: existing(folder / f"t/metadata/v{commit + 1}.metadata.json")
-    from rest_catalog import RestCatalog
+def run(weir, case, commits, warehouse):
+    database = f"d{uuid.uuid4().hex[:8]}"
+    table = warehouse / database / "t"
+    if case == "delta":
+        options = f"'connector' = 'delta', 'table-path' = '{table}'"
+        with running(weir, case, options, lambda n: existing(table / f"_delta_log/{n:020}.json")) as job:
+            job.commit(commits)
+            return job.measure(database)
+    options = f"'connector' = 'iceberg', 'catalog-type' = 'hadoop', 'warehouse' = '{warehouse}', 'catalog-database' = '{database}'"
+    options += ", 'write.metadata.delete-after-commit.enabled' = 'true'" * ("rest" in case)  # as Weir does in a REST catalog
+    with running(weir, case, options, lambda n: existing(table / f"metadata/v{n + 1}.metadata.json")) as job:
+        if "hadoop" in case:
+            job.commit(commits)
+            return iceberg_costs(job, database, writing_ms)
+        job.commit(registered := 1 if "bounded" in case else commits - 10)
+    register(database, job.version_file(registered))
 
-    stack.callback(unittest.doModuleCleanups)
-    catalog = RestCatalog()
-    stack.callback(catalog.ask, f"namespaces/{folder.name}/tables/t?purgeRequested=true", method="DELETE")
-    location = []
+    def version_file(n):
+        names = (name for name in os.listdir(table / "metadata") if name.startswith(f"{n - 1:05}-"))
+        return next((table / "metadata" / name for name in names), None)
 
-    def version_file(commit):
-        with contextlib.suppress(OSError):  # until the job has created the table
-            location[:] = location or [Path(catalog.load(folder.name, "t")["metadata-location"].removeprefix("file:")).parent]
-            return next((location[0] / name for name in os.listdir(location[0]) if name.startswith(f"{commit:05}-")), None)
-
-    return f"{catalog.options(folder.name)}, {retention}", version_file
-
-
-def run(kind, given):
-    with contextlib.ExitStack() as stack:
-        folder, database = Path(stack.enter_context(tempfile.TemporaryDirectory())), f"d{uuid.uuid4().hex[:8]}"
-        server = stack.enter_context(socket.create_server(("127.0.0.1", 0)))
-        server.settimeout(60)
-        options, version_file = table_of(kind, folder / database, given.snapshots, stack)
-        (folder / "job.sql").write_text(SCRIPT.format(port=server.getsockname()[1], options=options))
-        settings = ["--state-dir", folder / "state", "--checkpoint-interval", "10ms", "--parallelism", "1", "--quiet"]
-        process = stack.enter_context(subprocess.Popen([given.weir, "sql", folder / "job.sql", *settings]))
-        stack.callback(process.kill)
-        job = Job(process, stack.enter_context(server.accept()[0]), version_file)
-        for commits in (100, given.commits):
-            job.commit(commits - job.commits)
-            print(json.dumps({"table": kind, "after": job.commits, **job.measure(database)}), flush=True)
+    with running(weir, case, rest_catalog().options(database), version_file) as job:
+        job.commit(commits - registered)
+        return iceberg_costs(job, database, receiving_ms)
 
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--weir", default=ROOT / "build/bin/weir")
-    parser.add_argument("--tables", nargs="+", choices=["hadoop", "rest", "delta"], default=["hadoop", "rest", "delta"])
-    parser.add_argument("--commits", type=int, default=10_000)
-    parser.add_argument("--snapshots", type=int, default=100, help="that an Iceberg table retains")
+    parser.add_argument("--tables", nargs="+", choices=[*CASES, "hadoop-upsert", "rest-upsert", "rest-bounded-upsert"], default=CASES)
+    parser.add_argument("--commits", nargs="+", type=int, default=[100, 10_000])
     given = parser.parse_args()
     os.environ["WEIR"] = str(given.weir)
     sys.path.insert(0, str(ROOT / "tests/sql"))
-    for kind in given.tables:
-        run(kind, given)
+    try:
+        for case in given.tables:
+            for commits in given.commits:
+                with tempfile.TemporaryDirectory() as warehouse:
+                    print(json.dumps({"table": case, "after": commits, **run(given.weir, case, commits, Path(warehouse))}), flush=True)
+    finally:
+        unittest.doModuleCleanups()  # stops the REST server
 
 
 if __name__ == "__main__":

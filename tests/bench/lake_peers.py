@@ -3,7 +3,7 @@
 
 The engines take turns on one core. They copy a CSV file to a new table of a Hadoop catalog, with Snappy and a checkpoint every second.
 Each key has four rows in random places. A round copies a large and a small file, so that the difference in processor time excludes
-startup and planning. The case `blackhole` shows the share of reading. Weir reads the tables back to verify them.
+startup and planning. The case `blackhole` shows the share of reading. Weir reads both tables back and compares all rows.
 """
 
 import argparse
@@ -13,10 +13,9 @@ import sys
 import tempfile
 from contextlib import ExitStack
 from pathlib import Path
-from statistics import median
 
-from mysql_peers import Flink, Weir
-from peers import ROOT, Failure, call
+from connector_peers import Flink, Weir, compare
+from peers import Failure, call
 
 SMALL_ROWS = 1000
 COLUMNS = "id BIGINT, n BIGINT, city STRING, note STRING, price DECIMAL(9, 2)"
@@ -30,13 +29,12 @@ SINKS = {
 
 
 def generate(file, rows):
-    """Returns the number of rows and the sum of their column n, for each case."""
+    """Returns the sorted rows that each case must store."""
     keys = [n // 4 for n in range(rows)]
     random.Random(1).shuffle(keys)
-    with file.open("w") as out:
-        out.writelines(f"{key},{n},city {key % 10},order {n * 2654435761 % 2**40:x},{n % 9973}.25\n" for n, key in enumerate(keys))
-    last = {key: n for n, key in enumerate(keys)}
-    return dict.fromkeys(["append", "partitioned"], (rows, sum(range(rows)))) | {"upsert": (len(last), sum(last.values()))}
+    lines = [f"{key},{n},city {key % 10},order {n * 2654435761 % 2**40:x},{n % 9973}.25" for n, key in enumerate(keys)]
+    file.write_text("\n".join(lines) + "\n")
+    return dict.fromkeys(["append", "partitioned"], sorted(lines)) | {"upsert": sorted(dict(zip(keys, lines, strict=True)).values())}
 
 
 def copy(engine, case, file):
@@ -51,22 +49,23 @@ def copy(engine, case, file):
     return engine.seconds(script)
 
 
-def totals(weir, work):
+def stored_rows(weir, work):
     table = f"CREATE TABLE copied {SINKS['append'].format(warehouse=work / 'out', codec='')};"
-    return call(weir.command, input=f"SET 'execution.runtime-mode' = 'batch'; {table} SELECT COUNT(*), SUM(n) FROM copied;").strip()
+    printed = call(weir.command, input=f"{table} TABLE copied;")
+    return sorted(line.partition("+I[")[2][:-1].replace(", ", ",") for line in printed.splitlines())
 
 
 def measure(engines, case, work, expected, options):
-    for name, engine in engines.items():  # this run also warms Flink up
-        copy(engine, case, work / "large")
-        if expected and (found := totals(engines["Weir"], work)) != f"+I{list(expected)}":
-            raise Failure(f"{case}: {name} wrote {found}, not {expected}")
-    costs = {name: [] for name in engines}
-    for number in range(options.rounds):
-        for name in reversed(engines) if number % 2 else engines:
-            seconds = copy(engines[name], case, work / "large") - copy(engines[name], case, work / "small")
-            costs[name].append(seconds / (options.rows - SMALL_ROWS) * 1e9)
-    return ", ".join(f"{name} {median(all_):.0f} ns ({min(all_):.0f} to {max(all_):.0f})" for name, all_ in costs.items())
+    def seconds_per_row(engine):
+        return (copy(engine, case, work / "large") - copy(engine, case, work / "small")) / (options.rows - SMALL_ROWS)
+
+    for name, engine in engines.items():
+        for _ in range(2 if isinstance(engine, Flink) else 1):  # warms Flink up
+            copy(engine, case, work / "large")
+        if expected and (found := stored_rows(engines["Weir"], work)) != expected:
+            different = sorted({*found} ^ {*expected})[:3]
+            raise Failure(f"{case}: {name} wrote {len(found)} rows for {len(expected)}; missing or wrong: {different}")
+    return compare(engines, options.rounds, seconds_per_row) + (f"; {len(expected)} equal rows" if expected else "")
 
 
 def main():
@@ -77,11 +76,9 @@ def main():
     parser.add_argument("--weir", type=Path, metavar="PROGRAM", help="default: build/bin/weir, which is built first")
     parser.add_argument("--against", type=Path, metavar="PROGRAM", help="another build of Weir to compare with, instead of Flink")
     options = parser.parse_args()
-    if not options.weir:
-        call([ROOT / "deploy/build", "weir"])
     with ExitStack() as stack:
         work = Path(stack.enter_context(tempfile.TemporaryDirectory()))
-        engines = {"Weir": Weir(options.weir or ROOT / "build/bin/weir")}
+        engines = {"Weir": Weir(options.weir)}
         engines |= {"the other build": Weir(options.against)} if options.against else {"Flink": Flink(stack, "iceberg")}
         generate(work / "small", SMALL_ROWS)
         expected = generate(work / "large", options.rows)

@@ -11,8 +11,6 @@ A log has no end, so its last row makes the query fail. Flink CDC 3.5 cannot rea
 
 import argparse
 import os
-import re
-import resource
 import shutil
 import socket
 import subprocess
@@ -22,11 +20,9 @@ import time
 from contextlib import ExitStack
 from itertools import islice
 from pathlib import Path
-from statistics import median
 
 import kafka
-import peers
-import sql_peers
+from connector_peers import Flink, Weir, compare
 from peers import ROOT, Failure, call
 
 PASSWORD = "benchmark"
@@ -149,50 +145,17 @@ def changes_among(lines):
     return (line.rstrip("\n") for line in lines if line[:3] in ("+I[", "-U[", "+U[", "-D["))
 
 
-class Flink:
-    def __init__(self, stack, profile="cdc"):
-        sources, jar = sql_peers.FLINK_SOURCES, peers.WORK / f"flink-{profile}/flink-sql.jar"
-        if not jar.exists() or any(jar.stat().st_mtime < file.stat().st_mtime for file in sources.rglob("*.*")):
-            call(["mvn", "--quiet", "--file", sources / "pom.xml", f"-P{profile}", f"-Dbuild={jar.parent}", "package"])
-        command = kafka.on_core(-1, [*peers.JAVA.split(), jar, "-", "--set", "pipeline.object-reuse=true"])
-        pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "stderr": subprocess.DEVNULL}
-        self.process = kafka.start(stack, command, env=os.environ | {"LC_ALL": "C.UTF-8"}, **pipes)
-        self.lines = []
-
-    def seconds(self, script):
-        print(script, file=self.process.stdin, flush=True)
-        self.lines = []
-        for line in self.process.stdout:
-            self.lines.append(line)
-            if done := re.search(r": (ok|failed) wall_s=\S+ cpu_s=(\S+)", line):
-                if done[1] == "ok" or "last row 0" in self.lines[-2]:
-                    return float(done[2])
-                break
-        raise Failure(f"Flink failed: {''.join(self.lines[-3:])}")
-
-
-class Weir:
-    def __init__(self, program):
-        self.command = kafka.on_core(-1, [program, "sql", "--quiet", "--max-failures", "1"])
-
-    def seconds(self, script):
-        before = sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2])
-        done = subprocess.run([*self.command, script], text=True, capture_output=True, check=False)
-        if done.returncode != 0 and "last row 0" not in done.stderr:
-            raise Failure(f"Weir failed: {done.stderr}")
-        return sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2]) - before
-
-    def first_changes(self, script, count):
-        with ExitStack() as stack:
-            process = kafka.start(stack, [*self.command, script], stdout=subprocess.PIPE, stderr=subprocess.DEVNULL)
-            return list(islice(changes_among(process.stdout), count))
+def first_changes(weir, script, count):
+    with ExitStack() as stack:
+        process = kafka.start(stack, [*weir.command, script], stdout=subprocess.PIPE, stderr=subprocess.DEVNULL)
+        return list(islice(changes_among(process.stdout), count))
 
 
 def check(table, phase, engines, work):
     count = table.units[phase] + (CHECKED_ROWS // 2 if phase == "log" else 0)  # an update has two rows
     engines["Flink"].seconds(table.script(work, phase, "print"))
     theirs = list(changes_among(engines["Flink"].lines))
-    ours = engines["Weir"].first_changes(table.script(work, phase, "print", key="id"), count)
+    ours = first_changes(engines["Weir"], table.script(work, phase, "print", key="id"), count)
     if phase == "snapshot":
         ours, theirs = sorted(ours), sorted(theirs)
     if ours != theirs or len(ours) != count:
@@ -202,15 +165,13 @@ def check(table, phase, engines, work):
 
 
 def measure(large, small, phase, engines, work, rounds):
-    costs = {name: [] for name in engines}
+    def seconds_per_unit(engine):
+        seconds = engine.seconds(large.script(work, phase)) - engine.seconds(small.script(work, phase))
+        return seconds / (large.units[phase] - small.units[phase])
+
     for _ in range(2):
         engines["Flink"].seconds(large.script(work, phase))
-    for number in range(rounds):
-        for name in reversed(engines) if number % 2 else engines:
-            seconds = engines[name].seconds(large.script(work, phase)) - engines[name].seconds(small.script(work, phase))
-            costs[name].append(seconds / (large.units[phase] - small.units[phase]) * 1e9)
-    figures = [f"{name} {median(all_):.0f} ns ({min(all_):.0f} to {max(all_):.0f})" for name, all_ in costs.items()]
-    return f"{', '.join(figures)}, {median(costs['Flink']) / median(costs['Weir']):.1f} times"
+    return compare(engines, rounds, seconds_per_unit)
 
 
 def main():
@@ -220,11 +181,9 @@ def main():
     parser.add_argument("--rounds", type=int, default=3, help="with 0, the rows are only compared")
     parser.add_argument("--weir", type=Path, metavar="PROGRAM", help="default: build/bin/weir, which is built first")
     options = parser.parse_args()
-    if not options.weir:
-        call([ROOT / "deploy/build", "weir"])
     with ExitStack() as stack:
         work = Path(stack.enter_context(tempfile.TemporaryDirectory()))
-        engines = {"Weir": Weir(options.weir or ROOT / "build/bin/weir"), "Flink": Flink(stack)}
+        engines = {"Weir": Weir(options.weir), "Flink": Flink(stack, "cdc")}
         server = Server(stack, work)
         for kind in options.tables:
             # The small input comes last, because Weir searches the rest of the log for schema changes when it starts.
