@@ -4,6 +4,7 @@ import http.client
 import os
 import socket
 import ssl
+import subprocess
 import unittest
 import urllib.parse
 from pathlib import Path
@@ -114,10 +115,24 @@ class Chart(ClusterTest):
             connection.request("GET", endpoint["path"], headers={"Authorization": f"Bearer {token}"})
             return connection.getresponse().read().decode()
 
+    def test_the_usual_short_forms_of_values_are_installed(self):
+        digest = "sha256:" + "0" * 64
+        values = {"image": {"tag": digest, "pullSecrets": ["a", {"name": "b"}]}, "persistence": {"storageClass": "-"}, "config": None}
+        self.api.helm("install", "prod", CHART, values=values)
+        self.api.helm("upgrade", "prod", CHART, values=values | {"tls": {"extraNames": ["192.0.2.7", "weir.example"]}})
+        installed = yaml.safe_load_all(self.api.helm("get", "manifest", "prod"))
+        [spec] = [each["spec"] for each in installed if each and each["kind"] == "StatefulSet"]
+        self.assertEqual(spec["template"]["spec"]["imagePullSecrets"], [{"name": "a"}, {"name": "b"}])
+        self.assertEqual(spec["template"]["spec"]["containers"][0]["image"], f"weir@{digest}")
+        self.assertEqual(spec["volumeClaimTemplates"][0]["spec"]["storageClassName"], "")
+        certificate = subprocess.check_output(["openssl", "x509", "-text"], input=secret(self.api, "prod-weir-tls")["tls.crt"], text=True)
+        self.assertIn("DNS:weir.example, IP Address:127.0.0.1, IP Address:192.0.2.7", certificate)
+
     def test_invalid_values_are_refused_by_name(self):
         self.api.helm("lint", "--strict", CHART)
         for values, message in [
             ({"replicaCount": 3}, "replicaCount"),
+            ({"podLabels": {"tier": 1}}, "podLabels"),
             ({"config": {"join": []}}, "remove config.join"),
             ({"serviceMonitor": {"enabled": True}}, "serviceMonitor.tokenSecret"),
             ({"tls": {"certManager": True, "existingSecret": "a"}}, "either"),

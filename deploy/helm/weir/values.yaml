@@ -4,9 +4,10 @@ replicas: 3
 image:
   # An image that was built from deploy/Dockerfile.
   repository: weir
-  # The default is the chart's appVersion.
+  # A tag, or a digest such as sha256:... The default is the chart's appVersion.
   tag: ""
   pullPolicy: IfNotPresent
+  # The names of Secrets for the registry.
   pullSecrets: []
 
 # Node settings, with the keys that `weir node --print-config` lists. The chart sets addresses, paths and the drain timeout itself.
@@ -32,7 +33,7 @@ resources:
 # Kubernetes does not allow these to change after the installation.
 persistence:
   size: 20Gi
-  # The default is the cluster's default class.
+  # The default is the cluster's default class. "-" selects volumes without a class.
   storageClass: ""
 
 # By default, the chart creates a certificate authority and one certificate for all nodes.
@@ -41,7 +42,7 @@ tls:
   certManager: false
   # A Secret with tls.crt, tls.key and ca.crt to use instead.
   existingSecret: ""
-  # Further DNS names under which clients reach the cluster.
+  # Further DNS names and IP addresses under which clients reach the cluster.
   extraNames: []
 
 token:

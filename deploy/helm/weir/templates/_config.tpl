@@ -1,7 +1,7 @@
 {{/* The nodes' configuration file. Only the first three nodes are seeds, so that scaling beyond them restarts no node. */}}
 {{- define "weir.config" -}}
 {{- range list "name" "listen" "http" "postgres" "data" "join" "token_file" "tls" "drain_timeout" -}}
-  {{- if hasKey $.Values.config . -}}
+  {{- if hasKey (default dict $.Values.config) . -}}
     {{- fail (printf "remove config.%s, because the chart derives this setting from its other values" .) -}}
   {{- end -}}
 {{- end -}}

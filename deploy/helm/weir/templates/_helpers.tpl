@@ -33,7 +33,22 @@ metadata:
 {{- $name := include "weir.name" . -}}
 {{- $service := printf "%s.%s" $name .Release.Namespace -}}
 {{- $services := list $name $service (print $service ".svc") (print $service ".svc." .Values.clusterDomain) -}}
-{{- concat (list "localhost" (print "*." (include "weir.nodeDomain" .))) $services .Values.tls.extraNames | toJson -}}
+{{- $names := concat (list "localhost" (print "*." (include "weir.nodeDomain" .))) $services .Values.tls.extraNames -}}
+{{- range include "weir.ipAddresses" . | fromJsonArray -}}
+  {{- $names = without $names . -}}
+{{- end -}}
+{{- toJson $names -}}
+{{- end -}}
+
+{{/* Its IP addresses, in JSON. Clients do not compare an address with the DNS names. */}}
+{{- define "weir.ipAddresses" -}}
+{{- $addresses := list "127.0.0.1" -}}
+{{- range .Values.tls.extraNames -}}
+  {{- if regexMatch "^[0-9.]+$|:" . -}}
+    {{- $addresses = append $addresses . -}}
+  {{- end -}}
+{{- end -}}
+{{- toJson $addresses -}}
 {{- end -}}
 
 {{- define "weir.tlsSecret" -}}

@@ -37,7 +37,7 @@ spec:
   commonName: {{ $name }}
   secretName: {{ $name }}-tls
   dnsNames: {{ include "weir.dnsNames" . }}
-  ipAddresses: [127.0.0.1]
+  ipAddresses: {{ include "weir.ipAddresses" . }}
   usages: [digital signature, key encipherment, server auth, client auth]
   issuerRef:
     name: {{ $name }}-ca

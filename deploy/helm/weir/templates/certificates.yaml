@@ -2,6 +2,7 @@
 {{- if not (or .Values.tls.existingSecret .Values.tls.certManager) }}
 {{- $name := include "weir.name" . }}
 {{- $names := include "weir.dnsNames" . }}
+{{- $addresses := include "weir.ipAddresses" . | fromJsonArray }}
 {{- $days := 3650 }}
 {{- $ca := dict }}
 {{- with lookup "v1" "Secret" .Release.Namespace (print $name "-ca") }}
@@ -9,13 +10,13 @@
 {{- else }}
   {{- $ca = genCA (print $name "-ca") $days }}
 {{- end }}
-{{- $inputs := print $ca.Cert $names | sha256sum }}
+{{- $inputs := print $ca.Cert $names (rest $addresses | join ",") | sha256sum }}
 {{- $installed := lookup "v1" "Secret" .Release.Namespace (print $name "-tls") }}
 {{- $certificate := dict }}
 {{- if eq $inputs (dig "metadata" "annotations" "checksum/inputs" "" $installed) }}
   {{- $certificate = buildCustomCert (get $installed.data "tls.crt") (get $installed.data "tls.key") }}
 {{- else }}
-  {{- $certificate = genSignedCert $name (list "127.0.0.1") (fromJsonArray $names) $days $ca }}
+  {{- $certificate = genSignedCert $name $addresses (fromJsonArray $names) $days $ca }}
 {{- end }}
 apiVersion: v1
 kind: Secret

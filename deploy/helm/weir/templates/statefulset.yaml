@@ -38,11 +38,15 @@ spec:
             - {{ ternary $term (dict "weight" 100 "podAffinityTerm" $term) (eq .Values.antiAffinity "required") | toJson }}
       {{- end }}
       {{- with .Values.image.pullSecrets }}
-      imagePullSecrets: {{ toJson . }}
+      imagePullSecrets:
+        {{- range . }}
+        - {{ ternary (dict "name" .) . (kindIs "string" .) | toJson }}
+        {{- end }}
       {{- end }}
       containers:
         - name: weir
-          image: {{ printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) | quote }}
+          {{- $tag := .Values.image.tag | default .Chart.AppVersion }}
+          image: {{ print .Values.image.repository (ternary "@" ":" (hasPrefix "sha256:" $tag)) $tag | quote }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
           args: [node]
           env:
@@ -120,7 +124,7 @@ spec:
       spec:
         accessModes: [ReadWriteOnce]
         {{- with .Values.persistence.storageClass }}
-        storageClassName: {{ quote . }}
+        storageClassName: {{ ternary "" . (eq . "-") | quote }}
         {{- end }}
         resources:
           requests:
