@@ -26,3 +26,11 @@ def test_an_aggregation_is_upserted(tmp_path):
     for values in [(1, 2, 3, 4), (5, 7)]:
         weir.run(numbers(*values).key_by("key").aggregate(x=weir.sum("x")).sink("sums", table), parallelism=2)
     assert rows_of(table) == [(0, 6), (1, 12)]
+
+
+def test_the_tables_of_a_catalog_are_read_by_their_full_names(tmp_path):
+    weir.run(weir.sql("SELECT 1 AS n").sink("numbers", weir.Iceberg(tmp_path, "shop.numbers")))
+    catalog = f"CREATE CATALOG lake WITH ('type' = 'iceberg', 'catalog-type' = 'hadoop', 'warehouse' = '{tmp_path}');"
+    assert weir.sql(catalog + "CREATE DATABASE own; USE own; SELECT * FROM lake.shop.numbers").collect() == [{"n": 1}]
+    with pytest.raises(weir.PipelineError, match="cannot USE an external catalog"):
+        weir.sql(catalog + "USE lake.shop; SELECT * FROM numbers")

@@ -3,10 +3,10 @@
 import contextlib
 from collections.abc import Mapping
 
-from weir import _quoting, _tokens
+from weir import _engine, _quoting, _tokens
 from weir._event_time import LostTime
 from weir._ordering import sorted_query
-from weir._script import TIME, Definition, Needs, merged, setting
+from weir._script import TIME, Definition, Needs, merged, script_of, setting
 from weir.errors import PipelineError
 from weir.stream import Stream
 
@@ -20,6 +20,8 @@ def stream_of(script: str, streams: Mapping[str, Stream], needs: Needs = ()) -> 
         raise PipelineError("the last statement of weir.sql() must be a query; to write its result to a table, call sink()")
     views = _views({name: stream._visible() for name, stream in streams.items()})
     needs = merged(needs, *(stream._needs for stream in streams.values()), [_definition(each, views) for each in before])
+    if any(_tokens.outer_words(each)[0] == "USE" for each in before):
+        _check_current_catalog(needs)
     stream = Stream(_with(views, query), needs)
     stream._sorted = sorted_query(views, query)
     if words[-2:-1] == ["LIMIT"] and words[-1].isdecimal():
@@ -27,6 +29,15 @@ def stream_of(script: str, streams: Mapping[str, Stream], needs: Needs = ()) -> 
     if not stream._time and any(each._time or each._lost_time for each in streams.values()):
         stream._lost_time = LostTime("weir.sql()", "", lambda: _with_hidden_time(stream, query, streams))
     return stream
+
+
+def _check_current_catalog(needs: Needs) -> None:
+    """The job's other sources and its sinks are defined in the current catalog, which an external one does not allow."""
+    try:
+        _engine.plan(script_of(needs, "CREATE TABLE `weir$step` (n INT) WITH ('connector' = 'blackhole')"))
+    except PipelineError:
+        _engine.plan(script_of(needs))  # raises the errors of the user's own statements
+        raise PipelineError("weir.sql() cannot USE an external catalog; name its tables as catalog.database.table") from None
 
 
 def _views(queries: Mapping[str, str]) -> str:
