@@ -5,6 +5,7 @@
 
 #include <weir/tables/confined_options.hpp>
 #include <weir/tables/connector_advice.hpp>
+#include <weir/tables/option_typos.hpp>
 #include <weir/tables/table_modules.hpp>
 
 namespace weir::rows {
@@ -79,7 +80,8 @@ ConnectedTable::ConnectedTable(TableSpec table, const TableConnectors& connector
   // Flink validates no format options of files. Weir knows all that Flink's text formats have, so any other one has no effect there.
   const std::string format = name_ == "filesystem" ? table_.options.text("format").value_or("") : "";
   if (format == "csv" || format == "raw" || format.ends_with("json")) rules.push_back(unvalidated_options(format + "."));
-  notices_ = table_.options.apply(std::move(rules), name_);
+  notices_ = likely_typos(table_.options, rules);
+  for (OptionNotice& notice : table_.options.apply(std::move(rules), name_)) notices_.push_back(std::move(notice));
 }
 
 SourceProperties ConnectedTable::reading() const {

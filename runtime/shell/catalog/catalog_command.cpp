@@ -34,6 +34,11 @@ CatalogObject::Kind parse_catalog_kind(sql::TokenCursor& cursor) {
   for (const CatalogObject::Kind kind : {Table, View, MaterializedView, Function, Secret}) {
     if (cursor.skip(sql::in_capitals(CatalogObject{kind}.noun()))) return kind;
   }
+  if (cursor.skip("CATALOG")) {
+    throw Failure(
+        "Weir does not support storing a CATALOG on the cluster; submit a script that creates it, or store each of its tables with "
+        "CREATE TABLE and 'connector' = 'iceberg' or 'jdbc'");
+  }
   throw Failure(
       "Weir does not support this kind of object in the catalog, which stores only TABLE, VIEW, MATERIALIZED VIEW, FUNCTION and SECRET; "
       "define temporary objects, models and databases in a script");

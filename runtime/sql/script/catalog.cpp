@@ -101,8 +101,11 @@ CatalogEntryPtr Catalog::table(const syntax::Path& path, const Database& from) c
   for (const CatalogEntryPtr& entry : entries(database)) {
     if (entry->is_relation()) names.push_back(entry->name.text);
   }
-  throw SqlError(sqlstate::kUndefinedTable, path.back().location,
-                 "there is no table or view '" + path.back().text + "'" + did_you_mean(path.back().text, names));
+  const std::string& name = path.back().text;
+  const bool is_metadata = name.find('$') != std::string::npos && std::ranges::count(names, name.substr(0, name.rfind('$'))) > 0;
+  throw SqlError(
+      sqlstate::kUndefinedTable, path.back().location,
+      "there is no table or view '" + name + "'" + (is_metadata ? "; Weir does not support metadata tables" : did_you_mean(name, names)));
 }
 
 CatalogEntryPtr Catalog::find_stored_table(const syntax::Path& path, const Database& from) const {

@@ -4,6 +4,8 @@
 
 #include <weir/sql/table_definition.hpp>
 #include <weir/sql/type_names.hpp>
+#include <weir/tables/option_tables.hpp>
+#include <weir/tables/option_typos.hpp>
 
 namespace weir::sql {
 namespace {
@@ -65,8 +67,9 @@ class DdlPlanner {
     const bool is_unrepeatable =
         kind == DdlKind::Drop || kind == DdlKind::DropFromTable || kind == DdlKind::Rename || kind == DdlKind::RenameColumn;
     if (continues_ && is_unrepeatable)
-      return {.notice = Notice{statement_.location,
-                               "the statement is skipped, because the job continues from existing state; run it by itself if it is new"}};
+      return {
+          .notices = {Notice{statement_.location,
+                             "the statement is skipped, because the job continues from existing state; run it by itself if it is new"}}};
     if (statement_.object == syntax::Statement::Object::Database) change_database();
     else if (kind == DdlKind::CreateTable) create_table(columns_of);
     else change_table();
@@ -83,6 +86,18 @@ class DdlPlanner {
     const auto next = server().after(change_, location_of(statement_.name));
     planned_.step = server().step_of(change_, statement_);
     catalog_.attach(database_.catalog, next);
+    if (effect == DdlEffect::CreateTable || effect == DdlEffect::AlterTable) check_properties();
+  }
+
+  /// Adds a notice for each new property that seems to be meant as an option of the connector, but does not reach it.
+  void check_properties() {
+    const std::string connector = server().table_options(database_.name, change_.table).required("connector");
+    const rows::OptionRules& rules = rows::find_option_table(rows::OptionTable::Kind::Connector, connector)->rules;
+    const auto passed = mapped(find_table()->table.options, [](const syntax::Option& option) { return option.key.text; });
+    for (const auto& [key, value] : statement_.table.options) {
+      if (!change_.after.properties.contains(key.text) || std::ranges::count(passed, key.text) > 0) continue;
+      if (const auto message = rows::unused_property(key.text, rules)) planned_.notices.push_back({key.location, *message});
+    }
   }
 
   void change_database() {

@@ -11,7 +11,7 @@ struct PlannedDdl {
   std::optional<CatalogStep> step = {};  // empty if there is nothing to do
   CatalogEntryPtr created = {};          // the table that CREATE TABLE ... AS fills
   std::vector<CatalogEntryPtr> changed = {};
-  std::optional<Notice> notice = {};
+  std::vector<Notice> notices = {};
 };
 
 /// Contacts no server.

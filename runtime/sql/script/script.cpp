@@ -192,7 +192,7 @@ class ScriptPlanner {
   /// The change runs before the job that is being assembled, unless that job uses a table that it changes. Returns a created table.
   CatalogEntryPtr change_catalog(const syntax::Statement& statement) {
     const PlannedDdl ddl = plan_ddl(statement, editor_.catalog());
-    if (ddl.notice) note(*ddl.notice);
+    for (const Notice& notice : ddl.notices) note(notice);
     Stores changed;
     for (const CatalogEntryPtr& table : ddl.changed) add_store(changed, *table);
     if (overlap(changed, read_) || overlap(changed, written_)) {

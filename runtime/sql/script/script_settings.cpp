@@ -9,6 +9,7 @@
 #include <weir/rows/time_zone.hpp>
 #include <weir/sql/code_settings.hpp>
 #include <weir/state/key_group.hpp>
+#include <weir/tables/option_typos.hpp>
 #include <weir/tables/table_options.hpp>
 
 namespace weir::sql {
@@ -208,6 +209,8 @@ std::optional<Notice> apply_setting(ScriptSettings& settings, const syntax::Opti
     notice = ignored_setting(option.key);
   }
   settings.given[key] = option.value.text;
+  if (const auto typo = rows::misspelled_url(option.value.text); typo && !notice && option.key.text.ends_with("dir"))
+    notice = Notice{option.value.location, *typo};
   return notice;
 }
 
