@@ -99,7 +99,7 @@ declare namespace Api {
   interface Message { message: string; line?: number; column?: number; length?: number }
   interface ScriptJob { name: string; bundle?: string; parallelism?: number; checkpoint_interval_ms?: number; savepoint?: string }
   interface Script {
-    errors: Message[]; notices: Message[]; placeholders: string[]; printed: string;
+    errors: Message[]; notices: Message[]; placeholders: string[]; printed: string; ddl?: string[];
     jobs: (ScriptJob & { plan: Flow; explain: string; states: { step: string; grows_by: string; until?: string }[] })[];
   }
   interface SqlColumn { name: string; type: string }

@@ -14,9 +14,9 @@ from effort import effort
 from harness import WEIR, printed_by
 from nodes import ClusterTest, free_addresses
 from run import SECONDS
-from servers import skip
+from servers import has_module, skip
 
-__all__ = ["SECONDS", "WEIR", "Cluster", "Response", "bundle", "effort", "free_addresses", "printed_by", "request", "skip"]
+__all__ = ["SECONDS", "WEIR", "Cluster", "Response", "bundle", "effort", "free_addresses", "has_module", "printed_by", "request", "skip"]
 
 JOBS = Path(WEIR).resolve().parents[1] / "lib/jobs"
 

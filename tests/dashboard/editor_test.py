@@ -4,6 +4,7 @@
 import unittest
 
 import looks
+from cluster import has_module
 from effort import long_only
 from signed_in import CONTROL, ENTER, TAB, SignedInTest
 
@@ -121,6 +122,30 @@ class Editor(SignedInTest):
             consent.click()
         self.confirm("Upgrade")
         self.outcome("Change 1 is done")
+
+    @unittest.skipUnless(has_module("parquet"), "weir was built without lake tables")
+    def test_an_iceberg_catalog_is_changed_by_a_submission_and_an_upgrade_but_not_by_a_dry_run(self):
+        lake = self.cluster.folder / "lake"
+        catalog = f"CREATE CATALOG c WITH ('type' = 'iceberg', 'catalog-type' = 'hadoop', 'warehouse' = '{lake}');"
+        script = f"{catalog} DROP TABLE IF EXISTS c.d.t; CREATE TABLE c.d.t (n INT); {COUNTS} INSERT INTO c.d.t SELECT n FROM numbers;"
+        for text, outcome in [(catalog + "CREATE DATABASE c.d;", "CREATE DATABASE c.d"), (script, "is submitted")]:
+            self.write(text)
+            self.browser.click("main button", "Submit…")
+            self.fill(name="lake")
+            self.confirm("Submit")
+            self.outcome(outcome)
+        self.until_the_end_of_the_test(self.jobs_named("lake")[0]["id"])
+        first = lake / "d/t/metadata/v1.metadata.json"
+        created = first.read_text()
+        self.write(script + "CREATE TABLE c.d.u (n INT);")
+        self.browser.click("main button", "Upgrade a job…")
+        self.confirm("Dry run")
+        self.browser.find(".dry-run", "CREATE TABLE c.d.u runs first")
+        self.assertFalse((lake / "d/u").exists())
+        self.confirm("Upgrade")
+        self.outcome("Change 1 is done")
+        self.assertTrue((lake / "d/u").exists())
+        self.assertEqual(first.read_text(), created)
 
     def test_the_dry_run_of_an_edit_names_views_and_columns(self):
         self.until_the_end_of_the_test(

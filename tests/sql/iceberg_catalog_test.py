@@ -121,6 +121,7 @@ class Hadoop(Statements, CatalogTest):
             ("CREATE TABLE u (a INT) WITH ('s3.secret-key' = 'x')", "set credentials in CREATE CATALOG"),
             ("CREATE TABLE u (a INT) PARTITIONED BY (days(a))", "cannot be applied to 'a'"),
             ("CREATE TABLE u (a INT) WITH ('write.format.default' = 'orc')", "orc"),
+            ("SELECT * FROM t$snapshots", "does not support metadata tables"),
             ("ALTER TABLE t ADD c INT NOT NULL", "cannot be NOT NULL"),
             ("ALTER TABLE t MODIFY a INT", "from long to int"),
             ("ALTER TABLE t DROP p", "partitioned by it"),
@@ -130,6 +131,27 @@ class Hadoop(Statements, CatalogTest):
             with self.subTest(statement):
                 self.refused(self.within(f"CREATE TABLE t (a BIGINT, p INT) PARTITIONED BY (p);\n{statement};"), message)
         self.assertFalse((self.folder / "lake").exists())
+
+    def test_options_without_their_intended_effect_cause_a_notice(self):
+        def printed(statement):
+            return self.sql(self.within(f"CREATE TABLE t (a INT); {statement};"), "--explain")
+
+        other = "CREATE TEMPORARY TABLE u (a INT) WITH ({}); INSERT INTO u VALUES (1)".format
+        for statement, message in [
+            ("CREATE TABLE u (a INT) WITH ('write.upsert.enable' = 'true')", "did you mean 'write.upsert.enabled'"),
+            ("ALTER TABLE t SET ('auto-compation' = 'true')", "did you mean 'auto-compaction'"),
+            ("ALTER TABLE t SET ('snapshot-id' = '1')", "OPTIONS hint"),
+            ("ALTER TABLE t SET ('table-properties.gc.enabled' = 'false')", "omit 'table-properties.'"),
+            ("INSERT INTO t /*+ OPTIONS('write.upsert-enabled' = 'true') */ VALUES (1)", "did you mean 'write.upsert.enabled'"),
+            ("INSERT INTO t /*+ OPTIONS('uid-suffix' = 'a') */ VALUES (1)", "only tunes Flink"),
+            (other("'connector' = 'delta', 'table-path' = 's3:/bucket/u'"), "begins with 's3://'"),
+            (other("'connector' = 'filesystem', 'format' = 'csv', 'path' = 'hdfs//host/u'"), "begins with 'hdfs://'"),
+            ("SET 'execution.checkpointing.dir' = 's3a:/bucket'", "on the local disk"),
+        ]:
+            with self.subTest(statement):
+                self.assertIn(message, printed(statement))
+        valid = ", ".join(f"'{key}' = 'true'" for key in ["write.wap.enabled", "gc.enabled", "auto-compaction", "owner", "comment"])
+        self.assertNotIn("notice", printed(f"CREATE TABLE u (a INT) WITH ({valid}); ALTER TABLE u RESET ('auto-compation')"))
 
     def test_other_catalogs_are_refused_with_advice(self):
         for options, message in [
@@ -220,7 +242,6 @@ class OnCluster(CatalogTest, TokensTest):
         self.give(1)
         self.await_rows(self.nodes[0], 1)
         self.assertIn("written twice", self.weir("submit", "job.sql", status=1))
-        self.assertIn("does not change external", str(self.api("admin", "POST", "sql/bundles", {"script": self.copying(ddl)})["errors"]))
         self.weir("rescale", "1", "2")
         (self.folder / "job.sql").write_text(self.copying(ddl + "ALTER TABLE t ADD n INT;", "id, 7"))
         self.weir("upgrade", "1", "job.sql", "--dry-run")
@@ -228,6 +249,52 @@ class OnCluster(CatalogTest, TokensTest):
         self.weir("upgrade", "1", "job.sql")
         self.give(2)
         self.await_rows(self.nodes[0], "1, null", "2, 7")
+
+    def bundles(self, name, script, **fields):
+        return self.api(name, "POST", "sql/bundles", {"script": script, **fields})
+
+    def test_the_http_api_runs_the_statements_only_on_request(self):
+        self.start_cluster()
+        ddl = "DROP TABLE IF EXISTS t; CREATE TABLE t (id INT);"
+        script = self.copying(ddl)
+        self.assertIn('add "ddl": "run"', str(self.bundles("admin", script)["errors"]))
+        self.assertIn(f"DROP TABLE lake.{self.database}.t", self.bundles("admin", script, ddl="plan")["ddl"][1])
+        for route in ("sql/check", "sql/previews"):
+            self.assertEqual(self.api("admin", "POST", route, {"script": script, "ddl": "run"})["errors"], [])
+        self.api("admin", "POST", "sql/bundles", {"script": script, "ddl": "yes"}, status=400)
+        for rest, message in [("TABLE nothing;", "no table"), ("INSERT INTO t VALUES (1); DROP TABLE t;", "split the script")]:
+            self.assertIn(message, str(self.bundles("admin", self.within(ddl + rest), ddl="run")["errors"]))
+        self.assertFalse((self.folder / "lake").exists())
+
+        self.api("admin", "POST", "jobs", {"bundle": self.pack("admin", script, ddl="run"), "parallelism": 1})
+        self.give(1)
+        self.await_rows(self.nodes[0], 1)
+        altered = self.pack("admin", self.copying(ddl + "ALTER TABLE t ADD n INT;", "id, 7"), ddl="run", continues=True)
+        self.api("admin", "POST", "jobs/1/changes", {"bundle": altered})
+        self.wait_until(lambda: self.api("admin", "GET", "jobs/1/changes")["changes"][-1]["status"] == "done", "the upgrade")
+        self.give(2)
+        self.await_rows(self.nodes[0], "1, null", "2, 7")
+        self.assertIn("'connector' = 'iceberg'", self.weir("query", self.catalog(), status=None))
+
+    def test_the_statements_of_a_developer_are_confined_and_audited(self):
+        def script(warehouse, statements):
+            return f"CREATE CATALOG c WITH ('type' = 'iceberg', 'catalog-type' = 'hadoop', 'warehouse' = '{warehouse}');{statements}"
+
+        self.start_cluster()
+        create, drop, read = "USE CATALOG c; CREATE TABLE t AS SELECT 1 AS n;", "USE CATALOG c; DROP TABLE t;", "USE CATALOG c; TABLE t;"
+        own, read_only = self.home / "lake", self.folder / "sales/lake"
+        self.sql(script(read_only, create))
+        self.api("alice", "POST", "jobs", {"bundle": self.pack("alice", script(own, create), ddl="run")})
+        self.await_job(1, "finished")
+        self.api("chart", "POST", "sql/bundles", {"script": script(own, drop), "ddl": "run"}, status=403)
+        for name, warehouse in [("bob", own), ("alice", read_only)]:
+            self.assertIn("permission denied", str(self.bundles(name, script(warehouse, drop), ddl="run")["errors"]).lower())
+            self.assertEqual(self.rows(script(warehouse, read)), ["+I[1]"])
+        self.assertEqual(self.bundles("alice", script(own, drop), ddl="run")["errors"], [])
+        self.refused(script(own, read), "no table")
+        [audit] = self.folder.glob("*/logs/audit.log")
+        statements = re.findall(r'"alice".*: (\w+ TABLE [^"]*)', audit.read_text())
+        self.assertEqual(statements, ["CREATE TABLE c.default.t", "DROP TABLE c.default.t: failed", "DROP TABLE c.default.t"])
 
 
 if __name__ == "__main__":

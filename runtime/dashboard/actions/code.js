@@ -76,16 +76,19 @@ export class Code {
   }
 
   /**
-   * Returns the jobs that the code defines.
-   * @param {Action} action @param {Record<string, string>} options @returns {Promise<Api.ScriptJob[]>}
+   * Returns the jobs that the code defines, and its statements that change external catalogs.
+   * @param {Action} action @param {Record<string, string>} options @param {{ ddl: 'plan' | 'run', continues: boolean }} mode
+   * @returns {Promise<{ jobs: Api.ScriptJob[], ddl: string[] }>}
    */
-  async jobs(action, options) {
-    if (this.script === undefined) return [{ name: this.name, bundle: this.bundle || undefined }];
+  async pack(action, options, mode) {
+    if (this.script === undefined) return { jobs: [{ name: this.name, bundle: this.bundle || undefined }], ddl: [] };
     /** @type {Api.Script} */
-    const { errors, jobs } = await action.ask('sql/bundles', { script: this.script, name: this.name, options });
+    const { errors, jobs, ddl = [] } = await action.ask('sql/bundles', { script: this.script, name: this.name, options, ...mode });
     const lines = errors.map(({ line, column, message }) => (line ? `Line ${line}, column ${column}: ` : '') + message);
     if (lines.length > 0) throw new Error(lines.join('\n'));
-    if (jobs.length === 0) throw new Error('The script has no INSERT and no materialized view, so it defines no job.');
-    return jobs;
+    if (jobs.length === 0 && (ddl.length === 0 || mode.continues)) {
+      throw new Error('The script has no INSERT and no materialized view, so it defines no job.');
+    }
+    return { jobs, ddl };
   }
 }

@@ -1,9 +1,20 @@
 // The dialog that submits a bundle or a SQL script as a new job.
-import { checkbox, close_dialog, field, h, job_label, link } from '../base/base.js';
+import { bullets, checkbox, close_dialog, field, h, job_label, link } from '../base/base.js';
 import { open_action } from './action_dialog.js';
 import { Code } from './code.js';
 
 const START_MS = 10_000;  // a job that waits for slots is left to the jobs page after this
+
+/** @param {Action} action @param {string} name @param {{ found: boolean, allowed: boolean }} duplicate */
+async function check_duplicate(action, name, duplicate) {
+  /** @type {{ jobs: Api.Job[] }} */
+  const known = await action.ask('jobs');
+  const other = known.jobs.find((one) => one.name === name && !one.ended_ms && one.status !== 'stopping');
+  duplicate.found = Boolean(other);
+  if (other && !duplicate.allowed) {
+    throw new Error(`${job_label(other)} is already ${other.status}. Upgrade that job, choose another name, or confirm a second job.`);
+  }
+}
 
 /**
  * Works like `weir submit`: each job of a script must finish before the next starts, and a savepoint applies to the last job.
@@ -11,15 +22,12 @@ const START_MS = 10_000;  // a job that waits for slots is left to the jobs page
  */
 async function submit(action, code, duplicate) {
   if (code.script === undefined && !code.bundle) throw new Error('Choose a bundle or a script.');
-  const options = code.given({}), name = code.values.get('name'), jobs = await code.jobs(action, options), last = jobs[jobs.length - 1];
-  const from_savepoint = code.values.get('savepoint') || last.savepoint;
-  /** @type {{ jobs: Api.Job[] }} */
-  const known = await action.ask('jobs');
-  const other = known.jobs.find((one) => one.name === (name || last.name) && !one.ended_ms && one.status !== 'stopping');
-  duplicate.found = Boolean(other);
-  if (other && !duplicate.allowed) {
-    throw new Error(`${job_label(other)} is already ${other.status}. Upgrade that job, choose another name, or confirm a second job.`);
-  }
+  const options = code.given({}), name = code.values.get('name'), continues = Boolean(code.values.get('savepoint'));
+  const planned = await code.pack(action, options, { ddl: 'plan', continues });
+  if (planned.jobs.length > 0) await check_duplicate(action, name || planned.jobs[planned.jobs.length - 1].name, duplicate);
+  const { jobs, ddl } = planned.ddl.length > 0 ? await code.pack(action, options, { ddl: 'run', continues }) : planned;
+  if (jobs.length === 0) return ['The script defines no job. These statements have run:', bullets(ddl)];
+  const last = jobs[jobs.length - 1], from_savepoint = code.values.get('savepoint') || last.savepoint;
   /** @param {Api.ScriptJob} one @param {string} suffix of its name @param {(job: Api.Job) => Child} progress */
   const run = async (one, suffix, progress) => {
     const job = await action.once('jobs', {

@@ -12,7 +12,7 @@ const BACKFILLS = [['', 'Automatic'], ['on', 'On, including all sinks'], ['retai
 class Upgrade {
   code = new Code();
   #is_script = false;
-  /** @type {{ form: string, body: object, notes: string[] } | undefined} */ #tried;
+  /** @type {{ form: string, body: object, notes: string[], ddl: string[] } | undefined} */ #tried;
 
   /** @param {Api.Job[]} jobs @param {Edited} [edited] */
   constructor(jobs, edited) {
@@ -50,7 +50,8 @@ class Upgrade {
   /** @param {Action} action */
   async dry_run(action) {
     this.#tried = undefined;
-    const { code, job } = this, options = code.given(job.options), bundle = (await code.jobs(action, options)).at(-1)?.bundle;
+    const { code, job } = this, options = code.given(job.options);
+    const { jobs, ddl } = await code.pack(action, options, { ddl: 'plan', continues: true }), bundle = jobs.at(-1)?.bundle;
     const backfill = ['weir.backfill', 'weir.backfill-rate'].map((name) => [name, code.values.get(name)]).filter(([, value]) => value);
     const body = {
       bundle,
@@ -62,7 +63,7 @@ class Upgrade {
       unset: Object.keys(job.options).filter((name) => !Object.hasOwn(options, name)),
     };
     const { notes } = await action.ask(`jobs/${job.id}/changes`, { ...body, dry_run: true });
-    this.#tried = { form: this.#form(), body, notes };
+    this.#tried = { form: this.#form(), body, notes: [...ddl.map((statement) => `${statement} runs first`), ...notes], ddl };
   }
 
   /** @param {Action} action */
@@ -108,8 +109,9 @@ export function open_upgrade(jobs, edited) {
     title: edited ? 'Upgrade a job to this script' : `Upgrade ${job_label(jobs[0])}`,
     verb: () => (upgrade.tried ? 'Upgrade' : 'Dry run'),
     form: (action) => upgrade.view(action),
-    run(action) {
+    async run(action) {
       const { job, tried, code } = upgrade;
+      if (tried?.ddl.length) await code.pack(action, code.given(job.options), { ddl: 'run', continues: true });
       return tried ? action.change(job, { ...tried.body, accept: code.consents.given('accept') }) : upgrade.dry_run(action);
     },
   }, (action) => upgrade.prepare(action));

@@ -34,8 +34,10 @@ struct ScriptRequest {
   std::optional<std::uint32_t> parallelism = {};    // of the plan that is shown
   std::optional<std::string> time_zone = {};        // absent: the server's
   std::optional<std::uint32_t> rows = {};           // of each output of a preview
+  std::optional<std::string> ddl = {};              // refuse, plan, run: what sql/bundles does with changes of external catalogs
+  std::optional<bool> continues = {};               // true: it is planned for an upgrade or a start from a savepoint
 };
-WEIR_LAZY_RECORD(ScriptRequest, script, name, options, parallelism, time_zone, rows);
+WEIR_LAZY_RECORD(ScriptRequest, script, name, options, parallelism, time_zone, rows, ddl, continues);
 
 /// Lines and columns count from 1, columns and lengths in Unicode code points.
 struct ScriptMessage {
@@ -77,8 +79,9 @@ struct ScriptInfo {
   std::vector<std::string> placeholders = {};
   std::string printed = {};              // by SHOW, DESCRIBE and EXPLAIN
   std::vector<ScriptJobInfo> jobs = {};  // in the order in which they run; none if there are errors
+  std::optional<std::vector<std::string>> ddl = {};  // the changes of external catalogs; with "run", those that were attempted
 };
-WEIR_LAZY_RECORD(ScriptInfo, errors, notices, placeholders, printed, jobs);
+WEIR_LAZY_RECORD(ScriptInfo, errors, notices, placeholders, printed, jobs, ddl);
 
 /// POST sql/previews/{preview}.
 struct PreviewRequest {

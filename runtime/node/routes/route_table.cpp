@@ -150,7 +150,7 @@ std::span<const Route> route_table() {
      "Plans a SQL script without running it", {{200, "the script's errors, or its jobs", kJsonOf<api::ScriptInfo>}, kScriptsBusy},
      kJsonOf<api::ScriptRequest>},
     {"POST", "/api/v1/sql/bundles", "packScript", Node, {.node = &SqlRoutes::pack},
-     "Plans a SQL script, and stores a bundle for each of its jobs on this node",
+     "Plans a SQL script, and stores a bundle for each of its jobs on this node; on request, runs its DDL in Iceberg catalogs",
      {{200, "the script's errors, or its jobs with their bundles", kJsonOf<api::ScriptInfo>}, {500}, kScriptsBusy,
      {507, "this node's disk has no space for the bundles", kJsonOf<api::ErrorInfo>}}, kJsonOf<api::ScriptRequest>},
     {"POST", "/api/v1/sql/previews", "startPreview", Node, {.node = &SqlRoutes::start_preview},

@@ -65,6 +65,9 @@ HttpAnswer SqlRoutes::pack(const HttpCall& call) {
   if (options_.scripts() == nullptr) return without_sql();
   auto packed = options_.scripts()->pack(*request);
   if (!packed) return http_error(packed.error());
+  if (request->ddl == "run" && packed->info.ddl) {
+    for (const std::string& statement : *packed->info.ddl) call.principal.audit(call.method + " " + call.path + ": " + statement);
+  }
   for (std::size_t i = 0; i < packed->bundles.size(); ++i) {
     const auto bytes = owned_bundle(to_bytes(packed->bundles[i]), owner_in(request->options));
     if (!bytes) return bad_request(bytes.error());

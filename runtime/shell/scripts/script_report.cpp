@@ -49,10 +49,12 @@ class ScriptReporter {
       const auto code = std::make_shared<ScriptCode>(code_of_parent_node);
       script_.code = code;
       script_.stored_objects = objects_of_parent_node;
+      script_.continues = [this](const sql::ScriptSettings&) { return request_.continues.value_or(false); };
       if (use_ == ScriptUse::Define) return {{.printed = api::to_json(sql::plan_definition(script_, connectors, store_code_file))}};
       find_placeholders();
       if (errors.empty()) add(plan_with_options(script_, Options(request_.options), connectors));
       if (use_ == ScriptUse::Pack) report_.files = code->archive();
+      if (errors.empty()) run_ddl();
     } catch (const sql::ScriptErrors& refused) {
       for (const sql::ScriptErrors::Entry& error : refused.entries()) errors.push_back(located(error.message, error.begin, error.end));
     } catch (const std::bad_alloc&) {
@@ -106,16 +108,52 @@ class ScriptReporter {
     }
     for (const sql::ScriptStep& step : planned.steps) {
       info.printed += step.printed;
-      if (step.change) {  // a bundle may be used any number of times, or only for a dry run
-        (use_ == ScriptUse::Pack ? info.errors : info.notices)
-            .push_back(
-                {step.change->where +
-                 ": the HTTP API does not change external catalogs; run this statement with 'weir sql', or the script with 'weir submit'"});
-      }
+      if (step.change) add(*step.change, planned);
       if (step.job) add(*step.job, job_name(planned, info.jobs.size(), request_.name.value()));
     }
-    if (info.jobs.empty() && use_ != ScriptUse::Check)
+    if (info.jobs.empty() && use_ != ScriptUse::Check && !accepts_ddl())
       info.errors.push_back({"the script has no INSERT and no SELECT, so there is no job"});
+  }
+
+  bool accepts_ddl() const { return use_ == ScriptUse::Pack && request_.ddl.value_or("refuse") != "refuse"; }
+  bool runs_ddl() const { return use_ == ScriptUse::Pack && request_.ddl == "run"; }
+
+  /// A bundle may be used any number of times, or only for a dry run. So its DDL runs when it is made, and only on request.
+  void add(const sql::CatalogStep& change, const sql::PlannedScript& planned) {
+    api::ScriptInfo& info = report_.info;
+    const auto note = [&](const char* text) {
+      (use_ == ScriptUse::Pack ? info.errors : info.notices).push_back({change.description + text});
+    };
+    if (use_ == ScriptUse::Preview) {
+      note(" does not run in a preview");
+    } else if (follows_job(planned)) {
+      note(
+          " must wait for an earlier job, but the HTTP API changes catalogs only before the first; split the script, or use 'weir submit'");
+    } else if (use_ == ScriptUse::Pack && !accepts_ddl()) {
+      note(R"( changes an external catalog; add "ddl": "run" to the request, or "ddl": "plan" for a dry run)");
+    }
+    if (runs_ddl()) changes_.push_back(change);
+    else list(change);
+  }
+
+  /// Whether one of the jobs so far will run. A script that continues from state runs only its last job.
+  bool follows_job(const sql::PlannedScript& planned) const {
+    if (report_.info.jobs.empty()) return false;
+    const bool continues = request_.continues.value_or(false) || !planned.jobs().back()->settings.savepoint.empty();
+    return !continues || report_.info.jobs.size() == planned.jobs().size();
+  }
+
+  std::string& list(const sql::CatalogStep& change) {
+    if (!report_.info.ddl) report_.info.ddl.emplace();
+    return report_.info.ddl->emplace_back(change.description);
+  }
+
+  void run_ddl() {
+    for (const sql::CatalogStep& change : changes_) {
+      std::string& listed = list(change) += ": failed";  // remains if the change throws
+      change.apply();
+      listed = change.description;
+    }
   }
 
   void add(const sql::ScriptJob& job, const std::string& name) {
@@ -154,6 +192,7 @@ class ScriptReporter {
   sql::Script script_;
   sql::ScriptText text_;  // for line numbers
   ScriptReport report_;
+  std::vector<sql::CatalogStep> changes_;  // to run once the whole script is known to be valid
 };
 
 }  // namespace

@@ -31,6 +31,8 @@ Result<api::ScriptRequest, QueryError> completed(api::ScriptRequest request) {
   const auto is_beyond = [](std::uint32_t value, std::uint32_t most) { return value == 0 || value > most; };
   if (request.name->size() > kLongestScriptName) return QueryError{{"name: must be at most 200 bytes long"}};
   if (!rows::TimeZone::named(*request.time_zone)) return QueryError{{"time_zone: must be a name such as UTC or Europe/Dublin"}};
+  if (request.ddl && request.ddl != "refuse" && request.ddl != "plan" && request.ddl != "run")
+    return QueryError{{"ddl: must be refuse, plan or run"}};
   if (is_beyond(*request.rows, kMostPreviewRows)) return QueryError{{"rows: must be a number from 1 to 10000"}};
   if (is_beyond(request.parallelism.value_or(1), kMostShownParallelism))
     return QueryError{{"parallelism: must be a number from 1 to " + std::to_string(kMostShownParallelism)}};
@@ -57,8 +59,13 @@ ScriptReport planned_in_process(const api::ScriptRequest& request, ScriptUse use
     report.files = channel.read_body(kMostCodeBytes + kLongestScriptMessage);
     return report;
   } catch (const ConnectionOver&) {
-    if (std::chrono::steady_clock::now() >= deadline) return {{.errors = {{kPlanningTooLong}}}};
-    return {{.errors = {{"the process that plans the script ended without a result; the machine may be out of memory"}}}};
+    api::ScriptInfo info{.errors = {{"the process that plans the script ended without a result; the machine may be out of memory"}}};
+    if (std::chrono::steady_clock::now() >= deadline) info.errors = {{kPlanningTooLong}};
+    if (use == ScriptUse::Pack && request.ddl == "run") {
+      info.errors.push_back({"some of the script's statements may have changed their catalog"});
+      info.ddl.emplace().push_back(script_file(request) + ": the outcome is unknown");
+    }
+    return {std::move(info)};
   } catch (...) {
     return {{.errors = {{current_exception_text()}}}};
   }

@@ -18,7 +18,7 @@ namespace weir::sql {
 struct CatalogStep {
   std::function<void()> apply;  // throws Failure
   std::string receipt;          // a script that is planned with this text at the end of its snapshot omits the step
-  std::string where;            // the position of its statement
+  std::string description;      // such as "job.sql:3:1: DROP TABLE lake.shop.orders"
 };
 
 class CatalogSnapshot {

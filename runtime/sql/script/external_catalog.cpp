@@ -3,6 +3,8 @@
 //   table := name ("column" name type ["comment" text ""] | "key" name "" | "partition" name "" | ("option" | "property") key value)*
 #include <weir/sql/external_catalog.hpp>
 
+#include <array>
+
 #include <weir/base/hash.hpp>
 #include <weir/sql/parser.hpp>
 #include <weir/sql/table_definition.hpp>
@@ -50,6 +52,13 @@ syntax::TableDefinition recorded_definition(const CatalogSnapshot::Texts& texts,
   }
   if (table.columns.empty()) throw SqlError(location, "the table has no columns");
   return table;
+}
+
+std::string describe_change(const rows::CatalogChange& change, const std::string& catalog) {
+  constexpr std::array kVerbs{"CREATE DATABASE ", "ALTER DATABASE ", "DROP DATABASE ", "CREATE TABLE ",
+                              "ALTER TABLE ",     "ALTER TABLE ",    "DROP TABLE "};  // by CatalogChange::Kind
+  return kVerbs.at(static_cast<std::size_t>(change.kind)) + catalog + "." + change.database +
+         (change.table.empty() ? "" : "." + change.table);
 }
 
 }  // namespace
@@ -181,7 +190,7 @@ std::optional<CatalogStep> ExternalCatalog::step_of(const rows::CatalogChange& c
       throw Failure(head + failure.what());
     }
   };
-  return CatalogStep{apply, *receipt, where};
+  return CatalogStep{apply, *receipt, where + ": " + describe_change(change, name_.text)};
 }
 
 }  // namespace weir::sql
