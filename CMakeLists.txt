@@ -36,6 +36,14 @@ find_package(Httplib REQUIRED)
 find_package(CLI11 REQUIRED)
 find_package(nlohmann_json REQUIRED)
 
+include(CheckCXXSourceCompiles)
+set(CMAKE_REQUIRED_LIBRARIES xxHash::xxhash)
+check_cxx_source_compiles("#include <xxh_x86dispatch.h>\nint main() { return XXH3_64bits_dispatch(nullptr, 0) == 0; }" WEIR_XXHASH_DISPATCH)
+unset(CMAKE_REQUIRED_LIBRARIES)
+if(WEIR_XXHASH_DISPATCH)
+  target_compile_definitions(xxHash::xxhash INTERFACE WEIR_XXHASH_DISPATCH)
+endif()
+
 if(WEIR_SANITIZE STREQUAL "address")
   target_compile_definitions(xxHash::xxhash INTERFACE XXH_NO_INLINE_HINTS=1)  # g++ cannot honour them at -Og
   # CAF's headers bind a reference to a null shared_ptr<tuple<>> when an actor is spawned without arguments.

@@ -46,6 +46,7 @@ RUN apt-get update && \
       libssl3 \
       libstdc++6 \
       libtcmalloc-minimal4 \
+      libxxhash0 \
       libzstd1 \
       tzdata \
       zlib1g && \

@@ -1,14 +1,4 @@
-// The checksum of Kafka's record batches and of uploads to S3: CRC-32C (Castagnoli), by the instruction of SSE 4.2.
+// The former location of base/crc32c.hpp.
 #pragma once
 
-#include <cstdint>
-#include <string_view>
-
-namespace weir {
-
-/// Whether this processor has the instruction.
-bool has_crc32c();
-/// Only if has_crc32c().
-std::uint32_t crc32c(std::string_view bytes);
-
-}  // namespace weir
+#include <weir/base/crc32c.hpp>

@@ -6,9 +6,20 @@
 #define XXH_INLINE_ALL
 #include <xxhash.h>
 
+#ifdef WEIR_XXHASH_DISPATCH
+// From the shared library, whose header conflicts with XXH_INLINE_ALL. It uses AVX2 or AVX-512 where the processor has them.
+extern "C" XXH64_hash_t XXH3_64bits_dispatch(const void* input, std::size_t bytes);  // NOLINT(readability-identifier-naming)
+#endif
+
 namespace weir {
 
-std::uint64_t hash_bytes(std::string_view bytes) { return XXH3_64bits(bytes.data(), bytes.size()); }
+std::uint64_t hash_bytes(std::string_view bytes) {
+#ifdef WEIR_XXHASH_DISPATCH
+  constexpr std::size_t kDispatchedBytes = 4096;  // keys are shorter, and gain more from the inlined code
+  if (bytes.size() >= kDispatchedBytes) return XXH3_64bits_dispatch(bytes.data(), bytes.size());
+#endif
+  return XXH3_64bits(bytes.data(), bytes.size());
+}
 
 // XXH3 has a formula for each of these ranges of length. Texts are dealt out to them first, so that its branches are guessed right.
 void hash_texts(std::span<const std::string_view> texts, std::uint64_t* hashes) {
