@@ -2,8 +2,8 @@
 """What uploading checkpoints costs. WEIR names the binary, and SeaweedFS on loopback is the store.
 
 Each Nexmark script runs twice at the same time, without and with --checkpoint-dir, so that both jobs see the same noise. They read JSON
-files that arrive at a steady rate, at parallelism 1, and are measured when a checkpoint of all the input is uploaded. README.md explains
-the columns. A second table shows the bytes that are uploaded when a part of a large state changes.
+files that arrive at a steady rate, with one task per node, and are measured when a checkpoint of all the input is uploaded. README.md
+explains the columns. A second table shows the bytes that are uploaded when a part of a large state changes.
 """
 
 import argparse
@@ -12,11 +12,15 @@ import contextlib
 import itertools
 import json
 import math
+import os
 import re
 import shutil
 import socket
-import subprocess
+import ssl
+import statistics
 import sys
+import tempfile
+import threading
 import time
 import unittest
 import urllib.request
@@ -26,9 +30,9 @@ ROOT = Path(__file__).resolve().parents[2]
 sys.path.append(str(ROOT / "tests/sql"))
 from checkpoint_storage import LOCAL, CountingJob  # noqa: E402
 from harness import printed_by  # noqa: E402
-from nodes import free_port  # noqa: E402
-from objects_long import S3  # noqa: E402
-from servers import ScriptTest  # noqa: E402
+from nodes import ClusterTest, free_port  # noqa: E402
+from objects_long import S3, ask  # noqa: E402
+from servers import ScriptTest, make_certificate  # noqa: E402
 
 SCRIPTS = ROOT / "examples/nexmark/sql"
 FILES = 30
@@ -37,18 +41,18 @@ UPDATES = """CREATE TABLE updates (id INT, n INT)
   WITH ('connector' = 'filesystem', 'path' = 'in', 'format' = 'csv', 'source.monitor-interval' = '20ms');
 SELECT id, MAX(n), MAX(SHA256(CAST(id AS STRING))) FROM updates GROUP BY id HAVING MAX(n) < 0;"""
 Result = collections.namedtuple("Result", "seconds upload_seconds uploaded_bytes")
+Row = collections.namedtuple("Row", "local total uploads size loopback startup")
 
 
 class Job:
     """A running script, whose CPU time is read from outside."""
 
-    def __init__(self, test, *words):
-        self.address = f"127.0.0.1:{free_port()}"
-        self.process = test.start("sql", *words, "--quiet", "--parallelism", "1", "--max-failures", "1", "--admin", self.address)
-        test.wait_for(self.process, lambda: self.status().get("status") == "running", "the start")
+    def __init__(self, test, processes, address):
+        self.processes, self.address = processes, address
+        test.wait_for(processes[0], lambda: self.status().get("status") == "running", "the start")
         self.at_start = self.cpu_seconds()
-        self.read_all_ms = math.inf
-        self.result = None
+        self.read_all_ms = self.final_checkpoint = math.inf
+        self.is_done, self.result = False, None
 
     def status(self):
         try:
@@ -58,55 +62,93 @@ class Job:
             return {}
 
     def cpu_seconds(self):
-        """Of the process and of its uploads. Each request has a short-lived thread, so all threads that have ended count as uploads."""
-        others = 0
-        for thread in Path(f"/proc/{self.process.pid}/task").iterdir():
-            with contextlib.suppress(FileNotFoundError, ProcessLookupError):
-                if (thread / "comm").read_text() != "weir.upload\n":
-                    others += int((thread / "schedstat").read_text().split()[0]) / 1e9
-        total = time.clock_gettime(~self.process.pid << 3 | 2)  # as clock_getcpuclockid(3)
+        """Of the processes and of their uploads. Each request has a short-lived thread, so threads that have ended count as uploads."""
+        total = others = 0
+        for process in self.processes:
+            workers = []
+            for thread in Path(f"/proc/{process.pid}/task").iterdir():
+                with contextlib.suppress(FileNotFoundError, ProcessLookupError):
+                    workers += map(int, (thread / "children").read_text().split())
+                    if (thread / "comm").read_text() != "weir.upload\n":
+                        others += int((thread / "schedstat").read_text().split()[0]) / 1e9
+            total += process_seconds(process.pid)
+            for seconds in map(process_seconds, workers):
+                total += seconds
+                others += seconds
         return total, total - others
 
     def poll(self):
-        """Measures and ends the job once a checkpoint that began after the last event is complete and uploaded."""
+        """The job is done once a checkpoint that began after the last event is complete and uploaded."""
         status = self.status()
-        assert status, printed_by(self.process)
+        assert status, printed_by(self.processes[0])
+        assert not status.get("restarts"), status
         if status["records_read"] >= options.events:
             self.read_all_ms = min(self.read_all_ms, status["now_ms"])
         newest, upload = status.get("newest_checkpoint"), status.get("upload") or {}
         if not newest or newest["completed_ms"] - newest["duration_ms"] < self.read_all_ms:
             return
-        if not upload or upload.get("checkpoint") == newest["id"]:
-            total, uploads = self.cpu_seconds()
-            self.result = Result(total - self.at_start[0], uploads - self.at_start[1], upload.get("bytes", 0))
-            self.process.kill()
+        self.final_checkpoint = min(self.final_checkpoint, newest["id"])
+        self.is_done = not upload or (upload.get("checkpoint") or 0) >= self.final_checkpoint
+
+    def finish(self):
+        total, uploads = self.cpu_seconds()
+        self.result = Result(total - self.at_start[0], uploads - self.at_start[1], (self.status().get("upload") or {}).get("bytes", 0))
+        for process in self.processes:
+            process.kill()
 
 
-def loopback_seconds(size):
-    """The sender's CPU time for so many bytes from an 8 MiB buffer over TCP, without checksums or HTTP."""
+def process_seconds(pid):
+    return time.clock_gettime(~pid << 3 | 2)  # as clock_getcpuclockid(3)
+
+
+def discard_input(server):
+    with server.accept()[0] as receiver:
+        buffer = bytearray(1 << 20)
+        while receiver.recv_into(buffer):
+            pass
+
+
+def loopback_seconds(size, certificate):
+    """The sender's CPU time for so many bytes over TCP, without checksums or HTTP: with sendfile, or with TLS from memory."""
     pack = memoryview(b"x" * (8 << 20))
-    with (
-        socket.create_server(("127.0.0.1", 0)) as server,
-        socket.create_connection(server.getsockname()) as sender,
-        server.accept()[0] as receiver,
-        subprocess.Popen("cat", stdin=receiver, stdout=subprocess.DEVNULL),
-    ):
+    server, sender = socket.create_server(("127.0.0.1", 0)), socket.socket()
+    if certificate:
+        context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+        context.load_cert_chain(certificate, certificate.with_name("key.pem"))
+        server = context.wrap_socket(server, server_side=True)
+        sender = ssl.create_default_context(cafile=certificate).wrap_socket(sender, server_hostname="127.0.0.1")
+    with server, sender, tempfile.TemporaryFile(buffering=0) as file:
+        file.write(pack)
+        receiver = threading.Thread(target=discard_input, args=[server])
+        receiver.start()
+        sender.connect(server.getsockname())
         began = time.thread_time()
-        for sent in range(0, size, len(pack)):
-            sender.sendall(pack[: size - sent])
+        while size > 0:
+            size -= sender.send(pack[:size]) if certificate else os.sendfile(sender.fileno(), file.fileno(), 0, min(size, len(pack)))
+        seconds = time.thread_time() - began
         sender.shutdown(socket.SHUT_WR)
-        return time.thread_time() - began
+        receiver.join()
+    return seconds
 
 
-class Uploads(CountingJob, ScriptTest):
+class Uploads(CountingJob, ScriptTest, ClusterTest):
+    work = ("--slots", "1")
     url = "s3://shop/bench"
     checkpoint_interval = "1s"
 
     @classmethod
     def setUpClass(cls):
         super().setUpClass()
-        store = S3("-volume.max=200")  # of 100 MB; SeaweedFS keeps the space of deleted objects for a while
-        cls.access = {"s3.endpoint": store.url, "s3.access-key": "weir", "s3.secret-key": "sesame"}
+        cls.certificate, port, tls = None, free_port(), []
+        if options.tls:
+            keys = Path(cls.enterClassContext(tempfile.TemporaryDirectory()))
+            cls.certificate = make_certificate(keys)
+            os.environ["AWS_CA_BUNDLE"] = str(cls.certificate)
+            tls = [f"-s3.port.https={port}", f"-s3.cert.file={cls.certificate}", f"-s3.key.file={keys}/key.pem"]
+        cls.store = S3("-volume.max=200", *tls)  # of 100 MB; SeaweedFS keeps the space of deleted objects for a while
+        endpoint = f"https://127.0.0.1:{port}" if tls else cls.store.url
+        os.environ.update(WEIR_STORAGE_OPTIONS=f"s3.endpoint={endpoint}", AWS_ACCESS_KEY_ID="weir", AWS_SECRET_ACCESS_KEY="sesame")
+        cls.access = {}
 
     def write_events(self):
         """Returns the definitions of the tables that read them."""
@@ -120,45 +162,70 @@ class Uploads(CountingJob, ScriptTest):
                 whole.with_name(str(number)).write_bytes(b"".join(itertools.islice(lines, math.ceil(options.events / FILES))))
         whole.unlink()
         (self.folder / "side.csv").write_text("".join(f"{key},{key}\n" for key in range(10_000)))
-        return re.sub(r"'connector' = 'nexmark'[^)]*", f"{files}, 'path' = 'run/in', 'source.monitor-interval' = '500ms'", script)
+        source = f"{files}, 'path' = '{self.folder}/run/in', 'source.monitor-interval' = '500ms'"
+        return re.sub(r"'connector' = 'nexmark'[^)]*", source, script)
 
-    def start_query(self, tables, query, *words):
-        name = f"run/{len(self.started)}"
-        script = (SCRIPTS / f"{query}.sql").read_text().replace("${OUT}", f"{name}.out").replace("${SIDE}", "side.csv")
-        (self.folder / f"{name}.sql").write_text(self.settings() + tables + script)
-        return Job(self, f"{name}.sql", "--state-dir", name, "--checkpoint-interval", f"{options.interval}s", *words)
+    def prepare(self, tables, query, *storage):
+        """Starts the job's own cluster, if it needs one. Returns a function that starts the job."""
+        name = tempfile.mkdtemp(dir=self.folder / "run")
+        script = (SCRIPTS / f"{query}.sql").read_text().replace("${OUT}", f"{name}.out").replace("${SIDE}", f"{self.folder}/side.csv")
+        Path(f"{name}.sql").write_text(tables + script)
+        words = [f"{name}.sql", "--max-failures=1", f"--checkpoint-interval={options.interval}s", f"--parallelism={options.nodes or 1}"]
+        if not options.nodes:
+            address = f"127.0.0.1:{free_port()}"
+            return lambda: Job(self, [self.start("sql", *words, *storage, "--quiet", "--state-dir", name, "--admin", address)], address)
+        self.start_nodes(options.nodes, *storage, data=f"{name}/")
+        nodes, address = self.nodes, self.environment["WEIR_NODE"].partition(",")[0]
+
+        def submit():
+            self.weir("submit", *words, "--node", address)
+            return Job(self, nodes, address)
+
+        return submit
 
     def run_together(self, tables, queries):
         """Returns the measured jobs of each query, without and with uploads."""
         (self.folder / "run/in").mkdir(parents=True)
-        end = time.monotonic() + options.seconds
-        pairs = {
-            query: [self.start_query(tables, query, *words) for words in ([], ["--checkpoint-dir", f"{self.url}/{query}"])]
+        bucket = f"bench{len(self.started)}"
+        ask("PUT", f"{self.store.url}/{bucket}", b"")
+        starts = {
+            query: [self.prepare(tables, query), self.prepare(tables, query, "--checkpoint-dir", f"s3://{bucket}/{query}")]
             for query in queries
         }
+        end = time.monotonic() + options.seconds
+        pairs = {query: [start() for start in pair] for query, pair in starts.items()}
         for number in range(FILES):
             time.sleep(max(0, end - time.monotonic()) / (FILES - number))
             (self.folder / f"run/in/{number:03}").hardlink_to(self.folder / f"events/{number}")
-        while running := [job for pair in pairs.values() for job in pair if not job.result]:
+        while running := [pair for pair in pairs.values() if not pair[0].result]:
             self.assertLess(time.monotonic(), end + 120, "the jobs do not catch up")
             time.sleep(1)  # each request costs the job CPU time
-            for job in running:
-                job.poll()
+            for local, uploading in running:
+                local.poll()
+                uploading.poll()
+                if local.is_done and uploading.is_done:  # together, because an idle job takes checkpoints too
+                    local.finish()
+                    uploading.finish()
         for process in self.started:
             process.wait()
-        shutil.rmtree(self.folder / "run")
+        shutil.rmtree(self.folder / "run", ignore_errors=True)  # the workers of a killed node may still write
+        ask("DELETE", f"{self.store.url}/{bucket}")
         return pairs
 
     def test_cpu_time(self):
-        tables, queries, rows = self.write_events(), options.queries.split(","), []
-        print("\n| Query | CPU s | With uploads | Difference | Upload threads | Loopback | Uploaded MB | Startup ms |\n" + "|---" * 8 + "|")
+        tables, queries = self.write_events(), options.queries.split(",")
+        rows = {name: [] for name in [*queries, "All"]}
         groups = math.ceil(len(queries) / options.together)
-        for group in range(groups):
-            for query, (local, uploading) in self.run_together(tables, queries[group::groups]).items():
-                startup = uploading.at_start[0] - local.at_start[0]
-                rows.append([local.result.seconds, *uploading.result, loopback_seconds(uploading.result.uploaded_bytes), startup])
-                print_row(query, rows[-1])
-        print_row("All", map(sum, zip(*rows, strict=True)))
+        for _ in range(options.rounds):
+            for group in range(groups):
+                for query, (local, uploading) in self.run_together(tables, queries[group::groups]).items():
+                    loopback = loopback_seconds(uploading.result.uploaded_bytes, self.certificate)
+                    rows[query].append(Row(local.result.seconds, *uploading.result, loopback, uploading.at_start[0] - local.at_start[0]))
+            rows["All"].append(Row(*map(sum, zip(*(rows[query][-1] for query in queries), strict=True))))
+        print("\n| Query | CPU s | Difference % | Upload threads % | Loopback % | Upload ms | Uploaded MB | Startup ms |")
+        print("|---" * 8 + "|")
+        for name, rounds in rows.items():
+            print_row(name, rounds)
 
     def test_uploaded_bytes(self):
         job = self.launch(*LOCAL, script=UPDATES)
@@ -176,10 +243,20 @@ class Uploads(CountingJob, ScriptTest):
             before = uploaded
 
 
-def print_row(name, row):
-    local, total, uploads, size, loopback, startup = row
-    shares = f"{total / local - 1:.1%} | {uploads / (total - uploads):.1%} | {loopback / (total - uploads):.1%}"
-    print(f"| {name} | {local:.2f} | {total:.2f} | {shares} | {size / 1e6:.0f} | {startup * 1000:.0f} |", flush=True)
+def median_and_range(shares):
+    percent = [100 * share for share in shares]
+    return f"{statistics.median(percent):.1f}" + (f" ({min(percent):.1f} to {max(percent):.1f})" if len(percent) > 1 else "")
+
+
+def print_row(name, rounds):
+    median = Row(*map(statistics.median, zip(*rounds, strict=True)))
+    shares = [
+        median_and_range(row.total / row.local - 1 for row in rounds),
+        median_and_range(row.uploads / (row.total - row.uploads) for row in rounds),
+        median_and_range(row.loopback / (row.total - row.uploads) for row in rounds),
+    ]
+    amounts = f"{median.uploads * 1000:.0f} | {median.size / 1e6:.0f} | {median.startup * 1000:.0f}"
+    print(f"| {name} | {median.local:.2f} | {' | '.join(shares)} | {amounts} |", flush=True)
 
 
 if __name__ == "__main__":
@@ -189,5 +266,11 @@ if __name__ == "__main__":
     parser.add_argument("--seconds", type=float, default=26, help="over which the events arrive")
     parser.add_argument("--interval", type=int, default=10, help="seconds between checkpoints")
     parser.add_argument("--together", type=int, default=5, help="queries that run at the same time")
+    parser.add_argument("--rounds", type=int, default=1, help="the table shows their median and range")
+    parser.add_argument("--tls", action="store_true", help="upload over HTTPS")
+    parser.add_argument("--nodes", type=int, default=0, help="run each job on a cluster of its own with so many nodes")
+    parser.add_argument("--unpaced", action="store_true", help="full speed: changes the defaults to --seconds 0 --interval 1 --together 1")
+    if parser.parse_known_args()[0].unpaced:
+        parser.set_defaults(seconds=0, interval=1, together=1)
     options, tests = parser.parse_known_args()
     unittest.main(argv=[sys.argv[0], *tests], verbosity=0)
