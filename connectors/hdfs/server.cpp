@@ -7,6 +7,7 @@
 #include <weir/objects/http_client.hpp>
 #include <weir/objects/object_editing.hpp>
 #include <weir/objects/object_names.hpp>
+#include <weir/state/object_body.hpp>
 
 namespace weir {
 namespace {
@@ -43,6 +44,8 @@ std::string folder_of_pieces(const std::string& name) {
   return folder + "." + file + ".inprogress";
 }
 
+std::string hidden_path(std::string name) { return name.insert(name.rfind('/') + 1, ".") + "." + random_name(); }
+
 /// Whether waiting cannot help. The status does not tell: WebHDFS answers 403 also in safe mode and when a quota is used up.
 bool is_refusal(long status, const std::string& exception) {
   return status == 400 || status == 401 || status == 404 || exception == "AccessControlException" || exception == "SecurityException" ||
@@ -55,9 +58,10 @@ struct Call {
   std::string path;
   std::string parameters = {};  // encoded, each behind an &
   Duration limit{0};
+  const ObjectBody* streamed = nullptr;  // for the DataNode
 };
 
-class HdfsStore final : public ObjectStore, public WholeObjects, public ObjectEditing, public FolderListing {
+class HdfsStore final : public ObjectStore, public WholeObjects, public ObjectEditing, public FolderListing, public BodyWriter {
  public:
   HdfsStore(HdfsServer cluster, const StopSignal& stop)
       : cluster_(std::move(cluster)),
@@ -162,6 +166,13 @@ class HdfsStore final : public ObjectStore, public WholeObjects, public ObjectEd
 
   void replace(const std::string& name, std::string_view bytes) override { move(write_hidden(name, bytes), name); }
 
+  bool accepts_bodies() override { return true; }
+  void write_body(const std::string& name, const ObjectBody& body) override {
+    const Call call{.method = "PUT", .operation = "CREATE", .path = hidden_path(name), .parameters = "&overwrite=true", .streamed = &body};
+    ask_data_node(call, {});
+    move(call.path, name);
+  }
+
   void move(const std::string& from, const std::string& to) override {
     ask({"PUT", "MKDIRS", to.substr(0, to.rfind('/') + 1)});
     // With an option, a rename that fails says why.
@@ -179,7 +190,7 @@ class HdfsStore final : public ObjectStore, public WholeObjects, public ObjectEd
  private:
   /// Writes a hidden file with a unique name beside `name`, and returns its path.
   std::string write_hidden(const std::string& name, std::string_view bytes) {
-    std::string hidden = std::string(name).insert(name.rfind('/') + 1, ".") + "." + random_name();
+    std::string hidden = hidden_path(name);
     ask_data_node({"PUT", "CREATE", hidden}, bytes);
     return hidden;
   }
@@ -214,7 +225,8 @@ class HdfsStore final : public ObjectStore, public WholeObjects, public ObjectEd
     if (answer.status != 307) fail(call, answer);
     if (!answer.location.starts_with("https://") && !answer.location.starts_with(origin_.scheme))
       throw PermanentFailure(server_ + " names a DataNode that is not reached by " + origin_.scheme);
-    answer = data_nodes_.send({call.method, answer.location, {"Content-Type: application/octet-stream"}, body});
+    const StoreRequest request{call.method, answer.location, {"Content-Type: application/octet-stream"}, body};
+    answer = call.streamed != nullptr ? data_nodes_.upload(request, *call.streamed) : data_nodes_.send(request);
     if (answer.status != 200 && answer.status != 201) fail(call, answer);
     return answer;
   }

@@ -6,6 +6,7 @@
 
 #include <weir/base/clock.hpp>
 #include <weir/objects/folder_listing.hpp>
+#include <weir/state/object_body.hpp>
 
 namespace weir {
 namespace {
@@ -29,12 +30,25 @@ bool is_abandoned_upload(const FolderEntry& entry) {
   return is_temporary && Duration(SystemClock().now().ms - entry.modified_ms) > kAbandonedUploadAge;
 }
 
-class CheckpointFolder final : public RemoteFolder {
+class CheckpointFolder final : public RemoteFolder, public BodyWriter {
  public:
   CheckpointFolder(ObjectServer server, std::string prefix) : server_(std::move(server)), prefix_(std::move(prefix)) {}
 
   void write(const std::string& name, std::string_view bytes) override {
     with_store([&](ObjectStore& store) { dynamic_cast<WholeObjects&>(store).replace(prefix_ + name, bytes); });
+  }
+
+  bool accepts_bodies() override {
+    bool accepts = false;
+    with_store([&](ObjectStore& store) {
+      auto* const writer = dynamic_cast<BodyWriter*>(&store);
+      accepts = writer != nullptr && writer->accepts_bodies();
+    });
+    return accepts;
+  }
+
+  void write_body(const std::string& name, const ObjectBody& body) override {
+    with_store([&](ObjectStore& store) { dynamic_cast<BodyWriter&>(store).write_body(prefix_ + name, body); });
   }
 
   bool create(const std::string& name, std::string_view bytes) override {

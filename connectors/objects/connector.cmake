@@ -1,8 +1,8 @@
 # What the connectors to object stores share, and the HTTP client.
 weir_connector(objects
-  CLIENT libcurl
-  INCLUDES curl/
-  PACKAGES libcurl4-openssl-dev
+  CLIENT libcurl libssl
+  INCLUDES curl/ openssl/
+  PACKAGES libcurl4-openssl-dev libssl-dev
   RUNTIME_PACKAGES libcurl4
   SQL_MODULE objects
   SQL_USES s3 hdfs

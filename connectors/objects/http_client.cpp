@@ -5,10 +5,12 @@
 #include <cstring>
 
 #include <curl/curl.h>
+#include <openssl/ssl.h>
 
 #include <weir/base/confinement.hpp>
 #include <weir/base/text.hpp>
 #include <weir/encoding/percent.hpp>
+#include <weir/objects/zero_copy_sender.hpp>
 
 namespace weir {
 namespace {
@@ -40,13 +42,16 @@ std::string header_of(CURL* transfer, const char* name) {
 
 using HeaderList = std::unique_ptr<curl_slist, decltype(&curl_slist_free_all)>;
 
-HeaderList header_list(const StoreRequest& request, const std::string& server) {
-  HeaderList list(curl_slist_append(nullptr, "Expect:"), curl_slist_free_all);  // saves a round trip before each body
+void check_headers(const StoreRequest& request, const std::string& server) {
   for (const std::string& header : request.headers) {
     if (std::ranges::any_of(header, [](unsigned char byte) { return byte < ' '; }))
       throw PermanentFailure("a control character cannot be sent to " + server + " in the header " + header.substr(0, header.find(':')));
-    curl_slist_append(list.get(), header.c_str());
   }
+}
+
+HeaderList header_list(const StoreRequest& request) {
+  HeaderList list(curl_slist_append(nullptr, "Expect:"), curl_slist_free_all);  // saves a round trip before each body
+  for (const std::string& header : request.headers) curl_slist_append(list.get(), header.c_str());
   return list;
 }
 
@@ -54,6 +59,29 @@ HeaderList header_list(const StoreRequest& request, const std::string& server) {
 curl_socket_t open_confined_socket(void* /*unused*/, curlsocktype /*purpose*/, curl_sockaddr* address) {
   if (address->family == AF_UNIX) return CURL_SOCKET_BAD;
   return is_instance_metadata(address->addr) ? CURL_SOCKET_BAD : ::socket(address->family, address->socktype, address->protocol);
+}
+
+/// OpenSSL copies each record to a few bytes past the start of a page. With records of whole pages the source is always page-aligned, and at
+/// that distance memcpy() is slower than the encryption on AMD Zen 3.
+CURLcode shorten_tls_records(CURL* /*transfer*/, void* context, void* /*unused*/) {
+  constexpr long kRecordBytes = SSL3_RT_MAX_PLAIN_LENGTH - 64;  // less a cache line
+  SSL_CTX_set_max_send_fragment(static_cast<SSL_CTX*>(context), kRecordBytes);
+  return CURLE_OK;
+}
+
+struct CurlBuild {
+  bool shares_openssl;
+  const char* ca_bundle;  // null unless there is a directory of authorities as well
+};
+
+/// Asks only once, because curl_version_info() writes to static buffers.
+const CurlBuild& curl_build() {
+  static const CurlBuild build = [] {
+    const curl_version_info_data& info = *curl_version_info(CURLVERSION_NOW);
+    const std::string_view tls = info.ssl_version != nullptr ? info.ssl_version : "";
+    return CurlBuild{tls.starts_with("OpenSSL/" + std::to_string(OPENSSL_VERSION_MAJOR)), info.capath != nullptr ? info.cainfo : nullptr};
+  }();
+  return build;
 }
 
 void describe(CURL* transfer, const StoreRequest& request) {
@@ -71,6 +99,7 @@ void describe(CURL* transfer, const StoreRequest& request) {
   if (request.direct || !request.proxy.empty()) curl_easy_setopt(transfer, CURLOPT_PROXY, request.proxy.c_str());
   if (request.accepts_compression) curl_easy_setopt(transfer, CURLOPT_ACCEPT_ENCODING, "");
   if (request.only_connects) curl_easy_setopt(transfer, CURLOPT_CONNECT_ONLY, 1L);
+  if (curl_build().shares_openssl) curl_easy_setopt(transfer, CURLOPT_SSL_CTX_FUNCTION, shorten_tls_records);
   if (request.insecure) {
     curl_easy_setopt(transfer, CURLOPT_SSL_VERIFYPEER, 0L);
     curl_easy_setopt(transfer, CURLOPT_SSL_VERIFYHOST, 0L);
@@ -92,6 +121,39 @@ void describe(CURL* transfer, const StoreRequest& request) {
   }
 }
 
+/// Reads a body straight into libcurl's buffer.
+struct BodyReader {
+  static std::size_t read(char* buffer, std::size_t /*one*/, std::size_t size, void* self) {
+    auto& reader = *static_cast<BodyReader*>(self);
+    reader.last_read = reader.body.read(reader.offset, {buffer, size});
+    if (!reader.last_read) return CURL_READFUNC_ABORT;
+    reader.offset += *reader.last_read;
+    return *reader.last_read;
+  }
+
+  /// libcurl starts again when a kept connection turns out to be closed.
+  static int seek(void* self, curl_off_t position, int /*from_start*/) {
+    static_cast<BodyReader*>(self)->offset = static_cast<std::uint64_t>(position);
+    return CURL_SEEKFUNC_OK;
+  }
+
+  void attach_to(CURL* transfer) {
+    curl_easy_setopt(transfer, CURLOPT_POSTFIELDS, nullptr);
+    curl_easy_setopt(transfer, CURLOPT_UPLOAD, 1L);
+    curl_easy_setopt(transfer, CURLOPT_UPLOAD_BUFFERSIZE, kUploadBufferBytes);
+    curl_easy_setopt(transfer, CURLOPT_INFILESIZE_LARGE, static_cast<curl_off_t>(body.size()));
+    curl_easy_setopt(transfer, CURLOPT_READFUNCTION, read);
+    curl_easy_setopt(transfer, CURLOPT_READDATA, this);
+    curl_easy_setopt(transfer, CURLOPT_SEEKFUNCTION, seek);
+    curl_easy_setopt(transfer, CURLOPT_SEEKDATA, this);
+    curl_easy_setopt(transfer, CURLOPT_HTTP_VERSION, long{CURL_HTTP_VERSION_1_1});  // HTTP/2 would copy the body into small frames
+  }
+
+  const ObjectBody& body;
+  std::uint64_t offset = 0;
+  Result<std::size_t> last_read = std::size_t{0};
+};
+
 }  // namespace
 
 struct StoreHttpClient::Handles {
@@ -109,6 +171,21 @@ struct StoreHttpClient::Handles {
     return result;
   }
 
+  /// libcurl parses the system's whole bundle of authorities for each connection, which costs more than most requests. Its directory
+  /// usually has the same certificates and is read on demand, so the bundle is added only once the directory has proved insufficient.
+  CURLcode perform_with_system_authorities(const StopSignal& stop) {
+    if (needs_bundle || curl_build().ca_bundle == nullptr) return perform(stop);
+    curl_easy_setopt(transfer.get(), CURLOPT_CAINFO, nullptr);
+    const CURLcode result = perform(stop);
+    needs_bundle = result == CURLE_PEER_FAILED_VERIFICATION || result == CURLE_SSL_CACERT_BADFILE;
+    if (!needs_bundle) return result;
+    curl_easy_setopt(transfer.get(), CURLOPT_CAINFO, curl_build().ca_bundle);
+    return perform(stop);
+  }
+
+  bool needs_bundle = false;
+  ZeroCopySender zero_copy;
+  int zero_copy_misses = 0;  // consecutive uploads that succeeded only with libcurl
   std::array<char, CURL_ERROR_SIZE> error{};
   std::unique_ptr<CURL, decltype(&curl_easy_cleanup)> transfer{curl_easy_init(), curl_easy_cleanup};  // first: it sets libcurl up
   std::unique_ptr<CURLM, decltype(&curl_multi_cleanup)> pool{curl_multi_init(), curl_multi_cleanup};
@@ -122,11 +199,42 @@ StoreHttpClient::StoreHttpClient(std::string server, std::string authorities, co
 StoreHttpClient::~StoreHttpClient() = default;
 
 StoreAnswer StoreHttpClient::send(const StoreRequest& request) {
+  check_headers(request, server_);
+  describe(handles_->transfer.get(), request);
+  return perform(request);
+}
+
+StoreAnswer StoreHttpClient::upload(const StoreRequest& request, const ObjectBody& body) {
+  constexpr int kMostMisses = 3;  // then the fast path does not work with this server, and may send everything twice
+  check_headers(request, server_);
+  StoreAnswer answer;
+  if (handles_->zero_copy_misses < kMostMisses) {
+    const auto status = handles_->zero_copy.send(request, body, stop_);
+    if (!status) throw Failure("cannot reach " + server_ + ": " + status.error().message);
+    if (status->has_value()) {
+      handles_->zero_copy_misses = 0;
+      answer.status = **status;
+      return answer;
+    }
+  }
+  BodyReader reader{body};
+  describe(handles_->transfer.get(), request);
+  reader.attach_to(handles_->transfer.get());
+  try {
+    answer = perform(request);
+  } catch (const Failure&) {
+    if (!reader.last_read) throw Failure(reader.last_read.error().message);
+    throw;
+  }
+  if (answer.status / 100 == 2 && handles_->zero_copy_misses < kMostMisses) ++handles_->zero_copy_misses;
+  return answer;
+}
+
+StoreAnswer StoreHttpClient::perform(const StoreRequest& request) {
   CURL* transfer = handles_->transfer.get();
-  const HeaderList headers = header_list(request, server_);
+  const HeaderList headers = header_list(request);
   StoreAnswer answer;
   BodyBuffer body{answer.body, request.max_response_bytes};
-  describe(transfer, request);
   curl_easy_setopt(transfer, CURLOPT_HTTPHEADER, headers.get());
   curl_easy_setopt(transfer, CURLOPT_WRITEFUNCTION, take_body);
   curl_easy_setopt(transfer, CURLOPT_WRITEDATA, &body);
@@ -135,7 +243,8 @@ StoreAnswer StoreHttpClient::send(const StoreRequest& request) {
     curl_easy_setopt(transfer, CURLOPT_CAINFO, authorities_.c_str());
     curl_easy_setopt(transfer, CURLOPT_CAPATH, nullptr);
   }
-  if (const CURLcode result = handles_->perform(stop_); result != CURLE_OK) {
+  const CURLcode result = authorities_.empty() ? handles_->perform_with_system_authorities(stop_) : handles_->perform(stop_);
+  if (result != CURLE_OK) {
     if (body.overflowed) throw ResponseTooLarge("a response of " + server_ + " exceeds " + bytes_text(body.limit));
     long code = 0;
     curl_easy_getinfo(transfer, CURLINFO_OS_ERRNO, &code);

@@ -12,6 +12,8 @@
 
 namespace weir {
 
+class ObjectBody;
+
 /// For the first request of a job, so that a wrong address is told within ten seconds.
 inline constexpr Duration kFirstRequestLimit{8'000};
 
@@ -67,9 +69,15 @@ class StoreHttpClient {
 
   /// Throws Failure when no answer comes. The message has no part of the URL, which may hold a token.
   StoreAnswer send(const StoreRequest& request);
+  /// Likewise for an idempotent PUT with this body. The answer to a successful one may have only its status. It may block SIGPIPE in the
+  /// calling thread.
+  StoreAnswer upload(const StoreRequest& request, const ObjectBody& body);
 
  private:
   struct Handles;
+
+  /// Runs the transfer, which has been set up for the request.
+  StoreAnswer perform(const StoreRequest& request);
 
   const std::string server_;
   const std::string authorities_;

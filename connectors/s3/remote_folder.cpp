@@ -1,4 +1,6 @@
 // The entry point for checkpoints and savepoints in S3; see state/remote_folder.hpp.
+#include <cstdlib>
+
 #include <weir/encoding/ascii.hpp>
 #include <weir/objects/checkpoint_folder.hpp>
 #include <weir/s3/server.hpp>
@@ -22,6 +24,7 @@ void weir_s3_remote_folder(const StorageLocation& location, std::unique_ptr<Remo
   server.session_token = access.secret("s3.session-token");
   if (is_chosen("s3.instance-role", "true", "false")) server.instance_role = S3InstanceRole::Yes;
   if (!is_chosen("s3.checksum", "sha256", "crc32c")) server.checksum = S3Checksum::Crc32c;
+  if (const char* const bundle = std::getenv("AWS_CA_BUNDLE")) server.authorities = bundle;
   folder = open_checkpoint_folder(object_server(server), access.path().substr(1));
 }
 

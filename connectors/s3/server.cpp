@@ -3,9 +3,9 @@
 #include <cstdlib>
 #include <map>
 
+#include <weir/base/crc32c.hpp>
 #include <weir/base/mapped.hpp>
 #include <weir/base/text.hpp>
-#include <weir/connectors/crc32c.hpp>
 #include <weir/connectors/number_text.hpp>
 #include <weir/encoding/base64.hpp>
 #include <weir/objects/folder_listing.hpp>
@@ -15,6 +15,7 @@
 #include <weir/s3/library.hpp>
 #include <weir/s3/signature.hpp>
 #include <weir/state/big_endian.hpp>
+#include <weir/state/object_body.hpp>
 
 namespace weir {
 namespace {
@@ -58,19 +59,6 @@ bool passes(long status, const std::string& code) {
          code == "ExpiredToken" || code == "InvalidPart" || code == "BadDigest" || code.ends_with("QuotaExceeded");
 }
 
-/// Buckets with Object Lock accept no upload without a checksum.
-std::map<std::string, std::string> checksum_headers(S3Checksum checksum, std::string_view body) {
-  if (checksum == S3Checksum::Crc32c && has_crc32c()) {
-    std::string crc;
-    append_big_endian(crc, crc32c(body));
-    std::string text;
-    append_base64(text, crc);
-    return {{"x-amz-checksum-crc32c", text}, {"x-amz-content-sha256", "UNSIGNED-PAYLOAD"}};
-  }
-  if (const std::string digest = s3_content_md5(body); !digest.empty()) return {{"content-md5", digest}};
-  return {};
-}
-
 struct Call {
   std::string purpose;  // for messages: "read"
   std::string method = "GET";
@@ -79,7 +67,23 @@ struct Call {
   std::map<std::string, std::string> headers = {};
   std::string_view body = {};
   Duration limit{0};
+  const ObjectBody* streamed = nullptr;  // instead of `body`; only with CRC-32C
 };
+
+bool uses_crc32c(const S3Server& options) { return options.checksum == S3Checksum::Crc32c && has_crc32c(); }
+
+/// Buckets with Object Lock accept no upload without a checksum.
+std::map<std::string, std::string> checksum_headers(const S3Server& options, const Call& call) {
+  if (uses_crc32c(options)) {
+    std::string crc;
+    append_big_endian(crc, call.streamed != nullptr ? call.streamed->crc32c() : crc32c(call.body));
+    std::string text;
+    append_base64(text, crc);
+    return {{"x-amz-checksum-crc32c", text}, {"x-amz-content-sha256", "UNSIGNED-PAYLOAD"}};
+  }
+  if (const std::string digest = s3_content_md5(call.body); !digest.empty()) return {{"content-md5", digest}};
+  return {};
+}
 
 /// Amazon wants the bucket in the host's name, where its certificate allows that; other servers want it in the path.
 bool names_host(const S3Server& options) { return options.endpoint.empty() && options.bucket.find('.') == std::string::npos; }
@@ -93,7 +97,7 @@ HttpOrigin origin_of(const S3Server& options, const std::string& region) {
   return {"https://", (names_host(options) ? options.bucket + "." : "") + aws_host("s3", region)};
 }
 
-class S3Store final : public ObjectStore, public WholeObjects, public ObjectEditing, public FolderListing {
+class S3Store final : public ObjectStore, public WholeObjects, public ObjectEditing, public FolderListing, public BodyWriter {
  public:
   S3Store(S3Server options, const StopSignal& stop)
       : options_(std::move(options)),
@@ -204,6 +208,11 @@ class S3Store final : public ObjectStore, public WholeObjects, public ObjectEdit
 
   bool create(const std::string& name, std::string_view bytes) override { return put(name, bytes, {{"if-none-match", "*"}}); }
   void replace(const std::string& name, std::string_view bytes) override { put(name, bytes, {}); }
+  bool accepts_bodies() override { return uses_crc32c(options_); }
+  void write_body(const std::string& name, const ObjectBody& body) override {
+    const Call call{.purpose = "write", .method = "PUT", .key = name, .streamed = &body};
+    if (const StoreAnswer answer = send(call); answer.status != 200) fail(call, answer);
+  }
   void remove(const std::string& name) override {
     const Call call{.purpose = "remove", .method = "DELETE", .key = name};
     if (const StoreAnswer answer = send(call); answer.status / 100 != 2 && answer.status != 404) fail(call, answer);
@@ -279,11 +288,11 @@ class S3Store final : public ObjectStore, public WholeObjects, public ObjectEdit
       parts.query.append(parts.query.empty() ? "" : "&").append(name).append("=").append(percent_encoded(value));
     parts.headers["host"] = origin_.host;
     if (call.method == "PUT" || call.method == "POST") parts.headers["content-type"] = "application/octet-stream";
-    if (call.method == "PUT") parts.headers.merge(checksum_headers(options_.checksum, call.body));
+    if (call.method == "PUT") parts.headers.merge(checksum_headers(options_, call));
     StoreRequest request{.method = call.method, .url = origin_.scheme + origin_.host + parts.path, .body = call.body, .limit = call.limit};
     if (!parts.query.empty()) request.url += "?" + parts.query;
     request.headers = s3_signed_headers({keys.access_key, keys.secret_key, keys_.region(), "s3", keys.session_token}, parts, call.body);
-    return http_.send(request);
+    return call.streamed != nullptr ? http_.upload(request, *call.streamed) : http_.send(request);
   }
 
   /// Some servers, such as moto, fail without a reason at a call for an upload that is gone, and tell it only when its pieces are listed.

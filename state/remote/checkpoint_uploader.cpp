@@ -98,7 +98,7 @@ void CheckpointUploader::run() {
 }
 
 std::chrono::milliseconds CheckpointUploader::try_upload() {
-  constexpr std::uint64_t kPacedBytesPerMs = 25'000;  // about 3 % of a core
+  constexpr std::uint64_t kPacedBytesPerMs = 25'000;  // 1 to 3 % of a core
   constexpr std::uint64_t kLongestPauseMs = 10'000;   // the default checkpoint interval
   const std::uint64_t bytes_before = status().bytes;
   try {
@@ -141,11 +141,11 @@ void CheckpointUploader::upload_pinned() {
     if (is_history_new_) throw Failure("the job has gone back to an older checkpoint");
     return lock;
   };
-  const auto append = [&](const ChunkId& id, std::string& pack) {
+  const auto lease = [&](const ChunkId& id) {
     const auto lock = lock_same_history();
-    return store_->append_to(pack, id).or_throw();
+    return store_->lease(id);
   };
-  upload_chunks(*folder_, writer_.plan(*pinned_), append, [&](const PackedChunks& packed) {
+  upload_stored_chunks(*folder_, writer_.plan(*pinned_), {lease}, [&](const PackedChunks& packed) {
     writer_.add(packed);
     const std::lock_guard lock(mutex_);
     status_.bytes += packed.begin()->second.pack_bytes;

@@ -1,12 +1,12 @@
 #include <weir/state/chunk_packs.hpp>
 
 #include <algorithm>
-#include <array>
 #include <tuple>
 
 #include <weir/base/bytes.hpp>
-#include <weir/base/page_allocator.hpp>
 #include <weir/base/process_memory.hpp>
+#include <weir/state/chunk_lease.hpp>
+#include <weir/state/object_body.hpp>
 #include <weir/state/object_fields.hpp>
 #include <weir/state/packed_chunk_writer.hpp>
 #include <weir/state/request_window.hpp>
@@ -16,7 +16,7 @@ namespace weir {
 namespace {
 
 constexpr std::uint64_t kPackBytes = 8 << 20;       // its transfer takes longer than the latency of a request
-constexpr std::uint64_t kPackSlackBytes = 1 << 20;  // for the chunk that fills a pack
+constexpr std::uint64_t kLargePackBytes = 32 << 20;  // saves requests once all connections are busy, if it takes no memory
 constexpr std::uint64_t kPackReadBytes = 4 << 20;   // so that a piece of a restore is read by several requests
 constexpr std::uint64_t kPackGapBytes = 256 << 10;  // of garbage, which is cheaper to read than another request
 
@@ -38,6 +38,42 @@ std::vector<Chunk> read_neighbours(RemoteFolder& folder, std::span<const PackedC
     chunks.push_back({id, {span.begin(), span.end()}});
   }
   return chunks;
+}
+
+struct OutgoingPack {
+  void add(const ChunkId& id, const ChunkLease::Content& content) {
+    chunks[id] = {.pack = name, .offset = body.size(), .bytes = content.bytes.size(), .checksum = content.checksum};
+    body.append(content.bytes, content.range);
+  }
+
+  PackedChunks upload(RemoteFolder& folder, BodyWriter* writer) {
+    if (writer != nullptr) writer->write_body(name, body);
+    else folder.write(name, body.read_all());
+    for (const ChunkLeasePtr& lease : leases) lease->confirm().or_throw();
+    for (auto& [id, range] : chunks) range.pack_bytes = body.size();
+    return std::move(chunks);
+  }
+
+  std::string name;
+  ObjectBody body = {};
+  PackedChunks chunks = {};
+  std::vector<ChunkLeasePtr> leases = {};
+};
+
+void upload_in_packs(RemoteFolder& folder, const UploadPlan& plan, const std::function<void(const ChunkId&, OutgoingPack&)>& add,
+                     const std::function<void(const PackedChunks&)>& uploaded) {
+  auto* writer = dynamic_cast<BodyWriter*>(&folder);
+  if (writer != nullptr && !writer->accepts_bodies()) writer = nullptr;
+  const std::uint64_t memory_bytes = within_memory_limit(kPackBytes);
+  RequestWindow<PackedChunks> requests(uploaded);
+  std::size_t number = 0;
+  for (auto next = plan.chunks.begin(); next != plan.chunks.end(); ++number) {
+    const std::uint64_t full_bytes = writer != nullptr && number >= kParallelStoreRequests ? kLargePackBytes : memory_bytes;
+    OutgoingPack pack{plan.prefix + random_object_id()};
+    while (next != plan.chunks.end() && pack.body.size() < full_bytes && pack.body.bytes_in_memory() < memory_bytes) add(*next++, pack);
+    if (!pack.chunks.empty()) requests.start([&folder, writer, full = std::move(pack)]() mutable { return full.upload(folder, writer); });
+  }
+  requests.finish();
 }
 
 }  // namespace
@@ -71,29 +107,27 @@ std::uint64_t chunk_checksum(const ChunkId& id, std::string_view bytes) { return
 
 void upload_chunks(RemoteFolder& folder, const UploadPlan& plan, const AppendChunk& append,
                    const std::function<void(const PackedChunks&)>& uploaded) {
-  const std::uint64_t full_bytes = within_memory_limit(kPackBytes);
-  std::array<std::string, kParallelStoreRequests> buffers;  // used in turn; they outlive the requests
-  RequestWindow<PackedChunks> requests(uploaded);
-  std::size_t number = 0;
-  for (auto next = plan.chunks.begin(); next != plan.chunks.end(); ++number) {
-    const std::string name = plan.prefix + random_object_id();
-    PackedChunks chunks;
-    std::string& pack = buffers[number % buffers.size()];
-    pack.clear();
-    pack.reserve(full_bytes + kPackSlackBytes);
-    if (number > 0) prefer_huge_pages(pack.data(), pack.capacity());  // a small upload would not fill one
-    for (; next != plan.chunks.end() && pack.size() < full_bytes; ++next) {
-      const std::size_t offset = pack.size();
-      const std::uint64_t sum = append(*next, pack);
-      chunks[*next] = {.pack = name, .offset = offset, .bytes = pack.size() - offset, .checksum = sum};
-    }
-    for (auto& [id, range] : chunks) range.pack_bytes = pack.size();
-    requests.start([&folder, name, &pack, chunks = std::move(chunks)] {
-      folder.write(name, pack);
-      return chunks;
-    });
-  }
-  requests.finish();
+  std::string buffer;
+  const auto add = [&](const ChunkId& id, OutgoingPack& pack) {
+    buffer.clear();
+    const std::uint64_t sum = append(id, buffer);
+    pack.add(id, {buffer, sum});
+  };
+  upload_in_packs(folder, plan, add, uploaded);
+}
+
+void upload_stored_chunks(RemoteFolder& folder, const UploadPlan& plan, const StoredChunks& stored,
+                          const std::function<void(const PackedChunks&)>& uploaded) {
+  std::string buffer;  // holds one chunk, so that both checksums find it in the processor's cache
+  const auto add = [&](const ChunkId& id, OutgoingPack& pack) {
+    const Result<ChunkLeasePtr> lease = stored.lease(id);
+    const Result<ChunkLease::Content> content = lease ? (*lease)->read(buffer) : lease.error();
+    if (!content && stored.unreadable == StoredChunks::Unreadable::Skip) return;
+    if (!content) throw Failure(content.error().message);
+    pack.add(id, *content);
+    if (content->range) pack.leases.push_back(*lease);
+  };
+  upload_in_packs(folder, plan, add, uploaded);
 }
 
 void download_chunks(RemoteFolder& folder, const PackedChunks& chunks, const std::function<void(std::vector<Chunk>)>& take) {

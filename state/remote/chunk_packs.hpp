@@ -46,6 +46,17 @@ struct UploadPlan {
 void upload_chunks(RemoteFolder& folder, const UploadPlan& plan, const AppendChunk& append,
                    const std::function<void(const PackedChunks&)>& uploaded);
 
+struct StoredChunks {
+  /// As CheckpointStore::lease().
+  std::function<Result<std::shared_ptr<const ChunkLease>>(const ChunkId&)> lease;
+  /// What a missing or corrupt chunk does to the upload.
+  enum class Unreadable : std::uint8_t { Fail, Skip } unreadable = Unreadable::Fail;
+};
+
+/// Like upload_chunks(), but verifies the chunks and sends them from the file of their store. Throws Failure if one is deleted meanwhile.
+void upload_stored_chunks(RemoteFolder& folder, const UploadPlan& plan, const StoredChunks& stored,
+                          const std::function<void(const PackedChunks&)>& uploaded);
+
 /// Passes verified chunks to `take`, a few MiB at a time and in any order. Neighbours in a pack share a request. Throws PermanentFailure if
 /// a chunk is missing or corrupt.
 void download_chunks(RemoteFolder& folder, const PackedChunks& chunks, const std::function<void(std::vector<Chunk>)>& take);

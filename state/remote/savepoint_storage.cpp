@@ -27,8 +27,8 @@ void upload_savepoint(const CheckpointStore& store, Manifest manifest, RemoteFol
   if (is_written(read_newest_checkpoint(folder))) return;
   RemoteWriter writer(folder, {.holder = "a savepoint", .retained = 1});
   if (is_written(writer.newest())) return;
-  const auto append = [&](const ChunkId& id, std::string& pack) { return store.append_to(pack, id).or_throw(); };
-  upload_chunks(folder, writer.plan(manifest), append, [&](const PackedChunks& packed) { writer.add(packed); });
+  const auto lease = [&](const ChunkId& id) { return store.lease(id); };
+  upload_stored_chunks(folder, writer.plan(manifest), {lease}, [&](const PackedChunks& packed) { writer.add(packed); });
   writer.commit(manifest);
   (void)with_failure_prefix("", [&] { writer.collect_garbage(); });  // the savepoint is complete anyway
 }

@@ -10,6 +10,7 @@
 
 #include <weir/base/bytes.hpp>
 #include <weir/state/big_endian.hpp>
+#include <weir/state/chunk_lease.hpp>
 #include <weir/state/live_chunks.hpp>
 #include <weir/state/lmdb_environment.hpp>
 #include <weir/state/store_copy.hpp>
@@ -69,7 +70,8 @@ CheckpointStore::CheckpointStore(std::filesystem::path directory, std::unique_pt
                                  std::unique_ptr<LmdbEnvironment> environment)
     : directory_(std::move(directory)),
       lock_(std::move(lock)),
-      environment_(std::move(environment)) {}
+      environment_(std::move(environment)),
+      leases_(std::make_unique<ChunkLeases>()) {}
 
 CheckpointStore::~CheckpointStore() = default;
 
@@ -93,6 +95,7 @@ Result<void> CheckpointStore::put_chunks(std::span<const Chunk> chunks, Durabili
   std::stable_sort(ordered.begin(), ordered.end(), [](auto* a, auto* b) { return a->id < b->id; });
   return environment_->write(durability, [&](LmdbTransaction& transaction) -> Result<void> {
     for (const Chunk* chunk : ordered) {
+      leases_->revoke(chunk->id);
       if (auto put = put_sealed(transaction, key_of(chunk->id), chunk->bytes); !put.ok())
         return put;
     }
@@ -241,6 +244,12 @@ std::optional<std::uint64_t> CheckpointStore::checksum_of(const ChunkId& id) con
   return found ? std::optional(*found) : std::nullopt;
 }
 
+Result<ChunkLeasePtr> CheckpointStore::lease(const ChunkId& id) const {
+  return leases_->grant(*environment_, id, "chunk " + to_text(id) + " in " + directory_.string());
+}
+
+bool CheckpointStore::has_leases() const { return !leases_->empty(); }
+
 Result<void> CheckpointStore::retain(std::size_t count) {
   WEIR_CHECK(count > 0, "a store must retain at least one checkpoint");
   if (live_ || std::ranges::any_of(pinned_, is_part_list)) return retain_with_lists(count);
@@ -318,6 +327,7 @@ Result<void> CheckpointStore::erase_chunks(std::span<const ChunkId> chunks) {
         if (!value.ok()) return value.error();
         if (!value->has_value()) continue;
         bytes += (*value)->size();
+        leases_->revoke(chunks[erased]);
         if (auto gone = transaction.erase(key); !gone.ok()) return gone;
       }
       return {};
@@ -379,6 +389,7 @@ Result<void> CheckpointStore::drop_chunks(std::uint64_t first, std::uint64_t las
         if (!keep || !keep(*id)) {
           bytes += (*entry)->value.size();
           ++chunks;
+          leases_->revoke(*id);
           if (auto erased = transaction.erase(key); !erased.ok()) return erased;
         }
         key.push_back('\0');  // the next key there can be

@@ -41,6 +41,8 @@
 
 namespace weir {
 
+class ChunkLease;
+class ChunkLeases;
 class LiveChunks;
 class LmdbEnvironment;
 class LmdbTransaction;
@@ -124,6 +126,11 @@ class CheckpointStore {
   /// The stored checksum of a chunk, which is not read. Empty if it is missing.
   std::optional<std::uint64_t> checksum_of(const ChunkId& id) const;
 
+  /// Lets other threads read a chunk while the store is in use; see chunk_lease.hpp. It does not pin the chunk.
+  Result<std::shared_ptr<const ChunkLease>> lease(const ChunkId& id) const;
+  /// Whether closing the store would revoke a lease.
+  bool has_leases() const;
+
   /// Keeps retain() from dropping these chunks, until the next call or until the store is closed. An upload may outlast its checkpoint.
   void pin(std::vector<ChunkId> chunks) { pinned_ = std::move(chunks); }
 
@@ -173,6 +180,7 @@ class CheckpointStore {
   std::vector<std::string> warnings_;    // about damage that opening mended
   std::vector<ChunkId> pinned_;
   std::unique_ptr<LiveChunks> live_;  // null without part lists, and when the references must be counted again
+  std::unique_ptr<ChunkLeases> leases_;
 };
 
 }  // namespace weir

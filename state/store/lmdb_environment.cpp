@@ -93,6 +93,17 @@ Result<std::optional<LmdbTransaction::Entry>> LmdbTransaction::at_or_after(
   return std::optional(Entry{found, to_bytes(value)});
 }
 
+// LMDB does not reveal the address of its map, but the page that holds the key begins with its own number.
+std::optional<std::uint64_t> LmdbTransaction::stable_offset_of(const Entry& entry) const {
+  MDB_stat pages{};
+  if (mdb_stat(transaction_, kMainTree, &pages) != 0 || entry.value.size() < pages.ms_psize) return std::nullopt;
+  if (std::cmp_greater(pages.ms_psize, ::getpagesize())) return std::nullopt;  // from another machine; its pages need not be aligned
+  const char* const leaf = entry.key.data() - reinterpret_cast<std::uintptr_t>(entry.key.data()) % pages.ms_psize;
+  std::uint64_t number = 0;
+  std::memcpy(&number, leaf, sizeof number);
+  return number * pages.ms_psize + reinterpret_cast<std::uintptr_t>(entry.value.data()) - reinterpret_cast<std::uintptr_t>(leaf);
+}
+
 Result<std::span<std::byte>> LmdbTransaction::reserve(std::string_view key, std::size_t bytes) {
   MDB_val name = to_val(key);
   MDB_val value{bytes, nullptr};
@@ -230,6 +241,12 @@ Result<void> LmdbEnvironment::present() const {
   const bool same = stat(file_.c_str(), &named) == 0 && named.st_ino == open_file.st_ino && named.st_dev == open_file.st_dev;
   if (same) return {};
   return Error{file_ + " was removed or replaced while it was in use, so nothing can be stored there: stop the job"};
+}
+
+Descriptor LmdbEnvironment::duplicate_file() const {
+  int descriptor = -1;
+  if (environment_ == nullptr || mdb_env_get_fd(environment_, &descriptor) != 0) return Descriptor();
+  return Descriptor(fcntl(descriptor, F_DUPFD_CLOEXEC, 0));
 }
 
 Result<void> LmdbEnvironment::attempt(Durability durability, const Change& change) {

@@ -25,6 +25,7 @@
 #include <string>
 #include <string_view>
 
+#include <weir/base/descriptor.hpp>
 #include <weir/base/result.hpp>
 #include <weir/state/durability.hpp>
 
@@ -46,6 +47,10 @@ class LmdbTransaction {
   /// The entry with the lowest key that is not below `key`. Keys out of order are an Error, so that a walk
   /// upwards ends in a damaged file too.
   Result<std::optional<Entry>> at_or_after(std::string_view key) const;
+
+  /// In a read-only transaction: the position in the file of a value that stays there until it is deleted or replaced. Empty for a small
+  /// value, which moves with its neighbours.
+  std::optional<std::uint64_t> stable_offset_of(const Entry& entry) const;
 
   /// Makes room for a value under a key, replacing any; the caller fills all of it.
   Result<std::span<std::byte>> reserve(std::string_view key, std::size_t bytes);
@@ -114,6 +119,9 @@ class LmdbEnvironment {
 
   /// Fails when the file was deleted or replaced: what is written to it would be gone with this process.
   Result<void> present() const;
+
+  /// For reading values at their stable offsets. Invalid if the process has no descriptor left.
+  Descriptor duplicate_file() const;
 
   /// What opening found damaged and undid, as a line; empty when nothing was.
   const std::string& mended() const { return mended_; }

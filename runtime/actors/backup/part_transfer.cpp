@@ -28,11 +28,11 @@ void PartTransfer::run(std::function<T()> work, std::function<void(const Storage
 
 void PartTransfer::answer(const wire::UploadRequest& request, const std::function<void(const wire::UploadReply&)>& reply) {
   const auto step = static_cast<wire::UploadStep>(request.step);
-  const auto parts = std::make_shared<Parts>();  // owned by the steps
+  const auto parts = std::make_shared<JobPartStore::Leases>();  // owned by the steps
   const auto finish = [this, step, parts, reply, prefix = request.prefix, folder = request.folder](const wire::UploadReply& read) {
     if (step != wire::UploadStep::Upload || !read.error.empty()) return reply(read);
     if (options_.folder().url != folder) return reply({read.request, "", "it does not know the job's checkpoint directory yet"});
-    run<std::string>([this, parts, prefix] { return upload(prefix, *parts); },
+    run<std::string>([this, parts, prefix] { return upload(prefix, std::exchange(*parts, {})); },
                      [reply, number = read.request](const auto& packed) {
                        reply(packed ? wire::UploadReply{number, *packed} : wire::UploadReply{number, "", packed.error().message});
                      });
@@ -41,7 +41,7 @@ void PartTransfer::answer(const wire::UploadRequest& request, const std::functio
     wire::UploadReply read{request.request};
     try {
       if (step == wire::UploadStep::Pin) read.content = store->pin(request.parts).or_throw();
-      else if (step == wire::UploadStep::Upload) *parts = store->read(request.parts).parts;
+      else if (step == wire::UploadStep::Upload) *parts = store->lease(request.parts);
       else read.content = wire::encode(wire::PartsRead{0, store->read(request.parts).parts, ""});
     } catch (...) {
       read.error = current_exception_text();
@@ -50,17 +50,12 @@ void PartTransfer::answer(const wire::UploadRequest& request, const std::functio
   });
 }
 
-std::string PartTransfer::upload(const std::string& prefix, const Parts& parts) {
+std::string PartTransfer::upload(const std::string& prefix, const JobPartStore::Leases& parts) {
   index_.clear();  // the job runs, so its restore is over
-  std::map<ChunkId, std::string_view> contents;
-  for (const wire::PartBytes& part : parts) contents[id_of_part(part)] = part.bytes;
-  const auto append = [&](const ChunkId& id, std::string& pack) {
-    pack += contents.at(id);
-    return chunk_checksum(id, contents.at(id));
-  };
+  const StoredChunks stored{[&](const ChunkId& id) { return parts.at(id); }, StoredChunks::Unreadable::Skip};  // a replica may be intact
   PackedChunks all;
-  upload_chunks(*folder_, {prefix, map_keys(contents)}, append,
-                [&](const PackedChunks& packed) { all.insert(packed.begin(), packed.end()); });
+  upload_stored_chunks(*folder_, {prefix, map_keys(parts)}, stored,
+                       [&](const PackedChunks& packed) { all.insert(packed.begin(), packed.end()); });
   return encode_packed_chunks(all);
 }
 

@@ -35,7 +35,7 @@ class PartTransfer {
  private:
   template <class T>
   void run(std::function<T()> work, std::function<void(const StorageResult<T>&)> then);
-  std::string upload(const std::string& prefix, const Parts& parts);
+  std::string upload(const std::string& prefix, const JobPartStore::Leases& parts);
   Parts read(const std::set<wire::PartName>& names);
 
   const Options options_;

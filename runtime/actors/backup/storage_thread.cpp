@@ -1,5 +1,7 @@
 #include <weir/actors/storage_thread.hpp>
 
+#include <pthread.h>
+
 #include <weir/base/exception_text.hpp>
 #include <weir/state/remote_writer.hpp>
 
@@ -24,6 +26,7 @@ FolderPtr StorageThread::open(const StorageLocation& location) {
 
 void StorageThread::start(std::function<void()> work, std::function<void(StorageError)> fail, std::function<void()> then) {
   thread_.run([this, work = std::move(work), fail = std::move(fail), then = std::move(then)] {
+    ::pthread_setname_np(::pthread_self(), "weir.upload");  // for profiles
     try {
       work();
     } catch (const WriterFenced& fenced) {

@@ -86,6 +86,16 @@ JobPartStore::Found JobPartStore::read(const std::vector<wire::PartName>& names)
   return found;
 }
 
+JobPartStore::Leases JobPartStore::lease(const std::vector<wire::PartName>& names) {
+  auto opened = store();
+  if (!opened) return {};
+  Leases leases;
+  for (const wire::PartName& name : names) {
+    if (const auto granted = (*opened)->lease(id_of_part(name))) leases[id_of_part(name)] = *granted;
+  }
+  return leases;
+}
+
 Result<void> JobPartStore::keep(const Manifest& manifest, std::uint32_t retained) {
   auto opened = store();
   if (!opened) return opened.error();
@@ -118,7 +128,7 @@ Result<void> JobPartStore::clear() {
 }
 
 void JobPartStore::close() {
-  store_.reset();
+  if (store_ && !store_->has_leases()) store_.reset();
   std::error_code ignored;  // what is left goes with the directory
   std::filesystem::remove_all(directory_ / kScratchDirectory, ignored);
 }

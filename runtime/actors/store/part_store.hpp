@@ -8,6 +8,7 @@
 
 #include <cstdint>
 #include <filesystem>
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
@@ -40,6 +41,9 @@ class JobPartStore {
     std::vector<wire::PartName> missing;  // or damaged
   };
   Found read(const std::vector<wire::PartName>& names);
+  using Leases = std::map<ChunkId, std::shared_ptr<const ChunkLease>>;
+  /// For an upload. Missing parts are omitted.
+  Leases lease(const std::vector<wire::PartName>& names);
 
   /// The checkpoint is complete: what is here of it stays, and of older ones only what the `retained` newest need.
   Result<void> keep(const Manifest& manifest, std::uint32_t retained);
@@ -49,7 +53,7 @@ class JobPartStore {
   Result<void> rewind(const Manifest& manifest, std::uint32_t retained);
   /// Drops everything.
   Result<void> clear();
-  /// Until it is needed again. The job has ended, so its state on disk goes.
+  /// Until it is needed again, unless an upload is reading it. The job has ended, so its state on disk goes.
   void close();
   /// Removes the directory.
   void remove();
