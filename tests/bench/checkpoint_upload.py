@@ -198,7 +198,9 @@ class Uploads(CountingJob, ScriptTest, ClusterTest):
             time.sleep(max(0, end - time.monotonic()) / (FILES - number))
             (self.folder / f"run/in/{number:03}").hardlink_to(self.folder / f"events/{number}")
         while running := [pair for pair in pairs.values() if not pair[0].result]:
-            self.assertLess(time.monotonic(), end + 120, "the jobs do not catch up")
+            if time.monotonic() > end + 120:
+                fields = ("records_read", "newest_checkpoint", "upload")
+                self.fail(f"the jobs do not catch up: {[list(map(job.status().get, fields)) for pair in running for job in pair]}")
             time.sleep(1)  # each request costs the job CPU time
             for local, uploading in running:
                 local.poll()
