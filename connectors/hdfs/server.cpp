@@ -61,7 +61,7 @@ struct Call {
   const ObjectBody* streamed = nullptr;  // for the DataNode
 };
 
-class HdfsStore final : public ObjectStore, public WholeObjects, public ObjectEditing, public FolderListing, public BodyWriter {
+class HdfsStore final : public ObjectStore, public WholeObjects, public ObjectEditing, public FolderListing, public ObjectBodyWriter {
  public:
   HdfsStore(HdfsServer cluster, const StopSignal& stop)
       : cluster_(std::move(cluster)),

@@ -30,7 +30,7 @@ bool is_abandoned_upload(const FolderEntry& entry) {
   return is_temporary && Duration(SystemClock().now().ms - entry.modified_ms) > kAbandonedUploadAge;
 }
 
-class CheckpointFolder final : public RemoteFolder, public BodyWriter {
+class CheckpointFolder final : public RemoteFolder, public ObjectBodyWriter {
  public:
   CheckpointFolder(ObjectServer server, std::string prefix) : server_(std::move(server)), prefix_(std::move(prefix)) {}
 
@@ -41,14 +41,14 @@ class CheckpointFolder final : public RemoteFolder, public BodyWriter {
   bool accepts_bodies() override {
     bool accepts = false;
     with_store([&](ObjectStore& store) {
-      auto* const writer = dynamic_cast<BodyWriter*>(&store);
+      auto* const writer = dynamic_cast<ObjectBodyWriter*>(&store);
       accepts = writer != nullptr && writer->accepts_bodies();
     });
     return accepts;
   }
 
   void write_body(const std::string& name, const ObjectBody& body) override {
-    with_store([&](ObjectStore& store) { dynamic_cast<BodyWriter&>(store).write_body(prefix_ + name, body); });
+    with_store([&](ObjectStore& store) { dynamic_cast<ObjectBodyWriter&>(store).write_body(prefix_ + name, body); });
   }
 
   bool create(const std::string& name, std::string_view bytes) override {

@@ -122,9 +122,9 @@ void describe(CURL* transfer, const StoreRequest& request) {
 }
 
 /// Reads a body straight into libcurl's buffer.
-struct BodyReader {
+struct UploadCursor {
   static std::size_t read(char* buffer, std::size_t /*one*/, std::size_t size, void* self) {
-    auto& reader = *static_cast<BodyReader*>(self);
+    auto& reader = *static_cast<UploadCursor*>(self);
     reader.last_read = reader.body.read(reader.offset, {buffer, size});
     if (!reader.last_read) return CURL_READFUNC_ABORT;
     reader.offset += *reader.last_read;
@@ -133,7 +133,7 @@ struct BodyReader {
 
   /// libcurl starts again when a kept connection turns out to be closed.
   static int seek(void* self, curl_off_t position, int /*from_start*/) {
-    static_cast<BodyReader*>(self)->offset = static_cast<std::uint64_t>(position);
+    static_cast<UploadCursor*>(self)->offset = static_cast<std::uint64_t>(position);
     return CURL_SEEKFUNC_OK;
   }
 
@@ -217,7 +217,7 @@ StoreAnswer StoreHttpClient::upload(const StoreRequest& request, const ObjectBod
       return answer;
     }
   }
-  BodyReader reader{body};
+  UploadCursor reader{body};
   describe(handles_->transfer.get(), request);
   reader.attach_to(handles_->transfer.get());
   try {

@@ -97,7 +97,7 @@ HttpOrigin origin_of(const S3Server& options, const std::string& region) {
   return {"https://", (names_host(options) ? options.bucket + "." : "") + aws_host("s3", region)};
 }
 
-class S3Store final : public ObjectStore, public WholeObjects, public ObjectEditing, public FolderListing, public BodyWriter {
+class S3Store final : public ObjectStore, public WholeObjects, public ObjectEditing, public FolderListing, public ObjectBodyWriter {
  public:
   S3Store(S3Server options, const StopSignal& stop)
       : options_(std::move(options)),

@@ -46,7 +46,7 @@ struct OutgoingPack {
     body.append(content.bytes, content.range);
   }
 
-  PackedChunks upload(RemoteFolder& folder, BodyWriter* writer) {
+  PackedChunks upload(RemoteFolder& folder, ObjectBodyWriter* writer) {
     if (writer != nullptr) writer->write_body(name, body);
     else folder.write(name, body.read_all());
     for (const ChunkLeasePtr& lease : leases) lease->confirm().or_throw();
@@ -62,7 +62,7 @@ struct OutgoingPack {
 
 void upload_in_packs(RemoteFolder& folder, const UploadPlan& plan, const std::function<void(const ChunkId&, OutgoingPack&)>& add,
                      const std::function<void(const PackedChunks&)>& uploaded) {
-  auto* writer = dynamic_cast<BodyWriter*>(&folder);
+  auto* writer = dynamic_cast<ObjectBodyWriter*>(&folder);
   if (writer != nullptr && !writer->accepts_bodies()) writer = nullptr;
   const std::uint64_t memory_bytes = within_memory_limit(kPackBytes);
   RequestWindow<PackedChunks> requests(uploaded);

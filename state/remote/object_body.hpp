@@ -50,9 +50,9 @@ class ObjectBody {
 
 /// A RemoteFolder or an ObjectStore that can send a body without assembling it implements this too, with the same rules for threads and
 /// errors.
-class BodyWriter {
+class ObjectBodyWriter {
  public:
-  virtual ~BodyWriter() = default;
+  virtual ~ObjectBodyWriter() = default;
   /// Its options may rule that out. Sends no request.
   virtual bool accepts_bodies() = 0;
   /// Creates or replaces an object atomically and durably. Only if accepts_bodies().
