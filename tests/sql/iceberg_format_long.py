@@ -62,13 +62,13 @@ class WithSpark:
         self.spark("TABLE {t}")
         source = """CREATE TABLE g (n INT) WITH ('connector' = 'datagen', 'rows-per-second' = '50', 'fields.n.kind' = 'sequence',
             'fields.n.start' = '1', 'fields.n.end' = '1000000');"""
-        job = self.run_on(source + table + "INSERT INTO copied SELECT MOD(n, 10), n FROM g;", 1)
+        job = self.run_on(source + table + "INSERT INTO copied SELECT n / 4, n FROM g;", 1)
         self.wait_for(job, lambda: self.metadata()["last-sequence-number"] > 10, "commits")
         self.assertGreater(self.spark("{call}.rewrite_data_files('{t}')")[0][0], 10)
         job.terminate()
         job.wait(SECONDS)
         found = self.selected("SELECT k FROM copied")
-        self.assertEqual(found, list(range(found[-1] - 9, found[-1] + 1)))
+        self.assertEqual(found, [*range(3, found[-1], 4), found[-1]])
 
     def test_row_ids_and_deletion_vectors_survive_commits(self):
         properties = "'format-version' = '3', 'write.delete.mode' = 'merge-on-read', 'commit.manifest.min-count-to-merge' = '2'"

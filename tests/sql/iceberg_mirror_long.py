@@ -30,7 +30,7 @@ def lines(rows):
 class BesideSpark(IcebergMirrorTest):
     """MySQL to Iceberg with upserts, through ten kills, a rescale and an added column, while Spark compacts and expires the table."""
 
-    checkpoint_interval = "500ms"
+    checkpoint_interval = "2s"
 
     def setUp(self):
         super().setUp()
@@ -42,9 +42,12 @@ class BesideSpark(IcebergMirrorTest):
         )
 
     def write(self, stopped):
+        """For each data file, Spark reads all newer delete files whose keys overlap. The keys move on, so that this is not quadratic."""
         session, chance = Session(self.source.product, self.source.name), random.Random(SEED)
+        first = 0
         while not stopped.wait(0.05):
-            a, b, c, d, e = chance.sample(range(10_000), 5)
+            first += 1
+            a, b, c, d, e = chance.sample(range(first, first + 20), 5)
             session.run(f"""BEGIN; REPLACE INTO orders (id, shop, note) VALUES ({a}, 0, 'ü{b}'), ({b}, 1, NULL);
                 DELETE FROM orders WHERE id = {c}; UPDATE orders SET id = {c} WHERE id = {d};
                 UPDATE orders SET shop = {a % 3}, total = total + 1 WHERE id BETWEEN {e} AND {e + 9};
