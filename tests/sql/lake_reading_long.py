@@ -115,9 +115,9 @@ class InStores(LakeReadingTest):
 
 
 class OnCluster(LakeReadingTest, ClusterTest):
-    def submit(self, name, more=""):
+    def submit(self, name, more="", query="SELECT * FROM t"):
         sink = f"CREATE TABLE copied (id BIGINT) WITH ({delta_options(self.folder / name)});"
-        (self.folder / f"{name}.sql").write_text(self.table(more=more) + sink + "INSERT INTO copied SELECT * FROM t;")
+        (self.folder / f"{name}.sql").write_text(f"{self.table(more=more)} {sink} INSERT INTO copied {query};")
         self.weir("submit", f"{name}.sql", "--parallelism", "3")
 
     def ids_in(self, name):
@@ -125,7 +125,7 @@ class OnCluster(LakeReadingTest, ClusterTest):
             return []
         return ids_among(self.rows(f"CREATE TABLE t (id BIGINT) WITH ({delta_options(self.folder / name)}); SELECT * FROM t;"))
 
-    def test_all_tasks_read_one_version_of_a_busy_table(self):
+    def test_all_tasks_and_scans_read_one_version_of_a_busy_table(self):
         peer, done = DeltaPeer(self.place, ["k"]), threading.Event()
         self.options = peer.options
         peer.append({"id": [0] * 12, "k": range(12)})
@@ -139,10 +139,10 @@ class OnCluster(LakeReadingTest, ClusterTest):
             writer = pool.submit(update)
             try:
                 for name in "abc":
-                    self.submit(name)
+                    self.submit(name, query="SELECT * FROM t UNION ALL SELECT * FROM t /*+ OPTIONS('split-size' = '1mb') */")
                     self.wait_until(lambda name=name: self.job(name)["status"] == "finished", "the end of the job")
                     ids = self.ids_in(name)
-                    self.assertEqual(ids, [ids[0]] * 12)
+                    self.assertEqual(ids, [ids[0]] * 24)
             finally:
                 done.set()
             writer.result()

@@ -144,6 +144,22 @@ class Reading:
         self.assertEqual(job.wait(SECONDS), 0, printed_by(job))
         self.assertEqual(self.copied_ids(), list(range(30_000)))
 
+    def test_the_scans_of_a_job_read_one_version(self):
+        """The probe side starts to read only when the build side has ended, which is after the job is resumed."""
+        self.append(*range(3000))
+        script = "SET 'execution.runtime-mode' = 'batch';" + self.table() + files("copied", "id BIGINT")
+        script += """CREATE TABLE shown (id BIGINT) WITH ('connector' = 'print');
+            EXECUTE STATEMENT SET BEGIN INSERT INTO shown SELECT * FROM t;
+            INSERT INTO copied SELECT a.id FROM t AS a JOIN t /*+ OPTIONS('split-size' = '1mb') */ AS b ON a.id = b.id; END;"""
+        job = self.run_on("SET 'weir.source.rows-per-second' = '10';" + script, 2)
+        self.wait_for(job, lambda: len(rows_printed_by(job)) > 2, "some rows")
+        job.terminate()
+        job.wait(SECONDS)
+        self.peer.table.delete("id < 10")
+        job = self.run_on(script, 3, "--resume")
+        self.assertEqual(job.wait(SECONDS), 0, printed_by(job))
+        self.assertEqual(len(self.copied_ids()), 3000)
+
     def test_a_stream_has_each_row_once_through_kills_and_rescales(self):
         ids = []
 

@@ -17,7 +17,12 @@ class SharedOrigin {
     return *origin_;
   }
 
+  /// Call it for each scan before the job starts.
+  void add_scan() { ++scans_; }
+  bool has_several_scans() const { return scans_ > 1; }
+
  private:
+  int scans_ = 0;
   std::mutex mutex_;
   std::optional<ReadOrigin> origin_;
 };

@@ -83,6 +83,9 @@ void TableSource::begin(OperatorContext& context, std::vector<std::string> /*kno
   } else if (context.attempt().job != 0 && tasks > 1) {
     if (context.checkpointed()) propose_origin();
     else tasks = 1;
+  } else if (context.checkpointed() && reading_.origin->has_several_scans()) {
+    propose_origin();  // another scan may store the version in a checkpoint before this one starts to read
+    origin_->is_confirmed = true;
   }
   progress_ = ReadProgress(*stored_positions_, context.task(), tasks);
   for (std::uint32_t task = 1; task <= tasks; ++task) splits_.push_back(std::to_string(task) + " of " + std::to_string(tasks));
@@ -103,7 +106,7 @@ void TableSource::restore_origin() {
 void TableSource::propose_origin() {
   try {
     const StopSignal never;
-    origin_ = choose_origin(*reading_.open_scan(never), reading_.options);
+    origin_ = reading_.origin->get(*reading_.open_scan(never), reading_.options);
   } catch (const PermanentFailure& failure) {
     reading_.fail(failure.what());
   }

@@ -3,7 +3,8 @@
 // All tasks must start from the same version, but sources have no coordinator. In one process, they share a SharedOrigin. On a cluster,
 // each task proposes the version that it finds when it opens, waits for a checkpoint, and then checks the table again. Those periods all
 // contain the first checkpoint, so the tasks that find their proposal unchanged have the same one. Any other task fails, and the job
-// restarts from a checkpoint in which every task sees all proposals and takes the same.
+// restarts from a checkpoint in which every task sees all proposals and takes the same. Proposals come from the SharedOrigin too, so two
+// scans of a table that run in the same processes see the same proposals.
 //
 // Lives in the task's thread.
 #pragma once

@@ -124,6 +124,18 @@ TableStatistics estimate_from_metadata(const TableSpec& table, const lake::Table
   return {rows, std::move(columns)};
 }
 
+/// The scans of a job that select the same versions of a table have one origin, whatever their declarations and hints.
+std::shared_ptr<lake::SharedOrigin> origin_among(SharedByScans& shared, const lake::TableReading& reading) {
+  lake::ReadOptions versions = reading.options;
+  const bool is_stream = std::exchange(versions.monitor_interval, std::nullopt).has_value();
+  std::string key = reading.format == LakeFormat::Delta ? "delta" : "iceberg";
+  key += (is_stream ? " stream\n" : "\n") + reading.address.text() + "\n" + lake::bounds_of(versions);
+  for (const char* server : {"uri", "warehouse", "prefix", "s3.endpoint"}) key += "\n" + reading.address.properties.text({server});
+  auto origin = std::any_cast<std::shared_ptr<lake::SharedOrigin>>(shared.try_emplace(key, reading.origin).first->second);
+  if (!is_stream) origin->add_scan();
+  return origin;
+}
+
 }  // namespace
 
 SourceProperties lake_source_properties(LakeFormat format, const TableSpec& table) {
@@ -144,10 +156,11 @@ std::shared_ptr<const TableStatistics> lake_statistics(LakeFormat format, const 
   }
 }
 
-GraphNode lake_source(LakeFormat format, const TableSpec& table, const ReadPlan& plan, std::shared_ptr<lake::SharedOrigin> origin) {
+GraphNode lake_source(LakeFormat format, const TableSpec& table, const ReadPlan& plan) {
   const ScanFilters filters = plan.filters ? *plan.filters : ScanFilters();
-  const lake::TableReading reading{format, lake_address(table), lake_read_options(format, table.options), std::move(origin),
-                                   filters.limit.value_or(UINT64_MAX)};
+  lake::TableReading reading{format, lake_address(table), lake_read_options(format, table.options)};
+  reading.limit = filters.limit.value_or(UINT64_MAX);
+  if (filters.shared) reading.origin = origin_among(*filters.shared, reading);
   GraphNode node = source_node(
       [reading, plan, decoder = VectorDecoder(table, plan)] { return std::make_unique<LakeTableSource>(reading, decoder, plan); });
   node.rereadable = true;

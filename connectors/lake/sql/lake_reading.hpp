@@ -9,6 +9,6 @@ namespace weir::rows {
 SourceProperties lake_source_properties(LakeFormat format, const TableSpec& table);
 std::shared_ptr<const TableStatistics> lake_statistics(LakeFormat format, const TableSpec& table);
 /// The scans of one table in a job share `origin`, so that they read the same version.
-GraphNode lake_source(LakeFormat format, const TableSpec& table, const ReadPlan& plan, std::shared_ptr<lake::SharedOrigin> origin);
+GraphNode lake_source(LakeFormat format, const TableSpec& table, const ReadPlan& plan);
 
 }  // namespace weir::rows

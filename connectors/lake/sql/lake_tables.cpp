@@ -15,15 +15,13 @@ class LakeConnector final : public TableConnector {
 
   SourceProperties reading(const TableSpec& table) const override { return lake_source_properties(format_, table); }
   std::shared_ptr<const TableStatistics> statistics(const TableSpec& table) const override { return lake_statistics(format_, table); }
-  GraphNode source(const TableSpec& table, const ReadPlan& plan) const override { return lake_source(format_, table, plan, origin_); }
+  GraphNode source(const TableSpec& table, const ReadPlan& plan) const override { return lake_source(format_, table, plan); }
 
   SinkProperties writing(const TableSpec& table) const override { return lake_sink_properties(format_, table); }
   GraphNode sink(const TableSpec& table, const WritePlan& plan) const override { return lake_sink(format_, table, plan); }
 
  private:
   const LakeFormat format_;
-  /// Owned with the sources of the table. Each job has its own connector for each table.
-  const std::shared_ptr<lake::SharedOrigin> origin_ = std::make_shared<lake::SharedOrigin>();
 };
 
 }  // namespace

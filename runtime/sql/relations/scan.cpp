@@ -354,6 +354,7 @@ RowStream Scan::add_source(GraphBuilder& builder, const ColumnList& numbers, boo
   plan.in_order = spec_.in_order;
 
   rows::ScanFilters filters{.limit = spec_.limit, .advances_watermark = table().watermark && spec_.timed};
+  filters.shared = builder.shared_sources().values();
   const ColumnList among_read = inverse_mapping(numbers, table().paths.size());
   for (const Expression& filter : spec_.pushed_filters) {
     if (auto restriction = restriction_of(filter, table())) plan.restrictions.push_back(*std::move(restriction));

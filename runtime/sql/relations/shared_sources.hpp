@@ -5,6 +5,7 @@
 
 #include <weir/sql/graph_builder.hpp>
 #include <weir/sql/scan.hpp>
+#include <weir/tables/scan_filters.hpp>
 
 namespace weir::sql {
 
@@ -15,6 +16,8 @@ class SharedSources {
  public:
   /// Adds a scan to its source, and returns the output of the operator that has the table's name. Throws TableError.
   RowStream add(GraphBuilder& builder, const ScannedTable& table, const rows::ReadPlan& plan);
+  /// For scans that have separate sources.
+  const std::shared_ptr<rows::SharedByScans>& values() const { return values_; }
 
  private:
   struct Shared {
@@ -23,6 +26,7 @@ class SharedSources {
   };
 
   std::map<std::string, Shared> by_key_;
+  std::shared_ptr<rows::SharedByScans> values_ = std::make_shared<rows::SharedByScans>();  // owned with the plans of the scans
 };
 
 }  // namespace weir::sql
