@@ -152,7 +152,7 @@ class Reading:
             EXECUTE STATEMENT SET BEGIN INSERT INTO shown SELECT * FROM t;
             INSERT INTO copied SELECT a.id FROM t AS a JOIN t /*+ OPTIONS('split-size' = '1mb') */ AS b ON a.id = b.id; END;"""
         job = self.run_on("SET 'weir.source.rows-per-second' = '10';" + script, 2)
-        self.wait_for(job, lambda: len(rows_printed_by(job)) > 2, "some rows")
+        self.wait_for(job, lambda: printed_by(job).count("+I[") > 2, "some rows")
         job.terminate()
         job.wait(SECONDS)
         self.peer.table.delete("id < 10")
@@ -305,6 +305,15 @@ class Iceberg(Reading, LakeReadingTest):
         self.assert_pruning_keeps_rows(
             "id BIGINT, k STRING, n INT", {"id": range(20), "k": ["'a'", "'b'"], "n": range(600)}, effort(15, 100)
         )
+
+    def test_equality_deletes_are_found_by_their_key_range(self):
+        script, wanted = self.table("k INT, id BIGINT, n INT, PRIMARY KEY (k, id) NOT ENFORCED", ", 'write.upsert.enabled' = 'true'"), {}
+        for commit in range(effort(60, 300)):
+            first = self.chance.randrange(-40, 40)
+            rows = {first: 2 * commit, first + self.chance.choice([0, 0, 1, 9]): 2 * commit + 1}
+            script += f"INSERT INTO t VALUES {', '.join(f'(0, {key}, {n})' for key, n in rows.items())};"
+            wanted |= rows
+        self.assertEqual(ids_among(self.rows(script + "SELECT n FROM t;")), sorted(wanted.values()))
 
     def test_the_last_snapshot_that_was_read_may_expire(self):
         read = [self.append(1), self.append(2)]

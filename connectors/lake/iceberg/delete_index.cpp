@@ -1,6 +1,8 @@
 #include <weir/lake/delete_index.hpp>
 
 #include <algorithm>
+#include <set>
+#include <utility>
 
 #include <weir/lake/iceberg_metadata_library.hpp>
 
@@ -28,27 +30,50 @@ bool may_share_keys(const TableField& schema, const ManifestEntry& deletes, cons
   });
 }
 
+Bounds deleted_keys(const ManifestEntry& deletes, const TableField* key) {
+  const bool is_bounded = key && std::ranges::count(deletes.file.equality_ids, key->id) > 0 && deletes.column(key->id).nulls == 0;
+  return is_bounded ? deletes.bounds(*key) : Bounds();
+}
+
 }  // namespace
 
 DeleteIndex::DeleteIndex(const Metadata& table, const Entries& deletes) : table_(table) {
   for (const ManifestEntry* entry : deletes) add(*entry);
-  for (auto& [partition, group] : keys_by_partition_) {
-    group.key = bounded_key(table.schema, group.by_sequence.rbegin()->second.entry->file.equality_ids.front());
-    const Scalar* newer = nullptr;
-    for (auto next = group.by_sequence.rbegin(); group.key && next != group.by_sequence.rend(); ++next) {
-      auto& [entry, lowest] = next->second;
-      if (entry->file.equality_ids.front() != group.key->id || entry->column(group.key->id).nulls != 0) break;
-      lowest = entry->bounds(*group.key).lower;
-      if (newer && *newer < lowest) lowest = *newer;
-      newer = &lowest;
-    }
+  for (auto& [partition, group] : keys_by_partition_) build(group);
+}
+
+void DeleteIndex::build(KeyGroup& group) const {
+  std::size_t most_distinct = 0;
+  for (const int id : group.files.front().entry->file.equality_ids) {
+    const TableField* const field = bounded_key(table_.schema, id);
+    std::set<Scalar> distinct;
+    for (const KeyDeletes& file : group.files) distinct.insert(deleted_keys(*file.entry, field).lower);
+    if (distinct.size() > most_distinct) group.key = field;
+    most_distinct = std::max(most_distinct, distinct.size());
+  }
+  for (KeyDeletes& file : group.files) file.keys = deleted_keys(*file.entry, group.key);
+  std::ranges::sort(group.files, [](const KeyDeletes& a, const KeyDeletes& b) { return a.keys.lower < b.keys.lower; });
+  summarize(group.files);
+}
+
+void DeleteIndex::summarize(Tree tree) {
+  const std::size_t middle = tree.size() / 2;
+  KeyDeletes& root = tree[middle];
+  root.highest = root.keys.upper;
+  root.newest = root.entry->sequence;
+  for (const Tree subtree : {tree.first(middle), tree.subspan(middle + 1)}) {
+    if (subtree.empty()) continue;
+    summarize(subtree);
+    const KeyDeletes& child = subtree[subtree.size() / 2];
+    if (is_null(child.highest) || is_below(root.highest, child.highest)) root.highest = child.highest;
+    root.newest = std::max(root.newest, child.newest);
   }
 }
 
 void DeleteIndex::add(const ManifestEntry& deletes) {
   if (deletes.file.content == FileContent::EqualityDeletes) {
     KeyGroup& group = keys_by_partition_[table_.spec(deletes.file.spec_id).is_unpartitioned() ? "" : deletes.partition()];
-    group.by_sequence.emplace(deletes.sequence, KeyDeletes{&deletes});
+    group.files.push_back({&deletes});
     return;
   }
   const ColumnStatistics& paths = deletes.column(kFilePathId);
@@ -79,14 +104,25 @@ DeleteIndex::Entries DeleteIndex::take_equality_deletes(const ManifestEntry& dat
   for (const std::string& partition : {std::string(), data.partition()}) {
     const auto group = keys_by_partition_.find(partition);
     if (group == keys_by_partition_.end()) continue;
-    auto& [key, deletes] = group->second;
-    const Scalar highest = key ? data.bounds(*key).upper : Scalar();
-    for (auto next = deletes.upper_bound(data.sequence); next != deletes.end() && !is_below(highest, next->second.lowest_from_here);) {
-      const auto current = next++;
-      if (may_share_keys(table_.schema, *current->second.entry, data)) found.push_back(deletes.extract(current).mapped().entry);
-    }
+    auto& [key, files] = group->second;
+    take_from(files, data, key ? data.bounds(*key) : Bounds(), found);
   }
+  std::ranges::stable_sort(found, {}, &ManifestEntry::sequence);
   return found;
+}
+
+/// Returns the highest sequence number that remains in the tree.
+std::int64_t DeleteIndex::take_from(Tree tree, const ManifestEntry& data, const Bounds& keys, Entries& found) {
+  if (tree.empty()) return INT64_MIN;
+  const std::size_t middle = tree.size() / 2;
+  KeyDeletes& root = tree[middle];
+  if (root.newest <= data.sequence || is_below(root.highest, keys.lower) || is_below(keys.upper, tree.front().keys.lower))
+    return root.newest;
+  if (root.entry && root.entry->sequence > data.sequence && may_share_keys(table_.schema, *root.entry, data))
+    found.push_back(std::exchange(root.entry, nullptr));
+  root.newest = std::max({root.entry ? root.entry->sequence : INT64_MIN, take_from(tree.first(middle), data, keys, found),
+                          take_from(tree.subspan(middle + 1), data, keys, found)});
+  return root.newest;
 }
 
 }  // namespace weir::lake::iceberg

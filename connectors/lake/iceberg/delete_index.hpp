@@ -1,5 +1,5 @@
 // Finds the delete files that may apply to a data file, by the rules under "Scan Planning" in Iceberg's specification. A lookup visits only
-// the deletes that name the file, and those of its partition that are not older than it. The index borrows the entries. One thread.
+// the deletes that name the file, and those of its partition that are not older than it. Equality deletes are also indexed by their key range. The index borrows the entries. One thread.
 #pragma once
 
 #include <unordered_map>
@@ -24,17 +24,23 @@ class DeleteIndex {
   using BySequence = std::multimap<std::int64_t, const ManifestEntry*>;
   using Groups = std::unordered_map<std::string, BySequence>;
 
+  /// A node of an interval tree (Cormen et al., "Augmenting Data Structures"). A subtree is a span, with its root in the middle.
   struct KeyDeletes {
-    const ManifestEntry* entry = nullptr;
-    Scalar lowest_from_here = {};  // the lowest key of this and all newer files; NULL if unknown
+    const ManifestEntry* entry = nullptr;  // null once it is taken
+    Bounds keys = {};                      // NULL: unbounded
+    Scalar highest = {};                   // the highest upper bound in the subtree
+    std::int64_t newest = INT64_MIN;       // the highest sequence number of the subtree's remaining entries
   };
-  /// With ascending keys, newer deletes never match, and `lowest_from_here` ends a lookup at once.
+  using Tree = std::span<KeyDeletes>;
   struct KeyGroup {
-    const TableField* key = nullptr;  // the first equality field; null if its bounds are of no use
-    std::multimap<std::int64_t, KeyDeletes> by_sequence;
+    const TableField* key = nullptr;  // the equality field with the most distinct bounds; null if none has any
+    std::vector<KeyDeletes> files;    // by lower bound
   };
 
   void add(const ManifestEntry& deletes);
+  void build(KeyGroup& group) const;
+  static void summarize(Tree tree);
+  std::int64_t take_from(Tree tree, const ManifestEntry& data, const Bounds& keys, Entries& found);
 
   const Metadata& table_;
   Groups positions_by_path_;
