@@ -34,3 +34,12 @@ def test_the_tables_of_a_catalog_are_read_by_their_full_names(tmp_path):
     assert weir.sql(catalog + "CREATE DATABASE own; USE own; SELECT * FROM lake.shop.numbers").collect() == [{"n": 1}]
     with pytest.raises(weir.PipelineError, match="cannot USE an external catalog"):
         weir.sql(catalog + "USE lake.shop; SELECT * FROM numbers")
+
+
+def test_upserts_are_read_as_a_changelog(tmp_path):
+    table = weir.Iceberg(tmp_path, "shop.numbers", key=int, x=int).with_key("key").with_options({"upsert-enabled": "true"})
+    for value in (1, 3):
+        weir.run(numbers(value).sink("numbers", table))
+    stream = table.with_options({"streaming": "true", "scan.changelog": "true", "starting-strategy": "INCREMENTAL_FROM_EARLIEST_SNAPSHOT"})
+    changes = weir.source("numbers", stream).head(3)
+    assert [(row["op"], row["x"]) for row in changes] == [("INSERT", 1), ("UPDATE_BEFORE", 1), ("UPDATE_AFTER", 3)]

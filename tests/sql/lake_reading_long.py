@@ -8,7 +8,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 from checkpoint_storage_long import Relay
 from harness import printed_by
-from lake_writers import DeltaPeer, LakeReadingTest, delta_options, iceberg_options, ids_among
+from lake_writers import DeltaPeer, IcebergPeer, LakeReadingTest, delta_options, iceberg_options, ids_among
 from nodes import ClusterTest
 from objects_long import S3, Hdfs, ask
 from parquet_rows import files, pq
@@ -49,6 +49,14 @@ class FromSpark(LakeReadingTest):
         for column, literal in {"label": "'{}'", "ts": "TIMESTAMP '{}'", "d": "{}", "f": "{}"}.items():
             constants[column] = [literal.format(row[column]) for row in wanted]
         self.assert_pruning_keeps_rows(columns, constants, 100)
+        is_delta = name.startswith("delta.")
+        if is_delta:  # restores rows by replacing a deletion vector with a smaller one
+            version = max(int(file.stem) for file in self.place.glob("_delta_log/*.json"))
+            spark().sql(
+                f"DELETE FROM {name} WHERE id % 3 = 0", f"RESTORE {name} VERSION AS OF {version}", f"DELETE FROM {name} WHERE id = 1"
+            )
+            columns = columns.removesuffix(", s STRING")  # was another column in the first commits
+        self.assert_changelog_adds_up(columns, DeltaPeer if is_delta else IcebergPeer)
 
     def check_iceberg(self, version, mode, partitioning, *changes):
         self.options, catalog = iceberg_options(self.place), spark().catalog(type="hadoop", warehouse=self.place.parent.parent)

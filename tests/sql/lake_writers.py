@@ -1,9 +1,13 @@
 """Tables that delta-rs and PyIceberg write, behind one interface, and the base of the tests that read them."""
 
 import re
+from collections import Counter
 
 from parquet_rows import ParquetTest, pa, pq
+from servers import rows_printed_by
 from wheels import wheel
+
+CHANGELOG = ", 'scan.changelog' = 'true'"
 
 
 def delta_options(place):
@@ -17,6 +21,7 @@ def iceberg_options(place):
 
 class DeltaPeer:
     streaming = ", 'mode' = 'streaming', 'updateCheckIntervalMillis' = '20'"
+    from_start = ", 'startingVersion' = '0'"
     version_option, skips_deletes, skips_updates = "versionAsOf", "ignoreDeletes", "skipChangeCommits"
 
     def __init__(self, place, partitions=(), group_rows=1 << 20):
@@ -33,6 +38,12 @@ class DeltaPeer:
         self.library.write_deltalake(self.place, pa.table(rows), mode="append", schema_mode="merge", **self.writing)
         return self.table.version()
 
+    def overwrite(self, rows):
+        self.library.write_deltalake(self.place, pa.table(rows), mode="overwrite", **self.writing)
+
+    def read(self):
+        return self.table.to_pyarrow_dataset().to_table()
+
     def time_ms(self, version):
         return (self.place / f"_delta_log/{version:020}.json").stat().st_mtime_ns // 10**6
 
@@ -41,6 +52,7 @@ class IcebergPeer:
     """Also acts as the table's catalog, since PyIceberg has no Hadoop catalog."""
 
     streaming = ", 'streaming' = 'true', 'monitor-interval' = '20ms'"
+    from_start = ", 'starting-strategy' = 'INCREMENTAL_FROM_EARLIEST_SNAPSHOT'"
     version_option, skips_deletes, skips_updates = "snapshot-id", "streaming-skip-delete-snapshots", "streaming-skip-overwrite-snapshots"
 
     def __init__(self, place, partitions=(), group_rows=1 << 20):
@@ -58,6 +70,9 @@ class IcebergPeer:
     def commit_table(self, table, _requirements, updates):
         metadata = self.library.update.update_table_metadata(table.metadata, updates)
         return self.library.CommitTableResponse(metadata=metadata, metadata_location=self.store(metadata))
+
+    def load_table(self, _name):
+        return self.table
 
     def _delete_old_metadata(self, *_):
         pass
@@ -83,12 +98,30 @@ class IcebergPeer:
         self.table.append(rows)
         return self.table.current_snapshot().snapshot_id
 
+    def overwrite(self, rows):
+        self.table.overwrite(pa.table(rows))
+
+    def read(self):
+        return self.table.scan().to_arrow()
+
     def time_ms(self, version):
         return self.table.snapshot_by_id(version).timestamp_ms
 
 
 def ids_among(rows):
     return sorted(int(row[3:-1]) for row in rows)
+
+
+def rows_after(changes, keyed=False):
+    """Applies printed changes. Each retraction must find its row, and if `keyed`, the first column must be unique at all times."""
+    rows, keys = Counter(), Counter()
+    for change in changes:
+        row, key, sign = "+I" + change[2:], change[2:].partition(",")[0], int(change[0] + "1")
+        rows[row] += sign
+        keys[key] += sign
+        assert rows[row] >= 0, f"{change} retracts no row"
+        assert not keyed or keys[key] <= 1, f"{change} repeats a key"
+    return sorted(rows.elements())
 
 
 class LakeReadingTest(ParquetTest):
@@ -110,6 +143,13 @@ class LakeReadingTest(ParquetTest):
         sink = f"CREATE TABLE copied ({columns}) WITH ('connector' = 'filesystem', 'path' = 'copied', 'format' = 'parquet', {types});"
         self.sql(self.table(columns, more) + sink + "INSERT OVERWRITE copied SELECT * FROM t;")
         return pq.read_table(self.folder / "copied")
+
+    def assert_changelog_adds_up(self, columns, peer):
+        """Compares all changes since the first commit with the current rows. The first column must be unique."""
+        wanted = sorted(self.rows(self.table(columns) + "SELECT * FROM t;"))
+        job = self.follow(self.table(columns, peer.streaming + peer.from_start + CHANGELOG) + "SELECT * FROM t;")
+        self.wait_for(job, lambda: rows_after(rows_printed_by(job), keyed=True) == wanted, "all changes")
+        self.kill(job)
 
     def files_opened_and_pruned(self, script):
         summary = self.weir("sql", "--parallelism", "3", stdin=script)

@@ -141,8 +141,25 @@ class IcebergScan final : public TableScan {
         return manifest.files[manifest.has_deletes ? Status::Added : Status::Deleted] > 0;
       };
       plan.removes_rows = std::ranges::any_of(manifests, removes_rows) || number_setting(snapshot.summary(), "deleted-data-files", 0) > 0;
+      plan.drops_deletes = std::ranges::any_of(
+          manifests, [](const Manifest& manifest) { return manifest.has_deletes && manifest.files[Status::Deleted] > 0; });
       plan.added = scan_manifests(folder(), *table_, {std::move(manifests), snapshot.id}, request);
       return plan;
+    });
+  }
+
+  /// On a table that was idle, a commit may expire its own parent. Its manifests still list the files that it has removed.
+  ScanPlan plan_parent(VersionId parent, VersionId commit, const ScanRequest& request) override {
+    if (parent == kNoVersion || table_->snapshot(parent)) return plan_version(parent, request);
+    return reporting_invalid_metadata([&] {
+      const Snapshot& snapshot = required_snapshot(*table_, commit);
+      std::vector<Manifest> manifests = read_manifest_list(folder(), *table_, snapshot);
+      std::int64_t listed = 0;
+      for (const Manifest& manifest : manifests) listed += manifest.snapshot == commit ? manifest.files[Status::Deleted] : 0;
+      if (listed - number_setting(snapshot.summary(), "deleted-data-files", 0) <
+          number_setting(snapshot.summary(), "removed-delete-files", 0))
+        throw PermanentFailure("the rows that its snapshot " + std::to_string(commit) + " has removed have expired" + kRetentionAdvice);
+      return scan_manifests(folder(), *table_, {.manifests = std::move(manifests), .undone = commit}, request);
     });
   }
 

@@ -51,17 +51,22 @@ class ManifestScanner {
 
  private:
   std::int64_t selected_count(const Manifest& manifest) const {
+    if (selection_.undone) return manifest.files.live() + manifest.files[Status::Deleted];
     return selection_.added_by ? manifest.files[Status::Added] : manifest.files.live();
+  }
+
+  bool is_selected(const Manifest& manifest, const ManifestEntry& entry) const {
+    if (selection_.added_by) return entry.status == Status::Added && entry.snapshot == selection_.added_by;
+    // A new manifest omits the entries that earlier snapshots have deleted.
+    if (!entry.is_live()) return manifest.snapshot == selection_.undone;
+    return entry.status != Status::Added || entry.snapshot != selection_.undone;
   }
 
   std::vector<ManifestEntry> matching_entries(const Manifest& manifest) const {
     const Spec& spec = table_.spec(manifest.spec_id);
     if (selected_count(manifest) == 0 || !may_match(request_, spec, manifest)) return {};
-    std::vector<ManifestEntry> entries = read_live_entries(folder_, table_, manifest);
-    std::erase_if(entries, [&](const ManifestEntry& entry) {
-      const bool is_selected = !selection_.added_by || (entry.status == Status::Added && entry.snapshot == selection_.added_by);
-      return !is_selected || !may_match(request_, spec, entry);
-    });
+    std::vector<ManifestEntry> entries = read_manifest(folder_, table_, manifest);
+    std::erase_if(entries, [&](const ManifestEntry& entry) { return !is_selected(manifest, entry) || !may_match(request_, spec, entry); });
     return entries;
   }
 

@@ -8,6 +8,7 @@ namespace weir::lake::iceberg {
 struct ManifestSelection {
   std::vector<Manifest> manifests;
   std::optional<VersionId> added_by = {};  // if set, only the files that this snapshot has added
+  std::optional<VersionId> undone = {};    // if set, the files as they were before this snapshot, whose manifests these are
 };
 
 /// Throws PermanentFailure if the scan needs a file in another format than Parquet.

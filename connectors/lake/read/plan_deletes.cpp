@@ -11,13 +11,6 @@
 namespace weir::lake {
 namespace {
 
-/// Empty for a file without partition values.
-std::string delete_scope(const TableFile& file) {
-  std::string scope = file.partition.empty() ? "" : std::to_string(file.spec_id);
-  for (const Scalar& value : file.partition) append_equality_key(scope, value);
-  return scope;
-}
-
 std::string load_vector(TableFolder& folder, const PositionDeletes& deletes) {
   if (deletes.kind == PositionDeletes::Kind::InlineVector) return deletes.vector;
   const ParquetInput::Range range{static_cast<std::uint64_t>(deletes.offset), static_cast<std::uint64_t>(deletes.bytes)};
@@ -25,6 +18,12 @@ std::string load_vector(TableFolder& folder, const PositionDeletes& deletes) {
 }
 
 }  // namespace
+
+std::string delete_scope(const TableFile& file) {
+  std::string scope = file.partition.empty() ? "" : std::to_string(file.spec_id);
+  for (const Scalar& value : file.partition) append_equality_key(scope, value);
+  return scope;
+}
 
 PlanDeletes::PlanDeletes(TableFolder& folder, ScanSchema schema, const ScanPlan& plan) : folder_(folder), schema_(std::move(schema)) {
   for (const TableField& dropped : plan.dropped_keys)

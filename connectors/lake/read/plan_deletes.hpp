@@ -9,6 +9,9 @@
 
 namespace weir::lake {
 
+/// Identifies the partition of a file. Empty if it has no partition values; such equality deletes apply to all partitions.
+std::string delete_scope(const TableFile& file);
+
 /// The cache that the files of a plan share.
 class PlanDeletes {
  public:
@@ -39,6 +42,9 @@ class FileDeletes {
  public:
   /// The arguments must outlive this object.
   FileDeletes(PlanDeletes& plan, const ScanFile& file) : plan_(plan), file_(file) {}
+  /// Applies a flag for each row in place of the plan's deletes.
+  FileDeletes(PlanDeletes& plan, const ScanFile& file, std::vector<bool> deleted)
+      : plan_(plan), file_(file), is_loaded_(true), deleted_(std::move(deleted)) {}
 
   /// Returns the indexes of the positions that are not deleted. Positions must ascend, also between calls. `data` is the open file.
   std::vector<std::uint32_t> live(const ParquetFile& data, std::span<const std::int64_t> positions);

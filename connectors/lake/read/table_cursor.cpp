@@ -11,6 +11,16 @@ bool uses_schema_of_version(const TableReading& reading) {
          (reading.format == LakeFormat::Delta || reading.options.version.kind != VersionChoice::Kind::Latest || reading.options.is_tag);
 }
 
+/// Stays the same when a field is renamed or widened.
+std::string fields_identity(const Projection& projection, const ParquetField& wanted) {
+  const TableField& field = *projection.source_of(wanted).field;
+  std::string text = field.id >= 0 ? std::to_string(field.id) : field.stored_name();
+  text +=
+      ":" + std::to_string(wanted.unit_ns) + ":" + std::to_string(wanted.digits.scale) + (wanted.type == ParquetType::Integer ? "i(" : "(");
+  for (const ParquetField& child : wanted.children) text += fields_identity(projection, child);
+  return text + ")";
+}
+
 }  // namespace
 
 void TableCursor::run(Feed<CursorItem>& feed) {
@@ -61,6 +71,10 @@ void TableCursor::read_available(TableScan& scan) {
     request.after_sequence = position.base_sequence;
     CommitPlan commit = scan.plan_commit(position.base, last, request);
     progress_.require_next_commit(commit.version);
+    if (reading_.changelog_buffer_bytes && (commit.removes_rows || commit.drops_deletes)) {
+      read_changes(scan, projection, commit.version);
+      continue;
+    }
     if (!accepts(commit)) {
       commit.added = {};
       if (counts_plans_) commits_skipped_.add();
@@ -80,9 +94,11 @@ bool TableCursor::accepts(const CommitPlan& commit) const {
   const bool is_delta = reading_.format == LakeFormat::Delta;
   const char* const option = is_delta ? (adds_files ? "skipChangeCommits" : "ignoreDeletes")
                                       : (adds_files ? "streaming-skip-overwrite-snapshots" : "streaming-skip-delete-snapshots");
-  throw PermanentFailure((is_delta ? "version " : "snapshot ") + std::to_string(commit.version) + " (" + commit.operation + ") " +
-                         (adds_files ? "updates or deletes" : "deletes") + " rows, but the source reads only appended rows; set '" +
-                         option + "' = 'true' to skip such commits" + (adds_files ? ", including the rows that they add" : ""));
+  throw PermanentFailure(
+      (is_delta ? "version " : "snapshot ") + std::to_string(commit.version) + " (" + commit.operation + ") " +
+      (adds_files ? "updates or deletes" : "deletes") +
+      " rows, but the source reads only appended rows; in SQL or Python, set 'scan.changelog' = 'true' to read all changes, or set '" +
+      option + "' = 'true' to skip such commits" + (adds_files ? ", including the rows that they add" : ""));
 }
 
 void TableCursor::read_step(TableScan& scan, const Projection& projection, CommitPlan step) {
@@ -108,11 +124,14 @@ void TableCursor::read_step(TableScan& scan, const Projection& projection, Commi
       if (has_enough()) return;
     }
   }
-  push({{.step = next.step + 1, .base = step.version, .base_sequence = scan.sequence_of(step.version)}});
+  end_step(scan, step.version);
+}
+
+void TableCursor::end_step(TableScan& scan, VersionId version) {
+  push({{.step = progress_.position().step + 1, .base = version, .base_sequence = scan.sequence_of(version)}});
 }
 
 void TableCursor::read_part(const FilePart& part, const Projection& projection, PlanDeletes& deletes) {
-  constexpr std::size_t kLeastRows = 256;  // fewer are not worth a handover between threads
   const TableFile& file = part.file.file;
   const FileFields fields(projection, part.file.constants);
   FileDeletes file_deletes(deletes, part.file);
@@ -125,23 +144,95 @@ void TableCursor::read_part(const FilePart& part, const Projection& projection, 
                                                    .parts = part.parts},
                                                   file_deletes);
   if (part.part == 0) files_opened_.add();
-  ReadPosition position = part.from;
-  while (std::optional<DecodedRows> rows = next(std::max(kLeastRows, batch_rows_.load(std::memory_order_relaxed)))) {
+  for (ReadPosition position = part.from; position.row != ReadPosition::kAllRows && !has_enough();) {
+    CursorItem item = next_item(next, position);
     feed_->reached();
-    if (!rows->positions.empty()) position.row = rows->positions.back() + 1;
-    push({position, *std::move(rows)});
-    if (has_enough()) return;
+    position = item.position;
+    push(std::move(item));
   }
-  position.row = ReadPosition::kAllRows;
-  push({position});
+}
+
+CursorItem TableCursor::next_item(const RowDecoder::NextRows& next, const ReadPosition& from) const {
+  constexpr std::size_t kLeastRows = 256;  // smaller batches decode slowly
+  constexpr int kBatches = 16;             // waking the task for each batch would cost a large part of decoding it
+  CursorItem item{from};
+  std::uint64_t total_rows = rows_;
+  for (int batches = 0; batches < kBatches && total_rows < reading_.limit; ++batches) {
+    std::optional<DecodedRows> rows = next(std::max(kLeastRows, batch_rows_.load(std::memory_order_relaxed)));
+    if (!rows) {
+      item.position.row = ReadPosition::kAllRows;
+      break;
+    }
+    if (rows->positions.empty()) continue;
+    item.position.row = rows->positions.back() + 1;
+    total_rows += rows->positions.size();
+    (item.rows.positions.empty() ? item.rows : item.further_rows.emplace_back()) = *std::move(rows);
+  }
+  return item;
+}
+
+/// A job that continues within the commit computes all its changes again, and drops those that it has emitted.
+void TableCursor::read_changes(TableScan& scan, const Projection& projection, VersionId commit) {
+  feed_->caught_up_for(Duration(0));
+  ReadPosition position = progress_.position();
+  if (position.is_between_steps()) position.part = *reading_.changelog_buffer_bytes;
+  const auto emit = [&](DecodedRows changes) {
+    feed_->reached();
+    position.row = changes.positions.back() + 1;
+    push({position, std::move(changes)});
+  };
+  const std::unique_ptr<ChangeMerger> merger = decoder_.merger({position.part, position.row, emit});
+  const std::string identity = merger->identity() + " " + fields_identity(projection, projection.wanted());
+  if (progress_.stored().size() > 1 || (!position.is_between_steps() && position.path != identity)) {
+    throw PermanentFailure(
+        "the job stopped within a commit, and now reads it with other columns, keys or options; run the previous query "
+        "until it has read the commit " +
+        std::to_string(commit));
+  }
+  position.path = identity;
+  position.commit = commit;
+  const ScanRequest all{projection.schema()};
+  VersionDifference difference(scan.folder(), projection, scan.plan_parent(position.base, commit, all), scan.plan_version(commit, all));
+  read_difference(difference, VersionDifference::Before, *merger);
+  read_difference(difference, VersionDifference::After, *merger);
+  merger->flush();
+  end_step(scan, commit);
+}
+
+void TableCursor::read_difference(VersionDifference& difference, VersionDifference::Side side, ChangeMerger& merger) {
+  const Projection& projection = difference.projection();
+  for (const VersionDifference::File* candidate : difference.candidates(side)) {
+    require_running();
+    files_opened_.add();
+    std::vector<bool> excluded = difference.excluded_rows(*candidate, side);
+    const std::int64_t first = std::find(excluded.begin(), excluded.end(), false) - excluded.begin();
+    std::int64_t unread = std::count(excluded.begin() + first, excluded.end(), false);
+    if (unread == 0) continue;
+    const TableFile& file = candidate->common.file;
+    const FileFields fields(projection, candidate->common.constants);
+    FileDeletes deletes = difference.without(*candidate, std::move(excluded));
+    const RowDecoder::NextRows next = decoder_.open(
+        {file.path, open_data_input(difference.folder(), file.path, file.bytes), projection.wanted(), {.rows = first}, &fields}, deletes);
+    while (unread > 0) {
+      require_running();
+      const DecodedRows rows = next(INT32_MAX).value();
+      unread -= std::ssize(rows.positions);
+      if (!rows.positions.empty()) merger.add(rows, side == VersionDifference::Before ? -1 : 1);
+    }
+  }
+}
+
+void TableCursor::require_running() const {
+  if (!feed_->stop().sleep(Duration(0))) throw Failure("the task is stopping");
 }
 
 void TableCursor::push(CursorItem item) {
   constexpr std::size_t kBatchBytes = 64 << 10;  // lets the feed hold 16 batches, whose size the Parquet reader bounds
-  const std::size_t rows = item.rows.positions.size();
-  rows_ += rows;
+  const std::size_t batches = item.rows.positions.empty() ? 0 : 1 + item.further_rows.size();
+  rows_ += item.rows.positions.size();
+  for (const DecodedRows& rows : item.further_rows) rows_ += rows.positions.size();
   progress_.advance(item.position);
-  feed_->push(std::move(item), rows > 0 ? kBatchBytes : 0);
+  feed_->push(std::move(item), batches * kBatchBytes);
 }
 
 }  // namespace weir::lake

@@ -6,6 +6,7 @@
 #include <weir/dataflow/metric.hpp>
 #include <weir/lake/row_decoder.hpp>
 #include <weir/lake/table_reading.hpp>
+#include <weir/lake/version_difference.hpp>
 
 namespace weir::lake {
 
@@ -13,6 +14,7 @@ struct CursorItem {
   ReadPosition position;  // after its rows
   DecodedRows rows = {};
   std::optional<ReadOrigin> origin = {};  // of the first item; not confirmed if the table has changed since it was proposed
+  std::vector<DecodedRows> further_rows = {};  // follow `rows`; none is empty
 };
 
 class TableCursor {
@@ -48,6 +50,11 @@ class TableCursor {
   bool accepts(const CommitPlan& commit) const;
   void read_step(TableScan& scan, const Projection& projection, CommitPlan step);
   void read_part(const FilePart& part, const Projection& projection, PlanDeletes& deletes);
+  CursorItem next_item(const RowDecoder::NextRows& next, const ReadPosition& from) const;
+  void read_changes(TableScan& scan, const Projection& projection, VersionId commit);
+  void read_difference(VersionDifference& difference, VersionDifference::Side side, ChangeMerger& merger);
+  void end_step(TableScan& scan, VersionId version);
+  void require_running() const;
   void push(CursorItem item);
   bool has_enough() const { return rows_ >= reading_.limit; }
 

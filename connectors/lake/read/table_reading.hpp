@@ -33,6 +33,8 @@ struct TableReading {
   ReadOptions options = {};
   std::shared_ptr<SharedOrigin> origin = std::make_shared<SharedOrigin>();  // owned by the job's graph and its tasks
   std::uint64_t limit = UINT64_MAX;                                         // a task may stop after this many rows
+  /// If set, the source emits a changelog. It then needs a single task, no filters, and a decoder that has a ChangeMerger.
+  std::optional<std::int64_t> changelog_buffer_bytes = {};
 
   std::unique_ptr<TableScan> open_scan(const StopSignal& stop) const {
     return format == LakeFormat::Delta ? open_delta_scan(address, stop) : open_iceberg_scan(address, stop);

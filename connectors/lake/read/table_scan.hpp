@@ -111,6 +111,7 @@ struct CommitPlan {
   /// It has removed data files or added deletes, other than by compaction. ScanRequest::may_match has no effect on this.
   bool removes_rows = false;
   ScanPlan added = {};  // the data files that it has added, with the position deletes of the same commit; none for a compaction
+  bool drops_deletes = false;  // it has removed delete files other than by compaction, which may restore rows
 };
 
 class TableScan {
@@ -132,6 +133,8 @@ class TableScan {
   /// Plans the commit that follows `after` in the history of `last`, which differs from it. `after` itself may have expired. Throws
   /// PermanentFailure that names the cause if that commit has expired, or if `after` is no ancestor of `last`, as after a rollback.
   virtual CommitPlan plan_commit(VersionId after, VersionId last, const ScanRequest& request) = 0;
+  /// Plans the version `parent`, which `commit` follows. A format may derive it from the commit if it has expired.
+  virtual ScanPlan plan_parent(VersionId parent, VersionId /*commit*/, const ScanRequest& request) { return plan_version(parent, request); }
 };
 
 /// These send nothing yet. The signal must outlive the result.

@@ -21,13 +21,14 @@ class TableSource::Reader final : public AnySplitReader {
     if (std::exchange(must_store_proposal_, false)) return ReadResult::store_position();
     cursor_.set_batch_rows(max_records);
     if (!feed_) feed_.emplace(context_, [this](Feed<CursorItem>& feed) { cursor_.run(feed); });
-    if (item_ == nullptr || taken_ == item_->rows.positions.size()) {
+    if (rows_ == nullptr) {
       item_ = feed_->next();
-      taken_ = 0;
       if (item_ == nullptr) return feed_->ended() ? ReadResult::end() : feed_->wait();
       if (item_->rows.positions.empty()) return take_progress();
+      rows_ = &item_->rows;
+      further_ = 0;
     }
-    take_rows(batch, std::min(max_records, item_->rows.positions.size() - taken_));
+    take_rows(batch, std::min(max_records, rows_->positions.size() - taken_));
     return ReadResult::more();
   }
 
@@ -48,11 +49,15 @@ class TableSource::Reader final : public AnySplitReader {
 
   void take_rows(AnyBatch& batch, std::size_t count) {
     hold_watermark();
-    item_->rows.fill(batch, taken_, count);
+    rows_->fill(batch, taken_, count);
     taken_ += count;
     emitted_ += static_cast<std::int64_t>(count);
     ReadPosition reached = item_->position;
-    if (taken_ < item_->rows.positions.size()) reached.row = item_->rows.positions[taken_];
+    if (taken_ == rows_->positions.size()) {
+      rows_ = further_ < item_->further_rows.size() ? &item_->further_rows[further_++] : nullptr;
+      taken_ = 0;
+    }
+    if (rows_ != nullptr) reached.row = rows_->positions[taken_];
     source_.progress_.advance(reached);
   }
 
@@ -69,7 +74,9 @@ class TableSource::Reader final : public AnySplitReader {
   std::int64_t emitted_;
   bool must_store_proposal_;
   const CursorItem* item_ = nullptr;
-  std::size_t taken_ = 0;  // of its rows
+  const DecodedRows* rows_ = nullptr;  // its current batch; null after the last
+  std::size_t further_ = 0;            // the index of its next batch
+  std::size_t taken_ = 0;              // of rows_
   TableCursor cursor_;
   std::optional<Feed<CursorItem>> feed_;
 };
@@ -117,6 +124,12 @@ bool TableSource::is_pruned(const std::string& split) const { return std::ranges
 void TableSource::on_snapshot(CheckpointId /*checkpoint*/, const SplitPositions& /*positions*/) {
   if (origin_) *stored_origins_ = {*origin_};
   *stored_positions_ = progress_.stored();
+}
+
+SourceConsistency TableSource::consistency() const {
+  if (!reading_.changelog_buffer_bytes) return SourceConsistency::BetweenTransactions;
+  if (progress_.position().step == 0) return SourceConsistency::Copying;
+  return progress_.position().is_between_steps() ? SourceConsistency::BetweenTransactions : SourceConsistency::InsideTransaction;
 }
 
 std::unique_ptr<AnySplitReader> TableSource::open_reader(const SplitPosition& from, OperatorContext& context) {

@@ -12,6 +12,7 @@
 #include <weir/dataflow/checkpoint_listener.hpp>
 #include <weir/dataflow/log_splits.hpp>
 #include <weir/dataflow/pruned_splits.hpp>
+#include <weir/dataflow/source_transactions.hpp>
 #include <weir/dataflow/uploaded_checkpoints.hpp>
 #include <weir/lake/row_decoder.hpp>
 #include <weir/lake/table_reading.hpp>
@@ -19,7 +20,7 @@
 namespace weir::lake {
 
 /// A base of a source, in addition to AnySource or Source<T>.
-class TableSource : public LogSplits, public PrunedSplits, public CheckpointListener, public RetainedInput {
+class TableSource : public LogSplits, public PrunedSplits, public CheckpointListener, public RetainedInput, public SourceTransactions {
  public:
   TableSource(TableReading reading, std::unique_ptr<RowDecoder> decoder) : reading_(std::move(reading)), decoder_(std::move(decoder)) {}
 
@@ -31,6 +32,8 @@ class TableSource : public LogSplits, public PrunedSplits, public CheckpointList
   bool is_pruned(const std::string& split) const override;
   void on_snapshot(CheckpointId checkpoint, const SplitPositions& positions) override;
   void on_complete(CheckpointId /*checkpoint*/) override {}
+  /// Each commit of a changelog is a transaction.
+  SourceConsistency consistency() const override;
 
  protected:
   const std::vector<std::string>& splits() const { return splits_; }

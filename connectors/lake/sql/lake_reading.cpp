@@ -5,6 +5,7 @@
 #include <weir/base/mapped.hpp>
 #include <weir/lake/table_source.hpp>
 #include <weir/lake_tables/file_pruning.hpp>
+#include <weir/lake_tables/row_changes.hpp>
 #include <weir/lake_tables/scan_options.hpp>
 #include <weir/lake_tables/table_address.hpp>
 #include <weir/parquet_tables/field_selection.hpp>
@@ -17,19 +18,22 @@
 namespace weir::rows {
 namespace {
 
-Vectors rows_between(const Vectors& columns, std::size_t first, std::size_t count) {
-  return mapped(columns, [&](const VectorPtr& column) {
-    if (count == column->size()) return column;
-    Vector part = column->empty_copy();
-    part.append(*column, first, count);
-    return share(std::move(part));
-  });
+/// The indexes of the primary key among the plan's columns. Empty unless the plan has all of it.
+ColumnList key_among_columns(const TableSpec& table, const ReadPlan& plan) {
+  ColumnList key;
+  for (const std::uint32_t column : table.primary_key) {
+    const auto found = std::ranges::find(plan.columns, FieldPath{column});
+    if (found == plan.columns.end()) return {};
+    key.push_back(found - plan.columns.begin());
+  }
+  return key;
 }
 
 class VectorDecoder final : public lake::RowDecoder {
  public:
   VectorDecoder(const TableSpec& table, const ReadPlan& plan)
       : plan_(plan),
+        key_(key_among_columns(table, plan)),
         selection_(fields_of(table, physical_columns(table)), plan.columns),
         declared_(parquet_schema(selection_.fields)),
         reading_{.fields = selection_.fields, .int96_zone = {}, .filters = {}, .is_paced = plan.rows_per_second > 0, .numbers_rows = true} {
@@ -50,6 +54,10 @@ class VectorDecoder final : public lake::RowDecoder {
     };
   }
 
+  std::unique_ptr<lake::ChangeMerger> merger(const lake::ChangeMerger::Options& options) const override {
+    return row_change_merger(plan_, key_, options);
+  }
+
  private:
   std::optional<lake::DecodedRows> next(VectorReader& reader, lake::FileDeletes& deletes, std::size_t most) const {
     std::optional<VectorReader::Rows> rows = reader.read(most);
@@ -61,12 +69,11 @@ class VectorDecoder final : public lake::RowDecoder {
       columns = gather(columns, live);
       rows->positions = mapped(live, [&](std::uint32_t row) { return rows->positions[row]; });
     }
-    return lake::DecodedRows{std::move(rows->positions), [columns](AnyBatch& batch, std::size_t first, std::size_t count) {
-                               fill_batch(batch, rows_between(columns, first, count), count);
-                             }};
+    return decoded_rows(std::move(rows->positions), std::move(columns));
   }
 
   const ReadPlan plan_;
+  const ColumnList key_;
   const FieldSelection selection_;
   const ParquetField declared_;
   VectorReader::Plan reading_;
@@ -124,22 +131,44 @@ TableStatistics estimate_from_metadata(const TableSpec& table, const lake::Table
   return {rows, std::move(columns)};
 }
 
+/// A name may denote different tables on different servers, or for different users of a catalog.
+bool is_same_table(const LakeAddress& a, const LakeAddress& b) {
+  const auto access_to = [](const LakeAddress& address) {
+    auto values = address.properties.values;
+    std::erase_if(values, [&](const auto& setting) {
+      const auto begins = [&](const char* start) { return setting.first.starts_with(start); };
+      return address.is_rest()
+                 ? std::ranges::none_of(std::array{"uri", "warehouse", "prefix", "credential", "token", "header.", "rest."}, begins)
+                 : !begins("s3.endpoint") && !begins("hdfs.web-url");
+    });
+    return values;
+  };
+  return a.text() == b.text() && access_to(a) == access_to(b) && (!a.is_rest() || a.properties.secrets == b.properties.secrets);
+}
+
 /// The scans of a job that select the same versions of a table have one origin, whatever their declarations and hints.
 std::shared_ptr<lake::SharedOrigin> origin_among(SharedByScans& shared, const lake::TableReading& reading) {
+  using Readings = std::vector<lake::TableReading>;
   lake::ReadOptions versions = reading.options;
   const bool is_stream = std::exchange(versions.monitor_interval, std::nullopt).has_value();
-  std::string key = reading.format == LakeFormat::Delta ? "delta" : "iceberg";
-  key += (is_stream ? " stream\n" : "\n") + reading.address.text() + "\n" + lake::bounds_of(versions);
-  for (const char* server : {"uri", "warehouse", "prefix", "s3.endpoint"}) key += "\n" + reading.address.properties.text({server});
-  auto origin = std::any_cast<std::shared_ptr<lake::SharedOrigin>>(shared.try_emplace(key, reading.origin).first->second);
-  if (!is_stream) origin->add_scan();
-  return origin;
+  const std::string key = (is_stream ? "lake stream " : "lake scan ") + lake::bounds_of(versions);
+  auto& scans = std::any_cast<Readings&>(shared.try_emplace(key, Readings()).first->second);
+  scans.push_back(reading);
+  const auto first = std::ranges::find_if(
+      scans, [&](const lake::TableReading& scan) { return scan.format == reading.format && is_same_table(scan.address, reading.address); });
+  if (!is_stream) first->origin->add_scan();
+  return first->origin;
 }
 
 }  // namespace
 
 SourceProperties lake_source_properties(LakeFormat format, const TableSpec& table) {
-  return {.bounded = !lake_read_options(format, table.options).monitor_interval, .late_per_split = false, .columnar = true};
+  const bool is_changelog = table.options.enabled("scan.changelog");
+  return {.changes = is_changelog ? RowChanges::Changes : RowChanges::Appends,
+          .bounded = !lake_read_options(format, table.options).monitor_interval,
+          .late_per_split = false,
+          .columnar = !is_changelog,
+          .transactional = is_changelog};
 }
 
 std::shared_ptr<const TableStatistics> lake_statistics(LakeFormat format, const TableSpec& table) {
@@ -160,13 +189,15 @@ GraphNode lake_source(LakeFormat format, const TableSpec& table, const ReadPlan&
   const ScanFilters filters = plan.filters ? *plan.filters : ScanFilters();
   lake::TableReading reading{format, lake_address(table), lake_read_options(format, table.options)};
   reading.limit = filters.limit.value_or(UINT64_MAX);
+  if (table.options.enabled("scan.changelog")) reading.changelog_buffer_bytes = table.options.bytes("scan.changelog.buffer-size");
   if (filters.shared) reading.origin = origin_among(*filters.shared, reading);
   GraphNode node = source_node(
       [reading, plan, decoder = VectorDecoder(table, plan)] { return std::make_unique<LakeTableSource>(reading, decoder, plan); });
   node.rereadable = true;
   // Of several tasks, one that gets no file of the recent commits would hold back the watermark.
   const bool needs_order = plan.in_order || (filters.advances_watermark && reading.options.monitor_interval);
-  if (needs_order && !table.options.has("scan.parallelism")) node.parallelism = node.most_parallelism = 1;
+  if (reading.changelog_buffer_bytes || (needs_order && !table.options.has("scan.parallelism")))
+    node.parallelism = node.most_parallelism = 1;
   return node;
 }
 

@@ -107,12 +107,24 @@ lake::ReadOptions iceberg_read_options(const TableOptions& options) {
   return options.has("starting-strategy") ? with_starting_strategy(read, options, key) : read;
 }
 
+void check_changelog_options(LakeFormat format, const TableOptions& options, const lake::ReadOptions& read) {
+  constexpr std::uint64_t kMostBufferBytes = std::uint64_t{64} << 30;  // its rows are numbered in 32 bits
+  if (!read.reads_commits())
+    options.refuse("scan.changelog",
+                   format == LakeFormat::Delta ? "needs 'mode' = 'streaming'" : "needs 'streaming' = 'true' or a range of snapshots");
+  if (read.skips_deletes || read.on_update != lake::ReadOptions::OnUpdate::Fail)
+    options.refuse("scan.changelog", "cannot be combined with an option that skips or ignores changes");
+  if (options.integer("scan.parallelism") > 1) options.refuse("scan.parallelism", "must be 1 for a changelog, whose rows have an order");
+  if (options.bytes("scan.changelog.buffer-size") > kMostBufferBytes) options.refuse("scan.changelog.buffer-size", "must be at most 64 GB");
+}
+
 }  // namespace
 
 lake::ReadOptions lake_read_options(LakeFormat format, const TableOptions& options) {
   lake::ReadOptions read = format == LakeFormat::Delta ? delta_read_options(options) : iceberg_read_options(options);
   read.split_bytes = static_cast<std::int64_t>(std::min<std::uint64_t>(*options.bytes("split-size"), INT64_MAX));
   if (read.split_bytes == 0) options.refuse("split-size", "must be larger than 0");
+  if (options.enabled("scan.changelog")) check_changelog_options(format, options, read);
   return read;
 }
 
