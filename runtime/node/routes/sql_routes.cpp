@@ -63,6 +63,8 @@ HttpAnswer SqlRoutes::pack(const HttpCall& call) {
   const auto request = script_request(call);
   if (!request) return bad_request(request.error());
   if (options_.scripts() == nullptr) return without_sql();
+  // The request is audited first, because the node may stop before it learns which statements have run.
+  if (request->ddl == "run") call.principal.audit(call.method + " " + call.path + " with ddl=run");
   auto packed = options_.scripts()->pack(*request);
   if (!packed) return http_error(packed.error());
   if (request->ddl == "run" && packed->info.ddl) {

@@ -39,6 +39,15 @@ Result<api::ScriptRequest, QueryError> completed(api::ScriptRequest request) {
   return request;
 }
 
+ScriptReport interrupted_planning(const api::ScriptRequest& request, ScriptUse use, const std::string& cause) {
+  api::ScriptInfo info{.errors = {{cause}}};
+  if (use == ScriptUse::Pack && request.ddl == "run") {
+    info.errors.push_back({"some of the script's statements may have changed their catalog"});
+    info.ddl.emplace().push_back(script_file(request) + ": the outcome is unknown");
+  }
+  return {std::move(info)};
+}
+
 /// Plans in a child process. This is the server's only catch site for planning.
 ScriptReport planned_in_process(const api::ScriptRequest& request, ScriptUse use) {
   const auto deadline = std::chrono::steady_clock::now() + kLongestPlanning;
@@ -59,15 +68,10 @@ ScriptReport planned_in_process(const api::ScriptRequest& request, ScriptUse use
     report.files = channel.read_body(kMostCodeBytes + kLongestScriptMessage);
     return report;
   } catch (const ConnectionOver&) {
-    api::ScriptInfo info{.errors = {{"the process that plans the script ended without a result; the machine may be out of memory"}}};
-    if (std::chrono::steady_clock::now() >= deadline) info.errors = {{kPlanningTooLong}};
-    if (use == ScriptUse::Pack && request.ddl == "run") {
-      info.errors.push_back({"some of the script's statements may have changed their catalog"});
-      info.ddl.emplace().push_back(script_file(request) + ": the outcome is unknown");
-    }
-    return {std::move(info)};
+    if (std::chrono::steady_clock::now() >= deadline) return interrupted_planning(request, use, kPlanningTooLong);
+    return interrupted_planning(request, use, "the process that plans the script ended without a result; the machine may be out of memory");
   } catch (...) {
-    return {{.errors = {{current_exception_text()}}}};
+    return interrupted_planning(request, use, current_exception_text());
   }
 }
 

@@ -58,7 +58,8 @@ std::string describe_change(const rows::CatalogChange& change, const std::string
   constexpr std::array kVerbs{"CREATE DATABASE ", "ALTER DATABASE ", "DROP DATABASE ", "CREATE TABLE ",
                               "ALTER TABLE ",     "ALTER TABLE ",    "DROP TABLE "};  // by CatalogChange::Kind
   return kVerbs.at(static_cast<std::size_t>(change.kind)) + catalog + "." + change.database +
-         (change.table.empty() ? "" : "." + change.table);
+         (change.table.empty() ? "" : "." + change.table) +
+         (change.new_table.empty() ? "" : " RENAME TO " + change.new_database + "." + change.new_table);
 }
 
 }  // namespace
