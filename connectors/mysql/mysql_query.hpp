@@ -38,7 +38,7 @@ struct MySqlQuery {
 
   std::unique_ptr<Source<T>> make() const {
     auto rows = relational::query_rows(mysql::make_query({server, query}, value_type<T>()), errors);
-    return std::make_unique<relational::RowSource<T>>(relational::kQuerySplit, std::move(rows));
+    return std::make_unique<relational::QueryResultSource<T>>(std::move(rows));
   }
   bool emits_rejected() const { return errors.rows == BadRows::Collect; }
 };

@@ -42,7 +42,7 @@ struct PostgresQuery {
 
   std::unique_ptr<Source<T>> make() const {
     auto rows = postgres::query_rows({{connection, password}, query, errors}, value_type<T>());
-    return std::make_unique<postgres::RowSource<T>>(postgres::kQuerySplit, std::move(rows));
+    return std::make_unique<relational::QueryResultSource<T>>(std::move(rows));
   }
   bool emits_rejected() const { return errors.rows == BadRows::Collect; }
 };

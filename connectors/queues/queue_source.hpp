@@ -7,6 +7,7 @@
 #include <weir/connectors/untyped_reader.hpp>
 #include <weir/dataflow/checkpoint_listener.hpp>
 #include <weir/dataflow/log_splits.hpp>
+#include <weir/dataflow/optional_acknowledgements.hpp>
 #include <weir/dataflow/pending_snapshots.hpp>
 #include <weir/queues/queue_input.hpp>
 #include <weir/queues/topic_message.hpp>
@@ -27,7 +28,7 @@ class QueueInbox;
 class QueueTaker;
 
 /// A queue as a transport (message_source.hpp). Lives in the task's thread.
-class QueueSplit : public LogSplits, public CheckpointListener {
+class QueueSplit : public LogSplits, public CheckpointListener, public OptionalAcknowledgements {
  public:
   static constexpr std::size_t kConcurrentSplits = 1;
 
@@ -39,6 +40,7 @@ class QueueSplit : public LogSplits, public CheckpointListener {
   SplitPosition start_of(const std::string&) const override { return {}; }
   void on_snapshot(CheckpointId checkpoint, const SplitPositions& positions) override;
   void on_complete(CheckpointId checkpoint) override;
+  bool acknowledges_checkpoints() const override { return acknowledges_late(); }
 
   std::vector<std::string> splits() const { return {queue()}; }
   static std::optional<Duration> discovery_interval() { return std::nullopt; }

@@ -4,6 +4,7 @@
 
 #include <weir/connectors/row_source.hpp>
 #include <weir/connectors/tcp_socket.hpp>
+#include <weir/dataflow/optional_acknowledgements.hpp>
 
 namespace weir::relational {
 
@@ -28,5 +29,13 @@ class Query {
 };
 
 std::unique_ptr<Rows> query_rows(std::unique_ptr<Query> query, const BadRowOptions& errors);
+
+/// The source around query_rows().
+template <class T>
+class QueryResultSource final : public RowSource<T>, public OptionalAcknowledgements {
+ public:
+  explicit QueryResultSource(std::unique_ptr<Rows> rows) : RowSource<T>(kQuerySplit, std::move(rows)) {}
+  bool acknowledges_checkpoints() const override { return false; }
+};
 
 }  // namespace weir::relational

@@ -6,6 +6,7 @@
 
 #include <weir/dataflow/checkpoint_listener.hpp>
 #include <weir/dataflow/checkpoint_request.hpp>
+#include <weir/dataflow/optional_acknowledgements.hpp>
 #include <weir/dataflow/ordered_splits.hpp>
 #include <weir/dataflow/split_control.hpp>
 #include <weir/dataflow/uploaded_checkpoints.hpp>
@@ -114,6 +115,8 @@ void ReadSplits::on_complete(CheckpointId checkpoint) {
   }
   auto* listener = dynamic_cast<CheckpointListener*>(source_.get());
   if (listener == nullptr || !context_->checkpointed()) return;
+  const auto* optional = dynamic_cast<const OptionalAcknowledgements*>(source_.get());
+  if (optional != nullptr && !optional->acknowledges_checkpoints()) return;
   const bool is_retained = dynamic_cast<RetainedInput*>(source_.get()) != nullptr;
   const CheckpointId durable = is_retained ? reportable(*context_, checkpoint) : acknowledgeable(*context_, checkpoint);
   if (durable != 0) listener->on_complete(durable);

@@ -2,7 +2,7 @@
 // requests on the link are events:
 //
 //   "partitions"                                     answer := partition*
-//   "start", partition, offset, position             the position is empty at the first start
+//   "start", partition, offset, position             answer := "no commit"?; the position is empty at the first start
 //   "read", partition                                answer := "more" | "wait" | "end", size, columns
 //   "checkpoint", checkpoint, (partition, offset)*   answer := position*
 //   "complete", checkpoint
@@ -18,6 +18,7 @@
 
 #include <weir/dataflow/checkpoint_listener.hpp>
 #include <weir/dataflow/log_splits.hpp>
+#include <weir/dataflow/optional_acknowledgements.hpp>
 #include <weir/operators/split_names.hpp>
 #include <weir/rows/python_link.hpp>
 #include <weir/tables/table_nodes.hpp>
@@ -75,7 +76,7 @@ class PythonPartition final : public AnySplitReader {
   std::string afterwards_;
 };
 
-class PythonSource final : public AnySource, public LogSplits, public CheckpointListener {
+class PythonSource final : public AnySource, public LogSplits, public CheckpointListener, public OptionalAcknowledgements {
  public:
   explicit PythonSource(PythonSourceSpec spec) : spec_(std::move(spec)) {}
 
@@ -104,7 +105,8 @@ class PythonSource final : public AnySource, public LogSplits, public Checkpoint
   const RecordType& any_type() const override { return *spec_.plan.type; }
 
   std::unique_ptr<AnySplitReader> open_any(const std::string& split, const SplitPosition& from, OperatorContext& /*context*/) override {
-    link().ask(python_event("start").add(split).add_number(from.offset).add(unopened_[split]));
+    const MessageReader answer = link().ask(python_event("start").add(split).add_number(from.offset).add(unopened_[split]));
+    commits_ = answer.at_end();
     unopened_.erase(split);
     opened_.insert(split);
     return std::make_unique<PythonPartition>(spec_, link(), split, from.offset);
@@ -122,8 +124,9 @@ class PythonSource final : public AnySource, public LogSplits, public Checkpoint
     for (const std::string& partition : opened_) stored_->emplace_back(partition, answer.take());
   }
   void on_complete(CheckpointId checkpoint) override {
-    if (!opened_.empty()) link().ask(python_event("complete").add_number(static_cast<std::int64_t>(checkpoint)));
+    link().ask(python_event("complete").add_number(static_cast<std::int64_t>(checkpoint)));
   }
+  bool acknowledges_checkpoints() const override { return commits_; }
 
  private:
   using StoredPosition = std::tuple<std::string, std::string>;  // partition, position
@@ -141,6 +144,7 @@ class PythonSource final : public AnySource, public LogSplits, public Checkpoint
   std::set<std::string> opened_;
   std::map<std::string, std::string> unopened_;  // restored positions
   std::vector<StoredPosition>* stored_ = nullptr;
+  bool commits_ = false;  // the source has commit(), and this task has opened a partition
 };
 
 }  // namespace

@@ -42,7 +42,8 @@ class SourceServer(LinkServer):
             return ["ok", *self._snapshot(request.number(), request)]
         if event == "start":
             self._start(request.text(), request.number(), request.take())
-        elif event == "complete":
+            return ["ok"] if hasattr(self._source, "commit") else ["ok", "no commit"]
+        if event == "complete":
             self._commit(request.number())
         return ["ok"]
 
