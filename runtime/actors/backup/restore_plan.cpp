@@ -19,6 +19,10 @@ std::string title_of(const JobRecord& job) { return "job " + std::to_string(job.
 
 std::string secret_key_prefix() { return CatalogObject{CatalogObject::Kind::Secret}.key(); }
 
+bool is_later(const JobRecord& one, const JobRecord& other) {
+  return std::tuple(one.attempt, one.ended(), one.wish) > std::tuple(other.attempt, other.ended(), other.wish);
+}
+
 /// Returns why an active job must not start by itself, or an empty string.
 std::string obstacle_to_start(const JobRecord& job, const FoundBackup& found) {
   if (found.missing_code.contains(job.plan.bundle)) return "the backup lacks its code; supply it with 'weir upgrade'";
@@ -105,8 +109,7 @@ bool is_empty(const ClusterState& state) {
 }
 
 JobRecord restored_job(const JobRecord& listed, JobRecord saved, std::int64_t now_ms) {
-  const auto age = [](const JobRecord& job) { return std::tuple(job.attempt, job.ended(), job.wish); };
-  if (age(listed) > age(saved)) {
+  if (is_later(listed, saved)) {
     std::tie(saved.wish, saved.savepoint, saved.outcome, saved.ended_ms, saved.totals) =
         std::tie(listed.wish, listed.savepoint, listed.outcome, listed.ended_ms, listed.totals);
     std::tie(saved.attempt, saved.changed_attempts) = std::tie(listed.attempt, listed.changed_attempts);
@@ -134,13 +137,18 @@ RestorePlan plan_restore(FoundBackup found, const RestoreTarget& target) {
   if (found.is_alive) warnings.emplace_back("the backup's cluster was running a moment ago; a restore makes its jobs fail");
   std::map<JobId, JobRecord> jobs;
   for (const auto& [id, listed] : found.record.content.jobs) {
-    JobRecord& job = jobs[id] = restored_job(listed, found.saved.contains(id) ? found.saved.at(id) : listed, target.now_ms);
+    const JobRecord& saved = found.saved.contains(id) ? found.saved.at(id) : listed;
+    JobRecord& job = jobs[id] = restored_job(listed, saved, target.now_ms);
+    if (const JobRecord& later = is_later(listed, saved) ? listed : saved; !later.ended() && later.wish == JobWish::Savepoint)
+      warnings.push_back(title_of(job) + " stops without writing its savepoint; if " + later.savepoint +
+                         " is missing, run 'weir savepoint' again");
     if (const std::string obstacle = job.ended() ? "" : obstacle_to_start(job, found); !obstacle.empty()) {
       job.outcome = JobOutcome{JobOutcome::State::Failed, obstacle};
       job.ended_ms = target.now_ms;
       warnings.push_back(title_of(job) + ": " + obstacle);
     } else if (!job.ended() && job.manifests.empty()) {
-      warnings.push_back(title_of(job) + " had not uploaded its first checkpoint, and starts as it was submitted");
+      warnings.push_back(title_of(job) +
+                         " had not uploaded its first checkpoint, and starts as it was submitted; its sinks still have its earlier output");
     } else if (job.ended() && job.outcome->ended_with > job.newest_checkpoint()) {
       warnings.push_back(title_of(job) + " ended with a checkpoint that was not uploaded");
     }
