@@ -28,6 +28,7 @@
 #include <weir/graph/job_shape.hpp>
 #include <weir/state/checkpoint_store.hpp>
 #include <weir/state/part_list.hpp>
+#include <weir/state/savepoint_storage.hpp>
 #include <weir/state/state_disk.hpp>
 #include <weir/wire/backup_messages.hpp>
 #include <weir/wire/change_reported.hpp>
@@ -387,7 +388,8 @@ class Worker {
       return ask_to_open();
     }
     from_savepoint([&] {
-      StoredState state = load_savepoint(deploy_->savepoint, Reading::Pieces).or_throw();
+      StoredState state =
+          is_remote_url(deploy_->savepoint) ? open_remote_savepoint() : load_savepoint(deploy_->savepoint, Reading::Pieces).or_throw();
       savepoint_of_ = state.manifest->job;
       newest_checkpoint_ = state.manifest->checkpoint;
       if (!state.is_in_pieces) return take_saved(std::move(state.job));
@@ -395,6 +397,16 @@ class Worker {
       restoring_ = std::move(state);
       restore_in_pieces();
     });
+  }
+
+  /// Like load_savepoint(), but downloads only the parts of this worker's tasks even if the savepoint is small.
+  StoredState open_remote_savepoint() const {
+    StoredState state;
+    state.reader = std::make_shared<SavepointReader>(deploy_->savepoint);
+    state.manifest = state.reader->newest([](const Manifest&) { return Result<void>(); }).or_throw().manifest;
+    state.is_in_pieces = is_read_in_pieces(*state.manifest);
+    if (state.is_in_pieces) return state;
+    return load(*state.reader, parts_for_tasks(*state.manifest, *plan_, attempt_->fresh())).or_throw();
   }
 
   void restore_in_pieces() {
