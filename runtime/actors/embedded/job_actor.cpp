@@ -170,7 +170,8 @@ class Job final : private ChangeEnvironment {
       case UploaderEvent::Kind::Uploaded: break;
     }
     for (const auto& retry : std::exchange(after_upload_, {})) retry();
-    if (supervisor_.phase() == Phase::Deploying || supervisor_.phase() == Phase::Running) announce_upload();
+    const bool retires = supervisor_.phase() == Phase::Stopping && attempt_ && next_;
+    if (supervisor_.phase() == Phase::Deploying || supervisor_.phase() == Phase::Running || retires) announce_upload();
   }
   /// Handles a failure to store a part, or to commit a checkpoint of any attempt.
   void on_store_failed(const message::StoreFailed& failed) {

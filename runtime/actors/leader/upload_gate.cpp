@@ -29,10 +29,12 @@ void UploadGate::when_publishable(CheckpointId checkpoint, std::function<void()>
   else waiting_.emplace_back(checkpoint, std::move(then));
 }
 
-/// Workers also hear that there are no uploads, since an earlier leader or attempt may have had some.
+/// Workers also hear that there are no uploads, since an earlier leader or attempt may have had some. Retiring sources still wait for one.
 void UploadGate::tell_workers() {
   const std::optional<UploadProgress> now = progress();
-  if (!job_.runs() || (!now && !told_ && job_.environment.state().entries().find(kClusterEntries, kBackupEntry) == nullptr)) return;
+  const bool may_retire = job_.supervisor.phase() == JobSupervisor::Phase::Stopping && told_ && told_->first == job_.attempt;
+  if (!job_.runs() && !may_retire) return;
+  if (!now && !told_ && job_.environment.state().entries().find(kClusterEntries, kBackupEntry) == nullptr) return;
   const std::pair news(job_.attempt, now ? now->status.checkpoint : std::numeric_limits<CheckpointId>::max());
   if (std::exchange(told_, news) != news) job_.tell_workers(wire::Uploaded{news.second});
 }

@@ -29,6 +29,7 @@ namespace {
 
 constexpr std::size_t kStepsPerRun = 16;  // batches between two looks at the mailbox
 constexpr std::chrono::milliseconds kDisposeAfter(200);  // freeing a retired task's state is work that the switch can do without
+constexpr std::chrono::seconds kRetirementTimeout(3);    // the job is paused meanwhile, and the store may be down
 constexpr std::int64_t kLongRunNs = 3'000'000;           // longer than a task of quick steps ever runs
 constexpr std::int64_t kSlowRecordNs = 20'000;           // beside which a moment without a thread costs little
 constexpr std::chrono::microseconds kStepAside(50);      // in which the actor's turn ends
@@ -84,7 +85,15 @@ class TaskShell final : public TaskEnvironment,
     });
   }
 
+  /// A source first acknowledges its input, which needs the upload. Otherwise a broker would deliver it to the successor again.
   void retire() {
+    if (retirement_ == Retirement::Done) return;
+    if (retirement_ == Retirement::No && acknowledges_ && !failed_ && uploaded_ < complete_) {
+      retirement_ = Retirement::AwaitsUpload;
+      self_->delayed_send(self_, kRetirementTimeout, message::Retire{});
+      return;
+    }
+    retirement_ = Retirement::Done;
     failed_ = true;
     const CallScope call(cell().call);
     if (task_) task_->retire();
@@ -186,6 +195,7 @@ class TaskShell final : public TaskEnvironment,
   }
 
   void complete(CheckpointId checkpoint) {
+    complete_ = std::max(complete_, checkpoint);
     with_task([&](Task& task) {
       views_.on_complete(checkpoint);
       limit_alignment(task);
@@ -210,6 +220,7 @@ class TaskShell final : public TaskEnvironment,
       if (still_publishing_) publishing_.push_back(last_checkpoint_);
       else completed(last_checkpoint_);
     });
+    if (retirement_ == Retirement::AwaitsUpload && uploaded_ >= complete_) retire();
   }
 
   void wake() {
@@ -331,6 +342,8 @@ class TaskShell final : public TaskEnvironment,
   }
 
  private:
+  enum class Retirement : std::uint8_t { No, AwaitsUpload, Done };
+
   TaskCell& cell() { return reporter_.cell(); }
   const TaskWiring& wiring() const { return options_.plan->tasks[options_.number]; }
   /// All of them while they are opened.
@@ -451,10 +464,12 @@ class TaskShell final : public TaskEnvironment,
 
   std::vector<CheckpointId> publishing_;  // the oldest and the newest complete checkpoint whose rows are still being published
   bool still_publishing_ = false;
+  CheckpointId complete_ = 0;
   CheckpointId uploaded_ = message::Uploaded::kNoUploads;
   CheckpointId last_checkpoint_ = 0;  // with which the job ends
   bool acknowledges_ = false;         // the task's source is a CheckpointListener
   bool end_awaits_upload_ = false;
+  Retirement retirement_ = Retirement::No;
   std::optional<CreditWait> credit_wait_;  // once a call of this run has had to wait
 };
 

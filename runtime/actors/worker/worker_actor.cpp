@@ -96,7 +96,7 @@ class Worker {
 
   void on_packet(const message::Packet& packet) {
     if (packet.kind == name_of<wire::ViewQuestion>() && self_->current_sender() == options_.node) return on_read_views(packet);
-    if (retiring_) return;
+    if (retiring_ && packet.kind != name_of<wire::Uploaded>()) return;
     if (packet.kind == name_of<wire::LinkHello>()) return on_link_hello(packet);
     if (packet.job != options_.job || packet.attempt != options_.attempt) return;
     if (self_->current_sender() != options_.node) return on_node_answer(packet);
