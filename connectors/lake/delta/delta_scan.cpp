@@ -58,9 +58,9 @@ std::int64_t deleted_rows(const Json& action) {
 }
 
 /// Under column mapping, the files of a version have no values for a column that was replaced by another of the same name.
-void require_same_columns(const TableState& table, const TableField& wanted) {
+void require_same_columns(const TableState& table, const std::vector<TableField>& wanted) {
   const TableField stored = table_schema(table);
-  for (const TableField& column : wanted.children) {
+  for (const TableField& column : wanted) {
     if (find_field(stored, ColumnPath{column.name}) == nullptr) continue;
     if (std::ranges::count(stored.children, column.stored_name(), &TableField::stored_name) > 0) continue;
     throw PermanentFailure("its column '" + column.name + "' was replaced, and is a different column in version " +
@@ -221,7 +221,7 @@ class DeltaScan final : public TableScan {
       if (kind == "add" && body.at("dataChange").get<bool>()) adds.push_back(std::move(body));
     });
     require_readable(table);
-    if (!adds.empty()) require_same_columns(table, request.schema.root);
+    if (!adds.empty()) require_same_columns(table, request.columns.value_or(request.schema.root.children));
     commit.removes_rows = !removed.empty();
     const FilePlanner planner(table, request);
     for (const Json& add : adds) {

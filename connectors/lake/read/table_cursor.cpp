@@ -1,5 +1,6 @@
 #include <weir/lake/table_cursor.hpp>
 
+#include <weir/base/mapped.hpp>
 #include <weir/lake/data_input.hpp>
 
 namespace weir::lake {
@@ -65,6 +66,8 @@ void TableCursor::read_available(TableScan& scan) {
   const ScanSchema schema = uses_schema_of_version(reading_) && last != kNoVersion ? scan.schema(last) : current;
   const Projection projection(decoder_.declared(), schema, &current.root);
   ScanRequest request{schema, decoder_.pruning(projection)};
+  if (reading_.options.reads_commits())
+    request.columns = mapped(projection.wanted().children, [&](const ParquetField& column) { return *projection.source_of(column).field; });
 
   if (position.step == 0) read_step(scan, projection, {.version = origin_->first, .added = scan.plan_version(origin_->first, request)});
   while (position.base != last && !has_enough()) {

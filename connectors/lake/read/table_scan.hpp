@@ -65,6 +65,8 @@ struct ScanRequest {
   std::function<bool(const RangeLookup&)> may_match = {};
   /// For plan_commit(): what sequence_of() returned for `after` while it existed.
   std::int64_t after_sequence = 0;
+  /// For plan_commit(): the top-level columns of `schema` that are read; by default all.
+  std::optional<std::vector<TableField>> columns = {};
 };
 
 /// Names deleted rows of a data file by their positions.
