@@ -1,5 +1,6 @@
 // Finds the delete files that may apply to a data file, by the rules under "Scan Planning" in Iceberg's specification. A lookup visits only
-// the deletes that name the file, and those of its partition that are not older than it. Equality deletes are also indexed by their key range. The index borrows the entries. One thread.
+// the deletes that name the file, and those of its partition that are not older than it. Equality deletes are also indexed by their key
+// range. The index borrows the entries. One thread.
 #pragma once
 
 #include <unordered_map>

@@ -29,8 +29,8 @@ std::string bounds_of(const ReadOptions& options);
 /// Refreshes the scan, and resolves the versions that the options select.
 ReadOrigin choose_origin(TableScan& scan, const ReadOptions& options);
 
-/// In a changelog, a commit that removes rows is one part: `path` identifies the columns, `part` is the size of the buffer, and `row` counts
-/// the changes.
+/// In a changelog, a commit that removes rows is one part: `path` identifies the columns, `part` is the size of the buffer, and `row`
+/// counts the changes.
 struct ReadPosition {
   static constexpr std::int64_t kAllRows = INT64_MAX;
 

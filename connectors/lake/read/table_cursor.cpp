@@ -12,7 +12,9 @@ bool uses_schema_of_version(const TableReading& reading) {
          (reading.format == LakeFormat::Delta || reading.options.version.kind != VersionChoice::Kind::Latest || reading.options.is_tag);
 }
 
-/// Stays the same when a field is renamed or widened.
+/// Stays the same when a field is renamed or widened. Checkpoints store it.
+///
+///   field := (ID | stored name) ":" unit_ns ":" scale "i"? "(" field* ")"
 std::string fields_identity(const Projection& projection, const ParquetField& wanted) {
   const TableField& field = *projection.source_of(wanted).field;
   std::string text = field.id >= 0 ? std::to_string(field.id) : field.stored_name();
@@ -78,6 +80,8 @@ void TableCursor::read_available(TableScan& scan) {
       read_changes(scan, projection, commit.version);
       continue;
     }
+    if (!position.is_between_steps() && position.sequence == ReadPosition().sequence)
+      throw PermanentFailure("the job stopped within a commit of its changelog; set 'scan.changelog' = 'true' until it has read it");
     if (!accepts(commit)) {
       commit.added = {};
       if (counts_plans_) commits_skipped_.add();
@@ -230,7 +234,7 @@ void TableCursor::require_running() const {
 }
 
 void TableCursor::push(CursorItem item) {
-  constexpr std::size_t kBatchBytes = 64 << 10;  // lets the feed hold 16 batches, whose size the Parquet reader bounds
+  constexpr std::size_t kBatchBytes = 64 << 10;  // lets the feed queue 16 to 31 batches, whose size the Parquet reader bounds
   const std::size_t batches = item.rows.positions.empty() ? 0 : 1 + item.further_rows.size();
   rows_ += item.rows.positions.size();
   for (const DecodedRows& rows : item.further_rows) rows_ += rows.positions.size();

@@ -23,7 +23,7 @@ class RowChangeMerger final : public lake::ChangeMerger {
       : plan_(plan), key_(std::move(key)), options_(std::move(options)) {}
 
   std::string identity() const override {
-    std::string text = std::to_string(plan_.columns.size());
+    std::string text = std::to_string(plan_.columns.size()) + (plan_.as_upserts ? "u" : "");
     for (const std::uint32_t column : key_) text += "," + std::to_string(column);
     return text;
   }
