@@ -154,7 +154,7 @@ struct RemoteWriter::State {
     return lost;
   }
 
-  /// Returns how many of them the newest checkpoint needs.
+  /// Returns the number of missing packs that the newest checkpoint needs.
   std::size_t find_lost_packs(const std::vector<std::string>& existing) {
     std::set<PackPtr> lost = packs.on_listed(existing);
     if (lost.empty() || retained.empty()) return 0;

@@ -126,6 +126,21 @@ class Delta(Changes, LakeReadingTest):
 class Iceberg(Changes, LakeReadingTest):
     Peer = IcebergPeer
 
+    def test_a_replaced_column_fails_the_job_instead_of_retracting_other_values(self):
+        self.append([1, 2])
+        script = self.table(COLUMNS, self.changelog) + log_of("id BIGINT, n BIGINT") + "INSERT INTO log SELECT * FROM t;"
+        job = self.run_on(script, 1)
+        self.wait_for(job, lambda: logged(self.folder), "the snapshot")
+        column_type = self.peer.table.schema().find_type("n")
+        self.peer.table.update_schema().delete_column("n").add_column("n", column_type).commit()
+        self.peer.table.delete("id = 1")
+        self.assertEqual(job.wait(SECONDS), 1)
+        resumed = self.run_on(script, 1, "--resume")
+        self.assertEqual(resumed.wait(SECONDS), 1)
+        for run in job, resumed:
+            self.assertIn("its column 'n' was replaced", printed_by(run))
+        self.assertEqual(logged(self.folder), ["+I[1, 0]", "+I[2, 0]"])
+
     def test_the_parent_of_a_commit_may_have_expired(self):
         expired = [self.append([1, 2]), self.append([3])]
         self.peer.table.delete("id = 2")

@@ -67,6 +67,7 @@ void TableCursor::read_available(TableScan& scan) {
   const ScanSchema current = scan.schema(std::nullopt);
   const ScanSchema schema = uses_schema_of_version(reading_) && last != kNoVersion ? scan.schema(last) : current;
   const Projection projection(decoder_.declared(), schema, &current.root);
+  if (reading_.changelog_buffer_bytes) track_fields(projection);
   ScanRequest request{schema, decoder_.pruning(projection)};
   if (reading_.options.reads_commits())
     request.columns = mapped(projection.wanted().children, [&](const ParquetField& column) { return *projection.source_of(column).field; });
@@ -89,6 +90,14 @@ void TableCursor::read_available(TableScan& scan) {
     read_step(scan, projection, std::move(commit));
   }
   if (!has_enough()) progress_.require_next_commit(std::nullopt);
+}
+
+void TableCursor::track_fields(const Projection& projection) {
+  std::vector<BoundField> fields = bound_fields(projection, reading_.format);
+  if (fields == fields_) return;
+  require_same_fields(fields_, fields);
+  fields_ = std::move(fields);
+  push({.position = progress_.position(), .fields = fields_});
 }
 
 /// Returns false for a commit that the options skip. Throws if it removes rows and they do not say what to do.

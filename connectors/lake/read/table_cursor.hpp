@@ -4,6 +4,7 @@
 
 #include <weir/connectors/feed.hpp>
 #include <weir/dataflow/metric.hpp>
+#include <weir/lake/bound_fields.hpp>
 #include <weir/lake/row_decoder.hpp>
 #include <weir/lake/table_reading.hpp>
 #include <weir/lake/version_difference.hpp>
@@ -15,6 +16,7 @@ struct CursorItem {
   DecodedRows rows = {};
   std::optional<ReadOrigin> origin = {};  // of the first item; not confirmed if the table has changed since it was proposed
   std::vector<DecodedRows> further_rows = {};  // follow `rows`; none is empty
+  std::optional<std::vector<BoundField>> fields = {};  // of a changelog, for the rows of the following items
 };
 
 class TableCursor {
@@ -23,6 +25,7 @@ class TableCursor {
     std::optional<ReadOrigin> origin;  // restored or proposed
     ReadProgress progress;
     bool counts_plans = false;  // all tasks make the same plans, so one counts them in the metrics
+    std::vector<BoundField> fields = {};
   };
 
   /// The first two arguments must outlive the cursor.
@@ -31,6 +34,7 @@ class TableCursor {
         decoder_(decoder),
         origin_(std::move(start.origin)),
         progress_(std::move(start.progress)),
+        fields_(std::move(start.fields)),
         counts_plans_(start.counts_plans) {}
 
   void run(Feed<CursorItem>& feed);
@@ -47,6 +51,7 @@ class TableCursor {
 
   bool settle_origin(TableScan& scan);
   void read_available(TableScan& scan);
+  void track_fields(const Projection& projection);
   bool accepts(const CommitPlan& commit) const;
   void read_step(TableScan& scan, const Projection& projection, CommitPlan step);
   void read_part(const FilePart& part, const Projection& projection, PlanDeletes& deletes);
@@ -62,6 +67,7 @@ class TableCursor {
   const RowDecoder& decoder_;
   std::optional<ReadOrigin> origin_;
   ReadProgress progress_;
+  std::vector<BoundField> fields_;
   const bool counts_plans_;
   Feed<CursorItem>* feed_ = nullptr;
   std::uint64_t rows_ = 0;

@@ -1,6 +1,7 @@
 #include <weir/lake/table_source.hpp>
 
 #include <weir/lake/table_cursor.hpp>
+#include <weir/state/annotations.hpp>
 
 namespace weir::lake {
 
@@ -12,7 +13,7 @@ class TableSource::Reader final : public AnySplitReader {
         context_(context),
         emitted_(from.record),
         must_store_proposal_(source.origin_ && !source.origin_->is_confirmed),
-        cursor_(source.reading_, *source.decoder_, {source.origin_, source.progress_, context.task() == 0}) {
+        cursor_(source.reading_, *source.decoder_, {source.origin_, source.progress_, context.task() == 0, *source.stored_fields_}) {
     hold_watermark();
   }
 
@@ -42,6 +43,7 @@ class TableSource::Reader final : public AnySplitReader {
     }
     const bool is_new_stream = !source_.origin_ && source_.reading_.options.monitor_interval;
     if (item_->origin) source_.origin_ = item_->origin;
+    if (item_->fields) *source_.stored_fields_ = *item_->fields;
     source_.progress_.advance(item_->position);
     if (item_->position.is_between_steps() && std::exchange(holds_watermark_, false)) context_.forward({SplitEvent::Kind::Closed, holder_});
     return is_new_stream ? ReadResult::store_position() : ReadResult::more();
@@ -84,6 +86,8 @@ class TableSource::Reader final : public AnySplitReader {
 void TableSource::begin(OperatorContext& context, std::vector<std::string> /*known*/) {
   stored_origins_ = &context.state().list<ReadOrigin>("origin", ChunkKind::Union);
   stored_positions_ = &context.state().list<ShardPositions>("shards", ChunkKind::Union);
+  stored_fields_ = &context.state().list<BoundField>(annotation_name("fields"), ChunkKind::Union);
+  if (context.task() != 0) stored_fields_->clear();
   std::uint32_t tasks = context.parallelism();
   if (!stored_origins_->empty()) {
     restore_origin();

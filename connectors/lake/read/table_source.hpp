@@ -14,6 +14,7 @@
 #include <weir/dataflow/pruned_splits.hpp>
 #include <weir/dataflow/source_transactions.hpp>
 #include <weir/dataflow/uploaded_checkpoints.hpp>
+#include <weir/lake/bound_fields.hpp>
 #include <weir/lake/row_decoder.hpp>
 #include <weir/lake/table_reading.hpp>
 
@@ -52,6 +53,7 @@ class TableSource : public LogSplits, public PrunedSplits, public CheckpointList
   ReadProgress progress_;  // of the rows that were emitted
   std::vector<ReadOrigin>* stored_origins_ = nullptr;
   std::vector<ShardPositions>* stored_positions_ = nullptr;
+  std::vector<BoundField>* stored_fields_ = nullptr;
 };
 
 }  // namespace weir::lake
