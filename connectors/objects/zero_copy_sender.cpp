@@ -2,7 +2,9 @@
 
 #include <algorithm>
 #include <array>
+#include <cerrno>
 #include <cstdlib>
+#include <cstring>
 
 #include <curl/curl.h>
 #include <netinet/in.h>
@@ -109,7 +111,11 @@ class ZeroCopyExchange {
 Result<std::optional<long>> ZeroCopySender::send(const StoreRequest& request, const ObjectBody& body, const StopSignal& stop) {
   constexpr std::optional<long> kNoSuccess;
   const std::optional<TcpAddress> address = plain_address_of(request.url);
-  if (!address || may_need_proxy(request) || !connect(*address, request.connect_limit, stop)) return kNoSuccess;
+  if (!address || may_need_proxy(request) || !stop.sleep(Duration(0))) return kNoSuccess;
+  if (const auto connected = connect(*address, request.connect_limit, stop); !connected) {
+    if (connected.error().message == std::strerror(ETIMEDOUT)) return connected.error();
+    return kNoSuccess;
+  }
   block_broken_pipes();
   std::optional<TcpSocket> socket = std::exchange(socket_, std::nullopt);
   ZeroCopyExchange exchange(socket->descriptor(), request_head(request, body.size()), body);
@@ -130,14 +136,14 @@ Result<std::optional<long>> ZeroCopySender::send(const StoreRequest& request, co
   return kNoSuccess;
 }
 
-bool ZeroCopySender::connect(const TcpAddress& address, Duration timeout, const StopSignal& stop) {
+Result<void> ZeroCopySender::connect(const TcpAddress& address, Duration timeout, const StopSignal& stop) {
   if (socket_ && address_ == to_text(address)) {
     pollfd closed{socket_->descriptor(), POLLIN, 0};
-    if (::poll(&closed, 1, 0) == 0) return true;
+    if (::poll(&closed, 1, 0) == 0) return {};
   }
   socket_.reset();
   auto connected = TcpSocket::connect(address, timeout, stop);
-  if (!connected) return false;
+  if (!connected) return connected.error();
   const int socket = socket_.emplace(std::move(connected).value()).descriptor();
   address_ = to_text(address);
   const int enabled = 1;
@@ -145,7 +151,7 @@ bool ZeroCopySender::connect(const TcpAddress& address, Duration timeout, const 
   // The send queue refers to pages of the file, which may get other content once the request is abandoned. So closing must discard it.
   const linger discard{.l_onoff = 1, .l_linger = 0};
   ::setsockopt(socket, SOL_SOCKET, SO_LINGER, &discard, sizeof discard);
-  return true;
+  return {};
 }
 
 }  // namespace weir

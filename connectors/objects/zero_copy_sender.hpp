@@ -17,7 +17,7 @@ class ZeroCopySender {
   Result<std::optional<long>> send(const StoreRequest& request, const ObjectBody& body, const StopSignal& stop);
 
  private:
-  bool connect(const TcpAddress& address, Duration timeout, const StopSignal& stop);
+  Result<void> connect(const TcpAddress& address, Duration timeout, const StopSignal& stop);
 
   std::string address_;
   std::optional<TcpSocket> socket_;

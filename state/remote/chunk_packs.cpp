@@ -17,6 +17,7 @@ namespace {
 
 constexpr std::uint64_t kPackBytes = 8 << 20;       // its transfer takes longer than the latency of a request
 constexpr std::uint64_t kLargePackBytes = 32 << 20;  // saves requests once all connections are busy, if it takes no memory
+constexpr std::uint64_t kPackSlackBytes = 1 << 20;   // for the chunk that fills a pack
 constexpr std::uint64_t kPackReadBytes = 4 << 20;   // so that a piece of a restore is read by several requests
 constexpr std::uint64_t kPackGapBytes = 256 << 10;  // of garbage, which is cheaper to read than another request
 
@@ -41,21 +42,35 @@ std::vector<Chunk> read_neighbours(RemoteFolder& folder, std::span<const PackedC
 }
 
 struct OutgoingPack {
+  std::uint64_t size() const { return body.size() + bytes.size(); }
+
   void add(const ChunkId& id, const ChunkLease::Content& content) {
-    chunks[id] = {.pack = name, .offset = body.size(), .bytes = content.bytes.size(), .checksum = content.checksum};
-    body.append(content.bytes, content.range);
+    chunks[id] = {.pack = name, .offset = size(), .bytes = content.bytes.size(), .checksum = content.checksum};
+    if (writer != nullptr) body.append(content.bytes, content.range);
+    else bytes += content.bytes;
   }
 
-  PackedChunks upload(RemoteFolder& folder, ObjectBodyWriter* writer) {
-    if (writer != nullptr) writer->write_body(name, body);
-    else folder.write(name, body.read_all());
+  void confirm_leases() const {
     for (const ChunkLeasePtr& lease : leases) lease->confirm().or_throw();
-    for (auto& [id, range] : chunks) range.pack_bytes = body.size();
+  }
+
+  PackedChunks upload(RemoteFolder& folder) {
+    try {
+      if (writer != nullptr) writer->write_body(name, body);
+      else folder.write(name, bytes);
+    } catch (const Failure&) {
+      confirm_leases();  // a revocation explains a wrong checksum
+      throw;
+    }
+    confirm_leases();
+    for (auto& [id, range] : chunks) range.pack_bytes = size();
     return std::move(chunks);
   }
 
   std::string name;
-  ObjectBody body = {};
+  ObjectBodyWriter* writer = nullptr;
+  ObjectBody body = {};    // with a writer
+  std::string bytes = {};  // without one
   PackedChunks chunks = {};
   std::vector<ChunkLeasePtr> leases = {};
 };
@@ -69,9 +84,10 @@ void upload_in_packs(RemoteFolder& folder, const UploadPlan& plan, const std::fu
   std::size_t number = 0;
   for (auto next = plan.chunks.begin(); next != plan.chunks.end(); ++number) {
     const std::uint64_t full_bytes = writer != nullptr && number >= kParallelStoreRequests ? kLargePackBytes : memory_bytes;
-    OutgoingPack pack{plan.prefix + random_object_id()};
-    while (next != plan.chunks.end() && pack.body.size() < full_bytes && pack.body.bytes_in_memory() < memory_bytes) add(*next++, pack);
-    if (!pack.chunks.empty()) requests.start([&folder, writer, full = std::move(pack)]() mutable { return full.upload(folder, writer); });
+    OutgoingPack pack{plan.prefix + random_object_id(), writer};
+    if (writer == nullptr) pack.bytes.reserve(full_bytes + kPackSlackBytes);
+    while (next != plan.chunks.end() && pack.size() < full_bytes && pack.body.bytes_in_memory() < memory_bytes) add(*next++, pack);
+    if (!pack.chunks.empty()) requests.start([&folder, full = std::move(pack)]() mutable { return full.upload(folder); });
   }
   requests.finish();
 }
@@ -122,10 +138,11 @@ void upload_stored_chunks(RemoteFolder& folder, const UploadPlan& plan, const St
   const auto add = [&](const ChunkId& id, OutgoingPack& pack) {
     const Result<ChunkLeasePtr> lease = stored.lease(id);
     const Result<ChunkLease::Content> content = lease ? (*lease)->read(buffer) : lease.error();
+    if (lease) (*lease)->confirm().or_throw();  // a replaced chunk is not lost, so it must not be skipped
     if (!content && stored.unreadable == StoredChunks::Unreadable::Skip) return;
     if (!content) throw Failure(content.error().message);
     pack.add(id, *content);
-    if (content->range) pack.leases.push_back(*lease);
+    if (content->range && pack.writer != nullptr) pack.leases.push_back(*lease);
   };
   upload_in_packs(folder, plan, add, uploaded);
 }

@@ -1,6 +1,7 @@
 #include <weir/state/object_body.hpp>
 
 #include <algorithm>
+#include <cerrno>
 #include <cstring>
 
 #include <weir/base/crc32c.hpp>

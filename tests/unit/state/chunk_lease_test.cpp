@@ -17,14 +17,29 @@ using namespace weir::testing;
 
 namespace {
 
+/// Accepts bodies, as S3 and HDFS do.
+struct BodyFolder final : RemoteFolder, ObjectBodyWriter {
+  bool accepts_bodies() override { return true; }
+  void write_body(const std::string& name, const ObjectBody& body) override { write(name, body.read_all()); }
+  void write(const std::string& name, std::string_view bytes) override { mount->write(name, bytes); }
+  bool create(const std::string& name, std::string_view bytes) override { return mount->create(name, bytes); }
+  std::optional<std::string> read(const std::string& name, RemoteRange range) override { return mount->read(name, range); }
+  std::vector<std::string> list(const std::string& folder) override { return mount->list(folder); }
+  void remove(const std::string& name) override { mount->remove(name); }
+  void interrupt() override {}
+
+  std::unique_ptr<RemoteFolder> mount;
+};
+
 struct LeasedStore {
   static constexpr std::size_t kBytes = 100'000;
 
   ChunkContents upload_and_download() const {
-    const auto folder = open_mounted_folder((directory / "bucket").string());
+    BodyFolder folder;
+    folder.mount = open_mounted_folder((directory / "bucket").string());
     PackedChunks all;
-    upload_stored_chunks(*folder, {"data/", ids}, stored, [&](const PackedChunks& packed) { all.insert(packed.begin(), packed.end()); });
-    return download_all_chunks(*folder, all);
+    upload_stored_chunks(folder, {"data/", ids}, stored, [&](const PackedChunks& packed) { all.insert(packed.begin(), packed.end()); });
+    return download_all_chunks(folder, all);
   }
 
   TemporaryDirectory directory;
@@ -80,6 +95,13 @@ TEST_CASE_FIXTURE(LeasedStore, "an upload fails if the pages of a chunk are free
     if (id == ids[1]) free_pages();
     return lease;
   };
+  CHECK_THROWS_WITH(upload_and_download(), doctest::Contains("was deleted or replaced"));
+}
+
+TEST_CASE_FIXTURE(LeasedStore, "a chunk that is replaced before it is read does not count as lost") {
+  const ChunkLeasePtr early = store->lease(ids[0]).or_throw();
+  store->write_copies(std::vector{sample_chunk(ids[0], kBytes)}).or_throw();
+  stored = {[&](const ChunkId&) { return early; }, StoredChunks::Unreadable::Skip};
   CHECK_THROWS_WITH(upload_and_download(), doctest::Contains("was deleted or replaced"));
 }
 
