@@ -1,8 +1,19 @@
 #include <weir/lake/metadata_file_library.hpp>
 
+#include <unordered_set>
+
 #include <weir/lake/catalog_library.hpp>
 
 namespace weir::lake {
+namespace {
+
+bool has_unique_ids(const iceberg::SnapshotList& snapshots) {
+  std::unordered_set<VersionId> ids;
+  for (const iceberg::Snapshot& snapshot : snapshots.entries()) ids.insert(snapshot.id);
+  return ids.size() == snapshots.size();
+}
+
+}  // namespace
 
 MetadataFile parse_metadata_file(std::string_view text, const MetadataFile* known, std::string_view envelope) {
   const auto room = std::make_unique_for_overwrite<char[]>(text.size() + kTextRoom);
@@ -24,7 +35,9 @@ MetadataFile parse_metadata_file(std::string_view text, const MetadataFile* know
     if (envelope.empty()) return read_field(name);
     return name == envelope ? iceberg::read_json_members(tokens, read_field) : iceberg::skip_json_value(tokens);
   });
-  if (is_object) file.fields = parse_catalog_json(rest.append(copied, tokens.end()));
+  // Only the first version is searched for duplicates, since the cost grows with the history.
+  if (is_object && (known != nullptr || has_unique_ids(file.snapshots)))
+    file.fields = parse_catalog_json(rest.append(copied, tokens.end()));
   if (file.fields.is_null() || (!envelope.empty() && !file.fields.contains(envelope))) return file;
   for (const char* list : {"snapshots", "snapshot-log"}) (envelope.empty() ? file.fields : file.fields.at(envelope)).erase(list);
   return file;

@@ -69,6 +69,7 @@ class IcebergLog final : public TableLog {
   CommitOutcome commit(const TableCommit& commit) override {
     if (contention_.should_yield(folder(), *table_)) return CommitOutcome::Conflict;
     return reporting_invalid_metadata([&] {
+      if (commit.depends_on_properties && !confirm_version()) return CommitOutcome::Conflict;
       if (const auto known = prepare(commit)) return *known;
       Properties markers;
       for (const auto& [name, number] : commit.set_markers) markers[marker_property(name)] = std::to_string(number);
@@ -105,12 +106,16 @@ class IcebergLog final : public TableLog {
     return freshness_ == Freshness::Loaded;
   }
 
-  /// A retry on the same version of the table reuses its manifests.
+  /// A retry on the same version of the table reuses its manifests, unless that would backdate the snapshot noticeably.
   KnownOutcome prepare(const TableCommit& commit) {
+    constexpr std::int64_t kMaxReuseMs = 5'000;
     std::vector<std::string> paths;
     for (const TableFile& file : commit.groups | std::views::join) paths.push_back(file.path);
     if (commit.overwritten) paths.clear();
-    if (writer_ && !paths.empty() && paths == prepared_paths_) return std::nullopt;
+    if (writer_ && !paths.empty() && paths == prepared_paths_) {
+      const Metadata& next = writer_->table();
+      if (now_ms() - next.snapshot(next.head())->time_ms < kMaxReuseMs) return std::nullopt;
+    }
     return write([&](SnapshotWriter& writer) {
       if (commit.overwritten) remove_partitions(writer, *commit.overwritten);
       for (const std::vector<TableFile>& group : commit.groups) {
@@ -193,7 +198,7 @@ class IcebergLog final : public TableLog {
   void clean_up(std::span<const VersionId> expired) try {
     reporting_invalid_metadata([&] {
       if (!expired.empty()) deletions_.add(folder(), *table_, unreachable_files(folder(), *table_, *committed_, expired));
-      deletions_.delete_due(folder(), *table_, retention_->delete_delay_ms);
+      if (const auto current = retention_of(*committed_)) deletions_.delete_due(folder(), *committed_, current->delete_delay_ms);
     });
   } catch (const MissingFile&) {
     return;  // another engine is expiring the same snapshots

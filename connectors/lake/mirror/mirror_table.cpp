@@ -124,7 +124,7 @@ std::unique_ptr<TableWriter> MirrorTable::writer(const TableField& columns, cons
 }
 
 void MirrorTable::commit(const std::vector<FileSet>& files, const Markers& positions, OldRows old_rows) {
-  TableCommit commit{.set_markers = positions, .removed_markers = obsolete_markers(positions)};
+  TableCommit commit{.set_markers = positions, .removed_markers = obsolete_markers(positions), .depends_on_properties = true};
   std::vector<TableFile>& added = commit.groups.emplace_back();
   if (old_rows == OldRows::Go) commit.overwritten.emplace(1);
   is_new_ = false;

@@ -72,6 +72,8 @@ struct TableCommit {
   std::optional<std::vector<std::vector<Scalar>>> overwritten = {};
   Markers set_markers = {};
   std::vector<std::string> removed_markers = {};
+  /// Right after a commit, refresh() may miss a change of only properties. With this flag, such a change is a conflict.
+  bool depends_on_properties = false;
 };
 
 /// Replaces data files with others that have the same live rows, or equality delete files with others that have the same keys.

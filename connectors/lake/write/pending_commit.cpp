@@ -25,9 +25,8 @@ bool is_committed(const PendingCommit& pending, const SinkOptions& options, cons
   if (choice == "commit" || choice == "skip") return choice == "skip";
   if (pending.in_savepoint) return true;
   const std::string file = pending.groups.empty() ? "" : ", which adds " + pending.groups[0][0].files[0].path;
-  throw PermanentFailure(
-      "its commit marker for the job has expired, so it may or may not have the last checkpoint" + file +
-      "; set 'sink.unknown-commits' to 'skip' if it has these rows, and otherwise to 'commit', in all of the job's sinks for this table");
+  throw PermanentFailure("its commit marker for the job has expired, so it may or may not have the last checkpoint" + file +
+                         "; set 'sink.unknown-commits' to 'skip' if it has these rows, and otherwise to 'commit'");
 }
 
 /// A version that names a missing file breaks every query. Returns the path of such a file, if any.

@@ -35,7 +35,8 @@ void UpsertBuffer::add_row(const ParquetColumn& rows, std::size_t row, Fate fate
 
 /// A lookup misses the cache for its slot, and again for the key of the slot's row. The misses of several lookups overlap.
 void UpsertBuffer::index_rows(std::size_t first) {
-  std::array<Slot, 32> batch;
+  constexpr std::size_t kOverlappedLookups = 32;  // more than a core has outstanding cache misses
+  std::array<Slot, kOverlappedLookups> batch;
   const ParquetColumn& key = rows_.children[key_.front()];
   while (first < rows_.size()) {
     const std::span added(batch.data(), std::min(batch.size(), rows_.size() - first));
