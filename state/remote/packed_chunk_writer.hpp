@@ -3,6 +3,8 @@
 //   packed := { checkpoint operator task sequence offset bytes checksum pack_bytes pack:text }     an empty name repeats the previous one
 #pragma once
 
+#include <utility>
+
 #include <weir/state/chunk_packs.hpp>
 #include <weir/state/object_fields.hpp>
 

@@ -9,7 +9,7 @@
 //   RewindParts  an attempt begins: what older ones still store is refused, and what came after its checkpoint dropped
 //   ExportSavepoint  all parts of a checkpoint, from wherever they are, are written as a savepoint; SavepointWritten
 //   UploadRequest  parts go to object storage, from where ReadParts gets those that no node has (part_transfer.hpp)
-//   CloseParts   the job has ended: nothing is open any more, until it is read, and all of it stays
+//   CloseParts   the job has ended: the store is closed until it is read, unless an upload has leases; all parts stay
 //   ForgetParts  the job was forgotten: all of it is deleted
 //
 // A full or failing disk fails the request. Other nodes come and go; a request that waits for one that goes fails.
