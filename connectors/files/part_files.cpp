@@ -38,10 +38,24 @@ std::optional<AttemptId> take_attempt(std::string_view& text) {
   return id;
 }
 
+/// PartOptions::suffix may list several suffixes, separated by slashes. New parts get the first. The others are those of the tasks that
+/// wrote the restored checkpoint, whose later parts must be removed too.
+std::string first_part_suffix(const PartOptions& options) { return options.suffix.substr(0, options.suffix.find('/')); }
+
+/// Returns the listed suffix with which a name ends, including the extension of the compression.
+std::optional<std::string> matching_part_suffix(const PartOptions& options, std::string_view name) {
+  for (std::size_t begin = 0, end = 0; end != std::string::npos; begin = end + 1) {
+    end = options.suffix.find('/', begin);
+    std::string suffix = options.suffix.substr(begin, end - begin).append(extension_of(options.compression));
+    if (name.ends_with(suffix)) return suffix;
+  }
+  return std::nullopt;
+}
+
 }  // namespace
 
 PartFiles::PartFiles(PartOptions options, FileSystem& files)
-    : options_(std::move(options)), suffix_(options_.suffix + std::string(extension_of(options_.compression))), files_(files) {
+    : options_(std::move(options)), suffix_(first_part_suffix(options_) + std::string(extension_of(options_.compression))), files_(files) {
   if (options_.directory.empty()) throw Failure("a sink of part files has no directory; name one");
   if (options_.prefix.empty() || options_.prefix.front() == '.' ||
       options_.prefix.find('/') != std::string::npos) {
@@ -185,8 +199,8 @@ void PartFiles::probe() {
 }
 
 std::filesystem::path PartFiles::visible(const PartLane& lane, const StoredPart& part) const {
-  const std::string name =
-      options_.prefix + "-" + std::to_string(lane.lane) + "-" + std::to_string(part.number) + part.suffix.value_or(options_.suffix);
+  const std::string name = options_.prefix + "-" + std::to_string(lane.lane) + "-" + std::to_string(part.number) +
+                           part.suffix.value_or(first_part_suffix(options_));
   return std::filesystem::path(lane.directory) / part.bucket / name;
 }
 
@@ -213,9 +227,9 @@ std::optional<PartFiles::PartName> PartFiles::parse(std::string_view name) const
   TextInput in{name};
   if (!in.take(options_.prefix + "-")) return std::nullopt;
   // A hidden part is this sink's whatever format it had then. Another visible one may be a user's, who has compressed a part.
-  const std::string_view suffix = part.hidden_by ? in.rest.substr(std::min(in.rest.find('.'), in.rest.size())) : suffix_;
-  if (!in.rest.ends_with(suffix)) return std::nullopt;
-  in.rest.remove_suffix(suffix.size());
+  if (part.hidden_by) in.rest = in.rest.substr(0, in.rest.find('.'));
+  else if (const auto suffix = matching_part_suffix(options_, in.rest)) in.rest.remove_suffix(suffix->size());
+  else return std::nullopt;
   const auto lane = take_index<std::uint32_t>(in.rest);
   const auto number = lane && in.take('-') ? take_index<std::uint64_t>(in.rest) : std::nullopt;
   return number && in.rest.empty() ? std::optional(PartName{*lane, *number, part.hidden_by}) : std::nullopt;

@@ -90,6 +90,16 @@ class Disasters(DisasterTest):
         self.wait_for_totals()
         self.assertEqual((self.state_of(1)["bundle"], self.state_of(1)["parallelism"]), (bundle, 2))
 
+    def test_the_files_that_several_workers_wrote_during_an_outage_are_replaced(self):
+        self.new_cluster(2, slots=1)
+        self.start_totals("--parallelism", "2")
+        self.begin_outage(1)
+        self.sell()
+        self.wait_for_totals()
+        self.restore_after_outage()
+        self.sell()
+        self.wait_for_totals()
+
     def test_sinks_wait_for_the_upload_also_after_a_restart(self):
         self.new_cluster(1)
         self.start_totals("--publish-after", "upload")

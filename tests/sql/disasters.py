@@ -69,6 +69,12 @@ class DisasterTest(CatalogTest):
         """Does not wait until the lost cluster's heartbeat has expired."""
         return json.loads(self.weir("restore", "--json", "--force", *words))
 
+    def restore_after_outage(self, *options, slots=4):
+        self.destroy_cluster()
+        self.set_outage(False)
+        self.new_cluster(1, *options, slots=slots)
+        self.restore()
+
     def state_of(self, job):
         with self.open("admin", "GET", f"jobs/{job}") as response:
             return json.load(response)
@@ -82,10 +88,11 @@ class DisasterTest(CatalogTest):
         newest = self.state_of(job)["newest_checkpoint"]["id"]
         self.wait_until(lambda: self.upload_of(job).get("checkpoint", 0) > newest + 1, "the upload")
 
-    def begin_outage(self, job):
-        self.await_upload(job)
+    def begin_outage(self, *jobs):
+        for job in jobs:
+            self.await_upload(job)
         self.set_outage(True)
-        self.wait_until(lambda: "error" in self.upload_of(job), "the error")
+        self.wait_until(lambda: all("error" in self.upload_of(job) for job in jobs), "the error")
 
     def logged(self):
         return "".join(map(printed_by, self.started))
@@ -130,3 +137,4 @@ class DisasterTest(CatalogTest):
         wanted = {f'{{"qty":111,"sales":3,"shop":"{hashlib.md5(value.encode()).hexdigest()}"}}': 1 for value in values}
         self.assertEqual(list(self.written().items() ^ wanted.items())[:10], [])
         self.assertEqual(self.state_of(1)["restarts"], 1)
+        self.assertNotIn("cannot be copied", self.logged())

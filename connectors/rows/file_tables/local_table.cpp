@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <random>
+#include <set>
 
 #include <sys/stat.h>
 
@@ -103,8 +104,12 @@ void LocalParts::open(OperatorContext& context) {
     options.prefix = writing_.overwrite->part_prefix();
   } else {
     std::vector<std::string>& runs = context.state().list<std::string>("run", ChunkKind::Union);
-    runs = {runs.empty() ? writing_.run : std::ranges::min(runs)};
-    options.suffix.insert(0, "." + runs.front());
+    if (runs.empty()) runs = {writing_.run};
+    const std::set<std::string> distinct(runs.begin(), runs.end());  // each worker of a new job draws its own
+    runs = {*distinct.begin()};
+    options.suffix.clear();
+    for (const std::string& run : distinct)
+      options.suffix.append(options.suffix.empty() ? "." : "/.").append(run).append(writing_.parts.suffix);
   }
   parts_.emplace(options).open(context);
   if (writing_.success) writing_.success->open(context);
