@@ -19,6 +19,7 @@ from checkpoint_storage import COUNTING, LOCAL, Checkpoints
 from harness import WEIR, printed_by, worker_memory
 from nodes import ClusterTest
 from objects_long import S3, Hdfs
+from queue_servers import Mosquitto
 from run import SECONDS
 from servers import Database, ScriptTest, require
 
@@ -42,6 +43,8 @@ class Relay(socketserver.BaseRequestHandler):
                 ready = select.select(list(other), [], [])[0][0]
                 data = ready.recv(1 << 20)
                 self.server.transfers += 1
+                if ready is store:
+                    self.server.downloads.append(len(data))
                 if self.server.transfers == self.server.stalls_at:
                     self.server.flowing.clear()
                 self.server.flowing.wait()
@@ -56,7 +59,7 @@ class InStore(Checkpoints):
         self.relay = relay = self.enterContext(socketserver.ThreadingTCPServer(("127.0.0.1", 0), Relay))
         relay.target, relay.daemon_threads = ("127.0.0.1", urlsplit(self.store.url).port), True
         relay.is_down, relay.flowing = False, threading.Event()
-        relay.transfers, relay.stalls_at = 0, None
+        relay.transfers, relay.stalls_at, relay.downloads = 0, None, []
         relay.flowing.set()
         threading.Thread(target=relay.serve_forever).start()
         self.addCleanup(relay.shutdown)
@@ -81,10 +84,30 @@ class InStore(Checkpoints):
         self.ends(self.launch("--start-over", "--from-savepoint", last + "x"), 2, "there is no savepoint")
         self.count_more(self.launch("--start-over", script=f"SET 'execution.state-recovery.path' = '{last}';" + COUNTING))
 
-    def test_a_cluster_writes_and_restores_savepoints(self):
+    def start_cluster(self):
         self.environment.update(AWS_ACCESS_KEY_ID="weir", AWS_SECRET_ACCESS_KEY="sesame")
         options = ",".join(f"{key}={value}" for key, value in self.access.items() if not key.endswith("key"))
         self.start_nodes(2, "--checkpoint-storage-options", options)
+
+    def test_workers_download_only_their_parts_of_a_savepoint(self):
+        def await_job(job, field, value):
+            self.wait_until(lambda: self.job(str(job))[field] == value, field)
+
+        self.start_cluster()
+        for job, rows in ((1, 2000), (3, 10_000)):  # the larger state is restored in pieces
+            (self.folder / "job.sql").write_text(LARGE_STATE.replace("30000", str(rows)).replace("'in'", f"'{self.folder}/in'"))
+            self.weir("submit", "job.sql", "--parallelism", "4")
+            await_job(job, "records_read", rows)
+            self.weir("savepoint", str(job), f"{self.url}/{job}", "--wait")
+            self.relay.downloads.clear()
+            self.weir("submit", "job.sql", "--parallelism", "4", "--from-savepoint", f"{self.url}/{job}")
+            await_job(job + 1, "status", "running")
+            with self.subTest(rows):
+                self.assertAlmostEqual(sum(self.relay.downloads) / self.job(str(job))["newest_checkpoint"]["bytes"], 1, delta=0.2)
+            self.weir("cancel", str(job + 1), "--wait")
+
+    def test_a_cluster_writes_and_restores_savepoints(self):
+        self.start_cluster()
         (self.folder / "job.sql").write_text(COUNTING.replace("'path' = '", f"'path' = '{self.folder}/"))
         self.weir("submit", "job.sql", "--parallelism", "3")
         self.count_more(self.nodes[0])
@@ -161,6 +184,18 @@ for _ in range(2):
         environment = {**self.environment, "WEIR_ENGINE": WEIR, "PYTHONPATH": str(Path(__file__).resolve().parents[2] / "runtime/python")}
         printed = subprocess.check_output([sys.executable, "-B", "job.py"], cwd=self.folder, env=environment, timeout=SECONDS, text=True)
         self.assertEqual(printed.count("+I["), 3)
+
+    def test_a_rescale_makes_a_broker_deliver_nothing_again(self):
+        broker = Mosquitto()
+        broker.subscribe("reader", "numbers")
+        table = broker.table("numbers", "n INT", "'topic' = 'numbers', 'client-id' = 'reader', 'format' = 'csv'")
+        job = self.launch(script=table + "TABLE numbers;")
+        self.await_upload(job)
+        with broker.publishing("numbers") as sent:
+            for parallelism in "4123":
+                self.weir("rescale", "1", parallelism)
+        self.await_text(job, f"+I[{sent[-1]}]")
+        self.assertEqual(printed_by(job).count("+I["), len(sent))
 
     def test_a_replication_slot_keeps_the_changes_that_are_not_uploaded(self):
         database = Database()

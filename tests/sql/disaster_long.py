@@ -10,12 +10,14 @@ import signal
 import sys
 import unittest
 from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
 from unittest import mock
 
 import harness
+from catalogs import BY_REST, BY_SHOP
 from disasters import DisasterTest
 from objects_long import S3, Hdfs
-from queue_servers import Mosquitto
+from queue_servers import Mosquitto, Redis
 from run import SECONDS
 from servers import PASSWORD, Broker, Database, require
 from shop import TOTALS
@@ -23,6 +25,16 @@ from tokens import TICKS
 from wheels import python_environment
 
 STATE_BYTES = int(os.environ.get("WEIR_STATE_MB", "128")) << 20
+PYTHON_SOURCE = """import itertools, pathlib, time, weir
+committed = pathlib.Path("committed").resolve()
+class Numbers:
+    def read(self, position=0):
+        for n in itertools.count(position):
+            time.sleep(0.05)
+            yield n, n + 1
+    def {method}(self, position):
+        committed.write_text(str(position))
+weir.main(weir.source("numbers", Numbers, n=int).sink("nowhere", weir.Table(dict(connector="blackhole"))))"""
 
 
 class InS3(DisasterTest):
@@ -86,12 +98,6 @@ class InHdfs(DisasterTest):
 
 
 class InDirectory(DisasterTest):
-    def restore_after_outage(self):
-        self.destroy_cluster()
-        self.set_outage(False)
-        self.new_cluster(1)
-        self.restore()
-
     def test_part_lists_are_uploaded_once_across_a_leader_change_and_two_restores(self):
         def sell_and_check():
             self.sell_in(shops, 1)
@@ -184,6 +190,25 @@ class InDirectory(DisasterTest):
         self.sell()
         self.wait_for_totals()
 
+    @unittest.skipUnless(os.environ.get("WEIR_PREVIOUS"), "WEIR_PREVIOUS does not name the previous release")
+    def test_a_backup_of_the_previous_release_is_restored_and_continued(self):
+        with mock.patch.object(harness, "WEIR", os.environ["WEIR_PREVIOUS"]):
+            self.new_cluster(2, "--checkpoint-key-file", "key")
+            self.weir("submit", self.script("totals.sql", TOTALS), "--parallelism", "3", "--state", "disk", "--state-memory", "64KiB")
+            self.create_sales()
+            self.sql(f"CREATE MATERIALIZED VIEW by_shop AS {BY_SHOP}; CREATE MATERIALIZED VIEW by_rest AS {BY_REST}")
+            self.sell()
+            self.wait_for_totals()
+        for _ in range(2):
+            self.begin_outage(1, 2, 3)
+            self.sell()
+            self.wait_for_totals()
+            self.restore_after_outage("--checkpoint-key-file", "key")
+            self.sell()
+            self.wait_for_totals()
+            self.await_by_rest()
+        self.assertNotIn("cannot be copied", self.logged())
+
     def test_postgres_loses_no_change_and_a_sink_repeats_only_what_was_not_uploaded(self):
         def script(name):
             database.run(f"""CREATE TABLE {name} (id int PRIMARY KEY); ALTER TABLE {name} REPLICA IDENTITY FULL;
@@ -220,22 +245,77 @@ class InDirectory(DisasterTest):
         for job in ("1", "2"):
             self.weir("stop", job, "--wait")
 
-    def test_a_broker_delivers_again_what_was_not_uploaded(self):
-        def publish(first, end):
-            broker.tool("mosquitto_pub", "-t", "numbers", "-l", stdin="".join(f"{n}\n" for n in range(first, end)))
-            self.await_rows("TABLE seen", [[end]])
-
+    def test_a_rescale_makes_a_broker_deliver_messages_again_only_during_an_outage(self):
         broker = Mosquitto()
         broker.subscribe("reader", "numbers")
         self.environment["SHOP_PASSWORD"] = PASSWORD
         self.new_cluster(1)
         table = broker.table("numbers", "n INT", "'topic' = 'numbers', 'client-id' = 'reader', 'format' = 'csv'")
-        self.submit("admin", table + "CREATE MATERIALIZED VIEW seen AS SELECT COUNT(DISTINCT n) FROM numbers;")
-        publish(0, 100)
+        self.submit("admin", table + "CREATE MATERIALIZED VIEW seen AS SELECT COUNT(*) AS total, COUNT(DISTINCT n) AS n FROM numbers;")
+        self.await_upload(1)
+        with broker.publishing("numbers") as sent:
+            for parallelism in "231231":
+                self.weir("rescale", "1", parallelism)
+        self.await_rows("SELECT n FROM seen", [[len(sent)]])
+        self.assertEqual(self.sql("SELECT total - n FROM seen"), [["0"]])
         self.begin_outage(1)
-        publish(100, 110)
+        broker.send("numbers", [-1])
+        self.weir("rescale", "1", "2")
         self.restore_after_outage()
-        publish(110, 200)
+        self.await_rows("TABLE seen", [[len(sent) + 1] * 2])
+
+    def test_during_an_outage_a_stop_waits_only_for_a_source_that_acknowledges(self):
+        self.environment.update(python_environment(harness.WEIR), WEIR_PYTHON=sys.executable, SHOP_PASSWORD=PASSWORD)
+        self.new_cluster(1)
+        for method in ("commit", "unused"):
+            (self.folder / f"{method}.py").write_text(PYTHON_SOURCE.format(method=method))
+            self.weir("submit", f"{method}.py")
+        self.submit("admin", Redis().table("entries", "n INT", "'stream' = 'entries'") + "TABLE entries;")
+        self.wait_until((self.folder / "committed").exists, "a commit")
+        self.begin_outage(1, 2, 3)
+        self.weir("stop", "1")
+        for job in "23":
+            self.weir("stop", job, "--wait")
+        self.assertEqual(self.state_of(1)["status"], "stopping")
+        self.set_outage(False)
+        written = self.await_job(1, "stopped")["records_written"]
+        self.assertEqual(int((self.folder / "committed").read_text()), written)
+
+    def test_a_compiled_job_is_restored_with_its_bundle(self):
+        bundle, output = shutil.copy(Path(harness.WEIR).parents[1] / "lib/jobs/visits.so", self.folder), self.folder / "visits.csv"
+        self.new_cluster(2)
+        self.weir("submit", bundle, "--set", "count=1000000000", "--set", f"output={output}", "--parallelism", "3")
+        os.remove(bundle)
+        self.begin_outage(1)
+        size = output.stat().st_size
+        self.wait_until(lambda: output.stat().st_size > size, "more output")
+        self.restore_after_outage(slots=2)
+        self.await_upload(1)
+        self.weir("stop", "1", "--wait")
+        rows = [tuple(map(int, line.split(","))) for line in output.read_text().splitlines() if line[0].isdigit()]
+        self.assertGreater(len(rows), 100)
+        for key in range(100):
+            counts = sorted(count for visited, count in rows if visited == key)
+            self.assertEqual(counts, list(range(1, len(counts) + 1)))
+
+    def test_a_restore_warns_of_an_unwritten_savepoint(self):
+        self.new_cluster(1, "--checkpoint-publish-after", "upload")
+        self.begin_outage(self.submit("admin", TICKS + "SELECT COUNT(*) FROM ticks;"))
+        jobs, savepoint = self.bucket / "jobs", self.folder / "savepoint"
+        hidden = jobs.rename(self.folder / "hidden")
+        jobs.touch()
+        self.set_outage(False)  # only for the list of jobs
+        self.weir("savepoint", "1", savepoint)
+        self.sql(TICKS)
+        self.wait_until(lambda: "table 'ticks'" in self.weir("restore", "--dry-run", "--skip-job", "1", status=None), "the record")
+        self.destroy_cluster()
+        jobs.unlink()
+        hidden.rename(jobs)
+        self.new_cluster(1)
+        self.assertIn(f"if {savepoint} is missing", str(self.restore()["warnings"]))
+        self.await_job(1, "stopped")
+        self.weir("savepoint", "1", savepoint)
+        self.assertTrue(savepoint.exists())
 
     def test_a_kafka_job_stops_during_an_outage_and_commits_its_offsets(self):
         broker = Broker()

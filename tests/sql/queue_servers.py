@@ -1,8 +1,11 @@
 """Real servers of Redis, MQTT and RabbitMQ on loopback. Each takes the password in SHOP_PASSWORD, and has a second port for TLS."""
 
+import contextlib
 import json
 import socket
 import subprocess
+import threading
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from nodes import free_ports
@@ -75,6 +78,26 @@ class Mosquitto(QueueServer):
 
     def send(self, topic, lines):
         self.tool("mosquitto_pub", "-t", topic, "-l", stdin="".join(f"{line}\n" for line in lines))
+
+    @contextlib.contextmanager
+    def publishing(self, topic):
+        """Publishes 0, 1, 2 and so on in the background, and once more at the end. Yields the list of these numbers."""
+        sent, stopped = [], threading.Event()
+
+        def publish():
+            is_last = False
+            while not is_last:
+                is_last = stopped.wait(0.002)
+                self.tool("mosquitto_pub", "-t", topic, "-m", str(len(sent)))
+                sent.append(len(sent))
+
+        with ThreadPoolExecutor() as pool:
+            publisher = pool.submit(publish)
+            try:
+                yield sent
+            finally:
+                stopped.set()
+            publisher.result()
 
     def receive(self, session, topics, count):
         return self.tool("mosquitto_sub", "-c", "-i", session, "-t", topics, "-v", "-C", str(count))
