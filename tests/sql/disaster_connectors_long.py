@@ -58,7 +58,8 @@ def rows_in(lines):
 
 class PublishAfterCheckpoint(DisasterTest):
     mode = "checkpoint"
-    work = ("--worker-threads", "1", "--checkpoint-interval", "1s")
+    # An unaligned checkpoint may hold a row that only some sinks have received, and those would repeat other rows than the rest.
+    work = ("--worker-threads", "1", "--checkpoint-interval", "1s", "--checkpoint-alignment-limit", "1h")
 
     def setUp(self):
         super().setUp()
