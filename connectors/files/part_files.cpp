@@ -38,16 +38,12 @@ std::optional<AttemptId> take_attempt(std::string_view& text) {
   return id;
 }
 
-/// PartOptions::suffix may list several suffixes, separated by slashes. New parts get the first. The others are those of the tasks that
-/// wrote the restored checkpoint, whose later parts must be removed too.
-std::string first_part_suffix(const PartOptions& options) { return options.suffix.substr(0, options.suffix.find('/')); }
-
-/// Returns the listed suffix with which a name ends, including the extension of the compression.
+/// Returns the suffix of this sink with which a name ends, including the extension of the compression.
 std::optional<std::string> matching_part_suffix(const PartOptions& options, std::string_view name) {
-  for (std::size_t begin = 0, end = 0; end != std::string::npos; begin = end + 1) {
-    end = options.suffix.find('/', begin);
-    std::string suffix = options.suffix.substr(begin, end - begin).append(extension_of(options.compression));
-    if (name.ends_with(suffix)) return suffix;
+  const std::string extension(extension_of(options.compression));
+  if (name.ends_with(options.suffix + extension)) return options.suffix + extension;
+  for (const std::string& suffix : options.other_suffixes) {
+    if (name.ends_with(suffix + extension)) return suffix + extension;
   }
   return std::nullopt;
 }
@@ -55,7 +51,7 @@ std::optional<std::string> matching_part_suffix(const PartOptions& options, std:
 }  // namespace
 
 PartFiles::PartFiles(PartOptions options, FileSystem& files)
-    : options_(std::move(options)), suffix_(first_part_suffix(options_) + std::string(extension_of(options_.compression))), files_(files) {
+    : options_(std::move(options)), suffix_(options_.suffix + std::string(extension_of(options_.compression))), files_(files) {
   if (options_.directory.empty()) throw Failure("a sink of part files has no directory; name one");
   if (options_.prefix.empty() || options_.prefix.front() == '.' ||
       options_.prefix.find('/') != std::string::npos) {
@@ -199,8 +195,8 @@ void PartFiles::probe() {
 }
 
 std::filesystem::path PartFiles::visible(const PartLane& lane, const StoredPart& part) const {
-  const std::string name = options_.prefix + "-" + std::to_string(lane.lane) + "-" + std::to_string(part.number) +
-                           part.suffix.value_or(first_part_suffix(options_));
+  const std::string name =
+      options_.prefix + "-" + std::to_string(lane.lane) + "-" + std::to_string(part.number) + part.suffix.value_or(options_.suffix);
   return std::filesystem::path(lane.directory) / part.bucket / name;
 }
 

@@ -77,6 +77,8 @@ struct PartOptions {
   Duration roll_after{60'000};      // since the part was begun
   std::size_t max_open_parts = 64;  // per task: those that keep their file open
   Compression compression = Compression::None;  // adds its extension to the suffix
+  /// The suffixes of the other tasks that wrote the restored checkpoint, if they differ. Their later parts are removed too.
+  std::vector<std::string> other_suffixes = {};
 };
 
 class PartFiles {

@@ -105,11 +105,10 @@ void LocalParts::open(OperatorContext& context) {
   } else {
     std::vector<std::string>& runs = context.state().list<std::string>("run", ChunkKind::Union);
     if (runs.empty()) runs = {writing_.run};
-    const std::set<std::string> distinct(runs.begin(), runs.end());  // each worker of a new job draws its own
-    runs = {*distinct.begin()};
-    options.suffix.clear();
-    for (const std::string& run : distinct)
-      options.suffix.append(options.suffix.empty() ? "." : "/.").append(run).append(writing_.parts.suffix);
+    std::set<std::string> distinct(runs.begin(), runs.end());  // each worker of a new job draws its own
+    runs = {distinct.extract(distinct.begin()).value()};
+    for (const std::string& run : distinct) options.other_suffixes.push_back("." + run + options.suffix);
+    options.suffix.insert(0, "." + runs.front());
   }
   parts_.emplace(options).open(context);
   if (writing_.success) writing_.success->open(context);
