@@ -61,9 +61,9 @@ __attribute__((target("sse4.2"))) std::uint32_t extend_crc32c(std::uint32_t befo
   constexpr std::size_t kLongLane = 16384;  // bytes; joining the lanes then takes almost no time
   constexpr std::size_t kShortLane = 2048;
   std::uint64_t crc = ~before;
-  for (; bytes.size() >= 3 * kLongLane; bytes.remove_prefix(3 * kLongLane)) crc = crc_of_lanes<kLongLane>(crc, bytes.data());
-  for (; bytes.size() >= 3 * kShortLane; bytes.remove_prefix(3 * kShortLane)) crc = crc_of_lanes<kShortLane>(crc, bytes.data());
-  for (; bytes.size() >= 8; bytes.remove_prefix(8)) crc = _mm_crc32_u64(crc, crc_word_at(bytes.data()));
+  for (; bytes.size() >= 3 * kLongLane; bytes.remove_prefix(3 * kLongLane)) crc = crc_of_lanes<kLongLane>(crc, &bytes.front());
+  for (; bytes.size() >= 3 * kShortLane; bytes.remove_prefix(3 * kShortLane)) crc = crc_of_lanes<kShortLane>(crc, &bytes.front());
+  for (; bytes.size() >= 8; bytes.remove_prefix(8)) crc = _mm_crc32_u64(crc, crc_word_at(&bytes.front()));
   auto last = static_cast<std::uint32_t>(crc);
   for (const char byte : bytes) last = _mm_crc32_u8(last, static_cast<std::uint8_t>(byte));
   return ~last;

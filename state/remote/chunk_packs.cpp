@@ -15,11 +15,11 @@
 namespace weir {
 namespace {
 
-constexpr std::uint64_t kPackBytes = 8 << 20;       // its transfer takes longer than the latency of a request
+constexpr std::uint64_t kPackBytes = 8 << 20;        // its transfer takes longer than the latency of a request
 constexpr std::uint64_t kLargePackBytes = 32 << 20;  // saves requests once all connections are busy, if it takes no memory
 constexpr std::uint64_t kPackSlackBytes = 1 << 20;   // for the chunk that fills a pack
-constexpr std::uint64_t kPackReadBytes = 4 << 20;   // so that a piece of a restore is read by several requests
-constexpr std::uint64_t kPackGapBytes = 256 << 10;  // of garbage, which is cheaper to read than another request
+constexpr std::uint64_t kPackReadBytes = 4 << 20;    // so that a piece of a restore is read by several requests
+constexpr std::uint64_t kPackGapBytes = 256 << 10;   // of garbage, which is cheaper to read than another request
 
 using PackedChunk = const PackedChunks::value_type*;
 

@@ -66,7 +66,7 @@ class RemoteWriter {
   void commit(const Manifest& manifest, CheckpointAttachments attachments = {});
   /// Whether this is the newest checkpoint, no other upload has begun since, and none of its packs is known to be lost.
   bool can_recommit(std::uint64_t checkpoint) const;
-  /// If so, this commits it again with other attachments, without the need for its manifest or its lists.
+  /// Commits the newest checkpoint again with other attachments, without its manifest or lists. Requires can_recommit().
   void recommit(CheckpointAttachments attachments);
   /// Discards all checkpoints atomically. collect_garbage() then deletes their objects.
   void clear();

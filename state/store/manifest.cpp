@@ -17,8 +17,7 @@ namespace weir {
 namespace {
 
 schema::ManifestKind to_stored(ManifestKind kind) {
-  return kind == ManifestKind::Savepoint ? schema::ManifestKind::SAVEPOINT
-                                         : schema::ManifestKind::CHECKPOINT;
+  return kind == ManifestKind::Savepoint ? schema::ManifestKind::SAVEPOINT : schema::ManifestKind::CHECKPOINT;
 }
 
 std::optional<ManifestKind> from_stored(schema::ManifestKind kind) {
@@ -133,8 +132,8 @@ std::vector<ChunkId> chunks_of(std::span<const Manifest> manifests) {
 }
 
 std::string to_text(const ChunkId& id) {
-  return std::to_string(id.checkpoint) + '/' + std::to_string(id.operator_index) + '/' +
-         std::to_string(id.task) + '/' + std::to_string(id.sequence);
+  return std::to_string(id.checkpoint) + '/' + std::to_string(id.operator_index) + '/' + std::to_string(id.task) + '/' +
+         std::to_string(id.sequence);
 }
 
 std::vector<std::byte> encode(const Manifest& manifest) {

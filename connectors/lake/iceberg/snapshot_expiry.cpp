@@ -14,7 +14,7 @@ constexpr const char* kMaxReferenceAge = "history.expire.max-ref-age-ms";
 constexpr const char* kDeleteDelay = "weir.expire.delete-delay-ms";
 constexpr const char* kLegacySnapshots = "weir.max-snapshots";         // of tables that Weir 0.19 created
 constexpr std::int64_t kStandardSnapshotAgeMs = 5 * civil::kMsPerDay;  // Iceberg's default
-constexpr std::size_t kMaxExpiryBatch = 200;  // bounds the work of one commit
+constexpr std::size_t kMaxExpiryBatch = 200;                           // bounds the work of one commit
 
 std::optional<std::int64_t> retention_number(const Properties& properties, const std::string& key) {
   if (!properties.contains(key)) return std::nullopt;

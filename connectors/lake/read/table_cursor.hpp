@@ -14,8 +14,8 @@ namespace weir::lake {
 struct CursorItem {
   ReadPosition position;  // after its rows
   DecodedRows rows = {};
-  std::optional<ReadOrigin> origin = {};  // of the first item; not confirmed if the table has changed since it was proposed
-  std::vector<DecodedRows> further_rows = {};  // follow `rows`; none is empty
+  std::optional<ReadOrigin> origin = {};               // of the first item; not confirmed if the table has changed since it was proposed
+  std::vector<DecodedRows> further_rows = {};          // follow `rows`; none is empty
   std::optional<std::vector<BoundField>> fields = {};  // of a changelog, for the rows of the following items
 };
 

@@ -112,7 +112,7 @@ struct CommitPlan {
   std::string operation = {};  // the format's name, for messages: "overwrite", "MERGE"
   /// It has removed data files or added deletes, other than by compaction. ScanRequest::may_match has no effect on this.
   bool removes_rows = false;
-  ScanPlan added = {};  // the data files that it has added, with the position deletes of the same commit; none for a compaction
+  ScanPlan added = {};         // the data files that it has added, with the position deletes of the same commit; none for a compaction
   bool drops_deletes = false;  // it has removed delete files other than by compaction, which may restore rows
 };
 

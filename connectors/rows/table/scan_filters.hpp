@@ -17,8 +17,8 @@ using SharedByScans = std::map<std::string, std::any>;
 struct ScanFilters {
   Expressions conjuncts = {};
   std::vector<ColumnFilter> runtime_filters = {};
-  std::optional<std::uint64_t> limit = {};  // the query needs only this many rows, and any will do
-  bool advances_watermark = false;          // the query uses the table's watermark, so the order of rows matters
+  std::optional<std::uint64_t> limit = {};     // the query needs only this many rows, and any will do
+  bool advances_watermark = false;             // the query uses the table's watermark, so the order of rows matters
   std::shared_ptr<SharedByScans> shared = {};  // owned by the planner and the plans of all scans
 };
 

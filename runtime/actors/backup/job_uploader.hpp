@@ -64,8 +64,8 @@ class JobUploader {
   FolderPtr folder_;
   std::optional<RemoteWriter> writer_;
   Cleanup cleanup_;
-  std::map<ChunkId, ClusterNodeId> list_holders_;    // by root, during an upload
-  std::string node_error_;                           // why a node could not tell which parts it has
+  std::map<ChunkId, ClusterNodeId> list_holders_;  // by root, during an upload
+  std::string node_error_;                         // why a node could not tell which parts it has
   StorageThread thread_;
 };
 

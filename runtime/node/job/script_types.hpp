@@ -77,8 +77,8 @@ struct ScriptInfo {
   std::vector<ScriptMessage> errors = {};
   std::vector<ScriptMessage> notices = {};
   std::vector<std::string> placeholders = {};
-  std::string printed = {};              // by SHOW, DESCRIBE and EXPLAIN
-  std::vector<ScriptJobInfo> jobs = {};  // in the order in which they run; none if there are errors
+  std::string printed = {};                          // by SHOW, DESCRIBE and EXPLAIN
+  std::vector<ScriptJobInfo> jobs = {};              // in the order in which they run; none if there are errors
   std::optional<std::vector<std::string>> ddl = {};  // the changes of external catalogs; with "run", those that were attempted
 };
 WEIR_LAZY_RECORD(ScriptInfo, errors, notices, placeholders, printed, jobs, ddl);

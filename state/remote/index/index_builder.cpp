@@ -66,6 +66,7 @@ void IndexBuilder::compact_page_packs() {
   }
   std::erase_if(live_bytes, [](const auto& pack) { return !pack.first->is_sparse_with(pack.second); });
   if (live_bytes.empty()) return;
+  // NOLINTNEXTLINE(bugprone-nondeterministic-pointer-iteration-order): the order has no effect
   for (const auto& [pack, bytes] : live_bytes) pack->is_reusable = false;
   for (const auto& [position, page] : in_.layout.pages()) {
     if (const PackLocation& stored = page->encoded->stored; stored.pack && !stored.is_reusable()) encode_page(*page);

@@ -99,7 +99,7 @@ TEST_CASE_FIXTURE(LeasedStore, "an upload fails if the pages of a chunk are free
 }
 
 TEST_CASE_FIXTURE(LeasedStore, "a chunk that is replaced before it is read does not count as lost") {
-  const ChunkLeasePtr early = store->lease(ids[0]).or_throw();
+  ChunkLeasePtr early = store->lease(ids[0]).or_throw();
   store->write_copies(std::vector{sample_chunk(ids[0], kBytes)}).or_throw();
   stored = {[&](const ChunkId&) { return early; }, StoredChunks::Unreadable::Skip};
   CHECK_THROWS_WITH(upload_and_download(), doctest::Contains("was deleted or replaced"));

@@ -418,7 +418,7 @@ TEST_CASE("without failures, each commit leaves exactly the objects of the retai
     for (int step = 0; step < 60; ++step) {
       if (!writer || random() % 10 == 0)
         writer.emplace(folder, RemoteWriterOptions{.holder = "a", .retained = 3}).reuse([](const ChunkId&, std::uint64_t) { return true; });
-      states.emplace_back(LocalState(states.back())).advance_randomly(random);
+      states.emplace_back(states.back()).advance_randomly(random);
       states.back().upload(folder, *writer);
       writer->collect_garbage();
       check_no_garbage(folder, 3);
