@@ -122,8 +122,7 @@ TEST_CASE("of channels that are idle together none is left out once one is back"
 }
 
 TEST_CASE("a direct and a shuffled branch of one stream wait for each other, but not for an idle source task") {
-  constexpr std::uint32_t kDirect = 2 << 16;  // a branch of the stream whose shuffled group is 1
-  Gate gate({{0, {}, kDirect | 2}, {0, {}, kDirect | 3}, {1, {}, 1}});
+  Gate gate({{.together = 2, .shuffled_group = 1}, {.together = 3, .shuffled_group = 1}, {.input = 1, .together = 1}});
   for (const std::uint32_t channel : {0, 2}) gate.gate.enqueue(channel, Watermark{EventTime{5}});
   for (const std::uint32_t channel : {0, 1, 2}) gate.gate.enqueue(channel, Idle{});
   CHECK(gate.all() == "w5 idle");
