@@ -177,6 +177,7 @@ nav:
       - Metrics: operations/metrics.md
       - Prometheus and Grafana: operations/monitoring.md
       - High availability: operations/failures.md
+      - What Weir deletes: operations/deletions.md
       - Upgrading Weir: operations/upgrading.md
 
   # The entries of these pages are generated while the site is built.
