@@ -66,6 +66,18 @@ class Submitting(ClusterTest):
         self.assertEqual(self.job("zwei größere-1")["status"], "finished")
         self.wait_until(lambda: "+I[hour, 9]" in self.weir("logs", "zwei größere"), "the row in the log")
 
+    def test_a_stopped_job_commits_no_overwrite(self):
+        self.start_nodes(1)
+        (self.folder / "set.sql").write_text(f"""
+            CREATE TABLE slow (n INT) WITH ('connector' = 'datagen', 'rows-per-second' = '5', 'number-of-rows' = '100000');
+            CREATE TABLE shown (n INT) WITH ('connector' = 'blackhole');
+            CREATE TABLE t (n INT) WITH ('connector' = 'filesystem', 'path' = '{self.folder}/t', 'format' = 'csv');
+            BEGIN STATEMENT SET; INSERT INTO shown SELECT * FROM slow; INSERT OVERWRITE t VALUES (1); END;""")
+        self.weir("submit", "set.sql", "--checkpoint-interval", "100ms")
+        self.wait_until(lambda: list(self.folder.glob("t/.overwrite/*/parts/part*")), "the staged file")
+        self.weir("stop", "1", "--wait")
+        self.assertEqual(list(self.folder.glob("t/part*")), [])
+
     def test_faults_and_passwords_are_refused_before_a_node_is_asked(self):
         self.environment["WEIR_NODE"] = free_addresses(1)[0]
         said = self.weir("submit", self.script("wrong.sql", "SELECT shops FROM sales;"), status=2)

@@ -2,6 +2,7 @@
 """INSERT OVERWRITE of local files: a table has its old rows or its new ones, however the job ends."""
 
 import itertools
+import os
 import shutil
 import subprocess
 import unittest
@@ -18,6 +19,10 @@ SLOWLY = "SET 'weir.source.rows-per-second' = '20';"
 def table(form="csv", parts="PARTITIONED BY (k)", more=""):
     return f"""SET 'execution.runtime-mode' = 'batch';
         CREATE TABLE t (n INT, k INT) {parts} WITH ('connector' = 'filesystem', 'path' = 't', 'format' = '{form}'{more});"""
+
+
+def other_table(name):
+    return table().replace(" t ", f" {name} ").replace("'t'", f"'{name}'")
 
 
 class Overwrite(ScriptTest):
@@ -119,6 +124,27 @@ class Overwrite(ScriptTest):
         self.assertEqual(self.run_on(script, 1, "--resume").wait(SECONDS), 0)
         self.assertEqual(self.numbers(), [0, 1])
         self.assertEqual(self.numbers(table().replace("'t'", "'c'")), list(range(900)))
+
+    def test_a_stopped_job_commits_no_overwrite_whose_own_input_has_ended(self):
+        self.fill(900)
+        shutil.copytree(self.folder / "t", self.folder / "links", copy_function=os.symlink)  # no comparison of paths reveals these
+        declared = table() + other_table("links") + other_table("archive")
+        lakes = {"delta": "'table-path' = 'd'", "iceberg": "'catalog-type' = 'hadoop', 'warehouse' = 'w'"} if has_module("parquet") else {}
+        declared += "".join(f"CREATE TABLE {name} (n INT, k INT) WITH ('connector' = '{name}', {more});" for name, more in lakes.items())
+        targets = ["t", *lakes]
+        overwrites = "".join(f"INSERT OVERWRITE {name} VALUES (-1, 0), (-1, 1);" for name in targets)
+        script = declared + f"BEGIN STATEMENT SET; INSERT INTO archive SELECT * FROM links; {overwrites} END;"
+        new_rows = declared + " UNION ALL ".join(f"SELECT n FROM {name} WHERE n < 0" for name in targets)
+        job = self.run_on(SLOWLY + script, 1)
+        self.wait_for(job, lambda: len(self.staged()) == 2 and len(list(self.folder.glob("archive/*/part-*"))) > 4, "archived rows")
+        job.terminate()
+        self.assertEqual(job.wait(SECONDS), 0, printed_by(job))
+        self.assertIn("has not changed the table", printed_by(job))
+        self.assertEqual(self.rows(new_rows), [])
+        self.assertEqual(self.run_on(script, 1, "--resume").wait(SECONDS), 0)
+        self.assertEqual(len(self.rows(new_rows)), 2 * len(targets))
+        self.assertEqual(self.numbers(), [-1, -1])
+        self.assertEqual(self.numbers(table().replace("'t'", "'archive'")), list(range(900)))
 
     def test_a_statement_set_that_swaps_partitions_is_refused(self):
         swap = "".join(f"INSERT OVERWRITE t PARTITION (k = {k}) SELECT n FROM t WHERE k <> {k};" for k in (0, 1))

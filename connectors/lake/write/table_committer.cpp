@@ -4,6 +4,7 @@
 #include <ranges>
 
 #include <weir/base/operator_warning.hpp>
+#include <weir/dataflow/job_completion.hpp>
 #include <weir/dataflow/late_publishing.hpp>
 #include <weir/dataflow/snapshot_context.hpp>
 #include <weir/lake/commit_markers.hpp>
@@ -35,7 +36,7 @@ void TableCommitter::seal(CheckpointId checkpoint) {
   for (auto& [order, group] : std::exchange(open_, {})) held_.push_back(std::move(group));
   flushes_.clear();
   const bool overwrites = options_.overwrites && !has_overwritten_;
-  const bool ends_input = input_ended_ && context_.last_snapshot();
+  const bool ends_input = input_ended_ && (overwrites ? finishes_job(context_) : context_.last_snapshot());
   if (overwrites ? !context_.last_snapshot() : held_.empty() && !ends_input) return;
   if (overwrites && !ends_input)
     return warn(context_.name(), "the job stops before the end of its input, so INSERT OVERWRITE has not changed the table");

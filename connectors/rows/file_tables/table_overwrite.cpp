@@ -5,6 +5,7 @@
 
 #include <weir/base/hash.hpp>
 #include <weir/base/operator_warning.hpp>
+#include <weir/dataflow/job_completion.hpp>
 #include <weir/tables/local_table.hpp>
 
 namespace weir::rows {
@@ -109,14 +110,14 @@ void TableOverwrite::finish() {
   if (phase_ == Phase::Writing && context_->watermark() == EventTime::max()) phase_ = Phase::Ended;
 }
 
-// A restart may read the old files again until the job ends.
+// Until the job has finished, any of its sources may still read the old files, under any path.
 void TableOverwrite::before_snapshot(CheckpointId checkpoint) {
-  if (phase_ == Phase::Writing && context_->last_snapshot())
-    warn(context_->name(), "the job stops before the end of its input, so INSERT OVERWRITE has not changed the table");
-  if (phase_ == Phase::Ended && context_->last_snapshot()) {
+  if (phase_ == Phase::Ended && finishes_job(*context_)) {
     phase_ = Phase::Sealed;
     sealed_by_ = checkpoint;
   }
+  if (phase_ != Phase::Sealed && context_->last_snapshot())
+    warn(context_->name(), "the job stops before the end of its input, so INSERT OVERWRITE has not changed the table");
   *stored_ = {static_cast<char>(phase_) + run_};
 }
 

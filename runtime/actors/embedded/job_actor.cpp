@@ -375,7 +375,7 @@ class Job final : private ChangeEnvironment {
     const Barrier& barrier = trigger.barrier;
     const bool wanted = barrier.mode == Barrier::Mode::Savepoint && barrier.afterwards == Barrier::Afterwards::GoOn;
     if (savepoint_ && wanted) savepoint_->checkpoint = barrier.checkpoint;
-    attempt_->tell_all(message::Trigger{barrier});
+    attempt_->tell_all(message::Trigger{barrier, trigger.stops});
   }
   void carry_out(effect::Commit& commit) {
     commit.manifest.completed_ms = options_.clock->now().ms;

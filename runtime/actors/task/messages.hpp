@@ -69,6 +69,7 @@ struct Credit {
 };
 struct Trigger {
   Barrier barrier;
+  bool stops = false;  // as in effect::Trigger
 };
 struct Complete {
   CheckpointId checkpoint;

@@ -21,6 +21,7 @@
 #include <weir/base/exception_text.hpp>
 #include <weir/base/text.hpp>
 #include <weir/dataflow/checkpoint_request.hpp>
+#include <weir/dataflow/job_completion.hpp>
 #include <weir/dataflow/late_publishing.hpp>
 #include <weir/dataflow/uploaded_checkpoints.hpp>
 
@@ -37,6 +38,7 @@ constexpr std::size_t kLargestBatch = BoundedStream::kLongestMessage - (1 << 20)
 
 class TaskShell final : public TaskEnvironment,
                         public LatePublishing,
+                        public JobCompletion,
                         public UploadedCheckpoints,
                         public CheckpointRequests,
                         public IngestHost,
@@ -205,7 +207,9 @@ class TaskShell final : public TaskEnvironment,
     });
   }
 
-  void trigger(const Barrier& barrier) {
+  void trigger(const message::Trigger& message) {
+    const Barrier& barrier = message.barrier;
+    has_job_finished_ = barrier.afterwards == Barrier::Afterwards::End && !message.stops;
     if (barrier.afterwards == Barrier::Afterwards::End) last_checkpoint_ = barrier.checkpoint;
     with_task([&](Task& task) { task.on_trigger(barrier); });
   }
@@ -324,6 +328,8 @@ class TaskShell final : public TaskEnvironment,
     if (!alarms_.set(time)) return;
     self_->delayed_send(self_, delay_until(time, now()), message::Tick{time});
   }
+  /// A barrier can arrive before its trigger, but only from a task that has not finished.
+  bool has_job_finished() const override { return has_job_finished_; }
   void still_publishing() override { still_publishing_ = true; }
   CheckpointId acknowledgeable(CheckpointId complete) override {
     acknowledges_ = true;
@@ -467,6 +473,7 @@ class TaskShell final : public TaskEnvironment,
   CheckpointId complete_ = 0;
   CheckpointId uploaded_ = message::Uploaded::kNoUploads;
   CheckpointId last_checkpoint_ = 0;  // with which the job ends
+  bool has_job_finished_ = false;
   bool acknowledges_ = false;         // the task's source is a CheckpointListener
   bool end_awaits_upload_ = false;
   Retirement retirement_ = Retirement::No;
@@ -487,7 +494,7 @@ caf::behavior task_actor(caf::event_based_actor* self, TaskActorOptions options)
       [shell](const message::Taken& taken) { shell->taken(taken.bytes); },
       [shell](const message::Wake&) { shell->wake(); },
       [shell](const message::Measure&) { shell->measure(); },
-      [shell](const message::Trigger& trigger) { shell->trigger(trigger.barrier); },
+      [shell](const message::Trigger& trigger) { shell->trigger(trigger); },
       [shell](const message::Uploaded& uploaded) { shell->uploaded(uploaded.checkpoint); },
       [shell](const message::Complete& complete) { shell->complete(complete.checkpoint); },
       [shell](const message::Abandon& abandon) { shell->with_task([&](Task& task) { task.on_abandoned(abandon.checkpoint); }); },

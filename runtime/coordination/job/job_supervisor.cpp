@@ -203,7 +203,7 @@ std::optional<ProcessingTime> JobSupervisor::next_event() const {
 void JobSupervisor::trigger(const Barrier& barrier, ProcessingTime now) {
   triggered_ = now;
   journal_->triggered(barrier.checkpoint, shape_.tasks.size(), now);
-  effects_.push_back(effect::Trigger{barrier});
+  effects_.emplace_back(effect::Trigger{barrier, stopping_});
 }
 
 void JobSupervisor::complete(CheckpointId checkpoint, ProcessingTime now) {

@@ -55,6 +55,7 @@ struct Go {
 };
 struct Trigger {
   Barrier barrier;
+  bool stops = false;  // the job ends with this checkpoint, but has not finished
 };
 /// Make the manifest durable, which completes its checkpoint: answered always, also when the attempt is over, by committed() or
 /// commit_failed().

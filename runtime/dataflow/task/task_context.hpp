@@ -9,6 +9,7 @@
 #include <weir/dataflow/change_report.hpp>
 #include <weir/dataflow/checkpoint_request.hpp>
 #include <weir/dataflow/ingest_target.hpp>
+#include <weir/dataflow/job_completion.hpp>
 #include <weir/dataflow/late_publishing.hpp>
 #include <weir/dataflow/late_records.hpp>
 #include <weir/dataflow/memory_limit.hpp>
@@ -26,6 +27,7 @@ class Task::Context final : public OperatorContext,
                             public SnapshotContext,
                             public AwaitedBarrier,
                             public LatePublishing,
+                            public JobCompletion,
                             public UploadedCheckpoints,
                             public IngestHost,
                             public CheckpointRequests,
@@ -94,6 +96,10 @@ class Task::Context final : public OperatorContext,
   }
   bool last_snapshot() const override { return task_.last_snapshot_; }
   bool is_savepoint() const override { return task_.snapshot_ && task_.snapshot_->barrier.exact(); }
+  bool has_job_finished() const override {
+    const auto* environment = dynamic_cast<const JobCompletion*>(&task_.environment_);
+    return environment == nullptr || environment->has_job_finished();
+  }
   void still_publishing() override {
     if (auto* environment = dynamic_cast<LatePublishing*>(&task_.environment_)) environment->still_publishing();
   }
