@@ -20,6 +20,7 @@
 #include <weir/shell/script_source.hpp>
 #include <weir/shell/state_changes.hpp>
 #include <weir/shell/stored_catalogs.hpp>
+#include <weir/tables/trial_files.hpp>
 
 namespace weir::shell {
 namespace {
@@ -105,7 +106,9 @@ ScriptRun::ScriptRun(const sql::Script& script, std::vector<std::string> words, 
   if (!line) return;
   explains_ = line->wanted == CommandLine::Wanted::Explain;
   rows::TableConnectors connectors = python.connectors();
-  connectors.rows_to = Options(line->job_options).get(kRowsTo, {.fallback = ""});
+  rows_to_ = Options(line->job_options).get(kRowsTo, {.fallback = ""});
+  if (given_.contains(kRowsTo) && rows_to_.empty()) throw Failure("--rows-to needs a directory");
+  if (is_trial()) connectors.trial = rows::trial_into_files(rows_to_);
   const auto plan = [&](const sql::Script& planned) {
     const Options options(line->job_options, explains_ ? Options::Mode::Explain : Options::Mode::Run);
     try {
@@ -321,7 +324,7 @@ bool ScriptRun::will_be_refused() const {
 }
 
 void ScriptRun::change_catalog(const sql::CatalogStep& change) {
-  if (given_.contains(kRowsTo)) return;
+  if (is_trial()) return;
   change.apply();
   planned_.catalogs += change.receipt;
   store_catalogs();

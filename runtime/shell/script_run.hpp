@@ -40,6 +40,7 @@ class ScriptRun {
   /// Whether the command line has this option of the engine. A placeholder of the same name takes precedence.
   bool has_option(const std::string& name) const;
   bool has_own_directory() const { return !has_option("state-dir") && !has_option("checkpoint-dir"); }
+  bool is_trial() const { return !rows_to_.empty(); }
   RunOptions run_options(const sql::ScriptSettings& settings);
   bool keeps_temporary_checkpoints(const sql::ScriptSettings& settings) const;
   std::vector<std::string> options_of_settings(const sql::ScriptSettings& settings) const;
@@ -66,6 +67,7 @@ class ScriptRun {
   std::vector<std::string> accepted_;
   Options described_;
   std::string help_;
+  std::string rows_to_;
   bool explains_ = false;
   std::string directory_name_;  // the subdirectory of the script's checkpoint directory
   sql::PlannedScript planned_;

@@ -99,6 +99,7 @@ class HttpConnector final : public TableConnector {
     if (facts.has_lookup) facts.metadata = http_lookup_metadata();
     return facts;
   }
+  void check_trial(const TableSpec& /*table*/) const override {}
   GraphNode source(const TableSpec& table, const ReadPlan& plan) const override {
     if (name_ != "http") table.options.refuse("connector", "must be 'http' to read the table outside of a lookup join");
     for (const FieldPath& path : plan.columns) {

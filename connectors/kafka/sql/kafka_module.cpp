@@ -90,11 +90,13 @@ class KafkaConnector final : public TableConnector {
     facts.bounded = kafka_reading_of(kind_, table.options).bounded();
     return facts;
   }
+  void check_trial(const TableSpec& /*table*/) const override {}
   GraphNode source(const TableSpec& table, const ReadPlan& plan) const override {
-    const auto reading_of = [kind = kind_, options = table.options](BadRows bad_rows) {
+    const auto reading_of = [kind = kind_, options = table.options, is_trial = plan.is_trial](BadRows bad_rows) {
       KafkaReading reading = kafka_reading_of(kind, options);
       reading.cluster = cluster_for_reading(options);
       reading.errors.rows = bad_rows;
+      if (is_trial) reading.commit = KafkaCommit::Never;
       return reading;
     };
     GraphNode node = message_source<TopicReader>(table, topic_scan_of(kind_, table), plan, reading_of);

@@ -15,6 +15,7 @@ class LakeConnector final : public TableConnector {
 
   SourceProperties reading(const TableSpec& table) const override { return lake_source_properties(format_, table); }
   std::shared_ptr<const TableStatistics> statistics(const TableSpec& table) const override { return lake_statistics(format_, table); }
+  void check_trial(const TableSpec& /*table*/) const override {}
   GraphNode source(const TableSpec& table, const ReadPlan& plan) const override { return lake_source(format_, table, plan); }
 
   SinkProperties writing(const TableSpec& table) const override { return lake_sink_properties(format_, table); }

@@ -67,6 +67,8 @@ class MySqlCdcConnector final : public TableConnector {
             .transactional = true};
   }
 
+  /// The server keeps no position, and each connection has a random server ID, so it displaces no other reader.
+  void check_trial(const TableSpec& /*table*/) const override {}
   GraphNode source(const TableSpec& table, const ReadPlan& plan) const override { return shared_source({TableRead{table, plan}}); }
 
   GraphNode shared_source(const std::vector<TableRead>& reads) const override {

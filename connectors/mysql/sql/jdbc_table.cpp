@@ -103,6 +103,7 @@ class MySqlJdbcConnector final : public TableConnector {
     return {.bounded = true, .has_lookup = true};
   }
 
+  void check_trial(const TableSpec& /*table*/) const override {}
   GraphNode source(const TableSpec& table, const ReadPlan& plan) const override {
     const JdbcTarget target = jdbc_target(table);
     const PickedColumns picked(plan.columns, {}, 0);

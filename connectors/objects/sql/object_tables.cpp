@@ -64,6 +64,7 @@ class ObjectConnector final : public TableConnector {
   OptionRules options(const TableSpec& table) const override { return store_options(table.options); }
 
   SourceProperties reading(const TableSpec& table) const override { return FileTable(table).properties(object_metadata()); }
+  void check_trial(const TableSpec& /*table*/) const override {}
   GraphNode source(const TableSpec& table, const ReadPlan& plan) const override {
     GraphNode node = source_node([scan = FileScan(FileTable(table), plan)] { return std::make_unique<TableObjects>(scan); });
     node.rereadable = true;

@@ -169,6 +169,9 @@ class ParquetConnector final : public TableConnector {
     return is_elsewhere(table.options) ? nullptr : estimate_from_footers(table);
   }
 
+  void check_trial(const TableSpec& table) const override {
+    if (!is_elsewhere(table.options)) check_local_trial(table.options);
+  }
   GraphNode source(const TableSpec& table, const ReadPlan& plan) const override {
     const ParquetScan scan(table, plan);
     if (is_elsewhere(table.options)) {

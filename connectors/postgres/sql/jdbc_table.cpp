@@ -56,6 +56,7 @@ class JdbcConnector final : public TableConnector {
     jdbc_address(table.options);
     return {.bounded = true, .has_lookup = true, .has_vector_search = true};
   }
+  void check_trial(const TableSpec& /*table*/) const override {}
   GraphNode source(const TableSpec& table, const ReadPlan& plan) const override { return jdbc_scan(table, plan); }
 
   LookupFactory lookup(const TableSpec& table, const LookupPlan& plan) const override {

@@ -66,6 +66,9 @@ class QueueConnector : public TableConnector {
     facts.consumes = scan.consumes;
     return facts;
   }
+  void check_trial(const TableSpec& table) const override {
+    if (!reading(table).consumes.empty()) TableConnector::check_trial(table);
+  }
   GraphNode source(const TableSpec& table, const ReadPlan& plan) const override {
     const QueueScan scan = scan_of_(table);
     GraphNode node = message_source<QueueSplit>(table, {{scan.payload}, scan.metadata}, plan, [scan](BadRows bad_rows) {

@@ -109,6 +109,7 @@ class DatagenConnector final : public TableConnector {
     return std::make_shared<TableStatistics>(TableStatistics{static_cast<double>(*generating.rows), mapped(generating.fields, of_field)});
   }
 
+  void check_trial(const TableSpec& /*table*/) const override {}
   GraphNode source(const TableSpec& table, const ReadPlan& plan) const override {
     const Generating generating(table);
     const auto open = [generating, plan](const std::string& split, const SplitPosition& from, OperatorContext& context) {

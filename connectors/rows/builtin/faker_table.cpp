@@ -142,6 +142,7 @@ class FakerConnector final : public TableConnector {
     return {.changes = upserts ? RowChanges::Upserts : RowChanges::Appends, .bounded = bounded, .has_lookup = true};
   }
 
+  void check_trial(const TableSpec& /*table*/) const override {}
   GraphNode source(const TableSpec& table, const ReadPlan& plan) const override {
     FakerSchedule::Options schedule = faker_schedule_of(table.options);
     schedule.records_per_second = slower_rate(schedule.records_per_second, plan.rows_per_second);

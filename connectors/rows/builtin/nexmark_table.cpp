@@ -203,6 +203,7 @@ class NexmarkConnector final : public TableConnector {
     return facts;
   }
 
+  void check_trial(const TableSpec& /*table*/) const override {}
   GraphNode source(const TableSpec& table, const ReadPlan& plan) const override {
     const auto open = [reading = event_reading(table, plan)](const std::string& split, const SplitPosition& from,
                                                              OperatorContext& context) {

@@ -106,7 +106,7 @@ class PythonSource final : public AnySource, public LogSplits, public Checkpoint
 
   std::unique_ptr<AnySplitReader> open_any(const std::string& split, const SplitPosition& from, OperatorContext& /*context*/) override {
     const MessageReader answer = link().ask(python_event("start").add(split).add_number(from.offset).add(unopened_[split]));
-    commits_ = answer.at_end();
+    commits_ = answer.at_end() && !spec_.plan.is_trial;
     unopened_.erase(split);
     opened_.insert(split);
     return std::make_unique<PythonPartition>(spec_, link(), split, from.offset);
@@ -144,7 +144,7 @@ class PythonSource final : public AnySource, public LogSplits, public Checkpoint
   std::set<std::string> opened_;
   std::map<std::string, std::string> unopened_;  // restored positions
   std::vector<StoredPosition>* stored_ = nullptr;
-  bool commits_ = false;  // the source has commit(), and this task has opened a partition
+  bool commits_ = false;  // the source has commit(), this task has opened a partition, and the run is no trial
 };
 
 }  // namespace

@@ -16,6 +16,7 @@ class PythonConnector final : public TableConnector {
 
   OptionRules options(const TableSpec& table) const override;
   SourceProperties reading(const TableSpec& table) const override;
+  void check_trial(const TableSpec& /*table*/) const override {}
   GraphNode source(const TableSpec& table, const ReadPlan& plan) const override;
   SinkProperties writing(const TableSpec& table) const override;
   GraphNode sink(const TableSpec& table, const WritePlan& plan) const override;

@@ -61,6 +61,7 @@ class SocketRowWriter final : public RowWriter {
 class SocketConnector final : public TableConnector {
  public:
   SourceProperties reading(const TableSpec& table) const override { return MessageScan{{socket_table_of(table).payload}}.facts(); }
+  void check_trial(const TableSpec& /*table*/) const override {}
   GraphNode source(const TableSpec& table, const ReadPlan& plan) const override {
     const SocketTable socket = socket_table_of(table);
     const auto on_close = table.options.enabled("reconnect") ? SocketLines::OnClose::Reconnect : SocketLines::OnClose::End;

@@ -118,6 +118,4 @@ MirrorGraph mirror_graph(MirrorSpec spec, const Options& job_options) {
   return made;
 }
 
-bool has_mirror(const JobGraph& graph) { return std::ranges::count(graph.edges, &record_type<DatabaseChange>(), &GraphEdge::type) > 0; }
-
 }  // namespace weir::rows

@@ -35,6 +35,4 @@ void check_table_pattern(const std::string& pattern);
 /// Declares the live option in `job_options`. Throws TableError.
 MirrorGraph mirror_graph(MirrorSpec spec, const Options& job_options);
 
-bool has_mirror(const JobGraph& graph);
-
 }  // namespace weir::rows

@@ -91,6 +91,7 @@ class FilesystemConnector final : public TableConnector {
 
   std::shared_ptr<const TableStatistics> statistics(const TableSpec& table) const override { return statistics_of_text_files(table); }
 
+  void check_trial(const TableSpec& table) const override { check_local_trial(table.options); }
   GraphNode source(const TableSpec& table, const ReadPlan& plan) const override {
     GraphNode node = source_node([scan = FileScan(FileTable(table), plan)] { return std::make_unique<TableFileSource>(scan); });
     node.reads = {local_path(table.options)};

@@ -35,6 +35,11 @@ std::string local_path(const TableOptions& options) {
   return path;
 }
 
+void check_local_trial(const TableOptions& options) {
+  if (std::error_code unknown; std::filesystem::is_other(local_path(options), unknown))
+    refuse_trial("its path is a pipe or a device, which reading would consume", "path");
+}
+
 std::optional<Regex> path_pattern(const TableOptions& options) {
   const auto text = options.text("source.path.regex-pattern");
   if (!text) return std::nullopt;

@@ -19,6 +19,8 @@ std::string eight_hex_digits(std::uint64_t number);
 
 /// These two throw TableError.
 std::string local_path(const TableOptions& options);
+/// TableConnector::check_trial() for local files. It rejects pipes and devices.
+void check_local_trial(const TableOptions& options);
 std::optional<Regex> path_pattern(const TableOptions& options);
 
 // These three look at the disk.

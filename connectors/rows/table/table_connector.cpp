@@ -46,6 +46,15 @@ SourceProperties TableConnector::reading(const TableSpec& table) const {
   throw TableError({.option = "connector"}, connector_of(table) + " can only be written to");
 }
 
+void refuse_trial(const std::string& reason, const std::string& option) {
+  throw TableError({.option = option}, "cannot be previewed or read in a trial run, since " + reason);
+}
+
+void TableConnector::check_trial(const TableSpec& table) const {
+  const std::string consumed = reading(table).consumes;
+  refuse_trial(consumed.empty() ? connector_of(table) + " has no trial mode" : "reading it would consume " + consumed);
+}
+
 GraphNode TableConnector::source(const TableSpec& table, const ReadPlan& /*plan*/) const {
   throw TableError({.option = "connector"}, connector_of(table) + " cannot be read as a stream");
 }
@@ -68,7 +77,7 @@ GraphNode TableConnector::sink(const TableSpec& table, const WritePlan& /*plan*/
 }
 
 ConnectedTable::ConnectedTable(TableSpec table, const TableConnectors& connectors)
-    : table_(std::move(table)), rows_to_(connectors.rows_to), rows_per_second_(connectors.rows_per_second) {
+    : table_(std::move(table)), trial_(connectors.trial), rows_per_second_(connectors.rows_per_second) {
   const std::string key = table_.options.has("connector.type") && !table_.options.has("connector") ? "connector.type" : "connector";
   name_ = table_.options.required(key);
   connector_ = find_connector(table_, key, connectors);
@@ -96,19 +105,22 @@ SourceProperties ConnectedTable::reading() const {
   return facts;
 }
 
+ReadPlan ConnectedTable::plan_for_run(const TableSpec& table, ReadPlan plan) const {
+  if (plan.rows_per_second == 0) plan.rows_per_second = rows_per_second_;
+  plan.is_trial = trial_.has_value();
+  if (plan.is_trial) connector_->check_trial(table);
+  return plan;
+}
+
 GraphNode ConnectedTable::source(const ReadPlan& plan) const {
-  ReadPlan paced = plan;
-  if (paced.rows_per_second == 0) paced.rows_per_second = rows_per_second_;
-  GraphNode node = connector_->source(table_, paced);
+  GraphNode node = connector_->source(table_, plan_for_run(table_, plan));
   if (!node.parallelism) node.parallelism = tasks_of(table_.options, "scan.parallelism");
   node.transactional = connector_->reading(table_).transactional;
   return node;
 }
 
 GraphNode ConnectedTable::shared_source(std::vector<TableRead> reads) const {
-  for (TableRead& read : reads) {
-    if (read.plan.rows_per_second == 0) read.plan.rows_per_second = rows_per_second_;
-  }
+  for (TableRead& read : reads) read.plan = plan_for_run(read.table, std::move(read.plan));
   GraphNode node = connector_->shared_source(reads);
   node.transactional = connector_->reading(table_).transactional;
   return node;
@@ -123,7 +135,7 @@ SinkProperties ConnectedTable::writing() const {
     if (column.metadata && !column.is_virtual) require_metadata(column, facts.metadata, name_, "write");
   }
   facts.only_final = table_.options.is("changes", "final");
-  if (!rows_to_.empty() && facts.takes != RowChanges::Appends) {  // files of changes can be folded without knowing a key
+  if (is_redirected() && facts.takes != RowChanges::Appends) {  // a retracting changelog can be folded without knowing a key
     facts.by_key = facts.by_key || facts.takes == RowChanges::Upserts;
     facts.takes = RowChanges::Changes;
     facts.takes_any = false;
@@ -132,21 +144,7 @@ SinkProperties ConnectedTable::writing() const {
 }
 
 GraphNode ConnectedTable::sink(const WritePlan& plan) const {
-  if (!rows_to_.empty()) {
-    TableSpec files{.name = table_.name, .columns = {}};
-    std::uint32_t written = 0;
-    for (const TableColumn& column : table_.columns) {
-      if (!column.is_virtual) files.columns.push_back({column.name, plan.type->fields().at(written++).type});
-    }
-    std::string folder = table_.name;
-    std::ranges::replace(folder, '/', '_');
-    files.options.set("connector", "filesystem");
-    files.options.set("path", rows_to_ + "/" + folder);
-    files.options.set("format", plan.changes == RowChanges::Appends ? "json" : "debezium-json");
-    WritePlan appended = plan;
-    appended.overwrites = false;
-    return ConnectedTable(std::move(files), builtin_connectors()).sink(appended);
-  }
+  if (is_redirected()) return trial_->sink(table_, plan);
   GraphNode node = connector_->sink(table_, plan);
   if (!node.parallelism) node.parallelism = tasks_of(table_.options, "sink.parallelism");
   if (std::string database = connector_->writing(table_).database; !database.empty()) node.commit_group = std::move(database);

@@ -4,7 +4,7 @@
 //   const SourceProperties facts = table.reading();
 //   GraphNode node = table.source({.columns = {{0}, {3, 2}}, .type = type});     the planner names it
 //
-// All functions throw TableError for what cannot run. Only statistics() looks at a file or a server; the others leave that to the job.
+// All functions throw TableError for what cannot run. Only statistics() reads a file or a server; the others leave that to the job.
 // Connectors have no state and serve any thread.
 #pragma once
 
@@ -100,6 +100,7 @@ struct ReadPlan {
   double rows_per_second = 0;                       // of each split; 0: as many as it can
   std::shared_ptr<const ScanFilters> filters = {};  // null if there are none; shared by the copies of this value
   bool in_order = false;                            // the query reads the rows as changes, so files are read one after another
+  bool is_trial = false;                            // the source must keep the promise of TableConnector::check_trial()
 };
 
 /// One scan of a source that reads several tables.
@@ -166,6 +167,9 @@ class TableConnector {
   virtual SourceProperties reading(const TableSpec& table) const;
   /// Returns null if nothing is known, also if the files cannot be read. Takes a bounded time.
   virtual std::shared_ptr<const TableStatistics> statistics(const TableSpec& /*table*/) const { return nullptr; }
+  /// Throws unless a Trial may read the table, and by default always. A connector that returns promises that a source with
+  /// ReadPlan::is_trial commits and acknowledges nothing, disturbs no other reader, and leaves nothing behind, even if it is killed.
+  virtual void check_trial(const TableSpec& table) const;
   virtual GraphNode source(const TableSpec& table, const ReadPlan& plan) const;
   /// For one or more scans with the same SourceProperties::shared_source. A table may be among them more than once.
   virtual GraphNode shared_source(const std::vector<TableRead>& reads) const;
@@ -175,13 +179,22 @@ class TableConnector {
 };
 using TableConnectorPtr = std::shared_ptr<const TableConnector>;  // owned by lists and by tables
 
+/// A run that reads the real sources, but has no effect on them or on the sinks: --rows-to, a preview or a shadow run. A value.
+struct Trial {
+  /// Replaces every sink, including those of dead letters, and receives appends or a retracting changelog. If it is empty, the plan is that
+  /// of the real job, and the caller must replace the sinks in the graph.
+  std::function<GraphNode(const TableSpec& table, const WritePlan& plan)> sink = {};
+};
+
+/// For TableConnector::check_trial(). `reason` continues "since": "reading it would consume the queue 'orders'".
+[[noreturn]] void refuse_trial(const std::string& reason, const std::string& option = "connector");
+
 /// The connectors that a program has. A value.
 struct TableConnectors {
   std::map<std::string, TableConnectorPtr> by_name;
   /// Asked for a table whose connector is not listed, and for a 'filesystem' whose path is a URL of another store. Null if there is none.
   std::function<TableConnectorPtr(const TableSpec& table)> load = {};
-  /// If not empty, nothing goes to any sink: what it would get is written to files in a folder of its name below this one.
-  std::string rows_to = {};
+  std::optional<Trial> trial = {};
   double rows_per_second = 0;  // for the ReadPlans that have none
 };
 
@@ -210,10 +223,14 @@ class ConnectedTable {
   GraphNode sink(const WritePlan& plan) const;
 
  private:
+  /// Adds what the run decides for all scans: the rate and the trial mode.
+  ReadPlan plan_for_run(const TableSpec& table, ReadPlan plan) const;
+  bool is_redirected() const { return trial_ && trial_->sink; }
+
   TableSpec table_;
   std::string name_;
   TableConnectorPtr connector_;
-  std::string rows_to_;
+  std::optional<Trial> trial_;
   double rows_per_second_;
   std::vector<OptionNotice> notices_;
 };

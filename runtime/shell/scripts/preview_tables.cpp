@@ -1,7 +1,6 @@
 #include <weir/shell/preview_tables.hpp>
 
 #include <algorithm>
-#include <filesystem>
 #include <utility>
 
 #include <weir/base/hex.hpp>
@@ -9,8 +8,6 @@
 #include <weir/rows/characters.hpp>
 #include <weir/rows/value_text.hpp>
 #include <weir/rows/view_rows.hpp>
-#include <weir/shell/script_source.hpp>
-#include <weir/tables/mirror_graph.hpp>
 #include <weir/tables/table_nodes.hpp>
 
 namespace weir::shell {
@@ -91,82 +88,17 @@ GraphNode preview_node(const std::string& name, PreviewedSink sink, PreviewRows&
   return rows::sink_node(name, [sink = std::move(sink), &shown] { return std::make_unique<PreviewWriter>(sink, shown); });
 }
 
-/// Reading a pipe, a device or a socket would consume its data.
-void refuse_special_file(const std::string& path) {
-  if (path.find("://") != std::string::npos && !path.starts_with("file:")) return;
-  std::error_code unknown;
-  if (!std::filesystem::is_other(local_path(path, "'path'"), unknown)) return;
-  throw rows::TableError({.option = "path"}, "cannot be previewed, since its path is a pipe or a device, which reading would consume");
-}
-
-class PreviewConnector final : public rows::TableConnector {
- public:
-  PreviewConnector(rows::TableConnectorPtr real, PreviewRows& shown) : real_(std::move(real)), shown_(shown) {}
-
-  rows::OptionRules options(const rows::TableSpec& table) const override { return real_->options(table); }
-  rows::SourceProperties reading(const rows::TableSpec& table) const override { return real_->reading(table); }
-  std::shared_ptr<const rows::TableStatistics> statistics(const rows::TableSpec& table) const override { return real_->statistics(table); }
-  rows::LookupFactory lookup(const rows::TableSpec& table, const rows::LookupPlan& plan) const override {
-    return real_->lookup(table, plan);
-  }
-
-  GraphNode source(const rows::TableSpec& table, const rows::ReadPlan& plan) const override {
-    refuse_consuming(table);
-    const std::string connector = table.options.text("connector").value_or("");
-    if (connector == "filesystem") refuse_special_file(table.options.text("path").value_or(""));
-    rows::TableSpec traceless = table;
-    if (connector.ends_with("kafka")) traceless.options.set("properties.commit.offsets.on.checkpoint", "false");
-    return real_->source(traceless, plan);
-  }
-
-  GraphNode shared_source(const std::vector<rows::TableRead>& reads) const override {
-    for (const rows::TableRead& read : reads) refuse_consuming(read.table);
-    return real_->shared_source(reads);
-  }
-
-  /// The preview rejects the same queries as the real table. Upserts become a retracting changelog, which can be read without knowing the
-  /// key.
-  rows::SinkProperties writing(const rows::TableSpec& table) const override {
-    rows::SinkProperties properties = real_->writing(table);
-    if (properties.takes == rows::RowChanges::Appends) return properties;
-    properties.by_key = properties.by_key || properties.takes == rows::RowChanges::Upserts;
-    properties.takes = rows::RowChanges::Changes;
-    properties.takes_any = false;
-    return properties;
-  }
-
-  GraphNode sink(const rows::TableSpec& table, const rows::WritePlan& plan) const override {
-    GraphNode node = preview_node(plan.name, {{.name = plan.name}, plan.type->fields(), plan.key, table.zone}, shown_);
-    node.parallelism = 1;
-    return node;
-  }
-
- private:
-  void refuse_consuming(const rows::TableSpec& table) const {
-    if (const std::string consumed = real_->reading(table).consumes; !consumed.empty()) {
-      throw rows::TableError({.option = "connector"}, "cannot be previewed, since reading it would consume " + consumed);
-    }
-  }
-
-  rows::TableConnectorPtr real_;
-  PreviewRows& shown_;
-};
-
 }  // namespace
 
-rows::TableConnectors preview_connectors(const rows::TableConnectors& real, PreviewRows& shown) {
-  rows::TableConnectors guarded;
-  for (const auto& [name, connector] : real.by_name) guarded.by_name[name] = std::make_shared<PreviewConnector>(connector, shown);
-  guarded.load = [load = real.load, &shown](const rows::TableSpec& table) -> rows::TableConnectorPtr {
-    rows::TableConnectorPtr loaded = load(table);
-    return loaded ? std::make_shared<PreviewConnector>(std::move(loaded), shown) : nullptr;
-  };
-  return guarded;
+rows::Trial preview_trial(PreviewRows& shown) {
+  return {[&shown](const rows::TableSpec& table, const rows::WritePlan& plan) {
+    GraphNode node = preview_node(plan.name, {{.name = plan.name}, plan.type->fields(), plan.key, table.zone}, shown);
+    node.parallelism = 1;
+    return node;
+  }};
 }
 
 void preview_views(JobGraph& graph, PreviewRows& shown) {
-  if (rows::has_mirror(graph))
-    throw PermanentFailure("CREATE DATABASE ... AS DATABASE cannot be previewed, since it would write to its target");
   for (GraphNode& node : graph.nodes) {
     if (node.kind != GraphNode::Kind::Sink || !node.name.starts_with(kViewPrefix)) continue;
     const std::unique_ptr<Operator> made = node.make();

@@ -1,5 +1,4 @@
-// A preview must have no effects outside its process. It uses the real connectors through a wrapper that never creates a sink, keeps Kafka
-// from committing offsets, and rejects during planning any source whose reads consume data.
+// The outputs of a preview, which is a trial (table_connector.hpp) that returns its rows to the client.
 #pragma once
 
 #include <weir/graph/job_graph.hpp>
@@ -8,8 +7,8 @@
 
 namespace weir::shell {
 
-/// Redirects the rows of every sink to `shown`, which must outlive the connectors and their jobs.
-rows::TableConnectors preview_connectors(const rows::TableConnectors& real, PreviewRows& shown);
+/// Redirects the rows of every sink to `shown`, which must outlive the trial and its jobs.
+rows::Trial preview_trial(PreviewRows& shown);
 
 /// Materialized views have no connector, so this redirects their changes from state to `shown`.
 void preview_views(JobGraph& graph, PreviewRows& shown);

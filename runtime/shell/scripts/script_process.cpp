@@ -46,7 +46,9 @@ class PreviewRun {
       : request_(request), channel_(channel), shown_(request.rows.value()) {}
 
   void run() {
-    ScriptReport report = report_script(request_, ScriptUse::Preview, preview_connectors(table_connectors(), shown_));
+    rows::TableConnectors connectors = table_connectors();
+    connectors.trial = preview_trial(shown_);
+    ScriptReport report = report_script(request_, ScriptUse::Preview, connectors);
     api::PreviewInfo planned{.errors = std::move(report.info.errors), .notices = std::move(report.info.notices)};
     if (!planned.errors.empty()) planned.status = "failed";
     if (report.graphs.size() > 1)

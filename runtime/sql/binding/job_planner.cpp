@@ -166,7 +166,8 @@ void JobPlanner::add_view(const CatalogEntryPtr& view, const Catalog& catalog, c
 }
 
 void JobPlanner::add_mirror(PlannedMirror mirror, const ScriptSettings& settings) {
-  if (!parts_->connectors.rows_to.empty()) throw SqlError(mirror.location, "a mirror cannot write to the files of --rows-to");
+  if (parts_->connectors.trial)
+    throw SqlError(mirror.location, "a mirror cannot be previewed or run with --rows-to or --shadow, since it would write to its target");
   parts_->set_whole_transactions(settings);
   parts_->notices.insert(parts_->notices.end(), mirror.notices.begin(), mirror.notices.end());
   parts_->mirrors.push_back(std::move(mirror));

@@ -20,6 +20,7 @@ class StandInConnector final : public rows::TableConnector {
     return {.takes = rows::RowChanges::Changes, .takes_any = true, .metadata = declared_metadata(table), .can_overwrite = true};
   }
 
+  void check_trial(const rows::TableSpec& /*table*/) const override {}
   GraphNode source(const rows::TableSpec&, const rows::ReadPlan&) const override { return rows::source_node(cannot_run<AnySource>); }
   rows::LookupFactory lookup(const rows::TableSpec&, const rows::LookupPlan&) const override { return cannot_run<rows::TableLookup>; }
   GraphNode sink(const rows::TableSpec&, const rows::WritePlan& plan) const override {

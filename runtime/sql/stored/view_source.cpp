@@ -150,6 +150,7 @@ class RemoteViewConnector final : public rows::TableConnector {
     throw rows::TableError("a materialized view can only be read");
   }
 
+  void check_trial(const rows::TableSpec& /*table*/) const override {}
   GraphNode source(const rows::TableSpec& table, const rows::ReadPlan& plan) const override {
     RemoteView view{job_of(table), catalog_.use(CatalogObject::Kind::Table, {table.name})->name.text, {}};
     rows::ReadPlan narrowed = plan;
