@@ -64,6 +64,12 @@ concept RereadableSource = FileReading<S> || requires {
 template <class S>
 concept TransactionalSource = requires { requires S::transactional; };
 
+/// A source whose server discards the input that it acknowledges at checkpoints.
+template <class S>
+concept AcknowledgingSource = requires(const S& description) {
+  { description.acknowledges() } -> std::same_as<Acknowledges>;
+};
+
 /// Owns the graph that its streams refer to: neither copied nor moved.
 class Pipeline {
  public:
@@ -88,6 +94,7 @@ class Pipeline {
       if constexpr (TimelessSource<S>) graph_.nodes[node].times = GraphNode::Times::None;
       graph_.nodes[node].rereadable = RereadableSource<S>;
       graph_.nodes[node].transactional = TransactionalSource<S>;
+      if constexpr (AcknowledgingSource<S>) graph_.nodes[node].acknowledges = held.get().acknowledges();
       if constexpr (RejectingSource<S>) {
         using Made = SourceStream<T, typename S::Rejected>;
         return Made(Stream<T>(graph_, node, 0), held.get().emits_rejected() ? Made::Bad::Emitted : Made::Bad::Dropped);

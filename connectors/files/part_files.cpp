@@ -333,7 +333,7 @@ void PartFiles::on_processing_time(ProcessingTime now) {
 void PartFiles::before_snapshot(CheckpointId checkpoint) {
   claim_.before_snapshot(checkpoint);
   const auto* snapshot = dynamic_cast<const SnapshotContext*>(context_);
-  if (context_->last_snapshot() || (snapshot && snapshot->is_savepoint())) finish();
+  if (context_->last_snapshot() || (snapshot && (snapshot->is_savepoint() || snapshot->flushes()))) finish();
   PartLane& lane = own_lane();
   for (StoredPart& part : lane.rolled) {
     if (part.checkpoint == 0) part.checkpoint = checkpoint;

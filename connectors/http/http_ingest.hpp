@@ -7,6 +7,7 @@
 #pragma once
 
 #include <weir/dataflow/checkpoint_listener.hpp>
+#include <weir/graph/job_graph.hpp>
 #include <weir/http/body_source.hpp>
 #include <weir/http/receipts.hpp>
 
@@ -77,6 +78,7 @@ struct HttpIngest {
         http::IngestTransport::Options{http::framing_of(format, codec), max_request_bytes, key_retention, errors}, format, codec);
   }
   bool emits_rejected() const { return errors.rows == BadRows::Collect; }
+  static Acknowledges acknowledges() { return Acknowledges::IfCheckpointed; }
 };
 
 }  // namespace weir

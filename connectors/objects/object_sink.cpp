@@ -109,7 +109,7 @@ void ObjectParts::on_processing_time(ProcessingTime now) {
 
 void ObjectParts::before_snapshot(CheckpointId checkpoint) {
   const auto* snapshot = dynamic_cast<const SnapshotContext*>(context_);
-  if (context_->last_snapshot() || (snapshot != nullptr && snapshot->is_savepoint())) {
+  if (context_->last_snapshot() || (snapshot != nullptr && (snapshot->is_savepoint() || snapshot->flushes()))) {
     close_all();
     uploader_->await_uploads();
   } else {

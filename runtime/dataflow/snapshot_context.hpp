@@ -11,6 +11,10 @@ class SnapshotContext {
 
   /// Within before_snapshot: whether the checkpoint is a savepoint.
   virtual bool is_savepoint() const = 0;
+  /// Whether input is acknowledged although the checkpoint is temporary, so that a sink must publish all its rows with it.
+  virtual bool flushes() const { return false; }
+  /// Within before_snapshot: the sink cannot do that this time, so the input is acknowledged with a later checkpoint.
+  virtual void postpone_flush() {}
 };
 
 }  // namespace weir

@@ -96,6 +96,7 @@ const GraphEdge& final_edge(const JobGraph& graph, const GraphEdge& edge) {
 }
 
 std::optional<Duration> implied_checkpoint_interval(const JobGraph& graph) {
+  if (std::ranges::count(graph.nodes, Acknowledges::Always, &GraphNode::acknowledges) > 0) return kImpliedInterval;
   const auto needs_checkpoints = [](const GraphNode& node) { return node.commit_group || node.name.starts_with(kViewPrefix); };
   if (!keeps_transactions_whole(graph) || std::ranges::none_of(graph.nodes, needs_checkpoints)) return std::nullopt;
   return kImpliedInterval;

@@ -21,7 +21,7 @@ void join_commit_groups(JobGraph& graph);
 /// Returns the edge that delivers the records of `edge` to the operator for which the job's author meant them.
 const GraphEdge& final_edge(const JobGraph& graph, const GraphEdge& edge);
 
-/// The checkpoint interval for a job that has none, if its sinks or views need checkpoints to keep transactions whole.
+/// The checkpoint interval for a job that has none, if it needs checkpoints to keep transactions whole or to acknowledge its input.
 std::optional<Duration> implied_checkpoint_interval(const JobGraph& graph);
 
 }  // namespace weir

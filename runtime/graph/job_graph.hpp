@@ -53,6 +53,13 @@ struct WrittenFiles {
   std::string path;
 };
 
+/// Whether a source makes its server discard the input that a checkpoint covers; see acknowledged_input.hpp.
+enum class Acknowledges : std::uint8_t {
+  Never,
+  IfCheckpointed,
+  Always,  // the server would stop sending otherwise, so the job needs checkpoints
+};
+
 struct GraphNode {
   enum class Kind : std::uint8_t { Source, Operator, Sink };
 
@@ -79,6 +86,8 @@ struct GraphNode {
   /// value is empty; see commit_groups.hpp. It contains no secret.
   std::optional<std::string> commit_group = {};
   bool heads_commit_group = false;  // the planner has added it
+
+  Acknowledges acknowledges = Acknowledges::Never;  // of a source
 };
 
 struct GraphEdge {

@@ -151,7 +151,9 @@ class IngestConnector final : public TableConnector {
     ingest.check = [table, paths = plan.columns](AnyBatch& rows) { require_not_null(table, paths, rows_of(rows)); };
     if (ingest.max_request_bytes > kMaxIngestBytes) table.options.refuse("request.max-size", "must be at most 16 MB");
     if (table.name.find('/') != std::string::npos) throw TableError("its name is a segment of a URL's path, so it must not contain '/'");
-    return message_source<http::IngestTransport>(table, {{payload}}, plan, [ingest](BadRows) { return ingest; });
+    GraphNode node = message_source<http::IngestTransport>(table, {{payload}}, plan, [ingest](BadRows) { return ingest; });
+    node.acknowledges = Acknowledges::IfCheckpointed;
+    return node;
   }
 };
 

@@ -43,6 +43,7 @@ struct EmbeddedJobOptions {
   StorageSettings storage = {};                           // for savepoints at URLs
   std::shared_ptr<CheckpointUploader> uploader = {};      // owned with the caller; the job starts and stops it
   PublishAfter publish_after = PublishAfter::Checkpoint;  // with an uploader
+  bool temporary_checkpoints = false;                     // the store is removed when the process ends
 };
 
 /// Whether a plan was made from the same graph as the one before, so that tasks can stay.

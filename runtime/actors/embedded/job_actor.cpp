@@ -10,6 +10,7 @@
 #include <weir/actors/embedded_views.hpp>
 #include <weir/actors/guarded_handlers.hpp>
 #include <weir/actors/messages.hpp>
+#include <weir/actors/published_checkpoints.hpp>
 #include <weir/actors/view_cut.hpp>
 #include <weir/base/exception_text.hpp>
 #include <weir/base/version.hpp>
@@ -17,6 +18,7 @@
 #include <weir/coordination/lookup_tables.hpp>
 #include <weir/coordination/rate_shares.hpp>
 #include <weir/dataflow/memory_limit.hpp>
+#include <weir/graph/acknowledged_input.hpp>
 
 namespace weir {
 namespace {
@@ -147,7 +149,9 @@ class Job final : private ChangeEnvironment {
     if (sent_by(wanted.task) && change_.stage() == ChangeDriver::Stage::Idle) supervisor_.checkpoint(steady_now());
   }
   void on_completed(const message::Completed& completed) {
-    if (sent_by(completed.task)) supervisor_.published(completed.task, completed.checkpoint, steady_now());
+    if (!sent_by(completed.task)) return;
+    if (options_.job.temporary_checkpoints && published_.add(completed) && tasks_can_acknowledge()) announce_upload();
+    if (!completed.has_to_acknowledge) supervisor_.published(completed.task, completed.checkpoint, steady_now());
   }
 
   void on_stored(const message::Stored& stored) {
@@ -170,8 +174,7 @@ class Job final : private ChangeEnvironment {
       case UploaderEvent::Kind::Uploaded: break;
     }
     for (const auto& retry : std::exchange(after_upload_, {})) retry();
-    const bool retires = supervisor_.phase() == Phase::Stopping && attempt_ && next_;
-    if (supervisor_.phase() == Phase::Deploying || supervisor_.phase() == Phase::Running || retires) announce_upload();
+    if (tasks_can_acknowledge()) announce_upload();
   }
   /// Handles a failure to store a part, or to commit a checkpoint of any attempt.
   void on_store_failed(const message::StoreFailed& failed) {
@@ -262,8 +265,13 @@ class Job final : private ChangeEnvironment {
   }
   /// Otherwise sources must learn how far they may acknowledge their input.
   void announce_upload() {
+    if (options_.job.temporary_checkpoints) return attempt_->tell_all(published_.by_all());
     if (!options_.job.uploader || options_.job.publish_after == PublishAfter::Upload) return;
     attempt_->tell_all(message::Uploaded{std::max(initial_savepoint_, options_.job.uploader->status().checkpoint)});
+  }
+  bool tasks_can_acknowledge() const {
+    const bool retires = supervisor_.phase() == Phase::Stopping && attempt_ && next_;
+    return supervisor_.phase() == Phase::Deploying || supervisor_.phase() == Phase::Running || retires;
   }
 
   void steer_tasks() {
@@ -360,6 +368,7 @@ class Job final : private ChangeEnvironment {
     supervisor_.take_shape(JobShape::of(*attempt_->plan()));
     isolating_ = begin.isolating;
     rate_shares_.restart();
+    published_.begin_attempt(attempt_->plan()->tasks.size());
     if (options_.writer)
       self_->send(options_.writer, message::Begin{begin.attempt, attempt_->plan(), rest, std::exchange(reading_, Reading::Pieces)});
     else deploy(initial_state());
@@ -516,6 +525,8 @@ class Job final : private ChangeEnvironment {
   void spawn_tasks(Attempt& attempt, const Predecessors& before) const {
     TaskOptions common;
     common.checkpointed = static_cast<bool>(options_.writer);
+    common.temporary_checkpoints = options_.job.temporary_checkpoints;
+    common.flushes = common.temporary_checkpoints && acknowledges_input(attempt.plan()->graph);
     common.isolating = isolating_;
     common.alignment_limit = options_.job.alignment_limit;
     common.credit = options_.job.credit;
@@ -561,6 +572,7 @@ class Job final : private ChangeEnvironment {
   std::uint32_t fallbacks_ = 0;         // the number of rollbacks so far
   CheckpointId initial_savepoint_ = 0;  // counts as uploaded
   std::vector<std::function<void()>> after_upload_;
+  PublishedCheckpoints published_;
 };
 
 }  // namespace

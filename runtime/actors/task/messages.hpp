@@ -75,10 +75,12 @@ struct Complete {
   CheckpointId checkpoint;
 };
 
-/// To a task of a job that uploads its checkpoints, before the first Complete and after each upload.
+/// To a task of a job that uploads its checkpoints, before the first Complete and after each upload. If checkpoints are
+/// temporary, their publication by all tasks takes the place of the upload.
 struct Uploaded {
   static constexpr CheckpointId kNoUploads = ~CheckpointId{0};
   CheckpointId checkpoint = 0;  // the newest one in the object store, or 0
+  CheckpointId flushed = kNoUploads;  // no input after this one may be acknowledged; see Task::last_flushed()
 };
 struct Abandon {
   CheckpointId checkpoint;
@@ -133,6 +135,9 @@ struct CheckpointWanted {
 struct Completed {
   std::uint32_t task;
   CheckpointId checkpoint;
+  // Only if checkpoints are temporary:
+  CheckpointId flushed = 0;         // Task::last_flushed() as of that checkpoint
+  bool has_to_acknowledge = false;  // so the job must not end yet, and this message is sent again
 };
 
 // To the checkpoint writer.

@@ -23,6 +23,7 @@
 #include <weir/dataflow/checkpoint_request.hpp>
 #include <weir/dataflow/job_completion.hpp>
 #include <weir/dataflow/late_publishing.hpp>
+#include <weir/dataflow/pending_snapshots.hpp>
 #include <weir/dataflow/uploaded_checkpoints.hpp>
 
 namespace weir {
@@ -214,8 +215,9 @@ class TaskShell final : public TaskEnvironment,
     with_task([&](Task& task) { task.on_trigger(barrier); });
   }
 
-  void uploaded(CheckpointId checkpoint) {
-    uploaded_ = checkpoint;
+  void uploaded(const message::Uploaded& uploaded) {
+    uploaded_ = uploaded.checkpoint;
+    all_flushed_ = uploaded.flushed;
     if (!acknowledges_) return;
     still_publishing_ = false;
     with_task([&](Task& task) {
@@ -302,6 +304,7 @@ class TaskShell final : public TaskEnvironment,
   }
   bool may_store() const override { return storing_bytes_ < options_.storing_bytes; }
   void snapshot_done(CheckpointId checkpoint, SnapshotMode mode) override {
+    if (options_.task.temporary_checkpoints) flushes_.add(checkpoint, task_->last_flushed());
     if (options_.writer) {
       reporter_.end_snapshot(*task_, checkpoint, mode);
       self_->send(options_.writer, message::SnapshotDone{options_.attempt, options_.number, checkpoint, mode});
@@ -315,12 +318,11 @@ class TaskShell final : public TaskEnvironment,
     self_->send(options_.job, message::Finished{options_.number});
   }
   void completed(CheckpointId checkpoint) {
-    if (acknowledges_ && checkpoint == last_checkpoint_ && uploaded_ < checkpoint) {
-      end_awaits_upload_ = true;
-      return;
-    }
+    const bool awaits_upload = acknowledges_ && checkpoint == last_checkpoint_ && uploaded_ < checkpoint;
+    end_awaits_upload_ = end_awaits_upload_ || awaits_upload;
+    if (awaits_upload && !options_.task.temporary_checkpoints) return;
     reporter_.report(*task_);  // whoever hears this looks at the figures next
-    self_->send(options_.job, message::Completed{options_.number, checkpoint});
+    self_->send(options_.job, message::Completed{options_.number, checkpoint, flushes_.take(checkpoint).value_or(0), awaits_upload});
   }
   ProcessingTime now() const override { return options_.clock->now(); }
   std::int64_t ticks_ns() const override { return steady_ns(); }
@@ -333,9 +335,12 @@ class TaskShell final : public TaskEnvironment,
   void still_publishing() override { still_publishing_ = true; }
   CheckpointId acknowledgeable(CheckpointId complete) override {
     acknowledges_ = true;
-    return std::min(complete, uploaded_);
+    return std::min({complete, uploaded_, all_flushed_});
   }
-  CheckpointId reportable(CheckpointId complete) override { return uploaded_ != 0 || complete == last_checkpoint_ ? complete : 0; }
+  CheckpointId reportable(CheckpointId complete) override {
+    if (options_.task.temporary_checkpoints) return acknowledgeable(complete);  // the next run may start at the reported position
+    return uploaded_ != 0 || complete == last_checkpoint_ ? complete : 0;
+  }
   void report_change(const ChangeReport& report) override { self_->send(options_.job, report); }
   bool request_checkpoint() override {
     if (!options_.writer) return false;
@@ -472,6 +477,8 @@ class TaskShell final : public TaskEnvironment,
   bool still_publishing_ = false;
   CheckpointId complete_ = 0;
   CheckpointId uploaded_ = message::Uploaded::kNoUploads;
+  CheckpointId all_flushed_ = message::Uploaded::kNoUploads;
+  PendingSnapshots<CheckpointId> flushes_;
   CheckpointId last_checkpoint_ = 0;  // with which the job ends
   bool has_job_finished_ = false;
   bool acknowledges_ = false;         // the task's source is a CheckpointListener
@@ -495,7 +502,7 @@ caf::behavior task_actor(caf::event_based_actor* self, TaskActorOptions options)
       [shell](const message::Wake&) { shell->wake(); },
       [shell](const message::Measure&) { shell->measure(); },
       [shell](const message::Trigger& trigger) { shell->trigger(trigger); },
-      [shell](const message::Uploaded& uploaded) { shell->uploaded(uploaded.checkpoint); },
+      [shell](const message::Uploaded& uploaded) { shell->uploaded(uploaded); },
       [shell](const message::Complete& complete) { shell->complete(complete.checkpoint); },
       [shell](const message::Abandon& abandon) { shell->with_task([&](Task& task) { task.on_abandoned(abandon.checkpoint); }); },
       [shell](message::Setup& setup) { shell->setup(setup); },

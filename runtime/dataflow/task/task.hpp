@@ -89,6 +89,9 @@ struct TaskOptions {
   StateBackend state = {};
   std::shared_ptr<StateDisk> disk = {};      // if that uses one; owned with the other tasks of the process
   std::shared_ptr<MemoryLimit> memory = {};  // if the process has one; owned likewise
+
+  bool temporary_checkpoints = false;  // they are lost with the process
+  bool flushes = false;                // see graph/acknowledged_input.hpp
 };
 
 /// What a task remembers beside its operators' state.
@@ -199,6 +202,8 @@ class Task {
   /// Of its first operator: see Operator. 0 while the task is held back, since answers then wait for the task.
   double capacity_in_use() const;
   std::size_t state_bytes() const;
+  /// The newest checkpoint with which the task publishes the results of all earlier records. In a job that does not flush, its newest.
+  CheckpointId last_flushed() const;
 
  private:
   class Context;

@@ -100,6 +100,10 @@ class Task::Context final : public OperatorContext,
     const auto* environment = dynamic_cast<const JobCompletion*>(&task_.environment_);
     return environment == nullptr || environment->has_job_finished();
   }
+  bool flushes() const override { return task_.options_.flushes; }
+  void postpone_flush() override {
+    if (flushes()) task_.transactions_->flush_postponed = true;
+  }
   void still_publishing() override {
     if (auto* environment = dynamic_cast<LatePublishing*>(&task_.environment_)) environment->still_publishing();
   }

@@ -14,7 +14,7 @@ WEIR_RECORD(TaskMeta, watermark, finished);
 
 void Task::make_contexts() {
   source_ = dynamic_cast<SourceOperator*>(nodes_.front().op.get());
-  if (nodes_.front().whole_transactions) track_transactions();
+  if (nodes_.front().whole_transactions || options_.flushes) track_transactions();
   const KeyOwnership ownership{KeyRanges{options_.parallelism, options_.key_groups, options_.cuts}.of(options_.task), options_.key_groups};
   for (std::uint32_t index = 0; index < nodes_.size(); ++index) {
     TaskNode& node = nodes_[index];

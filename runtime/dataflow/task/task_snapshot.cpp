@@ -79,6 +79,8 @@ void Task::snapshot(const Barrier& barrier) {
   }
   last_snapshot_ = false;
   last_frozen_ = barrier.checkpoint;
+  if (options_.flushes && !std::exchange(transactions_->flush_postponed, false) && snapshot_->barrier.consistent)
+    transactions_->flushed = barrier.checkpoint;
   if (barrier.afterwards == Barrier::Afterwards::End) written_at_end_ = metrics_.records_written;
   if (barrier.afterwards == Barrier::Afterwards::Hold) held_at_ = barrier.checkpoint;
   rest_if_slow(barrier);

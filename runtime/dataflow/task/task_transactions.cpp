@@ -1,6 +1,6 @@
 // Makes checkpoints consistent in a job that keeps source transactions whole. A barrier waits for the end of the source's transaction,
 // for alignment, and for asynchronous calls. Each wait is bounded: the barrier then continues, marked as inconsistent, and its checkpoint
-// serves for recovery but is not published.
+// serves for recovery but is not published. A job that flushes follows the same rules, and acknowledges only consistent checkpoints.
 #include <weir/dataflow/task_context.hpp>
 
 #include <algorithm>
@@ -22,8 +22,10 @@ bool may_be_consistent(const Barrier& barrier) {
 void Task::track_transactions() {
   transactions_ = std::make_unique<Transactions>();
   transactions_->commit_group.sinks = static_cast<std::size_t>(std::ranges::count(nodes_, true, &TaskNode::in_commit_group));
-  transactions_->source = dynamic_cast<const SourceTransactions*>(source_);
+  if (nodes_.front().whole_transactions) transactions_->source = dynamic_cast<const SourceTransactions*>(source_);
 }
+
+CheckpointId Task::last_flushed() const { return options_.flushes ? transactions_->flushed : last_frozen_; }
 
 SourceConsistency Task::source_consistency() const {
   if (!transactions_ || transactions_->source == nullptr || finishing_ || finished_) return SourceConsistency::BetweenTransactions;

@@ -1,4 +1,4 @@
-// The state of a task in a job that keeps source transactions whole; task_transactions.cpp has the rules. Only for the sources of Task.
+// The state of a task in a job that needs consistent checkpoints; task_transactions.cpp has the rules. Only for the sources of Task.
 #pragma once
 
 #include <optional>
@@ -18,6 +18,9 @@ struct Task::Transactions {
   const SourceTransactions* source = nullptr;
   bool interrupted = false;                   // a barrier fell inside the transaction or snapshot that the source is reading
   std::optional<ProcessingTime> waits_until;  // at the end of that transaction, for the next trigger
+
+  CheckpointId flushed = 0;      // see Task::last_flushed()
+  bool flush_postponed = false;  // by a sink, during the current snapshot
 };
 
 }  // namespace weir

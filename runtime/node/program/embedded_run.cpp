@@ -18,6 +18,7 @@
 #include <weir/base/process_memory.hpp>
 #include <weir/base/terminal.hpp>
 #include <weir/base/version.hpp>
+#include <weir/graph/acknowledged_input.hpp>
 #include <weir/graph/commit_groups.hpp>
 #include <weir/graph/run_cleanup.hpp>
 #include <weir/node/admin_port.hpp>
@@ -185,6 +186,7 @@ JobOutcome::State run_to_end(Plan plan, RunOptions options) {
   if (options.state_dir.empty() && options.job.checkpoint.interval) options.state_dir = temporary.emplace().path();
   std::optional<TemporaryRun> cleanup;
   const bool uploads = !options.checkpoint_dir.empty();
+  options.job.temporary_checkpoints = temporary && !uploads;
   if (temporary && !uploads && options.savepoint.empty()) cleanup.emplace(plan.graph);
   check_state_backend(options.job.state, plan.graph);
   require_savepoint(name, options);
@@ -195,6 +197,7 @@ JobOutcome::State run_to_end(Plan plan, RunOptions options) {
   const auto log = make_log(name, options);
   options.job.warn = [log](const std::string& text) { log->warn("warning: {}", without_escape_codes(text)); };
   options.job.inform = [log](const std::string& text) { log->info("{}", text); };
+  if (const auto warning = cleanup ? temporary_state_warning(plan.graph) : std::nullopt) options.job.warn(*warning);
   const OutputClaims claims(plan.graph);
   std::unique_ptr<CheckpointStore> store;
   if (!options.state_dir.empty()) {

@@ -22,6 +22,7 @@ void run_locally(JobGraph graph, const LocalRun& options) {
   std::unique_ptr<CheckpointStore> store;
   if (job_options.checkpoint.interval)
     store = StateDirectory(temporary.emplace().path(), {.job = name, .weir_version = kVersion}).take_store();
+  job_options.temporary_checkpoints = temporary.has_value();
   const IgnoredSignal too_large(SIGXFSZ);
   EmbeddedJob job(Plan::make(std::move(graph), {.parallelism = options.parallelism}), std::move(job_options), std::move(store));
   const auto outcome = job.wait_for(options.limit.value_or(Duration::max()));
