@@ -11,6 +11,7 @@
 #include <weir/dataflow/split_control.hpp>
 #include <weir/dataflow/uploaded_checkpoints.hpp>
 #include <weir/operators/lag_meter.hpp>
+#include <weir/operators/source_demand.hpp>
 #include <weir/operators/split_files.hpp>
 
 namespace weir {
@@ -18,6 +19,7 @@ namespace {
 
 constexpr Duration kRequestAgain{500};        // retry interval for a checkpoint request that was dropped or aborted
 constexpr Duration kReportAgain{2000};        // interval of idleness reports, since machines may list different files
+constexpr Duration kCheckDemand{100};         // interval at which a waiting source checks a limit in another task
 constexpr std::uint32_t kOwnFingerprint = 2;  // any bit but the lowest, which is set in every fingerprint
 constexpr int kMostOpenings = 16;             // attempts to open a split that is renamed during each attempt
 
@@ -39,10 +41,26 @@ ReadSplits::~ReadSplits() = default;
 
 void ReadSplits::open(OperatorContext& context) {
   context_ = &context;
+  if (control_ != nullptr) demand_.reset();  // during a backfill, the source also feeds the operators of another script
+  if (demand_) demand_->reset();
   task_splits_.open(context);
 }
 
+void ReadSplits::set_demand(const SourceDemand& demand) { demand_ = std::make_unique<const SourceDemand>(demand); }
+
 SourceOperator::Poll ReadSplits::poll(std::size_t max_records) {
+  if (!demand_) return poll_splits(max_records);
+  const LimitState limit = demand_->state();
+  if (limit >= LimitState::Reached) return {Poll::State::End, {}};
+  if (limit == LimitState::Absent && demand_->consumes)
+    throw PermanentFailure("LIMIT runs on another worker, so it would discard all later messages; run the job with a parallelism of 1");
+  // With one message at a time, a limit in the same task is reached before the next message is read.
+  Poll result = poll_splits(demand_->consumes ? 1 : max_records);
+  if (result.state == Poll::State::Wait) result.wake_at = earliest({result.wake_at, context_->now() + kCheckDemand});
+  return result;
+}
+
+SourceOperator::Poll ReadSplits::poll_splits(std::size_t max_records) {
   if (turn_ == 0) timed();  // tells chained operators that their task has a source, even if it has no split
   task_splits_.look_if_due();
   context_->set_listing(task_splits_.listing());
@@ -117,6 +135,7 @@ void ReadSplits::on_complete(CheckpointId checkpoint) {
   if (listener == nullptr || !context_->checkpointed()) return;
   const auto* optional = dynamic_cast<const OptionalAcknowledgements*>(source_.get());
   if (optional != nullptr && !optional->acknowledges_checkpoints()) return;
+  if (demand_ && demand_->state() == LimitState::Exceeded) return;  // the checkpoint may cover rows that no sink got
   const bool is_retained = dynamic_cast<RetainedInput*>(source_.get()) != nullptr;
   const CheckpointId durable = is_retained ? reportable(*context_, checkpoint) : acknowledgeable(*context_, checkpoint);
   if (durable != 0) listener->on_complete(durable);

@@ -15,6 +15,7 @@ namespace weir {
 
 class LagMeter;
 class SplitControl;
+struct SourceDemand;
 
 /// Reads the splits that fall to this task.
 class ReadSplits final : public SourceOperator, public PauseListener, public SourceTransactions {
@@ -33,6 +34,8 @@ class ReadSplits final : public SourceOperator, public PauseListener, public Sou
   /// Lets a backfill observe and limit the reads. Call it before open(). `control` must outlive this operator.
   void set_control(SplitControl& control) { control_ = &control; }
   TaskSplits& task_splits() { return task_splits_; }
+  /// Makes the source end when the limits that read it are reached. Call it before open().
+  void set_demand(const SourceDemand& demand);
 
  private:
   struct Read {
@@ -57,6 +60,7 @@ class ReadSplits final : public SourceOperator, public PauseListener, public Sou
     friend auto operator<=>(const Place&, const Place&) = default;
   };
 
+  Poll poll_splits(std::size_t max_records);
   /// Whether an operator behind this one keeps event times by split. Then all splits must have begun before the watermark moves.
   bool timed() const { return context_->split_time({}).has_value(); }
   /// Names the splits that begin before anything is read, so that none of them is missing when the watermark is made.
@@ -85,6 +89,7 @@ class ReadSplits final : public SourceOperator, public PauseListener, public Sou
   std::unique_ptr<AnySource> source_;
   OperatorContext* context_ = nullptr;
   SplitControl* control_ = nullptr;
+  std::unique_ptr<const SourceDemand> demand_;  // null if all records are needed
   TaskSplits task_splits_;
   std::size_t announced_ = 0;              // of those that wait
   std::map<Place, Split> splits_;          // that have begun and not ended, in the order in which they are read

@@ -6,6 +6,7 @@
 #include <limits>
 #include <optional>
 
+#include <weir/operators/source_demand.hpp>
 #include <weir/rows/partitioned_operator.hpp>
 #include <weir/rows/row_order.hpp>
 #include <weir/rows/time_zone.hpp>
@@ -40,6 +41,8 @@ OperatorFactory top_rows(RankSpec spec);
 /// The first rows of each partition; the input and the output are append-only. With an event-time column, rows wait for the watermark, and
 /// late rows are dropped. Ignores `order`. State: a count per partition.
 OperatorFactory first_rows(RankSpec spec, std::optional<std::uint32_t> time_column);
+/// The same in order of arrival. `progress` is null unless this is a LIMIT that stops its sources.
+OperatorFactory first_arrivals(RankSpec spec, LimitProgressPtr progress);
 
 struct WindowEnd {
   std::uint32_t column = 0;  // one of the partition keys

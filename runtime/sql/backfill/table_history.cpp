@@ -4,6 +4,7 @@
 
 #include <weir/dataflow/backfill_names.hpp>
 #include <weir/sql/hash_join_links.hpp>
+#include <weir/sql/limit_links.hpp>
 #include <weir/sql/shared_sources.hpp>
 
 namespace weir::sql {
@@ -35,7 +36,8 @@ OperatorFactory replay_source_of(const Scan& scan) {
   spec.pushed_filters = partition_filters_of(scan);
   const HashJoinLinks links;
   SharedSources shared;
-  GraphBuilder builder(links, shared);
+  const LimitLinks limits(Relations{});
+  GraphBuilder builder(links, limits, shared);
   const Scan unfiltered(std::move(spec), scan.location());
   builder.stream_of(unfiltered);
   return builder.node({0}).make;

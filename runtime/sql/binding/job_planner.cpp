@@ -10,6 +10,7 @@
 #include <weir/sql/insert_binder.hpp>
 #include <weir/sql/job_relations.hpp>
 #include <weir/sql/join_ordering.hpp>
+#include <weir/sql/limit_links.hpp>
 #include <weir/sql/mirror_statement.hpp>
 #include <weir/sql/scan.hpp>
 #include <weir/sql/shared_sources.hpp>
@@ -197,7 +198,8 @@ PlannedJob JobPlanner::plan(PlanBasis basis) {
     plan = optimise(std::move(plan), ordering);
     const HashJoinLinks links = link_hash_joins(plan.sinks);
     SharedSources shared_sources;
-    GraphBuilder builder(links, shared_sources);
+    const LimitLinks limits(plan.sinks);
+    GraphBuilder builder(links, limits, shared_sources);
     for (const auto& [planned, stored] : parts_->state_names) basis.stored_states.insert(planned);
     builder.set_stored_states(std::move(basis.stored_states));
     for (const auto& [relation, owner] : plan.owners) builder.set_owner(*relation, owner);

@@ -5,6 +5,7 @@
 
 #include <weir/rows/calls.hpp>
 #include <weir/sql/calc.hpp>
+#include <weir/sql/limit_links.hpp>
 
 namespace weir::sql {
 namespace {
@@ -198,7 +199,7 @@ RowStream RankedRows::build(GraphBuilder& builder) const {
   const std::string name = text_of_ranks(spec_, input());
   switch (spec_.strategy) {
     case Strategy::Updating: return step.add(builder, name, keeps_best_row() ? rows::best_row(spec) : rows::top_rows(spec));
-    case Strategy::First: return step.add(builder, name, rows::first_rows(spec, std::nullopt));
+    case Strategy::First: return step.add(builder, name, rows::first_arrivals(spec, builder.limits().progress_of(*this)));
     case Strategy::Earliest: return step.add(builder, name, rows::first_rows(spec, spec.order.columns.front().column));
     case Strategy::AtEnd: return step.add(builder, name, rows::final_ranks(spec, std::nullopt));
     case Strategy::Window: break;

@@ -22,6 +22,7 @@
 namespace weir::sql {
 
 struct HashJoinLinks;
+class LimitLinks;
 class SharedSources;
 
 /// The output of an operator.
@@ -74,10 +75,12 @@ struct NewOperator {
 
 class GraphBuilder {
  public:
-  /// Borrows both arguments.
-  GraphBuilder(const HashJoinLinks& links, SharedSources& shared_sources) : links_(&links), shared_sources_(&shared_sources) {}
+  /// Borrows its arguments.
+  GraphBuilder(const HashJoinLinks& links, const LimitLinks& limits, SharedSources& shared_sources)
+      : links_(&links), limits_(&limits), shared_sources_(&shared_sources) {}
 
   const HashJoinLinks& links() const { return *links_; }
+  const LimitLinks& limits() const { return *limits_; }
   SharedSources& shared_sources() const { return *shared_sources_; }
   /// Returns the output of a relation, and builds the relation on first use.
   RowStream stream_of(const Relation& relation);
@@ -134,6 +137,7 @@ class GraphBuilder {
   Routing routing_of(const RowInput& input, const GraphNode& node, bool fusable);
 
   const HashJoinLinks* links_;
+  const LimitLinks* limits_;
   SharedSources* shared_sources_;
   JobGraph graph_;
   std::set<NodeId> tables_;

@@ -14,6 +14,7 @@
 #include <weir/sql/changelog_metadata.hpp>
 #include <weir/sql/graph_builder.hpp>
 #include <weir/sql/hash_join_links.hpp>
+#include <weir/sql/limit_links.hpp>
 #include <weir/sql/partitions.hpp>
 #include <weir/sql/shared_sources.hpp>
 #include <weir/tables/scan_filters.hpp>
@@ -377,6 +378,7 @@ RowStream Scan::add_source(GraphBuilder& builder, const ColumnList& numbers, boo
   }
   source.name = connected.spec().name;
   if (in_one_task) source.parallelism = source.most_parallelism = 1;
+  builder.limits().apply(*this, source);
   if (filters.runtime_filters.empty()) return builder.add(std::move(source), {}, plan.type);
   source.make = rows::waiting_for_filters(std::move(source.make), filters.runtime_filters);
   const RowInput read = forwarded(builder.add(std::move(source), {}, plan.type));
