@@ -209,6 +209,9 @@ if(WEIR_BUILD_TESTS)
   set_tests_properties(manual PROPERTIES LABELS layering TIMEOUT 60)
   add_test(NAME protocol COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/protocol_test.py")
   set_tests_properties(protocol PROPERTIES LABELS layering TIMEOUT 60)
+  add_test(NAME diagnostics COMMAND Python3::Interpreter -B "${CMAKE_CURRENT_SOURCE_DIR}/diagnostics/unlisted_members_test.py"
+    "${CMAKE_CXX_COMPILER}" "${PROJECT_BINARY_DIR}/include")
+  set_tests_properties(diagnostics PROPERTIES LABELS layering TIMEOUT 120)
   # SQL's tests are scripts, one entry for each folder of them, and programs that run the binary.
   add_custom_target(sql DEPENDS weir sql_demo visits_bundle)
   add_executable(model_steps sql/model_steps.cpp)  # sql/models_test.py runs it, with the libraries and models that it needs

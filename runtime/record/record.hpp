@@ -27,6 +27,7 @@
 #include <weir/record/decimal.hpp>
 #include <weir/record/field_list.hpp>
 #include <weir/record/text.hpp>
+#include <weir/record/unlisted_members.hpp>
 
 namespace weir {
 
@@ -34,6 +35,7 @@ namespace weir {
 template <class Type, class Member>
 struct Field {
   using type = Member;
+  using owner = Type;  // the record, or the base class that declares the member
   std::string_view name;
   Member Type::* member;
 };
@@ -195,16 +197,24 @@ using RecordOr = std::conditional_t<RequireRecord<T>::value, T, detail::Assumed<
 }  // namespace weir
 
 /// Names the fields of a struct, which may have none: WEIR_RECORD(Type, field, field, …). At namespace scope, beside the type.
-#define WEIR_RECORD(Type, ...)                                                                   \
-  constexpr auto weir_fields(const Type*) {                                                      \
-    return ::std::make_tuple(__VA_OPT__(WEIR_EXPAND(WEIR_FIELDS(Type, __VA_ARGS__))));           \
-  }                                                                                              \
-  constexpr ::std::string_view weir_record_name(const Type*) { return #Type; }                   \
-  static_assert(::std::default_initializable<Type>, "WEIR_RECORD(" #Type "): the struct must be default-constructible");             \
+/// The compiler warns if the struct has other members; see WEIR_TRANSIENT.
+#define WEIR_RECORD(Type, ...)                                                                                                   \
+  constexpr auto weir_fields(const Type*) { return ::std::make_tuple(__VA_OPT__(WEIR_EXPAND(WEIR_FIELDS(Type, __VA_ARGS__)))); } \
+  constexpr ::std::string_view weir_record_name(const Type*) { return #Type; }                                                   \
+  static_assert(::std::default_initializable<Type>, "WEIR_RECORD(" #Type "): the struct must be default-constructible");         \
+  static_assert(noexcept(::new (::weir::detail::MembersOf<Type>{}) Type) || true);                                               \
   static_assert(::weir::RequireRecord<Type>::value || true)
 
+/// Names the members that WEIR_RECORD omits on purpose: WEIR_TRANSIENT(Type, cache). They may have any type, and return to their defaults
+/// whenever the record is serialized. Without names, it covers all omitted members, including private ones. Write it before WEIR_RECORD.
+#define WEIR_TRANSIENT(Type, ...)                                                      \
+  [[maybe_unused]] constexpr auto weir_transient_members(const Type*) {                \
+    return ::std::make_tuple(__VA_OPT__(WEIR_EXPAND(WEIR_FIELDS(Type, __VA_ARGS__)))); \
+  }                                                                                    \
+  static_assert(true)
+
 /// Names the symbols of an enum, so that formats read and write them by name: WEIR_ENUM(Color, Red, Green). At namespace scope, beside the
-/// type. State and channels keep the numbers.
+/// type. A restore matches the symbols of stored values by name too; see enum_schema.hpp.
 #define WEIR_ENUM(Type, ...)                                                                                      \
   constexpr auto weir_symbols(const Type*) { return ::std::array{WEIR_EXPAND(WEIR_SYMBOLS(Type, __VA_ARGS__))}; } \
   constexpr ::std::string_view weir_enum_name(const Type*) { return #Type; }                                      \
