@@ -71,7 +71,7 @@ class BroadcastMap {
   bool contains(const K& key) const { return find(key) != nullptr; }
   std::size_t size() const { return entries().size(); }
   bool empty() const { return entries().empty(); }
-  /// All of it, in order of keys.
+  /// All of it, in order of keys. As in any std::map, erasing an entry invalidates its iterators; use erase_if() instead of a loop.
   const KeyMap<K, V>& entries() const { return detail::bound(table_).entries; }
 
  private:
@@ -88,6 +88,11 @@ class BroadcastWriter {
   }
   template <class K, class V>
   void erase(BroadcastMap<K, V>& map, const std::type_identity_t<K>& key) { detail::bound(map.table_).entries.erase(key); }
+  /// Erases the entries for which predicate(key, value) is true, and returns their number.
+  template <class K, class V, class Predicate>
+  std::size_t erase_if(BroadcastMap<K, V>& map, Predicate&& predicate) {
+    return std::erase_if(detail::bound(map.table_).entries, [&](const auto& entry) { return predicate(entry.first, entry.second); });
+  }
 };
 
 /// Declares broadcast state in a function's open(state, broadcast).

@@ -11,6 +11,7 @@
 #include <weir/state/large_collection.hpp>
 #include <weir/state/state_cell.hpp>
 #include <weir/state/state_table.hpp>
+#include <weir/state/visit_guard.hpp>
 
 namespace weir {
 
@@ -95,11 +96,12 @@ template <class T>
 class ListCell final : public StateCell {
  public:
   ListCell(CellContext& context, const std::string& name, const StateOptions& options)
-      : expiry_(context, options), table_(context.table<ListTable<T>>(name, options)) {
+      : expiry_(context, options), table_(context.table<ListTable<T>>(name, options)), guard_(name) {
     context.allow_large_keys(table_, name, options, table_.entry_type());
   }
 
   void add(T value) {
+    guard_.note_change();
     if (table_.large() != nullptr) [[unlikely]]
       return add_to_large(std::move(value));
     table_.added(table_.make().entries.add({std::move(value), expiry_.deadline()}));
@@ -108,14 +110,19 @@ class ListCell final : public StateCell {
   /// Calls visit(element) from the first to the last.
   template <class Visitor>
   void visit(Visitor&& visitor, EntryLifetime lifetime = EntryLifetime::UntilClose) {
+    const VisitGuard::Visit visit(guard_);
+    const auto guarded = [&](const T& element) {
+      visitor(element);
+      visit.require_valid();
+    };
     if (LargeCollection* const large = table_.large()) [[unlikely]] {
       const auto cursor = large->all_entries(lifetime);
-      while (const T* const element = element_of(cursor->next())) visitor(*element);
+      while (const T* const element = element_of(cursor->next())) guarded(*element);
       return;
     }
-    expire_current();
     const auto hold = expiry_.hold();
-    if (const auto* list = table_.find()) list->entries.for_each([&](Place place) { visitor(read(place)); });
+    expire_current();
+    if (const auto* list = table_.find()) list->entries.for_each([&](Place place) { guarded(read(place)); });
   }
 
   /// Without a time to live, at once; with one, looks at every element.
@@ -137,12 +144,14 @@ class ListCell final : public StateCell {
   }
 
   void pop_front() {
+    guard_.note_change();
     if (LargeCollection* const large = table_.large()) [[unlikely]]
       return large->pop_front();
     if (const Place place = first()) table_.erase(place);
   }
 
   void clear() {
+    guard_.note_change();
     if (LargeCollection* const large = table_.large()) [[unlikely]]
       return large->clear();
     table_.erase_if([](const Kept<T>&) { return true; });
@@ -187,6 +196,7 @@ class ListCell final : public StateCell {
 
   Expiry expiry_;
   ListTable<T>& table_;
+  VisitGuard guard_;
 };
 
 /// The list of the current key. Borrows its cell; copies refer to the same state.
@@ -202,7 +212,7 @@ class List {
   }
   std::size_t size() const { return detail::bound(cell_).size(); }
   bool empty() const { return detail::bound(cell_).empty(); }
-  /// Calls visit(const T&) for every element in order of adding. The visitor must not change the list. With state on disk,
+  /// Calls visit(const T&) for every element in order of adding. Throws Failure if the visitor changes the list. With state on disk,
   /// the visited elements stay in memory until the record ends, unless the visitor's parameter has the type T.
   template <class Visitor>
   void for_each(Visitor&& visit) const {

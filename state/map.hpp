@@ -16,6 +16,7 @@
 #include <weir/state/ordered_places.hpp>
 #include <weir/state/state_cell.hpp>
 #include <weir/state/state_table.hpp>
+#include <weir/state/visit_guard.hpp>
 
 namespace weir {
 
@@ -145,7 +146,7 @@ template <class K, class V>
 class MapCell final : public StateCell {
  public:
   MapCell(CellContext& context, const std::string& name, const StateOptions& options)
-      : expiry_(context, options), table_(context.table<MapTable<K, V>>(name, options)) {
+      : expiry_(context, options), table_(context.table<MapTable<K, V>>(name, options)), guard_(name) {
     if constexpr (has_position<K>()) context.allow_large_keys(table_, name, options, table_.entry_type());
   }
 
@@ -172,11 +173,15 @@ class MapCell final : public StateCell {
       return edit_in_large(key);
     auto& map = table_.make();
     Place place = map.find(key);
+    if (!place) guard_.note_change();
     if (place) table_.edit(place);
     else table_.added(place = map.add(key));
     Kept<V>& kept = place.entry().kept;
     if (expiry_.limited()) [[unlikely]] {
-      if (expiry_.expired(kept.expires_ms)) kept.value = V{};
+      if (expiry_.expired(kept.expires_ms)) {
+        kept.value = V{};
+        guard_.note_change();
+      }
       kept.expires_ms = expiry_.deadline();
     }
     return kept.value;
@@ -188,8 +193,28 @@ class MapCell final : public StateCell {
     const Place place = find(key);
     if (!place) return false;
     const bool visible = !expiry_.expired(place.entry().kept.expires_ms);
-    table_.erase(place);
+    if (visible) guard_.note_change();
+    if (visible || !guard_.is_visiting()) table_.erase(place);
     return visible;
+  }
+
+  /// Alternates between finding and erasing a batch of keys, since the map may be larger than memory.
+  template <class Predicate>
+  std::size_t erase_if(Predicate& predicate) {
+    constexpr std::size_t kBatchKeys = 1024;  // enough to amortize a seek on disk
+    std::size_t erased = 0;
+    for (std::optional<K> from;;) {
+      std::vector<K> keys;
+      const auto collect = [&](const K& key, const V& value) {
+        if (predicate(key, value)) keys.push_back(key);
+        return keys.size() < kBatchKeys;
+      };
+      visit(from, collect, EntryLifetime::UntilNextEntry);
+      for (const auto& key : keys) erase(key);
+      erased += keys.size();
+      if (keys.size() < kBatchKeys) return erased;
+      from.emplace(std::move(keys.back()));
+    }
   }
 
   /// Calls visit(key, value) in order, from the first key not less than `from`, while it returns true.
@@ -223,6 +248,7 @@ class MapCell final : public StateCell {
   bool empty() { return table_.large() != nullptr ? table_.large()->empty() : size() == 0; }
 
   void clear() {
+    guard_.note_change();
     if (LargeCollection* const large = table_.large()) [[unlikely]]
       return large->clear();
     table_.erase_if([](const auto&) { return true; });
@@ -244,19 +270,31 @@ class MapCell final : public StateCell {
     const AnyEntry* const entry = table_.large()->find(weir::position_of(key));
     return entry == nullptr ? nullptr : &static_cast<const LargeEntry*>(entry)->value;
   }
-  [[gnu::noinline]] void put_in_large(const K& key, V value) { table_.large()->put(LargeEntry(key, std::move(value))); }
+  [[gnu::noinline]] void put_in_large(const K& key, V value) {
+    if (guard_.is_visiting()) edit_in_large(key) = std::move(value);  // pins the entry, since the scan may have read ahead
+    else table_.large()->put(LargeEntry(key, std::move(value)));
+  }
   [[gnu::noinline]] V& edit_in_large(const K& key) {
     const LargeCollection::Edited edited = table_.large()->edit(weir::position_of(key));
     auto& entry = static_cast<LargeEntry&>(edited.entry);
-    if (edited.is_new) entry = LargeEntry(key, V{});
+    if (edited.is_new) {
+      entry = LargeEntry(key, V{});
+      guard_.note_change();
+    }
     return entry.value;
   }
-  [[gnu::noinline]] bool erase_from_large(const K& key) { return table_.large()->erase(weir::position_of(key)); }
+  [[gnu::noinline]] bool erase_from_large(const K& key) {
+    if (guard_.is_visiting() && get_from_large(key) == nullptr) return false;  // the scan itself erases expired entries
+    guard_.note_change();
+    return table_.large()->erase(weir::position_of(key));
+  }
 
   template <class Visitor>
-  static void walk_large(EntryCursor& cursor, Visitor& visitor) {
+  void walk_large(EntryCursor& cursor, Visitor& visitor) {
+    const VisitGuard::Visit visit(guard_);
     while (const auto* const entry = static_cast<const LargeEntry*>(cursor.next())) {
       if (!visitor(entry->scope, entry->value)) return;
+      visit.require_valid();
     }
   }
 
@@ -275,17 +313,21 @@ class MapCell final : public StateCell {
     const auto* map = table_.find();
     if (map == nullptr) return;
     const auto hold = expiry_.hold();
+    const VisitGuard::Visit visit(guard_);
     std::vector<Place> expired;
     walk(*map, [&](Place place) {
-      if (!expiry_.expired(place.entry().kept.expires_ms)) return visitor(std::as_const(place.entry().key), read(place));
-      expired.push_back(place);
+      if (expiry_.expired(place.entry().kept.expires_ms)) expired.push_back(place);
+      else if (!visitor(std::as_const(place.entry().key), read(place))) return false;
+      visit.require_valid();
       return true;
     });
+    if (visit.is_nested() || !visit.is_valid()) return;
     for (const Place place : expired) table_.erase(place);
   }
 
   Expiry expiry_;
   MapTable<K, V>& table_;
+  VisitGuard guard_;
 };
 
 /// The map of the current key. Borrows its cell; copies refer to the same state.
@@ -306,8 +348,14 @@ class Map {
   V& edit(const K& key) { return detail::bound(cell_).edit(key); }
   /// Whether there was something to erase.
   bool erase(const K& key) { return detail::bound(cell_).erase(key); }
+  /// Erases the entries for which predicate(key, value) is true, and returns their number. The arguments are valid during the call only.
+  template <class Predicate>
+  std::size_t erase_if(Predicate&& predicate) {
+    return detail::bound(cell_).erase_if(predicate);
+  }
 
-  /// Calls visit(key, value) for every entry in order of keys. The visitor must not change the map. With state on disk,
+  /// Calls visit(key, value) for every entry in order of keys. The visitor may change the values of existing entries. If it adds or
+  /// erases an entry and does not end the iteration, Failure is thrown; use erase_if() instead. With state on disk,
   /// the visited entries stay in memory until the record ends, unless the visitor's parameters have the types K and V.
   template <class Visitor>
   void for_each(Visitor&& visit) const {

@@ -103,6 +103,11 @@ class BroadcastContext {
   }
   template <class K, class V>
   void erase(BroadcastMap<K, V>& map, const std::type_identity_t<K>& key) { writer_.erase(map, key); }
+  /// Erases the entries for which predicate(key, value) is true, and returns their number.
+  template <class K, class V, class Predicate>
+  std::size_t erase_if(BroadcastMap<K, V>& map, Predicate&& predicate) {
+    return writer_.erase_if(map, predicate);
+  }
 
   /// Every task emits its own.
   void emit(Out record) { context_.emit(std::move(record)); }
