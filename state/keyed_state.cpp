@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include <weir/record/enum_schema.hpp>
 #include <weir/state/annotations.hpp>
 
 namespace weir {
@@ -20,16 +21,22 @@ std::optional<std::string> moved_key_field(const Schema& stored, const Schema& m
   return std::nullopt;
 }
 
-/// The bytes of a key hold its fields by position, so a key whose fields have changed places would find the state of another key.
-void require_same_field_order(OperatorState& state, const Schema& key) {
+/// The bytes of a key hold its fields by position, and its enums by number. If either has changed, it would find another key's state.
+void require_same_key_bytes(OperatorState& state, const Schema& key) {
   const std::string text = to_text(key);
-  state.setting("key", text, "its fields may be renamed or widened, but not reordered");
+  if (!key.fields.empty()) state.setting("key", to_text(without_symbols(key)), "its fields may be renamed or widened, but not reordered");
   const auto before = state.label(annotation_name("key"), text);
-  if (const auto field = before ? moved_key_field(parse_schema(*before).or_throw(), key) : std::nullopt) {
+  if (!before) return;
+  const Schema stored = parse_schema(*before).or_throw();
+  if (const auto field = moved_key_field(stored, key)) {
     throw Failure(
         "operator '" + state.scope().operator_name + "' cannot restore its state: the field '" + *field +
         "' of its key has another position; keep the order of the fields, or give the operator another name to start with empty state. " +
         "The key was " + *before + " and is now " + text);
+  }
+  if (const auto symbol = renumbered_symbol(key, stored)) {
+    throw Failure("operator '" + state.scope().operator_name + "' cannot restore its state: the enum symbol " + *symbol +
+                  " in its key has another number; keep the numbers, and add new symbols at the end");
   }
 }
 
@@ -44,7 +51,7 @@ void KeyedState::opened(const Schema& key) {
     throw Failure("operator '" + context_.state().scope().operator_name + "' was keyed by " + *before + " and is now keyed by " + shape +
                   ": its state cannot be restored; give it another name to start with empty state");
   }
-  if (!key.fields.empty()) require_same_field_order(context_.state(), key);
+  if (!key.fields.empty() || key != without_symbols(key)) require_same_key_bytes(context_.state(), key);
 }
 
 }  // namespace weir

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include <weir/base/operator_warning.hpp>
+#include <weir/record/enum_schema.hpp>
 #include <weir/state/annotations.hpp>
 #include <weir/state/large_tables.hpp>
 #include <weir/state/overflow_rows.hpp>
@@ -115,10 +116,19 @@ void OperatorState::warn_of_dropped_fields(const StateChunk& chunk) {
   const std::string table = is_overflow(chunk.table) ? owner_of_overflow(chunk.table) : chunk.table;
   if (chunk.block.rows == 0 || chunk.kind == ChunkKind::Tombstones || warned_.contains(table)) return;
   if (chunk.kind == ChunkKind::Union && scope_.task != 0) return;  // every task has these rows
+  const std::string schema = restoring_->row_schema();
   const std::string prefix = "state '" + table + "' has a field ";
-  for (const std::string& field : changed_fields(chunk.schema, restoring_->row_schema()).dropped) {
+  for (const std::string& field : changed_fields(chunk.schema, schema).dropped) {
     warned_.insert(table);
     warn(scope_.operator_name, prefix + field + " that the code no longer has; its values are dropped");
+  }
+  if (chunk.schema == schema) return;
+  const auto stored = parse_schema(chunk.schema);
+  const auto mine = parse_schema(schema);
+  if (!stored || !mine) return;
+  for (const std::string& renamed : renamed_symbols(*mine, *stored)) {
+    warned_.insert(table);
+    warn(scope_.operator_name, ("in state '" + table + "', ").append(renamed));
   }
 }
 

@@ -1,5 +1,7 @@
 #include <weir/state/state_key.hpp>
 
+#include <weir/record/enum_schema.hpp>
+
 namespace weir {
 namespace {
 
@@ -25,7 +27,12 @@ void detail::append_key_number(std::string& bytes, Scaled number) {
 }
 
 void require_same_key(const std::string& name, const Schema& stored, const Schema& mine) {
-  if (same_key(stored, mine)) return;
+  if (same_key(stored, mine)) {
+    const auto symbol = renumbered_symbol(mine, stored);
+    if (!symbol) return;
+    throw Failure("state '" + name + "' cannot be restored: the enum symbol " + *symbol +
+                  " in its keys has another number; keep the numbers, and add new symbols at the end");
+  }
   throw Failure("state '" + name + "' cannot be restored: its keys were stored as " + to_text(stored) + " and are now " +
                 to_text(mine) + "; keep the type of the key, or start without the checkpoint");
 }

@@ -72,6 +72,9 @@ struct Scalar<Duration> {
   static Duration value(Number number) { return Duration(number); }
 };
 
+/// See enum_schema.hpp.
+Schema enum_schema(Kind kind, std::span<const EnumSymbol> symbols);
+
 }  // namespace detail
 
 template <class T>
@@ -95,7 +98,10 @@ struct Codec {
   using Number = typename Stored::Number;
   static constexpr std::size_t columns = 1;
 
-  static Schema schema() { return {Stored::kind, {}, {}}; }
+  static Schema schema() {
+    if constexpr (NamedEnum<T>) return detail::enum_schema(Stored::kind, weir_symbols(static_cast<const T*>(nullptr)));
+    else return {Stored::kind, {}, {}};
+  }
   static void write(Columns& block, std::size_t at, const T& value) {
     block.columns[at].data.append(Stored::number(value));
   }

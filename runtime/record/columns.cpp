@@ -10,6 +10,7 @@
 #include <kj/exception.h>
 
 #include <weir/base/bytes.hpp>
+#include <weir/record/enum_schema.hpp>
 
 #include "columns.capnp.h"
 
@@ -171,7 +172,7 @@ Cursors::Cursors(const Columns& block, std::vector<Binding> bindings) : Cursors(
 Cursors::Cursors(const ColumnsView& block, std::vector<Binding> bindings) {
   cursors_.reserve(bindings.size());
   for (const Binding& binding : bindings) {
-    Cursor cursor{.binding = binding};
+    Cursor cursor{.binding = {binding.column, binding.stored, binding.zeros}};
     if (binding.column >= 0) {
       if (static_cast<std::size_t>(binding.column) >= block.columns.size()) {
         throw Failure("a block of columns is corrupt: it has " + std::to_string(block.columns.size()) +
@@ -182,6 +183,12 @@ Cursors::Cursors(const ColumnsView& block, std::vector<Binding> bindings) {
       cursor.left = column.data.size();
       cursor.ends = column.ends.data();
       cursor.entries = column.ends.size() / sizeof(std::uint32_t);
+      if (binding.conversion) {
+        converted_.push_back(std::make_shared<const std::vector<std::byte>>(binding.conversion->convert(column.data)));
+        cursor.binding.stored = binding.conversion->to;
+        cursor.data = converted_.back()->data();
+        cursor.left = converted_.back()->size();
+      }
     }
     cursors_.push_back(cursor);
   }

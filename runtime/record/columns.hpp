@@ -186,7 +186,11 @@ class Cursors {
 
  private:
   struct Cursor {
-    Binding binding;
+    struct {
+      std::int32_t column;
+      Kind stored;
+      std::uint8_t zeros;
+    } binding;
     const std::byte* data = nullptr;
     std::size_t left = 0;  // bytes
     const std::byte* ends = nullptr;
@@ -207,6 +211,7 @@ class Cursors {
   [[noreturn]] void exhausted(std::size_t column) const;
 
   std::vector<Cursor> cursors_;
+  std::vector<std::shared_ptr<const std::vector<std::byte>>> converted_;  // columns of enums; shared by the copies of this object
 };
 
 }  // namespace weir

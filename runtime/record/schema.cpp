@@ -5,6 +5,8 @@
 #include <charconv>
 #include <optional>
 
+#include <weir/record/enum_schema.hpp>
+
 namespace weir {
 namespace {
 
@@ -72,7 +74,7 @@ Error unreadable_field(const std::string& path, const Schema& reader, const Sche
 class Binder {
  public:
   Result<std::vector<Binding>> run(const Schema& reader, const Schema& writer) {
-    bind(reader, &writer, 0, reader.name.empty() ? "value" : reader.name);
+    bind(reader, &writer, 0, reader.name.empty() || has_column(reader.kind) ? "value" : reader.name);
     if (error_) return *error_;
     return std::move(bindings_);
   }
@@ -95,7 +97,8 @@ class Binder {
     }
     std::int32_t child = at;
     if (has_column(reader.kind)) {
-      bindings_.push_back({at, writer->kind, static_cast<std::uint8_t>(reader.digits.scale - writer->digits.scale)});
+      bindings_.push_back({at, writer->kind, static_cast<std::uint8_t>(reader.digits.scale - writer->digits.scale),
+                           enum_conversion(reader, *writer, path)});
       ++child;
     }
     if (reader.kind == Kind::Record) {

@@ -11,6 +11,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <initializer_list>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -62,7 +63,7 @@ std::size_t width_of(Kind kind);
 /// The shape of a type: what its columns mean.
 struct Schema {
   Kind kind = Kind::Record;
-  std::string name;                                    // of a record's type, for messages only
+  std::string name;                                    // of a record's type, for messages; of an enum, its symbols (enum_schema.hpp)
   std::vector<std::pair<std::string, Schema>> fields;  // of a record; elements of the others
   DecimalType digits{};                                // of a decimal
 
@@ -86,6 +87,8 @@ std::size_t column_count(const Schema& schema);
 std::string to_text(const Schema& schema);
 Result<Schema> parse_schema(std::string_view text);
 
+struct EnumConversion;
+
 /// Where a reader's column comes from.
 struct Binding {
   static constexpr std::int32_t kAbsent = -1;   // not stored: the default
@@ -94,6 +97,8 @@ struct Binding {
   std::int32_t column = kAbsent;
   Kind stored = Kind::Bool;
   std::uint8_t zeros = 0;  // that the stored units of a decimal lack: the reader's scale less the writer's
+
+  std::shared_ptr<const EnumConversion> conversion{};  // of an enum whose symbols have changed; shared by the copies of the binding
 };
 
 /// Binds every column of `reader` to a column of `writer`. Fails on a field whose type cannot be read.

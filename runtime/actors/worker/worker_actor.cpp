@@ -26,6 +26,7 @@
 #include <weir/coordination/lookup_tables.hpp>
 #include <weir/dataflow/backfill_names.hpp>
 #include <weir/graph/job_shape.hpp>
+#include <weir/record/enum_schema.hpp>
 #include <weir/state/checkpoint_store.hpp>
 #include <weir/state/part_list.hpp>
 #include <weir/state/savepoint_storage.hpp>
@@ -69,7 +70,7 @@ std::string reason_text(const caf::error& reason) {
 
 std::uint64_t hash_of_streams(const Plan& plan) {
   std::uint64_t hash = 0;
-  for (const GraphEdge& edge : plan.graph.edges) hash = hash_join(hash, hash_bytes(to_text(edge.type->schema())));
+  for (const GraphEdge& edge : plan.graph.edges) hash = hash_join(hash, hash_bytes(to_text(without_symbols(edge.type->schema()))));
   return hash;
 }
 

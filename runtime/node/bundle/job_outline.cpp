@@ -9,6 +9,7 @@
 #include <weir/dataflow/premises.hpp>
 #include <weir/node/script_edits.hpp>
 #include <weir/operators/watermark_maker.hpp>
+#include <weir/record/enum_schema.hpp>
 
 namespace weir {
 
@@ -158,6 +159,7 @@ class OutlineComparison {
     const auto says = [&](const char* verb, const std::string& field) { return "state '" + path + "' " + verb + " the field " + field; };
     for (const std::string& field : fields.dropped) lose(says("drops", field));
     for (const std::string& field : fields.added) note(says("adds", field).append(", with its default value"));
+    for (const std::string& renamed : renamed_symbols(*new_schema, *old_schema)) note(("in state '" + path + "', ").append(renamed));
     if (!bind(*old_schema, *new_schema)) lose("state '" + path + "' widens a field");
   }
 

@@ -12,6 +12,7 @@
 #include <weir/dataflow/premises.hpp>
 #include <weir/dataflow/task_parts.hpp>
 #include <weir/graph/inserted_operators.hpp>
+#include <weir/record/enum_schema.hpp>
 #include <weir/state/overflow_rows.hpp>
 #include <weir/state/savepoint_storage.hpp>
 #include <weir/state/snapshot_rows.hpp>
@@ -213,8 +214,10 @@ Result<void> check_rows_in_flight(const StorageLocation& directory, const Plan& 
     for (std::size_t edge = 0; edge < plan.labels.size(); ++edge) {
       const auto is_on = [&](const std::string& label) { return part.table.find(":" + label + ":") != std::string::npos; };
       const std::string former = label_before_insertion(plan, edge);
-      if (is_on(plan.labels[edge]) || (!former.empty() && is_on(former)))
-        return part.schema == to_text(plan.graph.edges[edge].type->schema());
+      if (is_on(plan.labels[edge]) || (!former.empty() && is_on(former))) {
+        const Schema schema = plan.graph.edges[edge].type->schema();
+        return part.schema == to_text(schema) || part.schema == to_text(without_symbols(schema));
+      }
     }
     return backfill::is_hidden_edge(part.table);
   };

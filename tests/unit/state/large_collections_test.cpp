@@ -540,5 +540,80 @@ TEST_CASE("an append to a large list reads nothing, and an operation on a large 
   CHECK(reads_of([&] { map.for_each_back([](std::int64_t key, std::int64_t) { return key > 2 * kEntries - 20; }); }) < 400);
 }
 
+TEST_CASE("a visit fails if entries are added or erased during it, and erase_if prunes a map") {
+  const ManualClock clock;
+  const auto disk = testing::memory_disk(4 << 10);
+  for (StateDisk* const place : {static_cast<StateDisk*>(nullptr), disk.get()}) {
+    for (const int entries : {10, 5000}) {
+      StateTask task(clock, place);
+      auto list = task.state.list<int>("list");
+      auto map = task.state.map<int, int>("map");
+      for (int i = 0; i < entries; ++i) {
+        task.enter("a");
+        list.add(i);
+        map.put(i, 0);
+        task.state.expire_some(4);
+        task.relieve(1);
+      }
+      if (entries > 10) CHECK((overflow_rows_in(task.full_snapshot()) > 0) == (place != nullptr));
+      task.enter("a");
+      map.for_each([&](int key, int value) {
+        if (key + 1 < entries) map.put(key + 1, value + 1);
+        map.erase(-1);
+      });
+      CHECK(*map.find(entries - 1) == entries - 1);
+      CHECK(map.erase_if([](int, int value) { return value % 2 == 0; }) == entries / 2);
+      map.for_each_from(0, [&](int key, int) { return !map.erase(key); });
+      CHECK(map.size() == (entries / 2) - 1);
+
+      const doctest::Contains message("was added or erased inside its for_each");
+      CHECK_THROWS_WITH_AS(map.for_each([&](int key, int) { map.erase(key); }), message, Failure);
+      CHECK_THROWS_WITH_AS(map.for_each([&](int key, int) { map.put(key + 1, 0); }), message, Failure);
+      CHECK_THROWS_WITH_AS(map.for_each_back([&](int key, int) { return map.edit(key + 1) == 0; }), message, Failure);
+      CHECK_THROWS_WITH_AS(map.for_each([&](int, int) { map.clear(); }), message, Failure);
+      CHECK_THROWS_WITH_AS(list.for_each([&](int element) { list.add(element); }), message, Failure);
+      CHECK_THROWS_WITH_AS(list.for_each([&](int) { list.pop_front(); }), message, Failure);
+      CHECK_THROWS_WITH_AS(list.for_each([&](int) { list.clear(); }), message, Failure);
+    }
+  }
+}
+
+enum class OldStage : std::uint8_t { Open, Paid };
+WEIR_ENUM(OldStage, Open, Paid);
+enum class NewStage : std::uint8_t { Open, Cancelled, Paid };
+WEIR_ENUM(NewStage, Open, Cancelled, Paid);
+
+TEST_CASE("a renumbered enum is converted in values, and refused in keys") {
+  const ManualClock clock;
+  const auto disk = testing::memory_disk(4 << 10);
+  for (StateDisk* const place : {static_cast<StateDisk*>(nullptr), disk.get()}) {
+    StateTask before(clock, place);
+    auto written = before.state.list<OldStage>("list");
+    before.state.opened(Codec<OldStage>::schema());
+    for (int i = 0; i < 2000; ++i) {
+      before.enter(i == 0 ? "small" : "large");
+      written.add(OldStage::Paid);
+      before.state.expire_some(4);
+      before.relieve(1);
+    }
+    const Chunks& stored = before.full_snapshot();
+    const auto restore_with_key = [&](const Schema& key) {
+      StateTask after(clock, place);
+      List<NewStage> list;
+      after.restore(stored, [&] {
+        list = after.state.list<NewStage>("list");
+        after.state.opened(key);
+      });
+      after.enter("small");
+      CHECK(list.values() == std::vector{NewStage::Paid});
+      after.enter("large");
+      CHECK(list.values() == std::vector(1999, NewStage::Paid));
+    };
+    restore_with_key(Codec<OldStage>::schema());
+    CHECK_THROWS_WITH_AS(restore_with_key(Codec<NewStage>::schema()), doctest::Contains("symbol Paid in its key"), Failure);
+  }
+  CHECK_THROWS_AS(require_same_key("map", Codec<Scoped<int, OldStage>>::schema(), Codec<Scoped<int, NewStage>>::schema()), Failure);
+}
+
 }  // namespace
 }  // namespace weir
