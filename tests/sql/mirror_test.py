@@ -46,6 +46,40 @@ class FilteredCopy(MirrorTest):
                 self.assertEqual(target.run("SELECT * FROM t ORDER BY id"), ["1|1|7", "2|2|8"])
 
 
+class Casts(MirrorTest):
+    def test_a_catalog_table_rejects_values_that_do_not_fit(self):
+        for product in ("mysql", "postgres"):
+            target = Session(product).create()
+            target.run("CREATE TABLE t (id varchar(5) PRIMARY KEY, d decimal(4, 2), c char(2))")
+            insert = target.catalog("c") + f"INSERT INTO c.{target.name}.t VALUES "
+            for rows, value in [
+                ("('order-1', 1.5, 'a'), ('order-2', 1.5, 'a')", "'order-1'"),
+                ("('a', 12345.6, 'a')", "12345.6"),
+                ("('a', 99.999, 'a')", "99.999"),
+                ("('a', 1e3, 'a')", "1000"),
+                ("('a', 1, 'äöü')", "'äöü'"),
+                ("('a', 1, 123)", "123"),
+            ]:
+                with self.subTest(product, rows=rows):
+                    self.assertRegex(self.sql(insert + rows, status=1), f"the value {value}.* does not fit")
+            self.sql(insert + "(CAST('order-1' AS VARCHAR(5)), 1.505, 'äö  ')")
+            self.sql("SET 'table.exec.sink.type-length-enforcer' = 'TRIM_PAD';" + insert + "('trimmed', NULL, 'abc')")
+            self.assertEqual(target.run("SELECT * FROM t ORDER BY id"), ["order|1.51|äö", "trimm|NULL|ab"])
+
+    def test_elements_are_checked_and_a_declared_table_fails_only_for_its_key(self):
+        target = Session("postgres").create()
+        target.run("CREATE TABLE lists (a varchar(2)[], b numeric(2)[]); CREATE TABLE t (id text PRIMARY KEY, s text)")
+        insert = target.catalog("c") + f"INSERT INTO c.{target.name}.lists SELECT "
+        for row in ("ARRAY['abc'], ARRAY[1]", "ARRAY['a'], ARRAY[1, 100]"):
+            self.assertIn("does not fit", self.sql(insert + row, status=1))
+        self.sql(insert + "ARRAY['ab ', NULL], ARRAY[NULL, 99]")
+        insert = f"""CREATE TABLE t (id VARCHAR(2) PRIMARY KEY NOT ENFORCED, s VARCHAR(2)) WITH ('connector' = 'jdbc',
+            'url' = '{target.server.url(target.name)}', 'table-name' = 't', {target.server.login()}); INSERT INTO t VALUES """
+        self.assertIn("does not fit", self.sql(insert + "('abc', 'a')", status=1))
+        self.assertIn("is truncated", self.sql(insert + "('a', 'abc')"))
+        self.assertEqual(target.run("TABLE t"), ["a|ab"])
+
+
 class Faults(MirrorTest):
     def test_twenty_busy_tables_end_equal_and_are_always_consistent(self):
         self.mirror_bank("mysql", "postgres", turns=1)

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include <weir/rows/assignment_cast.hpp>
 #include <weir/rows/calls.hpp>
 #include <weir/rows/type_rules.hpp>
 #include <weir/sql/calc.hpp>
@@ -92,7 +93,8 @@ class InsertBinder {
       }
       if (values_[column]) throw SqlError(item.alias.location, "'" + item.alias.text + "' is named twice");
       const Expression value = bind_constant(item.value, binder_.context(), "the value of a partition");
-      values_[column] = bind_cast(value, declared_[column].type, item.value.location, binder_.context());
+      values_[column] = must_fit(value, column) ? checked_cast(value, column)
+                                                : bind_cast(value, declared_[column].type, item.value.location, binder_.context());
     }
   }
 
@@ -128,8 +130,24 @@ class InsertBinder {
                                    rows::to_text(value.type().or_null()) + "; INSERT matches columns by position" +
                                    (rows::casts_explicitly(value.type(), target.type) ? ", and needs a CAST here" : ""));
     }
-    const Expression declared = converted(value, target.type, location);
+    const Expression declared = must_fit(value, column) ? checked_cast(value, column) : converted(value, target.type, location);
     return target.type == table_.fields[column].type ? declared : converted(declared, table_.fields[column].type, location);
+  }
+
+  /// Whether the value needs a cast whose loss of data must be reported. TRIM_PAD asks for truncation, and some sinks store nothing.
+  bool must_fit(const Expression& value, std::uint32_t column) const {
+    const rows::DataType& type = declared_[column].type;
+    if (rows::keeps_entries(value.type(), type) || !rows::casts_explicitly(value.type(), type)) return false;
+    if (binder_.settings().trim_and_pad && type.storage() == rows::Storage::Text) return false;
+    const std::string& connector = table_.table.connected.connector();
+    return connector != "print" && connector != "blackhole";
+  }
+
+  /// A script may rely on the types that it declares, as in Flink. But it has not chosen those of a catalog's table, and a truncated key
+  /// would overwrite another row.
+  Expression checked_cast(const Expression& value, std::uint32_t column) const {
+    const bool fails = table_.table.entry->external || std::ranges::count(table_.key, column) > 0;
+    return rows::assignment_cast(value, declared_[column].type, binder_.context().session, fails ? rows::OnLoss::Fail : rows::OnLoss::Warn);
   }
 
   Expression converted(const Expression& value, const rows::DataType& type, const Location& location) const {
