@@ -28,6 +28,7 @@ struct ValueRules {
   std::function<std::int64_t(std::int64_t)> to_instant = {};
   ZeroDates zero_dates = ZeroDates::Fail;
   Rounding decimals = Rounding::Refuse;
+  bool is_zone_assumed = false;  // no option has named it; see server_zone.hpp
 
   FieldForm form_of(const ValuePart& field) const;
   Timestamp local_of(Timestamp instant) const;

@@ -6,6 +6,7 @@
 #include <weir/base/mapped.hpp>
 #include <weir/connectors/warning.hpp>
 #include <weir/mysql/marker_table.hpp>
+#include <weir/mysql/server_zone.hpp>
 #include <weir/mysql/sink_session.hpp>
 #include <weir/mysql/table_writer.hpp>
 
@@ -22,6 +23,7 @@ class TablePublisher final : public Publisher {
         session_(own_session_ ? *own_session_ : static_cast<SinkSession&>(*context.session)),
         markers_(session_.connection(), markers, sink_) {
     TableWriter(session_.connection(), writing_).try_without_rows();  // before a checkpoint has rows that cannot be written
+    if (writing_.rules.is_zone_assumed) check_zone();
     session_.add(*this, writing_.table);
   }
 
@@ -42,6 +44,17 @@ class TablePublisher final : public Publisher {
   DatabaseSession* session() override { return &session_; }
 
  private:
+  void check_zone() {
+    const auto mismatch = find_zone_mismatch(session_.connection(), writing_.rules.to_local);
+    if (!mismatch) return;
+    const std::vector<ColumnMetadata> columns = describe_columns(session_.connection(), writing_.table);
+    for (const StagedField& field : writing_.layout) {
+      const ColumnMetadata* column = column_named(columns, field.name);
+      if (column != nullptr && column->type == (field.form == FieldForm::Instant ? "datetime" : "timestamp"))
+        warn(sink_, zone_warning(*mismatch, field.name));
+    }
+  }
+
   /// Restored rows may come from an earlier version of the job, with other fields. The current key applies if they have all of it.
   TableWriting writing_of(const Parcel& parcel) const {
     TableWriting writing{writing_.table, unpack_layout(parcel.layout), writing_.rules, session_.offset()};

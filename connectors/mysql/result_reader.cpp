@@ -4,10 +4,12 @@
 
 #include <mysql.h>
 
+#include <weir/base/operator_warning.hpp>
 #include <weir/base/text.hpp>
 #include <weir/connectors/format.hpp>
 #include <weir/connectors/number_text.hpp>
 #include <weir/encoding/ascii.hpp>
+#include <weir/mysql/server_zone.hpp>
 #include <weir/mysql/table_metadata.hpp>
 
 namespace weir::mysql {
@@ -25,6 +27,9 @@ std::string ResultReader::select_list(const std::string& from) {
     const std::string name = items[i] = quote_name(items[i]);
     widened_[i] = result->fields[i].type == MYSQL_TYPE_FLOAT;
     if (widened_[i]) items[i].append(" * 1e0 AS ").append(name);
+    const bool is_instant = rules_.form_of(record_.parts[i]) == FieldForm::Instant;
+    if (!rules_.is_zone_assumed || result->fields[i].type != (is_instant ? MYSQL_TYPE_DATETIME : MYSQL_TYPE_TIMESTAMP)) continue;
+    if (const auto mismatch = find_zone_mismatch(server_, rules_.to_local)) warn("jdbc", zone_warning(*mismatch, record_.parts[i].name));
   }
   return joined(items, ", ");
 }

@@ -86,11 +86,26 @@ class Snapshots(CaptureTest):
         run("COMMIT")
         self.expect(job, "", "-U[1]", "+U[2]")
 
+    def create_plain_user(self):
+        """It has the privileges that Flink CDC asks for."""
+        self.server.run("""CREATE USER IF NOT EXISTS plain IDENTIFIED BY 'open sesame';
+                           GRANT SELECT ON shop.* TO plain; GRANT REPLICATION SLAVE, REPLICATION CLIENT ON *.* TO plain""")
+
+    def test_a_user_without_performance_schema_takes_no_locks(self):
+        self.only_on("MySQL")
+        self.without_gtids()
+        self.create_plain_user()
+        run = self.session()
+        script = self.table("n INT", ", 'scan.startup.mode' = 'snapshot'").replace("'weir'", "'plain'")
+        for key in ("PRIMARY KEY", ""):
+            run(f"CREATE TABLE t (id INT {key}, n INT); INSERT INTO t VALUES (1, 1); BEGIN; UPDATE t SET n = 2")
+            self.assertEqual(self.rows(script + "SELECT * FROM t;"), ["+I[1]"])
+            run("COMMIT; DROP TABLE t")
+
     def test_a_transaction_that_is_logged_but_not_visible_is_not_lost(self):
         self.only_on("MySQL")
-        self.server.run("""CREATE TABLE t (id INT PRIMARY KEY, n INT); INSERT INTO t VALUES (1, 0);
-                           CREATE USER plain IDENTIFIED BY 'open sesame';
-                           GRANT SELECT ON shop.* TO plain; GRANT REPLICATION SLAVE, REPLICATION CLIENT ON *.* TO plain""")
+        self.server.run("CREATE TABLE t (id INT PRIMARY KEY, n INT); INSERT INTO t VALUES (1, 0)")
+        self.create_plain_user()
         self.set_global("binlog_group_commit_sync_delay", 1000000)
         for number, user in enumerate(["weir", "weir", "plain"], 1):
             if number == 2:

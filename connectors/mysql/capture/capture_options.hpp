@@ -83,6 +83,11 @@ struct Scan {
   const RecordType* type = nullptr;
   std::function<std::unique_ptr<ScanOutput>(OperatorContext&)> make_output = {};
 
+  bool may_lock_tables = true;
+  /// Set if no option names the server's time zone: converts milliseconds to local time in the zone that the output uses instead.
+  std::function<std::int64_t(std::int64_t)> assumed_zone = {};
+  std::vector<std::string> instant_columns = {};  // those of `columns` that the output reads as instants
+
   bool is_one_table() const { return database.is_literal() && table.is_literal(); }
 };
 

@@ -15,9 +15,7 @@ constexpr std::string_view kCommittingSessions =
 
 }  // namespace
 
-ReadView::ReadView(CaptureSession& session) : session_(session), connection_(session.server.connect_again()) {
-  connection_->run("SET innodb_lock_wait_timeout = 1");  // a locking query must not hold its rows while it waits for another
-}
+ReadView::ReadView(CaptureSession& session) : session_(session), connection_(session.server.connect_again()) {}
 
 void ReadView::wait_until(const std::function<bool()>& condition) {
   constexpr Duration kMaxPause{100};  // reached after five seconds
@@ -45,35 +43,45 @@ bool ReadView::can_see_sessions() {
   }
 }
 
-/// False if the server offers no way to wait.
-bool ReadView::await_commits() {
-  if (session_.server.dialect().is_mariadb) {
-    wait_until([&] { return snapshot_offset() >= session_.offset; });
-    return true;
-  }
-  if (session_.state.position.gtids) {
-    wait_until([&] { return session_.server.executed_gtids().contains(session_.gtids); });
-    return true;
-  }
+/// A transaction owns a GTID, or counts as anonymous, from before it is logged until queries see it. Neither query needs a privilege.
+std::uint64_t ReadView::count_committing() {
+  const auto rows = connection_->run("SHOW GLOBAL STATUS LIKE 'Ongoing_anonymous_transaction_count'; SELECT @@global.gtid_owned");
+  if (rows.size() != 2) throw PermanentFailure(connection_->title() + " does not report its ongoing transactions; set gtid_mode = ON");
+  return number_in(rows[0].at(1)) + static_cast<std::uint64_t>(std::ranges::count(rows[1].at(0).value_or(""), '#'));
+}
+
+/// A busy server may never be without a committing transaction. But it commits in the order of the log, so while a transaction that the
+/// capture has read is committing, so are all later ones, and the count exceeds their number.
+void ReadView::await_commit_count() {
+  constexpr std::size_t kEventType = 2;
+  const LogOffset& start = session_.offset;
+  std::uint64_t later_transactions = 0;
+  std::size_t later_events = 0;
+  wait_until([&] {
+    if (count_committing() <= later_transactions) return true;
+    if (session_.server.log_end().file != start.file) return true;  // a rotation waits for the commits of the old file
+    if (connection_->value("SELECT @@binlog_order_commits") != "1") return false;
+    for (const Tuple& event : connection_->run("SHOW BINLOG EVENTS IN " + quote_text(start.file) + " FROM " + std::to_string(start.offset) +
+                                               " LIMIT " + std::to_string(later_events) + ", 1000")) {
+      ++later_events;
+      if (event.at(kEventType) == "Anonymous_Gtid" || event.at(kEventType) == "Gtid") ++later_transactions;
+    }
+    return false;
+  });
+}
+
+void ReadView::await_commits() {
+  if (session_.server.dialect().is_mariadb) return wait_until([&] { return snapshot_offset() >= session_.offset; });
+  if (session_.state.position.gtids) return wait_until([&] { return session_.server.executed_gtids().contains(session_.gtids); });
   if (!can_see_sessions_) can_see_sessions_ = can_see_sessions();
-  if (!*can_see_sessions_) return false;
+  if (!*can_see_sessions_) return await_commit_count();
   std::vector<Tuple> committing = connection_->run(kCommittingSessions);
-  if (committing.empty()) return true;
+  if (committing.empty()) return;
   wait_until([&] {
     const std::vector<Tuple> now = connection_->run(kCommittingSessions);
     std::erase_if(committing, [&](const Tuple& statement) { return std::ranges::count(now, statement) == 0; });
     return committing.empty();
   });
-  return true;
-}
-
-std::string_view ReadView::prepare_select() {
-  if (await_commits()) return "";
-  session_.capture.warn_once(
-      "the snapshot locks the rows of each chunk while it reads them; to avoid that, set gtid_mode = ON, or in MySQL 8 or later grant "
-      "SELECT "
-      "on performance_schema");
-  return " LOCK IN SHARE MODE";
 }
 
 void ReadView::lock(Connection& connection, const TableName& table) {
@@ -82,15 +90,20 @@ void ReadView::lock(Connection& connection, const TableName& table) {
     connection.run("SET lock_wait_timeout = 1; LOCK TABLES " + quote_table(table) + " READ; SET lock_wait_timeout = DEFAULT");
   } catch (const ServerError& error) {
     if (error.code() != ER_DBACCESS_DENIED_ERROR && error.code() != ER_TABLEACCESS_DENIED_ERROR) throw;
-    throw Failure("the snapshot of table '" + table.text() + "' needs a brief lock; grant the privilege LOCK TABLES");
+    throw Failure("the snapshot of table '" + table.text() +
+                  "' waits for a pause in its writes; to allow a brief lock instead, grant the privilege LOCK TABLES");
   }
 }
 
 ReadView::Mark ReadView::begin(const TableName& table, Locking locking) {
   SourceServer& server = session_.server;
   const bool is_mariadb = server.dialect().is_mariadb;
-  const bool locks = !await_commits() || (locking == Locking::Use && !is_mariadb);
-  if (locks) lock(server.connection(), table);
+  const bool locks = locking == Locking::Use && !is_mariadb;
+  await_commits();
+  if (locks) {
+    lock(server.connection(), table);
+    session_.capture.warn_once("the snapshot briefly locks table '" + table.text() + "', because it is written without pause");
+  }
   connection_->run("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ; START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY");
   Mark mark{is_mariadb ? snapshot_offset() : server.log_end(), is_mariadb || locks};
   if (locks) server.connection().run("UNLOCK TABLES");

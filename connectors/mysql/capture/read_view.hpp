@@ -17,15 +17,16 @@ class ReadView {
   explicit ReadView(CaptureSession& session);
 
   Connection& connection() { return *connection_; }
-  /// Call before a single SELECT, whose high mark is the end of the log afterwards. Returns a clause to append to it.
-  std::string_view prepare_select();
+  /// Call before a single SELECT, whose high mark is the end of the log afterwards. It takes no lock.
+  void await_commits();
   /// Starts a transaction with a consistent snapshot of an InnoDB table. A lock makes the mark exact, and is released at once.
   Mark begin(const TableName& table, Locking locking);
   /// Calls `select` for a table whose engine has no snapshots. The lock is the one that the query would take anyway.
   Mark select_unversioned(const TableName& table, Locking locking, const std::function<void()>& select);
 
  private:
-  bool await_commits();
+  std::uint64_t count_committing();
+  void await_commit_count();
   bool can_see_sessions();
   LogOffset snapshot_offset();
   void wait_until(const std::function<bool()>& condition);

@@ -5,6 +5,7 @@
 #include <weir/base/operator_warning.hpp>
 #include <weir/connectors/table_difference.hpp>
 #include <weir/mysql/copy_order.hpp>
+#include <weir/mysql/server_zone.hpp>
 
 namespace weir::mysql::cdc {
 namespace {
@@ -65,6 +66,7 @@ void ScanPolicy::check_scans(const TrackedTable& table, const std::vector<std::s
     if (!CopyOrder::is_valid(progress, table.schema))
       throw session_.capture.lost("table '" + table.name.text() + "'", PositionLoss::Replaced, "its key was altered during the snapshot");
     check_columns(table, scan, progress, rewritten);
+    if (scan.assumed_zone) check_zone(table, scan, progress);
   }
 }
 
@@ -98,6 +100,26 @@ void ScanPolicy::check_columns(const TrackedTable& table, const Scan& scan, cons
     if (has_history && (!keeps_values || std::ranges::count(rewritten, current) > 0))
       report_unlogged(title + " may have new values that are not in the binary log; the rows that were read keep their old values");
   }
+}
+
+/// Two cases get only a warning. A scan that has emitted rows must keep its zone, so that its retractions match them. And the clients of a
+/// server in UTC commonly choose their own zone, as this job does.
+void ScanPolicy::check_zone(const TrackedTable& table, const Scan& scan, const ScanProgress& progress) {
+  using databases::TypeKind;
+  const auto converted = std::ranges::find_if(scan.columns, [&](const std::string& name) {
+    const auto position = table.schema.follow(name);
+    if (!position) return false;
+    const TypeKind kind = table.schema.columns[*position].kind();
+    return std::ranges::count(scan.instant_columns, name) > 0 ? kind == TypeKind::Timestamp || kind == TypeKind::Date
+                                                              : kind == TypeKind::Instant;
+  });
+  if (converted == scan.columns.end()) return;
+  const auto mismatch = find_zone_mismatch(session_.server.connection(), scan.assumed_zone);
+  if (!mismatch) return;
+  const std::string text = mismatch->text + "; set 'server-time-zone' to the zone in which to read " + column_title(*converted, table.name);
+  if (progress.has_rows() && !progress.definition.empty()) session_.capture.warn_once(text + ", and start over if that changes its values");
+  else if (mismatch->is_server_utc) session_.capture.warn_once(text);
+  else throw PermanentFailure(text);
 }
 
 void ScanPolicy::warn_of_limits(const TrackedTable& table, const Scan& scan) {

@@ -27,6 +27,7 @@ class ScanPolicy {
   databases::TableDefinition definition_of(const TrackedTable& table) const;
   void announce(const TrackedTable& table, const Scan& scan, ScanProgress& progress, const std::vector<std::string>& rewritten);
   void check_columns(const TrackedTable& table, const Scan& scan, const ScanProgress& progress, const std::vector<std::string>& rewritten);
+  void check_zone(const TrackedTable& table, const Scan& scan, const ScanProgress& progress);
   void warn_of_limits(const TrackedTable& table, const Scan& scan);
   void copy_mirror_again(TrackedTable& table);
   void report_unlogged(const std::string& text);

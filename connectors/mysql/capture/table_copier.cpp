@@ -73,10 +73,10 @@ std::optional<ChunkWindow> TableCopier::read_window(const ReadView::Mark& mark) 
 }
 
 /// Reading the log may block, so it must not happen between the query and COMMIT, while the transaction keeps DDL waiting.
-std::optional<ChunkWindow> TableCopier::read_snapshot(const ReadView::Mark& mark, const std::function<void(std::string_view)>& select) {
+std::optional<ChunkWindow> TableCopier::read_snapshot(const ReadView::Mark& mark, const std::function<void()>& select) {
   const bool is_whole_table = copy_->order.is_hashed();  // too large to select before the window is known to be usable
   std::optional<ChunkWindow> window = is_whole_table ? read_window(mark) : std::nullopt;
-  if (window || !is_whole_table) select({});
+  if (window || !is_whole_table) select();
   view_->connection().run("COMMIT");
   if (!is_whole_table) return read_window(mark);
   if (window && last_schema_changes(session_.server, session_.position()).contains(copy_->shape->name)) window.reset();
@@ -84,18 +84,22 @@ std::optional<ChunkWindow> TableCopier::read_snapshot(const ReadView::Mark& mark
 }
 
 /// Rows without keys and cascades cannot be corrected from the log. They need an exact mark, or a window in which they did not change.
-std::optional<ChunkWindow> TableCopier::read(const std::function<void(std::string_view)>& select) {
+std::optional<ChunkWindow> TableCopier::read(const std::function<void()>& select) {
   const TableName& name = copy_->shape->name;
   try {
     if (!copy_->order.is_hashed() && copy_->ancestors.empty()) {
-      select(view_->prepare_select());
+      view_->await_commits();
+      select();
       return read_window({session_.server.log_end()});
     }
     log_.catch_up();
     if (version_ != session_.version) return std::nullopt;
     const int attempts = copy_->has_consistent_reads ? kAttemptsWithoutLock : 1;
     const auto locking = copy_->failed_attempts < attempts ? ReadView::Locking::Avoid : ReadView::Locking::Use;
-    if (!copy_->has_consistent_reads) return read_window(view_->select_unversioned(name, locking, [&] { select({}); }));
+    if (!copy_->has_consistent_reads) return read_window(view_->select_unversioned(name, locking, select));
+    if (locking == ReadView::Locking::Use && !copy_->shape->scan->may_lock_tables)
+      throw Failure("the snapshot of table '" + name.text() +
+                    "' waits for a pause in its writes, because 'debezium.snapshot.locking.mode' is 'none'");
     return read_snapshot(view_->begin(name, locking), select);
   } catch (const ServerError& error) {
     // The query may have failed because of DDL that the capture has not read yet.
@@ -112,8 +116,8 @@ void TableCopier::copy_chunk() {
   Chunk chunk;
   const std::string clauses =
       " FORCE INDEX (PRIMARY)" + copy_->order.clauses_after(copy_->progress.last_key) + " LIMIT " + std::to_string(copy_->limit);
-  std::optional<ChunkWindow> window = read([&](std::string_view suffix) {
-    select_packed_rows(view_->connection(), *copy_->shape, clauses + std::string(suffix), [&](std::string_view row) {
+  std::optional<ChunkWindow> window = read([&] {
+    select_packed_rows(view_->connection(), *copy_->shape, clauses, [&](std::string_view row) {
       if (!chunk.is_last) return;
       databases::pack_text(chunk.rows, row);
       chunk.last_bytes = row.size();
@@ -155,7 +159,7 @@ void TableCopier::emit_chunk(const Chunk& chunk, ChunkWindow window) {
 void TableCopier::copy_hashed() {
   HashedRows rows;
   std::string last = copy_->progress.last_key;
-  const auto select = [&](std::string_view /*suffix*/) {
+  const auto select = [&] {
     select_packed_rows(view_->connection(), *copy_->shape, {}, [&](std::string_view row) {
       if (const std::string hash = copy_->order.key_of(row); hash > last) rows.add(hash, row);
     });

@@ -30,9 +30,9 @@ class TableCopier {
   struct Chunk;
 
   void choose_table();
-  std::optional<ChunkWindow> read(const std::function<void(std::string_view suffix)>& select);
+  std::optional<ChunkWindow> read(const std::function<void()>& select);
   std::optional<ChunkWindow> read_window(const ReadView::Mark& mark);
-  std::optional<ChunkWindow> read_snapshot(const ReadView::Mark& mark, const std::function<void(std::string_view)>& select);
+  std::optional<ChunkWindow> read_snapshot(const ReadView::Mark& mark, const std::function<void()>& select);
   void copy_chunk();
   void emit_chunk(const Chunk& chunk, ChunkWindow window);
   void copy_hashed();

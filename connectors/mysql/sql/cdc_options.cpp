@@ -93,6 +93,10 @@ std::size_t cdc_chunk_rows(const TableOptions& options) {
   return static_cast<std::size_t>(*options.integer("scan.incremental.snapshot.chunk.size"));
 }
 
+bool cdc_may_lock_tables(const TableOptions& options) {
+  return ascii::lowercase(options.text("debezium.snapshot.locking.mode").value_or("")) != "none";
+}
+
 TimeZone cdc_zone(const TableSpec& table) {
   const std::optional<std::string> name = table.options.text("server-time-zone");
   const std::optional<TimeZone> zone = name ? TimeZone::named(*name) : table.zone;

@@ -123,15 +123,21 @@ cdc::Scan cdc_scan_of(const TableRead& read) {
     if (type.is_nested() && !(type.id == TypeId::Array && (type.element().is_text() || type.element().id == TypeId::Float)))
       throw TableError({.column = name}, "the connector 'mysql-cdc' cannot read " + to_text(type) + "; declare a JSON column as STRING");
   }
-  return {.name = read.table.name,
-          .database = cdc_pattern(options, "database-name"),
-          .table = cdc_pattern(options, "table-name"),
-          .columns = mapped(fields, &Field::name),
-          .skips_snapshot = cdc_start(options).skips_snapshot(),
-          .chunk_rows = cdc_chunk_rows(options),
-          .port = read.port,
-          .type = read.plan.type.get(),
-          .make_output = [read](OperatorContext&) { return std::make_unique<ColumnOutput>(read); }};
+  cdc::Scan scan{.name = read.table.name,
+                 .database = cdc_pattern(options, "database-name"),
+                 .table = cdc_pattern(options, "table-name"),
+                 .columns = mapped(fields, &Field::name),
+                 .skips_snapshot = cdc_start(options).skips_snapshot(),
+                 .chunk_rows = cdc_chunk_rows(options),
+                 .port = read.port,
+                 .type = read.plan.type.get(),
+                 .make_output = [read](OperatorContext&) { return std::make_unique<ColumnOutput>(read); },
+                 .may_lock_tables = cdc_may_lock_tables(options)};
+  if (!options.text("server-time-zone")) scan.assumed_zone = std::bind_front(&TimeZone::to_local, read.table.zone);
+  for (const auto& [name, type] : fields) {
+    if (type.id == TypeId::TimestampLtz) scan.instant_columns.push_back(name);
+  }
+  return scan;
 }
 
 }  // namespace weir::rows

@@ -89,7 +89,9 @@ extern "C" void weir_mysql_database_source(const DatabaseScan& scan, GraphNode& 
   MySqlDatabaseChanges changes{with_cdc_properties(mysql_address(scan.connection).server, scan.capture), scan.tables,
                                cdc_start(scan.capture), cdc_chunk_rows(scan.capture)};
   changes.server.database = scan.database;
-  node = capture_node(changes.capture_options(), limited_rate(0, scan.capture));
+  mysql::cdc::CaptureOptions options = changes.capture_options();
+  options.scans.front().may_lock_tables = cdc_may_lock_tables(scan.capture);
+  node = capture_node(std::move(options), limited_rate(0, scan.capture));
 }
 
 }  // namespace weir::rows

@@ -37,6 +37,7 @@ JdbcTarget jdbc_target(const TableSpec& table) {
   for (const TableColumn& column : table.columns) {
     if (column.type.id == TypeId::Timestamp) target.rules.local_fields.push_back(column.name);
   }
+  target.rules.is_zone_assumed = !address.zone;
   if (const TimeZone zone = address.zone.value_or(table.zone); !zone.is_utc()) {
     target.rules.to_local = std::bind_front(&TimeZone::to_local, zone);
     target.rules.to_instant = std::bind_front(&TimeZone::to_instant, zone);

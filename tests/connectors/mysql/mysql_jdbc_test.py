@@ -98,6 +98,23 @@ class Types(ScriptTest):
         self.sql(tables + deletes)
         self.assertEqual(server.run(" UNION ".join(f"SELECT {i} FROM k{i}" for i in range(len(TYPES)))), [])
 
+    def test_a_conversion_in_another_zone_than_the_server_has_is_reported(self):
+        server.run("CREATE TABLE visits (id int PRIMARY KEY, seen timestamp NULL, due datetime)")
+        for statement in ("INSERT INTO visits VALUES (1, TIMESTAMP '2026-05-01 23:00:00');", "TABLE visits;"):
+            self.assertIn("add serverTimezone", self.sql(table("visits", "id INT, seen TIMESTAMP(0)") + statement))
+        self.assertNotIn("serverTimezone", self.sql(table("visits", "seen TIMESTAMP_LTZ(0), due TIMESTAMP(0)") + "TABLE visits;"))
+
+        def capture(columns, more=""):
+            options = f"{server.capture_options('visits')}, 'scan.startup.mode' = 'snapshot' {more}"
+            return f"CREATE TABLE t ({columns}) WITH ({options}); TABLE t;"
+
+        for column in ("seen TIMESTAMP(0)", "seen STRING", "seen DATE", "due TIMESTAMP_LTZ(0)"):
+            self.assertRegex(self.sql(capture(column), status=1), r"'\+05:30'.*set 'server-time-zone'")
+        self.assertEqual(self.rows(capture("seen TIMESTAMP_LTZ(0), due TIMESTAMP(0)")), ["+I[2026-05-01T23:00:00Z, null]"])
+        local = ["+I[2026-05-02 04:30:00]"]
+        self.assertEqual(self.rows(capture("seen STRING", ", 'server-time-zone' = '+05:30'")), local)
+        self.assertEqual(self.rows("SET 'table.local-time-zone' = 'Asia/Kolkata';" + capture("seen STRING")), local)
+
     def test_time_zones(self):
         server.run("""CREATE TABLE times (a datetime, b timestamp NULL, c datetime, d timestamp NULL,
                       made datetime DEFAULT NOW(), utc timestamp DEFAULT NOW())""")
