@@ -57,9 +57,9 @@ bool may_be_one_document(const Outcome& request) {
 /// The actions of a parcel that can be sent next, at most one for each document.
 class BulkWriter::Queue {
  public:
-  explicit Queue(const Parcel& parcel) : parcel_(parcel) {
+  Queue(const Parcel& parcel, const std::vector<Action>& actions) : parcel_(parcel) {
     std::map<std::pair<std::string_view, std::string_view>, std::size_t> places;  // in documents_, by ID and index
-    for (const Action& action : staged_actions(parcel.rows)) {
+    for (const Action& action : actions) {
       std::size_t place = documents_.size();
       if (action.operation != Operation::Create) place = places.try_emplace({action.id, action.index}, place).first->second;
       if (place == documents_.size()) documents_.emplace_back();
@@ -116,11 +116,15 @@ class BulkWriter::Queue {
   std::vector<Refusal> refusals_;
 };
 
-BulkWriter::BulkWriter(SearchClient& client, BulkOptions options, const StopSignal& stop)
-    : client_(client), options_(std::move(options)), stop_(stop), actions_per_request_(options_.max_actions) {}
+BulkWriter::BulkWriter(SearchClient& client, BulkOptions options, const PublisherContext& context)
+    : client_(client),
+      options_(std::move(options)),
+      stop_(context.stop),
+      aliases_(client, context.sink),
+      actions_per_request_(options_.max_actions) {}
 
 std::vector<Refusal> BulkWriter::write(const Parcel& parcel) {
-  Queue queue(parcel);
+  Queue queue(parcel, aliases_.resolve(staged_actions(parcel.rows)));
   Duration backoff = kFirstBackoff;
   while (queue.size() > 0) {
     const std::size_t progress = queue.progress();

@@ -4,7 +4,7 @@
 #pragma once
 
 #include <weir/connectors/publisher.hpp>
-#include <weir/elasticsearch/search_client.hpp>
+#include <weir/elasticsearch/alias_resolver.hpp>
 
 namespace weir::elasticsearch {
 
@@ -16,8 +16,8 @@ struct BulkOptions {
 
 class BulkWriter {
  public:
-  /// Borrows the client and the signal.
-  BulkWriter(SearchClient& client, BulkOptions options, const StopSignal& stop);
+  /// Borrows the client and the context's stop signal.
+  BulkWriter(SearchClient& client, BulkOptions options, const PublisherContext& context);
 
   /// Returns the rejected rows. Throws as a Publisher does, and may then have applied some of the actions.
   std::vector<Refusal> write(const Parcel& parcel);
@@ -31,6 +31,7 @@ class BulkWriter {
   SearchClient& client_;
   const BulkOptions options_;
   const StopSignal& stop_;
+  AliasResolver aliases_;
   std::size_t actions_per_request_;  // halved when the server is overloaded, and raised gradually afterwards
 };
 

@@ -19,7 +19,7 @@ struct Marker {
 class IndexPublisher final : public Publisher {
  public:
   IndexPublisher(const IndexTarget& target, const PublisherContext& context)
-      : sink_(context.sink), markers_(target.markers), client_(target.cluster, context.stop), writer_(client_, target.bulk, context.stop) {
+      : sink_(context.sink), markers_(target.markers), client_(target.cluster, context.stop), writer_(client_, target.bulk, context) {
     if (markers_.empty()) return;
     // Reading a marker would fail while another task creates the index.
     if (client_.send("HEAD", markers_path()).status == http::kNotFound) create_markers_index();

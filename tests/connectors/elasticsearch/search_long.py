@@ -75,6 +75,18 @@ class Documents(SearchTest):
             search.documents("merged"), {("merged", "1"): {"id": 1, "other": 1, "note": None, "tags": {"new": 2}, "a": 3, "b": 4}}
         )
 
+    def test_changes_find_their_documents_after_an_alias_has_rolled_over(self):
+        def documents():
+            return sorted(search.documents("rolling").values(), key=lambda row: row["id"])
+
+        search.ask("PUT", "/rolling-000001", {"aliases": {"rolling": {"is_write_index": True}}})
+        table = sink("id INT PRIMARY KEY NOT ENFORCED, shop STRING, qty INT", "rolling")
+        job = self.run_on(CHANGES.format(", 'source.monitor-interval' = '20ms'") + table + "INSERT INTO docs TABLE changes;", 2)
+        for _ in range(3):
+            self.change(60, 40)
+            self.wait_for(job, lambda: documents() == [row for _, row in sorted(self.current.items())], "each key once")
+            search.ask("POST", "/rolling/_rollover")
+
     def test_rows_without_a_key_go_to_a_data_stream(self):
         search.ask("PUT", "/_index_template/logs", {"index_patterns": ["logs"], "data_stream": {}})
         self.sql(sink("`@timestamp` STRING", "logs") + "INSERT INTO docs VALUES ('2026-01-02'), ('2026-01-02');")
