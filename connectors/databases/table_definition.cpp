@@ -69,7 +69,8 @@ std::string table_id(std::string_view schema, std::string_view name) {
 }
 
 std::string server_identity_query(Product product) {
-  return product == Product::Postgres ? "SELECT extract(epoch FROM pg_postmaster_start_time()) || ':' || current_setting('port')"
+  return product == Product::Postgres ? "SELECT extract(epoch FROM pg_postmaster_start_time()) || ':' || current_setting('port') || '/' || "
+                                        "system_identifier FROM pg_control_system()"
                                       : "SELECT CONCAT_WS(':', @@hostname, @@port, @@server_id, @@datadir)";
 }
 

@@ -101,6 +101,31 @@ class Policies(mirror_test.Policies):
         self.mirror("", "--start-over")
         self.expect_equal()
 
+    def test_a_new_job_does_not_take_over_a_replaced_table(self):
+        self.mirror()
+        self.expect_equal()
+        self.kill(self.process)
+        self.target.run("DROP TABLE a; CREATE TABLE a (LIKE b INCLUDING ALL); INSERT INTO a VALUES (7, 7, 'mine')")
+        self.mirror("", "--start-over")
+        self.expect_failure("already has rows")
+
+    def test_a_database_with_the_same_name_on_another_server_does_not_take_over(self):
+        for product in ("mysql", "postgres"):
+            self.between(product, "postgres")
+            self.source.run("CREATE TABLE a (id int PRIMARY KEY); INSERT INTO a VALUES (1)")
+            self.mirror("", "--start-over")
+            self.expect_equal()
+            self.kill(self.process)
+            self.source.close()
+            self.source.server = type(self.source.server)()
+            self.source.create().run("CREATE TABLE a (id int PRIMARY KEY); INSERT INTO a VALUES (2)")
+            self.mirror("", "--start-over")
+            self.expect_failure("on another source server")
+            self.assertEqual(self.target.run("TABLE a"), ["1"])
+            self.mirror("'sink.existing-rows' = 'replace'", "--resume")
+            self.expect_equal()
+            self.kill(self.process)
+
     def test_the_rows_of_a_dropped_partition_are_kept(self):
         self.source.run("""CREATE TABLE p (id int PRIMARY KEY)
             PARTITION BY LIST (id) (PARTITION a VALUES IN (1), PARTITION b VALUES IN (2)); INSERT INTO p VALUES (1), (2)""")

@@ -120,6 +120,19 @@ class Policies(MirrorTest):
         self.expect_equal()
         self.expect_history("schema change: drop table")
 
+    def test_a_table_that_only_has_the_name_is_not_emptied_or_dropped(self):
+        self.mirror(self.EVOLVE)
+        self.expect_equal()
+        self.target.run("""ALTER TABLE a RENAME TO moved; CREATE TABLE a (id int PRIMARY KEY, x int, y varchar(9));
+                           INSERT INTO a VALUES (7, 7, 'mine'); ALTER TABLE b ADD own int DEFAULT 8""")
+        self.source.run("DROP TABLE b")
+        self.expect(lambda: [rows for table, (_, rows) in self.target.contents().items() if "b_old_" in table], [["1|8|2|3"]])
+        self.source.run("TRUNCATE a")
+        self.expect_failure("has replaced the table that the mirror wrote")
+        self.assertEqual(self.target.run("SELECT y FROM a"), ["mine"])
+        self.mirror(self.EVOLVE + ", 'sink.existing-rows' = 'replace'", "--resume")
+        self.expect_rows("SELECT COUNT(*) FROM a", "0")
+
     def test_existing_rows_are_replaced_only_on_request(self):
         self.target.create().run("CREATE TABLE a (id int PRIMARY KEY, x smallint UNIQUE); INSERT INTO a VALUES (7, 7)")
         self.mirror(tables="TABLE 'a|b' EXCLUDING TABLE 'b'")

@@ -54,7 +54,7 @@ class MirrorPublisher final : public Publisher, private DatabaseSession {
       const RowChange change{action, kind >= kSkipsCascades, fields.field(), fields.field()};
       if (is_new && applier_) applier_->apply(table, change);
     }
-    return is_new ? parcel.number : marker;
+    return is_new ? parcel.number : std::min(marker, parcel.number);  // later parcels may have unreported changes too
   }
 
   bool has_reached(const std::string& lane, std::uint64_t number) override { return database_->marker(lane) >= number; }
@@ -80,6 +80,7 @@ class MirrorPublisher final : public Publisher, private DatabaseSession {
   void evolve_and_write(const std::function<void(Publisher&)>& write) {
     database_->run("ROLLBACK TO SAVEPOINT weir_mirror");
     alter();
+    catalog_.identify_tables();
     for (const std::string& warning : evolution_->warnings()) warn(sink_, warning);
     applier_.emplace(target_);
     is_first_pass_ = false;
@@ -98,6 +99,7 @@ class MirrorPublisher final : public Publisher, private DatabaseSession {
     if (!is_first_pass_) return applier_->apply(event);
     applier_.reset();
     log_->admit(changes_.emplace_back(event.describe()), target_.behavior);
+    evolution_->verify_tables(event);
     if (evolution_->is_needed(event)) evolution_->plan(event);
   }
 

@@ -4,6 +4,7 @@
 
 #include <weir/base/mapped.hpp>
 #include <weir/base/text.hpp>
+#include <weir/connectors/source_identity.hpp>
 #include <weir/connectors/table_difference.hpp>
 #include <weir/encoding/ascii.hpp>
 
@@ -33,6 +34,31 @@ void erase_column(TableDefinition& table, std::uint32_t column) {
 }
 
 }  // namespace
+
+void SchemaEvolution::verify_tables(const SchemaEvent& event) {
+  if (event.before && event.before->version == event.table.version) return;  // a restart has only restated the definition
+  for (TargetTable* table : target_.catalog.tables_of(event.table.id)) {
+    if (table->status == TargetTable::Status::Dropped || planned_.contains(table->id) || !verified_.insert(table->id).second) continue;
+    const TargetName name = table->current_name();
+    if (is_replaced(*table) && has_protected_rows(name))
+      refuse(name,
+             "has replaced the table that the mirror wrote; put that table back, or set 'sink.existing-rows' = 'replace' to give this one "
+             "to the mirror");
+    table->identity = target_.database.identity_of(name);
+    if (target_.database.describe(name).types.size() > table->definition.columns.size()) extended_.insert(table->id);
+  }
+}
+
+bool SchemaEvolution::is_replaced(const TargetTable& table) {
+  if (table.identity.empty()) return false;
+  const std::string current = target_.database.identity_of(table.current_name());
+  return current != table.identity && current.starts_with(table.identity.substr(0, table.identity.find('/') + 1));
+}
+
+bool SchemaEvolution::has_protected_rows(const TargetName& name) {
+  return target_.existing_rows == ExistingRows::Fail &&
+         !target_.database.run("SELECT 1 FROM " + dialect_.quoted(name) + " LIMIT 1").empty();
+}
 
 bool SchemaEvolution::is_needed(const SchemaEvent& event) const {
   const std::vector<TargetTable*> tables = target_.catalog.tables_of(event.table.id);
@@ -95,6 +121,10 @@ void SchemaEvolution::start(const SourceTable& source) {
     refuse(name, "mirrors '" + other.database + "." + other.id() + "', so it cannot also mirror '" + definition.database + "." +
                      definition.id() + "'; exclude one of them, or drop the table");
   }
+  if (!planned_.contains(holder->id) && !is_from_same_server(holder->source.definition, definition) &&
+      has_protected_rows(holder->current_name()))
+    refuse(name,
+           "has the rows of '" + definition.database + "' on another source server; to delete them, set 'sink.existing-rows' = 'replace'");
   holder->has_ended = true;
   if (holder->keeps_data || holder->is_hidden || !has_same_columns(holder->definition, target_definition(definition))) {
     archive(*holder);
@@ -123,8 +153,7 @@ void SchemaEvolution::create(const SourceTable& source) {
 void SchemaEvolution::adopt(const SourceTable& source, ExistingTable existing) {
   const TargetTable& table = add_table(source);
   const std::string quoted = dialect_.quoted(table.name());
-  if (target_.existing_rows == ExistingRows::Fail && !target_.database.run("SELECT 1 FROM " + quoted + " LIMIT 1").empty())
-    refuse(table.name(), "already has rows; drop or empty it, or set 'sink.existing-rows' = 'replace'");
+  if (has_protected_rows(table.name())) refuse(table.name(), "already has rows; drop or empty it, or set 'sink.existing-rows' = 'replace'");
   if (const auto key = key_names_of(table.definition); !std::ranges::is_permutation(key, existing.key))
     refuse(table.name(), "must have the primary key of its source table, (" + joined(key, ", ") + "); alter or drop it");
   for (std::uint32_t place = 0; place < table.definition.columns.size(); ++place) {
@@ -218,9 +247,9 @@ void SchemaEvolution::archive(TargetTable& table) {
   if (table.has_ended) target_.catalog.tables.erase(SchemaVersion{table.id});
 }
 
-/// Data that was kept under an earlier behavior is never dropped.
+/// Data that was kept under an earlier behavior is never dropped, and neither are the columns of others.
 void SchemaEvolution::remove(TargetTable& table) {
-  if (is_lenient() || table.keeps_data) return archive(table);
+  if (is_lenient() || table.keeps_data || extended_.contains(table.id)) return archive(table);
   statements_.push_back("DROP TABLE IF EXISTS " + dialect_.quoted(table.current_name()));
   vacated_.insert(table.name());
   table.status = TargetTable::Status::Dropped;
@@ -235,14 +264,15 @@ void SchemaEvolution::reveal_tables() {
   }
 }
 
-/// Returns the live table with this name, if there is one. Archives a kept table, and forgets one that a user has dropped.
+/// Returns the live table with this name, if there is one. Archives a kept table, and forgets one that a user has dropped or replaced.
 TargetTable* SchemaEvolution::holder_of(const TargetName& name) {
   auto& tables = target_.catalog.tables;
   const auto found = std::ranges::find_if(
       tables, [&](const auto& entry) { return entry.second.status != TargetTable::Status::Dropped && entry.second.name() == name; });
   if (found == tables.end()) return nullptr;
   TargetTable& table = found->second;
-  if (!planned_.contains(table.id) && target_.database.describe(table.current_name()).types.empty()) tables.erase(found);
+  if (!planned_.contains(table.id) && (target_.database.describe(table.current_name()).types.empty() || is_replaced(table)))
+    tables.erase(found);
   else if (table.status == TargetTable::Status::Live) return &table;
   else archive(table);
   return nullptr;

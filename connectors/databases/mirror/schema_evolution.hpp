@@ -19,6 +19,8 @@ class SchemaEvolution {
  public:
   explicit SchemaEvolution(const MirrorTarget& target) : target_(target), dialect_(target.database.dialect()) {}
 
+  /// Throws PermanentFailure if the event would alter, empty or drop a table that has only taken the name of the mirror's own.
+  void verify_tables(const SchemaEvent& event);
   /// False if the target has the event's DDL from an earlier attempt.
   bool is_needed(const SchemaEvent& event) const;
   /// Throws PermanentFailure if a table of the target is in the way.
@@ -43,6 +45,8 @@ class SchemaEvolution {
   void archive(TargetTable& table);
   void remove(TargetTable& table);
 
+  bool is_replaced(const TargetTable& table);
+  bool has_protected_rows(const TargetName& name);
   TargetTable* holder_of(const TargetName& name);
   ExistingTable untracked_table(const TargetName& name);
   bool must_hide(const TargetName& name) const;
@@ -56,6 +60,8 @@ class SchemaEvolution {
   std::vector<std::string> warnings_;
   std::set<TargetName> vacated_;     // by the statements
   std::set<SchemaVersion> planned_;  // the tables that the statements create or rename
+  std::set<SchemaVersion> verified_;
+  std::set<SchemaVersion> extended_;  // the verified tables that have columns which the mirror has not created
 };
 
 }  // namespace weir::databases

@@ -13,6 +13,7 @@ std::string catalog_entry_of(const TargetTable& table) {
   for (const bool flag : {table.is_hidden, table.keeps_data, table.has_ended}) pack_number(row, flag ? 1 : 0);
   pack_text(row, table.source.packed());
   pack_text(row, pack_definition(table.definition));
+  pack_text(row, table.identity);
   std::string entry;
   append_base64(entry, row);
   return entry;
@@ -28,7 +29,8 @@ TargetTable table_of_entry(SchemaVersion id, const std::string& entry) {
           .keeps_data = take_number(row) != 0,
           .has_ended = take_number(row) != 0,
           .source = SourceTable::unpacked(take_value(row).text),
-          .definition = unpack_definition(take_value(row).text)};
+          .definition = unpack_definition(take_value(row).text),
+          .identity = std::string(row.empty() ? row : take_value(row).text)};
 }
 
 /// It has 44 bits, so that the sum of a million does not overflow.
@@ -63,6 +65,13 @@ void TargetCatalog::save() {
     database_.run(statements += entry + "')");
   }
   for (const auto& [id, checksum] : stored) database_.run(deletion(id));
+}
+
+void TargetCatalog::identify_tables() {
+  for (auto& [id, table] : tables) {
+    if (table.identity.empty() && table.status != TargetTable::Status::Dropped)
+      table.identity = database_.identity_of(table.current_name());
+  }
 }
 
 std::vector<TargetTable*> TargetCatalog::tables_of(SchemaVersion source) {

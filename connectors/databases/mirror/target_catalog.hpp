@@ -1,7 +1,7 @@
 // Records which table of the target mirrors which table of the source. The catalog is a table of the target, so it always agrees with the
 // other tables there, whichever checkpoint the job is restored from.
 //
-//   entry := base64 of the packed row (version, status, is_hidden, keeps_data, has_ended, source, definition)
+//   entry := base64 of the packed row (version, status, is_hidden, keeps_data, has_ended, source, definition, [identity])
 #pragma once
 
 #include <weir/connectors/source_schema.hpp>
@@ -26,6 +26,7 @@ struct TargetTable {
   bool has_ended = false;           // the rows up to the source table's drop are written
   SourceTable source = {};          // as of the rows that are written
   TableDefinition definition = {};  // with the target's names, and with the source's types and column IDs
+  std::string identity = {};        // see TargetDatabase::identity_of(); empty until the table exists
 
   TargetName name() const { return {definition.schema, definition.name}; }
   TargetName current_name() const { return {definition.schema, is_hidden ? "weir_mirror_" + std::to_string(id) : definition.name}; }
@@ -38,6 +39,8 @@ class TargetCatalog {
   /// Reads the catalog if another connection has changed it.
   void refresh();
   void save();
+  /// Records the identities that are missing. Call it when all planned DDL has run.
+  void identify_tables();
 
   /// The tables of a source table, oldest first. The first gets its rows, and the last its DDL.
   std::vector<TargetTable*> tables_of(SchemaVersion source);

@@ -4,6 +4,7 @@
 
 #include <weir/base/mapped.hpp>
 #include <weir/base/operator_warning.hpp>
+#include <weir/connectors/source_identity.hpp>
 #include <weir/connectors/table_difference.hpp>
 #include <weir/lake/catalog_library.hpp>
 #include <weir/lake/iceberg_log.hpp>
@@ -103,12 +104,14 @@ bool MirrorNamespace::mirrors(const std::string& name, const databases::SourceTa
 
 void MirrorNamespace::require_replaceable(MirrorTable& existing, const databases::TableDefinition& source) const {
   if (const auto& earlier = existing.source(); earlier && earlier->definition.database == source.database) {
-    if (earlier->definition.id() == source.id()) return;
-    throw PermanentFailure("both " + source.id() + " and " + earlier->definition.id() + " map to this name; exclude or rename one of them");
+    if (earlier->definition.id() != source.id())
+      throw PermanentFailure("both " + source.id() + " and " + earlier->definition.id() +
+                             " map to this name; exclude or rename one of them");
+    if (is_from_same_server(earlier->definition, source)) return;
   }
   if (options_.policy.existing_rows == ExistingRows::Fail && !existing.is_empty())
     throw PermanentFailure("it has rows that no mirror of " + source.database +
-                           " has written; to delete them, set 'sink.existing-rows' = 'replace'");
+                           " on this source server has written; to delete them, set 'sink.existing-rows' = 'replace'");
 }
 
 void MirrorNamespace::rename(const databases::SchemaEvent& event) {

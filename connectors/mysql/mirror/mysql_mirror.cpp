@@ -53,6 +53,15 @@ class MirrorDatabase final : public databases::TargetDatabase {
     return found;
   }
 
+  /// MySQL has no ID that survives ALTER TABLE, so the mirror marks the tables that it creates in the first word of their comment.
+  std::string identity_of(const databases::TargetName& table) override {
+    const auto comment =
+        server_.value("SELECT table_comment FROM information_schema.tables WHERE table_schema = " + quote_text(properties_.database) +
+                      " AND table_name = " + quote_text(table.name));
+    if (!comment) return {};
+    return "/" + (comment->starts_with("weir_mirror") ? comment->substr(0, comment->find(' ')) : "");
+  }
+
   bool has_unique_index(const databases::TargetName& table) override {
     return !run("SHOW INDEX FROM " + dialect_->quoted(table) + " WHERE Non_unique = 0 AND Key_name <> 'PRIMARY'").empty();
   }

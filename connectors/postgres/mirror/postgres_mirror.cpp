@@ -68,6 +68,10 @@ class MirrorDatabase final : public databases::TargetDatabase {
     return found;
   }
 
+  std::string identity_of(const databases::TargetName& table) override {
+    return server_.value("SELECT 'weir_mirror'::regclass::oid || '/' || " + oid_of(table) + "::oid").value_or("");
+  }
+
   bool has_unique_index(const databases::TargetName& table) override {
     refuse_cascades(table);
     return server_.exists("SELECT FROM pg_index WHERE (indisunique OR indisexclusion) AND NOT indisprimary AND indrelid = " +
