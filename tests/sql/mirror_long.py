@@ -31,6 +31,16 @@ class Faults(MirrorTest):
     def test_mysql_8_to_mysql_9(self):
         self.mirror_bank("8.4", "9", turns=1)
 
+    def test_the_history_has_the_changes_that_meet_a_rescale(self):
+        self.between("mysql", "postgres")
+        self.source.run("CREATE TABLE a (id int PRIMARY KEY)")
+        self.submit(self.statement())
+        self.expect_equal()
+        for number in range(40):
+            self.source.run(f"ALTER TABLE a ADD c{number} int")
+            self.weir("rescale", "1", str(2 - number % 2))
+        self.expect(lambda: sum("add column" in change for change in self.history()), 40)
+
     def kill_while_evolving(self, source):
         """The job does not catch up between kills, so its transactions have many schema changes."""
         self.between(source, "mysql")

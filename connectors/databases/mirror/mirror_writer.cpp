@@ -1,6 +1,7 @@
 #include <weir/connectors/mirror_writer.hpp>
 
 #include <chrono>
+#include <deque>
 
 namespace weir::databases {
 namespace {
@@ -38,10 +39,12 @@ class MirrorWriter final : public SinkWriter<DatabaseChange> {
   void before_snapshot(CheckpointId checkpoint) override {
     if (std::exchange(has_changed_, false)) *stored_ = schema_.packed();
     sink_.before_snapshot(checkpoint);
+    repeat_reports(checkpoint);
     report();
   }
   void on_complete(CheckpointId checkpoint) override {
     sink_.on_complete(checkpoint);
+    std::erase_if(unconfirmed_, [&](const SentReport& sent) { return sent.repeated_at <= checkpoint; });
     report();
   }
   bool accepts() const override { return sink_.accepts(); }
@@ -49,6 +52,11 @@ class MirrorWriter final : public SinkWriter<DatabaseChange> {
   bool drained() const override { return sink_.drained(); }
 
  private:
+  struct SentReport {
+    ChangeReport report;
+    CheckpointId repeated_at = UINT64_MAX;
+  };
+
   void stage(const std::vector<SchemaEvent>& events) {
     for (const SchemaEvent& event : events) {
       const MirroredChange change{event.table, nullptr, &event};
@@ -58,7 +66,22 @@ class MirrorWriter final : public SinkWriter<DatabaseChange> {
   }
 
   void report() {
-    for (const ChangeReport& change : log_->take_reports()) report_change(*context_, change);
+    constexpr std::size_t kMaxRepeated = 50;  // half of a job's history, which recognizes a repetition only while it has the report
+    for (ChangeReport& change : log_->take_reports()) {
+      report_change(*context_, change);
+      unconfirmed_.push_back({std::move(change)});
+      if (unconfirmed_.size() > kMaxRepeated) unconfirmed_.pop_front();
+    }
+  }
+
+  /// A report is lost if it is sent while a rescale moves the task to the next attempt, or while the cluster has no leader. A checkpoint
+  /// that completes shows that the leader was reachable when it was taken.
+  void repeat_reports(CheckpointId checkpoint) {
+    auto* const task = dynamic_cast<ChangeReports*>(context_);
+    for (SentReport& sent : unconfirmed_) {
+      if (task != nullptr) task->report_change(sent.report);
+      sent.repeated_at = std::min(sent.repeated_at, checkpoint);
+    }
   }
 
   const std::shared_ptr<SchemaChangeLog> log_;
@@ -66,6 +89,7 @@ class MirrorWriter final : public SinkWriter<DatabaseChange> {
   OperatorContext* context_ = nullptr;
   SourceSchema schema_;
   std::vector<SchemaEvent> restated_;
+  std::deque<SentReport> unconfirmed_;
   std::vector<std::string>* stored_ = nullptr;
   bool has_changed_ = false;  // since `stored_` was written
 };

@@ -22,9 +22,12 @@ void SchemaChangeLog::published(const std::vector<SchemaChange>& changes, Schema
     const SchemaChange& change = *next;
     // A report of new tables ends at the next other change, which may drop or rename a table whose name is then used again.
     std::vector<std::string> created;
+    SchemaVersion last = change.version;  // for the token: a replay may join tables that were reported and later ones that were not
     if (!is_new(change)) ++next;
     for (; is_new(change) && next != changes.end() && (is_new(*next) || next->text.empty()); ++next) {
-      if (is_new(*next)) created.push_back(next->text);
+      if (!is_new(*next)) continue;
+      created.push_back(next->text);
+      last = next->version;
     }
     if (const std::size_t count = created.size(); count > kMostNames) {
       created.resize(kMostNames);
@@ -33,7 +36,7 @@ void SchemaChangeLog::published(const std::vector<SchemaChange>& changes, Schema
     if (change.text.empty()) continue;
     std::string text = is_new(change) ? "create table " + joined(created, ", ") : change.text;
     if (change.kind == SchemaChange::Kind::Destructive && behavior == SchemaChangeBehavior::Lenient) text += " (the target keeps the data)";
-    reports_.push_back({"schema change: " + text, "schema-" + std::to_string(change.version)});
+    reports_.push_back({"schema change: " + text, "schema-" + std::to_string(last)});
   }
 }
 
