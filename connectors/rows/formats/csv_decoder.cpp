@@ -57,14 +57,24 @@ class CsvDecoder final : public RowDecoder {
 
   bool expects_header() const override { return dialect_.has_header; }
 
+  /// Returns nothing, and sets `fault_`, if the quotes are malformed.
+  std::optional<std::vector<std::string>> split(std::string_view row) {
+    at_ = padded_.assign(row).append(usual_json::kPadding, '\0').data();
+    end_ = at_ + row.size();
+    std::vector<std::string> fields;
+    for (std::string_view field; at_ <= end_; fields.emplace_back(field)) {
+      if (!next_field(field)) return std::nullopt;
+    }
+    return fields;
+  }
+
   /// Puts the places in the order of the names. Fields that the table lacks are passed over.
   std::optional<FormatError> bind(const Row& header) override {
-    at_ = padded_.assign(header.text).append(usual_json::kPadding, '\0').data();
-    end_ = at_ + header.text.size();
-    std::vector<std::string> names;
-    for (std::string_view name; at_ <= end_; names.emplace_back(name)) {
-      if (!next_field(name)) return explained(format_error(place_, header, 0, fault_->message), header);
-    }
+    const auto fields = split(header.text);
+    if (!fields) return explained(format_error(place_, header, 0, fault_->message), header);
+    const std::vector<std::string>& names = *fields;
+    if (wanted_ == 0 && is_title(names))
+      return explained(format_error(place_, header, 0, "the header has no column " + quoted_excerpt(places_.front().name)), header);
     // Texts below a header with a space after each delimiter would keep theirs.
     const Likeness least = !dialect_.trims && is_padded(header.text, dialect_.delimiter) ? Likeness::Exact : Likeness::Alike;
     std::vector<Place> named(names.size());
@@ -139,6 +149,13 @@ class CsvDecoder final : public RowDecoder {
     const char* at;
     std::string message;
   };
+
+  /// A query that reads no column, such as COUNT(*), requires no name of the header, and would otherwise take a title for it.
+  bool is_title(const std::vector<std::string>& names) const {
+    const auto is_first = [&](const Place& place) { return likeness(names.front(), place.name) >= Likeness::Alike; };
+    const auto is_empty = [](const std::string& name) { return name.empty(); };
+    return places_.size() > 1 && std::all_of(names.begin() + 1, names.end(), is_empty) && std::ranges::none_of(places_, is_first);
+  }
 
   /// A scanner leaves LFs in a row only within quotes or escaped. Rows with a quote after their LF are not scanned once more.
   bool may_have_parts(std::string_view text) const {
@@ -409,6 +426,10 @@ class CsvDecoder final : public RowDecoder {
 };
 
 }  // namespace
+
+std::optional<std::vector<std::string>> split_csv_row(std::string_view row, const CsvDialect& dialect) {
+  return CsvDecoder({}, {}, dialect).split(row);
+}
 
 std::unique_ptr<RowDecoder> csv_decoder(std::string place, const FormatReading& reading, const CsvDialect& dialect) {
   return std::make_unique<CsvDecoder>(std::move(place), reading, dialect);

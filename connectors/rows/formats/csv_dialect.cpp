@@ -34,32 +34,6 @@ char delimiter_of(const TableOptions& options) {
   return *character_of(options, "field-delimiter");
 }
 
-CsvDialect csv_dialect_of(const TableOptions& options) {
-  CsvDialect dialect;
-  dialect.delimiter = delimiter_of(options);
-  dialect.quote = character_of(options, "quote-character");
-  if (options.enabled("disable-quote-character")) {
-    if (options.has("quote-character")) options.refuse("quote-character", "cannot be set where quotes are disabled");
-    dialect.quote.reset();
-  }
-  dialect.escape = character_of(options, "escape-character");
-  dialect.between_elements = options.required("array-element-delimiter");
-  if (dialect.between_elements.empty()) options.refuse("array-element-delimiter", "must not be empty");
-  dialect.null_literal = options.text("null-literal");
-  dialect.times = static_cast<TimeStandard>(*options.choice("timestamp-format.standard"));
-  if (options.enabled("exact-values")) dialect.values = FieldValues::Exact;
-  dialect.has_header = options.enabled("header");
-  dialect.has_comments = options.enabled("allow-comments");
-  dialect.ignores_errors = options.enabled("ignore-parse-errors");
-  dialect.trims = options.enabled("trim-spaces");
-  dialect.ignores_surplus = options.enabled("ignore-trailing-unmappable");
-  dialect.allows_last_delimiter = options.enabled("allow-trailing-comma");
-  dialect.needs_all_fields = options.enabled("fail-on-missing-columns");
-  dialect.empty_is_null = options.enabled("empty-string-as-null");
-  dialect.decimals = options.enabled("write-bigdecimal-in-scientific-notation") ? DecimalStyle::Shortest : DecimalStyle::Plain;
-  return dialect;
-}
-
 void require_csv_types(const Fields& fields) {
   for (const Field& field : fields) {
     if (std::ranges::none_of(field.type.fields, &DataType::is_nested, &Field::type)) continue;
@@ -90,6 +64,32 @@ class CsvTableFormat final : public TableFormat {
 };
 
 }  // namespace
+
+CsvDialect csv_dialect_of(const TableOptions& options) {
+  CsvDialect dialect;
+  dialect.delimiter = delimiter_of(options);
+  dialect.quote = character_of(options, "quote-character");
+  if (options.enabled("disable-quote-character")) {
+    if (options.has("quote-character")) options.refuse("quote-character", "cannot be set where quotes are disabled");
+    dialect.quote.reset();
+  }
+  dialect.escape = character_of(options, "escape-character");
+  dialect.between_elements = options.required("array-element-delimiter");
+  if (dialect.between_elements.empty()) options.refuse("array-element-delimiter", "must not be empty");
+  dialect.null_literal = options.text("null-literal");
+  dialect.times = static_cast<TimeStandard>(*options.choice("timestamp-format.standard"));
+  if (options.enabled("exact-values")) dialect.values = FieldValues::Exact;
+  dialect.has_header = options.enabled("header");
+  dialect.has_comments = options.enabled("allow-comments");
+  dialect.ignores_errors = options.enabled("ignore-parse-errors");
+  dialect.trims = options.enabled("trim-spaces");
+  dialect.ignores_surplus = options.enabled("ignore-trailing-unmappable");
+  dialect.allows_last_delimiter = options.enabled("allow-trailing-comma");
+  dialect.needs_all_fields = options.enabled("fail-on-missing-columns");
+  dialect.empty_is_null = options.enabled("empty-string-as-null");
+  dialect.decimals = options.enabled("write-bigdecimal-in-scientific-notation") ? DecimalStyle::Shortest : DecimalStyle::Plain;
+  return dialect;
+}
 
 std::string csv_advice(const Row& row, const Fields& fields, const CsvDialect& dialect) {
   const auto fields_by = [&](char delimiter) { return static_cast<std::size_t>(std::ranges::count(row.text, delimiter)) + 1; };

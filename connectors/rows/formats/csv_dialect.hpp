@@ -5,6 +5,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include <weir/connectors/csv_syntax.hpp>
 #include <weir/tables/field_reader.hpp>
@@ -29,6 +30,12 @@ struct CsvDialect : CsvSyntax {
 
   DecimalStyle decimals = DecimalStyle::Shortest;
 };
+
+/// Takes the format's options without their prefix. Throws TableError.
+CsvDialect csv_dialect_of(const TableOptions& options);
+
+/// The fields of a row as the decoder sees them; nothing if its quotes are malformed.
+std::optional<std::vector<std::string>> split_csv_row(std::string_view row, const CsvDialect& dialect);
 
 /// For the message about a row or a header that cannot be read: names the option that its file seems to need. Mostly empty.
 std::string csv_advice(const Row& row, const Fields& fields, const CsvDialect& dialect);

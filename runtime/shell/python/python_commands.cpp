@@ -10,6 +10,7 @@
 #include <weir/shell/python_process.hpp>
 #include <weir/shell/script_source.hpp>
 #include <weir/shell/sql_command.hpp>
+#include <weir/tables/file_schema.hpp>
 
 namespace weir::shell {
 namespace {
@@ -31,6 +32,24 @@ rows::MessageWriter answer_to_python(const sql::PlannedScript& planned) {
   return answer;
 }
 
+rows::MessageWriter inferred_for_python(rows::MessageReader& request) {
+  rows::TableOptions options;
+  while (!request.at_end()) {
+    std::string key(request.take());
+    options.set(std::move(key), std::string(request.take()));
+  }
+  const std::vector<std::string> files = rows::files_to_sample(options);
+  const rows::FileSchema schema = rows::infer_file_schema(options, files);
+  rows::MessageWriter reply;
+  rows::write_fields(reply.add("ok"), schema.fields);
+  for (const std::vector<std::string>* list : {&files, &schema.warnings}) {
+    reply.add_number(std::ssize(*list));
+    for (const std::string& text : *list) reply.add(text);
+  }
+  for (const auto& [key, value] : schema.options) reply.add(key).add(value);
+  return reply;
+}
+
 /// Kills this process when the Python program ends, so that a job does not outlive its program.
 void end_with_python(int socket) {
   std::thread([socket] {
@@ -47,7 +66,8 @@ int run_python_plan(int socket) {
   while (auto question = rows::receive_message(socket)) {
     const sql::Script script{"pipeline", std::string(question->take()), kPythonTimeZone};
     try {
-      rows::send_message(socket, answer_to_python(plan_with_options(with_code(script), Options(), job.connectors())));
+      if (!question->at_end()) rows::send_message(socket, inferred_for_python(*question));
+      else rows::send_message(socket, answer_to_python(plan_with_options(with_code(script), Options(), job.connectors())));
     } catch (const sql::ScriptErrors& errors) {
       rows::send_message(socket, rows::MessageWriter().add("refused").add(errors.entries().front().message));
     } catch (const Failure& failure) {

@@ -7,6 +7,10 @@ namespace weir::shell {
 /// `weir python-plan SOCKET` plans one script after another, and runs none.
 ///
 ///   request := script;  reply := "ok", printed text, the fields of its last DESCRIBE, the name of its event time  |  "refused", reason
+///
+/// It also infers the columns of a table of files from its options (file_schema.hpp).
+///
+///   request := "", (key, value)+;  reply := "ok", fields, count, sampled file*, count, warning*, (key, value)*  |  "refused", reason
 int run_python_plan(int socket);
 
 /// `weir python-run SOCKET [OPTIONS]` is `weir sql` for a job in Python.
