@@ -12,6 +12,7 @@
 #include <weir/coordination/cluster_state.hpp>
 #include <weir/dataflow/kept_view.hpp>
 #include <weir/graph/commit_groups.hpp>
+#include <weir/graph/trial_sinks.hpp>
 #include <weir/node/exit_status.hpp>
 #include <weir/node/job_plan.hpp>
 #include <weir/node/script_edits.hpp>
@@ -189,9 +190,21 @@ RunOptions ScriptRun::run_options(const sql::ScriptSettings& settings) {
     const StorageLocation savepoints(parent.starts_with("file:") ? local_path(parent, "--savepoint") : parent);
     options.live_savepoints = (savepoints / ("savepoint-" + storage_folder_name(directory_name_))).url;
   }
+  if (is_trial()) isolate_trial(options);
   options.is_script = true;
   options.start_queries = queries_of_run;
   return options;
+}
+
+// The real job may be running, so its checkpoints must not be locked, continued or discarded, whatever the command line says.
+void ScriptRun::isolate_trial(RunOptions& options) const {
+  const std::filesystem::path own = std::filesystem::path(rows_to_) / ".checkpoints";
+  if (has_option("state-dir")) options.state_dir /= "trial";
+  else if (!options.state_dir.empty() || !options.checkpoint_dir.empty()) options.state_dir = own / directory_name_;
+  if (!options.state_scratch.empty()) options.state_scratch /= "trial";
+  if (!options.live_savepoints.empty()) options.live_savepoints = own / ("savepoint-" + directory_name_);
+  options.checkpoint_dir = {};
+  options.job.publish_after = PublishAfter::Checkpoint;
 }
 
 void ScriptRun::prepare_jobs(const std::string& name) {
@@ -211,7 +224,7 @@ void ScriptRun::prepare_jobs(const std::string& name) {
       options.live_savepoints.clear();
       options.savepoint = options.from_savepoint = options.stats = "";
       options.admin.reset();
-    } else if (is_remote_url(settings.checkpoint_directory) && options.checkpoint_dir.empty()) {
+    } else if (is_remote_url(settings.checkpoint_directory) && options.checkpoint_dir.empty() && !is_trial()) {
       planned_.notices.push_back({planned[i]->location,
                                   "--state-dir overrides the script's checkpoint directory, so checkpoints are not uploaded; to use both, "
                                   "also pass its URL to --checkpoint-dir"});
@@ -234,6 +247,7 @@ void ScriptRun::prepare_jobs(const std::string& name) {
                                   "materialized views can be queried only on a cluster or with --dashboard; start the script with 'weir "
                                   "submit', or pass that option"});
     }
+    if (is_trial()) std::ranges::move(rename_trial_sinks(graph), std::back_inserter(options.plan.drop_state));
     Plan plan = Plan::make(std::move(graph), options.plan);
     jobs_.push_back({std::move(plan), std::move(options), has_own_directory()});
   }

@@ -42,6 +42,8 @@ class ScriptRun {
   bool has_own_directory() const { return !has_option("state-dir") && !has_option("checkpoint-dir"); }
   bool is_trial() const { return !rows_to_.empty(); }
   RunOptions run_options(const sql::ScriptSettings& settings);
+  /// Moves all that a trial stores out of the directories of the real job.
+  void isolate_trial(RunOptions& options) const;
   bool keeps_temporary_checkpoints(const sql::ScriptSettings& settings) const;
   std::vector<std::string> options_of_settings(const sql::ScriptSettings& settings) const;
   void prepare_jobs(const std::string& name);

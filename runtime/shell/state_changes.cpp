@@ -4,11 +4,13 @@
 
 #include <weir/cli/printable.hpp>
 #include <weir/cli/script_support.hpp>
+#include <weir/graph/trial_sinks.hpp>
 #include <weir/node/script_edits.hpp>
 
 namespace weir::shell {
 
 std::vector<std::string> changes_of_stored_state(const StorageLocation& directory, const Plan& plan) {
+  for (const std::string& name : stored_operators(directory)) refuse_state_of_trial(name, plan.graph);
   if (const auto fit = check_rows_in_flight(directory, plan); !fit) throw cli::ScriptRefused("weir: error: " + fit.error().message);
   return notes_on_stored_state(directory, outline_of(plan), plan.options.drop_state);
 }

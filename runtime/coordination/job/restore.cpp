@@ -11,6 +11,7 @@
 #include <weir/dataflow/backfill_names.hpp>
 #include <weir/dataflow/in_flight.hpp>
 #include <weir/graph/inserted_operators.hpp>
+#include <weir/graph/trial_sinks.hpp>
 #include <weir/state/annotations.hpp>
 
 namespace weir {
@@ -70,6 +71,7 @@ class Restorer {
 
  private:
   void check() const {
+    for (const auto& [name, op] : stored_.operators) refuse_state_of_trial(name, plan_.graph);
     if (!stored_.operators.empty() && stored_.key_groups != plan_.options.key_groups) {
       throw Failure("the checkpoint has " + std::to_string(stored_.key_groups) + " key groups and the job " +
                     std::to_string(plan_.options.key_groups) + "; a job's number of key groups cannot be changed");
