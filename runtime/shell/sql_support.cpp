@@ -118,7 +118,9 @@ JobDefinition job_of_bundle(const ScriptBundle& bundle) {
                       code = std::make_shared<ScriptCode>(bundle.files)](const Options& options) {
     try {
       python.declare(options);
-      const sql::PlannedScript planned = plan_with_options(with_code(script_for_node(bundle, options), code), options, python.connectors());
+      rows::TableConnectors connectors = python.connectors();
+      if (bundle.is_trial) connectors.trial = rows::Trial{};
+      const sql::PlannedScript planned = plan_with_options(with_code(script_for_node(bundle, options), code), options, connectors);
       refuse_secrets(planned);
       python.check();
       if (bundle.number >= planned.jobs().size()) throw Failure(bundle.file + " has no job number " + std::to_string(bundle.number + 1));

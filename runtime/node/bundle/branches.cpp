@@ -73,7 +73,7 @@ Plan replanned(const Plan& first, const PlanOptions& options, const std::map<std
 
 void make_shadow(JobGraph& graph) {
   for (GraphNode& node : graph.nodes) {
-    if (node.kind == GraphNode::Kind::Source && !node.rereadable) {
+    if (node.kind == GraphNode::Kind::Source && !node.rereadable && node.reads.empty()) {
       throw Failure("a shadow run would take records of source '" + node.name + "' away from the job; upgrade without --shadow");
     }
     if (node.kind == GraphNode::Kind::Sink) node.make = [] { return std::make_unique<Drop>(); };

@@ -29,6 +29,7 @@ struct ScriptBundle {
   std::string files = {};     // the jars and Python files of its functions; see shell/script_code.hpp
   std::string stored = {};    // the definitions that the submitter read from the cluster's catalog; see graph/catalog_links.hpp
   std::string links = {};     // the job's views and dependencies, in the same format
+  bool is_trial = false;      // not stored: a shadow run plans its sources in their trial mode
 };
 
 /// The `build` function of the returned job throws Failure for errors in the script.

@@ -80,16 +80,26 @@ class Loader {
     try {
       const std::lock_guard lock(mutex_);
       const PlanOptions options{assign.parallelism, assign.key_groups, assign.drop_state, assign.operators, assign.cuts};
+      if (assign.shadow) return std::make_shared<const Plan>(plan_shadow(assign, options));
       if (!first_) first_ = plan_job(LoadedBundle::load(assign.bundle, scripts_).or_throw().job(), assign.options, options);
-      Plan plan = replanned(*first_, options, assign.branches);
-      if (assign.shadow) make_shadow(plan.graph);
-      return std::make_shared<const Plan>(std::move(plan));
+      return std::make_shared<const Plan>(replanned(*first_, options, assign.branches));
     } catch (...) {
       return Error{current_exception_text()};
     }
   }
 
  private:
+  Plan plan_shadow(const wire::Assign& assign, const PlanOptions& options) const {
+    const ScriptLoader as_trial = [scripts = scripts_](ScriptBundle script) {
+      script.is_trial = true;
+      return scripts(script);
+    };
+    const Plan first = plan_job(LoadedBundle::load(assign.bundle, as_trial).or_throw().job(), assign.options, options);
+    Plan plan = replanned(first, options, assign.branches);
+    make_shadow(plan.graph);
+    return plan;
+  }
+
   ScriptLoader scripts_;
   std::mutex mutex_;
   std::optional<Plan> first_;
