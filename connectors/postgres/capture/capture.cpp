@@ -90,7 +90,11 @@ void Capture::prepare() {
   add_matches(*server);
   const std::vector<TableShape> shapes = watch_.inspect(*server);
   session_.hand_on({{0, CaptureStep::Identified{identity, session_.tables()}}});
+  check_slot(*server, session_);
+  server->run("BEGIN");  // a refusal closes the connection, and so leaves the publication as it was
   prepare_publication(*server, session_, shapes);
+  watch_.require_new_tables_published(*server);
+  server->run("COMMIT");
   for (Captured& found : watch_.check_all(*server)) session_.hand_on(std::move(found));
   // The slot outlasts the job, so a job that is killed before its first checkpoint finds the same beginning again.
   const Lsn now = std::max(require_slot(*server, session_), needed_from(session_.progress()));

@@ -1,6 +1,8 @@
 // The options of change data capture: the public enums, and the untyped form that the reader takes.
 #pragma once
 
+#include <algorithm>
+
 #include <weir/connectors/bad_rows.hpp>
 #include <weir/postgres/columns.hpp>
 
@@ -55,6 +57,9 @@ struct CapturedTable {
 /// What the source may do to its publication.
 enum class PublicationRights : std::uint8_t { CreateAndAlter, Create, None };
 
+/// What a new job does if it would skip changes in an existing slot; see unread_changes.hpp. Auto only warns if Weir has made the slot.
+enum class UnreadChanges : std::uint8_t { Auto, Fail, Discard };
+
 struct CaptureOptions {
   Server server;
   std::string slot;  // empty if `generates_slot`, until the task has chosen a name
@@ -69,7 +74,13 @@ struct CaptureOptions {
   std::shared_ptr<RunCleanup> cleanup = {};      // required with `generates_slot`; run_cleanup.hpp names its owners
   std::shared_ptr<LogRetention> retention = {};  // log_retention.hpp names its owners
   bool borrows_slot = false;                     // another source of the job reads the slot, so this one reads a temporary copy
+  bool is_trial = false;                         // it changes neither the slot nor the publication; see trial_slot.hpp
+  UnreadChanges unread = UnreadChanges::Auto;
 
+  bool owns_slot() const { return !borrows_slot && !is_trial; }
+  /// These two say whether any table does so. A whole database has no declared tables.
+  bool takes_snapshot() const { return tables.empty() || std::ranges::count(tables, PostgresStart::Snapshot, &CapturedTable::start) > 0; }
+  bool starts_at_slot() const { return std::ranges::count(tables, PostgresStart::Now, &CapturedTable::start) > 0; }
   const std::string& publication_name() const { return publication.empty() ? slot : publication; }
 };
 

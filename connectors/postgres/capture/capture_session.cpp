@@ -108,6 +108,7 @@ std::string CaptureSession::advice_on_state(const std::string& place) const {
 }
 
 void CaptureSession::lose(const std::string& place, PositionLoss cause, const std::string& evidence, const std::string& better) const {
+  if (options_.is_trial) throw lost_position({source_, place, cause, evidence, "start the trial over"});
   const auto any_starts = [this](PostgresStart start) { return std::ranges::count(options_.tables, start, &CapturedTable::start) > 0; };
   std::vector<std::string> first;
   if (any_starts(PostgresStart::Snapshot)) first.emplace_back("empty what the job has written from it, since a snapshot deletes no rows");

@@ -8,6 +8,7 @@
 #include <weir/postgres/capture_progress.hpp>
 #include <weir/postgres/key_order.hpp>
 #include <weir/postgres/lock_wait.hpp>
+#include <weir/postgres/trial_slot.hpp>
 
 namespace weir::postgres {
 
@@ -36,6 +37,10 @@ class CaptureSession {
   const SlotProgress& progress() const { return progress_; }
   /// Whether the job has a position in the log.
   bool begun() const { return needed_from(progress_) != 0; }
+  /// Whether the job has created or accepted its slot, which precedes its first position.
+  bool has_slot() const { return has_slot_ || begun(); }
+  void set_has_slot() { has_slot_ = true; }
+  TrialSlot& trial_slot() { return trial_slot_; }
 
   /// A connection without the server's time limits, since the job sets the pace, and without row-level security, like the log.
   std::unique_ptr<Connection> connect(Connection::Mode mode);
@@ -73,6 +78,8 @@ class CaptureSession {
   SlotProgress progress_;
   Feed<Captured>* feed_ = nullptr;
   std::string server_;
+  bool has_slot_ = false;
+  TrialSlot trial_slot_;
 };
 
 }  // namespace weir::postgres

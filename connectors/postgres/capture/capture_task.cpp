@@ -15,12 +15,12 @@ bool ends_transaction(const Captured& captured) {
          std::holds_alternative<CaptureStep::CopyEnds>(captured.step.what);
 }
 
-void drop_slot_or_warn(const CaptureOptions& options, const std::string& source) {
+void drop_slot_or_warn(const CaptureOptions& options, const std::string& source, const SlotProgress& read = {}) {
   try {
-    drop_slot(options);
+    drop_slot(options, read);
   } catch (const std::exception& failure) {
-    warn(source,
-         "if replication slot '" + options.slot + "' exists, drop it, because it retains WAL; the job could not: " + failure.what());
+    warn(source, "if replication slot '" + options.slot +
+                     "' exists and no job needs it, drop it, because it retains WAL; the job could not: " + failure.what());
   }
 }
 
@@ -29,7 +29,7 @@ void drop_slot_or_warn(const CaptureOptions& options, const std::string& source)
 CaptureTask::CaptureTask(CaptureOptions options) : options_(std::move(options)) {
   if (!options_.retention) options_.retention = std::make_shared<LogRetention>();
   options_.borrows_slot = options_.retention->is_borrowed();
-  options_.drops_slot = options_.drops_slot && !options_.borrows_slot;
+  options_.drops_slot = options_.drops_slot && options_.owns_slot();
   if (options_.generates_slot || is_slot_name(options_.slot)) return;
   throw PermanentFailure("PostgreSQL: .slot needs a name of up to 63 lowercase letters, digits and underscores, not " +
                          quoted_excerpt(options_.slot));
@@ -39,7 +39,7 @@ CaptureTask::~CaptureTask() {
   feed_.reset();
   // A named slot from which the job has not read may be another job's.
   if (!drops_slot_ || !session_ || session_->server().empty() || !(options_.generates_slot || session_->begun())) return;
-  drop_slot_or_warn(options_, source_);
+  drop_slot_or_warn(options_, source_, session_->progress());
 }
 
 void CaptureTask::declare_state(OperatorContext& context) {
@@ -52,7 +52,7 @@ void CaptureTask::declare_state(OperatorContext& context) {
   if (context.task() != 0) generated_->clear();
   if (options_.generates_slot && !generated_->empty()) options_.slot = generated_->front();
   if (context.task() == 0) options_.retention->set_name(options_.slot);
-  drops_slot_ = !context.checkpointed() && (options_.drops_slot || options_.generates_slot);
+  drops_slot_ = !context.checkpointed() && !options_.is_trial && (options_.drops_slot || options_.generates_slot);
 }
 
 void CaptureTask::open(const std::string& split, const SplitPosition& from, OperatorContext& /*context*/) {
@@ -66,6 +66,7 @@ ReadResult CaptureTask::generate_slot() {
   if (needed_from(*progress_) != 0)
     throw PermanentFailure("source '" + source_ + "' has its position in a named replication slot; set 'slot.name' again and resume");
   options_.slot = generated_->emplace_back(generated_slot_name());
+  if (options_.is_trial) return ReadResult::more();  // no slot of that name is created
   const bool is_temporary = options_.cleanup->add([options = options_, source = source_] { drop_slot_or_warn(options, source); });
   if (!is_temporary && !drops_slot_ && !options_.drops_slot) {
     warn(source_, "no 'slot.name' is set, so the job creates replication slot '" + options_.slot +
@@ -82,6 +83,9 @@ ReadResult CaptureTask::borrow_generated_slot() {
 }
 
 void CaptureTask::start() {
+  // Without a checkpoint, a restarted job would take the changes in its own slot for those of another reader (unread_changes.hpp).
+  const bool may_be_refused = !options_.generates_slot && (!options_.publication.empty() || options_.unread == UnreadChanges::Fail);
+  stores_start_ = may_be_refused && options_.owns_slot() && !options_.starts_at_slot() && needed_from(*progress_) == 0;
   options_.retention->set_name(options_.slot);
   session_ = std::make_unique<CaptureSession>(options_, *progress_, *context_);
   feed_ = std::make_unique<Feed<Captured>>(*context_, [this, read = reader(*session_, places_)](Feed<Captured>& feed) {
@@ -106,6 +110,8 @@ ReadResult CaptureTask::read_steps(std::size_t most, const std::function<void(co
     if (const auto* logged = std::get_if<CaptureStep::Logged>(&step.what)) committed_ = logged->transaction.committed;
     if (const auto* notice = std::get_if<CaptureStep::Notice>(&step.what)) report(*notice);
     take(captured);
+    if (std::holds_alternative<CaptureStep::RangeBegins>(step.what) && std::exchange(stores_start_, false))
+      return ReadResult::store_position();
     if (std::holds_alternative<CaptureStep::CopyEnds>(step.what)) break;  // a table that starts now stores its position first
   }
   // While the source is behind, a table without records is not silent: the source is busy with others.

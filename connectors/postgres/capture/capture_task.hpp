@@ -58,6 +58,7 @@ class CaptureTask {
   Lsn complete_ = 0;                    // in the newest complete checkpoint
   CheckpointId last_ = 0;               // the checkpoint with which the job ends
   bool drops_slot_ = false;             // when the task ends
+  bool stores_start_ = false;           // a checkpoint must precede the first row of the snapshot
   std::set<std::string> superseded_;    // the tables for which that was reported
   std::optional<EventTime> committed_;  // of the last change that was read, unless the source has caught up since
   LogPlaces places_;

@@ -158,6 +158,12 @@ void CatalogWatch::require_published(std::size_t index, const TableShape& shape)
   for (const KeyColumn& column : shape.key) require_column(column.name);
 }
 
+void CatalogWatch::require_new_tables_published(Connection& server) const {
+  for (std::size_t index = 0; index < session_.tables(); ++index) {
+    if (!session_.progress()[index].begun()) require_published(index, read_same_table(server, index));
+  }
+}
+
 /// The log tells whether partitions have new files since their whole table was truncated, and whether a new partition has got its rows
 /// after it was attached. So these are judged by a later check, when the log is read up to the moment at which they were first seen.
 std::optional<TableDrift> CatalogWatch::judge_drift(Connection& server, std::size_t index) {

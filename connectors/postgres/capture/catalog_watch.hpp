@@ -16,6 +16,8 @@ class CatalogWatch {
 
   /// Fails the job unless all tables can be captured, whatever the publication is. Returns their shapes.
   std::vector<TableShape> inspect(Connection& server);
+  /// Fails unless the publication has all that the job reads of the tables that it has not begun.
+  void require_new_tables_published(Connection& server) const;
   /// Compares a table with what it was. Fails the job, or returns the steps to hand on. Call it in a transaction of repeatable reads.
   std::vector<Captured> check(Connection& server, std::size_t index);
   /// The same for all tables, in a transaction of its own.

@@ -95,6 +95,7 @@ void LogReader::send_status() {
 void LogReader::check_catalog() {
   const auto began = Clock::now();
   std::vector<Captured> found = read_catalog();
+  session_.trial_slot().advance(needed_from(session_.progress()));
   const auto took = std::chrono::duration_cast<Duration>(Clock::now() - began);
   for (Captured& step : found) hand_on(std::move(step));
   next_check_ = Clock::now() + std::max(session_.options().check_every, std::min(kCheckShare * took, kLongestCheck));

@@ -6,12 +6,14 @@
 
 #include <weir/base/hex.hpp>
 #include <weir/base/text.hpp>
+#include <weir/postgres/unread_changes.hpp>
 
 namespace weir::postgres {
 namespace {
 
 constexpr const char* kGeneratedSlot = "weir_auto_";  // the prefix of its name
 constexpr Duration kDropTimeout{5'000};               // the end of the job waits for it
+constexpr Duration kDropAgain{20};                    // between two checks whether the server has released the slot
 
 struct SlotState {
   Lsn confirmed = 0;
@@ -100,6 +102,50 @@ void report_inactive_slots(Connection& server, CaptureSession& session) {
                                    "will not be resumed, drop them with pg_drop_replication_slot(): " + *names}}});
 }
 
+std::string slot_title(const Connection& server, const std::string& name) { return server.title() + ": replication slot '" + name + "' "; }
+
+/// Returns the job's slot, if it exists. Throws unless the job can read it from its position.
+std::optional<SlotState> find_usable_slot(Connection& server, const CaptureSession& session) {
+  const CaptureOptions& options = session.options();
+  const std::string about = slot_title(server, options.slot);
+  std::optional<SlotState> slot = find_slot(server, options.slot);
+  if (slot && !slot->ours) throw PermanentFailure(about + "is for another database or plugin; choose another .slot");
+  if (slot && slot->synced) throw Failure(about + "cannot be read before this standby is promoted");
+  if (slot && slot->reader && options.owns_slot()) throw Failure(about + "is in use by another reader, process " + *slot->reader);
+  if (!slot && options.is_trial && session.begun())
+    session.lose(server.title() + ": the replication slot of the trial", PositionLoss::Gone, "it was temporary");
+  if (session.begun()) require_unread_log(server, session, slot);
+  return slot;
+}
+
+/// A trial starts where the real job would. Only a snapshot makes it independent of the real slot.
+Lsn require_trial_slot(Connection& server, CaptureSession& session) {
+  TrialSlot& own = session.trial_slot();
+  std::optional<SlotState> slot = find_slot(server, own.name());
+  if (!slot) {
+    const std::optional<SlotState> real = find_usable_slot(server, session);
+    const bool copies = real && !real->invalidated && (session.begun() || session.options().starts_at_slot());
+    own.create(session, copies ? session.options().slot : "");
+    slot = find_slot(server, own.name());
+  }
+  if (!slot) throw Failure(slot_title(server, own.name()) + "was dropped as soon as it was created");
+  if (session.begun()) require_unread_log(server, session, slot);
+  return slot->confirmed;
+}
+
+[[noreturn]] void refuse_trial_without_publication(Connection& server, const CaptureSession& session, const std::string& tables) {
+  const auto existing = server.value("SELECT string_agg(quote_literal(pubname), ', ' ORDER BY pubname) FROM pg_publication");
+  session.refuse("a trial creates no publication, since it would remain on the server; set 'debezium.publication.name' to " +
+                 (existing ? "one that has the job's tables (the database has " + *existing + "), or to " : "") +
+                 "one that you create with CREATE PUBLICATION ... FOR TABLE " + tables + " WITH (publish_via_partition_root = true)");
+}
+
+/// A slot of the same name is another job's if it is on another server, or has advanced beyond all that this job has read.
+bool is_slot_of(Connection& server, const SlotState& slot, const SlotProgress& read) {
+  if (needed_from(read) == 0) return true;
+  return slot.confirmed <= needed_from(read) && server.value("IDENTIFY_SYSTEM") == read.front().server.system;
+}
+
 }  // namespace
 
 ServerIdentity identify_server(Connection& server, const CaptureSession& session) {
@@ -113,6 +159,22 @@ ServerIdentity identify_server(Connection& server, const CaptureSession& session
 void require_logical_log(Connection& server) {
   if (server.value("SHOW wal_level") != "logical")
     throw PermanentFailure(server.title() + " does not log changes; set wal_level = logical and restart it");
+}
+
+void check_slot(Connection& server, CaptureSession& session) {
+  const CaptureOptions& options = session.options();
+  if (!options.owns_slot()) return;
+  const std::optional<SlotState> slot = find_usable_slot(server, session);
+  if (session.has_slot()) return;
+  if (slot && !slot->invalidated && !options.generates_slot) check_unread_changes(server, session);
+  const std::string needed = std::to_string((slot ? 0 : 1) + (options.takes_snapshot() ? 1 : 0));
+  if (server.value("SELECT count(*) + " + needed + " > current_setting('max_replication_slots')::int FROM pg_replication_slots") == "t")
+    throw Failure(server.title() + " has too few free replication slots; drop one or increase max_replication_slots: the job needs " +
+                  needed);
+}
+
+bool has_publication(Connection& server, const std::string& name) {
+  return server.exists("SELECT FROM pg_publication WHERE pubname = " + quote_text(name));
 }
 
 void prepare_publication(Connection& server, CaptureSession& session, const std::vector<TableShape>& shapes) {
@@ -133,20 +195,17 @@ void publish(Connection& server, CaptureSession& session, const std::set<std::st
   const CaptureOptions& options = session.options();
   const std::string& name = options.publication_name();
   const std::string list = comma_list(tables, [](const std::string& table) { return "ONLY " + quote_table(table); });
-  if (server.exists("SELECT FROM pg_publication WHERE pubname = " + quote_text(name))) {
-    if (options.rights == PublicationRights::CreateAndAlter && !tables.empty())
+  if (has_publication(server, name)) {
+    if (options.rights == PublicationRights::CreateAndAlter && !options.is_trial && !tables.empty())
       session.run_telling_waits(server, "ALTER PUBLICATION " + quote_name(name) + " ADD TABLE " + list);
     return;
   }
   if (session.begun()) session.lose(session.server(), PositionLoss::Expired, "publication '" + name + "' no longer exists");
+  if (options.is_trial) refuse_trial_without_publication(server, session, list);
   const std::string create =
       "CREATE PUBLICATION " + quote_name(name) + (tables.empty() ? "" : " FOR TABLE " + list) + " WITH (publish_via_partition_root = true)";
   if (options.rights == PublicationRights::None) session.refuse("there is no publication '" + name + "'; run " + create);
   session.run_telling_waits(server, create);
-  // The server cannot decode changes that are older than the publication.
-  const auto slot = find_slot(server, options.slot);
-  if (slot && slot->ours && !slot->invalidated && !slot->reader && !options.borrows_slot)
-    server.run("SELECT pg_replication_slot_advance(" + quote_text(options.slot) + ", " + kLogEnd + ")");
 }
 
 std::string generated_slot_name() {
@@ -156,25 +215,30 @@ std::string generated_slot_name() {
   return name;
 }
 
-void drop_slot(const CaptureOptions& options) {
+void drop_slot(const CaptureOptions& options, const SlotProgress& read) {
   const StopSignal stop;
   Connection server(options.server, stop, Connection::Mode::Replication);
   server.expect_answers_within(kDropTimeout);
-  if (find_slot(server, options.slot)) server.run("DROP_REPLICATION_SLOT " + quote_name(options.slot) + " WAIT");
+  // The slot is in use until the server notices that the job has left. WAIT would also outlast another reader and then drop its slot, so
+  // it serves only for a slot that the server is still creating for this job.
+  std::optional<SlotState> slot = find_slot(server, options.slot);
+  const bool is_unfinished = slot && slot->confirmed == 0 && options.generates_slot;
+  for (Duration waited{0}; slot && slot->reader && !is_unfinished && waited < kDropTimeout && stop.sleep(kDropAgain); waited += kDropAgain)
+    slot = find_slot(server, options.slot);
+  if (slot && slot->ours) {
+    if (!is_slot_of(server, *slot, read)) throw Failure(slot_title(server, options.slot) + "now belongs to another reader");
+    server.run("DROP_REPLICATION_SLOT " + quote_name(options.slot) + (is_unfinished ? " WAIT" : ""));
+  }
   if (options.generates_slot && options.publication.empty()) server.run("DROP PUBLICATION IF EXISTS " + quote_name(options.slot));
 }
 
 Lsn require_slot(Connection& server, CaptureSession& session) {
+  if (session.options().is_trial) return require_trial_slot(server, session);
   const std::string& name = session.options().slot;
-  const std::string about = server.title() + ": replication slot '" + name + "' ";
-  std::optional<SlotState> slot = find_slot(server, name);
-  if (slot && !slot->ours) throw PermanentFailure(about + "is for another database or plugin; choose another .slot");
-  if (slot && slot->synced) throw Failure(about + "cannot be read before this standby is promoted");
-  const bool is_owner = !session.options().borrows_slot;
-  if (slot && slot->reader && is_owner) throw Failure(about + "is in use by another reader, process " + *slot->reader);
-  if (session.begun()) {
-    require_unread_log(server, session, slot);
-  } else if (!slot || slot->invalidated) {
+  const std::string about = slot_title(server, name);
+  const bool is_owner = session.options().owns_slot();
+  std::optional<SlotState> slot = find_usable_slot(server, session);
+  if (!slot || slot->invalidated) {
     if (slot) {
       server.run("DROP_REPLICATION_SLOT " + quote_name(name));
       session.hand_on({{0, CaptureStep::Notice{CaptureStep::Notice::Kind::Caution, about + "was invalidated, and is recreated"}}});
@@ -183,17 +247,22 @@ Lsn require_slot(Connection& server, CaptureSession& session) {
     session.run_telling_waits(server, "CREATE_REPLICATION_SLOT " + quote_name(name) + " LOGICAL pgoutput NOEXPORT_SNAPSHOT");
     slot = find_slot(server, name);
     if (!slot) throw Failure(about + "was dropped as soon as it was created");
+  } else if (is_owner && !session.has_slot() && session.options().unread == UnreadChanges::Discard) {
+    const auto end = server.value("SELECT end_lsn FROM pg_replication_slot_advance(" + quote_text(name) + ", " + kLogEnd + ")");
+    slot->confirmed = parse_lsn(end.value_or(""));
   }
+  session.set_has_slot();
   // Standbys keep a copy of such a slot, so that the job outlasts a failover.
   if (slot->lacks_failover && is_owner) server.run("ALTER_REPLICATION_SLOT " + quote_name(name) + " (FAILOVER true)");
   return slot->confirmed;
 }
 
 SlotStart slot_to_read(Connection& server, CaptureSession& session) {
-  const std::string& name = session.options().slot;
+  const CaptureOptions& options = session.options();
   const Lsn confirmed = require_slot(server, session);
-  if (!session.options().borrows_slot) return {name, confirmed};
-  const std::string copy = "weir_backfill_" + std::to_string(server.process());
+  if (options.owns_slot()) return {options.slot, confirmed};
+  const std::string name = options.is_trial ? session.trial_slot().name() : options.slot;
+  const std::string copy = (options.is_trial ? "weir_trial_" : "weir_backfill_") + std::to_string(server.process());
   const auto lsn =
       server.value("SELECT lsn FROM pg_copy_logical_replication_slot(" + quote_text(name) + ", " + quote_text(copy) + ", true)");
   return {copy, parse_lsn(lsn.value_or(""))};

@@ -22,6 +22,7 @@ class SnapshotRound {
   void run(LogPlaces& places) {
     require_logical_log(*server_);
     session_.hand_on({{0, CaptureStep::Identified{identify_server(*server_, session_), progress().size()}}});
+    check_slot(*server_, session_);
     const SourceTables published = publish_database(*server_, session_, catalog_);
     require_slot(*server_, session_);
     if (!needs_snapshot(progress(), published)) return;

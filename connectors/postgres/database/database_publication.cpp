@@ -35,7 +35,7 @@ std::string publication_fault(const CaptureOptions& options, const SourceTable& 
 }
 
 std::vector<std::string> database_faults(Connection& server, const CaptureOptions& options, const SourceTables& tables) {
-  const bool exists = server.exists("SELECT FROM pg_publication WHERE pubname = " + quote_text(options.publication_name()));
+  const bool exists = has_publication(server, options.publication_name());
   std::vector<std::string> faults;
   for (const auto& [number, table] : tables) {
     const std::string fault = table->fault.empty() && exists ? publication_fault(options, *table) : table->fault;
@@ -52,8 +52,8 @@ SourceTables publish_database(Connection& server, CaptureSession& session, Sourc
     session.refuse("publication '" + session.options().slot +
                    "' has only other tables; choose another slot if it is another job's, or drop it");
   for (int checks = 0;; ++checks) {
-    unpublish_others(server, session, tables);
     const std::vector<std::string> faults = database_faults(server, session.options(), tables);
+    if (session.begun() || faults.empty()) unpublish_others(server, session, tables);  // a refused start changes nothing
     if (faults.empty()) break;
     if (!session.begun() || checks == kMostFaultChecks)
       session.refuse(joined(faults, "; ") + "; or leave it out with EXCLUDING TABLE (in C++, .tables)");

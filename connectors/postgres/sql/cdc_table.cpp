@@ -70,6 +70,8 @@ postgres::CaptureOptions slot_options_of(const TableOptions& options, postgres::
     options.refuse("slot.name", "must have up to 63 lowercase letters, digits and underscores");
   capture.cleanup = std::make_shared<RunCleanup>();
   capture.drops_slot = options.enabled("debezium.slot.drop.on.stop");
+  if (options.is("slot.unread-changes", "fail")) capture.unread = postgres::UnreadChanges::Fail;
+  if (options.is("slot.unread-changes", "discard")) capture.unread = postgres::UnreadChanges::Discard;
   if (capture.publication.empty() || !options.has(kMode)) return capture;
   if (options.is(kMode, "filtered")) capture.rights = postgres::PublicationRights::CreateAndAlter;
   if (options.is(kMode, "disabled")) capture.rights = postgres::PublicationRights::None;
@@ -78,7 +80,7 @@ postgres::CaptureOptions slot_options_of(const TableOptions& options, postgres::
 
 /// The tables of a slot share one connection.
 void require_same_connection(const TableSpec& first, const TableSpec& other) {
-  for (const char* key : {"database-name", "username", "debezium.publication.name", "debezium.slot.drop.on.stop",
+  for (const char* key : {"database-name", "username", "debezium.publication.name", "debezium.slot.drop.on.stop", "slot.unread-changes",
                           "debezium.database.sslmode", "debezium.database.sslrootcert", "debezium.database.sslcert"}) {
     if (first.options.text(key) == other.options.text(key)) continue;
     other.options.refuse(
@@ -104,6 +106,8 @@ class CdcConnector final : public TableConnector {
             .transactional = true};
   }
 
+  void check_trial(const TableSpec& /*table*/) const override {}
+
   GraphNode shared_source(const std::vector<TableRead>& reads) const override {
     const TableSpec& first = reads.front().table;
     postgres::CaptureOptions capture = slot_options_of(first.options, cdc_address(first.options).server);
@@ -111,6 +115,7 @@ class CdcConnector final : public TableConnector {
       require_same_connection(first, read.table);
       capture.tables.push_back(captured_table_of(read.table));
     }
+    capture.is_trial = reads.front().plan.is_trial;
     capture.retention = std::make_shared<LogRetention>();
     GraphNode node = cdc_source(capture, reads);
     node.make = FactoryWithCleanup{std::move(node.make), capture.cleanup, capture.retention};
