@@ -34,6 +34,8 @@ struct FactoryWithCleanup {
   OperatorFactory make;
   std::shared_ptr<RunCleanup> cleanup;
   std::shared_ptr<LogRetention> retention = {};  // if a backfill can borrow it; log_retention.hpp names its owners
+  /// Drops a slot of a job that has ended for good (generated_slots.hpp), if this source's database has it. Throws Failure.
+  std::function<void(const std::string& slot)> drop_generated = {};
 
   std::unique_ptr<Operator> operator()() const { return make(); }
 };

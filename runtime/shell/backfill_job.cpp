@@ -84,16 +84,6 @@ sql::BackfillOptions backfill_options(const Options& options) {
           .backend = parse_state_backend(backfill_option(options, backfill::kBackendOption), "").or_throw()};
 }
 
-/// Only a node sets the option that names the file.
-ScriptBundle read_edited_bundle(const std::string& file) {
-  std::ostringstream bytes;
-  outside_confinement([&] { return (bytes << std::ifstream(file, std::ios::binary).rdbuf()).good(); });
-  auto bundle = script_bundle_of(bytes.str());
-  if (!bundle || owner_of_bundle(bytes.str()) != (confinement() != nullptr ? confinement()->owner : ""))
-    throw Failure("cannot read the edited script's bundle " + file);
-  return *std::move(bundle);
-}
-
 bool has_python_steps(const sql::ScriptVersion& script) {
   return std::ranges::any_of(script.all(), [](const sql::RelationPtr& relation) { return sql::python_step_of(*relation) != nullptr; });
 }
@@ -121,13 +111,22 @@ sql::StateOutlines state_outlines_of(const sql::PlannedJob& job) { return outlin
 
 }  // namespace
 
+ScriptBundle read_owned_bundle(const std::string& file) {
+  std::ostringstream bytes;
+  outside_confinement([&] { return (bytes << std::ifstream(file, std::ios::binary).rdbuf()).good(); });
+  auto bundle = script_bundle_of(bytes.str());
+  if (!bundle || owner_of_bundle(bytes.str()) != (confinement() != nullptr ? confinement()->owner : ""))
+    throw Failure("cannot read the script's bundle " + file);
+  return *std::move(bundle);
+}
+
 JobGraph graph_with_backfill(const ScriptBundle& bundle, const sql::ScriptJob& job, const Options& options, const BundlePlanner& plan) {
   JobGraph graph = sql::graph_with_deliveries(job.planned, backfill::from_list(backfill_option(options, backfill::kSinksOption)));
   if (!options.has(backfill::kScriptOption)) return graph;
   const sql::BackfillOptions chosen = backfill_options(options);
   const std::vector<std::string> accepted = backfill::from_list(backfill_option(options, backfill::kAcceptedOption));
   const Options edited_options(backfill::options_from_list(backfill_option(options, backfill::kOptionsOption)));
-  const ScriptBundle edited_bundle = read_edited_bundle(backfill_option(options, backfill::kScriptOption));
+  const ScriptBundle edited_bundle = read_owned_bundle(backfill_option(options, backfill::kScriptOption));
   const sql::PlannedScript edited_script = plan(edited_bundle, edited_options);
   const sql::ScriptJob& edited = *edited_script.jobs().at(edited_bundle.number);
   if (job.settings.batch || edited.settings.batch)

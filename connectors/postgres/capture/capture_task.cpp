@@ -1,6 +1,7 @@
 #include <weir/postgres/capture_task.hpp>
 
 #include <weir/connectors/warning.hpp>
+#include <weir/graph/generated_slots.hpp>
 #include <weir/graph/log_retention.hpp>
 #include <weir/graph/run_cleanup.hpp>
 #include <weir/postgres/replication_slot.hpp>
@@ -50,7 +51,7 @@ void CaptureTask::declare_state(OperatorContext& context) {
   complete_ = needed_from(*progress_);
   generated_ = &context.state().list<std::string>("slot", ChunkKind::Union);
   if (context.task() != 0) generated_->clear();
-  if (options_.generates_slot && !generated_->empty()) options_.slot = generated_->front();
+  if (options_.generates_slot && !generated_->empty()) use_generated_slot(generated_->front());
   if (context.task() == 0) options_.retention->set_name(options_.slot);
   drops_slot_ = !context.checkpointed() && !options_.is_trial && (options_.drops_slot || options_.generates_slot);
 }
@@ -61,11 +62,16 @@ void CaptureTask::open(const std::string& split, const SplitPosition& from, Oper
   *progress_ = arrange(*progress_);
 }
 
+void CaptureTask::use_generated_slot(const std::string& name) {
+  options_.slot = name;
+  context_->state().list<std::string>(generated_slot_annotation(name), ChunkKind::Union) = {name};
+}
+
 /// The name is stored before the slot is created, so that a job that is killed finds its slot again.
 ReadResult CaptureTask::generate_slot() {
   if (needed_from(*progress_) != 0)
     throw PermanentFailure("source '" + source_ + "' has its position in a named replication slot; set 'slot.name' again and resume");
-  options_.slot = generated_->emplace_back(generated_slot_name());
+  use_generated_slot(generated_->emplace_back(generated_slot_name()));
   if (options_.is_trial) return ReadResult::more();  // no slot of that name is created
   const bool is_temporary = options_.cleanup->add([options = options_, source = source_] { drop_slot_or_warn(options, source); });
   if (!is_temporary && !drops_slot_ && !options_.drops_slot) {
@@ -76,9 +82,9 @@ ReadResult CaptureTask::generate_slot() {
 }
 
 ReadResult CaptureTask::borrow_generated_slot() {
-  options_.slot = options_.retention->borrowed_name();
-  if (options_.slot.empty()) return ReadResult::cannot_read(kOwnerOpensWithin);
-  generated_->push_back(options_.slot);
+  const std::string name = options_.retention->borrowed_name();
+  if (name.empty()) return ReadResult::cannot_read(kOwnerOpensWithin);
+  use_generated_slot(generated_->emplace_back(name));
   return ReadResult::more();
 }
 

@@ -41,6 +41,7 @@ class CaptureTask {
   /// Returns the work of the thread, which is called again after each transient failure. It must not refer to the subclass.
   virtual std::function<void()> reader(CaptureSession& session, LogPlaces& places) const = 0;
 
+  void use_generated_slot(const std::string& name);
   ReadResult generate_slot();
   ReadResult borrow_generated_slot();
   void start();

@@ -4,6 +4,7 @@
 #include <weir/graph/log_retention.hpp>
 #include <weir/graph/run_cleanup.hpp>
 #include <weir/postgres/postgres_database_changes.hpp>
+#include <weir/postgres/replication_slot.hpp>
 #include <weir/postgres_tables/cdc_source.hpp>
 #include <weir/postgres_tables/postgres_connectors.hpp>
 #include <weir/rows/regex.hpp>
@@ -78,6 +79,15 @@ postgres::CaptureOptions slot_options_of(const TableOptions& options, postgres::
   return capture;
 }
 
+std::function<void(const std::string&)> generated_slot_dropper(const postgres::CaptureOptions& capture) {
+  if (!capture.generates_slot) return {};
+  return [capture](const std::string& slot) {
+    postgres::CaptureOptions named = capture;
+    named.slot = slot;
+    postgres::drop_slot(named);
+  };
+}
+
 /// The tables of a slot share one connection.
 void require_same_connection(const TableSpec& first, const TableSpec& other) {
   for (const char* key : {"database-name", "username", "debezium.publication.name", "debezium.slot.drop.on.stop", "slot.unread-changes",
@@ -118,7 +128,7 @@ class CdcConnector final : public TableConnector {
     capture.is_trial = reads.front().plan.is_trial;
     capture.retention = std::make_shared<LogRetention>();
     GraphNode node = cdc_source(capture, reads);
-    node.make = FactoryWithCleanup{std::move(node.make), capture.cleanup, capture.retention};
+    node.make = FactoryWithCleanup{std::move(node.make), capture.cleanup, capture.retention, generated_slot_dropper(capture)};
     node.name = "postgres-cdc/" + (capture.generates_slot ? first.options.required("database-name") : capture.slot);
     return node;
   }

@@ -18,6 +18,7 @@
 #include <weir/base/parse_whole.hpp>
 #include <weir/base/version.hpp>
 #include <weir/coordination/protocol.hpp>
+#include <weir/graph/generated_slots.hpp>
 #include <weir/node/api_handlers.hpp>
 #include <weir/node/cluster_metrics.hpp>
 #include <weir/node/job_changes.hpp>
@@ -174,17 +175,17 @@ AdminReply<T> reply_to(const JobsCall& asked, Status status) {
   };
 }
 
-/// The source of a slot is named after it, or after its database if the name of the slot is generated.
 std::optional<std::string> leftover_slots_warning(const JobRecord& job) {
-  constexpr std::string_view kSource = "postgres-cdc/";
   if (!job.ended() || job.manifests.empty()) return std::nullopt;
   std::string drops;
   for (const OperatorParts& one : job.manifests.front().operators) {
-    if (one.name.starts_with(kSource)) drops += " SELECT pg_drop_replication_slot('" + one.name.substr(kSource.size()) + "');";
+    std::optional<std::string> slot = generated_slot_of(one);
+    if (!slot && one.name.starts_with(kSlotSourcePrefix)) slot = one.name.substr(kSlotSourcePrefix.size());
+    if (slot) drops += " SELECT pg_drop_replication_slot('" + *slot + "');";
   }
   if (drops.empty()) return std::nullopt;
   return "PostgreSQL retains WAL for the job's replication slot until you drop it:" + drops +
-         " without 'slot.name', look for weir_auto_... in pg_replication_slots instead";
+         " if there is no such slot, look for weir_auto_... in pg_replication_slots";
 }
 
 api::JobInfo whole_info(const JobRecord& record, const JobHost& host) {

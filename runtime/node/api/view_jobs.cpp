@@ -1,6 +1,7 @@
 // What the leader tells the nodes that read materialized views (wire/view_reader_messages.hpp).
 #include <weir/actors/view_cut.hpp>
 #include <weir/base/bytes.hpp>
+#include <weir/graph/generated_slots.hpp>
 #include <weir/node/api_handlers.hpp>
 #include <weir/node/job_view.hpp>
 #include <weir/wire/message.hpp>
@@ -27,7 +28,10 @@ void get_view_manifest(const LeaderCall& asked) {
   const JobRecord* job = find_job(asked);
   if (job == nullptr) return;
   Manifest manifest = job->manifests.empty() ? Manifest() : job->manifests.front();
-  std::erase_if(manifest.operators, [](const OperatorParts& stored) { return !stored.name.starts_with(kViewPrefix); });
+  // The sources of replication slots are for the node that drops a view.
+  std::erase_if(manifest.operators, [](const OperatorParts& stored) {
+    return !stored.name.starts_with(kViewPrefix) && !stored.name.starts_with(kSlotSourcePrefix);
+  });
   asked.call->answer(http::kOk, std::string(as_text(encode(manifest))));
 }
 

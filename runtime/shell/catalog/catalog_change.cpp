@@ -169,6 +169,7 @@ void CatalogChange::drop(const CatalogCommand& command) {
   const auto audit = [&](const CatalogObject& object) {
     session_.principal.audit(CatalogCommand{command.verb, object.kind}.tag() + " " + object.name);
   };
+  for (const JobId job : jobs_of_objects(objects)) jobs_.find_slots(job);
   if (objects.size() > 1 && drop_atomically(objects)) {
     std::ranges::for_each(objects, audit);
   } else {

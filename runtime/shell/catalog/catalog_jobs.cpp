@@ -2,13 +2,18 @@
 
 #include <algorithm>
 #include <thread>
+#include <tuple>
 
+#include <weir/base/bytes.hpp>
 #include <weir/base/clock.hpp>
+#include <weir/base/text.hpp>
 #include <weir/cli/api_client.hpp>
+#include <weir/graph/generated_slots.hpp>
 #include <weir/node/entry_store.hpp>
 #include <weir/node/job_owner.hpp>
 #include <weir/shell/catalog_failure.hpp>
 #include <weir/sql/upgrade_settings.hpp>
+#include <weir/wire/view_reader_messages.hpp>
 
 namespace weir::shell {
 namespace {
@@ -155,8 +160,11 @@ void CatalogJobs::create_view(const CatalogObject& view, const sql::DefinitionPl
   if (!request.checkpoint_interval_ms)
     request.checkpoint_interval_ms = std::min(kViewCheckpointIntervalMs, routes_.defaults.checkpoint_interval_ms.value());
   const api::JobInfo job = submit(request);
-  if (job.status == "failed" && cluster_.ask({"DELETE", path_of_job(job.id)}).status == http::kNoContent)
-    throw Failure("the view was not created, because its job failed: " + job.message);
+  if (job.status == "failed") find_slots(job.id);
+  if (job.status == "failed" && cluster_.ask({"DELETE", path_of_job(job.id)}).status == http::kNoContent) {
+    const std::string remaining = drop_generated_slots(job.id);
+    throw Failure("the view was not created, because its job failed: " + job.message + (remaining.empty() ? "" : "; " + remaining));
+  }
   if (job.status != "running") notices_.push_back("the view cannot be read yet, because " + job_status_notice(job));
 }
 
@@ -192,15 +200,53 @@ void CatalogJobs::drop_view(std::uint64_t job) {
   body_or_throw(answer);
 }
 
+void CatalogJobs::find_slots(std::uint64_t job) {
+  const HttpAnswer stored = cluster_.ask({"GET", std::string(wire::kViewJobsPath) + "/" + std::to_string(job)});
+  const HttpAnswer info = cluster_.ask({"GET", path_of_job(job)});
+  if (stored.status != http::kOk || info.status != http::kOk) return;
+  const Result<Manifest> manifest = decode_manifest(as_span(stored.body));
+  if (!manifest) return;
+  JobSlots slots{api::from_json<api::JobInfo>(info.body).or_throw()};
+  for (const OperatorParts& source : manifest->operators) {
+    if (const auto slot = generated_slot_of(source)) slots.generated.push_back(*slot);
+    else if (source.name.starts_with(kSlotSourcePrefix)) slots.named.push_back(source.name.substr(kSlotSourcePrefix.size()));
+  }
+  // A node removes a bundle that no job uses, unless it was stored recently.
+  if (!slots.generated.empty() && bundles_.file(slots.job.bundle)) std::ignore = bundles_.copy_for(slots.job.bundle, "");
+  slots_[job] = std::move(slots);
+}
+
+std::string CatalogJobs::drop_generated_slots(std::uint64_t job) {
+  const JobSlots& slots = slots_[job];
+  std::vector<std::string> remaining = slots.named;
+  std::string cause;
+  try {
+    if (!slots.generated.empty()) {
+      const api::ScriptRequest request{.script = joined(slots.generated, "\n"),
+                                       .name = bundles_.file(slots.job.bundle).or_throw().string(),
+                                       .options = slots.job.options};
+      throw_script_errors(*retry_while_busy([&] { return scripts_.drop_slots(request); }));
+    }
+  } catch (const Failure& failure) {
+    remaining.insert(remaining.end(), slots.generated.begin(), slots.generated.end());
+    cause = std::string("; Weir could not drop it: ") + failure.what();
+  }
+  if (remaining.empty()) return {};
+  return "PostgreSQL retains WAL for the view's replication slot until you drop it with pg_drop_replication_slot(): '" +
+         joined(remaining, "', '") + "'" + cause;
+}
+
 /// The drop has taken effect, so this must not fail. The leader eventually forgets a cancelled job by itself.
 void CatalogJobs::forget(std::uint64_t job) {
   try {
     await<api::JobInfo>(path_of_job(job), kJobResponseLimit, [](const api::JobInfo& info) { return info.ended_ms.has_value(); });
+    find_slots(job);
     body_or_throw(cluster_.ask({"DELETE", path_of_job(job)}));
   } catch (const CatalogFailure& failure) {
     if (failure.status() != http::kNotFound)
       notices_.push_back("a dropped view still has checkpoints; delete them with 'weir forget " + std::to_string(job) + "'");
   }
+  if (std::string remaining = drop_generated_slots(job); !remaining.empty()) notices_.push_back(std::move(remaining));
 }
 
 std::uint64_t CatalogJobs::insert(const std::string& statement, const CatalogObject& table) {

@@ -3,6 +3,7 @@
 // The functions block, and throw Failure. One thread.
 #pragma once
 
+#include <map>
 #include <string>
 #include <vector>
 
@@ -26,8 +27,10 @@ class CatalogJobs {
   void create_view(const CatalogObject& view, const sql::DefinitionPlan& plan);
   /// Waits until the job has switched to the new definition. Fails with kEntryChanged unless it still has that of `old`.
   void alter_view(const CatalogObject& old, const CatalogObject& view, const sql::DefinitionPlan& plan);
+  /// Notes the replication slots of a view's job for forget(). Call it before the drop, which erases a failed job at once.
+  void find_slots(std::uint64_t job);
   void drop_view(std::uint64_t job);
-  /// Waits until the job of a dropped view has ended, and deletes its checkpoints.
+  /// Waits until the job of a dropped view has ended, and deletes its generated replication slots and its checkpoints.
   void forget(std::uint64_t job);
   /// Waits for a bounded job, and returns the number of rows that it has written. For any other job, returns 0.
   std::uint64_t insert(const std::string& statement, const CatalogObject& table);
@@ -35,10 +38,18 @@ class CatalogJobs {
   std::vector<std::string>& notices() { return notices_; }
 
  private:
+  struct JobSlots {
+    api::JobInfo job;
+    std::vector<std::string> generated = {};
+    std::vector<std::string> named = {};  // by the user, who must also drop them
+  };
+
   /// Stores the bundle of the script's job. `definition` is that of a stored view, or empty.
   api::SubmitRequest pack(const api::ScriptRequest& script, const std::string& definition);
   api::SubmitRequest pack(const CatalogObject& view, const sql::DefinitionPlan& plan);
   api::JobInfo submit(api::SubmitRequest request);
+  /// Returns a notice that names the slots that remain, or an empty string.
+  std::string drop_generated_slots(std::uint64_t job);
   /// Repeats an idempotent request while the leader changes or the job is not ready. Returns the body of the response.
   /// `check` runs before each attempt.
   std::string post(HttpHandler JobRoutes::* handler, const std::string& path, const std::string& json,
@@ -59,6 +70,7 @@ class CatalogJobs {
   BundleReader bundles_{routes_, cluster_};
   JobRoutes jobs_{routes_, cluster_, bundles_};
   std::vector<std::string> notices_;
+  std::map<std::uint64_t, JobSlots> slots_;
   bool is_bounded_ = false;  // the job that was packed last
 };
 

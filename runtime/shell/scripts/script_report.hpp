@@ -12,7 +12,7 @@
 namespace weir::shell {
 
 /// The values are the message kinds of script_process.hpp.
-enum class ScriptUse : char { Check = 'C', Pack = 'B', Preview = 'P', Mask = 'M', Define = 'D' };
+enum class ScriptUse : char { Check = 'C', Pack = 'B', Preview = 'P', Mask = 'M', Define = 'D', DropSlots = 'X' };
 
 /// Planning time is quadratic in the parallelism, since every task is connected to every receiver.
 inline constexpr std::uint32_t kMostShownParallelism = 1024;

@@ -124,6 +124,12 @@ Result<api::ScriptInfo, QueryError> ScriptServer::define(const api::ScriptReques
   return std::move(report->info);
 }
 
+Result<api::ScriptInfo, QueryError> ScriptServer::drop_slots(const api::ScriptRequest& request) {
+  auto report = plan(request, ScriptUse::DropSlots);
+  if (!report) return report.error();
+  return std::move(report->info);
+}
+
 Result<std::string, QueryError> ScriptServer::masked(const std::string& script) {
   const auto report = plan(*completed({script}), ScriptUse::Mask);
   if (!report) return report.error();

@@ -23,6 +23,8 @@ class ScriptServer final : public ScriptService {
   bool end_preview(const std::string& id) override;
   /// Plans one statement on the catalog. The request must have a name and a time zone.
   Result<api::ScriptInfo, QueryError> define(const api::ScriptRequest& request);
+  /// Takes the request that slot_removal.hpp describes.
+  Result<api::ScriptInfo, QueryError> drop_slots(const api::ScriptRequest& request);
 
  private:
   static constexpr std::ptrdiff_t kPlannedAtOnce = 2;
