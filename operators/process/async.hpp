@@ -50,12 +50,15 @@ struct AsyncRequest {
   T record{};
   EventTime time;
   EventTime behind;  // the watermark that came before it
+  std::optional<std::uint64_t> split_number = {};  // as in Origin
+
+  friend std::optional<std::uint64_t> weir_task_of(const AsyncRequest& request) { return request.split_number; }
 };
 template <class T>
 constexpr auto weir_fields(const AsyncRequest<T>*) {
   using Request = AsyncRequest<T>;
-  return std::make_tuple(make_field("record", &Request::record), make_field("time", &Request::time),
-                         make_field("behind", &Request::behind));
+  return std::make_tuple(make_field("record", &Request::record), make_field("time", &Request::time), make_field("behind", &Request::behind),
+                         make_field("split_number", &Request::split_number));
 }
 template <class T>
 constexpr std::string_view weir_record_name(const AsyncRequest<T>*) { return "AsyncRequest"; }
@@ -85,7 +88,7 @@ class AsyncCall final : public ContextOperator {
     auto& in = batch_of<T>(*batch);
     end_idleness();
     for (std::size_t i = 0; i < in.records.size(); ++i) {
-      add({in.records.take(i), in.times[i], last_watermark_}, in.origin);
+      add({in.records.take(i), in.times[i], last_watermark_, in.origin.split_number}, in.origin);
     }
     work();
   }
@@ -190,6 +193,7 @@ class AsyncCall final : public ContextOperator {
     Request& request = requests_[next_id_++];
     request.asked = std::move(asked);
     request.origin = origin;
+    request.origin.split_number = request.asked.split_number;
   }
 
   void add_watermark(EventTime time) {
@@ -303,6 +307,10 @@ class AsyncCall final : public ContextOperator {
   }
 
   void emit(Request& request) {
+    if (std::exchange(emitted_split_, request.origin.split_number) != request.origin.split_number) {
+      results_.flush();
+      unanswered_.flush();
+    }
     context().results_are_of(request.origin);
     if (request.results) {
       for (Out& result : *request.results) results_.emit(std::move(result), request.asked.time);
@@ -334,6 +342,7 @@ class AsyncCall final : public ContextOperator {
   EventTime last_watermark_ = EventTime::min();
   bool idle_ = false;                        // downstream does not wait for this task's watermark
   std::vector<AsyncRequest<T>>* stored_ = nullptr;
+  std::optional<std::uint64_t> emitted_split_;  // the split of the records that the emitters hold
 };
 
 namespace detail {
@@ -395,6 +404,7 @@ AsyncStream<T, Out> Stream<T>::async_step(const std::string& verb, const std::st
   }
   const auto results = step<Out>(verb, named(verb, name, {.parallelism = options.parallelism, .fuse = options.fuse}), std::move(make));
   graph().nodes[results.node()].starts_task = true;
+  graph().nodes[results.node()].holds_records = true;
   return {results, Stream<T>(graph(), results.node(), 1)};
 }
 

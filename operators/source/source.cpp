@@ -290,6 +290,7 @@ ReadSplits::Read ReadSplits::next_of(Split& split, std::size_t max_records) {
   Read read{source_->any_type().make(), {}};
   read.batch->origin = {split.name, split.reader->position().record};
   read.result = split.reader->read_any(*read.batch, max_records);
+  read.batch->origin.split_number = split.known->number;
   read.batch->times.resize(read.batch->size(), EventTime::min());
   return read;
 }

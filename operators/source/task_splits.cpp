@@ -144,12 +144,13 @@ std::string TaskSplits::id_of(const std::string& name, std::uint64_t device, std
   return followed_ && one_process && inode != 0 ? std::to_string(device) + ":" + std::to_string(inode) : name;
 }
 
-bool TaskSplits::mine(const std::string& id) const {
-  if (reads_in_order(source_)) return context_->task() == 0;
+std::uint64_t TaskSplits::number_of(const std::string& id) const {
+  if (reads_in_order(source_)) return 0;
   const LogSplits* log = log_of(source_);
-  const std::uint64_t number = log != nullptr ? log->number_of(id) : number_of_name(id);
-  return number % context_->parallelism() == context_->task();
+  return log != nullptr ? log->number_of(id) : number_of_name(id);
 }
+
+bool TaskSplits::mine(const std::string& id) const { return number_of(id) % context_->parallelism() == context_->task(); }
 
 bool TaskSplits::mine(const FoundSplit& split) const {
   const std::string id = id_of(split);
@@ -434,6 +435,7 @@ void TaskSplits::deal(Split& split) {
   std::string title = split.record.split;
   while (!titles_.insert(title).second) title += '\'';
   split.title = std::make_shared<const std::string>(std::move(title));
+  if (mine(split.record.split)) split.number = number_of(split.record.split);  // otherwise the file was renamed
   waiting_.push_back(&split);
 }
 

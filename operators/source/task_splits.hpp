@@ -34,6 +34,7 @@ class TaskSplits {
     /// batches read from it.
     std::shared_ptr<const std::string> title = nullptr;
     bool gone = false;
+    std::optional<std::uint64_t> number = {};  // Origin::split_number, while it is being read
   };
 
   explicit TaskSplits(AnySource& source);
@@ -77,6 +78,7 @@ class TaskSplits {
   std::string own_name(const std::string& split) const;
   std::string id_of(const std::string& name, std::uint64_t device, std::uint64_t inode) const;
   std::string id_of(const FoundSplit& split) const { return id_of(split.name, split.device, split.inode); }
+  std::uint64_t number_of(const std::string& id) const;
   bool mine(const std::string& id) const;
   bool mine(const FoundSplit& split) const;
 

@@ -34,19 +34,27 @@ namespace {
 constexpr std::size_t kFewParts = 4;
 constexpr unsigned kCounterBits = 16;
 
-// A split's watermark is appended to its name, so that stored batches keep the schema that earlier releases gave them.
+// A split's number and watermark are appended to its name, so that stored batches keep the schema that earlier releases gave them.
+constexpr std::string_view kSplitNumberTag{"\0number ", 8};
 constexpr std::string_view kWatermarkTag{"\0watermark ", 11};
 
 StoredOrigin stored_origin(const Origin& origin) {
-  if (origin.watermark == EventTime::min()) return origin.split ? StoredOrigin({*origin.split, origin.position}) : std::nullopt;
   std::string name = origin.split ? *origin.split : std::string();
-  return std::pair(name.append(kWatermarkTag).append(std::to_string(origin.watermark.ms)), origin.position);
+  if (origin.split_number) name.append(kSplitNumberTag).append(std::to_string(*origin.split_number));
+  if (origin.watermark != EventTime::min()) name.append(kWatermarkTag).append(std::to_string(origin.watermark.ms));
+  if (!origin.split && name.empty()) return std::nullopt;
+  return std::pair(std::move(name), origin.position);
 }
 
 Origin restored_origin(std::string name, std::int64_t position) {
   Origin origin{nullptr, position};
   if (const std::size_t tag = name.rfind(kWatermarkTag); tag != std::string::npos) {
     std::from_chars(name.data() + tag + kWatermarkTag.size(), name.data() + name.size(), origin.watermark.ms);
+    name.resize(tag);
+    if (name.empty()) return origin;
+  }
+  if (const std::size_t tag = name.rfind(kSplitNumberTag); tag != std::string::npos) {
+    std::from_chars(name.data() + tag + kSplitNumberTag.size(), name.data() + name.size(), origin.split_number.emplace());
     name.resize(tag);
     if (name.empty()) return origin;
   }

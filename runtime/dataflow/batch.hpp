@@ -31,6 +31,8 @@ struct Origin {
   /// Set if the batch has records that are late in their own split: that split's watermark just before them. The batch's other
   /// records are all later than this. See task/late_records.hpp.
   EventTime watermark = EventTime::min();
+  /// Set if all records come from one split. Modulo the parallelism, it is the task that reads the split. See graph/split_order.hpp.
+  std::optional<std::uint64_t> split_number = {};
 };
 
 /// "flights.csv:1042", or "unknown position".

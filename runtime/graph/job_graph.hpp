@@ -86,6 +86,7 @@ struct GraphNode {
   /// value is empty; see commit_groups.hpp. It contains no secret.
   std::optional<std::string> commit_group = {};
   bool heads_commit_group = false;  // the planner has added it
+  bool holds_records = false;       // its state has input records that wait for their results; see split_order.hpp
 
   Acknowledges acknowledges = Acknowledges::Never;  // of a source
 };

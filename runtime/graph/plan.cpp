@@ -8,6 +8,7 @@
 
 #include <weir/graph/commit_groups.hpp>
 #include <weir/graph/sink_committers.hpp>
+#include <weir/graph/split_order.hpp>
 
 namespace weir {
 namespace {
@@ -408,6 +409,7 @@ std::vector<TaskOutput> Plan::make_outputs(std::uint32_t task) const {
     const auto factory = e.routing.partitioner(shape(edge));
     TaskOutput output{factory(wiring.index), static_cast<std::uint32_t>(wiring.receivers[out].size()), {}, e.channel, e.in_loop};
     output.dealable = is_dealable(*this, edge);
+    output.separates_splits = separates_splits(graph, e);
     for (const ChannelEnd& end : wiring.receivers[out]) {
       output.labels.push_back(channel_label(*this, edge, wiring.index, tasks[end.task].index));
     }

@@ -4,6 +4,7 @@ import asyncio
 import collections
 import dataclasses
 import datetime
+import os
 import random
 import sys
 import threading
@@ -124,6 +125,36 @@ def test_calls_that_never_return_are_stored_and_repeated(tmp_path, count, savepo
     (tmp_path / "open").touch()
     weir.run(job, state_dir=tmp_path / "state", resume=True, parallelism=1)
     assert logged(tmp_path / "out") == list(map(str, range(count)))
+
+
+@pytest.mark.parametrize(("before", "after", "limit"), effort([(1, 2, 2), (2, 3, 100)], [(1, 2, 2), (2, 3, 100), (3, 2, 2), (3, 1, 100)]))
+def test_stored_rows_move_with_their_partition(tmp_path, before, after, limit):
+    class Ledgers:
+        def partitions(self):
+            return range(4)
+
+        def read(self, partition, position=0):
+            for number in range(position, 40):
+                if number == 30 and not (tmp_path / "open").exists():
+                    threading.Event().wait()
+                yield {"account": partition, "number": number}, number + 1
+
+    @weir.concurrent(limit)
+    async def gated(row):
+        log(tmp_path / "called", row.account)
+        if not (tmp_path / "open").exists():
+            await asyncio.Event().wait()
+        return os.getpid()
+
+    rows = weir.source("ledgers", Ledgers, account=int, number=int).map("gated", gated, task=int)
+    job = rows.sink("out", lambda row: log(tmp_path / f"out{row.account}", f"{row.task} {row.number}"))
+    with started(job, state_dir=tmp_path / "state", parallelism=before):
+        wait_until(lambda: len(logged(tmp_path / "called")) >= min(limit * before, 120))
+    (tmp_path / "open").touch()
+    weir.run(job, state_dir=tmp_path / "state", resume=True, parallelism=after)
+    for account in range(4):
+        tasks, order = zip(*map(str.split, logged(tmp_path / f"out{account}")), strict=True)
+        assert (len(set(tasks)), order) == (1, tuple(map(str, range(40))))
 
 
 @pytest.mark.parametrize("options", [{"limit": 0}, {"limit": print}, {"timeout": 5}, {"retry_on": [OSError]}, {"batch_size": 5}])

@@ -102,6 +102,7 @@ class BoundedLookup final : public ContextOperator {
     if (stopped_) return;
     loaded_ = true;
     for (const BatchPtr& batch : std::exchange(waiting_.batches(), {})) {
+      context().results_are_of(batch->origin);
       for (std::size_t row = 0; row < batch->size();) row = join(rows_of(*batch), row);
     }
     if (context().watermark() != EventTime::min()) context().emit_watermark(context().watermark());

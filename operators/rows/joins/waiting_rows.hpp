@@ -1,14 +1,16 @@
 // Batches that a lookup join has accepted but cannot join yet. They are few, so each checkpoint contains all of them, and each task of the
 // next run picks the rows of its key groups, in order. Rows that are not hash-partitioned count as belonging to their task's first key
-// group.
+// group, unless their split is known: they then move with it (graph/split_order.hpp). An annotation has the splits.
 //
 //   item := (key group, layout_of() the columns, sign, packed row)
+//   run  := (key group, number of its next items, their split number)
 //
 // Not thread-safe.
 #pragma once
 
 #include <cstdint>
 #include <deque>
+#include <optional>
 #include <string>
 #include <tuple>
 #include <vector>
@@ -30,11 +32,13 @@ class WaitingRows {
 
  private:
   using Item = std::tuple<std::uint32_t, std::uint32_t, std::int8_t, std::string>;
+  using Run = std::tuple<std::uint32_t, std::uint64_t, std::optional<std::uint64_t>>;
 
   RowTypePtr type_;
   ColumnList partitioned_by_;
-  KeyOwnership ownership_;
+  StateScope scope_;
   std::vector<Item>* items_ = nullptr;
+  std::vector<Run>* runs_ = nullptr;
   std::deque<BatchPtr> batches_;
 };
 

@@ -223,7 +223,10 @@ class Restorer {
 
   void reroute(const PlanEdge& edge, std::uint32_t sender, BatchPtr batch) {
     const std::uint32_t receivers = plan_.vertices[edge.to].parallelism;
-    if (edge.one_to_one) return deal(edge, sender, std::move(batch));
+    if (edge.one_to_one) {
+      const auto receiver = static_cast<std::uint32_t>(batch->origin.split_number.value_or(sender) % receivers);
+      return deal(edge, receiver, std::move(batch));
+    }
     auto& partitioner = partitioners_[{&edge, sender}];
     if (!partitioner) partitioner = plan_.graph_edge(edge).routing.partitioner(plan_.shape(edge))(sender);
     if (partitioner->broadcasts()) {

@@ -16,7 +16,8 @@
 //
 // A forward edge that carried records in flight may be fused away by the new parallelism: its records then go to the operator
 // behind it, before all others. What a change of parallelism does not keep is the order of a key's records across records in
-// flight on edges that are not keyed: a savepoint and the checkpoint of a switch, which have none, keep it.
+// flight on edges that are not keyed: a savepoint and the checkpoint of a switch, which have none, keep it. Records on their way to an
+// asynchronous operator follow their split (graph/split_order.hpp).
 #pragma once
 
 #include <cstdint>

@@ -74,7 +74,8 @@ void OutputEdge::collect(std::uint32_t index, BatchPtr batch) {
   Channel& channel = channels_[index];
   if (!channel.partial) {
     channel.partial = std::move(batch);
-  } else if (channel.partial->size() == 0 || batch->size() * 2 >= channel.batch_records) {
+  } else if (channel.partial->size() == 0 || batch->size() * 2 >= channel.batch_records ||
+             channel.partial->origin.split_number != batch->origin.split_number) {
     flush(index);
     channel.partial = std::move(batch);
   } else {

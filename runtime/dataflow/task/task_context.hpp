@@ -53,7 +53,10 @@ class Task::Context final : public OperatorContext,
   }
   bool output_full() const override { return task_.must_pause(node_); }
   void postpone(BatchPtr batch, std::size_t first, std::uint32_t input) override { task_.postpone(node_, std::move(batch), first, input); }
-  void results_are_of(const Origin& origin) override { task_.origin_.read_ns = origin.read_ns; }
+  void results_are_of(const Origin& origin) override {
+    task_.origin_.read_ns = origin.read_ns;
+    task_.origin_.split_number = origin.split_number;
+  }
   /// An operator's first batches are small and double, so that it hears of a slow receiver before it has emitted much.
   std::size_t batch_records() const override {
     const CreditOptions& credit = task_.options_.credit;

@@ -86,6 +86,7 @@ void Task::emit(std::uint32_t node, std::uint32_t port, BatchPtr batch) {
       if (meter_) meter_->output(targets[i].index).see(*part);
       if (meter_) meter_->output(targets[i].index).count(part->size());
       if (meter_) step_bytes_ += part->size() * meter_->output(targets[i].index).record_bytes();
+      if (!output_specs_[targets[i].index].separates_splits) part->origin.split_number.reset();
       edges_[targets[i].index]->accept(std::move(part));
     }
   }

@@ -66,6 +66,8 @@ struct TaskOutput {
   InputChannel::Kind kind = InputChannel::Kind::Ordinary;
   bool in_loop = false;  // both ends belong to the same loop: probes take it
   bool dealable = true;  // as InputChannel has it
+
+  bool separates_splits = false;  // see graph/split_order.hpp
 };
 
 /// Where each port of each operator of a task leads.

@@ -37,9 +37,12 @@ class ServerLookup final : public ContextOperator {
     ask_again_soon();
   }
 
-  bool accepts(std::uint32_t) const override { return waiting_.batches().size() < spec_.limits.requests; }
+  bool accepts(std::uint32_t) const override {
+    if (combines_ && asked_.size() == spec_.limits.requests) return unsent_rows_ < combined_rows();
+    return requests() < spec_.limits.requests;
+  }
   double capacity_in_use() const override {
-    return std::min(1.0, static_cast<double>(waiting_.batches().size()) / static_cast<double>(spec_.limits.requests));
+    return std::min(1.0, static_cast<double>(requests()) / static_cast<double>(spec_.limits.requests));
   }
   void show_figures() override {
     if (context().metrics() == nullptr) return;
@@ -49,6 +52,8 @@ class ServerLookup final : public ContextOperator {
 
   void process(BatchPtr batch, std::uint32_t) override {
     idle_ = false;
+    combines_ = combines_ || (!drained() && waiting_.batches().back()->origin.split_number != batch->origin.split_number);
+    unsent_rows_ += batch->size();
     waiting_.batches().push_back(std::move(batch));
     go_on();
   }
@@ -67,8 +72,10 @@ class ServerLookup final : public ContextOperator {
   Progress on_watermark(EventTime time) override {
     idle_ = false;
     go_on();
+    while (sent_ < waiting_.batches().size()) send_next();
     if (drained()) context().emit_watermark(time);
     else asked_.back().watermark = std::max(asked_.back().watermark.value_or(time), time);
+    go_on();
     return Progress::Done;
   }
   void on_idle() override {
@@ -87,6 +94,8 @@ class ServerLookup final : public ContextOperator {
     std::optional<rows::TableLookup::Answer> answer = {};  // the final response, after any retries
     std::optional<EventTime> watermark = {};               // the latest watermark that arrived after this batch
     std::chrono::steady_clock::time_point asked = {};
+    rows::Vectors columns = {};  // of its rows
+    std::size_t batches = 1;     // the number of waiting batches that it covers
 
     std::int64_t age_ns() const { return std::chrono::nanoseconds(std::chrono::steady_clock::now() - asked).count(); }
 
@@ -99,6 +108,12 @@ class ServerLookup final : public ContextOperator {
       return false;
     }
   };
+
+  static constexpr std::size_t kCombinedRows = 1024;  // as many as a channel merges into one batch
+
+  std::size_t combined_rows() const { return std::min(kCombinedRows, spec_.limits.rows_per_request); }
+  std::size_t requests() const { return asked_.size() + waiting_.batches().size() - sent_; }
+  bool may_send() const { return sent_ < waiting_.batches().size() && (!combines_ || asked_.size() < spec_.limits.requests); }
 
   void ask_again_soon() {
     if (!drained()) context().wake_at(context().now());
@@ -113,19 +128,31 @@ class ServerLookup final : public ContextOperator {
       server_ = spec_.server();
       server_->open(context());
     }
-    while (asked_.size() < batches.size()) {
-      split_batch(asked_.size());
-      const rows::RowBatch& batch = rows::rows_of(*batches[asked_.size()]);
-      ask(asked_.emplace_back(Request{key_values_.evaluate(batch.columns, batch.size()), batch.size(), spec_.retry.times}));
-    }
-    do ask_again();
-    while (take_answer());
-    for (; !asked_.empty() && asked_.front().answer; asked_.pop_front(), batches.pop_front()) {
-      context().results_are_of(batches.front()->origin);
-      join(rows::rows_of(*batches.front()), *asked_.front().answer);
-      if (asked_.front().watermark) context().emit_watermark(*asked_.front().watermark);
-    }
+    do {
+      while (may_send()) send_next();
+      do ask_again();
+      while (take_answer());
+      for (; !asked_.empty() && asked_.front().answer; asked_.pop_front()) {
+        join(asked_.front(), *asked_.front().answer);
+        if (asked_.front().watermark) context().emit_watermark(*asked_.front().watermark);
+      }
+    } while (may_send());
     if (idle_ && batches.empty()) context().emit_idle();
+  }
+
+  void send_next() {
+    const std::deque<BatchPtr>& batches = waiting_.batches();
+    const std::size_t first = sent_++;
+    split_batch(first);
+    const BatchPtr all = batches[first]->type().copy(*batches[first]);
+    for (; combines_ && sent_ < batches.size() && all->size() + batches[sent_]->size() <= combined_rows(); ++sent_)
+      all->type().append(*all->type().copy(*batches[sent_]), *all);
+    unsent_rows_ -= std::min(unsent_rows_, all->size());  // restored rows were not counted
+    const rows::Vectors& columns = rows::rows_of(*all).columns;
+    Request& request = asked_.emplace_back(Request{key_values_.evaluate(columns, all->size()), all->size(), spec_.retry.times});
+    request.columns = columns;
+    request.batches = sent_ - first;
+    ask(request);
   }
 
   /// Replaces a waiting batch that is too large for one request by its parts.
@@ -168,9 +195,10 @@ class ServerLookup final : public ContextOperator {
     return true;
   }
 
-  void join(const rows::RowBatch& batch, const rows::TableLookup::Answer& answer) {
-    WEIR_CHECK(answer.ends.size() == batch.size(), "the result of a lookup does not match the number of its keys:", answer.ends.size(),
-               batch.size());
+  /// Emits the results of the oldest request, and removes its batches.
+  void join(const Request& request, const rows::TableLookup::Answer& answer) {
+    WEIR_CHECK(answer.ends.size() == request.size, "the result of a lookup does not match the number of its keys:", answer.ends.size(),
+               request.size);
     const rows::Vectors found = table_.evaluate(answer.columns, answer.ends.back());
     const rows::RowNumbers& passed = table_.passed();
     rows::Vectors kept;
@@ -181,11 +209,18 @@ class ServerLookup final : public ContextOperator {
       while (answer.ends[probe] <= passed[row]) ++probe;
       matches_.push_back({.row = packed_[row], .probe = probe});
     }
-    output_.begin(rows::kLeftSide, batch.columns, batch.size());
+    output_.begin(rows::kLeftSide, request.columns, request.size);
     output_.test(matches_);
     std::span<const rows::JoinMatch> rest = matches_;
-    for (std::uint32_t row = 0; row < batch.size(); ++row) output_.add_final(row, batch.sign(row), rows::take_matches(rest, row));
-    output_.flush();
+    std::uint32_t probe = 0;
+    for (std::size_t left = request.batches; left > 0; --left, --sent_) {
+      const rows::RowBatch& batch = rows::rows_of(*waiting_.batches().front());
+      context().results_are_of(batch.origin);
+      for (std::size_t row = 0; row < batch.size(); ++row, ++probe)
+        output_.add_final(probe, batch.sign(row), rows::take_matches(rest, probe));
+      output_.flush();
+      waiting_.batches().pop_front();
+    }
   }
 
   ServerLookupSpec spec_;
@@ -195,8 +230,13 @@ class ServerLookup final : public ContextOperator {
   rows::JoinOutput output_;
   rows::WaitingRows waiting_;
   std::unique_ptr<rows::TableLookup> server_;
-  std::deque<Request> asked_;        // one for each waiting batch that has been sent, in input order
+  std::deque<Request> asked_;        // in input order
   std::deque<Request*> unanswered_;  // the requests in flight, in the order in which they were sent
+  std::size_t sent_ = 0;             // the number of waiting batches that those cover
+  std::size_t unsent_rows_ = 0;
+  /// The channel does not merge batches of different splits (graph/split_order.hpp). If they alternate, a request therefore combines those
+  /// that have arrived while the server was busy.
+  bool combines_ = false;
   bool idle_ = false;
 
   rows::PackedRows packed_;

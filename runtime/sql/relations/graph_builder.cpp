@@ -63,7 +63,7 @@ RowStream GraphBuilder::add(NewOperator spec) {
     if (!input.part_of_keys.empty()) node.name += ", dealt by key " + identity_of(input.part_of_keys);
   }
   node.make = std::move(spec.make);
-  node.starts_task = spec.starts_task;
+  node.holds_records = node.starts_task = spec.starts_task;
   node.inserted = spec.inserted;
   const bool keyed = std::ranges::count(spec.inputs, RowInput::Kind::Hash, &RowInput::kind) > 0;
   if (keyed && in_one_task_.contains(building_)) {

@@ -121,6 +121,19 @@ class Lookups(HttpTest):
         self.assertEqual(self.look_up(keys, table("k STRING, v STRING", self.serve(answer), options)), keys)
         self.assertEqual((len(self.requests), len(connections)), (12, 3))
 
+    def test_small_batches_of_many_splits_get_their_own_results(self):
+        (self.folder / "keys").mkdir()
+        for part in range(40):
+            (self.folder / f"keys/{part}").write_text("".join(f"{part},{n}\n" for n in range(3)))
+        url = self.serve(lambda request: (200, [{"v": request.query["k"]}] * (int(request.query["k"]) % 3)))
+        stream = (
+            "CREATE TABLE s (k STRING, n STRING, pt AS PROCTIME()) WITH ('connector' = 'filesystem', 'path' = 'keys', 'format' = 'csv');"
+        )
+        query = "SELECT CONCAT_WS(' ', s.k, n, v) FROM s JOIN t FOR SYSTEM_TIME AS OF s.pt ON s.k = t.k"
+        found = self.texts(stream + table("k STRING, v STRING", url), query)
+        wanted = [f"{part} {n} {part}" for part in range(40) for n in range(3) for _ in range(part % 3)]
+        self.assertEqual(sorted(found, key=lambda row: int(row.split()[0])), wanted)
+
     def test_a_request_that_times_out_is_retried(self):
         released = threading.Event()
         url = self.serve(lambda _: (len(self.requests) > 1 or released.wait()) and (200, {"v": "x"}))

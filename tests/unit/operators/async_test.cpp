@@ -368,6 +368,24 @@ TEST_CASE("requests of several tasks are dealt out to the tasks of the next run"
   CHECK(all.take_log<int>() == Log{"watermark 10", "10@11", "20@21"});
 }
 
+TEST_CASE("requests move with their split at a rescale") {
+  const Outside first;
+  TaskHarness before(first({}));
+  for (const int request : {30, 31, 40, 32, 41}) {
+    auto batch = std::make_unique<Batch<int>>();
+    batch->push(int{request}, EventTime{0});
+    batch->origin.split_number = request / 10;
+    before.deliver(0, std::move(batch));
+  }
+  const Snapshot stored = before.snapshot();
+  for (const std::uint32_t task : {0U, 1U}) {
+    const Outside anew;
+    TaskHarness after(anew({}), {.task = task, .parallelism = 2}, {&stored});
+    after.await_wake();
+    CHECK(anew.calls->requests() == (task == 0 ? std::vector{40, 41} : std::vector{30, 31, 32}));
+  }
+}
+
 TEST_CASE("a blocking function runs beside the task and its exceptions are failures of the call") {
   struct Gate {
     std::mutex mutex;
