@@ -17,6 +17,7 @@ GraphNode trial_file_sink(const std::string& directory, const TableSpec& table, 
   files.options.set("connector", "filesystem");
   files.options.set("path", directory + "/" + folder);
   files.options.set("format", plan.changes == RowChanges::Appends ? "json" : "debezium-json");
+  files.options.set("auto-compaction", "true");  // rows appear at each checkpoint
   plan.overwrites = false;
   return ConnectedTable(std::move(files), builtin_connectors()).sink(plan);
 }
