@@ -43,8 +43,9 @@ class Traces(unittest.TestCase):
         copy = table("copies", database.options("copies")) + "INSERT INTO copies SELECT id FROM shops;"
         answer = preview(self.cluster, table("shops", database.options("shops")) + copy)
         self.assertEqual((answer["status"], changes(answer, "copies")), ("finished", [["+I", "1"]]), answer)
+        database.run("ALTER TABLE shops REPLICA IDENTITY FULL")
         refused = preview(self.cluster, table("shops", database.capture_options("shops")) + copy)
-        self.assertIn("the slot 'shops'", refused["errors"][0]["message"])
+        self.assertIn("a trial creates no publication", refused["message"])
         wrong = preview(self.cluster, (table("shops", database.options("shops")) + copy).replace(PASSWORD, PASSWORD + "!"))
         self.assertEqual(wrong["status"], "failed")
         self.assertNotIn(PASSWORD, str([answer, refused, wrong]))

@@ -137,13 +137,11 @@ class Scripts(unittest.TestCase):
             "the queue 'q'": "'connector' = 'rabbitmq', 'host' = '127.0.0.1', 'port' = '1', 'queue' = 'q', 'format' = 'csv'",
             "the 'client-id' 'c'": "'connector' = 'mqtt', 'host' = '127.0.0.1', 'port' = '1', 'topic' = 't', 'client-id' = 'c', "
             "'format' = 'csv'",
-            "the slot 's'": "'connector' = 'postgres-cdc', 'hostname' = '127.0.0.1', 'port' = '1', 'username' = 'u', "
-            "'database-name' = 'd', 'schema-name' = 'public', 'table-name' = 't', 'slot.name' = 's'",
+            "the rows that are posted to 't'": "'connector' = 'http-ingest', 'format' = 'csv'",
         }
         for consumed, options in tables.items():
             with self.subTest(consumed):
-                key = "PRIMARY KEY NOT ENFORCED" if "cdc" in options else ""
-                script = f"CREATE TABLE t (n INT {key})\nWITH ({options}); SELECT * FROM t"
+                script = f"CREATE TABLE t (n INT)\nWITH ({options}); SELECT * FROM t"
                 errors = self.check(script)["errors"]
                 if errors and "is not installed" in errors[0]["message"]:
                     self.skipTest(errors[0]["message"])

@@ -116,6 +116,22 @@ def test_partitions_come_and_go_and_their_positions_are_committed(tmp_path):
     assert set(logged(tmp_path / "commits")) == {"1:1", "2:1", "1:2", "2:2", "3:1"}
 
 
+def test_a_trial_commits_nothing(tmp_path):
+    class Queue:
+        def read(self, position=0):
+            yield [1, 2], 2
+
+        def commit(self, position):
+            log(tmp_path / "commits", position)
+
+    job = weir.source("queue", Queue, x=int).sink("out", lambda row: log(tmp_path / "out", row.x))
+    weir.run(job, state_dir=tmp_path / "state", rows_to=tmp_path / "tried", parallelism=1)
+    assert [line for file in tmp_path.glob("tried/out/part-*") for line in logged(file)] == ['{"x":1}', '{"x":2}']
+    assert (logged(tmp_path / "commits"), logged(tmp_path / "out")) == ([], [])
+    weir.run(job, state_dir=tmp_path / "state", parallelism=1)
+    assert (logged(tmp_path / "commits"), logged(tmp_path / "out")) == (["2"], ["1", "2"])
+
+
 def test_a_partition_that_lags_holds_the_watermark(tmp_path):
     class Two:
         def partitions(self):
