@@ -1,16 +1,11 @@
 #!/usr/bin/env python3
 """Checkpoints and savepoints in a real S3 server and a real HDFS."""
 
-import contextlib
 import json
-import select
 import shutil
 import signal
-import socket
-import socketserver
 import subprocess
 import sys
-import threading
 import unittest
 from pathlib import Path
 from urllib.parse import urlsplit
@@ -20,6 +15,7 @@ from harness import WEIR, printed_by, worker_memory
 from nodes import ClusterTest
 from objects_long import S3, Hdfs
 from queue_servers import Mosquitto
+from relay import Relay
 from run import SECONDS
 from servers import Database, ScriptTest, require
 
@@ -31,39 +27,11 @@ SELECT n, MD5(MAX(s)) = MD5(REPEAT(SHA256(CAST(n AS STRING)), 32))
 FROM (SELECT n, REPEAT(SHA256(CAST(n AS STRING)), 32) AS s FROM made UNION ALL SELECT n, '' FROM asked) GROUP BY n HAVING COUNT(*) > 1;"""
 
 
-class Relay(socketserver.BaseRequestHandler):
-    """Forwards a connection to the server's `target` while it is `flowing`, and drops it when the server `is_down`."""
-
-    def handle(self):
-        with contextlib.suppress(OSError), socket.create_connection(self.server.target) as store:
-            other = {self.request: store, store: self.request}
-            for end in other:
-                end.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-            while True:
-                ready = select.select(list(other), [], [])[0][0]
-                data = ready.recv(1 << 20)
-                self.server.transfers += 1
-                if ready is store:
-                    self.server.downloads.append(len(data))
-                if self.server.transfers == self.server.stalls_at:
-                    self.server.flowing.clear()
-                self.server.flowing.wait()
-                if not data or self.server.is_down:
-                    return
-                other[ready].sendall(data)
-
-
 class InStore(Checkpoints):
     def setUp(self):
         super().setUp()
-        self.relay = relay = self.enterContext(socketserver.ThreadingTCPServer(("127.0.0.1", 0), Relay))
-        relay.target, relay.daemon_threads = ("127.0.0.1", urlsplit(self.store.url).port), True
-        relay.is_down, relay.flowing = False, threading.Event()
-        relay.transfers, relay.stalls_at, relay.downloads = 0, None, []
-        relay.flowing.set()
-        threading.Thread(target=relay.serve_forever).start()
-        self.addCleanup(relay.shutdown)
-        self.url, self.access = self.locate(f"http://127.0.0.1:{relay.server_address[1]}", self.id().rpartition(".")[2])
+        self.relay = self.data_relay = Relay(self, urlsplit(self.store.url).port)
+        self.url, self.access = self.locate(self.relay.url, self.id().rpartition(".")[2])
 
     def set_outage(self, is_down):
         self.relay.is_down = is_down
@@ -99,11 +67,11 @@ class InStore(Checkpoints):
             self.weir("submit", "job.sql", "--parallelism", "4")
             await_job(job, "records_read", rows)
             self.weir("savepoint", str(job), f"{self.url}/{job}", "--wait")
-            self.relay.downloads.clear()
+            self.data_relay.downloads.clear()
             self.weir("submit", "job.sql", "--parallelism", "4", "--from-savepoint", f"{self.url}/{job}")
             await_job(job + 1, "status", "running")
             with self.subTest(rows):
-                self.assertAlmostEqual(sum(self.relay.downloads) / self.job(str(job))["newest_checkpoint"]["bytes"], 1, delta=0.2)
+                self.assertAlmostEqual(sum(self.data_relay.downloads) / self.job(str(job))["newest_checkpoint"]["bytes"], 1, delta=0.2)
             self.weir("cancel", str(job + 1), "--wait")
 
     def test_a_cluster_writes_and_restores_savepoints(self):
@@ -227,6 +195,10 @@ class InHdfs(InStore, ScriptTest, ClusterTest):
     @classmethod
     def setUpClass(cls):
         cls.store = Hdfs()
+
+    def setUp(self):
+        super().setUp()
+        self.data_relay = self.relay.redirects = Relay(self, self.store.data_node_port)
 
     def locate(self, endpoint, name):
         return f"hdfs://{self.store.name_node}/{name}", {"hdfs.web-url": endpoint, "hdfs.user": "weir"}

@@ -4,18 +4,16 @@
 import os
 import shutil
 import signal
-import socketserver
-import threading
 import unittest
 from pathlib import Path
 from unittest import mock
 
-from checkpoint_storage_long import Relay
 from harness import WEIR, printed_by
 from lake_tables import KEYED, Changelog, OfDelta, OfIceberg
 from nodes import ClusterTest
 from objects_long import S3, ask
 from parquet_rows import ParquetTest, files
+from relay import Relay
 from run import SECONDS
 from spark_session import spark
 from wheels import wheel
@@ -56,18 +54,9 @@ class InS3(ParquetTest):
         table = wheel("pyiceberg.table").StaticTable.from_metadata(f"s3://shop/{place}", access)
         self.assertEqual(sorted(table.scan().to_arrow()["id"].to_pylist()), ids)
 
-    def start_relay(self):
-        relay = self.enterContext(socketserver.ThreadingTCPServer(("127.0.0.1", 0), Relay))
-        relay.target, relay.daemon_threads = ("127.0.0.1", self.store.ports["s3.port"]), True
-        relay.is_down, relay.flowing = False, threading.Event()
-        relay.flowing.set()
-        threading.Thread(target=relay.serve_forever).start()
-        self.addCleanup(relay.shutdown)
-        return relay
-
     def test_the_checkpoints_of_an_outage_are_committed_once_and_in_order(self):
         """A successor takes over the pending uploads and commits, and then the first job wakes up with the same ones."""
-        relay, changelog = self.start_relay(), Changelog(self.folder / "changes", self.chance)
+        relay, changelog = Relay(self, self.store.ports["s3.port"]), Changelog(self.folder / "changes", self.chance)
         place = self.store.options("outage").replace("'path'", "'warehouse'")
         table = f"CREATE TABLE copied ({KEYED}) PARTITIONED BY (k) WITH ('connector' = 'iceberg', 'catalog-type' = 'hadoop', {place});"
         script = (
@@ -85,7 +74,7 @@ class InS3(ParquetTest):
             newest = max((row[2] for row in changelog.rows()), key=lambda text: int(text.split()[1]))
             self.wait_for(first, lambda: any(newest in file.read_text() for file in self.folder.glob("shown/part-*")), "a checkpoint")
 
-        first = self.run_on(script.replace(self.store.url, f"http://127.0.0.1:{relay.server_address[1]}"), 3)
+        first = self.run_on(script.replace(self.store.url, relay.url), 3)
         checkpoint_changes()
         relay.is_down = True
         for _ in range(4):

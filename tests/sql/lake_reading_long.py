@@ -1,17 +1,16 @@
 #!/usr/bin/env python3
 """Weir reads tables that Spark has written, updated and evolved, tables in S3 and HDFS, and a busy table on a cluster."""
 
-import socketserver
 import threading
 import unittest
 from concurrent.futures import ThreadPoolExecutor
 
-from checkpoint_storage_long import Relay
 from harness import printed_by
 from lake_writers import DeltaPeer, IcebergPeer, LakeReadingTest, delta_options, iceberg_options, ids_among
 from nodes import ClusterTest
 from objects_long import S3, Hdfs, ask
 from parquet_rows import files, pq
+from relay import Relay
 from run import SECONDS
 from servers import require, rows_printed_by
 from spark_session import spark
@@ -97,13 +96,8 @@ class InStores(LakeReadingTest):
 
     def check_outage(self, store):
         """The store goes down in the middle of a file."""
-        relay = self.enterContext(socketserver.ThreadingTCPServer(("127.0.0.1", 0), Relay))
-        relay.target, relay.daemon_threads = ("127.0.0.1", store.ports["s3.port"]), True
-        relay.is_down, relay.flowing = False, threading.Event()
-        relay.flowing.set()
-        threading.Thread(target=relay.serve_forever).start()
-        self.addCleanup(relay.shutdown)
-        table = self.table().replace(store.url, f"http://127.0.0.1:{relay.server_address[1]}")
+        relay = Relay(self, store.ports["s3.port"])
+        table = self.table().replace(store.url, relay.url)
         job = self.follow(f"SET 'weir.source.rows-per-second' = '5000'; {table} SELECT * FROM t;")
         self.wait_for(job, lambda: len(rows_printed_by(job)) > 100, "some rows")
         relay.is_down = True

@@ -101,6 +101,7 @@ class Hdfs(Server):
         require("objects", "java", "mvn")
         addresses = [f"127.0.0.1:{port}" for port in free_ports(5)]
         self.name_node, self.url = addresses[0], "http://" + addresses[1]
+        self.data_node_port = int(addresses[3].rpartition(":")[2])  # to which the NameNode redirects reads and writes
         folder = self.make_folder()
         settings = {
             "fs.defaultFS": "hdfs://" + addresses[0],
