@@ -17,9 +17,8 @@ list(FILTER support_sources EXCLUDE REGEX "/support/sanitizers/")  # see deploy/
 list(FILTER support_sources EXCLUDE REGEX "/support/nexmark/")
 if(WEIR_BUILD_TESTS)
   find_package(doctest REQUIRED)
-  if(WEIR_QUICK)  # assertions compile faster without a try block each; an exception in one then fails the whole test case
-    target_compile_definitions(doctest::doctest INTERFACE DOCTEST_CONFIG_SUPER_FAST_ASSERTS)
-  endif()
+  # Assertions compile faster without a try block each. An exception then passes through them, which tests rely on in every build.
+  target_compile_definitions(doctest::doctest INTERFACE DOCTEST_CONFIG_SUPER_FAST_ASSERTS)
   add_library(weir_test_support STATIC ${support_sources})
   target_link_libraries(weir_test_support PUBLIC weir_nexmark Weir::weir Weir::consensus Weir::cli Httplib::httplib
     nlohmann_json::nlohmann_json doctest::doctest)
@@ -76,7 +75,7 @@ function(weir_add_tests folder)
       list(APPEND labels long)
     endif()
     set_tests_properties(${name} PROPERTIES LABELS "${labels}" TIMEOUT ${tests_TIMEOUT}
-      FAIL_REGULAR_EXPRESSION "test cases: +0 " SKIP_REGULAR_EXPRESSION "(^|\n)skipped: " ENVIRONMENT "${WEIR_TEST_ENVIRONMENT}")
+      FAIL_REGULAR_EXPRESSION "test cases: +0 " ENVIRONMENT "${WEIR_TEST_ENVIRONMENT}")
     if(kind STREQUAL "e2e" AND NOT WEIR_SANITIZE STREQUAL "off")
       set_tests_properties(${name} PROPERTIES PROCESSORS 2)  # on less, nodes take each other for dead
     endif()
@@ -203,15 +202,18 @@ if(WEIR_BUILD_TESTS)
   endforeach()
 
   find_package(Python3 REQUIRED COMPONENTS Interpreter)
-  add_test(NAME layering COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/layering_test.py")
+  set(unittest -B "${CMAKE_CURRENT_SOURCE_DIR}/skips/run_unittest.py")
+  add_test(NAME layering COMMAND Python3::Interpreter ${unittest} "${CMAKE_CURRENT_SOURCE_DIR}/layering_test.py")
   set_tests_properties(layering PROPERTIES LABELS layering TIMEOUT 60)
-  add_test(NAME manual COMMAND Python3::Interpreter -B "${CMAKE_CURRENT_SOURCE_DIR}/manual_test.py")
+  add_test(NAME manual COMMAND Python3::Interpreter ${unittest} "${CMAKE_CURRENT_SOURCE_DIR}/manual_test.py")
   set_tests_properties(manual PROPERTIES LABELS layering TIMEOUT 60)
-  add_test(NAME protocol COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/protocol_test.py")
+  add_test(NAME protocol COMMAND Python3::Interpreter ${unittest} "${CMAKE_CURRENT_SOURCE_DIR}/protocol_test.py")
   set_tests_properties(protocol PROPERTIES LABELS layering TIMEOUT 60)
   add_test(NAME diagnostics COMMAND Python3::Interpreter -B "${CMAKE_CURRENT_SOURCE_DIR}/diagnostics/unlisted_members_test.py"
     "${CMAKE_CXX_COMPILER}" "${PROJECT_BINARY_DIR}/include")
   set_tests_properties(diagnostics PROPERTIES LABELS layering TIMEOUT 120)
+  add_test(NAME skips COMMAND Python3::Interpreter ${unittest} "${CMAKE_CURRENT_SOURCE_DIR}/skips/skips_test.py")
+  set_tests_properties(skips PROPERTIES LABELS layering TIMEOUT 60)
   # SQL's tests are scripts, one entry for each folder of them, and programs that run the binary.
   add_custom_target(sql DEPENDS weir sql_demo visits_bundle)
   add_executable(model_steps sql/model_steps.cpp)  # sql/models_test.py runs it, with the libraries and models that it needs
@@ -241,18 +243,18 @@ if(WEIR_BUILD_TESTS)
   list(FILTER sql_programs EXCLUDE REGEX "/backfill_long.py$")
   foreach(job RANGE 19)
     add_test(NAME sql/backfill_${job}_long
-      COMMAND Python3::Interpreter -B "${CMAKE_CURRENT_SOURCE_DIR}/sql/backfill_long.py" ManyEdits.test_job_${job})
+      COMMAND Python3::Interpreter ${unittest} "${CMAKE_CURRENT_SOURCE_DIR}/sql/backfill_long.py" ManyEdits.test_job_${job})
     set_tests_properties(sql/backfill_${job}_long PROPERTIES LABELS "sql;long" TIMEOUT 900
       ENVIRONMENT "${WEIR_TEST_ENVIRONMENT};WEIR=$<TARGET_FILE:weir>")
   endforeach()
   foreach(program IN LISTS sql_programs)
     cmake_path(GET program STEM name)
-    add_test(NAME sql/${name} COMMAND Python3::Interpreter -B "${program}")
+    add_test(NAME sql/${name} COMMAND Python3::Interpreter ${unittest} "${program}")
     set(labels sql)
     if(name MATCHES "_long$")
       list(APPEND labels long)
     endif()
-    set_tests_properties(sql/${name} PROPERTIES LABELS "${labels}" TIMEOUT 900 SKIP_REGULAR_EXPRESSION "(^|\n)skipped: "
+    set_tests_properties(sql/${name} PROPERTIES LABELS "${labels}" TIMEOUT 900
       ENVIRONMENT "${WEIR_TEST_ENVIRONMENT};WEIR=$<TARGET_FILE:weir>;PYTHONPATH=${CMAKE_CURRENT_SOURCE_DIR}/sql")
   endforeach()
   set_tests_properties(sql/soak_long sql/random_queries_long PROPERTIES TIMEOUT 4500)
@@ -274,12 +276,12 @@ if(WEIR_BUILD_TESTS)
   file(GLOB dashboard_programs CONFIGURE_DEPENDS "dashboard/*_test.py" "dashboard/*_long.py")
   foreach(program IN LISTS dashboard_programs)
     cmake_path(GET program STEM name)
-    add_test(NAME dashboard/${name} COMMAND "${WEIR_BROWSER_PYTHON}" -B "${program}")
+    add_test(NAME dashboard/${name} COMMAND "${WEIR_BROWSER_PYTHON}" ${unittest} "${program}")
     set(labels dashboard)
     if(name MATCHES "_long$")
       list(APPEND labels long)
     endif()
-    set_tests_properties(dashboard/${name} PROPERTIES LABELS "${labels}" TIMEOUT 900 SKIP_REGULAR_EXPRESSION "(^|\n)skipped: "
+    set_tests_properties(dashboard/${name} PROPERTIES LABELS "${labels}" TIMEOUT 900
       ENVIRONMENT "${WEIR_TEST_ENVIRONMENT};WEIR=$<TARGET_FILE:weir>")
   endforeach()
   # The manual: the examples of each chapter, those of SQL's functions, and the built site.
@@ -291,13 +293,13 @@ if(WEIR_BUILD_TESTS)
     list(FILTER chapters EXCLUDE REGEX "/reference$")
     foreach(chapter IN LISTS chapters ITEMS "${PROJECT_SOURCE_DIR}/README.md")
       cmake_path(GET chapter STEM name)
-      add_test(NAME docs/${name} COMMAND Python3::Interpreter -B "${CMAKE_CURRENT_SOURCE_DIR}/manual/examples_test.py" "${chapter}")
+      add_test(NAME docs/${name} COMMAND Python3::Interpreter ${unittest} "${CMAKE_CURRENT_SOURCE_DIR}/manual/examples_test.py" "${chapter}")
       list(APPEND docs_tests docs/${name})
     endforeach()
-    add_test(NAME docs/functions COMMAND Python3::Interpreter -B "${CMAKE_CURRENT_SOURCE_DIR}/manual/functions_test.py")
-    add_test(NAME docs/site COMMAND "${WEIR_BROWSER_PYTHON}" -B "${CMAKE_CURRENT_SOURCE_DIR}/manual/site_test.py")
+    add_test(NAME docs/functions COMMAND Python3::Interpreter ${unittest} "${CMAKE_CURRENT_SOURCE_DIR}/manual/functions_test.py")
+    add_test(NAME docs/site COMMAND "${WEIR_BROWSER_PYTHON}" ${unittest} "${CMAKE_CURRENT_SOURCE_DIR}/manual/site_test.py")
     set_tests_properties(${docs_tests} docs/functions docs/site PROPERTIES LABELS docs TIMEOUT 900
-      SKIP_REGULAR_EXPRESSION "(^|\n)skipped: " ENVIRONMENT "${WEIR_TEST_ENVIRONMENT};WEIR=$<TARGET_FILE:weir>")
+      ENVIRONMENT "${WEIR_TEST_ENVIRONMENT};WEIR=$<TARGET_FILE:weir>")
   endif()
   if(WEIR_INSTALL AND WEIR_SANITIZE STREQUAL "off")
     add_test(NAME e2e/install
@@ -309,14 +311,16 @@ if(WEIR_BUILD_TESTS)
     set_tests_properties(e2e/fetch PROPERTIES LABELS e2e TIMEOUT 3600)
   endif()
   add_test(NAME e2e/containers
-    COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/e2e/containers_test.py" $<TARGET_FILE:weir>)
+    COMMAND Python3::Interpreter ${unittest} "${CMAKE_CURRENT_SOURCE_DIR}/e2e/containers_test.py" $<TARGET_FILE:weir>)
   set_tests_properties(e2e/containers PROPERTIES LABELS e2e TIMEOUT 60 ENVIRONMENT "${WEIR_TEST_ENVIRONMENT}")
+
+  get_property(tests DIRECTORY PROPERTY TESTS)
+  set_tests_properties(${tests} PROPERTIES SKIP_RETURN_CODE 77)  # see README.md
 
   # Without a sanitizer, deploy/test gives ctest five slots for each core. A test takes two, since those that start nodes, servers or a
   # browser wait for about two thirds of their time, or three if it mostly computes. Long tests start first, so that none of them runs
   # alone at the end.
   if(WEIR_SANITIZE STREQUAL "off")
-    get_property(tests DIRECTORY PROPERTY TESTS)
     set_tests_properties(${tests} PROPERTIES PROCESSORS 2)
     foreach(name IN LISTS tests)
       if(name MATCHES "^(fuzz|golden|property|sim|unit)/|^(e2e/install|sql/python)$|_long$")

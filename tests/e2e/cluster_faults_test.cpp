@@ -21,6 +21,7 @@
 #include "support/loopback_port.hpp"
 #include "support/nexmark_run.hpp"
 #include "support/sanitized.hpp"
+#include "support/skip.hpp"
 #include "support/temporary_directory.hpp"
 
 using weir::testing::check_counts;
@@ -231,7 +232,7 @@ TEST_CASE("a disk that is full on one node costs no checkpoint but the first, an
   const std::filesystem::path jobs = nodes.data(victim) / "jobs";
   std::filesystem::create_directories(jobs);
   if (::mount("none", jobs.c_str(), "tmpfs", 0, "size=16k") != 0) {
-    MESSAGE("skipped: this user may not mount a small disk");
+    weir::testing::report_skip("this user may not mount a small disk");
     return;
   }
   nodes.start(victim);
@@ -476,7 +477,7 @@ TEST_CASE("nodes in containers that share their host's network are told apart, t
   const Words container{"/usr/bin/env", "unshare", "--pid", "--fork", "--kill-child", "--mount-proc"};
   Process probe("/usr/bin/env", {"unshare", "--pid", "--fork", "--kill-child", "--mount-proc", "true"}, directory / "probe");
   if (probe.wait_for(std::chrono::seconds(60)) != 0) {
-    MESSAGE("skipped: this user may not make process namespaces");
+    weir::testing::report_skip("this user may not make process namespaces");
     return;
   }
   Daemons nodes(directory / "cluster", std::vector<DaemonSetup>(2, {.launcher = container}), {"--slots", "1"});

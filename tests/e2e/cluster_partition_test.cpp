@@ -8,6 +8,7 @@
 #include "support/count_rows.hpp"
 #include "support/daemons.hpp"
 #include "support/network_hosts.hpp"
+#include "support/skip.hpp"
 #include "support/temporary_directory.hpp"
 
 using weir::testing::check_counts;
@@ -32,7 +33,7 @@ TEST_CASE("a node that is cut off, the leader too, costs no row, and is used aga
   const TemporaryDirectory directory;
   const auto hosts = NetworkHosts::make(3);
   if (!hosts) {
-    MESSAGE("skipped: this user may not make network namespaces");
+    weir::testing::report_skip("this user may not make network namespaces");
     return;
   }
   const auto keys = directory / "keys";

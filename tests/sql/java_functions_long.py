@@ -2,7 +2,6 @@
 """Jars that were compiled against Flink 1, and large accumulators."""
 
 import subprocess
-import sys
 import unittest
 
 from udf_cases import LIBRARIES, FunctionTest, build_jar, java_declarations
@@ -39,6 +38,5 @@ class JavaFunctions(FunctionTest):
 
 if __name__ == "__main__":
     if not (LIBRARIES / "weir-host.jar").exists():
-        print("skipped: this build has no Java functions")
-        sys.exit(0)
+        raise unittest.SkipTest("this build has no Java functions")
     unittest.main()

@@ -4,7 +4,6 @@
 import json
 import os
 import signal
-import sys
 import tempfile
 import unittest
 import urllib.request
@@ -169,6 +168,5 @@ def jvms_below(process):
 
 if __name__ == "__main__":
     if not (LIBRARIES / "weir-host.jar").exists():
-        print("skipped: this build has no Java functions")
-        sys.exit(0)
+        raise unittest.SkipTest("this build has no Java functions")
     unittest.main()

@@ -8,7 +8,6 @@ import unittest
 from pathlib import Path
 
 from postgres_reference import CLIENTS, ComparedTest, url_of
-from servers import skip
 
 CACHE = Path(os.environ.get("XDG_CACHE_HOME", Path.home() / ".cache")) / f"weir/postgres-clients-{sys.implementation.cache_tag}"
 
@@ -41,6 +40,5 @@ class CurrentClients(ComparedTest):
 
 
 if __name__ == "__main__":
-    if subprocess.run(["bash", CLIENTS / "fetch", CACHE, sys.executable], check=False).returncode != 0:
-        skip("the clients could not be downloaded")
+    subprocess.run(["bash", CLIENTS / "fetch", CACHE, sys.executable], check=True)
     unittest.main()

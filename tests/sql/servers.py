@@ -5,7 +5,6 @@ import os
 import shutil
 import signal
 import subprocess
-import sys
 import tempfile
 import time
 import unittest
@@ -23,8 +22,8 @@ PSQL = max(Path("/usr/lib/postgresql").glob("*/bin/psql"), default="psql")  # De
 
 
 def skip(reason):
-    print(f"skipped: {reason}")
-    sys.exit(0)
+    """Skips the current case, class or module, or the whole program if it has not begun its tests."""
+    raise unittest.SkipTest(reason)
 
 
 def has_module(module):

@@ -21,7 +21,15 @@ Count effort(std::type_identity_t<Count> fast, std::type_identity_t<Count> thoro
   return in_long_set() ? thorough : fast;
 }
 
+struct LongOnly {
+  void fill(doctest::TestCaseData& test) const {
+    if (in_long_set()) return;
+    test.m_skip = true;
+    test.m_description = "only in the long set";  // main.cpp reports it as the reason
+  }
+};
+
 /// A decorator for a test case that the fast set skips. Each file must keep a case without it.
-inline doctest::skip long_only() { return doctest::skip(!in_long_set()); }
+inline LongOnly long_only() { return {}; }
 
 }  // namespace weir::testing

@@ -10,6 +10,7 @@
 #include "contract/driven.hpp"
 #include "contract/server_process.hpp"
 #include "support/build_paths.hpp"
+#include "support/skip.hpp"
 
 namespace weir::testing {
 namespace {
@@ -20,7 +21,7 @@ class TestOpenSearch final : public ContractServer {
   /// Null if this machine cannot download the server.
   static TestOpenSearch* shared() {
     if (output_of({"bash", "-c", "command -v micromamba || true"}).empty()) {
-      std::printf("skipped: there is no micromamba, which downloads OpenSearch\n");
+      weir::testing::report_skip("there is no micromamba, which downloads OpenSearch");
       return nullptr;
     }
     static TestOpenSearch running;

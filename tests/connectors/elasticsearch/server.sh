@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # usage: server.sh FOLDER PORT [PRODUCT [NAME=VALUE...]]
 # Runs one search server on loopback, without TLS or passwords, and keeps its data in FOLDER. PRODUCT is opensearch (the default, from
-# conda-forge) or elasticsearch-VERSION (Elastic's minimal distribution, from Maven Central). Exits with 3 if it cannot be downloaded.
+# conda-forge) or elasticsearch-VERSION (Elastic's minimal distribution, from Maven Central). Exits with 3 if the download tool is missing.
 set -euo pipefail
 folder=$1 port=$2 product=${3:-opensearch}
 settings=("${@:4}")

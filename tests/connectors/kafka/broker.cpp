@@ -25,9 +25,11 @@ const std::string& why_no_broker() {
   static const std::string why = []() -> std::string {
     const TemporaryDirectory directory;
     Process script("/bin/bash", {source_dir() + "/tests/connectors/kafka/broker_jars.sh"}, directory / "said");
-    if (script.wait_for(kPatience) == 0) return {};
-    const std::string said = content_of(directory / "said");
-    return said.empty() ? "the Kafka broker could not be fetched in time" : said;
+    constexpr int kToolIsMissing = 3;
+    const auto status = script.wait_for(kPatience);
+    if (status == 0) return {};
+    if (status != kToolIsMissing) throw std::runtime_error("the Kafka broker could not be fetched: " + content_of(directory / "said"));
+    return content_of(directory / "said");
   }();
   return why;
 }

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "support/process.hpp"
+#include "support/skip.hpp"
 #include "support/temporary_directory.hpp"
 
 namespace weir::testing {
@@ -65,6 +66,6 @@ class Broker {
 /// At the beginning of a test that needs a broker: leaves it where there can be none, which ctest shows as skipped.
 #define WEIR_NEEDS_BROKER()                                                    \
   if (const std::string& why = weir::testing::why_no_broker(); !why.empty()) { \
-    std::printf("skipped: %s\n", why.c_str());                                 \
+    weir::testing::report_skip(why);                                           \
     return;                                                                    \
   }

@@ -2,7 +2,7 @@
 # usage: broker.sh DIRECTORY PORT CONTROLLER_PORT [SETTING=VALUE...]
 # Becomes a Kafka broker on loopback, for tests, demos and benchmarks. The same directory again goes on with its topics.
 set -euo pipefail
-jars=$(bash "$(dirname "${BASH_SOURCE[0]}")/broker_jars.sh") || { echo "$jars"; exit 3; }
+jars=$(bash "$(dirname "${BASH_SOURCE[0]}")/broker_jars.sh") || { status=$?; echo "$jars"; exit $status; }
 cd "$1"
 cat >server.properties <<END
 process.roles=broker,controller

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Prints the folder that has the jars of a Kafka broker, which Maven fetches once (43 MB). Ends with 3 and says why if it cannot.
+# Prints the folder that has the jars of a Kafka broker, which Maven fetches once (43 MB). Ends with 3 if Java or Maven is missing.
 set -euo pipefail
 version=4.4.0
 folder=${XDG_CACHE_HOME:-$HOME/.cache}/weir/kafka-$version
@@ -25,7 +25,7 @@ if [[ ! -d $folder ]]; then
 </project>
 END
   mvn --quiet --batch-mode --file "$scratch/pom.xml" dependency:copy-dependencies -DincludeScope=runtime \
-    -DoutputDirectory="$folder.part" >"$scratch/log" 2>&1 </dev/null || { echo "Maven cannot fetch the Kafka broker: $(grep -m1 ERROR "$scratch/log")"; exit 3; }
+    -DoutputDirectory="$folder.part" >"$scratch/log" 2>&1 </dev/null || { echo "Maven cannot fetch the Kafka broker: $(grep -m1 ERROR "$scratch/log")"; exit 1; }
   mv "$folder.part" "$folder"
 fi
 echo "$folder"

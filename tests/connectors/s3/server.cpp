@@ -5,6 +5,7 @@
 #include <iomanip>
 
 #include "support/build_paths.hpp"
+#include "support/skip.hpp"
 
 namespace weir::testing {
 namespace {
@@ -22,7 +23,7 @@ std::string bucket_of(std::string place) {
 }  // namespace
 
 bool TestS3::is_missing() {
-  if (program().empty()) std::printf("skipped: there is no micromamba, which fetches the S3 server SeaweedFS\n");
+  if (program().empty()) weir::testing::report_skip("there is no micromamba, which fetches the S3 server SeaweedFS");
   return program().empty();
 }
 

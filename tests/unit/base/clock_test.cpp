@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include <doctest/doctest.h>
+#include "support/skip.hpp"
 
 using namespace weir;
 
@@ -32,6 +33,6 @@ TEST_CASE("intervals have the time in them for which the machine was suspended")
     if (!(std::ofstream("/proc/self/timens_offsets") << "boottime 1000 0" << std::flush)) return kRefused;
     return in_child([] { return steady_now() - before >= Duration(1'000'000) ? 0 : 1; });
   });
-  if (status == kRefused) MESSAGE("skipped: this user may not change a clock");
+  if (status == kRefused) weir::testing::report_skip("this user may not change a clock");
   else CHECK(status == 0);
 }

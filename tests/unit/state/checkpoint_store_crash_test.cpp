@@ -21,6 +21,7 @@
 #include <support/disk_observer.hpp>
 #include <support/temporary_directory.hpp>
 #include <weir/state/lmdb_environment.hpp>
+#include "support/skip.hpp"
 
 using namespace weir;
 using namespace weir::testing;
@@ -291,7 +292,7 @@ TEST_CASE(
   const TemporaryDirectory directory;
   const SmallDisk disk(directory.path());
   if (!disk.mounted()) {
-    MESSAGE("skipped: this user cannot mount a small file system");
+    weir::testing::report_skip("this user cannot mount a small file system");
     return;
   }
   check_full_disk(
