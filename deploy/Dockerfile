@@ -26,10 +26,11 @@ FROM debian:12-slim
 LABEL org.opencontainers.image.title="weir" \
       org.opencontainers.image.description="A node of a Weir cluster, its command line, and the examples' bundles"
 
-# The run-time halves of what deploy/setup installs, and curl for the health check.
+# The run-time halves of what deploy/setup installs, the public authorities for TLS, and curl for the health check.
 COPY --from=build /connector-packages /usr/local/share/weir/connector-packages
 RUN apt-get update && \
     xargs --arg-file=/usr/local/share/weir/connector-packages apt-get install -y --no-install-recommends \
+      ca-certificates \
       curl \
       libcaf-core0.17 \
       libcaf-io0.17 \
