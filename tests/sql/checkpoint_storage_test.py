@@ -49,6 +49,9 @@ class Mounted(Checkpoints, ScriptTest):
             ("--checkpoint-dir=gs://bucket/a", "begins with s3://"),
             (f"--checkpoint-dir={self.url}/../a", "must not contain '/../'"),
             ("--state-dir=s3://bucket/a", "pass the URL to --checkpoint-dir"),
+            ("--state-dir=gs://bucket/a", "pass the URL to --checkpoint-dir"),
+            ("--state-dir=abfss://sesame@account/a", "not a URL"),
+            ("--state-scratch=s3://bucket/a", "not a URL"),
             ("--storage-option=s3.secret=sesame", "s3.secret-key"),
             ("--publish-after=upload", "needs --checkpoint-dir"),
         ]:

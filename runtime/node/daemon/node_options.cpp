@@ -9,6 +9,7 @@
 #include <weir/base/nearest_word.hpp>
 #include <weir/base/text.hpp>
 #include <weir/node/job_owner.hpp>
+#include <weir/node/local_path_option.hpp>
 #include <weir/node/tls_files.hpp>
 
 namespace weir {
@@ -91,6 +92,7 @@ std::vector<std::string> unknown_variables(const std::vector<std::string>& names
 
 Result<void> check_node_options(const NodeOptions& options) {
   if (options.data.empty()) return Error{"--data is empty; specify the directory in which the node stores its state"};
+  if (const auto local = check_local_path("--data", options.data); !local) return local.error();
   if (options.listen == options.http) return Error{"--listen and --http are both " + to_text(options.listen) + "; each needs a port of its own"};
   if (options.heartbeat * 2 > options.node_timeout) {
     return Error{"--node-timeout " + to_text(options.node_timeout) + " must be at least twice --heartbeat " + to_text(options.heartbeat) +

@@ -12,6 +12,7 @@
 #include <weir/base/text.hpp>
 #include <weir/coordination/cluster_state.hpp>
 #include <weir/node/admin_port.hpp>
+#include <weir/node/local_path_option.hpp>
 #include <weir/node/usage_text.hpp>
 
 namespace weir {
@@ -229,7 +230,8 @@ void resolve_storage(RunOptions& run, const EngineText& text) {
     if (const Result<void> valid = check_storage_url(url); !valid) throw Failure("option " + option + ": " + valid.error().message);
   };
   for (const std::string& one : text.storage) run.job.storage = option_value("storage-option", with_storage_setting(run.job.storage, one));
-  if (is_remote_url(run.state_dir.native())) throw Failure("--state-dir is a local directory; pass the URL to --checkpoint-dir");
+  check_local_path("--state-dir", run.state_dir).or_throw();
+  check_local_path("--state-scratch", run.state_scratch).or_throw();
   if (run.savepoint.native().starts_with("file:///")) run.savepoint = run.savepoint.native().substr(std::string_view("file://").size());
   if (run.savepoint.native().find("://") != std::string::npos) check_url("--savepoint", run.savepoint);
   if (run.from_savepoint.native().find("://") != std::string::npos) check_url("--from-savepoint", run.from_savepoint);
