@@ -2,8 +2,8 @@
 
 #include <fstream>
 
-#include <weir/base/durable_file.hpp>
 #include <weir/base/version.hpp>
+#include <weir/node/state_file.hpp>
 #include <weir/sql/catalog_snapshot.hpp>
 #include <weir/state/checkpoint_store.hpp>
 
@@ -19,16 +19,12 @@ bool has_checkpoints(const std::filesystem::path& directory) {
 
 std::string read_stored_catalogs(const std::filesystem::path& directory) {
   std::string snapshot;
-  std::getline(std::ifstream(directory / "catalogs"), snapshot);
+  std::getline(std::ifstream(directory / kCatalogsFile.name), snapshot);
   return sql::CatalogSnapshot::has_ddl(snapshot) || has_checkpoints(directory) ? snapshot : "";
 }
 
 void write_stored_catalogs(const std::filesystem::path& directory, const std::string& snapshot) {
-  const std::filesystem::path unfinished = directory / "catalogs.new";
-  std::error_code error = write_synced_file(unfinished, snapshot + "\n", {.mode = 0600});
-  if (!error) std::filesystem::rename(unfinished, directory / "catalogs", error);
-  if (error) throw Failure("cannot write " + unfinished.string() + ": " + error.message());
-  sync_directory(directory).or_throw();
+  kCatalogsFile.write(directory, snapshot + "\n");
 }
 
 }  // namespace weir::shell

@@ -10,6 +10,24 @@
 #include <weir/state/held_directory.hpp>
 
 namespace weir::lsm {
+namespace {
+
+bool has_numeric_stem(const std::filesystem::path& path) {
+  return path.stem().string().find_first_not_of("0123456789") == std::string::npos;
+}
+
+/// A store has sorted files, a manifest, and numbered folders of unfinished copies.
+bool holds_only_store_files(const std::filesystem::path& directory) {
+  std::error_code error;
+  for (std::filesystem::recursive_directory_iterator entry(directory, error), end; !error && entry != end; entry.increment(error)) {
+    const std::filesystem::path& path = entry->path();
+    if (path.filename() == "MANIFEST") continue;
+    if (!has_numeric_stem(path) || (path.extension() != ".rows" && !entry->is_directory(error))) return false;
+  }
+  return !error;
+}
+
+}  // namespace
 
 ScratchDirectory::ScratchDirectory(std::filesystem::path path) : path_(std::move(path)) {
   std::error_code error;
@@ -25,14 +43,14 @@ void ScratchDirectory::drop_abandoned_stores() const {
 
 void ScratchDirectory::drop_abandoned_copies() const { drop_abandoned(kCopy); }
 
-/// Deletes only entries that are named like stores, because the directory may also hold the user's files.
+/// Deletes only entries with the name and the contents of a store, because the directory may also hold the user's files.
 void ScratchDirectory::drop_abandoned(const char* kind) const {
   const std::lock_guard lock(dropping_);
   std::error_code error;
   std::vector<std::filesystem::path> found;
   for (std::filesystem::directory_iterator entry(path_, error), end; !error && entry != end; entry.increment(error)) {
-    const bool is_number = entry->path().stem().string().find_first_not_of("0123456789") == std::string::npos;
-    if (is_number && entry->path().extension() == kind) found.push_back(entry->path());
+    const std::filesystem::path& path = entry->path();
+    if (has_numeric_stem(path) && path.extension() == kind && holds_only_store_files(path)) found.push_back(path);
   }
   for (const std::filesystem::path& path : found) HeldDirectory::drop_unless_held(path);
 }

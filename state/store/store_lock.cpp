@@ -61,6 +61,8 @@ Result<std::unique_ptr<StoreLock>> StoreLock::exclusive(const std::filesystem::p
   if (descriptor < 0) return cannot_lock(directory, errno);
   std::unique_ptr<StoreLock> held(new StoreLock(descriptor));
   if (auto locked = take_lock(directory, descriptor, LOCK_EX, otherwise); !locked.ok()) return locked.error();
+  // A file that names no process is the user's. It serves as a lock without being overwritten.
+  if (const std::string before = holder(descriptor); before.find_first_not_of("0123456789 pid:[]") != std::string::npos) return held;
   const std::string told = this_process() + '\n';
   // The lock holds without it too, so a full disk does not matter here.
   if (ftruncate(descriptor, 0) == 0 && pwrite(descriptor, told.data(), told.size(), 0) < 0) return held;

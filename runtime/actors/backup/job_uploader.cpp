@@ -4,6 +4,7 @@
 
 #include <weir/actors/part_names.hpp>
 #include <weir/base/mapped.hpp>
+#include <weir/state/remote_index.hpp>
 
 namespace weir::backup {
 namespace {
@@ -34,7 +35,9 @@ void JobUploader::remove(const Done& done) {
     writer().clear();
     writer().collect_garbage();
     writer_.reset();
-    for (const std::string& name : folder_->list("")) folder_->remove(name);
+    for (const char* subfolder : {"data/", "index/", "writers/"}) {
+      for (const std::string& name : list_numbered_objects(*folder_, subfolder)) folder_->remove(name);
+    }
     return CheckpointId{0};
   };
   thread_.run<CheckpointId>(work, done);

@@ -26,7 +26,8 @@ void remove_exports(const std::filesystem::path& directory) {
   std::error_code none;
   std::vector<std::filesystem::path> exports;
   for (const auto& entry : std::filesystem::directory_iterator(directory, none)) {
-    if (entry.path().extension() == kExportExtension) exports.push_back(entry.path());
+    const std::filesystem::path& path = entry.path();
+    if (path.extension() == kExportExtension && parse_whole<JobId>(path.stem().string())) exports.push_back(path);
   }
   for (const auto& one : exports) std::filesystem::remove_all(one, none);
 }

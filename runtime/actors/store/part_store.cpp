@@ -136,7 +136,9 @@ void JobPartStore::close() {
 void JobPartStore::remove() {
   store_.reset();
   std::error_code ignored;  // what is left takes room and does no harm
-  std::filesystem::remove_all(directory_, ignored);
+  std::filesystem::remove_all(directory_ / kScratchDirectory, ignored);
+  for (const char* file : {"data.mdb", "data.mdb.new", "lock"}) std::filesystem::remove(directory_ / file, ignored);
+  std::filesystem::remove(directory_, ignored);  // fails if it holds files of the user, such as a savepoint
 }
 
 }  // namespace weir

@@ -123,7 +123,9 @@ void remove_worker_logs(const std::filesystem::path& directory, const wire::Know
     const std::string name = entry->path().filename().string();
     const std::size_t dash = name.find('-');
     const auto job = parse_whole<JobId>(name.substr(0, dash));
-    if (dash != std::string::npos && job && *job < known.next && !wanted.contains(*job)) outdated.push_back(entry->path());
+    if (dash == std::string::npos || !job || *job >= known.next || wanted.contains(*job)) continue;
+    const std::string ending = name.substr(std::min(name.find_first_not_of("0123456789", dash + 1), name.size()));
+    if (ending == kEnding || ending == ".log.old" || ending == ".end") outdated.push_back(entry->path());
   }
   for (const auto& file : outdated) std::filesystem::remove(file, error);
 }

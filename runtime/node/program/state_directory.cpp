@@ -2,16 +2,10 @@
 
 #include <fstream>
 
-#include <weir/base/durable_file.hpp>
 #include <weir/base/time.hpp>
-#include <weir/node/uploaded_state.hpp>
+#include <weir/node/state_file.hpp>
 
 namespace weir {
-namespace {
-
-constexpr const char* kFinished = "finished";  // the file's name
-
-}  // namespace
 
 StateDirectory::StateDirectory(std::filesystem::path directory, const StoreOptions& options)
     : directory_(std::move(directory)), store_(CheckpointStore::open(directory_, options).or_throw()) {}
@@ -27,7 +21,7 @@ std::string StateDirectory::newest() const {
 bool StateDirectory::finished() const {
   const auto complete = store_->checkpoints();
   std::uint64_t checkpoint = 0;
-  return !complete.empty() && std::ifstream(directory_ / kFinished) >> checkpoint && checkpoint == complete.front();
+  return !complete.empty() && std::ifstream(directory_ / kFinishedFile.name) >> checkpoint && checkpoint == complete.front();
 }
 
 void StateDirectory::begin(StartMode mode) {
@@ -40,16 +34,15 @@ void StateDirectory::begin(StartMode mode) {
                   "); --resume continues from it, --start-over deletes it and starts from the beginning");
   }
   // Before the checkpoints: their numbers come again.
-  std::error_code ignored;  // there may be none
-  if (std::filesystem::remove(directory_ / kFinished, ignored)) sync_directory(directory_).or_throw();
+  kFinishedFile.remove(directory_);
   if (mode == StartMode::Resume) return;
   store_->clear().or_throw();
-  std::filesystem::remove(directory_ / kUploadsFile, ignored);  // the new run does not continue the uploaded ones
+  kUploadsFile.remove(directory_);  // the new run does not continue the uploaded ones
 }
 
 void StateDirectory::mark_finished(const std::filesystem::path& directory, std::uint64_t checkpoint) {
   // Lost with the machine's power, it costs a --resume that finds nothing to do.
-  std::ofstream(directory / kFinished) << checkpoint << '\n';
+  if (!kFinishedFile.belongs_to_user(directory)) std::ofstream(directory / kFinishedFile.name) << checkpoint << '\n';
 }
 
 }  // namespace weir

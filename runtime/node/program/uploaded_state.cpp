@@ -2,13 +2,12 @@
 
 #include <algorithm>
 #include <array>
-#include <fstream>
 
 #include <unistd.h>
 
-#include <weir/base/durable_file.hpp>
 #include <weir/base/text.hpp>
 #include <weir/coordination/part_chains.hpp>
+#include <weir/node/state_file.hpp>
 #include <weir/state/object_fields.hpp>
 
 namespace weir {
@@ -47,12 +46,7 @@ std::string run_of_upload(const RemoteCheckpoint& uploaded) {
 }
 
 void record_runs(const RunOptions& options, const std::string& runs) {
-  const std::filesystem::path file = options.state_dir / kUploadsFile;
-  const std::string unfinished = file.string() + ".new";
-  std::error_code error = write_synced_file(unfinished, options.checkpoint_dir.url + "\n" + runs + "\n");
-  if (!error) std::filesystem::rename(unfinished, file, error);
-  if (error) throw Failure("cannot write " + unfinished + ": " + error.message());
-  sync_directory(options.state_dir).or_throw();
+  kUploadsFile.write(options.state_dir, options.checkpoint_dir.url + "\n" + runs + "\n");
 }
 
 /// Throws if the start mode or the job's name does not allow the use of the uploaded checkpoint.
@@ -81,9 +75,7 @@ bool resumes_from_upload(const std::optional<RemoteCheckpoint>& uploaded, std::u
   if (!uploaded) return false;
   const std::string run = run_of_upload(*uploaded);
   if (local == 0) return true;
-  std::vector<std::string> lines;
-  std::ifstream file(options.state_dir / kUploadsFile);
-  for (std::string line; std::getline(file, line);) lines.push_back(line);
+  const std::vector<std::string> lines = kUploadsFile.read_lines(options.state_dir);
   if (std::ranges::count(lines, run) > 0) return uploaded->manifest.checkpoint > local;
   if (!lines.empty() && lines.front() == options.checkpoint_dir.url) return true;
   throw Failure(options.state_dir.string() + " and " + options.checkpoint_dir.url +

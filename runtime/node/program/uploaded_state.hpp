@@ -18,7 +18,6 @@
 
 namespace weir {
 
-inline constexpr const char* kUploadsFile = "uploads";
 /// The attachment of the checkpoint with which a job has finished and published all output.
 inline constexpr const char* kFinishedAttachment = "finished";
 

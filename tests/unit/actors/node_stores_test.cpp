@@ -45,12 +45,15 @@ bool exists(const TemporaryDirectory& directory, const std::string& name) { retu
 
 TEST_CASE("what is stored of jobs that are known no more goes, and nothing else") {
   const TemporaryDirectory directory;
-  for (const std::string name : {"1", "2", "2.savepoint", "4", "5"}) std::filesystem::create_directories(directory / "jobs" / name / "parts");
+  for (const std::string name : {"1/parts", "2/scratch", "2.savepoint/parts", "4/scratch", "4/saved", "5/parts", "my.savepoint"})
+    std::filesystem::create_directories(directory / "jobs" / name);
   with_stores(directory / "jobs", [](NodeStores& stores, const auto&) { stores.forget_others({.jobs = {1, 3}, .next = 5, .bundles = {}}); });
   CHECK(exists(directory, "1/parts"));
   CHECK_FALSE(exists(directory, "2"));
   CHECK_FALSE(exists(directory, "2.savepoint"));  // of an export in the life before
-  CHECK_FALSE(exists(directory, "4"));
+  CHECK_FALSE(exists(directory, "4/scratch"));
+  CHECK(exists(directory, "4/saved"));
+  CHECK(exists(directory, "my.savepoint"));
   CHECK(exists(directory, "5/parts"));  // newer than what was said
 }
 

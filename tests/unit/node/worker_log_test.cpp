@@ -135,10 +135,10 @@ TEST_CASE("of long lines there are as many as have room") {
 
 TEST_CASE("logs go with the jobs that were forgotten, and no others") {
   const Logs logs;
-  for (const char* file : {"1-1.log", "1-2.log.old", "1-2.end", "2-1.log", "10-1.log", "notes"}) logs.write(file, "text\n");
+  for (const char* file : {"1-1.log", "1-2.log.old", "1-2.end", "2-1.log", "10-1.log", "notes", "1-notes.log"}) logs.write(file, "text\n");
   remove_worker_logs(logs.path(), {.jobs = {2}, .next = 3, .bundles = {}});
   for (const char* gone : {"1-1.log", "1-2.log.old", "1-2.end"}) CHECK_FALSE(std::filesystem::exists(logs.path() / gone));
-  for (const char* kept : {"2-1.log", "10-1.log", "notes"}) CHECK(std::filesystem::exists(logs.path() / kept));
+  for (const char* kept : {"2-1.log", "10-1.log", "notes", "1-notes.log"}) CHECK(std::filesystem::exists(logs.path() / kept));
 }
 
 }  // namespace
