@@ -166,7 +166,7 @@ void CheckpointUploader::upload_pinned() {
 // A store that refuses deletions must not hold up the job.
 void CheckpointUploader::collect_garbage() {
   try {
-    const std::size_t lost = writer_.collect_garbage();
+    const std::size_t lost = writer_.collect_garbage(deletion_delay_);
     failed_deletions_ = 0;
     if (lost == 0) return;
     listener_({UploaderEvent::Kind::Warning, "objects of the newest checkpoint have disappeared from " + url_ +

@@ -5,6 +5,7 @@
 // Thread-safe. The store's other user must hold lock_store() during each call of the store.
 #pragma once
 
+#include <atomic>
 #include <condition_variable>
 #include <mutex>
 #include <thread>
@@ -53,6 +54,8 @@ class CheckpointUploader {
   void on_rewound();
   /// Stores the newest checkpoint again, with one more attachment.
   void attach(const std::string& key, std::string value);
+  /// Applies from the next upload on; see deletion_delay.hpp.
+  void set_deletion_delay(std::chrono::milliseconds delay) { deletion_delay_ = delay; }
 
   enum class WaitMode : std::uint8_t { ThroughOutages, UntilFailure };
   /// Waits until all that was requested is uploaded and the garbage is deleted. Returns false if that has failed.
@@ -73,6 +76,7 @@ class CheckpointUploader {
   const std::string url_;
   const std::unique_ptr<RemoteFolder> folder_;
   std::function<void(UploaderEvent)> listener_;
+  std::atomic<std::chrono::milliseconds> deletion_delay_{};
 
   // Only the thread uses these.
   RemoteWriter writer_;

@@ -6,6 +6,7 @@
 #include <set>
 
 #include <weir/base/mapped.hpp>
+#include <weir/state/deletion_delay.hpp>
 #include <weir/state/index_builder.hpp>
 #include <weir/state/part_list.hpp>
 #include <weir/state/request_window.hpp>
@@ -169,10 +170,10 @@ struct RemoteWriter::State {
   }
 
   /// Names from `end` on belong to an upload in progress or to a later writer.
-  void remove_unneeded(std::set<std::string>& existing, const std::string& end) {
+  std::vector<std::string> unneeded(const std::set<std::string>& existing, const std::string& end) const {
     std::vector<std::string> names(existing.begin(), existing.lower_bound(end));
     for (const Retained& index : retained) std::erase(names, index.name);
-    remove_objects(folder, names, existing);
+    return names;
   }
 
   RemoteFolder& folder;
@@ -188,6 +189,7 @@ struct RemoteWriter::State {
   // The objects in the folder, as far as they are known.
   std::set<std::string> claims;
   std::set<std::string> indexes;
+  DeletionDelay replaced;
   PackTable packs;  // outlives the members below
 
   std::deque<Retained> retained;  // newest first
@@ -293,11 +295,16 @@ void RemoteWriter::clear() {
   state_->commits_until_listing = 0;
 }
 
-std::size_t RemoteWriter::collect_garbage() {
-  const std::size_t lost = state_->commits_until_listing <= 0 ? state_->list_objects() : 0;
-  state_->remove_unneeded(state_->indexes, state_->retained.front().name);  // first, so that no index outlives its packs
-  state_->remove_unneeded(state_->packs.unreferenced(), state_->first_open_pack);
-  state_->remove_unneeded(state_->claims, state_->claim.name());
+std::size_t RemoteWriter::collect_garbage(std::chrono::milliseconds delay) {
+  State& state = *state_;
+  const std::size_t lost = state.commits_until_listing <= 0 ? state.list_objects() : 0;
+  std::vector<std::string> garbage = state.unneeded(state.packs.unreferenced(), state.first_open_pack);
+  std::ranges::move(state.unneeded(state.indexes, state.retained.front().name), std::back_inserter(garbage));
+  garbage = state.replaced.expired(std::move(garbage), delay);
+  const auto first_index = std::ranges::find_if(garbage, [](const std::string& name) { return name.starts_with("index/"); });
+  remove_objects(state.folder, {first_index, garbage.end()}, state.indexes);  // first, so that no index outlives its packs
+  remove_objects(state.folder, {garbage.begin(), first_index}, state.packs.unreferenced());
+  remove_objects(state.folder, state.unneeded(state.claims, state.claim.name()), state.claims);
   return lost;
 }
 

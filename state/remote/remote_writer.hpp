@@ -73,7 +73,8 @@ class RemoteWriter {
 
   /// Deletes what the retained checkpoints do not need. The first call and some later ones list the folder, to delete the leftovers of
   /// failed uploads too. Returns the number of packs that somebody else has deleted; the next plan() includes their chunks.
-  std::size_t collect_garbage();
+  /// Indexes and packs stay until they have been unneeded for `delay`; see deletion_delay.hpp.
+  std::size_t collect_garbage(std::chrono::milliseconds delay = {});
 
  private:
   struct State;

@@ -407,7 +407,7 @@ weir.main(rows.filter(lambda row: row.n is not None).sink("shown", weir.Table({"
         self.await_upload(2)
 
     def test_old_code_and_packs_are_deleted_and_a_backfill_keeps_uploading(self):
-        self.new_cluster(1, "--checkpoint-publish-after", "upload")
+        self.new_cluster(1, "--checkpoint-publish-after", "upload", "--checkpoint-deletion-delay", "0s")
         self.create_sales()
         self.sell()
         self.sql("CREATE MATERIALIZED VIEW total AS SELECT COUNT(*) AS n FROM sales")

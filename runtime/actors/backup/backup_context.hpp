@@ -20,6 +20,7 @@ struct BackupContext {
   const std::string cluster;
   const std::uint64_t term = 0;
   const Duration heartbeat{5000};
+  const Duration deletion_delay{};
   JobStorages storages = {};  // as the log has them
 
   std::string id() const { return backup_id(leader.state().entries()); }

@@ -70,7 +70,8 @@ void JobUploader::write(const JobRecord& job) {
     writer().commit(job.manifests.front(), attachments_of(job, context_.cipher));
   }
   std::size_t lost = 0;
-  cleanup_.run(context_.services, [&] { lost = writer().collect_garbage(); });
+  const Duration delay = job.ended() ? Duration(0) : context_.deletion_delay;  // no later upload would delete the rest
+  cleanup_.run(context_.services, [&] { lost = writer().collect_garbage(delay); });
   if (lost > 0) throw Failure("objects were deleted from " + location_.url + "; uploading them again");
 }
 

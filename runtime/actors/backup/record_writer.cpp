@@ -9,6 +9,11 @@ std::string local_code(NodeServices& services, const std::string& hash) {
   return services.read_bundle(hash, 0, std::filesystem::file_size(services.bundle_file(hash).or_throw())).or_throw();
 }
 
+bool is_code_hash(const std::string& text) {
+  constexpr std::size_t kSha256Digits = 64;
+  return text.size() == kSha256Digits && text.find_first_not_of("0123456789abcdef") == std::string::npos;
+}
+
 }  // namespace
 
 bool download_code(const BackupContext& context, RemoteFolder& root, const std::string& backup, const std::string& hash) {
@@ -35,13 +40,16 @@ void RecordWriter::write(ClusterRecord record, NeededCode code, const Done& done
     std::set<std::string> available = copy_code();
     writer_->commit({}, attachments_of(record, context_.cipher));  // which also proves that no other cluster has taken over
     cleanup_.run(context_.services, [&] {
-      writer_->collect_garbage();
+      writer_->collect_garbage(context_.deletion_delay);
+      std::vector<std::string> unneeded;
       for (const std::string& object : listed) {
         const std::string name = object.substr(code_folder(id_).size());
         const std::string hash = name.substr(0, name.find('-'));
+        if (!is_code_hash(hash)) continue;
         const bool has_old_key = available.contains(hash) && object != object_of(hash);
-        if (has_old_key || (code.is_complete && !needed_.contains(hash))) root_->remove(object);
+        if (has_old_key || (code.is_complete && !needed_.contains(hash))) unneeded.push_back(object);
       }
+      for (const std::string& object : replaced_code_.expired(std::move(unneeded), context_.deletion_delay)) root_->remove(object);
     });
     return available;
   };

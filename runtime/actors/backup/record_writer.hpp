@@ -3,6 +3,7 @@
 #pragma once
 
 #include <weir/actors/backup_context.hpp>
+#include <weir/state/deletion_delay.hpp>
 
 namespace weir::backup {
 
@@ -38,6 +39,7 @@ class RecordWriter {
   FolderPtr folder_;
   std::optional<RemoteWriter> writer_;
   Cleanup cleanup_;
+  DeletionDelay replaced_code_;
   std::set<std::string> needed_;   // hashes
   std::set<std::string> objects_;  // in the folder of the code
   StorageThread thread_;

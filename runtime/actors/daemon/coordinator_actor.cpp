@@ -211,9 +211,10 @@ class Coordinator final : public ChangeControl, public LeaderSurroundings {
       const auto ended = last_seen_.find(job);
       if (const auto progress = upload_progress(job); progress && ended != last_seen_.end()) ended->second.upload = progress->status;
     };
-    backup_ = std::make_unique<ClusterBackup>(backup::BackupContext{*this, *options_.services, post, options_.backup.storage, cipher_,
-                                                                    options_.cluster(), term, options_.patience},
-                                              ClusterBackup::Jobs{live, changed});
+    backup_ =
+        std::make_unique<ClusterBackup>(backup::BackupContext{*this, *options_.services, post, options_.backup.storage, cipher_,
+                                                              options_.cluster(), term, options_.patience, options_.backup.deletion_delay},
+                                        ClusterBackup::Jobs{live, changed});
   }
 
   void act_on(const ClusterCommand& logged, const Applied& applied) {

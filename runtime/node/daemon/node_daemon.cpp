@@ -113,7 +113,9 @@ api::SubmitRequest submit_defaults(const NodeOptions& options) {
 
 BackupOptions backup_options(const CheckpointDefaults& checkpoint) {
   const PublishAfter publish_after = checkpoint.publish_after == "upload" ? PublishAfter::Upload : PublishAfter::Checkpoint;
-  return {{StorageLocation(checkpoint.dir), publish_after}, checkpoint.key_file.empty() ? "" : read_token(checkpoint.key_file).or_throw()};
+  return {{StorageLocation(checkpoint.dir), publish_after},
+          checkpoint.key_file.empty() ? "" : read_token(checkpoint.key_file).or_throw(),
+          checkpoint.deletion_delay};
 }
 
 NodeAnnouncement announcement(const NodeOptions& options, const NodeIdentity& identity) {

@@ -15,9 +15,10 @@
 #include <string_view>
 #include <vector>
 
+#include <weir/base/address.hpp>
 #include <weir/base/result.hpp>
 #include <weir/base/time.hpp>
-#include <weir/base/address.hpp>
+#include <weir/state/deletion_delay.hpp>
 
 namespace weir {
 
@@ -53,6 +54,7 @@ struct CheckpointDefaults {
   std::string publish_after = "checkpoint";
   std::map<std::string, std::string> storage_options = {};
   std::filesystem::path key_file = {};
+  Duration deletion_delay = kDefaultDeletionDelay;
 
   friend bool operator==(const CheckpointDefaults&, const CheckpointDefaults&) = default;
 };

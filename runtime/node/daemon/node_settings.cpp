@@ -238,6 +238,9 @@ std::vector<NodeSetting> make_settings() {
           [](O& o) -> auto& { return o.checkpoint.storage_options; }, parse_storage_options, print_storage_options, SettingKind::List),
       path("checkpoint.key_file", "FILE", "key that encrypts uploaded code, catalog, secrets and tokens; empty: the last two are left out",
            [](O& o) -> auto& { return o.checkpoint.key_file; }),
+      time(
+          "checkpoint.deletion_delay", "how long replaced objects stay in the checkpoint directory, so that it can be copied",
+          [](O& o) -> auto& { return o.checkpoint.deletion_delay; }, Duration(0)),
       number(
           "ended_jobs.kept", "ended jobs to keep with their last checkpoints: N finished and N others; the leader's value applies",
           [](O& o) -> auto& { return o.ended_jobs.kept; }, 0),

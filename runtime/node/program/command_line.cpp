@@ -40,6 +40,7 @@ struct EngineText {
   std::optional<std::string> admin;
   std::optional<std::string> dashboard;
   std::string publish_after;
+  std::string deletion_delay;
   std::vector<std::string> storage;
   bool explain = false;
   std::map<std::string, bool> job_flags;
@@ -76,6 +77,7 @@ void add_state_options(CLI::App& app, RunOptions& run, EngineText& text) {
   option("checkpoint-dir", run.checkpoint_dir.url, "URL", "upload checkpoints to s3://, hdfs:// or file://; turns them on");
   option("publish-after", text.publish_after, "checkpoint|upload",
          "when sinks publish; by default checkpoint with --state-dir, else upload");
+  option("deletion-delay", text.deletion_delay, "TIME [10min]", "how long replaced objects stay in --checkpoint-dir, so that it can be copied");
   if (is_free(app, "storage-option")) {
     app.add_option("--storage-option", text.storage,
                    "access to checkpoints and savepoints at URLs, such as s3.endpoint=URL; may be repeated")
@@ -237,6 +239,7 @@ void resolve_storage(RunOptions& run, const EngineText& text) {
   if (run.from_savepoint.native().find("://") != std::string::npos) check_url("--from-savepoint", run.from_savepoint);
   if (!text.publish_after.empty() && text.publish_after != "checkpoint" && text.publish_after != "upload")
     throw Failure("option --publish-after must be checkpoint or upload");
+  if (!text.deletion_delay.empty()) run.deletion_delay = option_value("deletion-delay", parse_duration(text.deletion_delay));
   // A temporary local store is lost in every crash, so the uploaded checkpoint is the only one.
   const bool waits = text.publish_after.empty() ? run.state_dir.empty() : text.publish_after == "upload";
   if (run.checkpoint_dir.empty() && text.publish_after == "upload") throw Failure("publishing after the upload needs --checkpoint-dir URL");

@@ -131,7 +131,9 @@ void take_savepoint(EmbeddedJob& job, const RunOptions& options, spdlog::logger&
 /// Waits for the upload of the final checkpoint. A job that has failed does not wait through an outage.
 JobOutcome finish_uploads(CheckpointUploader& uploader, JobOutcome outcome, spdlog::logger& log) {
   using WaitMode = CheckpointUploader::WaitMode;
+  uploader.set_deletion_delay({});  // nobody else would delete the replaced objects
   if (outcome.state == JobOutcome::State::Finished) uploader.attach(kFinishedAttachment, "");
+  else if (outcome.state == JobOutcome::State::Stopped) uploader.request();
   if (uploader.wait(WaitMode::UntilFailure) || outcome.state == JobOutcome::State::Failed) return outcome;
   if (!uploader.status().is_fenced)
     log.warn("warning: waiting until the final checkpoint is uploaded; a second interrupt exits without it");

@@ -10,6 +10,7 @@
 #include <weir/actors/embedded_job.hpp>
 #include <weir/base/address.hpp>
 #include <weir/node/state_directory.hpp>
+#include <weir/state/deletion_delay.hpp>
 
 namespace weir {
 
@@ -45,6 +46,7 @@ struct RunOptions {
   StorageLocation checkpoint_dir = {};  // this job's folder for uploads; empty: none. Without `state_dir`, the local store is temporary.
   std::map<std::string, std::string> attachments = {};  // uploaded with each checkpoint
   std::string live_savepoints = {};                     // replaces an empty `savepoint` for SIGUSR1
+  Duration deletion_delay = kDefaultDeletionDelay;  // of replaced objects in `checkpoint_dir`
 };
 
 /// Turns --checkpoint-dir into the job's own folder below it. Throws Failure if a savepoint option names a place in that folder.

@@ -107,6 +107,7 @@ std::unique_ptr<CheckpointUploader> begin_uploads(StateDirectory& state, const R
   auto uploader = using_checkpoint_dir(location, [&] {
     return std::make_unique<CheckpointUploader>(location, claim_of_process(options.start, options.job.retained), attachments);
   });
+  uploader->set_deletion_delay(options.deletion_delay);
   const std::optional<RemoteCheckpoint>& found = *using_checkpoint_dir(location, [&] { return &uploader->found(); });
   check_uploaded(found, store.job(), options);
   const bool downloads = resumes_from_upload(found, local, options);
