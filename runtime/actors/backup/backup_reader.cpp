@@ -8,6 +8,7 @@
 #include <weir/base/parse_whole.hpp>
 #include <weir/base/text.hpp>
 #include <weir/coordination/catalog_rules.hpp>
+#include <weir/state/claim_intent.hpp>
 #include <weir/state/newest_index.hpp>
 
 namespace weir::backup {
@@ -66,9 +67,27 @@ FoundBackup BackupReader::inspect(const std::string& id) {
                   " also has this backup, which would be overwritten; restore from there, or give the nodes another directory");
   found.is_alive = is_alive(found);
   if (found.is_alive && !request_.dry_run && !request_.force) return found;
-  read_jobs(found, found.is_alive ? read_newest_head : read_head_and_check_packs);  // a running cluster deletes packs at any time
+  const bool is_being_written = found.is_alive && found.record.directory == directory_.url;  // so packs may be deleted at any time
+  read_jobs(found, is_being_written ? read_newest_head : read_head_and_check_packs);
   read_code(found);
   return found;
+}
+
+/// A restore that fails between two claims has fenced the old cluster for nothing.
+void BackupReader::require_writable(const FoundBackup& found) {
+  std::map<std::string, StorageLocation> folders;  // one in each directory
+  for (const StorageLocation& directory : {directory_, context_.defaults.location}) {
+    if (!directory.empty()) folders.try_emplace(directory.url, record_folder(directory, found.id));
+  }
+  for (const auto& [job, storage] : found.storages)
+    folders.try_emplace(storage.directory, job_folder(directory_of(storage), found.id, job));
+  for (const auto& [url, location] : folders) {
+    try {
+      require_writable_folder(*thread_.open(location));
+    } catch (const Failure& failure) {
+      throw Failure("nothing was restored, because the cluster cannot write to " + url + ": " + failure.what());
+    }
+  }
 }
 
 /// The records go first, because a cluster uploads no job that they do not list.
@@ -76,6 +95,7 @@ FoundBackup BackupReader::take_over(const std::string& id) {
   const ReadNewest claim = [this](RemoteFolder& folder) {
     return RemoteWriter(folder, context_.writer(RemoteWriterOptions::Claim::TakeOver)).newest_head();
   };
+  require_writable(read_record(id, read_newest_head));
   FoundBackup found = read_record(id, claim);
   std::map<std::string, StorageLocation> others{{context_.defaults.location.url, context_.defaults.location}};
   for (const auto& [job, storage] : found.storages) {
@@ -91,7 +111,7 @@ FoundBackup BackupReader::take_over(const std::string& id) {
 
 FoundBackup BackupReader::read_record(const std::string& id, const ReadNewest& newest) {
   const std::optional<RemoteCheckpoint> checkpoint = newest(*thread_.open(record_folder(directory_, id)));
-  if (!checkpoint) throw Failure("backup " + id + " is empty");
+  if (!checkpoint) throw Failure("backup " + id + " is empty; if it is a copy, copy it again");
   FoundBackup found{id, directory_.url, attached_record(*checkpoint, context_.cipher)};
   found.storages = job_storages(found.record.content.entries);
   for (auto& [job, storage] : found.storages) {
@@ -107,10 +127,13 @@ FoundBackup BackupReader::read_record(const std::string& id, const ReadNewest& n
 }
 
 void BackupReader::read_jobs(FoundBackup& found, const ReadNewest& newest) {
-  for (const auto& [job, storage] : found.storages) {
+  for (auto& [job, storage] : found.storages) {
     const StorageLocation folder = job_folder(directory_of(storage), found.id, job);
     try {
-      if (const auto checkpoint = newest(*thread_.open(folder))) found.saved[job] = attached_job(*checkpoint, context_.cipher);
+      const FolderPtr opened = thread_.open(folder);
+      // The record may be older than the job's first upload, and releases up to 0.21 never clear the flag.
+      if (storage.is_from_start && has_lost_its_indexes(*opened)) storage.is_from_start = false;
+      if (const auto checkpoint = newest(*opened)) found.saved[job] = attached_job(*checkpoint, context_.cipher);
     } catch (const Failure& failure) {
       throw Failure("cannot read " + folder.url + ": " + failure.what() + "; to restore the rest, pass --skip-job " + std::to_string(job));
     }

@@ -24,6 +24,7 @@ class BackupReader {
 
   std::string describe(const std::string& id);
   bool is_alive(const FoundBackup& found);
+  void require_writable(const FoundBackup& found);
   FoundBackup read_record(const std::string& id, const ReadNewest& newest);
   void read_jobs(FoundBackup& found, const ReadNewest& newest);
   void read_code(FoundBackup& found);

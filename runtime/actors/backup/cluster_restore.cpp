@@ -54,6 +54,7 @@ void ClusterRestore::on_inspected(const FoundBackup& found) {
   if (!may_restore) return finish(RestoreError{{kNotEmpty}});
   if (found.is_alive && !request_.force)
     return finish(RestoreError{{"the backup's cluster is still running; stop it, or pass --force to take over its jobs"}, true});
+  (void)plan(found);  // throws before anything is claimed
   run([this, id = found.id] { return BackupReader(context_, thread_, request_).take_over(id); }, &ClusterRestore::log);
 }
 

@@ -44,6 +44,7 @@ void JobBackup::choose(const JobRecord& job) {
   if (const auto found = declared_.find(job.attempt); found != declared_.end()) declared = found->second;
   storage_ = choose_storage(job, logged(), std::move(declared), context_.defaults.location.url);
   if (storage_ && job.ended() && !final_.empty()) storage_->final = final_;
+  if (storage_ && status_.checkpoint != 0) storage_->is_from_start = false;  // a backup without its checkpoint is now incomplete
   const bool holds_sinks = storage_ && storage_->declared.publishes_after_upload;
   status_.publish_after = holds_sinks ? PublishAfter::Upload : context_.defaults.publish_after;
 }

@@ -28,7 +28,7 @@ std::string obstacle_to_start(const JobRecord& job, const FoundBackup& found) {
   if (found.missing_code.contains(job.plan.bundle)) return "the backup lacks its code; supply it with 'weir upgrade'";
   const auto storage = found.storages.find(job.id);
   if (!job.manifests.empty() || (storage != found.storages.end() && storage->second.is_from_start)) return "";
-  return "no checkpoint of it was restored; 'weir start' runs it from the beginning";
+  return "no checkpoint of it was restored, so the backup may be incomplete; 'weir start' runs it from the beginning";
 }
 
 /// Takes slots from the largest jobs until all fit, or each has one.
