@@ -119,6 +119,13 @@ void cancel_if_duplicate(ApiClient& client, const api::SubmitRequest& request, c
   throw Failure("the new job " + std::to_string(job.id) + " was cancelled: " + unique.error().message);
 }
 
+/// Throws what the submission would throw. A node before release 0.22 lacks the route, and would deny it to a developer.
+void require_acceptable(ApiClient& client, const api::SubmitRequest& request) {
+  const std::string path = "/submissions/check";
+  if (client.get("/openapi.json").find(path) != std::string::npos) client.post(path, api::to_json(request));
+  else client.warn_once("the node runs an earlier release, which cannot check the script's jobs before its first statement runs");
+}
+
 /// Returns the job's path in the API.
 std::string send_job(Invocation& invocation, const SubmitLine& line, ApiClient& client, api::SubmitRequest request, Waiting waiting) {
   request.token = new_token();
@@ -151,6 +158,7 @@ void submit_script(Invocation& invocation, const SubmitLine& line, Waiting waiti
   ApiClient client(invocation.connection);
   const auto upload = [&](const PackedJob& job) {
     api::SubmitRequest request = given;
+    if (request.name && &job != &jobs.back()) *request.name += "-" + std::to_string(job.bundle.number + 1);
     if (!request.parallelism) request.parallelism = job.parallelism;
     if (!request.checkpoint_interval_ms) request.checkpoint_interval_ms = job.checkpoint_interval_ms;
     if (!request.from_savepoint) request.from_savepoint = job.savepoint;
@@ -160,13 +168,17 @@ void submit_script(Invocation& invocation, const SubmitLine& line, Waiting waiti
     return request;
   };
   const api::SubmitRequest last_request = upload(jobs.back());
-  api::SubmitRequest compared = last_request;
-  if (jobs.back().has_ddl) compared.bundle.clear();
-  if (!line.allows_duplicate) check_not_duplicate(client, given.name.value_or(jobs.back().bundle.job), compared).or_throw();
+  // All jobs are checked before the first statement changes anything.
+  for (const PackedJob& job : jobs) {
+    const api::SubmitRequest request = &job == &jobs.back() ? last_request : upload(job);
+    api::SubmitRequest compared = request;
+    if (job.has_ddl) compared.bundle.clear();
+    if (!line.allows_duplicate) check_not_duplicate(client, request.name.value_or(job.bundle.job), compared).or_throw();
+    if (jobs.size() > 1 || !job.before.empty()) require_acceptable(client, request);
+  }
   for (const PackedJob& job : jobs) {
     const bool last = &job == &jobs.back();
-    api::SubmitRequest request = jobs.size() == 1 ? last_request : upload(job);  // an unused bundle expires while earlier jobs run
-    if (request.name && !last) *request.name += "-" + std::to_string(job.bundle.number + 1);
+    const api::SubmitRequest request = jobs.size() == 1 ? last_request : upload(job);  // an unused bundle expires while earlier jobs run
     const bool ends_script = last && job.after.empty();
     for (const auto& change : job.before) change();
     const std::string path = send_job(invocation, line, client, request, ends_script ? waiting : Waiting::UntilEnded);

@@ -250,6 +250,22 @@ class OnCluster(CatalogTest, TokensTest):
         self.give(2)
         self.await_rows(self.nodes[0], "1, null", "2, 7")
 
+    def test_a_refused_submission_changes_nothing(self):
+        self.start_cluster()
+        self.lake("CREATE TABLE t AS SELECT 1 AS id;")
+        for rest, words, message in [
+            ("", ["--parallelism", "200"], "key groups"),
+            ("", ["--name", "n" * 201], "200 bytes"),
+            ("SET 'table.dml-sync' = 'true'; SELECT 1; SET 'parallelism.default' = '200'; TABLE t;", [], "key groups"),
+        ]:
+            (self.folder / "job.sql").write_text(self.within("DROP TABLE t; CREATE TABLE t AS SELECT 2 AS id;" + rest))
+            self.assertIn(message, self.weir("submit", "job.sql", *words, status=None))
+            self.assertEqual(self.lake("TABLE t;"), ["+I[1]"])
+        request = {"bundle": self.pack("admin", "SELECT 1;"), "token": "once"}
+        self.assertEqual(self.status("admin", "POST", "submissions/check", request), 204)
+        self.assertEqual(self.api("admin", "POST", "jobs", request)["id"], 1)
+        self.api("admin", "POST", "submissions/check", {**request, "name": "other"}, status=409)  # only the leader knows the token
+
     def bundles(self, name, script, **fields):
         return self.api(name, "POST", "sql/bundles", {"script": script, **fields})
 

@@ -225,7 +225,7 @@ class Roles(TokensTest):
             "subscribe": {"view": "v"},
             **dict.fromkeys(("sql/check", "sql/bundles", "sql/previews"), script),
             "bundles": b"-- weir script 1\n-- job: j\n-- time zone: UTC\n-- number: 0\n\nSELECT 1;",
-            "jobs": {"bundle": bundle, "options": {"weir-owner": "alice"}},
+            **{path: {"bundle": bundle, "options": {"weir-owner": "alice"}} for path in ("submissions/check", "jobs")},
             "jobs/{id}/tap": {"stream": "posted"},
             "jobs/{id}/changes": {"checkpoint_interval_ms": 100},
             "jobs/{id}/savepoint": {"directory": str(self.home / "saved"), "keep_running": True},

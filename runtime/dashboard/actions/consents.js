@@ -33,6 +33,11 @@ export class Consents {
     });
   }
 
+  /** Whether the user has accepted every change of meaning that these notes ask about. @param {string[]} notes */
+  accepts_all(notes) {
+    return notes.flatMap((note) => [...note.matchAll(ASKED)]).every(([whole, flag]) => flag !== 'accept' || this.#all.get(whole)?.given);
+  }
+
   /** Returns the states for which the user has confirmed this flag. @param {'accept' | 'drop-state'} flag */
   given(flag) {
     const states = [...this.#all.values()].filter((one) => one.given && one.flag === flag).map(({ state }) => state);

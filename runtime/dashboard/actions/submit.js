@@ -25,17 +25,26 @@ async function submit(action, code, duplicate) {
   const options = code.given({}), name = code.values.get('name'), continues = Boolean(code.values.get('savepoint'));
   const planned = await code.pack(action, options, { ddl: 'plan', continues });
   if (planned.jobs.length > 0) await check_duplicate(action, name || planned.jobs[planned.jobs.length - 1].name, duplicate);
+  const from_savepoint = code.values.get('savepoint') || planned.jobs.at(-1)?.savepoint;
+  /** @param {Api.ScriptJob} one @param {string} suffix of its name */
+  const request_of = (one, suffix) => ({
+    bundle: one.bundle, options, from_savepoint, name: name ? name + suffix : undefined,
+    parallelism: code.number('parallelism') ?? one.parallelism,
+    checkpoint_interval_ms: code.number('interval', 1000) ?? one.checkpoint_interval_ms,
+    accept: code.consents.given('accept'), drop_state: code.consents.given('drop-state'),
+  });
+  // All jobs are checked before the first statement changes anything.
+  for (const [i, one] of planned.ddl.length > 0 || planned.jobs.length > 1 ? planned.jobs.entries() : []) {
+    const is_last = i === planned.jobs.length - 1;
+    if (is_last || !from_savepoint) await action.ask('submissions/check', request_of(one, is_last ? '' : `-${i + 1}`));
+  }
   const { jobs, ddl } = planned.ddl.length > 0 ? await code.pack(action, options, { ddl: 'run', continues }) : planned;
   if (jobs.length === 0) return ['The script defines no job. These statements have run:', bullets(ddl)];
-  const last = jobs[jobs.length - 1], from_savepoint = code.values.get('savepoint') || last.savepoint;
+  const last = jobs[jobs.length - 1];
   /** @param {Api.ScriptJob} one @param {string} suffix of its name @param {(job: Api.Job) => Child} progress */
   const run = async (one, suffix, progress) => {
-    const job = await action.once('jobs', {
-      bundle: one.bundle, options, from_savepoint, name: name ? name + suffix : undefined,
-      parallelism: code.number('parallelism') ?? one.parallelism,
-      checkpoint_interval_ms: code.number('interval', 1000) ?? one.checkpoint_interval_ms,
-      accept: code.consents.given('accept'), drop_state: code.consents.given('drop-state'),
-    }, (made) => action.follow_job(made, (now) => !now.ended_ms && progress(now)));
+    const job = await action.once('jobs', request_of(one, suffix),
+      (made) => action.follow_job(made, (now) => !now.ended_ms && progress(now)));
     if (job.status === 'failed') throw new Error(`${job_label(job)} has failed: ${job.message}`);
     return job;
   };

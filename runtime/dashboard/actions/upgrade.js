@@ -111,7 +111,12 @@ export function open_upgrade(jobs, edited) {
     form: (action) => upgrade.view(action),
     async run(action) {
       const { job, tried, code } = upgrade;
-      if (tried?.ddl.length) await code.pack(action, code.given(job.options), { ddl: 'run', continues: true });
+      if (tried?.ddl.length) {
+        // The job may have changed since the dry run, and a refused upgrade must leave the catalog as it is.
+        const { notes } = await action.ask(`jobs/${job.id}/changes`, { ...tried.body, dry_run: true });
+        if (!code.consents.accepts_all(notes)) throw new Error('Confirm the changes of state first. Nothing was changed.');
+        await code.pack(action, code.given(job.options), { ddl: 'run', continues: true });
+      }
       return tried ? action.change(job, { ...tried.body, accept: code.consents.given('accept') }) : upgrade.dry_run(action);
     },
   }, (action) => upgrade.prepare(action));

@@ -17,10 +17,10 @@ constexpr std::string_view kReaderRoutes =
 /// A developer must also own the job or the preview in the path. The handlers of bundles and posted rows check their owners.
 constexpr std::string_view kDeveloperRoutes =
     " submitJob forgetJob listLogs listRecentLines listChanges changeJob withdrawChange tapJob cancelJob stopJob startJob savepointJob"
-    " ingestRows checkScript packScript startPreview readPreview endPreview uploadBundle getBundle describeBundle ";
+    " ingestRows checkSubmission checkScript packScript startPreview readPreview endPreview uploadBundle getBundle describeBundle ";
 /// These change neither the cluster nor a job's definition, although their method is not GET. Statements are audited where they run.
 constexpr std::string_view kUnauditedRoutes =
-    " query subscribe tapJob ingestRows checkScript packScript startPreview readPreview endPreview ";
+    " query subscribe tapJob ingestRows checkSubmission checkScript packScript startPreview readPreview endPreview ";
 
 bool is_route_among(const RouteMatch& found, std::string_view names) {
   return found.route != nullptr && names.find(" " + std::string(found.route->name) + " ") != std::string_view::npos;

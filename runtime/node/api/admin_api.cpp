@@ -139,6 +139,18 @@ Result<void> check_nodes_accept(const ClusterControl& control, const std::string
   return {};
 }
 
+/// Passes the command that the request stands for to `use`, or refuses the call.
+template <class Use>
+void with_submission(const LeaderCall& asked, const Use& use) {
+  const auto request = api::from_json<api::SubmitRequest>(asked.call->body, api::UnknownFields::Refuse);
+  if (!request) return refuse_call(asked.call, http::kBadRequest, request.error().message);
+  auto spec = job_spec(*request);
+  if (!spec) return refuse_call(asked.call, http::kBadRequest, spec.error().message);
+  if (const auto can = check_nodes_accept(asked.control, spec->from_savepoint); !can)
+    return refuse_call(asked.call, http::kConflict, can.error().message);
+  use(command::Submit{std::move(*spec), request->token.value_or(""), asked.now.ms});
+}
+
 /// Exports the last checkpoint of a job that has ended, and responds once the savepoint is written.
 void export_savepoint(const LeaderCall& asked, const std::string& directory) {
   const auto done = [call = asked.call, control = &asked.control, id = asked.id, directory](const Result<void>& written) {
@@ -249,13 +261,15 @@ void get_checkpoints(const JobsCall& asked) {
 void get_metrics(const JobsCall& asked) { asked.call->answer(http::kOk, metrics_text_of(asked.host)); }
 
 void submit(const LeaderCall& asked) {
-  const auto request = api::from_json<api::SubmitRequest>(asked.call->body, api::UnknownFields::Refuse);
-  if (!request) return refuse_call(asked.call, http::kBadRequest, request.error().message);
-  auto spec = job_spec(*request);
-  if (!spec) return refuse_call(asked.call, http::kBadRequest, spec.error().message);
-  if (const auto can = check_nodes_accept(asked.control, spec->from_savepoint); !can)
-    return refuse_call(asked.call, http::kConflict, can.error().message);
-  propose(asked, command::Submit{std::move(*spec), request->token.value_or(""), asked.now.ms}, http::kCreated, http::kOk);
+  with_submission(asked, [&](ClusterCommand command) { propose(asked, std::move(command), http::kCreated, http::kOk); });
+}
+
+void check_submission(const LeaderCall& asked) {
+  with_submission(asked, [&](const ClusterCommand& command) {
+    ClusterState copy = asked.control.state();
+    if (const auto applied = copy.apply(command); !applied) return refuse_call(asked.call, http::kConflict, applied.error().message);
+    asked.call->answer(http::kNoContent, "");
+  });
 }
 
 void cancel(const LeaderCall& asked) { wish_without_body(asked, JobWish::Cancel); }

@@ -18,6 +18,9 @@ namespace weir {
 
 class JobHost;
 
+/// Where a node asks the leader whether it would accept a submission. A leader before release 0.22 responds with 404.
+inline constexpr const char* kSubmissionCheckPath = "/internal/submission-check";
+
 struct JobsCall {
   const std::shared_ptr<AdminCall>& call;
   JobHost& host;
@@ -91,7 +94,7 @@ using LeaderHandler = void(const LeaderCall&);
 namespace handlers {
 JobsHandler get_version, get_jobs, get_job, get_plan, get_tasks, get_checkpoints, get_changes, change, withdraw;
 JobsHandler get_nodes, get_metrics, get_flow, get_history, tap;
-LeaderHandler submit, cancel, stop, savepoint, forget, forget_node, drain_node, set_log_level, restore;
+LeaderHandler submit, check_submission, cancel, stop, savepoint, forget, forget_node, drain_node, set_log_level, restore;
 LeaderHandler get_view_jobs, get_view_manifest;
 }  // namespace handlers
 }  // namespace weir

@@ -106,7 +106,15 @@ Error of_bundle(const Error& error) { return {"bundle: " + error.message}; }
 
 }  // namespace
 
-HttpAnswer JobRoutes::submit(const HttpCall& call) {
+HttpAnswer JobRoutes::submit(const HttpCall& call) { return forward_submission(call, call.path); }
+
+HttpAnswer JobRoutes::check(const HttpCall& call) {
+  HttpAnswer answer = forward_submission(call, kSubmissionCheckPath);
+  if (answer.status == http::kNotFound) return {http::kNoContent, ""};  // the leader is older, and this node's checks have passed
+  return answer;
+}
+
+HttpAnswer JobRoutes::forward_submission(const HttpCall& call, const std::string& leader_path) {
   auto request = api::from_json<api::SubmitRequest>(call.json, api::UnknownFields::Refuse);
   if (!request) return bad_request(request.error());
   if (const auto file = bundles_.file(request->bundle); !file) return bad_request(of_bundle(file.error()));
@@ -120,7 +128,7 @@ HttpAnswer JobRoutes::submit(const HttpCall& call) {
   if (auto denied = deny_views(*links, 0, call)) return *denied;
   request->options.erase(kCatalogOption);
   request->options.merge(*links);
-  return cluster_.ask({.method = "POST", .path = call.path, .body = api::to_json(*request), .socket = call.socket});
+  return cluster_.ask({.method = "POST", .path = leader_path, .body = api::to_json(*request), .socket = call.socket});
 }
 
 std::optional<HttpAnswer> JobRoutes::deny_name(const std::string& name, const HttpCall& call) {

@@ -13,7 +13,7 @@ class JobRoutes {
   JobRoutes(const HttpRoutesOptions& options, ClusterCalls& cluster, BundleReader& bundles)
       : options_(options), cluster_(cluster), bundles_(bundles) {}
 
-  HttpHandler submit, change, start, savepoint;
+  HttpHandler submit, check, change, start, savepoint;
 
  private:
   /// A job's code and options. `file` is an Error if no node has the bundle.
@@ -22,6 +22,7 @@ class JobRoutes {
     Result<std::filesystem::path> file;
   };
 
+  HttpAnswer forward_submission(const HttpCall& call, const std::string& leader_path);
   std::optional<HttpAnswer> deny_name(const std::string& name, const HttpCall& call);
   /// `job` is the job that is upgraded, or 0.
   std::optional<HttpAnswer> deny_views(const std::map<std::string, std::string>& links, std::uint64_t job, const HttpCall& call);
