@@ -15,7 +15,10 @@
 #include <weir/graph/trial_sinks.hpp>
 #include <weir/node/exit_status.hpp>
 #include <weir/node/job_plan.hpp>
+#include <weir/node/run_checks.hpp>
 #include <weir/node/script_edits.hpp>
+#include <weir/node/state_file.hpp>
+#include <weir/node/state_owner.hpp>
 #include <weir/node/uploaded_state.hpp>
 #include <weir/shell/query_runner.hpp>
 #include <weir/shell/script_source.hpp>
@@ -80,6 +83,13 @@ bool has_job_finished(const Plan& plan, const RunOptions& options) {
   return uploaded && uploaded->attachments.contains(kFinishedAttachment);
 }
 
+/// A script from -e or standard input has no file. A Python program without one is identified by its working directory.
+std::string origin_of_script(const sql::Script& script, const std::string& python_file) {
+  std::error_code ignored;
+  if (python_file.empty() && !std::filesystem::is_regular_file(script.name, ignored)) return "";
+  return std::filesystem::absolute(script.name, ignored).lexically_normal().string();
+}
+
 std::shared_ptr<QueryService> queries_of_run(EmbeddedJob& job, const RunOptions& options) {
   return start_run_queries([&job](const wire::ViewQuestion& wanted) { return job.ask_views(wanted); },
                            options.state_dir.empty() ? sql::Reading::Live : sql::Reading::Checkpoint);
@@ -119,7 +129,12 @@ ScriptRun::ScriptRun(const sql::Script& script, std::vector<std::string> words, 
     }
     jobs_.clear();
     prepare_jobs(std::filesystem::path(script.name).stem().string());
-    for (Job& job : jobs_) job.plan.live = options.live_options();
+    JobIdentity identity = JobIdentity::of(origin_of_script(script, python_file_), script.text, line->job_options);
+    for (const std::string& dataset : planned_.datasets) identity.add_dataset(dataset);
+    for (Job& job : jobs_) {
+      job.plan.live = options.live_options();
+      job.options.identity = identity;
+    }
   };
   sql::Script restored = with_code(script);
   restored.stored_catalogs = [&](const sql::ScriptSettings& settings) {
@@ -192,6 +207,7 @@ RunOptions ScriptRun::run_options(const sql::ScriptSettings& settings) {
   }
   if (is_trial()) isolate_trial(options);
   options.is_script = true;
+  options.is_state_dir_derived = has_own_directory();
   options.start_queries = queries_of_run;
   return options;
 }
@@ -224,6 +240,7 @@ void ScriptRun::prepare_jobs(const std::string& name) {
       options.live_savepoints.clear();
       options.savepoint = options.from_savepoint = options.stats = "";
       options.admin.reset();
+      options.has_successor = true;
     } else if (is_remote_url(settings.checkpoint_directory) && options.checkpoint_dir.empty() && !is_trial()) {
       planned_.notices.push_back({planned[i]->location,
                                   "--state-dir overrides the script's checkpoint directory, so checkpoints are not uploaded; to use both, "
@@ -249,7 +266,7 @@ void ScriptRun::prepare_jobs(const std::string& name) {
     }
     if (is_trial()) std::ranges::move(rename_trial_sinks(graph), std::back_inserter(options.plan.drop_state));
     Plan plan = Plan::make(std::move(graph), options.plan);
-    jobs_.push_back({std::move(plan), std::move(options), has_own_directory()});
+    jobs_.push_back({std::move(plan), std::move(options)});
   }
 }
 
@@ -306,15 +323,20 @@ std::vector<std::string> ScriptRun::state_changes() const {
 
 // Flink starts every run from scratch, so a script that names its own checkpoint directory may run again once it has finished. The state of
 // all jobs is deleted before the first one starts, in reverse order, so that a crash in between leaves a valid prefix of a run.
-void ScriptRun::start_over_if_needed() {
+void ScriptRun::prepare_state(std::size_t first_job) {
   const Job& last = jobs_.back();
-  const bool again = last.options.start == StartMode::Start && last.own_directory && has_job_finished(last.plan, last.options);
-  const bool is_one_step = jobs_.size() == 1 && !sql::CatalogSnapshot::has_ddl(planned_.catalogs);
-  if (!again && (last.options.start != StartMode::StartOver || is_one_step)) return;
-  for (Job& job : std::views::reverse(jobs_)) {
+  if (last.options.start == StartMode::Start && has_own_directory() && has_job_finished(last.plan, last.options)) {
+    for (Job& job : jobs_) job.options.start = StartMode::StartOver;
+  }
+  if (jobs_.size() == 1 && planned_.catalogs.empty()) return;  // run_to_end() checks it before anything is changed
+  for (std::size_t i = first_job; i < jobs_.size(); ++i) check_run_ahead(jobs_[i].plan, jobs_[i].options);
+  if (!planned_.catalogs.empty()) kCatalogsFile.require_replaceable(last.options.state_dir);
+  for (const Job& job : std::views::reverse(jobs_)) {
+    if (job.options.start != StartMode::StartOver) continue;
     if (!job.options.state_dir.empty()) state_directory_of(job.plan, job.options).begin(StartMode::StartOver);
     discard_uploaded(job.options.checkpoint_dir);
   }
+  store_catalogs();
 }
 
 std::string ScriptRun::resumed_catalogs(const sql::ScriptSettings& settings, const std::string& name) {
@@ -329,12 +351,6 @@ std::string ScriptRun::resumed_catalogs(const sql::ScriptSettings& settings, con
 bool ScriptRun::continues_job(const sql::ScriptSettings& settings) {
   if (!given_.contains("resume") || given_.contains("from-savepoint")) return given_.contains("from-savepoint");
   return has_any_checkpoint(run_options(settings));
-}
-
-bool ScriptRun::will_be_refused() const {
-  if (jobs_.empty() || planned_.catalogs.empty()) return false;
-  const RunOptions& options = jobs_.back().options;
-  return options.start == StartMode::Start && has_any_checkpoint(options);
 }
 
 void ScriptRun::change_catalog(const sql::CatalogStep& change) {
@@ -363,18 +379,19 @@ int ScriptRun::run() && {
   std::cout << help_;
   print_notices(planned_);
   const std::size_t first_job = jobs_.empty() || jobs_.back().options.from_savepoint.empty() ? 0 : jobs_.size() - 1;
+  for (const Job& job : jobs_) {  // first, since the notes on state would advise dropping that of another job
+    if (!explains_) require_own_state(job.plan.graph.name, job.options);
+  }
   for (std::size_t i = first_job; i < jobs_.size(); ++i) report_state_changes(state_changes(jobs_[i]), accepted_);
   if (explains_) {
     explain();
     return kDone;
   }
-  if (!jobs_.empty()) start_over_if_needed();
-  const bool is_refused = will_be_refused();
-  if (!is_refused) store_catalogs();
+  if (!jobs_.empty()) prepare_state(first_job);
   std::size_t number = 0;
   for (const sql::ScriptStep& step : planned_.steps) {
     std::cout << cli::printable_lines(step.printed) << std::flush;
-    if (step.change && !is_refused) change_catalog(*step.change);
+    if (step.change) change_catalog(*step.change);
     if (!step.job) continue;
     Job& job = jobs_[number++];
     if (number <= first_job) continue;

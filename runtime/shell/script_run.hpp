@@ -32,7 +32,6 @@ class ScriptRun {
   struct Job {
     Plan plan;
     RunOptions options;
-    bool own_directory = false;  // the script named the state directory, not the command line
   };
 
   /// Returns nullopt if --help was given.
@@ -54,11 +53,11 @@ class ScriptRun {
   /// Returns the names of the stored joins if a job lacks one of them, and otherwise an empty set.
   std::set<std::string> stored_joins_if_edited() const;
   static std::vector<std::string> state_changes(const Job& job);
-  void start_over_if_needed();
+  /// Checks the jobs from `first_job` on, and only then deletes and stores what the start mode requires.
+  void prepare_state(std::size_t first_job);
   /// Returns the catalog snapshot of the run that is resumed, or an empty string.
   std::string resumed_catalogs(const sql::ScriptSettings& settings, const std::string& name);
   bool continues_job(const sql::ScriptSettings& settings);
-  bool will_be_refused() const;
   void store_catalogs() const;
   void change_catalog(const sql::CatalogStep& change);
   void explain() const;

@@ -31,7 +31,8 @@ void restrict_store_to_owner(const fs::path& directory) {
   fs::permissions(directory / "data.mdb", kOthers, fs::perm_options::remove, ignored);
   const auto is_own = [](const fs::directory_entry& entry) {
     const fs::path name = entry.path().filename();
-    return name == "data.mdb" || name == "lock" || name == "finished" || name == "uploads" || name == kScratchDirectory;
+    return name == "data.mdb" || name == "lock" || name == "finished" || name == "uploads" || name == "weir-history" ||
+           name == kScratchDirectory;
   };
   if (std::ranges::all_of(fs::directory_iterator(directory, ignored), is_own))
     fs::permissions(directory, kOthers, fs::perm_options::remove, ignored);

@@ -77,7 +77,8 @@ void add_state_options(CLI::App& app, RunOptions& run, EngineText& text) {
   option("checkpoint-dir", run.checkpoint_dir.url, "URL", "upload checkpoints to s3://, hdfs:// or file://; turns them on");
   option("publish-after", text.publish_after, "checkpoint|upload",
          "when sinks publish; by default checkpoint with --state-dir, else upload");
-  option("deletion-delay", text.deletion_delay, "TIME [10min]", "how long replaced objects stay in --checkpoint-dir, so that it can be copied");
+  option("deletion-delay", text.deletion_delay, "TIME [10min]",
+         "how long replaced objects stay in --checkpoint-dir, so that it can be copied");
   if (is_free(app, "storage-option")) {
     app.add_option("--storage-option", text.storage,
                    "access to checkpoints and savepoints at URLs, such as s3.endpoint=URL; may be repeated")
@@ -121,6 +122,8 @@ void add_engine_options(CLI::App& app, RunOptions& run, EngineText& text) {
       ->check(whole_number(1, kMostRetained));
   flag("resume", text.resume, "continue from the newest checkpoint in --state-dir");
   flag("start-over", text.start_over, "delete the checkpoints in --state-dir and start from the beginning");
+  if (is_free(app, "adopt-state"))
+    flag("adopt-state", run.adopts_state, "with --resume or --start-over: even if another job seems to own the state");
   directory("from-savepoint", run.from_savepoint,
             "start with the state of a savepoint; with --resume: unless --state-dir has a checkpoint");
   option("moved", text.moved, "OLD=NEW", "files named in the state have moved from OLD to NEW; may be repeated")->expected(1)->take_all();

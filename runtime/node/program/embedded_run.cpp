@@ -23,15 +23,15 @@
 #include <weir/graph/run_cleanup.hpp>
 #include <weir/node/admin_port.hpp>
 #include <weir/node/exit_status.hpp>
-#include <weir/node/free_port.hpp>
 #include <weir/node/job_plan.hpp>
 #include <weir/node/late_watch.hpp>
 #include <weir/node/operator_report.hpp>
 #include <weir/node/output_claims.hpp>
-#include <weir/node/output_files.hpp>
 #include <weir/node/progress_report.hpp>
 #include <weir/node/repeated_signal.hpp>
+#include <weir/node/run_checks.hpp>
 #include <weir/node/run_savepoints.hpp>
+#include <weir/node/state_owner.hpp>
 #include <weir/node/temporary_state_directory.hpp>
 #include <weir/node/uploaded_state.hpp>
 #include <weir/state/state_disk.hpp>
@@ -94,18 +94,39 @@ std::shared_ptr<spdlog::logger> make_log(const std::string& job, const RunOption
   return log;
 }
 
-/// Says what --resume finds when that is not a checkpoint to continue from; true when the job has finished before.
-bool nothing_to_do(const StateDirectory& state, const RunOptions& options, spdlog::logger& log) {
-  if (options.start != StartMode::Resume) return false;
-  if (state.finished() && options.savepoint.empty()) {
-    log.info("the job has already finished ({} in {}); --start-over runs it again", state.newest(), options.state_dir.string());
-    return true;
+void report_finished_before(const StateDirectory& state, const StartPoint& start, const RunOptions& options, spdlog::logger& log) {
+  const bool is_uploaded = start.downloads && start.uploaded;
+  log.info("the job has already finished ({} in {}); --start-over runs it again",
+           is_uploaded ? uploaded_text(*start.uploaded) : state.newest(),
+           is_uploaded ? options.checkpoint_dir.url : options.state_dir.string());
+  const std::optional<CheckpointHistory> history = is_uploaded ? history_of_upload(*start.uploaded) : read_history(options.state_dir);
+  if (history && history->job.code != options.identity.code && !options.has_successor)
+    log.warn("warning: nothing was run, although the job that has finished had other code or options; --start-over runs this version");
+}
+
+struct RunState {
+  std::unique_ptr<CheckpointStore> store = {};  // null: the job has finished before
+  std::unique_ptr<CheckpointUploader> uploader = {};
+};
+
+/// Checks the local and the uploaded checkpoints, and only then applies the start mode to them.
+RunState open_run_state(const Plan& plan, const RunOptions& options, spdlog::logger& log) {
+  const std::string& name = plan.graph.name;
+  const bool uploads = !options.checkpoint_dir.empty();
+  require_own_state(name, options);
+  StateDirectory state(options.state_dir, {.job = name, .weir_version = kVersion, .limit_bytes = options.state_limit_bytes});
+  const StartPoint start = find_start_point(name, &state, options);
+  if (start.has_finished) {
+    report_finished_before(state, start, options, log);
+    return {};
   }
-  if (state.newest().empty() && options.from_savepoint.empty()) {
-    const std::string place = options.checkpoint_dir.empty() ? options.state_dir.string() : options.checkpoint_dir.url;
-    log.info("{} holds no checkpoint yet; starting from the beginning", place);
-  }
-  return false;
+  if (uploads || options.start == StartMode::StartOver) check_restore(plan, start, &state, options);  // otherwise a failure costs nothing
+  auto uploader = uploads ? begin_uploads(state, start, options) : nullptr;
+  if (options.start == StartMode::Resume && state.newest().empty() && options.from_savepoint.empty())
+    log.info("{} holds no checkpoint yet; starting from the beginning", uploads ? options.checkpoint_dir.url : options.state_dir.string());
+  // begin_uploads() has applied the mode. Otherwise a run without a checkpoint to resume begins a new history.
+  state.begin(uploads || start.local != 0 ? StartMode::Resume : StartMode::StartOver);
+  return {state.take_store(), std::move(uploader)};
 }
 
 /// One line that says what became of the job.
@@ -190,12 +211,7 @@ JobOutcome::State run_to_end(Plan plan, RunOptions options) {
   const bool uploads = !options.checkpoint_dir.empty();
   options.job.temporary_checkpoints = temporary && !uploads;
   if (temporary && !uploads && options.savepoint.empty()) cleanup.emplace(plan.graph);
-  check_state_backend(options.job.state, plan.graph);
-  require_savepoint(name, options);
-  require_free_savepoint(options);
-  if (options.admin) check_free(*options.admin, "--admin").or_throw();
-  if (options.dashboard && options.dashboard->port != 0) check_free(*options.dashboard, "--dashboard").or_throw();
-  if (!options.stats.empty()) require_own_file(plan.graph, "stats", options.stats);
+  check_run_options(plan, options);
   const auto log = make_log(name, options);
   options.job.warn = [log](const std::string& text) { log->warn("warning: {}", without_escape_codes(text)); };
   options.job.inform = [log](const std::string& text) { log->info("{}", text); };
@@ -203,11 +219,11 @@ JobOutcome::State run_to_end(Plan plan, RunOptions options) {
   const OutputClaims claims(plan.graph);
   std::unique_ptr<CheckpointStore> store;
   if (!options.state_dir.empty()) {
-    StateDirectory state(options.state_dir, {.job = name, .weir_version = kVersion, .limit_bytes = options.state_limit_bytes});
-    if (uploads) options.job.uploader = begin_uploads(state, options);
-    if ((uploads && !options.job.uploader) || nothing_to_do(state, options, *log)) return JobOutcome::State::Finished;
-    state.begin(uploads ? StartMode::Resume : options.start);  // begin_uploads() has applied the mode
-    store = state.take_store();
+    RunState state = open_run_state(plan, options, *log);
+    if (!state.store) return JobOutcome::State::Finished;
+    store = std::move(state.store);
+    options.job.uploader = std::move(state.uploader);
+    if (!temporary) write_history(options.state_dir, {history_id_for(options.state_dir), options.identity});
   }
   if (options.memory_bytes != 0) limit_memory(limit_with_stacks(options.memory_bytes, options.job.threads));
   const std::filesystem::path scratch = options.state_scratch.empty() ? options.state_dir / kScratchDirectory : options.state_scratch;

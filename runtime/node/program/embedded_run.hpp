@@ -9,6 +9,7 @@
 
 #include <weir/actors/embedded_job.hpp>
 #include <weir/base/address.hpp>
+#include <weir/node/checkpoint_history.hpp>
 #include <weir/node/state_directory.hpp>
 #include <weir/state/deletion_delay.hpp>
 
@@ -46,7 +47,11 @@ struct RunOptions {
   StorageLocation checkpoint_dir = {};  // this job's folder for uploads; empty: none. Without `state_dir`, the local store is temporary.
   std::map<std::string, std::string> attachments = {};  // uploaded with each checkpoint
   std::string live_savepoints = {};                     // replaces an empty `savepoint` for SIGUSR1
-  Duration deletion_delay = kDefaultDeletionDelay;  // of replaced objects in `checkpoint_dir`
+  Duration deletion_delay = kDefaultDeletionDelay;      // of replaced objects in `checkpoint_dir`
+  JobIdentity identity = {};
+  bool adopts_state = false;          // stored state counts as this job's, whatever its identity
+  bool is_state_dir_derived = false;  // from the job's name, below a directory that other jobs may use too
+  bool has_successor = false;         // a later job of the same script
 };
 
 /// Turns --checkpoint-dir into the job's own folder below it. Throws Failure if a savepoint option names a place in that folder.

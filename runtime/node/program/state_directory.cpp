@@ -24,7 +24,7 @@ bool StateDirectory::finished() const {
   return !complete.empty() && std::ifstream(directory_ / kFinishedFile.name) >> checkpoint && checkpoint == complete.front();
 }
 
-void StateDirectory::begin(StartMode mode) {
+void StateDirectory::check(StartMode mode) const {
   if (mode == StartMode::Start && !store_->checkpoints().empty()) {
     if (finished()) {
       throw Failure("the job whose state is in " + directory_.string() + " has finished (" + newest() +
@@ -33,10 +33,15 @@ void StateDirectory::begin(StartMode mode) {
     throw Failure(directory_.string() + " holds state of this job (" + newest() +
                   "); --resume continues from it, --start-over deletes it and starts from the beginning");
   }
+}
+
+void StateDirectory::begin(StartMode mode) {
+  check(mode);
   // Before the checkpoints: their numbers come again.
   kFinishedFile.remove(directory_);
   if (mode == StartMode::Resume) return;
   store_->clear().or_throw();
+  kHistoryFile.remove(directory_);
   kUploadsFile.remove(directory_);  // the new run does not continue the uploaded ones
 }
 

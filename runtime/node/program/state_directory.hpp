@@ -29,7 +29,9 @@ class StateDirectory {
   std::string newest() const;
   bool finished() const;
 
-  /// Refuses what the table above refuses, and drops what is to be dropped.
+  /// Refuses what the table above refuses.
+  void check(StartMode mode) const;
+  /// Likewise, and drops what is to be dropped.
   void begin(StartMode mode);
   /// Until take_store().
   CheckpointStore& store() { return *store_; }

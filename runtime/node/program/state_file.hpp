@@ -25,6 +25,7 @@ struct StateFile {
 
 inline constexpr StateFile kFinishedFile{"finished", "+([0-9])"};
 inline constexpr StateFile kUploadsFile{"uploads", "@(s3|s3a|s3p|hdfs|webhdfs|file)://*"};
+inline constexpr StateFile kHistoryFile{"weir-history", "*"};
 inline constexpr StateFile kCatalogsFile{"catalogs", "*,=*"};
 
 }  // namespace weir

@@ -15,6 +15,7 @@
 #include <weir/sql/query_expansion.hpp>
 #include <weir/sql/script_diagnosis.hpp>
 #include <weir/sql/stand_in.hpp>
+#include <weir/sql/table_dataset.hpp>
 #include <weir/sql/user_functions.hpp>
 #include <weir/sql/view_source.hpp>
 
@@ -215,6 +216,7 @@ class ScriptPlanner {
     if (overlap(read, written_) && job_->bounded()) end_job();
     if (job_->empty()) job_location_ = location;
     job_->add_view(view, catalog(), settings_);
+    for (const CatalogEntryPtr& table : check_expansion(*view->query, catalog())) add_dataset(*table);
     if (planned_.stored) {
       const auto columns = catalog_columns(alone.columns_of(view, catalog(), settings_));
       views_.push_back({.kind = CatalogObject::Kind::MaterializedView, .name = view->name.text, .columns = columns});
@@ -361,6 +363,13 @@ class ScriptPlanner {
       alone.plan({.reads_statistics = false});
     }
     add_part(*job_, part);
+    if (part.is_mirror()) return;
+    for (const CatalogEntryPtr& table : check_expansion(*part.query, catalog())) add_dataset(*table);
+    if (part.kind == StatementKind::Insert) add_dataset(*catalog().table(part.name, catalog().current()));
+  }
+
+  void add_dataset(const CatalogEntry& table) {
+    if (auto dataset = dataset_of(table)) planned_.datasets.insert(std::move(*dataset));
   }
 
   void end_job() {

@@ -70,6 +70,7 @@ struct PlannedScript {
   std::vector<syntax::Name> secrets = {};      // the keys of options that hold a password
   std::string catalogs = {};                   // the catalog snapshot; empty if no external catalog was read
   std::shared_ptr<StoredCatalog> stored = {};  // null outside a cluster; shared by the copies of this value
+  std::set<std::string> datasets = {};         // that its jobs read and write; see table_dataset.hpp
 
   std::vector<const ScriptJob*> jobs() const;
   /// On a cluster, these return the fields `stored` and `links` of a job's bundle.

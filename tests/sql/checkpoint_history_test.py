@@ -1,0 +1,143 @@
+#!/usr/bin/env python3
+"""Jobs with the same name keep their own state, and a standalone run that is refused changes nothing."""
+
+import shutil
+import unittest
+
+from harness import printed_by
+from run import SECONDS
+from servers import ScriptTest
+
+SUM = """CREATE TABLE payments (amount INT) WITH ('connector' = 'filesystem', 'path' = '{}', 'format' = 'csv',
+  'source.monitor-interval' = '20ms'); SELECT SUM(amount) FROM payments;"""
+LOCAL = ("--state-dir", "state")
+OTHER_JOB = "another job with the same name"
+
+
+class Histories(ScriptTest):
+    def setUp(self):
+        super().setUp()
+        self.uploads = ("--checkpoint-dir", f"file://{self.folder}/bucket")
+        self.put("production/in/first", "1000\n")
+        self.put("staging/in/first", "7\n")
+        self.write_scripts()
+
+    def put(self, name, text):
+        (self.folder / name).parent.mkdir(parents=True, exist_ok=True)
+        (self.folder / name).write_text(text)
+        return name
+
+    def write_scripts(self, settings=""):
+        self.production, self.staging = (
+            self.put(f"{team}/job.sql", settings + SUM.format(f"{team}/in")) for team in ("production", "staging")
+        )
+
+    def launch(self, total, *words):
+        job = self.start("sql", *words, "--parallelism", "1", "--checkpoint-interval", "100ms")
+        self.wait_for(job, lambda: f"[{total}]" in printed_by(job), f"the sum {total}")
+        return job
+
+    def sum_up(self, total, *words):
+        job = self.launch(total, *words)
+        job.terminate()
+        self.assertEqual(job.wait(SECONDS), 0, printed_by(job))
+
+    def assert_continues(self, *words):
+        """The consumed input is gone, so only the state has its amount."""
+        (self.folder / "production/in/first").unlink()
+        self.put("production/in/second", "1\n")
+        self.sum_up(1001, *words, "--resume")
+
+    def stored(self):
+        files = (file for place in ("bucket", "state") for file in (self.folder / place).rglob("*"))
+        return {file: file.read_bytes() for file in files if file.is_file() and file.name != "lock"}
+
+    def assert_refused(self, message, *words, status=1):
+        before = self.stored()
+        self.assertIn(message, self.weir("sql", *words, status=status))
+        self.assertEqual(self.stored(), before)
+
+    def check_two_jobs(self, first, second, *words):
+        self.sum_up(1000, *first, *words)
+        for mode in ([], ["--resume"], ["--start-over"]):
+            self.assert_refused(OTHER_JOB, *second, *words, *mode)
+        self.assert_continues(*first, *words)
+
+    def test_two_files_with_one_bucket(self):
+        self.check_two_jobs([self.production], [self.staging], *self.uploads)
+
+    def test_two_files_with_one_state_directory(self):
+        self.check_two_jobs([self.production], [self.staging], *LOCAL)
+
+    def test_two_files_with_one_local_checkpoint_directory(self):
+        self.write_scripts("SET 'execution.checkpointing.dir' = 'state';")
+        self.check_two_jobs([self.production], [self.staging])
+
+    def test_two_scripts_on_the_command_line(self):
+        self.check_two_jobs(["-e", SUM.format("production/in")], ["-e", SUM.format("staging/in")], *self.uploads)
+
+    def test_one_file_with_different_placeholders(self):
+        script = self.put("job.sql", SUM.format("${team}/in"))
+        self.check_two_jobs([script, "--team", "production"], [script, "--team", "staging"], *self.uploads)
+
+    def test_a_script_that_is_moved_and_edited_continues(self):
+        self.sum_up(1000, self.production, *self.uploads)
+        self.assert_continues(self.put("release-2/job.sql", SUM.format("./production/in/").replace("20ms", "30ms")), *self.uploads)
+
+    def test_a_bounded_script_is_not_taken_for_another_that_has_finished(self):
+        self.weir("sql", self.put("north/main.sql", "SELECT 'north';"), *self.uploads, "--resume")
+        self.assert_refused(OTHER_JOB, self.put("south/main.sql", "SELECT 'south';"), *self.uploads, "--resume")
+        self.assert_refused("nothing was run", self.put("north/main.sql", "SELECT 'east';"), *self.uploads, "--resume", status=0)
+        self.assertIn("+I[south]", self.weir("sql", "south/main.sql", *self.uploads, "--start-over"))
+
+    def test_local_state_survives_every_other_history(self):
+        self.sum_up(1000, self.production, *self.uploads, *LOCAL)
+        for total, *words in [(1007, self.staging, "--resume"), (7, self.staging, "--start-over"), (1000, self.production, "--start-over")]:
+            self.sum_up(total, *words, *self.uploads, "--adopt-state")
+            self.assert_refused("unrelated runs", self.production, *self.uploads, *LOCAL, "--resume", status=2)
+        self.assert_continues(self.production, *LOCAL)
+
+    def test_a_refused_run_neither_claims_nor_deletes(self):
+        words = [self.production, *self.uploads, *LOCAL]
+        self.sum_up(1000, *words, "--savepoint", "saved")
+        self.assert_refused("key groups", *words, "--resume", "--key-groups", "64")
+        self.assert_refused("key groups", self.production, *self.uploads, "--resume", "--key-groups", "64")
+        self.assert_refused("key groups", *words, "--start-over", "--from-savepoint", "saved", "--key-groups", "64")
+        self.assert_refused("cannot store state", *words, "--start-over", "--state", "disk", "--state-scratch", self.staging)
+        self.write_scripts("SELECT 1;")
+        self.assert_refused("already exists", *words, "--start-over", "--savepoint", "saved")
+
+    def test_a_slow_copy_of_a_running_job_is_resumed_and_an_incomplete_one_is_refused(self):
+        def await_uploads():
+            before = set(self.folder.glob("bucket/job/index/0*"))
+            self.wait_for(job, lambda: len(set(self.folder.glob("bucket/job/index/0*")) - before) > 3, "the uploads")
+
+        job = self.launch(1000, self.production, *self.uploads)
+        await_uploads()
+        listed = [file for part in ("index", "data", "writers") for file in self.folder.glob(f"bucket/job/{part}/0*")]
+        await_uploads()
+        self.kill(job)
+        for file in set(self.folder.glob("bucket/job/*/*")).difference(listed):
+            file.unlink()
+        self.assert_continues(self.production, *self.uploads)
+        for part in ("index", "data"):
+            shutil.rmtree(self.folder / "bucket/job" / part)
+            self.assert_refused("is incomplete", self.production, *self.uploads, "--resume")
+        self.sum_up(1, self.production, *self.uploads, "--start-over")
+
+    def test_replaced_objects_are_deleted_after_the_delay(self):
+        job = self.launch(1000, self.production, *self.uploads, "--deletion-delay", "200ms")
+        listed = list(self.folder.glob("bucket/job/index/0*"))
+        self.wait_for(job, lambda: not any(file.exists() for file in listed), "the deletion")
+
+    def test_files_of_the_user_stay_in_the_state_directory(self):
+        names = [
+            self.put(f"state/{name}", "notes\n") for name in ("finished", "uploads", "lock", "scratch/2024.copy/a", "scratch/1.live/1")
+        ]
+        self.sql("SELECT 1;", *LOCAL, "--start-over", "--state", "disk")
+        self.assertIn("was not written by Weir", self.sql("SELECT 1;", *LOCAL, *self.uploads, "--start-over", status=1))
+        self.assertEqual({(self.folder / name).read_text() for name in names}, {"notes\n"})
+
+
+if __name__ == "__main__":
+    unittest.main()
