@@ -84,9 +84,10 @@ bool has_job_finished(const Plan& plan, const RunOptions& options) {
 }
 
 /// A script from -e or standard input has no file. A Python program without one is identified by its working directory.
-std::string origin_of_script(const sql::Script& script, const std::string& python_file) {
+std::string origin_of_script(const sql::Script& script, const PythonJob& python) {
+  if (!python.main_file().empty()) return python.main_file();
   std::error_code ignored;
-  if (python_file.empty() && !std::filesystem::is_regular_file(script.name, ignored)) return "";
+  if (!python.connectors().by_name.contains("python") && !std::filesystem::is_regular_file(script.name, ignored)) return "";
   return std::filesystem::absolute(script.name, ignored).lexically_normal().string();
 }
 
@@ -129,7 +130,7 @@ ScriptRun::ScriptRun(const sql::Script& script, std::vector<std::string> words, 
     }
     jobs_.clear();
     prepare_jobs(std::filesystem::path(script.name).stem().string());
-    JobIdentity identity = JobIdentity::of(origin_of_script(script, python_file_), script.text, line->job_options);
+    JobIdentity identity = JobIdentity::of(origin_of_script(script, python), script.text, line->job_options);
     for (const std::string& dataset : planned_.datasets) identity.add_dataset(dataset);
     for (Job& job : jobs_) {
       job.plan.live = options.live_options();

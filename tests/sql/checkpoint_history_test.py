@@ -2,11 +2,14 @@
 """Jobs with the same name keep their own state, and a standalone run that is refused changes nothing."""
 
 import shutil
+import subprocess
+import sys
 import unittest
 
-from harness import printed_by
+from harness import WEIR, printed_by
 from run import SECONDS
 from servers import ScriptTest
+from wheels import python_environment
 
 SUM = """CREATE TABLE payments (amount INT) WITH ('connector' = 'filesystem', 'path' = '{}', 'format' = 'csv',
   'source.monitor-interval' = '20ms'); SELECT SUM(amount) FROM payments;"""
@@ -89,6 +92,18 @@ class Histories(ScriptTest):
         self.assert_refused(OTHER_JOB, self.put("south/main.sql", "SELECT 'south';"), *self.uploads, "--resume")
         self.assert_refused("nothing was run", self.put("north/main.sql", "SELECT 'east';"), *self.uploads, "--resume", status=0)
         self.assertIn("+I[south]", self.weir("sql", "south/main.sql", *self.uploads, "--start-over"))
+
+    def test_python_programs_with_the_default_job_name_are_told_apart_by_their_files(self):
+        for name, status in (("north", 0), ("south", 1)):
+            source = f"weir.source('{name}', weir.Table({{'connector': 'datagen', 'number-of-rows': 1}}, n=int))"
+            job = f"{source}.sink('shown', weir.Table({{'connector': 'print'}}))"
+            file = self.put(f"{name}.py", f"import weir\nweir.run({job}, checkpoint_dir='{self.uploads[1]}', resume=True)")
+            environment = {**self.environment, **python_environment(WEIR)}
+            done = subprocess.run(
+                [sys.executable, "-B", file], cwd=self.folder, env=environment, capture_output=True, text=True, timeout=SECONDS, check=False
+            )
+            self.assertEqual(done.returncode, status, done.stderr)
+        self.assertRegex(done.stderr, OTHER_JOB + ".*north.py")
 
     def test_local_state_survives_every_other_history(self):
         self.sum_up(1000, self.production, *self.uploads, *LOCAL)

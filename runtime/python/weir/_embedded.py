@@ -30,7 +30,10 @@ class Job(NamedTuple):
 
     def start(self, words: list[str], **how: Any) -> subprocess.Popen[bytes]:
         engine, control = _engine.start("python-run", words, **how)
-        control.sendall(encode([self.name, self.script, self.python, self.unsorted_script]))
+        main_file = getattr(sys.modules.get("__main__"), "__file__", None) or ""
+        control.sendall(
+            encode([self.name, self.script, self.python, self.unsorted_script, os.fsencode(main_file and os.path.abspath(main_file))])
+        )
 
         def serve() -> None:
             with control:

@@ -82,8 +82,9 @@ int run_python_job(int socket, int argc, char** argv) {
   if (!message) return kMisused;
   end_with_python(socket);
   const sql::Script script{std::string(message->take()), std::string(message->take()), kPythonTimeZone};
-  const PythonJob job(std::string(message->take()), std::make_shared<PythonProgram>(socket));
+  PythonJob job(std::string(message->take()), std::make_shared<PythonProgram>(socket));
   const std::string unsorted_text(message->at_end() ? std::string_view() : message->take());  // the package of 0.12.0 sends none
+  if (!message->at_end()) job.set_main_file(std::string(message->take()));                    // since 0.22
   return run_script({argv, argv + argc}, script, job, unsorted_text);
 }
 

@@ -34,6 +34,10 @@ class PythonJob {
   /// Starts a process to verify that the pickled code is compatible with the installed Python.
   void check() const;
 
+  /// The main file of the program that runs the job on this machine. Empty in a notebook.
+  const std::string& main_file() const { return main_file_; }
+  void set_main_file(std::string file) { main_file_ = std::move(file); }
+
  private:
   struct Asked {
     std::string name;
@@ -42,6 +46,7 @@ class PythonJob {
     bool required = false;
   };
 
+  std::string main_file_;
   std::vector<Asked> asked_;
   std::shared_ptr<rows::PythonHost> pool_;  // null without code
   rows::TableConnectors connectors_;
