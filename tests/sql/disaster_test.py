@@ -1,10 +1,13 @@
 #!/usr/bin/env python3
 """A cluster's backup in a checkpoint directory, and `weir restore`."""
 
+import re
 import unittest
 
 from catalogs import BY_REST, BY_SHOP
 from disasters import DisasterTest
+from harness import printed_by
+from servers import require
 from shop import FILTERED, STATE, TOTALS
 from tokens import TICKS
 
@@ -160,6 +163,24 @@ class Disasters(DisasterTest):
         self.wait_until(lambda: "failed: another cluster has restored this job" in self.logged(), "the fencing")
         self.await_upload(1)
         self.assertEqual([job["status"] for job in self.restore("--dry-run")["jobs"]], ["running"])
+
+    def test_lake_tables_fence_a_cluster_that_is_cut_off_from_its_backup(self):
+        def rows_of(table):
+            return self.weir("sql", "-e", table + "TABLE t;").count("+I[")
+
+        require("parquet")
+        formats = ["'delta', 'table-path'", "'iceberg', 'catalog-type' = 'hadoop', 'warehouse'"]
+        tables = [f"CREATE TABLE t (n INT) WITH ('connector' = {form} = '{self.folder}/lake{n}');" for n, form in enumerate(formats)]
+        self.new_cluster(1)
+        jobs = [self.submit("admin", TICKS + table + "INSERT INTO t SELECT 1 FROM ticks;") for table in tables]
+        self.begin_outage(*jobs)
+        [old] = self.nodes
+        self.new_cluster(1, url=self.bucket.as_uri())
+        self.restore()
+        self.wait_until(lambda: len(set(re.findall(r"(lake\d).*was restored elsewhere", printed_by(old)))) == 2, "the fencing")
+        for table in tables:
+            before = rows_of(table)
+            self.wait_until(lambda table=table, before=before: rows_of(table) > before, "a commit of the restored job")
 
 
 if __name__ == "__main__":

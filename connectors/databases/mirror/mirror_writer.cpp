@@ -8,7 +8,8 @@ namespace {
 
 class MirrorWriter final : public SinkWriter<DatabaseChange> {
  public:
-  MirrorWriter(StagingOptions staging, std::shared_ptr<SchemaChangeLog> log) : log_(std::move(log)), sink_(std::move(staging)) {}
+  MirrorWriter(StagingOptions staging, std::shared_ptr<SchemaChangeLog> log, FencingListener listener)
+      : log_(std::move(log)), listener_(std::move(listener)), sink_(std::move(staging)) {}
 
   void open(OperatorContext& context) override {
     context_ = &context;
@@ -43,6 +44,7 @@ class MirrorWriter final : public SinkWriter<DatabaseChange> {
     report();
   }
   void on_complete(CheckpointId checkpoint) override {
+    if (listener_) listener_(fencing_token(*context_));
     sink_.on_complete(checkpoint);
     std::erase_if(unconfirmed_, [&](const SentReport& sent) { return sent.repeated_at <= checkpoint; });
     report();
@@ -85,6 +87,7 @@ class MirrorWriter final : public SinkWriter<DatabaseChange> {
   }
 
   const std::shared_ptr<SchemaChangeLog> log_;
+  const FencingListener listener_;
   StagedSink sink_;
   OperatorContext* context_ = nullptr;
   SourceSchema schema_;
@@ -96,8 +99,8 @@ class MirrorWriter final : public SinkWriter<DatabaseChange> {
 
 }  // namespace
 
-MirrorWriterPtr make_mirror_writer(StagingOptions staging, std::shared_ptr<SchemaChangeLog> log) {
-  return std::make_unique<MirrorWriter>(std::move(staging), std::move(log));
+MirrorWriterPtr make_mirror_writer(StagingOptions staging, std::shared_ptr<SchemaChangeLog> log, FencingListener listener) {
+  return std::make_unique<MirrorWriter>(std::move(staging), std::move(log), std::move(listener));
 }
 
 }  // namespace weir::databases

@@ -4,6 +4,7 @@
 
 #include <weir/connectors/schema_change_log.hpp>
 #include <weir/connectors/staged_sink.hpp>
+#include <weir/dataflow/fencing_token.hpp>
 
 namespace weir::databases {
 
@@ -15,8 +16,10 @@ struct MirroredChange {
 };
 
 using MirrorWriterPtr = std::unique_ptr<SinkWriter<DatabaseChange>>;
+/// Is called on the task's thread before the changes of a checkpoint are published.
+using FencingListener = std::function<void(const FencingToken&)>;
 
 /// The writer and the publishers of `staging` own the log.
-MirrorWriterPtr make_mirror_writer(StagingOptions staging, std::shared_ptr<SchemaChangeLog> log);
+MirrorWriterPtr make_mirror_writer(StagingOptions staging, std::shared_ptr<SchemaChangeLog> log, FencingListener listener = {});
 
 }  // namespace weir::databases

@@ -4,6 +4,7 @@
 #include <weir/lake/iceberg_mirror.hpp>
 
 #include <chrono>
+#include <mutex>
 
 #include <weir/connectors/staged_fields.hpp>
 #include <weir/lake/library.hpp>
@@ -35,10 +36,28 @@ class ChangeStager {
   std::int64_t number_ = 0;
 };
 
+/// Passes the job's token from the task's thread to the publisher's. Both own it.
+class SharedFencingToken {
+ public:
+  void set(const FencingToken& token) {
+    const std::lock_guard lock(mutex_);
+    token_ = token;
+  }
+  FencingToken get() {
+    const std::lock_guard lock(mutex_);
+    return token_;
+  }
+
+ private:
+  std::mutex mutex_;
+  FencingToken token_;
+};
+
 class IcebergMirrorPublisher final : public Publisher {
  public:
-  IcebergMirrorPublisher(const IcebergMirror& options, std::shared_ptr<databases::SchemaChangeLog> log, const PublisherContext& context)
-      : database_(options.database), log_(std::move(log)), target_(options, context) {
+  IcebergMirrorPublisher(const IcebergMirror& options, std::shared_ptr<databases::SchemaChangeLog> log,
+                         std::shared_ptr<SharedFencingToken> token, const PublisherContext& context)
+      : database_(options.database), log_(std::move(log)), token_(std::move(token)), target_(options, context) {
     naming_table([&] {
       progress_ = &target_.table(kProgressTable);
       if (!progress_->exists()) progress_->create({{.children = {{.name = "unused", .type = ParquetType::Boolean, .nullable = true}}}});
@@ -49,6 +68,7 @@ class IcebergMirrorPublisher final : public Publisher {
   std::uint64_t publish(const Parcel& parcel) override {
     behavior_ = log_->behavior();
     naming_table([&] {
+      target_.table(kProgressTable).fence(token_->get());
       for (StagedFields fields(parcel.rows); !fields.empty();) {
         const ChangePosition position{kMirrorWriters + std::to_string(fields.number()), fields.number()};
         if (static_cast<DatabaseAction>(fields.number()) <= DatabaseAction::Delete) take_row(fields, position);
@@ -109,6 +129,7 @@ class IcebergMirrorPublisher final : public Publisher {
 
   const std::string database_;
   const std::shared_ptr<databases::SchemaChangeLog> log_;
+  const std::shared_ptr<SharedFencingToken> token_;
   MirrorNamespace target_;
   std::optional<MirrorCascades> rows_;
   MirrorTable* progress_ = nullptr;
@@ -121,8 +142,10 @@ class IcebergMirrorPublisher final : public Publisher {
 
 weir::databases::MirrorWriterPtr weir::IcebergMirror::writer() const {
   const auto log = std::make_shared<databases::SchemaChangeLog>(policy.schema_changes);
-  const auto connect = [options = *this, log](const PublisherContext& context) {
-    return std::make_unique<lake::IcebergMirrorPublisher>(options, log, context);
+  const auto token = std::make_shared<lake::SharedFencingToken>();
+  const auto connect = [options = *this, log, token](const PublisherContext& context) {
+    return std::make_unique<lake::IcebergMirrorPublisher>(options, log, token, context);
   };
-  return databases::make_mirror_writer({.encode = lake::ChangeStager(), .connect = connect, .parcel_bytes = kStagedBytes}, log);
+  return databases::make_mirror_writer({.encode = lake::ChangeStager(), .connect = connect, .parcel_bytes = kStagedBytes}, log,
+                                       [token](const FencingToken& current) { token->set(current); });
 }

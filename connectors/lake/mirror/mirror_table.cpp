@@ -4,6 +4,7 @@
 
 #include <weir/base/mapped.hpp>
 #include <weir/lake/compactor.hpp>
+#include <weir/lake/job_fence.hpp>
 
 namespace weir::lake {
 
@@ -87,6 +88,14 @@ void MirrorTable::mark(const ChangePosition& position) {
     load();
   }
   table_.markers[position.writer] = position.number;
+}
+
+void MirrorTable::fence(const FencingToken& token) {
+  if (token.job.empty()) return;
+  load();
+  for (const auto& [name, epoch] : pass_fence(token, options_, table_)) {
+    if (!has({name, epoch})) mark({name, epoch});
+  }
 }
 
 void MirrorTable::read(const Range& range, const LiveRows::Consumer& consume) {

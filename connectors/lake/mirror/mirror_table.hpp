@@ -2,6 +2,7 @@
 // skips exactly what the table has. Calls block. After an exception, the object must be destroyed. One thread.
 #pragma once
 
+#include <weir/dataflow/fencing_token.hpp>
 #include <weir/lake/live_rows.hpp>
 #include <weir/lake/mirror_columns.hpp>
 #include <weir/lake/table_writer.hpp>
@@ -34,6 +35,8 @@ class MirrorTable {
   void alter(const TableAlteration& alteration);
   /// Stores a position without a snapshot.
   void mark(const ChangePosition& position);
+  /// Does what job_fence.hpp describes, without a snapshot.
+  void fence(const FencingToken& token);
 
   /// Passes the rows with all columns. It may skip files in which the named column has no value from `lower` to `upper`.
   struct Range {

@@ -40,6 +40,7 @@ CommitStatus commit_status(const Markers& markers, const std::string& committer,
 
 void expire_markers(const Markers& markers, std::int64_t now_ms, TableCommit& commit) {
   expire_kind(markers, kJobMarkers, now_ms - kJobRetention.count(), commit);
+  expire_kind(markers, kEpochMarkers, now_ms - kJobRetention.count(), commit);
   expire_kind(markers, kBatchMarkers, now_ms - kBatchRetention.count(), commit);
 }
 

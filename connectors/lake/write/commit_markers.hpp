@@ -3,6 +3,7 @@
 // part, so a job that returns to an older checkpoint, or a second job from the same savepoint, never mistakes new files for old ones.
 //
 //   name := ("job-" | "batch-") (uuid | "expired")          "batch-" is for jobs that cannot be restored
+//         | "epoch-" (job | "expired")                      see job_fence.hpp
 //
 // Old markers are removed, and the marker "expired" keeps the highest removed number. A commit without a marker and with a higher number is
 // therefore known to be missing, whatever the clocks say. Pure.
@@ -14,6 +15,7 @@ namespace weir::lake {
 
 inline constexpr const char* kJobMarkers = "job-";
 inline constexpr const char* kBatchMarkers = "batch-";
+inline constexpr const char* kEpochMarkers = "epoch-";
 
 enum class CommitStatus : std::uint8_t { Missing, Committed, Unknown };
 

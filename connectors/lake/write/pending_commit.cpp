@@ -7,6 +7,7 @@
 
 #include <weir/encoding/ascii.hpp>
 #include <weir/lake/commit_markers.hpp>
+#include <weir/lake/job_fence.hpp>
 #include <weir/lake/library.hpp>
 #include <weir/lake/partitioning.hpp>
 #include <weir/lake/schema_drift.hpp>
@@ -112,8 +113,9 @@ void add_group(TableCommit& commit, const FileGroup& group, const TableDescripti
   }
 }
 
-TableCommit combined_commit(const std::vector<const PendingCommit*>& commits, const SinkOptions& options, const TableDescription& table) {
-  TableCommit commit;
+TableCommit combined_commit(const std::vector<const PendingCommit*>& commits, const SinkOptions& options, const TableDescription& table,
+                            const FencingToken& token) {
+  TableCommit commit{.set_markers = pass_fence(token, options, table)};
   commit.groups.emplace_back();
   for (const PendingCommit* pending : commits) {
     require_schemas(*pending, options, table);
@@ -127,7 +129,8 @@ TableCommit combined_commit(const std::vector<const PendingCommit*>& commits, co
 
 }  // namespace
 
-void commit_once(TableLog& log, const SinkOptions& options, std::vector<const PendingCommit*> commits, const StopSignal& stop) {
+void commit_once(TableLog& log, const SinkOptions& options, std::vector<const PendingCommit*> commits, const StopSignal& stop,
+                 const FencingToken& token) {
   constexpr std::uint32_t kMostBackoffMs = 1000;
   bool has_files = false;
   for (std::uint32_t backoff_ms = 1;; backoff_ms = std::min(2 * backoff_ms, kMostBackoffMs)) {
@@ -135,7 +138,7 @@ void commit_once(TableLog& log, const SinkOptions& options, std::vector<const Pe
     if (table == nullptr) throw PermanentFailure("it was removed or replaced while the job ran");
     std::erase_if(commits, [&](const PendingCommit* pending) { return is_committed(*pending, options, *table); });
     if (commits.empty()) return;
-    const TableCommit commit = combined_commit(commits, options, *table);
+    const TableCommit commit = combined_commit(commits, options, *table, token);
     if (commit.overwritten && commit.overwritten->empty()) return;
     has_files = has_files || std::ranges::all_of(commits, [&](const auto* pending) { return await_files(log, *pending, options, stop); });
     if (has_files && log.commit(commit) == CommitOutcome::Committed) return;

@@ -1,6 +1,7 @@
 // The files of one checkpoint, and how they are added to a table exactly once.
 #pragma once
 
+#include <weir/dataflow/fencing_token.hpp>
 #include <weir/lake/file_set.hpp>
 #include <weir/lake/sink_options.hpp>
 
@@ -23,6 +24,7 @@ WEIR_LAZY_RECORD(PendingCommit, committer, number, groups, overwrites, in_savepo
 
 /// Adds those of the commits that the table lacks, in one atomic commit. Only a commit on its own may overwrite. Blocks, and retries after
 /// conflicts. Call it again after a Failure.
-void commit_once(TableLog& log, const SinkOptions& options, std::vector<const PendingCommit*> commits, const StopSignal& stop);
+void commit_once(TableLog& log, const SinkOptions& options, std::vector<const PendingCommit*> commits, const StopSignal& stop,
+                 const FencingToken& token = {});
 
 }  // namespace weir::lake

@@ -59,6 +59,7 @@ std::vector<CommitterState> TableCommitter::snapshot(CheckpointId checkpoint) {
 
 void TableCommitter::on_complete(CheckpointId checkpoint) {
   const auto lock = thread_.lock();
+  token_ = fencing_token(context_);
   released_ =
       std::max<std::size_t>(released_, std::ranges::count_if(waiting_, [&](const Waiting& one) { return one.checkpoint <= checkpoint; }));
   thread_.notify();
@@ -75,11 +76,11 @@ std::vector<const PendingCommit*> TableCommitter::due() const {
   return commits;
 }
 
-void TableCommitter::commit(std::vector<const PendingCommit*> commits) {
+void TableCommitter::commit(std::vector<const PendingCommit*> commits, const FencingToken& token) {
   std::erase_if(commits, [](const PendingCommit* pending) { return pending->is_empty(); });
   if (commits.empty()) return;
   if (!log_) log_ = options_.open(thread_.stop());
-  commit_once(*log_, options_, commits, thread_.stop());
+  commit_once(*log_, options_, commits, thread_.stop(), token);
   std::size_t files = 0;
   for (const PendingCommit* pending : commits) {
     for (const FileSet& set : pending->groups | std::views::join) files += set.files.size();
@@ -91,8 +92,9 @@ void TableCommitter::serve() {
   for (auto lock = thread_.lock(); thread_.await(lock, [&] { return released_ > 0; }); lock.lock()) {
     const std::vector<const PendingCommit*> commits = due();
     const bool ends_input = waiting_[commits.size() - 1].ends_input;
+    const FencingToken token = token_;
     lock.unlock();
-    commit(commits);
+    commit(commits, token);
     if (ends_input && compactor_) compactor_->finish(thread_.stop());
     lock.lock();
     waiting_.erase(waiting_.begin(), waiting_.begin() + std::ssize(commits));

@@ -41,7 +41,7 @@ class TableCommitter {
   void seal(CheckpointId checkpoint);
   std::vector<const PendingCommit*> due() const;
   void serve();
-  void commit(std::vector<const PendingCommit*> commits);
+  void commit(std::vector<const PendingCommit*> commits, const FencingToken& token);
 
   const SinkOptions options_;
   OperatorContext& context_;
@@ -53,8 +53,9 @@ class TableCommitter {
   bool input_ended_ = false;
   bool has_overwritten_ = false;
 
-  std::deque<Waiting> waiting_;  // this member and the next are shared with the thread
+  std::deque<Waiting> waiting_;  // this member and the next two are shared with the thread
   std::size_t released_ = 0;     // so many of them belong to complete checkpoints
+  FencingToken token_;
   std::unique_ptr<TableLog> log_;
   const std::unique_ptr<Compactor> compactor_ = options_.start_compactor();
   ServerThread thread_;

@@ -4,6 +4,7 @@
 #include <array>
 
 #include <weir/base/confinement.hpp>
+#include <weir/base/parse_whole.hpp>
 #include <weir/graph/catalog_links.hpp>
 
 namespace weir::backup {
@@ -22,6 +23,17 @@ std::optional<wire::JobStorage> storage_of(const StoredEntries& entries, JobId j
 
 EntryChange storage_change(JobId job, const std::optional<wire::JobStorage>& storage) {
   return {kStorageEntries, std::to_string(job), storage ? std::optional(wire::encode(*storage)) : std::nullopt};
+}
+
+constexpr const char* kRestoreEpochEntry = "restore-epoch";
+
+std::int64_t restore_epoch(const StoredEntries& entries) {
+  const StoredEntry* entry = entries.find(kClusterEntries, kRestoreEpochEntry);
+  return entry != nullptr ? parse_whole<std::int64_t>(entry->value).value_or(0) : 0;
+}
+
+EntryChange next_restore_epoch(const StoredEntries& restored, std::int64_t now_ms) {
+  return {kClusterEntries, kRestoreEpochEntry, std::to_string(std::max(restore_epoch(restored) + 1, now_ms))};
 }
 
 std::string backup_id(const StoredEntries& entries) {

@@ -22,6 +22,9 @@ std::optional<wire::JobStorage> storage_of(const StoredEntries& entries, JobId j
 EntryChange storage_change(JobId job, const std::optional<wire::JobStorage>& storage);
 /// Empty until the cluster has begun or restored a backup.
 std::string backup_id(const StoredEntries& entries);
+/// The time of the cluster's last restore in milliseconds, or 0. Each restore raises it, whatever the clocks say.
+std::int64_t restore_epoch(const StoredEntries& entries);
+EntryChange next_restore_epoch(const StoredEntries& restored, std::int64_t now_ms);
 
 /// Returns the entry that the job should have, given what its code declares and the node's directory.
 std::optional<wire::JobStorage> choose_storage(const JobRecord& job, std::optional<wire::JobStorage> current,

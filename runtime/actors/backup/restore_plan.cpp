@@ -156,6 +156,7 @@ RestorePlan plan_restore(FoundBackup found, const RestoreTarget& target) {
   plan.command.jobs = in_dependency_order(std::move(jobs));
   fit_to_slots(plan, target.slots);
   plan_entries(plan, found, target.entries);
+  plan.command.changes.push_back(next_restore_epoch(found.record.content.entries, target.now_ms));
   for (const JobRecord& job : plan.command.jobs) plan.info.jobs.push_back(restored_info(job));
   return plan;
 }

@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <limits>
 
+#include <weir/actors/job_storage.hpp>
 #include <weir/wire/backup_messages.hpp>
+#include <weir/wire/job_epoch.hpp>
 
 namespace weir {
 
@@ -36,7 +38,11 @@ void UploadGate::tell_workers() {
   if (!job_.runs() && !may_retire) return;
   if (!now && !told_ && job_.environment.state().entries().find(kClusterEntries, kBackupEntry) == nullptr) return;
   const std::pair news(job_.attempt, now ? now->status.checkpoint : std::numeric_limits<CheckpointId>::max());
-  if (std::exchange(told_, news) != news) job_.tell_workers(wire::Uploaded{news.second});
+  if (std::exchange(told_, news) == news) return;
+  const StoredEntries& entries = job_.environment.state().entries();
+  if (const std::string id = backup::backup_id(entries); now && !id.empty())
+    job_.tell_workers(wire::JobEpoch{id + "-" + std::to_string(job_.id), backup::restore_epoch(entries)});
+  job_.tell_workers(wire::Uploaded{news.second});
 }
 
 bool UploadGate::allows_end(const JobOutcome& outcome) {

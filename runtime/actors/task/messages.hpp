@@ -20,6 +20,7 @@
 #include <weir/coordination/checkpoint_coordinator.hpp>
 #include <weir/coordination/restart_policy.hpp>
 #include <weir/dataflow/change_report.hpp>
+#include <weir/dataflow/fencing_token.hpp>
 #include <weir/dataflow/row_watch.hpp>
 #include <weir/dataflow/task.hpp>
 #include <weir/state/manifest.hpp>
@@ -81,6 +82,7 @@ struct Uploaded {
   static constexpr CheckpointId kNoUploads = ~CheckpointId{0};
   CheckpointId checkpoint = 0;  // the newest one in the object store, or 0
   CheckpointId flushed = kNoUploads;  // no input after this one may be acknowledged; see Task::last_flushed()
+  FencingToken token = {};
 };
 struct Abandon {
   CheckpointId checkpoint;

@@ -41,6 +41,7 @@ class TaskShell final : public TaskEnvironment,
                         public LatePublishing,
                         public JobCompletion,
                         public UploadedCheckpoints,
+                        public FencedJob,
                         public CheckpointRequests,
                         public IngestHost,
                         public ChangeReports,
@@ -218,6 +219,7 @@ class TaskShell final : public TaskEnvironment,
   void uploaded(const message::Uploaded& uploaded) {
     uploaded_ = uploaded.checkpoint;
     all_flushed_ = uploaded.flushed;
+    token_ = uploaded.token;
     if (!acknowledges_) return;
     still_publishing_ = false;
     with_task([&](Task& task) {
@@ -332,6 +334,7 @@ class TaskShell final : public TaskEnvironment,
   }
   /// A barrier can arrive before its trigger, but only from a task that has not finished.
   bool has_job_finished() const override { return has_job_finished_; }
+  FencingToken fencing_token() const override { return token_; }
   void still_publishing() override { still_publishing_ = true; }
   CheckpointId acknowledgeable(CheckpointId complete) override {
     acknowledges_ = true;
@@ -479,6 +482,7 @@ class TaskShell final : public TaskEnvironment,
   CheckpointId uploaded_ = message::Uploaded::kNoUploads;
   CheckpointId all_flushed_ = message::Uploaded::kNoUploads;
   PendingSnapshots<CheckpointId> flushes_;
+  FencingToken token_;
   CheckpointId last_checkpoint_ = 0;  // with which the job ends
   bool has_job_finished_ = false;
   bool acknowledges_ = false;         // the task's source is a CheckpointListener

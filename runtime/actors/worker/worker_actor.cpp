@@ -34,6 +34,7 @@
 #include <weir/wire/backup_messages.hpp>
 #include <weir/wire/change_reported.hpp>
 #include <weir/wire/checkpoint_wanted.hpp>
+#include <weir/wire/job_epoch.hpp>
 #include <weir/wire/job_shape_codec.hpp>
 #include <weir/wire/list_messages.hpp>
 #include <weir/wire/stops_at.hpp>
@@ -120,7 +121,9 @@ class Worker {
       if (attempt_) attempt_->tell_all(message::CutComplete{m.checkpoint});
     });
     message::on<wire::Complete>(packet, [&](const auto& m) { attempt_->tell_all(message::Complete{m.checkpoint}); });
-    message::on<wire::Uploaded>(packet, [&](const auto& m) { attempt_->tell_all(message::Uploaded{m.checkpoint}); });
+    message::on<wire::JobEpoch>(packet, [&](const auto& m) { token_ = {m.job, m.epoch}; });
+    message::on<wire::Uploaded>(packet,
+                                [&](const auto& m) { attempt_->tell_all(message::Uploaded{.checkpoint = m.checkpoint, .token = token_}); });
     message::on<wire::ReportWorker>(packet, [&](const auto&) { on_report(); });
     message::on<wire::GiveUp>(packet, [&](const auto& m) { on_give_up(m); });
     on_node_answer(packet);
@@ -557,6 +560,7 @@ class Worker {
   CheckpointId newest_checkpoint_ = 0;   // that it was told to take; before the first, that it continues from
   CheckpointId last_checkpoint_ = 0;     // that the job is to end with
   CheckpointId stops_at_ = 0;            // the same, if the job has not finished
+  FencingToken token_;
   ProcessingTime began_ = steady_now();
   bool shadow_ = false;
   bool backfills_ = false;

@@ -8,6 +8,7 @@
 #include <weir/dataflow/buffer_limits.hpp>
 #include <weir/dataflow/change_report.hpp>
 #include <weir/dataflow/checkpoint_request.hpp>
+#include <weir/dataflow/fencing_token.hpp>
 #include <weir/dataflow/ingest_target.hpp>
 #include <weir/dataflow/job_completion.hpp>
 #include <weir/dataflow/late_publishing.hpp>
@@ -29,6 +30,7 @@ class Task::Context final : public OperatorContext,
                             public LatePublishing,
                             public JobCompletion,
                             public UploadedCheckpoints,
+                            public FencedJob,
                             public IngestHost,
                             public CheckpointRequests,
                             public ChangeReports,
@@ -106,6 +108,10 @@ class Task::Context final : public OperatorContext,
   bool flushes() const override { return task_.options_.flushes; }
   void postpone_flush() override {
     if (flushes()) task_.transactions_->flush_postponed = true;
+  }
+  FencingToken fencing_token() const override {
+    const auto* environment = dynamic_cast<const FencedJob*>(&task_.environment_);
+    return environment != nullptr ? environment->fencing_token() : FencingToken();
   }
   void still_publishing() override {
     if (auto* environment = dynamic_cast<LatePublishing*>(&task_.environment_)) environment->still_publishing();

@@ -6,6 +6,7 @@
 #include <weir/wire/control.hpp>
 #include <weir/wire/copy_messages.hpp>
 #include <weir/wire/history_messages.hpp>
+#include <weir/wire/job_epoch.hpp>
 #include <weir/wire/list_messages.hpp>
 #include <weir/wire/machine_figures.hpp>
 #include <weir/wire/packet_piece.hpp>
@@ -24,7 +25,7 @@ bool is_one_of(std::string_view kind) {
 
 bool is_for_worker(std::string_view kind) {
   return is_one_of<Deploy, Open, Steer, Go, StopsAt, Trigger, TriggerWithLists, CutComplete, Complete, GiveUp, Follow, Release, Retire,
-                   Uploaded>(kind);
+                   JobEpoch, Uploaded>(kind);
 }
 
 bool is_for_leader(std::string_view kind) {
