@@ -237,6 +237,40 @@ class Expiry(FormatTest):
         self.assertEqual(self.stored_files(), self.reachable_files())
         self.assertEqual(list(self.place.glob("metadata/expired/*")), [])
 
+    def test_a_queued_path_that_is_used_again_is_not_deleted(self):
+        self.append(1)
+        self.configure({AGE: "0", COUNT: "1", DELAY: "3600000"})
+        (self.folder / "link").symlink_to(self.place)
+        names = ["tagged", "linked", "corrected", "unused"]
+        for name in names:
+            self.write(self.place / name, {"id": [2]})
+        self.open().add_files([str(self.place / name) for name in names])
+        self.open().delete("id = 2")
+        self.append(3)
+        self.open().add_files([str(self.place / "tagged")])
+        self.open().manage_snapshots().create_tag(self.open().current_snapshot().snapshot_id, "kept").commit()
+        self.open().delete("id = 2")
+        self.open().add_files([str(self.folder / "link/linked")])
+        self.write(self.place / "corrected", {"id": [5]})
+        self.configure({DELAY: "0"})
+        self.append(4)
+        self.assertEqual([name for name in names if not (self.place / name).exists()], ["unused"])
+        self.assertEqual(self.ids(), [1, 2, 3, 4])
+
+    def test_metadata_that_is_set_back_keeps_its_queued_files(self):
+        for has_horizon in (True, False):
+            self.setUp()
+            self.append(1, 2, 3, 4, more=f", '{COUNT}' = '100', '{DELAY}' = '0'")
+            older = self.metadata_file().read_text()
+            self.configure({AGE: "0", COUNT: "1", DELAY: "3600000"})
+            self.sql(self.table() + "INSERT OVERWRITE copied VALUES (5, 0); INSERT INTO copied VALUES (6, 0);")
+            for record in [] if has_horizon else list(self.place.glob("metadata/expired/*")):  # as Weir 0.21 names them
+                record.rename(record.with_stem(record.name.partition("_")[0]))
+            self.metadata_file().write_text(older)
+            self.append(7)
+            self.assertEqual((self.ids(), self.reachable_files() - self.stored_files()), ([1, 2, 3, 4, 7], set()))
+            self.assertEqual(list(self.place.glob("metadata/expired/*")), [])
+
     def test_references_have_their_own_retention(self):
         self.append(1, 2, 3, 4, 5)
         ids = [snapshot.snapshot_id for snapshot in self.open().snapshots()]

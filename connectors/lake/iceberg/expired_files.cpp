@@ -2,13 +2,10 @@
 
 #include <algorithm>
 
-#include <weir/base/parse_whole.hpp>
 #include <weir/lake/iceberg_metadata_library.hpp>
 
 namespace weir::lake::iceberg {
 namespace {
-
-constexpr std::size_t kPathsPerRecord = 500;  // also about the most deletions after one commit
 
 /// Keys are normalized, since writers spell a path in several ways.
 using ManifestsByPath = std::map<std::string, Manifest>;
@@ -46,12 +43,6 @@ std::set<std::string> files_named_in(const Metadata& table, const std::vector<co
   return paths;
 }
 
-bool belongs_to(const Metadata& table, const std::string& path) {
-  const std::array folders{table.location, table.property("write.data.path"), table.property("write.metadata.path")};
-  const auto contains = [&](const std::string& folder) { return !folder.empty() && path.starts_with(normalized_location(folder) + "/"); };
-  return path.find("/../") == std::string::npos && std::ranges::any_of(folders, contains);
-}
-
 }  // namespace
 
 std::set<std::string> unreachable_files(TableFolder& folder, const Metadata& before, const Metadata& after,
@@ -86,33 +77,26 @@ std::set<std::string> unreachable_files(TableFolder& folder, const Metadata& bef
   return unused;
 }
 
-void DeletionQueue::add(TableFolder& folder, const Metadata& table, const std::set<std::string>& paths) {
-  for (auto next = paths.begin(); next != paths.end();) {
-    Json record = Json::array();
-    while (next != paths.end() && record.size() < kPathsPerRecord) record.push_back(*next++);
-    const std::string name = std::to_string(now_ms()) + "-" + random_uuid() + ".json";
-    folder.replace(table.metadata_url("expired/" + name), record.dump());
-    records_.insert(name);
+// Only file names are compared, since an import can reach a folder by any path. A coincidence merely leaves an orphan file.
+std::vector<std::string> still_unreachable(TableFolder& folder, const Metadata& table, std::vector<std::string> paths,
+                                           std::int64_t horizon_ms) {
+  // The snapshots up to the horizon are all read, because they may be back after a rollback of the catalog. So is the head.
+  std::vector<const Snapshot*> later = table.ancestry(table.head());
+  std::erase_if(later, [&](const Snapshot* snapshot) { return snapshot->time_ms <= horizon_ms || snapshot->id == table.head(); });
+  const auto checked = snapshots_to_check(table, later);
+  const std::string metadata = normalized_location(table.metadata_url("")) + "/";
+  const bool has_data =
+      std::ranges::any_of(paths, [&](const std::string& path) { return !path.starts_with(metadata) || !path.ends_with(".avro"); });
+  std::set<std::string> unused;
+  for (const std::string& path : paths) unused.insert(file_name_of(path));
+  for (const std::string& path : files_named_in(table, checked)) unused.erase(file_name_of(path));
+  for (const auto& [path, manifest] : manifests_of(folder, table, checked)) {
+    unused.erase(file_name_of(path));
+    if (!has_data) continue;
+    for (const ManifestEntry& entry : read_live_entries(folder, table, manifest)) unused.erase(file_name_of(entry.file.path));
   }
-}
-
-void DeletionQueue::delete_due(TableFolder& folder, const Metadata& table, std::int64_t delay_ms) {
-  if (!std::exchange(has_listed_, true)) {
-    for (const std::string& name : folder.list(table.metadata_url("expired"), "")) records_.insert(name);
-  }
-  for (std::size_t deleted = 0; deleted < kPathsPerRecord && !records_.empty(); ++deleted) {
-    const std::string name = *records_.begin();
-    const auto time_ms = parse_whole<std::int64_t>(name.substr(0, name.find('-')));
-    if (time_ms && now_ms() - *time_ms < delay_ms) return;
-    records_.erase(name);  // after a failure, the next job tries again
-    if (!time_ms) continue;
-    const std::string record = table.metadata_url("expired/" + name);
-    for (const Json& path : Json::parse(folder.read(record).value_or("[]"))) {
-      if (belongs_to(table, path)) folder.remove(path);
-      ++deleted;
-    }
-    folder.remove(record);
-  }
+  std::erase_if(paths, [&](const std::string& path) { return !unused.contains(file_name_of(path)); });
+  return paths;
 }
 
 }  // namespace weir::lake::iceberg

@@ -1,7 +1,4 @@
-// Deletes the files that only expired snapshots used. Queries and maintenance of other engines may still be reading them, so they are
-// first recorded in the table's metadata folder, and deleted after a delay by whichever job then writes the table. One thread.
-//
-//   "expired/" time_ms "-" uuid ".json"        an array of paths
+// Finds the files that only expired snapshots used.
 #pragma once
 
 #include <set>
@@ -14,15 +11,10 @@ namespace weir::lake::iceberg {
 std::set<std::string> unreachable_files(TableFolder& folder, const Metadata& before, const Metadata& after,
                                         std::span<const VersionId> expired);
 
-class DeletionQueue {
- public:
-  void add(TableFolder& folder, const Metadata& table, const std::set<std::string>& paths);
-  /// Does a bounded amount of work. Files outside the table's folders are left alone.
-  void delete_due(TableFolder& folder, const Metadata& table, std::int64_t delay_ms);
+/// Checks such files again, against a later version of the table. No snapshot that used them was newer than `horizon_ms`.
+std::vector<std::string> still_unreachable(TableFolder& folder, const Metadata& table, std::vector<std::string> paths,
+                                           std::int64_t horizon_ms);
 
- private:
-  bool has_listed_ = false;
-  std::set<std::string> records_;  // their names, oldest first
-};
+inline std::string file_name_of(const std::string& path) { return path.substr(path.rfind('/') + 1); }
 
 }  // namespace weir::lake::iceberg

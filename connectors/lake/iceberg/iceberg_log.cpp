@@ -5,7 +5,7 @@
 #include <weir/base/parse_whole.hpp>
 #include <weir/lake/commit_attempts_library.hpp>
 #include <weir/lake/contention_monitor.hpp>
-#include <weir/lake/expired_files.hpp>
+#include <weir/lake/deletion_queue.hpp>
 #include <weir/lake/file_removal.hpp>
 #include <weir/lake/snapshot_expiry_library.hpp>
 #include <weir/lake/snapshot_writer_library.hpp>
@@ -197,8 +197,9 @@ class IcebergLog final : public TableLog {
   /// The commit has succeeded, so a failure here only leaves orphan files.
   void clean_up(std::span<const VersionId> expired) try {
     reporting_invalid_metadata([&] {
-      if (!expired.empty()) deletions_.add(folder(), *table_, unreachable_files(folder(), *table_, *committed_, expired));
-      if (const auto current = retention_of(*committed_)) deletions_.delete_due(folder(), *committed_, current->delete_delay_ms);
+      if (!expired.empty()) deletions_.add(folder(), *table_, *committed_, expired);
+      if (const auto current = retention_of(*committed_))
+        deletions_.delete_until(folder(), *committed_, now_ms() - current->delete_delay_ms);
     });
   } catch (const MissingFile&) {
     return;  // another engine is expiring the same snapshots
