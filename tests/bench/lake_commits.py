@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """The cost of a commit to a lake table after 100 commits and after 10,000. A job receives one row for each commit.
 
-Commits follow each other without a pause, so an Iceberg table with the default retention keeps all snapshots. A `bounded` table keeps 100,
-as a default table does at a checkpoint interval of 10 s. Costs are those of the committer's thread. `floor_ms` is the processor time of a
+Commits follow each other without a pause. An Iceberg table keeps all snapshots by default, and a `bounded` table keeps
+100. Costs are those of the committer's thread. `floor_ms` is the processor time of a
 loop that only moves as many bytes as the metadata file has: to a file for a Hadoop catalog, and from a socket for a REST catalog.
 
 The REST server's own cost grows with the snapshots. The history of its default tables is therefore written through a Hadoop catalog, and

@@ -208,6 +208,10 @@ class Snapshots(FormatTest):
 
 
 class Expiry(FormatTest):
+    def test_a_new_table_asks_for_no_expiry(self):
+        self.append(1)
+        self.assertEqual([key for key in self.open().properties if "expire" in key], [])
+
     def test_nothing_expires_unless_the_properties_say_so(self):
         self.create(pa.table({"id": [0], "k": [0]}))
         metadata = json.loads(self.metadata_file().read_text())

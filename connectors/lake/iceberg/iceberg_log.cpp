@@ -261,8 +261,6 @@ std::unique_ptr<TableLog> iceberg_log(std::string name, std::unique_ptr<IcebergT
 }
 
 Properties with_iceberg_defaults(Properties given) {
-  if (given.try_emplace(iceberg::kMaxSnapshotAge, std::to_string(iceberg::kOwnSnapshotAgeMs)).second)
-    given.try_emplace(iceberg::kMinSnapshots, std::to_string(iceberg::kOwnMinSnapshots));
   // By default, Spark gives up after losing five races against the job's commits.
   given.insert({{"format-version", "2"}, {"commit.retry.num-retries", "100"}, {"commit.retry.max-wait-ms", "1000"}});
   return given;

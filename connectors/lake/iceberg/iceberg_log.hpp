@@ -13,7 +13,7 @@ class IcebergTableHandle;
 /// For tables that share the connection to their catalog. `name` is for messages.
 std::unique_ptr<TableLog> iceberg_log(std::string name, std::unique_ptr<IcebergTableHandle> handle);
 
-/// Adds the defaults of a table that Weir creates: the retention of snapshots, and enough retries for other engines to commit beside a job.
+/// Adds the defaults of a table that Weir creates: its format version, and enough retries for other engines to commit beside a job.
 Properties with_iceberg_defaults(Properties given);
 
 }  // namespace weir::lake

@@ -13,6 +13,7 @@ namespace {
 constexpr const char* kMaxReferenceAge = "history.expire.max-ref-age-ms";
 constexpr const char* kDeleteDelay = "weir.expire.delete-delay-ms";
 constexpr const char* kLegacySnapshots = "weir.max-snapshots";         // of tables that Weir 0.19 created
+constexpr std::int64_t kLegacySnapshotAgeMs = 900'000;                 // 15 minutes
 constexpr std::int64_t kStandardSnapshotAgeMs = 5 * civil::kMsPerDay;  // Iceberg's default
 constexpr std::size_t kMaxExpiryBatch = 200;                           // bounds the work of one commit
 
@@ -75,7 +76,7 @@ std::optional<Retention> retention_of(const Metadata& table) {
   if (!age && !count) {
     count = number_property(table.properties, kLegacySnapshots, 0);
     if (count == 0) return std::nullopt;
-    age = kOwnSnapshotAgeMs;
+    age = kLegacySnapshotAgeMs;
   }
   const std::int64_t age_ms = age.value_or(kStandardSnapshotAgeMs);
   return Retention{.max_snapshot_age_ms = age_ms,

@@ -8,11 +8,6 @@ namespace weir::lake::iceberg {
 inline constexpr const char* kMaxSnapshotAge = "history.expire.max-snapshot-age-ms";
 inline constexpr const char* kMinSnapshots = "history.expire.min-snapshots-to-keep";
 
-/// The retention of a table that Weir creates. At the default checkpoint interval of 10 s, the age covers fewer snapshots than the count, so
-/// the metadata stops growing after 100 commits.
-inline constexpr std::int64_t kOwnSnapshotAgeMs = 15 * 60 * 1000;
-inline constexpr std::int64_t kOwnMinSnapshots = 100;
-
 struct Retention {
   std::int64_t max_snapshot_age_ms = 0;
   std::int64_t min_snapshots = 1;
