@@ -229,6 +229,13 @@ class Expiry(FormatTest):
         self.configure({AGE: "5 days"})
         self.fails(self.insert(1), f"'{AGE}' must be a non-negative integer")
 
+    def test_the_options_of_any_sink_extend_the_retention_but_never_shorten_it(self):
+        self.append(1, 2, more=f", '{AGE}' = '0', '{COUNT}' = '2'")
+        for key, value, snapshots in [("gc.enabled", "false", 3), (AGE, "604800000", 4), (COUNT, "3", 3), (COUNT, "1", 2)]:
+            printed = self.sql(self.insert(3) + f"INSERT INTO copied /*+ OPTIONS('{key}' = '{value}') */ VALUES (4, 0);")
+            self.assertIn(f"'{key}' does not alter the existing table", printed)
+            self.assertEqual(len(self.open().snapshots()), snapshots, key)
+
     def test_a_later_job_deletes_the_files_after_the_delay(self):
         self.append(1)
         self.configure({AGE: "0", COUNT: "1", DELAY: "3600000"})

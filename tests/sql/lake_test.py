@@ -250,6 +250,15 @@ class Delta(Appending, OfDelta):
         self.open().alter.add_constraint({"positive": "id > 0"})
         self.fails(self.insert(2), "it uses delta.constraints.positive")
 
+    def test_the_options_of_a_sink_forbid_deletions(self):
+        self.sql(self.insert(1))
+        self.configure({"delta.checkpointInterval": "1", "delta.logRetentionDuration": "interval 0 seconds"})
+        first = min(self.place.glob("_delta_log/*.json"))
+        for more in (", 'delta.enableExpiredLogCleanup' = 'false'", ", 'delta.logRetentionDuration' = 'interval 1 day'", ""):
+            self.sql(self.insert(2, more=more))
+            self.assertEqual(first.exists(), bool(more))
+        self.fails(self.table(more=", 'delta.appendOnly' = 'true'") + "INSERT OVERWRITE copied VALUES (3, 0);", "cannot be overwritten")
+
 
 class Iceberg(Appending, OfIceberg):
     remedy = "declare a PRIMARY KEY"

@@ -3,7 +3,9 @@
 #include <algorithm>
 
 #include <weir/base/operator_warning.hpp>
+#include <weir/encoding/ascii.hpp>
 #include <weir/lake/delta_replay_library.hpp>
+#include <weir/lake/delta_values.hpp>
 #include <weir/objects/http_client.hpp>
 
 namespace weir::lake::delta {
@@ -71,7 +73,8 @@ bool is_checkpoint_due(const TableState& table, std::int64_t version, Checkpoint
 
 class DeltaLog final : public TableLog {
  public:
-  explicit DeltaLog(std::unique_ptr<TableFolder> folder) : folder_(std::move(folder)), tail_(*folder_) {}
+  DeltaLog(std::unique_ptr<TableFolder> folder, DeclaredProperties declared)
+      : folder_(std::move(folder)), declared_(std::move(declared)), tail_(*folder_) {}
 
   const TableDescription* refresh() override {
     return checking_json([&]() -> const TableDescription* {
@@ -134,6 +137,15 @@ class DeltaLog final : public TableLog {
 
   const TableState& table() const { return tail_.state(); }
 
+  /// The values that the job's sinks give a property, in lowercase.
+  std::set<std::string> declared(const std::string& key) const {
+    std::set<std::string> values;
+    for (const Properties& sink : declared_) {
+      if (sink.contains(key)) values.insert(ascii::lowercase(sink.at(key)));
+    }
+    return values;
+  }
+
   std::string info_line(const TableState& parent, Json info) {
     info.emplace("timestamp", now_ms());
     info.emplace("operationParameters", Json::object());
@@ -182,7 +194,7 @@ class DeltaLog final : public TableLog {
   }
 
   std::string overwrite_lines(const std::vector<std::vector<Scalar>>& partitions) {
-    if (table().is_enabled("delta.appendOnly"))
+    if (table().is_enabled("delta.appendOnly") || declared("delta.appendOnly").contains("true"))
       throw PermanentFailure("it cannot be overwritten, because its property delta.appendOnly is true");
     const std::vector<TableField> columns = partition_columns(table(), description_->schema);
     std::set<std::string> texts;  // in which an empty string equals NULL
@@ -237,12 +249,20 @@ class DeltaLog final : public TableLog {
     constexpr std::int64_t kDeletionsPerCommit = 4;     // catches up with a backlog without stalling the sink
     constexpr std::int64_t kMinDeletions = 400;
     if (table().property("delta.enableExpiredLogCleanup") == "false" || supports(table(), "checkpointProtection")) return;
-    const std::int64_t retention_ms = table().interval_ms("delta.logRetentionDuration", "30 days");
+    if (declared("delta.enableExpiredLogCleanup").contains("false")) return;
+    std::int64_t retention_ms = table().interval_ms("delta.logRetentionDuration", "30 days");
+    for (const std::string& text : declared("delta.logRetentionDuration")) {
+      const auto wanted_ms = parse_interval_ms(text);
+      if (!wanted_ms)
+        throw PermanentFailure("'delta.logRetentionDuration' must be an interval such as 'interval 7 days', but is '" + text + "'");
+      retention_ms = std::max(retention_ms, *wanted_ms);
+    }
     if (now_ms() < cleaned_ms_ + retention_ms / kListingsPerRetention) return;
     if (clean_log(*folder_, now_ms() - retention_ms, std::max(kMinDeletions, kDeletionsPerCommit * new_commits))) cleaned_ms_ = now_ms();
   }
 
   const std::unique_ptr<TableFolder> folder_;
+  const DeclaredProperties declared_;
   LogTail tail_;
   std::optional<TableDescription> description_;
   Removal removal_;
@@ -252,6 +272,6 @@ class DeltaLog final : public TableLog {
 }  // namespace
 }  // namespace weir::lake::delta
 
-std::unique_ptr<weir::lake::TableLog> weir::lake::delta_log(std::unique_ptr<TableFolder> folder) {
-  return std::make_unique<delta::DeltaLog>(std::move(folder));
+std::unique_ptr<weir::lake::TableLog> weir::lake::delta_log(std::unique_ptr<TableFolder> folder, DeclaredProperties declared) {
+  return std::make_unique<delta::DeltaLog>(std::move(folder), std::move(declared));
 }

@@ -5,6 +5,6 @@
 
 namespace weir::lake {
 
-std::unique_ptr<TableLog> delta_log(std::unique_ptr<TableFolder> folder);
+std::unique_ptr<TableLog> delta_log(std::unique_ptr<TableFolder> folder, DeclaredProperties declared = {});
 
 }  // namespace weir::lake

@@ -30,7 +30,8 @@ void require_writable_spec(const Metadata& table) {
 
 class IcebergLog final : public TableLog {
  public:
-  IcebergLog(std::string name, std::unique_ptr<IcebergTableHandle> handle) : name_(std::move(name)), handle_(std::move(handle)) {}
+  IcebergLog(std::string name, std::unique_ptr<IcebergTableHandle> handle, DeclaredProperties declared)
+      : name_(std::move(name)), handle_(std::move(handle)), declared_(std::move(declared)) {}
 
   const TableDescription* refresh() override {
     return reporting_invalid_metadata([&]() -> const TableDescription* {
@@ -40,7 +41,7 @@ class IcebergLog final : public TableLog {
       if (!table_ || table_->file != file) {
         Metadata table = committed_ && committed_->file == file ? *committed_ : Metadata(file);
         require_writable_spec(table);
-        retention_ = retention_of(table);
+        retention_ = retention_of(table, declared_);
         description_ = describe_table(table);
         table_ = std::move(table);
         writer_.reset();
@@ -198,7 +199,7 @@ class IcebergLog final : public TableLog {
   void clean_up(std::span<const VersionId> expired) try {
     reporting_invalid_metadata([&] {
       if (!expired.empty()) deletions_.add(folder(), *table_, *committed_, expired);
-      if (const auto current = retention_of(*committed_))
+      if (const auto current = retention_of(*committed_, declared_))
         deletions_.delete_until(folder(), *committed_, now_ms() - current->delete_delay_ms);
     });
   } catch (const MissingFile&) {
@@ -209,6 +210,7 @@ class IcebergLog final : public TableLog {
 
   const std::string name_;
   const std::unique_ptr<IcebergTableHandle> handle_;
+  const DeclaredProperties declared_;
   std::optional<Metadata> table_;
   Freshness freshness_ = Freshness::Stale;
   TableDescription description_;
@@ -252,12 +254,12 @@ TableDescription describe_table(const Metadata& table) {
 
 }  // namespace iceberg
 
-std::unique_ptr<TableLog> iceberg_log(const LakeAddress& address, const StopSignal& stop) {
-  return iceberg_log(address.text(), open_iceberg_table(address, stop));
+std::unique_ptr<TableLog> iceberg_log(const LakeAddress& address, const StopSignal& stop, DeclaredProperties declared) {
+  return iceberg_log(address.text(), open_iceberg_table(address, stop), std::move(declared));
 }
 
-std::unique_ptr<TableLog> iceberg_log(std::string name, std::unique_ptr<IcebergTableHandle> handle) {
-  return std::make_unique<iceberg::IcebergLog>(std::move(name), std::move(handle));
+std::unique_ptr<TableLog> iceberg_log(std::string name, std::unique_ptr<IcebergTableHandle> handle, DeclaredProperties declared) {
+  return std::make_unique<iceberg::IcebergLog>(std::move(name), std::move(handle), std::move(declared));
 }
 
 Properties with_iceberg_defaults(Properties given) {

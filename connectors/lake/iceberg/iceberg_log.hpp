@@ -7,11 +7,11 @@
 namespace weir::lake {
 
 /// Sends nothing yet. The signal must outlive the log.
-std::unique_ptr<TableLog> iceberg_log(const LakeAddress& address, const StopSignal& stop);
+std::unique_ptr<TableLog> iceberg_log(const LakeAddress& address, const StopSignal& stop, DeclaredProperties declared = {});
 
 class IcebergTableHandle;
 /// For tables that share the connection to their catalog. `name` is for messages.
-std::unique_ptr<TableLog> iceberg_log(std::string name, std::unique_ptr<IcebergTableHandle> handle);
+std::unique_ptr<TableLog> iceberg_log(std::string name, std::unique_ptr<IcebergTableHandle> handle, DeclaredProperties declared = {});
 
 /// Adds the defaults of a table that Weir creates: its format version, and enough retries for other engines to commit beside a job.
 Properties with_iceberg_defaults(Properties given);

@@ -6,6 +6,7 @@
 #include <weir/base/civil_date.hpp>
 #include <weir/base/mapped.hpp>
 #include <weir/base/parse_whole.hpp>
+#include <weir/encoding/ascii.hpp>
 
 namespace weir::lake::iceberg {
 namespace {
@@ -69,8 +70,16 @@ void require_valid_retention(const Properties& properties) {
   for (const char* key : {kMaxSnapshotAge, kMinSnapshots, kMaxReferenceAge, kDeleteDelay}) retention_number(properties, key);
 }
 
-std::optional<Retention> retention_of(const Metadata& table) {
-  if (table.disables("gc.enabled")) return std::nullopt;
+std::optional<Retention> retention_of(const Metadata& table, const DeclaredProperties& declared) {
+  const auto forbids = [](const Properties& sink) {
+    return sink.contains("gc.enabled") && ascii::lowercase(sink.at("gc.enabled")) != "true";
+  };
+  const auto extended = [&](const char* key, std::int64_t fallback) {
+    std::int64_t number = retention_number(table.properties, key).value_or(fallback);
+    for (const Properties& sink : declared) number = std::max(number, retention_number(sink, key).value_or(0));
+    return number;
+  };
+  if (table.disables("gc.enabled") || std::ranges::any_of(declared, forbids)) return std::nullopt;
   auto age = retention_number(table.properties, kMaxSnapshotAge);
   auto count = retention_number(table.properties, kMinSnapshots);
   if (!age && !count) {
@@ -78,11 +87,11 @@ std::optional<Retention> retention_of(const Metadata& table) {
     if (count == 0) return std::nullopt;
     age = kLegacySnapshotAgeMs;
   }
-  const std::int64_t age_ms = age.value_or(kStandardSnapshotAgeMs);
+  const std::int64_t age_ms = extended(kMaxSnapshotAge, age.value_or(kStandardSnapshotAgeMs));
   return Retention{.max_snapshot_age_ms = age_ms,
-                   .min_snapshots = count.value_or(1),
-                   .max_reference_age_ms = retention_number(table.properties, kMaxReferenceAge).value_or(INT64_MAX),
-                   .delete_delay_ms = retention_number(table.properties, kDeleteDelay).value_or(std::min(age_ms, civil::kMsPerHour))};
+                   .min_snapshots = extended(kMinSnapshots, count.value_or(1)),
+                   .max_reference_age_ms = extended(kMaxReferenceAge, INT64_MAX),
+                   .delete_delay_ms = extended(kDeleteDelay, std::min(age_ms, civil::kMsPerHour))};
 }
 
 std::vector<VersionId> expire_snapshots(const Metadata& table, const Retention& retention, CommitRequest& request) {

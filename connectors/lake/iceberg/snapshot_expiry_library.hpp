@@ -17,8 +17,8 @@ struct Retention {
 
 /// Throws PermanentFailure if a property of the retention is not a number.
 void require_valid_retention(const Properties& properties);
-/// Empty if the table does not ask for expiry, or forbids it.
-std::optional<Retention> retention_of(const Metadata& table);
+/// Empty if the table does not ask for expiry, or if it or a sink forbids it.
+std::optional<Retention> retention_of(const Metadata& table, const DeclaredProperties& declared);
 
 /// Adds the removals that are due to a request, and returns the removed snapshots. `table` includes the request's new snapshots.
 std::vector<VersionId> expire_snapshots(const Metadata& table, const Retention& retention, CommitRequest& request);

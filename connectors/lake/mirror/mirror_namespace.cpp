@@ -48,7 +48,8 @@ MirrorTable& MirrorNamespace::table(const std::string& name) {
   SinkOptions sink{.format = LakeFormat::Iceberg, .address = iceberg_address(options_.catalog, {options_.database, name})};
   sink.properties = options_.table_properties;
   sink.compaction = options_.compaction;
-  return tables_.try_emplace(name, sink, iceberg_log(sink.address.text(), catalog_->table(sink.address.name)), stop_).first->second;
+  return tables_.try_emplace(name, sink, iceberg_log(sink.address.text(), catalog_->table(sink.address.name), sink.declared()), stop_)
+      .first->second;
 }
 
 TableChanges& MirrorNamespace::changes(const std::string& name) {

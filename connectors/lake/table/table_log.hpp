@@ -16,6 +16,9 @@ namespace weir::lake {
 
 using Properties = std::map<std::string, std::string>;
 
+/// The properties that each of a job's sinks declares for one table. They can make the job retain more than the table asks for, but never less.
+using DeclaredProperties = std::vector<Properties>;
+
 /// Numbers by name, which change atomically with a commit and outlive its snapshot. They make commits idempotent; see commit_markers.hpp.
 /// Iceberg stores one as the property "weir.lane.NAME", and Delta as the `txn` action "weir-NAME".
 using Markers = std::map<std::string, std::int64_t>;

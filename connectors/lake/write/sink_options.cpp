@@ -1,5 +1,8 @@
 #include <weir/lake/sink_options.hpp>
 
+#include <algorithm>
+
+#include <weir/base/operator_warning.hpp>
 #include <weir/encoding/ascii.hpp>
 #include <weir/lake/delta_log.hpp>
 #include <weir/lake/file_layout.hpp>
@@ -13,7 +16,26 @@ void SinkOptions::set_target_bytes(std::uint64_t bytes) {
 }
 
 std::unique_ptr<TableLog> SinkOptions::open(const StopSignal& stop) const {
-  return format == LakeFormat::Delta ? delta_log(open_table_folder(address, stop)) : iceberg_log(address, stop);
+  return format == LakeFormat::Delta ? delta_log(open_table_folder(address, stop), declared()) : iceberg_log(address, stop, declared());
+}
+
+void SinkOptions::report_other_retention(TableLog& log) const {
+  constexpr std::array kApplied{"gc.enabled", "history.expire.", "weir.expire.", "delta.logRetentionDuration",
+                                "delta.enableExpiredLogCleanup"};
+  constexpr std::array kIgnored{"write.metadata.delete-after-commit.", "write.metadata.previous-versions-max", "weir.metadata.",
+                                "delta.deletedFileRetentionDuration"};
+  const TableDescription* table = nullptr;
+  for (const auto& property : properties) {
+    const std::string& key = property.first;
+    const auto matches = [&](const char* prefix) { return key.starts_with(prefix); };
+    const bool is_applied = std::ranges::any_of(kApplied, matches);
+    if (!is_applied && std::ranges::none_of(kIgnored, matches)) continue;
+    if (table == nullptr) table = log.refresh();
+    if (keyword_property(table->properties, key) == ascii::lowercase(property.second)) continue;
+    warn(address.text(), "the option '" + key + "' does not alter the existing table, and " +
+                             (is_applied ? "only applies where it makes this job retain more" : "has no effect") +
+                             "; set the table's property with ALTER TABLE");
+  }
 }
 
 std::unique_ptr<Compactor> SinkOptions::start_compactor() const {

@@ -34,7 +34,12 @@ struct SinkOptions {
   bool overwrites = false;
   std::map<std::string, Scalar> static_partition = {};
   std::optional<CompactionOptions> compaction = {};
+  /// Of a committer: the `properties` of all sinks that share it.
+  DeclaredProperties shared_properties = {};
 
+  DeclaredProperties declared() const { return shared_properties.empty() ? DeclaredProperties(1, properties) : shared_properties; }
+  /// Warns of each retention among the `properties` that the table does not have. The table must exist.
+  void report_other_retention(TableLog& log) const;
   void set_target_bytes(std::uint64_t bytes);
   std::unique_ptr<TableLog> open(const StopSignal& stop) const;
   /// Null without `compaction`.

@@ -24,6 +24,7 @@ SinkOptions committer_options(const std::vector<SinkOptions>& sinks) {
   SinkOptions merged = compacting == sinks.end() ? sinks.front() : *compacting;
   std::set<std::string> choices;
   for (const SinkOptions& sink : sinks) {
+    merged.shared_properties.push_back(sink.properties);
     choices.insert(keyword_property(sink.configured({}).properties, kUnknownCommits));
     merged.evolves_schema &= sink.evolves_schema;  // otherwise each FileSet has the choice of its sink
     if (!sink.compaction) continue;
@@ -114,6 +115,7 @@ class WriterOperator final : public Operator, public RejectingSinkOperator {
     if (writer_->upserts() && sink_.options.primary_key.empty() && context_->parallelism() > 1)
       throw PermanentFailure(
           "parallel upserts must be routed by key; declare its identifier fields as the PRIMARY KEY, or set 'sink.parallelism' = '1'");
+    if (context_->task() == 0) sink_.options.report_other_retention(log);
     commit_legacy_files(log, sink_.options, context_->state());
     uploader_->start(writer_->layout().directory(), std::exchange(*stored_, {}));
   }
