@@ -63,6 +63,20 @@ class InRest(Statements, CatalogTest):
     def options(self):
         return f"'catalog-type' = 'rest', 'uri' = '{rest().url}/', 'rest-page-size' = '2'"
 
+    def test_a_table_with_two_names_keeps_its_files_until_one_is_dropped(self):
+        other = f"{self.database}_trial"
+        self.lake(f"CREATE DATABASE {other}; CREATE TABLE t WITH ('history.expire.max-snapshot-age-ms' = '0') AS SELECT 1 AS n;")
+        table = rest().load(self.database, "t")
+        rest().ask(f"namespaces/{other}/register", {"name": "t", "metadata-location": table["metadata-location"]})
+        [first] = Path(table["metadata"]["location"].removeprefix("file:")).rglob("*.parquet")
+        for name in (f"{other}.t", "t"):
+            self.lake(f"INSERT INTO {name} VALUES (2);")
+            self.assertEqual(self.lake(f"TABLE {name};"), ["+I[1]", "+I[2]"])
+        self.lake(f"DROP TABLE {other}.t;")
+        self.assertEqual(self.lake("TABLE t;"), ["+I[1]", "+I[2]"])
+        self.lake("INSERT OVERWRITE t VALUES (3); INSERT INTO t VALUES (4);")
+        self.assertFalse(first.exists())
+
     def test_pyiceberg_sees_the_definitions(self):
         self.lake(f"""CREATE TABLE t (id INT PRIMARY KEY NOT ENFORCED, r ROW<a INT>, ts TIMESTAMP)
             PARTITIONED BY (hours(ts), truncate(5, id));

@@ -271,7 +271,7 @@ class Expiry(FormatTest):
     def test_metadata_that_is_set_back_keeps_its_queued_files(self):
         for has_horizon in (True, False):
             self.setUp()
-            self.append(1, 2, 3, 4, more=f", '{COUNT}' = '100', '{DELAY}' = '0'")
+            self.append(1, 2, 3, 4, more=f", '{COUNT}' = '100', 'table-properties.{DELAY}' = '0'")
             older = self.metadata_file().read_text()
             self.configure({AGE: "0", COUNT: "1", DELAY: "3600000"})
             self.sql(self.table() + "INSERT OVERWRITE copied VALUES (5, 0); INSERT INTO copied VALUES (6, 0);")
@@ -292,6 +292,15 @@ class Expiry(FormatTest):
         self.append(6)
         self.assertCountEqual(self.open().refs(), ["main", "kept", "audit"])
         self.assertEqual([snapshot.snapshot_id for snapshot in self.open().snapshots()][:-1], [ids[0], ids[2], ids[3]])
+
+    def test_a_folder_that_contains_another_table_is_not_dropped(self):
+        self.sql(self.insert(1))
+        self.sql(self.insert(2).replace("'out'", "'out/lake/copied'"))
+        catalog = "CREATE CATALOG c WITH ('type' = 'iceberg', 'catalog-type' = 'hadoop', 'warehouse' = 'out');"
+        self.assertIn(
+            "contains the table lake/copied/lake/copied", self.completed("sql", stdin=catalog + "DROP TABLE c.lake.copied;").stderr
+        )
+        self.assertEqual(self.ids(), [1])
 
     def test_imported_files_outside_the_table_are_not_deleted(self):
         self.append(1)

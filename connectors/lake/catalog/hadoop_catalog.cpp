@@ -60,14 +60,32 @@ class HadoopCatalog final : public IcebergCatalog {
   void drop_table(const LakeTableName& name) override {
     const std::string metadata = hadoop_folder(name) + "/metadata/";
     const auto versions = hadoop_versions(warehouse_->list_files(metadata, "v"));
+    if (versions.empty()) return;
+    require_only_table(hadoop_folder(name));
     for (const auto& [version, file] : versions) warehouse_->remove(metadata + file.name);
-    if (!versions.empty()) warehouse_->remove_folder(hadoop_folder(name));
+    warehouse_->remove_folder(hadoop_folder(name));
   }
 
   void rename_table(const LakeTableName& /*from*/, const LakeTableName& /*to*/) override { throw PermanentFailure(kHadoopCannotRename); }
 
  private:
   bool is_table(const std::string& folder) { return !hadoop_versions(warehouse_->list_files(folder + "/metadata", "v")).empty(); }
+
+  /// A table's folder is removed as a whole, but it can also be a namespace, or be registered in a REST catalog.
+  void require_only_table(const std::string& folder) {
+    if (std::ranges::any_of(warehouse_->list(folder + "/metadata", "0"),
+                            [](const std::string& file) { return file.ends_with(".metadata.json"); }))
+      throw PermanentFailure("another catalog has committed to its folder; drop the table there, and then remove the folder");
+    require_no_tables_in(folder + "/");
+  }
+
+  void require_no_tables_in(const std::string& parent) {
+    for (const std::string& name : warehouse_->list_folders(parent)) {
+      const std::string inner = parent + name;
+      if (is_table(inner)) throw PermanentFailure("its folder contains the table " + inner + "; drop or move that table first");
+      if (name != "data" && name != "metadata") require_no_tables_in(inner + "/");  // there can be many partitions
+    }
+  }
 
   bool has_files(const std::string& folder) {
     return !warehouse_->list(folder, "").empty() ||

@@ -24,6 +24,12 @@ struct CatalogCommit {
   std::string reason = {};    // otherwise
 };
 
+/// The result of a search for other tables that use the files of a table.
+struct FileSharing {
+  std::int64_t checked_ms = INT64_MAX;  // it covers the tables that existed at this time
+  std::string reason = {};              // a clause that names the other table; empty if there is none
+};
+
 /// One table of a catalog, which need not exist yet.
 class IcebergTableHandle {
  public:
@@ -40,6 +46,8 @@ class IcebergTableHandle {
   virtual CatalogCommit commit(const Json& requirements, const Json& updates) = 0;
   /// Completes a commit whose writer has crashed. Writers call it after load().
   virtual void repair() {}
+  /// Call it after a commit. It tries to cover the time `since_ms`, but limits the rate of its searches.
+  virtual FileSharing file_sharing(std::int64_t /*since_ms*/) { return {}; }
   /// The table's files, with the credentials that the catalog vends, which are renewed. It loads the table if it has to. The reference is
   /// valid as long as the handle.
   virtual TableFolder& folder() = 0;
@@ -60,7 +68,7 @@ class IcebergCatalog {
   virtual std::vector<std::string> tables(const std::string& database) = 0;
   /// Sends nothing yet. The handle shares the catalog's connection, and may outlive the catalog.
   virtual std::unique_ptr<IcebergTableHandle> table(const LakeTableName& name) = 0;
-  /// Deletes the table's files too. Does nothing if it does not exist.
+  /// Deletes the table's files too, unless another table uses them. Does nothing if it does not exist.
   virtual void drop_table(const LakeTableName& name) = 0;
   virtual void rename_table(const LakeTableName& from, const LakeTableName& to) = 0;
 };

@@ -2,8 +2,10 @@
 #include <set>
 
 #include <weir/base/mapped.hpp>
+#include <weir/base/operator_warning.hpp>
 #include <weir/lake/catalog_library.hpp>
 #include <weir/lake/rest_client.hpp>
+#include <weir/lake/rest_registrations.hpp>
 
 namespace weir::lake {
 namespace {
@@ -12,7 +14,7 @@ Json table_identifier(const LakeTableName& name) { return {{"namespace", namespa
 
 class RestCatalog final : public IcebergCatalog {
  public:
-  RestCatalog(const LakeProperties& properties, const StopSignal& stop) : client_(std::make_shared<RestClient>(properties, stop)) {}
+  explicit RestCatalog(std::shared_ptr<RestClient> client) : client_(std::move(client)) {}
 
   std::vector<std::string> namespaces(const std::string& parent) override {
     RestRequest request{.path = "namespaces"};
@@ -47,7 +49,9 @@ class RestCatalog final : public IcebergCatalog {
 
   void drop_table(const LakeTableName& name) override {
     const std::string path = client_->table_path(name);
-    StoreAnswer answer = client_->send({"DELETE", path, {{"purgeRequested", "true"}}});
+    const std::string obstacle = obstacle_to_purge(client_, name);
+    if (!obstacle.empty()) warn(name.text(), "its files are not purged, because " + obstacle);
+    StoreAnswer answer = client_->send({"DELETE", path, {{"purgeRequested", obstacle.empty() ? "true" : "false"}}});
     if (answer.status == 400 || answer.status == 403) answer = client_->send({"DELETE", path});  // purging is a separate privilege
     client_->require(answer, "drop " + name.text(), 404);
   }
@@ -93,7 +97,11 @@ void create_rest_namespace(RestClient& client, const std::string& name, const Pr
 }
 
 std::unique_ptr<IcebergCatalog> rest_catalog(const LakeProperties& properties, const StopSignal& stop) {
-  return std::make_unique<RestCatalog>(properties, stop);
+  return rest_catalog(std::make_shared<RestClient>(properties, stop));
+}
+
+std::unique_ptr<IcebergCatalog> rest_catalog(std::shared_ptr<RestClient> client) {
+  return std::make_unique<RestCatalog>(std::move(client));
 }
 
 }  // namespace weir::lake

@@ -28,6 +28,13 @@ struct RestEndpoint {
 
 class RestClient {
  public:
+  /// The last search of rest_registrations.hpp, which the tables of a session share.
+  struct TableIndex {
+    std::int64_t started_ms = 0;
+    std::int64_t next_search_ms = 0;
+    std::map<std::string, std::vector<LakeTableName>> names = {};  // by UUID
+  };
+
   /// Sends nothing yet. The signal must outlive this object.
   RestClient(const LakeProperties& properties, const StopSignal& stop);
 
@@ -45,6 +52,7 @@ class RestClient {
   std::string error_of(const StoreAnswer& answer, const std::string& purpose) const;
   [[noreturn]] void refuse_response() const;
   const StopSignal& stop() const { return stop_; }
+  TableIndex& table_index() { return table_index_; }
 
  private:
   StoreAnswer send_with_retries(const RestRequest& request);
@@ -58,13 +66,16 @@ class RestClient {
   RestAuthenticator authenticator_;
   bool is_configured_ = false;
   std::vector<std::string> endpoints_;
+  TableIndex table_index_;
 };
 
 /// Applies the settings that a server may choose. It has no say in which local files or identities the client uses.
 void override_properties(LakeProperties& properties, const std::map<std::string, std::string>& from_server);
 
+class IcebergCatalog;
 class IcebergTableHandle;
 /// The catalog and its tables own the client.
+std::unique_ptr<IcebergCatalog> rest_catalog(std::shared_ptr<RestClient> client);
 std::unique_ptr<IcebergTableHandle> rest_table(std::shared_ptr<RestClient> client, LakeTableName name);
 /// Also creates missing parents.
 void create_rest_namespace(RestClient& client, const std::string& name, const std::map<std::string, std::string>& properties);

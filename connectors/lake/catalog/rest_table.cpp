@@ -2,6 +2,7 @@
 
 #include <weir/lake/catalog_library.hpp>
 #include <weir/lake/rest_client.hpp>
+#include <weir/lake/rest_registrations.hpp>
 #include <weir/lake/table_storage.hpp>
 
 namespace weir::lake {
@@ -58,6 +59,14 @@ class RestTable final : public IcebergTableHandle, private StorageVendor {
     take_metadata(result);
     tag_ = answer.tag;
     return {CatalogCommit::Outcome::Committed, metadata_};
+  }
+
+  FileSharing file_sharing(std::int64_t since_ms) override {
+    FileSharing sharing = find_other_registration(client_, name_, text_member(metadata_->fields, "table-uuid"), since_ms);
+    // A server that is itself backed by a Hadoop catalog has the hint too.
+    if (sharing.checked_ms >= since_ms && !is_hadoop_version(file_) && folder().has("metadata/version-hint.text"))
+      sharing.reason = "its file metadata/version-hint.text shows that the table also belongs to a Hadoop catalog";
+    return sharing;
   }
 
   TableFolder& folder() override {

@@ -199,13 +199,22 @@ class IcebergLog final : public TableLog {
   void clean_up(std::span<const VersionId> expired) try {
     reporting_invalid_metadata([&] {
       if (!expired.empty()) deletions_.add(folder(), *table_, *committed_, expired);
-      if (const auto current = retention_of(*committed_, declared_))
-        deletions_.delete_until(folder(), *committed_, now_ms() - current->delete_delay_ms);
+      if (const auto current = retention_of(*committed_, declared_)) delete_until(now_ms() - current->delete_delay_ms);
     });
   } catch (const MissingFile&) {
     return;  // another engine is expiring the same snapshots
   } catch (const Failure& failure) {
     if (!std::exchange(has_warned_, true)) warn(name_, std::string("cannot delete the files of expired snapshots: ") + failure.what());
+  }
+
+  /// A table that is registered after a file has expired does not use that file, so one search serves all earlier records.
+  void delete_until(std::int64_t time_ms) {
+    const std::int64_t oldest_ms = deletions_.oldest_ms(folder(), *committed_);
+    if (!deletes_files_ || oldest_ms > time_ms) return;
+    const FileSharing sharing = handle_->file_sharing(oldest_ms);
+    deletes_files_ = sharing.reason.empty();
+    if (deletes_files_) deletions_.delete_until(folder(), *committed_, std::min(time_ms, sharing.checked_ms));
+    else warn(name_, "this job does not delete the files of expired snapshots, because " + sharing.reason);
   }
 
   const std::string name_;
@@ -226,6 +235,7 @@ class IcebergLog final : public TableLog {
   EntryCache entries_;
   DeletionQueue deletions_;
   std::int64_t conflicts_ = 0;  // since the last commit
+  bool deletes_files_ = true;
   bool has_warned_ = false;
   bool has_reported_history_ = false;
 };

@@ -174,6 +174,9 @@ void MirrorNamespace::move(const std::string& from, const std::string& to) {
 }
 
 void MirrorNamespace::drop(const std::string& name) {
+  // The decision rests on a version that may have been loaded long ago.
+  const MetadataPtr current = catalog_->table({options_.database, name})->load();
+  if (current && text_member(current->fields, "table-uuid") != table(name).description().uuid) refuse_foreign_change();
   forget(name);
   catalog_->drop_table({options_.database, name});
 }
