@@ -49,6 +49,11 @@ concept CommittingSink = requires(const S& description) {
   { description.template make_with_committer<T>() } -> std::convertible_to<OperatorFactory>;
 };
 
+/// A sink that adjusts its node and its input once they are in the graph; see connectors/keyed_records.hpp.
+template <class S, class T>
+concept GraphCompletingSink =
+    requires(const S& description, JobGraph& graph) { description.complete_graph(graph, NodeId(), std::type_identity<T>()); };
+
 template <class T>
 class WriteSink : public ContextOperator {
  public:
@@ -103,6 +108,7 @@ NodeId add_sink(const Stream<T>& stream, const std::string& name, const HeldDesc
   if constexpr (RefusingSink<Sink>) graph.nodes[node].starts_task = true;
   if constexpr (TransactionalSink<Sink>) graph.nodes[node].commit_group = sink.get().commit_group();
   stream.feed(node, 0);
+  if constexpr (GraphCompletingSink<Sink, T>) sink.get().complete_graph(graph, node, std::type_identity<T>());
   return node;
 }
 

@@ -20,6 +20,7 @@
 
 #include <weir/connectors/bad_rows.hpp>
 #include <weir/connectors/tcp_socket.hpp>
+#include <weir/dataflow/transaction_context.hpp>
 
 namespace weir {
 
@@ -66,6 +67,9 @@ class Publisher {
 
   /// If this is not null, the session begins and commits the transactions of publish(); see database_session.hpp.
   virtual DatabaseSession* session() { return nullptr; }
+
+  /// Called after connecting. A publisher whose target can have constraints between rows keeps the flag up to date.
+  virtual void report_constraints(const HistoryFlag& needs_history) { *needs_history = false; }
 };
 
 struct PublisherContext {

@@ -111,6 +111,18 @@ bool is_in_commit_group(OperatorContext& context) {
   return task != nullptr && task->commit_group() != nullptr;
 }
 
+/// Until the publisher has seen its target, constraints between rows are assumed.
+ConnectPublisher reporting_constraints(const ConnectPublisher& connect, OperatorContext& context) {
+  auto* task = dynamic_cast<TransactionContext*>(&context);
+  if (task == nullptr) return connect;
+  *task->needs_history() = true;
+  return [connect, needs_history = task->needs_history()](const PublisherContext& connecting) {
+    std::unique_ptr<Publisher> publisher = connect(connecting);
+    publisher->report_constraints(needs_history);
+    return publisher;
+  };
+}
+
 /// Restored held rows must be published together with their successors, but without a DatabaseSession a transaction has only one lane.
 /// They can move to the task's own lane, because no attempt has published them.
 void adopt_held_rows(OutboxOptions& outbox, LanePlace& own, const std::string& layout) {
@@ -186,7 +198,7 @@ void StagedSink::open(OperatorContext& context) {
   LanePlace own{random_lane(), 0, 0};
   for (const LanePlace& end : ends) own.generation = std::max(own.generation, end.generation + 1);
 
-  OutboxOptions outbox{options_.connect, options_.parcel_bytes, own.lane, table.take_restored(), ends};
+  OutboxOptions outbox{reporting_constraints(options_.connect, context), options_.parcel_bytes, own.lane, table.take_restored(), ends};
   for (const LanePlace& held : lane_ends(outbox.restored))
     std::erase_if(outbox.others, [&](const LanePlace& end) { return end.lane == held.lane; });
   std::vector<LanePlace>& published = context.state().list<LanePlace>("published lanes", ChunkKind::Split);

@@ -32,6 +32,8 @@ class RecordStager {
     if (const Address old = address_of(before); old != address) stage_action(rows, {Operation::Delete, old.index, old.id});
   }
 
+  std::string index_of(const void* row) { return address_of(row).index; }
+
  private:
   struct Address {
     std::string index;
@@ -66,6 +68,15 @@ class RecordStager {
 }  // namespace weir::elasticsearch
 
 namespace weir {
+
+RecordTarget SearchIndex::keyed_target(const ValueType& row) const {
+  RecordTarget target{key, changes};
+  if (key.empty() || elasticsearch::IndexPattern(index).placeholders.empty()) return target;
+  target.append_location = [stager = elasticsearch::RecordStager(*this, row)](std::string& bytes, const void* value) mutable {
+    bytes += stager.index_of(value);
+  };
+  return target;
+}
 
 StagingOptions SearchIndex::staging(const ValueType& record, const std::optional<ChangeSides>& sides) const {
   const ValueType& row = sides ? sides->row_type() : record;

@@ -6,6 +6,7 @@
 #pragma once
 
 #include <weir/connectors/change_sides.hpp>
+#include <weir/connectors/keyed_records.hpp>
 #include <weir/elasticsearch/index_publisher.hpp>
 
 namespace weir {
@@ -25,8 +26,14 @@ struct SearchIndex {
   std::size_t buffer_bytes = kStagedBytes;  // per task; see staged_sink.hpp
   BadRowOptions errors = {};                // documents that the server rejects; see refused_rows.hpp
   Notation notation = {};                   // field names, time formats and the time zone; see notation.hpp
+  SinkChanges changes = SinkChanges::Net;   // of a stream of Change<T>
 
   bool emits_rejected() const { return errors.rows == BadRows::Collect; }
+
+  template <class T>
+  void complete_graph(JobGraph& graph, NodeId sink, std::type_identity<Change<T>> /*record*/) const {
+    make_keyed_sink(graph, sink, change_type<T>(), keyed_target(value_type<T>()));
+  }
 
   template <class T>
   std::unique_ptr<SinkWriter<T>> make() const {
@@ -40,6 +47,7 @@ struct SearchIndex {
     return ChangeSides(value_type<Change<T>>());
   }
 
+  RecordTarget keyed_target(const ValueType& row) const;
   StagingOptions staging(const ValueType& record, const std::optional<ChangeSides>& sides) const;
 };
 

@@ -6,6 +6,7 @@
 // A missing table is created with the record's fields. Guarantees and limits: deploy/manual/connectors/lake.md.
 #pragma once
 
+#include <weir/connectors/keyed_records.hpp>
 #include <weir/lake/iceberg_mirror.hpp>
 #include <weir/lake/lake_rows.hpp>
 #include <weir/lake/partitioning.hpp>
@@ -80,10 +81,16 @@ struct LakeTable {
   lake::Properties properties = {};  // of a new table; for an existing table, they override its properties in this job
   bool evolves_schema = false;       // adds the fields that the table lacks, and widens its columns
   std::optional<lake::CompactionOptions> compaction = {};
+  SinkChanges changes = SinkChanges::Net;  // of a stream of Change<T>
 
   template <class T>
   OperatorFactory make_with_committer() const {
     return lake::table_sink_factory(detail::lake_sink(options(), std::type_identity<T>()));
+  }
+
+  template <class T>
+  void complete_graph(JobGraph& graph, NodeId sink, std::type_identity<Change<T>> /*record*/) const {
+    make_keyed_sink(graph, sink, change_type<T>(), {primary_key, changes});
   }
 
   /// For a sink that wraps this one. Each of its tasks commits separately.

@@ -231,6 +231,8 @@ class ChangelogCodec final : public MessageCodec {
 
 }  // namespace
 
+bool is_changelog_codec(const MessageCodec& codec) { return dynamic_cast<const ChangelogCodec*>(&codec) != nullptr; }
+
 SharedCodec debezium_json(ChangelogJsonOptions options) {
   return std::make_shared<ChangelogCodec>(debezium_envelope(), std::move(options));
 }

@@ -26,6 +26,7 @@ struct ChangelogJsonOptions {
 SharedCodec debezium_json(ChangelogJsonOptions options = {});
 SharedCodec canal_json(ChangelogJsonOptions options = {});
 SharedCodec maxwell_json(ChangelogJsonOptions options = {});
+bool is_changelog_codec(const MessageCodec& codec);
 
 /// The encoder of these codecs. A sink that takes changes apart, to find their keys, makes it for the type of the rows.
 class ChangeEncoder : public CodecEncoder {

@@ -14,6 +14,12 @@ namespace weir {
 namespace mysql {
 namespace {
 
+bool refers_to_itself(Connection& server, const TablePath& table) {
+  return server.value("SELECT COUNT(*) FROM information_schema.KEY_COLUMN_USAGE WHERE TABLE_SCHEMA = " + quote_text(table.database) +
+                      " AND TABLE_NAME = " + quote_text(table.table) +
+                      " AND REFERENCED_TABLE_SCHEMA = TABLE_SCHEMA AND REFERENCED_TABLE_NAME = TABLE_NAME") != "0";
+}
+
 class TablePublisher final : public Publisher {
  public:
   TablePublisher(const MySqlServer& server, TableWriting writing, const TablePath& markers, const PublisherContext& context)
@@ -21,8 +27,11 @@ class TablePublisher final : public Publisher {
         sink_(context.sink),
         own_session_(context.session != nullptr ? nullptr : std::make_unique<SinkSession>(server, markers.database, context.stop)),
         session_(own_session_ ? *own_session_ : static_cast<SinkSession&>(*context.session)),
-        markers_(session_.connection(), markers, sink_) {
-    TableWriter(session_.connection(), writing_).try_without_rows();  // before a checkpoint has rows that cannot be written
+        markers_(session_.connection(), markers, sink_),
+        refers_to_itself_(refers_to_itself(session_.connection(), writing_.table)) {
+    TableWriter writer(session_.connection(), writing_);
+    writer.try_without_rows();  // before a checkpoint has rows that cannot be written
+    *needs_history_ = refers_to_itself_ || writer.has_other_unique_indexes();
     if (writing_.rules.is_zone_assumed) check_zone();
     session_.add(*this, writing_.table);
   }
@@ -30,6 +39,7 @@ class TablePublisher final : public Publisher {
   std::uint64_t publish(const Parcel& parcel) override {
     return markers_.publish(parcel, [&] {
       TableWriter writer(session_.connection(), writing_of(parcel));
+      *needs_history_ = refers_to_itself_ || writer.has_other_unique_indexes();
       std::vector<Refusal> refusals = writer.write(parcel);
       for (const std::string& warning : writer.warnings()) {
         if (warned_.insert(warning).second) warn(sink_, warning);
@@ -42,6 +52,10 @@ class TablePublisher final : public Publisher {
   bool has_reached(const std::string& lane, std::uint64_t number) override { return markers_.has_reached(lane, number); }
   std::string peer() const override { return session_.connection().title(); }
   DatabaseSession* session() override { return &session_; }
+  void report_constraints(const HistoryFlag& needs_history) override {
+    *needs_history = needs_history_->load();
+    needs_history_ = needs_history;
+  }
 
  private:
   void check_zone() {
@@ -74,7 +88,9 @@ class TablePublisher final : public Publisher {
   const std::unique_ptr<SinkSession> own_session_;
   SinkSession& session_;
   MarkerTable markers_;
+  const bool refers_to_itself_;
   std::set<std::string> warned_;
+  HistoryFlag needs_history_ = std::make_shared<std::atomic<bool>>();
 };
 
 }  // namespace

@@ -10,6 +10,7 @@
 #pragma once
 
 #include <weir/connectors/change_sides.hpp>
+#include <weir/connectors/keyed_records.hpp>
 #include <weir/connectors/staged_sink.hpp>
 #include <weir/mysql/field_text.hpp>
 #include <weir/mysql/mysql_server.hpp>
@@ -26,10 +27,16 @@ struct MySqlTable {
   std::string markers = "weir_markers";     // created if it is missing; by default in the table's database
   std::size_t buffer_bytes = kStagedBytes;  // of unpublished rows, per task
   BadRowOptions errors = {};                // for rows that the server rejects; see connectors/refused_rows.hpp
+  SinkChanges changes = SinkChanges::Net;   // of a stream of Change<T>
 
   bool emits_rejected() const { return errors.rows == BadRows::Collect; }
   /// Sinks with the same hosts and user can commit in one transaction, also to different databases.
   std::string commit_group() const;
+
+  template <class T>
+  void complete_graph(JobGraph& graph, NodeId sink, std::type_identity<Change<T>> /*record*/) const {
+    make_keyed_sink(graph, sink, change_type<T>(), {key, changes});
+  }
 
   template <class T>
   std::unique_ptr<SinkWriter<T>> make() const {

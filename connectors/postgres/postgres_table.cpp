@@ -45,6 +45,11 @@ class TablePublisher final : public postgres::SessionTable {
   DatabaseSession* session() override { return &session_; }
   const std::string& table() const override { return options_.table; }
 
+  void report_constraints(const HistoryFlag& needs_history) override {
+    needs_history_ = needs_history;
+    check_constraints();
+  }
+
   void begin(Deletes deletes) override {
     deletes_ = deletes;
     writer_.reset();
@@ -86,6 +91,15 @@ class TablePublisher final : public postgres::SessionTable {
 
   postgres::Server address() const { return {options_.connection, options_.password, options_.key_password}; }
 
+  /// Finds unique indexes beside that of the key, exclusion constraints, and foreign keys within the table.
+  void check_constraints() {
+    if (!needs_history_ || options_.key.empty()) return;
+    const std::string table = "to_regclass(" + quote_text(quote_table(options_.table)) + ")";
+    *needs_history_ = server_.value("SELECT (SELECT count(*) <> 1 FROM pg_index WHERE indrelid = " + table +
+                                    " AND (indisunique OR indisexclusion)) OR EXISTS (SELECT FROM pg_constraint WHERE conrelid = " + table +
+                                    " AND confrelid = conrelid)") == "t";
+  }
+
   void require_markers() {
     const std::string purpose = "; to write each row exactly once, the sink records its progress in the table '" + options_.markers + "'. ";
     const std::string other = ", or name another table with .markers";
@@ -116,6 +130,7 @@ class TablePublisher final : public postgres::SessionTable {
     if (writer_ && writer_layout_ == parcel.layout) return *writer_;
     if (writer_) writer_->apply_deletes();
     writer_layout_ = parcel.layout;
+    check_constraints();
     postgres::TableWriting writing = writing_of(parcel);
     writing.temporary = session_.temporary_name();
     writing.defers_deletes = deletes_ == Deletes::Last && !writing.key.empty();
@@ -177,6 +192,7 @@ class TablePublisher final : public postgres::SessionTable {
   const std::string markers_;
   const std::string sink_;
   bool may_delete_notes_ = false;
+  HistoryFlag needs_history_;
   std::vector<Refusal> refusals_;
 
   // Of the current transaction.

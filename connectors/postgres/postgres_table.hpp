@@ -9,6 +9,7 @@
 // (connectors/publisher.hpp). No transaction is prepared or stays open, so a job that stands still holds no locks.
 #pragma once
 
+#include <weir/connectors/keyed_records.hpp>
 #include <weir/connectors/staged_sink.hpp>
 #include <weir/postgres/columns.hpp>
 #include <weir/postgres/connection.hpp>
@@ -27,9 +28,15 @@ struct PostgresTable {
   std::size_t buffer_bytes = kStagedBytes;  // of unpublished rows, per task
   BadRowOptions errors = {};                // rows that the server refuses; see connectors/refused_rows.hpp
   Secret key_password = {};                 // of the client's encrypted `sslkey`
+  SinkChanges changes = SinkChanges::Net;   // of a stream of Change<T>
 
   bool emits_rejected() const { return errors.rows == BadRows::Collect; }
   std::string commit_group() const { return postgres::database_identity(connection); }
+
+  template <class T>
+  void complete_graph(JobGraph& graph, NodeId sink, std::type_identity<Change<T>> /*record*/) const {
+    make_keyed_sink(graph, sink, change_type<T>(), {key, changes});
+  }
 
   template <class T>
   std::unique_ptr<SinkWriter<T>> make() const {

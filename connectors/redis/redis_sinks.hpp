@@ -7,6 +7,7 @@
 #pragma once
 
 #include <weir/connectors/change_sides.hpp>
+#include <weir/connectors/keyed_records.hpp>
 #include <weir/queues/queue_output.hpp>
 #include <weir/redis/connection.hpp>
 
@@ -96,8 +97,14 @@ struct RedisHashes {
   std::size_t buffer_bytes = kStagedBytes;    // per task; see staged_sink.hpp
   BadRowOptions errors = {};                  // rows that the server refuses; see connectors/refused_rows.hpp
   Notation notation = {};                     // names of fields, formats and zones of times; see connectors/notation.hpp
+  SinkChanges changes = SinkChanges::Net;     // of a stream of Change<T>
 
   bool emits_rejected() const { return errors.rows == BadRows::Collect; }
+
+  template <class T>
+  void complete_graph(JobGraph& graph, NodeId sink, std::type_identity<Change<T>> /*record*/) const {
+    make_keyed_sink(graph, sink, change_type<T>(), {key, changes});
+  }
 
   template <class T>
   std::unique_ptr<SinkWriter<T>> make() const {
@@ -124,8 +131,14 @@ struct RedisKeys {
   BadRowOptions errors = {};  // rows that the server refuses; see connectors/refused_rows.hpp
   Notation notation = {};     // names of fields, formats and zones of times; see connectors/notation.hpp
   SharedCodec codec = {};     // in place of a format: avro(…), protobuf(…) and others
+  SinkChanges changes = SinkChanges::Net;  // of a stream of Change<T>
 
   bool emits_rejected() const { return errors.rows == BadRows::Collect; }
+
+  template <class T>
+  void complete_graph(JobGraph& graph, NodeId sink, std::type_identity<Change<T>> /*record*/) const {
+    make_keyed_sink(graph, sink, change_type<T>(), {key, changes});
+  }
 
   template <class T>
   std::unique_ptr<SinkWriter<T>> make() const {

@@ -13,6 +13,7 @@ class UploadedCheckpoints {
   virtual CheckpointId acknowledgeable(CheckpointId complete) = 0;
   /// The same for a source with RetainedInput.
   virtual CheckpointId reportable(CheckpointId complete) = 0;
+  virtual bool has_uploads() const = 0;
 };
 
 /// Marks a CheckpointListener that makes its server discard nothing, so that neither it nor the job's end waits for each upload. While the job

@@ -6,6 +6,7 @@
 
 #include <weir/dataflow/kept_view.hpp>
 #include <weir/dataflow/transaction_context.hpp>
+#include <weir/graph/keyed_sinks.hpp>
 
 namespace weir {
 namespace {
@@ -21,6 +22,7 @@ class CommitGroupHead final : public Operator {
   bool opens_ahead() const override { return true; }
   bool accepts(std::uint32_t input) const override { return task_->port_accepts(input); }
   void process(BatchPtr batch, std::uint32_t input) override { context_->emit(input, std::move(batch)); }
+  void on_input_end(std::uint32_t input, EventTime reached) override { task_->end_port(input, reached); }
   void on_split(const SplitEvent&) override {}
 
  private:
@@ -97,6 +99,7 @@ const GraphEdge& final_edge(const JobGraph& graph, const GraphEdge& edge) {
 
 std::optional<Duration> implied_checkpoint_interval(const JobGraph& graph) {
   if (std::ranges::count(graph.nodes, Acknowledges::Always, &GraphNode::acknowledges) > 0) return kImpliedInterval;
+  if (needs_consistent_barriers(graph)) return kImpliedInterval;
   const auto needs_checkpoints = [](const GraphNode& node) { return node.commit_group || node.name.starts_with(kViewPrefix); };
   if (!keeps_transactions_whole(graph) || std::ranges::none_of(graph.nodes, needs_checkpoints)) return std::nullopt;
   return kImpliedInterval;

@@ -60,6 +60,8 @@ enum class Acknowledges : std::uint8_t {
   Always,  // the server would stop sending otherwise, so the job needs checkpoints
 };
 
+struct KeyedSink;
+
 struct GraphNode {
   enum class Kind : std::uint8_t { Source, Operator, Sink };
 
@@ -89,6 +91,8 @@ struct GraphNode {
   bool holds_records = false;       // its state has input records that wait for their results; see split_order.hpp
 
   Acknowledges acknowledges = Acknowledges::Never;  // of a source
+
+  std::shared_ptr<const KeyedSink> keyed = {};  // see keyed_sinks.hpp; shared by the copies of the graph
 };
 
 struct GraphEdge {

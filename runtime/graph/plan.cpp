@@ -7,6 +7,7 @@
 #include <utility>
 
 #include <weir/graph/commit_groups.hpp>
+#include <weir/graph/keyed_sinks.hpp>
 #include <weir/graph/sink_committers.hpp>
 #include <weir/graph/split_order.hpp>
 
@@ -282,11 +283,12 @@ std::vector<TaskNode> Plan::make_nodes(std::uint32_t task) const {
   TaskPorts ports = make_ports(task);
   std::vector<TaskNode> made;
   for (std::size_t index = 0; index < ids.size(); ++index) {
-    TaskNode& node = made.emplace_back(make_node(graph.nodes[ids[index]].name, graph.nodes[ids[index]].make));
+    TaskNode& node = made.emplace_back(make_node(graph.nodes[ids[index]].name, factory_of(graph.nodes[ids[index]], options.key_groups)));
     node.ports = std::move(ports[index]);
     node.keeps_time_open = graph.keeps_time_open && graph.nodes[ids[index]].kind == GraphNode::Kind::Operator;
     node.assigns_times = graph.nodes[ids[index]].times == GraphNode::Times::Given;
     node.whole_transactions = keeps_transactions_whole(graph);
+    node.whole_updates = needs_consistent_barriers(graph);
     node.in_commit_group = node.whole_transactions && graph.nodes[ids[index]].commit_group.has_value();
     const KeyRanges keys = ranges(tasks[task].vertex);
     node.inputs = inputs_of_node(graph, ids[index], {1, keys.tasks, keys.groups, keys.cuts});

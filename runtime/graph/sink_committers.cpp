@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 
+#include <weir/graph/keyed_sinks.hpp>
 #include <weir/graph/shared_committer.hpp>
 
 namespace weir {
@@ -33,9 +34,12 @@ void add_committer(JobGraph& graph, const std::vector<NodeId>& sinks) {
   for (std::uint32_t input = 0; const NodeId sink : sinks) {
     const FactoryWithCommitter& factory = *graph.nodes[sink].make.target<FactoryWithCommitter>();
     make.of_sinks.push_back(factory.make_committer);
+    std::shared_ptr<const KeyedSink>& keyed = graph.nodes[sink].keyed;
+    if (keyed && factory.input_routing)
+      keyed = std::make_shared<KeyedSink>(KeyedSink{keyed->options, through_key_groups(*factory.input_routing)});
     for (GraphEdge& edge : graph.edges) {
       if (edge.to != sink || !factory.input_routing) continue;
-      edge.routing = *factory.input_routing;
+      edge.routing = keyed ? keyed->routing : *factory.input_routing;
       edge.key_routing.reset();
     }
     graph.edges.push_back({sink, FactoryWithCommitter::kPort, id, input++, broadcast_routing(), factory.type, InputChannel::Kind::Copies});

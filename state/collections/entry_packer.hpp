@@ -1,7 +1,6 @@
 // Converts the entries of large lists and maps between their three forms: objects, values of the store, and rows of a checkpoint.
 //
-//   value  := column* deadline                         the columns of the entry; the deadline has 8 bytes
-//   column := 2n, n bytes | 2n + 1, (length text)*     fixed-width data, or n texts; the numbers are varints
+//   value := column* deadline      the columns of the entry, as in packed_columns.hpp; the deadline has 8 bytes
 //
 // Values exist only in the local store. A checkpoint has the rows of an ordinary list or map, with their schema, so that schema evolution
 // and changes of the time to live work alike for both. Single-threaded; functions throw Failure.

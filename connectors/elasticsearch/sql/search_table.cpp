@@ -5,6 +5,7 @@
 #include <weir/elasticsearch/staged_actions.hpp>
 #include <weir/elasticsearch_tables/index_names.hpp>
 #include <weir/tables/field_writer.hpp>
+#include <weir/tables/keyed_tables.hpp>
 #include <weir/tables/row_stager.hpp>
 #include <weir/tables/table_format.hpp>
 #include <weir/tables/table_nodes.hpp>
@@ -92,6 +93,17 @@ class DocumentStager final : public RowStager {
     return {.takes = RowChanges::Changes, .by_key = true};
   }
 
+  KeyedTarget keyed_target() const {
+    KeyedTarget target{.publishes_at_once = publishing_ == Publishing::AtOnce};
+    if (!properties().by_key) return target;
+    target.append_location = [names = names_](std::string& key, const RowBatch& batch, std::size_t row) {
+      std::string index;
+      names.compute(index, batch, row);
+      key += index;
+    };
+    return target;
+  }
+
   StagingOptions open(OperatorContext& /*context*/, const BadRowOptions& errors) override {
     StagingOptions options = elasticsearch::index_staging(target_, errors);
     options.publishing = publishing_;
@@ -145,9 +157,10 @@ class SearchConnector final : public TableConnector {
       table.options.refuse("index", "depends on the current time, so an updating query could not find its documents again; use a column");
     TableOptions options = table.options;
     if (options.is("failure-handler", "ignore") && !options.has("sink.errors")) options.set("sink.errors", "skip");
-    return staged_sink_node(
+    GraphNode node = staged_sink_node(
         plan.name, options, [table] { return std::make_unique<DocumentStager>(table); },
         IndexNames(table).with_own_columns(written_places(table, table.primary_key)));
+    return keyed_sink(std::move(node), table, plan, DocumentStager(table).keyed_target());
   }
 };
 

@@ -6,6 +6,8 @@
 #include <weir/kafka_tables/client_properties.hpp>
 #include <weir/kafka_tables/kafka_options.hpp>
 #include <weir/kafka_tables/topic_sink.hpp>
+#include <weir/rows/packed_rows.hpp>
+#include <weir/tables/keyed_tables.hpp>
 #include <weir/tables/message_scan.hpp>
 #include <weir/tables/table_modules.hpp>
 
@@ -111,7 +113,13 @@ class KafkaConnector final : public TableConnector {
   GraphNode sink(const TableSpec& table, const WritePlan& plan) const override {
     GraphNode node = message_sink(table, topic_sink_of(table, message_shape_of(kind_, table)), plan);
     node.commit_group = topic_commit_group(table);
-    return node;
+    if (kind_ != KafkaTable::Upsert) return node;
+    KeyedTarget target{.publishes_at_once = !table.options.is("sink.delivery-guarantee", "exactly-once")};
+    if (const auto topic = written_metadata(table, "topic"))
+      target.append_location = [topic](std::string& key, const RowBatch& batch, std::size_t row) {
+        pack_value(batch.column(*topic), row, key);
+      };
+    return keyed_sink(std::move(node), table, plan, target);
   }
 
  private:

@@ -1,7 +1,9 @@
 #include <weir/kafka/kafka_topic.hpp>
 
 #include <charconv>
+#include <sstream>
 
+#include <weir/connectors/changelog_json.hpp>
 #include <weir/kafka/message_stager.hpp>
 #include <weir/kafka/topic_publisher.hpp>
 #include <weir/kafka/topic_rules.hpp>
@@ -81,6 +83,15 @@ StagingOptions KafkaTopic::staging(const ValueType& record, const ValueType& val
   options.record = &record;
   options.encode_timed = stager;
   return options;
+}
+
+RecordTarget KafkaTopic::keyed_target() const {
+  if (key.empty() || key == "before" || key == "after" || (codec && is_changelog_codec(*codec))) return {};
+  RecordTarget target{{}, changes, delivery != KafkaDelivery::ExactlyOnce};
+  std::istringstream list(key);
+  for (std::string name; std::getline(list >> std::ws, name, ',');) target.key.push_back(name);
+  if (!topic_field.empty()) target.key.push_back(topic_field);
+  return target;
 }
 
 StagingOptions KafkaTopic::publishing(const std::string& deferred) const {

@@ -13,6 +13,7 @@
 #pragma once
 
 #include <weir/connectors/change_sides.hpp>
+#include <weir/connectors/keyed_records.hpp>
 #include <weir/connectors/message_codec.hpp>
 #include <weir/connectors/message_format.hpp>
 #include <weir/connectors/staged_sink.hpp>
@@ -60,10 +61,16 @@ struct KafkaTopic {
   KafkaTimestamps timestamps = KafkaTimestamps::Publishing;
   Notation notation = {};      // names of fields, formats and zones of times; see connectors/notation.hpp
   SharedCodec key_codec = {};  // without one, keys are text or JSON
+  SinkChanges changes = SinkChanges::Net;  // of a stream of Change<T>
 
   bool emits_rejected() const { return errors.rows == BadRows::Collect; }
   std::optional<std::string> commit_group() const {
     return delivery == KafkaDelivery::ExactlyOnce ? std::optional<std::string>("") : std::nullopt;
+  }
+
+  template <class T>
+  void complete_graph(JobGraph& graph, NodeId sink, std::type_identity<Change<T>> /*record*/) const {
+    make_keyed_sink(graph, sink, change_type<T>(), keyed_target());
   }
 
   template <class T>
@@ -76,6 +83,7 @@ struct KafkaTopic {
   StagingOptions publishing(const std::string& deferred = {}) const;
 
  private:
+  RecordTarget keyed_target() const;
   template <class T>
   StagingOptions staging_of(const T*) const {
     return staging(value_type<T>(), value_type<typename detail::KafkaValue<T>::type>(), std::nullopt);

@@ -7,6 +7,7 @@
 #include <weir/lake_tables/table_address.hpp>
 #include <weir/parquet_tables/parquet_options.hpp>
 #include <weir/parquet_tables/vector_columns.hpp>
+#include <weir/tables/keyed_tables.hpp>
 #include <weir/tables/table_nodes.hpp>
 
 namespace weir::rows {
@@ -127,7 +128,7 @@ GraphNode lake_sink(LakeFormat format, const TableSpec& table, const WritePlan& 
   } catch (const PermanentFailure& unfit) {
     throw TableError(unfit.what());
   }
-  return node;
+  return keyed_sink(std::move(node), table, plan);
 }
 
 }  // namespace weir::rows

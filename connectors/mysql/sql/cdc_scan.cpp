@@ -63,6 +63,8 @@ class ColumnOutput final : public cdc::ScanOutput {
     const bool is_upsert = has_both && has_signs_ && !upsert_key_.empty() && std::ranges::all_of(upsert_key_, is_same_key);
     if (!before_.empty() && !is_upsert) add_row(before_, is_update ? "-U" : "-D", change.group.time);
     if (!after_.empty()) add_row(after_, is_update ? "+U" : "+I", change.group.time);
+    const bool is_new_key = change.action == DatabaseAction::Insert || (has_both && !is_upsert);
+    if (has_signs_ && !upsert_key_.empty() && is_new_key) signs_.back() = kInsertion;
   }
 
   void finish(AnyBatch* batch) override {

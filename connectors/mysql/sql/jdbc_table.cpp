@@ -10,6 +10,7 @@
 #include <weir/tables/fixed_splits.hpp>
 #include <weir/tables/jdbc_lookup.hpp>
 #include <weir/tables/jdbc_splits.hpp>
+#include <weir/tables/keyed_tables.hpp>
 #include <weir/tables/row_layout.hpp>
 #include <weir/tables/row_stager.hpp>
 #include <weir/tables/table_nodes.hpp>
@@ -141,9 +142,10 @@ class MySqlJdbcConnector final : public TableConnector {
       sink.key.push_back(fields[place].name);
     }
     const RowLayoutPtr layout = std::make_shared<RowLayout>(fields);
-    return staged_sink_node(
+    GraphNode node = staged_sink_node(
         plan.name, table.options, [=] { return std::make_unique<JdbcStager>(sink, target.rules, layout); },
         written_places(table, table.primary_key));
+    return keyed_sink(std::move(node), table, plan);
   }
 };
 

@@ -29,6 +29,7 @@ class TableWriter {
   std::vector<Refusal> write(const Parcel& parcel);
   /// What the user should know about the rows that were written.
   const std::vector<std::string>& warnings() const { return warnings_; }
+  bool has_other_unique_indexes() const { return !other_indexes_.empty(); }
 
  private:
   struct Field {

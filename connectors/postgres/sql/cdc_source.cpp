@@ -97,8 +97,10 @@ class ScanEvents {
         return compare(before.child(place), event, after.child(place), event) == 0;
       };
       const bool is_replaced = scan_.plan.as_upserts && !after.is_null(event) && std::ranges::all_of(scan_.table.primary_key, is_same);
-      if (!before.is_null(event) && !is_replaced) add(event, -1);
-      if (!after.is_null(event)) add(event, 1);
+      const bool retracts = !before.is_null(event) && !is_replaced;
+      if (retracts) add(event, -1);
+      const bool is_insertion = scan_.plan.as_upserts && (retracts || action_at(events, event) == PostgresAction::Insert);
+      if (!after.is_null(event)) add(event, is_insertion ? kInsertion : Sign{1});
     }
     return rows;
   }

@@ -6,6 +6,7 @@
 #include <weir/postgres_tables/copy_fields.hpp>
 #include <weir/postgres_tables/postgres_connectors.hpp>
 #include <weir/tables/jdbc_lookup.hpp>
+#include <weir/tables/keyed_tables.hpp>
 #include <weir/tables/row_layout.hpp>
 #include <weir/tables/row_stager.hpp>
 #include <weir/tables/table_modules.hpp>
@@ -85,9 +86,10 @@ class JdbcConnector final : public TableConnector {
       sink.key.push_back(fields[place].name);
     }
     const RowLayoutPtr layout = std::make_shared<RowLayout>(fields);
-    return staged_sink_node(
+    GraphNode node = staged_sink_node(
         plan.name, table.options, [sink, layout] { return std::make_unique<TableStager>(sink, layout); },
         written_places(table, table.primary_key));
+    return keyed_sink(std::move(node), table, plan);
   }
 };
 

@@ -3,6 +3,7 @@
 #include <weir/connectors/staged_fields.hpp>
 #include <weir/redis/staged_commands.hpp>
 #include <weir/tables/column_encoder.hpp>
+#include <weir/tables/keyed_tables.hpp>
 #include <weir/tables/row_stager.hpp>
 
 namespace weir::rows {
@@ -86,9 +87,10 @@ std::optional<std::string> RedisKeyMaker::key_of(const Vectors& columns, std::si
 }
 
 GraphNode redis_key_sink(const RedisKeyTable& keys, const WritePlan& plan) {
-  return staged_sink_node(
+  GraphNode node = staged_sink_node(
       plan.name, keys.table.options, [keys] { return std::make_unique<KeyStager>(keys); },
       written_places(keys.table, keys.table.primary_key));
+  return keyed_sink(std::move(node), keys.table, plan);
 }
 
 }  // namespace weir::rows

@@ -229,8 +229,10 @@ class ChangelogDecoder final : public RowDecoder, public EnvelopeDecoder {
     for (std::uint32_t i = 0; i < *new_rows.count; ++i) {
       change.new_row = new_rows.first + i;
       const Change retraction{change.message, -1, change.new_row, old_rows.first + i, changed + i * reading_.fields.size()};
-      if (*action == ChangeAction::Update && !keeps_upsert_key(retraction)) changes_.push_back(retraction);
+      const bool retracts = *action == ChangeAction::Update && !keeps_upsert_key(retraction);
+      if (retracts) changes_.push_back(retraction);
       changes_.push_back(change);
+      if (reading_.upsert_key && (retracts || *action == ChangeAction::Insert)) changes_.back().sign = kInsertion;
     }
     return std::nullopt;
   }

@@ -72,8 +72,10 @@ class CodecChangeDecoder final : public CodecDecoder {
     const auto operation = count(OperationWord) ? std::optional(messages_[OperationWord].values<Text>()[message].view()) : std::nullopt;
     const Result<ChangeAction> action = envelope_.action_of({operation, count(NewRow), count(OldRow)});
     if (!action) return format_error(place_, row, 0, action.error().message);
-    if (*action == ChangeAction::Delete || (*action == ChangeAction::Update && !keeps_upsert_key(message))) add(OldRow, message, -1);
-    if (*action == ChangeAction::Insert || *action == ChangeAction::Update) add(NewRow, message, 1);
+    const bool retracts = *action == ChangeAction::Update && !keeps_upsert_key(message);
+    const bool is_insertion = reading().upsert_key && (retracts || *action == ChangeAction::Insert);
+    if (*action == ChangeAction::Delete || retracts) add(OldRow, message, -1);
+    if (*action == ChangeAction::Insert || *action == ChangeAction::Update) add(NewRow, message, is_insertion ? kInsertion : Sign{1});
     return std::nullopt;
   }
   std::size_t size() const override { return signs_.size(); }

@@ -123,6 +123,15 @@ struct SinkProperties {
   std::string database = {};
 };
 
+/// What the planner knows of the updating input of a table with a primary key; see keyed_tables.hpp.
+struct KeyedUpdates {
+  ColumnList partitioned_by;  // some or all columns of the key
+  bool bounded = false;
+  bool has_deletions = true;  // retractions count
+  bool is_copy = false;       // the changes are those of sources, at most filtered and projected
+  bool may_repeat = false;    // and these may deliver a change twice
+};
+
 struct WritePlan {
   std::string name;  // of the node; it differs between the INSERTs of a job
   RowTypePtr type;   // of the batches: the columns that are not virtual, in the table's order and of its types
@@ -130,6 +139,7 @@ struct WritePlan {
   ColumnList key = {};  // in which changing rows are unique, if that is known: it tells an update from a deletion and an insertion
   bool overwrites = false;
   std::vector<Datum> static_partition = {};  // of an overwrite whose PARTITION clause gives all partition columns
+  std::optional<KeyedUpdates> updates = {};
 };
 
 struct LookupPlan {

@@ -160,7 +160,7 @@ class FiringAggregate final : public ContextOperator {
     const std::string_view before = pending_->value(entry).substr(sizeof(std::int64_t));
     if (const std::string after = result_of(slot); after != before) {
       if (!spec_.upserts || after.empty()) send(slot, before, -1);
-      send(slot, after, 1);
+      send(slot, after, spec_.upserts && before.empty() ? kInsertion : Sign{1});
     }
     deadlines_.cancel(entry);
     pending_->erase(entry);

@@ -139,7 +139,7 @@ class GroupAggregate final : public ContextOperator, public CurrentRows {
       if (!has_result(groups_[group])) {
         if (old_row != kNoRow) list_change(group, old_row, -1);
       } else if (old_row == kNoRow) {
-        list_change(group, new_row, 1);
+        list_change(group, new_row, options_.upserts ? kInsertion : Sign{1});
       } else if (repeats_ || !std::ranges::all_of(results, is_same)) {
         if (!options_.upserts) list_change(group, old_row, -1);
         list_change(group, new_row, 1);
@@ -177,7 +177,7 @@ class GroupAggregate final : public ContextOperator, public CurrentRows {
       columns.push_back(!has_negative && result->size() == sent_results_.size() ? result : gather(*result, sent_results_));
     }
     RowBatchPtr out = make_batch(spec_.output, std::move(columns), sent_signs_.size());
-    if (has_negative) out->signs = sent_signs_;
+    if (has_negative || (options_.upserts && spec_.input->has_signs())) out->signs = sent_signs_;
     sent_keys_.clear();
     sent_results_.clear();
     sent_signs_.clear();

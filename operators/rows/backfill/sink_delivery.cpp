@@ -122,7 +122,7 @@ class SinkDifference final : public SinkDelivery {
       auto item = spec().keyed ? std::ranges::find(items, side, &Item::copies) : std::ranges::find(items, packed_[row], &Item::row);
       if (item == items.end()) item = items.insert(item, {0, packed_[row]});
       if (spec().keyed) *item = {rows.sign(row) > 0 ? side : 0, packed_[row]};
-      else item->copies += side * rows.sign(row);
+      else item->copies += rows.sign(row) > 0 ? side : -side;
       store(slot, items);
     }
   }
@@ -148,6 +148,7 @@ class SinkDifference final : public SinkDelivery {
     std::ranges::sort(items, {}, &Item::copies);
     if (spec().keyed && items.size() == 2) {
       if (!spec().rewrites && items.front().row == items.back().row) items.clear();
+      else if (spec().nets && (spec().rewrites || !spec().retracts)) items.front().row = items.back().row;
       else if (spec().rewrites || !spec().retracts) items.erase(items.begin());
     }
     for (const auto& [copies, row] : items) out().add(row, copies);

@@ -21,6 +21,7 @@ struct DeliverySpec {
   bool keyed = false;     // the sink has one row for each key
   bool retracts = false;  // a keyed sink needs the old row of an update
   bool rewrites = false;  // only the keys of the old rows are known, so a keyed sink receives every new row
+  bool nets = false;      // the sink computes net changes, and would take an update without a retraction for an insertion
 };
 
 /// Input 0 has the rows of the new query and, while it collects, input 1 those of the old one.

@@ -110,7 +110,7 @@ class KeyConflicts final : public ContextOperator {
       apply(slot, rows.columns.back()->values<Text>()[row].view(), packed_[row]);
       const std::string_view after = oldest_row(slot);
       if (after != before && (!spec_.upserts || after.empty())) send(before, -1);
-      if (after != before) send(after, 1);
+      if (after != before) send(after, spec_.upserts && before.empty() ? kInsertion : Sign{1});
       if (conflicts_ != nullptr) track_conflict(slot);
       if (after.empty()) table_->erase(slot);
       else table_->prolong(slot);

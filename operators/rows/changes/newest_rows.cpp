@@ -146,7 +146,7 @@ class UpsertsOfChanges final : public KeyedRows {
     const auto size = static_cast<Size>(row.size());
     char* const to = table().resize(slot, before + size + sizeof size).data() + before;
     std::memcpy(to + row.copy(to, size), &size, sizeof size);
-    send(row, 1);
+    send(row, before == 0 ? kInsertion : Sign{1});
   }
   /// Among equal rows the oldest is removed, as in Flink.
   void retract(const RowKey& key, std::string_view row) override {

@@ -89,7 +89,10 @@ BatchPtr RowType::decode(Cursors& in, std::uint32_t rows) const {
     at += column_count(schema_of(field.type));
   }
   if (has_signs()) {
-    if (!in.absent(at)) in.next_run<Sign>(at, Kind::Int8, rows, [&](std::size_t, Sign sign) { batch->signs.push_back(sign < 0 ? -1 : 1); });
+    if (!in.absent(at))
+      in.next_run<Sign>(at, Kind::Int8, rows, [&](std::size_t, Sign sign) {
+        batch->signs.push_back(sign < 0 ? Sign{-1} : sign == kInsertion ? sign : Sign{1});
+      });
     ++at;
   }
   weir::detail::read_origin(in, rows, at, *batch);

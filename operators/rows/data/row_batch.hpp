@@ -23,6 +23,8 @@ namespace weir::rows {
 struct AnyRow {};
 
 using Sign = std::int8_t;
+/// Among upserts, in place of +1: the key is known to have had no row. A keyed sink omits such a row if it is deleted in the same commit.
+inline constexpr Sign kInsertion = 2;
 /// Column indexes.
 using ColumnList = std::vector<std::uint32_t>;
 

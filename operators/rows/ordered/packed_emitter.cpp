@@ -33,7 +33,7 @@ void PackedEmitter::flush() {
   Vectors columns = unpacked_columns(std::span(type_->fields()).first(type_->fields().size() - (numbered ? 1 : 0)), rows_);
   if (numbered) columns.push_back(share(std::exchange(numbers_, Vector(Storage::Int64))));
   RowBatchPtr batch = make_batch(type_, std::move(columns), signs_.size());
-  if (std::ranges::find(signs_, Sign{-1}) != signs_.end()) batch->signs = signs_;
+  if (std::ranges::count(signs_, Sign{1}) != std::ssize(signs_)) batch->signs = signs_;
   signs_.clear();
   copies_.clear();
   copied_.clear();

@@ -160,17 +160,19 @@ class TopRows final : public PartitionedOperator {
       if (old == now) continue;
       const auto number = static_cast<std::int64_t>(change.first + i + 1);
       if (old != kNoSlot && (!upserts_ || now == kNoSlot)) out_.add(-1, sorted_.row(old), number);
-      if (now != kNoSlot) out_.add(1, sorted_.row(now), number);
+      if (now != kNoSlot) out_.add(upserts_ && old == kNoSlot ? kInsertion : Sign{1}, sorted_.row(now), number);
     }
   }
 
   void send_crossings(const Changed& change) {
     const bool replaced = upserts_ && sorted_.rows(change.partition).size() > ranks_.skipped;
+    bool is_new_key = upserts_;
     for (const Sign sign : {Sign{-1}, Sign{1}}) {
       for (const Slot row : change.rows) {
         if (balance_[row] != sign) continue;
         balance_[row] = 0;
-        if (sign > 0 || !replaced) out_.add(sign, sorted_.row(row));
+        is_new_key &= sign > 0;
+        if (sign > 0 || !replaced) out_.add(is_new_key ? kInsertion : sign, sorted_.row(row));
       }
     }
   }

@@ -344,6 +344,7 @@ class TaskShell final : public TaskEnvironment,
     if (options_.task.temporary_checkpoints) return acknowledgeable(complete);  // the next run may start at the reported position
     return uploaded_ != 0 || complete == last_checkpoint_ ? complete : 0;
   }
+  bool has_uploads() const override { return uploaded_ != message::Uploaded::kNoUploads && !options_.task.temporary_checkpoints; }
   void report_change(const ChangeReport& report) override { self_->send(options_.job, report); }
   bool request_checkpoint() override {
     if (!options_.writer) return false;

@@ -26,6 +26,7 @@
 #include <weir/coordination/lookup_tables.hpp>
 #include <weir/dataflow/backfill_names.hpp>
 #include <weir/graph/job_shape.hpp>
+#include <weir/graph/keyed_sinks.hpp>
 #include <weir/record/enum_schema.hpp>
 #include <weir/state/checkpoint_store.hpp>
 #include <weir/state/part_list.hpp>
@@ -72,7 +73,7 @@ std::string reason_text(const caf::error& reason) {
 std::uint64_t hash_of_streams(const Plan& plan) {
   std::uint64_t hash = 0;
   for (const GraphEdge& edge : plan.graph.edges) hash = hash_join(hash, hash_bytes(to_text(without_symbols(edge.type->schema()))));
-  return hash;
+  return has_keyed_sinks(plan.graph) ? hash_join(hash, 1) : hash;  // workers before 0.22 do not mark all inconsistent barriers
 }
 
 class Worker {
@@ -241,7 +242,7 @@ class Worker {
     series_ = options_.series(assign);
     if (!plan) return tell_node(wire::WorkerFailed{plan.error().message, true, series_ == series_of(kVersion) ? "" : series_});
     plan_ = std::move(plan).or_throw();
-    if (plan_->state.uses_disk && !options_.disk) {
+    if ((plan_->state.uses_disk || has_keyed_sinks(plan_->graph)) && !options_.disk) {
       auto disk = open_state_disk(assign.scratch, state_memory_bytes(plan_->state));
       if (!disk) return tell_node(wire::WorkerFailed{disk.error().message, true});
       options_.disk = std::move(disk).or_throw();

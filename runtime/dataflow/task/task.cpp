@@ -352,7 +352,7 @@ bool Task::step_gate() {
       idle_reached(0);
       break;
     case GateEvent::Kind::Barrier:
-      if (transactions_) transactions_->held_barrier = event.barrier;
+      if (transactions_) hold_barrier(event.barrier);
       else snapshot(event.barrier);
       break;
     case GateEvent::Kind::InputEnded: on_input_end(event.input, event.time); break;

@@ -330,6 +330,7 @@ class Task {
   bool trigger_awaits_commit();
   bool source_awaits_trigger();
   bool step_held_barrier();
+  void hold_barrier(const Barrier& barrier);
   void judge_snapshot();
   TaskMeta meta() const;
   std::size_t batch_records() const;

@@ -124,6 +124,10 @@ class Task::Context final : public OperatorContext,
     auto* environment = dynamic_cast<UploadedCheckpoints*>(&task_.environment_);
     return environment != nullptr ? environment->reportable(complete) : complete;
   }
+  bool has_uploads() const override {
+    const auto* environment = dynamic_cast<const UploadedCheckpoints*>(&task_.environment_);
+    return environment != nullptr && environment->has_uploads();
+  }
   void report_change(const ChangeReport& report) override {
     if (auto* environment = dynamic_cast<ChangeReports*>(&task_.environment_)) environment->report_change(report);
   }
@@ -144,6 +148,9 @@ class Task::Context final : public OperatorContext,
   bool is_consistent() const override { return !task_.snapshot_ || task_.snapshot_->barrier.consistent; }
   CommitGroupSlot* commit_group() override { return task_.nodes_[node_].in_commit_group ? &task_.transactions_->commit_group : nullptr; }
   bool port_accepts(std::uint32_t port) override;
+  void end_port(std::uint32_t port, EventTime reached) override;
+  bool may_be_replayed() const override { return task_.snapshot_->barrier.mode == Barrier::Mode::Savepoint || has_uploads(); }
+  HistoryFlag needs_history() override { return needs_history_; }
 
   EventTime watermark_ = EventTime::min();
   std::optional<ProcessingTime> wake_;
@@ -166,6 +173,7 @@ class Task::Context final : public OperatorContext,
   std::uint32_t node_;
   OperatorState state_;
   MemoryLimit::Claim buffer_claim_;
+  HistoryFlag needs_history_ = std::make_shared<std::atomic<bool>>();
   bool idle_ = false;  // the operator has said so, and has emitted nothing since
 };
 

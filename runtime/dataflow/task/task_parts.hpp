@@ -45,6 +45,7 @@ struct TaskNode {
 
   bool whole_transactions = false;  // the job keeps source transactions whole
   bool in_commit_group = false;     // a sink of such a job that publishes only consistent checkpoints
+  bool whole_updates = false;       // a sink of the job needs consistent checkpoints, even if they split source transactions
 };
 
 /// A node with its operator, whose functions find their metrics.

@@ -14,13 +14,14 @@ WEIR_RECORD(TaskMeta, watermark, finished);
 
 void Task::make_contexts() {
   source_ = dynamic_cast<SourceOperator*>(nodes_.front().op.get());
-  if (nodes_.front().whole_transactions || options_.flushes) track_transactions();
+  if (nodes_.front().whole_transactions || nodes_.front().whole_updates || options_.flushes) track_transactions();
   const KeyOwnership ownership{KeyRanges{options_.parallelism, options_.key_groups, options_.cuts}.of(options_.task), options_.key_groups};
   for (std::uint32_t index = 0; index < nodes_.size(); ++index) {
     TaskNode& node = nodes_[index];
     take_in_flight(index, node.restored);
     StateScope scope{node.name, options_.task, options_.parallelism, ownership, options_.checkpointed};
-    if (options_.state.covers(node.name.substr(backfill::prefix_size(node.name)))) scope.disk = options_.disk.get();
+    const bool holds_changes = dynamic_cast<const ChangeHolder*>(node.op.get()) != nullptr;
+    if (holds_changes || options_.state.covers(node.name.substr(backfill::prefix_size(node.name)))) scope.disk = options_.disk.get();
     contexts_.push_back(std::make_unique<Context>(*this, index, std::move(scope), std::move(node.restored)));
     disk_.add(contexts_.back()->state());
   }

@@ -1,6 +1,7 @@
-// Makes checkpoints consistent in a job that keeps source transactions whole. A barrier waits for the end of the source's transaction,
-// for alignment, and for asynchronous calls. Each wait is bounded: the barrier then continues, marked as inconsistent, and its checkpoint
-// serves for recovery but is not published. A job that flushes follows the same rules, and acknowledges only consistent checkpoints.
+// Makes checkpoints consistent in a job that keeps source transactions or updates whole. A barrier waits for the end of the source's
+// transaction, for alignment, for asynchronous calls, and for the changes that sinks have held back. Each wait is bounded: the barrier then
+// continues, marked as inconsistent, and its checkpoint serves for recovery but is not published. A job that flushes follows the same rules,
+// and acknowledges only consistent checkpoints.
 #include <weir/dataflow/task_context.hpp>
 
 #include <algorithm>
@@ -23,6 +24,9 @@ void Task::track_transactions() {
   transactions_ = std::make_unique<Transactions>();
   transactions_->commit_group.sinks = static_cast<std::size_t>(std::ranges::count(nodes_, true, &TaskNode::in_commit_group));
   if (nodes_.front().whole_transactions) transactions_->source = dynamic_cast<const SourceTransactions*>(source_);
+  for (std::uint32_t node = 0; node < nodes_.size(); ++node) {
+    if (auto* holder = dynamic_cast<ChangeHolder*>(nodes_[node].op.get())) transactions_->holders.emplace_back(node, holder);
+  }
 }
 
 CheckpointId Task::last_flushed() const { return options_.flushes ? transactions_->flushed : last_frozen_; }
@@ -65,13 +69,35 @@ bool Task::source_awaits_trigger() {
   return true;
 }
 
+void Task::hold_barrier(const Barrier& barrier) {
+  transactions_->held_barrier = barrier;
+  if (!may_be_consistent(barrier)) return;
+  for (const auto& [node, holder] : transactions_->holders) {
+    enter(node);
+    holder->on_consistent_barrier();
+  }
+}
+
 /// The task takes no input while it holds a barrier.
 bool Task::step_held_barrier() {
   const Barrier barrier = *transactions_->held_barrier;
   const auto has_calls = [](const TaskNode& node) { return node.op->capacity_in_use() > 0 && !node.op->drained(); };
-  if (may_be_consistent(barrier) && awaited_ && environment_.now() < awaited_->due && std::ranges::any_of(nodes_, has_calls)) {
-    environment_.wake_at(awaited_->due);
-    return false;
+  const ProcessingTime now = environment_.now();
+  if (may_be_consistent(barrier) && awaited_ && now < awaited_->due) {
+    ProcessingTime until = std::ranges::any_of(nodes_, has_calls) ? awaited_->due : now;
+    for (const auto& [node, holder] : transactions_->holders) {
+      enter(node);
+      const ChangeHolder::Release release = holder->release_some();
+      if (release == ChangeHolder::Release::More) return true;
+      if (release == ChangeHolder::Release::Done) continue;
+      // A full sink may be waiting for this very checkpoint. It gets the rest afterwards, unless all must be in one commit.
+      const bool needs_all = nodes_[node].in_commit_group || barrier.exact() || barrier.afterwards == Barrier::Afterwards::End;
+      until = std::max(until, needs_all ? awaited_->due : transactions_->triggered + options_.alignment_limit);
+    }
+    if (now < until) {
+      environment_.wake_at(until);
+      return false;
+    }
   }
   snapshot(barrier);
   return true;
@@ -84,7 +110,8 @@ void Task::judge_snapshot() {
   if (may_be_consistent(barrier)) transactions_->interrupted = !is_between;
   transactions_->waits_until.reset();
   transactions_->held_barrier.reset();
-  barrier.consistent = may_be_consistent(barrier) && is_between && postponed_.empty();
+  const bool holds_changes = std::ranges::any_of(transactions_->holders, [](const auto& one) { return one.second->holds_changes(); });
+  barrier.consistent = may_be_consistent(barrier) && is_between && postponed_.empty() && !holds_changes;
   if (!barrier.consistent) snapshot_->due = std::min(snapshot_->due, environment_.now() + options_.alignment_limit);
 }
 
@@ -94,6 +121,14 @@ bool Task::Context::port_accepts(std::uint32_t port) {
     task_.enter(target.index);
     return task_.nodes_[target.index].op->accepts(target.input);
   });
+}
+
+void Task::Context::end_port(std::uint32_t port, EventTime reached) {
+  for (const PortTarget& target : task_.nodes_[node_].ports[port]) {
+    if (target.kind != PortTarget::Kind::Operator) continue;
+    task_.enter(target.index);
+    task_.nodes_[target.index].op->on_input_end(target.input, reached);
+  }
 }
 
 }  // namespace weir

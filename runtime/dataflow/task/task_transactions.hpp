@@ -2,7 +2,9 @@
 #pragma once
 
 #include <optional>
+#include <vector>
 
+#include <weir/dataflow/change_holder.hpp>
 #include <weir/dataflow/source_transactions.hpp>
 #include <weir/dataflow/task.hpp>
 #include <weir/dataflow/transaction_context.hpp>
@@ -13,7 +15,8 @@ struct Task::Transactions {
   CommitGroupSlot commit_group;
   ProcessingTime triggered;             // when the task learned of the latest checkpoint
   std::optional<Duration> duration;     // of that checkpoint, once it is complete
-  std::optional<Barrier> held_barrier;  // aligned, and waiting for the results of asynchronous calls
+  std::optional<Barrier> held_barrier;  // aligned, and waiting for the results of asynchronous calls, or for held changes
+  std::vector<std::pair<std::uint32_t, ChangeHolder*>> holders;  // with their nodes
 
   const SourceTransactions* source = nullptr;
   bool interrupted = false;                   // a barrier fell inside the transaction or snapshot that the source is reading

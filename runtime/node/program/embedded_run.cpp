@@ -20,6 +20,7 @@
 #include <weir/base/version.hpp>
 #include <weir/graph/acknowledged_input.hpp>
 #include <weir/graph/commit_groups.hpp>
+#include <weir/graph/keyed_sinks.hpp>
 #include <weir/graph/run_cleanup.hpp>
 #include <weir/node/admin_port.hpp>
 #include <weir/node/exit_status.hpp>
@@ -226,8 +227,11 @@ JobOutcome::State run_to_end(Plan plan, RunOptions options) {
     if (!temporary) write_history(options.state_dir, {history_id_for(options.state_dir), options.identity});
   }
   if (options.memory_bytes != 0) limit_memory(limit_with_stacks(options.memory_bytes, options.job.threads));
-  const std::filesystem::path scratch = options.state_scratch.empty() ? options.state_dir / kScratchDirectory : options.state_scratch;
-  if (options.job.state.uses_disk) options.job.disk = open_state_disk(scratch, state_memory_bytes(options.job.state)).or_throw();
+  if (options.job.state.uses_disk || has_keyed_sinks(plan.graph)) {
+    std::filesystem::path scratch = options.state_scratch;
+    if (scratch.empty()) scratch = (options.state_dir.empty() ? temporary.emplace().path() : options.state_dir) / kScratchDirectory;
+    options.job.disk = open_state_disk(scratch, state_memory_bytes(options.job.state)).or_throw();
+  }
   if (!options.from_savepoint.empty()) options.job.savepoint = options.from_savepoint;
   if (!options.savepoint.empty()) options.job.last_checkpoint = ManifestKind::Savepoint;
 

@@ -261,6 +261,7 @@ void insert_delivery(JobGraph& graph, const Sink& sink, NodeId node, std::string
   if (is_history ? type->has_signs() : sink.table().writing.takes == rows::RowChanges::Appends) return;
   rows::DeliverySpec spec = is_history ? rows::DeliverySpec{type} : difference_spec(sink);
   spec.rewrites = kind == kRewriteItem;
+  spec.nets = graph.nodes[node].keyed != nullptr;
   const std::string name = graph.nodes[node].name;
   const NodeId delivery =
       add_node_like(graph, written.from, delivery_name(name), is_history ? rows::sink_history(spec) : rows::sink_difference(spec));

@@ -15,6 +15,19 @@ namespace {
 
 constexpr std::size_t kLongestViewState = 120;  // the length of a view's state name in bytes; a longer name ends in a hash
 
+rows::KeyedUpdates keyed_updates_of(const RelationPtr& query, ColumnList partitioned_by) {
+  rows::KeyedUpdates updates{.partitioned_by = std::move(partitioned_by), .bounded = query->properties().bounded};
+  const Relation* origin = query.get();
+  while (dynamic_cast<const Calc*>(origin) != nullptr) origin = &origin->input();
+  if (const auto* scan = dynamic_cast<const Scan*>(origin)) {
+    updates.is_copy = true;
+    updates.may_repeat = scan->spec().as_upserts && scan->table().reading.changes == rows::RowChanges::Upserts;
+  } else if (query->properties().changes == Changes::Upserts) {
+    updates.has_deletions = !origin->input().properties().append_only();  // groups and ranks vanish only with their rows
+  }
+  return updates;
+}
+
 }  // namespace
 
 Sink::Sink(const RelationPtr& input, std::shared_ptr<const WrittenTable> table, const Location& location)
@@ -142,10 +155,12 @@ RowStream Sink::build(GraphBuilder& builder) const {
     if (!key.empty() && known.is_unique(key)) plan.key = key;
     else if (!known.unique_keys.empty()) plan.key = known.unique_keys.front();
   }
-  GraphNode node = sink_node(table_->table.connected, plan);
   const bool changes = plan.changes != rows::RowChanges::Appends;
+  if (changes && !key.empty()) plan.updates = keyed_updates_of(inputs().front(), grouped_by(stream, key).partitioned_by);
+  GraphNode node = sink_node(table_->table.connected, plan);
   RowInput in = forwarded(stream);
-  if (node.parallelism != 1 && !key.empty() && !table_->writing.takes_any && (changes || takes_upserts)) in = grouped_by(stream, key);
+  const bool is_by_key = !key.empty() && !table_->writing.takes_any && (changes || takes_upserts);
+  if (node.keyed || (node.parallelism != 1 && is_by_key)) in = grouped_by(stream, key);
   else if (node.parallelism > 1 && changes && !plan.key.empty()) in = partitioned_by(stream, plan.key);
   RowStream written = builder.add(std::move(node), {in}, nullptr);
   if (const auto& letters = table_->table.dead_letters) {

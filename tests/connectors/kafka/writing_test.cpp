@@ -227,9 +227,13 @@ TEST_CASE("with a key changes are upserts and tombstones and without one they st
   sink.topic = new_topic("team.");
   sink.key = "shop";
   sink.format = RowFormat::Csv;
-  write_all<Changed>(
-      {Changed::insert({"a", 1}), Changed::update({"a", 1}, {"a", 2}), Changed::update({"a", 2}, {"b", 2}), Changed::remove({"b", 2})},
-      sink);
+  const std::vector changes{Changed::insert({"a", 1}), Changed::update({"a", 1}, {"a", 2}), Changed::update({"a", 2}, {"b", 2}),
+                            Changed::remove({"b", 2})};
+  write_all<Changed>(changes, sink);
+  CHECK(content(sink.topic) == Texts{"a=-", "b=-"});
+  sink.topic = new_topic("team.");
+  sink.changes = SinkChanges::All;
+  write_all<Changed>(changes, sink);
   CHECK(content(sink.topic) == Texts{"a=a,1", "a=a,2", "a=-", "b=b,2", "b=-"});
 }
 
