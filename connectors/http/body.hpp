@@ -24,6 +24,14 @@ struct Framing {
 
 Framing framing_of(const MessageFormat& format, const SharedCodec& codec, std::string path = {});
 
+/// The members of a Message that a body sets. A body can have millions of messages, so their size matters.
+struct BodyMessage {
+  messaging::Bytes value;
+  std::int64_t offset = 0;
+
+  operator messaging::Message() const { return {.value = value, .offset = offset}; }
+};
+
 /// Owns the bytes of its messages, which stay in place when it is moved.
 class Body {
  public:
@@ -31,7 +39,7 @@ class Body {
   /// array and a missing path are errors.
   static Result<Body> split(std::string bytes, const Framing& framing);
 
-  messaging::Messages messages() const { return messaging::Messages(messages_).subspan(skipped_); }
+  std::span<const BodyMessage> messages() const { return std::span(messages_).subspan(skipped_); }
   void skip(std::size_t count) { skipped_ += count; }
 
  private:
@@ -41,7 +49,7 @@ class Body {
   void add(std::string_view message);
 
   std::unique_ptr<std::string> bytes_;
-  std::vector<messaging::Message> messages_;
+  std::vector<BodyMessage> messages_;
   std::size_t skipped_ = 0;
 };
 

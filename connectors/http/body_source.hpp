@@ -1,32 +1,44 @@
 // What the polling source and the ingestion source share. Both have one split, which the first task reads. Both emit the rows of a body in
-// one batch, so no checkpoint falls inside a body, and a malformed body emits nothing. For the task's thread.
+// one read, so no checkpoint falls inside a body, and a malformed body emits nothing. For the task's thread.
 #pragma once
 
+#include <weir/connectors/block_codec.hpp>
 #include <weir/connectors/message_source.hpp>
 #include <weir/dataflow/log_splits.hpp>
 #include <weir/http/body.hpp>
 
 namespace weir::http {
 
-/// Throws PermanentFailure to reject the rows of a body.
-using CheckRows = std::function<void(AnyBatch& rows)>;
+/// Throws PermanentFailure to reject the rows of a body. `first` is the number of its rows before these.
+using CheckRows = std::function<void(AnyBatch& rows, std::size_t first)>;
 
 class BodyDecoder {
  public:
   BodyDecoder(std::unique_ptr<messaging::Decoder> decoder, const BadRowOptions& errors, OperatorContext& context)
       : decoder_(std::move(decoder)), context_(context), bad_(context.name(), errors, context) {}
 
-  /// Puts all rows into the empty batch. Returns false while the format waits for a schema; the next call must pass the same body.
+  /// Decodes and keeps all rows. Returns false while the format waits for a schema; the next call must pass the same body.
   /// Throws PermanentFailure for a malformed row, and can then decode another body.
-  bool decode(Body& body, AnyBatch& batch, const CheckRows& check = {});
+  bool decode(Body& body, const RecordType& type, const CheckRows& check = {});
+  /// Puts those rows into the empty batch, and returns their number. Of a large body, it emits all but the last rows itself.
+  std::size_t emit(AnyBatch& batch);
   /// Call this in every read.
   void report_bad_rows() { bad_.flush(); }
 
  private:
+  /// Sparse rows can take a thousand times the memory of their text, so only the first ones are kept as a batch.
+  struct Decoded {
+    BatchPtr first;
+    std::vector<std::pair<BlockCodec, std::string>> rest;  // packed and compressed batches
+    std::size_t size = 0;
+  };
+
+  void keep(BatchPtr rows);
+
   const std::unique_ptr<messaging::Decoder> decoder_;
   OperatorContext& context_;
   messaging::BadMessages bad_;
-  BatchPtr rows_;  // of the current body
+  Decoded decoded_;  // of the current body
 };
 
 /// The part of a transport (connectors/message_source.hpp) that concerns splits.

@@ -53,7 +53,7 @@ FetchedPtr Fetcher::send(Connection& connection, const Request& request) {
     auto body = Body::split(std::move(response.body), options_.framing);
     if (!body) return finish(Malformed, "cannot read a response of " + origin() + ": " + body.error().message);
     fetched->body = std::move(*body);
-    const messaging::Messages rows = fetched->body.messages();
+    const auto rows = fetched->body.messages();
     if (options_.framing.kind == Framing::Kind::Json && rows.size() == 1 && rows.front().value == "null") fetched->body.skip(1);
     return finish(Success, "");
   } catch (...) {

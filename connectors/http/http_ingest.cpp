@@ -90,13 +90,14 @@ bool IngestTransport::take(Queued& queued, BodyDecoder& decoder, AnyBatch& batch
       if (!body) throw PermanentFailure(body.error().message);
       queued.body = std::move(*body);
     }
-    if (!decoder.decode(*queued.body, batch, options_.check)) return false;
+    if (!decoder.decode(*queued.body, batch.type(), options_.check)) return false;
   } catch (const PermanentFailure& malformed) {
     queued.respond({kBadRequest, malformed.what()});
     return true;
   }
-  position_.record += static_cast<std::int64_t>(batch.size());
-  receipts_->add(request, {++position_.offset, context_->now().ms, request.delivery, hash_bytes(request.body), batch.size()});
+  const std::size_t rows = decoder.emit(batch);
+  position_.record += static_cast<std::int64_t>(rows);
+  receipts_->add(request, {++position_.offset, context_->now().ms, request.delivery, hash_bytes(request.body), rows});
   return acknowledge_if_taken(request, queued.respond);
 }
 

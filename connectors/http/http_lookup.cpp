@@ -39,7 +39,7 @@ std::optional<Request> RecordFinder::request_for(const ValueType& type, const vo
 void RecordFinder::parse(const FetchedPtr& fetched, const ValueType& type, void* rows) {
   if (!fetched->error.empty()) throw Failure(fetched->error);
   const std::lock_guard lock(parser_mutex_);
-  for (const messaging::Message& message : fetched->body.messages()) {
+  for (const messaging::Message message : fetched->body.messages()) {
     if (const auto error = parser_->parse(messaging::value_row(message), type, rows)) {
       fetcher_->evict(fetched);
       throw Failure(error->message);

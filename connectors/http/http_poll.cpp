@@ -36,10 +36,10 @@ class PollTransport::Reader final : public AnySplitReader {
       current_.swap(fetched_);
       thread_.notify();
     }
-    if (!decoder_.decode(current_->body, batch)) return ReadResult::cannot_read();
+    if (!decoder_.decode(current_->body, batch.type())) return ReadResult::cannot_read();
     const Page page = *std::exchange(current_, std::nullopt);
     stored_ = {page.next};
-    position_.offset = position_.record += static_cast<std::int64_t>(batch.size());
+    position_.offset = position_.record += static_cast<std::int64_t>(decoder_.emit(batch));
     return page.ends_poll && !options_.interval ? ReadResult::end() : ReadResult::more();
   }
   SplitPosition position() const override { return position_; }

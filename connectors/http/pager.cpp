@@ -10,9 +10,9 @@ namespace {
 
 using CursorType = HttpCursor::Type;
 
-std::uint64_t hash_of_rows(messaging::Messages rows) {
+std::uint64_t hash_of_rows(std::span<const BodyMessage> rows) {
   std::uint64_t hash = 0;
-  for (const messaging::Message& row : rows) hash = hash_join(hash, hash_bytes(*row.value));
+  for (const BodyMessage& row : rows) hash = hash_join(hash, hash_bytes(*row.value));
   return hash;
 }
 
@@ -75,7 +75,7 @@ Page Pager::page(const PollPosition& at, const Response& response) const {
   auto body = Body::split(response.body, options_.framing);
   if (!body) throw PermanentFailure("cannot read a response of " + place_ + ": " + body.error().message);
   Page page{std::move(*body), {at.resource, at.cursor}};
-  const messaging::Messages rows = page.body.messages();
+  const auto rows = page.body.messages();
   if (rows.size() < at.rows || hash_of_rows(rows.first(at.rows)) != at.rows_hash)
     throw lost_position({source_, place_, PositionLoss::Replaced, "its last page no longer begins with the rows that were read from it"});
   page.body.skip(at.rows);
@@ -102,7 +102,7 @@ Page Pager::page(const PollPosition& at, const Response& response) const {
 }
 
 /// Empty on the last page.
-std::string Pager::next_cursor(const PollPosition& at, const Response& response, messaging::Messages rows) const {
+std::string Pager::next_cursor(const PollPosition& at, const Response& response, std::span<const BodyMessage> rows) const {
   const HttpCursor& cursor = options_.cursor;
   if (cursor.type == CursorType::Body) return json_scalar_at(response.body, cursor.field);
   if (cursor.type == CursorType::Header) return header_value(response, cursor.field);

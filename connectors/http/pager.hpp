@@ -4,6 +4,7 @@
 // its rows that were emitted. These are skipped, and the source fails if they have changed.
 #pragma once
 
+#include <weir/connectors/bad_rows.hpp>
 #include <weir/http/body.hpp>
 #include <weir/http/session.hpp>
 
@@ -73,7 +74,7 @@ class Pager {
 
  private:
   bool is_incremental() const { return options_.cursor.type != HttpCursor::Type::None && !options_.cursor.restarts; }
-  std::string next_cursor(const PollPosition& at, const Response& response, messaging::Messages rows) const;
+  std::string next_cursor(const PollPosition& at, const Response& response, std::span<const BodyMessage> rows) const;
 
   const PollOptions& options_;
   const std::string source_;

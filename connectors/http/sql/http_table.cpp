@@ -124,13 +124,14 @@ class HttpConnector final : public TableConnector {
 };
 
 /// Formats leave NOT NULL to the sink, where one client's row would fail the job.
-void require_not_null(const TableSpec& table, const std::vector<FieldPath>& paths, const RowBatch& batch) {
+void require_not_null(const TableSpec& table, const std::vector<FieldPath>& paths, const RowBatch& batch, std::size_t first) {
   for (std::size_t index = 0; index < paths.size(); ++index) {
     const TableColumn& column = table.columns[paths[index].front()];
     if (column.type.nullable || paths[index].size() > 1 || !batch.column(index).has_nulls()) continue;
     for (std::size_t row = 0; row < batch.size(); ++row) {
       if (batch.column(index).is_null(row) && batch.sign(row) > 0)
-        throw PermanentFailure(table.name + ":" + std::to_string(row + 1) + ":1: the NOT NULL column '" + column.name + "' has no value");
+        throw PermanentFailure(table.name + ":" + std::to_string(first + row + 1) + ":1: the NOT NULL column '" + column.name +
+                               "' has no value");
     }
   }
 }
@@ -148,7 +149,9 @@ class IngestConnector final : public TableConnector {
                                           *table.options.bytes("request.max-size"),
                                           *table.options.duration("idempotency-key.retention"),
                                           {payload.facts.bad_rows}};
-    ingest.check = [table, paths = plan.columns](AnyBatch& rows) { require_not_null(table, paths, rows_of(rows)); };
+    ingest.check = [table, paths = plan.columns](AnyBatch& rows, std::size_t first) {
+      require_not_null(table, paths, rows_of(rows), first);
+    };
     if (ingest.max_request_bytes > kMaxIngestBytes) table.options.refuse("request.max-size", "must be at most 16 MB");
     if (table.name.find('/') != std::string::npos) throw TableError("its name is a segment of a URL's path, so it must not contain '/'");
     GraphNode node = message_source<http::IngestTransport>(table, {{payload}}, plan, [ingest](BadRows) { return ingest; });

@@ -128,8 +128,7 @@ class HttpTableLookup final : public TableLookup {
     for (std::uint32_t& key = question.decoded; key < question.responses.size(); ++key) {
       FetchedPtr& fetched = question.responses[key];
       if (!fetched) continue;
-      if (const messaging::Messages messages = fetched->body.messages(); !messages.empty() && !decoder_->ready(*messages.front().value))
-        return false;
+      if (const auto messages = fetched->body.messages(); !messages.empty() && !decoder_->ready(*messages.front().value)) return false;
       auto row = static_cast<std::uint32_t>(decoder_->size());
       fetched = decode_rows(fetched);
       if (!fetched->error.empty()) skipped_->skip(fetched->error);
@@ -144,7 +143,7 @@ class HttpTableLookup final : public TableLookup {
 
   /// Returns the response, or a failed one in its place.
   FetchedPtr decode_rows(const FetchedPtr& fetched) {
-    for (const messaging::Message& message : fetched->body.messages()) {
+    for (const messaging::Message message : fetched->body.messages()) {
       const auto error = decoder_->decode(messaging::value_row(message));
       if (error && skips_bad_rows()) skipped_->skip(error->message);
       if (!error || skips_bad_rows()) continue;

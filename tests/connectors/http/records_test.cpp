@@ -59,7 +59,7 @@ TEST_CASE("mutated bodies, paths, links, templates and status codes are parsed o
          {http::framing_of({}, {}), http::framing_of({}, {}, mutated("$.a[0]")), http::framing_of({RowFormat::Csv}, {})}) {
       const auto body = http::Body::split(text, framing);
       std::size_t bytes = 0;
-      for (const auto& message : body ? body->messages() : messaging::Messages()) bytes += message.value->size();
+      for (const auto& message : body ? body->messages() : std::span<const http::BodyMessage>()) bytes += message.value->size();
       REQUIRE(bytes <= text.size());
     }
     REQUIRE(http::next_link(mutated(links)).value_or("").size() < 2 * links.size());
