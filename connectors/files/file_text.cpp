@@ -139,6 +139,7 @@ class CompressedFileText final : public RowText {
   }
   void go_back(const FilePosition& scanned) override { text_->go_to(text_->stored(scanned)); }
   FilePosition stored(const FilePosition& scanned) const override { return *(last_position_ = text_->stored(scanned)); }
+  bool seeks_lines() const override { return true; }
   void check_integrity() override { text_->check_integrity(bytes_); }
 
   TextStep next(const HeldRow& held) override {

@@ -55,7 +55,8 @@ TextStep DecodedText::next(ByteInput& input, const HeldRow& held) {
   if (seeking_) return seek(input);
   const auto is_needed = [&](const Block& block) {
     const bool is_too_long = held.bytes > origin_.max_row_bytes && held.bytes - origin_.max_row_bytes > 4 * kDecodedBlockBytes;
-    return block.line_ends_before + block.line_ends + 1 >= held.begin.line && !is_too_long;
+    const bool is_in_long_line = kept_bytes_ / 2 > std::max(origin_.max_row_bytes, kMaxRowBytes);  // whose rows are parts of an array
+    return block.line_ends_before + block.line_ends + 1 >= held.begin.line && !is_too_long && !is_in_long_line;
   };
   while (next_block_ > 0 && !is_needed(blocks_.front())) drop_block();
   if (next_block_ == blocks_.size()) {

@@ -50,6 +50,8 @@ class RowText {
   virtual void go_back(const FilePosition& scanned) { start_at(stored(scanned)); }
   virtual TextStep next(const HeldRow& held) = 0;
   virtual FilePosition stored(const FilePosition& scanned) const = 0;
+  /// Whether a stored position is found by its line, so that it cannot lie within one. Known once the text has begun.
+  virtual bool seeks_lines() const { return false; }
   /// Throws if corruption explains a row that cannot be read. The text is not read on afterwards.
   virtual void check_integrity() {}
   /// The file whose bytes the text is, one for one, and which is not followed; otherwise null.

@@ -18,6 +18,7 @@ class StreamText final : public RowText {
   void go_back(const FilePosition& scanned) override;
   TextStep next(const HeldRow& held) override;
   FilePosition stored(const FilePosition& scanned) const override { return decoded_ ? decoded_->stored(scanned) : scanned; }
+  bool seeks_lines() const override { return decoded_.has_value(); }
   void check_integrity() override;
 
  private:

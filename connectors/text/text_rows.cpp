@@ -5,6 +5,7 @@
 #include <utility>
 
 #include <weir/connectors/binary_scanner.hpp>
+#include <weir/connectors/json_line_scanner.hpp>
 #include <weir/connectors/warning.hpp>
 #include <weir/encoding/text_scan.hpp>
 
@@ -14,10 +15,11 @@ namespace {
 constexpr std::size_t kBytesAtATime = 4 << 20;     // of text: some milliseconds of work
 constexpr std::size_t kEmptyStepBytes = 64 << 10;  // what a step without text counts as
 constexpr std::size_t kRowsToHeader = 20;          // titles and dates of export may stand above it
+constexpr std::uint64_t kLinePartUnit = std::uint64_t{1} << 40;  // more than any text has lines
 
 FilePosition file_position(const SplitPosition& position) {
   if (position.offset == 0) return {};
-  return {static_cast<std::uint64_t>(position.offset), static_cast<std::uint64_t>(position.record)};
+  return {static_cast<std::uint64_t>(position.offset), static_cast<std::uint64_t>(position.record) % kLinePartUnit};
 }
 
 }  // namespace
@@ -29,7 +31,9 @@ TextRows::TextRows(Start start, OperatorContext& context)
       began_(context.now()),
       bad_rows_(start_.name, start_.errors, context),
       before_header_(start_.parser->expects_header()),
-      allowed_bytes_(kBytesAtATime) {
+      allowed_bytes_(kBytesAtATime),
+      arrays_(dynamic_cast<const JsonLineScanner*>(start_.scanner.get())),
+      parts_to_skip_(from_.offset > 0 ? static_cast<std::uint64_t>(start_.from.record) / kLinePartUnit : 0) {
   const FilePosition first = before_header_ ? FilePosition{} : from_;
   start_.text->start_at(first);
   await_begin(first);
@@ -58,7 +62,8 @@ ReadResult TextRows::read(AnyBatch& batch, const ValueType& type, void* records,
     } else if (std::exchange(first, false)) {
       batch.origin.position = static_cast<std::int64_t>(row->begin.line);
     }
-    if (!first && rows_read_ >= careful_until_) rows += read_fast_path_rows(type, records, max_records - rows - 1);
+    if (arrays_ != nullptr) rows = std::min(rows + arrays_->elements(), max_records) - 1;
+    if (!first && parts_ == 0 && rows_read_ >= careful_until_) rows += read_fast_path_rows(type, records, max_records - rows - 1);
   }
   return finish_read(ReadResult::more());
 }
@@ -90,7 +95,9 @@ ReadResult TextRows::finish_read(ReadResult result) {
 }
 
 SplitPosition TextRows::position() const {
-  const FilePosition at = before_header_ ? from_ : sought_ ? *sought_ : start_.text->stored(start_.scanner->position());
+  FilePosition at = before_header_ ? from_ : sought_ ? *sought_ : start_.text->stored(start_.scanner->position());
+  if (parts_to_skip_ > 0 || (parts_ > 0 && start_.text->seeks_lines()))
+    at = {std::max<std::uint64_t>(at.offset, 1), at.line + ((parts_ + parts_to_skip_) * kLinePartUnit)};  // offset 0 would mean unread
   return {static_cast<std::int64_t>(at.offset), static_cast<std::int64_t>(at.line)};
 }
 
@@ -157,13 +164,19 @@ void TextRows::await_begin(const FilePosition& position) {
   sought_ = position;
   start_.scanner->start_at(position);  // it forgets the rows that it has
   block_ = {};
+  parts_ = 0;
   fed_up_to_ = position.offset;
   ending_ = Ending::None;
 }
 
 std::optional<Row> TextRows::next_row() {
   do {
-    if (auto row = start_.scanner->next()) {
+    while (auto row = start_.scanner->next()) {
+      if (arrays_ != nullptr) parts_ = arrays_->position().line == row->begin.line ? parts_ + 1 : 0;
+      if (parts_to_skip_ > 0) {
+        --parts_to_skip_;
+        continue;
+      }
       if (!start_.parser->checks_utf8()) row->not_utf8 = !is_utf8(row->text);
       return row;
     }

@@ -17,6 +17,8 @@
 
 namespace weir {
 
+class JsonLineScanner;
+
 class TextRows final : public UntypedReader {
  public:
   static constexpr std::uint64_t kNoStop = std::numeric_limits<std::uint64_t>::max();
@@ -40,7 +42,7 @@ class TextRows final : public UntypedReader {
   TextRows(Start start, OperatorContext& context);
 
   ReadResult read(AnyBatch& batch, const ValueType& type, void* records, std::size_t max_records) override;
-  /// That of the next row: byte and line.
+  /// That of the next row: byte and line. In text that seeks lines, the upper bits of the line count its parts that were read.
   SplitPosition position() const override;
 
   /// The file, if several readers can share it: see RowText::plain_file() and RowParser::reads_rows_apart(). Null also before the header.
@@ -85,6 +87,10 @@ class TextRows final : public UntypedReader {
   std::size_t allowed_bytes_ = 0;  // that this read may still take
   enum class Ending : std::uint8_t { None, ForNow, Final, TooLong } ending_ = Ending::None;
   ReadResult stop_;
+
+  const JsonLineScanner* arrays_;  // the scanner, if it cuts lines into parts
+  std::uint64_t parts_ = 0;        // that the scanner has returned of the current line
+  std::uint64_t parts_to_skip_;    // that follow those, and were read before the restore
 };
 
 }  // namespace weir

@@ -12,6 +12,8 @@
 namespace weir::rows {
 namespace {
 
+constexpr std::size_t kMaxArrayValues = 1 << 24;  // rows times columns of one message, which take 256 MiB as strings
+
 bool has_decimal(const Fields& fields) {
   return std::ranges::any_of(fields, [](const Field& field) { return field.type.id == TypeId::Decimal || has_decimal(field.type.fields); });
 }
@@ -114,6 +116,18 @@ class JsonColumns::Reading : public JsonScan {
     found_ = found;
     row_ = row;
     return peek() == '{' && object(*owner_.root_, row);
+  }
+
+  /// Skips an array, and returns the number of its elements up to any syntax error. Returns 0 for any other value.
+  std::size_t array_size() {
+    std::size_t size = 0;
+    const auto count = [&] {
+      ++size;
+      return skip_value();
+    };
+    skip_whitespace();
+    if (peek() == '[') elements('[', ']', count);
+    return size;
   }
 
   /// The first value that did not fit its type.
@@ -355,6 +369,11 @@ Vectors JsonColumns::take(std::size_t envelope_levels) {
 }
 
 std::optional<FormatError> JsonColumns::read_with_care(const Row& row, std::string_view text) {
+  if (text.size() * root_->wanted > kMaxArrayValues && Reading(*this, text).array_size() * root_->wanted > kMaxArrayValues) {
+    return format_error(place_, row, 0,
+                        "the array is too large to decode at once; split it, so that its rows times the table's columns are at most " +
+                            std::to_string(kMaxArrayValues));
+  }
   const std::size_t before = columns_.size();
   Reading reading(*this, text);
   const auto object = [&] {

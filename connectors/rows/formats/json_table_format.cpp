@@ -1,5 +1,6 @@
 #include <utility>
 
+#include <weir/connectors/json_line_scanner.hpp>
 #include <weir/tables/builtin_formats.hpp>
 #include <weir/tables/json_columns.hpp>
 #include <weir/tables/json_encoder.hpp>
@@ -47,6 +48,7 @@ class JsonTableFormat final : public TableFormat {
   Facts facts() const override {
     return {.extension = "json", .bad_rows = rules_.ignores_errors ? BadRows::Skip : BadRows::Fail, .json_lines = true};
   }
+  std::unique_ptr<AnyScanner> scanner() const override { return std::make_unique<JsonLineScanner>(); }
   std::unique_ptr<RowDecoder> decoder(std::string place, const FormatReading& reading) const override {
     for (const FieldPath& path : reading.columns) require_json_types({reading.fields[path.front()]});
     return std::make_unique<JsonDecoder>(std::move(place), reading, rules_);

@@ -15,7 +15,7 @@ from contextlib import closing, suppress
 from pathlib import Path
 
 import written_rows
-from harness import WEIR, is_sanitized
+from harness import WEIR, is_sanitized, worker_memory
 from nodes import ClusterTest, free_addresses
 from run import SECONDS
 from servers import require
@@ -127,6 +127,21 @@ class Embedded(IngestTest):
         self.assertIn("posted:3:1", self.post("9\n\nx")[1]["error"])
         self.assertEqual([self.post("5\r\n6")[0] for _ in range(2)], [200, 200])
         self.stop_with([1, 2, 4, 5, 5, 6, 6] + [3] * 2**17)
+
+    def test_sparse_rows_take_bounded_memory(self):
+        names = [f"c{i}" for i in range(200)]
+        script = SCRIPT.format(format="json", path=self.folder / "counts").replace("1 MB", "4 MB")
+        script = script.replace("NOT NULL", "NOT NULL" + "".join(f", {name} STRING" for name in names))
+        script = script.replace("GROUP BY", f"WHERE COALESCE({', '.join(names)}) IS NULL GROUP BY")
+        options = ["--admin", self.environment["WEIR_NODE"], "--token-file", "token", "--parallelism", "1", "--max-failures", "1"]
+        job = self.start("sql", "-e", script, "--state-dir", "state", *options, *worker_memory("768MiB"))
+        self.wait_for(job, lambda: self.post("")[0] == 200, "the port")
+        numbers = [n // 40_000 for n in range(300_000)]
+        rows = [{"n": n} for n in numbers]
+        self.assertIn("posted:50001:1: the NOT NULL", self.post(json.dumps([*rows[:50_000], {}]))[1]["error"])
+        self.assertIn("too large to decode at once", self.post(json.dumps([rows]))[1]["error"])
+        self.assertEqual(self.post(json.dumps(rows)), (200, {"rows": len(rows), "duplicate": False}))
+        self.stop_with(numbers)
 
     def test_a_paused_source_refuses_rows(self):
         self.resume()
