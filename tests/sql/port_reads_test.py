@@ -176,6 +176,21 @@ class PortReads(ThingsTest):
         self.weir("cancel", "shops")
         self.assertEqual(list(plain.rows())[-1], "72000")
 
+    def test_a_cursor_without_a_snapshot_begins_at_its_declaration(self):
+        copy, cursor = self.submit_shops(), self.client()
+        cursor.run("BEGIN")
+        cursor.run("DECLARE c CURSOR FOR SUBSCRIBE by_shop WITH (snapshot = FALSE)")
+        self.sell()
+        wanted = Counter(map(tuple, self.wait_for_shops()))
+
+        def fetch():
+            for operation, _, diff, *row in cursor.run("FETCH ALL c"):
+                if operation != "progress":
+                    copy[tuple(row)] += int(diff)
+            return copy == wanted
+
+        self.wait_until(fetch, "the changes")
+
     @long_only
     def test_a_checkpoint_stays_pinned_until_the_job_is_changed(self):
         first = self.submit_shops()

@@ -151,6 +151,21 @@ class Subscribing(ViewTest):
         many[0].close()
         self.wait_until(lambda: many[-1].connect(status=None).response.status == 200, "a free place")
 
+    def test_other_columns_of_the_same_types_end_a_subscription(self):
+        def script(columns):
+            return self.script("shops.sql", f"{VIEWS} CREATE MATERIALIZED VIEW ends AS SELECT shop, {columns} FROM sales GROUP BY shop;")
+
+        self.start_nodes(1)
+        self.weir("submit", script("MIN(qty) AS low, MAX(qty) AS high"), "--parallelism", "1")
+        self.sell()
+        self.wait_for_shops()
+        for columns in "MAX(qty) AS high, MIN(qty) AS low", "MAX(qty) AS high, SUM(qty) AS total":
+            subscriber = Subscriber(self, "ends", reset=True).connect()
+            self.assertIsNone(subscriber.advance())
+            self.weir("upgrade", "shops", script(columns), "--backfill=on")
+            self.assertIn("the columns of ends have changed", subscriber.error())
+            self.assertEqual(subscriber.resets, 1)
+
     @long_only
     def test_a_subscriber_that_does_not_read_delays_nothing_and_its_backlog_is_bounded(self):
         self.start_nodes(1)

@@ -50,7 +50,13 @@ void Subscription::connect() {
   fields_.clear();
   fields_ = rows::unpacked_columns(find_view().view.columns);
   types_hash_ = hash_of_types(fields_);
-  if (order_.after.empty()) return;
+  if (order_.after.empty()) {
+    if (order_.snapshot) return;
+    // The position is chosen now, so that no change before the first read is missed.
+    start();
+    if (phase_ != Phase::Started) throw ViewUnavailable(order_.view + " has no checkpoint to begin at yet" + kTryAgain);
+    return;
+  }
   const std::size_t dash = order_.after.find('-');
   const auto checkpoint = parse_whole<std::uint64_t>(order_.after.substr(0, dash));
   const auto digest = parse_whole<std::uint64_t>(order_.after.substr(dash + 1), 16);
@@ -69,7 +75,7 @@ FoundView Subscription::find_view() {
     if (!found->view.refusal.empty()) throw ViewUnavailable(found->view.refusal);
     if (!found->view.takes_requests())
       throw ViewUnavailable(found->job.title() + " runs on a release before 0.18, which has no subscriptions");
-    if (!fields_.empty() && hash_of_types(rows::unpacked_columns(found->view.columns)) != types_hash_)
+    if (!fields_.empty() && !can_continue_with(rows::unpacked_columns(found->view.columns)))
       throw QueryEnded("the columns of " + order_.view + " have changed; subscribe again without a position", QueryError::Fault::Gone);
     return *found;
   }
@@ -77,6 +83,18 @@ FoundView Subscription::find_view() {
   if (fields_.empty())
     throw SqlFailure(sqlstate::kUndefinedTable, "there is no table or view '" + order_.view + "'; SUBSCRIBE needs a materialized view");
   throw QueryEnded("the view " + order_.view + " was dropped, or its job has ended", QueryError::Fault::Gone);
+}
+
+/// The client knows the columns by their first names. A column with a new name counts as renamed only while the digest shows that it has
+/// kept its values, which it cannot for a new snapshot or an empty view.
+bool Subscription::can_continue_with(const rows::Fields& columns) const {
+  if (hash_of_types(columns) != types_hash_) return false;
+  for (std::size_t i = 0; i < columns.size(); ++i) {
+    if (columns[i].name == fields_[i].name) continue;
+    const bool has_moved = std::ranges::count(fields_, columns[i].name, &rows::Field::name) > 0;
+    if (has_moved || phase_ == Phase::Starting || position_.digest == 0) return false;
+  }
+  return true;
 }
 
 /// Returns the cuts that all tasks know, oldest first, each summed over the tasks.
@@ -123,6 +141,7 @@ ChangePage Subscription::step() {
   if (phase_ == Phase::Waiting) look_for_changes();
   switch (phase_) {
     case Phase::Starting: return start();
+    case Phase::Started: return progress();
     case Phase::Snapshot: return read_snapshot();
     case Phase::Changes: return read_changes();
     case Phase::Waiting: break;
@@ -135,7 +154,10 @@ ChangePage Subscription::start() {
   const std::vector<rows::CutSummary> cuts = common_cuts(found, kNewestCut);
   if (cuts.empty()) return {};
   target_ = cuts.back();
-  if (!order_.snapshot) return progress();
+  if (!order_.snapshot) {
+    phase_ = Phase::Started;
+    return {};
+  }
   ViewSurvey kept{{found.job}};
   kept.jobs.front().cut = target_.checkpoint;
   pinned_ = reader_.pin(std::move(kept));
@@ -201,6 +223,7 @@ void Subscription::lose_position(const std::string& why) {
                      QueryError::Fault::Gone);
   }
   order_.snapshot = true;
+  survey_ = nullptr;  // the new rows may have other columns
   phase_ = Phase::Starting;
   pinned_ = nullptr;
 }

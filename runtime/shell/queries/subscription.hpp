@@ -56,12 +56,13 @@ class Subscription {
     std::uint64_t checkpoint = 0;
     std::uint64_t digest = 0;
   };
-  enum class Phase : std::uint8_t { Starting, Snapshot, Waiting, Changes };
+  enum class Phase : std::uint8_t { Starting, Started, Snapshot, Waiting, Changes };
 
   Subscription(ViewReader& reader, SubscribeOrder order) : reader_(reader), order_(std::move(order)) {}
 
   void connect();
   FoundView find_view();
+  bool can_continue_with(const rows::Fields& columns) const;
   std::vector<rows::CutSummary> common_cuts(const FoundView& found, std::uint64_t from);
   ChangePage step();
   ChangePage start();
