@@ -30,6 +30,10 @@ struct LocalJob {
   std::uint32_t threads = 0;             // 0: one per core
   std::filesystem::path state_dir = {};  // from whose newest checkpoint it goes on; empty: a temporary one
   Duration checkpoint_interval{10'000};
+  /// Receives the job's warnings, such as the cause of a restart, and its final failure. By default they go to standard error. It is called
+  /// on the job's threads, and must neither block nor call the Admin.
+  std::function<void(const std::string&)> on_warning = {};
+  Duration stop_timeout{30'000};  // how long the destructor waits for the last checkpoint; 0: it takes none
 };
 
 /// As the options of the command `weir`.
@@ -45,7 +49,14 @@ class Admin {
   /// New code: a bundle's file for a job on a cluster, a function for one in this process.
   using Code = std::variant<std::filesystem::path, BuildPipeline>;
 
-  /// Runs a job in this process, until it ends or its Admin is destroyed.
+  struct Status {
+    enum class State : std::uint8_t { Running, Finished, Stopped, Failed };
+    State state = State::Running;  // a job that is restarting counts as running, and a cancelled one as stopped
+    std::uint64_t restarts = 0;
+    std::string failure = {};  // of a job that has failed
+  };
+
+  /// Runs a job in this process. Destroying its Admin stops the job as stop() does, but reports a failure only as a warning.
   static std::unique_ptr<Admin> start(const std::string& name, BuildPipeline build, const LocalJob& options = {});
   /// A job on a cluster, by its number or its name.
   static std::unique_ptr<Admin> connect(const std::string& job, const ClusterAccess& cluster = {});
@@ -61,6 +72,8 @@ class Admin {
   virtual void stop() = 0;
   /// Until the job has ended. Throws Failure when it failed.
   virtual void wait() = 0;
+  /// Does not wait for the job. For a job on a cluster, it sends one request.
+  virtual Status status() { throw Failure("this implementation of Admin has no status"); }
 };
 
 }  // namespace weir

@@ -36,6 +36,14 @@ class ClusterAdmin final : public AdminClient {
     if (job.status == "failed") throw Failure(job.message);
   }
 
+  Status status() override {
+    using enum Status::State;
+    const api::JobInfo job = link_.job_info(job_);
+    if (!job.ended_ms) return {Running, job.restarts};
+    if (job.status == "failed") return {Failed, job.restarts, job.message};
+    return {job.status == "finished" ? Finished : Stopped, job.restarts};
+  }
+
  private:
   AdminRuntime& runtime() const override { return runtime_; }
 

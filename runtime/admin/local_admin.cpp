@@ -8,6 +8,8 @@
 #include <weir/admin/admin_client.hpp>
 #include <weir/admin/local_changes.hpp>
 #include <weir/base/file_failure.hpp>
+#include <weir/base/operator_warning.hpp>
+#include <weir/base/text.hpp>
 #include <weir/base/version.hpp>
 #include <weir/node/job_plan.hpp>
 
@@ -36,8 +38,26 @@ class StatePlace {
   std::string path_;
 };
 
-EmbeddedJobOptions job_options_of(const LocalJob& options) {
+using WarningHandler = std::function<void(const std::string&)>;
+
+/// An exception must not reach the job's actor, so the warning goes to standard error if the callback throws.
+WarningHandler warning_handler(const std::string& job, const LocalJob& options) {
+  return [job, callback = options.on_warning](const std::string& text) {
+    if (!callback) return warn(job, text);
+    try {
+      callback(text);
+    } catch (...) {
+      warn(job, text);
+    }
+  };
+}
+
+EmbeddedJobOptions job_options_of(const LocalJob& options, const WarningHandler& on_warning) {
   EmbeddedJobOptions job;
+  job.warn = on_warning;
+  job.ended = [on_warning](const JobOutcome& outcome) {
+    if (outcome.state == JobOutcome::State::Failed) on_warning("the job has failed: " + outcome.message);
+  };
   job.threads = options.threads;
   job.checkpoint.interval = options.checkpoint_interval;
   return job;
@@ -47,8 +67,10 @@ class LocalAdmin final : public AdminClient {
  public:
   LocalAdmin(caf::actor_system* system, JobDefinition code, const LocalJob& options)
       : name_(code.name),
+        warn_(warning_handler(name_, options)),
+        stop_timeout_(options.stop_timeout),
         place_(options.state_dir),
-        job_(std::in_place, plan_job(code, options.options, {.parallelism = options.parallelism}), job_options_of(options),
+        job_(std::in_place, plan_job(code, options.options, {.parallelism = options.parallelism}), job_options_of(options, warn_),
              CheckpointStore::open(place_.path(), {.job = name_, .weir_version = kVersion}).or_throw()) {
     JobPlan plan;
     plan.options = options.options;
@@ -61,6 +83,11 @@ class LocalAdmin final : public AdminClient {
   /// The job ends before its code, which the admin actor's host keeps: tasks may refer to what the code has captured.
   ~LocalAdmin() override {
     admin_->runtime().stop();
+    if (stop_timeout_ > Duration(0)) {
+      job_->stop();
+      if (!job_->wait_for(stop_timeout_))
+        warn_("the job is cancelled without a last checkpoint, since it has not stopped within " + to_text(stop_timeout_));
+    }
     job_.reset();
   }
 
@@ -80,11 +107,22 @@ class LocalAdmin final : public AdminClient {
     if (outcome->state == JobOutcome::State::Failed) throw Failure(outcome->message);
   }
 
+  Status status() override {
+    using enum Status::State;
+    const auto outcome = job_->wait_for(Duration(0));
+    const std::uint64_t restarts = job_->board().restarts;
+    if (!outcome) return {Running, restarts};
+    if (outcome->state == JobOutcome::State::Failed) return {Failed, restarts, outcome->message};
+    return {outcome->state == JobOutcome::State::Finished ? Finished : Stopped, restarts};
+  }
+
  private:
   AdminRuntime& runtime() const override { return admin_->runtime(); }
   void release(const std::string& code) override { admin_->changes().drop_code(code); }
 
   std::string name_;
+  WarningHandler warn_;
+  Duration stop_timeout_;
   StatePlace place_;
   std::optional<EmbeddedJob> job_;
   std::unique_ptr<EmbeddedAdmin> admin_;

@@ -167,6 +167,46 @@ TEST_CASE("new code that fails on probation gives way to the old in this process
   testing::check_counts(counts.directory / "out.csv", testing::read_counts(counts.directory / "out.csv").rows);
 }
 
+TEST_CASE("a job in this process reports its restarts and its failure") {
+  std::atomic<int> warnings = 0;
+  std::atomic<bool> fails = false;
+  std::atomic<bool> has_thrown = false;
+  const BuildPipeline code = [&](Pipeline& pipeline, const Options&) {
+    pipeline.source("numbers", Generate<std::int64_t>{.record = [](std::int64_t n) { return n; }, .records_per_second = 1000})
+        .filter([&](std::int64_t) {
+          if (!has_thrown.exchange(true)) throw std::runtime_error("no rates for now");
+          if (fails) throw PermanentFailure("no rates at all");
+          return true;
+        })
+        .sink("nowhere", Blackhole{});
+  };
+  const auto on_warning = [&](const std::string& text) {
+    if (text.find("no rates") != std::string::npos) ++warnings;
+    warnings.notify_all();
+  };
+  const auto job = Admin::start("rates", code, {.on_warning = on_warning});
+  warnings.wait(0);
+  CHECK(job->status().state == Admin::Status::State::Running);
+  fails = true;
+  CHECK_THROWS_AS(job->wait(), Failure);
+  CHECK(warnings >= 2);
+  const Admin::Status status = job->status();
+  CHECK(status.state == Admin::Status::State::Failed);
+  CHECK(status.restarts >= 1);
+  CHECK(status.failure.find("no rates at all") != std::string::npos);
+}
+
+TEST_CASE("destroying the handle of a job in this process takes a last checkpoint") {
+  TwoCounts counts;
+  for (int run = 0; run < 2; ++run) {
+    const auto job = Admin::start("counts", counts.code("second"), {.state_dir = counts.directory / "state", .checkpoint_interval = 1h});
+    counts.run_on();
+  }
+  const std::int64_t rows = testing::read_counts(counts.directory / "out.csv").rows;
+  CHECK(rows >= 2000);  // those that run_on() has waited for
+  testing::check_counts(counts.directory / "out.csv", rows);
+}
+
 TEST_CASE("a program with --admin takes the commands of weir") {
   const testing::TemporaryDirectory directory;
   const std::string address = "127.0.0.1:" + std::to_string(testing::free_port());

@@ -107,7 +107,10 @@ EmbeddedJob::EmbeddedJob(Plan plan, EmbeddedJobOptions options, std::unique_ptr<
     const std::lock_guard lock(parts.tasks_mutex);
     parts.tasks = std::move(tasks);
   };
-  job.ended = [&parts](JobOutcome outcome) { parts.ended.set_value(std::move(outcome)); };
+  job.ended = [&parts, ended = job.job.ended](JobOutcome outcome) {
+    if (ended) ended(outcome);
+    parts.ended.set_value(std::move(outcome));
+  };
   parts.job = parts.system.spawn(job_actor, std::move(job));
   if (parts.uploader) parts.uploader->start(shared_store, [&parts](UploaderEvent event) { caf::anon_send(parts.job, std::move(event)); });
   caf::anon_send(parts.job, message::StartJob{});

@@ -44,6 +44,8 @@ struct EmbeddedJobOptions {
   std::shared_ptr<CheckpointUploader> uploader = {};      // owned with the caller; the job starts and stops it
   PublishAfter publish_after = PublishAfter::Checkpoint;  // with an uploader
   bool temporary_checkpoints = false;                     // the store is removed when the process ends
+
+  std::function<void(const JobOutcome&)> ended = {};  // called on the job actor's thread, before wait_for() has the outcome
 };
 
 /// Whether a plan was made from the same graph as the one before, so that tasks can stay.
