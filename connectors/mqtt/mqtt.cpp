@@ -64,6 +64,10 @@ class Subscriber final : public QueueInput {
     for (; !owed_.empty() && owed_.front().count <= count; owed_.pop_front()) packets += published_packet(owed_.front().id);
     connection_.send(packets);
   }
+  void settle() override {
+    connection_.send(empty_packet(Type::Ping));
+    while (connection_.expect(kAnswerLimit).type != Type::Pong) continue;
+  }
 
  private:
   struct Owed {

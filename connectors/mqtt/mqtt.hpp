@@ -55,11 +55,16 @@ struct Mqtt {
   SharedCodec codec = {};  // in place of a format: avro(…), protobuf(…) and others
 
   std::unique_ptr<Source<T>> make() const {
-    const auto when = acknowledge == MqttAcknowledge::OnReceipt ? Acknowledging::OnReceipt : Acknowledging::AfterCheckpoints;
     return std::make_unique<QueueSource<T>>(QueueReading{topic, mqtt::subscriber({server, topic, client_id, keep_session}),
-                                                         queue_record<T>(format, time_unit, notation, codec), errors, when});
+                                                         queue_record<T>(format, time_unit, notation, codec), errors, acknowledging()});
   }
   bool emits_rejected() const { return errors.rows == BadRows::Collect; }
+  Acknowledges acknowledges() const { return acknowledges_of(acknowledging()); }
+
+ private:
+  Acknowledging acknowledging() const {
+    return acknowledge == MqttAcknowledge::OnReceipt ? Acknowledging::OnReceipt : Acknowledging::AfterCheckpoints;
+  }
 };
 
 /// Publishes records when their checkpoint is complete.

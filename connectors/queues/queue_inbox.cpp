@@ -8,6 +8,7 @@ namespace {
 
 constexpr std::size_t kMostBytes = 2 << 20;  // keeps a task busy while the thread asks for more
 constexpr Duration kKeepAlive{1'000};        // far below what any server allows a client to be silent
+constexpr Duration kSettleTimeout{3'000};    // by which a server that has stopped answering delays the end of a job
 
 }  // namespace
 
@@ -25,7 +26,10 @@ QueueInbox::QueueInbox(ConnectQueueInput connect, std::optional<QueuePlace> behi
 
 QueueInbox::~QueueInbox() {
   auto lock = thread_.lock_despite_failure();
-  acknowledgement_left_.wait_for(lock, 2 * kReceiveLimit, [&] { return acknowledged_ >= covered_; });
+  is_ending_ = expects_end_;
+  thread_.notify();
+  if (is_ending_) acknowledgement_left_.wait_for(lock, kSettleTimeout, [&] { return acknowledged_ >= covered_ && is_settled_; });
+  else acknowledgement_left_.wait_for(lock, 2 * kReceiveLimit, [&] { return acknowledged_ >= covered_; });
 }
 
 QueueInbox::Taken QueueInbox::take() {
@@ -60,6 +64,7 @@ void QueueInbox::serve() {
   } catch (...) {
     note_silence(QueueSilence::Unknown, std::nullopt);
     note_acknowledged(received_);
+    note_settled();
     throw;
   }
 }
@@ -71,14 +76,20 @@ void QueueInbox::relay(QueueInput& input) {
   if (input.at_end()) note_silence(QueueSilence::AtEnd, std::nullopt);
   for (std::uint64_t acknowledged = earlier;;) {
     auto lock = thread_.lock();
-    if (!thread_.await(lock, kKeepAlive, [&] { return bytes_ < kMostBytes || covered_ > acknowledged; })) return;
+    if (!thread_.await(lock, kKeepAlive, [&] { return bytes_ < kMostBytes || covered_ > acknowledged || is_ending_; })) return;
     const std::uint64_t covered = covered_;
     const bool room = bytes_ < kMostBytes;
+    const bool is_ending = is_ending_;
+    if (covered > acknowledged) is_settled_ = false;
     lock.unlock();
     if (covered > acknowledged) {
       input.acknowledge(covered - earlier);
       window.acknowledged(covered - std::exchange(acknowledged, covered), steady_now());
       note_acknowledged(covered);
+    }
+    if (is_ending) {
+      if (acknowledged > earlier) input.settle();
+      return note_settled();
     }
     if (!room) {
       input.keep_alive();
@@ -130,6 +141,12 @@ void QueueInbox::note_silence(QueueSilence silence, const std::optional<QueuePla
 void QueueInbox::note_acknowledged(std::uint64_t count) {
   const auto lock = thread_.lock_despite_failure();
   acknowledged_ = count;
+  acknowledgement_left_.notify_one();
+}
+
+void QueueInbox::note_settled() {
+  const auto lock = thread_.lock_despite_failure();
+  is_settled_ = true;
   acknowledgement_left_.notify_one();
 }
 

@@ -33,6 +33,8 @@ class QueueInbox {
   std::optional<std::uint64_t> backlog() const;
   /// The server may forget the first `count` messages that were taken.
   void acknowledge(std::uint64_t count);
+  /// The job is about to end, so the destructor waits a few seconds at most until the server has processed the acknowledgements.
+  void expect_end() { expects_end_ = true; }
 
  private:
   void serve();
@@ -42,6 +44,8 @@ class QueueInbox {
   void note_silence(QueueSilence silence, const std::optional<QueuePlace>& start);
   /// The acknowledgements up to `count` were sent, or cannot be.
   void note_acknowledged(std::uint64_t count);
+  /// The connection has no acknowledgements that the server may still process.
+  void note_settled();
 
   const ConnectQueueInput connect_;
   const std::string source_;
@@ -54,6 +58,9 @@ class QueueInbox {
   std::uint64_t received_ = 0;  // messages, over all connections
   std::uint64_t covered_ = 0;   // of them, by a complete checkpoint
   std::uint64_t acknowledged_ = 0;
+  bool expects_end_ = false;
+  bool is_ending_ = false;
+  bool is_settled_ = true;
   std::optional<std::uint64_t> backlog_;  // at the server
   std::condition_variable acknowledgement_left_;
   ServerThread thread_;

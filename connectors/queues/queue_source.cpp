@@ -98,6 +98,11 @@ std::unique_ptr<AnySplitReader> QueueSplit::open_split(const std::string& /*spli
   const auto behind = place_->empty() ? std::nullopt : std::optional(place_->front());
   const auto acknowledgements = acknowledges_late() ? QueueInbox::Acknowledgements::Late : QueueInbox::Acknowledgements::Prompt;
   inbox_ = std::make_unique<QueueInbox>(reading_.connect, behind, acknowledgements, context);
+  if (!context.checkpointed()) inbox_->expect_end();  // no snapshot announces it
+  // Only a source description that lacks acknowledges() gets no checkpoints.
+  if (reading_.acknowledging == Acknowledging::AfterCheckpoints && !context.checkpointed())
+    warn(context.name(),
+         "the job takes no checkpoints, so messages are acknowledged on receipt and a failure loses some; pass --state-dir");
   return std::make_unique<Reader>(*this, from, std::move(decoder));
 }
 
@@ -113,7 +118,10 @@ ReadResult QueueSplit::await_checkpoint() {
   return ReadResult::cannot_read(*requested_ + kAskForCheckpointAgain - now);
 }
 
-void QueueSplit::on_snapshot(CheckpointId checkpoint, const SplitPositions&) { frozen_.add(checkpoint, read_); }
+void QueueSplit::on_snapshot(CheckpointId checkpoint, const SplitPositions&) {
+  frozen_.add(checkpoint, read_);
+  if (inbox_ && context_->last_snapshot()) inbox_->expect_end();
+}
 
 void QueueSplit::on_complete(CheckpointId checkpoint) {
   const std::optional<std::uint64_t> covered = frozen_.take(checkpoint);

@@ -9,12 +9,18 @@
 #include <weir/dataflow/log_splits.hpp>
 #include <weir/dataflow/optional_acknowledgements.hpp>
 #include <weir/dataflow/pending_snapshots.hpp>
+#include <weir/graph/job_graph.hpp>
 #include <weir/queues/queue_input.hpp>
 #include <weir/queues/topic_message.hpp>
 
 namespace weir {
 
 enum class Acknowledging : std::uint8_t { No, AfterCheckpoints, OnReceipt };
+
+/// For the graph node of a source.
+constexpr Acknowledges acknowledges_of(Acknowledging when) {
+  return when == Acknowledging::AfterCheckpoints ? Acknowledges::Always : Acknowledges::Never;
+}
 
 struct QueueReading {
   std::string queue;  // for messages and checkpoints

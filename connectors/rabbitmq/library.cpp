@@ -107,6 +107,14 @@ std::optional<amqp_frame_t> Connection::next(Duration limit) {
   return frame;
 }
 
+void Connection::close_channel() {
+  amqp_channel_close_t close{AMQP_REPLY_SUCCESS, bytes_of(""), 0, 0};
+  check(amqp_send_method(state(), kChannel, AMQP_CHANNEL_CLOSE_METHOD, &close));
+  while (const auto frame = next(kAnswerLimit)) {
+    if (frame->frame_type == AMQP_FRAME_METHOD && frame->payload.method.id == AMQP_CHANNEL_CLOSE_OK_METHOD) return;
+  }
+}
+
 void Connection::check(int status) const {
   if (status != AMQP_STATUS_OK) throw Failure("cannot reach " + name_ + ": " + amqp_error_string2(status));
 }

@@ -59,6 +59,8 @@ class Connection {
   void check(int status) const;
   /// Throws unless the broker has agreed to the last call that waits for its answer.
   void check_answer() const { check(amqp_get_rpc_reply(state())); }
+  /// Returns when the broker has processed all that was sent, and discards the messages that arrive meanwhile.
+  void close_channel();
 
  private:
   int open_socket(const QueueServer& server);

@@ -78,6 +78,7 @@ class Consumer : public QueueInput {
     connection_.check(amqp_send_frame(connection_.state(), &heartbeat));
   }
   void acknowledge(std::uint64_t count) override { connection_.check(amqp_basic_ack(connection_.state(), kChannel, count, 1)); }
+  void settle() override { connection_.close_channel(); }
 
  private:
   /// A message comes as a method, a header with its size, and any number of bodies.

@@ -40,6 +40,7 @@ struct Consumed {
                                                          queue_record<T>(format, time_unit, notation, codec), errors, When});
   }
   bool emits_rejected() const { return errors.rows == BadRows::Collect; }
+  static Acknowledges acknowledges() { return acknowledges_of(When); }
 };
 
 }  // namespace rabbitmq
@@ -51,6 +52,10 @@ using RabbitStream = rabbitmq::Consumed<T, Acknowledging::No>;
 /// Reads a classic or quorum queue. Guarantee: at least once; a message is acknowledged when a complete checkpoint covers it.
 template <class T>
 using RabbitQueue = rabbitmq::Consumed<T, Acknowledging::AfterCheckpoints>;
+
+/// The same, but acknowledges each message when it is read. It needs no checkpoints, and a failure loses messages.
+template <class T>
+using RabbitQueueOnReceipt = rabbitmq::Consumed<T, Acknowledging::OnReceipt>;
 
 /// Publishes persistent messages when their checkpoint is complete. Guarantee: at least once; they are kept until the broker has confirmed
 /// them. A message that no queue takes, or that is too large, is a bad row.

@@ -75,6 +75,7 @@ class QueueConnector : public TableConnector {
       return QueueReading{scan.queue, scan.connect, {}, {bad_rows}, scan.acknowledging};
     });
     node.rereadable = scan.rereadable;
+    node.acknowledges = acknowledges_of(scan.acknowledging);
     return node;
   }
   SinkProperties writing(const TableSpec& table) const override { return message_sink_facts(messages_of(table)); }

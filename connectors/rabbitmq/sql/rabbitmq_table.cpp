@@ -15,7 +15,9 @@ QueueScan rabbit_scan_of(const TableSpec& table) {
   const rabbitmq::VirtualHost host = virtual_host_of(table.options);
   const std::string kind = one_option_of(table.options, {"queue", "stream"});
   const std::string queue = table.options.required(kind);
-  const Acknowledging acknowledging = kind == "stream" ? Acknowledging::No : Acknowledging::AfterCheckpoints;
+  if (kind == "stream") refuse_beside(table.options, kind, {"acknowledge"});
+  const Acknowledging of_queue = table.options.is("acknowledge", "on-receipt") ? Acknowledging::OnReceipt : Acknowledging::AfterCheckpoints;
+  const Acknowledging acknowledging = kind == "stream" ? Acknowledging::No : of_queue;
   QueueScan scan{.queue = queue,
                  .connect = rabbitmq::consumer(host, queue, acknowledging),
                  .payload = payload_of(table),

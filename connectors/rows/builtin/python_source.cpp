@@ -157,7 +157,9 @@ GraphNode python_source_node(PythonCode code, const TableSpec& table, const Read
                               .has_partitions = table.options.enabled("partitioned"),
                               .has_positions = !table.options.is("kind", "iterator"),
                               .discovery_interval = table.options.duration("discovery-interval")};
-  return source_node([spec] { return std::make_unique<PythonSource>(spec); });
+  GraphNode node = source_node([spec] { return std::make_unique<PythonSource>(spec); });
+  if (table.options.enabled("commits") && !plan.is_trial) node.acknowledges = Acknowledges::IfCheckpointed;
+  return node;
 }
 
 }  // namespace weir::rows

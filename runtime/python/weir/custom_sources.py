@@ -93,6 +93,8 @@ def _table_of(name: str, source: Any, columns: dict[str, Any]) -> tuple[Table, N
         raise PipelineError(f"the source '{name}' needs columns; annotate it with -> Iterator[YourDataclass], or pass them, as in host=str")
     code = code_of(Function(source, [], "source"))
     options: dict[str, Any] = {"partitioned": hasattr(source, "partitions")}
+    if hasattr(source, "commit"):
+        options["commits"] = True
     if (interval := getattr(source, "discovery_interval", None)) is not None:
         if not options["partitioned"] or _quoting.milliseconds(interval) < 1:
             raise PipelineError(f"the discovery_interval of the source '{name}' must be positive, and needs a method partitions()")
