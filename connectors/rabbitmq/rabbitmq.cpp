@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <deque>
-#include <span>
 
 #include <poll.h>
 
@@ -10,6 +9,7 @@
 #include <weir/connectors/lost_position.hpp>
 #include <weir/connectors/warning.hpp>
 #include <weir/rabbitmq/library.hpp>
+#include <weir/rabbitmq/message_assembler.hpp>
 
 namespace weir {
 namespace rabbitmq {
@@ -18,22 +18,9 @@ namespace {
 constexpr std::size_t kBatchBytes = 256 << 10;    // received at a time
 constexpr std::uint16_t kStreamPrefetch = 5'000;  // messages on their way; more only fill the broker's memory
 constexpr std::size_t kMostUnconfirmed = 2'000;   // many share one sync of the broker's disk; a broken connection may double as many
-constexpr std::string_view kOffset = "x-stream-offset";
-constexpr std::string_view kDeliveries = "x-delivery-count";
 constexpr Duration kLastMessageWithin{2'000};     // a stream that has it sends it at once
-constexpr std::size_t kHashedBytes = 256;         // of a stream's message: with its size they tell it from others
 constexpr std::uint64_t kSegmentHead = 1;         // offsets that a stream takes for itself where a segment begins
 constexpr std::uint64_t kHarmlessDeliveries = 2;  // as any job has that is restarted
-
-std::optional<std::uint64_t> header_number(const amqp_basic_properties_t& properties, std::string_view name) {
-  std::optional<std::uint64_t> number;
-  if ((properties._flags & AMQP_BASIC_HEADERS_FLAG) == 0) return number;
-  for (const amqp_table_entry_t& header : std::span(properties.headers.entries, static_cast<std::size_t>(properties.headers.num_entries))) {
-    if (view_of(header.key) == name && header.value.kind == AMQP_FIELD_KIND_I64)
-      number = static_cast<std::uint64_t>(header.value.value.i64);
-  }
-  return number;
-}
 
 /// How many messages to take at once that were delivered so often before: 4096 after three deliveries, then a quarter each time, and one
 /// after nine. So the messages around one that fails the job stay far below the usual delivery limit of 20.
@@ -46,7 +33,7 @@ std::uint16_t prefetch_after(std::uint64_t deliveries) {
 /// Delivery tags count the messages of the channel from 1.
 class Consumer : public QueueInput {
  public:
-  Consumer(const VirtualHost& host, const StopSignal& stop) : connection_(host.server, host.name, stop) {}
+  Consumer(const VirtualHost& host, const StopSignal& stop) : connection_(host.server, host.name, stop), assembler_(host.content) {}
 
   /// Takes the place of the subscription before, since the prefetch count of one cannot be changed. That one ends last: a queue may be
   /// deleted with its last consumer.
@@ -60,8 +47,7 @@ class Consumer : public QueueInput {
     amqp_basic_cancel(connection_.state(), kChannel, bytes_of(before));
     connection_.check_answer();
   }
-  /// How often the last message was delivered before; only quorum queues tell that.
-  std::uint64_t deliveries() const { return deliveries_; }
+  std::uint64_t deliveries() const { return assembler_.deliveries(); }
   std::string peer() const override { return connection_.name(); }
 
   std::vector<QueueMessage> receive() override {
@@ -69,7 +55,7 @@ class Consumer : public QueueInput {
     for (std::size_t bytes = 0; bytes < kBatchBytes;) {
       const auto frame = connection_.next(messages.empty() ? kReceiveLimit : Duration(0));
       if (!frame) break;
-      if (completes_message(*frame)) bytes += sizeof message_ + messages.emplace_back(std::exchange(message_, {})).bytes.size();
+      if (auto message = assembler_.add(*frame)) bytes += sizeof(QueueMessage) + messages.emplace_back(*std::move(message)).bytes.size();
     }
     return messages;
   }
@@ -81,27 +67,8 @@ class Consumer : public QueueInput {
   void settle() override { connection_.close_channel(); }
 
  private:
-  /// A message comes as a method, a header with its size, and any number of bodies.
-  bool completes_message(const amqp_frame_t& frame) {
-    if (const auto* delivery = method_in<amqp_basic_deliver_t>(frame, AMQP_BASIC_DELIVER_METHOD))
-      message_.topic = view_of(delivery->routing_key);
-    if (frame.frame_type == AMQP_FRAME_HEADER && frame.payload.properties.class_id == AMQP_BASIC_CLASS) {
-      message_bytes_ = frame.payload.properties.body_size;
-      const auto& properties = *static_cast<const amqp_basic_properties_t*>(frame.payload.properties.decoded);
-      if (const auto offset = header_number(properties, kOffset)) message_.place = QueuePlace{*offset};
-      deliveries_ = header_number(properties, kDeliveries).value_or(0);
-    } else if (frame.frame_type == AMQP_FRAME_BODY) {
-      message_.bytes += view_of(frame.payload.body_fragment);
-    } else {
-      return false;
-    }
-    return message_.bytes.size() >= message_bytes_;
-  }
-
   Connection connection_;
-  QueueMessage message_;  // that is coming
-  std::uint64_t message_bytes_ = 0;
-  std::uint64_t deliveries_ = 0;
+  MessageAssembler assembler_;
   std::string tag_;  // of the subscription
 };
 
@@ -172,7 +139,6 @@ class StreamConsumer final : public QueueInput {
       if (!message.place)
         throw PermanentFailure("'" + queue_ + "' of " + peer() + " is not a stream; read it with RabbitQueue, or in SQL as a 'queue'");
       const std::uint64_t offset = message.place->offset;
-      message.place->hash = hash_join(message.bytes.size(), hash_bytes(std::string_view(message.bytes).substr(0, kHashedBytes)));
       if (received_++ == 0 && last_) require_same_stream(*message.place, last_hash_);
       if (offset <= last_) continue;
       if (last_ && offset > *last_ + 1 + kSegmentHead && !std::exchange(has_looked, true)) require_nothing_dropped();
@@ -188,7 +154,7 @@ class StreamConsumer final : public QueueInput {
 
  private:
   void subscribe_at_last(Consumer& consumer, std::uint16_t prefetch) const {
-    amqp_table_entry_t offset{bytes_of(kOffset), {AMQP_FIELD_KIND_UTF8, {.bytes = bytes_of("first")}}};
+    amqp_table_entry_t offset{bytes_of(kStreamOffset), {AMQP_FIELD_KIND_UTF8, {.bytes = bytes_of("first")}}};
     if (last_) offset.value = {AMQP_FIELD_KIND_I64, {.i64 = static_cast<std::int64_t>(*last_)}};
     consumer.subscribe(queue_, prefetch, {1, &offset});
   }

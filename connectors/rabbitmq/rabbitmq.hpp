@@ -10,11 +10,16 @@
 #include <weir/queues/queue_source.hpp>
 
 namespace weir {
+
+/// What a source reads of a message whose property content_encoding names a compression.
+enum class RabbitContent : std::uint8_t { Decompressed, Unchanged };
+
 namespace rabbitmq {
 
 struct VirtualHost {
   QueueServer server;
   std::string name;
+  RabbitContent content = RabbitContent::Decompressed;
 };
 
 ConnectQueueInput consumer(VirtualHost host, std::string queue, Acknowledging acknowledging);
@@ -34,9 +39,10 @@ struct Consumed {
   std::optional<TimeUnit> time_unit = {};  // of times that are numbers: milliseconds, unless it is given
   Notation notation = {};                  // names of fields, formats and zones of times; see connectors/notation.hpp
   SharedCodec codec = {};                  // in place of a format: avro(…), protobuf(…) and others
+  RabbitContent content = RabbitContent::Decompressed;
 
   std::unique_ptr<Source<T>> make() const {
-    return std::make_unique<QueueSource<T>>(QueueReading{queue, consumer({server, virtual_host}, queue, When),
+    return std::make_unique<QueueSource<T>>(QueueReading{queue, consumer({server, virtual_host, content}, queue, When),
                                                          queue_record<T>(format, time_unit, notation, codec), errors, When});
   }
   bool emits_rejected() const { return errors.rows == BadRows::Collect; }

@@ -51,12 +51,13 @@ class Copier final : public Decompressor {
   std::size_t memory_bytes() const override { return 0; }
 };
 
+constexpr int kWindowWithGzipHeader = MAX_WBITS + 16;
+constexpr int kWindowWithEitherHeader = MAX_WBITS + 32;
+
 class GzipDecompressor final : public Decompressor {
  public:
-  explicit GzipDecompressor(std::string file) : file_(std::move(file)) {
-    constexpr int kWindowWithGzipHeader = MAX_WBITS + 16;
-    constexpr int kWindowWithEitherHeader = MAX_WBITS + 32;
-    if (inflateInit2(&stream_, is_named_deflate(file_) ? kWindowWithEitherHeader : kWindowWithGzipHeader) != Z_OK) throw std::bad_alloc();
+  GzipDecompressor(std::string file, int window) : file_(std::move(file)) {
+    if (inflateInit2(&stream_, window) != Z_OK) throw std::bad_alloc();
   }
   ~GzipDecompressor() override { inflateEnd(&stream_); }
   GzipDecompressor(const GzipDecompressor&) = delete;
@@ -124,6 +125,13 @@ class ZstdDecompressor final : public Decompressor {
 
 }  // namespace
 
+const char* packed_format_of(std::string_view head) {
+  if (head.starts_with("\x1f\x8b")) return "compressed with gzip";
+  if (head.starts_with("\x28\xb5\x2f\xfd")) return "compressed with zstd";
+  if (head.starts_with("\x78\x01") || head.starts_with("\x78\x9c") || head.starts_with("\x78\xda")) return "compressed with zlib";
+  return unread_format(head);
+}
+
 Compression compression_of_content(std::string_view head, const std::string& file) {
   const bool is_zlib = head.size() >= 2 && head[0] == 0x78 && std::string_view("\x01\x5e\x9c\xda").find(head[1]) != std::string_view::npos;
   if (head.starts_with("\x1f\x8b") || (is_zlib && is_named_deflate(file))) return Compression::Gzip;
@@ -135,9 +143,14 @@ Compression compression_of_content(std::string_view head, const std::string& fil
 }
 
 std::unique_ptr<Decompressor> make_decompressor(Compression compression, std::string file) {
-  if (compression == Compression::Gzip) return std::make_unique<GzipDecompressor>(std::move(file));
+  if (compression == Compression::Gzip && is_named_deflate(file)) return make_zlib_decompressor(std::move(file));
+  if (compression == Compression::Gzip) return std::make_unique<GzipDecompressor>(std::move(file), kWindowWithGzipHeader);
   if (compression == Compression::Zstd) return std::make_unique<ZstdDecompressor>(std::move(file));
   return std::make_unique<Copier>();
+}
+
+std::unique_ptr<Decompressor> make_zlib_decompressor(std::string name) {
+  return std::make_unique<GzipDecompressor>(std::move(name), kWindowWithEitherHeader);
 }
 
 }  // namespace weir

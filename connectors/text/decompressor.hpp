@@ -19,6 +19,9 @@ namespace weir {
 /// that Weir does not read.
 Compression compression_of_content(std::string_view head, const std::string& file);
 
+/// Says what such bytes are, such as "compressed with gzip" or "a zip archive". Returns null for all others.
+const char* packed_format_of(std::string_view head);
+
 class Decompressor {
  public:
   struct Step {
@@ -37,5 +40,7 @@ class Decompressor {
 
 /// Without compression it copies. `file` is for messages.
 std::unique_ptr<Decompressor> make_decompressor(Compression compression, std::string file);
+/// Reads zlib streams (RFC 1950) and gzip, whatever the name is.
+std::unique_ptr<Decompressor> make_zlib_decompressor(std::string name);
 
 }  // namespace weir

@@ -1,4 +1,6 @@
 // The connector rabbitmq.
+#include <algorithm>
+
 #include <weir/queues_tables/queue_connector.hpp>
 #include <weir/queues_tables/queue_table.hpp>
 #include <weir/rabbitmq/rabbitmq.hpp>
@@ -11,8 +13,16 @@ rabbitmq::VirtualHost virtual_host_of(const TableOptions& options) {
   return {queue_server_of(options, kTlsPort), options.required("virtual-host")};
 }
 
+RabbitContent rabbit_content_of(const TableSpec& table) {
+  const auto is_bytes = [](const TableColumn& column) { return !column.metadata && column.type.id == TypeId::Bytes; };
+  const bool passes_bytes = table.options.text("format") == "raw" && std::ranges::any_of(table.columns, is_bytes);
+  const bool decompresses = table.options.has("decompress") ? table.options.enabled("decompress") : !passes_bytes;
+  return decompresses ? RabbitContent::Decompressed : RabbitContent::Unchanged;
+}
+
 QueueScan rabbit_scan_of(const TableSpec& table) {
-  const rabbitmq::VirtualHost host = virtual_host_of(table.options);
+  rabbitmq::VirtualHost host = virtual_host_of(table.options);
+  host.content = rabbit_content_of(table);
   const std::string kind = one_option_of(table.options, {"queue", "stream"});
   const std::string queue = table.options.required(kind);
   if (kind == "stream") refuse_beside(table.options, kind, {"acknowledge"});

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include <weir/base/text.hpp>
+#include <weir/connectors/decompressor.hpp>
 #include <weir/connectors/message_format.hpp>
 #include <weir/connectors/server_thread.hpp>
 #include <weir/connectors/staged_fields.hpp>
@@ -151,7 +152,7 @@ class RedisLookup final : public TableLookup {
     for (auto row = static_cast<std::uint32_t>(ends_.size()); row < values_->size(); ++row) {
       if (const std::optional<std::string>& value = (*values_)[row]) {
         if (!decoder_->ready(*value)) return false;
-        if (const auto error = decoder_->decode(message_row(*value, 1))) judge(*error, *questions_.front().names[row]);
+        if (const auto error = decoder_->decode(message_row(*value, 1))) judge(*error, *questions_.front().names[row], *value);
       }
       askers_.resize(decoder_->size(), row);
       ends_.push_back(static_cast<std::uint32_t>(askers_.size()));
@@ -160,8 +161,10 @@ class RedisLookup final : public TableLookup {
     return true;
   }
 
-  void judge(const FormatError& error, const std::string& name) {
-    const std::string message = error.message + "; its key is " + quoted_excerpt(name);
+  void judge(const FormatError& error, const std::string& name, std::string_view value) {
+    std::string message = error.message + "; its key is " + quoted_excerpt(name);
+    if (const char* format = plan_.keys.has_hashes() ? nullptr : packed_format_of(value))
+      message += std::string(", and its value seems to be ") + format;
     if (plan_.keys.value.facts.bad_rows == BadRows::Fail) throw Failure(message);
     if (!std::exchange(has_warned_, true)) warn(context_->name(), message + "; such keys count as missing");
   }
