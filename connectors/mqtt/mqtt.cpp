@@ -7,6 +7,8 @@
 #include <weir/connectors/warning.hpp>
 #include <weir/encoding/text_scan.hpp>
 #include <weir/mqtt/connection.hpp>
+#include <weir/mqtt/session_copies.hpp>
+#include <weir/mqtt/topic_filter.hpp>
 
 namespace weir::mqtt {
 namespace {
@@ -26,7 +28,10 @@ Hello hello_of(const Subscription& subscription) {
 class Subscriber final : public QueueInput {
  public:
   Subscriber(const Subscription& subscription, const QueueStart& start)
-      : filter_(subscription.filter), connection_(subscription.server, hello_of(subscription), start.stop) {
+      : subscription_(subscription),
+        id_(subscription_id_of(subscription.filter)),
+        copies_(id_),
+        connection_(subscription.server, hello_of(subscription), start.stop) {
     if (start.again && !connection_.welcome().has_session)
       warn(start.source, connection_.name() + " has kept no session for '" + subscription.client_id + "'; messages may be lost");
     const auto kept = connection_.welcome().session_seconds;
@@ -36,7 +41,7 @@ class Subscriber final : public QueueInput {
                              "SQL: 'keep-session')");
     }
     // The answer comes behind the messages that the session has kept.
-    connection_.send(subscribe_packet(filter_));
+    connection_.send(subscribe_packet(subscription.filter, connection_.welcome().has_subscription_ids ? id_ : 0));
   }
 
   std::string peer() const override { return connection_.name(); }
@@ -51,10 +56,13 @@ class Subscriber final : public QueueInput {
       if (packet->type == Type::Subscribed) check(connection_.read(read_receipt, *packet).reason);
       if (packet->type != Type::Publish) continue;
       const Publication publication = connection_.read(read_publication, *packet);
-      messages.push_back({std::string(publication.payload), std::string(publication.topic)});
-      ++received_;
+      if (is_wanted(publication)) {
+        messages.push_back({std::string(publication.payload), std::string(publication.topic)});
+        ++received_;
+      }
       if (publication.id != 0) owed_.push_back({received_, publication.id});
     }
+    acknowledge(acknowledged_);  // an unwanted message waits only for those before it
     return messages;
   }
 
@@ -62,7 +70,8 @@ class Subscriber final : public QueueInput {
   void acknowledge(std::uint64_t count) override {
     std::string packets;
     for (; !owed_.empty() && owed_.front().count <= count; owed_.pop_front()) packets += published_packet(owed_.front().id);
-    connection_.send(packets);
+    if (!packets.empty()) connection_.send(packets);
+    acknowledged_ = count;
   }
   void settle() override {
     connection_.send(empty_packet(Type::Ping));
@@ -75,15 +84,34 @@ class Subscriber final : public QueueInput {
     std::uint16_t id;
   };
 
-  void check(std::uint8_t granted) const {
-    if (granted >= kFirstError) connection_.refused("the subscription to " + quoted_excerpt(filter_), granted);
-    if (granted == 0)
-      throw PermanentFailure(connection_.name() + " grants only QoS 0, which may lose messages, for " + quoted_excerpt(filter_));
+  bool is_wanted(const Publication& message) {
+    if (!connection_.welcome().has_session) return true;  // it has no other subscription
+    const std::vector<std::uint32_t> ids = connection_.read(read_subscription_ids, message);
+    const bool is_own = std::ranges::count(ids, id_) > 0;
+    const std::uint32_t other_id = ids.empty() ? 0 : ids.front();
+    if (is_own || subscription_.other_topics == MqttOtherTopics::Read || filter_matches(subscription_.filter, message.topic))
+      return !copies_.is_copy(message, is_own ? id_ : other_id);
+    if (subscription_.other_topics == MqttOtherTopics::Discard) return false;
+    const std::optional<std::string> filter = find_filter(other_id, message.topic);
+    throw PermanentFailure("the session '" + subscription_.client_id + "' of " + peer() + " still has an earlier subscription" +
+                           (filter ? " to '" + *filter + "'" : "") + ", which delivers the topic " + quoted_excerpt(message.topic) +
+                           " outside '" + subscription_.filter + "'; use a new client ID, or discard such messages with " +
+                           ".other_topics = MqttOtherTopics::Discard (in SQL: 'other-topics' = 'discard')");
   }
 
-  const std::string filter_;
+  void check(std::uint8_t granted) const {
+    if (granted >= kFirstError) connection_.refused("the subscription to " + quoted_excerpt(subscription_.filter), granted);
+    if (granted == 0)
+      throw PermanentFailure(connection_.name() + " grants only QoS 0, which may lose messages, for " +
+                             quoted_excerpt(subscription_.filter));
+  }
+
+  const Subscription subscription_;
+  const std::uint32_t id_;
+  SessionCopies copies_;
   Connection connection_;
   std::uint64_t received_ = 0;
+  std::uint64_t acknowledged_ = 0;
   std::deque<Owed> owed_;
 };
 

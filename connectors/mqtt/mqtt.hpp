@@ -20,6 +20,9 @@ enum class MqttRetain : std::uint8_t { No, Last };
 /// the messages since its last checkpoint.
 enum class MqttAcknowledge : std::uint8_t { AfterCheckpoint, OnReceipt };
 
+/// What a source does with a message outside its topic. A session delivers such messages if its client ID was used with another topic.
+enum class MqttOtherTopics : std::uint8_t { Fail, Discard, Read };
+
 namespace mqtt {
 
 struct Subscription {
@@ -27,6 +30,7 @@ struct Subscription {
   std::string filter;
   std::string client_id;
   Duration keep_session{0};
+  MqttOtherTopics other_topics = MqttOtherTopics::Fail;
 };
 
 ConnectQueueInput subscriber(Subscription subscription);
@@ -53,9 +57,10 @@ struct Mqtt {
   MqttAcknowledge acknowledge = MqttAcknowledge::AfterCheckpoint;
   Notation notation = {};  // names of fields, formats and zones of times; see connectors/notation.hpp
   SharedCodec codec = {};  // in place of a format: avro(…), protobuf(…) and others
+  MqttOtherTopics other_topics = MqttOtherTopics::Fail;
 
   std::unique_ptr<Source<T>> make() const {
-    return std::make_unique<QueueSource<T>>(QueueReading{topic, mqtt::subscriber({server, topic, client_id, keep_session}),
+    return std::make_unique<QueueSource<T>>(QueueReading{topic, mqtt::subscriber({server, topic, client_id, keep_session, other_topics}),
                                                          queue_record<T>(format, time_unit, notation, codec), errors, acknowledging()});
   }
   bool emits_rejected() const { return errors.rows == BadRows::Collect; }

@@ -15,8 +15,14 @@ constexpr unsigned kQosOne = 0b0010;  // in the flags of a packet
 constexpr unsigned kQosTwo = 0b0100;
 constexpr unsigned kRetain = 0b0001;
 
-/// The properties of CONNECT and CONNACK.
+/// The properties of CONNECT, CONNACK, SUBSCRIBE and PUBLISH.
 enum class Property : std::uint8_t {
+  PayloadFormat = 0x01,
+  MessageExpiry = 0x02,
+  ContentType = 0x03,
+  ResponseTopic = 0x08,
+  CorrelationData = 0x09,
+  SubscriptionId = 0x0B,
   SessionExpiry = 0x11,
   AssignedClientId = 0x12,
   KeepAlive = 0x13,
@@ -27,6 +33,7 @@ enum class Property : std::uint8_t {
   ReasonText = 0x1F,
   ReceiveMaximum = 0x21,
   TopicAliasMaximum = 0x22,
+  TopicAlias = 0x23,
   MaximumQos = 0x24,
   RetainAvailable = 0x25,
   User = 0x26,
@@ -146,10 +153,15 @@ std::string connect_packet(const Hello& hello) {
   return packet(Type::Connect, 0, body);
 }
 
-std::string subscribe_packet(std::string_view filter) {
+std::string subscribe_packet(std::string_view filter, std::uint32_t subscription_id) {
   constexpr std::uint16_t kId = 1;
   constexpr std::uint8_t kQosOneRetainedIfNew = 0b01'0001;
-  return packet(Type::Subscribe, kQosOne, number(kId) + with_length("") + text(filter) + number(kQosOneRetainedIfNew));
+  std::string properties;
+  if (subscription_id != 0) {
+    properties = number(Property::SubscriptionId);
+    append_varint(properties, subscription_id);
+  }
+  return packet(Type::Subscribe, kQosOne, number(kId) + with_length(properties) + text(filter) + number(kQosOneRetainedIfNew));
 }
 
 std::string publish_packet(const Publication& publication) {
@@ -172,10 +184,10 @@ Welcome read_welcome(const Packet& packet) {
       case Property::MaximumPacketSize: welcome.most_packet_bytes = properties.number<std::uint32_t>(); break;
       case Property::KeepAlive: welcome.keep_alive_seconds = properties.number<std::uint16_t>(); break;
       case Property::SessionExpiry: welcome.session_seconds = properties.number<std::uint32_t>(); break;
+      case Property::SubscriptionIdsAvailable: welcome.has_subscription_ids = properties.number<std::uint8_t>() != 0; break;
       case Property::TopicAliasMaximum: properties.number<std::uint16_t>(); break;
       case Property::RetainAvailable:
       case Property::WildcardsAvailable:
-      case Property::SubscriptionIdsAvailable:
       case Property::SharingAvailable: properties.number<std::uint8_t>(); break;
       case Property::User: properties.text(); [[fallthrough]];
       case Property::AssignedClientId:
@@ -196,8 +208,26 @@ Publication read_publication(const Packet& packet) {
   Reader body(packet.body);
   const std::string_view topic = body.text();
   const std::uint16_t id = (packet.flags & kQosOne) != 0 ? body.number<std::uint16_t>() : 0;
-  body.properties();
-  return {topic, body.rest(), id, (packet.flags & kRetain) != 0};
+  const std::string_view properties = body.properties();
+  return {topic, body.rest(), id, (packet.flags & kRetain) != 0, properties};
+}
+
+std::vector<std::uint32_t> read_subscription_ids(const Publication& publication) {
+  std::vector<std::uint32_t> ids;
+  for (Reader properties(publication.properties); !properties.rest().empty();) {
+    switch (properties.number<Property>()) {
+      case Property::SubscriptionId: ids.push_back(static_cast<std::uint32_t>(properties.length())); break;
+      case Property::PayloadFormat: properties.number<std::uint8_t>(); break;
+      case Property::TopicAlias: properties.number<std::uint16_t>(); break;
+      case Property::MessageExpiry: properties.number<std::uint32_t>(); break;
+      case Property::User: properties.text(); [[fallthrough]];
+      case Property::ContentType:
+      case Property::ResponseTopic:
+      case Property::CorrelationData: properties.text(); break;
+      default: malformed();
+    }
+  }
+  return ids;
 }
 
 Receipt read_receipt(const Packet& packet) {

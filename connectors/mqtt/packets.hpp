@@ -12,6 +12,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace weir::mqtt {
 
@@ -57,6 +58,7 @@ struct Welcome {
   std::uint32_t most_packet_bytes = UINT32_MAX;
   std::uint16_t keep_alive_seconds = kKeepAliveSeconds;
   std::optional<std::uint32_t> session_seconds = {};  // empty: as the client has asked
+  bool has_subscription_ids = true;
 };
 
 struct Publication {
@@ -64,6 +66,7 @@ struct Publication {
   std::string_view payload;
   std::uint16_t id = 0;  // 0: QoS 0, which is not acknowledged
   bool retain = false;
+  std::string_view properties = {};  // only of a received one
 };
 
 /// The answer to a publication or a subscription, or the broker's farewell, which has no id.
@@ -73,14 +76,16 @@ struct Receipt {
 };
 
 std::string connect_packet(const Hello& hello);
-/// With QoS 1. Retained messages come only if the session did not have this subscription.
-std::string subscribe_packet(std::string_view filter);
+/// With QoS 1. Retained messages come only if the session did not have this subscription. An identifier of 0 is not sent.
+std::string subscribe_packet(std::string_view filter, std::uint32_t subscription_id = 0);
 std::string publish_packet(const Publication& publication);
 std::string published_packet(std::uint16_t id);
 std::string empty_packet(Type type);
 
 Welcome read_welcome(const Packet& packet);
 Publication read_publication(const Packet& packet);
+/// The identifiers of the subscriptions for which the broker has sent this copy of a message.
+std::vector<std::uint32_t> read_subscription_ids(const Publication& publication);
 Receipt read_receipt(const Packet& packet);
 
 std::string reason_text(std::uint8_t reason);

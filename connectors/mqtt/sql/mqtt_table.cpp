@@ -13,7 +13,8 @@ QueueScan mqtt_scan_of(const TableSpec& table) {
   const mqtt::Subscription subscription{.server = queue_server_of(options, kMqttTlsPort),
                                         .filter = options.required(one_option_of(options, {"topic"})),
                                         .client_id = options.required(one_option_of(options, {"client-id"})),
-                                        .keep_session = *options.duration("keep-session")};
+                                        .keep_session = *options.duration("keep-session"),
+                                        .other_topics = static_cast<MqttOtherTopics>(*options.choice("other-topics"))};
   const bool on_receipt = options.is("acknowledge", "on-receipt");
   return {.queue = subscription.filter,
           .connect = mqtt::subscriber(subscription),
