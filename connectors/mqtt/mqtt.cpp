@@ -32,7 +32,7 @@ class Subscriber final : public QueueInput {
         id_(subscription_id_of(subscription.filter)),
         copies_(id_),
         connection_(subscription.server, hello_of(subscription), start.stop) {
-    if (start.again && !connection_.welcome().has_session)
+    if (start.again && !subscription.client_id.empty() && !connection_.welcome().has_session)
       warn(start.source, connection_.name() + " has kept no session for '" + subscription.client_id + "'; messages may be lost");
     const auto kept = connection_.welcome().session_seconds;
     if (kept && *kept < hello_of(subscription).session_seconds) {
@@ -192,6 +192,15 @@ ConnectQueueInput subscriber(Subscription subscription) {
   if (subscription.client_id.empty())
     throw PermanentFailure("MQTT: set .client_id to a name of this source's own, under which the broker keeps its messages");
   return [subscription = std::move(subscription)](const QueueStart& start) { return std::make_unique<Subscriber>(subscription, start); };
+}
+
+ConnectQueueInput browser(const Subscription& subscription) {
+  return [subscription](const QueueStart& start) {
+    auto input =
+        std::make_unique<Subscriber>(Subscription{subscription.server, std::string(without_sharing(subscription.filter)), ""}, start);
+    warn(start.source, "a trial reads only retained and new messages, not those that wait in the session '" + subscription.client_id + "'");
+    return input;
+  };
 }
 
 void check_topic(std::string_view topic) {

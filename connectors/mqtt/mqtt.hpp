@@ -34,6 +34,8 @@ struct Subscription {
 };
 
 ConnectQueueInput subscriber(Subscription subscription);
+/// For a trial: subscribes in a session of its own, which ends with the connection, and outside any group of a shared subscription.
+ConnectQueueInput browser(const Subscription& subscription);
 ConnectQueueOutput publisher(QueueServer server, MqttRetain retain);
 /// Throws PermanentFailure when nothing can be published to it.
 void check_topic(std::string_view topic);

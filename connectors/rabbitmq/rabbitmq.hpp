@@ -23,6 +23,8 @@ struct VirtualHost {
 };
 
 ConnectQueueInput consumer(VirtualHost host, std::string queue, Acknowledging acknowledging);
+/// For a trial: reads a classic queue that has no consumers, and leaves its messages in it. Fails for any other queue.
+ConnectQueueInput browser(VirtualHost host, std::string queue);
 
 /// Records are T, or TopicMessage<T> with their routing key.
 template <class T, Acknowledging When>

@@ -134,9 +134,6 @@ class Scripts(unittest.TestCase):
         os.mkfifo(self.cluster.folder / "pipe")
         tables = {
             "a pipe or a device": f"'connector' = 'filesystem', 'path' = '{self.cluster.folder}/pipe', 'format' = 'csv'",
-            "the queue 'q'": "'connector' = 'rabbitmq', 'host' = '127.0.0.1', 'port' = '1', 'queue' = 'q', 'format' = 'csv'",
-            "the 'client-id' 'c'": "'connector' = 'mqtt', 'host' = '127.0.0.1', 'port' = '1', 'topic' = 't', 'client-id' = 'c', "
-            "'format' = 'csv'",
             "the rows that are posted to 't'": "'connector' = 'http-ingest', 'format' = 'csv'",
         }
         for consumed, options in tables.items():

@@ -21,7 +21,8 @@ QueueScan mqtt_scan_of(const TableSpec& table) {
           .payload = payload_of(table),
           .metadata = {{.key = "topic", .field = MessageField::Topic, .is_stable = true}},
           .acknowledging = on_receipt ? Acknowledging::OnReceipt : Acknowledging::AfterCheckpoints,
-          .consumes = "the 'client-id' '" + subscription.client_id + "' of " + subscription.server.address};
+          .consumes = "the 'client-id' '" + subscription.client_id + "' of " + subscription.server.address,
+          .browse = mqtt::browser(subscription)};
 }
 
 QueueSink mqtt_sink_of(const TableSpec& table) {

@@ -18,6 +18,8 @@ struct QueueScan {
   Acknowledging acknowledging = Acknowledging::No;
   std::string consumes = {};  // see SourceProperties
   bool rereadable = false;    // see GraphNode
+  /// Replaces `connect` in a trial if that consumes. Whatever it acknowledges, other readers still get.
+  ConnectQueueInput browse = {};
 };
 
 /// Stages what queue_output.hpp describes.
@@ -67,10 +69,14 @@ class QueueConnector : public TableConnector {
     return facts;
   }
   void check_trial(const TableSpec& table) const override {
-    if (!reading(table).consumes.empty()) TableConnector::check_trial(table);
+    if (const QueueScan scan = scan_of_(table); !scan.consumes.empty() && !scan.browse) TableConnector::check_trial(table);
   }
   GraphNode source(const TableSpec& table, const ReadPlan& plan) const override {
-    const QueueScan scan = scan_of_(table);
+    QueueScan scan = scan_of_(table);
+    if (plan.is_trial && scan.browse) {
+      scan.connect = scan.browse;
+      scan.acknowledging = Acknowledging::OnReceipt;
+    }
     GraphNode node = message_source<QueueSplit>(table, {{scan.payload}, scan.metadata}, plan, [scan](BadRows bad_rows) {
       return QueueReading{scan.queue, scan.connect, {}, {bad_rows}, scan.acknowledging};
     });

@@ -36,6 +36,7 @@ QueueScan rabbit_scan_of(const TableSpec& table) {
                  .rereadable = kind == "stream"};
   if (kind == "stream") scan.metadata.push_back({"offset", MessageField::Offset});
   else scan.consumes = "the queue '" + queue + "' in '" + host.name + "' of " + host.server.address;
+  if (kind == "queue") scan.browse = rabbitmq::browser(host, queue);
   return scan;
 }
 
