@@ -164,7 +164,8 @@ class StreamInput final : public QueueInput {
     for (const ValuePart& part : record_->parts) {
       if (&part != &record_->parts.front()) message.bytes += ',';
       const Reply* value = value_of(name_in(fields, part), part.type->kind);
-      if (value == nullptr) continue;
+      const bool is_null_if_empty = part.type->kind == Kind::Optional && part.type->element->kind != Kind::Text;
+      if (value == nullptr || (is_null_if_empty && value->text.empty())) continue;
       message.bytes += '"';
       for (const char byte : value->text) message.bytes.append(byte == '"' ? 2 : 1, byte);
       message.bytes += '"';

@@ -144,6 +144,15 @@ class Keys(QueueTest):
             self.assertEqual([row for row in self.rows(lookup + " AND p.price = 20") if "null" not in row], ["+I[2, c, 20]"])
             self.assertEqual([row for row in self.rows(lookup + " AND p.price = a.item * 20") if "null" not in row], [])
 
+    def test_an_empty_field_is_null_unless_it_is_text(self):
+        redis.ask('HSET gaps:c:2 price ""', 'XADD gaps 1-0 n "" b "" d "" t "" s "" c ""', "XADD iso 1-0 t 2025-05-06T07:08:09")
+        lookup = self.prices("'prefix' = 'gaps:'") + self.ASKED + "a.item = p.item AND a.shop = p.shop"
+        self.assertIn("+I[2, c, null]", self.rows(lookup))
+        gaps = redis.table("gaps", "n INT, b BOOLEAN, d DECIMAL(5, 2), t TIMESTAMP(3), s STRING, c VARCHAR(3)", "'stream' = 'gaps'")
+        self.assertEqual(self.rows(gaps + "SELECT * FROM gaps LIMIT 1;"), ["+I[null, null, null, null, , ]"])
+        iso = redis.table("iso", "t TIMESTAMP(3)", "'stream' = 'iso'")
+        self.assertIn("set 'fields.timestamp-format.standard' to 'ISO-8601'", self.sql(iso + "SELECT * FROM iso;", status=1))
+
     def test_a_null_removes_its_field_and_no_other(self):
         redis.ask("HSET stock:c:2 price 5 note kept")
         self.sql(self.prices("'prefix' = 'stock:'") + "INSERT INTO prices (shop, item) VALUES ('c', 2);")

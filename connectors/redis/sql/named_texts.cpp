@@ -10,6 +10,11 @@
 namespace weir::rows {
 namespace {
 
+/// Clients write a missing value as an empty field, which for all other types is therefore NULL.
+bool has_empty_value(const FieldReader& reader) {
+  return reader.fast_path() == FieldReader::FastPath::Text || reader.column().type().id == TypeId::Bytes;
+}
+
 /// Passes over the names that the table lacks.
 class NamedTextsDecoder final : public RowDecoder {
  public:
@@ -26,11 +31,13 @@ class NamedTextsDecoder final : public RowDecoder {
     for (StagedFields words(row.text); !words.empty();) {
       const auto found = readers_.find(words.field());
       const std::string_view text = words.field();
-      if (found == readers_.end()) continue;
+      if (found == readers_.end() || (text.empty() && !has_empty_value(found->second))) continue;
       const bool is_text = is_utf8(text);
       if (is_text && found->second.read(text, index)) continue;
       columns_.drop_rows(columns_.size());
-      return format_error(place_, row, 0, found->first + ": " + (is_text ? found->second.complaint(text) : "the value is not UTF-8"));
+      const std::string complaint =
+          is_text ? found->second.complaint(text, "'fields.timestamp-format.standard'") : "the value is not UTF-8";
+      return format_error(place_, row, 0, found->first + ": " + complaint);
     }
     columns_.keep_row();
     return std::nullopt;

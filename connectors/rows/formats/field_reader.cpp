@@ -130,7 +130,7 @@ bool FieldReader::read_time(std::string_view text, std::size_t row) {
   return put_found(ms, row);
 }
 
-std::string FieldReader::complaint(std::string_view text) const {
+std::string FieldReader::complaint(std::string_view text, const char* standard_option) const {
   const DataType& type = column_->type();
   std::string message = quoted_excerpt(text) + " is not a valid " + to_text(type.or_null());
   if (type.is_timestamp()) message += " such as '" + timestamps_.example() + "'";
@@ -138,7 +138,7 @@ std::string FieldReader::complaint(std::string_view text) const {
   if (type.id == TypeId::Date) message += " such as '2025-05-06'";
   if (dialect_ == Dialect::Csv && text.empty()) return message + "; to read it as NULL, set 'csv.null-literal' = ''";
   const bool is_iso = type.is_timestamp() && TimestampTexts(TimeStandard::Iso, type).read(text);
-  return is_iso ? message + "; set 'timestamp-format.standard' of the format to 'ISO-8601'" : message;
+  return is_iso ? message + "; set " + standard_option + " to 'ISO-8601'" : message;
 }
 
 }  // namespace weir::rows

@@ -31,8 +31,8 @@ class FieldReader {
 
   /// False if the text is no value of the type. In Flink a decimal with too many digits is NULL, and no fault.
   bool read(std::string_view text, std::size_t row);
-  /// About a text that read() did not take: "'x' is not a valid INT".
-  std::string complaint(std::string_view text) const;
+  /// About a text that read() did not take: "'x' is not a valid INT". Its advice may name the option that sets the TimeStandard.
+  std::string complaint(std::string_view text, const char* standard_option = "'timestamp-format.standard' of the format") const;
 
   // Each of these reads a value in its common form into the row's entry and returns its end, or else null. The caller checks what follows,
   // and marks the entry. usual_json::kPadding bytes after the row must be readable.
