@@ -44,6 +44,7 @@ struct PostgresChanges {
     return std::make_unique<postgres::CaptureSource<Record>>(table, std::move(rows));
   }
   bool emits_rejected() const { return errors.rows == BadRows::Collect; }
+  Acknowledges acknowledges() const { return start == PostgresStart::Now ? Acknowledges::Always : Acknowledges::Never; }
 };
 
 }  // namespace weir

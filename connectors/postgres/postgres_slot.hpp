@@ -87,6 +87,7 @@ class PostgresSlot {
       graph_ = &pipeline.graph();
       node_ = pipeline.source(name_, Description<Made>{options_}).node();
     }
+    graph_->nodes[node_].acknowledges = options_->acknowledges();
     return Stream<Made>(*graph_, node_, port);
   }
   /// Returns the table's port.

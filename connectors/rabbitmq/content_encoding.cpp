@@ -51,7 +51,8 @@ std::string decompressed_content(const ContentCoding& coding, std::string_view b
 }  // namespace
 
 void decode_content(QueueMessage& message, std::string_view content_encoding) {
-  const std::string name = ascii::lowercase(content_encoding.substr(0, content_encoding.find_first_of(":,; ")));  // a character set may follow
+  const std::string name =
+      ascii::lowercase(content_encoding.substr(0, content_encoding.find_first_of(":,; ")));  // a character set may follow
   const auto coding = std::ranges::find(kContentCodings, name, &ContentCoding::name);
   if (coding == kContentCodings.end()) return;
   try {

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include <weir/connectors/bad_rows.hpp>
+#include <weir/graph/job_graph.hpp>
 #include <weir/postgres/columns.hpp>
 
 namespace weir {
@@ -81,6 +82,10 @@ struct CaptureOptions {
   /// These two say whether any table does so. A whole database has no declared tables.
   bool takes_snapshot() const { return tables.empty() || std::ranges::count(tables, PostgresStart::Snapshot, &CapturedTable::start) > 0; }
   bool starts_at_slot() const { return std::ranges::count(tables, PostgresStart::Now, &CapturedTable::start) > 0; }
+  /// Without a snapshot, the next job starts where this one has left the slot, so the changes before that position are gone.
+  Acknowledges acknowledges() const {
+    return starts_at_slot() && owns_slot() && !generates_slot && !drops_slot ? Acknowledges::Always : Acknowledges::Never;
+  }
   const std::string& publication_name() const { return publication.empty() ? slot : publication; }
 };
 

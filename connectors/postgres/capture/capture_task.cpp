@@ -1,6 +1,7 @@
 #include <weir/postgres/capture_task.hpp>
 
 #include <weir/connectors/warning.hpp>
+#include <weir/dataflow/snapshot_context.hpp>
 #include <weir/graph/generated_slots.hpp>
 #include <weir/graph/log_retention.hpp>
 #include <weir/graph/run_cleanup.hpp>
@@ -150,6 +151,8 @@ void CaptureTask::on_snapshot(CheckpointId checkpoint) {
 void CaptureTask::on_complete(CheckpointId checkpoint) {
   const std::optional<Lsn> covered = frozen_.take(checkpoint);
   if (!covered || context_->task() != 0) return;
+  const auto* task = dynamic_cast<const SnapshotContext*>(context_);
+  if (task != nullptr && task->flushes()) complete_ = *covered;  // the next job would repeat all changes that stay in the slot
   places_.confirmed = options_.retention->release(std::exchange(complete_, *covered));
   drops_slot_ = options_.drops_slot && checkpoint == last_;
 }

@@ -128,6 +128,7 @@ class CdcConnector final : public TableConnector {
     capture.is_trial = reads.front().plan.is_trial;
     capture.retention = std::make_shared<LogRetention>();
     GraphNode node = cdc_source(capture, reads);
+    node.acknowledges = capture.acknowledges();
     node.make = FactoryWithCleanup{std::move(node.make), capture.cleanup, capture.retention, generated_slot_dropper(capture)};
     node.name = "postgres-cdc/" + (capture.generates_slot ? first.options.required("database-name") : capture.slot);
     return node;
