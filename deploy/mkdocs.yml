@@ -150,6 +150,7 @@ nav:
       - For all connectors:
           - Exactly-once sinks: connectors/exactly-once.md
           - Source transactions: connectors/transactions.md
+          - Net changes at keyed sinks: connectors/net-changes.md
           - Bad rows and dead letters: connectors/bad-rows.md
           - Outages and retries: connectors/retries.md
           - Passwords and secrets: connectors/secrets.md
