@@ -7,7 +7,7 @@ import unittest
 
 from effort import effort
 from harness import printed_by
-from lake_tables import KEYED, Changelog, OfIceberg
+from lake_tables import KEYED, PER_COMMIT, Changelog, OfIceberg
 from lake_writers import CHANGELOG, DeltaPeer, IcebergPeer, LakeReadingTest, rows_after
 from run import SECONDS
 from servers import rows_printed_by
@@ -159,7 +159,7 @@ class OfUpserts(OfIceberg):
         self.create_empty(table)
         stream = self.table(KEYED, more=IcebergPeer.streaming + CHANGELOG + IcebergPeer.from_start)
         reader = self.follow(stream + "SELECT * FROM copied;")
-        writer = self.run_on(SLOWLY + changes.table() + table + "INSERT INTO copied SELECT * FROM changes;", 2)
+        writer = self.run_on(SLOWLY + changes.table() + table + f"INSERT INTO copied {PER_COMMIT} SELECT * FROM changes;", 2)
         self.assertEqual(writer.wait(SECONDS), 0, printed_by(writer))
         wanted = sorted(f"+I[{key}, {json.dumps(k)}, {s}]" for key, k, s in changes.rows())
         self.wait_for(reader, lambda: rows_after(rows_printed_by(reader), keyed=True) == wanted, "all changes")

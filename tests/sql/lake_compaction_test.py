@@ -134,7 +134,7 @@ class Iceberg(ParquetTest):
         ids = [self.chance.randint(1, 400) for _ in range(5000)]
         self.write("given", {"id": ids})
         self.sql(self.table(parts=parts) + self.load(1000))
-        script = files("given", "id BIGINT") + self.table(parts=parts)
+        script = files("given", "id BIGINT") + self.table(parts=parts, more=", 'sink.net-changes' = 'per-commit'")
         script += "INSERT INTO t SELECT id, CAST(MOD(COUNT(*), 3) AS INT), COUNT(*) FROM given GROUP BY id;"
         for kill in range(effort(3, 10)):
             least = self.version() + self.chance.randint(3, 15)

@@ -14,6 +14,7 @@ deltalake = wheel("deltalake")
 iceberg = wheel("pyiceberg.table")
 types = wheel("pyiceberg.types")
 
+PER_COMMIT = "/*+ OPTIONS('sink.net-changes' = 'per-commit') */"  # lets bounded input stand in for a stream
 KEYED = "id BIGINT PRIMARY KEY NOT ENFORCED, k INT, s STRING"
 
 

@@ -6,10 +6,11 @@ import unittest
 
 from effort import effort
 from harness import printed_by
-from lake_tables import KEYED, Changelog, OfIceberg, types
+from lake_tables import KEYED, PER_COMMIT, Changelog, OfIceberg, types
 from parquet_rows import files
 from run import SECONDS
 
+COPY_PER_COMMIT = f"INSERT INTO copied {PER_COMMIT} SELECT * FROM changes;"
 SLOWLY = "SET 'weir.source.rows-per-second' = '300';"
 
 
@@ -32,7 +33,7 @@ class Upserts(OfIceberg):
     def test_keys_move_between_partitions_and_tasks_through_kills(self):
         changelog, table = self.changes(6000), self.table(KEYED, "k")
         self.create_empty(table)
-        script = changelog.table() + table + "INSERT INTO copied SELECT * FROM changes;"
+        script = changelog.table() + table + COPY_PER_COMMIT
         for kill in range(effort(4, 10)):
             self.kill_after_commits(script, "--alignment-limit", self.chance.choice(["0s", "1s"]), *["--resume"][:kill])
         self.finish(script)
@@ -44,7 +45,7 @@ class Upserts(OfIceberg):
             self.table(KEYED, more=", 'partitioning' = 'bucket(3, id)', 'write.distribution-mode' = 'hash'"),
         )
         self.create_empty(table)
-        script = changelog.table(KEYED.replace("PRIMARY KEY NOT ENFORCED", "")) + table + "INSERT INTO copied SELECT * FROM changes;"
+        script = changelog.table(KEYED.replace("PRIMARY KEY NOT ENFORCED", "")) + table + COPY_PER_COMMIT
         self.kill_after_commits(script)
         shutil.copytree(self.folder / "state", self.folder / "older")
         self.finish(script)
@@ -56,7 +57,7 @@ class Upserts(OfIceberg):
 
     def test_a_full_buffer_adds_snapshots_to_the_one_commit(self):
         changelog = self.changes(6000)
-        table = self.table(KEYED, more=", 'sink.upsert-buffer-size' = '10kb', 'sink.parallelism' = '3'")
+        table = self.table(KEYED, more=", 'sink.upsert-buffer-size' = '10kb', 'sink.parallelism' = '3', 'sink.net-changes' = 'off'")
         self.sql(changelog.table() + table + "INSERT INTO copied SELECT * FROM changes;")
         self.assertEqual((self.version(), self.live_rows()), (2, changelog.rows()))
         self.assertGreater(len(self.open().snapshots()), 1)
@@ -68,6 +69,13 @@ class Upserts(OfIceberg):
         self.assertEqual(self.live_rows(), [(15_000, "a", 0), (15_000, "a", 1)])
         self.assertEqual([file.record_count for file in self.entries()], [2, 2])
         self.assertCountEqual(self.open().schema().identifier_field_names(), ["k", "s"])
+
+    def test_inserting_only_the_missing_rows_keeps_the_others(self):
+        self.write("given", {"id": range(5000)})
+        insert = files("given", "id BIGINT") + self.table(KEYED) + "INSERT INTO copied SELECT id, {}, '' FROM given g WHERE {};"
+        self.sql(insert.format(1, "id >= 10"))
+        self.sql(insert.format(2, "NOT EXISTS (SELECT 1 FROM copied c WHERE c.id = g.id)"), "--checkpoint-interval", "5ms")
+        self.assertEqual(self.live_rows("id, k"), [(n, 1 if n >= 10 else 2) for n in range(5000)])
 
     def test_inserts_replace_rows_only_when_that_is_enabled(self):
         self.sql(self.table(KEYED) + "INSERT INTO copied VALUES (1, 0, 'a'), (1, 0, 'b'), (2, 0, 'c');")

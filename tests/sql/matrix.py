@@ -5,6 +5,8 @@ A combination is written TRANSPORT/FORMAT/KEY/QUERY/SINK/PARALLELISM/STATE, such
 KEY is "primary" for a table with a PRIMARY KEY and "none" for one without. An append-only format carries every version of each row,
 which the query reads as they are ("none") or through a view of the newest ones ("deduplicated").
 
+A keyed target is already in use: it has rows that the job must not touch, and rows that it may update but must not delete.
+
 WEIR names the binary. WEIR_SEED chooses the changelog and the pairwise cover.
 """
 
@@ -114,6 +116,23 @@ def script_of(combination, source, query, sink):
     return "\n".join([sales, query.tables, results, f"INSERT INTO {sink.name} {query.sql};\n"])
 
 
+def used_keys(combination, query, source):
+    """Returns the keys that the job must never delete, and those that it must not write at all, judging by the messages so far."""
+
+    def keys_after(count):
+        rows = query.expected(Table(source.messages[:count], combination.has_all_versions))
+        return {tuple(dict(zip(query.columns, row, strict=True))[name] for name in query.key) for row in rows}
+
+    final = keys_after(len(source.messages))
+    if query.appends(combination):
+        return final, set()
+    states = [keys_after(count) for count in range(len(source.messages) + 1)]
+    vanished = {key for earlier, later in itertools.pairwise(states) for key in earlier - later}
+    if source.bounded:
+        return final, set() if source.upserts else vanished - final
+    return set() if query.mixes_regions else final - vanished, set()
+
+
 def difference(wanted, got, most=3):
     """What is wrong with the rows; empty when nothing is."""
     faults = {"missing": wanted - +got, "unexpected": +got - wanted, "retracted but never written": -got}
@@ -186,6 +205,8 @@ class Matrix:
             query = QUERIES[combination.query](["version"] if combination.has_all_versions else KEY, metadata)
             folder = Path(cleanup.enter_context(tempfile.TemporaryDirectory(dir=self.folder)))
             sink = combination.writer(f"results_{number}", query, self.servers, folder)
+            if sink.takes == "upserts":
+                sink.occupy(*used_keys(combination, query, source))
 
             script = folder / f"job_{number}.sql"
             script.write_text(script_of(combination, source, query, sink), "utf-8")
@@ -204,6 +225,8 @@ class Matrix:
             if not source.bounded:
                 job.process.terminate()  # it stops with a checkpoint, after which the sink must still have these rows
             fault = fault or job.fault_at_end(sink, wanted(), self.seconds)
+            if sink.takes == "upserts" and not fault:
+                fault = sink.damage(used_keys(combination, query, source)[0])
             if fault:
                 return f"{fault}\n{script.read_text('utf-8')}"
             sink.drop()

@@ -24,6 +24,7 @@ class Query:
     """`columns` has the names and types of the result, which is unique by `key`. `expected` computes its rows from the model's table."""
 
     keeps_appending = False  # whether the result is append-only if the table is
+    mixes_regions = False  # whether its intermediate results depend on the order in which the splits are read
     watermark, tables = "", ""  # the clause that `sales` needs, and further tables
     sql, columns, key = "", {}, []
 
@@ -118,6 +119,7 @@ class OtherKey(Query):
 
 
 class GroupBy(Query):
+    mixes_regions = True
     sql = """SELECT COALESCE(shop, '?'), COUNT(*), COUNT(DISTINCT qty), SUM(price), MIN(qty), MAX(region)
              FROM sales GROUP BY COALESCE(shop, '?')"""
     columns = {"shop": "STRING", "n": "BIGINT", "kinds": "BIGINT", "total": "DECIMAL(38, 2)", "low": "INT", "region": "STRING"}
@@ -130,6 +132,7 @@ class GroupBy(Query):
 
 
 class NestedGroupBy(Query):
+    mixes_regions = True
     sql = "SELECT n, COUNT(*) FROM (SELECT COUNT(*) AS n FROM sales GROUP BY shop, region) GROUP BY n"
     columns, key = {"n": "BIGINT", "times": "BIGINT"}, ["n"]
 
@@ -149,6 +152,20 @@ class LeftJoin(Query):
         return [self.picked(row | {"storey": self.FLOORS.get(row["shop"])}) for row in table.rows()]
 
 
+class InnerJoin(Query):
+    """A change of a region's total retracts all of its rows before it adds them again."""
+
+    def define(self):
+        self.columns, self.key = self.of_table("shop") | {"total": "INT"}, self.table_key
+        totals = "SELECT region AS area, SUM(qty) AS total FROM sales GROUP BY region"
+        self.sql = f"SELECT {', '.join(self.columns)} FROM sales JOIN ({totals}) ON region = area"
+
+    def expected(self, table):
+        for _, rows in groups_of(table.rows(), lambda row: row["region"]):
+            total = aggregate(sum, rows, "qty")
+            yield from (self.picked(row | {"total": total}) for row in rows)
+
+
 class SelfJoin(Query):
     keeps_appending = True
     sql = "SELECT a.version, b.version, b.shop FROM sales a JOIN sales b ON a.region = b.region AND a.qty = b.id"
@@ -160,6 +177,8 @@ class SelfJoin(Query):
 
 
 class AntiJoin(Query):
+    mixes_regions = True
+
     def define(self):
         self.columns, self.key = self.of_table("shop"), self.table_key
         larger = "SELECT 1 FROM sales b WHERE b.shop = a.shop AND b.qty > a.qty"
@@ -239,6 +258,7 @@ QUERIES = {
     "group-by": GroupBy,
     "nested-group-by": NestedGroupBy,
     "left-join": LeftJoin,
+    "inner-join": InnerJoin,
     "self-join": SelfJoin,
     "anti-join": AntiJoin,
     "top-n": TopN,

@@ -58,6 +58,44 @@ class Sink:
         return rows
 
 
+class KeyedSink(Sink):
+    """A target that others use too. Their rows have placeholders in the declared columns, which `rows` leaves out."""
+
+    takes = "upserts"
+
+    def occupy(self, surviving, untouched):
+        values = {"STR": "theirs", "TIM": datetime(1999, 1, 1)}
+        self.placeholders = {name: values.get(kind[:3], -999) for name, kind in self.columns.items()}
+        self.untouched = untouched | {self.key_of(self.placeholders)}
+        self.occupied = surviving | self.untouched
+        self.add_rows([self.their_row(key) for key in self.occupied])
+
+    def key_of(self, row):
+        return tuple(value_of(self.columns[name], row[name]) for name in self.key)
+
+    def their_row(self, key):
+        return self.placeholders | dict(zip(self.key, key, strict=True))
+
+    def their_rows(self):
+        return Counter(tuple(self.their_row(key).values()) for key in self.untouched)
+
+    def add_rows(self, rows):
+        raise NotImplementedError
+
+    def deleted_keys(self):
+        """The keys that have been deleted at some time, or have lost what the job does not declare."""
+        raise NotImplementedError
+
+    def rows(self, printed):
+        rows = super().rows(printed)
+        rows.subtract(self.their_rows())
+        return rows
+
+    def damage(self, surviving):
+        deleted = self.deleted_keys() & (surviving | self.untouched)
+        return f"{len(deleted)} keys were wrongly deleted, such as {min(deleted)}" if deleted else ""
+
+
 def json_changes(text):
     return [(row, sign) for _, row, sign in written_rows.changes_in(text)]
 
@@ -108,34 +146,61 @@ class ParquetFiles(DebeziumFiles):
         return [(row, 1) for row in wheel("pyarrow.parquet").ParquetFile(file).read().to_pylist()]
 
 
-class Jdbc(Sink):
-    takes, servers = "upserts", (Database,)
+class Jdbc(KeyedSink):
+    """The table has an undeclared column, a child table with a cascade, and a trigger that records deletions."""
 
-    def create(self):
-        self.server.run(postgres_table(self.name, self.columns, self.key))
+    servers, quote = (Database,), '"'
+
+    def names(self, columns, prefix=""):
+        return ", ".join(prefix + self.quote + column + self.quote for column in columns)
+
+    def table(self, name, columns):
+        return postgres_table(name, columns, self.key)
+
+    def trigger(self, statement):
+        return f"""CREATE FUNCTION {self.name}() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN {statement}; RETURN NULL; END $$;
+                   CREATE TRIGGER audit AFTER DELETE ON {self.name} FOR EACH ROW EXECUTE FUNCTION {self.name}();"""
+
+    def add_rows(self, rows):
+        name, key = self.name, self.names(self.key)
+        values = ", ".join("(" + "".join(f"'{value}', " for value in row.values()) + "1)" for row in rows)
+        self.server.run(f"""{self.table(name, self.columns | {"theirs": "INT"})} INSERT INTO {name} VALUES {values};
+            {self.table(f"{name}_children", {column: self.columns[column] for column in self.key})}
+            ALTER TABLE {name}_children ADD FOREIGN KEY ({key}) REFERENCES {name} ({key}) ON DELETE CASCADE;
+            CREATE TABLE {name}_audit AS SELECT * FROM {name}_children; INSERT INTO {name}_children SELECT {key} FROM {name};
+            {self.trigger(f"INSERT INTO {name}_audit VALUES ({self.names(self.key, 'OLD.')})")}""")
+
+    def select(self, columns, source, function="json_build_array"):
+        lines = self.server.run(f"SELECT {function}({self.names(columns)}) FROM {source}")
+        return [dict(zip(columns, written_rows.parse(line), strict=True)) for line in lines]
+
+    def deleted_keys(self):
+        intact = self.select(self.key, f"{self.name} NATURAL JOIN {self.name}_children WHERE theirs = 1")
+        return (self.occupied - set(map(self.key_of, intact))) | set(map(self.key_of, self.select(self.key, f"{self.name}_audit")))
 
     def options(self):
         return self.server.options(self.name)
 
     def changes(self, printed):
-        return [(written_rows.parse(line), 1) for line in self.server.run(f"SELECT to_json(t) FROM {self.name} t")]
+        return [(row, 1) for row in self.select(self.columns, self.name)]
 
     def drop(self):
-        self.server.run(f"DROP TABLE {self.name}")
+        self.server.run(f"DROP TABLE {self.name}_children, {self.name}_audit, {self.name}")
 
 
 class MySqlJdbc(Jdbc):
-    servers = (MySql,)
+    servers, quote = (MySql,), "`"
     TYPES = {"STRING": "varchar(250) COLLATE utf8mb4_bin", "TIMESTAMP(3)": "datetime(3)", "TIMESTAMP_LTZ(3)": "timestamp(3)"}
 
-    def create(self):
-        declared = ", ".join(f"`{column}` {self.TYPES.get(kind, kind)}" for column, kind in self.columns.items())
-        self.server.run(f"CREATE TABLE {self.name} ({declared}, PRIMARY KEY (`{'`, `'.join(self.key)}`))")
+    def table(self, name, columns):
+        declared = ", ".join(f"`{column}` {self.TYPES.get(kind, kind)}" for column, kind in columns.items())
+        return f"CREATE TABLE {name} ({declared}, PRIMARY KEY ({self.names(self.key)}));"
 
-    def changes(self, printed):
-        return [
-            (written_rows.parse(line), 1) for line in self.server.run(f"SELECT JSON_ARRAY(`{'`, `'.join(self.columns)}`) FROM {self.name}")
-        ]
+    def trigger(self, statement):
+        return f"CREATE TRIGGER {self.name} AFTER DELETE ON {self.name} FOR EACH ROW {statement};"
+
+    def select(self, columns, source):
+        return super().select(columns, source, "JSON_ARRAY")
 
 
 class DebeziumKafka(Sink):
@@ -170,8 +235,17 @@ class DebeziumKafka(Sink):
             self.free_topics.append((self.topic, messages))
 
 
-class UpsertKafka(DebeziumKafka):
-    takes = "upserts"
+class UpsertKafka(KeyedSink, DebeziumKafka):
+    """The topic is its own audit, so it needs no rows of others."""
+
+    def add_rows(self, rows):
+        pass
+
+    def their_rows(self):
+        return Counter()
+
+    def deleted_keys(self):
+        return {self.key_of(written_rows.parse(key.partition(" ")[2])) for key, value in self.messages() if value == "NULL"}
 
     def options(self):
         return f"{self.server.options(self.topic, 'upsert-kafka')}, 'key.format' = 'json', 'value.format' = 'json'"
@@ -180,8 +254,18 @@ class UpsertKafka(DebeziumKafka):
         return [(written_rows.parse(value), 1) for value in dict(self.messages()).values() if value != "NULL"]
 
 
-class RedisHashes(Sink):
-    takes, servers = "upserts", (Redis,)
+class RedisHashes(KeyedSink):
+    servers = (Redis,)
+
+    def add_rows(self, rows):
+        def command(row):
+            key = ":".join([self.name, *(str(row[name]) for name in self.key)])
+            return f"HSET '{key}' theirs 1 " + " ".join(f"{name} '{value}'" for name, value in row.items())
+
+        self.server.ask(*map(command, rows))
+
+    def deleted_keys(self):
+        return self.occupied - {self.key_of(row) for row, _ in self.changes("") if "theirs" in row}
 
     def options(self):
         return f"{self.server.options()}, 'prefix' = '{self.name}:'"

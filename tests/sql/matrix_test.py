@@ -10,6 +10,7 @@ from servers import Registry
 # A faulty upsert path shows only where transport, format, key and sink meet, which pairs do not guarantee.
 CHANGE_DATA_CAPTURE = [
     *(f"bounded-kafka/debezium-json/*/copy/{sink}/1/memory" for sink in ("jdbc", "upsert-kafka", "redis-hashes")),
+    *(f"kafka/debezium-json/primary/inner-join/{sink}/3/disk" for sink in ("jdbc", "mysql-jdbc", "upsert-kafka", "redis-hashes")),
     "kafka/debezium-json/*/copy/jdbc/3/disk",
     "bounded-kafka/debezium-json/primary/temporal-join/print/3/memory",
     "*/debezium-json/primary/metadata/jdbc/3/memory",

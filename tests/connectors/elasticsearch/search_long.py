@@ -87,6 +87,20 @@ class Documents(SearchTest):
             self.wait_for(job, lambda: documents() == [row for _, row in sorted(self.current.items())], "each key once")
             search.ask("POST", "/rolling/_rollover")
 
+    def test_a_join_keeps_the_fields_of_another_writer(self):
+        self.change(40, 1 << 30)
+        for key, row in self.current.items():
+            search.ask("PUT", f"/joined-{row['shop']}/_doc/{key}", {"other": 1})
+        kept = self.wanted("joined-{shop}").keys()
+        script = CHANGES.format(", 'source.monitor-interval' = '20ms'") + sink(
+            "id INT PRIMARY KEY NOT ENFORCED, shop STRING, n BIGINT", "joined-{shop}"
+        )
+        job = self.follow(script + "INSERT INTO docs SELECT id, shop, n FROM changes, (SELECT COUNT(*) AS n FROM changes);")
+        for _ in range(3):
+            self.change(1, 1 << 30)
+            self.wait_for(job, lambda: {row.get("n") for row in search.documents("joined-*").values()} == {len(self.current)}, "the count")
+        self.assertEqual({key for key, row in search.documents("joined-*").items() if "other" in row}, kept)
+
     def test_rows_without_a_key_go_to_a_data_stream(self):
         search.ask("PUT", "/_index_template/logs", {"index_patterns": ["logs"], "data_stream": {}})
         self.sql(sink("`@timestamp` STRING", "logs") + "INSERT INTO docs VALUES ('2026-01-02'), ('2026-01-02');")

@@ -194,6 +194,18 @@ TEST_CASE("a unique value passes from one row to another and a row moves to anot
   CHECK(ask("TABLE by_mail ORDER BY 1") == Texts{"1|b", "2|z", "3|c"});
 }
 
+TEST_CASE("changes that cancel keep child rows, also beside a rejected row") {
+  ask("CREATE TABLE parents (id bigint PRIMARY KEY, mail varchar(4)); CREATE TABLE children (id bigint REFERENCES parents ON DELETE "
+      "CASCADE);"
+      "INSERT INTO parents VALUES (1, 'a'), (2, 'b'); INSERT INTO children VALUES (1), (2)");
+  const std::vector changes{Changed::remove({1, "a"}), Changed::insert({2, "x"}), Changed::insert({3, "too long"}),
+                            Changed::insert({1, "z"}), Changed::remove({2, "x"})};
+  CHECK(write_rows(changes, {.table = "parents", .key = {"id"}, .changes = SinkChanges::Exact}).size() == 1);
+  CHECK(ask("SELECT * FROM parents JOIN children USING (id) ORDER BY id") == Texts{"1|z", "2|b"});
+  CHECK(write_rows(changes, {.table = "parents", .key = {"id"}}).size() == 1);
+  CHECK(ask("SELECT * FROM parents JOIN children USING (id)") == Texts{"1|z"});
+}
+
 TEST_CASE("columns that the server fills or that have no field are left to it") {
   ask("CREATE TABLE numbered (id bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY, mail text);"
       "CREATE TABLE derived (id bigint PRIMARY KEY, mail text GENERATED ALWAYS AS ('to ' || id::text) STORED);"

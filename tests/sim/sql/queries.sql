@@ -146,3 +146,23 @@ SELECT a.id, b.id FROM clicks a JOIN views b ON a.k = b.k AND a.v = b.v;
 --- full_join_with_ttl
 SET 'table.exec.state.ttl' = '1 d';
 SELECT a.id, b.id FROM clicks a FULL JOIN views b ON a.k = b.k AND a.v = b.v;
+
+--- keyed_groups groups
+CREATE TABLE growing (id BIGINT PRIMARY KEY NOT ENFORCED, n BIGINT, total INT) WITH ('connector' = 'keyed');
+INSERT INTO growing SELECT k, COUNT(*), SUM(v) FROM clicks GROUP BY k;
+
+--- keyed_join
+CREATE TABLE growing (id BIGINT PRIMARY KEY NOT ENFORCED, n BIGINT) WITH ('connector' = 'keyed');
+INSERT INTO growing SELECT id, n FROM clicks JOIN (SELECT k AS own, COUNT(*) AS n FROM clicks GROUP BY k) ON k = own;
+
+--- keyed_join_at_once
+CREATE TABLE growing (id BIGINT PRIMARY KEY NOT ENFORCED, n BIGINT) WITH ('connector' = 'keyed-at-once');
+INSERT INTO growing SELECT id, n FROM clicks JOIN (SELECT k AS own, COUNT(*) AS n FROM clicks GROUP BY k) ON k = own;
+
+--- keyed_anti_join
+CREATE TABLE unmatched (id BIGINT PRIMARY KEY NOT ENFORCED, v INT) WITH ('connector' = 'keyed');
+INSERT INTO unmatched SELECT id, v FROM clicks c WHERE NOT EXISTS (SELECT 1 FROM views w WHERE w.k = c.k AND w.v = c.v);
+
+--- keyed_nested_groups
+CREATE TABLE sizes (id BIGINT PRIMARY KEY NOT ENFORCED, n BIGINT) WITH ('connector' = 'keyed');
+INSERT INTO sizes SELECT n, COUNT(*) FROM (SELECT COUNT(*) AS n FROM clicks GROUP BY k, v) GROUP BY n;

@@ -3,7 +3,7 @@
 //   file   := comment* query*
 //   query  := "--- " name [" " model] "\n" script        the models are listed in model.hpp
 //
-// A script may have SET statements and views, and ends with one SELECT. The scenario defines its tables.
+// A script may have SET statements and views, and ends with one SELECT or INSERT. The scenario defines its tables.
 #pragma once
 
 #include <filesystem>

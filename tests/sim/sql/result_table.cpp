@@ -5,6 +5,7 @@
 #include <vector>
 
 #include <weir/rows/value_text.hpp>
+#include <weir/tables/keyed_tables.hpp>
 #include <weir/tables/table_nodes.hpp>
 
 namespace weir::sim {
@@ -20,7 +21,8 @@ namespace {
 
 class ResultWriter final : public rows::RowWriter {
  public:
-  explicit ResultWriter(ResultTable& table) : table_(table) {}
+  /// `marks` are the characters for a retraction and for an added row.
+  ResultWriter(ResultTable& table, std::string_view marks) : table_(table), marks_(marks) {}
 
   void open(OperatorContext& context) override {
     task_ = context.task();
@@ -29,7 +31,7 @@ class ResultWriter final : public rows::RowWriter {
   void write(rows::RowBatch& batch) override {
     const rows::Fields& fields = batch.row_type->fields();
     for (std::size_t row = 0; row < batch.size(); ++row) {
-      changes_ += batch.sign(row) < 0 ? '-' : '+';
+      changes_ += marks_[batch.sign(row) < 0 ? 0 : 1];
       for (std::size_t i = 0; i < fields.size(); ++i) {
         // Times are milliseconds, as in the input and in the models.
         const bool is_time = fields[i].type.id == rows::TypeId::Timestamp || fields[i].type.id == rows::TypeId::TimestampLtz;
@@ -52,6 +54,7 @@ class ResultWriter final : public rows::RowWriter {
 
  private:
   ResultTable& table_;
+  const std::string_view marks_;
   const rows::TimeZone zone_ = {};
   std::uint32_t task_ = 0;
   std::vector<StagedChanges>* staged_ = nullptr;
@@ -64,11 +67,29 @@ class ResultConnector final : public rows::TableConnector {
 
   rows::SinkProperties writing(const rows::TableSpec& /*table*/) const override { return {.takes = rows::RowChanges::Changes}; }
   GraphNode sink(const rows::TableSpec& /*table*/, const rows::WritePlan& plan) const override {
-    return rows::sink_node(plan.name, [&table = table_] { return std::make_unique<ResultWriter>(table); });
+    return rows::sink_node(plan.name, [&table = table_] { return std::make_unique<ResultWriter>(table, "-+"); });
   }
 
  private:
   ResultTable& table_;
+};
+
+/// The key is the first column. Bounded input must not cause a deletion, nor any input of a table that is named `growing`.
+class KeyedConnector final : public rows::TableConnector {
+ public:
+  KeyedConnector(ResultTable& table, rows::KeyedTarget target) : table_(table), target_(std::move(target)) {}
+
+  rows::SinkProperties writing(const rows::TableSpec& /*table*/) const override { return {.takes = rows::RowChanges::Upserts}; }
+  GraphNode sink(const rows::TableSpec& spec, const rows::WritePlan& plan) const override {
+    const std::string_view marks = plan.updates->bounded || spec.name == "growing" ? "!=" : "x=";
+    GraphNode node = rows::sink_node(plan.name, [&table = table_, marks] { return std::make_unique<ResultWriter>(table, marks); });
+    node.starts_task = true;
+    return rows::keyed_sink(std::move(node), spec, plan, target_);
+  }
+
+ private:
+  ResultTable& table_;
+  const rows::KeyedTarget target_;
 };
 
 }  // namespace
@@ -76,6 +97,8 @@ class ResultConnector final : public rows::TableConnector {
 rows::TableConnectors ResultTable::connectors() {
   rows::TableConnectors connectors = rows::builtin_connectors();
   connectors.by_name["print"] = std::make_shared<ResultConnector>(*this);
+  connectors.by_name["keyed"] = std::make_shared<KeyedConnector>(*this, rows::KeyedTarget());
+  connectors.by_name["keyed-at-once"] = std::make_shared<KeyedConnector>(*this, rows::KeyedTarget{.publishes_at_once = true});
   return connectors;
 }
 
@@ -88,7 +111,15 @@ RowCounts ResultTable::take() {
   RowCounts counts;
   for (const auto& [transaction, changes] : std::exchange(published_, {})) {
     std::istringstream lines(changes);
-    for (std::string line; std::getline(lines, line);) counts[line.substr(1)] += line.front() == '+' ? 1 : -1;
+    for (std::string line; std::getline(lines, line);) {
+      const char mark = line.front();
+      WEIR_CHECK(mark != '!', "a keyed sink received a needless deletion:", line);
+      if (mark == 'x' || mark == '=') {
+        const std::string key = line.substr(1, line.find(','));
+        if (const auto old = counts.lower_bound(key); old != counts.end() && old->first.starts_with(key)) counts.erase(old);
+      }
+      if (mark != 'x') counts[line.substr(1)] += mark == '-' ? -1 : 1;
+    }
   }
   std::erase_if(counts, [](const auto& entry) { return entry.second == 0; });
   return counts;

@@ -17,10 +17,11 @@ using RowCounts = std::map<std::string, std::int64_t>;
 
 class ResultTable {
  public:
-  /// The built-in connectors, with a `print` that writes to this table.
+  /// The built-in connectors, with a `print`, a `keyed` and a `keyed-at-once` that write to this table.
   rows::TableConnectors connectors();
 
-  /// `changes` has a line for each row, which begins with + or -. It may be repeated after a restore; other changes then are a Bug.
+  /// `changes` has a line for each row, which begins with + or -, or by key with = for an upsert, x for a deletion, and ! for one that is a
+  /// fault. It may be repeated after a restore; other changes then are a Bug.
   void publish(CheckpointId checkpoint, std::uint32_t task, const std::string& changes);
   /// Returns all that was published, and empties the table.
   RowCounts take();
