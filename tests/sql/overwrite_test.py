@@ -146,6 +146,18 @@ class Overwrite(ScriptTest):
         self.assertEqual(self.numbers(), [-1, -1])
         self.assertEqual(self.numbers(table().replace("'t'", "'archive'")), list(range(900)))
 
+    def test_statements_keep_their_order_through_links_and_hints(self):
+        (self.folder / "link").symlink_to("t")
+        declared = table() + other_table("link") + other_table("hinted") + other_table("archive")
+        for alias in ("link", "hinted /*+ OPTIONS('path' = 't') */"):
+            inserts = (
+                f"INSERT OVERWRITE t VALUES (2, 0); INSERT INTO {alias} VALUES (3, 0); INSERT OVERWRITE archive SELECT * FROM {alias};"
+            )
+            for script, archived in [(inserts, [2, 3]), (f"BEGIN STATEMENT SET; {inserts} END;", [0])]:
+                self.fill(1)
+                self.sql(declared + script)
+                self.assertEqual((self.numbers(), self.numbers(table().replace("'t'", "'archive'"))), ([2, 3], archived), script)
+
     def test_a_statement_set_that_swaps_partitions_is_refused(self):
         swap = "".join(f"INSERT OVERWRITE t PARTITION (k = {k}) SELECT n FROM t WHERE k <> {k};" for k in (0, 1))
         self.assertIn("change the input of another", self.sql(table() + f"BEGIN STATEMENT SET; {swap} END;", status=2))

@@ -40,6 +40,11 @@ class ExpansionWalk {
     return std::move(tables_);
   }
 
+  std::vector<HintedTable> references(const syntax::Query& query) && {
+    of(query);
+    return std::move(references_);
+  }
+
  private:
   using Named = std::multimap<std::string, std::pair<std::string, Extent>>;  // the WITH queries in scope, by upper-case name
 
@@ -105,7 +110,7 @@ class ExpansionWalk {
   }
 
   Extent of(const syntax::From& from) {
-    Extent extent = from.kind == syntax::From::Kind::Table ? of_table(from.path) : Extent();
+    Extent extent = from.kind == syntax::From::Kind::Table ? of_table(from.path, from.hints) : Extent();
     add(extent, from.inputs);
     add(extent, from.query);
     add(extent, from.as_of);
@@ -138,7 +143,7 @@ class ExpansionWalk {
   }
 
   /// A name without an exact match among the WITH queries may mean one in a different case, or a table. The largest candidate counts.
-  Extent of_table(const syntax::Path& path) {
+  Extent of_table(const syntax::Path& path, const std::vector<syntax::Hint>& hints) {
     Extent extent;
     const auto [first, end] = path.size() == 1 ? named_.equal_range(in_capitals(path[0].text)) : std::pair(named_.end(), named_.end());
     for (auto with = end; with != first;) {
@@ -149,6 +154,7 @@ class ExpansionWalk {
     CatalogEntryPtr entry = catalog_.find_table(path, database_);
     if (!entry && first == end) entry = catalog_.find_stored_table(path, database_);
     if (entry) {
+      if (entry->kind == CatalogEntry::Kind::Table) references_.push_back({entry, hints});
       const Extent named = of(entry, location_of(path));
       extent = {std::max(extent.depth, named.depth), std::max(extent.uses, named.uses)};
     }
@@ -180,12 +186,17 @@ class ExpansionWalk {
   Location outermost_;                  // where the statement itself refers to the outermost of those
   int level_ = 0;
   std::vector<CatalogEntryPtr> tables_;
+  std::vector<HintedTable> references_;
 };
 
 }  // namespace
 
 std::vector<CatalogEntryPtr> check_expansion(const syntax::Query& query, const Catalog& catalog) {
   return ExpansionWalk(catalog).run(query);
+}
+
+std::vector<HintedTable> table_references(const syntax::Query& query, const Catalog& catalog) {
+  return ExpansionWalk(catalog).references(query);
 }
 
 }  // namespace weir::sql

@@ -17,4 +17,12 @@ inline constexpr std::uint64_t kMostTableUses = 10'000;
 /// however often they are used.
 std::vector<CatalogEntryPtr> check_expansion(const syntax::Query& query, const Catalog& catalog);
 
+struct HintedTable {
+  CatalogEntryPtr table;
+  std::vector<syntax::Hint> hints;
+};
+
+/// The same with one entry for each place that names a table.
+std::vector<HintedTable> table_references(const syntax::Query& query, const Catalog& catalog);
+
 }  // namespace weir::sql

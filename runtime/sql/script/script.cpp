@@ -1,7 +1,6 @@
 #include <weir/sql/script.hpp>
 
 #include <algorithm>
-#include <filesystem>
 #include <set>
 #include <utility>
 
@@ -16,6 +15,7 @@
 #include <weir/sql/script_diagnosis.hpp>
 #include <weir/sql/stand_in.hpp>
 #include <weir/sql/table_dataset.hpp>
+#include <weir/sql/table_locations.hpp>
 #include <weir/sql/user_functions.hpp>
 #include <weir/sql/view_source.hpp>
 
@@ -26,53 +26,6 @@ using StatementKind = syntax::Statement::Kind;
 
 std::string lines_of_errors(const std::vector<SqlError>& errors) {
   return weir::joined(mapped(errors, [&](const SqlError& error) { return std::string(error.what()); }), "\n");
-}
-
-/// The storage locations of tables whose contents a statement reads when it starts, as paths that end in a slash.
-using Stores = std::set<std::string>;
-
-/// Never overlaps a table of files, since stored state depends on where jobs end.
-std::string lake_store(std::map<std::string, std::string> options, const std::string& name) {
-  options.insert({{"catalog-database", "default_database"}, {"catalog-table", name}});
-  std::string path = options["connector"] == "delta" ? options["table-path"]
-                     : options["uri"].empty()        ? options["warehouse"]
-                                                     : options["uri"];
-  if (options["connector"] == "iceberg") path += "/" + options["catalog-database"] + "/" + options["catalog-table"];
-  if (path.starts_with("file:")) path.erase(0, 5);
-  return "lake " + std::filesystem::path(path + "/").lexically_normal().string();
-}
-
-/// Adds the storage location of a table, unless the table is monitored continuously or stores nothing.
-void add_store(Stores& stores, const CatalogEntry& table) {
-  std::map<std::string, std::string> options;
-  for (const auto& [key, value] : table.table.options) options[key.text] = value.text;
-  if (options["connector"] == "jdbc") stores.insert(options["url"] + " " + options["table-name"] + "/");
-  if (options["connector"] == "delta" || options["connector"] == "iceberg") stores.insert(lake_store(options, table.name.text));
-  if (options["connector"] != "filesystem" || options.contains("source.monitor-interval")) return;
-  std::string path = options["path"];
-  if (path.starts_with("file:")) path.erase(0, path.starts_with("file://") ? 7 : 5);
-  stores.insert(path.ends_with('/') ? path : path + "/");
-}
-
-/// Returns true if a location of one set equals, contains or lies within a location of the other.
-bool overlap(const Stores& some, const Stores& others) {
-  return std::ranges::any_of(some, [&](const std::string& one) {
-    return std::ranges::any_of(others, [&](const std::string& other) { return one.starts_with(other) || other.starts_with(one); });
-  });
-}
-
-/// Like overlap(), but for any spelling of the paths. Only overwrites use it, since stored state depends on where jobs end.
-bool share_files(const Stores& some, const Stores& others) {
-  const auto normalized = [](const Stores& stores) {
-    Stores paths;
-    std::error_code ignored;
-    for (std::string path : stores) {
-      if (path.starts_with("s3") && path.find("://") == 3) path.erase(2, 1);  // such as s3a
-      paths.insert((std::filesystem::current_path(ignored) / path).lexically_normal().string());
-    }
-    return paths;
-  };
-  return !some.empty() && !others.empty() && overlap(normalized(some), normalized(others));
 }
 
 /// Returns the INSERT that fills the table of CREATE TABLE ... AS. Columns are matched by name.
@@ -278,22 +231,31 @@ class ScriptPlanner {
     }
     Stores read;
     Stores written;
+    Stores used;  // this set and the next are resolved
+    Stores changed;
     for (const syntax::Statement* part : parts) {
       if (part->is_mirror()) continue;
       read.merge(sources_of(*part));
-      if (part->kind == StatementKind::Insert) written.merge(target_of(*part));
+      used.merge(resolved_sources_of(*part));
+      if (part->kind != StatementKind::Insert) continue;
+      written.merge(target_of(*part));
+      changed.merge(resolved_target_of(*part));
     }
     Stores overwritten;
+    bool replaces_input = false;
     for (const syntax::Statement* part : parts) {
-      if (part->overwrite) overwritten.merge(target_of(*part));
+      if (!part->overwrite) continue;
+      overwritten.merge(resolved_target_of(*part));
+      replaces_input |= share_files(target_of(*part), read_);
     }
-    const bool replaces = share_files(overwritten, written_) || share_files(overwritten, read_) || share_files(overwritten_, written) ||
-                          share_files(overwritten_, read);
+    const bool replaces =
+        share_files(overwritten, changed_) || replaces_input || share_files(overwritten_, changed) || share_files(overwritten_, used);
     if ((replaces || overlap(read, written_) || overlap(written, read_)) && job_->bounded()) end_job();
     if (job_->empty()) job_location_ = statement.location;
     for (const syntax::Statement* part : parts) diagnosis_.attempt(*part, [&] { add_part_to_job(*part); });
     read_.merge(read);
     written_.merge(written);
+    changed_.merge(changed);
     overwritten_.merge(overwritten);
     job_settings_ = settings_;
     if (settings_.dml_sync || (statement.kind == StatementKind::Select && job_->bounded())) end_job();
@@ -311,12 +273,29 @@ class ScriptPlanner {
     return target;
   }
 
-  /// Returns true if one INSERT of a statement set overwrites a table that another one reads or writes. They must then run one after
-  /// another, since a job that is stopped commits the overwrites whose input has ended.
+  /// These two return the declared locations and the resolved ones.
+  Stores resolved_sources_of(const syntax::Statement& statement) const {
+    Stores sources;
+    for (const auto& [table, hints] : table_references(*statement.query, catalog())) {
+      add_store(sources, *table);
+      add_resolved_store(sources, *table, hints);
+    }
+    return sources;
+  }
+
+  Stores resolved_target_of(const syntax::Statement& insert) const {
+    Stores target = target_of(insert);
+    add_resolved_store(target, *catalog().table(insert.name, catalog().current()), insert.hints);
+    return target;
+  }
+
+  /// Returns true if one INSERT of a statement set overwrites a table that another one reads or writes. They then run one after another.
+  /// A reader is safe in the same job too, so its path is not resolved: stored state depends on where jobs end.
   bool overwrites_shared_table(const std::vector<const syntax::Statement*>& parts) const {
     return std::ranges::any_of(parts, [&](const syntax::Statement* one) {
       const auto shares = [&](const syntax::Statement* other) {
-        return other != one && (share_files(target_of(*one), target_of(*other)) || share_files(target_of(*one), sources_of(*other)));
+        return other != one &&
+               (share_files(resolved_target_of(*one), resolved_target_of(*other)) || share_files(target_of(*one), sources_of(*other)));
       };
       return one->overwrite && std::ranges::any_of(parts, shares);
     });
@@ -326,9 +305,9 @@ class ScriptPlanner {
   std::vector<const syntax::Statement*> readers_first(std::vector<const syntax::Statement*> parts) const {
     for (auto next = parts.begin(); next != parts.end(); ++next) {
       const auto ready = std::find_if(next, parts.end(), [&](const syntax::Statement* one) {
-        const Stores target = target_of(*one);
-        const auto writes = [&](const syntax::Statement* other) { return share_files(target, target_of(*other)); };
-        const auto reads = [&](const syntax::Statement* other) { return other != one && share_files(target, sources_of(*other)); };
+        const Stores target = resolved_target_of(*one);
+        const auto writes = [&](const syntax::Statement* other) { return share_files(target, resolved_target_of(*other)); };
+        const auto reads = [&](const syntax::Statement* other) { return other != one && share_files(target, resolved_sources_of(*other)); };
         return std::none_of(next, std::find(next, parts.end(), one), writes) && std::none_of(next, parts.end(), reads);
       });
       if (ready == parts.end())
@@ -376,6 +355,7 @@ class ScriptPlanner {
     const std::unique_ptr<JobPlanner> ended = std::exchange(job_, std::make_unique<JobPlanner>(connectors_));
     read_.clear();
     written_.clear();
+    changed_.clear();
     overwritten_.clear();
     if (!ended->empty() && diagnosis_.errors().empty()) {
       planned_.steps.push_back(
@@ -420,6 +400,7 @@ class ScriptPlanner {
   std::vector<CatalogObject> views_;
   Stores read_;  // the locations that this job reads
   Stores written_;
+  Stores changed_;  // the same, resolved
   Stores overwritten_;
 
   Reporting reporting_ = Reporting::FirstErrors;
