@@ -89,6 +89,19 @@ class Overwrite(ScriptTest):
                 self.assertEqual(len(list(self.folder.glob("t/k=*/*"))), 2)
         self.assertEqual(seen, {(0, 1), (1000, 1001)})
 
+    @long_only
+    @unittest.skipUnless(shutil.which("strace"), "there is no strace")
+    def test_a_commit_that_is_resumed_after_its_commit_point_keeps_later_rows(self):
+        self.fill(2)
+        (self.folder / "shift.sql").write_text(table() + SHIFT)
+        words = ["sql", "shift.sql", "--state-dir", "state", "--resume"]
+        old = next(self.folder.glob("t/k=0/*")).relative_to(self.folder)
+        killer = ["strace", "-f", "-P", old, "-e", "inject=/^unlink:signal=KILL"]
+        self.assertLess(subprocess.run([*killer, WEIR, *words], cwd=self.folder, capture_output=True, check=False).returncode, 0)
+        self.sql(table() + "INSERT INTO t VALUES (7, 0);")
+        self.weir(*words)
+        self.assertEqual(self.numbers(), [7, 1000, 1001])
+
     def test_an_empty_result_empties_a_table_or_a_static_partition(self):
         self.fill(4)
         self.sql(table() + "INSERT OVERWRITE t SELECT * FROM t WHERE n < 0; INSERT OVERWRITE t PARTITION (k = 1) SELECT 1 WHERE FALSE;")

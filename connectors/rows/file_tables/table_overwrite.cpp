@@ -129,6 +129,11 @@ std::optional<std::string> TableOverwrite::partition_of(const std::string& file)
   return values ? std::optional(folder_of_values(table_, *values)) : std::nullopt;
 }
 
+void TableOverwrite::refuse_missing_parts() const {
+  throw PermanentFailure("the files that INSERT OVERWRITE has staged in " + staging_folder() + " of " + table_.spec().name +
+                         " were removed, perhaps by another run of the statement; start the job over");
+}
+
 void TableOverwrite::commit(TableDirectory& directory) const {
   if (directory.read(exclusions_of(run_))) {
     for (const std::string& run : overwrite_runs(directory)) {
@@ -136,8 +141,7 @@ void TableOverwrite::commit(TableDirectory& directory) const {
     }
     replace_files(directory);
   } else if (sealed_by_ != 0 && std::ranges::none_of(data_files(directory, ""), [&](const std::string& file) { return is_own(file); })) {
-    throw PermanentFailure("the files that INSERT OVERWRITE has staged in " + staging_folder() + " of " + table_.spec().name +
-                           " were removed, perhaps by another run of the statement; start the job over");
+    refuse_missing_parts();
   }
   remove_overwrite_run(directory, run_);
   directory.remove(kOverwriteFolder);
@@ -152,6 +156,13 @@ void TableOverwrite::replace_files(TableDirectory& directory) const {
   for (const std::string& file : own) replaced.insert(partition_of(file));
   replaced.erase(std::nullopt);
   std::erase_if(old, [&](const std::string& file) { return !replaced.contains(partition_of(file)); });
+
+  // A repeated commit may find the files of later writers. Once it is past its commit point, it removes only what it has listed.
+  const std::set<std::string> listed = read_exclusions(directory, run_);
+  const bool was_moving = !listed.empty() && is_own(*listed.begin());
+  if (was_moving && !std::ranges::includes(own, listed)) refuse_missing_parts();
+  if (!was_moving && staged.empty() && (!own.empty() || !listed.empty()))
+    std::erase_if(old, [&](const std::string& file) { return !listed.contains(file); });
 
   if (!staged.empty()) write_exclusions(directory, run_, own);
   for (const std::string& file : staged) directory.move(staging_folder() + file, file);

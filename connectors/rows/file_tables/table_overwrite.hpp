@@ -45,6 +45,7 @@ class TableOverwrite {
 
   bool is_own(const std::string& file) const;
   std::optional<std::string> partition_of(const std::string& file) const;
+  [[noreturn]] void refuse_missing_parts() const;
   void replace_files(TableDirectory& directory) const;
 
   FileTable table_;
