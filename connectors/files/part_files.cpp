@@ -4,6 +4,7 @@
 #include <utility>
 
 #include <weir/base/moved_paths.hpp>
+#include <weir/base/operator_warning.hpp>
 #include <weir/base/text_input.hpp>
 #include <weir/connectors/input_file.hpp>
 #include <weir/connectors/number_text.hpp>
@@ -65,6 +66,7 @@ PartFiles::PartFiles(PartOptions options, FileSystem& files)
 
 void PartFiles::open(OperatorContext& context) {
   context_ = &context;
+  job_ = context.attempt().job;
   for (std::filesystem::path made = options_.directory;
        !files_.size(made) && made.has_relative_path(); made = directory_of(made)) {
     unsynced_directories_.insert(directory_of(made));
@@ -85,7 +87,7 @@ PartFiles::~PartFiles() {
     open_.clear();
     for (const auto& path : files_.list(options_.directory, FileSystem::Depth::Recursive)) {
       const auto part = parse(path.filename().string());
-      if (part && part->hidden_by == disposable_->first && part->lane == disposable_->second) files_.remove(path);
+      if (part && part->hidden_by == disposable_->first && part->lane == disposable_->second && is_unpublished(path)) files_.remove(path);
     }
   } catch (...) {
     // They stay, and the next run removes them.
@@ -163,11 +165,26 @@ void PartFiles::publish_copy(const std::filesystem::path& from, const PartLane& 
   files_.rename(copy, visible(lane, part));
 }
 
+bool PartFiles::is_unpublished(const std::filesystem::path& file) const {
+  const std::string name = file.filename().string();
+  const auto part = parse(name);
+  if (!part || !part->hidden_by) return false;
+  if (!options_.has_runs || (job_ != 0 && part->hidden_by->job == job_)) return true;  // each worker of a new job has its own run
+  const auto has_run = [&](const std::string& suffix) { return name.find(suffix.substr(0, suffix.find('.', 1))) != std::string::npos; };
+  return has_run(options_.suffix) || std::ranges::any_of(options_.other_suffixes, has_run);
+}
+
 void PartFiles::remove_leftovers() {
+  bool has_warned = false;
   for (const auto& path : files_.list(options_.directory, FileSystem::Depth::Recursive)) {
     const auto part = parse(path.filename().string());
     if (!part || !mine(part->lane)) continue;
     const bool is_hidden = part->hidden_by.has_value();
+    if (is_hidden && !is_unpublished(path)) {
+      if (!std::exchange(has_warned, true))
+        warn(context_->name(), "another run has left unpublished files; resume its job, or else delete them: " + path.string());
+      continue;
+    }
     const AttemptId self = context_->attempt();
     if (is_hidden && self.job != 0 && *part->hidden_by > self) continue;  // this task belongs to an attempt that is over
     const auto lane = std::ranges::find(*lanes_, part->lane, &PartLane::lane);

@@ -79,6 +79,8 @@ struct PartOptions {
   Compression compression = Compression::None;  // adds its extension to the suffix
   /// The suffixes of the other tasks that wrote the restored checkpoint, if they differ. Their later parts are removed too.
   std::vector<std::string> other_suffixes = {};
+  /// Each suffix begins with "." run. The hidden parts of other runs then stay, since their checkpoints may cover them.
+  bool has_runs = false;
 };
 
 class PartFiles {
@@ -96,6 +98,8 @@ class PartFiles {
   void before_snapshot(CheckpointId checkpoint);
   void on_complete(CheckpointId checkpoint);
   void finish();
+  /// Whether the file is a hidden part of any task of this sink.
+  bool is_unpublished(const std::filesystem::path& file) const;
 
  private:
   struct OpenPart {
@@ -146,6 +150,7 @@ class PartFiles {
   FileSystem& files_;
   WorkerClaim claim_;
   OperatorContext* context_ = nullptr;
+  std::uint64_t job_ = 0;
   std::vector<PartLane>* lanes_ =
       nullptr;  // state: this task's own first, then those it looks after
   OpenParts open_;

@@ -190,6 +190,17 @@ class Overwrite(ScriptTest):
         self.sql(table(more=more) + "INSERT OVERWRITE t VALUES (7, 1);" * 2)
         self.assertTrue((self.folder / "t/k=1/DONE").exists())
 
+    def test_an_insert_keeps_the_unpublished_files_of_a_killed_job(self):
+        self.fill(900)
+        declared = table() + other_table("archive").replace("'csv'", "'json'")
+        script = declared + "INSERT INTO archive SELECT * FROM t;"
+        job = self.run_on(SLOWLY + script, 1)
+        self.wait_for(job, lambda: sum(file.stat().st_size for file in self.folder.glob("archive/*/.part*")) > 200, "hidden rows")
+        self.kill(job)
+        self.assertIn("unpublished files", self.sql(declared + "INSERT INTO archive VALUES (900, 0);"))
+        self.assertEqual(self.run_on(script, 1, "--resume").wait(SECONDS), 0)
+        self.assertEqual(self.numbers(table("json").replace("'t'", "'archive'")), list(range(901)))
+
     def test_a_test_run_leaves_the_table_alone(self):
         self.fill(2)
         self.sql(table() + SHIFT, "--rows-to", "elsewhere")

@@ -114,6 +114,7 @@ void LocalParts::open(OperatorContext& context) {
     runs = {distinct.extract(distinct.begin()).value()};
     for (const std::string& run : distinct) options.other_suffixes.push_back("." + run + options.suffix);
     options.suffix.insert(0, "." + runs.front());
+    options.has_runs = true;
   }
   parts_.emplace(options).open(context);
   if (writing_.success) writing_.success->open(context);
@@ -157,8 +158,7 @@ void LocalParts::finish() {
 void LocalParts::write_success_file(const std::string& folder) const {
   FileSystem& files = real_file_system();
   const std::filesystem::path directory = writing_.parts.directory / partition_path(folder);
-  const std::string hidden = "." + writing_.parts.prefix + "-";
-  const auto is_hidden_part = [&](const std::filesystem::path& file) { return file.filename().string().starts_with(hidden); };
+  const auto is_hidden_part = [&](const std::filesystem::path& file) { return parts_->is_unpublished(file); };
   if (!files.size(directory) || std::ranges::any_of(files.list(directory, FileSystem::Depth::Recursive), is_hidden_part)) return;
   files.open(directory / writing_.success->name(), 0)->sync();
   files.sync_directory(directory);
