@@ -43,6 +43,15 @@ std::optional<std::uint64_t> tail_hash(const std::filesystem::path& path, std::u
   return hash_bytes(tail);
 }
 
+bool is_published(const StagedSegment& segment) { return segment.checkpoint == 0; }
+
+/// The last published segment stays in the state, so that a restored job recognizes the file before it truncates it.
+void forget_published(std::vector<StagedSegment>& staged, std::size_t count) {
+  if (count == 0) return;
+  staged.erase(staged.begin(), staged.begin() + static_cast<std::ptrdiff_t>(count - 1));
+  staged.front().checkpoint = 0;
+}
+
 }  // namespace
 
 CommittedFile::CommittedFile(const std::filesystem::path& path, std::string header, FileSystem& files,
@@ -101,12 +110,21 @@ void CommittedFile::resume(OperatorContext& context, FileProgress& progress) {
                            "first, pass --moved " +
                            move_between(written.string(), path_.string()));
   }
+  const bool has_pending = !std::ranges::all_of(progress.staged, is_published);
   std::unique_ptr<OutputLock> lock;  // on a file that this is not the claim on
-  if (written != path_ && attempt_.job != 0 && !progress.staged.empty()) {
+  if (written != path_ && attempt_.job != 0 && has_pending) {
     lock = OutputLock::of_worker(context.name(), {WrittenFiles::Kind::One, written.string()}, attempt_.job);
   }
-  for (const StagedSegment& segment : progress.staged) publish(written, segment);
-  progress.staged.clear();
+  for (const StagedSegment& segment : progress.staged) {
+    if (!is_published(segment)) {
+      publish(written, segment);
+    } else if ((written == path_ || has_pending) && files_.size(written) >= segment.begin + segment.bytes && !is_in(written, segment)) {
+      throw PermanentFailure(
+          written.string() +
+          " no longer holds the job's rows, so another process overwrote or removed them; restore it or start over, or name another file");
+    }
+  }
+  forget_published(progress.staged, progress.staged.size());
   if (lock) lock->remove();
   if (written != path_) return start();  // the job goes on in another file
   if (compression_.value_or(progress.compression) != progress.compression) {
@@ -168,11 +186,13 @@ void CommittedFile::on_complete(CheckpointId checkpoint) {
   auto& staged = state_->front().staged;
   std::size_t published = 0;
   for (; published < staged.size() && staged[published].checkpoint <= checkpoint; ++published) {
+    if (is_published(staged[published])) continue;
     publish(path_, staged[published]);
+    to_cut_ = false;
   }
-  if (std::exchange(to_cut_, false) && published == 0)
-    files_.open(path_, staged.empty() ? state_->front().bytes : staged.front().begin)->sync();
-  staged.erase(staged.begin(), staged.begin() + static_cast<std::ptrdiff_t>(published));
+  if (std::exchange(to_cut_, false))
+    files_.open(path_, published == staged.size() ? state_->front().bytes : staged[published].begin)->sync();
+  forget_published(staged, published);
   claim_.on_complete(checkpoint);
 }
 

@@ -5,7 +5,7 @@
 //   directory := FILE segment*           segment := "." FILE ".uncommitted-" job "." attempt "." number
 //   FILE      := header rows             all segments published so far, in order; the first one begins with the header
 //                                        compressed, each write is a member of its own (compression.hpp)
-//   state     := FileProgress            where in FILE each segment that is not yet published belongs
+//   state     := FileProgress            where in FILE each segment that is not yet published belongs, and the last one that is
 //
 // before_snapshot: the open segment is synced, its name too, and put into state with its place in FILE.
 // on_complete:     each segment covered is copied to its place - FILE is cut there first -, FILE synced, the segment removed.
@@ -43,7 +43,7 @@ namespace weir {
 /// Rows that wait for their checkpoint, and where in FILE they belong.
 struct StagedSegment {
   std::uint64_t number = 0;
-  CheckpointId checkpoint = 0;
+  CheckpointId checkpoint = 0;  // 0 once it is published
   std::uint64_t begin = 0;
   std::uint64_t bytes = 0;
   std::uint64_t job = 0;      // whose attempt wrote it

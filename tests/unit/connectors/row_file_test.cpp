@@ -436,6 +436,12 @@ TEST_CASE("rows that something else wrote over are missed, and not taken for pub
                          PermanentFailure);
     CHECK(content(path) == std::string(1000, 'x'));
   }
+  SUBCASE("when a job continues from a checkpoint without new rows") {
+    const Snapshot idle = harness(path, {&stored}).snapshot();
+    std::ofstream(path) << std::string(1000, 'x');
+    CHECK_THROWS_WITH_AS(harness(path, {&idle}), doctest::Contains("no longer holds the job's rows"), PermanentFailure);
+    CHECK(content(path) == std::string(1000, 'x'));
+  }
   SUBCASE("when a checkpoint is complete") {
     auto task = harness(path, {&stored});
     push(task, 3, 5);
