@@ -1,6 +1,8 @@
 #!/usr/bin/env python3
 """CREATE DATABASE ... AS DATABASE into a Hadoop catalog. iceberg_mirror_long.py adds faults, the REST catalog and other engines."""
 
+import shutil
+import signal
 import unittest
 
 from effort import long_only
@@ -38,6 +40,26 @@ class Mirror(IcebergMirrorTest):
         self.expect_rows("TABLE c", "1", "2", "2", "3")
         self.source.run("""BEGIN; INSERT INTO b VALUES (5, 2); INSERT INTO c VALUES (5); DELETE FROM a WHERE id = 1;
             UPDATE a SET id = 1 WHERE id = 3; COMMIT; SET foreign_key_checks = 0; DELETE FROM a WHERE id = 4""")
+        self.expect_equal()
+
+    @long_only
+    def test_a_run_from_a_copy_of_the_uploaded_checkpoints_fences_the_original(self):
+        def insert_until_fenced():
+            self.source.run("INSERT INTO a VALUES (NULL)")
+            return "was restored elsewhere" in printed_by(old)
+
+        self.start_source("mysql")
+        self.source.run("CREATE TABLE a (id int AUTO_INCREMENT PRIMARY KEY); INSERT INTO a VALUES (1)")
+        self.mirror("", "--checkpoint-dir", (self.folder / "old").as_uri())
+        self.expect_equal()
+        old = self.process
+        self.wait_for(old, lambda: len(list(self.folder.glob("old/**/index/*"))) > 2, "an upload")
+        old.send_signal(signal.SIGSTOP)
+        shutil.copytree(self.folder / "old", self.folder / "new")
+        old.send_signal(signal.SIGCONT)
+        directories = ["--state-dir", "new-state", "--checkpoint-dir", (self.folder / "new").as_uri()]
+        self.process = self.start("sql", "job.sql", *directories, "--checkpoint-interval", "100ms", "--resume")
+        self.wait_for(self.process, insert_until_fenced, "the fencing")
         self.expect_equal()
 
     @long_only

@@ -140,6 +140,24 @@ class Appending:
             self.assertEqual(job.wait(SECONDS), 0, printed_by(job)[-1000:])
         self.assertEqual(self.ids(), sorted(committed + 2 * list(range(committed[-1] + 1, 10_000))))
 
+    def test_a_run_from_a_copy_of_the_uploaded_checkpoints_fences_the_original(self):
+        def launch(name):
+            directories = ["--state-dir", f"{name}-state", "--checkpoint-dir", (self.folder / name).as_uri()]
+            return self.start("sql", "job.sql", *directories, "--checkpoint-interval", "100ms", "--resume")
+
+        self.sql(self.insert(1))
+        ticks = "CREATE TABLE ticks (n INT) WITH ('connector' = 'datagen', 'rows-per-second' = '5');"
+        (self.folder / "job.sql").write_text(ticks + self.table() + "INSERT INTO copied SELECT n, 0 FROM ticks;")
+        old = launch("old")
+        self.wait_for(old, lambda: len(list(self.folder.glob("old/**/index/*"))) > 2, "an upload")
+        old.send_signal(signal.SIGSTOP)
+        shutil.copytree(self.folder / "old", self.folder / "new")
+        old.send_signal(signal.SIGCONT)
+        new = launch("new")
+        self.assert_fails(old, "was restored elsewhere")
+        version = self.version()
+        self.wait_for(new, lambda: self.version() > version, "a commit")
+
     def test_an_overwrite_replaces_partitions(self):
         nothing = "FROM (VALUES (1)) t (id) WHERE id < 0;"
         for statement, ids in [

@@ -17,6 +17,7 @@
 #include <weir/coordination/upload_status.hpp>
 #include <weir/dataflow/change_report.hpp>
 #include <weir/dataflow/credit.hpp>
+#include <weir/dataflow/fencing_token.hpp>
 #include <weir/graph/plan.hpp>
 #include <weir/state/checkpoint_store.hpp>
 #include <weir/wire/view_messages.hpp>
@@ -46,6 +47,7 @@ struct EmbeddedJobOptions {
   bool temporary_checkpoints = false;                     // the store is removed when the process ends
 
   std::function<void(const JobOutcome&)> ended = {};  // called on the job actor's thread, before wait_for() has the outcome
+  FencingToken fencing_token = {};                    // with an uploader
 };
 
 /// Whether a plan was made from the same graph as the one before, so that tasks can stay.

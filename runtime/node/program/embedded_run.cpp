@@ -225,6 +225,8 @@ JobOutcome::State run_to_end(Plan plan, RunOptions options) {
     store = std::move(state.store);
     options.job.uploader = std::move(state.uploader);
     if (!temporary) write_history(options.state_dir, {history_id_for(options.state_dir), options.identity});
+    if (options.job.uploader)
+      options.job.fencing_token = {history_id_for(options.state_dir), options.start == StartMode::Resume ? SystemClock().now().ms : 0};
   }
   if (options.memory_bytes != 0) limit_memory(limit_with_stacks(options.memory_bytes, options.job.threads));
   if (options.job.state.uses_disk || has_keyed_sinks(plan.graph)) {
