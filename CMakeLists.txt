@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(Weir VERSION 0.21.0 LANGUAGES C CXX)  # C: Cap'n Proto's CMake package needs it
+project(Weir VERSION 0.22.0 LANGUAGES C CXX)  # C: Cap'n Proto's CMake package needs it
 
 list(APPEND CMAKE_MODULE_PATH "${PROJECT_SOURCE_DIR}/deploy/cmake")
 include(GNUInstallDirs)

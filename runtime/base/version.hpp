@@ -3,6 +3,6 @@
 
 namespace weir {
 
-constexpr const char* kVersion = "0.21.0";  // the project's version in the top CMakeLists.txt
+constexpr const char* kVersion = "0.22.0";  // the project's version in the top CMakeLists.txt
 
 }  // namespace weir
