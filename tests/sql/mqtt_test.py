@@ -1,11 +1,14 @@
 #!/usr/bin/env python3
 """The connector mqtt against a real Mosquitto."""
 
+import re
 import unittest
 
 from changelogs import check_versions
+from harness import printed_by
 from queue_servers import Mosquitto, QueueTest
 from servers import rows_printed_by
+from trials import TrialTest
 
 broker = None
 
@@ -92,6 +95,66 @@ class Topics(QueueTest):
         self.refused(both + "SELECT * FROM t UNION ALL SELECT * FROM u;", "can have only one reader")
         named = table("t", columns="n INT, topic STRING METADATA")
         self.assertIn("not 'b/+'", self.sql(named + "INSERT INTO t VALUES (1, 'b/+');", status=1))
+
+
+class Sessions(TrialTest):
+    def table(self, session, topic, more=""):
+        return broker.table("t", "id INT", f"'topic' = '{topic}', 'client-id' = '{session}', 'format' = 'csv'{more}")
+
+    def take(self, count, *table):
+        return [int(row[3:-1]) for row in self.rows(self.table(*table) + f"SELECT * FROM t LIMIT {count}")]
+
+    def test_the_messages_after_a_limit_stay(self):
+        broker.subscribe("limited", "limited")
+        broker.send("limited", range(500))
+        self.assertEqual(self.take(3, "limited", "limited"), [0, 1, 2])
+        self.assertEqual(broker.acknowledged_by("limited"), 3)
+        self.assertEqual(self.take(497, "limited", "limited"), list(range(3, 500)))
+
+    def test_nothing_is_acknowledged_before_the_sinks_have_published(self):
+        broker.subscribe("failing", "failing")
+        broker.send("failing", range(10))
+        sink = broker.table("u", "id INT", "'topic' = 'forbidden', 'format' = 'csv'")
+        for words in ([], ["--checkpoint-interval=20ms"]):
+            output = self.sql(self.table("failing", "failing") + sink + "INSERT INTO u TABLE t", *words, status=1)
+            self.assertIn("refuses a message", output)
+        self.assertEqual(self.take(10, "failing", "failing"), list(range(10)))
+
+    def test_temporary_state_is_warned_of(self):
+        job = self.follow(self.table("counting", "counting") + "SELECT id, COUNT(*) FROM t GROUP BY id")
+        self.wait_for(job, lambda: "are lost when the job ends; pass --state-dir" in printed_by(job), "the warning")
+
+    def test_a_narrowed_topic_has_its_own_messages_once(self):
+        broker.subscribe("plant", "plant/#")
+        broker.send("plant/a", [0])
+        self.assertEqual(self.take(1, "plant", "plant/#"), [0])
+        broker.send("plant/a", [1, 1])
+        self.assertEqual(self.take(1, "plant", "plant/a"), [1])
+        broker.send("plant/a", [1, 2, 2, 3])
+        self.assertEqual(self.take(5, "plant", "plant/a"), [1, 1, 2, 2, 3])
+        broker.send("plant/b", [4, 5])
+        broker.send("plant/a", [6, 7])
+        output = self.sql(self.table("plant", "plant/a") + "TABLE t", status=1)
+        self.assertIn("earlier subscription to 'plant/#', which delivers the topic 'plant/b'", output)
+        self.assertEqual(self.take(1, "plant", "plant/a", ", 'other-topics' = 'read'"), [4])
+        self.assertEqual(self.take(2, "plant", "plant/a", ", 'other-topics' = 'discard'"), [6, 7])
+
+    def test_a_subscription_without_an_identifier_is_told_apart(self):
+        for session, earlier in {"wider": "wider/#", "same": "same/a"}.items():
+            broker.subscribe(session, earlier)
+            broker.send(f"{session}/a", [0, 1])
+            self.assertEqual(self.take(1, session, f"{session}/a"), [0])
+            broker.send(f"{session}/a", [1, 2, 3])
+            self.assertEqual(self.take(4, session, f"{session}/a"), [1, 1, 2, 3])
+
+    def test_a_trial_leaves_the_session_and_the_shared_subscription_alone(self):
+        shared = "$share/group/tried/#"
+        broker.subscribe("real", shared)
+        for number in "12":
+            broker.tool("mosquitto_pub", "-t", f"tried/{number}", "-m", number, "--retain")
+        options = f"{broker.options()}, 'topic' = '{shared}', 'client-id' = 'real', 'format' = 'csv'"
+        self.check_contract(options, lambda: re.findall(r" as real |, c0, ", broker.log.read_text()))  # c0: a session that is kept
+        self.assertEqual(self.take(2, "real", shared), [1, 2])
 
 
 if __name__ == "__main__":

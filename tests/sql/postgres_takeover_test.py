@@ -90,6 +90,15 @@ class Takeover(SlotTest):
         database.run("INSERT INTO stock VALUES (4)")
         self.assertEqual(self.first_rows(job, 1), ["+I[4]"])
 
+    def test_a_job_without_state_confirms_only_published_changes(self):
+        leave_slot("INSERT INTO stock VALUES (3)")
+        (end,) = database.run("SELECT pg_current_wal_lsn()")
+        files = "CREATE TABLE u (id INT) WITH ('connector' = 'filesystem', 'path' = 'out', 'format' = 'debezium-json'); INSERT INTO u"
+        job = self.follow(reading(DEBEZIUM + COMMITTED).replace("TABLE t;", files + " TABLE t;"))
+        self.wait_for(job, lambda: database.run(f"SELECT 1 FROM pg_replication_slots WHERE confirmed_flush_lsn >= '{end}'"), "the slot")
+        self.kill(job)
+        self.assertIn('{"id":3}', "".join(file.read_text() for file in self.folder.glob("out/part-*")))
+
     def test_a_snapshot_may_supersede_inserts(self):
         leave_slot("INSERT INTO stock VALUES (3)")
         self.assertEqual(self.first_rows(self.follow(reading(DEBEZIUM)), 3), ["+I[1]", "+I[2]", "+I[3]"])

@@ -8,6 +8,7 @@ from harness import printed_by, worker_memory
 from queue_servers import QueueTest, Redis
 from run import SECONDS
 from servers import rows_printed_by
+from trials import TrialTest
 
 redis = None
 
@@ -108,6 +109,13 @@ class Streams(QueueTest):
         self.wait_for(job, lambda: redis.ask(*(f"HGET sum:{k} total" for k in range(7))) == sums, "the sums")
         self.wait_for(job, lambda: len(set(entries_of("copied"))) == 2000, "all rows")
         self.assertCountEqual(entries_of("copied"), [f"value|{n}" for n in range(1, 2001)])
+
+
+class Trials(TrialTest):
+    def test_a_stream_keeps_its_entries_and_groups(self):
+        redis.ask("XADD tried 1-0 id 1", "XADD tried 2-0 id 2", "XGROUP CREATE tried others 0")
+        options = redis.options() + ", 'stream' = 'tried', 'keep-entries' = '1'"
+        self.check_contract(options, lambda: redis.ask("XINFO STREAM tried FULL", "DBSIZE"))
 
 
 class Channels(QueueTest):

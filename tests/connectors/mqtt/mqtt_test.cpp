@@ -2,7 +2,10 @@
 
 #include <set>
 
+#include <weir/graph/commit_groups.hpp>
 #include <weir/mqtt/mqtt.hpp>
+#include <weir/mqtt/topic_filter.hpp>
+#include <weir/operators/pipeline.hpp>
 
 #include "contract/queue_checks.hpp"
 #include "mqtt/server.hpp"
@@ -29,6 +32,22 @@ TEST_CASE_FIXTURE(WithMosquitto, "a source may acknowledge on receipt, without a
     ++n;
     return DrivenSource(source).read(1)[0].n > 0;
   });
+}
+
+TEST_CASE("a job gets checkpoints for its acknowledgements, unless it sends them on receipt") {
+  for (const MqttAcknowledge when : {MqttAcknowledge::AfterCheckpoint, MqttAcknowledge::OnReceipt}) {
+    Pipeline pipeline("job");
+    const auto rows = pipeline.source("rows", Mqtt<ContractRow>{.topic = "rows", .client_id = "rows", .acknowledge = when});
+    CHECK(implied_checkpoint_interval(rows.graph()).has_value() == (when == MqttAcknowledge::AfterCheckpoint));
+  }
+}
+
+TEST_CASE("a topic filter matches by levels, and is found by its identifier") {
+  for (const std::string filter : {"#", "a/#", "a/b/#", "+/b", "+/+", "a/b"}) {
+    CHECK(mqtt::filter_matches("$share/group/" + filter, "a/b"));
+    CHECK(mqtt::find_filter(mqtt::subscription_id_of(filter), "a/b").value_or("") == filter);
+  }
+  for (const char* filter : {"a", "+", "a/b/", "a/b/+", "/a/b", "a/bc", "b/#"}) CHECK(!mqtt::filter_matches(filter, "a/b"));
 }
 
 TEST_CASE_FIXTURE(WithMosquitto, "records choose and learn their topics and a retained one comes to a later subscriber") {
