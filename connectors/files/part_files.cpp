@@ -49,6 +49,12 @@ std::optional<std::string> matching_part_suffix(const PartOptions& options, std:
   return std::nullopt;
 }
 
+/// Such a job cannot be resumed, and needs hidden parts only between a checkpoint and their publication.
+bool flushes_parts(const OperatorContext& context) {
+  const auto* task = dynamic_cast<const SnapshotContext*>(&context);
+  return task != nullptr && task->flushes();
+}
+
 }  // namespace
 
 PartFiles::PartFiles(PartOptions options, FileSystem& files)
@@ -78,7 +84,7 @@ void PartFiles::open(OperatorContext& context) {
   remove_leftovers();
   probe();
   // Not before: those of a savepoint are published by now.
-  if (!context.checkpointed()) disposable_ = {context.attempt(), context.task()};
+  if (!context.checkpointed() || flushes_parts(context)) disposable_ = {context.attempt(), context.task()};
 }
 
 PartFiles::~PartFiles() {
@@ -349,6 +355,7 @@ void PartFiles::on_processing_time(ProcessingTime now) {
 
 void PartFiles::before_snapshot(CheckpointId checkpoint) {
   claim_.before_snapshot(checkpoint);
+  if (context_->checkpointed()) disposable_.reset();
   const auto* snapshot = dynamic_cast<const SnapshotContext*>(context_);
   if (context_->last_snapshot() || (snapshot && (snapshot->is_savepoint() || snapshot->flushes()))) finish();
   PartLane& lane = own_lane();
@@ -385,6 +392,8 @@ void PartFiles::on_complete(CheckpointId checkpoint) {
   }
   for (const auto& directory : directories) files_.sync_directory(directory);
   std::erase_if(lane.rolled, covered);
+  if (flushes_parts(*context_) && std::ranges::all_of(lane.rolled, [](const StoredPart& part) { return part.checkpoint == 0; }))
+    disposable_ = {context_->attempt(), context_->task()};
   claim_.on_complete(checkpoint);
 }
 

@@ -120,6 +120,17 @@ class Sessions(TrialTest):
             self.assertIn("refuses a message", output)
         self.assertEqual(self.take(10, "failing", "failing"), list(range(10)))
 
+    def test_a_failed_job_leaves_no_hidden_file(self):
+        broker.subscribe("filed", "filed")
+        files = "CREATE TABLE u (id INT) WITH ('connector' = 'filesystem', 'path' = 'out', 'format' = 'csv'); INSERT INTO u TABLE t"
+        broker.send("filed", [1, 2])
+        job = self.follow("SET 'execution.checkpointing.interval' = '1 h';" + self.table("filed", "filed") + files)
+        self.wait_for(job, lambda: any(self.folder.glob("out/.part-*.inprogress")), "a hidden file")
+        broker.send("filed", ["bad"])
+        self.wait_for(job, lambda: job.poll() == 1, "the failure")
+        self.assertEqual(list(self.folder.glob("out/*part-*")), [])
+        self.assertEqual(self.take(2, "filed", "filed"), [1, 2])
+
     def test_temporary_state_is_warned_of(self):
         job = self.follow(self.table("counting", "counting") + "SELECT id, COUNT(*) FROM t GROUP BY id")
         self.wait_for(job, lambda: "are lost when the job ends; pass --state-dir" in printed_by(job), "the warning")
