@@ -7,7 +7,7 @@ import unittest
 from changelogs import check_versions
 from harness import printed_by
 from queue_servers import Mosquitto, QueueTest
-from servers import rows_printed_by
+from servers import has_module, rows_printed_by
 from trials import TrialTest
 
 broker = None
@@ -119,6 +119,25 @@ class Sessions(TrialTest):
             output = self.sql(self.table("failing", "failing") + sink + "INSERT INTO u TABLE t", *words, status=1)
             self.assertIn("refuses a message", output)
         self.assertEqual(self.take(10, "failing", "failing"), list(range(10)))
+
+    def test_acknowledged_rows_are_published_whatever_the_sink(self):
+        files = "'connector' = 'filesystem', 'sink.rolling-policy.rollover-interval' = '1 h', 'path' = '{}', "
+        sinks = [("", files + "'format' = 'json'"), ("", files + "'format' = 'csv', 'auto-compaction' = 'true'")]
+        if has_module("lake"):
+            keyed = "'connector' = 'iceberg', 'catalog-type' = 'hadoop', 'warehouse' = '{}', 'write.upsert.enabled' = 'true'"
+            sinks += [("", files + "'format' = 'parquet'"), ("", "'connector' = 'delta', 'table-path' = '{}'")]
+            sinks += [("PRIMARY KEY NOT ENFORCED", keyed)]
+        for number, (key, options) in enumerate(sinks):
+            with self.subTest(options):
+                name = f"sink{number}"
+                broker.subscribe(name, name)
+                broker.send(name, range(20))
+                sink = f"CREATE TABLE u (id INT {key}) WITH ({options.format(self.folder / name)});"
+                script = self.table(name, name) + sink + "INSERT INTO u TABLE t"
+                job = self.start("sql", "-e", script, "--parallelism=2", "--checkpoint-interval=300ms")
+                self.wait_for(job, lambda name=name: broker.acknowledged_by(name) == 20, "the acknowledgements")
+                self.kill(job)
+                self.assertEqual(len(self.rows(sink + "TABLE u")), 20)
 
     def test_a_failed_job_leaves_no_hidden_file(self):
         broker.subscribe("filed", "filed")
