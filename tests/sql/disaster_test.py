@@ -2,6 +2,7 @@
 """A cluster's backup in a checkpoint directory, and `weir restore`."""
 
 import re
+import shutil
 import unittest
 
 from catalogs import BY_REST, BY_SHOP
@@ -48,6 +49,36 @@ class Disasters(DisasterTest):
         self.sell()
         self.await_by_rest()
         self.assertEqual((self.names("SECRETS"), self.sql("SELECT twice(2)")), (["entry"], [["4"]]))
+
+    def test_a_slow_copy_of_a_running_backup_is_restored_and_a_job_that_it_lacks_has_failed(self):
+        self.new_cluster(1)
+        self.start_totals()
+        self.await_upload(self.submit("admin", TICKS + "SELECT COUNT(*) FROM ticks;"))
+        self.await_upload(1)
+        listed = [
+            file for files in ("clusters/*/*/0*", "code/*/*", "jobs/*/1/index/0*", "jobs/*/1/data/0*") for file in self.bucket.glob(files)
+        ]
+        self.weir("rescale", "1", "2")
+        self.await_upload(1)
+        self.destroy_cluster()
+        for file in listed:
+            copy = self.folder / "copy" / file.relative_to(self.bucket)
+            copy.parent.mkdir(parents=True, exist_ok=True)
+            shutil.copy(file, copy)
+        self.new_cluster(1, url=(self.folder / "copy").as_uri())
+        self.assertEqual([(job["status"], "checkpoint" in job) for job in self.restore()["jobs"]], [("running", True), ("failed", False)])
+        self.sell()
+        self.wait_for_totals()
+
+    def test_a_restore_that_cannot_write_everywhere_claims_nothing(self):
+        self.new_cluster(1)
+        self.await_upload(self.submit("admin", TICKS + "TABLE ticks;"))
+        self.destroy_cluster()
+        before = self.stored()
+        (self.folder / "unmounted").symlink_to("nowhere")
+        self.new_cluster(1, url=(self.folder / "unmounted").as_uri())
+        self.assertIn("cannot write to", self.weir("restore", self.url, "--force", status=1))
+        self.assertEqual(self.stored(), before)
 
     def test_ended_jobs_stay_ended_and_secrets_need_a_key(self):
         self.new_cluster(1)

@@ -178,6 +178,14 @@ class Hadoop(Statements, CatalogTest):
             self.weir("sql", *words, "-e", script)
         self.assertEqual(self.names("EXPLAIN CREATE TABLE u AS TABLE t; SHOW TABLES;"), ["t"])
 
+    def test_a_refused_run_changes_nothing(self):
+        self.lake("CREATE TABLE t AS SELECT 1 AS id;")
+        script = self.within("DROP TABLE t; CREATE TABLE t AS SELECT 2 AS id;")
+        (self.folder / "file").touch()
+        for words in (["--state-dir", "state", "--savepoint", "lake"], ["--checkpoint-dir", f"file://{self.folder}/file", "--start-over"]):
+            self.sql(script, *words, status=1)
+            self.assertEqual(self.lake("TABLE t;"), ["+I[1]"])
+
     def test_a_job_that_continues_repeats_no_statement(self):
         ddl, savepoint = "DROP TABLE IF EXISTS t; CREATE TABLE t (id INT);", str(self.folder / "saved")
         altered = self.copying(ddl + "ALTER TABLE t ADD n INT;", "id, 7")
