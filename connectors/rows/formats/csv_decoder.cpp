@@ -102,6 +102,7 @@ class CsvDecoder final : public RowDecoder {
       return error;
     }
     if (!is_utf8(row.text)) return with_encoding_advice(format_error(place_, row, 0, "the row cannot be read"), row);
+    if (wanted_ < 2 && is_blank_line(row.text)) return std::nullopt;
     Row padded = row;
     if (row.behind < usual_json::kPadding)
       padded.text = std::string_view(padded_.assign(row.text).append(usual_json::kPadding, '\0')).substr(0, row.text.size());
@@ -149,6 +150,12 @@ class CsvDecoder final : public RowDecoder {
     const char* at;
     std::string message;
   };
+
+  /// Such a line has too few fields for a query of several columns, which skips it. The number of rows must not depend on the query.
+  bool is_blank_line(std::string_view text) const {
+    return dialect_.has_header && !dialect_.ignores_errors && dialect_.delimiter != ' ' && places_.size() > 1 &&
+           text.find_first_not_of(' ') == std::string_view::npos;
+  }
 
   /// A query that reads no column, such as COUNT(*), requires no name of the header, and would otherwise take a title for it.
   bool is_title(const std::vector<std::string>& names) const {
