@@ -4,6 +4,7 @@
 import contextlib
 import http.client
 import json
+import resource
 import unittest
 from pathlib import Path
 
@@ -206,16 +207,24 @@ class Limits(ViewTest):
             ("SELECT 1" + " " * 65_536, "exceeds the limit of 64 KiB"),
             ("SELECT " + "(" * 30_000, "query:1:"),
             ("SELECT REPEAT(shop, 100000) FROM sold", "64 MiB"),
-            (
-                "SELECT " + ", ".join(f"MAX(REPEAT(REPEAT(shop, 1000), {1000 + i}))" for i in range(4)) + " FROM sold",
-                "memory limit of 1 GiB",
-            ),
         ]:
-            if "memory limit" in refusal and is_sanitized():  # a sanitizer aborts where an allocation would throw
-                continue
             status, answer = self.post({"sql": sql})
             self.assertEqual(status, 400)
             self.assertIn(refusal, answer["error"])
+        self.wait_for_shops()
+
+    @unittest.skipIf(is_sanitized(), "a sanitizer aborts where an allocation would throw")
+    def test_a_query_that_exceeds_its_memory_ends_alone(self):
+        """A busy machine can take longer than a query's timeout to fill 1 GiB, so the test lowers the limit of the idle processes."""
+        self.start_job()
+        self.wait_until(lambda: self.rows("SELECT MAX(qty) FROM sold") and query_processes(self.nodes[0]), "a query process")
+        for process in query_processes(self.nodes[0]):
+            used = int(Path(f"/proc/{process}/statm").read_text().split()[5]) * resource.getpagesize()
+            limit, _ = resource.prlimit(process, resource.RLIMIT_DATA, (used + (96 << 20),) * 2)  # the planner needs 64 MiB
+            self.assertTrue(1 << 30 <= limit <= used + (1 << 30), limit)
+        status, answer = self.post({"sql": "SELECT MAX(REPEAT(REPEAT(shop, 1000), 1001)), MIN(REPEAT(REPEAT(shop, 1000), 1002)) FROM sold"})
+        self.assertEqual(status, 400)
+        self.assertIn("memory limit of 1 GiB", answer["error"])
         self.wait_for_shops()
 
     @long_only
