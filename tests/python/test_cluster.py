@@ -24,7 +24,7 @@ class Total:
 
 version = weir.option("version", type=int)
 rows = weir.source("numbers", weir.JsonFile("in", key=int, x=int).with_options({"source.monitor-interval": "100 ms"}))
-out = weir.JsonFile("out").with_options({"auto-compaction": True})
+out = weir.JsonFile("out")
 weir.main(rows.key_by("key").process("totals", Total).sink("out", out))
 """
 SCORING = """

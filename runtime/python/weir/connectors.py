@@ -89,6 +89,9 @@ class Table:
         table._overwrites = True
         return table
 
+    def _as_sink(self) -> "Table":
+        return self
+
     def _declares_fields(self) -> bool:
         return not all(isinstance(each, Metadata) for each in self.columns.values())
 
@@ -119,6 +122,13 @@ class Table:
         if self.key:
             lines.append(f"PRIMARY KEY ({', '.join(map(_quoting.name, self.key))}) NOT ENFORCED")
         return f"CREATE TABLE {_quoting.name(name)} ({', '.join([*lines, *more])}) WITH ({options_text(self.options)})"
+
+
+class _JsonFiles(Table):
+    def _as_sink(self) -> Table:
+        """By SQL's default, rows would stay hidden for 30 minutes."""
+        is_chosen = any(key == "auto-compaction" or key.startswith("sink.rolling-policy.") for key in self.options)
+        return self if is_chosen or self._overwrites else self.with_options({"auto-compaction": True})
 
 
 def _location(path: Path) -> str:
@@ -164,8 +174,11 @@ def Csv(path: Path, /, **columns: Any) -> Table:
 
 
 def JsonFile(path: Path, /, **columns: Any) -> Table:
-    """JSON lines in a file, a directory or a glob pattern. A sink writes a directory. The path "-" reads standard input."""
-    return Table(_files(path, "json") | _JSON, **columns)
+    """JSON lines in a file, a directory or a glob pattern. A sink writes a directory. The path "-" reads standard input.
+
+    A sink publishes its rows at each checkpoint, unless it has options "sink.rolling-policy.*".
+    """
+    return _JsonFiles(_files(path, "json") | _JSON, **columns)
 
 
 def Parquet(path: Path, /, **columns: Any) -> Table:

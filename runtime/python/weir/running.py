@@ -29,7 +29,7 @@ class Output:
     """A stream together with its sink. Stream.sink returns it, and weir.main() or weir.run() runs it."""
 
     def __init__(self, name: str, table: Table, columns: Columns, query: str, needs: Needs, unsorted: str | None = None) -> None:
-        self._needs = merged(needs, [Definition(name, table._definition(name, columns))])
+        self._needs = merged(needs, [Definition(name, table._as_sink()._definition(name, columns))])
         self._insert = table._insert(name, query)
         self._unsorted_insert = table._insert(name, unsorted or query)
         _engine.plan(script_of(self._needs, self._insert))
