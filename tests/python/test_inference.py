@@ -101,3 +101,46 @@ def test_enums_new_types_and_other_collections():
 
     rows = weir.from_rows([{"level": Level.HIGH}]).map(rate).filter(weir.col.level == Level.HIGH).collect(parallelism=1)
     assert rows == [{"level": 2, "id": 7, "levels": [2], "point": [1.0, 2.0]}]
+
+
+TOWNS = "id,town\n9,Malmö\n10,Lund\n"
+
+
+@pytest.mark.filterwarnings("ignore:.*taken as the header")
+@pytest.mark.parametrize(
+    "content",
+    [
+        *(TOWNS.replace(",", delimiter) for delimiter in (";", "\t", "|", ", ")),
+        *(above + TOWNS for above in ("\n", "sep=,\n", "Towns\n\n", "Towns,\n,\n")),
+        "Towns, by size\n\n" + TOWNS.replace(",", ";"),
+        TOWNS + "  \n",
+        TOWNS.replace("\n", "\r"),
+        TOWNS.encode("utf-16"),
+    ],
+)
+def test_csv_files_of_spreadsheets(tmp_path, content):
+    (tmp_path / "a.csv").write_bytes(content.encode() if isinstance(content, str) else content)
+    towns = weir.source("in", weir.Csv(tmp_path))
+    assert towns.collect(parallelism=1) == [{"id": 9, "town": "Malmö"}, {"id": 10, "town": "Lund"}]
+    assert weir.sql("SELECT COUNT(*) AS n FROM t", t=towns).collect(parallelism=1) == [{"n": 2}]
+
+
+def test_guesses_about_a_csv_file_are_cautious_and_reported(tmp_path):
+    def names(text, options=()):
+        (tmp_path / "a.csv").write_text(text)
+        return list(weir.source("in", weir.Csv(tmp_path).with_options(dict(options))).columns)
+
+    assert names("tags\nred;green\nblue;red\n") == ["tags"]
+    assert names("id;price\n1;2,5\n") == ["id", "price"]
+    assert names("a;b\n1;2\n", {"csv.field-delimiter": ","}) == ["a;b"]
+    with pytest.warns(match="a.csv:2: this line is taken as the header"):
+        assert names("Towns\n" + TOWNS) == ["id", "town"]
+    with pytest.warns(match="column 3 is not read"):
+        assert names("a,b,\nx,y,z\n") == ["a", "b"]
+    with pytest.raises(weir.PipelineError, match="fewer fields than the rows"):
+        names("a,b\n1,2,3\n")
+
+
+def test_json_arrays_and_encodings(tmp_path):
+    (tmp_path / "a.json").write_text('[{"a b": 1}, {"c": {"d`": [true]}}]\n', "utf-16")
+    assert weir.source("in", weir.JsonFile(tmp_path)).collect() == [{"a b": 1, "c": None}, {"a b": None, "c": {"d`": [True]}}]

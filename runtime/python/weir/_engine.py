@@ -9,7 +9,7 @@ import sys
 import threading
 from typing import Any, NamedTuple
 
-from weir._wire import encode, receive
+from weir._wire import Part, Reader, encode, receive
 from weir.column_types import Columns, read_fields
 from weir.errors import PipelineError
 
@@ -45,18 +45,24 @@ _planners: dict[int, tuple[subprocess.Popen[bytes], socket.socket]] = {}  # by p
 _planning = threading.Lock()
 
 
-def plan(script: str) -> Planned:
-    """Raises PipelineError."""
+def ask(request: list[Part]) -> Reader:
+    """Sends a request to the planning process. Raises PipelineError."""
     with _planning:
         planner = _planners.pop(os.getpid(), None) or start("python-plan", [], stdin=subprocess.DEVNULL, start_new_session=True)
         try:
-            planner[1].sendall(encode([script]))
+            planner[1].sendall(encode(request))
             answer = receive(planner[1])
         except (ConnectionError, EOFError):
             raise PipelineError(f"the engine {binary()} exited with status {planner[0].wait()}; see its output for the cause") from None
         _planners[os.getpid()] = planner  # skipped after Ctrl-C, when a response may still be in flight
     if answer.text() != "ok":
         raise PipelineError(answer.text())
+    return answer
+
+
+def plan(script: str) -> Planned:
+    """Raises PipelineError."""
+    answer = ask([script])
     return Planned(answer.text(), dict(read_fields(answer)), answer.text())
 
 

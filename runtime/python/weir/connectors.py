@@ -8,7 +8,7 @@ import os
 from collections.abc import Mapping, Sequence
 from typing import Any, Literal
 
-from weir import _quoting
+from weir import _file_schema, _quoting
 from weir.column_types import Columns, ColumnType, Instant, Int32, columns_of, type_of
 from weir.errors import PipelineError
 
@@ -16,9 +16,12 @@ Options = Mapping[str, str | int | float | bool]
 Path = str | os.PathLike[str]
 
 
+def _as_strings(options: Options) -> dict[str, str]:
+    return {key: str(value).lower() if isinstance(value, bool) else str(value) for key, value in options.items()}
+
+
 def options_text(options: Options) -> str:
-    texts = {key: str(value).lower() if isinstance(value, bool) else str(value) for key, value in options.items()}
-    return ", ".join(f"{_quoting.text(key)} = {_quoting.text(value)}" for key, value in texts.items())
+    return ", ".join(f"{_quoting.text(key)} = {_quoting.text(value)}" for key, value in _as_strings(options).items())
 
 
 _KAFKA_METADATA = {
@@ -100,11 +103,10 @@ class Table:
             return self
         table, reason = copy.copy(self), "they are inferred only from local CSV, JSON and Parquet files that exist"
         if self.options.get("connector") == "filesystem" and "path" in self.options:
-            from weir import _file_schema
-
             try:
-                table.columns = _file_schema.columns_in(self.options) | self.columns
-            except _file_schema.ERRORS as error:
+                columns, detected = _file_schema.infer(_as_strings(self.options))
+                table.columns, table.options = columns | self.columns, {**self.options, **detected}
+            except PipelineError as error:
                 reason = f"they cannot be inferred: {error}"
         if not table.columns:
             raise PipelineError(f"the source '{name}' needs columns, as in weir.Csv(path, host=str, cpu=float); {reason}")
