@@ -85,11 +85,12 @@ class EmbeddedRun:
 
     def _relay(self, source: IO[bytes], target: TextIO) -> None:
         decoder = codecs.getincrementaldecoder("utf-8")("replace")
+        encoding = getattr(target, "encoding", None) or "utf-8"
         with source:
             while piece := os.read(source.fileno(), 1 << 16):
                 text = decoder.decode(piece)
                 if source is self._engine.stderr:
                     self._stderr_tail = (self._stderr_tail + text)[-_KEPT_CHARACTERS:]
                     text = self._error_begins.split(text)[0]  # wait() raises the rest
-                target.write(text)
+                target.write(text.encode(encoding, "backslashreplace").decode(encoding))
                 target.flush()
