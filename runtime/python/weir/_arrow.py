@@ -1,6 +1,7 @@
 """Converts between Weir's types and Arrow's. Importing pyarrow takes 0.1 s, so this module is imported lazily."""
 
 import datetime
+import decimal
 import enum
 import uuid
 import warnings
@@ -34,6 +35,7 @@ _NUMBERS = (int, float, np.integer, np.floating)
 _TIMES = ("TIMESTAMP", "TIMESTAMP_LTZ", "DATE", "TIME")
 _EXACT_IN_FLOATS = 2**53
 _PRESENT_SECONDS = (1e9, 4e9)  # since the epoch: the years 2001 to 2096
+_DECIMALS = decimal.Context(prec=100, rounding=decimal.ROUND_HALF_UP)  # as SQL rounds
 CONVERSION_ERRORS = (pa.ArrowException, TypeError, ValueError, OverflowError)
 
 
@@ -190,11 +192,23 @@ def _as_plain(value: Any, type_: ColumnType) -> Any:
         return {_as_plain(key, keys): _as_plain(each, values) for key, each in dict(value).items()}
     if type_.kind == "ROW":
         return _plain_row(value, type_)
+    if type_.kind == "DECIMAL" and isinstance(value, (decimal.Decimal, *_NUMBERS)):
+        return _rounded(value, type_)
     if type_.kind in _TIMES and isinstance(value, _NUMBERS):
         _check_numbers_as_times([value], arrow_type(type_))
     if type_.kind.endswith("INT") and isinstance(value, float | np.floating) and not value.is_integer():
         raise ValueError(f"{value} is not an integer")
     return value
+
+
+def _rounded(value: Any, type_: ColumnType) -> decimal.Decimal | None:
+    try:
+        number = _DECIMALS.quantize(decimal.Decimal(str(value)), _DECIMALS.scaleb(1, -type_.scale))
+    except decimal.InvalidOperation:
+        number = None
+    if number is None or number.adjusted() >= type_.precision - type_.scale and number.is_finite():
+        raise ValueError(f"{value} is out of range")
+    return None if number.is_nan() else number
 
 
 def _plain_row(value: Any, type_: ColumnType) -> dict[str, Any]:
@@ -219,7 +233,17 @@ def _array_of_list(values: Any, wanted: Any) -> Any:
 
 
 def array_of(values: Any, type_: ColumnType) -> Any:
-    """Converts values to an Arrow array, or raises one of CONVERSION_ERRORS if they do not fit the type. Only times may be truncated."""
+    """Converts values to an Arrow array, or raises one of CONVERSION_ERRORS. Times may be truncated, and decimals rounded."""
+    try:
+        return _converted(values, type_)
+    except CONVERSION_ERRORS:
+        if "DECIMAL(" not in type_.sql:
+            raise
+    listed = values.to_pylist() if hasattr(values, "to_pylist") else values  # pyarrow does not round decimals
+    return pa.array([_as_plain(each, type_) for each in listed], arrow_type(type_))
+
+
+def _converted(values: Any, type_: ColumnType) -> Any:
     wanted = arrow_type(type_)
     if isinstance(values, list | tuple):
         if type_.fields:
@@ -232,9 +256,13 @@ def array_of(values: Any, type_: ColumnType) -> Any:
         values = values.ravel()
     if isinstance(values, np.ndarray) and (values.ndim > 1 or values.dtype == object):
         return array_of(values.tolist(), type_)
+    return _cast(untyped_array(values), wanted)
+
+
+def untyped_array(values: Any) -> Any:
     if not isinstance(values, pa.Array | pa.ChunkedArray):
         values = values.to_arrow() if hasattr(values, "to_arrow") else pa.array(values, from_pandas=True)
-    return _cast(values.combine_chunks() if isinstance(values, pa.ChunkedArray) else values, wanted)
+    return values.combine_chunks() if isinstance(values, pa.ChunkedArray) else values
 
 
 def _check_units(array: Any, wanted: Any) -> None:
