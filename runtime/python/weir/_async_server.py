@@ -6,7 +6,7 @@ from typing import Any
 
 from weir._calls import Call, Caller, Calls
 from weir._columns import read_columns
-from weir._function_servers import batch_in_form, encode_batch_result
+from weir._function_servers import BatchConverter
 from weir._lifecycle import Lifecycle
 from weir._rows import defensive_copy, is_one_result, rows_of, write_results
 from weir._script import Function
@@ -72,13 +72,17 @@ class AsyncRowServer(_AsyncServer):
 
 
 class AsyncBatchServer(_AsyncServer):
+    def __init__(self, kind: str, code: Function, reads: Columns, adds: Columns) -> None:
+        super().__init__(kind, code, reads, adds)
+        self._converter = BatchConverter(kind, code.call, code.form, adds)
+
     def answer(self, request: Reader) -> list[Part]:
         size = request.number()
         self._calls.start([Batch(read_columns(request, self._reads, size), size)])
         return ["ok"]
 
     def convert_argument(self, argument: Any) -> Any:
-        return batch_in_form(argument, self._form)
+        return self._converter.argument(argument)
 
     def convert_result(self, result: Any) -> Any:
         return result
@@ -90,5 +94,5 @@ class AsyncBatchServer(_AsyncServer):
         call = self._done.popleft()
         if self._done:
             self.on_ready()
-        size, *columns = encode_batch_result(self._kind, call.result, self._adds, call.argument.size)
+        size, *columns = self._converter.encode(call.result, call.argument)
         return [call.argument.size, size, array.array("I", range(size) if self._kind == "map" else [0] * size), *columns]

@@ -4,9 +4,8 @@ import array
 from collections.abc import Callable
 from typing import Any
 
-import numpy as np
-
 from weir._columns import read_columns, write_column
+from weir._row_order import RowMatcher, column_names, with_row_numbers
 from weir._rows import defensive_copy, is_one_result, rows_of, write_results
 from weir._wire import InvalidResult, Part, Reader
 from weir.batches import Batch
@@ -19,7 +18,7 @@ Answer = Callable[[Reader], list[Part]]
 def _named_columns(result: Any, adds: Columns) -> Any:
     if isinstance(result, Batch):
         result = result.to_arrow()
-    names = result if isinstance(result, dict) else getattr(result, "column_names", getattr(result, "columns", None))
+    names = column_names(result)
     if names is None and len(adds) == 1:
         return dict.fromkeys(adds, result)
     if names is None:
@@ -30,37 +29,40 @@ def _named_columns(result: Any, adds: Columns) -> Any:
     return result
 
 
-def _by_index(values: Any) -> Any:
-    """Restores the input order after a pandas sort or groupby, using the row numbers that remain in the index."""
-    if not hasattr(values, "iloc"):
-        return values
-    numbers = values.index.get_level_values(-1).to_numpy()
-    if numbers.dtype.kind != "i":
-        return values
-    order = np.argsort(numbers)
-    return values.iloc[order] if np.array_equal(numbers[order], np.arange(len(order))) else values
-
-
 def batch_in_form(batch: Batch, form: str) -> Any:
     return batch if form == "numpy" else getattr(batch, f"to_{form}")()
 
 
-def encode_batch_result(kind: str, result: Any, adds: Columns, size: int) -> list[Part]:
-    """Returns the size and the columns of the result for a batch of `size` rows."""
-    result = _named_columns(result, adds)
-    if kind == "transform":
-        size = len(result[next(iter(adds))])
-    parts: list[Part] = [size]
-    for name, type_ in adds.items():
-        write_column(parts, name, type_, _by_index(result[name]) if kind == "map" else result[name], size)
-    return parts
+class BatchConverter:
+    """Converts the argument and the result of a batch function."""
+
+    def __init__(self, kind: str, function: Any, form: str, adds: Columns) -> None:
+        self._form, self._adds = form, adds
+        self._matcher = RowMatcher(function, adds) if kind == "map" else None
+
+    def argument(self, batch: Batch) -> Any:
+        converted = batch_in_form(batch, self._form)
+        return with_row_numbers(converted) if self._matcher and self._form == "pandas" else converted
+
+    def encode(self, result: Any, batch: Batch) -> list[Part]:
+        """Returns the size and the columns of the result."""
+        result = _named_columns(result, self._adds)
+        if self._matcher:
+            result = self._matcher.in_input_order(result, batch)
+        size = batch.size if self._matcher else len(result[next(iter(self._adds))])
+        parts: list[Part] = [size]
+        for name, type_ in self._adds.items():
+            write_column(parts, name, type_, result[name], size)
+        return parts
 
 
 def serve_batches(kind: str, function: Any, form: str, reads: Columns, adds: Columns) -> Answer:
+    converter = BatchConverter(kind, function, form, adds)
+
     def answer(request: Reader) -> list[Part]:
         size = request.number()
         batch = Batch(read_columns(request, reads, size), size)
-        return ["ok", *encode_batch_result(kind, function(batch_in_form(batch, form)), adds, size)]
+        return ["ok", *converter.encode(function(converter.argument(batch)), batch)]
 
     return answer
 

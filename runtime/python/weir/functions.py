@@ -67,8 +67,8 @@ def batch(form: Form = "numpy", /, **adds: Any) -> Callable[[F], F]:
             return {"risk": 1 / (1 + np.exp(3 - 4 * batch["cpu"]))}
 
     The function receives a weir.Batch of NumPy arrays or, depending on `form`, a pyarrow RecordBatch or a data frame. It returns a dict of
-    arrays, a table or a data frame. For a single column, it may return just the array. Results are matched to the rows by position, or by
-    the index of a pandas result.
+    arrays, a table or a data frame. For a single column, it may return just the array. Results are matched to the rows by the row
+    numbers in a pandas index, by the input columns that they include, or else by position.
     """
     if form not in ("numpy", "arrow", "pandas", "polars"):
         raise PipelineError("weir.batch takes 'numpy', 'arrow', 'pandas' or 'polars', and the columns that the function returns")
