@@ -7,7 +7,7 @@ import socket
 from collections.abc import Callable
 from typing import Any
 
-from weir import _bundle
+from weir import _bundle, _children
 from weir._serving import Connection, serve_all, users_traceback
 from weir._wire import encode, receive
 from weir.errors import PipelineError
@@ -23,15 +23,17 @@ def _await_closing(connections: list[Connection]) -> None:
     for connection in connections:
         while connection.is_alive() and not connection.is_answering:
             connection.join(_POLL_SECONDS)
+    if any(connection.is_answering for connection in connections):
+        _children.terminate_abandoned()
 
 
 def main(unpack: Callable[[bytes], dict[str, Any]] = _bundle.unpack) -> None:
-    for number in (signal.SIGINT, signal.SIGTERM):  # a stopping job needs its functions until it has ended
-        signal.signal(number, lambda *_: None)
+    _children.ignore_stop_signals()
     with open(os.devnull) as nothing:  # standard input belongs to the job's sources
         os.dup2(nothing.fileno(), 0)
     control = socket.socket(fileno=3)
     control.set_inheritable(False)
+    os.register_at_fork(after_in_child=control.close)  # a child that kept it open would hide the end of this process
     gc.disable()  # imports create many objects and little garbage
     try:
         codes = unpack(bytes(receive(control).take()))

@@ -118,6 +118,8 @@ class Connection(threading.Thread):
         self._server: Server | None = None
         self._sending = threading.Lock()
         self.is_answering = False
+        channel.set_inheritable(False)
+        os.register_at_fork(after_in_child=channel.close)  # a child that kept it open would hide the end of this process
 
     def run(self) -> None:
         try:
