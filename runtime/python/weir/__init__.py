@@ -37,6 +37,7 @@ from weir.learning import (
     StandardScaler,
 )
 from weir.models import Model, RemoteModel
+from weir.project_files import project_file
 from weir.query import Query
 from weir.running import Output, main, option, run
 from weir.sources import from_rows, source, sql
@@ -110,6 +111,7 @@ __all__ = [
     "mean",
     "min",
     "option",
+    "project_file",
     "row",
     "run",
     "schema",

@@ -1,111 +1,67 @@
 """Serializes a job's functions for the processes that run them.
 
-    bundle := JSON, a newline, three pickles: the functions, the classes of __main__, the configuration of logging
+    bundle := JSON, a newline, pickles: (the project, the state of its modules), the functions, the definitions of __main__, logging
 
-The JSON holds the versions to check before unpickling, the sources of the user's own modules, and the source lines for tracebacks.
-Everything that the job's file or notebook defines is pickled by value.
+The JSON holds the versions to check before unpickling, and the source lines for tracebacks. Everything that the job's file or notebook
+defines is pickled by value. Formats 1 and 2 lack the first pickle, and have the sources of the imported modules in the JSON.
 """
 
 import contextlib
-import functools
 import importlib
 import importlib.abc
 import importlib.util
 import io
 import json
 import linecache
-import marshal
 import os
 import pickle
-import re
-import site
 import sys
-import sysconfig
 import types
-from typing import Any, NewType
+from typing import Any
 
-from weir import _logging
-from weir.column_types import is_alias
+from weir import _logging, _module_state, _project_copy, project_files
+from weir._function_pickler import FunctionPickler, cached, path_to_unpicklable
+from weir._own_modules import own_modules
+from weir._project import Project
 from weir.errors import PipelineError
 
-_FORMAT = 2
+_FORMAT = 3
 _PYTHON = f"{sys.version_info.major}.{sys.version_info.minor}"
-
-
-def _own_modules() -> dict[str, str]:
-    """The files of the imported modules that are not installed, by module name."""
-    folders = [sysconfig.get_path("stdlib"), *site.getsitepackages(), site.getusersitepackages(), os.path.dirname(__file__)]
-    installed = tuple(folder + os.sep for folder in folders)
-    files = {name: getattr(module, "__dict__", {}).get("__file__") for name, module in list(sys.modules.items()) if name != "__main__"}
-    own = {name: file for name, file in files.items() if isinstance(file, str) and not file.startswith(installed)}
-    foreign = {name.partition(".")[0] for name, file in own.items() if not file.endswith(".py") or "site-packages" in file}
-    return {name: file for name, file in own.items() if name.partition(".")[0] not in foreign}
+_cached = cached  # bundles of format 2 refer to this name
 
 
 def _major(package: str) -> str:
     return str(getattr(sys.modules.get(package), "__version__", "")).partition(".")[0]
 
 
-def _is_local(function: Any) -> bool:
-    return function.__module__ == "__main__" or "<" in getattr(function, "__qualname__", "<")
-
-
-def _cached(function: Any, parameters: dict[str, Any]) -> Any:
-    return functools.lru_cache(**parameters)(function)
-
-
-def pack(codes: dict[str, Any], *, here: bool) -> bytes:
-    """With `here`, the functions run on this machine and import modules from this process's search path."""
-    import cloudpickle
-
-    modules: set[str] = set()
-    files: set[str] = set()
-    classes: list[Any] = []
-
-    class Noting(cloudpickle.Pickler):  # type: ignore[misc]
-        def reducer_override(self, value: Any) -> Any:
-            if isinstance(value, types.CodeType):  # cloudpickle would drop the file's name
-                return marshal.loads, (marshal.dumps(value),)
-            if isinstance(value, functools._lru_cache_wrapper) and _is_local(value):  # it would be pickled by name
-                return _cached, (value.__wrapped__, value.cache_parameters())
-            if isinstance(value, NewType) and _is_local(value):  # likewise
-                return NewType, (value.__name__, value.__supertype__)
-            if is_alias(value) and value.__module__ == "__main__":  # likewise
-                is_recursive = re.search(rf"\b{value.__name__}\b", repr(value.__value__))  # pickle cannot build such a cycle
-                alias = functools.partial(value.__class__, type_params=value.__type_params__)
-                return alias, (value.__name__, Any if is_recursive else value.__value__)
-            if isinstance(value, types.ModuleType):
-                modules.add(value.__name__)
-            elif isinstance(value, type | types.FunctionType):
-                modules.add(str(value.__module__))
-                files.add(value.__code__.co_filename if isinstance(value, types.FunctionType) else "")
-                if value.__module__ == "__main__" and value.__qualname__.isidentifier():
-                    classes.append(value)
-            return super().reducer_override(value)
-
-    pickled = io.BytesIO()
+def pack(codes: dict[str, Any], project: Project | None) -> bytes:
+    """Without a project, the functions run on this machine and import modules from this process's search path."""
+    pickler = FunctionPickler(pickled := io.BytesIO())
     try:
-        pickler = Noting(pickled)
         pickler.dump(codes)
-        pickler.dump(list(classes))
-    except (TypeError, pickle.PicklingError) as error:
-        raise PipelineError(f"a function uses an unpicklable object; create it in the open() of a class: {error}") from None
+    except Exception as error:
+        culprit = ", through ".join(path_to_unpicklable(codes)[:2]) or "an object that a function uses"
+        raise PipelineError(
+            f"cannot copy {culprit} to the processes that run the functions: {error}; "
+            "create it in the open() of a class, or use it through a module that the job imports"
+        ) from None
+    pickler.dump(list(pickler.definitions))
     pickler.dump(_logging.describe())
-    own = _own_modules()
-    packages = {name.partition(".")[0] for name in modules - own.keys() if name in sys.modules} - {"__main__", "weir"}
+    packages = {name.partition(".")[0] for name in pickler.modules - own_modules().keys() if name in sys.modules} - {"__main__", "weir"}
     mark = {
         "format": _FORMAT,
         "python": _PYTHON,
         "packages": {name: _major(name) for name in sorted(packages - sys.stdlib_module_names)},
-        "path": [os.path.abspath(folder) for folder in sys.path] if here else [],
-        "modules": {} if here else own,
-        "lines": {file: linecache.getlines(file) for file in sorted(files | set(() if here else own.values()))},
+        "path": [] if project else [os.path.abspath(folder) for folder in sys.path],
+        "folder": str(project_files.project_file("")),
+        "lines": {file: linecache.getlines(file) for file in sorted(pickler.files)},
     }
-    return json.dumps(mark).encode() + b"\n" + pickled.getvalue()
+    environment = pickle.dumps((project, _module_state.capture(here=project is None)))
+    return b"".join([json.dumps(mark).encode(), b"\n", environment, pickled.getvalue()])
 
 
 class _Shipped(importlib.abc.MetaPathFinder, importlib.abc.Loader):
-    """Imports the user's own modules from the bundle."""
+    """Imports the user's own modules from a bundle of format 1 or 2."""
 
     def __init__(self, files: dict[str, str], lines: dict[str, list[str]]) -> None:
         self._files, self._lines = files, lines
@@ -130,6 +86,19 @@ def _require_packages(packages: dict[str, str]) -> None:
             raise PipelineError(f"the job was packed with {name} {major}, but {sys.executable} has {name} {_major(name)}")
 
 
+def _prepare_imports(mark: dict[str, Any], pickles: io.BytesIO) -> contextlib.AbstractContextManager[None]:
+    """Returns the context in which to load the functions."""
+    sys.path[:0] = mark["path"]
+    if mark["format"] < 3:
+        sys.meta_path.insert(0, _Shipped(mark["modules"], mark["lines"]))
+        return contextlib.nullcontext()
+    project, state = pickle.load(pickles)
+    project_files._job_folder = mark["folder"]
+    if project:
+        _project_copy.install(project)
+    return _module_state.Restorer(state).importing()
+
+
 def unpack(bundle: bytes) -> dict[str, Any]:
     head, _, pickled = bundle.partition(b"\n")
     mark = json.loads(head)
@@ -137,13 +106,12 @@ def unpack(bundle: bytes) -> dict[str, Any]:
         raise PipelineError(f"the job was packed by a newer Weir; upgrade the package weir for {sys.executable}")
     if mark["python"] != _PYTHON:
         raise PipelineError(f"the job was packed by Python {mark['python']}, but {sys.executable} is Python {_PYTHON}")
-    sys.path[:0] = mark["path"]
-    sys.meta_path.insert(0, _Shipped(mark["modules"], mark["lines"]))
     for file, lines in mark["lines"].items():
         linecache.cache[file] = (0, None, lines, file)
-    _require_packages(mark["packages"])
-    unpickler = pickle.Unpickler(io.BytesIO(pickled))
-    codes: dict[str, Any] = unpickler.load()
+    with _prepare_imports(mark, pickles := io.BytesIO(pickled)):
+        _require_packages(mark["packages"])
+        unpickler = pickle.Unpickler(pickles)
+        codes: dict[str, Any] = unpickler.load()
     for each in unpickler.load():  # where pickle looks for the classes of weir.Pickled
         setattr(sys.modules["__main__"], each.__qualname__, each)
     with contextlib.suppress(EOFError):  # a bundle of format 1 ends here

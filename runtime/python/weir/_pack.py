@@ -5,7 +5,7 @@ import runpy
 import socket
 import sys
 
-from weir import running
+from weir import _module_state, project_files, running
 from weir._serving import users_traceback
 from weir._wire import Part, encode, receive
 
@@ -29,7 +29,9 @@ def main() -> None:
     sys.argv = [file, "--help"] if describes else [file]
     while not request.at_end():
         sys.argv.append(f"--{request.text()}={request.text()}")
-    sys.path.insert(0, os.path.dirname(os.path.abspath(file)))
+    running._packing = os.path.abspath(file)
+    project_files._job_folder = os.path.dirname(running._packing)
+    sys.path.insert(0, project_files._job_folder)
     sys.stdout = sys.stderr
-    running._packing = True
+    _module_state.record_imports()
     control.sendall(encode(_packed(file, describes=describes)))

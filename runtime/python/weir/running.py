@@ -13,12 +13,12 @@ from weir._embedded import EmbeddedRun, Job
 from weir._script import Definition, Function, Needs, merged, script_of, setting
 from weir._wire import encode
 from weir.column_types import Columns
-from weir.connectors import Options, Table
+from weir.connectors import Options, Path, Table
 from weir.errors import PipelineError
 
 _TRUTH = dict.fromkeys(("true", "yes", "on", "1"), True) | dict.fromkeys(("false", "no", "off", "0", ""), False)
 _asked: dict[str, tuple[str, str, int]] = {}  # the options' help and values, and whether they are required
-_packing = False  # True while the job is packed for a cluster; see _pack.py
+_packing = ""  # the absolute path of the job's file while the job is packed for a cluster; see _pack.py
 
 
 class _Packed(BaseException):
@@ -93,19 +93,19 @@ def _job_of(outputs: Sequence[Output], settings: Needs, *, unsorted: bool = Fals
     return script_of(needs, inserts), {each.name: each.code for each in needs if not each.sql}
 
 
-def _pickled(codes: dict[str, Any], *, here: bool) -> bytes:
+def _pickled(codes: dict[str, Any]) -> bytes:
     if not codes:
         return b""
     from weir import _bundle
 
-    return _bundle.pack(codes, here=here)
+    return _bundle.pack(codes, None)
 
 
 def _job_here(outputs: Sequence[Output], name: str, settings: Needs, wrap: Callable[[bytes], bytes]) -> Job:
     script, codes = _job_of(outputs, settings)
     functions = {key: each for key, each in codes.items() if isinstance(each, Function)}
     unsorted, _ = _job_of(outputs, settings, unsorted=True)  # for state that releases up to 0.11 have stored
-    return Job(name, script, wrap(_pickled(functions, here=True)), codes, "" if unsorted == script else unsorted)
+    return Job(name, script, wrap(_pickled(functions)), codes, "" if unsorted == script else unsorted)
 
 
 def _embedded(outputs: Sequence[Output], options: dict[str, Any]) -> EmbeddedRun:
@@ -128,7 +128,13 @@ def run(*outputs: Output, **options: Any) -> None:
     _embedded(outputs, options).wait()
 
 
-def main(*outputs: Output, time_zone: str | None = None, whole_transactions: bool | None = None, settings: Options | None = None) -> None:
+def main(
+    *outputs: Output,
+    time_zone: str | None = None,
+    whole_transactions: bool | None = None,
+    settings: Options | None = None,
+    files: Sequence[Path] = (),
+) -> None:
     """Runs a job with the options of the command line, and exits if it fails. `weir submit FILE.py` runs the same job on a cluster.
 
     The job's time zone is UTC on every machine, unless `time_zone` names another, such as "Europe/Berlin". It decides how a Time compares
@@ -139,12 +145,17 @@ def main(*outputs: Output, time_zone: str | None = None, whole_transactions: boo
 
     `settings` has the keys and values of SQL's SET statement, as in {"table.exec.state.ttl": "1 h"}.
 
+    `weir submit` ships the job's project. `files` adds files, directories or glob patterns, relative to the job's file.
+
     In a notebook it is weir.run(), with the options of `%run FILE.py` if there are any.
     """
     statements = _settings(time_zone, whole_transactions, settings)
     if _packing:
+        from weir import _bundle, _project
+
         script, codes = _job_of(outputs, statements)
-        raise _Packed(script, _python_part(_pickled(codes, here=False)))
+        named = [files] if isinstance(files, str | os.PathLike) else files
+        raise _Packed(script, _python_part(_bundle.pack(codes, _project.collect(_packing, script, named)) if codes else b""))
     if "ipykernel" in sys.modules:
         in_cell = "ipykernel" in sys.argv[0] or not os.path.isfile(sys.argv[0]) or sys.argv[1:2] == ["-f"]
         name, *words = ["job"] if in_cell else sys.argv
