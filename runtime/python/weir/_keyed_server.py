@@ -10,6 +10,7 @@ from typing import Any
 
 from weir._columns import read_columns
 from weir._rows import defensive_copy, fields_of, rows_of, write_results
+from weir._shared_attributes import SharedAttributes
 from weir._state_cache import StateCache
 from weir._wire import Part, Reader
 from weir.column_types import Columns
@@ -30,26 +31,19 @@ def _timestamps(keys: list[int], times: list[int]) -> list[Part]:
 
 
 class KeyedServer:
-    def __init__(self, function: Any, reads: Columns, adds: Columns, keys: Columns, time: Columns, values: Columns) -> None:
+    def __init__(self, function: Any, original: Any, reads: Columns, adds: Columns, keys: Columns, time: Columns, values: Columns) -> None:
         self._reads, self._adds = reads, adds
         self._cache = StateCache(function, keys, values)
         self._engine_caches = False  # the engine of 0.17 sends and expects the state of all keys with each call
         self._context = Context(next((each.kind for each in time.values()), None))
         self._context._keys = self._cache.keys
-        self._shared = function
-        self._function: Any = object.__new__(type(type(function).__name__, (type(function),), {}))
-        self._share_attributes()
+        self._function, self._shared = function, SharedAttributes(function, original)
         self._results: list[Any] = []
         self._sources: list[int] = []  # for each result, the number of its row or timer
         self._keys_of: list[int] = []  # of the rows, and then of the timers that have fired
         self._times: list[int] = []
         self._may_fire = 0
         self._clock_output_ms = 0  # the event time of the results of processing-time timers
-
-    def _share_attributes(self) -> None:
-        """Makes the attributes that all keys share class attributes, so that swapping `__dict__` keeps them."""
-        for name, value in vars(self._shared).items():
-            setattr(type(self._function), name, staticmethod(value) if callable(value) else value)
 
     def __call__(self, request: Reader) -> list[Part]:
         context = self._context
@@ -64,9 +58,10 @@ class KeyedServer:
         elif self._times:
             self._clock_output_ms = self._times[-1]
         size = len(self._times)
-        done = self._process(rows_of(read_columns(request, self._reads, size), size)) if size else 0
-        self._fire_before(2**63)
-        self._cache.check_attributes([vars(self._function)])  # reports the usual mistake before the next checkpoint does
+        with self._shared.processing():
+            done = self._process(rows_of(read_columns(request, self._reads, size), size)) if size else 0
+            self._fire_before(2**63)
+            self._cache.check_attributes([vars(self._function)])  # reports the usual mistake before the next checkpoint does
         parts: list[Part] = ["ok", done]
         if not self._engine_caches:
             parts += self._cache.store(range(len(self._cache.keys)))
@@ -82,11 +77,12 @@ class KeyedServer:
             self._engine_caches = True
             return ["ok", 1]
         if event == "store":
-            return ["ok", *self._cache.store(request.take().cast("I"))]
+            with self._shared.storing():
+                return ["ok", *self._cache.store(request.take().cast("I"))]
         if event == "retain":
             self._cache.retain(request.take().cast("I"))
         elif event == "checkpoint":
-            self._share_attributes()
+            self._shared.update()
         return ["ok"]
 
     def _are_results(self, given: Any) -> bool:

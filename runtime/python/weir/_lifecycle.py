@@ -1,13 +1,14 @@
 """The methods open(), on_checkpoint() and close() of a function that is an object."""
 
-import copy
 import inspect
 import io
+import pickle
 import types
 import warnings
 from collections.abc import Callable
 from typing import Any
 
+from weir._task_copy import task_copy
 from weir.errors import PipelineError
 from weir.state import declared_in
 
@@ -34,11 +35,11 @@ def instance_of(given: Any) -> Any:
 def fresh_copy(given: Any) -> Any:
     """A process outlives a failed attempt, whose buffers and cursors must not reach the next one."""
     try:
-        return copy.deepcopy(given)
+        return task_copy(given, deep=True)
     except TypeError:  # for example, an attribute is a module
-        import cloudpickle
+        from weir._function_pickler import dumps
 
-        return cloudpickle.loads(cloudpickle.dumps(given))
+        return pickle.loads(dumps(given))
 
 
 def require_signatures(owner: Any, methods: dict[str, tuple[str, ...]]) -> None:
@@ -78,7 +79,7 @@ class Lifecycle:
     """One task's copy of a function, from open() to close()."""
 
     def __init__(self, function: Any, *open_arguments: Any, checkpoint_hook: str = "on_checkpoint") -> None:
-        self.function = copy.copy(function) if any(hasattr(function, name) for name in _HOOKS) else function
+        self.function = task_copy(function) if any(hasattr(function, name) for name in (*_HOOKS, "process")) else function
         self._on_checkpoint, self._close = _hook(self.function, checkpoint_hook), _hook(self.function, "close")
         self._is_open = True
         call_hook(self.function, "open", *open_arguments)

@@ -87,7 +87,7 @@ class _FunctionServer(Server):
         self._answer: Any
         if kind == "process":
             fields[2] = {str(number): type_ for number, (_, type_) in enumerate(listed[2])}
-            self._answer = KeyedServer(function, *fields)
+            self._answer = KeyedServer(function, code.call, *fields)
         elif code.form == "row":
             self._answer = _function_servers.serve_rows(kind, function, *fields)
         elif code.form == "predicate":

@@ -10,7 +10,7 @@
             self.last = row.cpu
 
 Within `process` and `on_timer` a declared attribute holds the value of the current key. The engine keeps it, so it is checkpointed and
-rescaled. An entry whose value is its default is removed. Other attributes are set in `__init__` or `open`, and are the same for all keys.
+rescaled. An entry whose value is its default is removed. Other attributes are first set in `__init__` or `open`; all keys share them.
 
 The objects of recently used keys stay in Python, and are serialized for checkpoints. With `ttl`, an attribute returns to its default when
 its key has had no row and no timer for that long, in processing time.

@@ -1,7 +1,6 @@
 """Serves one instance of a function. The protocol is in operators/rows/user_functions/user_channel.hpp."""
 
 import contextlib
-import copy
 import datetime
 import importlib
 import inspect
@@ -13,6 +12,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from weir._serving import Server
+from weir._task_copy import task_copy
 from weir._udf.context import FunctionContext, MetricGroup
 from weir._udf.definitions import declared, own_method, properties_of
 from weir._udf.runners import Runner, runner_of
@@ -46,8 +46,8 @@ def _zone_named(name: str) -> datetime.tzinfo:
 
 def _own_copy(function: Any) -> Any:
     with contextlib.suppress(TypeError):  # it may hold a lock or a connection
-        return copy.deepcopy(function)
-    return copy.copy(function)
+        return task_copy(function, deep=True)
+    return task_copy(function)
 
 
 class SqlFunctionServer(Server):
