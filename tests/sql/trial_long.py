@@ -6,7 +6,7 @@ import unittest
 
 from harness import printed_by
 from mysql_server import MySql
-from objects_long import S3, ask
+from objects_long import S3, Hdfs, ask
 from servers import Broker, rows_printed_by
 from trials import TrialTest, files_below
 from web_store import WebStore
@@ -58,6 +58,14 @@ class Servers(TrialTest):
         options = f"'connector' = 'filesystem', 'format' = 'json', {store.options('ids')}"
         self.sql(f"CREATE TABLE t (id INT) WITH ({options}); INSERT INTO t VALUES (1), (2)")
         self.check_contract(options, lambda: ask("GET", store.url + "/shop"))
+
+    def test_hdfs_keeps_its_files(self):
+        store = Hdfs()
+        options = f"'connector' = 'filesystem', 'format' = 'json', {store.options('ids')}"
+        self.sql(f"CREATE TABLE t (id INT) WITH ({options}); INSERT INTO t VALUES (1), (2)")
+        self.assertTrue(store.has("ids"))
+        requests = ["?op=GETCONTENTSUMMARY", "ids?op=LISTSTATUS"]
+        self.check_contract(options, lambda: [ask("GET", f"{store.url}/webhdfs/v1/{each}&user.name=weir") for each in requests])
 
     def test_a_web_service_is_only_read(self):
         store = WebStore()

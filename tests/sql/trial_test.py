@@ -1,10 +1,12 @@
 #!/usr/bin/env python3
 """A trial leaves its sources and the checkpoints of the real job as they were. trial_long.py has the servers that start slowly."""
 
+import socket
 import unittest
 
 from harness import printed_by
 from nodes import ClusterTest
+from run import SECONDS
 from servers import has_module
 from trials import TrialTest, files_below
 
@@ -78,6 +80,17 @@ class Sources(TrialTest):
                 self.check_contract(options, lambda: files_below(place))
 
     @unittest.skipUnless(has_module("http"), "weir was built without its module http")
+    def test_a_socket_receives_nothing(self):
+        server = self.enterContext(socket.create_server(("127.0.0.1", 0)))
+        server.settimeout(SECONDS)
+        options = f"'connector' = 'socket', 'hostname' = '127.0.0.1', 'port' = '{server.getsockname()[1]}', 'format' = 'csv'"
+        trial = self.start_trial(f"CREATE TABLE t (id INT) WITH ({options}); SELECT id FROM t")
+        with server.accept()[0] as connection:
+            connection.sendall(b"1\n2\n")
+            self.expect_ids(trial, 1, 2)
+            self.stop(trial)
+            self.assertEqual(connection.recv(1), b"")
+
     def test_posted_rows_are_not_accepted(self):
         script = "CREATE TABLE t (id INT) WITH ('connector' = 'http-ingest', 'format' = 'json'); TABLE t"
         self.assertIn("would consume the rows that are posted to 't'", self.sql(script, "--rows-to=tried", status=2))
