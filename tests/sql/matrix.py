@@ -137,7 +137,7 @@ def difference(wanted, got, most=3):
     """What is wrong with the rows; empty when nothing is."""
     faults = {"missing": wanted - +got, "unexpected": +got - wanted, "retracted but never written": -got}
     counts = [f"{rows.total()} {what}" for what, rows in faults.items() if rows]
-    examples = [f"{what}: {row}" for what, rows in faults.items() for row in sorted(rows, key=repr)[:most]]
+    examples = [f"{what}: {row!s:.500}" for what, rows in faults.items() for row in sorted(rows, key=repr)[:most]]
     return "\n".join([f"{wanted.total()} rows expected, {', '.join(counts)}", *examples]) if counts else ""
 
 

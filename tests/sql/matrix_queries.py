@@ -6,6 +6,8 @@ from datetime import timedelta
 from matrix_changelog import COLUMNS, REGIONS, SHOPS, START, key_of
 from matrix_formats import millis_of
 
+LONG_STRING = "VARCHAR(10000000)"
+
 
 def groups_of(rows, key):
     groups = defaultdict(list)
@@ -166,6 +168,29 @@ class InnerJoin(Query):
             yield from (self.picked(row | {"total": total}) for row in rows)
 
 
+class WideJoin(Query):
+    """Near the end, all rows of each region grow at once. Together they exceed the 64 MiB that a sink buffers."""
+
+    LENGTH, LATE_VERSION = 3_000_000, 430
+    PADDING = "x" * LENGTH
+
+    @staticmethod
+    def suits(combination):
+        is_chosen = combination[:3] in {("files", "debezium-json", "primary"), ("postgres-cdc", "native", "primary")}
+        return is_chosen and combination.sink in {"jdbc", "mysql-jdbc", "redis-hashes"}  # Kafka rejects such messages
+
+    def define(self):
+        self.columns, self.key = self.of_table() | {"padding": LONG_STRING}, self.table_key
+        late = f"SELECT region AS area, MAX(version / {self.LATE_VERSION}) AS late FROM sales GROUP BY region"
+        padding = f"REPEAT(REPEAT('x', 1000), late * {self.LENGTH // 1000})"
+        self.sql = f"SELECT {', '.join(self.key)}, {padding} FROM sales JOIN ({late}) ON region = area"
+
+    def expected(self, table):
+        for _, rows in groups_of(table.rows(), lambda row: row["region"]):
+            padding = self.PADDING if aggregate(max, rows, "version") >= self.LATE_VERSION else ""
+            yield from (self.picked(row | {"padding": padding}) for row in rows)
+
+
 class SelfJoin(Query):
     keeps_appending = True
     sql = "SELECT a.version, b.version, b.shop FROM sales a JOIN sales b ON a.region = b.region AND a.qty = b.id"
@@ -259,6 +284,7 @@ QUERIES = {
     "nested-group-by": NestedGroupBy,
     "left-join": LeftJoin,
     "inner-join": InnerJoin,
+    "wide-join": WideJoin,
     "self-join": SelfJoin,
     "anti-join": AntiJoin,
     "top-n": TopN,

@@ -9,6 +9,7 @@ from decimal import Decimal
 
 import written_rows
 from matrix_formats import Csv
+from matrix_queries import LONG_STRING
 from matrix_sources import postgres_table
 from mysql_server import MySql
 from queue_servers import Redis
@@ -19,7 +20,7 @@ from wheels import wheel
 
 def value_of(kind, written):
     """The value of a column of that type, however a sink spells it."""
-    if written is None or kind == "STRING":
+    if written is None or kind in ("STRING", LONG_STRING):
         return written
     if kind.startswith("TIMESTAMP"):
         return datetime.fromisoformat(str(written)).replace(tzinfo=None)
@@ -64,7 +65,7 @@ class KeyedSink(Sink):
     takes = "upserts"
 
     def occupy(self, surviving, untouched):
-        values = {"STR": "theirs", "TIM": datetime(1999, 1, 1)}
+        values = {"STR": "theirs", "VAR": "theirs", "TIM": datetime(1999, 1, 1)}
         self.placeholders = {name: values.get(kind[:3], -999) for name, kind in self.columns.items()}
         self.untouched = untouched | {self.key_of(self.placeholders)}
         self.occupied = surviving | self.untouched
@@ -191,6 +192,7 @@ class Jdbc(KeyedSink):
 class MySqlJdbc(Jdbc):
     servers, quote = (MySql,), "`"
     TYPES = {"STRING": "varchar(250) COLLATE utf8mb4_bin", "TIMESTAMP(3)": "datetime(3)", "TIMESTAMP_LTZ(3)": "timestamp(3)"}
+    TYPES[LONG_STRING] = "longtext"
 
     def table(self, name, columns):
         declared = ", ".join(f"`{column}` {self.TYPES.get(kind, kind)}" for column, kind in columns.items())
@@ -259,7 +261,8 @@ class RedisHashes(KeyedSink):
 
     def add_rows(self, rows):
         def command(row):
-            key = ":".join([self.name, *(str(row[name]) for name in self.key)])
+            *first, last = (value.isoformat() if isinstance(value, datetime) else str(value) for value in self.key_of(row))
+            key = ":".join([self.name, *(text.replace(":", "\\:") for text in first), last])
             return f"HSET '{key}' theirs 1 " + " ".join(f"{name} '{value}'" for name, value in row.items())
 
         self.server.ask(*map(command, rows))

@@ -11,6 +11,7 @@ from servers import Registry
 CHANGE_DATA_CAPTURE = [
     *(f"bounded-kafka/debezium-json/*/copy/{sink}/1/memory" for sink in ("jdbc", "upsert-kafka", "redis-hashes")),
     *(f"kafka/debezium-json/primary/inner-join/{sink}/3/disk" for sink in ("jdbc", "mysql-jdbc", "upsert-kafka", "redis-hashes")),
+    "files/debezium-json/primary/wide-join/jdbc/1/memory",
     "kafka/debezium-json/*/copy/jdbc/3/disk",
     "bounded-kafka/debezium-json/primary/temporal-join/print/3/memory",
     "*/debezium-json/primary/metadata/jdbc/3/memory",
@@ -21,4 +22,5 @@ def quick(combinations):
     return [each for each in combinations if not each.servers & {Registry, RabbitWithStreams}]
 
 
-sys.exit(matrix.run(matrix.pairwise_cover(quick(matrix.combinations("*")), quick(matrix.combinations(*CHANGE_DATA_CAPTURE)))))
+candidates = [each for each in quick(matrix.combinations("*")) if each.query != "wide-join"]  # which takes seconds
+sys.exit(matrix.run(matrix.pairwise_cover(candidates, quick(matrix.combinations(*CHANGE_DATA_CAPTURE)))))
