@@ -128,9 +128,9 @@ struct RedisKeys {
   RowFormat format = RowFormat::Json;  // of a whole record
   std::optional<Duration> expire_after = {};
   std::size_t buffer_bytes = kStagedBytes;
-  BadRowOptions errors = {};  // rows that the server refuses; see connectors/refused_rows.hpp
-  Notation notation = {};     // names of fields, formats and zones of times; see connectors/notation.hpp
-  SharedCodec codec = {};     // in place of a format: avro(…), protobuf(…) and others
+  BadRowOptions errors = {};               // rows that the server refuses; see connectors/refused_rows.hpp
+  Notation notation = {};                  // names of fields, formats and zones of times; see connectors/notation.hpp
+  SharedCodec codec = {};                  // in place of a format: avro(…), protobuf(…) and others
   SinkChanges changes = SinkChanges::Net;  // of a stream of Change<T>
 
   bool emits_rejected() const { return errors.rows == BadRows::Collect; }

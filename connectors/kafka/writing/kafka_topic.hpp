@@ -59,8 +59,8 @@ struct KafkaTopic {
   std::string topic_field = {};                      // the field of the record whose value is appended to `topic`
   KafkaDelivery delivery = KafkaDelivery::ExactlyOnce;
   KafkaTimestamps timestamps = KafkaTimestamps::Publishing;
-  Notation notation = {};      // names of fields, formats and zones of times; see connectors/notation.hpp
-  SharedCodec key_codec = {};  // without one, keys are text or JSON
+  Notation notation = {};                  // names of fields, formats and zones of times; see connectors/notation.hpp
+  SharedCodec key_codec = {};              // without one, keys are text or JSON
   SinkChanges changes = SinkChanges::Net;  // of a stream of Change<T>
 
   bool emits_rejected() const { return errors.rows == BadRows::Collect; }

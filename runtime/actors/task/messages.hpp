@@ -80,7 +80,7 @@ struct Complete {
 /// temporary, their publication by all tasks takes the place of the upload.
 struct Uploaded {
   static constexpr CheckpointId kNoUploads = ~CheckpointId{0};
-  CheckpointId checkpoint = 0;  // the newest one in the object store, or 0
+  CheckpointId checkpoint = 0;        // the newest one in the object store, or 0
   CheckpointId flushed = kNoUploads;  // no input after this one may be acknowledged; see Task::last_flushed()
   FencingToken token = {};
 };

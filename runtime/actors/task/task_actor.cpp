@@ -486,7 +486,7 @@ class TaskShell final : public TaskEnvironment,
   FencingToken token_;
   CheckpointId last_checkpoint_ = 0;  // with which the job ends
   bool has_job_finished_ = false;
-  bool acknowledges_ = false;         // the task's source is a CheckpointListener
+  bool acknowledges_ = false;  // the task's source is a CheckpointListener
   bool end_awaits_upload_ = false;
   Retirement retirement_ = Retirement::No;
   std::optional<CreditWait> credit_wait_;  // once a call of this run has had to wait

@@ -40,7 +40,7 @@
 namespace weir {
 namespace {
 
-constexpr Duration kLook{100};  // between two looks at the job
+constexpr Duration kLook{100};     // between two looks at the job
 constexpr int kInterrupted = 130;  // as shells have it: 128 and the signal's number
 
 // When the first interrupt came, by steady_now(); signal handlers reach nothing else.
@@ -63,7 +63,7 @@ class InterruptGuard {
   explicit InterruptGuard(const RunOptions& options) {
     interrupted_ms = 0;
     savepoint_wanted = false;
-    struct sigaction action {};
+    struct sigaction action{};
     action.sa_handler = on_interrupt;
     sigaction(SIGINT, &action, &old_int_);
     sigaction(SIGTERM, &action, &old_term_);
@@ -82,9 +82,9 @@ class InterruptGuard {
   InterruptGuard& operator=(const InterruptGuard&) = delete;
 
  private:
-  struct sigaction old_int_ {};
-  struct sigaction old_term_ {};
-  struct sigaction old_usr1_ {};
+  struct sigaction old_int_{};
+  struct sigaction old_term_{};
+  struct sigaction old_usr1_{};
 };
 
 /// Lines on standard error: "word_count: finished in ..."; what is wrong says so itself: "word_count: warning: ...".
