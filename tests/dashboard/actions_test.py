@@ -135,6 +135,8 @@ class Actions(SignedInTest):
         self.confirm("Forget the job")
         self.browser.find(".unseen-action", "done")
         self.assertNotIn(job, [one["id"] for one in self.cluster.api("/jobs")["jobs"]])
+        for error in self.browser.errors():  # a poll of the job's page can arrive just after the deletion
+            self.assertRegex(error, rf"/api/v1/jobs/{job}\b.* status of 404")
 
     def test_an_upgrade_shows_its_dry_run_first_and_drops_state_only_with_consent(self):
         job = self.start("visits")
