@@ -89,10 +89,10 @@ class CommandLine(ShopTest):
         self.assertEqual(list(self.folder.glob("weir-checkpoints-*")), [])
 
     def test_an_unbounded_job_without_checkpoints_says_that_no_files_appear(self):
+        self.assertEqual(self.weir("sql", "--quiet", "-e", self.ENDLESS.replace("rows-per-second", "number-of-rows")), "")
         job = self.start("sql", "-e", self.ENDLESS)
         self.wait_for(job, lambda: "no rows appear in kept until it is stopped" in printed_by(job), "the notice")
         self.kill(job)
-        self.assertEqual(self.weir("sql", "--quiet", "-e", self.ENDLESS.replace("rows-per-second", "number-of-rows")), "")
 
 
 class Limits(ShopTest):

@@ -50,8 +50,8 @@ class KeptBucket(DisasterTest):
         for keys in STORED_POSTS:
             self.qty.update(keys)
 
-    def restore_and_post(self, keys, slots):
-        self.new_cluster(1, slots=slots)
+    def restore_and_post(self, keys, *options, slots):
+        self.new_cluster(1, *options, slots=slots)
         self.restore()
         self.await_squares()
         self.await_upload(1)
@@ -61,7 +61,7 @@ class KeptBucket(DisasterTest):
     def test_a_bucket_of_release_0_20_is_continued_and_restored_again(self):
         self.unpack("bucket-0.20.tar.gz")
         earlier = set(self.bucket.glob("jobs/*/1/data/*"))
-        self.restore_and_post(FEW_KEYS, slots=TASKS)
+        self.restore_and_post(FEW_KEYS, "--checkpoint-deletion-delay", "0s", slots=TASKS)
         self.await_upload(1)
         self.destroy_cluster()
         kept = earlier & set(self.bucket.glob("jobs/*/1/data/*"))
