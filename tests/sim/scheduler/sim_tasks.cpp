@@ -1,6 +1,8 @@
 #include "sim/scheduler/sim_tasks.hpp"
 
 #include <algorithm>
+#include <atomic>
+#include <memory>
 #include <sstream>
 #include <utility>
 
@@ -76,6 +78,10 @@ class SimTask final : public TaskEnvironment {
     return true;
   }
   bool run(Hurry hurry) {
+    if (woken_->exchange(false)) {
+      task_->on_wake();
+      scheduled_ = true;
+    }
     if (!scheduled_ || (hurry == Hurry::No && slow_ && attempt_->random_() % 32 != 0)) return false;
     const bool more = task_->run(1 + attempt_->random_() % 8);
     scheduled_ = std::exchange(may_not_store_, false) || more;
@@ -114,7 +120,9 @@ class SimTask final : public TaskEnvironment {
   void wake_at(ProcessingTime time) override {
     if (!alarm_ || time < *alarm_) alarm_ = time;
   }
-  Waker waker() override { return [] {}; }
+  Waker waker() override {
+    return [woken = woken_] { *woken = true; };
+  }
 
   bool finished_() const { return task_->finished(); }
   const std::optional<ProcessingTime>& alarm() const { return alarm_; }
@@ -187,6 +195,7 @@ class SimTask final : public TaskEnvironment {
   std::deque<Order> orders_;
   std::unique_ptr<Task> task_;
   bool scheduled_ = true;
+  const std::shared_ptr<std::atomic<bool>> woken_ = std::make_shared<std::atomic<bool>>(false);  // a waker may outlive its task
   mutable bool may_not_store_ = false;  // was the last answer
   std::optional<ProcessingTime> alarm_;
   mutable std::int64_t ticks_ = 0;
