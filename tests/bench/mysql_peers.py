@@ -153,14 +153,17 @@ def first_changes(weir, script, count):
 
 def check(table, phase, engines, work):
     count = table.units[phase] + (CHECKED_ROWS // 2 if phase == "log" else 0)  # an update has two rows
-    engines["Flink"].seconds(table.script(work, phase, "print"))
-    theirs = list(changes_among(engines["Flink"].lines))
+    if flink := engines.get("Flink"):
+        flink.seconds(table.script(work, phase, "print"))
+        theirs = list(changes_among(flink.lines))
+    else:
+        theirs = first_changes(engines["the other build"], table.script(work, phase, "print", key="id"), count)
     ours = first_changes(engines["Weir"], table.script(work, phase, "print", key="id"), count)
     if phase == "snapshot":
         ours, theirs = sorted(ours), sorted(theirs)
     if ours != theirs or len(ours) != count:
         pair = next(((a, b) for a, b in zip(ours, theirs, strict=False) if a != b), (len(ours), len(theirs)))
-        raise Failure(f"{table.name}, {phase}: the rows differ\nWeir:  {pair[0]}\nFlink: {pair[1]}")
+        raise Failure(f"{table.name}, {phase}: the rows differ\nWeir:  {pair[0]}\nOther: {pair[1]}")
     return count
 
 
@@ -169,7 +172,7 @@ def measure(large, small, phase, engines, work, rounds):
         seconds = engine.seconds(large.script(work, phase)) - engine.seconds(small.script(work, phase))
         return seconds / (large.units[phase] - small.units[phase])
 
-    for _ in range(2):
+    for _ in range(2 if "Flink" in engines else 0):
         engines["Flink"].seconds(large.script(work, phase))
     return compare(engines, rounds, seconds_per_unit)
 
@@ -180,10 +183,12 @@ def main():
     parser.add_argument("--rows", type=int, default=500_000, help="inserted into the large narrow table; the wide one gets a fifth")
     parser.add_argument("--rounds", type=int, default=3, help="with 0, the rows are only compared")
     parser.add_argument("--weir", type=Path, metavar="PROGRAM", help="default: build/bin/weir, which is built first")
+    parser.add_argument("--against", type=Path, metavar="PROGRAM", help="another build of Weir to compare with, instead of Flink")
     options = parser.parse_args()
     with ExitStack() as stack:
         work = Path(stack.enter_context(tempfile.TemporaryDirectory()))
-        engines = {"Weir": Weir(options.weir), "Flink": Flink(stack, "cdc")}
+        engines = {"Weir": Weir(options.weir)}
+        engines |= {"the other build": Weir(options.against)} if options.against else {"Flink": Flink(stack, "cdc")}
         server = Server(stack, work)
         for kind in options.tables:
             # The small input comes last, because Weir searches the rest of the log for schema changes when it starts.
