@@ -12,6 +12,7 @@
 #include <weir/connectors/outbox.hpp>
 #include <weir/connectors/warning.hpp>
 #include <weir/dataflow/buffer_limits.hpp>
+#include <weir/dataflow/change_holder.hpp>
 #include <weir/dataflow/checkpoint_request.hpp>
 #include <weir/dataflow/late_publishing.hpp>
 #include <weir/dataflow/operator_profile.hpp>
@@ -295,6 +296,8 @@ void StagedSink::end_batch() {
     opened_->outbox.start_spilling(buffer_bytes);
   }
   if (status.makes_room || status.bytes - status.held_bytes + new_bytes < buffer_bytes) return;
+  auto* task = dynamic_cast<FullSinkListener*>(context_);
+  if (task != nullptr && !opened_->outbox.status().makes_room) task->on_sink_full();  // spilling may have just begun
   next_batch_ = context_->now() + kBatchPause;
   context_->wake_at(next_batch_);
   if (++slowed_batches_ != kSlowedBatches) return;

@@ -426,6 +426,7 @@ class Writing(ScriptTest):
                 "k INT PRIMARY KEY NOT ENFORCED, total INT",
                 "'key.format' = 'csv', 'value.format' = 'json'",
                 once,
+                "'sink.net-changes' = 'per-commit'",  # the final rows alone would include no tombstone
                 connector="upsert-kafka",
             )
             + """EXECUTE STATEMENT SET BEGIN

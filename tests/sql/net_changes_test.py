@@ -83,7 +83,7 @@ class Captured(UsedTable):
 
     @long_only
     def test_a_commit_can_exceed_every_buffer_and_the_memory(self):
-        self.rename_with_long_titles(40_000, 10_000, *worker_memory("300MB"))
+        self.rename_with_long_titles(40_000, 10_000, "--state", "disk", *worker_memory("300MB"))
 
     def test_a_skipped_row_deletes_no_other(self):
         self.fill(50)
@@ -216,6 +216,15 @@ class Files(UsedTable):
         self.checkpoint_interval = "1s"
         self.await_rows(self.run_on(script, 1, "--from-savepoint", "saved", "--start-over"), "id = 3", 1)
         self.assertEqual(database.run("SELECT id FROM wide WHERE id < 10 ORDER BY id"), ["0", "1", "3"])
+
+    def test_a_bounded_copy_warns_that_it_omits_deletions(self):
+        self.fill(0)
+        script = self.script(COPY).replace(", 'source.monitor-interval' = '20ms'", "")
+        self.send(("c", 0), ("d", 0))
+        job = self.run_on(script, 1)
+        self.assertEqual(job.wait(SECONDS), 0, printed_by(job))
+        self.assertIn("if an earlier run has written them", printed_by(job))
+        self.assert_intact()
 
     def test_every_change_is_written_on_request(self):
         self.fill(0)

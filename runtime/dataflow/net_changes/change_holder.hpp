@@ -13,6 +13,7 @@ class ChangeHolder {
     Done,
     More,
     Blocked,  // by the sink's backpressure; the task is woken when that ends
+    Full,     // only a checkpoint makes room in the sink
   };
 
   virtual ~ChangeHolder() = default;
@@ -21,6 +22,17 @@ class ChangeHolder {
   virtual void on_consistent_barrier() = 0;
   virtual Release release_some() = 0;
   virtual bool holds_changes() const = 0;
+};
+
+/// A full sink still accepts batches, so that barriers get through, but held changes should stay where they can spill. The sink reports
+/// this condition to its holder through their context, which implements this class.
+class FullSinkListener {
+ public:
+  virtual ~FullSinkListener() = default;
+
+  virtual void on_sink_full() = 0;
+  /// Whether there was a report since the last call.
+  virtual bool take_sink_full() = 0;
 };
 
 }  // namespace weir

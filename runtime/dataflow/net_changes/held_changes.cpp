@@ -51,6 +51,7 @@ std::size_t HeldChanges::add(std::size_t index, const Arrival& arrival, History 
   if (keeps_previous) table_.put({keys_[index].key, newest.sequence}, newest);
   if (is_deletion && newest.is_new) {
     forget(index);
+    ++omitted_deletions_;
     return 0;
   }
   newest.sequence = ++last_sequence_;

@@ -49,6 +49,8 @@ class HeldChanges {
   /// For state on disk, it can be false until the next release although nothing is held.
   bool empty() const;
   std::int64_t last_sequence() const { return last_sequence_; }
+  /// The deletions that have cancelled an insertion since the task began.
+  std::uint64_t omitted_deletions() const { return omitted_deletions_; }
 
  private:
   using EntryKey = Scoped<StateKey, std::int64_t>;
@@ -67,6 +69,7 @@ class HeldChanges {
   StateTable<EntryKey, HeldChange>& table_;
   const std::uint32_t groups_;
   std::int64_t last_sequence_;
+  std::uint64_t omitted_deletions_ = 0;
   std::vector<EntryKey> keys_;  // of the prepared batch
   std::vector<Lookup> lookups_;
 

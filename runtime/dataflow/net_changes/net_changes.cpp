@@ -31,6 +31,7 @@ namespace {
 constexpr std::size_t kSinkBufferBytes = 64 << 20;  // as in sinks to servers; half of it is worth a commit
 constexpr std::size_t kReleasedRecords = 1024;      // in one step
 constexpr Duration kRepeatCommitRequest{20};        // a request is dropped while another checkpoint is in progress
+constexpr Duration kFullSinkPause{500};             // or until a checkpoint completes; the next batch makes the sink request one again
 constexpr Duration kHoldWithoutCheckpoints{1000};   // the interval that such a job would otherwise be given
 constexpr Duration kUnknownReplay{3'600'000};       // for a checkpoint of an earlier release, which does not state its age
 
@@ -56,7 +57,8 @@ class NetChanges : public Operator, public ChangeHolder {
   bool accepts(std::uint32_t input) const override { return sink_->accepts(input); }
 
   void process(BatchPtr batch, std::uint32_t input) override {
-    if (held_->is_releasing()) pass_on(2 * batch->size());  // faster than the input, so that the sink's backpressure reaches it
+    // The release is faster than the input, so that the sink's backpressure reaches it.
+    if (held_->is_releasing() && !paused_until_) pass_on(2 * batch->size());
     if (BatchPtr unheld = hold(std::move(batch))) sink_->process(std::move(unheld), input);
     if (options_.hold != Hold::UntilEnd) limit_holding();
   }
@@ -68,6 +70,7 @@ class NetChanges : public Operator, public ChangeHolder {
   }
   Release release_some() override {
     if (!held_->is_releasing()) return Release::Done;
+    if (paused_until_) return Release::Full;
     if (!sink_->accepts(0)) return Release::Blocked;
     pass_on(kReleasedRecords);
     return Release::More;
@@ -86,7 +89,11 @@ class NetChanges : public Operator, public ChangeHolder {
     sink_->before_snapshot(checkpoint);
     continue_release();
   }
-  void on_complete(CheckpointId checkpoint) override { sink_->on_complete(checkpoint); }
+  void on_complete(CheckpointId checkpoint) override {
+    sink_->on_complete(checkpoint);
+    paused_until_.reset();
+    continue_release();
+  }
 
   void on_wake() override {
     sink_->on_wake();
@@ -99,12 +106,19 @@ class NetChanges : public Operator, public ChangeHolder {
       on_consistent_barrier();
     }
     if (release_at_) context_->wake_at(*release_at_);
+    if (paused_until_ && now >= *paused_until_) paused_until_.reset();
+    if (paused_until_) context_->wake_at(*paused_until_);
     continue_release();
     return sink_->on_processing_time(now);
   }
 
   void on_input_end(std::uint32_t input, EventTime reached) override {
     has_ended_ = true;
+    if (options_.is_copy && held_->omitted_deletions() > 0) {
+      warn(context_->name(),
+           "keys that the input inserts and then deletes are left as they are in the target; if an earlier run has written them, run the "
+           "job with 'sink.net-changes' = 'off'");
+    }
     if (reached == EventTime::max() || options_.hold != Hold::UntilEnd) held_->begin_release(Until::End);
     continue_release();
     sink_->on_input_end(input, reached);
@@ -203,11 +217,13 @@ class NetChanges : public Operator, public ChangeHolder {
   void pass_on(std::size_t max_records) {
     const std::vector<HeldChange> changes = held_->take(max_records);
     if (!changes.empty()) sink_->process(codec_->unpack(changes), 0);
+    if (dynamic_cast<FullSinkListener&>(*context_).take_sink_full())
+      context_->wake_at(paused_until_.emplace(context_->now() + kFullSinkPause));
   }
 
   /// A sink that does not accept records wakes the task itself, or sets a timer.
   void continue_release() {
-    if (held_->is_releasing() && sink_->accepts(0)) wake_();
+    if (held_->is_releasing() && !paused_until_ && sink_->accepts(0)) wake_();
   }
 
   const std::unique_ptr<Operator> sink_;
@@ -228,6 +244,7 @@ class NetChanges : public Operator, public ChangeHolder {
   std::size_t added_bytes_ = 0;               // since the last checkpoint
   ProcessingTime next_request_;               // for a checkpoint
   std::optional<ProcessingTime> release_at_;  // in a job without checkpoints
+  std::optional<ProcessingTime> paused_until_;  // the release, because the sink is full
 
   // For each record of the current batch.
   std::vector<KeyGroup> groups_;

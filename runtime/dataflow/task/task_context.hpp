@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <utility>
 
 #include <weir/dataflow/awaited_barrier.hpp>
 #include <weir/dataflow/buffer_limits.hpp>
@@ -35,6 +36,7 @@ class Task::Context final : public OperatorContext,
                             public CheckpointRequests,
                             public ChangeReports,
                             public BufferLimits,
+                            public FullSinkListener,
                             public TransactionContext {
  public:
   Context(Task& task, std::uint32_t node, StateScope scope, std::vector<StateChunk> restored)
@@ -150,6 +152,8 @@ class Task::Context final : public OperatorContext,
   bool port_accepts(std::uint32_t port) override;
   void end_port(std::uint32_t port, EventTime reached) override;
   bool may_be_replayed() const override { return task_.snapshot_->barrier.mode == Barrier::Mode::Savepoint || has_uploads(); }
+  void on_sink_full() override { is_sink_full_ = true; }
+  bool take_sink_full() override { return std::exchange(is_sink_full_, false); }
   HistoryFlag needs_history() override { return needs_history_; }
 
   EventTime watermark_ = EventTime::min();
@@ -173,6 +177,7 @@ class Task::Context final : public OperatorContext,
   std::uint32_t node_;
   OperatorState state_;
   MemoryLimit::Claim buffer_claim_;
+  bool is_sink_full_ = false;
   HistoryFlag needs_history_ = std::make_shared<std::atomic<bool>>();
   bool idle_ = false;  // the operator has said so, and has emitted nothing since
 };

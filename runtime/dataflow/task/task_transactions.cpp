@@ -90,7 +90,8 @@ bool Task::step_held_barrier() {
       const ChangeHolder::Release release = holder->release_some();
       if (release == ChangeHolder::Release::More) return true;
       if (release == ChangeHolder::Release::Done) continue;
-      // A full sink may be waiting for this very checkpoint. It gets the rest afterwards, unless all must be in one commit.
+      if (release == ChangeHolder::Release::Full && barrier.afterwards != Barrier::Afterwards::End) continue;
+      // A sink that waits for its server gets the rest after the checkpoint, unless all must be in one commit.
       const bool needs_all = nodes_[node].in_commit_group || barrier.exact() || barrier.afterwards == Barrier::Afterwards::End;
       until = std::max(until, needs_all ? awaited_->due : transactions_->triggered + options_.alignment_limit);
     }

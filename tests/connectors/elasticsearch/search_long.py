@@ -197,8 +197,8 @@ class Elasticsearch(SearchTest):
     def check(self, version, more=""):
         server = Search(f"elasticsearch-{version}")
         options = server.options("sales-{shop}", f"elasticsearch-{version[0]}") + more
-        table = f"CREATE TABLE docs (id INT PRIMARY KEY NOT ENFORCED, shop STRING, qty INT) WITH ({options});"
-        for _ in range(2):
+        for setting in "", ", 'sink.net-changes' = 'off'":  # the second run repeats the changes of the first
+            table = f"CREATE TABLE docs (id INT PRIMARY KEY NOT ENFORCED, shop STRING, qty INT) WITH ({options}{setting});"
             self.change(200, keys=50)
             self.sql(CHANGES.format("") + table + "INSERT INTO docs SELECT * FROM changes;")
             self.assertEqual(server.documents("sales-*"), self.wanted("sales-{shop}"))
