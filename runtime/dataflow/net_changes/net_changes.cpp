@@ -241,9 +241,9 @@ class NetChanges : public Operator, public ChangeHolder {
   ReplayWindow replay_;
   bool has_committed_ = false;  // the job has had a consistent checkpoint
   bool has_ended_ = false;
-  std::size_t added_bytes_ = 0;               // since the last checkpoint
-  ProcessingTime next_request_;               // for a checkpoint
-  std::optional<ProcessingTime> release_at_;  // in a job without checkpoints
+  std::size_t added_bytes_ = 0;                 // since the last checkpoint
+  ProcessingTime next_request_;                 // for a checkpoint
+  std::optional<ProcessingTime> release_at_;    // in a job without checkpoints
   std::optional<ProcessingTime> paused_until_;  // the release, because the sink is full
 
   // For each record of the current batch.
