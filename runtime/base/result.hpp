@@ -6,6 +6,8 @@
 
 #include <stdexcept>
 #include <string>
+#include <string_view>
+#include <type_traits>
 #include <utility>
 #include <variant>
 
@@ -13,16 +15,68 @@
 
 namespace weir {
 
-/// One readable line: what happened, where, what to do; values last.
+/// The stable name of a kind of error. Programs branch on it, never on the message. See error_codes.hpp.
+struct ErrorCode {
+  std::string_view name;
+  operator std::string() const { return std::string(name); }
+  friend bool operator==(ErrorCode code, std::string_view other) { return code.name == other; }
+};
+
+struct ErrorDetails;  // error_details.hpp
+
+/// Immutable ErrorDetails, shared by the copies of an error. Unlike std::shared_ptr, it adds one word and almost no code to each Result.
+class SharedErrorDetails {
+ public:
+  SharedErrorDetails() = default;
+  SharedErrorDetails(ErrorCode code);
+  SharedErrorDetails(const ErrorDetails& details);
+  SharedErrorDetails(const SharedErrorDetails& other) noexcept;
+  SharedErrorDetails(SharedErrorDetails&& other) noexcept : block_(std::exchange(other.block_, nullptr)) {}
+  SharedErrorDetails& operator=(SharedErrorDetails other) noexcept {
+    std::swap(block_, other.block_);
+    return *this;
+  }
+  constexpr ~SharedErrorDetails() {
+    if (block_ != nullptr) release();
+  }
+
+  /// All fields are empty if the error has no details.
+  const ErrorDetails& operator*() const;
+  const ErrorDetails* operator->() const { return &**this; }
+  bool is(ErrorCode code) const;
+  bool operator==(const SharedErrorDetails& other) const;
+
+ private:
+  struct Block;
+  void release() noexcept;
+
+  Block* block_ = nullptr;
+};
+
 struct Error {
-  std::string message;
+  std::string message;  // one readable line: what happened, where, what to do; values last
+  SharedErrorDetails details = {};
+
+  bool is(ErrorCode code) const { return details.is(code); }
+  /// Returns the same error with text before and after its message.
+  Error with_context(std::string_view prefix, std::string_view suffix = {}) const;
   friend bool operator==(const Error&, const Error&) = default;
 };
 
-/// The environment or the user's input made it impossible to go on. The message is for people.
+/// The environment or the user's input made it impossible to go on. The message is for people, the details for programs.
 class Failure : public std::runtime_error {
  public:
   using std::runtime_error::runtime_error;
+  Failure(const std::string& message, SharedErrorDetails details);
+  explicit Failure(const Error& error);
+
+  const SharedErrorDetails& details() const { return details_; }
+  bool is(ErrorCode code) const { return details_.is(code); }
+  /// Returns the message, with text before and after it, and the details.
+  Error with_context(std::string_view prefix, std::string_view suffix = {}) const;
+
+ private:
+  SharedErrorDetails details_;
 };
 
 /// What another try would meet again: malformed input, a file that is missing or may not be written. The job fails at once.
@@ -54,9 +108,12 @@ class [[nodiscard]] Result {
     return std::get<1>(content_);
   }
 
-  /// The value; throws Failure with the error's message.
+  /// The value; throws Failure with the error's message and details.
   T or_throw() && {
-    if (!ok()) throw Failure(error().message);
+    if (!ok()) {
+      if constexpr (std::is_base_of_v<Error, E>) throw Failure(error());
+      else throw Failure(error().message);
+    }
     return std::move(std::get<0>(content_));
   }
 
@@ -83,7 +140,7 @@ class [[nodiscard]] Result<void> {
     return error_;
   }
   void or_throw() && {
-    if (failed_) throw Failure(error_.message);
+    if (failed_) throw Failure(error_);
   }
 
  private:

@@ -1,0 +1,45 @@
+// The fields of an error that programs read, so that none of them has to parse its message. Values.
+//
+//   throw Failure("cannot write " + path, ErrorDetails{.code = error_codes::kDiskFull, .path = path});
+//
+// record/error_records.hpp makes them records, for messages and stored state.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include <weir/base/result.hpp>
+
+namespace weir {
+
+/// A phrase of a message that names a flag or a C++ option, and its equivalents in the other interfaces.
+struct ErrorTerm {
+  std::string text;
+  std::optional<std::string> sql = {};  // absent: the same as `text`
+  std::optional<std::string> python = {};
+  friend bool operator==(const ErrorTerm&, const ErrorTerm&) = default;
+};
+
+/// Empty fields are unknown or do not apply. A reader ignores a code that it does not know.
+struct ErrorDetails {
+  std::string code = {};  // the name of an ErrorCode
+  std::string sqlstate = {};
+  std::string operator_name = {};
+  std::string path = {};     // of a file or directory
+  std::string subject = {};  // the view, node, option or other object that the code refers to
+  std::string hint = {};     // advice in addition to the message
+  std::vector<ErrorTerm> terms = {};
+  bool operator==(const ErrorDetails&) const;
+};
+
+/// Returns the error with the terms of its message and hint replaced by their SQL equivalents.
+Error in_sql_terms(const Error& error);
+
+/// Returns the message, and the hint on a second line if there is one.
+std::string message_with_hint(const Error& error);
+
+/// Returns the details of a failed system call. `number` is its errno.
+ErrorDetails system_error_details(int number, const std::string& path = {});
+
+}  // namespace weir

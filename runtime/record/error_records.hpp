@@ -1,0 +1,12 @@
+// ErrorDetails as a record, for control messages and stored state.
+#pragma once
+
+#include <weir/base/error_details.hpp>
+#include <weir/record/record.hpp>
+
+namespace weir {
+
+WEIR_LAZY_RECORD(ErrorTerm, text, sql, python);
+WEIR_LAZY_RECORD(ErrorDetails, code, sqlstate, operator_name, path, subject, hint, terms);
+
+}  // namespace weir
