@@ -81,7 +81,8 @@ weir_add_layer(admin runtime/admin ON cli PUBLIC CAF::core PRIVATE Httplib::http
 weir_add_layer(rows operators/rows ON operators PRIVATE PCRE2::pcre2 OpenSSL::Crypto APART)
 weir_add_layer(tables connectors/rows ON rows connectors PRIVATE ${CMAKE_DL_LIBS} APART)
 weir_add_layer(sql runtime/sql ON tables testing APART)
-weir_add_layer(shell runtime/shell ON cli sql HEADERS CLI11::CLI11 Httplib::httplib OpenSSL::SSL Editline::edit APART)
+weir_add_layer(shell runtime/shell FOLDERS runtime/catalog runtime/postgres_server ON cli sql
+  HEADERS CLI11::CLI11 Httplib::httplib OpenSSL::SSL Editline::edit APART)
 weir_add_umbrella(instantiations operators connectors node testing)
 get_property(connectors GLOBAL PROPERTY WEIR_CONNECTORS)
 foreach(connector IN LISTS connectors)

@@ -35,6 +35,8 @@ FOLDERS = {
     "sql": "runtime/sql",
     "shell": "runtime/shell",
 }
+# Parts of a layer that lie outside its folder.
+OUTER_PARTS = {"runtime/catalog": "shell", "runtime/postgres_server": "shell"}
 # The keywords and values in each connector.cmake; see deploy/cmake/WeirConnectors.cmake.
 CONNECTORS = {path.parent.name: {keyword: set(values.split()) for keyword, values in re.findall(r"^ +([A-Z_]+) ([^)\n]*)", path.read_text(), re.M)}
               for path in ROOT.glob("connectors/*/connector.cmake")}
@@ -112,7 +114,7 @@ INCLUDE = re.compile(r'^\s*#\s*include\s*([<"])([^>"]+)[>"]', re.MULTILINE)
 def layer_of(path):
     """The layer of the innermost folder that has the file."""
     holding = [layer for layer, folder in FOLDERS.items() if path.startswith(folder + "/")]
-    return max(holding, key=lambda layer: len(FOLDERS[layer]), default=None)
+    return max(holding, key=lambda layer: len(FOLDERS[layer]), default=OUTER_PARTS.get(path.rpartition("/")[0]))
 
 
 def violations(path, text):

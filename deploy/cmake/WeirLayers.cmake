@@ -8,12 +8,17 @@ set(WEIR_SCHEMA_DIR "${PROJECT_BINARY_DIR}/schema")
 file(REMOVE_RECURSE "${WEIR_INCLUDE_DIR}")  # links to headers that have moved or gone
 
 # weir_add_layer(<name> <folder> [ON <lower layer>...] [PUBLIC <lib>...] [PRIVATE <lib>...] [HEADERS <lib>...] [APART]
-#                [CLUSTER <part>... [CLUSTER_ON <lower layer>...]])
+#                [CLUSTER <part>... [CLUSTER_ON <lower layer>...]] [FOLDERS <folder>...])
+# FOLDERS: parts of the layer that lie outside its folder.
 # APART: neither an installed Weir nor the programs that hold all of it have this layer.
 # CLUSTER: the parts that only nodes need. They become the library weir_<name>_cluster, and programs of jobs are built without it.
 function(weir_add_layer name folder)
-  cmake_parse_arguments(PARSE_ARGV 2 layer "APART" "" "ON;PUBLIC;PRIVATE;HEADERS;CLUSTER;CLUSTER_ON")
-  weir_find_layer_files("${folder}" files)
+  cmake_parse_arguments(PARSE_ARGV 2 layer "APART" "" "ON;PUBLIC;PRIVATE;HEADERS;CLUSTER;CLUSTER_ON;FOLDERS")
+  set(files "")
+  foreach(part IN LISTS layer_FOLDERS folder)
+    weir_find_layer_files("${part}" part_files)
+    list(APPEND files ${part_files})
+  endforeach()
   weir_link_headers(${name} "${files}")
 
   if(layer_CLUSTER)
