@@ -1,5 +1,5 @@
 weir_connector(avro
-  BASE registry objects
+  BASE registry objects http_client
   CLIENT libcurl
   INCLUDES nlohmann/
   PACKAGES libcurl4-openssl-dev

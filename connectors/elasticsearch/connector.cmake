@@ -1,6 +1,6 @@
 # Elasticsearch and OpenSearch.
 weir_connector(elasticsearch
-  BASE objects
+  BASE http_client
   CLIENT libcurl
   INCLUDES nlohmann/
   PACKAGES libcurl4-openssl-dev

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include <weir/base/http_status.hpp>
-#include <weir/objects/http_client.hpp>
+#include <weir/http_client/http_client.hpp>
 
 namespace weir::elasticsearch {
 

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include <weir/connectors/secret.hpp>
-#include <weir/objects/http_client.hpp>
+#include <weir/http_client/http_client.hpp>
 
 namespace weir {
 

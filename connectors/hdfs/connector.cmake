@@ -1,5 +1,5 @@
 weir_connector(hdfs
-  BASE objects
+  BASE objects http_client
   CLIENT libcurl
   INCLUDES nlohmann/
   PACKAGES libcurl4-openssl-dev)

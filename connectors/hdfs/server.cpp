@@ -3,8 +3,8 @@
 #include <nlohmann/json.hpp>
 
 #include <weir/base/mapped.hpp>
+#include <weir/http_client/http_client.hpp>
 #include <weir/objects/folder_listing.hpp>
-#include <weir/objects/http_client.hpp>
 #include <weir/objects/object_editing.hpp>
 #include <weir/objects/object_names.hpp>
 #include <weir/state/object_body.hpp>

@@ -1,5 +1,5 @@
 weir_connector(http
-  BASE objects
+  BASE http_client
   CLIENT libcurl
   INCLUDES curl/
   PACKAGES libcurl4-openssl-dev

@@ -9,7 +9,7 @@
 #include <mutex>
 
 #include <weir/http/endpoint.hpp>
-#include <weir/objects/http_client.hpp>
+#include <weir/http_client/http_client.hpp>
 
 namespace weir::http {
 

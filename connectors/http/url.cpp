@@ -6,7 +6,7 @@
 #include <curl/curl.h>
 
 #include <weir/encoding/ascii.hpp>
-#include <weir/objects/http_client.hpp>
+#include <weir/http_client/http_client.hpp>
 
 namespace weir::http {
 namespace {

@@ -1,9 +1,9 @@
-# What the connectors to object stores share, and the HTTP client.
+# What the connectors to object stores share.
 weir_connector(objects
+  BASE http_client
   CLIENT libcurl libssl
-  INCLUDES curl/ openssl/
   PACKAGES libcurl4-openssl-dev libssl-dev
-  RUNTIME_PACKAGES libcurl4
+  OPTIMIZE -O3
   SQL_MODULE objects
   SQL_USES s3 hdfs
   SQL_SCHEMES s3 s3a s3p hdfs webhdfs)

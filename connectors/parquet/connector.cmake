@@ -1,6 +1,6 @@
 # Debian has no libparquet, so the libraries come from Apache Arrow's wheel pyarrow; see deploy/cmake/WeirArrow.cmake.
 weir_connector(parquet
-  BASE objects
+  BASE objects http_client
   CLIENT libcurl
   CLIENT_TARGET Weir_arrow
   INCLUDES arrow/ parquet/

@@ -1,6 +1,6 @@
 # libprotobuf has the code of the schema parser, but its header comes with libprotoc-dev.
 weir_connector(protobuf
-  BASE registry objects
+  BASE registry http_client
   CLIENT libcurl protobuf<4
   INCLUDES google/protobuf/
   PACKAGES libcurl4-openssl-dev libprotobuf-dev

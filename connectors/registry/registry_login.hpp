@@ -2,7 +2,7 @@
 // read for each request, so other programs may renew them. One thread at a time.
 #pragma once
 
-#include <weir/objects/http_client.hpp>
+#include <weir/http_client/http_client.hpp>
 #include <weir/registry/schema_options.hpp>
 
 namespace weir {

@@ -7,7 +7,7 @@
 
 #include <memory>
 
-#include <weir/objects/http_client.hpp>
+#include <weir/http_client/http_client.hpp>
 #include <weir/registry/registered_schema.hpp>
 #include <weir/registry/registry_login.hpp>
 

@@ -9,7 +9,7 @@
 #include <optional>
 #include <string>
 
-#include <weir/objects/http_client.hpp>
+#include <weir/http_client/http_client.hpp>
 #include <weir/s3/aws_environment.hpp>
 
 namespace weir {

@@ -8,8 +8,8 @@
 #include <weir/base/text.hpp>
 #include <weir/connectors/number_text.hpp>
 #include <weir/encoding/base64.hpp>
+#include <weir/http_client/http_client.hpp>
 #include <weir/objects/folder_listing.hpp>
-#include <weir/objects/http_client.hpp>
 #include <weir/objects/object_editing.hpp>
 #include <weir/s3/key_chain.hpp>
 #include <weir/s3/library.hpp>

@@ -4,9 +4,9 @@
 
 #include <weir/base/operator_warning.hpp>
 #include <weir/encoding/ascii.hpp>
+#include <weir/http_client/http_client.hpp>
 #include <weir/lake/delta_replay_library.hpp>
 #include <weir/lake/delta_values.hpp>
-#include <weir/objects/http_client.hpp>
 
 namespace weir::lake::delta {
 namespace {

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include <weir/objects/http_client.hpp>
+#include <weir/http_client/http_client.hpp>
 
 #include "contract/object_server.hpp"
 #include "contract/server_process.hpp"

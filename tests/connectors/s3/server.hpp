@@ -2,7 +2,7 @@
 // signature. A place is a bucket, whose name lacks the underscores.
 #pragma once
 
-#include <weir/objects/http_client.hpp>
+#include <weir/http_client/http_client.hpp>
 #include <weir/s3/server.hpp>
 
 #include "contract/object_server.hpp"

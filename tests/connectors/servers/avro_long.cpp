@@ -3,8 +3,8 @@
 
 #include <weir/avro/avro.hpp>
 #include <weir/connectors/collection.hpp>
+#include <weir/http_client/http_client.hpp>
 #include <weir/kafka/kafka.hpp>
-#include <weir/objects/http_client.hpp>
 #include <weir/operators/operators.hpp>
 #include <weir/protobuf/protobuf.hpp>
 #include <weir/registry/json_schema.hpp>

@@ -1,4 +1,4 @@
-#include <weir/objects/http_client.hpp>
+#include <weir/http_client/http_client.hpp>
 
 #include <algorithm>
 #include <array>
@@ -10,7 +10,7 @@
 #include <weir/base/confinement.hpp>
 #include <weir/base/text.hpp>
 #include <weir/encoding/percent.hpp>
-#include <weir/objects/zero_copy_sender.hpp>
+#include <weir/http_client/zero_copy_sender.hpp>
 
 namespace weir {
 namespace {

@@ -1,4 +1,4 @@
-#include <weir/objects/zero_copy_sender.hpp>
+#include <weir/http_client/zero_copy_sender.hpp>
 
 #include <algorithm>
 #include <array>
