@@ -216,7 +216,7 @@ if(WEIR_BUILD_TESTS)
   set_tests_properties(skips PROPERTIES LABELS layering TIMEOUT 60)
   # SQL's tests are scripts, one entry for each folder of them, and programs that run the binary.
   add_custom_target(sql DEPENDS weir sql_demo visits_bundle)
-  add_executable(model_steps sql/model_steps.cpp)  # sql/models_test.py runs it, with the libraries and models that it needs
+  add_executable(model_steps models/model_steps.cpp)  # models/models_test.py runs it, with the libraries and models that it needs
   target_link_libraries(model_steps PRIVATE Weir::weir doctest::doctest)
   weir_optimize_less(model_steps -Og)
   add_dependencies(sql model_steps)
@@ -237,15 +237,18 @@ if(WEIR_BUILD_TESTS)
     add_test(NAME sql/${folder} COMMAND Python3::Interpreter -B "${CMAKE_CURRENT_SOURCE_DIR}/sql/run.py" --weir $<TARGET_FILE:weir> ${folder})
     set_tests_properties(sql/${folder} PROPERTIES LABELS sql TIMEOUT 600 ENVIRONMENT "${WEIR_TEST_ENVIRONMENT}")
   endforeach()
-  # A connector's own programs, tests/connectors/NAME/*.py, import the modules in tests/sql.
-  file(GLOB sql_programs CONFIGURE_DEPENDS "sql/*_test.py" "sql/*_long.py" "connectors/*/*_test.py" "connectors/*/*_long.py"
-    "helm/*_long.py")
+  # The programs of every subject import the modules in tests/sql.
+  set(sql_programs "")
+  foreach(subject IN ITEMS sql access backfill catalog checkpoints connectors/* helm models user_functions views)
+    file(GLOB programs CONFIGURE_DEPENDS "${subject}/*_test.py" "${subject}/*_long.py")
+    list(APPEND sql_programs ${programs})
+  endforeach()
   list(FILTER sql_programs EXCLUDE REGEX "/backfill_long.py$")
   foreach(job RANGE 19)
     add_test(NAME sql/backfill_${job}_long
-      COMMAND Python3::Interpreter ${unittest} "${CMAKE_CURRENT_SOURCE_DIR}/sql/backfill_long.py" ManyEdits.test_job_${job})
+      COMMAND Python3::Interpreter ${unittest} "${CMAKE_CURRENT_SOURCE_DIR}/backfill/backfill_long.py" ManyEdits.test_job_${job})
     set_tests_properties(sql/backfill_${job}_long PROPERTIES LABELS "sql;long" TIMEOUT 900
-      ENVIRONMENT "${WEIR_TEST_ENVIRONMENT};WEIR=$<TARGET_FILE:weir>")
+      ENVIRONMENT "${WEIR_TEST_ENVIRONMENT};WEIR=$<TARGET_FILE:weir>;PYTHONPATH=${CMAKE_CURRENT_SOURCE_DIR}/sql")
   endforeach()
   foreach(program IN LISTS sql_programs)
     cmake_path(GET program STEM name)

@@ -1,4 +1,4 @@
-// The C++ API of change data capture. tests/sql/mysql_cdc_test.py covers the capture itself.
+// The C++ API of change data capture. tests/connectors/mysql/mysql_cdc_test.py covers the capture itself.
 #include <doctest/doctest.h>
 
 #include <weir/base/mapped.hpp>

@@ -1,4 +1,4 @@
-// tests/sql/confinement_test.py covers the confinement itself. These addresses are only classified; nothing connects to them.
+// tests/access/confinement_test.py covers the confinement itself. These addresses are only classified; nothing connects to them.
 #include <doctest/doctest.h>
 
 #include <arpa/inet.h>

@@ -1,4 +1,4 @@
-// Learners as operators of C++ jobs. Their arithmetic is compared with River's in tests/sql/learning_test.py.
+// Learners as operators of C++ jobs. Their arithmetic is compared with River's in tests/models/learning_test.py.
 #include <weir/operators/learn.hpp>
 
 #include <doctest/doctest.h>

@@ -1,4 +1,4 @@
-// Mirrors a MySQL database into PostgreSQL, or the other way round. tests/sql/mirror_long.py runs it.
+// Mirrors a MySQL database into PostgreSQL, or the other way round. tests/connectors/servers/mirror_long.py runs it.
 #include <weir/mysql/mysql.hpp>
 #include <weir/postgres/postgres.hpp>
 #include <weir/weir.hpp>

@@ -116,7 +116,7 @@ class WholeTransactions(BankTest):
         copied, total = (f"weir.Table({{{self.database.options(table).replace(' = ', ': ')}}})" for table in ("copied", "total"))
         job = f"""import weir; weir.run(weir.sql("SELECT 1 AS id, 5 AS bal").sink("copied", {copied}),
                   weir.sql("SELECT 1 AS k, 5 AS s").sink("total", {total}), parallelism=3, whole_transactions=True)"""
-        package = Path(__file__).resolve().parents[2] / "runtime/python"
+        package = Path(__file__).resolve().parents[3] / "runtime/python"
         environment = {**self.environment, "PYTHONPATH": str(package), "WEIR_ENGINE": WEIR}
         subprocess.run([sys.executable, "-B", "-c", job], env=environment, timeout=SECONDS, check=True)
         self.assertEqual(self.database.run("SELECT total, copied FROM seen"), ["5|5"])

@@ -421,7 +421,7 @@ class Programs(MirrorTest):
         login = {"username": "weir", "password.from-environment": "SHOP_PASSWORD"}
         source, target = (f"weir.Database('{each.server.url('')}', '{each.name}', {login})" for each in (self.source, self.target))
         (self.folder / "job.py").write_text(f"import weir\nweir.main(weir.Mirror('copy', {source}, {target}))\n")
-        self.environment["PYTHONPATH"] = str(Path(__file__).resolve().parents[2] / "runtime/python")
+        self.environment["PYTHONPATH"] = str(Path(__file__).resolve().parents[3] / "runtime/python")
         self.environment["WEIR_ENGINE"] = WEIR
         self.follow_program(sys.executable, "-B", "job.py")
 

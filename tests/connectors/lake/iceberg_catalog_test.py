@@ -234,7 +234,7 @@ class Hadoop(Statements, CatalogTest):
                 newer.unlink()
 
     def test_the_example_can_run_twice(self):
-        example = Path(__file__).resolve().parents[2] / "examples/iceberg_upserts.sql"
+        example = Path(__file__).resolve().parents[3] / "examples/iceberg_upserts.sql"
         for _ in range(2):
             rows = rows_among(self.weir("sql", example, "--WAREHOUSE", "lake", "--parallelism", "1"))
             self.assertEqual(sum(json.loads(row[2:])[1] for row in rows), 1000)

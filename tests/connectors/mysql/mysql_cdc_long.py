@@ -6,7 +6,7 @@ import subprocess
 import sys
 from pathlib import Path
 
-RUNNER = Path(__file__).resolve().parents[1] / "skips/run_unittest.py"
+RUNNER = Path(__file__).resolve().parents[2] / "skips/run_unittest.py"
 
 for version in ("8.0", "8.4", "9"):
     command = [sys.executable, "-B", RUNNER, Path(__file__).with_name("mysql_cdc_test.py"), *sys.argv[1:]]
