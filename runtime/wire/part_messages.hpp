@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include <weir/record/error_records.hpp>
 #include <weir/wire/message.hpp>
 
 namespace weir::wire {
@@ -34,8 +35,9 @@ struct PartsStored {
   std::uint64_t request = 0;
   std::string error;       // empty: they are durable
   std::uint64_t node = 0;  // whose disk failed; 0: none did
+  ErrorDetails details = {};
 };
-WEIR_LAZY_RECORD(PartsStored, request, error, node);
+WEIR_LAZY_RECORD(PartsStored, request, error, node, details);
 
 struct PartName {
   std::uint64_t checkpoint = 0;
@@ -59,8 +61,9 @@ struct PartsRead {
   std::uint64_t request = 0;
   std::vector<PartBytes> parts;
   std::string error;
+  ErrorDetails details = {};
 };
-WEIR_LAZY_RECORD(PartsRead, request, parts, error);
+WEIR_LAZY_RECORD(PartsRead, request, parts, error, details);
 
 // ---- leader -> store ----
 
@@ -96,8 +99,9 @@ WEIR_LAZY_RECORD(ExportSavepoint, manifest, directory);
 struct SavepointWritten {
   std::string error;             // empty: it is there
   std::uint64_t checkpoint = 0;  // that it was made of
+  ErrorDetails details = {};
 };
-WEIR_LAZY_RECORD(SavepointWritten, error, checkpoint);
+WEIR_LAZY_RECORD(SavepointWritten, error, checkpoint, details);
 
 /// The job has ended; what is stored of it stays.
 struct CloseParts {};

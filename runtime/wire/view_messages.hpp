@@ -4,8 +4,6 @@
 //
 // Posted rows take the same route (dataflow/ingest_target.hpp), with kIngestPrefix and the source's name as the `view`. Without a `filter`, the
 // source answers with `has_page` and its size limit in `next`. Otherwise `filter` is an IngestRequest, and `rows` an IngestReply.
-//
-// Nodes ignore a message whose name they do not know. So a record that gets other fields gets another name.
 #pragma once
 
 #include <cstdint>

@@ -9,6 +9,7 @@
 
 #include <weir/dataflow/row_watch.hpp>
 #include <weir/dataflow/task_figures.hpp>
+#include <weir/record/error_records.hpp>
 #include <weir/wire/message.hpp>
 
 namespace weir::wire {
@@ -79,8 +80,9 @@ struct TaskFailed {
   std::string position;
   std::string message;
   bool permanent = false;
+  ErrorDetails details = {};
 };
-WEIR_LAZY_RECORD(TaskFailed, task, operator_name, position, message, permanent);
+WEIR_LAZY_RECORD(TaskFailed, task, operator_name, position, message, permanent, details);
 
 struct TaskFinished {
   std::uint32_t task = 0;
@@ -115,8 +117,9 @@ struct StoringFailed {
   std::uint64_t checkpoint = 0;
   std::string message;
   std::uint64_t node = 0;  // whose disk it is; 0: not a disk's fault
+  ErrorDetails details = {};
 };
-WEIR_LAZY_RECORD(StoringFailed, checkpoint, message, node);
+WEIR_LAZY_RECORD(StoringFailed, checkpoint, message, node, details);
 
 /// A task has published what a complete checkpoint covers.
 struct TaskPublished {
@@ -130,8 +133,9 @@ struct WorkerFailed {
   std::string message;
   bool permanent = false;
   std::string series = {};  // if the job's code needs another series of Weir than the worker's: that one
+  ErrorDetails details = {};
 };
-WEIR_LAZY_RECORD(WorkerFailed, message, permanent, series);
+WEIR_LAZY_RECORD(WorkerFailed, message, permanent, series, details);
 
 /// How far the attempt is on a worker.
 struct WorkerReport {

@@ -3,9 +3,9 @@
 //
 //   announced := version "+protocol-" oldest "-" newest        0.10.2+protocol-1-1; up to 0.9 the version alone
 //
-// The protocol version covers everything that nodes and workers exchange: messages, frames, log entries, manifests and chunks. A release
-// that changes any of it raises the version, and speaks the previous one as long as a member needs it. Records are read field by field, so
-// a new field requires a new record; tests/protocol_test.py enforces that.
+// The protocol version covers everything that nodes and workers exchange: messages, frames, log entries, manifests and chunks. Since
+// protocol 6, messages evolve by field name, so a field that an older receiver may ignore needs no new version (wire/README.md). Any other
+// change raises the version, and the release speaks the previous one as long as a member needs it.
 #pragma once
 
 #include <cstdint>
@@ -17,7 +17,7 @@
 
 namespace weir {
 
-inline constexpr Protocols kProtocols{.oldest = 1, .newest = 5};
+inline constexpr Protocols kProtocols{.oldest = 1, .newest = 6};
 /// The first protocol version in which nodes copy the parts of complete checkpoints (wire/copy_messages.hpp).
 inline constexpr std::uint32_t kProtocolOfCopies = 2;
 /// The first protocol version with stored entries (stored_entries.hpp). A cluster that has any refuses nodes without it.
