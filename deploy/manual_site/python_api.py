@@ -57,4 +57,5 @@ def described_module(name: str, exported: set[str]) -> Iterator[str]:
 def modules() -> str:
     package = ast.parse((PACKAGE / "__init__.py").read_text(encoding="utf-8"))
     imports = {str(node.module): {alias.name for alias in node.names} for node in package.body if isinstance(node, ast.ImportFrom)}
+    del imports["weir"]  # internal modules
     return joined(block for module, names in imports.items() for block in described_module(module.removeprefix("weir."), names))

@@ -150,7 +150,7 @@ def test_a_partition_that_lags_holds_the_watermark(tmp_path):
 
 
 def test_from_rows_reads_an_endless_generator_more_than_once(monkeypatch):
-    monkeypatch.setattr("weir._iterators._EAGER_SECONDS", 0)
+    monkeypatch.setattr("weir._calling.iterators._EAGER_SECONDS", 0)
     endless = weir.from_rows({"n": n} for n in itertools.count())
     for _ in range(2):
         assert [row["n"] for row in itertools.islice(endless.rows(parallelism=1), 3000)] == list(range(3000))
@@ -205,5 +205,5 @@ def test_from_rows_warns_while_its_generator_is_silent(monkeypatch, capsys):
         wait_until(lambda: "still waiting" in capsys.readouterr().err)
         yield {"x": 1}
 
-    monkeypatch.setattr("weir._iterators._EAGER_SECONDS", 0.01)
+    monkeypatch.setattr("weir._calling.iterators._EAGER_SECONDS", 0.01)
     assert weir.from_rows(silent()).collect() == [{"x": 1}]

@@ -9,7 +9,7 @@ import pyarrow
 import pytest
 
 import weir
-from weir._arrow import array_of
+from weir._data.arrow import array_of
 from weir.column_types import type_of
 
 MONEY = weir.Decimal(4, 2)

@@ -7,7 +7,7 @@ import sys
 
 import pytest
 
-from weir._pickling import StatePickler
+from weir._state_encoding.pickling import StatePickler
 
 
 def dumped(value):

@@ -15,8 +15,8 @@ import numpy
 import pytest
 
 import weir
-from weir import _project
-from weir._function_pickler import dumps
+from weir._shipping import project
+from weir._shipping.function_pickler import dumps
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "sql"))
 from nodes import ClusterTest  # noqa: E402
@@ -118,11 +118,11 @@ class TestSubmittedProject(ClusterTest):
 
 @pytest.fixture
 def shipped(tmp_path, monkeypatch):
-    monkeypatch.setattr(_project, "own_modules", dict)  # those of the tests
+    monkeypatch.setattr(project, "own_modules", dict)  # those of the tests
 
     def names(*named):
-        project = _project.collect(str(tmp_path / "jobs/job.py"), f"'path' = '{tmp_path}/out'", named)
-        return {os.path.relpath(file, tmp_path) for file in project.files}
+        collected = project.collect(str(tmp_path / "jobs/job.py"), f"'path' = '{tmp_path}/out'", named)
+        return {os.path.relpath(file, tmp_path) for file in collected.files}
 
     return names
 

@@ -6,9 +6,9 @@ import polars
 import pytest
 
 import weir
-from weir._columns import read_columns, write_column
-from weir._function_servers import serve_batches
-from weir._udf.host import _message
+from weir._data.columns import read_columns, write_column
+from weir._processes.udf_host import _message
+from weir._servers.function_servers import serve_batches
 from weir._wire import InvalidResult, encode
 from weir.column_types import columns_of
 

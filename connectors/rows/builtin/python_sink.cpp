@@ -1,4 +1,4 @@
-// The other end is runtime/python/weir/_sink_server.py. The requests on the link are:
+// The other end is runtime/python/weir/_servers/sink_server.py. The requests on the link are:
 //
 //   "start", task, parallelism, transaction*   with the restored transactions
 //   size, columns

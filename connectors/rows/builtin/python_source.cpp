@@ -1,4 +1,4 @@
-// Python reads ahead into a bounded buffer per partition (runtime/python/weir/_source_server.py), so no request waits for rows. The
+// Python reads ahead into a bounded buffer per partition (runtime/python/weir/_servers/source_server.py), so no request waits for rows. The
 // requests on the link are events:
 //
 //   "partitions"                                     answer := partition*

@@ -1,4 +1,4 @@
-// Python applies the limit, the timeout and the retries (runtime/python/weir/_async_server.py). The requests on the link are:
+// Python applies the limit, the timeout and the retries (runtime/python/weir/_servers/async_server.py). The requests on the link are:
 //
 //   size, the arguments' columns   starts calls
 //   "results"                      after the signal of that name.

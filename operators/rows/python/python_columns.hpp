@@ -1,4 +1,4 @@
-// Types and vectors as parts of a message, laid out so that NumPy and Arrow use them without a copy. runtime/python/weir/_columns.py is
+// Types and vectors as parts of a message, laid out so that NumPy and Arrow use them without a copy. runtime/python/weir/_data/columns.py is
 // the other end.
 //
 //   fields := count, (name, type) * count

@@ -14,6 +14,7 @@ help() tells more of
     weir.running                     options, checkpoints and clusters
 """
 
+from weir import _aliases
 from weir.aggregates import count, count_distinct, max, mean, min, stddev, sum, values
 from weir.batches import Batch
 from weir.column_types import Decimal, Float32, Instant, Int32, Time, schema
@@ -46,6 +47,8 @@ from weir.state import Context, List, Map, Pickled, Value
 from weir.stream import Source, Stream
 from weir.windowed import WindowedStream
 from weir.windows import count_window, session, sliding, tumbling
+
+_aliases.install()
 
 __all__ = [
     "Adwin",

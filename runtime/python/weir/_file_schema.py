@@ -33,10 +33,10 @@ def _parquet_columns(files: list[str]) -> Columns:
     import pyarrow as pa
     from pyarrow import parquet
 
-    from weir import _arrow
+    from weir._data import arrow
 
     try:
         schema = pa.unify_schemas([parquet.read_schema(file) for file in files], promote_options="permissive")
-    except (OSError, *_arrow.CONVERSION_ERRORS) as error:
+    except (OSError, *arrow.CONVERSION_ERRORS) as error:
         raise PipelineError(str(error)) from None
-    return {field.name: _arrow.column_type(field.name, field.type) for field in schema}
+    return {field.name: arrow.column_type(field.name, field.type) for field in schema}

@@ -1,8 +1,7 @@
-"""Converts between columns and the rows that user functions take and return."""
+"""Converts between columns and the rows that user functions take and return. Stored state refers to `_row` in this module."""
 
 import collections
 import copy
-import dataclasses
 import datetime
 import decimal
 import functools
@@ -12,7 +11,8 @@ import warnings
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
-from weir._columns import Column, write_column
+from weir._data.columns import Column, write_column
+from weir._data.fields import fields_of
 from weir._wire import InvalidResult, Part
 from weir.column_types import Columns
 from weir.functions import Row
@@ -83,15 +83,6 @@ def defensive_copy(result: Any) -> Any:
 def is_one_result(given: Any) -> bool:
     """True if a function's return value is a single result, not an iterable of results."""
     return isinstance(given, str | bytes | Mapping) or not isinstance(given, Iterable) or hasattr(given, "model_dump")
-
-
-def fields_of(value: Any) -> dict[str, Any] | None:
-    """Returns the fields of a dataclass, a named tuple or a pydantic model."""
-    if dataclasses.is_dataclass(value):
-        return {field.name: getattr(value, field.name) for field in dataclasses.fields(value)}
-    if hasattr(value, "_asdict"):
-        return dict(value._asdict())
-    return dict(value) if hasattr(value, "model_dump") else None
 
 
 def _values_of(result: Any, fields: Columns) -> Iterable[Any]:

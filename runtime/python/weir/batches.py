@@ -39,9 +39,9 @@ class Batch(Mapping[str, Any]):
 
     def to_pandas(self) -> Any:
         """Returns the batch as a pandas data frame."""
-        from weir import _arrow
+        from weir._data import arrow
 
-        return _arrow.to_pandas(self.to_arrow())
+        return arrow.to_pandas(self.to_arrow())
 
     def to_polars(self) -> Any:
         """Returns the batch as a polars data frame."""

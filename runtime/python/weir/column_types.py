@@ -15,7 +15,7 @@ import uuid
 from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
-from weir import _quoting
+from weir._sql import quoting
 from weir._wire import Reader
 from weir.errors import PipelineError
 
@@ -86,7 +86,7 @@ _PLAIN = {
 
 
 def row_of(fields: Columns, made_by: Any = None) -> ColumnType:
-    row = ColumnType("ROW<" + ", ".join(f"{_quoting.name(name)} {each.sql}" for name, each in fields.items()) + ">", fields=fields)
+    row = ColumnType("ROW<" + ", ".join(f"{quoting.name(name)} {each.sql}" for name, each in fields.items()) + ">", fields=fields)
     row.made_by = made_by
     return row
 

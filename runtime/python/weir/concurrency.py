@@ -10,7 +10,7 @@ import inspect
 from collections.abc import Callable
 from typing import Any, TypeVar
 
-from weir import _quoting
+from weir._sql import quoting
 from weir.errors import PipelineError
 
 F = TypeVar("F")
@@ -36,9 +36,9 @@ class _Concurrency:
 def concurrent(
     limit: int,
     *,
-    timeout: _quoting.Duration | None = None,
+    timeout: quoting.Duration | None = None,
     retries: int = 0,
-    backoff: _quoting.Duration = "100ms",
+    backoff: quoting.Duration = "100ms",
     retry_on: Errors = Exception,
     on_error: Callable[[Any, Exception], Any] | None = None,
     batch_size: int | None = None,
@@ -56,14 +56,14 @@ def concurrent(
     for name, count, least in ("limit", limit, 1), ("retries", retries, 0), ("batch_size", 1 if batch_size is None else batch_size, 1):
         if type(count) is not int or not least <= count <= _LARGEST_COUNT:
             raise PipelineError(f"weir.concurrent: {name} must be an integer from {least} to {_LARGEST_COUNT}, not {count!r}")
-    timeout_ms = None if timeout is None else _quoting.milliseconds(timeout)
+    timeout_ms = None if timeout is None else quoting.milliseconds(timeout)
     if timeout_ms is not None and timeout_ms < 1:
         raise PipelineError("weir.concurrent: timeout must be at least 1ms, or None")
     if not all(isinstance(each, type) for each in (retry_on if isinstance(retry_on, tuple) else [retry_on])):
         raise PipelineError("weir.concurrent: retry_on must be an exception class or a tuple of them")
     if on_error is not None and not callable(on_error):
         raise PipelineError("weir.concurrent: on_error must be a function, such as lambda row, error: None")
-    settings = _Concurrency(limit, timeout_ms, retries, _quoting.milliseconds(backoff), retry_on, on_error, batch_size)
+    settings = _Concurrency(limit, timeout_ms, retries, quoting.milliseconds(backoff), retry_on, on_error, batch_size)
 
     def declare(function: Any) -> Any:
         if inspect.ismethod(function) or inspect.isbuiltin(function):  # these take no attributes

@@ -8,7 +8,8 @@ import os
 from collections.abc import Mapping, Sequence
 from typing import Any, Literal
 
-from weir import _file_schema, _quoting
+from weir import _file_schema
+from weir._sql import quoting
 from weir.column_types import Columns, ColumnType, Instant, Int32, columns_of, type_of
 from weir.errors import PipelineError
 
@@ -21,7 +22,7 @@ def _as_strings(options: Options) -> dict[str, str]:
 
 
 def options_text(options: Options) -> str:
-    return ", ".join(f"{_quoting.text(key)} = {_quoting.text(value)}" for key, value in _as_strings(options).items())
+    return ", ".join(f"{quoting.text(key)} = {quoting.text(value)}" for key, value in _as_strings(options).items())
 
 
 _KAFKA_METADATA = {
@@ -114,16 +115,16 @@ class Table:
 
     def _insert(self, name: str, query: str) -> str:
         conflict = "" if self._on_conflict == "deduplicate" else f"\nON CONFLICT DO {self._on_conflict.upper()}"
-        return f"INSERT {'OVERWRITE' if self._overwrites else 'INTO'} {_quoting.name(name)} {query}{conflict}"
+        return f"INSERT {'OVERWRITE' if self._overwrites else 'INTO'} {quoting.name(name)} {query}{conflict}"
 
     def _definition(self, name: str, columns: Columns, *more: str) -> str:
         metadata = {
-            column: f" METADATA FROM {_quoting.text(each.key)}" for column, each in self.columns.items() if isinstance(each, Metadata)
+            column: f" METADATA FROM {quoting.text(each.key)}" for column, each in self.columns.items() if isinstance(each, Metadata)
         }
-        lines = [f"{_quoting.name(column)} {type_.sql}{metadata.get(column, '')}" for column, type_ in columns.items()]
+        lines = [f"{quoting.name(column)} {type_.sql}{metadata.get(column, '')}" for column, type_ in columns.items()]
         if self.key:
-            lines.append(f"PRIMARY KEY ({', '.join(map(_quoting.name, self.key))}) NOT ENFORCED")
-        return f"CREATE TABLE {_quoting.name(name)} ({', '.join([*lines, *more])}) WITH ({options_text(self.options)})"
+            lines.append(f"PRIMARY KEY ({', '.join(map(quoting.name, self.key))}) NOT ENFORCED")
+        return f"CREATE TABLE {quoting.name(name)} ({', '.join([*lines, *more])}) WITH ({options_text(self.options)})"
 
 
 class _JsonFiles(Table):

@@ -18,8 +18,8 @@ import queue
 from collections.abc import Callable, Collection
 from typing import Any, Protocol
 
-from weir._lifecycle import accepts, instance_of, require_signatures
-from weir._script import Definition, Function, code_of
+from weir._calling.lifecycle import accepts, instance_of, require_signatures
+from weir._sql.script import Definition, Function, code_of
 from weir.concurrency import _Concurrency, _declared, _is_async
 from weir.connectors import Table
 from weir.errors import PipelineError

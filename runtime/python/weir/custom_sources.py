@@ -25,9 +25,9 @@ import typing
 from collections.abc import AsyncIterable, Callable, Iterable
 from typing import Any, Protocol
 
-from weir import _quoting
-from weir._lifecycle import instance_of, require_signatures
-from weir._script import Definition, Function, Needs, code_of
+from weir._calling.lifecycle import instance_of, require_signatures
+from weir._sql import quoting
+from weir._sql.script import Definition, Function, Needs, code_of
 from weir.column_types import Columns, columns_of, type_of
 from weir.connectors import Table, options_text
 from weir.errors import PipelineError
@@ -96,9 +96,9 @@ def _table_of(name: str, source: Any, columns: dict[str, Any]) -> tuple[Table, N
     if hasattr(source, "commit"):
         options["commits"] = True
     if (interval := getattr(source, "discovery_interval", None)) is not None:
-        if not options["partitioned"] or _quoting.milliseconds(interval) < 1:
+        if not options["partitioned"] or quoting.milliseconds(interval) < 1:
             raise PipelineError(f"the discovery_interval of the source '{name}' must be positive, and needs a method partitions()")
-        options["discovery-interval"] = f"{_quoting.milliseconds(interval)} ms"
+        options["discovery-interval"] = f"{quoting.milliseconds(interval)} ms"
     return Table(_options(code, "custom", bounded=bool(getattr(source, "bounded", False))) | options, **fields), (code,)
 
 

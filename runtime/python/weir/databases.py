@@ -1,7 +1,8 @@
 """Mirrors a whole MySQL, MariaDB or PostgreSQL database into another database, Iceberg or Kafka."""
 
-from weir import _engine, _quoting
-from weir._script import Definition, script_of
+from weir import _engine
+from weir._sql import quoting
+from weir._sql.script import Definition, script_of
 from weir.connectors import Options, options_text
 from weir.running import Output
 
@@ -48,7 +49,7 @@ class Mirror(Output):
         self._needs = ()
         statement = f"CREATE DATABASE {self._path(f'{name}_target', target)} WITH ({options_text(options or {})})"
         statement += f" AS DATABASE {self._path(f'{name}_source', source)}"
-        statement += f" INCLUDING TABLE {_quoting.text(including)} EXCLUDING TABLE {_quoting.text(excluding)}"
+        statement += f" INCLUDING TABLE {quoting.text(including)} EXCLUDING TABLE {quoting.text(excluding)}"
         if source_options:
             statement += f" /*+ OPTIONS({options_text(source_options)}) */"
         self._insert = self._unsorted_insert = statement
@@ -56,6 +57,6 @@ class Mirror(Output):
 
     def _path(self, catalog: str, database: Database | str) -> str:
         if isinstance(database, str):
-            return _quoting.name(database)
-        self._needs += (Definition(catalog, f"CREATE CATALOG {_quoting.name(catalog)} WITH ({options_text(database.options)})"),)
-        return f"{_quoting.name(catalog)}.{_quoting.name(database.name)}"
+            return quoting.name(database)
+        self._needs += (Definition(catalog, f"CREATE CATALOG {quoting.name(catalog)} WITH ({options_text(database.options)})"),)
+        return f"{quoting.name(catalog)}.{quoting.name(database.name)}"

@@ -15,7 +15,7 @@ import uuid
 from collections.abc import Callable, Iterable
 from typing import Any
 
-from weir import _quoting
+from weir._sql import quoting
 from weir.column_types import type_of
 from weir.errors import PipelineError
 
@@ -99,7 +99,7 @@ class Expression:
 
     def field(self, name: str) -> "Expression":
         """Selects a field of a nested row."""
-        return Expression(f"{self.sql}.{_quoting.name(name)}")
+        return Expression(f"{self.sql}.{quoting.name(name)}")
 
     def is_null(self) -> "Expression":
         """Tests whether the value is NULL."""
@@ -138,7 +138,7 @@ def sql_of(value: Any) -> str:
         case decimal.Decimal():
             return f"({value:f})"
         case str():
-            return f"CAST({_quoting.text(value)} AS STRING)"
+            return f"CAST({quoting.text(value)} AS STRING)"
         case bytes():
             return f"x'{value.hex()}'"
         case datetime.datetime() if value.tzinfo:
@@ -148,7 +148,7 @@ def sql_of(value: Any) -> str:
         case datetime.date():
             return f"DATE '{value}'"
         case datetime.timedelta():
-            return _quoting.interval(value)
+            return quoting.interval(value)
         case list() | tuple():
             return f"ARRAY[{', '.join(map(sql_of, value))}]"
     if hasattr(value, "tolist"):  # a NumPy value
@@ -160,7 +160,7 @@ class _Columns:
     """`weir.col.cpu`, or `weir.col["any name"]`, is a column."""
 
     def __getitem__(self, name: str) -> Expression:
-        return Expression(_quoting.name(name))
+        return Expression(quoting.name(name))
 
     def __getattr__(self, name: str) -> Expression:
         if name.startswith("__"):
@@ -184,7 +184,7 @@ def lit(value: Any) -> Expression:
 
 def expr(sql: str) -> Expression:
     """Returns an expression that is written in SQL."""
-    return Expression(f"({_quoting.literally(sql)})")
+    return Expression(f"({quoting.literally(sql)})")
 
 
 def call(function: str, *arguments: Any) -> Expression:

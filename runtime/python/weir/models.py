@@ -12,14 +12,14 @@ from collections.abc import Mapping
 from typing import Any, Literal
 from urllib.parse import urlsplit
 
-from weir import _quoting
-from weir._script import Definition
+from weir._sql import quoting
+from weir._sql.script import Definition
 from weir.column_types import columns_of
 from weir.connectors import Path
 
 
 def _listed(columns: Mapping[str, Any]) -> list[str]:
-    return [f"{_quoting.name(name)} {type_.sql}" for name, type_ in columns_of(columns).items()]
+    return [f"{quoting.name(name)} {type_.sql}" for name, type_ in columns_of(columns).items()]
 
 
 class Model:
@@ -48,13 +48,13 @@ class Model:
         shadow_tolerance: float | None = None,
     ) -> None:
         given = {"path": os.path.abspath(path), "version": version, "nulls": nulls, "shadow.tolerance": shadow_tolerance}
-        options = ", ".join(f"'{key}' = {_quoting.text(str(value))}" for key, value in given.items() if value is not None)
-        added = _listed(outputs) + ([f"{_quoting.name(version_column)} STRING METADATA FROM 'version'"] if version_column else [])
+        options = ", ".join(f"'{key}' = {quoting.text(str(value))}" for key, value in given.items() if value is not None)
+        added = _listed(outputs) + ([f"{quoting.name(version_column)} STRING METADATA FROM 'version'"] if version_column else [])
         taken = f" INPUT ({', '.join(_listed(inputs))})" if inputs else ""
         self.name = name
         self._inputs = list(inputs or ())
         self._adds = [*outputs, *([version_column] if version_column else [])]
-        self._definition = Definition(name, f"CREATE MODEL {_quoting.name(name)}{taken} OUTPUT ({', '.join(added)}) WITH ({options})")
+        self._definition = Definition(name, f"CREATE MODEL {quoting.name(name)}{taken} OUTPUT ({', '.join(added)}) WITH ({options})")
 
 
 class RemoteModel(Model):
@@ -66,10 +66,10 @@ class RemoteModel(Model):
 
     def __init__(self, name: str, endpoint: str, model: str, *, output: str, options: Mapping[str, str | float] | None = None) -> None:
         given = {"provider": "openai", "endpoint": endpoint, "model": model, **(options or {})}
-        listed = ", ".join(f"{_quoting.text(key)} = {_quoting.text(str(value))}" for key, value in given.items())
+        listed = ", ".join(f"{quoting.text(key)} = {quoting.text(str(value))}" for key, value in given.items())
         type_ = "ARRAY<FLOAT>" if urlsplit(endpoint).path.rstrip("/").endswith("/embeddings") else "STRING"
-        columns = f"INPUT (`text` STRING) OUTPUT ({_quoting.name(output)} {type_})"
+        columns = f"INPUT (`text` STRING) OUTPUT ({quoting.name(output)} {type_})"
         self.name = name
         self._inputs = []
         self._adds = [output]
-        self._definition = Definition(name, f"CREATE MODEL {_quoting.name(name)} {columns} WITH ({listed})")
+        self._definition = Definition(name, f"CREATE MODEL {quoting.name(name)} {columns} WITH ({listed})")

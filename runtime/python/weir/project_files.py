@@ -5,7 +5,7 @@ import pathlib
 import sys
 
 _job_folder: str | None = None  # set in a process that packs or runs the functions
-_copy_prefix = ""  # set on a node; see _project_copy.py
+_copy_prefix = ""  # set on a node; see _shipping/project_copy.py
 
 
 def project_file(path: str | os.PathLike[str]) -> pathlib.Path:

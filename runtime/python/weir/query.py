@@ -5,9 +5,11 @@ import warnings
 from collections.abc import Generator, Mapping
 from typing import Any
 
-from weir import _engine, _quoting, _results, _tokens, custom_sources, running
-from weir._quoting import names
-from weir._script import HIDDEN, TIME, Definition, Needs, code_of, merged, script_of
+from weir import _engine, custom_sources, running
+from weir._jobs.results import Results
+from weir._sql import quoting, tokens
+from weir._sql.quoting import names
+from weir._sql.script import HIDDEN, TIME, Definition, Needs, code_of, merged, script_of
 from weir.connectors import Table
 from weir.errors import PipelineError
 from weir.expressions import Expression
@@ -20,8 +22,8 @@ class Query:
 
     def __init__(self, query: str, needs: Needs, name: str | None = None) -> None:
         if name is not None:
-            needs = merged(needs, [Definition(name, f"CREATE VIEW {_quoting.name(name)} AS {query}")])
-            query = f"SELECT * FROM {_quoting.name(name)}"
+            needs = merged(needs, [Definition(name, f"CREATE VIEW {quoting.name(name)} AS {query}")])
+            query = f"SELECT * FROM {quoting.name(name)}"
         planned = _engine.plan(script_of(needs, f"CREATE VIEW `weir$step` AS {query}", "DESCRIBE `weir$step`"))
         self._query, self._needs, self._time = query, needs, planned.time
         self._time_kind = planned.columns[planned.time].kind if planned.time else ""
@@ -38,9 +40,9 @@ class Query:
         """Runs the job to its end and returns a pyarrow.Table with the final rows. See weir.run() for options."""
         import pyarrow
 
-        from weir import _arrow
+        from weir._data import arrow
 
-        schema = pyarrow.schema({name: _arrow.arrow_type(each) for name, each in self.columns.items()})
+        schema = pyarrow.schema({name: arrow.arrow_type(each) for name, each in self.columns.items()})
         if self._limit is not None and not self._sorted and not options.get("state_dir") and not self._is_updating():
             return pyarrow.Table.from_batches(self._first_batches(self._limit, options), schema)  # the input may be unbounded
         return pyarrow.Table.from_batches(list(self._results(options, at_end=True)), schema)
@@ -54,9 +56,9 @@ class Query:
 
         An integer column that contains NULL becomes floats, or objects if floats cannot represent its values exactly.
         """
-        from weir import _arrow
+        from weir._data import arrow
 
-        return _arrow.to_pandas(self.to_arrow(**options))
+        return arrow.to_pandas(self.to_arrow(**options))
 
     def to_polars(self, **options: Any) -> Any:
         """Works like to_arrow(), but returns a polars data frame."""
@@ -104,7 +106,7 @@ class Query:
         return Query(f"SELECT * FROM TO_CHANGELOG(TABLE ({self._visible()}), op => DESCRIPTOR(`{op}`))", self._needs)
 
     def _results(self, options: dict[str, Any], *, at_end: bool = False, as_rows: bool = False) -> Generator[Any, None, None]:
-        results = _results.Results(at_end=at_end)
+        results = Results(at_end=at_end)
         code = code_of(results)
         table = Table({"connector": "python", "code": code.name} | ({"changes": "final"} if at_end else {}))
         needs = (*self._needs, code, _SORTED_TOP_N) if self._sorted else (*self._needs, code)
@@ -139,7 +141,7 @@ class Query:
         return f"SELECT {names(self.columns)} FROM ({self._query})"
 
     def _with_time_column(self) -> str:
-        time = f", {_quoting.name(self._time)} AS `{TIME}`" if self._time else ""
+        time = f", {quoting.name(self._time)} AS `{TIME}`" if self._time else ""
         return f"SELECT {names(self.columns)}{time} FROM ({self._query})"
 
     def _is_updating(self) -> bool:
@@ -154,13 +156,13 @@ class Query:
     def _aggregates(self, aggregates: Mapping[str, Expression]) -> list[str]:
         if not all(isinstance(each, Expression) for each in aggregates.values()):
             raise PipelineError("aggregate takes columns such as total=weir.sum('amount')")
-        return [f"{self._sql_of(each)} AS {_quoting.name(name)}" for name, each in aggregates.items()]
+        return [f"{self._sql_of(each)} AS {quoting.name(name)}" for name, each in aggregates.items()]
 
     def _sql_of(self, expression: Expression) -> str:
         """Replaces + by || between strings. Only the planner knows the types of the operands."""
         sql = expression.sql
-        for start, end in _tokens.groups(sql) if " + " in sql and self._adds_strings(sql) else ():
-            signs = [start + 1 + token.start() for token in _tokens.outer_tokens(sql[start + 1 : end - 1]) if token[0] == "+"]
+        for start, end in tokens.groups(sql) if " + " in sql and self._adds_strings(sql) else ():
+            signs = [start + 1 + token.start() for token in tokens.outer_tokens(sql[start + 1 : end - 1]) if token[0] == "+"]
             if len(signs) == 1 and sql[signs[0] + 1] == " " and self._adds_strings(sql[start:end]):
                 sql = f"{sql[: signs[0]]}||{sql[signs[0] + 2 :]}"  # of the same length
         return sql

@@ -8,9 +8,10 @@ import sys
 from collections.abc import Callable, Sequence
 from typing import Any
 
-from weir import _engine, _quoting
-from weir._embedded import EmbeddedRun, Job
-from weir._script import Definition, Function, Needs, merged, script_of, setting
+from weir import _engine
+from weir._jobs.embedded import EmbeddedRun, Job
+from weir._sql import quoting
+from weir._sql.script import Definition, Function, Needs, merged, script_of, setting
 from weir._wire import encode
 from weir.column_types import Columns
 from weir.connectors import Options, Path, Table
@@ -18,7 +19,7 @@ from weir.errors import PipelineError
 
 _TRUTH = dict.fromkeys(("true", "yes", "on", "1"), True) | dict.fromkeys(("false", "no", "off", "0", ""), False)
 _asked: dict[str, tuple[str, str, int]] = {}  # the options' help and values, and whether they are required
-_packing = ""  # the absolute path of the job's file while the job is packed for a cluster; see _pack.py
+_packing = ""  # the absolute path of the job's file while the job is packed for a cluster; see _processes/pack.py
 
 
 class _Packed(BaseException):
@@ -70,13 +71,13 @@ def _python_part(code: bytes) -> bytes:
 
 
 def _option_text(value: object) -> str:
-    return f"{_quoting.milliseconds(value)}ms" if isinstance(value, datetime.timedelta) else str(value)
+    return f"{quoting.milliseconds(value)}ms" if isinstance(value, datetime.timedelta) else str(value)
 
 
 def _settings(time_zone: str | None, whole_transactions: bool | None, others: Options | None) -> Needs:
     named = {"table.local-time-zone": time_zone, "weir.whole-transactions": whole_transactions}
     given = {**(others or {}), **{key: value for key, value in named.items() if value is not None}}
-    settings = tuple(setting(_quoting.text(key), _quoting.text(_option_text(value))) for key, value in given.items())
+    settings = tuple(setting(quoting.text(key), quoting.text(_option_text(value))) for key, value in given.items())
     if others:
         _engine.plan(script_of(settings))
     return settings
@@ -96,9 +97,9 @@ def _job_of(outputs: Sequence[Output], settings: Needs, *, unsorted: bool = Fals
 def _pickled(codes: dict[str, Any]) -> bytes:
     if not codes:
         return b""
-    from weir import _bundle
+    from weir._shipping import bundle
 
-    return _bundle.pack(codes, None)
+    return bundle.pack(codes, None)
 
 
 def _job_here(outputs: Sequence[Output], name: str, settings: Needs, wrap: Callable[[bytes], bytes]) -> Job:
@@ -151,11 +152,11 @@ def main(
     """
     statements = _settings(time_zone, whole_transactions, settings)
     if _packing:
-        from weir import _bundle, _project
+        from weir._shipping import bundle, project
 
         script, codes = _job_of(outputs, statements)
         named = [files] if isinstance(files, str | os.PathLike) else files
-        raise _Packed(script, _python_part(_bundle.pack(codes, _project.collect(_packing, script, named)) if codes else b""))
+        raise _Packed(script, _python_part(bundle.pack(codes, project.collect(_packing, script, named)) if codes else b""))
     if "ipykernel" in sys.modules:
         in_cell = "ipykernel" in sys.argv[0] or not os.path.isfile(sys.argv[0]) or sys.argv[1:2] == ["-f"]
         name, *words = ["job"] if in_cell else sys.argv

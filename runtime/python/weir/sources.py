@@ -5,8 +5,10 @@ import warnings
 from collections.abc import Mapping
 from typing import Any
 
-from weir import _iterators, _sql_text, custom_sources
-from weir._script import code_of
+from weir import _sql_text, custom_sources, running
+from weir._calling import iterators
+from weir._data.fields import fields_of
+from weir._sql.script import code_of
 from weir._udf.definitions import is_function, needs_of
 from weir._wire import InvalidResult
 from weir.connectors import Table
@@ -38,11 +40,12 @@ def from_rows(rows: Any, name: str | None = None, /, **columns: Any) -> Source:
     """
     import pyarrow as pa
 
-    from weir import _arrow, _rows
+    from weir import _rows
+    from weir._data import arrow
     from weir.column_types import columns_of
 
     types = columns_of(columns)
-    rows, lazy = _iterators.read_ahead(rows)
+    rows, lazy = iterators.read_ahead(rows, for_cluster=bool(running._packing))
     try:
         if hasattr(rows, "columns") and hasattr(rows, "index"):
             is_named = any(each is not None for each in rows.index.names)
@@ -54,11 +57,11 @@ def from_rows(rows: Any, name: str | None = None, /, **columns: Any) -> Source:
         elif types:
             data = dict(zip(types, _rows.columns_from([_declared_part(row, types) for row in rows], types), strict=True))
         else:
-            named = [row if isinstance(row, dict) else _rows.fields_of(row) or vars(row) for row in rows]
-            data = _arrow.inferred_table(named)
-        types = types or {field.name: _arrow.column_type(field.name, field.type) for field in data.schema}
-        data = pa.table({column: _arrow.array_of(data[column], type_) for column, type_ in types.items()})
-    except (*_arrow.CONVERSION_ERRORS, InvalidResult, KeyError) as error:
+            named = [row if isinstance(row, dict) else fields_of(row) or vars(row) for row in rows]
+            data = arrow.inferred_table(named)
+        types = types or {field.name: arrow.column_type(field.name, field.type) for field in data.schema}
+        data = pa.table({column: arrow.array_of(data[column], type_) for column, type_ in types.items()})
+    except (*arrow.CONVERSION_ERRORS, InvalidResult, KeyError) as error:
         advice = "" if columns else "; declare their columns, as in from_rows(rows, host=str)"
         raise PipelineError(f"cannot convert the rows to a table{advice}: {error}") from None
     if not types:
@@ -70,8 +73,6 @@ def from_rows(rows: Any, name: str | None = None, /, **columns: Any) -> Source:
 
 def _declared_part(row: Any, columns: Mapping[str, Any]) -> Any:
     """Drops the fields of a row that are not columns."""
-    from weir._rows import fields_of
-
     fields = row if isinstance(row, dict) else fields_of(row)
     if not fields or fields.keys() <= columns.keys() or fields.keys().isdisjoint(columns):
         return row

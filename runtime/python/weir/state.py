@@ -26,15 +26,15 @@ import pickle
 from collections.abc import Callable
 from typing import TYPE_CHECKING, Any, Generic, TypeVar, overload
 
-from weir import _quoting
-from weir._originals import are_preserved, pickled
+from weir._sql import quoting
+from weir._state_encoding.originals import are_preserved, pickled
 from weir.column_types import ColumnType, array_of, map_of, row_of, type_of
 from weir.errors import PipelineError
 
 T = TypeVar("T")
 K = TypeVar("K")
 V = TypeVar("V")
-Ttl = _quoting.Duration | None
+Ttl = quoting.Duration | None
 
 
 def _in_microseconds(type_: ColumnType) -> ColumnType:
@@ -90,7 +90,7 @@ class Value(Generic[T]):
     def __init__(self, type_: Any, default: Any = None, *, ttl: Ttl = None) -> None:
         self.type, self.default = _in_microseconds(type_of(type_)), default
         if ttl is not None:
-            self._ttl_ms = _quoting.milliseconds(ttl)
+            self._ttl_ms = quoting.milliseconds(ttl)
             if self._ttl_ms <= 0:
                 raise PipelineError(f"a TTL must be at least one millisecond, not {ttl}")
 
@@ -177,7 +177,7 @@ class Pickled(Value[T]):
         return [pickle.loads(value) if value else self._factory and self._factory() for value in stored]
 
     def _store(self, values: list[Any]) -> tuple[bytes, list[Any]]:
-        from weir._pickling import StatePickler
+        from weir._state_encoding.pickling import StatePickler
 
         self._pickler = self._pickler or StatePickler()
         dumps = self._pickler.begin_write_back()
@@ -234,9 +234,9 @@ class Context:
         self._require_event_time()
         self._change(time, _SETS)
 
-    def timer_after(self, duration: _quoting.Duration) -> None:
+    def timer_after(self, duration: quoting.Duration) -> None:
         """Sets an event-time timer for this duration after the current event time."""
-        self.timer_at(self.time + _quoting.milliseconds(duration) * _MILLISECOND)
+        self.timer_at(self.time + quoting.milliseconds(duration) * _MILLISECOND)
 
     def cancel_timer(self, time: datetime.datetime) -> None:
         """Cancels the event-time timer for this time."""

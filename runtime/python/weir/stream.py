@@ -6,28 +6,29 @@ A step may have a name as its first argument. State is stored under the nearest 
 import dataclasses
 import inspect
 from collections.abc import Callable, Mapping, Sequence
-from typing import TYPE_CHECKING, Any, Literal
+from typing import Any, Literal
 
-from weir import _event_time, _inference, _quoting, concurrency, custom_sinks, running
-from weir._event_time import LostTime
-from weir._lifecycle import instance_of
-from weir._projection import Projection
-from weir._quoting import Duration, names
-from weir._script import HIDDEN, TIME, Definition, Function, Needs, code_of, merged
+from weir import concurrency, custom_sinks, running
+from weir._calling import inference
+from weir._calling.lifecycle import instance_of
+from weir._sql import quoting
+from weir._sql.projection import Projection
+from weir._sql.quoting import Duration, names
+from weir._sql.script import HIDDEN, TIME, Definition, Function, Needs, code_of, merged
+from weir._steps import event_time
+from weir._steps.event_time import LostTime
+from weir._steps.joins import Join, lookup
+from weir._steps.step import Order, Step, name_and_function, state_arguments
 from weir.column_types import row_of
 from weir.connectors import Table
 from weir.errors import PipelineError
 from weir.expressions import Expression, Value, col, column, sql_of
+from weir.keyed import KeyedStream
 from weir.learning import Learner
 from weir.models import Model
 from weir.query import Query
+from weir.windowed import WindowedStream
 from weir.windows import CountWindow, Window
-
-if TYPE_CHECKING:
-    from weir.keyed import KeyedStream
-    from weir.windowed import WindowedStream
-
-Order = bool | Sequence[str]  # whether rows are sorted by event time, or the columns that break ties
 
 
 def _column_names(given: Sequence[Any], step: str) -> list[str]:
@@ -35,26 +36,6 @@ def _column_names(given: Sequence[Any], step: str) -> list[str]:
     if not all(isinstance(name, str) for name in listed):
         raise PipelineError(f"{step} takes column names; compute other values first, as in with_columns(key=weir.col.id % 10)")
     return listed
-
-
-def name_and_function(given: tuple[Any, ...]) -> tuple[str | None, Any]:
-    if len(given) not in (1, 2) or isinstance(given[-1], str) or (len(given) == 2 and not isinstance(given[0], str)):
-        raise PipelineError("this step takes a function, or a name and a function")
-    return (given[0] if len(given) == 2 else None), given[-1]
-
-
-@dataclasses.dataclass(frozen=True)
-class Step:
-    """A call of a function of the user's."""
-
-    kind: str
-    name: str | None
-    function: Any
-    adds: dict[str, Any]
-    reads: Sequence[str] | None
-    more: str = ""  # further arguments of PYTHON
-    form: str | None = None  # overrides the form that the function declares
-    deterministic: bool = False
 
 
 class Stream(Query):
@@ -140,7 +121,7 @@ class Stream(Query):
         flat = [one for each in features for one in ([each] if isinstance(each, Value) else each)]
         listed = ", ".join(column(each).sql for each in flat or model._inputs)
         more = f", VERSIONS => TABLE ({versions._visible()})" if versions else ""
-        call = f"ML_PREDICT(TABLE ({self._query}), MODEL {_quoting.name(model.name)}, DESCRIPTOR({listed}){more})"
+        call = f"ML_PREDICT(TABLE ({self._query}), MODEL {quoting.name(model.name)}, DESCRIPTOR({listed}){more})"
         result = Stream(f"SELECT * FROM {call}", merged(self._needs, [model._definition], versions._needs if versions else ()))
         return self._passes_time_to(result, lambda timed: timed.predict(model, *features, versions=versions))
 
@@ -189,8 +170,6 @@ class Stream(Query):
         Without `within`, both inputs stay in state, and an outer join is updating. `within="5s"` matches only rows whose event times differ
         by at most that, and frees older rows. `within=("-1s", "2min")` bounds the time of the other row minus the time of this row.
         """
-        from weir._joins import Join
-
         join = Join(self, other, _column_names(on, "join"), "full" if how == "outer" else how, suffix)
         return join.regular() if within is None else join.interval(within)
 
@@ -198,14 +177,10 @@ class Stream(Query):
         self, other: "Stream", *on: str | Sequence[str], how: Literal["inner", "left"] = "left", suffix: str = "_right"
     ) -> "Stream":
         """Joins each row with the latest row of `other` that is equal in the columns `on`, and is not later in event time."""
-        from weir._joins import Join
-
         return Join(self, other, _column_names(on, "join_asof"), how, suffix).as_of()
 
     def lookup(self, name: str, table: Table, *on: str, how: Literal["inner", "left"] = "inner") -> "Stream":
         """Adds the columns of the table's current rows that are equal in the columns `on`, as SQL's lookup join does."""
-        from weir._joins import lookup
-
         return self._passes_time_to(lookup(self, name, table, on, how), lambda timed: lookup(timed, name, table, on, how))
 
     def event_time(
@@ -220,23 +195,19 @@ class Stream(Query):
 
             clicks.event_time("at", "5s", value=weir.call("TO_TIMESTAMP_LTZ", weir.col.epoch_ms, 3))
         """
-        time = (col[column] if value is None else value).cast(_event_time.type_in_milliseconds(self, column, value))
-        arguments = f"DESCRIPTOR({_quoting.name(column)}), {_event_time.delay_ms(out_of_orderness)}"
-        arguments += "" if idle is None else f", {_quoting.milliseconds(idle)}"
+        time = (col[column] if value is None else value).cast(event_time.type_in_milliseconds(self, column, value))
+        arguments = f"DESCRIPTOR({quoting.name(column)}), {event_time.delay_ms(out_of_orderness)}"
+        arguments += "" if idle is None else f", {quoting.milliseconds(idle)}"
         return Stream(f"SELECT * FROM WITH_WATERMARK(TABLE ({self.with_columns(**{column: time})._visible()}), {arguments})", self._needs)
 
-    def key_by(self, *keys: str | Sequence[str]) -> "KeyedStream":
+    def key_by(self, *keys: str | Sequence[str]) -> KeyedStream:
         """Partitions the stream by these columns, for aggregates, windows and state per key."""
-        from weir.keyed import KeyedStream
-
         listed = _column_names(keys, "key_by")
         self._require(listed)
         return KeyedStream(self, listed)
 
-    def window(self, window: Window | CountWindow) -> "WindowedStream":
+    def window(self, window: Window | CountWindow) -> WindowedStream:
         """Groups all rows into windows, without a key."""
-        from weir.windowed import WindowedStream
-
         return WindowedStream(self, (), window)
 
     def sink(self, name: str, table: Table | custom_sinks.CustomSink) -> running.Output:
@@ -246,6 +217,15 @@ class Stream(Query):
         custom, code = custom_sinks._table_of(name, table)
         return (self._changes() if self._is_updating() else self)._output(name, custom, (*self._needs, code))
 
+    def _derived(self, query: str, name: str | None = None, needs: Needs = ()) -> "Stream":
+        """The stream of a query that reads this one. `needs` has its further definitions."""
+        return Stream(query, merged(self._needs, needs), name)
+
+    def _process(self, step: Step, keys: Sequence[str], *, in_order: Order) -> "Stream":
+        stream, order = self._ordered(in_order)
+        partitions = f" PARTITION BY ({names(keys)})" if keys else ""
+        return stream._call(dataclasses.replace(step, more=state_arguments(step.function) + step.more), partitions + order)
+
     def _learn(self, name: str, learner: Learner, partitions: str) -> "Stream":
         if not isinstance(learner, Learner):
             raise PipelineError("learn takes a name and a learner, as in learn('clusters', weir.KMeans(features=['a', 'b']))")
@@ -254,7 +234,7 @@ class Stream(Query):
 
     def _convert(self, function: str, key: Sequence[str], op: str, op_mapping: Mapping[str, str] | None) -> "Stream":
         pairs = ", ".join(sql_of(part) for pair in (op_mapping or {}).items() for part in pair)
-        arguments = f"op => DESCRIPTOR({_quoting.name(op)})" + (f", op_mapping => MAP[{pairs}]" if pairs else "")
+        arguments = f"op => DESCRIPTOR({quoting.name(op)})" + (f", op_mapping => MAP[{pairs}]" if pairs else "")
         partitions = f" PARTITION BY ({names(key)})" if key else ""
         return Stream(f"SELECT * FROM {function}(TABLE ({self._visible()}){partitions}, {arguments})", self._needs)
 
@@ -270,7 +250,7 @@ class Stream(Query):
         """Returns the input and the ORDER BY clause of a table function."""
         if in_order is False:
             return self, ""
-        timed = _event_time.timed(self, "in_order")
+        timed = event_time.timed(self, "in_order")
         ties = [] if in_order is True else [in_order] if isinstance(in_order, str) else in_order
         return timed, f" ORDER BY ({names([timed._time, *ties])})"
 
@@ -289,8 +269,8 @@ class Stream(Query):
             raise PipelineError("a stream needs at least one column")
         self._warn_of_lost_order()
         listed = {name: self._sql_of(value) for name, value in values.items()}
-        if self._time and _quoting.name(self._time) not in listed.values():
-            listed[TIME] = _quoting.name(self._time)
+        if self._time and quoting.name(self._time) not in listed.values():
+            listed[TIME] = quoting.name(self._time)
         projection = Projection(listed, self._query)
         result = Stream(projection.query() + where, self._needs)
         if not where:
@@ -305,7 +285,7 @@ class Stream(Query):
 
         if not function.isidentifier():
             raise PipelineError(f"{function!r} is not a valid function name")
-        listed = "".join(f", {_quoting.name(key)} => {argument(value)}" for key, value in arguments.items())
+        listed = "".join(f", {quoting.name(key)} => {argument(value)}" for key, value in arguments.items())
         return Stream(f"SELECT * FROM {function}(TABLE ({self._query}){partitions}{listed})", self._needs, name)
 
     def _call(self, step: Step, partitions: str = "") -> "Stream":
@@ -313,7 +293,7 @@ class Stream(Query):
             step = dataclasses.replace(step, function=instance_of(step.function))
         form = step.form or getattr(step.function, "weir_form", "row")
         settings, concurrently = concurrency._of_step(step.function, step.kind, form)
-        adds = _inference.declared_columns(step.function, step.adds, many=step.kind == "flat map")
+        adds = inference.declared_columns(step.function, step.adds, many=step.kind == "flat map")
         reads = list(dict.fromkeys(self.columns if step.reads is None else step.reads))
         code = code_of(Function(step.function, reads, form, concurrency=settings))
         name = step.name or getattr(step.function, "__name__", type(step.function).__name__).strip("<>")
@@ -322,7 +302,7 @@ class Stream(Query):
         if not partitions:
             self._warn_of_lost_order()
         call = (
-            f"PYTHON(TABLE ({self._query}){partitions}, name => {_quoting.text(name)}, code => '{code.name}', kind => '{step.kind}', "
+            f"PYTHON(TABLE ({self._query}){partitions}, name => {quoting.text(name)}, code => '{code.name}', kind => '{step.kind}', "
             f"reads => DESCRIPTOR({names(reads)}), "
             f"adds => CAST(NULL AS {row_of(adds).sql}){step.more}{concurrently}{', deterministic => TRUE' if step.deterministic else ''})"
         )
@@ -342,19 +322,19 @@ class Source(Stream):
     def __init__(self, name: str, table: Table, codes: Needs) -> None:
         self._name, self._table, self._codes = name, table, codes
         self._plain = table._definition(name, table.columns)
-        super().__init__(f"SELECT {names(table.columns)} FROM {_quoting.name(name)}", (*codes, Definition(name, self._plain)))
+        super().__init__(f"SELECT {names(table.columns)} FROM {quoting.name(name)}", (*codes, Definition(name, self._plain)))
 
     def event_time(
         self, column: str, out_of_orderness: Duration = "0s", *, value: Expression | None = None, idle: Duration | None = None
     ) -> Stream:
         """Works like Stream.event_time. The watermark becomes part of the source's table."""
-        name, in_ms = _quoting.name(column), _event_time.type_in_milliseconds(self, column, value)
-        table = self._table.with_options({} if idle is None else {"scan.watermark.idle-timeout": f"{_quoting.milliseconds(idle)} ms"})
+        name, in_ms = quoting.name(column), event_time.type_in_milliseconds(self, column, value)
+        table = self._table.with_options({} if idle is None else {"scan.watermark.idle-timeout": f"{quoting.milliseconds(idle)} ms"})
         columns = self._table.columns | ({column: in_ms} if value is None else {})
         computed = [] if value is None else [f"{name} AS {value.cast(in_ms).sql}"]
-        delay = _quoting.interval(f"{_event_time.delay_ms(out_of_orderness)}ms")
+        delay = quoting.interval(f"{event_time.delay_ms(out_of_orderness)}ms")
         timed = table._definition(self._name, columns, *computed, f"WATERMARK FOR {name} AS {name} - {delay}")
         listed = names([*self.columns, *([column] if computed else [])])
         return Stream(
-            f"SELECT {listed} FROM {_quoting.name(self._name)}", (*self._codes, Definition(self._name, timed, replaces=self._plain))
+            f"SELECT {listed} FROM {quoting.name(self._name)}", (*self._codes, Definition(self._name, timed, replaces=self._plain))
         )

@@ -4,18 +4,22 @@ import contextlib
 import inspect
 import re
 from collections.abc import Callable, Sequence
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
-from weir import _inference, _quoting, _tokens, aggregates
-from weir._event_time import LostTime, timed
-from weir._quoting import names
-from weir._script import TIME
-from weir._window_functions import CountWindowRows, Fold, TimeWindowRows
+from weir import aggregates
+from weir._calling import inference
+from weir._calling.window_functions import CountWindowRows, Fold, TimeWindowRows
+from weir._sql import quoting, tokens
+from weir._sql.quoting import names
+from weir._sql.script import TIME
+from weir._steps.event_time import LostTime, timed
+from weir._steps.step import Step, name_and_function
 from weir.errors import PipelineError
 from weir.expressions import Expression
-from weir.keyed import KeyedStream
-from weir.stream import Step, Stream, name_and_function
 from weir.windows import CountWindow, Window
+
+if TYPE_CHECKING:
+    from weir.stream import Stream
 
 _BOUNDS = ("window_start", "window_end")
 _ROWS, _NOW, _NUMBER, _ARRIVAL = "weir$rows", "weir$now", "weir$number", "weir$arrival"
@@ -28,7 +32,7 @@ class WindowedStream:
     `window_end`, and the computed columns.
     """
 
-    def __init__(self, stream: Stream, keys: Sequence[str], window: Window | CountWindow) -> None:
+    def __init__(self, stream: "Stream", keys: Sequence[str], window: Window | CountWindow) -> None:
         if not isinstance(window, Window | CountWindow):
             raise PipelineError("window takes weir.tumbling(...), weir.sliding(...), weir.session(...) or weir.count_window(...)")
         if isinstance(window, CountWindow):
@@ -40,9 +44,9 @@ class WindowedStream:
                 stream = stream.drop(*taken)
         self._stream, self._keys, self._window = stream, keys, window
         self._input = f"SELECT *, PROCTIME() AS `{_NOW}` FROM ({stream._visible()})" if self._by_clock else stream._query
-        self._time = _quoting.name(_NOW if self._by_clock else stream._time)
+        self._time = quoting.name(_NOW if self._by_clock else stream._time)
 
-    def aggregate(self, name: str | None = None, /, **aggregates: Expression) -> Stream:
+    def aggregate(self, name: str | None = None, /, **aggregates: Expression) -> "Stream":
         """Computes aggregates in the engine, which stores only their accumulators."""
         window, listed = self._window, self._stream._aggregates(aggregates)
         if isinstance(window, CountWindow):
@@ -51,12 +55,12 @@ class WindowedStream:
         windows = f"{window.function}(TABLE ({self._input}){partitions}, DESCRIPTOR({self._time}), {window.lengths})"
         keys = names([*self._keys, *_BOUNDS])
         if self._by_clock:
-            result = Stream(f"SELECT {', '.join([keys, *listed])} FROM {windows} GROUP BY {keys}", self._stream._needs, name)
+            result = self._stream._derived(f"SELECT {', '.join([keys, *listed])} FROM {windows} GROUP BY {keys}", name)
             return self._stream._loses_time_in("a processing-time window", result)
         query = f"SELECT {', '.join([keys, *listed])}, window_time AS `{TIME}` FROM {windows} GROUP BY {keys}, window_time"
-        return Stream(query, self._stream._needs, name)
+        return self._stream._derived(query, name)
 
-    def map(self, *function: Any, reads: Sequence[str] | None = None, ties: Sequence[str] = (), **adds: Any) -> Stream:
+    def map(self, *function: Any, reads: Sequence[str] | None = None, ties: Sequence[str] = (), **adds: Any) -> "Stream":
         """Calls a function with the list of a window's rows, in time order. Its result is declared and returned as for Stream.map.
 
             sessions.map(lambda rows: " > ".join(row.page for row in rows), path=str)
@@ -66,7 +70,7 @@ class WindowedStream:
         name, called = name_and_function(function)
         if not callable(called) or inspect.iscoroutinefunction(called) or inspect.isgeneratorfunction(called):
             raise PipelineError("a window takes a function that returns one result; it cannot be a generator or async")
-        adds = _inference.declared_columns(called, adds)
+        adds = inference.declared_columns(called, adds)
         reads, ties = list(dict.fromkeys(reads or self._stream.columns)), [ties] if isinstance(ties, str) else list(ties)
         if isinstance(self._window, CountWindow):
             return self._map_by_count(Step("process", name, CountWindowRows(called, self._window), adds, reads), ties)
@@ -82,7 +86,7 @@ class WindowedStream:
         reads: Sequence[str] | None = None,
         ties: Sequence[str] = (),
         **adds: Any,
-    ) -> Stream:
+    ) -> "Stream":
         """Folds the rows of a window in time order, when it closes. It takes an optional name, an initial value and a function:
 
             windows.fold(0.0, lambda level, row: 0.9 * level + 0.1 * row.cpu, level=float)
@@ -93,19 +97,19 @@ class WindowedStream:
         if len(arguments) not in (2, 3) or not callable(arguments[-1]) or inspect.iscoroutinefunction(arguments[-1]):
             raise PipelineError("fold takes an initial value and a function, as in fold(0, lambda total, row: total + row.n, total=int)")
         *name, initial, step = arguments
-        adds = _inference.declared_columns(finish or step, adds)
+        adds = inference.declared_columns(finish or step, adds)
         return self.map(*name, Fold(initial, step, finish), reads=reads, ties=ties, **adds)
 
-    def _map_by_count(self, step: Step, ties: list[str]) -> Stream:
-        results = KeyedStream(self._stream, self._keys)._process(step, in_order=False if self._by_clock else ties)
+    def _map_by_count(self, step: Step, ties: list[str]) -> "Stream":
+        results = self._stream._process(step, self._keys, in_order=False if self._by_clock else ties)
         results = results.select(*self._keys, *step.adds)
         if step.function.window.timeout_ms is None or self._by_clock:
             return results
-        untimed = Stream(results._visible(), results._needs)
+        untimed = results._derived(results._visible())
         untimed._lost_time = LostTime("a count window with a timeout")
         return untimed
 
-    def _aggregate_by_count(self, name: str | None, window: CountWindow, listed: list[str]) -> Stream:
+    def _aggregate_by_count(self, name: str | None, window: CountWindow, listed: list[str]) -> "Stream":
         """Numbers the rows of each key, aggregates over the last rows, and keeps the results at which a window ends."""
         if window.timeout_ms is not None:
             raise PipelineError("a count window with a timeout supports map() and fold(), but not aggregate()")
@@ -116,16 +120,16 @@ class WindowedStream:
         values = [names([*self._keys, _NUMBER]), *(self._with_over(each, over_last, numbered) for each in listed)]
         values += [] if self._by_clock else [f"{self._time} AS `{TIME}`"]
         is_end = f"`{_NUMBER}` >= {window.size} AND (`{_NUMBER}` - {window.size}) % {window.every} = 0"
-        results = Stream(f"SELECT * FROM (SELECT {', '.join(values)} FROM ({numbered})) WHERE {is_end}", self._stream._needs, name)
+        results = self._stream._derived(f"SELECT * FROM (SELECT {', '.join(values)} FROM ({numbered})) WHERE {is_end}", name)
         return results.select(*results.columns)
 
     def _with_over(self, sql: str, over: str, query: str) -> str:
         """Appends the clause to each aggregate call. The planner says which calls those are."""
         ends = []
-        for start, end in _tokens.groups(sql):
+        for start, end in tokens.groups(sql):
             if function := re.search(r"[\w$]+(?=\s*$)", sql[:start]):
                 with contextlib.suppress(PipelineError):
-                    Stream(f"SELECT {sql[function.start() : end]}{over} FROM ({query})", self._stream._needs)
+                    self._stream._derived(f"SELECT {sql[function.start() : end]}{over} FROM ({query})")
                     ends.append(end)
         if not ends:
             raise PipelineError(f"a count window cannot compute this aggregate; use map() or fold(): {sql}")

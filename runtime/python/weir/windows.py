@@ -2,7 +2,7 @@
 
 from typing import NamedTuple
 
-from weir._quoting import Duration, interval, milliseconds
+from weir._sql.quoting import Duration, interval, milliseconds
 from weir.errors import PipelineError
 
 

@@ -6,9 +6,9 @@ import re
 import typing
 from typing import Any
 
-from weir import _quoting
-from weir._inference import ITERATORS, return_annotation, returned_columns
-from weir._script import Definition, Function, Needs
+from weir._calling.inference import ITERATORS, return_annotation, returned_columns
+from weir._sql import quoting
+from weir._sql.script import Definition, Function, Needs
 from weir._udf.flink_types import row_of, sql_of
 from weir.errors import PipelineError
 from weir.sql_functions import SqlFunction
@@ -100,6 +100,6 @@ def needs_of(name: str, value: Any) -> Needs:
         raise PipelineError(f"the function '{name}': {error}") from None
     owner = (value.__self__, value.__func__) if inspect.ismethod(value) else (value,)  # a bound method is a new object each time
     code = Definition(f"weir$function{_numbers.setdefault(tuple(map(id, owner)), len(_numbers))}", code=Function(value, [], "sql"))
-    options = ", ".join(f"'{key}' = {_quoting.text(text)}" for key, text in properties.items())
-    create = f"CREATE TEMPORARY SYSTEM FUNCTION {_quoting.name(name)} AS '{code.name}' LANGUAGE PYTHON WITH ({options})"
+    options = ", ".join(f"'{key}' = {quoting.text(text)}" for key, text in properties.items())
+    create = f"CREATE TEMPORARY SYSTEM FUNCTION {quoting.name(name)} AS '{code.name}' LANGUAGE PYTHON WITH ({options})"
     return code, Definition(f"{name.lower()}()", create)

@@ -1,0 +1,1 @@
+"""Inspects, copies and calls a user's functions and iterators."""

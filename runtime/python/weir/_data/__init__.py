@@ -1,0 +1,1 @@
+"""Converts between the engine's columns and NumPy, Arrow and Python values."""

@@ -1,0 +1,13 @@
+"""Reads the fields of the objects that stand for rows."""
+
+import dataclasses
+from typing import Any
+
+
+def fields_of(value: Any) -> dict[str, Any] | None:
+    """Returns the fields of a dataclass, a named tuple or a pydantic model."""
+    if dataclasses.is_dataclass(value):
+        return {field.name: getattr(value, field.name) for field in dataclasses.fields(value)}
+    if hasattr(value, "_asdict"):
+        return dict(value._asdict())
+    return dict(value) if hasattr(value, "model_dump") else None

@@ -1,0 +1,1 @@
+"""Runs a job in a child process of the program, and receives its results."""

@@ -1,0 +1,1 @@
+"""The entry points of the Python processes that the engine starts."""

@@ -1,0 +1,1 @@
+"""Carries a job's functions, modules and files to the processes that run them."""

@@ -1,0 +1,1 @@
+"""Quotes, splits and assembles SQL text."""

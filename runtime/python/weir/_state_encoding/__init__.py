@@ -1,0 +1,1 @@
+"""Serializes the values of keyed state."""
