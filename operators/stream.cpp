@@ -44,6 +44,9 @@ std::set<NodeId> detail::reachable(const JobGraph& graph, NodeId start, Directio
 
 void add_edge(const StreamBase& from, const RecordType& type, NodeId node, std::uint32_t input) {
   const bool copies = from.routing().kind == Routing::Kind::Broadcast;
+  // A function's state is not known before it is opened, but only these routings bring together the records that share some.
+  if (copies || from.routing().kind == Routing::Kind::Key || from.routing().kind == Routing::Kind::Global)
+    from.graph().nodes[node].accumulates = true;
   from.graph().edges.push_back(
       {from.node(), from.port(), node, input, from.routing(), &type, copies ? InputChannel::Kind::Copies : InputChannel::Kind::Ordinary});
 }

@@ -78,7 +78,7 @@ struct HttpIngest {
         http::IngestTransport::Options{http::framing_of(format, codec), max_request_bytes, key_retention, errors}, format, codec);
   }
   bool emits_rejected() const { return errors.rows == BadRows::Collect; }
-  static Acknowledges acknowledges() { return Acknowledges::IfCheckpointed; }
+  static Acknowledges acknowledges() { return Acknowledges::Requests; }
 };
 
 }  // namespace weir

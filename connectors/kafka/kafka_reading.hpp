@@ -10,6 +10,7 @@
 #include <vector>
 
 #include <weir/connectors/bad_rows.hpp>
+#include <weir/graph/job_graph.hpp>
 #include <weir/kafka/cluster.hpp>
 
 namespace weir {
@@ -49,6 +50,12 @@ enum class KafkaEnd : std::uint8_t { Never, Now };
 
 /// Whether a source with a group commits its offsets to it.
 enum class KafkaCommit : std::uint8_t { AtCheckpoints, Never };
+
+/// For the graph node of a source.
+inline Acknowledges acknowledges_of(const std::string& group, KafkaCommit commit, const KafkaStart& start) {
+  if (group.empty() || commit == KafkaCommit::Never) return Acknowledges::Never;
+  return start.kind() == KafkaStart::Kind::Committed ? Acknowledges::IfCheckpointed : Acknowledges::Progress;
+}
 
 /// Where a partition begins for which the group has committed nothing.
 enum class KafkaUncommitted : std::uint8_t { Beginning, End, Fail };

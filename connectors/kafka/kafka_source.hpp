@@ -52,6 +52,7 @@ struct Kafka {
   Notation notation = {};                            // names of fields, formats and zones of times; see connectors/notation.hpp
   SharedCodec key_codec = {};                        // for the keys of KafkaMessages
 
+  Acknowledges acknowledges() const { return acknowledges_of(group, commit, start); }
   std::unique_ptr<Source<T>> make() const {
     KafkaReading reading{{brokers, security, settings}, topic,  group,   start,    end,         look_every, errors,
                          detail::KafkaValue<T>::whole,  topics, pattern, end_time, end_offsets, commit,     prefetch_bytes};

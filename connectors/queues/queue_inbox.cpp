@@ -9,6 +9,14 @@ namespace {
 constexpr std::size_t kMostBytes = 2 << 20;  // keeps a task busy while the thread asks for more
 constexpr Duration kKeepAlive{1'000};        // far below what any server allows a client to be silent
 constexpr Duration kSettleTimeout{3'000};    // by which a server that has stopped answering delays the end of a job
+constexpr std::uint64_t kMaxInFlight = 65'535;  // messages; the limit of both MQTT and AMQP
+constexpr std::uint64_t kMinInFlight = 10;      // the lowest default of a broker
+
+std::string about_withheld(const std::string& event) {
+  return event +
+         "; messages are not acknowledged because the job's state is temporary, so all are still on the server; pass --state-dir, or "
+         "accept their loss with 'acknowledge' = 'on-receipt' (in C++: RabbitQueueOnReceipt, MqttAcknowledge::OnReceipt)";
+}
 
 }  // namespace
 
@@ -51,6 +59,8 @@ void QueueInbox::acknowledge(std::uint64_t count) {
 }
 
 void QueueInbox::serve() {
+  if (acknowledgements_ == Acknowledgements::Withheld && received_ > 0)
+    throw PermanentFailure(about_withheld("the connection was lost, and a new one would deliver every message again"));
   const std::unique_ptr<QueueInput> input = connect_({thread_.stop(), source_, waiting_.end, again_});
   again_ = true;
   thread_.show_peer(input->peer());
@@ -120,6 +130,7 @@ void QueueInbox::add(std::vector<QueueMessage> messages, std::optional<std::uint
 
 QueueSilence QueueInbox::judge_silence(const QueueInput& input, DeliveryWindow& window) {
   if (acknowledgements_ == Acknowledgements::Prompt) return QueueSilence::AtEnd;
+  if (acknowledgements_ == Acknowledgements::Withheld) return judge_withheld(input, window);
   if (const auto known = input.window()) return window.unacknowledged() >= *known ? QueueSilence::HeldBack : QueueSilence::AtEnd;
   const QueueSilence silence = window.silent(steady_now());
   if (window.size() && !std::exchange(warned_, true)) {
@@ -129,6 +140,17 @@ QueueSilence QueueInbox::judge_silence(const QueueInput& input, DeliveryWindow& 
              "flight, or set .acknowledge = MqttAcknowledge::OnReceipt (in SQL: 'acknowledge' = 'on-receipt')");
   }
   return silence;
+}
+
+/// Only an acknowledgement could tell an empty queue from a limit that the server has not announced.
+QueueSilence QueueInbox::judge_withheld(const QueueInput& input, DeliveryWindow& window) {
+  const std::string messages = std::to_string(window.unacknowledged()) + " unacknowledged messages";
+  if (window.unacknowledged() >= input.window().value_or(kMaxInFlight))
+    throw PermanentFailure(about_withheld("the server sends no more than " + messages));
+  const bool may_be_limit = !input.window() && window.unacknowledged() >= kMinInFlight;
+  if (may_be_limit && window.silent(steady_now()) == QueueSilence::HeldBack && !std::exchange(warned_, true))
+    warn(source_, about_withheld("the server is silent after " + messages + ", and sends no more if that is its limit"));
+  return QueueSilence::AtEnd;
 }
 
 /// `start`: of a queue that is found empty, so that it is known later what it has dropped since.

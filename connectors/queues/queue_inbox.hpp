@@ -12,8 +12,8 @@ namespace weir {
 
 class QueueInbox {
  public:
-  /// Whether acknowledgements wait for checkpoints, so that the server may hold messages back meanwhile.
-  enum class Acknowledgements : std::uint8_t { Prompt, Late };
+  /// Whether acknowledgements wait for checkpoints or are never sent, so that the server may hold messages back.
+  enum class Acknowledgements : std::uint8_t { Prompt, Late, Withheld };
 
   QueueInbox(ConnectQueueInput connect, std::optional<QueuePlace> behind, Acknowledgements acknowledgements, OperatorContext& context);
   /// Gives the last acknowledgement a moment to leave.
@@ -41,6 +41,7 @@ class QueueInbox {
   void relay(QueueInput& input);
   void add(std::vector<QueueMessage> messages, std::optional<std::uint64_t> backlog);
   QueueSilence judge_silence(const QueueInput& input, DeliveryWindow& window);
+  QueueSilence judge_withheld(const QueueInput& input, DeliveryWindow& window);
   void note_silence(QueueSilence silence, const std::optional<QueuePlace>& start);
   /// The acknowledgements up to `count` were sent, or cannot be.
   void note_acknowledged(std::uint64_t count);

@@ -2,6 +2,7 @@
 
 #include <weir/connectors/warning.hpp>
 #include <weir/dataflow/checkpoint_request.hpp>
+#include <weir/dataflow/downstream.hpp>
 #include <weir/queues/queue_inbox.hpp>
 
 namespace weir {
@@ -96,7 +97,12 @@ void QueueSplit::begin(OperatorContext& context, std::vector<std::string>) {
 std::unique_ptr<AnySplitReader> QueueSplit::open_split(const std::string& /*split*/, const SplitPosition& from,
                                                        std::unique_ptr<messaging::Decoder> decoder, OperatorContext& context) {
   const auto behind = place_->empty() ? std::nullopt : std::optional(place_->front());
-  const auto acknowledgements = acknowledges_late() ? QueueInbox::Acknowledgements::Late : QueueInbox::Acknowledgements::Prompt;
+  using enum QueueInbox::Acknowledgements;
+  const auto acknowledgements = !acknowledges_late() ? Prompt : withholds_acknowledgements(context) ? Withheld : Late;
+  if (acknowledgements == Withheld && from.offset > 0 && context.attempt().attempt > 1) {
+    throw PermanentFailure("the job cannot restart after the preceding failure: the server would deliver every message again, and '" +
+                           downstream_of(context).state_holder + "' would count it twice; run the job again, or pass --state-dir");
+  }
   inbox_ = std::make_unique<QueueInbox>(reading_.connect, behind, acknowledgements, context);
   if (!context.checkpointed()) inbox_->expect_end();  // no snapshot announces it
   // Only a source description that lacks acknowledges() gets no checkpoints.

@@ -6,6 +6,8 @@
 
 #include <weir/dataflow/checkpoint_listener.hpp>
 #include <weir/dataflow/checkpoint_request.hpp>
+#include <weir/dataflow/downstream.hpp>
+#include <weir/dataflow/job_completion.hpp>
 #include <weir/dataflow/optional_acknowledgements.hpp>
 #include <weir/dataflow/ordered_splits.hpp>
 #include <weir/dataflow/split_control.hpp>
@@ -119,6 +121,7 @@ void ReadSplits::before_snapshot(CheckpointId checkpoint) {
     if (split.held_for == 0U) split.held_for = checkpoint;
   }
   task_splits_.store();
+  if (finishes_job(*context_) && !demand_) final_checkpoint_ = checkpoint;
   auto* listener = dynamic_cast<CheckpointListener*>(source_.get());
   if (listener != nullptr && context_->checkpointed() && (control_ == nullptr || control_->commits()))
     listener->on_snapshot(checkpoint, task_splits_.positions());
@@ -138,7 +141,7 @@ void ReadSplits::on_complete(CheckpointId checkpoint) {
   if (demand_ && demand_->state() == LimitState::Exceeded) return;  // the checkpoint may cover rows that no sink got
   const bool is_retained = dynamic_cast<RetainedInput*>(source_.get()) != nullptr;
   const CheckpointId durable = is_retained ? reportable(*context_, checkpoint) : acknowledgeable(*context_, checkpoint);
-  if (durable != 0) listener->on_complete(durable);
+  if (durable != 0 && (durable == final_checkpoint_ || !withholds_acknowledgements(*context_))) listener->on_complete(durable);
 }
 
 void ReadSplits::on_paused() {

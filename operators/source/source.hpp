@@ -90,6 +90,7 @@ class ReadSplits final : public SourceOperator, public PauseListener, public Sou
   OperatorContext* context_ = nullptr;
   SplitControl* control_ = nullptr;
   std::unique_ptr<const SourceDemand> demand_;  // null if all records are needed
+  CheckpointId final_checkpoint_ = 0;           // with which the job finishes after reading all input
   TaskSplits task_splits_;
   std::size_t announced_ = 0;              // of those that wait
   std::map<Place, Split> splits_;          // that have begun and not ended, in the order in which they are read

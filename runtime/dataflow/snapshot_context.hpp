@@ -3,6 +3,8 @@
 // OperatorContext; whoever has nothing of the kind need not know it.
 #pragma once
 
+#include <weir/dataflow/downstream.hpp>
+
 namespace weir {
 
 class SnapshotContext {
@@ -15,6 +17,7 @@ class SnapshotContext {
   virtual bool flushes() const { return false; }
   /// Within before_snapshot: the sink cannot do that this time, so the input is acknowledged with a later checkpoint.
   virtual void postpone_flush() {}
+  virtual Downstream downstream() const { return {}; }
 };
 
 }  // namespace weir

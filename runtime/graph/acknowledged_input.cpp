@@ -7,24 +7,50 @@ namespace {
 
 bool is_acknowledging(const GraphNode& node) { return node.acknowledges != Acknowledges::Never; }
 
-/// The graph does not say which operators have state, but keys and event times serve no others.
-bool may_hold_records(const JobGraph& graph) {
-  return std::ranges::any_of(graph.edges, [&](const GraphEdge& edge) {
-    const GraphNode& receiver = graph.nodes[edge.to];
-    return receiver.kind == GraphNode::Kind::Operator &&
-           (edge.routing.kind == Routing::Kind::Key || receiver.times == GraphNode::Times::Given);
-  });
+bool consumes_input(const GraphNode& node) { return is_acknowledging(node) && node.acknowledges != Acknowledges::Progress; }
+
+/// Clients would time out, and the retained log of a database would fill its disk.
+bool can_withhold(const GraphNode& source) { return source.acknowledges != Acknowledges::Requests && !source.transactional; }
+
+bool is_accumulating(const GraphNode& node) { return node.kind == GraphNode::Kind::Operator && node.accumulates; }
+bool keeps_earlier_rows(const GraphNode& node) { return node.keyed || node.commit_group; }
+
+/// Returns the nearest such node that the source feeds, or null.
+const GraphNode* first_fed_by(const JobGraph& graph, NodeId source, bool (*matches)(const GraphNode&)) {
+  std::vector<bool> is_reached(graph.nodes.size());
+  std::vector<NodeId> reached{source};
+  for (std::size_t next = 0; next < reached.size(); ++next) {
+    for (const GraphEdge& edge : graph.edges) {
+      if (edge.from != reached[next] || is_reached[edge.to]) continue;
+      if (matches(graph.nodes[edge.to])) return &graph.nodes[edge.to];
+      is_reached[edge.to] = true;
+      reached.push_back(edge.to);
+    }
+  }
+  return nullptr;
 }
 
 }  // namespace
 
 bool acknowledges_input(const JobGraph& graph) { return std::ranges::any_of(graph.nodes, is_acknowledging); }
 
+Downstream find_downstream(const JobGraph& graph, NodeId source) {
+  const GraphNode& node = graph.nodes[source];
+  const GraphNode* holder = consumes_input(node) && can_withhold(node) ? first_fed_by(graph, source, is_accumulating) : nullptr;
+  return {holder != nullptr ? holder->name : "", first_fed_by(graph, source, keeps_earlier_rows) != nullptr};
+}
+
 std::optional<std::string> temporary_state_warning(const JobGraph& graph) {
-  const auto source = std::ranges::find_if(graph.nodes, is_acknowledging);
-  if (source == graph.nodes.end() || !may_hold_records(graph)) return std::nullopt;
-  return "source '" + source->name + "' consumes its input, and the job's state is temporary, so the rows in open windows, joins and " +
-         "aggregates are lost when the job ends; pass --state-dir to keep them";
+  std::optional<std::string> warning;
+  for (NodeId id = 0; id < graph.nodes.size(); ++id) {
+    const GraphNode& source = graph.nodes[id];
+    if (!consumes_input(source) || first_fed_by(graph, id, is_accumulating) == nullptr) continue;
+    const std::string cause = "source '" + source.name + "' feeds state that is temporary, so ";
+    if (!can_withhold(source))
+      return cause + "the rows in open windows, joins and aggregates are lost when the job ends; pass --state-dir to keep them";
+    warning = cause + "it acknowledges nothing while the job runs, and the next run reads the same input; pass --state-dir to consume it";
+  }
+  return warning;
 }
 
 }  // namespace weir

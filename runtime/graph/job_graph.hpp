@@ -57,7 +57,9 @@ struct WrittenFiles {
 enum class Acknowledges : std::uint8_t {
   Never,
   IfCheckpointed,
-  Always,  // the server would stop sending otherwise, so the job needs checkpoints
+  Always,    // the server would stop sending otherwise, so the job needs checkpoints
+  Requests,  // if checkpointed, and clients wait for it
+  Progress,  // if checkpointed, and only for other readers: the next run does not start there
 };
 
 struct KeyedSink;
@@ -91,6 +93,7 @@ struct GraphNode {
   bool holds_records = false;       // its state has input records that wait for their results; see split_order.hpp
 
   Acknowledges acknowledges = Acknowledges::Never;  // of a source
+  bool accumulates = false;                         // of an operator: later results depend on the input in its state
 
   std::shared_ptr<const KeyedSink> keyed = {};  // see keyed_sinks.hpp; shared by the copies of the graph
 };

@@ -6,6 +6,7 @@
 #include <unordered_map>
 #include <utility>
 
+#include <weir/graph/acknowledged_input.hpp>
 #include <weir/graph/commit_groups.hpp>
 #include <weir/graph/keyed_sinks.hpp>
 #include <weir/graph/sink_committers.hpp>
@@ -292,6 +293,7 @@ std::vector<TaskNode> Plan::make_nodes(std::uint32_t task) const {
     node.in_commit_group = node.whole_transactions && graph.nodes[ids[index]].commit_group.has_value();
     const KeyRanges keys = ranges(tasks[task].vertex);
     node.inputs = inputs_of_node(graph, ids[index], {1, keys.tasks, keys.groups, keys.cuts});
+    if (graph.nodes[ids[index]].kind == GraphNode::Kind::Source) node.downstream = find_downstream(graph, ids[index]);
     if (index == 0) continue;
     const GraphEdge& only = *std::ranges::find(graph.edges, ids[index], &GraphEdge::to);
     node.input_type = only.type;

@@ -103,6 +103,8 @@ class KafkaConnector final : public TableConnector {
     };
     GraphNode node = message_source<TopicReader>(table, topic_scan_of(kind_, table), plan, reading_of);
     node.rereadable = true;
+    const KafkaReading reading = kafka_reading_of(kind_, table.options);
+    if (!plan.is_trial) node.acknowledges = acknowledges_of(reading.group, reading.commit, reading.start);
     return node;
   }
 

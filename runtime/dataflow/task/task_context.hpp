@@ -107,6 +107,7 @@ class Task::Context final : public OperatorContext,
     const auto* environment = dynamic_cast<const JobCompletion*>(&task_.environment_);
     return environment == nullptr || environment->has_job_finished();
   }
+  Downstream downstream() const override { return task_.nodes_[node_].downstream; }
   bool flushes() const override { return task_.options_.flushes; }
   void postpone_flush() override {
     if (flushes()) task_.transactions_->flush_postponed = true;

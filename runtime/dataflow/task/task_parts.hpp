@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include <weir/dataflow/downstream.hpp>
 #include <weir/dataflow/input_gate.hpp>
 #include <weir/dataflow/operator.hpp>
 #include <weir/dataflow/partitioner.hpp>
@@ -42,6 +43,7 @@ struct TaskNode {
   bool assigns_times = false;    // the event times of its results are not those of its input
 
   std::vector<NodeInput> inputs = {};  // by number; if empty, late records are not held back
+  Downstream downstream = {};          // of a source
 
   bool whole_transactions = false;  // the job keeps source transactions whole
   bool in_commit_group = false;     // a sink of such a job that publishes only consistent checkpoints

@@ -8,6 +8,10 @@
 #include <weir/operators/version_funnel.hpp>
 #include <weir/rows/calc_operator.hpp>
 #include <weir/rows/row_keys.hpp>
+#include <weir/sql/calc.hpp>
+#include <weir/sql/limit_links.hpp>
+#include <weir/sql/scan.hpp>
+#include <weir/sql/sink.hpp>
 #include <weir/tables/dead_letters.hpp>
 
 namespace weir::sql {
@@ -17,6 +21,12 @@ constexpr std::size_t kLongestName = 200;  // bytes; names go into metrics and m
 
 std::string names_of_columns(const RowStream& stream, const ColumnList& columns) {
   return weir::joined(mapped(columns, [&](std::uint32_t column) { return stream.type->fields()[column].name; }), ", ");
+}
+
+/// The state of these relations only converts one form of changes into another. Each input row has its result at once.
+bool only_converts_changes(const Relation* relation) {
+  return dynamic_cast<const Scan*>(relation) != nullptr || dynamic_cast<const Calc*>(relation) != nullptr ||
+         dynamic_cast<const Sink*>(relation) != nullptr;
 }
 
 }  // namespace
@@ -66,6 +76,10 @@ RowStream GraphBuilder::add(NewOperator spec) {
   node.holds_records = node.starts_task = spec.starts_task;
   node.inserted = spec.inserted;
   const bool keyed = std::ranges::count(spec.inputs, RowInput::Kind::Hash, &RowInput::kind) > 0;
+  // A checkpoint waits for the rows in lookups and calls, and a final LIMIT tells its source how far to acknowledge.
+  const bool is_gathered = keyed || std::ranges::count(spec.inputs, RowInput::Kind::OneTask, &RowInput::kind) > 0;
+  node.accumulates = spec.name.find('/') != std::string::npos && is_gathered && !spec.starts_task && building_ != nullptr &&
+                     !only_converts_changes(building_) && !limits().progress_of(*building_);
   if (keyed && in_one_task_.contains(building_)) {
     node.parallelism = 1;
     exchanges_[building_].emplace_back("single task");

@@ -7,6 +7,7 @@ import unittest
 from changelogs import check_versions
 from harness import printed_by
 from queue_servers import Mosquitto, QueueTest
+from run import SECONDS
 from servers import has_module, rows_printed_by
 from trials import TrialTest
 
@@ -150,9 +151,42 @@ class Sessions(TrialTest):
         self.assertEqual(list(self.folder.glob("out/*part-*")), [])
         self.assertEqual(self.take(2, "filed", "filed"), [1, 2])
 
-    def test_temporary_state_is_warned_of(self):
-        job = self.follow(self.table("counting", "counting") + "SELECT id, COUNT(*) FROM t GROUP BY id")
-        self.wait_for(job, lambda: "are lost when the job ends; pass --state-dir" in printed_by(job), "the warning")
+    def test_messages_in_temporary_state_stay(self):
+        broker.subscribe("held", "held")
+        broker.send("held", range(50))
+        timed = "id INT, at_ms AS TO_TIMESTAMP_LTZ(id, 0), WATERMARK FOR at_ms AS at_ms"
+        table = self.table("held", "held").replace("id INT", timed)
+        queries = {
+            "SELECT COUNT(*) FROM TUMBLE(TABLE t, DESCRIPTOR(at_ms), INTERVAL '40' SECOND) GROUP BY window_start, window_end": "[40]",
+            "SELECT a.id FROM t a JOIN t b ON a.id = b.id + 49": "[49]",
+            "SELECT COUNT(*) FROM t": "[50]",
+            "SELECT id FROM t ORDER BY id DESC LIMIT 1": "[49]",
+        }
+        for query, row in queries.items():
+            with self.subTest(query):
+                job = self.start("sql", "-e", table + query, "--parallelism=3", "--checkpoint-interval=20ms")
+                self.wait_for(job, lambda job=job, row=row: row in printed_by(job), "the result")
+                job.terminate()
+                self.assertEqual(job.wait(SECONDS), 0)
+                self.assertIn("it acknowledges nothing", printed_by(job))
+                self.assertEqual(broker.acknowledged_by("held"), 0)
+        job = self.follow(table + "SELECT * FROM t")
+        self.wait_for(job, lambda: broker.acknowledged_by("held") == 50, "the acknowledgements of a copy")
+
+    def test_messages_in_stored_state_are_acknowledged(self):
+        broker.subscribe("stored", "stored")
+        broker.send("stored", range(50))
+        job = self.run_on(self.table("stored", "stored") + "SELECT COUNT(*) FROM t", 1)
+        self.wait_for(job, lambda: broker.acknowledged_by("stored") == 50, "the acknowledgements")
+
+    def test_temporary_state_counts_no_message_twice(self):
+        broker.subscribe("twice", "twice")
+        broker.send("twice", range(5))
+        job = self.follow(self.table("twice", "twice") + "SELECT COUNT(*) FROM t")
+        self.wait_for(job, lambda: "[5]" in printed_by(job), "the count")
+        broker.subscribe("twice", "twice")  # disconnects the job
+        self.assertEqual(job.wait(SECONDS), 1)
+        self.assertIn("would deliver every message again", printed_by(job))
 
     def test_a_narrowed_topic_has_its_own_messages_once(self):
         broker.subscribe("plant", "plant/#")
