@@ -7,6 +7,7 @@
 #include <weir/connectors/binary_scanner.hpp>
 #include <weir/connectors/json_line_scanner.hpp>
 #include <weir/connectors/warning.hpp>
+#include <weir/dataflow/line_parts.hpp>
 #include <weir/encoding/text_scan.hpp>
 
 namespace weir {
@@ -15,11 +16,10 @@ namespace {
 constexpr std::size_t kBytesAtATime = 4 << 20;                   // of text: some milliseconds of work
 constexpr std::size_t kEmptyStepBytes = 64 << 10;                // what a step without text counts as
 constexpr std::size_t kRowsToHeader = 20;                        // titles and dates of export may stand above it
-constexpr std::uint64_t kLinePartUnit = std::uint64_t{1} << 40;  // more than any text has lines
 
 FilePosition file_position(const SplitPosition& position) {
   if (position.offset == 0) return {};
-  return {static_cast<std::uint64_t>(position.offset), static_cast<std::uint64_t>(position.record) % kLinePartUnit};
+  return {static_cast<std::uint64_t>(position.offset), static_cast<std::uint64_t>(record_number_of(position))};
 }
 
 }  // namespace
@@ -33,7 +33,7 @@ TextRows::TextRows(Start start, OperatorContext& context)
       before_header_(start_.parser->expects_header()),
       allowed_bytes_(kBytesAtATime),
       arrays_(dynamic_cast<const JsonLineScanner*>(start_.scanner.get())),
-      parts_to_skip_(from_.offset > 0 ? static_cast<std::uint64_t>(start_.from.record) / kLinePartUnit : 0) {
+      parts_to_skip_(from_.offset > 0 ? static_cast<std::uint64_t>(line_parts_of(start_.from)) : 0) {
   const FilePosition first = before_header_ ? FilePosition{} : from_;
   start_.text->start_at(first);
   await_begin(first);
@@ -95,10 +95,11 @@ ReadResult TextRows::finish_read(ReadResult result) {
 }
 
 SplitPosition TextRows::position() const {
-  FilePosition at = before_header_ ? from_ : sought_ ? *sought_ : start_.text->stored(start_.scanner->position());
-  if (parts_to_skip_ > 0 || (parts_ > 0 && start_.text->seeks_lines()))
-    at = {std::max<std::uint64_t>(at.offset, 1), at.line + ((parts_ + parts_to_skip_) * kLinePartUnit)};  // offset 0 would mean unread
-  return {static_cast<std::int64_t>(at.offset), static_cast<std::int64_t>(at.line)};
+  const FilePosition at = before_header_ ? from_ : sought_ ? *sought_ : start_.text->stored(start_.scanner->position());
+  const SplitPosition line{static_cast<std::int64_t>(at.offset), static_cast<std::int64_t>(at.line)};
+  if (parts_to_skip_ == 0 && (parts_ == 0 || !start_.text->seeks_lines())) return line;
+  // Offset 0 would mean unread.
+  return {std::max<std::int64_t>(line.offset, 1), record_within_line(line.record, static_cast<std::int64_t>(parts_ + parts_to_skip_))};
 }
 
 const InputFile* TextRows::shareable_file() const {

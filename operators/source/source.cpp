@@ -8,6 +8,7 @@
 #include <weir/dataflow/checkpoint_request.hpp>
 #include <weir/dataflow/downstream.hpp>
 #include <weir/dataflow/job_completion.hpp>
+#include <weir/dataflow/line_parts.hpp>
 #include <weir/dataflow/optional_acknowledgements.hpp>
 #include <weir/dataflow/ordered_splits.hpp>
 #include <weir/dataflow/split_control.hpp>
@@ -291,7 +292,7 @@ ReadResult ReadSplits::await_checkpoint(Split& split) {
 
 ReadSplits::Read ReadSplits::next_of(Split& split, std::size_t max_records) {
   Read read{source_->any_type().make(), {}};
-  read.batch->origin = {split.name, split.reader->position().record};
+  read.batch->origin = {split.name, record_number_of(split.reader->position())};
   read.result = split.reader->read_any(*read.batch, max_records);
   read.batch->origin.split_number = split.known->number;
   read.batch->times.resize(read.batch->size(), EventTime::min());

@@ -6,6 +6,7 @@
 #include <weir/base/hash.hpp>
 #include <weir/base/mapped.hpp>
 #include <weir/dataflow/backfill_names.hpp>
+#include <weir/dataflow/line_parts.hpp>
 #include <weir/dataflow/log_splits.hpp>
 #include <weir/dataflow/ordered_splits.hpp>
 #include <weir/dataflow/pruned_splits.hpp>
@@ -124,7 +125,8 @@ void TaskSplits::fail_gone(const SplitRecord& split) const {
   for (std::string& name : found) name = own_name(name);
   // A file that was found with this name is a different file that has taken the name.
   const bool is_left_out = files != nullptr && files->look_at(split.split) && std::ranges::count(found, split.split) == 0;
-  throw Failure("source '" + context_->name() + "' continues " + split.split + " after record " + std::to_string(split.position.record) +
+  throw Failure("source '" + context_->name() + "' continues " + split.split + " after record " +
+                std::to_string(record_number_of(split.position)) +
                 (is_left_out ? ", but that split is no longer part of its input; add it again or start over"
                              : ", but it is gone; bring it back or start over") +
                 (may_have_moved ? advice_on_move(split.split, found) : ""));
@@ -402,7 +404,7 @@ void TaskSplits::require_unchanged(const SplitRecord& record) const {
   // The reader reports a file that is missing or too short.
   if (!now || now->bytes < static_cast<std::uint64_t>(record.position.offset) || has_bytes_of(record, *files, *now)) return;
   throw PermanentFailure("source '" + context_->name() + "' cannot continue: " + record.split +
-                         " is no longer the same: the bytes before line " + std::to_string(record.position.record) +
+                         " is no longer the same: the bytes before line " + std::to_string(record_number_of(record.position)) +
                          " are not those that were read; restore it or start over");
 }
 

@@ -5,6 +5,7 @@
 #include <set>
 
 #include <weir/dataflow/checkpoint_listener.hpp>
+#include <weir/dataflow/line_parts.hpp>
 #include <weir/rows/position_link.hpp>
 
 namespace weir::rows {
@@ -12,11 +13,11 @@ namespace weir::rows {
 class PositionFollower {
  public:
   void reach(const std::string& name, const SplitPosition& position) {
-    reached_rows_ += position.record - std::exchange(splits_[name].reached, position).record;
+    reached_rows_ += record_number_of(position) - record_number_of(std::exchange(splits_[name].reached, position));
     compare(name);
   }
   void aim(const std::string& name, const SplitTarget& target) {
-    target_rows_ += target.position.record - std::exchange(splits_[name].target, target).position.record;
+    target_rows_ += record_number_of(target.position) - record_number_of(std::exchange(splits_[name].target, target).position);
     compare(name);
   }
 
@@ -34,7 +35,8 @@ class PositionFollower {
   const std::set<std::string>& behind() const { return behind_; }
   /// True if no split is behind or ahead.
   bool is_exact() const {
-    return std::ranges::all_of(splits_, [](const auto& split) { return split.second.reached == split.second.target.position; });
+    return std::ranges::all_of(
+        splits_, [](const auto& split) { return std::is_eq(reading_order(split.second.reached, split.second.target.position)); });
   }
   std::int64_t reached_rows() const { return reached_rows_; }
   std::int64_t target_rows() const { return target_rows_; }
@@ -46,7 +48,7 @@ class PositionFollower {
   };
 
   void compare(const std::string& name) {
-    if (const Split& split = splits_.at(name); split.reached < split.target.position) behind_.insert(name);
+    if (const Split& split = splits_.at(name); std::is_lt(reading_order(split.reached, split.target.position))) behind_.insert(name);
     else behind_.erase(name);
   }
 

@@ -119,12 +119,12 @@ class ReplayedSource final : public HiddenSource, public BarrierDelay {
   std::optional<ReadResult> withhold(const std::string& split, const SplitPosition& at) override {
     follower_.reach(split, at);
     const SplitTarget& target = follower_.target(split);
-    return at < target.position ? std::nullopt : std::optional(target.at_position);
+    return std::is_lt(reading_order(at, target.position)) ? std::nullopt : std::optional(target.at_position);
   }
 
   /// Positions also count what yields no row, such as blank lines, so the target is approached in halves.
   std::size_t limit(const std::string& split, const SplitPosition& at, std::size_t wanted) override {
-    const std::int64_t half = (follower_.target(split).position.record - at.record) / 2;
+    const std::int64_t half = (record_number_of(follower_.target(split).position) - record_number_of(at)) / 2;
     return std::min(wanted, static_cast<std::size_t>(std::max<std::int64_t>(half, 1)));
   }
 
