@@ -12,8 +12,6 @@
 namespace weir::rows {
 namespace {
 
-constexpr std::size_t kMaxArrayValues = 1 << 24;  // rows times columns of one message, which take 256 MiB as strings
-
 bool has_decimal(const Fields& fields) {
   return std::ranges::any_of(fields, [](const Field& field) { return field.type.id == TypeId::Decimal || has_decimal(field.type.fields); });
 }
@@ -369,10 +367,13 @@ Vectors JsonColumns::take(std::size_t envelope_levels) {
 }
 
 std::optional<FormatError> JsonColumns::read_with_care(const Row& row, std::string_view text) {
-  if (text.size() * root_->wanted > kMaxArrayValues && Reading(*this, text).array_size() * root_->wanted > kMaxArrayValues) {
-    return format_error(place_, row, 0,
-                        "the array is too large to decode at once; split it, so that its rows times the table's columns are at most " +
-                            std::to_string(kMaxArrayValues));
+  const std::size_t limit = rules_.max_array_values;
+  if (text.size() * root_->wanted > limit && Reading(*this, text).array_size() * root_->wanted > limit) {
+    return format_error(
+        place_, row, 0,
+        "the array is too large to decode at once; split it, or raise the format's 'decode.max-array-values', which limits its "
+        "rows times the table's columns to " +
+            std::to_string(limit));
   }
   const std::size_t before = columns_.size();
   Reading reading(*this, text);

@@ -19,6 +19,7 @@ JsonRules json_rules_of(const TableOptions& options) {
   rules.ignores_errors = options.enabled("ignore-parse-errors");
   rules.needs_all_fields = options.enabled("fail-on-missing-field");
   rules.as_tree = options.flag("decode.json-parser.enabled") == false;
+  rules.max_array_values = static_cast<std::size_t>(*options.integer("decode.max-array-values"));
   rules.omits_nulls = options.enabled("encode.ignore-null-fields");
   rules.decimals = options.enabled("encode.decimal-as-plain-number") ? DecimalStyle::Plain : DecimalStyle::Shortest;
   rules.null_keys = static_cast<JsonRules::NullKeys>(*options.choice("map-null-key.mode"));

@@ -19,6 +19,7 @@ struct JsonRules {
   bool ignores_errors = false;  // a bad field is NULL
   bool needs_all_fields = false;
   bool as_tree = false;  // as Flink's older reader, which turns a number into a STRING by its value and not as it is written
+  std::size_t max_array_values = SIZE_MAX;  // rows times columns of one message
 
   bool omits_nulls = false;
   DecimalStyle decimals = DecimalStyle::Shortest;

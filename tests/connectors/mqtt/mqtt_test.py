@@ -188,6 +188,15 @@ class Sessions(TrialTest):
         self.assertEqual(job.wait(SECONDS), 1)
         self.assertIn("would deliver every message again", printed_by(job))
 
+    def test_an_option_limits_the_array_of_a_message(self):
+        broker.subscribe("array", "array")
+        broker.send("array", ['[{"id": 1}, {"id": 2}, {"id": 3}]'])
+        script = (
+            self.table("array", "array", ", 'json.decode.max-array-values' = '{}'").replace("'csv'", "'json'") + "SELECT * FROM t LIMIT 3"
+        )
+        self.assertIn("raise the format's 'decode.max-array-values'", self.sql(script.format(2), status=1))
+        self.assertEqual(len(self.rows(script.format(3))), 3)
+
     def test_a_narrowed_topic_has_its_own_messages_once(self):
         broker.subscribe("plant", "plant/#")
         broker.send("plant/a", [0])
