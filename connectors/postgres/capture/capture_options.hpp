@@ -58,7 +58,8 @@ struct CapturedTable {
 /// What the source may do to its publication.
 enum class PublicationRights : std::uint8_t { CreateAndAlter, Create, None };
 
-/// What a new job does if it would skip changes in an existing slot; see unread_changes.hpp. Auto only warns if Weir has made the slot.
+/// What a new job does if it would skip changes in an existing slot; see unread_changes.hpp. Auto only warns if no sink can
+/// have stale rows and the publication is Weir's default.
 enum class UnreadChanges : std::uint8_t { Auto, Fail, Discard };
 
 struct CaptureOptions {
@@ -77,7 +78,9 @@ struct CaptureOptions {
   bool borrows_slot = false;                     // another source of the job reads the slot, so this one reads a temporary copy
   bool is_trial = false;                         // it changes neither the slot nor the publication; see trial_slot.hpp
   UnreadChanges unread = UnreadChanges::Auto;
+  bool feeds_lasting_rows = false;  // see Downstream
 
+  bool refuses_superseding() const { return unread == UnreadChanges::Fail || feeds_lasting_rows || !publication.empty(); }
   bool owns_slot() const { return !borrows_slot && !is_trial; }
   /// These two say whether any table does so. A whole database has no declared tables.
   bool takes_snapshot() const { return tables.empty() || std::ranges::count(tables, PostgresStart::Snapshot, &CapturedTable::start) > 0; }

@@ -1,6 +1,7 @@
 #include <weir/postgres/capture_task.hpp>
 
 #include <weir/connectors/warning.hpp>
+#include <weir/dataflow/downstream.hpp>
 #include <weir/dataflow/snapshot_context.hpp>
 #include <weir/graph/generated_slots.hpp>
 #include <weir/graph/log_retention.hpp>
@@ -47,6 +48,7 @@ CaptureTask::~CaptureTask() {
 void CaptureTask::declare_state(OperatorContext& context) {
   context_ = &context;
   source_ = context.name();
+  options_.feeds_lasting_rows = !options_.tables.empty() && downstream_of(context).has_lasting_rows;  // a mirror replaces its rows
   progress_ = &context.state().list<CaptureProgress>("capture", ChunkKind::Union);
   if (context.task() != 0) progress_->clear();
   complete_ = needed_from(*progress_);
@@ -91,7 +93,7 @@ ReadResult CaptureTask::borrow_generated_slot() {
 
 void CaptureTask::start() {
   // Without a checkpoint, a restarted job would take the changes in its own slot for those of another reader (unread_changes.hpp).
-  const bool may_be_refused = !options_.generates_slot && (!options_.publication.empty() || options_.unread == UnreadChanges::Fail);
+  const bool may_be_refused = !options_.generates_slot && options_.refuses_superseding();
   stores_start_ = may_be_refused && options_.owns_slot() && !options_.starts_at_slot() && needed_from(*progress_) == 0;
   options_.retention->set_name(options_.slot);
   session_ = std::make_unique<CaptureSession>(options_, *progress_, *context_);

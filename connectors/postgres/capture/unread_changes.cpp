@@ -38,13 +38,11 @@ std::string advice_on_applying(const CaptureOptions& options, const std::string&
          "' and 'scan.startup.mode' = 'committed-offset' (in C++, .publication and .start)";
 }
 
-/// A publication that is found by the slot's name is Weir's convention. The job is then most likely starting over, or was killed before
-/// its first checkpoint.
+/// A job that only prints, or fills views or new files, may start over on its own slot.
 void report_superseded(CaptureSession& session) {
   const CaptureOptions& options = session.options();
   const std::string skipped = " that the snapshot of a new job skips, so deleted rows stay in a target that is already filled";
-  if (options.unread == UnreadChanges::Fail || !options.publication.empty())
-    refuse_unread(session, skipped + advice_on_applying(options, options.publication_name()));
+  if (options.refuses_superseding()) refuse_unread(session, skipped + advice_on_applying(options, options.publication_name()));
   session.hand_on(
       {{0, CaptureStep::Notice{CaptureStep::Notice::Kind::Caution, session.server() + ": " + about_unread(options) + skipped}}});
 }

@@ -117,6 +117,18 @@ class Takeover(SlotTest):
         self.assertEqual(self.first_rows(job, 2), ["+I[2]", "+I[3]"])
         self.assertIn("deleted rows stay in a target", printed_by(job))
 
+    def test_starting_over_into_a_table_is_refused(self):
+        database.run("CREATE TABLE copied (id int PRIMARY KEY); INSERT INTO copied TABLE stock")
+        leave_slot(publication="stock FOR TABLE stock")
+        copying = f"CREATE TABLE u (id INT PRIMARY KEY NOT ENFORCED) WITH ({database.options('copied')}); INSERT INTO u TABLE t;"
+        slots = database.run("SELECT confirmed_flush_lsn FROM pg_replication_slots")
+        self.assertIn("deleted rows stay in a target", self.sql(reading().replace("TABLE t;", copying), status=1))
+        self.assertEqual(database.run("SELECT confirmed_flush_lsn FROM pg_replication_slots"), slots)
+        job = self.follow(
+            reading(", 'debezium.publication.name' = 'stock'" + COMMITTED, "id INT PRIMARY KEY NOT ENFORCED").replace("TABLE t;", copying)
+        )
+        self.wait_for(job, lambda: database.run("SELECT id FROM copied ORDER BY id") == ["2", "3"], "the unread changes")
+
     def test_a_job_that_is_killed_early_recognizes_its_slot(self):
         self.checkpoint_interval = "1h"
         database.run("INSERT INTO stock SELECT generate_series(3, 10000)")
