@@ -122,6 +122,12 @@ class Histories(ScriptTest):
         self.write_scripts("SELECT 1;")
         self.assert_refused("already exists", *words, "--start-over", "--savepoint", "saved")
 
+    def test_errors_at_the_start_of_a_task_precede_the_takeover(self):
+        words = [self.production, *self.uploads, *LOCAL]
+        self.sum_up(1000, *words)
+        (self.folder / "production/in").rename(self.folder / "unmounted")
+        self.assert_refused("production/in", *words, "--start-over")
+
     def test_a_slow_copy_of_a_running_job_is_resumed_and_an_incomplete_one_is_refused(self):
         def await_uploads():
             before = set(self.folder.glob("bucket/job/index/0*"))

@@ -7,6 +7,7 @@
 #include <weir/dataflow/in_flight.hpp>
 #include <weir/dataflow/kept_view.hpp>
 #include <weir/dataflow/pause_listener.hpp>
+#include <weir/dataflow/unclaimed_state.hpp>
 
 namespace weir {
 
@@ -49,18 +50,7 @@ void Task::open(std::uint32_t node) {
 }
 
 void Task::refuse_unclaimed(std::uint32_t node) {
-  for (const std::string& state : contexts_[node]->state().unclaimed()) {
-    const std::string name = nodes_[node].name + "/" + state;
-    if (std::find(options_.drop_state.begin(), options_.drop_state.end(), name) != options_.drop_state.end()) continue;
-    if (const std::string& view = nodes_[node].name; view.starts_with(kViewPrefix)) {
-      if (std::ranges::count(options_.drop_state, view) > 0) continue;
-      throw Failure("the stored rows of view '" + view.substr(kViewPrefix.size()) +
-                    "' have other columns; restore its old query, or drop the rows with --drop-state '" + view + "'");
-    }
-    std::string message = "operator '" + nodes_[node].name + "' no longer has the state '" + state;
-    message += "' that the checkpoint holds for it; declare it again, or drop it with --drop-state '" + name + "'";
-    throw Failure(message);
-  }
+  for (const std::string& state : contexts_[node]->state().unclaimed()) require_dropped(nodes_[node].name, state, options_.drop_state);
   contexts_[node]->state().drop_unclaimed();
 }
 

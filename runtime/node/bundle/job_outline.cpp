@@ -4,6 +4,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include <weir/dataflow/dry_context.hpp>
 #include <weir/dataflow/kept_view.hpp>
 #include <weir/dataflow/plan_record.hpp>
 #include <weir/dataflow/premises.hpp>
@@ -18,36 +19,6 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(StateSetting, value, effect)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(StateOutline, tables, labels, settings)
 
 namespace {
-
-/// A context in which an operator is opened only to declare its state. It has no input, no output and no clock.
-class DryContext final : public OperatorContext {
- public:
-  DryContext(const TaskNode& node, std::uint32_t key_groups)
-      : node_(node), state_({.operator_name = node.name, .ownership = {{0, key_groups}, key_groups}}) {}
-
-  OperatorState& state() override { return state_; }
-  const std::string& name() const override { return node_.name; }
-  OperatorMetrics* metrics() override { return node_.metrics.get(); }
-  std::uint32_t task() const override { return 0; }
-  std::uint32_t parallelism() const override { return 1; }
-  void emit(std::uint32_t, BatchPtr) override {}
-  bool output_full() const override { return false; }
-  std::size_t batch_records() const override { return 1; }
-  void forward(const SplitEvent&) override {}
-  void emit_watermark(EventTime) override {}
-  void emit_idle() override {}
-  EventTime watermark() const override { return EventTime::min(); }
-  ProcessingTime now() const override { return {}; }
-  void wake_at(ProcessingTime) override {}
-  Waker waker() override {
-    return [] {};
-  }
-  void postpone(BatchPtr, std::size_t, std::uint32_t) override {}
-
- private:
-  const TaskNode& node_;
-  OperatorState state_;
-};
 
 void add_downstream(const JobGraph& graph, NodeId node, std::set<std::string>& found) {
   for (const GraphEdge& edge : graph.edges) {

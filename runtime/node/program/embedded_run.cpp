@@ -32,6 +32,7 @@
 #include <weir/node/repeated_signal.hpp>
 #include <weir/node/run_checks.hpp>
 #include <weir/node/run_savepoints.hpp>
+#include <weir/node/start_rehearsal.hpp>
 #include <weir/node/state_owner.hpp>
 #include <weir/node/temporary_state_directory.hpp>
 #include <weir/node/uploaded_state.hpp>
@@ -122,6 +123,7 @@ RunState open_run_state(const Plan& plan, const RunOptions& options, spdlog::log
     return {};
   }
   if (uploads || options.start == StartMode::StartOver) check_restore(plan, start, &state, options);  // otherwise a failure costs nothing
+  if (options.start == StartMode::StartOver && options.from_savepoint.empty()) rehearse_file_sources(plan);
   auto uploader = uploads ? begin_uploads(state, start, options) : nullptr;
   if (options.start == StartMode::Resume && state.newest().empty() && options.from_savepoint.empty())
     log.info("{} holds no checkpoint yet; starting from the beginning", uploads ? options.checkpoint_dir.url : options.state_dir.string());

@@ -7,12 +7,12 @@
 
 #include <weir/actors/stored_state.hpp>
 #include <weir/base/version.hpp>
-#include <weir/coordination/lookup_tables.hpp>
 #include <weir/graph/output_lock.hpp>
 #include <weir/node/free_port.hpp>
 #include <weir/node/job_plan.hpp>
 #include <weir/node/output_files.hpp>
 #include <weir/node/run_savepoints.hpp>
+#include <weir/node/start_rehearsal.hpp>
 #include <weir/node/state_file.hpp>
 #include <weir/state/claim_intent.hpp>
 #include <weir/state/savepoint_storage.hpp>
@@ -35,27 +35,11 @@ std::uint64_t newest_intact(const CheckpointStore& store) {
   return intact && intact->manifest ? intact->manifest->checkpoint : 0;
 }
 
-/// Keyed state may be huge. It matters only if the plan lacks its operator, and one part is enough to show that.
-Manifest parts_that_decide_fit(Manifest manifest, const Plan& plan) {
-  for (OperatorParts& stored : manifest.operators) {
-    bool needs_sample = std::ranges::count(plan.graph.nodes, stored.name, &GraphNode::name) == 0;
-    std::erase_if(stored.parts, [&](const PartReference& part) {
-      return is_keyed(part.kind) && (part.rows == 0 || !std::exchange(needs_sample, false));
-    });
-  }
-  return manifest;
-}
-
-void rehearse_restore(const Plan& plan, StoredJob stored) {
-  renew_tables(plan, stored);
-  (void)restore_tasks(plan, stored);
-}
-
 /// If the checkpoint is corrupt, the job reports that and falls back to an older one.
 void check_local_restore(const Plan& plan, const CheckpointStore& store, std::uint64_t checkpoint) {
   const auto manifest = store.manifest(checkpoint);
   if (!manifest) return;
-  if (auto stored = load(store, parts_that_decide_fit(*manifest, plan))) rehearse_restore(plan, std::move(stored->job));
+  if (auto stored = load(store, parts_for_rehearsal(*manifest))) rehearse_restore(plan, std::move(stored->job));
 }
 
 }  // namespace
@@ -104,7 +88,7 @@ void check_restore(const Plan& plan, const StartPoint& start, StateDirectory* st
   if (!manifest) throw Failure(source.place() + " holds no complete checkpoint to start from; name a savepoint, or start without one");
   if (manifest->job != plan.graph.name)
     throw Failure(source.place() + " holds the state of job '" + manifest->job + "', not of '" + plan.graph.name + "'");
-  rehearse_restore(plan, load(source, parts_that_decide_fit(*manifest, plan)).or_throw().job);
+  rehearse_restore(plan, load(source, parts_for_rehearsal(*manifest)).or_throw().job);
 }
 
 void check_run_ahead(const Plan& plan, const RunOptions& options) {
