@@ -12,6 +12,7 @@
 
 #include <weir/base/check.hpp>
 #include <weir/base/page_allocator.hpp>
+#include <weir/base/prefetch.hpp>
 #include <weir/state/key_comparison.hpp>
 #include <weir/state/slab_sizes.hpp>
 #include <weir/state/slot_index.hpp>
@@ -87,8 +88,17 @@ class EntrySlots {
     for (std::size_t i = 0; i < count; ++i) {
       if (i + kAhead < count) index_.prefetch(lookups[i + kAhead].hash);
       const std::uint32_t slot = lookups[i].slot = index_.guess(lookups[i].hash);
-      if (slot < marks_.size()) __builtin_prefetch(&at(slot));
+      if (slot < marks_.size()) prefetch_entry(slot);
     }
+    if constexpr (kPrefetchesHeap) {
+      for (std::size_t i = 0; i < count; ++i) prefetch_heap(lookups[i].slot);
+    }
+  }
+
+  /// Prefetches the entries that the snapshot in progress will write soon. They are listed in the order of their changes.
+  [[gnu::always_inline]] void prefetch_for_snapshot() {
+    prefetch_entry(marks_.rules().upcoming(kAhead));
+    if constexpr (kPrefetchesHeap) prefetch_heap(marks_.rules().upcoming(kAhead / 2));
   }
 
   /// The slot of a key, and whether its entry had to be made.
@@ -147,6 +157,19 @@ class EntrySlots {
   static constexpr std::size_t kCached = 1 << 14;  // entries: some hundred kilobytes, which a second-level cache holds
   static constexpr std::size_t kFreeAhead = 8;     // free slots are all over the slabs too
   static constexpr std::size_t kAhead = 16;        // look-ups: as long as memory takes, and as many misses as a core can have
+
+  /// A value type can name its bytes on the heap, which are then prefetched after the entry that points to them.
+  static constexpr bool kPrefetchesHeap = requires(const V& value) { value.bytes_to_prefetch(); };
+
+  [[gnu::always_inline]] void prefetch_entry(std::uint32_t slot) const {
+    if constexpr (sizeof(Entry) <= 32) __builtin_prefetch(entry(slot));  // rarely spans two cache lines
+    else prefetch_bytes({reinterpret_cast<const char*>(entry(slot)), sizeof(Entry) - 1});
+  }
+  [[gnu::always_inline]] void prefetch_heap(std::uint32_t slot) const
+    requires kPrefetchesHeap
+  {
+    if (slot < marks_.size() && marks_.live(slot)) prefetch_bytes(at(slot).value.bytes_to_prefetch());
+  }
 
   /// Slabs are addressed as if slot 0 were in them.
   Entry* entry(std::uint32_t slot) const {

@@ -11,6 +11,7 @@
 // The table keeps the marks, beside its entries or in an array (slot_marks.hpp), and numbers its slots. A value; one thread.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <vector>
 
@@ -95,6 +96,10 @@ class SnapshotMarks {
   bool writing() const { return writing_; }
   bool left() const { return cursor_ < (full_ ? limit_ : static_cast<std::uint32_t>(frozen_.size())); }
   std::uint32_t next() { return full_ ? cursor_++ : frozen_[cursor_++]; }
+  /// The slot that next() returns after `distance` further calls, or its last one. Requires left().
+  std::uint32_t upcoming(std::uint32_t distance) const {
+    return full_ ? std::min(cursor_ + distance, limit_ - 1) : frozen_[std::min<std::size_t>(cursor_ + distance, frozen_.size() - 1)];
+  }
   void finish() { writing_ = false; }
   /// Gives the snapshot up without looking at an entry. The next one must be full. `mark_of` gives the Mark& of a slot.
   template <class MarkOf>

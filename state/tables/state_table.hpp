@@ -207,6 +207,7 @@ class StateTable final : public HotTable {
     SlotMarks& marks = slots_.marks();
     if (!marks.writing()) return true;
     const auto next = [&] {
+      slots_.prefetch_for_snapshot();
       const std::uint32_t slot = marks.next();
       if (marks.pending(slot)) write_out(slot);
     };

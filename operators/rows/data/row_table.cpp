@@ -199,6 +199,7 @@ bool RowTable::write_some(std::size_t budget, const ChunkSink& sink) {
     std::array<Slot, kLookupsAhead> due{};
     std::size_t count = 0;
     for (std::size_t bytes = 0; budget > 0 && marks_.left() && count < due.size() && bytes < EntryChunks::kChunkBytes; --budget) {
+      __builtin_prefetch(&head(marks_.upcoming(kLookupsAhead)));
       const Slot slot = marks_.next();
       const Head& entry = head(slot);
       if (!marks_.pending(entry.mark)) continue;

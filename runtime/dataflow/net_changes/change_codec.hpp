@@ -29,6 +29,8 @@ struct HeldChange {
   bool is_deletion = false;
   bool is_new = false;  // the sink has not received a row of this key, or has received its deletion
   std::string row = {};
+
+  std::string_view bytes_to_prefetch() const { return row; }
 };
 WEIR_LAZY_RECORD(HeldChange, sequence, time, is_deletion, is_new, row);
 

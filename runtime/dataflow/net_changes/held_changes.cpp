@@ -1,6 +1,8 @@
 #include <weir/dataflow/held_changes.hpp>
 
 #include <algorithm>
+#include <array>
+#include <functional>
 #include <utility>
 
 #include <weir/state/state_table.hpp>
@@ -9,6 +11,7 @@ namespace weir {
 namespace {
 
 constexpr std::size_t kMaxTakenBytes = 2 << 20;  // of one batch, however few rows that is
+constexpr std::size_t kPrefetchedChanges = 128;  // their entries and rows fit in the L1 cache
 
 /// The inverse of key_group_of().
 std::uint64_t first_hash_of_group(KeyGroup group, std::uint32_t groups) {
@@ -27,7 +30,7 @@ HeldChanges::HeldChanges(OperatorState& state, std::int64_t last_sequence)
       groups_(state.scope().ownership.groups),
       last_sequence_(last_sequence) {
   table_.follow([this](const EntryKey& entry, const HeldChange& change) {
-    if (change.sequence <= due_sequence_) loaded_.push({change.sequence, entry.key});
+    if (change.sequence <= due_sequence_) loaded_.push({change.sequence, hash_of(entry)});
   });
 }
 
@@ -48,7 +51,11 @@ std::size_t HeldChanges::add(std::size_t index, const Arrival& arrival, History 
   const bool is_first = newest.sequence == 0;
   if (is_first) newest.is_new = arrival.kind == KeyChange::Kind::Insert;
   const bool keeps_previous = history == History::Kept && !is_first && !newest.is_deletion;
-  if (keeps_previous) table_.put({keys_[index].key, newest.sequence}, newest);
+  if (keeps_previous) {
+    const EntryKey previous{keys_[index].key, newest.sequence};
+    table_.put(previous, newest);
+    if (newest.sequence <= due_sequence_) loaded_.push({newest.sequence, hash_of(previous)});
+  }
   if (is_deletion && newest.is_new) {
     forget(index);
     ++omitted_deletions_;
@@ -70,12 +77,9 @@ void HeldChanges::begin_release(Until until) {
   if (empty()) return;
   due_sequence_ = last_sequence_;
   until_ = until;
-  std::vector<std::pair<std::int64_t, const StateKey*>> order;
-  order.reserve(table_.size());
-  table_.for_each([&](const EntryKey& entry, const HeldChange& change) { order.emplace_back(change.sequence, &entry.key); });
-  std::ranges::sort(order, [](const auto& one, const auto& other) { return one.first > other.first; });
-  resident_.reserve(order.size());
-  for (const auto& [sequence, key] : order) resident_.push_back({sequence, *key});
+  resident_.reserve(table_.size());
+  table_.for_each([&](const EntryKey& entry, const HeldChange& change) { resident_.push_back({change.sequence, hash_of(entry)}); });
+  std::ranges::stable_sort(resident_, std::less());  // merging profits from the long runs of keys that changed only once
 }
 
 void HeldChanges::end_release() {
@@ -91,15 +95,24 @@ const HeldChanges::Due* HeldChanges::earliest_in_memory() const {
 
 HeldChanges::Due HeldChanges::pop_earliest() {
   const bool is_resident = !resident_.empty() && earliest_in_memory() == &resident_.back();
-  Due due = is_resident ? std::move(resident_.back()) : Due(loaded_.top());
+  const Due due = is_resident ? resident_.back() : loaded_.top();
   if (is_resident) resident_.pop_back();
   else loaded_.pop();
   return due;
 }
 
+void HeldChanges::prefetch_next() {
+  std::array<Lookup, kPrefetchedChanges> lookups;
+  const std::size_t count = std::min(lookups.size(), resident_.size());
+  for (std::size_t i = 0; i < count; ++i) lookups[i].hash = resident_[resident_.size() - 1 - i].hash;
+  table_.locate(std::span(lookups).first(count));
+}
+
 std::vector<HeldChange> HeldChanges::take(std::size_t max_changes) {
   std::vector<HeldChange> taken;
+  taken.reserve(std::min(max_changes, resident_.size()));
   for (std::size_t steps = 0, bytes = 0; is_releasing() && steps < max_changes && bytes < kMaxTakenBytes; ++steps) {
+    if (steps % kPrefetchedChanges == 0 && !table_.is_on_disk()) prefetch_next();
     const Due* next = earliest_in_memory();
     if (table_.is_due_on_disk(DueLane::First, next != nullptr ? next->sequence : due_sequence_)) {
       steps += table_.wake(DueLane::First, due_sequence_).size() / 4;  // they may all have been replaced, and must be evicted again
@@ -115,22 +128,24 @@ std::vector<HeldChange> HeldChanges::take(std::size_t max_changes) {
 
 /// Returns nothing if the sink is not to receive the change.
 std::optional<HeldChange> HeldChanges::remove(Due due) {
-  EntryKey key{std::move(due.key), 0};
-  HeldChange* const newest = table_.edit_existing(key);
-  const bool is_newest = newest != nullptr && newest->sequence == due.sequence;
-  if (!is_newest) key.scope = due.sequence;
-  HeldChange* const found = is_newest ? newest : table_.edit_existing(key);
+  const HeldChange* found = nullptr;
+  table_.fetch(due.hash);
+  table_.for_each_in(due.hash, [&](const EntryKey& key, const HeldChange& change) {
+    if (change.sequence != due.sequence) return;
+    removed_key_ = key;
+    found = &change;
+  });
   if (found == nullptr) return std::nullopt;
   if (found->is_deletion && until_ == Until::FirstDeletion) {
     end_release();
     return std::nullopt;
   }
-  std::optional<HeldChange> change;
-  if (newest != nullptr) {  // otherwise this is the history of a key that was inserted and deleted
-    newest->is_new = false;
-    change = std::move(*found);
-  }
-  table_.erase(key);
+  HeldChange change = std::move(table_.edit(removed_key_, due.hash));
+  table_.erase(removed_key_, due.hash);
+  if (std::exchange(removed_key_.scope, 0) == 0) return change;
+  HeldChange* const newest = table_.edit_existing(removed_key_);
+  if (newest == nullptr) return std::nullopt;  // the history of a key that was inserted and deleted
+  newest->is_new = false;
   return change;
 }
 

@@ -56,13 +56,14 @@ class HeldChanges {
   using EntryKey = Scoped<StateKey, std::int64_t>;
   struct Due {
     std::int64_t sequence = 0;
-    StateKey key;
+    std::uint64_t hash = 0;  // of its EntryKey
 
     bool operator<(const Due& other) const { return sequence > other.sequence; }
   };
 
   const Due* earliest_in_memory() const;
   Due pop_earliest();
+  void prefetch_next();
   std::optional<HeldChange> remove(Due due);
   void end_release();
 
@@ -72,12 +73,13 @@ class HeldChanges {
   std::uint64_t omitted_deletions_ = 0;
   std::vector<EntryKey> keys_;  // of the prepared batch
   std::vector<Lookup> lookups_;
+  EntryKey removed_key_;  // reuses its memory
 
   // Of the release in progress. An element can be listed twice, or refer to a change that has been replaced.
   std::int64_t due_sequence_ = 0;
   Until until_ = Until::End;
   std::vector<Due> resident_;        // at its start; the earliest is last
-  std::priority_queue<Due> loaded_;  // from disk since then
+  std::priority_queue<Due> loaded_;  // from disk since then, or moved into the history
 };
 
 }  // namespace weir
