@@ -104,6 +104,18 @@ bool CountedRows::change(const RowKey& key, std::string_view row, const Change& 
   return is_new;
 }
 
+void CountedRows::prepare_changes(JoinInput& input, std::size_t first, std::size_t end) {
+  constexpr std::size_t kCachedRows = 1 << 15;  // for fewer, hashing each row twice costs more than the cache misses
+  if (table_->size() < kCachedRows || table_->is_on_disk()) return;
+  prepared_.clear();
+  for (std::size_t row = first; row < end; ++row) {
+    const RowKey& key = input.key(row);
+    oldest_.prefetch(key.hash);
+    prepared_.push_back({key_in(key.hash, key_.assign(key.bytes).append(input.packed(row))).hash, {}});
+  }
+  table_->prefetch(prepared_);
+}
+
 void CountedRows::prepare(std::span<const RowKey> keys) const {
   for (const RowKey& key : keys) oldest_.prefetch(key.hash);
 }

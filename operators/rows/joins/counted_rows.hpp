@@ -15,6 +15,7 @@
 #include <vector>
 
 #include <weir/rows/current_rows.hpp>
+#include <weir/rows/join_input.hpp>
 #include <weir/rows/large_counted_keys.hpp>
 #include <weir/rows/row_bucket.hpp>
 #include <weir/rows/slot_timers.hpp>
@@ -37,6 +38,8 @@ class CountedRows {
   };
   /// Adds or retracts a row. Returns true if it is the first copy of that row, or was the last. Retracting an absent row has no effect.
   bool change(const RowKey& key, std::string_view row, const Change& change);
+  /// Prefetches the entries that change() will need for a range of the input's rows.
+  void prepare_changes(JoinInput& input, std::size_t first, std::size_t end);
 
   /// As in RowBucket. The results stay valid until change() or expire().
   void prepare(std::span<const RowKey> keys) const;
@@ -97,6 +100,7 @@ class CountedRows {
   bool may_page_;
   LargeCountedKeys large_;
   JoinMatches in_page_;  // scratch space
+  std::vector<RowKey> prepared_;  // scratch space; only the hashes are set
 };
 
 }  // namespace weir::rows

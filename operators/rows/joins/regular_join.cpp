@@ -106,7 +106,9 @@ class RegularJoin final : public ContextOperator, public CurrentRows {
     ProbedRows* const probed = kept_[1 - side].probed();
     std::size_t row = 0;
     for (std::size_t seen = 0; row < in.size() && seen < kMatchesPerCall && (row == 0 || !context().output_full());) {
-      row = find_matches(in, side, row);
+      const std::size_t first = row;
+      row = find_matches(in, side, first);
+      if (kept_[side].log() == nullptr && makes_pairs(spec_.type)) kept_[side].counted().prepare_changes(inputs_[side], first, row);
       seen += matches_.size();
       output_.test(matches_);
       std::span<const JoinMatch> rest = matches_;
