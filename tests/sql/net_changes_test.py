@@ -226,6 +226,26 @@ class Files(UsedTable):
         self.assertIn("if an earlier run has written them", printed_by(job))
         self.assert_intact()
 
+    def test_an_unbounded_copy_warns_that_it_omits_deletions(self):
+        self.fill(0)
+        script = self.script(COPY)
+        self.send(("c", 0), ("d", 0), ("c", 1))
+        self.checkpoint_interval = "1s"
+        job = self.run_on(script, 1)
+        self.await_rows(job, "true", 2)
+        self.assertIn("'sink.net-changes' = 'all-deletions'", printed_by(job))
+
+    def test_a_new_job_replays_a_changelog_with_all_deletions(self):
+        for query in COPY, "SELECT id, MAX(title), 'grain' FROM products GROUP BY id":
+            with self.subTest(query):
+                self.setUp()
+                self.fill(2)
+                script = self.script(query, ", 'sink.net-changes' = 'all-deletions'").replace(", 'source.monitor-interval' = '20ms'", "")
+                self.send(("c", 1), ("c", 2), ("d", 1), ("d", 2), ("c", 1))
+                job = self.run_on(script, 1)
+                self.assertEqual(job.wait(SECONDS), 0, printed_by(job))
+                self.assertEqual(database.run("SELECT id FROM reviews ORDER BY id"), ["0", "1"])
+
     def test_every_change_is_written_on_request(self):
         self.fill(0)
         job = self.follow(self.script(COPY, ", 'sink.net-changes' = 'off'"))

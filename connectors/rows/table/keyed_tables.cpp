@@ -13,8 +13,11 @@ namespace {
 
 class RowChangeCodec final : public ChangeCodec {
  public:
-  RowChangeCodec(WritePlan plan, ColumnList key, KeyedTarget target)
-      : plan_(std::move(plan)), key_(std::move(key)), target_(std::move(target)) {}
+  RowChangeCodec(WritePlan plan, const TableSpec& table, KeyedTarget target)
+      : plan_(std::move(plan)),
+        key_(written_places(table, table.primary_key)),
+        target_(std::move(target)),
+        writes_all_deletions_(table.options.is("sink.net-changes", "all-deletions")) {}
 
   std::span<const KeyChange> read(const AnyBatch& batch) override {
     batch_ = &rows_of(batch);
@@ -55,12 +58,13 @@ class RowChangeCodec final : public ChangeCodec {
   KeyChange::Kind kind_of(Sign sign) const {
     if (sign < 0) return KeyChange::Kind::Delete;
     const bool is_insertion = plan_.changes == RowChanges::Changes || (sign == kInsertion && !plan_.updates->may_repeat);
-    return is_insertion ? KeyChange::Kind::Insert : KeyChange::Kind::Upsert;
+    return is_insertion && !writes_all_deletions_ ? KeyChange::Kind::Insert : KeyChange::Kind::Upsert;
   }
 
   const WritePlan plan_;
   const ColumnList key_;
   const KeyedTarget target_;
+  const bool writes_all_deletions_;
   const RowBatch* batch_ = nullptr;
   PackedRows keys_;
   std::vector<std::string> located_keys_;
@@ -76,12 +80,11 @@ GraphNode keyed_sink(GraphNode node, const TableSpec& table, const WritePlan& pl
   if (!plan.updates || table.options.is("sink.net-changes", "off")) return node;
   NetChangeOptions options{.hold = target.publishes_at_once ? Hold::Deletions : Hold::UntilCommit,
                            .has_deletions = plan.updates->has_deletions,
-                           .is_copy = plan.updates->is_copy};
+                           .is_copy = plan.updates->is_copy,
+                           .may_replay = plan.updates->may_replay};
   if (plan.updates->bounded && !table.options.is("sink.net-changes", "per-commit")) options.hold = Hold::UntilEnd;
   if (options.hold == Hold::Deletions && !options.has_deletions) return node;
-  options.make_codec = [plan, key = written_places(table, table.primary_key), target] {
-    return std::make_unique<RowChangeCodec>(plan, key, target);
-  };
+  options.make_codec = [plan, table, target] { return std::make_unique<RowChangeCodec>(plan, table, target); };
   node.keyed = std::make_shared<KeyedSink>(KeyedSink{std::move(options), key_routing(plan.updates->partitioned_by)});
   return node;
 }

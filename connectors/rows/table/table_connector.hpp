@@ -130,6 +130,7 @@ struct KeyedUpdates {
   bool has_deletions = true;  // retractions count
   bool is_copy = false;       // the changes are those of sources, at most filtered and projected
   bool may_repeat = false;    // and these may deliver a change twice
+  bool may_replay = false;    // a new job may read changes that an earlier job has applied to the table
 };
 
 struct WritePlan {

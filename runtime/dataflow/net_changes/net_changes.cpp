@@ -61,6 +61,11 @@ class NetChanges : public Operator, public ChangeHolder {
     if (held_->is_releasing() && !paused_until_) pass_on(2 * batch->size());
     if (BatchPtr unheld = hold(std::move(batch))) sink_->process(std::move(unheld), input);
     if (options_.hold != Hold::UntilEnd) limit_holding();
+    if (held_->omitted_deletions() > 0 && std::exchange(options_.may_replay, false)) {
+      warn(context_->name(),
+           "keys that the input inserts and then deletes are left as they are in the target; if an earlier run has written them, start the "
+           "job over with 'sink.net-changes' = 'all-deletions'");
+    }
   }
 
   void on_consistent_barrier() override {
@@ -114,11 +119,6 @@ class NetChanges : public Operator, public ChangeHolder {
 
   void on_input_end(std::uint32_t input, EventTime reached) override {
     has_ended_ = true;
-    if (options_.is_copy && held_->omitted_deletions() > 0) {
-      warn(context_->name(),
-           "keys that the input inserts and then deletes are left as they are in the target; if an earlier run has written them, run the "
-           "job with 'sink.net-changes' = 'off'");
-    }
     if (reached == EventTime::max() || options_.hold != Hold::UntilEnd) held_->begin_release(Until::End);
     continue_release();
     sink_->on_input_end(input, reached);

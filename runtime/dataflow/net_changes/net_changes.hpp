@@ -23,6 +23,7 @@ struct NetChangeOptions {
   Hold hold = Hold::UntilCommit;
   bool has_deletions = true;  // otherwise every barrier is as good as a consistent one
   bool is_copy = false;       // each change is one of a source, so no row is an intermediate result
+  bool may_replay = false;    // an omitted deletion deserves a warning, since an earlier job may have written its row
   std::function<std::unique_ptr<ChangeCodec>()> make_codec = {};
 
   bool needs_consistent_barriers() const { return has_deletions && hold != Hold::UntilEnd; }

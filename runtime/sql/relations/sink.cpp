@@ -20,7 +20,9 @@ rows::KeyedUpdates keyed_updates_of(const RelationPtr& query, ColumnList partiti
   const Relation* origin = query.get();
   while (dynamic_cast<const Calc*>(origin) != nullptr) origin = &origin->input();
   if (const auto* scan = dynamic_cast<const Scan*>(origin)) {
+    const auto& options = scan->table().table.connected.spec().options;
     updates.is_copy = true;
+    updates.may_replay = updates.bounded || options.has("format") || options.has("value.format");  // a capture starts with a snapshot
     updates.may_repeat = scan->spec().as_upserts && scan->table().reading.changes == rows::RowChanges::Upserts;
   } else if (query->properties().changes == Changes::Upserts) {
     updates.has_deletions = !origin->input().properties().append_only();  // groups and ranks vanish only with their rows

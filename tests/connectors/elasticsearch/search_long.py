@@ -197,7 +197,7 @@ class Elasticsearch(SearchTest):
     def check(self, version, more=""):
         server = Search(f"elasticsearch-{version}")
         options = server.options("sales-{shop}", f"elasticsearch-{version[0]}") + more
-        for setting in "", ", 'sink.net-changes' = 'off'":  # the second run repeats the changes of the first
+        for setting in "", ", 'sink.net-changes' = 'all-deletions'":  # the second run repeats the changes of the first
             table = f"CREATE TABLE docs (id INT PRIMARY KEY NOT ENFORCED, shop STRING, qty INT) WITH ({options}{setting});"
             self.change(200, keys=50)
             self.sql(CHANGES.format("") + table + "INSERT INTO docs SELECT * FROM changes;")
