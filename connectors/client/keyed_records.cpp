@@ -134,7 +134,7 @@ class RecordChangeCodec final : public ChangeCodec {
   KeyChange::Kind kind_of(ChangeType::Rows rows, const std::string& key) const {
     using enum KeyChange::Kind;
     if (rows.after == nullptr) return rows.before != nullptr ? Delete : Other;
-    if (rows.before == nullptr) return keys_.target.changes == SinkChanges::Exact ? Insert : Upsert;
+    if (rows.before == nullptr) return keys_.target.changes == SinkChanges::Net ? Upsert : Insert;
     return keys_.of(rows.before) == key ? Upsert : Other;
   }
 
@@ -147,6 +147,12 @@ class RecordChangeCodec final : public ChangeCodec {
   Columns row_;
   std::string packed_;
 };
+
+NetChangeOptions::Hold hold_of(const RecordTarget& target) {
+  using enum NetChangeOptions::Hold;
+  if (target.changes == SinkChanges::Final) return UntilEnd;
+  return target.publishes_at_once ? Deletions : UntilCommit;
+}
 
 }  // namespace
 
@@ -161,9 +167,9 @@ void make_keyed_sink(JobGraph& graph, NodeId sink, const ChangeType& type, const
   }
   const auto by_key = [keys](const EdgeShape& shape) { return std::make_unique<RecordKeyPartitioner>(keys, shape); };
   input.routing = input.routing.kind == Routing::Kind::Global ? through_key_groups(input.routing) : routing_by_key(by_key);
-  const NetChangeOptions options{.hold = target.publishes_at_once ? NetChangeOptions::Hold::Deletions : NetChangeOptions::Hold::UntilCommit,
-                                 .is_copy = target.changes != SinkChanges::Exact,
-                                 .make_codec = [keys] { return std::make_unique<RecordChangeCodec>(keys); }};
+  const NetChangeOptions options{.hold = hold_of(target), .is_copy = target.changes == SinkChanges::Net, .make_codec = [keys] {
+                                   return std::make_unique<RecordChangeCodec>(keys);
+                                 }};
   graph.nodes[sink].keyed = std::make_shared<KeyedSink>(KeyedSink{options, input.routing});
 
   GraphNode split;

@@ -22,6 +22,7 @@ namespace weir {
 enum class SinkChanges : std::uint8_t {
   Net,    // the last one. A change without `before` may replace a row, as with PostgresIdentity::Key
   Exact,  // the last one, or none if the key was inserted and deleted. A change without `before` must be an insertion
+  Final,  // like Exact, for bounded input: nothing is written before its end
   All,
 };
 

@@ -200,8 +200,10 @@ TEST_CASE("changes that cancel keep child rows, also beside a rejected row") {
       "INSERT INTO parents VALUES (1, 'a'), (2, 'b'); INSERT INTO children VALUES (1), (2)");
   const std::vector changes{Changed::remove({1, "a"}), Changed::insert({2, "x"}), Changed::insert({3, "too long"}),
                             Changed::insert({1, "z"}), Changed::remove({2, "x"})};
-  CHECK(write_rows(changes, {.table = "parents", .key = {"id"}, .changes = SinkChanges::Exact}).size() == 1);
-  CHECK(ask("SELECT * FROM parents JOIN children USING (id) ORDER BY id") == Texts{"1|z", "2|b"});
+  for (const SinkChanges mode : {SinkChanges::Final, SinkChanges::Exact}) {
+    CHECK(write_rows(changes, {.table = "parents", .key = {"id"}, .changes = mode}).size() == 1);
+    CHECK(ask("SELECT * FROM parents JOIN children USING (id) ORDER BY id") == Texts{"1|z", "2|b"});
+  }
   CHECK(write_rows(changes, {.table = "parents", .key = {"id"}}).size() == 1);
   CHECK(ask("SELECT * FROM parents JOIN children USING (id)") == Texts{"1|z"});
 }
