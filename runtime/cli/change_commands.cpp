@@ -19,9 +19,9 @@
 #include <weir/cli/text_table.hpp>
 #include <weir/dataflow/backfill_names.hpp>
 #include <weir/node/bundle.hpp>
-#include <weir/node/change_author.hpp>
 #include <weir/node/usage_text.hpp>
 #include <weir/state/key_group.hpp>
+#include <weir/wire/legacy_changes.hpp>
 
 namespace weir::cli {
 namespace {
@@ -83,9 +83,8 @@ void ask(Invocation& invocation, const ChangeLine& line, const api::ChangeReques
     std::cout << report(change) << '\n';
   }
   if (invocation.json || change.status == "undone") return;
-  for (const std::string& note : change.notes) {
-    if (!note.starts_with(kAuthorNote)) std::cout << "  " << printable(note) << '\n';
-  }
+  const api::ChangeInfo shown = wire::legacy::upgraded(change);
+  for (const std::string& note : shown.notes) std::cout << "  " << printable(note) << '\n';
 }
 
 void withdraw(Invocation& invocation, const ChangeLine& line) {
@@ -110,8 +109,8 @@ void list_changes(const Invocation& invocation, const ChangeLine& line) {
                    {"MOVED", kRight},
                    {"MESSAGE"}});
   for (const api::ChangeInfo& one : answer<api::ChangeList>(json).changes) {
-    const std::string author = author_among(one.notes);
-    table.add({std::to_string(one.id), time_text(one.asked_ms), author.empty() ? "-" : author, one.what, one.status,
+    const std::string author = wire::legacy::upgraded(one).author.value_or("-");
+    table.add({std::to_string(one.id), time_text(one.asked_ms), author, one.what, one.status,
                one.ended_ms ? milliseconds(*one.ended_ms - one.asked_ms) : "-", one.pause_ms ? milliseconds(*one.pause_ms) : "-",
                bytes_text(one.moved_bytes), one.message});
   }

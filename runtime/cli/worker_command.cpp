@@ -9,12 +9,14 @@
 
 #include <weir/base/exception_text.hpp>
 #include <weir/cli/settings.hpp>
+#include <weir/encoding/base64.hpp>
 #include <weir/node/bundle.hpp>
 #include <weir/node/job_description.hpp>
 #include <weir/node/job_outline.hpp>
 #include <weir/node/job_owner.hpp>
 #include <weir/node/job_plan.hpp>
 #include <weir/node/worker_process.hpp>
+#include <weir/wire/message.hpp>
 
 namespace weir::cli {
 namespace {
@@ -24,6 +26,7 @@ struct WorkerLine {
   std::int64_t timeout_ms = 5000;
   std::int64_t hang_timeout_ms = 30'000;
   std::string describe;
+  std::string backfill;
   std::string owner;
   std::string scratch;
   bool state = false;
@@ -36,7 +39,9 @@ struct WorkerLine {
 /// All that can be wrong here is what was submitted.
 void describe(const WorkerLine& line) {
   try {
-    const auto bundle = LoadedBundle::load(line.describe, line.process.scripts).or_throw();
+    std::optional<BackfillRun> run;
+    if (!line.backfill.empty()) run = wire::decode<BackfillRun>(bytes_from_base64(line.backfill).value_or("")).or_throw();
+    const auto bundle = LoadedBundle::load(line.describe, with_backfill(line.process.scripts, run)).or_throw();
     if (line.options) {
       std::cout << describe_options(bundle.job()) << '\n';
       return;
@@ -67,6 +72,7 @@ void add_worker_command(CLI::App& app, Invocation& invocation) {
   CLI::App* command = app.add_subcommand("worker", "Run a job's tasks; a node starts this command")->group("");
   command->add_option("--describe", line->describe, "print the bundle's description and plan as JSON")->option_text("BUNDLE");
   command->add_flag("--state", line->state, "with --describe: print the state that its operators declare instead");
+  command->add_option("--backfill", line->backfill, "with --state: the backfill to report on")->option_text("BASE64");
   command->add_flag("--options", line->options, "with --describe: print only the options that it takes");
   add_repeatable_option(*command, "--set", line->settings, "NAME=VALUE", "set a job option");
   command->add_option("--parallelism", line->plan.parallelism, "tasks per operator")->option_text("N [1]");

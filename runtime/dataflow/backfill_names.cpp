@@ -47,17 +47,4 @@ std::vector<std::string> from_list(std::string_view list) {
   return items;
 }
 
-std::string options_to_list(const std::map<std::string, std::string>& options) {
-  std::vector<std::string> items;
-  for (const auto& [name, value] : options) items.insert(items.end(), {name, value});
-  return to_list(items);
-}
-
-std::map<std::string, std::string> options_from_list(std::string_view list) {
-  const std::vector<std::string> items = from_list(list);
-  std::map<std::string, std::string> options;
-  for (std::size_t at = 0; at + 1 < items.size(); at += 2) options[items[at]] = items[at + 1];
-  return options;
-}
-
 }  // namespace weir::backfill

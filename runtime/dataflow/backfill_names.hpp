@@ -1,14 +1,10 @@
-// The names through which the parts of a backfill communicate (runtime/sql/backfill/README.md). The leader passes job options to the
-// workers, and operators report to the leader by marks: tables whose names it reads in the manifest of a checkpoint.
+// The names of a backfill's options, operators and tables (runtime/sql/backfill/README.md).
 //
 //   hidden operator := "backfill " change ": " name              it gets this name at the switch
 //                    | "backfill " change " " role ": " name     it is dropped at the switch
-//   mark            := kProgressMark ("ready" | "behind") " " done " " total " " input
-//                    | kWatermarkMark group " " time
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -18,22 +14,14 @@ namespace weir::backfill {
 /// Options of an upgrade request. No option with this prefix becomes an option of the job.
 inline constexpr const char* kModeOption = "weir.backfill";  // auto, on, off or retained
 inline constexpr const char* kRateOption = "weir.backfill-rate";
-/// Lists that the receiving node adds to the request.
-inline constexpr const char* kAcceptedOption = "weir.backfill-accepted";  // aggregates that keep their values
-inline constexpr const char* kDroppedOption = "weir.backfill-dropped";    // operators whose state is dropped at the switch
-inline constexpr const char* kSourcesOption = "weir.backfill-sources";    // all sources of the old script
-inline constexpr const char* kReplayedOption = "weir.backfill-replayed";  // the sources that are read again
-/// Options with which the old script's bundle runs during the backfill.
-inline constexpr const char* kChangeOption = "weir.backfill-change";    // 0 asks for a report instead of a plan
-inline constexpr const char* kScriptOption = "weir.backfill-script";    // the new bundle; a node replaces its hash by its path
-inline constexpr const char* kOptionsOption = "weir.backfill-options";  // a list of the new script's option names and values
-inline constexpr const char* kTasksOption = "weir.backfill-tasks";      // the job's parallelism
-inline constexpr const char* kBackendOption = "weir.backfill-backend";  // its state backend
 /// The job option that lists the sinks to which the last backfill delivers rows after its switch.
 inline constexpr const char* kSinksOption = "backfilled-sinks";
 
-/// The operator whose settings are the report of a dry run. Besides the lists above, it has these.
+/// The operator whose settings are the report of a dry run.
 inline constexpr const char* kReportOperator = "backfill 0: report";
+inline constexpr const char* kDroppedReport = "dropped";  // these three are the lists of a BackfillStep
+inline constexpr const char* kSourcesReport = "sources";
+inline constexpr const char* kReplayedReport = "replayed";
 inline constexpr const char* kNotesReport = "notes";               // a list, for an upgrade with a backfill; empty if none is needed
 inline constexpr const char* kPlainNotesReport = "notes without";  // a list, for an upgrade without one
 inline constexpr const char* kObstacleReport = "obstacle";         // why the backfill is impossible, if it is
@@ -66,7 +54,5 @@ bool is_hidden_edge(std::string_view label);
 /// Joins texts with ';', which is escaped with '\' within them.
 std::string to_list(const std::vector<std::string>& items);
 std::vector<std::string> from_list(std::string_view list);
-std::string options_to_list(const std::map<std::string, std::string>& options);
-std::map<std::string, std::string> options_from_list(std::string_view list);
 
 }  // namespace weir::backfill

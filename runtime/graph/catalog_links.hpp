@@ -1,5 +1,5 @@
 // Describes the objects of a cluster's catalog without SQL, so that the replicated state can track their dependencies. A stored table, view,
-// function or secret has its links in a stored entry. A job has them in its bundle and in a hidden option, so they change atomically with
+// function or secret has its links in a stored entry. A job has them in its bundle and in its plan, so they change atomically with
 // its code. Values.
 //
 //   links  := job "," name "," ";" (("D" | "U") "," object ";")*              defined and used objects
@@ -20,13 +20,6 @@ namespace weir {
 /// The kinds of the stored entries that hold links and the values of secrets. Both are named by CatalogObject::key().
 inline constexpr const char* kCatalogEntries = "catalog";
 inline constexpr const char* kSecretEntries = "secret";
-/// The job option that holds a job's links. Neither clients nor workers see it.
-inline constexpr const char* kCatalogOption = "weir-catalog";
-
-inline std::map<std::string, std::string> without_links(std::map<std::string, std::string> options) {
-  options.erase(kCatalogOption);
-  return options;
-}
 
 struct CatalogObject {
   enum class Kind : std::uint8_t { Table, View, MaterializedView, Function, Secret };

@@ -20,7 +20,7 @@ namespace weir::shell {
 namespace {
 
 constexpr const char* kBackfillHelp = "set by the cluster for a backfill";
-constexpr const char* kDefaultBackfillRate = "500000";  // rows per second; a fraction of what one core processes
+constexpr std::uint32_t kDefaultBackfillRate = 500'000;  // rows per second; a fraction of what one core processes
 constexpr const char* kEditedFunctionsNote =
     "the new code of user-defined functions applies only to rows from now on; to recompute earlier results, pass --backfill on";
 constexpr const char* kRecomputedFunctionsNote = "the code of user-defined functions changes, so all their calls count as edited";
@@ -74,14 +74,13 @@ std::string backfill_option(const Options& options, const std::string& name) {
   return options.has(name) ? options.get(name, {.help = kBackfillHelp}) : "";
 }
 
-sql::BackfillOptions backfill_options(const Options& options) {
-  const std::string mode = backfill_option(options, backfill::kModeOption);
-  return {.change = static_cast<std::uint64_t>(options.number(backfill::kChangeOption, {.help = kBackfillHelp})),
-          .parallelism = static_cast<std::uint32_t>(options.number(backfill::kTasksOption, {.help = kBackfillHelp})),
-          .rows_per_second = options.real(backfill::kRateOption, {.help = kBackfillHelp, .fallback = kDefaultBackfillRate}),
-          .requested = mode == "on" || mode == "retained",
-          .retained = mode == "retained",
-          .backend = parse_state_backend(backfill_option(options, backfill::kBackendOption), "").or_throw()};
+sql::BackfillOptions backfill_options(const BackfillRun& run) {
+  return {.change = run.change,
+          .parallelism = run.parallelism,
+          .rows_per_second = static_cast<double>(run.choices.rate.value_or(kDefaultBackfillRate)),
+          .requested = run.choices.requested,
+          .retained = run.choices.retained,
+          .backend = parse_state_backend(run.backend, "").or_throw()};
 }
 
 bool has_python_steps(const sql::ScriptVersion& script) {
@@ -122,11 +121,11 @@ ScriptBundle read_owned_bundle(const std::string& file) {
 
 JobGraph graph_with_backfill(const ScriptBundle& bundle, const sql::ScriptJob& job, const Options& options, const BundlePlanner& plan) {
   JobGraph graph = sql::graph_with_deliveries(job.planned, backfill::from_list(backfill_option(options, backfill::kSinksOption)));
-  if (!options.has(backfill::kScriptOption)) return graph;
-  const sql::BackfillOptions chosen = backfill_options(options);
-  const std::vector<std::string> accepted = backfill::from_list(backfill_option(options, backfill::kAcceptedOption));
-  const Options edited_options(backfill::options_from_list(backfill_option(options, backfill::kOptionsOption)));
-  const ScriptBundle edited_bundle = read_owned_bundle(backfill_option(options, backfill::kScriptOption));
+  if (!bundle.backfill) return graph;
+  const sql::BackfillOptions chosen = backfill_options(*bundle.backfill);
+  const std::vector<std::string>& accepted = bundle.backfill->choices.accepted;
+  const Options edited_options(bundle.backfill->options);
+  const ScriptBundle edited_bundle = read_owned_bundle(bundle.backfill->bundle);
   const sql::PlannedScript edited_script = plan(edited_bundle, edited_options);
   const sql::ScriptJob& edited = *edited_script.jobs().at(edited_bundle.number);
   if (job.settings.batch || edited.settings.batch)

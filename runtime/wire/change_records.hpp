@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include <weir/dataflow/backfill_records.hpp>
 #include <weir/record/record.hpp>
 
 namespace weir::api {
@@ -50,10 +51,13 @@ struct ChangeRequest {
   std::optional<std::uint32_t> probation_ms = {};       // how long a failure rolls back to the old code; five minutes by default
   std::optional<StateEffects> effects = {};             // set by the receiving node
   std::optional<std::vector<std::string>> accept = {};  // states of a script to keep although their signatures change
+  std::optional<std::string> author = {};               // these three are set by the receiving node
+  std::optional<std::string> links = {};
+  std::optional<BackfillStep> backfill = {};
 };
 WEIR_LAZY_RECORD(ChangeRequest, parallelism, operators, moves, rebalance, bundle, drop_state, restart, options, unset, limits, unlimited,
                  pause, resume, checkpoint_interval_ms, alignment_limit_ms, writes, alone, dry_run, spread_keys, attach, detach, autoscale,
-                 shadow_ms, token, probation_ms, effects, accept);
+                 shadow_ms, token, probation_ms, effects, accept, author, links, backfill);
 
 struct ChangeInfo {
   std::uint64_t id = 0;  // counts from 1 for each job; 0 for a dry run
@@ -68,8 +72,9 @@ struct ChangeInfo {
   std::vector<std::string> states = {};       // every status so far, starting with "waiting"; empty for a dry run
   std::optional<std::string> token = {};      // the request's idempotency key
   std::vector<std::string> notes = {};        // for an upgrade: its effects on state, and its probation
+  std::optional<std::string> author = {};     // the name of the request's access token
 };
-WEIR_LAZY_RECORD(ChangeInfo, id, what, status, message, asked_ms, ended_ms, pause_ms, moved_bytes, nodes, states, token, notes);
+WEIR_LAZY_RECORD(ChangeInfo, id, what, status, message, asked_ms, ended_ms, pause_ms, moved_bytes, nodes, states, token, notes, author);
 
 /// Newest first.
 struct ChangeList {

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include <weir/dataflow/backfill_records.hpp>
 #include <weir/wire/message.hpp>
 
 namespace weir::wire {
@@ -27,9 +28,12 @@ struct StartWorker {
   std::map<std::string, std::vector<std::uint32_t>> cuts = {};  // this and the next as JobPlan has them
   std::map<std::string, std::string> branches = {};
   bool shadow = false;  // its sinks write nothing
+  std::optional<BackfillRun> backfill = {};
 };
 WEIR_LAZY_RECORD(StartWorker, name, bundle, holders, options, parallelism, key_groups, alignment_limit_ms, drop_state, operators, ahead,
-                 within, cuts, branches, shadow);
+                 within, cuts, branches, shadow, backfill);
+StartWorker with_legacy(StartWorker start);
+StartWorker from_legacy(StartWorker start);
 
 /// Ends the job's workers up to this attempt; answered by WorkerGone for each attempt that has none any more.
 struct KillWorker {
@@ -193,8 +197,9 @@ struct AdminRequest {
   std::string method;
   std::string path;
   std::string body;
+  std::string full_body = {};  // if not empty, it replaces `body`, which then has the form for a leader of protocol 5
 };
-WEIR_LAZY_RECORD(AdminRequest, request, method, path, body);
+WEIR_LAZY_RECORD(AdminRequest, request, method, path, body, full_body);
 
 struct AdminReply {
   std::uint64_t request = 0;

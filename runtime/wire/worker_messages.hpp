@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include <weir/dataflow/backfill_records.hpp>
 #include <weir/dataflow/row_watch.hpp>
 #include <weir/dataflow/task_figures.hpp>
 #include <weir/record/error_records.hpp>
@@ -33,9 +34,10 @@ struct Assign {
   std::map<std::string, std::string> branches = {};
   bool shadow = false;       // its sinks write nothing
   std::string scratch = {};  // the directory for state on disk
+  std::optional<BackfillRun> backfill = {};
 };
 WEIR_LAZY_RECORD(Assign, bundle, options, parallelism, key_groups, host, alignment_limit_ms, drop_state, operators, cuts, branches, shadow,
-                 scratch);
+                 scratch, backfill);
 
 /// The receiver starts the worker of a later attempt in its own process.
 struct SpawnWorker {

@@ -1,18 +1,15 @@
-// A text that an operator puts into the manifest of a checkpoint, as the name of a table; see dataflow/backfill_names.hpp. The leader thus
+// A text that an operator puts into the manifest of a checkpoint, as the name of a table; see dataflow/backfill_marks.hpp. The leader thus
 // learns something about exactly that checkpoint. A mark is not restored.
 #pragma once
 
+#include <weir/dataflow/backfill_marks.hpp>
 #include <weir/dataflow/backfill_names.hpp>
 #include <weir/state/list_state.hpp>
 #include <weir/state/operator_state.hpp>
 
 namespace weir::rows {
 
-struct BackfillProgress {
-  bool ready = false;
-  std::int64_t done_rows = 0;
-  std::int64_t total_rows = 0;  // 0 if it is not known
-};
+using BackfillProgress = backfill::ProgressMark;
 
 class CheckpointMark final : public Table {
  public:
@@ -22,9 +19,9 @@ class CheckpointMark final : public Table {
 
   /// An empty text stores nothing.
   void set(std::string text) { text_ = std::move(text); }
-  void set(const BackfillProgress& progress, const std::string& input) {
-    text_ = std::string(backfill::kProgressMark) + (progress.ready ? "ready " : "behind ") + std::to_string(progress.done_rows) + " " +
-            std::to_string(progress.total_rows) + " " + input;
+  void set(BackfillProgress progress, const std::string& input) {
+    progress.input = input;
+    text_ = progress.table();
   }
 
   void freeze(SnapshotMode mode) override {

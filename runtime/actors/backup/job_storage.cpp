@@ -65,10 +65,7 @@ std::optional<wire::JobStorage> choose_storage(const JobRecord& job, std::option
                           .is_from_start = job.manifests.empty()};
 }
 
-bool is_in_backup(const JobRecord& job, const JobStorages& storages) {
-  const auto links = job.plan.options.find(kCatalogOption);
-  return storages.contains(job.id) || (links != job.plan.options.end() && !links->second.empty());
-}
+bool is_in_backup(const JobRecord& job, const JobStorages& storages) { return storages.contains(job.id) || !job.plan.links.empty(); }
 
 std::string without_final_slashes(std::string url) {
   url.erase(url.find_last_not_of('/') + 1);

@@ -57,10 +57,8 @@ std::vector<JobRecord> in_dependency_order(std::map<JobId, JobRecord> jobs) {
   const std::function<void(JobId)> add = [&](JobId id) {
     auto job = jobs.extract(id);
     if (job.empty()) return;
-    if (const auto& options = job.mapped().plan.options; options.contains(kCatalogOption)) {
-      const CatalogLinks links = parse_links(options.at(kCatalogOption)).or_throw();
-      for (const CatalogObject& used : links.uses) add(used.job);
-    }
+    const CatalogLinks links = parse_links(job.mapped().plan.links).or_throw();
+    for (const CatalogObject& used : links.uses) add(used.job);
     ordered.push_back(std::move(job.mapped()));
   };
   while (!jobs.empty()) add(jobs.begin()->first);

@@ -13,6 +13,8 @@ struct AdminCall {
   std::string path;
   std::string body;
   std::function<void(std::uint32_t status, std::string body)> answer;  // called once, from any thread
+
+  std::string legacy_body = {};  // for a leader of protocol 5; empty if that can read `body`
 };
 
 }  // namespace weir

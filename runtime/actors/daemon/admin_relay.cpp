@@ -51,7 +51,9 @@ void AdminRelay::pass_to(ClusterNodeId leader, const caf::actor& actor, Processi
   tick(now);
   for (Held& held : std::exchange(held_, {})) {
     const std::uint64_t number = ++last_request_;
-    node_->send(actor, message::make_packet(0, 0, wire::AdminRequest{number, held.call->method, held.call->path, held.call->body}));
+    wire::AdminRequest request{number, held.call->method, held.call->path, held.call->body};
+    if (!held.call->legacy_body.empty()) request.full_body = std::exchange(request.body, held.call->legacy_body);
+    node_->send(actor, message::make_packet(0, 0, request));
     asked_.emplace(number, Asked{std::move(held), leader, now});
   }
 }
@@ -93,7 +95,8 @@ void AdminRelay::tick(ProcessingTime now) {
 }
 
 std::shared_ptr<AdminCall> AdminRelay::call_of(const wire::AdminRequest& request, const caf::actor& from) const {
-  auto call = std::make_shared<AdminCall>(AdminCall{request.method, request.path, request.body, {}});
+  auto call = std::make_shared<AdminCall>(
+      AdminCall{request.method, request.path, request.full_body.empty() ? request.body : request.full_body, {}});
   call->answer = [from, self = caf::actor_cast<caf::actor>(node_), number = request.request](std::uint32_t status, std::string body) {
     caf::send_as(self, from, message::make_packet(0, 0, wire::AdminReply{number, status, std::move(body)}));
   };

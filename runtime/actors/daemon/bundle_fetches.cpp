@@ -5,7 +5,7 @@
 namespace weir {
 
 void BundleFetches::want(Start start) {
-  const std::string bundle = start.worker.bundle;
+  const std::string bundle = start.missing.empty() ? start.worker.bundle : start.missing;
   const auto [entry, is_new] = fetches_.try_emplace(bundle);
   if (entry->second.waiting.empty()) entry->second.holders = start.worker.holders;
   entry->second.waiting.push_back(std::move(start));

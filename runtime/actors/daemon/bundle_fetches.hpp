@@ -25,6 +25,7 @@ class BundleFetches {
     JobId job = 0;
     std::uint64_t attempt = 0;
     wire::StartWorker worker;
+    std::string missing = {};  // the bundle to fetch, if it is not the worker's own
   };
   enum class Asked : std::uint8_t { Yes, No };
   struct Effects {

@@ -7,7 +7,6 @@
 #include <weir/actors/remote_messages.hpp>
 #include <weir/base/exception_text.hpp>
 #include <weir/base/mapped.hpp>
-#include <weir/dataflow/backfill_names.hpp>
 
 namespace weir {
 namespace {
@@ -19,16 +18,12 @@ constexpr std::size_t kPieceBytes = 256 << 10;
 NodeBundles::NodeBundles(caf::event_based_actor* node, NodeBundlesOptions options)
     : node_(node), options_(std::move(options)), fetches_(effects()) {}
 
-/// The worker of a backfill needs two bundles. While the second is fetched, it takes the place of the first.
+/// The worker of a backfill needs two bundles.
 void NodeBundles::want(BundleFetches::Start start) {
-  constexpr const char* kFirstBundle = "weir.backfill-first";
-  wire::StartWorker& worker = start.worker;
-  if (auto first = worker.options.extract(kFirstBundle)) worker.bundle = std::move(first.mapped());
-  if (options_.services->has_bundle(worker.bundle)) {
-    const auto second = worker.options.find(backfill::kScriptOption);
-    if (second == worker.options.end() || options_.services->has_bundle(second->second)) return options_.there(std::move(start));
-    worker.options[kFirstBundle] = std::exchange(worker.bundle, second->second);
-  }
+  const wire::StartWorker& worker = start.worker;
+  if (!options_.services->has_bundle(worker.bundle)) start.missing.clear();
+  else if (worker.backfill && !options_.services->has_bundle(worker.backfill->bundle)) start.missing = worker.backfill->bundle;
+  else return options_.there(std::move(start));
   fetches_.want(std::move(start));
 }
 
@@ -64,7 +59,7 @@ BundleFetches::Effects NodeBundles::effects() {
       .keep = [this](const std::string& bundle, std::string bytes) { keep(bundle, std::move(bytes)); },
       .there =
           [this](BundleFetches::Start start) {
-            if (start.worker.options.contains(backfill::kScriptOption)) want(std::move(start));
+            if (start.worker.backfill) want(std::move(start));
             else options_.there(std::move(start));
           },
       .nowhere = options_.nowhere,

@@ -1,7 +1,6 @@
 #include <weir/actors/node_workers.hpp>
 
 #include <weir/base/confinement.hpp>
-#include <weir/dataflow/backfill_names.hpp>
 #include <weir/state/state_backend.hpp>
 
 #include <algorithm>
@@ -149,9 +148,10 @@ void NodeWorkers::on_hello(const message::Packet& packet, const caf::actor& work
   const std::filesystem::path scratch = jobs_ / std::to_string(packet.job) / kScratchDirectory;
   wire::Assign assign{file->string(),   start.options,   start.parallelism, start.key_groups, host_,        start.alignment_limit_ms,
                       start.drop_state, start.operators, start.cuts,        start.branches,   start.shadow, scratch.string()};
-  if (const auto script = assign.options.find(backfill::kScriptOption); script != assign.options.end()) {
-    const auto second = services_.bundle_file(script->second);
-    script->second = second ? second->string() : "";
+  assign.backfill = start.backfill;
+  if (assign.backfill) {
+    const auto second = services_.bundle_file(assign.backfill->bundle);
+    assign.backfill->bundle = second ? second->string() : "";
   }
   node_->send(worker, message::make_packet(packet.job, packet.attempt, assign));
 }

@@ -3,7 +3,6 @@
 #include <utility>
 
 #include <weir/dataflow/backfill_names.hpp>
-#include <weir/graph/catalog_links.hpp>
 #include <weir/wire/job_shape_codec.hpp>
 
 namespace weir {
@@ -137,7 +136,7 @@ void ClusterChange::steer() {
   if (!job_.runs()) return;
   const bool sampled = prepared_ && prepared_->trial;
   const auto message = [&](const JobPlan& plan) {
-    wire::Steer told{without_links(plan.options), plan.rates(), static_cast<std::uint64_t>(plan.alignment_limit.count())};
+    wire::Steer told{plan.options, plan.rates(), static_cast<std::uint64_t>(plan.alignment_limit.count())};
     for (const auto& [stream, tap] : job_.live.taps) told.taps[stream] = tap.rate;
     told.sample = sampled;
     return told;

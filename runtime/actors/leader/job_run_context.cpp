@@ -2,7 +2,6 @@
 
 #include <weir/base/bytes.hpp>
 #include <weir/base/version.hpp>
-#include <weir/graph/catalog_links.hpp>
 
 namespace weir {
 
@@ -42,14 +41,15 @@ wire::StartWorker JobRunContext::start_message(const JobPlan& plan) const {
   return {.name = record().spec.name,
           .bundle = plan.bundle,
           .holders = {up.begin(), up.end()},
-          .options = without_links(plan.options),
+          .options = plan.options,
           .parallelism = plan.parallelism,
           .key_groups = record().spec.key_groups,
           .alignment_limit_ms = static_cast<std::uint64_t>(plan.alignment_limit.count()),
           .drop_state = plan.drop_state,
           .operators = plan.operators,
           .cuts = plan.cuts,
-          .branches = plan.branches};
+          .branches = plan.branches,
+          .backfill = plan.backfill};
 }
 
 std::map<ClusterNodeId, wire::Deploy> JobRunContext::deployments(const AttemptWorkers& to, const std::vector<ClusterNodeId>& node_of_task,

@@ -14,12 +14,8 @@ constexpr Duration kTrendInterval{10'000};
 
 api::EventInfo event_of_change(const EndedChange& change) {
   if (!change.undone.empty()) return {change.ended_ms, "change", change.what + ": undone, since " + change.undone};
-  // The log keeps only the words of a change that has ended.
-  const auto says = [&](const std::string& word) {
-    return change.what.starts_with(word) || change.what.find(", " + word) != std::string::npos;
-  };
-  if (says("bundle ") || says("other options") || says("upgrade")) return {change.ended_ms, "deploy", change.what};
-  return {change.ended_ms, says("parallelism ") || says("autoscale: parallelism ") ? "rescale" : "change", change.what};
+  if (change.kind == ChangeKind::Upgrade) return {change.ended_ms, "deploy", change.what};
+  return {change.ended_ms, change.kind == ChangeKind::Rescale ? "rescale" : "change", change.what};
 }
 
 CheckpointSight checkpoint_sight(const JobRecord& record, const LiveJob* live, const JobWhereabouts& where, Moment now) {

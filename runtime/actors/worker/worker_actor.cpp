@@ -24,7 +24,6 @@
 #include <weir/base/release_series.hpp>
 #include <weir/base/version.hpp>
 #include <weir/coordination/lookup_tables.hpp>
-#include <weir/dataflow/backfill_names.hpp>
 #include <weir/graph/job_shape.hpp>
 #include <weir/graph/keyed_sinks.hpp>
 #include <weir/record/enum_schema.hpp>
@@ -254,7 +253,7 @@ class Worker {
     if (options_.address.empty()) {
       options_.address = to_text(Address{assign.host, options_.network->listen(options_.door, Address{assign.host, 0}).or_throw()});
     }
-    backfills_ = assign.options.contains(backfill::kScriptOption);
+    backfills_ = assign.backfill.has_value();
     declare_storage();
     tell_node(wire::WorkerUp{options_.address, wire::encode(JobShape::of(*plan_)), hash_of_streams(*plan_), series_});
   }

@@ -1,46 +1,39 @@
 #include <weir/coordination/backfill_state.hpp>
 
 #include <algorithm>
-#include <sstream>
 
 #include <weir/base/text.hpp>
+#include <weir/dataflow/backfill_marks.hpp>
 #include <weir/dataflow/backfill_names.hpp>
-#include <weir/graph/catalog_links.hpp>
 #include <weir/state/state_backend.hpp>
 
 namespace weir::backfill {
 namespace {
 
-/// Returns the marks of all tasks that begin with `prefix`, without it.
-std::vector<std::string> marks(const Manifest& manifest, std::string_view prefix) {
-  std::vector<std::string> found;
+/// Returns the marks of all tasks.
+template <class Mark>
+std::vector<Mark> marks(const Manifest& manifest) {
+  std::vector<Mark> found;
   for (const OperatorParts& op : manifest.operators) {
     for (const PartReference& part : op.parts) {
-      if (part.rows > 0 && part.table.starts_with(prefix)) found.push_back(part.table.substr(prefix.size()));
+      if (const auto mark = Mark::of_table(part.table); mark && part.rows > 0) found.push_back(*mark);
     }
   }
   return found;
 }
 
-bool inputs_are_ready(const Manifest& manifest) {
-  return std::ranges::all_of(marks(manifest, kProgressMark), [](const std::string& mark) { return mark.starts_with("ready"); });
-}
+bool inputs_are_ready(const Manifest& manifest) { return std::ranges::all_of(marks<ProgressMark>(manifest), &ProgressMark::ready); }
 
 bool watermarks_agree(const Manifest& manifest) {
-  std::map<std::string, std::string> by_group;
-  return std::ranges::all_of(marks(manifest, kWatermarkMark), [&](const std::string& mark) {
-    return by_group.try_emplace(mark.substr(0, mark.find(' ')), mark).first->second == mark;
+  std::map<std::uint64_t, std::int64_t> by_group;
+  return std::ranges::all_of(marks<WatermarkMark>(manifest), [&](const WatermarkMark& mark) {
+    return by_group.try_emplace(mark.group, mark.watermark_ms).first->second == mark.watermark_ms;
   });
 }
 
 }  // namespace
 
-bool is_backfill(const PlanStep& step) { return step.options.contains(kModeOption); }
-
-std::vector<std::string> listed(const PlanStep& step, const std::string& option) {
-  const auto found = step.options.find(option);
-  return from_list(found == step.options.end() ? "" : found->second.value_or(""));
-}
+bool is_backfill(const PlanStep& step) { return step.backfill.has_value(); }
 
 JobPlan plan_during(const JobPlan& old, const PendingChange& change) {
   const JobPlan target = after(old, change.step);
@@ -48,17 +41,10 @@ JobPlan plan_during(const JobPlan& old, const PendingChange& change) {
   uniform.options_are_read = PlanStep::Read::Anew;
   uniform.parallelism = old.slots();
   JobPlan plan = after(old, uniform);
-  for (const char* name : {kModeOption, kRateOption, kAcceptedOption}) {
-    if (const auto given = change.step.options.find(name); given != change.step.options.end())
-      plan.options[name] = given->second.value_or("");
-  }
-  plan.options[kChangeOption] = std::to_string(change.id);
-  plan.options[kScriptOption] = target.bundle;
-  plan.options[kOptionsOption] = options_to_list(without_links(target.options));
-  plan.options[kTasksOption] = std::to_string(plan.parallelism);
-  if (old.options.contains(kStateBackendOption)) plan.options[kBackendOption] = old.options.at(kStateBackendOption);
-  if (!change.step.revives) return plan;
-  for (const std::string& source : listed(change.step, kSourcesOption)) plan.paused.insert(source);  // the old script would fail again
+  const BackfillStep step = change.step.backfill.value_or(BackfillStep());
+  plan.backfill = BackfillRun{step.choices, change.id, target.bundle, target.options, plan.parallelism};
+  if (old.options.contains(kStateBackendOption)) plan.backfill->backend = old.options.at(kStateBackendOption);
+  if (change.step.revives) plan.paused.insert(step.sources.begin(), step.sources.end());  // the old script would fail again
   return plan;
 }
 
@@ -81,7 +67,7 @@ Manifest with_only(Manifest manifest, std::uint64_t change) {
 
 Manifest after_switch(Manifest manifest, const PendingChange& change) {
   const std::string prefix = hidden_name(change.id, "", "");
-  std::vector<std::string> dropped = listed(change.step, kDroppedOption);
+  std::vector<std::string> dropped = change.step.backfill.value_or(BackfillStep()).dropped;
   std::vector<OperatorParts> adopted;
   for (const OperatorParts& op : manifest.operators) {
     if (op.name.starts_with(prefix)) dropped.push_back(adopted.emplace_back(op).name.erase(0, prefix.size()));
@@ -108,15 +94,10 @@ bool has_caught_up(const Manifest& manifest, std::uint64_t change) {
 }
 
 std::string progress_text(const Manifest& manifest) {
-  std::map<std::string, std::pair<std::uint64_t, std::uint64_t>> inputs;
-  for (const std::string& mark : marks(manifest, kProgressMark)) {
-    std::istringstream words(mark.substr(mark.find(' ')));
-    std::uint64_t done = 0;
-    std::uint64_t total = 0;
-    std::string input;
-    std::getline(words >> done >> total >> std::ws, input);
-    inputs[input].first += done;
-    inputs[input].second += total;
+  std::map<std::string, std::pair<std::int64_t, std::int64_t>> inputs;
+  for (const ProgressMark& mark : marks<ProgressMark>(manifest)) {
+    inputs[mark.input].first += mark.done_rows;
+    inputs[mark.input].second += mark.total_rows;
   }
   std::vector<std::string> texts;
   for (const auto& [input, rows] : inputs) {
@@ -128,7 +109,11 @@ std::string progress_text(const Manifest& manifest) {
   return joined(texts, "; ");
 }
 
-bool has_undelivered_rows(const Manifest& manifest) { return !marks(with_only(marks_of(manifest), 0), kUndeliveredMark).empty(); }
+bool has_undelivered_rows(const Manifest& manifest) {
+  const auto is_undelivered = [](const PartReference& part) { return part.rows > 0 && part.table.starts_with(kUndeliveredMark); };
+  return std::ranges::any_of(with_only(marks_of(manifest), 0).operators,
+                             [&](const OperatorParts& op) { return std::ranges::any_of(op.parts, is_undelivered); });
+}
 
 bool has_lost_input(const Manifest& manifest, const std::string& source) {
   const auto op = std::ranges::find(manifest.operators, source, &OperatorParts::name);

@@ -9,8 +9,6 @@
 namespace weir::backfill {
 
 bool is_backfill(const PlanStep& step);
-/// Returns the items of one of the step's list options.
-std::vector<std::string> listed(const PlanStep& step, const std::string& option);
 /// Returns the plan that runs the old script together with the hidden operators of the change.
 JobPlan plan_during(const JobPlan& old, const PendingChange& change);
 /// Returns the change whose hidden operators the job runs, or 0.

@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include <weir/coordination/watermark_reset.hpp>
-#include <weir/dataflow/backfill_names.hpp>
 #include <weir/dataflow/kept_view.hpp>
 
 namespace weir {
@@ -27,10 +26,11 @@ bool PlanStep::is_live() const {
 
 JobPlan after(JobPlan plan, const PlanStep& step) {
   if (!step.bundle.empty()) plan.bundle = step.bundle;
+  if (step.links) plan.links = *step.links;
   if (!step.writes.empty()) plan.writes = step.writes;
   for (const auto& [name, value] : step.options) {
     plan.options.erase(name);
-    if (value && !backfill::is_option(name)) plan.options[name] = *value;
+    if (value) plan.options[name] = *value;
   }
   if (step.is_upgrade()) std::erase_if(plan.drop_state, names_watermark);  // only the upgrade that asks for it resets a watermark
   if (step.is_upgrade()) std::erase_if(plan.drop_state, [](const std::string& name) { return name.starts_with(kViewPrefix); });  // likewise

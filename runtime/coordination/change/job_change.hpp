@@ -22,6 +22,8 @@
 #include <weir/base/result.hpp>
 #include <weir/base/time.hpp>
 #include <weir/coordination/cluster_node.hpp>
+#include <weir/dataflow/backfill_records.hpp>
+#include <weir/record/note.hpp>
 
 namespace weir {
 
@@ -45,6 +47,9 @@ struct JobPlan {
   std::map<std::string, std::vector<std::uint32_t>> cuts = {};  // as PlanOptions has them
   std::map<std::string, std::string> branches = {};             // sinks that were attached, and the stream that each reads
   std::uint32_t autoscale = 0;                                  // the most tasks that it gives an operator by itself; 0: it does not
+
+  std::string links = {};                    // to the cluster's catalog; see graph/catalog_links.hpp
+  std::optional<BackfillRun> backfill = {};  // only in the plan that runs during one, which is not logged
 
   /// That it takes on the cluster's nodes: a slot has one task of each operator, and the last ones fewer.
   std::uint32_t slots() const;
@@ -82,6 +87,11 @@ struct PlanStep {
   std::vector<std::string> notes = {};     // for people: what it does to state
   bool revives = false;                    // the job has failed, and goes on with this upgrade
 
+  std::vector<api::Note> details = {};  // its effects on state as records
+  std::string author = {};              // the name of the request's token; empty without one, and for Weir's own changes
+  std::optional<std::string> links = {};
+  std::optional<BackfillStep> backfill = {};
+
   /// Whether the job's pipeline is built anew, so that no task stays.
   bool is_upgrade() const { return !bundle.empty() || options_are_read == Read::Anew; }
 
@@ -114,6 +124,9 @@ struct PendingChange {
   friend bool operator==(const PendingChange&, const PendingChange&) = default;
 };
 
+enum class ChangeKind : std::uint8_t { Other, Upgrade, Rescale };
+WEIR_ENUM(ChangeKind, Other, Upgrade, Rescale);
+
 struct EndedChange {
   std::uint64_t id = 0;
   std::string what = {};
@@ -125,6 +138,9 @@ struct EndedChange {
   std::string token = {};
   std::vector<std::string> stages = {};
   std::vector<std::string> notes = {};
+  std::vector<api::Note> details = {};
+  std::string author = {};
+  ChangeKind kind = ChangeKind::Other;
 
   friend bool operator==(const EndedChange&, const EndedChange&) = default;
 };

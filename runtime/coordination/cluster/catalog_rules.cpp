@@ -24,9 +24,8 @@ CatalogLinks links_in(std::string_view text) {
   return links ? std::move(*links) : CatalogLinks();
 }
 
-CatalogLinks links_of_job(JobId id, const std::string& name, const std::map<std::string, std::string>& options) {
-  const auto option = options.find(kCatalogOption);
-  CatalogLinks links = option == options.end() ? CatalogLinks() : links_in(option->second);
+CatalogLinks links_of_job(JobId id, const std::string& name, std::string_view text) {
+  CatalogLinks links = links_in(text);
   links.job = id;
   links.job_name = name;
   for (CatalogObject& view : links.defines) view.job = id;
@@ -54,7 +53,7 @@ std::multimap<LinkHolder, CatalogLinks> links_by_holder(const ClusterState& stat
     all.emplace(holder, std::move(links));
     if (job == nullptr) continue;
     for (const PendingChange& change : job->pending)
-      all.emplace(holder, links_of_job(job->id, job->spec.name, after(job->plan, change.step).options));
+      all.emplace(holder, links_of_job(job->id, job->spec.name, after(job->plan, change.step).links));
   }
   return all;
 }
@@ -136,17 +135,17 @@ class LinkCheck {
 
 Result<void> check_links(const ClusterState& state, const command::Submit& submit) {
   const auto repeats = [&](const auto& job) { return !submit.token.empty() && job.second.token == submit.token; };
-  if (!submit.spec.options.contains(kCatalogOption) || std::ranges::any_of(state.jobs(), repeats)) return {};
+  if (!submit.spec.links || std::ranges::any_of(state.jobs(), repeats)) return {};
   const JobId id = state.content().next_job;
-  return LinkCheck(state, {id, ""}, links_of_job(id, submit.spec.name, submit.spec.options)).run();
+  return LinkCheck(state, {id, ""}, links_of_job(id, submit.spec.name, *submit.spec.links)).run();
 }
 
 Result<void> check_links(const ClusterState& state, const command::ChangeJob& change) {
   const JobRecord* job = state.job(change.job);
   if (job == nullptr || change_with_token(*job, change.token)) return {};
-  const CatalogLinks links = links_of_job(job->id, job->spec.name, after(job->plan, change.step).options);
+  const CatalogLinks links = links_of_job(job->id, job->spec.name, after(job->plan, change.step).links);
   const bool returns = change.step.revives && (links.stored() != nullptr || !links.uses.empty());
-  if (!change.step.options.contains(kCatalogOption) && !returns) return {};
+  if (!change.step.links && !returns) return {};
   return LinkCheck(state, {job->id, ""}, links).run();
 }
 
@@ -191,7 +190,7 @@ std::vector<CatalogLinks> catalog_of(const ClusterState& state) {
   for (const auto& [key, entry] : state.entries().of_kind(kCatalogEntries)) all.push_back(links_in(entry.value));
   for (const auto& [id, job] : state.jobs()) {
     if (job.wish == JobWish::Cancel) continue;
-    CatalogLinks links = links_of_job(id, job.spec.name, job.plan.options);
+    CatalogLinks links = links_of_job(id, job.spec.name, job.plan.links);
     if (!job.ended() || links.stored() != nullptr) all.push_back(std::move(links));
   }
   return all;

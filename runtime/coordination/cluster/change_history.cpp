@@ -19,12 +19,21 @@ std::uint64_t newest_change(const JobRecord& job) {
   return newest;
 }
 
+ChangeKind kind_of_change(const PlanStep& step) {
+  const bool only_starts = step.revives && step.bundle.empty() && step.options.empty();
+  if (step.is_upgrade() && !only_starts) return ChangeKind::Upgrade;
+  return step.parallelism || !step.operators.empty() ? ChangeKind::Rescale : ChangeKind::Other;
+}
+
 void remember_ended(JobRecord& job, PendingChange change, EndedChange ended) {
   ended.id = change.id;
   ended.what = std::move(change.what);
   ended.asked_ms = change.asked_ms;
   ended.token = std::move(change.token);
   ended.stages = std::move(change.stages);
+  ended.kind = kind_of_change(change.step);
+  ended.author = std::move(change.step.author);
+  ended.details = std::move(change.step.details);
   ended.notes = std::move(change.step.notes);
   job.changes.insert(job.changes.begin(), std::move(ended));
   if (job.changes.size() > kMostChanges) job.changes.resize(kMostChanges);
@@ -51,6 +60,7 @@ std::optional<Probation> probation_of(const PendingChange& upgrade, const JobPla
   probation.back.options_are_read = PlanStep::Read::Anew;
   probation.back.drop_state = upgrade.step.added;
   probation.back.writes = before.writes;
+  if (upgrade.step.links) probation.back.links = before.links;
   probation.back.revives = true;
   return probation;
 }

@@ -69,6 +69,7 @@ JobPlan first_plan(const JobSpec& spec) {
   JobPlan plan;
   plan.bundle = spec.bundle;
   plan.options = spec.options;
+  plan.links = spec.links.value_or("");
   plan.drop_state = spec.drop_state;
   plan.writes = spec.writes;
   plan.parallelism = spec.parallelism;

@@ -54,6 +54,7 @@ struct JobSpec {
   std::vector<std::string> drop_state;       // as PlanOptions has it
   std::map<std::string, std::string> moved;  // paths in the savepoint, as MovedPaths has it
   std::vector<std::string> writes;           // files that no other job may write until this one has ended
+  std::optional<std::string> links = {};     // as JobPlan has them; absent if the cluster has no catalog
 
   friend bool operator==(const JobSpec&, const JobSpec&) = default;
 };

@@ -25,6 +25,7 @@
 #include <weir/node/job_view.hpp>
 #include <weir/node/monitor_view.hpp>
 #include <weir/state/storage_location.hpp>
+#include <weir/wire/legacy_changes.hpp>
 
 namespace weir {
 namespace {
@@ -341,7 +342,7 @@ void change(const JobsCall& asked) {
   const auto status = [detach](const api::ChangeInfo& made) {
     return made.id == 0 || (detach && made.ended_ms) ? http::kOk : http::kAccepted;
   };
-  asked.host.admin().change({std::move(*request), asked.id, detach}, reply_to<api::ChangeInfo>(asked, status));
+  asked.host.admin().change({wire::legacy::upgraded(std::move(*request)), asked.id, detach}, reply_to<api::ChangeInfo>(asked, status));
 }
 
 void withdraw(const JobsCall& asked) {
@@ -418,6 +419,8 @@ Result<JobSpec> job_spec(const api::SubmitRequest& request) {
   spec.name = *request.name;
   spec.bundle = request.bundle;
   spec.options = request.options;
+  spec.links = wire::legacy::take_links(spec.options);
+  if (request.links) spec.links = request.links;
   spec.parallelism = request.parallelism.value_or(spec.parallelism);
   spec.key_groups = request.key_groups.value_or(spec.key_groups);
   spec.checkpoint_interval = milliseconds(request.checkpoint_interval_ms).value_or(kCheckpointInterval);

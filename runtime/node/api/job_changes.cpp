@@ -13,8 +13,8 @@
 #include <weir/dataflow/backfill_names.hpp>
 #include <weir/graph/catalog_links.hpp>
 #include <weir/node/branches.hpp>
-#include <weir/node/change_author.hpp>
 #include <weir/node/script_edits.hpp>
+#include <weir/wire/legacy_changes.hpp>
 
 namespace weir {
 namespace {
@@ -44,10 +44,10 @@ class ChangeBuilder {
     if (request.bundle || request.restart) upgrade(request);
     else if (request.drop_state || !request.unset.empty()) throw Failure("drop_state and unset need a bundle or a restart");
     else if (request.probation_ms) throw Failure("probation needs a bundle or a restart");
-    else if (request.effects) record_author(author_among(request.effects->notes));
+    step().author = request.author.value_or("");
     for (const auto& [name, value] : request.options)
       set(name, value, request.bundle || request.restart ? PlanStep::Read::Anew : PlanStep::Read::Live);
-    if (backfill::is_backfill(step())) add_backfill();
+    if (request.backfill && step().is_upgrade()) add_backfill(*request.backfill);
     for (const auto& [name, rate] : request.limits) limit(name, rate);
     for (const std::string& name : request.unlimited) {
       step().limits[source(name)] = std::nullopt;
@@ -91,10 +91,6 @@ class ChangeBuilder {
     const auto meant = nearest_word(name, known);
     const std::string has = known.empty() ? "it has none" : "it has " + joined(known, ", ");
     throw Failure("job '" + job_.spec.name + "' has no " + kind + " '" + name + "'; " + (meant ? "did you mean '" + *meant + "'?" : has));
-  }
-
-  void record_author(const std::string& author) {
-    if (!author.empty()) step().notes.push_back(std::string(kAuthorNote) + author);
   }
 
   void identify(const std::string& token) {
@@ -204,6 +200,7 @@ class ChangeBuilder {
     step().bundle = request.bundle.value_or("");
     step().options_are_read = PlanStep::Read::Anew;
     step().writes = request.writes;
+    step().links = request.links;
     step().drop_state = request.drop_state.value_or(std::vector<std::string>());
     for (const std::string& name : request.unset) unset(name);
     step().revives = job_.ended();
@@ -229,7 +226,7 @@ class ChangeBuilder {
   }
 
   /// Checks what only the leader knows. The messages complete the sentence "there is no backfill, because".
-  void add_backfill() {
+  void add_backfill(const BackfillStep& filling) {
     if (job_.attempt == 0) throw Failure("the job has not started yet");
     if (std::ranges::any_of(job_.pending, [](const PendingChange& change) { return change.step.is_upgrade(); }))
       throw Failure("another upgrade of the job has not finished");
@@ -237,18 +234,19 @@ class ChangeBuilder {
       if (!node.version.empty() && series_of(node.version) != series_of(kVersion))
         throw Failure("node '" + node.name + "' runs Weir " + node.version);
     }
-    const bool needs_all = step().options.at(backfill::kModeOption) != "retained" && !job_.manifests.empty();
-    for (const std::string& table : backfill::listed(step(), backfill::kReplayedOption)) {
+    const bool needs_all = !filling.choices.retained && !job_.manifests.empty();
+    for (const std::string& table : filling.replayed) {
       if (needs_all && backfill::has_lost_input(job_.manifests.front(), table))
         throw Failure("files of table '" + table + "' were removed or replaced after the job had read them; " + backfill::kRetainedAdvice);
     }
-    if (backfill::listed(step(), backfill::kSinksOption).empty()) step().options[backfill::kSinksOption] = std::nullopt;
+    step().backfill = filling;
+    if (auto& sinks = step().options[backfill::kSinksOption]; sinks && sinks->empty()) sinks.reset();
     if (!job_.plan.operators.empty() && !step().parallelism) rescale(job_.plan.slots());
     say(backfill::kWithBackfill);
   }
 
   void unset(const std::string& name) {
-    if (!job_.plan.options.contains(name)) refuse_unknown("given option", name, map_keys(without_links(job_.plan.options)));
+    if (!job_.plan.options.contains(name)) refuse_unknown("given option", name, map_keys(job_.plan.options));
     step().options[name] = std::nullopt;
   }
 
@@ -261,7 +259,7 @@ class ChangeBuilder {
       check_choice(name, option->choices, value).or_throw();
     }
     step().options[name] = value;
-    if (name != kCatalogOption && !backfill::is_option(name) && name != backfill::kSinksOption) say(name + "=" + value);
+    if (name != backfill::kSinksOption) say(name + "=" + value);
   }
 
   [[noreturn]] void refuse_option(const std::string& name) const {
@@ -326,8 +324,12 @@ api::ChangeInfo info_until_end(const auto& change) {
   api::ChangeInfo info{.id = change.id, .what = change.what, .asked_ms = change.asked_ms, .states = {"waiting"}};
   info.states.insert(info.states.end(), change.stages.begin(), change.stages.end());
   info.status = info.states.back();
-  if constexpr (requires { change.step; }) info.notes = change.step.notes;
-  else info.notes = change.notes;
+  const auto describe = [&](const auto& from) {
+    info.notes = wire::legacy::with_author(from.notes, from.author);  // for clients that do not know the field
+    if (!from.author.empty()) info.author = from.author;
+  };
+  if constexpr (requires { change.step; }) describe(change.step);
+  else describe(change);
   if (!change.token.empty()) info.token = change.token;
   return info;
 }

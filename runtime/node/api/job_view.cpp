@@ -9,7 +9,6 @@
 #include <weir/coordination/job_flow.hpp>
 #include <weir/coordination/part_chains.hpp>
 
-#include <weir/graph/catalog_links.hpp>
 #include <weir/node/operator_report.hpp>
 #include <weir/state/part_list.hpp>
 
@@ -130,7 +129,7 @@ api::JobInfo job_info(const JobRecord& record, const LiveJob* live) {
   info.name = record.spec.name;
   info.status = status_of(record, live);
   info.bundle = record.plan.bundle;
-  info.options = without_links(record.plan.options);
+  info.options = record.plan.options;
   info.parallelism = record.plan.parallelism;
   info.key_groups = record.spec.key_groups;
   info.attempt = record.attempt;

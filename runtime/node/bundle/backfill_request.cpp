@@ -49,34 +49,34 @@ Result<void> refuse_backfill_options(const std::map<std::string, std::string>& o
 }
 
 Result<BackfillRequest> BackfillRequest::take_from(api::ChangeRequest& request) {
-  BackfillRequest made;
+  std::map<std::string, std::string> given;
   if (request.bundle || request.restart) {
-    for (const char* name : {backfill::kModeOption, backfill::kRateOption}) made.choices_.insert(request.options.extract(name));
+    for (const char* name : {backfill::kModeOption, backfill::kRateOption}) given.insert(request.options.extract(name));
   }
   if (const auto allowed = refuse_backfill_options(request.options); !allowed) return allowed.error();
-  if (const std::string mode = made.mode(); mode != "auto" && mode != "on" && mode != "off" && mode != "retained")
+  const std::string& mode = given.try_emplace(backfill::kModeOption, "auto").first->second;
+  if (mode != "auto" && mode != "on" && mode != "off" && mode != "retained")
     return Error{"backfill must be auto, on, retained or off, not '" + mode + "'"};
-  const auto rate = made.choices_.find(backfill::kRateOption);
-  if (rate != made.choices_.end() && parse_whole<std::uint32_t>(rate->second).value_or(0) == 0)
-    return Error{"the backfill rate must be a whole number of rows per second above 0, not '" + rate->second + "'"};
-  if (request.accept) made.choices_[backfill::kAcceptedOption] = backfill::to_list(*request.accept);
-  made.is_declined_ = made.mode() == "off";
-  if (made.mode() == "on" || made.mode() == "retained") made.obstacle_ = "the job is not a SQL script that this node has";
+  BackfillRequest made;
+  made.choices_ = {.requested = mode == "on" || mode == "retained", .retained = mode == "retained"};
+  if (const auto rate = given.find(backfill::kRateOption); rate != given.end()) {
+    made.choices_.rate = parse_whole<std::uint32_t>(rate->second);
+    if (made.choices_.rate.value_or(0) == 0)
+      return Error{"the backfill rate must be a whole number of rows per second above 0, not '" + rate->second + "'"};
+  }
+  if (request.accept) made.choices_.accepted = *request.accept;
+  made.is_declined_ = mode == "off";
+  if (made.choices_.requested) made.obstacle_ = "the job is not a SQL script that this node has";
   return made;
 }
 
 std::string BackfillRequest::entry(const std::string& name) const { return report_.contains(name) ? report_.at(name) : ""; }
-std::string BackfillRequest::mode() const { return choices_.contains(backfill::kModeOption) ? choices_.at(backfill::kModeOption) : "auto"; }
 
-api::SubmitRequest BackfillRequest::question(api::SubmitRequest old, const api::SubmitRequest& now,
-                                             const std::filesystem::path& new_bundle) const {
-  old.options.insert(choices_.begin(), choices_.end());
-  old.options[backfill::kChangeOption] = "0";
-  old.options[backfill::kScriptOption] = new_bundle.string();
-  old.options[backfill::kOptionsOption] = backfill::options_to_list(now.options);
-  old.options[backfill::kTasksOption] = std::to_string(old.parallelism.value_or(1));
-  if (old.options.contains(kStateBackendOption)) old.options[backfill::kBackendOption] = old.options.at(kStateBackendOption);
-  return old;
+BackfillRun BackfillRequest::dry_run(const api::SubmitRequest& old, const api::SubmitRequest& now,
+                                     const std::filesystem::path& new_bundle) const {
+  BackfillRun run{.choices = choices_, .bundle = new_bundle.string(), .options = now.options, .parallelism = old.parallelism.value_or(1)};
+  if (old.options.contains(kStateBackendOption)) run.backend = old.options.at(kStateBackendOption);
+  return run;
 }
 
 void BackfillRequest::take_report(const Result<JobOutline>& outline, const api::ChangeRequest& request) {
@@ -97,7 +97,7 @@ void BackfillRequest::take_report(const Result<JobOutline>& outline, const api::
 }
 
 void BackfillRequest::prefer_plain_upgrade(const api::ChangeRequest& request, const api::StateEffects& plain) {
-  if (!is_possible() || mode() != "auto" || choices_.contains(backfill::kRateOption)) return;
+  if (!is_possible() || choices_.requested || choices_.rate) return;
   std::string sinks = entry(backfill::kOtherSinksReport);
   if (sinks.empty() && !needs_consent(plain.notes, request.accept.value_or(std::vector<std::string>())))
     sinks = entry(backfill::kKeyedSinksReport);
@@ -115,10 +115,10 @@ void BackfillRequest::prefer_plain_upgrade(const api::ChangeRequest& request, co
 bool BackfillRequest::is_possible() const { return !is_declined_ && obstacle_.empty() && report_.contains(backfill::kNotesReport); }
 
 api::ChangeRequest BackfillRequest::with_backfill(api::ChangeRequest request) const {
-  request.options.insert(choices_.begin(), choices_.end());
-  request.options[backfill::kModeOption] = mode();
-  for (const char* name : {backfill::kDroppedOption, backfill::kSourcesOption, backfill::kReplayedOption, backfill::kSinksOption})
-    request.options[name] = entry(name);
+  const auto list = [&](const char* name) { return backfill::from_list(entry(name)); };
+  request.backfill =
+      BackfillStep{choices_, list(backfill::kDroppedReport), list(backfill::kSourcesReport), list(backfill::kReplayedReport)};
+  request.options[backfill::kSinksOption] = entry(backfill::kSinksOption);
   api::StateEffects effects{.notes = backfill::from_list(entry(backfill::kNotesReport)), .one_way = "a backfill replaces its state"};
   for (const std::string& name : request.accept.value_or(std::vector<std::string>()))
     effects.notes.push_back(display_name(name) + " keeps its values, and its edited aggregates apply to rows from now on");
@@ -141,7 +141,7 @@ api::StateEffects BackfillRequest::without_backfill(api::StateEffects effects) c
   std::vector<std::string> notes = backfill::from_list(entry(backfill::kPlainNotesReport));
   if (!is_declined_ && !obstacle_.empty()) {
     notes.insert(notes.begin(), backfill::kNoBackfill + obstacle_);
-    if (mode() != "auto") effects.refusal = notes.front();
+    if (choices_.requested) effects.refusal = notes.front();
   }
   for (const auto& [name, operators] : removed_) {
     if (name.starts_with(kViewPrefix)) name_removed_view(effects.notes, name, operators);

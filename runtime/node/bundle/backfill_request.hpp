@@ -14,8 +14,8 @@ class BackfillRequest {
   /// Removes the user's choices about the backfill from the request's options.
   static Result<BackfillRequest> take_from(api::ChangeRequest& request);
 
-  /// Returns the old job with the options that make its outline contain the report.
-  api::SubmitRequest question(api::SubmitRequest old, const api::SubmitRequest& now, const std::filesystem::path& new_bundle) const;
+  /// Returns the backfill with which the outline of the old job contains the report.
+  BackfillRun dry_run(const api::SubmitRequest& old, const api::SubmitRequest& now, const std::filesystem::path& new_bundle) const;
   void take_report(const Result<JobOutline>& outline, const api::ChangeRequest& request);
   /// A request that does not ask for a backfill keeps its probation, and writes no earlier rows to other systems. The exception is an edit
   /// that cannot be applied otherwise, which corrects keyed sinks. `plain` has the effects of the upgrade without a backfill.
@@ -32,9 +32,8 @@ class BackfillRequest {
 
  private:
   std::string entry(const std::string& name) const;
-  std::string mode() const;
 
-  std::map<std::string, std::string> choices_;
+  BackfillChoices choices_;
   std::map<std::string, std::string> report_;
   std::map<std::string, std::vector<std::string>> removed_;  // the operators of each removed view or sink
   std::string obstacle_;

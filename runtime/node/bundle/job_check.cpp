@@ -7,8 +7,10 @@
 
 #include <nlohmann/json.hpp>
 
+#include <weir/encoding/base64.hpp>
 #include <weir/node/exit_status.hpp>
 #include <weir/node/run_program.hpp>
+#include <weir/wire/message.hpp>
 
 namespace weir {
 namespace {
@@ -62,8 +64,11 @@ Result<CheckedJob> check_job(const JobCheckOptions& options, const std::filesyst
   return checked(*printed);
 }
 
-Result<JobOutline> outline_job(const JobCheckOptions& options, const std::filesystem::path& bundle, const api::SubmitRequest& request) {
-  const auto printed = described(options, bundle, request, {"--state"});
+Result<JobOutline> outline_job(const JobCheckOptions& options, const std::filesystem::path& bundle, const api::SubmitRequest& request,
+                               const std::optional<BackfillRun>& backfill) {
+  std::vector<std::string> flags{"--state"};
+  if (backfill) append_base64(flags.emplace_back("--backfill="), wire::encode(*backfill));
+  const auto printed = described(options, bundle, request, flags);
   if (!printed) return printed.error();
   return outline_from_json(json_in(*printed));
 }

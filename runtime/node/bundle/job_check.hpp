@@ -26,7 +26,8 @@ struct JobCheckOptions {
 /// Runs `weir worker --describe`. The Error is what that says is wrong, or how it ended, in one line. Blocks.
 Result<CheckedJob> check_job(const JobCheckOptions& options, const std::filesystem::path& bundle, const api::SubmitRequest& request);
 /// The same for the state that the job declares.
-Result<JobOutline> outline_job(const JobCheckOptions& options, const std::filesystem::path& bundle, const api::SubmitRequest& request);
+Result<JobOutline> outline_job(const JobCheckOptions& options, const std::filesystem::path& bundle, const api::SubmitRequest& request,
+                               const std::optional<BackfillRun>& backfill = {});
 /// The same for the options that it takes, without the script.
 Result<api::BundleDescription> describe_bundle(const JobCheckOptions& options, const std::filesystem::path& bundle);
 

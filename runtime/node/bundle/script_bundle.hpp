@@ -14,6 +14,7 @@
 #include <string_view>
 
 #include <weir/base/result.hpp>
+#include <weir/dataflow/backfill_records.hpp>
 #include <weir/graph/program.hpp>
 
 namespace weir {
@@ -30,10 +31,21 @@ struct ScriptBundle {
   std::string stored = {};    // the definitions that the submitter read from the cluster's catalog; see graph/catalog_links.hpp
   std::string links = {};     // the job's views and dependencies, in the same format
   bool is_trial = false;      // not stored: a shadow run plans its sources in their trial mode
+
+  std::optional<BackfillRun> backfill = {};  // not stored
 };
 
 /// The `build` function of the returned job throws Failure for errors in the script.
 using ScriptLoader = std::function<JobDefinition(const ScriptBundle&)>;
+
+/// Returns a loader whose scripts run with this backfill.
+inline ScriptLoader with_backfill(const ScriptLoader& load, const std::optional<BackfillRun>& run) {
+  if (!run) return load;
+  return [load, run](ScriptBundle script) {
+    script.backfill = run;
+    return load(script);
+  };
+}
 
 std::string to_bytes(const ScriptBundle& bundle);
 bool is_script_bundle(std::string_view bytes);

@@ -202,7 +202,9 @@ int run(const NodeOptions& options, const std::string& program, const StartQueri
   http_options.routes.defaults = submit_defaults(options);
   const JobCheckOptions checking{program, options.worker.memory_bytes};
   http_options.routes.check = [checking](const auto& bundle, const auto& request) { return check_job(checking, bundle, request); };
-  http_options.routes.outline = [checking](const auto& bundle, const auto& request) { return outline_job(checking, bundle, request); };
+  http_options.routes.outline = [checking](const auto& bundle, const auto& request, const auto& backfill) {
+    return outline_job(checking, bundle, request, backfill);
+  };
   http_options.routes.describe = [checking](const auto& bundle) { return describe_bundle(checking, bundle); };
   http_options.routes.ask = [&runtime](std::shared_ptr<AdminCall> call) { runtime->ask(std::move(call)); };
   http_options.routes.gather_logs = [&runtime](std::shared_ptr<LogCall> call) { runtime->gather_logs(std::move(call)); };

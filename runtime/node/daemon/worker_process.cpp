@@ -81,7 +81,8 @@ class Loader {
       const std::lock_guard lock(mutex_);
       const PlanOptions options{assign.parallelism, assign.key_groups, assign.drop_state, assign.operators, assign.cuts};
       if (assign.shadow) return std::make_shared<const Plan>(plan_shadow(assign, options));
-      if (!first_) first_ = plan_job(LoadedBundle::load(assign.bundle, scripts_).or_throw().job(), assign.options, options);
+      const ScriptLoader scripts = with_backfill(scripts_, assign.backfill);
+      if (!first_) first_ = plan_job(LoadedBundle::load(assign.bundle, scripts).or_throw().job(), assign.options, options);
       return std::make_shared<const Plan>(replanned(*first_, options, assign.branches));
     } catch (...) {
       return Error{current_exception_text()};

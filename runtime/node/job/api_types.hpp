@@ -256,9 +256,10 @@ struct SubmitRequest {
   std::optional<std::string> token = {};           // submitting again with the same one finds the job of the first time
   std::vector<std::string> writes;                 // files; the node that takes the request finds them out
   std::optional<std::vector<std::string>> accept = {};  // states in a script's savepoint that may go on though their premises change
+  std::optional<std::string> links = {};                // to the cluster's catalog; set by the receiving node
 };
 WEIR_LAZY_RECORD(SubmitRequest, bundle, name, options, parallelism, key_groups, checkpoint_interval_ms, alignment_limit_ms, retained,
-                 replication, restart, from_savepoint, drop_state, moved, token, writes, accept);
+                 replication, restart, from_savepoint, drop_state, moved, token, writes, accept, links);
 
 /// POST jobs/{id}/savepoint: ends the job with one, unless it is to keep running.
 struct SavepointRequest {

@@ -43,8 +43,9 @@ Result<CheckedJob> BundleReader::check(const std::filesystem::path& file, const 
   return without_file(options_.check(file, request), file);
 }
 
-Result<JobOutline> BundleReader::outline(const std::filesystem::path& file, const api::SubmitRequest& request) const {
-  return without_file(options_.outline(file, request), file);
+Result<JobOutline> BundleReader::outline(const std::filesystem::path& file, const api::SubmitRequest& request,
+                                         const std::optional<BackfillRun>& backfill) const {
+  return without_file(options_.outline(file, request, backfill), file);
 }
 
 Result<api::BundleDescription> BundleReader::describe(const std::filesystem::path& file) const {

@@ -25,7 +25,8 @@ class BundleReader {
   /// Checks that a job can be built from the bundle with the request's options.
   Result<CheckedJob> check(const std::filesystem::path& file, const api::SubmitRequest& request) const;
   /// The state that such a job declares.
-  Result<JobOutline> outline(const std::filesystem::path& file, const api::SubmitRequest& request) const;
+  Result<JobOutline> outline(const std::filesystem::path& file, const api::SubmitRequest& request,
+                             const std::optional<BackfillRun>& backfill = {}) const;
   Result<api::BundleDescription> describe(const std::filesystem::path& file) const;
 
  private:

@@ -60,7 +60,8 @@ HttpAnswer ClusterCalls::without_answer(std::string why) const {
 HttpAnswer ClusterCalls::ask(LeaderRequest request) {
   const auto send = [&](const auto& reply) {
     const auto answer = [reply](std::uint32_t status, std::string text) { reply({status, std::move(text)}); };
-    options_.ask(std::make_shared<AdminCall>(AdminCall{request.method, request.path, std::move(request.body), answer}));
+    options_.ask(std::make_shared<AdminCall>(
+        AdminCall{request.method, request.path, std::move(request.body), answer, std::move(request.legacy_body)}));
   };
   auto answer = await<HttpAnswer>(send, request.timeout.value_or(options_.answer_timeout), request.socket);
   return answer ? std::move(*answer) : without_answer("the cluster's leader did not answer in time; the request may still take effect");

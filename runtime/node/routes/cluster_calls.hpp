@@ -21,6 +21,7 @@ struct LeaderRequest {
   std::string body = {};
   std::optional<std::chrono::milliseconds> timeout = {};  // absent: the options' answer_timeout
   int socket = -1;                                        // of the client that waits for it
+  std::string legacy_body = {};                           // see AdminCall
 };
 
 class ClusterCalls {

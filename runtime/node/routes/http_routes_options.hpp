@@ -44,7 +44,8 @@ struct HttpRoutesOptions {
   std::chrono::milliseconds savepoint_timeout{100'000};  // for the leader to write one of a job that has ended; clients wait longer
   std::chrono::milliseconds logs_timeout{10'000};        // for the other nodes' logs; the gatherer's own timeout is shorter
   /// The state that such a job declares. May take a while.
-  std::function<Result<JobOutline>(const std::filesystem::path& bundle, const api::SubmitRequest&)> outline = {};
+  std::function<Result<JobOutline>(const std::filesystem::path& bundle, const api::SubmitRequest&, const std::optional<BackfillRun>&)>
+      outline = {};
   QueryService* queries = nullptr;  // outlives the routes; null: this program has no SQL
   /// The options that a bundle's job takes. May take a while.
   std::function<Result<api::BundleDescription>(const std::filesystem::path& bundle)> describe = {};

@@ -32,19 +32,17 @@ Result<CatalogLinks> links_of_bundle(const std::filesystem::path& bundle) {
 
 }  // namespace
 
-Result<std::map<std::string, std::string>, EntryError> link_options(const std::filesystem::path& bundle, EntryStore* entries) {
-  std::map<std::string, std::string> options;
-  if (entries == nullptr) return options;
+Result<std::optional<std::string>, EntryError> job_links(const std::filesystem::path& bundle, EntryStore* entries) {
+  if (entries == nullptr) return std::optional<std::string>();
   const auto links = links_of_bundle(bundle);
   if (!links) return EntryError{links.error(), http::kBadRequest};
   if (entries->local()->revision == 0) {
     const bool needs_catalog = !links->uses.empty() || links->stored() != nullptr;
     const auto latest = needs_catalog ? entries->change({EntryChange{kClusterEntries, "has-catalog", "true"}}) : entries->latest();
     if (!latest) return latest.error();
-    if ((*latest)->revision == 0) return options;
+    if ((*latest)->revision == 0) return std::optional<std::string>();
   }
-  options[kCatalogOption] = links_text(*links);
-  return options;
+  return std::optional(links_text(*links));
 }
 
 }  // namespace weir

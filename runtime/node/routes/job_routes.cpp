@@ -9,7 +9,6 @@
 #include <weir/dataflow/premises.hpp>
 #include <weir/graph/catalog_links.hpp>
 #include <weir/node/admin_api.hpp>
-#include <weir/node/change_author.hpp>
 #include <weir/node/entry_handlers.hpp>
 #include <weir/node/entry_store.hpp>
 #include <weir/node/job_access.hpp>
@@ -17,6 +16,7 @@
 #include <weir/node/route_access.hpp>
 #include <weir/node/script_edits.hpp>
 #include <weir/state/savepoint_storage.hpp>
+#include <weir/wire/legacy_changes.hpp>
 
 namespace weir {
 namespace {
@@ -123,12 +123,16 @@ HttpAnswer JobRoutes::forward_submission(const HttpCall& call, const std::string
   request = checked(with_defaults(std::move(*request), options_.defaults));
   if (!request) return bad_request(request.error());
   if (auto denied = deny_name(request->name.value_or(""), call)) return *denied;
-  auto links = link_options(bundles_.file(request->bundle).or_throw(), options_.entries);
+  auto links = job_links(bundles_.file(request->bundle).or_throw(), options_.entries);
   if (!links) return http_error(links.error().status, links.error().message);
   if (auto denied = deny_views(*links, 0, call)) return *denied;
-  request->options.erase(kCatalogOption);
-  request->options.merge(*links);
-  return cluster_.ask({.method = "POST", .path = leader_path, .body = api::to_json(*request), .socket = call.socket});
+  wire::legacy::take_links(request->options);  // a client must not set them
+  api::SubmitRequest older = *request;
+  older.options = wire::legacy::with_links(older.options, *links);
+  older.links.reset();
+  request->links = *links;
+  return cluster_.ask(
+      {.method = "POST", .path = leader_path, .body = api::to_json(*request), .socket = call.socket, .legacy_body = api::to_json(older)});
 }
 
 std::optional<HttpAnswer> JobRoutes::deny_name(const std::string& name, const HttpCall& call) {
@@ -139,19 +143,23 @@ std::optional<HttpAnswer> JobRoutes::deny_name(const std::string& name, const Ht
   return allowed ? std::nullopt : std::optional(forbidden(allowed.error()));
 }
 
-std::optional<HttpAnswer> JobRoutes::deny_views(const std::map<std::string, std::string>& links, std::uint64_t job, const HttpCall& call) {
-  if (call.principal.is_admin() || !links.contains(kCatalogOption)) return std::nullopt;
+std::optional<HttpAnswer> JobRoutes::deny_views(const std::optional<std::string>& links, std::uint64_t job, const HttpCall& call) {
+  if (call.principal.is_admin() || !links) return std::nullopt;
   HttpAnswer catalog = cluster_.ask({.method = "GET", .path = kCatalogLinksPath, .socket = call.socket});
   if (catalog.status != http::kOk) return catalog;
-  CatalogLinks wanted = parse_links(links.at(kCatalogOption)).or_throw();
+  CatalogLinks wanted = parse_links(*links).or_throw();
   wanted.job = job;
   const auto allowed = check_view_names(wanted, parse_links_list(catalog.body).or_throw(), call.principal);
   return allowed ? std::nullopt : std::optional(forbidden(allowed.error()));
 }
 
 HttpAnswer JobRoutes::forward_change(const HttpCall& call, api::ChangeRequest request) {
-  if (!options_.token.empty() && !request.dry_run) request = with_author(std::move(request), call.principal.name);
-  return cluster_.ask({.method = "POST", .path = call.path, .body = api::to_json(request), .socket = call.socket});
+  if (!options_.token.empty() && !request.dry_run) request.author = call.principal.name;
+  return cluster_.ask({.method = "POST",
+                       .path = call.path,
+                       .body = api::to_json(request),
+                       .socket = call.socket,
+                       .legacy_body = api::to_json(wire::legacy::downgraded(request))});
 }
 
 /// Validates a submission, and adds the job's name from the bundle and the files that the job writes.
@@ -185,6 +193,9 @@ HttpAnswer JobRoutes::change(const HttpCall& call) {
   if (!filling) return bad_request(filling.error());
   const bool upgrades = request->bundle || request->restart;
   request->effects.reset();
+  request->author.reset();
+  request->links.reset();
+  request->backfill.reset();
   if (!upgrades && request->attach.empty() && call.principal.is_admin()) return forward_change(call, *request);
   if (request->bundle) {
     const auto file = bundles_.file(*request->bundle);
@@ -198,8 +209,7 @@ HttpAnswer JobRoutes::change(const HttpCall& call) {
   if (!request) return forbidden(request.error());
   if (!upgrades) return forward_change(call, *request);
   if (auto refused = enable_restart(job)) return *refused;
-  request->options.erase(kCatalogOption);
-  std::erase(request->unset, kCatalogOption);
+  wire::legacy::take_links(request->options);  // a client must not set them
   const Version before{
       {.bundle = job.bundle, .options = job.options, .parallelism = job.parallelism, .key_groups = job.key_groups, .writes = {}},
       bundles_.file(job.bundle)};
@@ -210,10 +220,10 @@ HttpAnswer JobRoutes::change(const HttpCall& call) {
     request->writes = std::move(made->writes);
   }
   if (request->bundle) {
-    auto links = link_options(*now.file, options_.entries);
+    auto links = job_links(*now.file, options_.entries);
     if (!links) return http_error(links.error().status, links.error().message);
     if (auto denied = deny_views(*links, job.id, call)) return *denied;
-    request->options.merge(*links);
+    request->links = *links;
   }
   if (options_.outline) {
     const auto old = outline(before);
@@ -227,7 +237,7 @@ HttpAnswer JobRoutes::change(const HttpCall& call) {
       request->options[kStoredJoinsOption] = now.job.options[kStoredJoinsOption] = *joins;
     const auto old_mark = is_script ? bundles_.mark(*before.file) : mark;
     if (is_script && old_mark && is_of_script(*old_mark))
-      filling->take_report(outline({filling->question(before.job, now.job, *now.file), before.file}), *request);
+      filling->take_report(outline({before.job, before.file, filling->dry_run(before.job, now.job, *now.file)}), *request);
     const api::StateEffects plain = outlined_effects(old, outline(now), filling->dropped_state(*request));
     filling->prefer_plain_upgrade(*request, plain);
     if (auto answered = change_with_backfill(call, *request, *filling)) return *answered;
@@ -244,12 +254,7 @@ std::optional<HttpAnswer> JobRoutes::change_with_backfill(const HttpCall& call, 
   request.dry_run = true;
   HttpAnswer tried = ask();
   request.dry_run = false;
-  if (tried.status == http::kOk) {
-    if (api::from_json<api::ChangeInfo>(tried.body).or_throw().what.find(backfill::kWithBackfill) != std::string::npos)
-      return plain.dry_run ? tried : ask();
-    filling.rule_out("the leader runs an earlier release of Weir");
-    return std::nullopt;
-  }
+  if (tried.status == http::kOk) return plain.dry_run ? tried : ask();
   const auto refusal = api::from_json<api::ErrorInfo>(tried.body);
   if (tried.status != http::kConflict || !refusal || refusal->retry) return tried;
   filling.rule_out(refusal->error);
@@ -280,7 +285,7 @@ std::optional<std::string> JobRoutes::stored_joins_for(Version script, const std
 
 Result<JobOutline> JobRoutes::outline(const Version& version) const {
   if (!version.file) return Error{"node '" + options_.node + "' does not have the job's bundle, and could not fetch it from another node"};
-  return bundles_.outline(*version.file, version.job);
+  return bundles_.outline(*version.file, version.job, version.backfill);
 }
 
 /// Nodes of Weir 0.17 would not apply the restart of a stopped job, so it requires a stored entry, which keeps them out of the cluster.

@@ -20,12 +20,13 @@ class JobRoutes {
   struct Version {
     api::SubmitRequest job;
     Result<std::filesystem::path> file;
+    std::optional<BackfillRun> backfill = {};
   };
 
   HttpAnswer forward_submission(const HttpCall& call, const std::string& leader_path);
   std::optional<HttpAnswer> deny_name(const std::string& name, const HttpCall& call);
   /// `job` is the job that is upgraded, or 0.
-  std::optional<HttpAnswer> deny_views(const std::map<std::string, std::string>& links, std::uint64_t job, const HttpCall& call);
+  std::optional<HttpAnswer> deny_views(const std::optional<std::string>& links, std::uint64_t job, const HttpCall& call);
   HttpAnswer forward_change(const HttpCall& call, api::ChangeRequest request);
   std::optional<HttpAnswer> enable_restart(const api::JobInfo& job) const;
   Result<api::SubmitRequest> checked(api::SubmitRequest request);

@@ -32,7 +32,7 @@ class WatermarkProbe final : public rows::ForwardingOperator {
   }
   void before_snapshot(CheckpointId checkpoint) override {
     ForwardingOperator::before_snapshot(checkpoint);
-    mark_->set(std::string(backfill::kWatermarkMark) + std::to_string(group_) + " " + std::to_string(context_->watermark().ms));
+    mark_->set(backfill::WatermarkMark{group_, context_->watermark().ms}.table());
   }
 
  private:

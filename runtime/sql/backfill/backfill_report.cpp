@@ -148,21 +148,21 @@ class BackfillReporter {
   void add_operators() {
     for (NodeId id = 0; id < old_.graph().nodes.size(); ++id) {
       const GraphNode& node = old_.graph().nodes[id];
-      if (node.kind == GraphNode::Kind::Source) add(backfill::kSourcesOption, node.name);
+      if (node.kind == GraphNode::Kind::Source) add(backfill::kSourcesReport, node.name);
       // A shared source's state is found through its tables, whatever its name.
       const bool is_unused = node.kind != GraphNode::Kind::Sink && !is_shared_source(node) && !now_.node_named(node.name);
-      if (id < old_.relations().nodes && is_unused) add(backfill::kDroppedOption, node.name);
+      if (id < old_.relations().nodes && is_unused) add(backfill::kDroppedReport, node.name);
     }
     for (const RelationPtr& relation : now_.all()) {
       if (!plan_.rebuilt.contains(relation.get()) || plan_.of_new.computed.contains(relation.get())) continue;
-      for (const NodeId node : now_.states(*relation)) add(backfill::kDroppedOption, now_.name(node));
+      for (const NodeId node : now_.states(*relation)) add(backfill::kDroppedReport, now_.name(node));
     }
     for (const RelationPtr& relation : old_.all()) {
       if (relation->inputs().empty() && !keeps_source(old_.source(*relation))) add_replaced_source(*relation);
     }
     for (const Recomputation* side : {&plan_.of_new, &plan_.of_old}) {
       for (const auto& [table, history] : side->tables) {
-        if (history.kind == TableHistory::Kind::Replay) add(backfill::kReplayedOption, old_.name(history.live));
+        if (history.kind == TableHistory::Kind::Replay) add(backfill::kReplayedReport, old_.name(history.live));
         if (!slot_of(*table).empty() && !history.slot_owner)
           add(backfill::kNotesReport, slot_of(*table) + " is new to the job: drop it if the upgrade is undone");
       }
@@ -179,7 +179,7 @@ class BackfillReporter {
   }
 
   void add_replaced_source(const Relation& leaf) {
-    add(backfill::kDroppedOption, old_.name(old_.source(leaf)));
+    add(backfill::kDroppedReport, old_.name(old_.source(leaf)));
     if (const std::string slot = slot_of(leaf); !slot.empty() && !reader_of_slot(slot, now_))
       add(backfill::kNotesReport, slot + " is no longer read after the upgrade: drop it then");
   }

@@ -4,6 +4,7 @@
 
 #include <weir/wire/flat_message.hpp>
 #include <weir/wire/job_change_codec.hpp>
+#include <weir/wire/legacy_changes.hpp>
 
 #include "cluster_state.capnp.h"
 
@@ -66,7 +67,8 @@ std::map<std::string, std::string> read(capnp::List<schema::Option>::Reader stor
 void write(const JobSpec& ours, schema::JobSpec::Builder stored) {
   stored.setName(text(ours.name));
   stored.setBundle(text(ours.bundle));
-  write(ours.options, stored.initOptions(size_of(ours.options)));
+  const auto options = legacy::with_links(ours.options, ours.links);
+  write(options, stored.initOptions(size_of(options)));
   stored.setParallelism(ours.parallelism);
   stored.setKeyGroups(ours.key_groups);
   if (ours.checkpoint_interval) stored.setCheckpointIntervalMs(ours.checkpoint_interval->count());
@@ -85,6 +87,7 @@ JobSpec read(schema::JobSpec::Reader stored) {
   spec.name = text(stored.getName());
   spec.bundle = text(stored.getBundle());
   spec.options = read(stored.getOptions());
+  spec.links = legacy::take_links(spec.options);
   spec.parallelism = stored.getParallelism();
   spec.key_groups = stored.getKeyGroups();
   if (stored.getCheckpointIntervalMs() >= 0) spec.checkpoint_interval = Duration(stored.getCheckpointIntervalMs());

@@ -45,6 +45,7 @@ struct PlanStep {
   added @19 :List(Text);
   notes @20 :List(Text);
   revives @21 :Bool;
+  fields @22 :Data;             # a ChangeFields message; null: it was written by protocol 5
 }
 
 struct Probation {
@@ -89,6 +90,7 @@ struct EndedChange {
   token @7 :Text;
   stages @8 :List(Text);
   notes @9 :List(Text);
+  fields @10 :Data;            # as in PlanStep
 }
 
 struct Setting {

@@ -3,6 +3,8 @@
 #include <capnp/message.h>
 
 #include <weir/wire/flat_message.hpp>
+#include <weir/wire/legacy_changes.hpp>
+#include <weir/wire/log_records.hpp>
 
 #include "job_change.capnp.h"
 
@@ -85,7 +87,8 @@ std::optional<Duration> duration(std::int64_t ms) { return ms < 0 ? std::nullopt
 
 void write(const JobPlan& ours, schema::JobPlan::Builder stored) {
   stored.setBundle(text(ours.bundle));
-  write_settings(ours.options, stored.initOptions(size_of(ours.options)));
+  const auto options = ours.links.empty() ? ours.options : legacy::with_links(ours.options, ours.links);
+  write_settings(options, stored.initOptions(size_of(options)));
   write_settings(ours.branches, stored.initBranches(size_of(ours.branches)));
   write_cuts(ours.cuts, stored.initCuts(size_of(ours.cuts)));
   stored.setAutoscale(ours.autoscale);
@@ -104,6 +107,7 @@ JobPlan read(schema::JobPlan::Reader stored) {
   JobPlan plan;
   plan.bundle = text(stored.getBundle());
   plan.options = read_settings<decltype(plan.options)>(stored.getOptions());
+  plan.links = legacy::take_links(plan.options).value_or("");
   plan.branches = read_settings<decltype(plan.branches)>(stored.getBranches());
   plan.cuts = read_cuts(stored.getCuts());
   plan.autoscale = stored.getAutoscale();
@@ -119,7 +123,9 @@ JobPlan read(schema::JobPlan::Reader stored) {
   return plan;
 }
 
-void write(const PlanStep& ours, schema::PlanStep::Builder stored) {
+void write(const PlanStep& step, schema::PlanStep::Builder stored) {
+  write_fields(ChangeFields{.author = step.author, .details = step.details, .backfill = step.backfill}, stored);
+  const PlanStep ours = legacy::downgraded(step);
   stored.setBundle(text(ours.bundle));
   write_settings(ours.options, stored.initOptions(size_of(ours.options)));
   write_settings(ours.branches, stored.initBranches(size_of(ours.branches)));
@@ -169,7 +175,11 @@ PlanStep read(schema::PlanStep::Reader stored) {
   step.paused = read_numbers<decltype(step.paused)>(stored.getPaused(), [](double paused) { return paused != 0; });
   step.checkpoint_interval = duration(stored.getCheckpointIntervalMs());
   step.alignment_limit = duration(stored.getAlignmentLimitMs());
-  return step;
+  auto fields = read_fields<ChangeFields>(stored);
+  step.author = std::move(fields.author);
+  step.details = std::move(fields.details);
+  step.backfill = std::move(fields.backfill);
+  return legacy::upgraded(std::move(step));
 }
 
 void write(const PendingChange& ours, schema::PendingChange::Builder stored) {
@@ -195,23 +205,21 @@ void write(const EndedChange& ours, schema::EndedChange::Builder stored) {
   stored.setUndone(text(ours.undone));
   stored.setPauseMs(ours.pause_ms.value_or(-1));
   stored.setMovedBytes(ours.moved_bytes);
-  if (!ours.notes.empty()) write_texts(ours.notes, stored.initNotes(size_of(ours.notes)));
+  write_fields(ChangeFields{.author = ours.author, .details = ours.details, .kind = ours.kind}, stored);
+  const std::vector<std::string> notes = legacy::with_author(ours.notes, ours.author);
+  if (!notes.empty()) write_texts(notes, stored.initNotes(size_of(notes)));
   stored.setToken(text(ours.token));
   write_texts(ours.stages, stored.initStages(size_of(ours.stages)));
 }
 
 EndedChange read(schema::EndedChange::Reader stored) {
   const std::int64_t pause = stored.getPauseMs();
-  return {stored.getId(),
-          text(stored.getWhat()),
-          stored.getAskedMs(),
-          stored.getEndedMs(),
-          text(stored.getUndone()),
-          pause < 0 ? std::nullopt : std::optional(pause),
-          stored.getMovedBytes(),
-          text(stored.getToken()),
-          read_texts(stored.getStages()),
-          read_texts(stored.getNotes())};
+  auto fields = read_fields<ChangeFields>(stored);
+  if (!stored.hasFields()) fields.kind = legacy::kind_of_description(text(stored.getWhat()));
+  return legacy::upgraded(EndedChange{stored.getId(), text(stored.getWhat()), stored.getAskedMs(), stored.getEndedMs(),
+                                      text(stored.getUndone()), pause < 0 ? std::nullopt : std::optional(pause), stored.getMovedBytes(),
+                                      text(stored.getToken()), read_texts(stored.getStages()), read_texts(stored.getNotes()),
+                                      std::move(fields.details), std::move(fields.author), fields.kind});
 }
 
 void write(const Probation& ours, schema::Probation::Builder stored) {
