@@ -10,7 +10,7 @@
 #include <weir/base/confinement.hpp>
 #include <weir/base/text.hpp>
 #include <weir/encoding/percent.hpp>
-#include <weir/http_client/zero_copy_sender.hpp>
+#include <weir/state/object_body.hpp>
 
 namespace weir {
 namespace {
@@ -184,8 +184,6 @@ struct StoreHttpClient::Handles {
   }
 
   bool needs_bundle = false;
-  ZeroCopySender zero_copy;
-  int zero_copy_misses = 0;  // consecutive uploads that succeeded only with libcurl
   std::array<char, CURL_ERROR_SIZE> error{};
   std::unique_ptr<CURL, decltype(&curl_easy_cleanup)> transfer{curl_easy_init(), curl_easy_cleanup};  // first: it sets libcurl up
   std::unique_ptr<CURLM, decltype(&curl_multi_cleanup)> pool{curl_multi_init(), curl_multi_cleanup};
@@ -205,29 +203,16 @@ StoreAnswer StoreHttpClient::send(const StoreRequest& request) {
 }
 
 StoreAnswer StoreHttpClient::upload(const StoreRequest& request, const ObjectBody& body) {
-  constexpr int kMostMisses = 3;  // then the fast path does not work with this server, and may send everything twice
   check_headers(request, server_);
-  StoreAnswer answer;
-  if (handles_->zero_copy_misses < kMostMisses) {
-    const auto status = handles_->zero_copy.send(request, body, stop_);
-    if (!status) throw Failure("cannot reach " + server_ + ": " + status.error().message);
-    if (status->has_value()) {
-      handles_->zero_copy_misses = 0;
-      answer.status = **status;
-      return answer;
-    }
-  }
   UploadCursor reader{body};
   describe(handles_->transfer.get(), request);
   reader.attach_to(handles_->transfer.get());
   try {
-    answer = perform(request);
+    return perform(request);
   } catch (const Failure&) {
     if (!reader.last_read) throw Failure(reader.last_read.error().message);
     throw;
   }
-  if (answer.status / 100 == 2 && handles_->zero_copy_misses < kMostMisses) ++handles_->zero_copy_misses;
-  return answer;
 }
 
 StoreAnswer StoreHttpClient::perform(const StoreRequest& request) {

@@ -69,8 +69,7 @@ class StoreHttpClient {
 
   /// Throws Failure when no answer comes. The message has no part of the URL, which may hold a token.
   StoreAnswer send(const StoreRequest& request);
-  /// Likewise for an idempotent PUT with this body. The answer to a successful one may have only its status. It may block SIGPIPE in the
-  /// calling thread.
+  /// Likewise for an idempotent PUT with this body.
   StoreAnswer upload(const StoreRequest& request, const ObjectBody& body);
 
  private:

@@ -44,7 +44,7 @@ class Gateway(http.server.BaseHTTPRequestHandler):
     def forward(self):
         size, fault = int(self.headers.get("Content-Length", 0)), None
         if size > 100_000:
-            self.server.senders.add("libcurl" if "Accept" in self.headers else "sendfile")
+            self.server.has_seen_packs = True
             with contextlib.suppress(IndexError):
                 fault = self.server.faults.pop()
         self.close_connection = fault not in (None, "interim", "flipped bit")
@@ -85,7 +85,8 @@ class Packs(CountingJob, ScriptTest):
 
     def serve(self, scheme, faults=()):
         self.gateway = gateway = self.enterContext(http.server.ThreadingHTTPServer(("127.0.0.1", 0), Gateway))
-        gateway.target, gateway.faults, gateway.senders, gateway.chance = urlsplit(self.store.url).netloc, list(faults), set(), self.chance
+        gateway.target, gateway.faults, gateway.chance = urlsplit(self.store.url).netloc, list(faults), self.chance
+        gateway.has_seen_packs = False
         gateway.verifies = "flipped bit" in faults  # as Amazon S3 does; SeaweedFS ignores the checksum
         if scheme == "https":
             context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
@@ -111,36 +112,36 @@ class Packs(CountingJob, ScriptTest):
             self.click_on(job, [*range(last - 99, last), last, last])
         self.stop(job)
         self.click_on(self.launch("--resume", script=SECOND_CLICKS), [7])
-        return self.gateway.senders
+        self.assertTrue(self.gateway.has_seen_packs)
 
-    def test_plain_http_needs_no_copies(self):
+    def test_an_interim_response_is_skipped(self):
         self.serve("http", ["interim"])
-        self.assertEqual(self.upload_and_restore(), {"sendfile"})
+        self.upload_and_restore()
 
     def test_failed_requests_are_repeated(self):
         self.serve("http", [each for fault in FAULTS + ["mutated"] * 10 for each in (None, None, fault)] + FAULTS)
-        self.assertEqual(self.upload_and_restore(), {"sendfile", "libcurl"})
+        self.upload_and_restore()
 
     def test_a_pack_that_is_corrupted_in_transit_is_sent_again(self):
         self.serve("http", ["flipped bit"])
-        self.assertEqual(self.upload_and_restore(), {"sendfile", "libcurl"})
+        self.upload_and_restore()
 
     def test_tls_needs_a_trusted_certificate_and_repeats_failed_requests(self):
         self.serve("https", FAULTS)
         self.ends(self.launch(), 1, "certificate")
         self.environment["AWS_CA_BUNDLE"] = str(self.folder / "certificate.pem")
-        self.assertEqual(self.upload_and_restore(), {"libcurl"})
+        self.upload_and_restore()
 
     def test_a_proxy_is_not_bypassed(self):
         self.serve("http")
         self.environment["http_proxy"], self.access["s3.endpoint"] = self.access["s3.endpoint"], self.store.url
-        self.assertEqual(self.upload_and_restore(), {"libcurl"})
+        self.upload_and_restore()
 
     def test_the_content_can_be_signed(self):
         self.serve("http", ["flipped bit"])
         self.gateway.verifies = False
         self.access["s3.checksum"] = "sha256"
-        self.assertEqual(self.upload_and_restore(), {"libcurl"})
+        self.upload_and_restore()
 
 
 if __name__ == "__main__":
