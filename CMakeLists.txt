@@ -19,6 +19,7 @@ find_package(PkgConfig)
 find_package(Threads REQUIRED)
 find_package(spdlog REQUIRED)
 find_package(xxHash REQUIRED)
+find_package(ISAL REQUIRED)
 find_package(ZLIB REQUIRED)
 find_package(Zstandard REQUIRED)
 find_package(Cctz REQUIRED)
@@ -54,7 +55,7 @@ endif()
 # PUBLIC libraries may appear in the layer's headers, PRIVATE ones only in its sources, HEADERS are
 # libraries that the sources use and an installed Weir does not need: header-only ones, and what only the binary `weir` calls.
 # CLUSTER names the parts that programs of jobs are built without.
-weir_add_layer(base runtime/base PUBLIC Threads::Threads PRIVATE xxHash::xxhash HEADERS dragonbox::dragonbox)
+weir_add_layer(base runtime/base PUBLIC Threads::Threads PRIVATE ISAL::isal xxHash::xxhash HEADERS dragonbox::dragonbox)
 weir_add_layer(record runtime/record ON base PRIVATE CapnProto::capnp)
 weir_add_layer(encoding runtime/encoding ON record PRIVATE Cctz::cctz simdjson::simdjson)
 weir_add_layer(state state ON encoding PRIVATE CapnProto::capnp LMDB::lmdb)

@@ -39,6 +39,7 @@ RUN apt-get update && \
       libcpp-httplib0.11 \
       libedit2 \
       libfmt9 \
+      libisal2 \
       liblmdb0 \
       libpcre2-8-0 \
       libraft2 \

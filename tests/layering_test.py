@@ -93,6 +93,7 @@ THIRD_PARTY = {
     "httplib.h": {"node", "cli"},
     "dragonbox/": {"base"},
     "simdjson.h": {"encoding"},
+    "isa-l/": {"base"},
     "xxhash.h": {"base"},
     "cctz/": {"encoding"},
     "pcre2.h": {"rows"},

@@ -70,7 +70,7 @@ struct Call {
   const ObjectBody* streamed = nullptr;  // instead of `body`; only with CRC-32C
 };
 
-bool uses_crc32c(const S3Server& options) { return options.checksum == S3Checksum::Crc32c && has_crc32c(); }
+bool uses_crc32c(const S3Server& options) { return options.checksum == S3Checksum::Crc32c; }
 
 /// Buckets with Object Lock accept no upload without a checksum.
 std::map<std::string, std::string> checksum_headers(const S3Server& options, const Call& call) {

@@ -65,6 +65,7 @@ install(FILES
   "${CMAKE_CURRENT_LIST_DIR}/WeirJobs.cmake"
   "${CMAKE_CURRENT_LIST_DIR}/FindCAF.cmake"
   "${CMAKE_CURRENT_LIST_DIR}/FindHttplib.cmake"
+  "${CMAKE_CURRENT_LIST_DIR}/FindISAL.cmake"
   "${CMAKE_CURRENT_LIST_DIR}/FindLMDB.cmake"
   "${CMAKE_CURRENT_LIST_DIR}/FindRaft.cmake"
   "${CMAKE_CURRENT_LIST_DIR}/FindTCMalloc.cmake"

@@ -1,4 +1,4 @@
-// The checksum of Kafka's record batches and of uploads to S3: CRC-32C (Castagnoli), by the instruction of SSE 4.2.
+// The checksum of Kafka's record batches and of uploads to S3: CRC-32C (Castagnoli). ISA-L chooses the instructions for the processor.
 #pragma once
 
 #include <cstdint>
@@ -6,11 +6,11 @@
 
 namespace weir {
 
-/// Whether this processor has the instruction.
+/// Always true. Kept for programs that call it.
 bool has_crc32c();
-/// Only if has_crc32c().
+
 std::uint32_t crc32c(std::string_view bytes);
-/// Likewise, for bytes that follow others with the checksum `before`.
+/// For bytes that follow others with the checksum `before`.
 std::uint32_t extend_crc32c(std::uint32_t before, std::string_view bytes);
 
 }  // namespace weir

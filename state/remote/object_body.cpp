@@ -19,7 +19,7 @@ void ObjectBody::append(std::string_view bytes, const std::optional<FileRange>& 
   else pieces_.back().bytes += bytes;
   bytes_in_files_ += pieces_.back().range.bytes;
   size_ += bytes.size();
-  if (has_crc32c()) crc32c_ = extend_crc32c(crc32c_, bytes);
+  crc32c_ = extend_crc32c(crc32c_, bytes);
 }
 
 ObjectBody::Segment ObjectBody::segment_at(std::uint64_t offset) const {

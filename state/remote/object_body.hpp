@@ -25,7 +25,7 @@ class ObjectBody {
 
   std::uint64_t size() const { return size_; }
   std::uint64_t bytes_in_memory() const { return size_ - bytes_in_files_; }
-  /// Of the appended bytes, so that a server also detects a file that has changed since. Only if has_crc32c().
+  /// Of the appended bytes, so that a server also detects a file that has changed since.
   std::uint32_t crc32c() const { return crc32c_; }
 
   /// The segment that begins at `offset`, which must be less than the size.

@@ -2,7 +2,6 @@
 
 #include <array>
 
-#include <weir/kafka/crc32c.hpp>
 
 namespace weir::kafka {
 
@@ -12,7 +11,7 @@ bool suits_direct_path(const KafkaCluster& cluster) {
       "batch.size", "client.id", "group.id", "isolation.level", "linger.ms", "message.max.bytes", "transaction.timeout.ms"};
   const auto is_heeded = [&](const auto& setting) { return std::ranges::count(kHeeded, setting.first) > 0; };
   const std::string isolation = setting_of(cluster, "isolation.level", "read_committed");  // librdkafka takes capitals too
-  return has_crc32c() && cluster.security.login == KafkaLogin::Plain && std::ranges::all_of(cluster.settings, is_heeded) &&
+  return cluster.security.login == KafkaLogin::Plain && std::ranges::all_of(cluster.settings, is_heeded) &&
          (isolation == "read_committed" || isolation == "read_uncommitted");
 }
 

@@ -179,7 +179,7 @@ struct Verdicts {
   std::vector<Verdict> said;
 };
 
-TEST_CASE("CRC-32C is that of its definition at every length" * doctest::skip(!has_crc32c())) {
+TEST_CASE("CRC-32C is that of its definition at every length") {
   CHECK(crc32c("123456789") == 0xe3069283);
   Random random(testing::Seeds(1).first);
   const std::string bytes = noise(random, 20'000);
@@ -191,7 +191,7 @@ TEST_CASE("CRC-32C is that of its definition at every length" * doctest::skip(!h
   }
 }
 
-TEST_CASE("messages come out of their batches as they went in" * doctest::skip(!has_crc32c())) {
+TEST_CASE("messages come out of their batches as they went in") {
   const testing::Seeds seeds(300);
   for (std::uint64_t seed = seeds.first; seed < seeds.end(); ++seed) {
     INFO("WEIR_SEED=", seed);
@@ -201,7 +201,7 @@ TEST_CASE("messages come out of their batches as they went in" * doctest::skip(!
   }
 }
 
-TEST_CASE("aborted transactions, markers and a batch that is cut off are left out" * doctest::skip(!has_crc32c())) {
+TEST_CASE("aborted transactions, markers and a batch that is cut off are left out") {
   const std::string log = batch_of(0, 1, {.value = "before"}) + marker(1, 1, 1) + batch_of(2, 1, {.value = "aborted"}) +
                           batch_of(3, 2, {.value = "between"}) + batch_of(4, 1, {.value = "aborted"}) + marker(5, 1, 0) + marker(6, 2, 1) +
                           batch_of(7, 1, {.value = "after"}) + batch_of(8, 1, {.value = "cut off"}).substr(0, 40);
@@ -212,7 +212,7 @@ TEST_CASE("aborted transactions, markers and a batch that is cut off are left ou
   CHECK(messages_in(committed_batches(later, 4, {{2, 1}})) == Texts{"none'after'7 1"});
 }
 
-TEST_CASE("any changed bit behind a batch's checksum is noticed" * doctest::skip(!has_crc32c())) {
+TEST_CASE("any changed bit behind a batch's checksum is noticed") {
   const std::string good = batch_of(0, 1, {.key = "key", .value = "value"});
   for (std::size_t bit = 8 * 17; bit < 8 * good.size(); ++bit) {
     std::string bad = good;
@@ -221,7 +221,7 @@ TEST_CASE("any changed bit behind a batch's checksum is noticed" * doctest::skip
   }
 }
 
-TEST_CASE("a malformed answer gives messages or a failure" * doctest::skip(!has_crc32c())) {
+TEST_CASE("a malformed answer gives messages or a failure") {
   const testing::Seeds seeds(5'000);
   std::uint64_t refused = 0;
   for (std::uint64_t seed = seeds.first; seed < seeds.end(); ++seed) {

@@ -4,7 +4,6 @@
 #include <librdkafka/rdkafka.h>
 #include <librdkafka/rdkafka_mock.h>
 
-#include <weir/kafka/crc32c.hpp>
 #include <weir/kafka/direct_producer.hpp>
 #include <weir/kafka/kafka.hpp>
 #include <weir/kafka/library.hpp>
@@ -95,7 +94,7 @@ Read read_by_library(Kafka<Whole> source, std::size_t count) {
   return read(source, count);
 }
 
-TEST_CASE("both paths read the same messages, and librdkafka takes over at gzip and Snappy" * doctest::skip(!kafka::has_crc32c())) {
+TEST_CASE("both paths read the same messages, and librdkafka takes over at gzip and Snappy") {
   WEIR_NEEDS_BROKER();
   std::vector<TestMessage> messages{{.value = std::nullopt, .key = ""}, {.value = "", .headers = {{"a", ""}, {"a", "b"}}}};
   for (int n = 0; n < 1'000; ++n) messages.push_back({std::string(n, 'v'), std::to_string(n), 1'700'000'000'000 - n, {}, n % 2});
@@ -114,7 +113,7 @@ TEST_CASE("both paths read the same messages, and librdkafka takes over at gzip 
   }
 }
 
-TEST_CASE("aborted messages are read only where the settings ask for them" * doctest::skip(!kafka::has_crc32c())) {
+TEST_CASE("aborted messages are read only where the settings ask for them") {
   WEIR_NEEDS_BROKER();
   broker().create("aborts", 1);
   for (const std::string value : {"aborted", "first", "aborted", "second"})
@@ -128,7 +127,7 @@ TEST_CASE("aborted messages are read only where the settings ask for them" * doc
   CHECK(committed.metric(kByLibrary) + all.metric(kByLibrary) == 0);
 }
 
-TEST_CASE("a partition goes to librdkafka and back without losing or repeating a message" * doctest::skip(!kafka::has_crc32c())) {
+TEST_CASE("a partition goes to librdkafka and back without losing or repeating a message") {
   WEIR_NEEDS_BROKER();
   broker().create("mixed", 1);
   Texts values;
@@ -144,7 +143,7 @@ TEST_CASE("a partition goes to librdkafka and back without losing or repeating a
   CHECK(reader.metric(kByLibrary) < 115'000);
 }
 
-TEST_CASE("each partition gets its batches although they exceed its share of memory" * doctest::skip(!kafka::has_crc32c())) {
+TEST_CASE("each partition gets its batches although they exceed its share of memory") {
   WEIR_NEEDS_BROKER();
   broker().create("large", 12);
   std::vector<TestMessage> messages(12 * 20, {.value = std::string(100'000, 'x')});
@@ -155,7 +154,7 @@ TEST_CASE("each partition gets its batches although they exceed its share of mem
   CHECK(all.by_library == 0);
 }
 
-TEST_CASE("librdkafka reads what the direct path writes, in order, with any codec and by TLS" * doctest::skip(!kafka::has_crc32c())) {
+TEST_CASE("librdkafka reads what the direct path writes, in order, with any codec and by TLS") {
   WEIR_NEEDS_BROKER();
   Texts values(3'000);
   std::string headers;
@@ -186,7 +185,7 @@ TEST_CASE("librdkafka reads what the direct path writes, in order, with any code
   }
 }
 
-TEST_CASE("a producer that ends within a transaction aborts it" * doctest::skip(!kafka::has_crc32c())) {
+TEST_CASE("a producer that ends within a transaction aborts it") {
   WEIR_NEEDS_BROKER();
   broker().create("halted", 1);
   broker().create("halted-markers", 1);
@@ -198,7 +197,7 @@ TEST_CASE("a producer that ends within a transaction aborts it" * doctest::skip(
   CHECK(DrivenSource(Kafka<std::string>{.brokers = broker().address(), .topic = "halted"}).read(1) == Texts{"later"});
 }
 
-TEST_CASE("each partition is written and read at its leader, and read on when that changes" * doctest::skip(!kafka::has_crc32c())) {
+TEST_CASE("each partition is written and read at its leader, and read on when that changes") {
   constexpr int kPartitions = 6;
   const KafkaClient host(KafkaClient::Role::Writer, {"127.0.0.1:" + std::to_string(free_port())}, {});
   const std::unique_ptr<rd_kafka_mock_cluster_t, kafka::Destroyer<rd_kafka_mock_cluster_destroy>> cluster(
@@ -229,7 +228,7 @@ TEST_CASE("each partition is written and read at its leader, and read on when th
   CHECK(reader.metric(kByLibrary) == 100);
 }
 
-TEST_CASE("without transactions the batches that a former leader refuses go to the new one" * doctest::skip(!kafka::has_crc32c())) {
+TEST_CASE("without transactions the batches that a former leader refuses go to the new one") {
   const KafkaClient host(KafkaClient::Role::Writer, {"127.0.0.1:" + std::to_string(free_port())}, {});
   const std::unique_ptr<rd_kafka_mock_cluster_t, kafka::Destroyer<rd_kafka_mock_cluster_destroy>> cluster(
       rd_kafka_mock_cluster_new(host.handle(), 2));

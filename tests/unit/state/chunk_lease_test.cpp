@@ -75,7 +75,7 @@ TEST_CASE_FIXTURE(LeasedStore, "leased chunks of any size stay readable while th
     const ChunkLease::Content content = leases.at(id)->read(buffer).or_throw();
     body.append(content.bytes, content.range);
   }
-  if (has_crc32c()) CHECK(body.crc32c() == crc32c(body.read_all()));
+  CHECK(body.crc32c() == crc32c(body.read_all()));
 }
 
 TEST_CASE_FIXTURE(LeasedStore, "an upload fails if the pages of a chunk are freed after it was verified") {
