@@ -20,6 +20,7 @@ find_package(Threads REQUIRED)
 find_package(spdlog REQUIRED)
 find_package(xxHash REQUIRED)
 find_package(ISAL REQUIRED)
+find_package(Snappy REQUIRED)
 find_package(ZLIB REQUIRED)
 find_package(Zstandard REQUIRED)
 find_package(Cctz REQUIRED)
@@ -73,7 +74,7 @@ weir_embed_page(weir_node_cluster runtime/dashboard)
 weir_add_layer(operators operators ON graph HEADERS nlohmann_json::nlohmann_json)
 weir_add_layer(instantiations operators/instantiations ON operators)
 # Only client_stream.cpp calls OpenSSL, for connectors that need it anyway. An installed Weir does without it where it is missing.
-weir_add_layer(connectors connectors ON graph PRIVATE ZLIB::ZLIB Zstandard::zstd $<TARGET_NAME_IF_EXISTS:OpenSSL::SSL>
+weir_add_layer(connectors connectors ON graph PRIVATE Snappy::snappy ZLIB::ZLIB Zstandard::zstd $<TARGET_NAME_IF_EXISTS:OpenSSL::SSL>
   HEADERS nlohmann_json::nlohmann_json)
 weir_embed_word_lists(weir_connectors)
 weir_add_layer(testing runtime/testing ON coordination operators)

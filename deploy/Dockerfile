@@ -44,6 +44,7 @@ RUN apt-get update && \
       libpcre2-8-0 \
       libraft2 \
       libsimdjson14 \
+      libsnappy1v5 \
       libspdlog1.10 \
       libssl3 \
       libstdc++6 \

@@ -97,6 +97,7 @@ THIRD_PARTY = {
     "xxhash.h": {"base"},
     "cctz/": {"encoding"},
     "pcre2.h": {"rows"},
+    "snappy.h": {"connectors"},
     "zlib.h": {"connectors"},
     "zstd": {"connectors"},
 }

@@ -2,15 +2,12 @@
 
 #include <algorithm>
 #include <array>
-#include <cstring>
-#include <utility>
-#include <vector>
 
+#include <snappy.h>
 #include <zlib.h>
 
 #include <weir/base/result.hpp>
 #include <weir/connectors/decompressor.hpp>
-#include <weir/encoding/varint.hpp>
 
 namespace weir {
 namespace {
@@ -55,63 +52,21 @@ std::string expand_zstd_block(std::string_view block) {
   return bytes;
 }
 
-// The low two bits of a Snappy tag select a literal (0), or a copy whose offset has 1, 2 or 4 bytes. The other six hold the length.
-constexpr std::size_t kLongestTagLiteral = 60;
-constexpr std::size_t kLongestSnappyCopy = 64;
-
-void append_snappy_literal(std::string& out, std::string_view bytes) {
-  for (std::size_t at = 0; at < bytes.size(); at += kLongestTagLiteral) {
-    const std::string_view piece = bytes.substr(at, kLongestTagLiteral);
-    out.append(1, static_cast<char>((piece.size() - 1) * 4)).append(piece);
-  }
-}
-
-/// Matches greedily against the last position at which four bytes had the same hash.
 std::string snappy_block(std::string_view bytes) {
-  constexpr unsigned kHashBits = 12;
-  std::vector<std::size_t> last(1U << kHashBits);
-  std::string out;
-  append_varint(out, bytes.size());
-  std::size_t done = 0;
-  for (std::size_t at = 0; at + 4 <= bytes.size(); at = std::max(at + 1, done)) {
-    std::uint32_t word = 0;
-    std::memcpy(&word, &bytes[at], sizeof word);
-    const std::size_t offset = at - std::exchange(last[(word * 0x9e3779b1U) >> (32 - kHashBits)], at);
-    const std::string_view rest = bytes.substr(at, kLongestSnappyCopy);
-    const auto length = static_cast<std::size_t>(std::ranges::mismatch(rest, bytes.substr(at - offset)).in1 - rest.begin());
-    if (length < sizeof word || offset == 0 || offset > UINT16_MAX) continue;
-    append_snappy_literal(out, bytes.substr(done, at - done));
-    out.append({static_cast<char>((length - 1) * 4 + 2), static_cast<char>(offset), static_cast<char>(offset >> 8)});
-    done = at + length;
-  }
-  append_snappy_literal(out, bytes.substr(done));
-  return out + block_checksum(bytes);
+  std::string block;
+  snappy::Compress(bytes.data(), bytes.size(), &block);
+  block += block_checksum(bytes);
+  return block;
 }
 
 std::string expand_snappy_block(std::string_view block) {
-  const auto take = [&](std::size_t count) {
-    require_valid_block(count <= block.size());
-    return std::exchange(block, block.substr(count)).substr(0, count);
-  };
-  const auto number = [&](std::size_t count) {
-    std::size_t value = 0;
-    std::memcpy(&value, take(count).data(), count);
-    return value;
-  };
-  const std::size_t size = read_varint(block).value_or(SIZE_MAX);
-  require_valid_block(size <= kMostExpandedBlockBytes);
+  constexpr std::size_t kChecksumBytes = 4;
+  require_valid_block(block.size() > kChecksumBytes);
+  const std::string_view body = block.substr(0, block.size() - kChecksumBytes);
+  std::size_t size = 0;
+  require_valid_block(snappy::GetUncompressedLength(body.data(), body.size(), &size) && size <= kMostExpandedBlockBytes);
   std::string bytes;
-  while (bytes.size() < size) {
-    const std::size_t tag = number(1);
-    if (tag % 4 == 0) {
-      bytes += take((tag / 4 < kLongestTagLiteral ? tag / 4 : number(tag / 4 + 1 - kLongestTagLiteral)) + 1);
-      continue;
-    }
-    const std::size_t offset = tag % 4 == 1 ? tag / 32 * 256 + number(1) : number(tag % 4 == 2 ? 2 : 4);
-    require_valid_block(offset > 0 && offset <= bytes.size());
-    for (std::size_t left = tag % 4 == 1 ? tag / 4 % 8 + 4 : tag / 4 + 1; left > 0; --left) bytes += bytes[bytes.size() - offset];
-  }
-  require_valid_block(block == block_checksum(bytes));
+  require_valid_block(snappy::Uncompress(body.data(), body.size(), &bytes) && block.ends_with(block_checksum(bytes)));
   return bytes;
 }
 
