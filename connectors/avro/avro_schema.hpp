@@ -9,7 +9,7 @@
 #include <vector>
 
 #include <weir/base/result.hpp>
-#include <weir/objects/avro_encoding.hpp>
+#include <weir/connectors/avro_encoding.hpp>
 #include <weir/registry/field_matching.hpp>
 #include <weir/registry/time_types.hpp>
 

@@ -1,5 +1,5 @@
 weir_connector(avro
-  BASE registry objects http_client
+  BASE registry http_client
   CLIENT libcurl
   INCLUDES nlohmann/
   PACKAGES libcurl4-openssl-dev

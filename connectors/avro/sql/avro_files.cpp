@@ -7,45 +7,14 @@
 #include <weir/avro/avro_reading.hpp>
 #include <weir/avro/avro_writing.hpp>
 #include <weir/base/mapped.hpp>
+#include <weir/connectors/avro_framing.hpp>
 #include <weir/connectors/binary_scanner.hpp>
-#include <weir/connectors/block_codec.hpp>
 #include <weir/tables/picked_columns.hpp>
 #include <weir/tables/row_layout.hpp>
 #include <weir/tables/table_advice.hpp>
 
 namespace weir::rows {
 namespace {
-
-constexpr std::int64_t kSyncBytes = 16;
-
-// The constructors of these two consume their bytes from the input, and throw Failure if it ends too early.
-struct AvroHeader {
-  explicit AvroHeader(AvroInput& input) {
-    input.take(kAvroFileMagic.size());
-    while (std::int64_t count = input.integer()) {
-      if (count < 0) input.integer();
-      for (; count != 0; count += count < 0 ? 1 : -1) {
-        const std::string_view key = input.bytes();
-        const std::string_view value = input.bytes();
-        if (key == "avro.schema") schema = value;
-        if (key == "avro.codec") codec = value;
-      }
-    }
-    sync = input.take(kSyncBytes);
-  }
-
-  std::string_view schema;
-  std::string_view codec = "null";
-  std::string_view sync;
-};
-
-struct AvroBlock {
-  explicit AvroBlock(AvroInput& input) : count(input.integer()), records(input.bytes()), sync(input.take(kSyncBytes)) {}
-
-  std::int64_t count;
-  std::string_view records;
-  std::string_view sync;
-};
 
 /// Returns an incomplete header or block at the end of the file as a row that is cut.
 class AvroScanner final : public BinaryScanner {
@@ -73,7 +42,7 @@ class AvroScanner final : public BinaryScanner {
   std::optional<std::size_t> next_size() const {
     try {
       AvroInput input{rest_};
-      const std::string_view sync = position_.offset == 0 ? AvroHeader(input).sync : AvroBlock(input).sync;
+      const std::string_view sync = position_.offset == 0 ? AvroFileHeader::read(input).sync : AvroFileBlock::read(input).sync;
       return sync.data() + sync.size() - rest_.data();
     } catch (const Failure&) {
       return std::nullopt;
@@ -100,7 +69,7 @@ class AvroFileDecoder final : public RowDecoder {
     if (!row.text.starts_with(kAvroFileMagic)) refuse("it is not an Avro container file");
     if (row.cut) refuse("its header is truncated or corrupt");
     AvroInput input{row.text};
-    const AvroHeader header(input);
+    const auto header = AvroFileHeader::read(input);
     codec_ = block_codec_named(header.codec);
     if (!codec_) refuse("its codec " + quoted_excerpt(header.codec) + " is not supported; use null, deflate, snappy or zstandard");
     auto reader = avro_body_reader({R"({"type":"array","items":)" + std::string(header.schema) + "}"}, layout_->list(), {});
@@ -130,11 +99,10 @@ class AvroFileDecoder final : public RowDecoder {
   void read_block(const Row& row) {
     if (row.cut) throw Failure("it is truncated, corrupt or larger than 16 MiB");
     AvroInput input{row.text};
-    const AvroBlock block(input);
-    if (block.sync != sync_ || block.count < 0) throw Failure("it is corrupt, or the file was replaced");
+    const auto block = AvroFileBlock::read(input);
     std::string array;
     append_avro_long(array, block.count);
-    array += decompress_block(*codec_, block.records);
+    array += block.records(*codec_, sync_);
     if (block.count > 0) append_avro_long(array, 0);
     if (const auto fault = reader_->read(array, records_.list())) throw Failure(fault->text);
     for (std::size_t i = 0; i < records_.size(); ++i) layout_->append(records_.at(i), columns_);
@@ -171,8 +139,7 @@ class AvroFileEncoder final : public RowEncoder {
 
 class AvroFileFormat final : public BlockFormat {
  public:
-  AvroFileFormat(std::string_view codec, std::function<std::string(const Fields&)> schema_of)
-      : codec_(codec), schema_of_(std::move(schema_of)) {
+  AvroFileFormat(BlockCodec codec, std::function<std::string(const Fields&)> schema_of) : codec_(codec), schema_of_(std::move(schema_of)) {
     std::random_device random;
     std::generate(sync_.begin(), sync_.end() - 1, [&] { return static_cast<char>(random()); });
   }
@@ -192,24 +159,16 @@ class AvroFileFormat final : public BlockFormat {
   }
 
   std::string header(const Fields& fields) const override {
-    std::string bytes(kAvroFileMagic);
-    append_avro_long(bytes, 2);
-    for (const std::string& text : std::vector<std::string>{"avro.schema", schema_of_(fields), "avro.codec", codec_})
-      append_avro_bytes(bytes, text);
-    append_avro_long(bytes, 0);
-    return bytes + sync_;
+    return encode_avro_header({{"avro.schema", schema_of_(fields)}}, codec_, sync_);
   }
   std::string block(std::string_view rows, std::size_t count) const override {
-    std::string bytes;
-    append_avro_long(bytes, static_cast<std::int64_t>(count));
-    append_avro_bytes(bytes, compress_block(block_codec_named(codec_).value(), rows));
-    return bytes + sync_;
+    return encode_avro_block({static_cast<std::int64_t>(count), compress_block(codec_, rows), sync_});
   }
 
  private:
-  const std::string codec_;
+  const BlockCodec codec_;
   const std::function<std::string(const Fields&)> schema_of_;
-  std::string sync_ = std::string(kSyncBytes, '\n');
+  std::string sync_ = std::string(kAvroSyncBytes, '\n');
 };
 
 }  // namespace
@@ -218,7 +177,7 @@ TableFormatPtr avro_file_format(const TableOptions& options, std::function<std::
   if (options.has("sink.compression")) options.refuse("sink.compression", "does not apply to Avro; use 'avro.codec'");
   if (options.is("avro.encoding", "json")) options.refuse("avro.encoding", "must be 'binary' for files");
   if (options.enabled("avro.ignore-parse-errors")) options.refuse("avro.ignore-parse-errors", "is not supported for files");
-  return std::make_shared<AvroFileFormat>(kBlockCodecNames.at(options.choice("avro.codec").value()), std::move(schema_of));
+  return std::make_shared<AvroFileFormat>(static_cast<BlockCodec>(options.choice("avro.codec").value()), std::move(schema_of));
 }
 
 }  // namespace weir::rows

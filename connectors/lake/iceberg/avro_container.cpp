@@ -5,16 +5,13 @@
 #include <deque>
 
 #include <weir/base/hex.hpp>
-#include <weir/connectors/block_codec.hpp>
+#include <weir/connectors/avro_framing.hpp>
 #include <weir/encoding/text_scan.hpp>
 #include <weir/lake/library.hpp>
-#include <weir/objects/avro_encoding.hpp>
 
 namespace weir::lake::iceberg {
 namespace {
 
-constexpr std::string_view kAvroMagic = "Obj\x01";
-constexpr std::size_t kSyncBytes = 16;
 constexpr int kMaxAvroDepth = 32;  // bounds the stack
 
 void require_intact(bool holds) {
@@ -150,16 +147,6 @@ class AvroDecoder {
   std::int64_t values_left_;
 };
 
-Properties read_avro_header(AvroDecoder& file) {
-  require_intact(file.input.take(kAvroMagic.size()) == kAvroMagic);
-  const AvroNode bytes{.kind = AvroNode::Kind::Bytes};
-  AvroValue map;
-  file.read({.kind = AvroNode::Kind::Map, .parts = {&bytes}}, map);
-  Properties metadata{{"avro.codec", "null"}};
-  for (std::size_t i = 0; i < map.items.size(); i += 2) metadata[map.items[i].bytes()] = map.items[i + 1].bytes();
-  return metadata;
-}
-
 }  // namespace
 
 const AvroValue& AvroValue::field(int field_id) const {
@@ -183,26 +170,25 @@ const std::string& AvroValue::bytes() const {
 }
 
 void read_avro_container(std::string_view file, const std::string& name, const std::function<void(const AvroValue&)>& visit) try {
-  AvroDecoder whole(file);
-  Properties metadata = read_avro_header(whole);
-  const std::string& codec_name = metadata["avro.codec"];
+  AvroInput input{file};
+  const auto header = AvroFileHeader::read(input);
+  const std::string codec_name(header.codec);
   if (codec_name == "bzip2" || codec_name == "xz")
     throw PermanentFailure("its file " + name + " is compressed with " + codec_name + "; only deflate, snappy and zstandard are supported");
   const auto codec = block_codec_named(codec_name);
   require_intact(codec.has_value());
   AvroNodes nodes;
-  const AvroNode* schema = nodes.parse(Json::parse(metadata["avro.schema"]));
+  const AvroNode* schema = nodes.parse(Json::parse(header.schema));
   AvroValue record;
-  for (const std::string_view sync = whole.input.take(kSyncBytes); !whole.input.rest.empty();) {
-    std::int64_t count = whole.input.integer();
-    const std::string bytes = decompress_block(*codec, whole.input.bytes());
-    require_intact(whole.input.take(kSyncBytes) == sync);
-    AvroDecoder block(bytes);
-    for (; count > 0; --count) {
-      block.read(*schema, record);
+  while (!input.rest.empty()) {
+    const auto block = AvroFileBlock::read(input);
+    const std::string bytes = block.records(*codec, header.sync);
+    AvroDecoder decoder(bytes);
+    for (std::int64_t i = 0; i < block.count; ++i) {
+      decoder.read(*schema, record);
       visit(record);
     }
-    require_intact(block.input.rest.empty());
+    require_intact(decoder.input.rest.empty());
   }
 } catch (const PermanentFailure&) {
   throw;
@@ -213,30 +199,24 @@ void read_avro_container(std::string_view file, const std::string& name, const s
 }
 
 Properties avro_container_metadata(std::string_view file, const std::string& name) try {
-  AvroDecoder whole(file);
-  return read_avro_header(whole);
+  AvroInput input{file};
+  Properties metadata{{"avro.codec", "null"}};
+  AvroFileHeader::read(input, [&](std::string_view key, std::string_view value) { metadata[std::string(key)] = value; });
+  return metadata;
 } catch (const Failure&) {
   refuse_corrupt(name);
 }
 
 std::string avro_container(Properties metadata, std::span<const std::string> records) {
   constexpr std::size_t kBlockBytes = 4 << 20;  // most files have one block, so that truncation is evident
-  metadata["avro.codec"] = "deflate";
-  std::string file(kAvroMagic);
-  append_avro_long(file, std::ssize(metadata));
-  for (const auto& [key, value] : metadata) {
-    append_avro_bytes(file, key);
-    append_avro_bytes(file, value);
-  }
-  append_avro_long(file, 0);
-  const std::string sync = random_uuid().substr(0, kSyncBytes);
-  for (file += sync; !records.empty(); file += sync) {
+  const std::string sync = random_uuid().substr(0, kAvroSyncBytes);
+  std::string file = encode_avro_header(std::move(metadata), BlockCodec::Deflate, sync);
+  while (!records.empty()) {
     std::string block;
     std::size_t count = 0;
     while (count < records.size() && block.size() < kBlockBytes) block += records[count++];
     records = records.subspan(count);
-    append_avro_long(file, static_cast<std::int64_t>(count));
-    append_avro_bytes(file, compress_block(BlockCodec::Deflate, block));
+    file += encode_avro_block({static_cast<std::int64_t>(count), compress_block(BlockCodec::Deflate, block), sync});
   }
   return file;
 }

@@ -1,7 +1,5 @@
 // Avro's object container files as Iceberg uses them, with fields that are identified by their attribute `field-id`.
-//
-//   file  := "Obj" 0x01 metadata:map<bytes> sync:16 block*
-//   block := count:long records:bytes sync:16            compressed as avro.codec in the metadata says
+// connectors/avro_framing.hpp has their layout.
 #pragma once
 
 #include <weir/lake/table_log.hpp>

@@ -3,10 +3,10 @@
 
 #include <weir/base/mapped.hpp>
 #include <weir/base/text.hpp>
+#include <weir/connectors/avro_encoding.hpp>
 #include <weir/lake/avro_container.hpp>
 #include <weir/lake/iceberg_metadata_library.hpp>
 #include <weir/lake/manifests.hpp>
-#include <weir/objects/avro_encoding.hpp>
 
 namespace weir::lake::iceberg {
 namespace {
