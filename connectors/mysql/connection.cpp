@@ -201,9 +201,6 @@ bool Connection::is_ready(int socket, short events, std::optional<Duration> time
 
 bool Connection::is_mariadb() const { return mariadb_connection(handle_.get()) != 0; }
 unsigned long Connection::version() const { return mysql_get_server_version(handle_.get()); }
-std::uint64_t Connection::affected_rows() const { return mysql_affected_rows(handle_.get()); }
-unsigned Connection::warning_count() const { return mysql_warning_count(handle_.get()); }
-
 void Connection::expect_answers_within(std::optional<Duration> time, std::function<bool()> keep_waiting) {
   timeout_ = time;
   keep_waiting_ = std::move(keep_waiting);

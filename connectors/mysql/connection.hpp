@@ -93,9 +93,6 @@ class Connection {
   std::optional<std::string> value(std::string_view sql) { return run(sql).at(0).at(0); }
   /// Streams a result of any size, without allocating for each row. An exception from `take` closes the connection.
   void each_row(std::string_view sql, const std::function<void(const RowView&)>& take);
-  /// These two describe the last statement.
-  std::uint64_t affected_rows() const;
-  unsigned warning_count() const;
 
   /// Sends a protocol command, such as COM_BINLOG_DUMP, without reading its response.
   void send_command(std::uint8_t command, std::string_view payload);

@@ -22,11 +22,6 @@ T from_index(Result<T> decoded) {
   return std::move(decoded).value();
 }
 
-Manifest index_head(Manifest manifest) {
-  for (OperatorParts& op : manifest.operators) op.parts.clear();
-  return manifest;
-}
-
 void add_index_page(RemoteCheckpoint& checkpoint, std::uint64_t position, std::string_view content) {
   ObjectFieldReader in{content};
   Manifest page = from_index(decode_manifest(as_span(in.text())));
@@ -113,30 +108,6 @@ void read_chunk_locations(RemoteFolder& folder, const IndexOutline& outline,
   download_chunks(folder, wanted, [&](const std::vector<Chunk>& pages) {
     for (const Chunk& page : pages) decode(page.id, as_text(page.bytes));
   });
-}
-
-std::vector<IndexPage> index_pages(const RemoteCheckpoint& checkpoint) {
-  std::vector<IndexPage> pages;
-  Manifest page;
-  std::vector<PartReference>& collected = page.operators.emplace_back().parts;
-  for (std::size_t position = 0; position < checkpoint.manifest.operators.size(); ++position) {
-    const std::vector<PartReference>& parts = checkpoint.manifest.operators[position].parts;
-    for (const PartReference& part : parts) {
-      collected.push_back(part);
-      if (!ends_index_page(part.chunk) && &part != &parts.back()) continue;
-      pages.emplace_back(encode_index_page(page, encode_packed_chunks(checkpoint.chunks_for(page)))).operator_position = position;
-      collected.clear();
-    }
-  }
-  return pages;
-}
-
-std::string encode_index(const RemoteCheckpoint& checkpoint, const std::vector<IndexPage>& pages, const PackedChunks& stored_pages) {
-  IndexOutline outline{{index_head(checkpoint.manifest), {}, checkpoint.attachments}, encode_packed_chunks(stored_pages), pages};
-  for (IndexPage& page : outline.pages) {
-    if (stored_pages.contains(page.id)) page.content.clear();
-  }
-  return encode_index_outline(outline);
 }
 
 RemoteIndex decode_index(RemoteFolder& folder, std::string_view content) {

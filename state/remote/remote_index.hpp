@@ -43,11 +43,7 @@ std::optional<IndexOutline> read_newest_outline(RemoteFolder& folder);
 void read_chunk_locations(RemoteFolder& folder, const IndexOutline& outline,
                           const std::function<void(const ChunkId& page, const PackedChunks& chunks)>& take);
 
-// The next four functions hold a whole index in memory, which takes gigabytes for a terabyte of state.
-std::vector<IndexPage> index_pages(const RemoteCheckpoint& checkpoint);
-/// Includes the content of the pages that are not among `stored_pages`.
-std::string encode_index(const RemoteCheckpoint& checkpoint, const std::vector<IndexPage>& pages, const PackedChunks& stored_pages);
-
+/// A whole index in memory, which takes gigabytes for a terabyte of state.
 struct RemoteIndex {
   std::optional<RemoteCheckpoint> checkpoint = {};
   PackedChunks stored_pages = {};

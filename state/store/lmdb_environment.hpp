@@ -82,7 +82,6 @@ struct LmdbOptions {
 class LmdbEnvironment {
  public:
   using Change = std::function<Result<void>(LmdbTransaction&)>;
-  using Look = std::function<Result<void>(const LmdbTransaction&)>;
 
   /// Opens the file, which is made when absent. When the file outgrows its address space, twice as much is taken, up to the limit. A
   /// process whose address space is limited (ulimit -v) needs it for other things too: there the file begins with an eighth of what

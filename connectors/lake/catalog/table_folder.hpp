@@ -44,7 +44,7 @@ class TableFolder : public WholeObjects {
 std::string normalized_location(std::string url);
 
 std::unique_ptr<TableFolder> local_table_folder(const std::string& path);
-/// Sends nothing yet. The signal must outlive the folder.
+/// The same as open_table_folder(). Kept for programs that call it, since lake.hpp includes this header.
 std::unique_ptr<TableFolder> stored_table_folder(const ObjectServer& server, std::string path, const StopSignal& stop);
 
 }  // namespace weir
