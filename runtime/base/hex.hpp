@@ -27,15 +27,6 @@ std::string hex_text(const Bytes& bytes) {
 }
 
 /// The inverse of hex_text(), for digits of either case. Empty unless the text consists of pairs of digits.
-inline std::optional<std::string> parse_hex(std::string_view text) {
-  if (text.size() % 2 != 0) return std::nullopt;
-  std::string bytes;
-  for (; !text.empty(); text.remove_prefix(2)) {
-    const auto byte = parse_whole<unsigned char>(text.substr(0, 2), 16);
-    if (!byte) return std::nullopt;
-    bytes += static_cast<char>(*byte);
-  }
-  return bytes;
-}
+std::optional<std::string> parse_hex(std::string_view text);
 
 }  // namespace weir
