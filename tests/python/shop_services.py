@@ -1,6 +1,6 @@
-"""Local HTTP and websocket servers and input files, for the examples and for tests/bench/python_lengths.py.
+"""Local HTTP and websocket servers and input files, for the examples.
 
-The chat and embedding routes speak OpenAI's protocol, but follow fixed rules instead of a model, so that results can be compared.
+The chat route speaks OpenAI's protocol, but follows fixed rules instead of a model, so that results can be compared.
 """
 
 import contextlib
@@ -22,10 +22,8 @@ def _time(seconds):
     return (datetime.datetime(2026, 1, 1, tzinfo=datetime.UTC) + datetime.timedelta(seconds=seconds)).isoformat()
 
 
-SHOPS = [{"shop": "a", "city": "Oslo"}, {"shop": "b", "city": "Lima"}, {"shop": "c", "city": "Pune"}]
 ORDERS = [{"id": n + 1, "shop": _random.choice("abc"), "amount": _random.randrange(1, 100)} for n in range(120)]
 TRADES = [{"symbol": _random.choice("XY"), "price": _random.randrange(1000), "at": _time(7 * n)} for n in range(100)]
-CLICKS = [{"user": _random.choice("uvw"), "page": f"/{n}", "at": _time(600 * (n // 9) + 7 * n % 9)} for n in range(90)]
 REVIEWS = [{"text": f"item {n} is {_random.choice(['good', 'bad'])}"} for n in range(20)]
 
 
@@ -35,17 +33,14 @@ def clients():
 
 
 def write_inputs(folder):
-    for name, rows in {"shops": SHOPS, "orders": ORDERS, "clicks": CLICKS, "reviews": REVIEWS}.items():
-        with open(folder / f"{name}.csv", "w") as file:
-            csv.writer(file, lineterminator="\n").writerows([rows[0], *(row.values() for row in rows)])
+    with open(folder / "reviews.csv", "w") as file:
+        csv.writer(file, lineterminator="\n").writerows([REVIEWS[0], *(row.values() for row in REVIEWS)])
 
 
 class _Handler(http.server.BaseHTTPRequestHandler):
     def do_GET(self):
-        if self.path == "/shops":
-            return self.reply([each["shop"] for each in SHOPS])
         query = dict(urllib.parse.parse_qsl(self.path.partition("?")[2]))
-        page = [each for each in self.server.orders[int(query["after"]) :] if query.get("shop") in (None, each["shop"])][:25]
+        page = self.server.orders[int(query["after"]) :][:25]
         self.reply({"orders": page, "next": page[-1]["id"]} if page else {})
 
     def do_POST(self):
@@ -56,16 +51,7 @@ class _Handler(http.server.BaseHTTPRequestHandler):
             self.server.prompts.add(prompt)
             answer = {"choices": [{"message": {"content": "positive" if "good" in prompt else "negative"}}]}
             return self.reply({}, 429) if is_limited else self.reply(answer)
-        if self.path == "/embeddings":
-            answer = {"data": [{"embedding": [len(text) / 2, sum(text.encode()) / 4]} for text in body["input"]]}
-            return self.reply(answer) if len(body["input"]) <= 8 else self.reply({}, 413)
-        if self.path == "/alerts":
-            self.server.alerts.extend((each["city"], each["amount"]) for each in (body if isinstance(body, list) else [body]))
-        else:
-            self.server.values[self.path] = body
-        self.reply({})
-
-    do_PUT = do_POST
+        self.reply({}, 404)
 
     def reply(self, value, status=200):
         self.send_response(status)
@@ -82,7 +68,7 @@ class _Api(http.server.ThreadingHTTPServer):
 
 @contextlib.contextmanager
 def services():
-    """Yields the HTTP server, with the addresses `url` and `feed`, and with the `alerts` and `values` that it has received."""
+    """Yields the HTTP server, with the addresses `url` and `feed`."""
     sys.path.append(str(clients()))
     from websockets.sync.server import serve
 
@@ -91,7 +77,7 @@ def services():
             socket.send(json.dumps(trade))
 
     with _Api(("127.0.0.1", 0), _Handler) as api, serve(send_trades, "127.0.0.1", 0) as feed:
-        api.orders, api.prompts, api.alerts, api.values = ORDERS, set(), [], {}
+        api.orders, api.prompts = ORDERS, set()
         api.url, api.feed = f"http://127.0.0.1:{api.server_port}", f"ws://127.0.0.1:{feed.socket.getsockname()[1]}"
         for server in api, feed:
             threading.Thread(target=server.serve_forever, daemon=True).start()

@@ -25,7 +25,6 @@ def write_programs_of_the_manual(folder):
 def test_programs_pass_strict_checks(tmp_path):
     write_programs_of_the_manual(tmp_path)
     programs = [PROGRAM, *(ROOT / "examples/python").glob("*.py"), *tmp_path.glob("*.py")]
-    programs += (ROOT / "tests/bench/python_programs").glob("*_weir.py")
     environment = os.environ | {"PYTHONPATH": str(installed(f"mypy-{MYPY}-{sys.implementation.cache_tag}", [f"mypy=={MYPY}"]))}
     options = ["--strict", "--no-site-packages", "--ignore-missing-imports", "--cache-dir", os.devnull]
     checked = subprocess.run([sys.executable, "-m", "mypy", *options, *programs], cwd=ROOT, env=environment, capture_output=True, text=True)
