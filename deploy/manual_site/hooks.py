@@ -4,6 +4,7 @@ A line `<!-- generated: NAME [ARGUMENT] -->` is replaced with what that generato
 `<!-- sources only -->` is for readers of the Markdown files, and is removed.
 """
 
+import json
 import re
 import sys
 from collections.abc import Callable
@@ -11,7 +12,7 @@ from pathlib import Path
 from typing import Any
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
-from manual_site import command_line, cpp_api, functions, http_api, options, program, python_api, search_index
+from manual_site import command_line, cpp_api, functions, http_api, options, program, python_api
 
 GENERATORS: dict[str, Callable[..., str]] = {
     "commands": command_line.commands,
@@ -22,7 +23,6 @@ GENERATORS: dict[str, Callable[..., str]] = {
     "python": python_api.modules,
     "settings": command_line.settings,
 }
-PAGES: dict[str, str] = {}  # the HTML of each page by its address, for the search index
 
 
 def github_anchor(heading: str, separator: str) -> str:
@@ -42,13 +42,23 @@ def on_page_markdown(markdown: str, **_: Any) -> str:
     )
 
 
-def on_page_content(html: str, page: Any, **_: Any) -> str:
-    """Keeps the page for the search index, and gives the output of examples a class of its own."""
-    PAGES[page.url] = html
+def on_page_content(html: str, **_: Any) -> str:
+    """Gives the output of examples a class of its own."""
     return re.sub(r'<!-- output[^>]*-->(?:</p>)?\s*<div class="codehilite', '<div class="output codehilite', html)
 
 
+def convert_search_index(folder: Path) -> None:
+    """Turns the index of mkdocs' search plugin into a script. A page in a local file can neither fetch JSON nor start a worker."""
+    entries = json.loads((folder / "search_index.json").read_bytes())["docs"]
+    titles = {entry["location"]: entry["title"] for entry in entries}
+    # The entry of a whole page only repeats the text of its sections.
+    sections = [entry | {"page": titles[entry["location"].partition("#")[0]]} for entry in entries if "#" in entry["location"]]
+    (folder / "sections.js").write_text(f"globalThis.manual_sections = {json.dumps(sections)};\n", encoding="utf-8")
+    for unused in ("search_index.json", "main.js", "worker.js"):
+        (folder / unused).unlink()
+
+
 def on_post_build(config: Any) -> None:
-    search_index.write(Path(config.site_dir) / "search", PAGES)
+    convert_search_index(Path(config.site_dir) / "search")
     for sitemap in Path(config.site_dir).glob("sitemap.xml*"):  # it is empty, because the site has no fixed address
         sitemap.unlink()

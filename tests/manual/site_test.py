@@ -164,19 +164,9 @@ class Reading(DashboardTest):
             self.open("docs/" + page)
             self.assertLessEqual(self.browser.run("return document.documentElement.scrollWidth"), 360, page)
 
-    def test_the_first_hit_answers_typical_questions(self):
-        lines = Path(__file__).with_name("questions.txt").read_text(encoding="utf-8").splitlines()
-        questions = {question.strip(): pages.split() for question, pages in (line.split("=>") for line in lines if line[:1] not in "#")}
-        self.assertGreater(len(questions), 25)
-        self.open("docs/search.html")
-        self.browser.find("#count", "Type a term")
-        hits = self.browser.run("return arguments[0].map((question) => search.find(question)[0][0])", list(questions))
-        wrong = []
-        for (question, answers), hit in zip(questions.items(), hits, strict=True):
-            page = hit["url"].removesuffix(".html")
-            if page not in answers and f"{page}#{hit['anchor']}" not in answers:
-                wrong.append(f"{question}: {page}#{hit['anchor']}")
-        self.assertEqual([], wrong, "\n".join(wrong))
+    def test_options_are_found_also_in_local_files(self):
+        self.browser.open(f"{SITE.as_uri()}/search.html?q=--drain-timeout")
+        self.browser.find("#hits h2 a", "Stopping or draining a node")
 
 
 if __name__ == "__main__":

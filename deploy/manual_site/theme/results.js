@@ -1,10 +1,15 @@
 // The search page: shows the hits for the query in the address, and again after each keystroke.
-/* global ManualSearch, manual_entries */
-const MOST_PAGES = 20;
-const MOST_SECTIONS = 3;
-const EXCERPT_WORDS = 36;
+/* global lunr, manual_sections */
+const MAX_HITS = 30;
+const SUMMARY_CHARACTERS = 240;
 
-const search = new ManualSearch(manual_entries);
+// The default keeps `weir.Kafka(servers` or `scan.startup.mode` as one word.
+lunr.tokenizer.separator = /\W+/;
+const index = lunr((builder) => {
+  builder.pipeline.remove(lunr.stopWordFilter); // LIKE, WITH and others are keywords of SQL
+  for (const name of ['page', 'title', 'text']) builder.field(name);
+  manual_sections.forEach((section, id) => builder.add({ ...section, id }));
+});
 const field = document.querySelector('input[type=search]');
 
 function element(tag, properties, ...children) {
@@ -13,33 +18,21 @@ function element(tag, properties, ...children) {
   return made;
 }
 
-/** The passage that has the most words of the query, with those marked. */
-function excerpt(text, terms) {
-  const words = text.split(/\s/);
-  const found = words.map((word) => ManualSearch.terms_of(word).find((term) => terms.includes(term)));
-  const variety = (start) => new Set(found.slice(start, start + EXCERPT_WORDS - 8).filter(Boolean)).size;
-  const best = found.reduce((most, term, at) => (term && variety(at) > variety(most) ? at : most), 0);
-  const start = Math.max(0, best - 6);
-  const shown = words.slice(start, start + EXCERPT_WORDS).flatMap((word, i) => [found[start + i] ? element('mark', {}, word) : word, ' ']);
-  return element('p', {}, start > 0 ? '… ' : '', ...shown, start + EXCERPT_WORDS < words.length ? '…' : '');
-}
-
-function hit(sections, terms) {
-  const link = ({ url, anchor }, text) => element('a', { href: anchor ? `${url}#${anchor}` : url }, text);
-  const [best, ...others] = sections.slice(0, MOST_SECTIONS);
+function hit({ ref }) {
+  const { location, page, title, text } = manual_sections[ref];
   return element('li', {},
-    element('h2', {}, link(best, best.anchor ? `${best.page} › ${best.title}` : best.page)),
-    element('small', {}, best.url.replace('.html', '')),
-    excerpt(best.text || best.code, terms),
-    element('div', {}, ...others.map((section) => link(section, section.title))));
+    element('h2', {}, element('a', { href: location }, title === page ? page : `${page} › ${title}`)),
+    element('small', {}, location.split('.html')[0]),
+    element('p', {}, text.slice(0, SUMMARY_CHARACTERS), text.length > SUMMARY_CHARACTERS ? '…' : ''));
 }
 
 function show() {
-  const query = field.value.trim();
-  const pages = search.find(query);
-  const count = pages.length === 1 ? '1 page matches' : `${pages.length || 'No'} pages match`;
-  document.getElementById('count').textContent = query ? `${count} “${query}”.` : 'Type a term or a question.';
-  document.getElementById('hits').replaceChildren(...pages.slice(0, MOST_PAGES).map((page) => hit(page, ManualSearch.terms_of(query))));
+  const text = field.value.trim();
+  const words = lunr.tokenizer(text); // index.search() would read the dashes of `--state-dir` as operators
+  const hits = words.length > 0 ? index.query((query) => query.term(words)) : [];
+  const count = hits.length === 1 ? '1 section matches' : `${hits.length || 'No'} sections match`;
+  document.getElementById('count').textContent = text ? `${count} “${text}”.` : 'Type a term or an option.';
+  document.getElementById('hits').replaceChildren(...hits.slice(0, MAX_HITS).map(hit));
 }
 
 function update(event) {
