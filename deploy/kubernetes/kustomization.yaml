@@ -6,10 +6,7 @@ kind: Kustomization
 namespace: weir
 resources:
   - namespace.yaml
-  - services.yaml
-  - networkpolicy.yaml
-  - poddisruptionbudget.yaml
-  - statefulset.yaml
+  - weir.yaml
 labels:
   - pairs:
       app.kubernetes.io/part-of: weir

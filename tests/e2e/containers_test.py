@@ -8,6 +8,7 @@ they say, and has `weir node --check-config` look at every node as it would star
 import os
 import pathlib
 import re
+import runpy
 import subprocess
 import sys
 import tempfile
@@ -205,12 +206,23 @@ class Kubernetes(Trial):
 
     def environment(self, pod):
         given = {each["name"]: each.get("value", pod) for each in self.container["env"]}
-        expanded = {name: value.replace("$(POD_NAME)", pod) for name, value in given.items()}
+        expanded = {name: value.replace("$(WEIR_NODE_NAME)", pod) for name, value in given.items()}
         self.assertNotIn("$(", "".join(expanded.values()))
-        return {name: value for name, value in expanded.items() if name != "POD_NAME"}
+        return expanded
 
     def pods(self):
         return [f"weir-{number}" for number in range(self.set["replicas"])]
+
+    def test_the_manifests_were_generated_from_the_current_chart(self):
+        header = runpy.run_path(str(DEPLOY / "helm/render_manifests.py"))["header"]()
+        for name in ("weir.yaml", "weir.toml"):
+            self.assertTrue((KUBERNETES / name).read_text().startswith(header), "run deploy/helm/render_manifests.py")
+
+    def test_the_immutable_fields_are_those_of_installed_clusters(self):
+        self.assertEqual(self.set["selector"], {"matchLabels": {"app.kubernetes.io/name": "weir"}})
+        self.assertEqual(self.set["serviceName"], "weir-nodes")
+        claim = {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "20Gi"}}}
+        self.assertEqual(self.set["volumeClaimTemplates"], [{"metadata": {"name": "data"}, "spec": claim}])
 
     def test_every_file_is_applied(self):
         files = {path.name for path in KUBERNETES.glob("*.yaml")} - {"kustomization.yaml"}
@@ -283,7 +295,7 @@ class Kubernetes(Trial):
         volumes = {volume["name"] for volume in self.pod["volumes"]} | {claim["metadata"]["name"] for claim in self.set["volumeClaimTemplates"]}
         mounts = {mount["name"]: mount["mountPath"] for mount in self.container["volumeMounts"]}
         self.assertEqual(volumes, set(mounts))
-        self.assertEqual(mounts["data"], tomllib.loads((KUBERNETES / "weir.toml").read_text())["data"])
+        self.assertEqual(mounts["data"], self.environment("weir-0")["WEIR_NODE_DATA"])
 
     def test_a_node_may_do_what_it_needs_and_nothing_else(self):
         self.assertEqual((self.pod["securityContext"]["runAsUser"], self.pod["securityContext"]["fsGroup"]), (7070, 7070))

@@ -2,6 +2,7 @@
 
 import http.client
 import os
+import runpy
 import socket
 import ssl
 import subprocess
@@ -127,6 +128,11 @@ class Chart(ClusterTest):
         self.assertEqual(spec["volumeClaimTemplates"][0]["spec"]["storageClassName"], "")
         certificate = subprocess.check_output(["openssl", "x509", "-text"], input=secret(self.api, "prod-weir-tls")["tls.crt"], text=True)
         self.assertIn("DNS:weir.example, IP Address:127.0.0.1, IP Address:192.0.2.7", certificate)
+
+    def test_the_plain_manifests_equal_the_rendered_chart(self):
+        renderer = runpy.run_path(str(CHART.parent / "render_manifests.py"))
+        for name, content in renderer["rendered"](programs() / "helm").items():
+            self.assertEqual((renderer["OUTPUT"] / name).read_text(), content)
 
     def test_invalid_values_are_refused_by_name(self):
         self.api.helm("lint", "--strict", CHART)
