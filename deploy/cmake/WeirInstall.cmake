@@ -8,9 +8,7 @@ set(weir_package_dir "${CMAKE_INSTALL_LIBDIR}/cmake/Weir")
 
 function(weir_install_layer layer export)
   install(TARGETS weir_${layer} EXPORT ${export} ARCHIVE DESTINATION "${CMAKE_INSTALL_LIBDIR}")
-  get_property(headers GLOBAL PROPERTY WEIR_HEADERS_${layer})
-  list(FILTER headers EXCLUDE REGEX "/(weir|library|lake/.*_library|iceberg_catalog)\\.hpp$")  # library.hpp is for a connector's own sources
-  install(FILES ${headers} DESTINATION "${CMAKE_INSTALL_INCLUDEDIR}/weir/${layer}")
+  set_property(GLOBAL APPEND PROPERTY WEIR_INSTALLED_LAYERS ${layer})
 endfunction()
 
 get_property(weir_layers GLOBAL PROPERTY WEIR_LAYERS)
@@ -19,7 +17,6 @@ foreach(layer IN LISTS weir_layers)
 endforeach()
 install(TARGETS weir_umbrella EXPORT WeirTargets)
 install(TARGETS weir RUNTIME DESTINATION "${CMAKE_INSTALL_BINDIR}" COMPONENT node)
-install(FILES "${PROJECT_SOURCE_DIR}/operators/weir.hpp" DESTINATION "${CMAKE_INSTALL_INCLUDEDIR}/weir" OPTIONAL)
 
 install(EXPORT WeirTargets NAMESPACE Weir:: DESTINATION "${weir_package_dir}")
 # Each connector by itself: it is found where its client library is.
@@ -54,6 +51,9 @@ install(TARGETS weir_cli weir_node_cluster weir_actors_cluster weir_wire_cluster
   ARCHIVE DESTINATION "${CMAKE_INSTALL_LIBDIR}")
 install(EXPORT WeirAdmin NAMESPACE Weir:: DESTINATION "${weir_package_dir}")
 add_dependencies(packaged weir_admin)
+get_property(weir_installed_layers GLOBAL PROPERTY WEIR_INSTALLED_LAYERS)
+install(SCRIPT "${CMAKE_CURRENT_LIST_DIR}/InstallHeaders.cmake"
+  CODE "weir_install_headers([[${WEIR_INCLUDE_DIR}/weir]] [[${CMAKE_INSTALL_INCLUDEDIR}/weir]] [[${weir_installed_layers}]])")
 configure_package_config_file("${CMAKE_CURRENT_LIST_DIR}/WeirConfig.cmake.in"
   "${PROJECT_BINARY_DIR}/WeirConfig.cmake" INSTALL_DESTINATION "${weir_package_dir}" PATH_VARS weir_module_dir)
 write_basic_package_version_file("${PROJECT_BINARY_DIR}/WeirConfigVersion.cmake" COMPATIBILITY SameMajorVersion)

@@ -67,7 +67,6 @@ function(weir_link_headers layer files)
     endif()
     file(CREATE_LINK "${header}" "${link}" SYMBOLIC)
   endforeach()
-  set_property(GLOBAL PROPERTY WEIR_HEADERS_${layer} ${files})
 endfunction()
 
 # The library weir_<name>, with the third-party libraries that the calling weir_add_layer was given.
