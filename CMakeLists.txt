@@ -13,6 +13,7 @@ include(WeirJobs)
 include(WeirModules)
 include(WeirPage)
 include(WeirPrecompiled)
+include(WeirProfile)
 weir_read_connectors("${PROJECT_SOURCE_DIR}/connectors")
 
 find_package(PkgConfig)
@@ -57,6 +58,7 @@ endif()
 # libraries that the sources use and an installed Weir does not need: header-only ones, and what only the binary `weir` calls.
 # CLUSTER names the parts that programs of jobs are built without.
 weir_add_layer(base runtime/base PUBLIC Threads::Threads PRIVATE ISAL::isal xxHash::xxhash HEADERS dragonbox::dragonbox)
+weir_embed_profile(weir_base)
 weir_add_layer(record runtime/record ON base PRIVATE CapnProto::capnp)
 weir_add_layer(encoding runtime/encoding ON record PRIVATE Cctz::cctz simdjson::simdjson)
 weir_add_layer(state state ON encoding PRIVATE CapnProto::capnp LMDB::lmdb)
@@ -96,20 +98,24 @@ foreach(layer coordination coordination_cluster wire_cluster consensus actors_cl
   weir_optimize_less(weir_${layer} -O1)
 endforeach()
 weir_optimize_less(weir_actors -O1 GROUP runtime/actors/embedded)
-if(WEIR_QUICK)  # of the layers that records pass through, these take the longest to compile
+if(weir_compiles_quickly)  # of the layers that records pass through, these take the longest to compile
   weir_optimize_less(weir_actors -Og)
   weir_optimize_less(weir_operators -Og)
   weir_optimize_less(weir_instantiations -Og)
 endif()
 
-add_executable(weir runtime/shell/main.cpp)
-target_link_libraries(weir PRIVATE weir_shell weir_admin Weir::weir)
-target_link_options(weir PRIVATE LINKER:--undefined=weir_admin_port)  # for weir sql --dashboard
-weir_hold_runtime(weir rows tables)
+# The target weir_core is the binary `weir` alone. The target weir adds what it loads on demand.
+add_executable(weir_core runtime/shell/main.cpp)
+set_target_properties(weir_core PROPERTIES OUTPUT_NAME weir)
+target_link_libraries(weir_core PRIVATE weir_shell weir_admin)
+target_link_options(weir_core PRIVATE LINKER:--undefined=weir_admin_port)  # for weir sql --dashboard
+weir_link_as_program(weir_core PRIVATE)
+weir_hold_runtime(weir_core rows tables)
+add_custom_target(weir ALL)
+add_dependencies(weir weir_core)
+weir_add_instantiations_module()
 weir_add_modules()
 weir_add_java_host()
-add_executable(sql_demo runtime/shell/demo/main.cpp)
-target_link_libraries(sql_demo PRIVATE weir_sql weir_node)
 
 # Bounds are checked in all layers but those with the inner loops over records: see deploy/README.md.
 foreach(layer graph coordination coordination_cluster wire wire_cluster consensus actors actors_cluster node node_cluster testing cli admin
@@ -125,8 +131,10 @@ if(WEIR_BUILD_TESTS OR WEIR_BUILD_BENCHMARKS)
   add_subdirectory(tests)
 endif()
 get_property(folders DIRECTORY PROPERTY SUBDIRECTORIES)
-weir_precompile_headers(FOLDERS . ${folders}
-  STANDARD "^(weir.*|unit_(base|record|state|consensus|dataflow|graph|coordination|wire|cli|support)|sim_sql|sql_demo|fuzz)$")
+# Two calls, so that the libraries are compiled alike with and without the tests.
+weir_precompile_headers(FOLDERS . STANDARD "^weir_(base|record|encoding|state|consensus|wire|hdfs|lake|http_client|thread_order)$" DATAFLOW ".")
+weir_precompile_headers(FOLDERS ${folders} STANDARD "^(unit_(base|record|state|consensus|wire|cli|support)|weir_contract|fuzz)$"
+  DATAFLOW "^(weir_.*|unit_(dataflow|graph|coordination)|sim_sql)$")
 if(WEIR_INSTALL)
   include(WeirInstall)
 endif()

@@ -38,7 +38,7 @@ if(TARGET Weir::kafka)
   weir_optimize_less(sales_totals -O1)
 endif()
 
-if(WEIR_QUICK)
+if(weir_compiles_quickly)
   get_property(programs DIRECTORY PROPERTY BUILDSYSTEM_TARGETS)
   list(FILTER programs EXCLUDE REGEX "_(bundle|groups)$|^(steering|sales_totals)$")
   foreach(program IN LISTS programs)

@@ -53,6 +53,10 @@ if(WEIR_SANITIZE STREQUAL "address" AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   add_link_options($<$<STREQUAL:$<TARGET_PROPERTY:TYPE>,EXECUTABLE>:-no-pie>)
 endif()
 
+set(weir_compiles_quickly FALSE)  # whether compile time matters more than run time
+if(WEIR_QUICK OR weir_sanitizers)
+  set(weir_compiles_quickly TRUE)
+endif()
 if(WEIR_QUICK)
   add_compile_options(-O1 $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
   add_compile_definitions(_GLIBCXX_ASSERTIONS)
@@ -61,18 +65,18 @@ endif()
 # weir_check_bounds(<target>...): the standard library checks indexes and other preconditions, and aborts the process if one is violated.
 function(weir_check_bounds)
   foreach(target IN LISTS ARGN)
-    if(TARGET ${target} AND NOT WEIR_QUICK)
+    if(TARGET ${target} AND NOT weir_compiles_quickly)
       target_compile_definitions(${target} PRIVATE _GLIBCXX_ASSERTIONS)
     endif()
   endforeach()
 endfunction()
 
 # weir_optimize_less(<target> <level> [GROUP <folder>]): in a release build; with GROUP, only that group of the target's sources.
-# -Og compiles about as fast as -O0, and its code runs faster. A quick build uses it for all of these targets.
+# -Og compiles about as fast as -O0, and its code runs faster. A quick or sanitizer build uses it for all of these targets.
 # At -O1 g++ takes the unused alternatives of a std::variant or std::optional for uninitialised variables.
 function(weir_optimize_less target level)
   cmake_parse_arguments(PARSE_ARGV 2 less "" "GROUP" "")
-  if(WEIR_QUICK OR WEIR_SANITIZE STREQUAL "address")
+  if(weir_compiles_quickly)
     set(level -Og)
   endif()
   set(options $<$<CONFIG:Release>:${level}> $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)

@@ -1,6 +1,6 @@
 # Unity builds. Most of the time that a source takes goes to parsing headers and instantiating their templates, so the sources of a folder
 # are compiled together in groups, cut where groups.txt says. A new source changes one group.
-# A quick build (WEIR_QUICK) compiles all sources of a target together, so that they share the work on their headers. That needs more memory.
+# A quick or sanitizer build compiles all sources of a target together, so that they share the work on their headers. That needs more memory.
 #
 # CMake's own UNITY_BUILD is not used: it includes sources by absolute paths, so clones could not share a compiler cache, and it cannot
 # give each test a namespace.
@@ -73,7 +73,7 @@ function(weir_find_group target source result)
   if("!${name}" IN_LIST cuts OR (WEIR_APART AND path MATCHES "${WEIR_APART}"))
     return()
   endif()
-  if(WEIR_QUICK)
+  if(weir_compiles_quickly)
     set(group ${target})
     list(FILTER cuts INCLUDE REGEX "^\\*")
   endif()

@@ -16,7 +16,7 @@ foreach(layer IN LISTS weir_layers)
   weir_install_layer(${layer} WeirTargets)
 endforeach()
 install(TARGETS weir_umbrella EXPORT WeirTargets)
-install(TARGETS weir RUNTIME DESTINATION "${CMAKE_INSTALL_BINDIR}" COMPONENT node)
+install(TARGETS weir_core RUNTIME DESTINATION "${CMAKE_INSTALL_BINDIR}" COMPONENT node)
 
 install(EXPORT WeirTargets NAMESPACE Weir:: DESTINATION "${weir_package_dir}")
 # Each connector by itself: it is found where its client library is.
@@ -34,6 +34,7 @@ endforeach()
 # SQL's modules, each a package with the client libraries that it needs. The binary looks in ../lib/weir.
 get_property(weir_built_modules GLOBAL PROPERTY WEIR_BUILT_MODULES)
 cmake_path(SET weir_module_dir NORMALIZE "${CMAKE_INSTALL_BINDIR}/../lib/weir")
+install(TARGETS weir_instantiations_module LIBRARY DESTINATION "${weir_module_dir}" COMPONENT node)
 foreach(module IN LISTS weir_built_modules)
   install(TARGETS weir_${module}_module LIBRARY DESTINATION "${weir_module_dir}" COMPONENT sql_${module})
 endforeach()

@@ -17,8 +17,8 @@ endif()
 
 file(GLOB_RECURSE weir_manual_sources CONFIGURE_DEPENDS deploy/manual/* deploy/manual_site/* runtime/python/weir/*.py)
 list(FILTER weir_manual_sources EXCLUDE REGEX "/__pycache__/")
-add_custom_command(OUTPUT "${PROJECT_BINARY_DIR}/manual.stamp" DEPENDS weir deploy/mkdocs.yml ${weir_manual_sources}
-  COMMAND "${CMAKE_COMMAND}" -E env "WEIR=$<TARGET_FILE:weir>" PYTHONDONTWRITEBYTECODE=1
+add_custom_command(OUTPUT "${PROJECT_BINARY_DIR}/manual.stamp" DEPENDS weir weir_core deploy/mkdocs.yml ${weir_manual_sources}
+  COMMAND "${CMAKE_COMMAND}" -E env "WEIR=$<TARGET_FILE:weir_core>" PYTHONDONTWRITEBYTECODE=1
     "${WEIR_MKDOCS}" build --config-file "${PROJECT_SOURCE_DIR}/deploy/mkdocs.yml" --site-dir "${weir_manual_dir}"
   COMMAND "${CMAKE_COMMAND}" -E touch "${PROJECT_BINARY_DIR}/manual.stamp"
   COMMENT "Building the manual" VERBATIM)

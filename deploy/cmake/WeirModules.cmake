@@ -1,6 +1,23 @@
 # SQL's connectors to servers are shared modules, so that `weir` needs a client library only when a table names its system. The binary
 # finds them in ../lib/weir, in a build tree and when it is installed. SQL_MODULE in a connector.cmake assigns a connector to a module.
 
+# The target weir_<module>_module, which is empty until code is added to it.
+function(weir_add_module module)
+  set(target weir_${module}_module)
+  file(CONFIGURE OUTPUT "${PROJECT_BINARY_DIR}/empty.cpp" CONTENT "")
+  add_library(${target} MODULE "${PROJECT_BINARY_DIR}/empty.cpp")
+  target_link_options(${target} PRIVATE LINKER:-Bsymbolic-functions LINKER:-z,now)
+  set_target_properties(${target} PROPERTIES PREFIX "" OUTPUT_NAME ${module} SUFFIX .so LIBRARY_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}/lib/weir")
+  add_dependencies(weir ${target})
+endfunction()
+
+# Only C++ jobs use the precompiled templates. Their programs link the static library, and `weir` loads this module before a bundle.
+function(weir_add_instantiations_module)
+  weir_compile_for_modules(weir_instantiations)
+  weir_add_module(instantiations)
+  target_sources(weir_instantiations_module PRIVATE $<TARGET_OBJECTS:weir_instantiations>)
+endfunction()
+
 # The static library weir_<name>_tables, from the sources in connectors/<name>/sql. Its headers are <weir/<name>_tables/FILE.hpp>.
 function(weir_add_tables name)
   set(target weir_${name}_tables)
@@ -12,13 +29,10 @@ function(weir_add_tables name)
   endif()
   add_library(${target} STATIC EXCLUDE_FROM_ALL ${files})
   weir_group_sources(${target})
-  set_target_properties(${target} PROPERTIES POSITION_INDEPENDENT_CODE ON)
+  weir_compile_for_modules(${target})
   target_include_directories(${target} PRIVATE "${WEIR_INCLUDE_DIR}")
   target_compile_features(${target} PRIVATE cxx_std_20)
   weir_check_bounds(${target})
-  if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-    target_compile_options(${target} PRIVATE -fno-gnu-unique -fno-semantic-interposition)
-  endif()
   weir_connector_values(bases BASE ${name})
   weir_connector_values(level OPTIMIZE ${name} ${bases})
   if(level)
@@ -51,11 +65,7 @@ function(weir_add_to_module name module)
 
   set(target weir_${module}_module)
   if(NOT TARGET ${target})
-    file(CONFIGURE OUTPUT "${PROJECT_BINARY_DIR}/empty.cpp" CONTENT "")
-    add_library(${target} MODULE "${PROJECT_BINARY_DIR}/empty.cpp")
-    target_link_options(${target} PRIVATE LINKER:-Bsymbolic-functions LINKER:-z,now)
-    set_target_properties(${target} PROPERTIES PREFIX "" OUTPUT_NAME ${module} SUFFIX .so LIBRARY_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}/lib/weir")
-    add_dependencies(weir ${target})
+    weir_add_module(${module})
     set_property(GLOBAL APPEND PROPERTY WEIR_BUILT_MODULES ${module})
   endif()
   target_link_libraries(${target} PRIVATE -Wl,--start-group ${archives} -Wl,--end-group)

@@ -6,6 +6,7 @@
 
 #include <CLI/CLI.hpp>
 
+#include <weir/base/installation.hpp>
 #include <weir/cli/answer.hpp>
 #include <weir/cli/printable.hpp>
 #include <weir/node/bundle.hpp>
@@ -28,7 +29,11 @@ void print_of_node(const Invocation& invocation) {
 
 std::string own_version() {
   const BundleMark own = own_bundle_mark("");
-  return "weir " + own.version + " (" + own.abi + ")";
+  std::string text = "weir " + own.version + " (" + own.abi + ")";
+  if (const std::string profile(build_profile().name); !profile.empty())
+    text += "\nThis " + profile +
+            " build is not fully optimized. For full speed, run 'deploy/build --without-tests weir' and use build/bin/weir.";
+  return text;
 }
 
 void add_version_command(CLI::App& app, Invocation& invocation) {

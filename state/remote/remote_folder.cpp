@@ -7,6 +7,7 @@
 
 #include <weir/base/confinement.hpp>
 #include <weir/base/hash.hpp>
+#include <weir/base/installation.hpp>
 #include <weir/state/big_endian.hpp>
 #include <weir/state/mounted_folder.hpp>
 
@@ -42,15 +43,13 @@ StorageLocation with_storage_defaults(StorageLocation location) {
 }
 
 RemoteFolderEntry* load_folder_entry(const std::string& connector) {
-  std::error_code ignored;
-  const auto file = std::filesystem::read_symlink("/proc/self/exe", ignored).parent_path().parent_path() / "lib/weir/objects.so";
+  const auto file = module_path("objects.so");
   return outside_confinement([&] {
     void* const code = dlopen(file.c_str(), RTLD_LAZY | RTLD_LOCAL | RTLD_NODELETE);
     void* const entry = code == nullptr ? nullptr : dlsym(code, ("weir_" + connector + "_remote_folder").c_str());
     if (entry != nullptr) return reinterpret_cast<RemoteFolderEntry*>(entry);
-    throw PermanentFailure("this program has no client for " + connector +
-                           "://; install the package weir-sql-objects, or for a C++ program " + "add CONNECTORS " + connector +
-                           " to its weir_add_job(): " + dlerror());
+    throw PermanentFailure("this program has no client for " + connector + "://; " + installation_advice("weir-sql-objects") +
+                           ", or for a C++ program add CONNECTORS " + connector + " to its weir_add_job(): " + dlerror());
   });
 }
 

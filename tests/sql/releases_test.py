@@ -31,6 +31,8 @@ class RollingUpgrade(ClusterTest):
         copy.parent.mkdir(parents=True, exist_ok=True)
         copy.write_bytes(file.read_bytes().replace(self.version.encode(), later.encode()))
         copy.chmod(0o755)
+        if not (modules := self.folder / later / "lib").exists():
+            modules.symlink_to(BUILD / "lib")
         return copy
 
     def start_again(self, number, program):

@@ -6,6 +6,7 @@
 #include <dlfcn.h>
 
 #include <weir/base/confinement.hpp>
+#include <weir/base/installation.hpp>
 #include <weir/tables/jdbc_url.hpp>
 
 namespace weir::rows {
@@ -30,10 +31,10 @@ TableConnectorPtr connector_in(const ConnectorFolder& folder, const std::string&
 void* module_function(const ConnectorFolder& folder, std::string_view suffix, const std::string& option, const std::string& what) {
   const std::string module(folder.module);
   std::error_code ignored;
-  const auto file = std::filesystem::read_symlink("/proc/self/exe", ignored).parent_path().parent_path() / "lib/weir" / (module + ".so");
+  const auto file = module_path(module + ".so");
   if (!std::filesystem::exists(file, ignored)) {
     throw TableError({.option = option},
-                     what + " is not installed; install the package weir-sql-" + module + ", which has " + file.string());
+                     what + " is not installed; " + installation_advice("weir-sql-" + module) + ". Missing: " + file.string());
   }
   // A module is linked to bind its own symbols at once. Its libraries may bind theirs on first use, which saves milliseconds.
   return outside_confinement([&] {

@@ -11,6 +11,7 @@
 #include <dlfcn.h>
 #include <elf.h>
 
+#include <weir/base/installation.hpp>
 #include <weir/base/release_series.hpp>
 #include <weir/node/job_owner.hpp>
 #include <weir/node/script_uploads.hpp>
@@ -127,6 +128,14 @@ std::string load_error(std::string_view said) {
   return "cannot be loaded: it uses " + library + ", which this machine lacks; install Debian's package " + package;
 }
 
+/// Makes the precompiled templates (operators/instantiations) available to the bundles that this process loads afterwards.
+Result<void> load_instantiations() {
+  const std::filesystem::path file = module_path("instantiations.so");
+  if (dlopen(file.c_str(), RTLD_NOW | RTLD_GLOBAL | RTLD_NODELETE) != nullptr) return {};
+  const std::string reason = dlerror();
+  return Error{"support for C++ jobs is not installed; " + installation_advice("weir") + ": " + reason};
+}
+
 std::string named(const BundleMark& mark) { return "Weir " + mark.version + " (" + mark.abi + ")"; }
 
 JobDefinition without_checkpoint_dir(JobDefinition job) {
@@ -189,9 +198,11 @@ Result<LoadedBundle> LoadedBundle::load(const std::filesystem::path& file, const
     if (ignores_checkpoint_dir(*script, *bytes)) return LoadedBundle(std::move(*mark), without_checkpoint_dir(scripts(*script)));
     return LoadedBundle(std::move(*mark), scripts(*script));
   }
+  const Result<void> instantiations = load_instantiations();  // not every bundle needs them
   // A path with a slash: a bare name would be looked for among the system's libraries.
   void* code = dlopen(std::filesystem::absolute(file).c_str(), RTLD_NOW | RTLD_LOCAL | RTLD_NODELETE);
-  if (code == nullptr) return Error{"bundle " + mark->job + " " + load_error(dlerror())};
+  if (code == nullptr)
+    return Error{"bundle " + mark->job + " " + load_error(dlerror()) + (instantiations ? "" : "; " + instantiations.error().message)};
   const auto entry = reinterpret_cast<void (*)(JobDefinition&)>(dlsym(code, kEntry));
   if (entry == nullptr) return Error{"bundle " + mark->job + " cannot be loaded: " + dlerror()};
   JobDefinition job;

@@ -10,6 +10,8 @@
 #include <sys/un.h>
 #include <unistd.h>
 
+#include <weir/base/installation.hpp>
+
 namespace weir::shell {
 namespace {
 
@@ -24,12 +26,10 @@ std::string java_variable(const char* name) {
 
 HostProcess::Command java_command() {
   std::error_code ignored;
-  const auto jar = std::filesystem::read_symlink("/proc/self/exe", ignored).parent_path().parent_path() / "lib/weir/java/weir-host.jar";
+  const auto jar = module_path("java/weir-host.jar");
   if (!std::filesystem::exists(jar, ignored)) {
-    throw PermanentFailure(
-        "support for functions in Java is not installed; install the package weir-java, or run deploy/setup and build "
-        "Weir with a JDK. Missing: " +
-        jar.string());
+    throw PermanentFailure("support for functions in Java is not installed; " + installation_advice("weir-java") +
+                           ". Missing: " + jar.string());
   }
   const std::string home = java_variable("JAVA_HOME");
   // A stopping job needs its functions until it has ended. With -Xrs the JVM leaves the signals that stop it blocked.
