@@ -1,6 +1,6 @@
 """Runs the examples of the manual and compares what they print. pages.py describes how a page marks them.
 
-usage: WEIR=build/bin/weir python3 -B tests/manual/examples_test.py [PAGE|FOLDER...]
+usage: WEIR=build-quick/bin/weir python3 -B tests/manual/examples_test.py [PAGE|FOLDER...]
 
 Each page runs in a fresh folder that has links to deploy/ and examples/, and in one shell, so variables and jobs outlive their block.
 A `sql` block is a script of its own, which `weir sql --quiet --parallelism 1` runs. Standard output and standard error are compared

@@ -1,30 +1,50 @@
 #!/usr/bin/env python3
-"""The program of `deploy/demo --sql` gives the same rows as `weir sql`."""
+"""What the README's first command gives: the demo's table, and a binary that says what it lacks."""
 
-import os
-import pathlib
+import csv
+import re
+import shutil
 import subprocess
 import tempfile
 import unittest
+from pathlib import Path
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
-WEIR = pathlib.Path(os.environ.get("WEIR", ROOT / "build/bin/weir"))
+from harness import WEIR
+
+ROOT = Path(__file__).resolve().parents[2]
+BUILD = Path(WEIR).parents[1]
 
 
-def flights(*command):
-    """Returns the printed lines and the lines of the written files."""
-    with tempfile.TemporaryDirectory() as out:
-        words = [*command, ROOT / "examples/flights.sql", "--DATA", ROOT / "examples/data", "--OUT", out]
-        printed = subprocess.run(words, stdout=subprocess.PIPE, text=True, check=True).stdout
-        written = {line for path in pathlib.Path(out).glob("*/[!._]*") for line in path.read_text().splitlines()}
-    return sorted(printed.splitlines()), written
+def run(*command):
+    return subprocess.run(command, capture_output=True, text=True, check=False)
 
 
 class Demo(unittest.TestCase):
-    def test_rows_equal_those_of_weir_sql(self):
-        expected = flights(WEIR, "sql")
-        self.assertGreater(len(expected[1]), 800)
-        self.assertEqual(flights(WEIR.with_name("sql_demo"), "--script"), expected)
+    def setUp(self):
+        self.folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        (self.folder / "bin").mkdir()
+        self.alone = shutil.copy(WEIR, self.folder / "bin")
+
+    def test_the_table_has_column_names_and_all_rows_in_order(self):
+        done = run(ROOT / "deploy/demo-sql", self.alone, self.folder, "--parallelism", "3")
+        self.assertEqual(done.returncode, 0, done.stderr)
+        header, _, *rows = (line.split() for line in done.stdout.splitlines())
+        written = [row for part in self.folder.glob("worst_origins/*.csv") for row in csv.DictReader(part.read_text().splitlines())]
+        self.assertEqual((header, len(written)), (list(written[0]), 900))
+        self.assertEqual(
+            [(row[0], int(row[1]), row[2], row[-1]) for row in rows],
+            sorted((row["day_end"][:10], int(row["place"]), row["airport"], row["departures"]) for row in written),
+        )
+
+    def test_version_and_errors_name_the_profile_of_this_build(self):
+        cache = dict(re.findall(r"^(\w+):\w+=(.*)", (BUILD / "CMakeCache.txt").read_text(), re.MULTILINE))
+        sanitizer = cache["WEIR_SANITIZE"]
+        option = f" --sanitize {sanitizer}" if sanitizer != "off" else " --quick" if cache["WEIR_QUICK"] == "ON" else ""
+        self.assertEqual("not fully optimized" in run(WEIR, "version").stdout, bool(option) or cache["CMAKE_BUILD_TYPE"] != "Release")
+
+        table = f"CREATE TABLE t (n INT) WITH ('connector' = 'filesystem', 'path' = '{self.folder}', 'format' = 'parquet');"
+        for words in (["sql", "-e", table + "SELECT n FROM t;"], ["worker", "--describe", BUILD / "lib/jobs/word_count.so"]):
+            self.assertIn(f"deploy/build{option} --without-tests weir'", run(self.alone, *words).stderr)
 
 
 if __name__ == "__main__":

@@ -11,7 +11,7 @@ from pathlib import Path
 
 from run import SECONDS, SEED
 
-WEIR = os.path.abspath(os.environ.get("WEIR", Path(__file__).resolve().parents[2] / "build/bin/weir"))
+WEIR = os.path.abspath(os.environ.get("WEIR", Path(__file__).resolve().parents[2] / "build-quick/bin/weir"))
 
 
 @functools.cache

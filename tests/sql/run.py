@@ -145,7 +145,7 @@ def record(case, scratch, line):
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("patterns", nargs="*", default=["*"], metavar="PATTERN", help="such as samples/filter, joins or '*/late-*'")
-    parser.add_argument("--weir", type=os.path.abspath, default=CASES.parents[2] / "build/bin/weir", metavar="BINARY")
+    parser.add_argument("--weir", type=os.path.abspath, default=CASES.parents[2] / "build-quick/bin/weir", metavar="BINARY")
     parser.add_argument("--modes", default=",".join(MODES), help="default: %(default)s")
     parser.add_argument("--seed", default=SEED, help="of the kills")
     parser.add_argument("--keep", type=Path, metavar="DIR", help="a new folder in which scripts and output stay")
