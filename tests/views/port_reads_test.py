@@ -106,6 +106,8 @@ class PortReads(ThingsTest):
             ("SELECT * FROM every_row WHERE instant = $1 AND seen >= $2", ["2025-01-01 01:00:00+01", "2025-01-01 00:00:00+09"]),
             ('SELECT v.id FROM "public"."every_row" AS v WHERE v.price = $1::NUMERIC(9, 2) LIMIT $2::INTEGER', ["12.55", "3"]),
             ("SELECT * FROM by_key WHERE (id, name) > ($1, $2) ORDER BY id, name LIMIT 5", ["7", "a"]),
+            ("SELECT * FROM every_row WHERE (part, id) < ($1, $2) AND part <> ALL($3)", ["0", "7", "{1,2}"]),
+            ("SELECT count(name) FROM every_row WHERE born = $1 AND fine > $2 AND open_now = $3", ["2025-01-01", "2025-01-01", "t"]),
             ("SELECT * FROM by_key WHERE id = ('7'::int4) OR name::text LIKE ('a\\_%')",),
         ]
         first = [client.run(*statement) for statement in others]

@@ -51,6 +51,8 @@ ASKED = {  # the values and the forms in which a column is compared
 TESTS = ["# = ?", "# = ?", "# <> ?", "# < ?", "? < #", "# <= ?", "# >= ?", "# IN (?, ?)", "# BETWEEN ? AND ?", "# IS NULL", "# IS NOT NULL"]
 TESTS += ["# NOT IN (?, ?)", "# = ANY (ARRAY[?, ?])", """# = ANY ('{{"{}","{}"}}')""", "# <> ALL (ARRAY[?])", "NOT # = ?"]
 TESTS += ["(#, id) > (?, 50)", "(#, small) <= (?, 0)", "(small, #) IN ((1, ?), (0, ?))", "(# = ? OR # = ? AND small > 0)"]
+TESTS += ["# NOT BETWEEN ? AND ?", "NOT (# < ? OR small = 1)", "(small, #) NOT IN ((1, ?), (0, ?))", "(small, #, id) >= (0, ?, 9)"]
+TESTS += ["NOT # <> ALL (ARRAY[?, ?])", "(? = ? OR # IS NULL)", "(# > ? AND open_now IS FALSE)"]
 LIKES = ["# LIKE ?", "# NOT LIKE ?", "CAST(# AS STRING) LIKE ?"]
 ITEMS = ["*", "name, v.id AS n", "id / -2 AS small, UPPER(name) || '!'", "name AS id, id AS name", "1, CAST(small AS STRING)"]
 SHARES = "CREATE MATERIALIZED VIEW shares AS SELECT SUM(100 / (qty + 1)) AS total FROM sales;"
@@ -119,6 +121,8 @@ class DirectReads(ThingsTest):
             "SELECT id FROM every_row LIMIT 700",
             "SELECT name FROM public.every_row WHERE name LIKE 'a%' OR id NOT IN (1, 2) ORDER BY price DESC, 1 LIMIT 5 OFFSET 2",
             "SELECT * FROM by_key WHERE (id, name) IN ((1, 'a'), (2, '1'))",
+            "SELECT id FROM every_row WHERE 1 = 1 AND NOT (id BETWEEN 0 AND 190 OR CAST(small AS BIGINT) = 1) AND open_now IS TRUE",
+            "SELECT a AS b, b AS a FROM by_key AS v (a, b, c) WHERE 5 > a ORDER BY a, b",
             lookup.format(1, 0),
         ]
         first = [self.answer(sql) for sql in others]

@@ -77,6 +77,13 @@ BoundQuery SelectBinder::bind_order_of(BoundQuery rows) && {
   return finish();
 }
 
+SelectBinder::Outputs SelectBinder::bind_outputs(Block source) && {
+  block_ = std::move(source);
+  bind_items();
+  Expressions sort_keys = mapped(query_.order_by, [&](const syntax::SortKey& key) { return bind_sort_key(key.value); });
+  return {std::move(block_.relation), std::move(result_.values), std::move(sort_keys)};
+}
+
 /// Binds FROM. A correlated subquery in FROM is not turned into a join here: its correlated conjuncts are deferred like this SELECT's own.
 void SelectBinder::bind_source() {
   if (!query_.from) {

@@ -32,6 +32,14 @@ class SelectBinder {
   /// Binds the ORDER BY and LIMIT of any other kind of query, whose rows are already bound.
   BoundQuery bind_order_of(BoundQuery rows) &&;
 
+  struct Outputs {
+    RelationPtr relation;  // the source's, unless subqueries or set-returning functions have extended it
+    Expressions values;
+    Expressions sort_keys;
+  };
+  /// Binds only the select list and the keys of ORDER BY, for a SELECT without aggregates and windows.
+  Outputs bind_outputs(Block source) &&;
+
  private:
   using Conjuncts = std::vector<const syntax::Expr*>;
 

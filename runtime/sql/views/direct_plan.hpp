@@ -4,6 +4,7 @@
 //   test  := column (= | <> | < | <= | > | >=) value | column BETWEEN value AND value | column [NOT] (IN (values) | LIKE value)
 //          | column (= ANY | <> ALL) (array) | column IS ([NOT] NULL | TRUE | FALSE) | [NOT] column
 //          | (columns) (= | < | <= | > | >=) (values) | (columns) IN ((values), ...) | test (AND | OR) test
+//          | whatever else the binder reduces to these forms
 //   value := a literal or a parameter, with at most one CAST
 //
 // It is made from a query that the planner has accepted, and then serves all queries of the same shape. Values.
@@ -14,6 +15,7 @@
 #include <vector>
 
 #include <weir/record/record.hpp>
+#include <weir/rows/expression.hpp>
 #include <weir/rows/view_requests.hpp>
 #include <weir/sql/query_shape.hpp>
 #include <weir/sql/syntax.hpp>
@@ -55,16 +57,21 @@ struct DirectPlan {
 };
 WEIR_LAZY_RECORD(DirectPlan, columns, computes, tests, order, limit, offset, postgres_zone);
 
-/// What the planner has found out about a query.
+class QueryBinder;
+
 struct DirectContext {
-  const rows::Fields& view;
-  const rows::Fields& result;
+  QueryBinder& binder;
+  const rows::Fields& result;  // as the planner has determined it
   std::vector<QueryLiteral> literals;
-  std::optional<std::string> postgres_zone;
+};
+
+struct DirectQuery {
+  DirectPlan plan;
+  rows::Expressions results;  // deterministic, over the view's columns; none for COUNT
 };
 
 /// Returns nullopt if the query has another form.
-std::optional<DirectPlan> direct_plan_of(const syntax::Query& query, const DirectContext& context);
+std::optional<DirectQuery> direct_query_of(const syntax::Query& query, const DirectContext& context);
 
 /// Whether the query selects only literals, as `SELECT 1` does.
 bool is_constant_query(const syntax::Query& query);

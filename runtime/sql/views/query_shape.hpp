@@ -1,5 +1,5 @@
 // Separates the text of a query from its literals, so that queries that differ only in their values can share a plan. It takes linear time,
-// and knows only quotes. A literal that it finds is never trusted unless the parser has found the same one (direct_plan.hpp).
+// and knows only quotes. A literal that it finds is never trusted unless the parser has found the same one (query_parameters.hpp).
 #pragma once
 
 #include <cstdint>

@@ -1,37 +1,21 @@
 #include <weir/sql/select_list.hpp>
 
-#include <algorithm>
-
+#include <weir/base/mapped.hpp>
 #include <weir/rows/view_requests.hpp>
-#include <weir/sql/calc.hpp>
-#include <weir/sql/job_relations.hpp>
-#include <weir/sql/scan.hpp>
+#include <weir/sql/relation_properties.hpp>
 
 namespace weir::sql {
 
-std::optional<SelectList> SelectList::of(const PlannedJob& job, const rows::Fields& view) {
-  const Relation* relation = &job.relations->sinks.front()->input();
-  Expressions results = relation->all_columns();
-  for (; const auto* calc = dynamic_cast<const Calc*>(relation); relation = &relation->input()) {
-    for (Expression& result : results) {
-      std::optional<Expression> below = calc->below(result);
-      if (!below || !below->is_deterministic() || !calc->condition().is_true()) return std::nullopt;
-      result = *std::move(below);
-    }
+SelectList::SelectList(const Expressions& results, const rows::Fields& view) {
+  for (const Expression& result : results) {
+    types_.push_back(result.type());
+    for (const std::uint32_t column : rows::columns_of(result)) columns_.push_back(column);
   }
-  const auto* scan = dynamic_cast<const Scan*>(relation);
-  if (scan == nullptr) return std::nullopt;
-  SelectList list;
-  for (std::uint32_t column = 0; column < scan->width(); ++column) {
-    const rows::FieldPath* path = scan->path_of(column);
-    if (path == nullptr || path->size() > 1) return std::nullopt;
-    list.columns_.push_back(path->front());
-  }
-  if (list.columns_.empty()) list.columns_ = {0};
-  list.fields_ = items_at(view, list.columns_);
-  list.types_ = mapped(results, [](const Expression& result) { return result.type(); });
-  list.evaluator_ = rows::Evaluator(results);
-  return list;
+  columns_ = columns_.empty() ? ColumnList{0} : as_set(columns_);
+  fields_ = items_at(view, columns_);
+  ColumnList positions(view.size());
+  for (std::uint32_t i = 0; i < columns_.size(); ++i) positions[columns_[i]] = i;
+  evaluator_ = rows::Evaluator(mapped(results, [&](const Expression& result) { return rows::renumber(result, positions); }));
 }
 
 std::string SelectList::evaluate(std::string_view page, ValueFormat format) {

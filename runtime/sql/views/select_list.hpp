@@ -2,25 +2,22 @@
 // read for later queries of the same shape. Not thread-safe.
 #pragma once
 
-#include <optional>
 #include <string>
 #include <string_view>
 
 #include <weir/rows/evaluator.hpp>
 #include <weir/rows/row_keys.hpp>
-#include <weir/sql/job_planner.hpp>
 #include <weir/sql/result_values.hpp>
 
 namespace weir::sql {
 
 class SelectList {
  public:
-  /// Returns nullopt unless the job only computes deterministic expressions for each row of the view.
-  static std::optional<SelectList> of(const PlannedJob& job, const rows::Fields& view);
+  /// The results are expressions over the view's columns.
+  SelectList(const rows::Expressions& results, const rows::Fields& view);
 
   /// The view's columns that it needs: at least one.
   const rows::ColumnList& columns() const { return columns_; }
-  const std::vector<rows::DataType>& types() const { return types_; }
   /// Takes a page of those columns (view_requests.hpp), and returns the result's rows. Enforces no limit. Throws Failure.
   std::string evaluate(std::string_view page, ValueFormat format);
 

@@ -8,8 +8,10 @@
 #include <weir/rows/packed_rows.hpp>
 #include <weir/sql/deep_stack.hpp>
 #include <weir/sql/job_planner.hpp>
+#include <weir/sql/named_relations.hpp>
 #include <weir/sql/parser.hpp>
 #include <weir/sql/postgres_context.hpp>
+#include <weir/sql/query_binder.hpp>
 #include <weir/sql/query_expansion.hpp>
 #include <weir/sql/type_names.hpp>
 #include <weir/testing/plan_runner.hpp>
@@ -100,20 +102,16 @@ void ViewQuery::plan(const QuerySettings& settings) {
   if (runs && tables_.read.size() == 1 && tables_.read.front()->job != 0) plan_direct_read(*statement.query, planned_with);
 }
 
-/// The select list is bound again without the other clauses, so that the optimizer cannot carry their values into it.
 void ViewQuery::plan_direct_read(const syntax::Query& query, const ScriptSettings& settings) {
-  const rows::Fields& view = tables_.read.front()->fields;
-  const auto zone = settings.dialect == Dialect::Postgres ? std::optional(settings.time_zone) : std::nullopt;
-  direct_ = direct_plan_of(query, {view, fields(), shape_of_query(text_.text()).literals, zone});
-  if (!direct_ || !direct_->computes) return;
-  const rows::Fields result = fields();
-  JobPlanner planner(query_connectors(tables_));
-  planner.add_select({.location = query.location, .items = query.items, .from = query.from}, catalog_, settings);
-  select_list_ = SelectList::of(planner.plan(), view);
-  tables_.result_fields = result;
-  if (select_list_ && !std::ranges::equal(select_list_->types(), result, rows::same_values, {}, &rows::Field::type)) select_list_.reset();
-  if (select_list_) direct_->columns = select_list_->columns();
-  else direct_.reset();
+  const rows::TableConnectors connectors = query_connectors(tables_);
+  Owners owners;
+  NamedRelations named(connectors, owners);
+  std::vector<Notice> notices;
+  QueryBinder binder(catalog_, settings, named, notices);
+  std::optional<DirectQuery> direct = direct_query_of(query, {binder, fields(), shape_of_query(text_.text()).literals});
+  if (!direct) return;
+  if (direct->plan.computes) direct->plan.columns = select_list_.emplace(direct->results, tables_.read.front()->fields).columns();
+  direct_ = std::move(direct->plan);
 }
 
 void ViewQuery::describe(const CatalogEntry& view) {

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include <weir/graph/job_graph.hpp>
 #include <weir/sql/catalog.hpp>
 #include <weir/sql/direct_plan.hpp>
 #include <weir/sql/script_settings.hpp>
