@@ -99,3 +99,35 @@ def test_the_ids_of_a_lookup_are_not_row_numbers(function, tiers):
 @pytest.mark.filterwarnings("ignore:.*taken as row numbers")
 def test_row_numbers_are_not_ids(function, values):
     assert mapped("pandas", function, x=values) == values
+
+
+@pytest.mark.parametrize("tiers", [[2, 0, 1], [1, 0, 2]])
+@pytest.mark.parametrize(
+    "function",
+    [
+        lambda frame: pandas.Series(PRICES.values).sort_index().loc[frame.tier],
+        lambda frame: PRICES.sort_values().reset_index(drop=True).loc[frame.tier],
+        lambda frame: PRICES[(frame.tier + 1) % 3] * 0 + frame.tier.map(PRICES).values,
+        lambda frame: pandas.Series({n: PRICES[row.tier] for n, row in sorted(frame.iterrows(), key=lambda pair: pair[1].tier)}),
+        lambda frame: frame.reset_index(drop=True)[::-1].tier.map(PRICES),
+        lambda frame: frame.reindex(list(reversed(range(3)))).tier.map(PRICES),
+        lambda frame: frame.assign(y=frame.tier.map(PRICES)).pivot_table(index="tier", values="y"),
+    ],
+)
+@pytest.mark.filterwarnings("ignore:.*is ambiguous", "ignore:the function sorts")
+def test_an_index_that_the_function_has_built(function, tiers):
+    assert mapped("pandas", function, tier=tiers) == [10 * tier + 10 for tier in tiers]
+
+
+@pytest.mark.parametrize(
+    ("form", "function"),
+    [
+        ("pandas", lambda frame: pandas.merge_asof(frame.sort_values("grams"), pandas.DataFrame(BANDS), on="grams").y),
+        ("pandas", lambda frame: frame.assign(y=1, grams=frame.grams * 2).sort_values("grams", ignore_index=True)),
+        ("polars", lambda frame: frame.sort("grams")["grams"]),
+        ("arrow", lambda batch: batch.sort_by("grams")["grams"]),
+    ],
+)
+def test_a_sort_that_leaves_no_evidence_gets_a_warning(form, function):
+    with pytest.warns(match="the function sorts"):
+        mapped(form, function, grams=[90, 10])

@@ -38,7 +38,7 @@ class BatchConverter:
 
     def __init__(self, kind: str, function: Any, form: str, adds: Columns) -> None:
         self._form, self._adds = form, adds
-        self._matcher = RowMatcher(function, adds) if kind == "map" else None
+        self._matcher = RowMatcher(function, form, adds) if kind == "map" else None
 
     def argument(self, batch: Batch) -> Any:
         converted = batch_in_form(batch, self._form)

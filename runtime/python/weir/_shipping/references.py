@@ -12,6 +12,12 @@ def _names_in(code: types.CodeType) -> set[str]:
     return set(code.co_names).union(*(_names_in(each) for each in code.co_consts if isinstance(each, types.CodeType)))
 
 
+def own_names(function: Any) -> set[str]:
+    """The names of the globals and attributes in the code of a function or a callable object itself."""
+    code = getattr(function, "__code__", None) or getattr(type(function).__call__, "__code__", None)
+    return _names_in(code) if code else set()
+
+
 def references_of(value: Any) -> Iterator[tuple[str, Any]]:
     """Yields the objects that a function, a class or an object refers to, each with a description if it has a name."""
     if isinstance(value, types.FunctionType):
