@@ -101,6 +101,35 @@ def test_functions_see_modules_as_the_program_has_configured_them(tmp_path):
     assert "the initial value of billing.tax.connection" in done.stderr
 
 
+def test_a_generated_value_differs_in_each_process_unless_the_program_changes_it(tmp_path):
+    config = """
+import os
+class Meta(type): pass
+class Settings(metaclass=Meta):
+    limit = 0
+    def __init__(self, process): self.process, self.rate = process, 0
+    def load(self): self.rate = 19
+    @staticmethod
+    def factor(): return 0
+ITEMS, UNCHANGED = {"process": os.getpid(), "rate": 0}, {"process": os.getpid()}
+loaded, edited = Settings(os.getpid()), Settings(os.getpid())
+A = B = os.getpid()
+"""
+    job = """
+import config as c, boot, os, weir
+c.ITEMS["rate"] = c.edited.rate = c.Settings.limit = 19
+c.loaded.load()
+c.Settings.factor = staticmethod(lambda: 19)
+setattr(c, "B", 19)
+def seen(row) -> list[int]:
+    assert c.UNCHANGED.get("process") == os.getpid()
+    return [c.ITEMS["rate"], c.edited.rate, c.loaded.rate, c.Settings.limit, c.Settings.factor(), c.A, c.B]
+print(weir.sql("SELECT 1 AS x").map(seen).collect(parallelism=1)[0]["seen"])
+"""
+    write(tmp_path, {"config.py": config, "boot.py": "import config\nconfig.A = 19", "job.py": job})
+    assert json.loads(subprocess.check_output([sys.executable, tmp_path / "job.py"], timeout=120)) == [19] * 7
+
+
 class TestSubmittedProject(ClusterTest):
     def test_a_job_runs_without_its_directory(self):
         write(self.folder / "job", PROJECT | {"job.py": SUBMITTED_JOB})

@@ -18,8 +18,9 @@ from collections.abc import Callable, Container, Iterator
 from typing import Any, NamedTuple
 
 from weir._shipping.function_pickler import FunctionPickler
-from weir._shipping.module_variables import Variable, fingerprint, per_process_names, variables_of
+from weir._shipping.module_variables import Variable, fingerprint, variables_of
 from weir._shipping.own_modules import ImportObserver, is_third_party, own_modules
+from weir._shipping.per_process import PerProcessVariables
 
 Home = tuple[str, str]  # the names of a module and of its variable
 _MAX_VALUE_BYTES = 64 << 20  # a larger value is usually a model that the import loads anyway
@@ -34,9 +35,7 @@ class Snapshot(NamedTuple):
     error: str = ""
 
 
-class ModuleState(NamedTuple):
-    modules: dict[str, dict[str, Snapshot]]
-    program_file: str | None  # set if the snapshots include unchanged variables
+ModuleState = dict[str, dict[str, Snapshot]]  # by module and variable
 
 
 def record_imports() -> None:
@@ -124,13 +123,17 @@ def _has_changed(module: str, name: str, value: Any) -> bool:
 
 
 def capture(*, here: bool) -> ModuleState:
-    modules = {name: variables_of(sys.modules[name]) for name, file in own_modules().items() if not is_third_party(name, file)}
-    variables = {(module, name): each.value for module, found in modules.items() for name, each in found.items()}
-    carried = {home: value for home, value in variables.items() if here or _has_changed(*home, value)}
+    files = {name: file for name, file in own_modules().items() if not is_third_party(name, file)}
+    variables = {(module, name): each.value for module in files for name, each in variables_of(sys.modules[module]).items()}
+    if here:
+        per_process = PerProcessVariables(files)
+        carried = {home: value for home, value in variables.items() if not per_process.includes(*home, value)}
+    else:
+        carried = {home: value for home, value in variables.items() if _has_changed(*home, value)}
     snapshots = _Snapshots(variables, carried)
-    state = ModuleState({}, getattr(sys.modules["__main__"], "__file__", "") if here else None)
+    state: ModuleState = {}
     for (module, name), value in carried.items():
-        state.modules.setdefault(module, {})[name] = snapshots.of(value)
+        state.setdefault(module, {})[name] = snapshots.of(value)
     return state
 
 
@@ -141,8 +144,8 @@ class Restorer:
         self._state = state
         self._values: dict[int, Any] = {}  # by the id of their snapshot
         self._pending: dict[int, list[types.ModuleType]] = {}  # by thread
-        if state.modules:
-            sys.meta_path.insert(0, ImportObserver(self.importing, lambda name, _: name in state.modules))
+        if state:
+            sys.meta_path.insert(0, ImportObserver(self.importing, lambda name, _: name in state))
 
     @contextlib.contextmanager
     def importing(self, *modules: types.ModuleType) -> Iterator[None]:
@@ -161,15 +164,12 @@ class Restorer:
 
     def _restore(self, module: types.ModuleType) -> None:
         variables = variables_of(module)
-        program_file = self._state.program_file
-        kept = set() if program_file is None else per_process_names(str(module.__file__), program_file)
         changes, errors = {}, {}
-        for name, snapshot in self._state.modules.get(module.__name__, {}).items():
+        for name, snapshot in self._state.get(module.__name__, {}).items():
             try:
-                if name not in kept:
-                    value = self._value_of(snapshot, variables.get(name))
-                    if name not in variables or variables[name].value is not value:
-                        changes[name] = value
+                value = self._value_of(snapshot, variables.get(name))
+                if name not in variables or variables[name].value is not value:
+                    changes[name] = value
             except Exception as error:
                 errors[name] = str(error)
         missing = next((name for name in errors if name not in variables or variables[name].value is None), None)
@@ -190,7 +190,7 @@ class Restorer:
             )
 
     def _restored_variable(self, module: str, name: str) -> Any:
-        if snapshot := self._state.modules.get(module, {}).get(name):
+        if snapshot := self._state.get(module, {}).get(name):
             return self._value_of(snapshot, variables_of(importlib.import_module(module)).get(name))
         return getattr(importlib.import_module(module), name)
 

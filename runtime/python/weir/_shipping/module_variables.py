@@ -1,11 +1,9 @@
 """Enumerates and compares the variables of a module, including the attributes of its classes and the closures of its functions."""
 
 import abc
-import ast
 import contextlib
 import copyreg
 import hashlib
-import linecache
 import os
 import pickle
 import sys
@@ -13,10 +11,7 @@ import types
 from collections.abc import Iterator
 from typing import Any, NamedTuple
 
-_PER_PROCESS_CALLS = {
-    *("getpid", "current_process", "mkdtemp", "mkstemp", "TemporaryDirectory", "NamedTemporaryFile", "fileno"),
-    *("uuid1", "uuid4", "uuid7", "urandom", "token_bytes", "token_hex", "token_urlsafe", "getrandbits", "randint", "randrange"),
-}
+from weir._shipping.own_modules import is_third_party
 
 
 class Variable(NamedTuple):
@@ -35,15 +30,30 @@ def variables_of(module: types.ModuleType) -> dict[str, Variable]:
     }
 
 
+def _is_descriptor(value: Any) -> bool:
+    """A method is a variable, and so is a static or class method with which the main file has replaced one."""
+    if type(value) in (staticmethod, classmethod):
+        return getattr(value.__func__, "__module__", None) != "__main__"
+    return hasattr(type(value), "__get__") and type(value) is not types.FunctionType
+
+
+def _is_plain_metaclass(kind: type) -> bool:
+    """A library's metaclass, such as that of an enum or a model, keeps its own machinery in the attributes of its classes."""
+    if not issubclass(kind, type):
+        return False
+    modules = {base.__module__ for base in kind.__mro__ if base not in abc.ABCMeta.__mro__}
+    return all((file := getattr(sys.modules.get(name), "__file__", None)) and not is_third_party(name, file) for name in modules)
+
+
 def _attributes(owner: Any, prefix: str, module: str) -> Iterator[tuple[str, Variable]]:
     for attribute, value in list(vars(owner).items()):
         name, kind = prefix + attribute, type(value)
-        is_descriptor = isinstance(owner, type) and hasattr(kind, "__get__") and kind is not types.FunctionType
+        is_descriptor = isinstance(owner, type) and _is_descriptor(value)
         if not attribute.isidentifier() or attribute.endswith("__") or attribute == "_abc_impl" or is_descriptor:
             continue
         yield name, Variable(owner, attribute, value)
         # Pickle stores these by name, without their contents.
-        if kind in (type, abc.ABCMeta, types.FunctionType) and (value.__module__, value.__qualname__) == (module, name):
+        if (kind is types.FunctionType or _is_plain_metaclass(kind)) and (value.__module__, value.__qualname__) == (module, name):
             yield from _attributes(value, name + ".", module)
             if kind is types.FunctionType:
                 yield from ((f"{name}.{inner}", each) for inner, each in _captured(value) if not callable(each.value))
@@ -83,26 +93,3 @@ def fingerprint(value: Any) -> bytes:
     with contextlib.suppress(Exception):  # such as a RecursionError; the part before it remains
         _Fingerprinter(types.SimpleNamespace(write=digest.update), 5).dump(value)
     return digest.digest()
-
-
-def _syntax_tree(file: str) -> ast.Module:
-    with contextlib.suppress(SyntaxError):  # the file was edited after its import
-        return ast.parse("".join(linecache.getlines(file)))
-    return ast.parse("")
-
-
-def per_process_names(module_file: str, program_file: str) -> set[str]:
-    """The variables that are meant to differ at each import, as in `WORKER = uuid4()`, and that neither file assigns again."""
-    tree = _syntax_tree(module_file)
-    names: set[str] = set()
-    for statement in tree.body:
-        if isinstance(statement, ast.Assign | ast.AnnAssign):
-            nodes = list(ast.walk(statement))
-            if {getattr(node, "id", None) or getattr(node, "attr", None) for node in nodes} & (_PER_PROCESS_CALLS | names):
-                names |= {node.id for node in nodes if isinstance(node, ast.Name) and isinstance(node.ctx, ast.Store)}
-    for node in (*ast.walk(tree), *ast.walk(_syntax_tree(program_file))) if names else ():
-        if isinstance(node, ast.Global):
-            names -= set(node.names)
-        elif isinstance(node, ast.Attribute) and isinstance(node.ctx, ast.Store):
-            names.discard(node.attr)
-    return names
