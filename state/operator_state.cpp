@@ -77,6 +77,8 @@ void OperatorState::setting(const std::string& name, std::string value, std::str
   declared_.settings[name] = {std::move(value), std::move(effect)};
 }
 
+void OperatorState::setting(const std::string& name, StateSetting setting) { declared_.settings[name] = std::move(setting); }
+
 StateOutline OperatorState::outline() const {
   StateOutline outline = declared_;
   for (const auto& [name, table] : tables_) {

@@ -122,6 +122,7 @@ class OperatorState {
 
   /// Declares something that decides what is kept, so that a change can say what another value does. It is not stored.
   void setting(const std::string& name, std::string value, std::string effect);
+  void setting(const std::string& name, StateSetting setting);
   /// All that was declared.
   StateOutline outline() const;
 

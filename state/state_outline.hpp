@@ -12,6 +12,8 @@ namespace weir {
 struct StateSetting {
   std::string value;
   std::string effect;  // describes to the user what a change does
+  std::string consent = {};     // that a change requires; see dataflow/state_effects.hpp
+  bool describes_plan = false;  // a comparison of two SQL plans covers it
 };
 
 struct StateOutline {

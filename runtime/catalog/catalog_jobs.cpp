@@ -8,6 +8,8 @@
 #include <weir/base/clock.hpp>
 #include <weir/base/text.hpp>
 #include <weir/cli/api_client.hpp>
+#include <weir/dataflow/backfill_names.hpp>
+#include <weir/dataflow/state_effects.hpp>
 #include <weir/graph/generated_slots.hpp>
 #include <weir/node/entry_store.hpp>
 #include <weir/node/job_owner.hpp>
@@ -62,12 +64,23 @@ api::ChangeRequest view_upgrade_request(const api::SubmitRequest& packed, const 
 }
 
 /// A failed restore names only the first state that must be dropped, while the notes name all.
-std::string undone_upgrade_text(const api::ChangeInfo& change) {
-  std::string text = "the view keeps its definition, because the upgrade was undone: " + change.message;
-  for (const std::string& note : change.notes) {
-    if (note.find("--drop-state '") != std::string::npos) text += ". " + note;
+Failure undone_upgrade(const api::ChangeInfo& change) {
+  StateNotes drops = change.details.value_or(StateNotes());
+  std::erase_if(drops, [](const api::Note& note) { return note.consent != consent::kDropIfStored; });
+  Error error = in_sql_terms({"the view keeps its definition, because the upgrade was undone: " + change.message, flag_terms(drops)});
+  for (const api::Note& note : drops) error.message.append(". ").append(in_sql_terms({note.text, flag_terms({note})}).message);
+  return Failure(error.message);
+}
+
+/// Returns the notes of a finished upgrade that say how its result differs from that of a new view.
+std::vector<std::string> upgrade_notices(const api::ChangeInfo& change) {
+  std::vector<std::string> notices;
+  for (const api::Note& note : change.details.value_or(StateNotes())) {
+    if (note.is(note_code::kNoBackfill) || note.is(note_code::kNotRecomputed) || note.is(note_code::kIncomplete) ||
+        note.is(note_code::kCaveat))
+      notices.push_back(in_sql_terms({note.text, flag_terms({note})}).message);
   }
-  return text;
+  return notices;
 }
 
 }  // namespace
@@ -169,7 +182,10 @@ void CatalogJobs::create_view(const CatalogObject& view, const sql::DefinitionPl
 }
 
 void CatalogJobs::alter_view(const CatalogObject& old, const CatalogObject& view, const sql::DefinitionPlan& plan) try {
-  const api::ChangeRequest request = view_upgrade_request(pack(view, plan), plan);
+  api::ChangeRequest request = view_upgrade_request(pack(view, plan), plan);
+  const auto mode = request.options.find(backfill::kModeOption);
+  if (old.definition == view.definition && mode != request.options.end() && (mode->second == "on" || mode->second == "retained"))
+    request.rebuild = std::vector{view.name};
   const std::string path = path_of_job(view.job) + "/changes";
   const auto check_unchanged = [&] {  // an attempt without an answer may have set the new definition
     const std::optional<CatalogObject> now = ClusterCatalog(routes_).find(old);
@@ -183,14 +199,36 @@ void CatalogJobs::alter_view(const CatalogObject& old, const CatalogObject& view
   };
   const auto has_ended = [&](const api::ChangeList& list) { return own_in(list).ended_ms.has_value(); };
   change = own_in(await<api::ChangeList>(path, kLongestStatementWait, has_ended));
-  if (change.status == "undone") throw Failure(undone_upgrade_text(change));
-  if (change.ended_ms) return;
+  if (change.status == "undone") throw undone_upgrade(change);
+  if (change.ended_ms) {
+    std::ranges::move(upgrade_notices(change), std::back_inserter(notices_));
+    return await_upgraded_job(view.job, change);
+  }
   const LeaderRequest withdrawal{"POST", path_of_job(view.job) + "/withdraw", api::to_json(api::WithdrawRequest{change.id})};
   if (is_cancelled() && cluster_.ask(withdrawal).status == http::kAccepted) throw Failure("the statement was cancelled");
   notices_.push_back("the upgrade is still in progress; see 'weir changes " + std::to_string(view.job) + "'");
 } catch (const Failure&) {
   const CatalogFailure failure = current_catalog_failure();
-  throw CatalogFailure(sql::with_settings_for_flags(failure.what()), failure.status());
+  const Error error = in_sql_terms({failure.what(), failure.details()});
+  throw CatalogFailure(error.message, failure.status());
+}
+
+void CatalogJobs::await_upgraded_job(std::uint64_t id, const api::ChangeInfo& change) {
+  const auto has_settled = [&](const api::JobInfo& job) {
+    const bool has_checkpoint = job.newest_checkpoint && job.newest_checkpoint->completed_ms > change.ended_ms.value_or(0);
+    return job.ended_ms || waits_for_slots(job) || (job.status == "running" && has_checkpoint);
+  };
+  auto job = await<api::JobInfo>(path_of_job(id), kFirstCheckpointLimit, has_settled);
+  if (job.status != "running") job = await<api::JobInfo>(path_of_job(id), kJobResponseLimit, has_settled);
+  const auto list = await<api::ChangeList>(path_of_job(id) + "/changes", kJobResponseLimit, [](const api::ChangeList&) { return true; });
+  for (const api::ChangeInfo& later : list.changes) {
+    for (const api::Note& note : later.details.value_or(StateNotes())) {
+      if (note.is(note_code::kRolledBack) && note.subject == std::to_string(change.id))
+        throw Failure("the view keeps its definition, because " + note.text);
+    }
+  }
+  if (job.status == "failed") throw Failure("the view has its new definition, but its job has failed: " + job.message);
+  if (job.status != "running") notices_.push_back(job_status_notice(job));
 }
 
 void CatalogJobs::drop_view(std::uint64_t job) {

@@ -38,6 +38,8 @@ class CatalogJobs {
   std::vector<std::string>& notices() { return notices_; }
 
  private:
+  /// Waits for the first checkpoint after a finished upgrade. Throws Failure if the job fails or is rolled back before that.
+  void await_upgraded_job(std::uint64_t id, const api::ChangeInfo& change);
   struct JobSlots {
     api::JobInfo job;
     std::vector<std::string> generated = {};

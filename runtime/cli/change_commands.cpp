@@ -170,7 +170,8 @@ PackedJob pack_upgrade(const api::ChangeRequest& request, const ChangeLine& line
 void check_script_state(api::ChangeRequest request, const ChangeLine& line, ChangeClient& client) {
   request.dry_run = true;
   request.token.reset();
-  line.scripts->check_upgrade(client.change(client.find_job(line.job), request).notes, line.accepted);
+  const api::ChangeInfo tried = wire::legacy::upgraded(client.change(client.find_job(line.job), request));
+  line.scripts->check_upgrade(tried.details.value_or(std::vector<api::Note>()), line.accepted);
 }
 
 /// Without new code the job's own, which reads its options anew.
@@ -196,6 +197,13 @@ void upgrade(api::ChangeRequest& request, ChangeLine& line, ChangeClient& client
   }
   if (const auto mark = read_bundle_mark(line.bundle); !mark) throw Misuse(mark.error().message);
   request.bundle = client.upload(line.bundle);
+}
+
+void rebuild_results(api::ChangeRequest& request, ChangeLine& line, ChangeClient&) {
+  request.restart = true;
+  request.rebuild = line.words;
+  if (!line.backfill.empty()) request.options[backfill::kModeOption] = line.backfill;
+  if (!line.backfill_rate.empty()) request.options[backfill::kRateOption] = line.backfill_rate;
 }
 
 void start_again(api::ChangeRequest& request, ChangeLine& line, ChangeClient& client) {
@@ -268,6 +276,13 @@ void add_upgrade(Commands& commands) {
   add_repeatable_option(*command, "--accept", line->accepted, "NAME", "keep a script's state although its filter or aggregate has changed");
   add_repeatable_option(*command, "--drop-state", line->drop_state, "NAME",
                         "discard state that the new code lacks: OPERATOR or OPERATOR/STATE");
+
+  CLI::App* rebuild = commands.add("rebuild", "Recompute views and keyed sinks of a SQL job from their tables", rebuild_results);
+  rebuild->add_option("NAME", line->words, "materialized views, and sinks with a primary key")->required();
+  rebuild->add_option("--backfill", line->backfill, "on: require the whole input; retained: use the input that is left")
+      ->check(CLI::IsMember({"on", "retained"}))
+      ->option_text("MODE [on]");
+  rebuild->add_option("--backfill-rate", line->backfill_rate, "rows per second that are read from each input")->option_text("N [500000]");
 }
 
 void add_branches(Commands& commands) {

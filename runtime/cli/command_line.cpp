@@ -34,7 +34,8 @@ std::vector<CommandGroup> command_groups(const CLI::App& app) {
       {"Run jobs", {"submit", "sql", "stop", "start", "cancel", "savepoint", "forget"}},
       {"Inspect jobs", {"jobs", "job", "top", "checkpoints", "logs", "tap", "query"}},
       {"Scale and place a running job", {"rescale", "autoscale", "rebalance", "move"}},
-      {"Change a running job", {"upgrade", "set", "pause", "resume", "limit", "tune", "attach", "detach", "changes", "withdraw"}},
+      {"Change a running job",
+       {"upgrade", "rebuild", "set", "pause", "resume", "limit", "tune", "attach", "detach", "changes", "withdraw"}},
       {"Manage the cluster", {"node", "nodes", "drain", "log", "restore", "token", "cert"}},
       {"Other", {}}};
   for (const std::string& name : command_names(app)) {

@@ -13,6 +13,7 @@
 #include <weir/graph/catalog_links.hpp>
 #include <weir/graph/stored_code.hpp>
 #include <weir/node/script_bundle.hpp>
+#include <weir/record/note.hpp>
 
 namespace weir::api {
 struct SubmitRequest;
@@ -69,7 +70,7 @@ struct ScriptSupport {
   /// Prints the job's effects on the state in the request's savepoint. Throws ScriptRefused if one is not in `accepted`.
   std::function<void(const ScriptBundle& job, const api::SubmitRequest& request, const std::vector<std::string>& accepted)> check_savepoint;
   /// The same for the notes of an upgrade's dry run, without printing them.
-  std::function<void(const std::vector<std::string>& notes, const std::vector<std::string>& accepted)> check_upgrade;
+  std::function<void(const std::vector<api::Note>& notes, const std::vector<std::string>& accepted)> check_upgrade;
   /// The output of `weir connectors [NAME]`, without and with --json. They throw Misuse for an unknown name.
   std::function<std::string(const std::string& name)> connectors_text;
   std::function<std::string(const std::string& name)> connectors_json;

@@ -96,6 +96,7 @@ declare namespace Api {
     repeated: (LogText & { count: number; first_ms: number; last_ms: number })[];
   }
 
+  interface Note { text: string; code?: string; subject?: string; consent?: string }
   interface Message { message: string; line?: number; column?: number; length?: number }
   interface ScriptJob { name: string; bundle?: string; parallelism?: number; checkpoint_interval_ms?: number; savepoint?: string }
   interface Script {

@@ -6,6 +6,7 @@ namespace weir::backfill {
 namespace {
 
 constexpr std::string_view kHiddenPrefix = "backfill ";
+constexpr std::string_view kIncompleteItem = "incomplete:";
 
 }  // namespace
 
@@ -45,6 +46,21 @@ std::vector<std::string> from_list(std::string_view list) {
     else items.back() += list[list[at] == '\\' && at + 1 < list.size() ? ++at : at];
   }
   return items;
+}
+
+std::vector<std::string> incomplete_results(std::string_view list) {
+  std::vector<std::string> names;
+  for (const std::string& item : from_list(list)) {
+    if (item.starts_with(kIncompleteItem)) names.push_back(item.substr(kIncompleteItem.size()));
+  }
+  return names;
+}
+
+std::string with_incomplete_results(std::string_view list, const std::vector<std::string>& names) {
+  std::vector<std::string> items = from_list(list);
+  std::erase_if(items, [](const std::string& item) { return item.starts_with(kIncompleteItem); });
+  for (const std::string& name : names) items.push_back(std::string(kIncompleteItem) + name);
+  return to_list(items);
 }
 
 }  // namespace weir::backfill

@@ -14,20 +14,11 @@ namespace weir::backfill {
 /// Options of an upgrade request. No option with this prefix becomes an option of the job.
 inline constexpr const char* kModeOption = "weir.backfill";  // auto, on, off or retained
 inline constexpr const char* kRateOption = "weir.backfill-rate";
-/// The job option that lists the sinks to which the last backfill delivers rows after its switch.
+/// The job option that lists what backfills have left behind: the sinks to which the last one delivers rows after its switch, and the
+/// results that have missed one. Release 0.21 ignores the last kind of item, whereas it would refuse another option.
+///
+///   item := ("history:" | "difference:" | "rewrite:" | "incomplete:") operator of a view or sink
 inline constexpr const char* kSinksOption = "backfilled-sinks";
-
-/// The operator whose settings are the report of a dry run.
-inline constexpr const char* kReportOperator = "backfill 0: report";
-inline constexpr const char* kDroppedReport = "dropped";  // these three are the lists of a BackfillStep
-inline constexpr const char* kSourcesReport = "sources";
-inline constexpr const char* kReplayedReport = "replayed";
-inline constexpr const char* kNotesReport = "notes";               // a list, for an upgrade with a backfill; empty if none is needed
-inline constexpr const char* kPlainNotesReport = "notes without";  // a list, for an upgrade without one
-inline constexpr const char* kObstacleReport = "obstacle";         // why the backfill is impossible, if it is
-inline constexpr const char* kRemovedReport = "removed ";          // followed by a view or sink: a list of its operators
-inline constexpr const char* kKeyedSinksReport = "keyed sinks";    // a list of the sinks with a primary key that receive earlier rows
-inline constexpr const char* kOtherSinksReport = "other sinks";    // and of those without one
 
 /// All but the last are annotations, which a restore ignores.
 inline constexpr std::string_view kTablePrefix = "~disk about backfill ";
@@ -54,5 +45,9 @@ bool is_hidden_edge(std::string_view label);
 /// Joins texts with ';', which is escaped with '\' within them.
 std::string to_list(const std::vector<std::string>& items);
 std::vector<std::string> from_list(std::string_view list);
+
+/// These read and replace the incomplete results in a value of kSinksOption.
+std::vector<std::string> incomplete_results(std::string_view list);
+std::string with_incomplete_results(std::string_view list, const std::vector<std::string>& names);
 
 }  // namespace weir::backfill

@@ -42,9 +42,10 @@ struct BackfillRun {
   std::map<std::string, std::string> options = {};  // of the new script
   std::uint32_t parallelism = 1;                    // of the job
   std::string backend = {};                         // the job's option state.backend
+  bool restores = false;                            // the report is about a savepoint instead, whose stored script is the text of `bundle`
 
   friend bool operator==(const BackfillRun&, const BackfillRun&) = default;
 };
-WEIR_LAZY_RECORD(BackfillRun, choices, change, bundle, options, parallelism, backend);
+WEIR_LAZY_RECORD(BackfillRun, choices, change, bundle, options, parallelism, backend, restores);
 
 }  // namespace weir

@@ -1,7 +1,5 @@
 // The names and texts of state signatures. Each operator of a SQL script declares what its state depends on as settings
-// (runtime/sql/script/state_signature.hpp), which a node compares without knowing SQL. The note about a changed setting ends in a verdict:
-//
-//   verdict := kWantsAccept operator "'" | kRefusedEdit
+// (runtime/sql/script/state_signature.hpp), which a node compares without knowing SQL.
 #pragma once
 
 #include <string>
@@ -24,10 +22,10 @@ inline constexpr const char* kTakenBackBy = "taken back by";
 /// The prefix, followed by a state's name, of the SET key that renames the state.
 inline constexpr std::string_view kNameSetting = "state-name.";
 
-inline constexpr std::string_view kWantsAccept = "; to continue anyway, pass --accept '";
-inline constexpr std::string_view kRefusedEdit =
-    "; that is refused: rename the query's tables and its sink so that it starts from empty state, or start the script without state";
+/// The annotation that holds the job's script (runtime/sql/backfill/stored_script.hpp).
+inline constexpr const char* kScriptTable = "~disk about script";
 
-inline std::string wants_accept(const std::string& name) { return std::string(kWantsAccept) + name + "'"; }
+/// What an edit of its input does to a state.
+inline constexpr const char* kRowsRemain = "rows from before the change remain in its state";
 
 }  // namespace weir::premises

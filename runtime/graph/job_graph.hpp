@@ -121,6 +121,8 @@ enum class WholeTransactions : std::uint8_t {
   Off,
 };
 
+struct PlanEffects;
+
 struct JobGraph {
   std::string name;
   std::vector<GraphNode> nodes;
@@ -128,6 +130,7 @@ struct JobGraph {
   bool keeps_time_open = false;  // the end of input fires no window and no timer
   WholeTransactions whole_transactions = WholeTransactions::Auto;
   CheckpointStorage checkpoint_storage = {};  // as a script sets it; its settings may contain secrets
+  std::shared_ptr<const PlanEffects> effects = {};  // of an edit, if a script was planned to report them; shared by the copies of the graph
 
   /// Throws Failure naming the first fault: no source, two nodes of one name, an empty path, a stream that leads to no sink.
   void validate() const;

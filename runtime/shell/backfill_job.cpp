@@ -8,13 +8,14 @@
 #include <weir/dataflow/backfill_names.hpp>
 #include <weir/node/job_outline.hpp>
 #include <weir/node/job_owner.hpp>
-#include <weir/operators/typed_operator.hpp>
 #include <weir/rows/history_check.hpp>
 #include <weir/rows/python_message.hpp>
+#include <weir/shell/script_comparison.hpp>
 #include <weir/sql/apply.hpp>
 #include <weir/sql/backfill_graph.hpp>
 #include <weir/sql/backfill_report.hpp>
 #include <weir/sql/deep_stack.hpp>
+#include <weir/sql/edit_effects.hpp>
 
 namespace weir::shell {
 namespace {
@@ -27,47 +28,31 @@ constexpr const char* kRecomputedFunctionsNote = "the code of user-defined funct
 constexpr const char* kEditedStepsNote =
     "edited Python functions apply only to rows from now on; to run all steps again for earlier rows, pass --backfill on";
 
-using BackfillEntries = std::map<std::string, std::string>;
-
-/// A node learns about a bundle only by the state that its operators declare, so the report is declared as settings.
-class BackfillReport final : public ContextOperator {
- public:
-  BackfillReport(BackfillEntries entries, std::vector<sql::TableHistory> replays)
-      : entries_(std::move(entries)), replays_(std::move(replays)) {}
-
-  bool opens_dry() const override { return true; }
-  void process(BatchPtr, std::uint32_t) override {}
-  void open(OperatorContext& context) override {
-    try {
-      for (const sql::TableHistory& replay : replays_) rows::check_history(replay.source, replay.spec, context);
-    } catch (const Failure& failure) {
-      entries_[backfill::kObstacleReport] = failure.what();
+/// Opens the sources that the backfill reads again, and returns why one lacks its earlier rows, or an empty string.
+std::string missing_history(const sql::BackfillPlan& plan) try {
+  with_dry_context([&](OperatorContext& context) {
+    std::set<NodeId> checked;
+    for (const sql::Recomputation* side : {&plan.of_new, &plan.of_old}) {
+      for (const auto& [table, history] : side->tables) {
+        if (history.source && checked.insert(history.live).second) rows::check_history(history.source, history.spec, context);
+      }
     }
-    for (const auto& [name, value] : entries_) context.state().setting(name, value, "");
-  }
+  });
+  return {};
+} catch (const Failure& failure) {
+  return failure.what();
+}
 
- private:
-  BackfillEntries entries_;
-  std::vector<sql::TableHistory> replays_;
-};
-
-JobGraph with_backfill_report(JobGraph graph, const BackfillEntries& entries, const sql::BackfillPlan& plan) {
-  std::map<NodeId, sql::TableHistory> replays;
-  for (const sql::Recomputation* side : {&plan.of_new, &plan.of_old}) {
-    for (const auto& [table, history] : side->tables) {
-      if (history.source && plan.obstacle.empty()) replays.emplace(history.live, history);
-    }
+/// Adds the backfill, and the notes about edited code, to the effects of an upgrade without one.
+PlanEffects with_backfill_report(PlanEffects found, const sql::PlanDifference& plans, const sql::BackfillPlan& plan,
+                                 const std::vector<std::string>& code_notes) {
+  found.obstacle = plan.runs() ? missing_history(plan) : plan.obstacle;
+  if (plan.runs()) found.backfill = sql::backfill_report(plans, plan);
+  for (const std::string& text : code_notes) {
+    found.effects.push_back({{note_code::kCaveat, "", text}});
+    if (plan.runs()) found.backfill.notes.push_back(found.effects.back().note);
   }
-  GraphNode node;
-  node.name = backfill::kReportOperator;
-  node.make = [entries, tables = map_values(replays)] { return std::make_unique<BackfillReport>(entries, tables); };
-  const auto id = static_cast<NodeId>(graph.nodes.size());
-  graph.nodes.push_back(node);
-  node.name += " sink";
-  node.kind = GraphNode::Kind::Sink;
-  graph.nodes.push_back(node);
-  graph.edges.push_back({.from = id, .to = id + 1, .routing = forward_routing(), .type = graph.edges.front().type});
-  return graph;
+  return found;
 }
 
 std::string backfill_option(const Options& options, const std::string& name) {
@@ -80,7 +65,8 @@ sql::BackfillOptions backfill_options(const BackfillRun& run) {
           .rows_per_second = static_cast<double>(run.choices.rate.value_or(kDefaultBackfillRate)),
           .requested = run.choices.requested,
           .retained = run.choices.retained,
-          .backend = parse_state_backend(run.backend, "").or_throw()};
+          .backend = parse_state_backend(run.backend, "").or_throw(),
+          .rebuild = run.choices.rebuild};
 }
 
 bool has_python_steps(const sql::ScriptVersion& script) {
@@ -106,8 +92,6 @@ bool replaces_code(const ScriptBundle& old, const ScriptBundle& edited) {
   return !std::ranges::includes(before, after) && !std::ranges::includes(after, before);
 }
 
-sql::StateOutlines state_outlines_of(const sql::PlannedJob& job) { return outline_of(Plan::make(job.graph, {})).operators; }
-
 }  // namespace
 
 ScriptBundle read_owned_bundle(const std::string& file) {
@@ -119,35 +103,43 @@ ScriptBundle read_owned_bundle(const std::string& file) {
   return *std::move(bundle);
 }
 
+std::vector<std::string> incomplete_results_of(const Options& options) {
+  return backfill::incomplete_results(backfill_option(options, backfill::kSinksOption));
+}
+
 JobGraph graph_with_backfill(const ScriptBundle& bundle, const sql::ScriptJob& job, const Options& options, const BundlePlanner& plan) {
   JobGraph graph = sql::graph_with_deliveries(job.planned, backfill::from_list(backfill_option(options, backfill::kSinksOption)));
-  if (!bundle.backfill) return graph;
+  if (!bundle.backfill || bundle.backfill->restores) return graph;
   const sql::BackfillOptions chosen = backfill_options(*bundle.backfill);
   const std::vector<std::string>& accepted = bundle.backfill->choices.accepted;
   const Options edited_options(bundle.backfill->options);
   const ScriptBundle edited_bundle = read_owned_bundle(bundle.backfill->bundle);
   const sql::PlannedScript edited_script = plan(edited_bundle, edited_options);
   const sql::ScriptJob& edited = *edited_script.jobs().at(edited_bundle.number);
-  if (job.settings.batch || edited.settings.batch)
-    return with_backfill_report(graph, {{backfill::kObstacleReport, "the job runs in batch mode"}}, {});
   sql::run_on_deep_stack([&] {
     const sql::ScriptVersion old(job.planned, state_outlines_of(job.planned));
     const bool changes_python = bundle.python != edited_bundle.python && has_python_steps(old);
     const bool changes_functions = old.has_user_functions() && replaces_code(bundle, edited_bundle);
-    const sql::ScriptVersion now(edited.planned, state_outlines_of(edited.planned),
-                                 {.old = &old,
-                                  .accepted = {accepted.begin(), accepted.end()},
-                                  .changes_python = changes_python && chosen.requested,
-                                  .changes_functions = changes_functions && chosen.requested});
-    sql::BackfillPlan planned = sql::plan_backfill(old, now, chosen);
-    if (planned.is_needed() && planned.obstacle.empty() && !now.other_accepted().empty())
-      planned.obstacle = "the upgrade accepts state as it is";
-    if (changes_functions) planned.code_notes.emplace_back(chosen.requested ? kRecomputedFunctionsNote : kEditedFunctionsNote);
-    if (changes_python && !chosen.requested) planned.code_notes.emplace_back(kEditedStepsNote);
-    if (chosen.change == 0) graph = with_backfill_report(std::move(graph), sql::backfill_report(old, now, planned), planned);
-    else if (planned.is_needed() && planned.obstacle.empty())
+    const sql::StateOutlines outlines = state_outlines_of(edited.planned);
+    const sql::Fingerprinter::Options code{.changes_python = changes_python && chosen.requested,
+                                           .changes_functions = changes_functions && chosen.requested};
+    const sql::ScriptVersion now(edited.planned, outlines, {&old, {accepted.begin(), accepted.end()}, code});
+    const sql::PlanDifference plans(old, now, incomplete_results_of(options));
+    sql::BackfillPlan planned;
+    if (job.settings.batch || edited.settings.batch) planned.obstacle = "the job runs in batch mode";
+    else planned = sql::plan_backfill(plans, chosen);
+    if (planned.runs() && !now.other_accepted().empty()) planned.obstacle = "the upgrade accepts state as it is";
+    if (chosen.change != 0) {
+      if (!planned.runs()) throw PermanentFailure("the job has changed since the backfill was planned; request the upgrade again");
       graph = sql::graph_during_backfill(std::move(graph), old, now, planned, chosen);
-    else throw PermanentFailure("the job has changed since the backfill was planned; request the upgrade again");
+      return;
+    }
+    std::vector<std::string> code_notes;
+    if (changes_functions) code_notes.emplace_back(chosen.requested ? kRecomputedFunctionsNote : kEditedFunctionsNote);
+    if (changes_python && !chosen.requested) code_notes.emplace_back(kEditedStepsNote);
+    const sql::ScriptVersion as_written(edited.planned, outlines);  // an accepted edit still makes a result incomplete
+    const PlanEffects plain = sql::effects_of_edit(sql::PlanDifference(old, as_written, incomplete_results_of(options)));
+    graph.effects = std::make_shared<PlanEffects>(with_backfill_report(plain, plans, planned, code_notes));
   });
   return graph;
 }

@@ -121,8 +121,9 @@ ScriptRun::ScriptRun(const sql::Script& script, std::vector<std::string> words, 
   rows_to_ = Options(line->job_options).get(kRowsTo, {.fallback = ""});
   if (given_.contains(kRowsTo) && rows_to_.empty()) throw Failure("--rows-to needs a directory");
   if (is_trial()) connectors.trial = rows::trial_into_files(rows_to_);
+  const Options::Mode mode = explains_ ? Options::Mode::Explain : Options::Mode::Run;
   const auto plan = [&](const sql::Script& planned) {
-    const Options options(line->job_options, explains_ ? Options::Mode::Explain : Options::Mode::Run);
+    const Options options(line->job_options, mode);
     try {
       planned_ = plan_with_options(planned, options, connectors);
     } catch (const MissingOption&) {
@@ -148,6 +149,16 @@ ScriptRun::ScriptRun(const sql::Script& script, std::vector<std::string> words, 
   if (!restored.stored_plans.empty()) plan(restored);
   restored.stored_states = stored_joins_if_edited();
   if (!restored.stored_states.empty()) plan(restored);
+  compare_with_stored(CurrentScript(restored, Options(line->job_options, mode), connectors));
+}
+
+void ScriptRun::compare_with_stored(const CurrentScript& current) {
+  for (std::size_t i = 0; i < jobs_.size(); ++i) {
+    const StorageLocation stored = stored_state_of(jobs_[i]);
+    JobGraph& graph = jobs_[i].plan.graph;
+    graph.effects = std::make_shared<PlanEffects>(current.compare(planned_, i, stored.empty() ? "" : stored_script(stored)));
+    sql::store_in_checkpoints(graph, planned_.jobs()[i]->planned, current.stored_form(planned_, i, graph.effects->incomplete));
+  }
 }
 
 std::optional<CommandLine> ScriptRun::parse(const std::vector<std::string>& more) {
@@ -313,14 +324,12 @@ std::set<std::string> ScriptRun::stored_joins_if_edited() const {
   return is_edited ? all : std::set<std::string>();
 }
 
-std::vector<std::string> ScriptRun::state_changes(const Job& job) {
+StateNotes ScriptRun::state_changes(const Job& job) {
   const StorageLocation stored = stored_state_of(job);
-  return stored.empty() ? std::vector<std::string>() : changes_of_stored_state(stored, job.plan);
+  return stored.empty() ? StateNotes() : changes_of_stored_state(stored, job.plan);
 }
 
-std::vector<std::string> ScriptRun::state_changes() const {
-  return jobs_.empty() ? std::vector<std::string>() : state_changes(jobs_.back());
-}
+StateNotes ScriptRun::state_changes() const { return jobs_.empty() ? StateNotes() : state_changes(jobs_.back()); }
 
 // Flink starts every run from scratch, so a script that names its own checkpoint directory may run again once it has finished. The state of
 // all jobs is deleted before the first one starts, in reverse order, so that a crash in between leaves a valid prefix of a run.

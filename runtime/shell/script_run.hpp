@@ -13,6 +13,7 @@
 
 #include <weir/node/command_line.hpp>
 #include <weir/shell/python_job.hpp>
+#include <weir/shell/script_comparison.hpp>
 #include <weir/sql/script.hpp>
 
 namespace weir::shell {
@@ -23,7 +24,7 @@ class ScriptRun {
   ScriptRun(const sql::Script& script, std::vector<std::string> words, const PythonJob& python);
 
   /// Returns how the script differs from the one that stored the state of its last job. Throws as run() does.
-  std::vector<std::string> state_changes() const;
+  StateNotes state_changes() const;
 
   /// Returns the exit status. Throws ScriptRefused if state needs --accept, and Failure if state or output cannot be used.
   int run() &&;
@@ -52,7 +53,9 @@ class ScriptRun {
   std::map<std::size_t, std::string> stored_plans_if_different() const;
   /// Returns the names of the stored joins if a job lacks one of them, and otherwise an empty set.
   std::set<std::string> stored_joins_if_edited() const;
-  static std::vector<std::string> state_changes(const Job& job);
+  /// Gives the graph of each job its effects on the stored state, and the script that its checkpoints store.
+  void compare_with_stored(const CurrentScript& current);
+  static StateNotes state_changes(const Job& job);
   /// Checks the jobs from `first_job` on, and only then deletes and stores what the start mode requires.
   void prepare_state(std::size_t first_job);
   /// Returns the catalog snapshot of the run that is resumed, or an empty string.

@@ -82,8 +82,12 @@ void declare_placeholders(const sql::Script& script, const Options& options) {
   for (const std::string& name : sql::placeholders_of(script)) placeholder_value(options, name);
 }
 
+sql::Placeholders placeholders_from(const Options& options) {
+  return [&options](const std::string& name) { return placeholder_value(options, name); };
+}
+
 sql::PlannedScript plan_with_options(const sql::Script& script, const Options& options, const rows::TableConnectors& connectors) {
-  return sql::plan_script(script, [&](const std::string& name) { return placeholder_value(options, name); }, connectors, &options);
+  return sql::plan_script(script, placeholders_from(options), connectors, &options);
 }
 
 std::string job_name(const sql::PlannedScript& planned, std::size_t number, const std::string& fallback) {

@@ -24,6 +24,8 @@ sql::Script with_code(sql::Script script, std::shared_ptr<ScriptCode> code = std
 
 /// Declares an option for each `${NAME}` of the script.
 void declare_placeholders(const sql::Script& script, const Options& options);
+/// The result borrows the options.
+sql::Placeholders placeholders_from(const Options& options);
 /// Also throws ScriptErrors.
 sql::PlannedScript plan_with_options(const sql::Script& script, const Options& options, const rows::TableConnectors& connectors);
 

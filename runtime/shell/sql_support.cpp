@@ -12,6 +12,7 @@
 #include <weir/shell/backfill_job.hpp>
 #include <weir/shell/connector_listing.hpp>
 #include <weir/shell/python_job.hpp>
+#include <weir/shell/script_comparison.hpp>
 #include <weir/shell/script_source.hpp>
 #include <weir/shell/sql_command.hpp>
 #include <weir/shell/state_changes.hpp>
@@ -113,18 +114,24 @@ sql::PlannedScript plan_edited_script(const ScriptBundle& bundle, const Options&
   return plan_with_options(script, options, PythonJob(bundle.python).connectors());
 }
 
-JobDefinition job_of_bundle(const ScriptBundle& bundle) {
-  const auto build = [bundle, python = PythonJob(bundle.python),
+/// The graph reports its effects on the state of the encoded script `saved`, unless that is empty.
+JobDefinition job_restored_from(const ScriptBundle& bundle, const std::string& saved) {
+  const auto build = [bundle, saved, python = PythonJob(bundle.python),
                       code = std::make_shared<ScriptCode>(bundle.files)](const Options& options) {
     try {
       python.declare(options);
       rows::TableConnectors connectors = python.connectors();
       if (bundle.is_trial) connectors.trial = rows::Trial{};
-      const sql::PlannedScript planned = plan_with_options(with_code(script_for_node(bundle, options), code), options, connectors);
+      const sql::Script script = with_code(script_for_node(bundle, options), code);
+      const sql::PlannedScript planned = plan_with_options(script, options, connectors);
       refuse_secrets(planned);
       python.check();
       if (bundle.number >= planned.jobs().size()) throw Failure(bundle.file + " has no job number " + std::to_string(bundle.number + 1));
       JobGraph graph = graph_with_backfill(bundle, *planned.jobs()[bundle.number], options, plan_edited_script);
+      const CurrentScript current(script, options, connectors, bundle.stored);
+      sql::store_in_checkpoints(graph, planned.jobs()[bundle.number]->planned,
+                                current.stored_form(planned, bundle.number, incomplete_results_of(options)));
+      if (!saved.empty()) graph.effects = std::make_shared<PlanEffects>(current.compare(planned, bundle.number, saved));
       graph.name = bundle.job;
       return graph;
     } catch (const sql::ScriptErrors& errors) {
@@ -132,6 +139,10 @@ JobDefinition job_of_bundle(const ScriptBundle& bundle) {
     }
   };
   return {bundle.job, (bundle.python.empty() ? "The SQL script " : "The Python job ") + bundle.file, build};
+}
+
+JobDefinition job_of_bundle(const ScriptBundle& bundle) {
+  return job_restored_from(bundle, bundle.backfill && bundle.backfill->restores ? read_owned_bundle(bundle.backfill->bundle).text : "");
 }
 
 void check_savepoint(const ScriptBundle& job, const api::SubmitRequest& request, const std::vector<std::string>& accepted) {
@@ -143,7 +154,7 @@ void check_savepoint(const ScriptBundle& job, const api::SubmitRequest& request,
   std::map<std::string, std::string> given = request.options;
   given[kStoredJoinsOption] = joined(std::vector<std::string>(joins.begin(), joins.end()), "\n");
   given[plan_record::kOption] = stored_plan_record(*request.from_savepoint);
-  const Plan plan = Plan::make(job_of_bundle(job).build(Options(given)), options);
+  const Plan plan = Plan::make(job_restored_from(job, stored_script(*request.from_savepoint)).build(Options(given)), options);
   report_state_changes(changes_of_stored_state(*request.from_savepoint, plan), accepted);
 }
 

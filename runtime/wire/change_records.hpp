@@ -9,6 +9,7 @@
 #include <vector>
 
 #include <weir/dataflow/backfill_records.hpp>
+#include <weir/record/note.hpp>
 #include <weir/record/record.hpp>
 
 namespace weir::api {
@@ -19,8 +20,9 @@ struct StateEffects {
   std::vector<std::string> added = {};  // state that only the new code has: an operator, or operator/state
   std::string one_way = {};             // why the old code could not restore the new code's state; empty if it could
   std::string refusal = {};             // why the upgrade is unsafe; empty if no reason is known
+  std::optional<std::vector<Note>> details = {};  // the notes as records; see dataflow/state_effects.hpp
 };
-WEIR_LAZY_RECORD(StateEffects, notes, added, one_way, refusal);
+WEIR_LAZY_RECORD(StateEffects, notes, added, one_way, refusal, details);
 
 /// The body of POST jobs/{id}/changes. Absent fields leave their setting unchanged.
 struct ChangeRequest {
@@ -54,10 +56,11 @@ struct ChangeRequest {
   std::optional<std::string> author = {};               // these three are set by the receiving node
   std::optional<std::string> links = {};
   std::optional<BackfillStep> backfill = {};
+  std::optional<std::vector<std::string>> rebuild = {};  // views and keyed sinks of a script to compute again from their tables
 };
 WEIR_LAZY_RECORD(ChangeRequest, parallelism, operators, moves, rebalance, bundle, drop_state, restart, options, unset, limits, unlimited,
                  pause, resume, checkpoint_interval_ms, alignment_limit_ms, writes, alone, dry_run, spread_keys, attach, detach, autoscale,
-                 shadow_ms, token, probation_ms, effects, accept, author, links, backfill);
+                 shadow_ms, token, probation_ms, effects, accept, author, links, backfill, rebuild);
 
 struct ChangeInfo {
   std::uint64_t id = 0;  // counts from 1 for each job; 0 for a dry run
@@ -73,8 +76,10 @@ struct ChangeInfo {
   std::optional<std::string> token = {};      // the request's idempotency key
   std::vector<std::string> notes = {};        // for an upgrade: its effects on state, and its probation
   std::optional<std::string> author = {};     // the name of the request's access token
+  std::optional<std::vector<Note>> details = {};  // the notes of an upgrade as records
 };
-WEIR_LAZY_RECORD(ChangeInfo, id, what, status, message, asked_ms, ended_ms, pause_ms, moved_bytes, nodes, states, token, notes, author);
+WEIR_LAZY_RECORD(ChangeInfo, id, what, status, message, asked_ms, ended_ms, pause_ms, moved_bytes, nodes, states, token, notes, author,
+                 details);
 
 /// Newest first.
 struct ChangeList {

@@ -162,6 +162,29 @@ class Postgres(Captured):
         self.expect_to_follow(joined)
         self.expect_one_advancing_slot()
 
+    def test_a_keyed_sink_needs_consent_for_an_edit_and_is_rebuilt(self):
+        def expect(table, query):
+            self.expect(lambda: self.selected(f"TABLE {table}"), self.selected(query))
+
+        old, new = (f"SELECT id, {value} FROM t WHERE id < 50" for value in ("x", "100 * x"))
+        self.submit(f"INSERT INTO totals {old};")
+        expect("totals", old)
+        self.assertIn("pass --accept 'totals'", self.upgrade(f"INSERT INTO totals {new};", status=2))
+        self.upgrade(f"INSERT INTO totals {new};", "--accept=totals")
+        self.assertIn("receives every row again", self.weir("rebuild", "job", "totals"))
+        expect("totals", new)
+        self.database.run("CREATE TABLE moved (k int PRIMARY KEY, n bigint)")
+        self.tables = self.tables.replace("'totals'", "'moved'")
+        self.upgrade(f"INSERT INTO totals {new};", "--backfill=on")
+        expect("moved", new)
+
+    def test_a_rebuild_follows_a_truncated_table(self):
+        self.submit(self.SCRIPT.format(self.OLD))
+        self.expect_to_follow(self.OLD)
+        self.database.run("TRUNCATE t; INSERT INTO t VALUES (1, 1, 1)")
+        self.weir("rebuild", "job", "v", "totals")
+        self.expect_to_follow(self.OLD)
+
     def test_a_table_loses_the_rows_that_an_edit_filters_out_and_gains_a_column(self):
         self.database.run("CREATE TABLE copied (k int PRIMARY KEY, x int, y int DEFAULT 0)")
         self.tables = f"""

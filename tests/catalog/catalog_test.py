@@ -112,6 +112,15 @@ class Definitions(CatalogTest):
             self.sql(f"ALTER MATERIALIZED VIEW v WITH ({settings}) AS {query}")
             self.assertNotIn("weir.", self.sql("SHOW CREATE MATERIALIZED VIEW v")[0][0])
 
+    def test_an_alter_reports_a_missed_backfill_and_a_rollback(self):
+        self.sql("CREATE TABLE g (x INT) WITH ('connector' = 'datagen', 'rows-per-second' = '5', 'fields.x.min' = '1')")
+        self.sql("CREATE MATERIALIZED VIEW v AS SELECT SUM(1 / x) AS n FROM g; ALTER TABLE g SET ('fields.x.max' = '9')")
+        notices = " ".join(self.attempt("ALTER MATERIALIZED VIEW v REFRESH")["notices"])
+        self.assertRegex(notices, "there is no backfill.*the setting 'weir.backfill'.*only to rows from now on")
+        self.refused("ALTER MATERIALIZED VIEW v SET ('weir.backfill' = 'on')", "cannot be read again")
+        self.sql("ALTER TABLE g SET ('fields.x.min' = '0', 'fields.x.max' = '0')")
+        self.refused("ALTER MATERIALIZED VIEW v REFRESH", "the view keeps its definition")
+
     def test_a_table_keeps_the_watermark_that_a_view_needs(self):
         self.sql("""CREATE TABLE events (ts TIMESTAMP(3), WATERMARK FOR ts AS ts) WITH ('connector' = 'datagen');
             CREATE VIEW passed AS SELECT ts FROM events;

@@ -155,7 +155,7 @@ class Editor(SignedInTest):
         self.browser.click("main button", "Upgrade a job…")
         self.confirm("Dry run")
         self.browser.find(".dry-run", "(columns kept: rest, c; added: twice)")
-        self.browser.find(".dry-run", "view 'n' is dropped with its state (confirm below)")
+        self.browser.find(".dry-run", "view 'n' is dropped with its state; to confirm that, check the box below")
         self.browser.click("dialog .check", "Drop the rows of this view: n")
         self.browser.until(lambda: "view 'n' is dropped with its state" in self.browser.texts(".dry-run li"), "the second dry run")
         self.confirm("Upgrade")

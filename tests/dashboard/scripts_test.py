@@ -201,7 +201,9 @@ class Scripts(unittest.TestCase):
         self.assertEqual(self.cluster.api(path)["bundle"], packed["bundle"])
         more = COUNTS + "CREATE MATERIALIZED VIEW total AS SELECT COUNT(*) AS c FROM slow;"
         (grown,) = self.check(more, "bundles", name="tally", options=options)["jobs"]
-        self.cluster.api(path + "/changes", {"bundle": grown["bundle"]})
+        refused = self.cluster.request("POST", f"/api/v1{path}/changes", {"bundle": grown["bundle"]})
+        self.assertEqual(refused.json()["details"]["code"], "consent_required")  # generated rows cannot be backfilled
+        self.cluster.api(path + "/changes", {"bundle": grown["bundle"], "accept": ["view/total"]})
         self.cluster.until(lambda: self.cluster.api(path)["bundle"] == grown["bundle"], "the upgrade")
 
 

@@ -91,7 +91,10 @@ class Edits(WeirTest):
             ("SELECT SUM(v) AS total FROM pairs WHERE v < w AND id <> w", "v < w AND id <> w", "id <> w AND v < w"),
         ]:
             with self.subTest(new):
-                self.assertEqual(self.go_on(self.edited(query, old, new)), "")
+                notes = self.go_on(self.edited(query, old, new)).splitlines()[1:]
+                is_reported = any(part in new for part in ("v BIGINT", "> -1", "AS since", "HOUR"))
+                wanted = ["  sink 'result': the edit applies only to rows from now on"] if is_reported else []
+                self.assertEqual([note.partition(" (columns")[0] for note in notes], wanted)
 
     def test_what_mixes_old_and_new_rows_is_asked_for(self):
         zone = ("CREATE TABLE t", "SET 'table.local-time-zone' = 'Asia/Tokyo'; CREATE TABLE t")

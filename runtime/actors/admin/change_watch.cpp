@@ -10,7 +10,12 @@ namespace {
 /// Returns the change as it was after its first `states` states.
 api::ChangeInfo change_at(const api::ChangeInfo& change, std::size_t states) {
   if (states == change.states.size()) return change;
-  api::ChangeInfo earlier{.id = change.id, .what = change.what, .asked_ms = change.asked_ms, .token = change.token, .notes = change.notes};
+  api::ChangeInfo earlier{.id = change.id,
+                          .what = change.what,
+                          .asked_ms = change.asked_ms,
+                          .token = change.token,
+                          .notes = change.notes,
+                          .details = change.details};
   earlier.states = change.states;
   earlier.states.resize(states);
   earlier.status = earlier.states.back();

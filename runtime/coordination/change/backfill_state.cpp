@@ -5,6 +5,7 @@
 #include <weir/base/text.hpp>
 #include <weir/dataflow/backfill_marks.hpp>
 #include <weir/dataflow/backfill_names.hpp>
+#include <weir/dataflow/premises.hpp>
 #include <weir/state/state_backend.hpp>
 
 namespace weir::backfill {
@@ -74,6 +75,8 @@ Manifest after_switch(Manifest manifest, const PendingChange& change) {
   }
   manifest = with_only(std::move(manifest), 0);
   std::erase_if(manifest.operators, [&](const OperatorParts& op) { return std::ranges::count(dropped, op.name) > 0; });
+  for (OperatorParts& op : manifest.operators)  // the old script no longer describes this state
+    std::erase_if(op.parts, [](const PartReference& part) { return part.table == premises::kScriptTable; });
   std::ranges::move(adopted, std::back_inserter(manifest.operators));
   return manifest;
 }

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include <weir/dataflow/state_effects.hpp>
+
 namespace weir {
 namespace {
 
@@ -133,6 +135,7 @@ void take_back_upgrade(JobRecord& job, const std::string& failure, std::int64_t 
   for (const auto& [name, value] : job.plan.options) probation.back.options.try_emplace(name, std::nullopt);
   const std::string what =
       "back to the code and options before change " + std::to_string(probation.change) + ", which failed on probation: " + failure;
+  probation.back.details = {{note_code::kRolledBack, std::to_string(probation.change), "the upgrade failed on probation: " + failure}};
   job.pending.push_back({.id = newest_change(job) + 1, .what = what, .step = std::move(probation.back), .asked_ms = now_ms});
 }
 

@@ -10,6 +10,7 @@
 #include <weir/coordination/shared_source_state.hpp>
 #include <weir/dataflow/backfill_names.hpp>
 #include <weir/dataflow/in_flight.hpp>
+#include <weir/dataflow/state_effects.hpp>
 #include <weir/graph/inserted_operators.hpp>
 #include <weir/graph/trial_sinks.hpp>
 #include <weir/state/annotations.hpp>
@@ -86,7 +87,8 @@ class Restorer {
       });
       if (has_state && !names.contains(name) && !dropped(name) && !sources_.was_shared(name) && backfill::change_of(name) == 0) {
         throw Failure("the checkpoint has state of an operator '" + name +
-                      "' that the job lacks; give an operator that name, or drop the state with --drop-state '" + name + "'");
+                          "' that the job lacks; give an operator that name, or drop the state with --drop-state '" + name + "'",
+                      unclaimed_state_details(name));
       }
     }
   }

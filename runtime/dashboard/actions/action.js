@@ -23,6 +23,7 @@ export class Action {
   busy = false;
   shown = false;
   error = '';
+  /** @type {import('./consents.js').Demand[]} */ error_terms = [];
   /** @type {Child} */ progress;
   /** @type {Child} */ outcome;
   #lost_response = false;
@@ -39,12 +40,13 @@ export class Action {
   /** @param {Work} [work] */
   async start(work = this.props.run) {
     if (this.busy || this.outcome) return;
-    unseen.set(this.props.title, Object.assign(this, { busy: true, error: '' }));
+    unseen.set(this.props.title, Object.assign(this, { busy: true, error: '', error_terms: [] }));
     this.say('Sending the request…');
     try {
       this.outcome = await work(this) ?? undefined;
     } catch (error) {
       this.error = message_of(error) + (is_lost(error) ? '. The request may have succeeded; it is safe to retry.' : '');
+      this.error_terms = /** @type {ApiError} */ (error).body?.details?.terms ?? [];
     }
     this.busy = false;
     this.say(undefined);

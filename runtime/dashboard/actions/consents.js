@@ -1,12 +1,16 @@
-// Confirmations for dropping state or changing its meaning. They are parsed from the command-line flags in the server's notes.
+// Confirmations for dropping state or changing its meaning. The server says which ones it needs in the notes of a dry run, and in the
+// terms of a refusal.
 import { checkbox, h } from '../base/base.js';
 
-const ASKED = /--(accept|drop-state) '(.+?)'(?=$|\. )/g;
+/** @typedef {{ consent?: string, subject?: string }} Demand */
 
-/** Rewords a note that names command-line flags. @param {string} note */
-export const without_flags = (note) =>
-    note.replace(/; to (continue anyway|confirm that), pass --(accept|drop-state) '.+?'(?=$|\. )/g, ' (confirm below)')
-        .replace(/: if it has \w+, the job cannot be restored without --drop-state '.+?'(?=$|\. )/g, ' (confirm below)')
+/** @type {Record<string, string | undefined>} */
+const FLAGS = { accept: 'accept', drop_state: 'drop-state', drop_if_stored: 'drop-state' };
+
+/** Returns the text of a note with the dialog's controls in place of command-line flags. @param {Api.Note} note */
+export const without_flags = ({ text, consent = '', subject }) =>
+    text.replace(`pass --${FLAGS[consent]} '${subject}'`, 'check the box below')
+        .replace(`--${FLAGS[consent]} '${subject}'`, 'dropping it (confirm below)')
         .replace('pass --backfill on', 'set Backfill to “On, including all sinks”')
         .replace('pass --backfill retained', 'set Backfill to “From the remaining history”');
 
@@ -18,10 +22,11 @@ const LABELS = {
 export class Consents {
   /** @type {Map<string, { flag: string, state: string, given: boolean }>} */ #all = new Map();
 
-  /** A checkbox for each consent that these or earlier texts ask for. @param {string[]} texts @param {() => void} [drops_changed] */
-  fields(texts, drops_changed) {
-    for (const [whole, flag, state] of texts.flatMap((text) => [...text.matchAll(ASKED)])) {
-      if (!this.#all.has(whole)) this.#all.set(whole, { flag, state, given: false });
+  /** A checkbox for each of these and of earlier demands. @param {Demand[]} demands @param {() => void} [drops_changed] */
+  fields(demands, drops_changed) {
+    for (const { consent = '', subject: state = '' } of demands) {
+      const flag = FLAGS[consent];
+      if (flag && !this.#all.has(`${flag} ${state}`)) this.#all.set(`${flag} ${state}`, { flag, state, given: false });
     }
     return [...this.#all.values()].map((consent) => {
       const drops = consent.flag === 'drop-state';
@@ -33,9 +38,9 @@ export class Consents {
     });
   }
 
-  /** Whether the user has accepted every change of meaning that these notes ask about. @param {string[]} notes */
+  /** Whether the user has accepted every change of meaning that these notes ask about. @param {Api.Note[]} notes */
   accepts_all(notes) {
-    return notes.flatMap((note) => [...note.matchAll(ASKED)]).every(([whole, flag]) => flag !== 'accept' || this.#all.get(whole)?.given);
+    return notes.every(({ consent, subject }) => consent !== 'accept' || this.#all.get(`accept ${subject}`)?.given);
   }
 
   /** Returns the states for which the user has confirmed this flag. @param {'accept' | 'drop-state'} flag */

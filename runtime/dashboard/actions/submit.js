@@ -45,7 +45,7 @@ async function submit(action, code, duplicate) {
   const run = async (one, suffix, progress) => {
     const job = await action.once('jobs', request_of(one, suffix),
       (made) => action.follow_job(made, (now) => !now.ended_ms && progress(now)));
-    if (job.status === 'failed') throw new Error(`${job_label(job)} has failed: ${job.message}`);
+    if (job.status === 'failed') throw Object.assign(new Error(`${job_label(job)} has failed: ${job.message}`), { body: job });
     return job;
   };
   for (const [i, one] of from_savepoint ? [] : jobs.slice(0, -1).entries()) {
@@ -79,7 +79,7 @@ export function open_submit(edited) {
                        {type: 'number', min: 0.001, step: 'any', placeholder: 'default'}),
                    field('Start from a savepoint', values, 'savepoint', {help: 'An absolute path or a URL that every node can read.'}),
                  ]),
-             code.consents.fields([action.error]),
+             code.consents.fields(action.error_terms),
              duplicate.found &&
                  checkbox(
                      'Run a second job with this name, which may write results twice', duplicate.allowed,

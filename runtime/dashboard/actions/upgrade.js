@@ -12,7 +12,7 @@ const BACKFILLS = [['', 'Automatic'], ['on', 'On, including all sinks'], ['retai
 class Upgrade {
   code = new Code();
   #is_script = false;
-  /** @type {{ form: string, body: object, notes: string[], ddl: string[] } | undefined} */ #tried;
+  /** @type {{ form: string, body: object, notes: Api.Note[], ddl: string[] } | undefined} */ #tried;
 
   /** @param {Api.Job[]} jobs @param {Edited} [edited] */
   constructor(jobs, edited) {
@@ -62,8 +62,8 @@ class Upgrade {
       options: Object.fromEntries([...Object.entries(options).filter(([name, value]) => job.options[name] !== value), ...backfill]),
       unset: Object.keys(job.options).filter((name) => !Object.hasOwn(options, name)),
     };
-    const { notes } = await action.ask(`jobs/${job.id}/changes`, { ...body, dry_run: true });
-    this.#tried = { form: this.#form(), body, notes: [...ddl.map((statement) => `${statement} runs first`), ...notes], ddl };
+    const { details: notes = [] } = await action.ask(`jobs/${job.id}/changes`, { ...body, dry_run: true });
+    this.#tried = { form: this.#form(), body, notes: [...ddl.map((statement) => ({ text: `${statement} runs first` })), ...notes], ddl };
   }
 
   /** @param {Action} action */
@@ -93,8 +93,8 @@ class Upgrade {
           ]),
       notes &&
           h('div.note.dry-run', {role: 'status', appeared: reveal}, h('b', null, 'Dry run: nothing has changed yet.'),
-            bullets(notes.map(without_flags)), !notes.some((note) => note.includes('is not known')) && 'All other state is kept.'),
-      code.consents.fields([...notes ?? [], action.error], () => action.start(() => this.dry_run(action))),
+            bullets(notes.map(without_flags)), !notes.some(({ code }) => code === 'state_unknown') && 'All other state is kept.'),
+      code.consents.fields([...notes ?? [], ...action.error_terms], () => action.start(() => this.dry_run(action))),
     ];
   }
 }
@@ -113,7 +113,7 @@ export function open_upgrade(jobs, edited) {
       const { job, tried, code } = upgrade;
       if (tried?.ddl.length) {
         // The job may have changed since the dry run, and a refused upgrade must leave the catalog as it is.
-        const { notes } = await action.ask(`jobs/${job.id}/changes`, { ...tried.body, dry_run: true });
+        const { details: notes = [] } = await action.ask(`jobs/${job.id}/changes`, { ...tried.body, dry_run: true });
         if (!code.consents.accepts_all(notes)) throw new Error('Confirm the changes of state first. Nothing was changed.');
         await code.pack(action, code.given(job.options), { ddl: 'run', continues: true });
       }

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include <weir/dataflow/kept_view.hpp>
+#include <weir/dataflow/state_effects.hpp>
 
 namespace weir {
 
@@ -11,11 +12,13 @@ void require_dropped(const std::string& operator_name, const std::string& state,
   if (std::ranges::count(drop_state, name) > 0) return;
   if (!operator_name.starts_with(kViewPrefix)) {
     throw Failure("operator '" + operator_name + "' no longer has the state '" + state +
-                  "' that the checkpoint holds for it; declare it again, or drop it with --drop-state '" + name + "'");
+                      "' that the checkpoint holds for it; declare it again, or drop it with --drop-state '" + name + "'",
+                  unclaimed_state_details(name));
   }
   if (std::ranges::count(drop_state, operator_name) > 0) return;
   throw Failure("the stored rows of view '" + operator_name.substr(kViewPrefix.size()) +
-                "' have other columns; restore its old query, or drop the rows with --drop-state '" + operator_name + "'");
+                    "' have other columns; restore its old query, or drop the rows with --drop-state '" + operator_name + "'",
+                unclaimed_state_details(operator_name));
 }
 
 }  // namespace weir

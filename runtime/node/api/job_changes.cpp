@@ -11,9 +11,9 @@
 #include <weir/base/version.hpp>
 #include <weir/coordination/backfill_state.hpp>
 #include <weir/dataflow/backfill_names.hpp>
+#include <weir/dataflow/state_effects.hpp>
 #include <weir/graph/catalog_links.hpp>
 #include <weir/node/branches.hpp>
-#include <weir/node/script_edits.hpp>
 #include <weir/wire/legacy_changes.hpp>
 
 namespace weir {
@@ -24,6 +24,11 @@ class NotPlannedYet final : public Failure {
  public:
   using Failure::Failure;
 };
+
+void add_note_to_step(PlanStep& step, const api::Note& note) {
+  step.notes.push_back(note.text);
+  step.details.push_back(note);
+}
 
 /// Writes the step of a request together, and what it is in words. Throws Failure at the first thing that cannot be.
 class ChangeBuilder {
@@ -43,6 +48,7 @@ class ChangeBuilder {
     }
     if (request.bundle || request.restart) upgrade(request);
     else if (request.drop_state || !request.unset.empty()) throw Failure("drop_state and unset need a bundle or a restart");
+    else if (request.rebuild) throw Failure("rebuild needs a bundle or a restart");
     else if (request.probation_ms) throw Failure("probation needs a bundle or a restart");
     step().author = request.author.value_or("");
     for (const auto& [name, value] : request.options)
@@ -205,8 +211,9 @@ class ChangeBuilder {
     for (const std::string& name : request.unset) unset(name);
     step().revives = job_.ended();
     probation(request);
-    if (!request.dry_run) check_accepted(step().notes, request.accept.value_or(std::vector<std::string>())).or_throw();
+    if (!request.dry_run) check_consent(step().details, request.accept.value_or(std::vector<std::string>())).or_throw();
     say(request.bundle                                                     ? "bundle " + request.bundle->substr(0, kShown)
+        : request.rebuild                                                  ? "rebuild of " + joined(*request.rebuild, " and ")
         : job_.ended() && request.options.empty() && request.unset.empty() ? "start"
                                                                            : "other options");
   }
@@ -216,11 +223,12 @@ class ChangeBuilder {
     constexpr Duration kUsualProbation = 5min;  // long enough for a job to use up its restarts
     const Duration time = request.probation_ms ? Duration(*request.probation_ms) : kUsualProbation;
     if (time > Duration(0) && !job_.ended()) step().probation = time;
-    if (job_.failed()) step().notes.emplace_back("the job has failed and will restart from its newest checkpoint");
-    else if (job_.ended()) step().notes.emplace_back("the job is stopped and will start from its newest checkpoint");
+    if (job_.failed()) add_note_to_step(step(), {.text = "the job has failed and will restart from its newest checkpoint"});
+    else if (job_.ended()) add_note_to_step(step(), {.text = "the job is stopped and will start from its newest checkpoint"});
     if (std::ranges::any_of(job_.pending, [](const PendingChange& change) { return change.step.is_upgrade(); })) {
       step().probation.reset();
-      step().notes.emplace_back("another upgrade is queued first, so this one has no probation and is compared with the current code");
+      add_note_to_step(step(),
+                       {.text = "another upgrade is queued first, so this one has no probation and is compared with the current code"});
     }
     if (request.effects) add_effects(step(), *request.effects).or_throw();
   }
@@ -330,6 +338,9 @@ api::ChangeInfo info_until_end(const auto& change) {
   };
   if constexpr (requires { change.step; }) describe(change.step);
   else describe(change);
+  if constexpr (requires { change.step; }) info.details = change.step.details;
+  else info.details = change.details;
+  if (info.details->empty()) info.details.reset();
   if (!change.token.empty()) info.token = change.token;
   return info;
 }
@@ -364,16 +375,16 @@ AdminResult<command::ChangeJob> change_of(const api::ChangeRequest& request, con
 }
 
 Result<void> add_effects(PlanStep& step, const api::StateEffects& effects) {
-  if (!effects.refusal.empty()) return Error{effects.refusal};
-  step.notes.insert(step.notes.end(), effects.notes.begin(), effects.notes.end());
+  if (!effects.refusal.empty()) return Error{effects.refusal, flag_terms({})};
+  for (const api::Note& note : effects.details.value_or(StateNotes())) add_note_to_step(step, note);
   if (!step.probation) return {};
   if (effects.one_way.empty()) {
     step.added = effects.added;
-    step.notes.push_back("on probation for " + to_text(*step.probation) +
-                         ": if the job fails within that time, it rolls back to the old code");
+    add_note_to_step(step, {.text = "on probation for " + to_text(*step.probation) +
+                                    ": if the job fails within that time, it rolls back to the old code"});
   } else {
     step.probation.reset();
-    step.notes.push_back("no probation: the job could not roll back to the old code, because " + effects.one_way);
+    add_note_to_step(step, {.text = "no probation: the job could not roll back to the old code, because " + effects.one_way});
   }
   return {};
 }

@@ -6,7 +6,6 @@
 #include <weir/base/text.hpp>
 #include <weir/dataflow/backfill_names.hpp>
 #include <weir/dataflow/kept_view.hpp>
-#include <weir/node/script_edits.hpp>
 
 namespace weir {
 namespace {
@@ -15,28 +14,10 @@ bool request_drops(const api::ChangeRequest& request, const std::string& state) 
   return request.drop_state && std::ranges::count(*request.drop_state, state) > 0;
 }
 
-std::string output_title(const std::string& name) {
-  return (name.starts_with(kViewPrefix) ? "view '" + name.substr(kViewPrefix.size()) : "sink '" + name) + "'";
-}
-
-bool reports_removal(const std::string& note, const std::string& name) {
-  return note.starts_with("operator " + display_name(name) + " was removed");
-}
-
-/// Consent to drop a view covers its operators, so one note about the view replaces those about them.
-void name_removed_view(std::vector<std::string>& notes, const std::string& view, const std::vector<std::string>& operators) {
-  for (const std::string& name : operators) std::erase_if(notes, [&](const std::string& note) { return reports_removal(note, name); });
-  for (std::string& note : notes) {
-    if (reports_removal(note, view)) note.replace(0, note.find(" was removed"), output_title(view));
-  }
-}
-
-/// True if an upgrade with these notes is rejected, or fails to restore its state.
-bool needs_consent(const std::vector<std::string>& notes, const std::vector<std::string>& accepted) {
-  const auto blocks_restore = [](const std::string& note) {
-    return note.find("the job cannot be restored") != std::string::npos || note.ends_with("this change is not supported");
-  };
-  return !check_accepted(notes, accepted) || std::ranges::any_of(notes, blocks_restore);
+/// True if an upgrade without a backfill is rejected because of its state, or fails to restore it.
+bool needs_consent(const api::StateEffects& plain, const std::vector<std::string>& accepted) {
+  return std::ranges::any_of(plain.details.value_or(StateNotes()),
+                             [&](const api::Note& note) { return !note.is(note_code::kNotRecomputed) && lacks_consent(note, accepted); });
 }
 
 }  // namespace
@@ -65,12 +46,15 @@ Result<BackfillRequest> BackfillRequest::take_from(api::ChangeRequest& request) 
       return Error{"the backfill rate must be a whole number of rows per second above 0, not '" + rate->second + "'"};
   }
   if (request.accept) made.choices_.accepted = *request.accept;
+  if (request.rebuild && !request.rebuild->empty()) {
+    if (mode == "off") return Error{"a rebuild needs a backfill"};
+    made.choices_.rebuild = *request.rebuild;
+    made.choices_.requested = true;
+  }
   made.is_declined_ = mode == "off";
   if (made.choices_.requested) made.obstacle_ = "the job is not a SQL script that this node has";
   return made;
 }
-
-std::string BackfillRequest::entry(const std::string& name) const { return report_.contains(name) ? report_.at(name) : ""; }
 
 BackfillRun BackfillRequest::dry_run(const api::SubmitRequest& old, const api::SubmitRequest& now,
                                      const std::filesystem::path& new_bundle) const {
@@ -81,50 +65,48 @@ BackfillRun BackfillRequest::dry_run(const api::SubmitRequest& old, const api::S
 
 void BackfillRequest::take_report(const Result<JobOutline>& outline, const api::ChangeRequest& request) {
   if (!outline) return rule_out(outline.error().message);
-  const auto reporter = outline->operators.find(backfill::kReportOperator);
-  if (reporter == outline->operators.end()) return;
-  constexpr std::string_view kRemoved = backfill::kRemovedReport;
-  for (const auto& [name, setting] : reporter->second.settings) {
-    if (name.starts_with(kRemoved)) removed_[name.substr(kRemoved.size())] = backfill::from_list(setting.value);
-    else report_[name] = setting.value;
+  report_ = outline->effects;
+  if (!report_) return;
+  obstacle_ = report_->obstacle;
+  for (PlanEffect& one : report_->effects) {  // to decline the backfill is to accept results that are not recomputed
+    if ((is_declined_ || request.shadow_ms) && one.note.is(note_code::kNotRecomputed)) one.consent.clear();
   }
-  obstacle_ = entry(backfill::kObstacleReport);
   if (!is_possible()) return;
   if (request.shadow_ms) rule_out("the upgrade has a shadow run");
   for (const std::string& name : request.drop_state.value_or(std::vector<std::string>())) {
-    if (!removed_.contains(name)) rule_out("the upgrade drops the state " + display_name(name));
+    if (!report_->removed.contains(name)) rule_out("the upgrade drops the state " + display_name(name));
   }
 }
 
 void BackfillRequest::prefer_plain_upgrade(const api::ChangeRequest& request, const api::StateEffects& plain) {
   if (!is_possible() || choices_.requested || choices_.rate) return;
-  std::string sinks = entry(backfill::kOtherSinksReport);
-  if (sinks.empty() && !needs_consent(plain.notes, request.accept.value_or(std::vector<std::string>())))
-    sinks = entry(backfill::kKeyedSinksReport);
+  std::vector<std::string> sinks = report_->backfill.other_sinks;
+  if (sinks.empty() && !needs_consent(plain, choices_.accepted)) sinks = report_->backfill.keyed_sinks;
   if (!sinks.empty()) {
-    rule_out("it would write the results of earlier rows to " + joined(backfill::from_list(sinks), " and ") +
-             "; to allow that, pass --backfill on");
+    rule_out("it would write the results of earlier rows to " + joined(sinks, " and ") + "; to allow that, pass --backfill on");
   }
   if (request.probation_ms.value_or(0) > 0) rule_out("the upgrade has a probation");
-  for (const auto& [name, operators] : removed_) {
+  for (const auto& [name, operators] : report_->removed) {
     if (!name.starts_with(kViewPrefix) && !request_drops(request, name))
       rule_out("the upgrade removes " + output_title(name) + " without --drop-state");
   }
 }
 
-bool BackfillRequest::is_possible() const { return !is_declined_ && obstacle_.empty() && report_.contains(backfill::kNotesReport); }
+bool BackfillRequest::is_possible() const { return !is_declined_ && obstacle_.empty() && report_ && !report_->backfill.notes.empty(); }
 
 api::ChangeRequest BackfillRequest::with_backfill(api::ChangeRequest request) const {
-  const auto list = [&](const char* name) { return backfill::from_list(entry(name)); };
-  request.backfill =
-      BackfillStep{choices_, list(backfill::kDroppedReport), list(backfill::kSourcesReport), list(backfill::kReplayedReport)};
-  request.options[backfill::kSinksOption] = entry(backfill::kSinksOption);
-  api::StateEffects effects{.notes = backfill::from_list(entry(backfill::kNotesReport)), .one_way = "a backfill replaces its state"};
-  for (const std::string& name : request.accept.value_or(std::vector<std::string>()))
-    effects.notes.push_back(display_name(name) + " keeps its values, and its edited aggregates apply to rows from now on");
-  for (const auto& [name, operators] : removed_)
-    effects.notes.push_back(output_title(name) + " is dropped with its state" + (request_drops(request, name) ? "" : wants_drop(name)));
-  request.effects = std::move(effects);
+  const BackfillEffects& planned = report_->backfill;
+  request.backfill = BackfillStep{choices_, planned.dropped, planned.sources, planned.replayed};
+  request.options[backfill::kSinksOption] = backfill::with_incomplete_results(backfill::to_list(planned.deliveries), planned.incomplete);
+  StateNotes notes = planned.notes;
+  for (const std::string& name : choices_.accepted)
+    notes.push_back(
+        {note_code::kChanged, name, display_name(name) + " keeps its values, and its edited aggregates apply to rows from now on"});
+  for (const auto& [name, operators] : report_->removed) {
+    const api::Note note{note_code::kDropped, name, output_title(name) + " is dropped with its state"};
+    notes.push_back(request_drops(request, name) ? note : with_consent(note, consent::kDropState));
+  }
+  request.effects = with_notes({.one_way = "a backfill replaces its state"}, std::move(notes));
   return request;
 }
 
@@ -132,22 +114,37 @@ std::vector<std::string> BackfillRequest::dropped_state(const api::ChangeRequest
   const std::vector<std::string> named = request.drop_state.value_or(std::vector<std::string>());
   std::vector<std::string> all = named;
   for (const std::string& name : named) {
-    if (name.starts_with(kViewPrefix) && removed_.contains(name)) std::ranges::copy(removed_.at(name), std::back_inserter(all));
+    if (report_ && name.starts_with(kViewPrefix) && report_->removed.contains(name))
+      std::ranges::copy(report_->removed.at(name), std::back_inserter(all));
   }
   return all;
 }
 
-api::StateEffects BackfillRequest::without_backfill(api::StateEffects effects) const {
-  std::vector<std::string> notes = backfill::from_list(entry(backfill::kPlainNotesReport));
+api::ChangeRequest BackfillRequest::without_backfill(api::ChangeRequest request, api::StateEffects effects,
+                                                     const api::SubmitRequest& job) const {
+  StateNotes notes = effects.details.value_or(StateNotes());
   if (!is_declined_ && !obstacle_.empty()) {
-    notes.insert(notes.begin(), backfill::kNoBackfill + obstacle_);
-    if (choices_.requested) effects.refusal = notes.front();
+    notes.insert(notes.begin(), {note_code::kNoBackfill, "", backfill::kNoBackfill + obstacle_});
+    if (choices_.requested) effects.refusal = notes.front().text;
   }
-  for (const auto& [name, operators] : removed_) {
-    if (name.starts_with(kViewPrefix)) name_removed_view(effects.notes, name, operators);
+  if (report_) {
+    for (const auto& removed : report_->removed) {  // consent to drop a view covers its operators
+      const auto is_covered = [&](const api::Note& note) {
+        return note.is(note_code::kRemoved) && std::ranges::count(removed.second, note.subject) > 0;
+      };
+      if (removed.first.starts_with(kViewPrefix)) std::erase_if(notes, is_covered);
+    }
+    if (const auto marks = incomplete_option(job, report_->incomplete)) request.options[backfill::kSinksOption] = *marks;
   }
-  effects.notes.insert(effects.notes.begin(), notes.begin(), notes.end());
-  return effects;
+  if (request.drop_state) request.drop_state = dropped_state(request);
+  request.effects = with_notes(std::move(effects), std::move(notes));
+  return request;
+}
+
+std::optional<std::string> incomplete_option(const api::SubmitRequest& job, const std::vector<std::string>& incomplete) {
+  const std::string before = job.options.contains(backfill::kSinksOption) ? job.options.at(backfill::kSinksOption) : "";
+  const std::string after = backfill::with_incomplete_results(before, incomplete);
+  return after == before ? std::nullopt : std::optional(after);
 }
 
 }  // namespace weir

@@ -15,8 +15,14 @@
 namespace weir {
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(KeptTable, why, files)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(StateSetting, value, effect)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(StateSetting, value, effect, consent, describes_plan)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(StateOutline, tables, labels, settings)
+namespace api {
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Note, code, subject, text, consent)
+}
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(PlanEffect, note, consent, implied_by)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(BackfillEffects, notes, incomplete, keyed_sinks, other_sinks, deliveries, dropped, sources, replayed)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(PlanEffects, effects, incomplete, removed, is_compared, obstacle, backfill)
 
 namespace {
 
@@ -35,23 +41,27 @@ StateOutline declared_by(TaskNode node, std::uint32_t key_groups) {
   return context.state().outline();
 }
 
+api::Note note_on_removal(const std::string& name) {
+  const std::string title = name.starts_with(kViewPrefix) ? output_title(name) : "operator " + display_name(name);
+  return with_consent({note_code::kRemoved, name, title + " was removed: if it has state"}, consent::kDropIfStored);
+}
+
 /// Collects the effects of an upgrade, operator by operator.
 class OutlineComparison {
  public:
-  explicit OutlineComparison(const std::vector<std::string>& drop_state) : drop_state_(drop_state) {}
+  OutlineComparison(const JobOutline& now, const std::vector<std::string>& drop_state)
+      : drop_state_(drop_state), has_plans_(now.effects && now.effects->is_compared) {}
 
   void gone(const std::string& name, const StateOutline& before) {
-    if (drops(name)) lose("the state of " + display_name(name) + " is dropped");
-    else if (!before.tables.empty())
-      note("operator " + display_name(name) + " was removed: if it has state, the job cannot be restored without --drop-state '" + name +
-           "'");
+    if (drops(name)) lose(note_code::kDropped, name, "the state of " + display_name(name) + " is dropped");
+    else if (!before.tables.empty()) notes_.push_back(note_on_removal(name));
   }
 
   /// A rollback drops a new operator's state, unless that may hold records that are still due to `old_reader`, an old operator.
   void added(const std::string& name, const StateOutline& now, const std::string& old_reader) {
     if (old_reader.empty()) effects_.added.push_back(name);
     if (now.tables.empty()) return;
-    note("operator " + display_name(name) + " is new and starts without state");
+    note(note_code::kAdded, name, "operator " + display_name(name) + " is new and starts without state");
     if (!old_reader.empty()) no_way_back("'" + name + "' may hold records for '" + old_reader + "'");
   }
 
@@ -71,71 +81,81 @@ class OutlineComparison {
       else effects_.added.push_back(path_of(label));
     }
     for (const auto& [what, setting] : now.settings) {
-      const bool is_compared = what != premises::kTakenBackBy && what != plan_record::kSetting;
+      const bool is_compared = what != premises::kTakenBackBy && what != plan_record::kSetting && !(has_plans_ && setting.describes_plan);
       if (is_compared && before.settings.contains(what)) compare_setting(name, what, before.settings.at(what), setting);
     }
   }
 
   void lookup(const std::string& name, const KeptTable& before, const KeptTable& now) {
-    if (now.why.empty() || drops(name + "/rows")) return note("lookup '" + name + "' reloads its table");
-    note(kept_table_text(name, now.why));
+    if (now.why.empty() || drops(name + "/rows")) return note(note_code::kCaveat, name, "lookup '" + name + "' reloads its table");
+    note(note_code::kCaveat, name, kept_table_text(name, now.why));
     if (!before.why.empty() && before.files != now.files)
-      effects_.refusal = "a lookup table would be read from different files, but " + effects_.notes.back();
+      effects_.refusal = "a lookup table would be read from different files, but " + notes_.back().text;
   }
 
   const api::StateEffects& effects() const { return effects_; }
+  const StateNotes& notes() const { return notes_; }
 
  private:
   bool drops(const std::string& name) const { return std::ranges::count(drop_state_, name) > 0; }
-  void note(std::string text) { effects_.notes.push_back(std::move(text)); }
+  void note(ErrorCode code, const std::string& subject, std::string text, const std::string& required = {}) {
+    notes_.push_back(with_consent({code, subject, std::move(text)}, required));
+  }
+  void ask_to_drop(const std::string& subject, std::string text) {
+    note(note_code::kRemoved, subject, std::move(text), consent::kDropIfStored);
+  }
   void no_way_back(const std::string& why) {
     if (effects_.one_way.empty()) effects_.one_way = why;
   }
-  void lose(const std::string& what) {
-    note(what);
+  void lose(ErrorCode code, const std::string& subject, const std::string& what) {
+    note(code, subject, what);
     no_way_back(what);
   }
 
   void view_emptied(const std::string& name, const std::string& path) {
     const std::string text = "the rows of view '" + name.substr(kViewPrefix.size()) + "' are dropped, because its columns change";
-    if (drops(name) || drops(path)) return lose(text);
-    note(text + ": if it has rows, the job cannot be restored without --drop-state '" + name + "'");
+    if (drops(name) || drops(path)) return lose(note_code::kDropped, name, text);
+    ask_to_drop(name, text + ": if it has rows");
     effects_.added.push_back(name);
   }
   void state_gone(const std::string& path) {
-    if (drops(path)) lose("state " + display_name(path) + " is dropped");
-    else
-      note("state " + display_name(path) + " was removed: if it has entries, the job cannot be restored without --drop-state '" + path +
-           "'");
+    if (drops(path)) lose(note_code::kDropped, path, "state " + display_name(path) + " is dropped");
+    else ask_to_drop(path, "state " + display_name(path) + " was removed: if it has entries");
   }
   void state_added(const std::string& path) {
     effects_.added.push_back(path);
-    note("state " + display_name(path) + " is new and starts empty");
+    note(note_code::kAdded, path, "state " + display_name(path) + " is new and starts empty");
   }
   void compare_label(const std::string& name, const std::string& before, const std::string& now) {
-    if (before != now) note(display_name(name) + " changes from " + before + " to " + now + ": this change is not supported");
+    if (before != now)
+      note(note_code::kChanged, name, display_name(name) + " changes from " + before + " to " + now + ": this change is not supported",
+           consent::kUnreadable);
   }
   void compare_setting(const std::string& name, const std::string& what, const StateSetting& before, const StateSetting& now) {
-    if (before.value != now.value)
-      note(display_name(name) + " changes its " + what + " from " + before.value + " to " + now.value + ": " + now.effect);
+    if (before.value != now.value) notes_.push_back(with_consent(note_on_setting(name, what, before, now), now.consent));
   }
   void compare_fields(const std::string& path, const std::string& before, const std::string& now) {
     const auto old_schema = parse_schema(before);
     const auto new_schema = parse_schema(now);
     if (before == now || !old_schema || !new_schema) return;
     if (const auto bound = bind(*new_schema, *old_schema); !bound) {
-      return note("state '" + path + "' cannot be read: if it has entries, the job cannot be restored; " + bound.error().message);
+      return note(note_code::kChanged, path,
+                  "state '" + path + "' cannot be read: if it has entries, the job cannot be restored; " + bound.error().message,
+                  consent::kUnreadable);
     }
     const FieldChanges fields = changed_fields(before, now);
     const auto says = [&](const char* verb, const std::string& field) { return "state '" + path + "' " + verb + " the field " + field; };
-    for (const std::string& field : fields.dropped) lose(says("drops", field));
-    for (const std::string& field : fields.added) note(says("adds", field).append(", with its default value"));
-    for (const std::string& renamed : renamed_symbols(*new_schema, *old_schema)) note(("in state '" + path + "', ").append(renamed));
-    if (!bind(*old_schema, *new_schema)) lose("state '" + path + "' widens a field");
+    for (const std::string& field : fields.dropped) lose(note_code::kChanged, path, says("drops", field));
+    for (const std::string& field : fields.added) note(note_code::kChanged, path, says("adds", field).append(", with its default value"));
+    for (const std::string& renamed : renamed_symbols(*new_schema, *old_schema))
+      note(note_code::kChanged, path, ("in state '" + path + "', ").append(renamed));
+    if (!bind(*old_schema, *new_schema)) lose(note_code::kChanged, path, "state '" + path + "' widens a field");
   }
 
   const std::vector<std::string>& drop_state_;
+  bool has_plans_;
   api::StateEffects effects_;
+  StateNotes notes_;
 };
 
 /// Returns an operator of the old code that is downstream of this new one, or an empty string.
@@ -150,6 +170,7 @@ std::string old_reader_of(const std::string& name, const JobOutline& before, con
 
 JobOutline outline_of(const Plan& plan) {
   JobOutline outline;
+  if (plan.graph.effects) outline.effects = *plan.graph.effects;
   const LookupTables tables = lookup_tables(plan.graph, {});
   for (NodeId id = 0; id < plan.graph.nodes.size(); ++id) {
     const GraphNode& node = plan.graph.nodes[id];
@@ -167,8 +188,16 @@ JobOutline outline_of(const Plan& plan) {
   return outline;
 }
 
+void with_dry_context(const std::function<void(OperatorContext&)>& work) {
+  const TaskNode node{.name = "dry run"};
+  DryContext context(node, kDefaultKeyGroups);
+  const MetricScope scope(node.metrics.get());
+  work(context);
+}
+
 std::string to_json(const JobOutline& outline) {
-  const nlohmann::json json{{"operators", outline.operators}, {"lookups", outline.lookups}, {"feeds", outline.feeds}};
+  nlohmann::json json{{"operators", outline.operators}, {"lookups", outline.lookups}, {"feeds", outline.feeds}};
+  if (outline.effects) json["effects"] = *outline.effects;
   return json.dump(2, ' ', false, nlohmann::json::error_handler_t::replace);
 }
 
@@ -179,6 +208,7 @@ Result<JobOutline> outline_from_json(const std::string& json) {
     parsed.at("operators").get_to(outline.operators);
     parsed.at("lookups").get_to(outline.lookups);
     parsed.at("feeds").get_to(outline.feeds);
+    if (parsed.contains("effects")) outline.effects = parsed.at("effects").get<PlanEffects>();
     return outline;
   } catch (const nlohmann::json::exception& error) {
     return Error{std::string("cannot parse the job's state schema: ") + error.what()};
@@ -186,7 +216,7 @@ Result<JobOutline> outline_from_json(const std::string& json) {
 }
 
 api::StateEffects effects_of_upgrade(const JobOutline& before, const JobOutline& now, const std::vector<std::string>& drop_state) {
-  OutlineComparison comparison(drop_state);
+  OutlineComparison comparison(now, drop_state);
   for (const auto& [name, state] : before.operators) {
     if (now.operators.contains(name)) comparison.kept(name, state, now.operators.at(name));
     else comparison.gone(name, state);
@@ -196,13 +226,27 @@ api::StateEffects effects_of_upgrade(const JobOutline& before, const JobOutline&
     else if (before.lookups.contains(name) && now.lookups.contains(name))
       comparison.lookup(name, before.lookups.at(name), now.lookups.at(name));
   }
-  api::StateEffects effects = comparison.effects();
-  for (std::string& note : notes_on_edits(before, now)) effects.notes.push_back(std::move(note));
+  return with_notes(comparison.effects(), with_script_effects(comparison.notes(), before, now));
+}
+
+api::StateEffects with_removed_connectors(const api::StateEffects& effects, const JobOutline& before, const JobOutline& now) {
+  StateNotes notes = effects.details.value_or(StateNotes());
+  for (const auto& [name, state] : before.operators) {
+    if (now.operators.contains(name) || before.feeds.contains(name) || std::ranges::count(notes, name, &api::Note::subject) > 0) continue;
+    notes.push_back(note_on_removal(name));
+  }
+  return with_notes(effects, std::move(notes));
+}
+
+api::StateEffects with_notes(api::StateEffects effects, StateNotes notes) {
+  effects.notes = note_texts(notes);
+  effects.details = std::move(notes);
   return effects;
 }
 
 api::StateEffects unknown_effects(const std::string& why, const std::vector<std::string>& drop_state) {
-  return {.notes = {"the effect on state is not known: " + why}, .one_way = drop_state.empty() ? "" : "state is dropped"};
+  return with_notes({.one_way = drop_state.empty() ? "" : "state is dropped"},
+                    {{note_code::kUnknown, "unknown", "the effect on state is not known: " + why}});
 }
 
 }  // namespace weir

@@ -7,7 +7,6 @@
 #include <weir/base/text.hpp>
 #include <weir/base/version.hpp>
 #include <weir/dataflow/backfill_names.hpp>
-#include <weir/dataflow/kept_view.hpp>
 #include <weir/dataflow/plan_record.hpp>
 #include <weir/dataflow/premises.hpp>
 #include <weir/dataflow/task_parts.hpp>
@@ -19,8 +18,6 @@
 
 namespace weir {
 namespace {
-
-constexpr std::string_view kWantsDrop = "; to confirm that, pass --drop-state '";
 
 std::string setting_of(const StateOutline& state, const std::string& name) {
   const auto found = state.settings.find(name);
@@ -37,19 +34,29 @@ std::optional<std::string> old_retracting_operator(const StateOutline& now, cons
 }
 
 /// Whether each aggregate has counted all rows that its input has now. Removing one changes nothing for the others.
-bool has_counted_all(const StateOutline& before, const StateOutline& now) {
+bool has_counted_all(const std::string& state, const StateOutline& before, const StateOutline& now, const StateNotes& notes) {
   if (!now.settings.contains(premises::kAggregates)) return true;
+  if (std::ranges::any_of(notes, [&](const api::Note& note) { return note.is(note_code::kInputChanged) && note.subject == state; }))
+    return false;
   const std::string counted = ", " + setting_of(before, premises::kAggregates) + ", ";
   const auto holds = [&](const auto& entry) {
     const auto& [name, setting] = entry;
     if (const auto old = before.settings.find(name); old != before.settings.end()) {
-      return old->second.value == setting.value || name == premises::kAggregates ||
-             setting.effect.find(premises::kWantsAccept) == std::string::npos;
+      return old->second.value == setting.value || name == premises::kAggregates || setting.describes_plan ||
+             setting.consent != consent::kAccept;
     }
     return !name.starts_with(premises::kFormOf) || counted.find(", " + name.substr(premises::kFormOf.size()) + ", ") != std::string::npos;
   };
   return std::ranges::all_of(now.settings, holds) &&
          std::ranges::all_of(before.tables, [&](const auto& table) { return now.tables.contains(table.first); });
+}
+
+/// True if the user has to decide about one of the operators that cover the effect.
+bool is_implied(const PlanEffect& one, const StateNotes& notes) {
+  return std::ranges::any_of(notes, [&](const api::Note& note) {
+    const auto is_about = [&](const std::string& name) { return note.subject == name || note.subject.starts_with(name + "/"); };
+    return (!note.consent.empty() || note.is(note_code::kDropped)) && std::ranges::any_of(one.implied_by, is_about);
+  });
 }
 
 /// Returns the MEANING of a name "OWNER/MEANING".
@@ -156,39 +163,48 @@ std::string plan_record_of(const JobOutline& outline) {
   return joins_among(std::move(names)).empty() ? plan_record::kStreaming : plan_record::kWritten;
 }
 
-std::string display_name(const std::string& stored) {
-  constexpr std::string_view kViewRows = "/rows of ";  // "view/NAME/rows of COLUMNS as TYPES, dealt by INDEXES", with ':' for each '/'
-  constexpr std::string_view kPartitioning = ", dealt by ";
-  if (const std::size_t rows = stored.find(kViewRows); stored.starts_with(kViewPrefix) && rows != std::string::npos) {
-    std::string columns = stored.substr(rows + kViewRows.size());
-    columns.resize(std::min(columns.size(), columns.rfind(" as ")));
-    for (std::size_t at = columns.find(" : "); at != std::string::npos; at = columns.find(" : ", at)) columns[at + 1] = '/';
-    return "'" + stored.substr(0, rows) + "' (the rows of a materialized view with the columns " + columns + ")";
-  }
-  const std::size_t suffix = stored.find(kPartitioning);
-  if (suffix == std::string::npos) return "'" + stored + "'";
-  return "'" + stored.substr(0, suffix) + "' (partitioned like its input)";
+std::string stored_script(const StorageLocation& directory) {
+  const SavepointReader store(directory);
+  std::string script;
+  const auto take = [&](const Manifest& manifest) -> Result<void> {
+    try {
+      for (const OperatorParts& stored : manifest.operators) {
+        for (const PartReference& part : stored.parts) {
+          if (part.table == premises::kScriptTable && part.rows > 0) script = stored_texts(store, part).front();
+        }
+      }
+      return {};
+    } catch (const Failure& damaged) {
+      return Error{damaged.what()};
+    }
+  };
+  store.newest(take).or_throw();
+  return script;
 }
 
-std::vector<std::string> notes_on_edits(const JobOutline& before, const JobOutline& now) {
-  std::vector<std::string> notes;
+StateNotes with_script_effects(StateNotes notes, const JobOutline& before, const JobOutline& now) {
+  for (const PlanEffect& one : now.effects ? now.effects->effects : std::vector<PlanEffect>()) {
+    if (!is_implied(one, notes)) notes.push_back(with_consent(one.note, one.consent));
+    else if (!one.note.is(note_code::kInputChanged)) notes.push_back(one.note);
+  }
   for (const auto& [name, state] : now.operators) {
     const auto old = before.operators.find(name);
     const bool is_new = old == before.operators.end();
     if (const auto former = is_new && state.tables.contains(premises::kTable) ? former_name(name, before, now) : std::nullopt) {
-      notes.push_back("to keep the state of '" + *former + "', begin the script with SET " +
-                      sql_literal(std::string(premises::kNameSetting) + name) + " = " + sql_literal(*former) + ";");
+      notes.push_back({note_code::kRenamed, *former,
+                       "to keep the state of '" + *former + "', begin the script with SET " +
+                           sql_literal(std::string(premises::kNameSetting) + name) + " = " + sql_literal(*former) + ";"});
     }
-    if (const auto retracting = old_retracting_operator(state, before); retracting && (is_new || !has_counted_all(old->second, state))) {
-      notes.push_back(display_name(*retracting) + " would retract rows that " + display_name(name) + " has not counted" +
-                      std::string(premises::kRefusedEdit));
+    if (const auto retracting = old_retracting_operator(state, before);
+        retracting && (is_new || !has_counted_all(name, old->second, state, notes))) {
+      const std::string text = display_name(*retracting) + " would retract rows that " + display_name(name) + " has not counted";
+      notes.push_back(with_consent({note_code::kInputChanged, name, text}, consent::kRefused));
     }
   }
   return notes;
 }
 
-std::vector<std::string> notes_on_stored_state(const StorageLocation& directory, const JobOutline& now,
-                                               const std::vector<std::string>& drop_state) {
+StateNotes notes_on_stored_state(const StorageLocation& directory, const JobOutline& now, const std::vector<std::string>& drop_state) {
   const SavepointReader store(directory);
   JobOutline before;
   const auto take = [&](const Manifest& manifest) -> Result<void> {
@@ -205,7 +221,7 @@ std::vector<std::string> notes_on_stored_state(const StorageLocation& directory,
     }
   };
   store.newest(take).or_throw();
-  return before.operators.empty() ? std::vector<std::string>() : effects_of_upgrade(before, now, drop_state).notes;
+  return before.operators.empty() ? StateNotes() : effects_of_upgrade(before, now, drop_state).details.value_or(StateNotes());
 }
 
 Result<void> check_rows_in_flight(const StorageLocation& directory, const Plan& plan) {
@@ -231,22 +247,6 @@ Result<void> check_rows_in_flight(const StorageLocation& directory, const Plan& 
   return Error{
       "the checkpoint is unaligned and has in-flight rows that the edited script cannot read; resume the old script, stop it "
       "with --savepoint DIR, and start the edited one from there"};
-}
-
-std::string wants_drop(const std::string& name) { return std::string(kWantsDrop) + name + "'"; }
-
-Result<void> check_accepted(const std::vector<std::string>& notes, const std::vector<std::string>& accepted) {
-  std::vector<std::string> open;
-  for (const std::string& note : notes) {
-    const bool asks = note.ends_with('\'') && note.find(premises::kWantsAccept) != std::string::npos;
-    const auto answers = [&](const std::string& name) { return note.ends_with(premises::wants_accept(name)); };
-    const bool is_refusal = note.ends_with(premises::kRefusedEdit) || note.find(kWantsDrop) != std::string::npos;
-    if (is_refusal || (asks && std::ranges::none_of(accepted, answers))) open.push_back(note);
-  }
-  if (open.empty()) return {};
-  const auto reason = std::ranges::find_if(notes, [](const std::string& note) { return note.starts_with(backfill::kNoBackfill); });
-  if (reason != notes.end()) open.insert(open.begin(), *reason);
-  return Error{"the edited script changes the meaning of its state: " + joined(open, ". ")};
 }
 
 }  // namespace weir

@@ -1,5 +1,4 @@
-// An edited script may produce rows that neither the old nor the new script would. The notes of an upgrade or a restore report such edits,
-// based on the operators' state signatures: some edits need --accept, and others are refused.
+// Reads what a checkpoint says about the script that wrote it, and combines the comparison of two SQL plans with that of their state schemas.
 #pragma once
 
 #include <filesystem>
@@ -27,25 +26,18 @@ std::string stored_plan_record(const StorageLocation& directory);
 /// The same for the state that a job declares.
 std::string plan_record_of(const JobOutline& outline);
 
-/// Returns the quoted name of an operator or a state for a message. The stored names that SQL generates are reworded for reading, so
-/// a message that asks for --accept or --drop-state must give the stored name as the argument.
-std::string display_name(const std::string& stored);
+/// Returns the encoded script of the newest checkpoint, or an empty string if it has none. Throws Failure if it cannot be read.
+std::string stored_script(const StorageLocation& directory);
 
-/// Returns the notes that only scripts need: state that would receive retractions of rows that it never saw, and renamed state.
-std::vector<std::string> notes_on_edits(const JobOutline& before, const JobOutline& now);
+/// Adds the notes that only scripts need to those about state schemas: the effects of the plan comparison, state that would receive
+/// retractions of rows that it never saw, and renamed state.
+StateNotes with_script_effects(StateNotes notes, const JobOutline& before, const JobOutline& now);
 
 /// Returns a job's effects on the newest checkpoint of a state directory or savepoint. Throws Failure if that cannot be read.
-std::vector<std::string> notes_on_stored_state(const StorageLocation& directory, const JobOutline& now,
-                                               const std::vector<std::string>& drop_state);
+StateNotes notes_on_stored_state(const StorageLocation& directory, const JobOutline& now, const std::vector<std::string>& drop_state);
 
 /// In-flight rows are matched to an edge by column name, and a missing column would become NULL. This therefore returns an Error unless the
 /// in-flight rows of the newest checkpoint have exactly the columns of their edges. Throws Failure if it cannot be read.
 Result<void> check_rows_in_flight(const StorageLocation& directory, const Plan& plan);
-
-/// Returns the end of a note that refuses an upgrade until it drops this state.
-std::string wants_drop(const std::string& name);
-
-/// Returns an Error that lists the notes that are refusals, or that need an --accept which is not in `accepted`.
-Result<void> check_accepted(const std::vector<std::string>& notes, const std::vector<std::string>& accepted);
 
 }  // namespace weir

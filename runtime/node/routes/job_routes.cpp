@@ -13,7 +13,9 @@
 #include <weir/node/entry_store.hpp>
 #include <weir/node/job_access.hpp>
 #include <weir/node/job_links.hpp>
+#include <weir/node/job_owner.hpp>
 #include <weir/node/route_access.hpp>
+#include <weir/node/script_bundle.hpp>
 #include <weir/node/script_edits.hpp>
 #include <weir/state/savepoint_storage.hpp>
 #include <weir/wire/legacy_changes.hpp>
@@ -28,8 +30,8 @@ bool is_of_script(const BundleMark& mark) { return mark.version.empty(); }
 Result<void> check_saved_state(const api::SubmitRequest& request, const JobOutline& now) {
   const std::vector<std::string> none;
   try {
-    const std::vector<std::string> notes = notes_on_stored_state(*request.from_savepoint, now, request.drop_state.value_or(none));
-    return check_accepted(notes, request.accept.value_or(none));
+    const StateNotes notes = notes_on_stored_state(*request.from_savepoint, now, request.drop_state.value_or(none));
+    return check_consent(notes, request.accept.value_or(none));
   } catch (const Failure&) {
     return {};
   }
@@ -38,6 +40,14 @@ Result<void> check_saved_state(const api::SubmitRequest& request, const JobOutli
 std::set<std::string> saved_operators(const std::filesystem::path& savepoint) {
   try {
     return stored_operators(savepoint);
+  } catch (const Failure&) {
+    return {};
+  }
+}
+
+std::string saved_script(const std::filesystem::path& savepoint) {
+  try {
+    return stored_script(savepoint);
   } catch (const Failure&) {
     return {};
   }
@@ -98,7 +108,8 @@ api::StateEffects outlined_effects(const Result<JobOutline>& old_outline, const 
   if (old_outline && new_outline) return effects_of_upgrade(*old_outline, *new_outline, drop_state);
   api::StateEffects unknown = unknown_effects((old_outline ? new_outline : old_outline).error().message, drop_state);
   const auto has_signature = [](const auto& entry) { return entry.second.tables.contains(premises::kTable); };
-  if (new_outline && std::ranges::any_of(new_outline->operators, has_signature)) unknown.notes.back() += premises::wants_accept("unknown");
+  if (new_outline && std::ranges::any_of(new_outline->operators, has_signature))
+    return with_notes(unknown, {with_consent(unknown.details->front(), consent::kAccept)});
   return unknown;
 }
 
@@ -178,11 +189,23 @@ Result<api::SubmitRequest> JobRoutes::checked(api::SubmitRequest request) {
   if (request.from_savepoint && is_of_script(*mark) && options_.outline) {
     if (const auto joins = stored_joins_for({request, file}, saved_operators(*request.from_savepoint)))
       request.options[kStoredJoinsOption] = *joins;
-    const auto now = bundles_.outline(*file, request);
+    const auto now = outline_for_restore(request, *file);
     if (!now) return now.error();
     if (const auto fits = check_saved_state(request, *now); !fits) return fits.error();
+    if (const auto marks = now->effects ? incomplete_option(request, now->effects->incomplete) : std::nullopt)
+      request.options[backfill::kSinksOption] = *marks;
   }
   return request;
+}
+
+/// The process that plans the scripts may be confined, so the stored one reaches it as a bundle of the job's owner. No job uses that
+/// bundle, and the node therefore removes it after a while.
+Result<JobOutline> JobRoutes::outline_for_restore(const api::SubmitRequest& job, const std::filesystem::path& file) const {
+  const ScriptBundle saved{.job = "savepoint", .file = "", .time_zone = "UTC", .text = saved_script(*job.from_savepoint)};
+  if (saved.text.empty()) return bundles_.outline(file, job);
+  const auto id = options_.bundles->put(owned_bundle(to_bytes(saved), owner_of_bundle_file(file)).or_throw());
+  if (!id) return Error{id.error().message};
+  return bundles_.outline(file, job, BackfillRun{.bundle = bundles_.file(*id).or_throw().string(), .restores = true});
 }
 
 /// Validates new code, with the options that the job will have, before it forwards the change to the leader.
@@ -238,11 +261,12 @@ HttpAnswer JobRoutes::change(const HttpCall& call) {
     const auto old_mark = is_script ? bundles_.mark(*before.file) : mark;
     if (is_script && old_mark && is_of_script(*old_mark))
       filling->take_report(outline({before.job, before.file, filling->dry_run(before.job, now.job, *now.file)}), *request);
-    const api::StateEffects plain = outlined_effects(old, outline(now), filling->dropped_state(*request));
+    auto edited = outline(now);
+    if (edited) edited->effects = filling->report();
+    const api::StateEffects plain = outlined_effects(old, edited, filling->dropped_state(*request));
     filling->prefer_plain_upgrade(*request, plain);
     if (auto answered = change_with_backfill(call, *request, *filling)) return *answered;
-    if (request->drop_state) request->drop_state = filling->dropped_state(*request);
-    request->effects = filling->without_backfill(plain);
+    *request = filling->without_backfill(*request, old && edited ? with_removed_connectors(plain, *old, *edited) : plain, now.job);
   }
   return forward_change(call, *request);
 }

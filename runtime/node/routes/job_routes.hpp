@@ -38,6 +38,8 @@ class JobRoutes {
   /// Returns nothing if the upgrade has to do without a backfill. A dry run asks the leader whether it knows an obstacle.
   std::optional<HttpAnswer> change_with_backfill(const HttpCall& call, const api::ChangeRequest& plain, BackfillRequest& filling);
   Result<JobOutline> outline(const Version& version) const;
+  /// Returns the outline of a script, with its effects on the state in the job's savepoint.
+  Result<JobOutline> outline_for_restore(const api::SubmitRequest& job, const std::filesystem::path& file) const;
 
   const HttpRoutesOptions& options_;
   ClusterCalls& cluster_;

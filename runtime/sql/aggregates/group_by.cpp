@@ -7,6 +7,7 @@
 #include <weir/rows/newest_rows.hpp>
 #include <weir/rows/window_aggregate.hpp>
 #include <weir/sql/determinism.hpp>
+#include <weir/sql/fingerprint.hpp>
 #include <weir/sql/graph_builder.hpp>
 #include <weir/sql/partitions.hpp>
 
@@ -112,6 +113,25 @@ std::string GroupBy::identity() const {
     text += ";" + spec_.windowing->identity() + (spec_.newest_slice_first ? " backwards" : "") + firing_text(spec_.firing);
   if (spec_.time_to_live) text += ";for " + duration_text(spec_.time_to_live->count());
   return text + (spec_.has_row_for_no_rows ? ";always" : "") + (spec_.upserts ? ";upserts" : "") + (spec_.at_end ? ";at the end" : "");
+}
+
+RelationFingerprint GroupBy::fingerprint(const Fingerprinter& plan) const {
+  const RelationFingerprint& below = plan.of(input());
+  RelationFingerprint made{.columns = items_at(below.columns, spec_.keys)};
+  made.base = hash_join(below.rows(), plan.of_ttl(spec_.time_to_live));
+  made.base = combined_fingerprint(made.base, std::set(made.columns.begin(), made.columns.end()));
+  if (spec_.windowing) made.base = hash_join(made.base, spec_.windowing->fingerprint(below));
+  if (spec_.firing && plan.is_exact()) made.base = hash_join(made.base, plan.of_ttl(spec_.firing->allowed_lateness));
+  for (const BoundAggregate& call : spec_.calls) {
+    const Expressions without_indexes = mapped(call.inputs(), [](const Expression& value) { return Expression::column(0, value.type()); });
+    const std::string function = plan.is_exact() ? call.with_inputs(without_indexes).identity() : columns()[made.columns.size()].origin;
+    Fingerprint result = combined_fingerprint(plan.of_identity(function), plan.of(call.inputs(), below.columns));
+    // A key may be the same aggregate of an aggregation further down.
+    while (std::ranges::count(made.columns, result) > 0) result = hash_integer(result);
+    made.columns.push_back(result);
+  }
+  while (made.columns.size() < width()) made.columns.push_back(hash_join(made.base, width() - made.columns.size()));
+  return made;
 }
 
 ColumnList GroupBy::calls_in(const ColumnList& columns) const {

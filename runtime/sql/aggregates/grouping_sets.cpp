@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include <weir/rows/row_copies.hpp>
+#include <weir/sql/fingerprint.hpp>
 #include <weir/sql/graph_builder.hpp>
 
 namespace weir::sql {
@@ -57,6 +58,11 @@ class SetCopies final : public Relation {
     std::string text = "grouping sets of " + identity_of(spec_.keys);
     for (const ColumnList& set : spec_.sets) text += ";" + identity_of(set);
     return text;
+  }
+  RelationFingerprint fingerprint(const Fingerprinter& plan) const override {
+    Fingerprint rule = combined_fingerprint(hash_bytes("grouping sets"), items_at(plan.of(input()).columns, spec_.keys));
+    for (const ColumnList& set : spec_.sets) rule = hash_join(rule, hash_bytes(identity_of(set)));
+    return plan.per_row(*this, rule, first_columns(input().width()));
   }
 
   std::vector<ColumnList> needs(const ColumnList& wanted) const override { return {with_input_columns(spec_.keys, wanted)}; }

@@ -9,6 +9,7 @@
 #include <weir/sql/bound_aggregate.hpp>
 #include <weir/sql/calc.hpp>
 #include <weir/sql/clauses.hpp>
+#include <weir/sql/fingerprint.hpp>
 #include <weir/sql/graph_builder.hpp>
 
 namespace weir::sql {
@@ -38,6 +39,11 @@ WindowTable::WindowTable(const RelationPtr& input, Windowing windowing, ColumnLi
       partition_(std::move(partition)) {}
 
 std::string WindowTable::identity() const { return "windows " + windowing_.identity() + " by " + identity_of(partition_); }
+
+RelationFingerprint WindowTable::fingerprint(const Fingerprinter& plan) const {
+  if (has_sessions()) return plan.of_whole_rows(*this, identity());
+  return plan.per_row(*this, windowing_.fingerprint(plan.of(input())), first_columns(input().width()));
+}
 
 std::vector<ColumnList> WindowTable::needs(const ColumnList& wanted) const {
   ColumnList needed = with_input_columns(partition_, wanted);

@@ -16,6 +16,7 @@ class WindowTable final : public Relation {
   bool has_sessions() const { return windowing_.shape.kind == WindowShape::Kind::Session; }
 
   std::string identity() const override;
+  RelationFingerprint fingerprint(const Fingerprinter& plan) const override;
   std::vector<ColumnList> needs(const ColumnList& wanted) const override;
   Rebuilt rebuilt(const ColumnList& wanted, const std::vector<Rebuilt>& inputs) const override;
   std::vector<InputFilter> filters_below(const Expression& conjunct) const override;

@@ -5,6 +5,7 @@
 #include <weir/rows/calendar.hpp>
 #include <weir/rows/calls.hpp>
 #include <weir/sql/calc.hpp>
+#include <weir/sql/fingerprint.hpp>
 #include <weir/tables/table_options.hpp>
 
 namespace weir::sql {
@@ -90,6 +91,12 @@ void Windowing::describe_dependencies(const Relation& input, Description& descri
 std::string Windowing::identity() const {
   return shape_text(shape) + (given ? " given by " : " on ") + std::to_string(time_column) + (batch ? " at the end in " : " in ") +
          zone.name();
+}
+
+Fingerprint Windowing::fingerprint(const RelationFingerprint& input) const {
+  Windowing without_index = *this;
+  without_index.time_column = 0;
+  return hash_join(hash_bytes(without_index.identity()), time_column == kNoColumn ? 0 : input.columns[time_column]);
 }
 
 WindowShape bind_window_shape(std::string_view function, std::span<const syntax::Expr> intervals, const QueryBinder& binder) {

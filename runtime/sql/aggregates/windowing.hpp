@@ -30,6 +30,7 @@ struct Windowing {
   /// Returns a text such as "hop of 15 min every 5 min on sales.ts". It is part of state names, so its wording must not change.
   std::string text(const Relation& input) const;
   std::string identity() const;
+  std::uint64_t fingerprint(const RelationFingerprint& input) const;
   void describe_dependencies(const Relation& input, Description& description) const;
 };
 

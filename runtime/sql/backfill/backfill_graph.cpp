@@ -82,10 +82,10 @@ class HiddenGraph {
     add_relations(now_);
     add_relations(old_);
     for (const BackfillOutput& output : plan_.outputs) {
-      if (output.fate > BackfillOutput::Fate::View) add_collector(output);
+      if (output.action > BackfillOutput::Action::View) add_collector(output);
       if (output.old == nullptr || output.sink->table().writing.takes_any) continue;
-      if (output.fate == BackfillOutput::Fate::Continues) compare_watermarks(now_, *output.sink, *output.old);
-      if (output.fate == BackfillOutput::Fate::Difference) compare_watermarks(old_, *output.old, *output.old);
+      if (output.action == BackfillOutput::Action::Continues) compare_watermarks(now_, *output.sink, *output.old);
+      if (output.action == BackfillOutput::Action::Difference) compare_watermarks(old_, *output.old, *output.old);
     }
     for (const auto& [node, group] : probes_) {
       OperatorFactory& make = graph_.nodes[node].make;
@@ -175,7 +175,8 @@ class HiddenGraph {
     source.make = replays->second.replay(history.source, history.spec);
     source.name = temporary_name(side, side.version.name(original));
     // The job's own watermark continues after the switch, unless the edit changes it.
-    if (side.version.print(leaf).watermarks != old_.version.print(*old_leaf_of(leaf, side.version, old_.version)).watermarks) return;
+    if (side.version.fingerprint(leaf).watermarks != old_.version.fingerprint(*old_leaf_of(leaf, side.version, old_.version)).watermarks)
+      return;
     for (NodeId node = side.version.output(leaf); node != original; node = edge_into(side.version.graph(), node).from) {
       GraphNode& copied = graph_.nodes[side.copies.at(node)];
       if (copied.times == GraphNode::Times::Given) copied.name = temporary_name(side, side.version.name(node));
@@ -184,7 +185,7 @@ class HiddenGraph {
 
   void add_collector(const BackfillOutput& output) {
     const GraphEdge& written = edge_into(now_.version.graph(), now_.version.output(*output.sink));
-    const bool is_history = output.fate == BackfillOutput::Fate::History;
+    const bool is_history = output.action == BackfillOutput::Action::History;
     rows::DeliverySpec spec = is_history ? rows::DeliverySpec{row_type_of(written)} : difference_spec(*output.sink);
     spec.collects = true;
     const NodeId from = now_.copies.at(written.from);
@@ -201,16 +202,18 @@ class HiddenGraph {
 
   /// Converts the old rows to the new columns. Only their keys matter if the columns differ.
   NodeId add_old_rows(const BackfillOutput& output, const rows::DeliverySpec& spec) {
-    const GraphEdge& written = edge_into(old_.version.graph(), old_.version.output(*output.old));
-    const rows::Fields& before = output.old->table().fields;
+    const Side& side = output.lacks_old_rows ? now_ : old_;
+    const Sink& sink = output.lacks_old_rows ? *output.sink : *output.old;
+    const GraphEdge& written = edge_into(side.version.graph(), side.version.output(sink));
+    const rows::Fields& before = sink.table().fields;
     rows::CalcSpec calc{rows::boolean_of(true), rows::all_columns(spec.type->fields()), spec.type};
     for (Expression& result : output.rewrites ? std::span(calc.results) : std::span<Expression>()) {
       const auto same = std::ranges::find(before, result.name(), &rows::Field::name);
       const bool exists = same != before.end() && same->type.or_null() == result.type().or_null();
       result = exists ? Expression::column(static_cast<std::uint32_t>(same - before.begin()), same->type) : rows::null_of(result.type());
     }
-    const NodeId from = old_.copies.at(written.from);
-    const NodeId node = add_node_like(graph_, from, temporary_name(old_, old_.version.name(written.to)), rows::calc_operator(calc));
+    const NodeId from = side.copies.at(written.from);
+    const NodeId node = add_node_like(graph_, from, temporary_name(old_, side.version.name(written.to)), rows::calc_operator(calc));
     graph_.edges.push_back({.from = from, .to = node, .routing = forward_routing(), .type = written.type});
     return node;
   }
@@ -284,9 +287,9 @@ JobGraph graph_during_backfill(JobGraph running, const ScriptVersion& old, const
 }
 
 std::string delivery_item(const BackfillOutput& output, const ScriptVersion& now) {
-  const std::string_view kind = output.fate == BackfillOutput::Fate::History ? kHistoryItem
-                                : output.rewrites                            ? kRewriteItem
-                                                                             : kDifferenceItem;
+  const std::string_view kind = output.action == BackfillOutput::Action::History ? kHistoryItem
+                                : output.rewrites                                ? kRewriteItem
+                                                                                 : kDifferenceItem;
   return std::string(kind) + now.name(now.output(*output.sink));
 }
 

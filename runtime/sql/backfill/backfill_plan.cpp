@@ -3,123 +3,83 @@
 #include <algorithm>
 
 #include <weir/base/hash.hpp>
-#include <weir/dataflow/plan_record.hpp>
-#include <weir/dataflow/premises.hpp>
 #include <weir/sql/repeatability.hpp>
 #include <weir/sql/union_all.hpp>
 
 namespace weir::sql {
 namespace {
 
-using Fate = BackfillOutput::Fate;
-using RelationSet = std::set<const Relation*>;
-
-template <class Test>
-bool any_upstream(const Relation& relation, const Test& test) {
-  return std::ranges::any_of(upstream_of(relation), [&](const RelationPtr& below) { return test(*below); });
-}
-
-bool reads_any_of(const Relation& relation, const RelationSet& set) {
-  return any_upstream(relation, [&](const Relation& below) { return set.contains(&below); });
-}
-
-bool restores_unchanged(const StateOutline& before, const StateOutline& now) {
-  return before.tables == now.tables && before.labels == now.labels && std::ranges::all_of(now.settings, [&](const auto& setting) {
-           const auto& [name, value] = setting;
-           const bool is_compared = name != premises::kAggregates && name != premises::kTakenBackBy && name != plan_record::kSetting;
-           return !is_compared || !before.settings.contains(name) || before.settings.at(name).value == value.value;
-         });
-}
-
 std::vector<std::string> column_layout(const Sink& sink, const ColumnList& columns) {
   return mapped(items_at(sink.table().fields, columns),
                 [](const rows::Field& field) { return field.name + rows::to_text(field.type.or_null()); });
 }
 
-bool has_same_options(const Sink& a, const Sink& b) {
-  return a.table().table.connected.spec().options.all() == b.table().table.connected.spec().options.all();
-}
-
-bool writes_same_table(const Sink& a, const Sink& b) {
-  if (a.table().is_view || b.table().is_view) return a.table().is_view == b.table().is_view && a.name() == b.name();
-  return a.name() == b.name() || (a.table().table.connected.connector() != "print" && has_same_options(a, b));
+/// Returns the views and sinks that a rebuild names and the relations that hold their state. Throws BackfillObstacle.
+RelationSet relations_to_rebuild(const PlanDifference& plans, const std::vector<std::string>& names) {
+  RelationSet found;
+  for (const std::string& name : names) {
+    std::vector<const Sink*> sinks = plans.now().sinks();
+    std::erase_if(sinks, [&](const Sink* sink) { return sink->name() != name && plans.now().name(*sink) != name; });
+    if (sinks.empty())
+      throw BackfillObstacle("the job has no view or sink '" + name + "'" + did_you_mean(name, mapped(plans.now().sinks(), &Sink::name)));
+    for (const Sink* sink : sinks) {
+      bool has_state = false;
+      for (const RelationPtr& below : upstream_of(*sink)) {
+        if (below->inputs().empty() || plans.now().states(*below).empty()) continue;
+        found.insert(below.get());
+        has_state = true;
+      }
+      if (is_keyed_sink(*sink)) found.insert(sink);
+      else if (!has_state) throw BackfillObstacle(title_of(*sink) + " is not written by key, and its query has no state");
+    }
+  }
+  return found;
 }
 
 class BackfillPlanner {
  public:
-  BackfillPlanner(const ScriptVersion& old, const ScriptVersion& now, const BackfillOptions& options)
-      : old_(old), now_(now), options_(options), held_(held_rows_of(old, options.backend)) {}
+  /// The relations in `distrusted` are rebuilt although they have not changed, and their state is no input of the new script.
+  BackfillPlanner(const PlanDifference& plans, const BackfillOptions& options, RelationSet distrusted)
+      : plans_(plans),
+        old_(plans.old()),
+        now_(plans.now()),
+        options_(options),
+        held_(held_rows_of(old_, options.backend)),
+        distrusted_(std::move(distrusted)) {
+    std::ranges::copy_if(held_, std::back_inserter(trusted_), [&](const HeldRows& held) {
+      return options.rebuild.empty() && !distrusted_.contains(old_.owner_of(old_.name(held.node)));
+    });
+  }
 
   BackfillPlan run() && {
-    for (const RelationPtr& relation : now_.all()) {
-      if (!keeps_state(*relation)) plan_.rebuilt.insert(relation.get());
-    }
-    const std::vector<BackfillOutput> edited = outputs();
     try {
+      distrusted_.merge(relations_to_rebuild(plans_, options_.rebuild));
+      for (const RelationPtr& relation : now_.all()) {
+        if (plans_.changed().contains(relation.get()) || distrusted_.contains(relation.get())) plan_.rebuilt.insert(relation.get());
+      }
       for (std::size_t before = SIZE_MAX; std::exchange(before, plan_size()) != plan_size();) extend();
       plan_sinks();
     } catch (const BackfillObstacle& obstacle) {
       plan_.obstacle = obstacle.what();
-      plan_.outputs = edited;
     }
     return std::move(plan_);
   }
 
  private:
+  using Action = BackfillOutput::Action;
+
   std::size_t plan_size() const { return plan_.rebuilt.size() + plan_.of_new.computed.size(); }
-  bool is_new_table(const Relation& relation) const { return relation.inputs().empty() && old_leaf_of(relation, now_, old_) == nullptr; }
-  bool reads_only_new_tables(const Sink& sink) const {
-    return !any_upstream(sink, [&](const Relation& below) { return below.inputs().empty() && !is_new_table(below); });
-  }
-
-  bool keeps_state(const Relation& relation) const {
-    const RelationPrint& print = now_.print(relation);
-    return std::ranges::all_of(now_.states(relation), [&](NodeId node) {
-      const Relation* stored = old_.owner_of(now_.name(node));
-      if (stored == nullptr) return false;
-      if (dynamic_cast<const Scan*>(&relation) != nullptr && node == now_.states(relation).front()) return true;
-      const RelationPrint& before = old_.print(*stored);
-      const auto is_stored = [&](Fingerprint column) { return std::ranges::count(before.columns, column) > 0; };
-      const bool has_columns = relation.inputs().empty() || std::ranges::all_of(print.columns, is_stored);
-      return before.rows() == print.rows() && has_columns &&
-             restores_unchanged(old_.outline(*old_.node_named(now_.name(node))), now_.outline(node));
-    });
-  }
-
-  /// Of several statements that write the table, one with the same query is preferred.
-  const Sink* old_sink_of(const Sink& sink) const {
-    const Sink* found = nullptr;
-    for (const Sink* other : old_.sinks()) {
-      if (writes_same_table(sink, *other) && (found == nullptr || old_.print(*other).base == now_.print(sink).base)) found = other;
-    }
-    return found;
-  }
-
-  Fate fate_of(const Sink& sink, const Sink* old) const {
-    if (old != nullptr && old_.print(*old).base == now_.print(sink).base && !reads_any_of(sink, plan_.rebuilt)) return Fate::Kept;
-    const bool appends = sink.input().properties().append_only() && (old == nullptr || old->input().properties().append_only());
-    const bool is_log = !sink.table().is_view && ((appends && !is_keyed_sink(sink)) || sink.table().writing.takes_any);
-    if ((old == nullptr || is_log) && reads_only_new_tables(sink) && !reads_any_of(sink, plan_.of_new.computed)) return Fate::Starts;
-    if (sink.table().is_view) return Fate::View;
-    if (!is_log) return Fate::Difference;
-    return old == nullptr && !sink.table().writing.takes_any ? Fate::History : Fate::Continues;
-  }
-
-  std::vector<BackfillOutput> outputs() const {
-    return mapped(now_.sinks(),
-                  [&](const Sink* sink) { return BackfillOutput{sink, old_sink_of(*sink), fate_of(*sink, old_sink_of(*sink))}; });
-  }
 
   /// State above rebuilt state is rebuilt. So is state that has to be computed again, because its copy may differ, as in a ranking's ties.
   void extend() {
     for (const RelationPtr& relation : now_.all()) {
       if (!now_.states(*relation).empty() && reads_any_of(*relation, plan_.rebuilt)) plan_.rebuilt.insert(relation.get());
     }
-    plan_.outputs = outputs();
+    plan_.outputs = mapped(plans_.outputs(plan_.rebuilt, plan_.of_new.computed), [](const PlanOutput& one) { return BackfillOutput{one}; });
     RelationSet roots;
     for (const BackfillOutput& output : plan_.outputs) {
-      if (output.fate >= Fate::View) roots.insert(output.sink);
-      for (const RelationPtr& below : output.fate == Fate::Continues ? upstream_of(*output.sink) : Relations()) {
+      if (output.action >= Action::View) roots.insert(output.sink);
+      for (const RelationPtr& below : output.action == Action::Continues ? upstream_of(*output.sink) : Relations()) {
         if (plan_.rebuilt.contains(below.get())) roots.insert(below.get());
       }
     }
@@ -130,7 +90,8 @@ class BackfillPlanner {
     }
     for (const auto& [table, history] : plan_.of_new.tables) {
       for (const RelationPtr& other : history.kind == TableHistory::Kind::Replay ? Relations() : now_.all()) {
-        if (other->inputs().empty() && now_.source(*other) == now_.source(*table)) new_readers_.insert(other.get());
+        if (other->inputs().empty() && !now_.states(*other).empty() && now_.source(*other) == now_.source(*table))
+          new_readers_.insert(other.get());
       }
     }
     plan_.rebuilt.insert(new_readers_.begin(), new_readers_.end());
@@ -144,7 +105,7 @@ class BackfillPlanner {
       if (!roots.contains(&relation) && !demands.contains(&relation)) continue;
       const RowDemand& demand = demands[&relation];
       const bool is_kept = !roots.contains(&relation) && !reads_any_of(relation, plan_.rebuilt);
-      if (auto derived = is_kept ? derive_rows(version, relation, demand, held_) : std::nullopt) {
+      if (auto derived = is_kept ? derive_rows(version, relation, demand, &version == &old_ ? held_ : trusted_) : std::nullopt) {
         made.derived.emplace(&relation, *std::move(derived));
         continue;
       }
@@ -164,7 +125,8 @@ class BackfillPlanner {
 
   TableHistory history_for(const Relation& leaf, const ScriptVersion& version, const RowDemand& demand) const {
     TableHistory history = history_of(leaf, version, old_, options_);
-    if (history.kind == TableHistory::Kind::Snapshot && demand.history && !version.print(leaf).watermarks.empty())
+    if (history.kind == TableHistory::Kind::Snapshot && history.spec.is_snapshot && demand.history &&
+        !version.fingerprint(leaf).watermarks.empty())
       require_request("a new snapshot of " + title_of(leaf) + " lacks the earlier versions of its rows, and is not ordered by event time");
     return history;
   }
@@ -175,16 +137,28 @@ class BackfillPlanner {
 
   void plan_sinks() {
     RelationSet old_sinks;
-    for (const BackfillOutput& output : plan_.outputs) {
-      if (output.fate == Fate::Continues && !output.sink->table().writing.takes_any) check_continuation(output);
-      if (output.fate != Fate::Difference) continue;
+    for (BackfillOutput& output : plan_.outputs) {
+      if (output.action == Action::Continues && !output.sink->table().writing.takes_any) check_continuation(output);
+      if (output.action != Action::Difference) continue;
       if (output.sink->table().writing.only_final || (output.sink->table().writing.takes == rows::RowChanges::Appends))
         throw BackfillObstacle(title_of(*output.sink) + " accepts no corrections");
-      if (output.old != nullptr) old_sinks.insert(output.old);
+      if (output.old == nullptr) continue;
+      output.lacks_old_rows = distrusted_.contains(output.sink) &&
+                              old_.fingerprint(*output.old).base == now_.fingerprint(*output.sink).base && !can_reproduce(*output.old);
+      if (!output.lacks_old_rows) old_sinks.insert(output.old);
     }
     plan_.of_old = recompute(old_, old_sinks);
     for (BackfillOutput& output : plan_.outputs) {
-      if (output.fate == Fate::Difference && output.old != nullptr) output.rewrites = !knows_old_rows(*output.sink, *output.old);
+      if (output.action == Action::Difference && output.old != nullptr) output.rewrites = !knows_old_rows(*output.sink, *output.old);
+    }
+  }
+
+  bool can_reproduce(const Sink& old) const {
+    try {
+      recompute(old_, {&old});
+      return true;
+    } catch (const BackfillObstacle&) {
+      return false;
     }
   }
 
@@ -195,9 +169,11 @@ class BackfillPlanner {
       throw BackfillObstacle("several statements write " + title_of(sink));
     if (!has_same_options(sink, old) || column_layout(sink, sink.table().key) != column_layout(old, old.table().key))
       throw BackfillObstacle("the options or the primary key of " + title_of(sink) + " change too; write to a new table instead");
-    const bool is_inexact = std::ranges::any_of(plan_.of_old.below(old), [&](const Relation* below) {
-      return plan_.of_old.computed.contains(below) && ((options_.retained && below->inputs().empty()) || !deviation_of(*below).empty());
-    });
+    const bool is_unknown = distrusted_.contains(&sink) || (!options_.rebuild.empty() && plans_.incomplete().contains(&sink));
+    const bool is_inexact =
+        is_unknown || std::ranges::any_of(plan_.of_old.below(old), [&](const Relation* below) {
+          return plan_.of_old.computed.contains(below) && ((options_.retained && below->inputs().empty()) || !deviation_of(*below).empty());
+        });
     if (!is_inexact && column_layout(sink, first_columns(sink.input().width())) == column_layout(old, first_columns(old.input().width())))
       return true;
     if (is_keyed_sink(sink)) return false;
@@ -209,17 +185,17 @@ class BackfillPlanner {
   /// An append-only sink receives each row once only if both queries are at the same point of the same input at the switch.
   void check_continuation(const BackfillOutput& output) const {
     const Sink& sink = *output.sink;
-    const bool adds_rows = reads_only_new_tables(sink) || any_upstream(sink, is_union_all);
+    const bool adds_rows = plans_.reads_only_new_tables(sink) || any_upstream(sink, is_union_all);
     for (const RelationPtr& below : upstream_of(sink)) {
       const auto table = plan_.of_new.tables.find(below.get());
       if (table == plan_.of_new.tables.end()) continue;
-      if (table->second.kind == TableHistory::Kind::Snapshot || (adds_rows && is_new_table(*below)))
+      if (table->second.kind == TableHistory::Kind::Snapshot || (adds_rows && plans_.is_new_table(*below)))
         throw BackfillObstacle("the append-only " + title_of(sink) + " would miss or repeat rows of " + title_of(*below));
     }
     const auto watermarks_of = [](const ScriptVersion& version, const Sink& root) {
       std::set<std::set<Fingerprint>> found;
       for (const RelationPtr& below : upstream_of(root)) {
-        if (version.uses_watermark(*below)) found.insert(version.print(*below).watermarks);
+        if (version.uses_watermark(*below)) found.insert(version.fingerprint(*below).watermarks);
       }
       return found;
     };
@@ -230,10 +206,13 @@ class BackfillPlanner {
                              " would miss or repeat rows, because the edit changes the watermark that they wait for");
   }
 
+  const PlanDifference& plans_;
   const ScriptVersion& old_;
   const ScriptVersion& now_;
   const BackfillOptions& options_;
   const std::vector<HeldRows> held_;
+  std::vector<HeldRows> trusted_;
+  RelationSet distrusted_;
   RelationSet new_readers_;  // the tables of the sources that continue after the switch
   BackfillPlan plan_;
 };
@@ -252,15 +231,20 @@ std::vector<const Relation*> Recomputation::below(const Relation& relation) cons
   return found;
 }
 
-BackfillPlan plan_backfill(const ScriptVersion& old, const ScriptVersion& now, const BackfillOptions& options) {
-  return BackfillPlanner(old, now, options).run();
+/// A requested backfill also repairs incomplete results, unless that would prevent the backfill of the edit itself.
+BackfillPlan plan_backfill(const PlanDifference& difference, const BackfillOptions& options) {
+  BackfillPlan of_edit = BackfillPlanner(difference, options, {}).run();
+  if (!options.requested || !options.rebuild.empty() || difference.incomplete().empty()) return of_edit;
+  BackfillPlan with_repairs = BackfillPlanner(difference, options, difference.incomplete()).run();
+  if (of_edit.runs() && !with_repairs.runs()) return of_edit;
+  return with_repairs;
 }
 
 Fingerprint watermark_group(const ScriptVersion& version, const Relation& relation) {
   Fingerprint group = 0;
-  for (const Fingerprint watermark : version.print(relation).watermarks) group = hash_join(group, watermark);
+  for (const Fingerprint watermark : version.fingerprint(relation).watermarks) group = hash_join(group, watermark);
   for (const RelationPtr& below : upstream_of(relation)) {  // these may delay the watermark
-    if (below.get() != &relation && version.uses_watermark(*below)) group = hash_join(group, version.print(*below).base);
+    if (below.get() != &relation && version.uses_watermark(*below)) group = hash_join(group, version.fingerprint(*below).base);
   }
   return group;
 }

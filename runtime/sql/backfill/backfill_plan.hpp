@@ -16,20 +16,9 @@ struct Recomputation {
   std::vector<const Relation*> below(const Relation& relation) const;
 };
 
-/// A view or a sink of the new script.
-struct BackfillOutput {
-  enum class Fate : std::uint8_t {
-    Kept,
-    Starts,      // it reads only new tables, and needs no backfill
-    Continues,   // an append-only sink receives the new query's rows from the switch on
-    View,        // its rows are replaced
-    Difference,  // the sink receives the changes from the old result to the new one
-    History,     // a new append-only sink receives all rows
-  };
-  const Sink* sink = nullptr;
-  const Sink* old = nullptr;
-  Fate fate = Fate::Kept;
-  bool rewrites = false;  // see DeliverySpec
+struct BackfillOutput : PlanOutput {
+  bool rewrites = false;        // see DeliverySpec
+  bool lacks_old_rows = false;  // an unchanged query is rebuilt, and its new rows stand for the old ones, which cannot be reproduced
 };
 
 struct BackfillPlan {
@@ -38,12 +27,12 @@ struct BackfillPlan {
   Recomputation of_new;
   Recomputation of_old;                 // the old results of the sinks that receive a difference
   std::string obstacle;                 // why there can be no backfill, if so
-  std::vector<std::string> code_notes;  // about edited code
 
   bool is_needed() const { return !of_new.computed.empty(); }
+  bool runs() const { return is_needed() && obstacle.empty(); }
 };
 
-BackfillPlan plan_backfill(const ScriptVersion& old, const ScriptVersion& now, const BackfillOptions& options);
+BackfillPlan plan_backfill(const PlanDifference& difference, const BackfillOptions& options);
 
 /// Returns a value that is equal for operators whose watermarks are equal after equal input.
 Fingerprint watermark_group(const ScriptVersion& version, const Relation& relation);

@@ -15,12 +15,12 @@ HeldRows rows_of_view(const ScriptVersion& old, const Sink& view) {
   const Properties& known = view.input().properties();
   return {.node = edge.to,
           .feed = {.type = row_type_of(edge), .input = 0, .title = "the rows of " + title_of(view)},
-          .print = old.print(view.input()),
+          .print = old.fingerprint(view.input()),
           .keeps_key_order = edge.routing.kind == Routing::Kind::Forward || known.append_only() || known.unique_keys.empty()};
 }
 
 HeldRows rows_of_groups(const ScriptVersion& old, const GroupBy& groups) {
-  HeldRows held{old.output(groups), {.type = groups.row_type()}, old.print(groups)};
+  HeldRows held{old.output(groups), {.type = groups.row_type()}, old.fingerprint(groups)};
   const std::string keys = groups.input().text_of(groups.spec().keys);
   held.feed.title = keys.empty() ? "the stored global aggregate" : "the stored groups of GROUP BY " + keys;
   if (groups.spec().upserts) held.feed.upsert_columns = groups.spec().keys.size();
@@ -30,10 +30,10 @@ HeldRows rows_of_groups(const ScriptVersion& old, const GroupBy& groups) {
 HeldRows rows_of_upsert_table(const ScriptVersion& old, const Scan& scan) {
   const NodeId node = old.states(scan).back();
   HeldRows held{
-      node, {.type = row_type_of(edge_into(old.graph(), node)), .title = "the stored rows of " + title_of(scan)}, old.print(scan)};
+      node, {.type = row_type_of(edge_into(old.graph(), node)), .title = "the stored rows of " + title_of(scan)}, old.fingerprint(scan)};
   held.print.columns = mapped(held.feed.type->fields(), [&](const rows::Field& field) {
     const auto column = static_cast<std::size_t>(std::ranges::find(scan.columns(), field.name, &Attribute::name) - scan.columns().begin());
-    return column < scan.width() ? old.print(scan).columns[column] : 0;
+    return column < scan.width() ? old.fingerprint(scan).columns[column] : 0;
   });
   return held;
 }
@@ -44,7 +44,7 @@ std::optional<std::set<Fingerprint>> plain_join_keys(const ScriptVersion& versio
   const ColumnList columns = plan.key_columns(side);
   const bool is_plain = columns.size() == plan.keys.size() && std::ranges::none_of(plan.keys, &JoinKey::null_matches);
   if (plan.strategy != JoinPlan::Strategy::Regular || !is_plain) return std::nullopt;
-  const std::vector<Fingerprint> keys = items_at(version.print(join.input(side)).columns, columns);
+  const std::vector<Fingerprint> keys = items_at(version.fingerprint(join.input(side)).columns, columns);
   return std::set(keys.begin(), keys.end());
 }
 
@@ -57,7 +57,7 @@ void add_join_sides(const ScriptVersion& old, const Join& join, std::vector<Held
     const GraphEdge& edge = edge_into(old.graph(), old.output(join), side);
     if (edge.from != old.output(join.input(side))) continue;
     const std::string title = "the stored join input (" + join.input(side).text_of(first_columns(join.input(side).width())) + ")";
-    found.push_back({edge.to, {.type = row_type_of(edge), .input = side, .title = title}, old.print(join.input(side)), true, keys});
+    found.push_back({edge.to, {.type = row_type_of(edge), .input = side, .title = title}, old.fingerprint(join.input(side)), true, keys});
   }
 }
 
@@ -76,7 +76,7 @@ bool joins_on(const ScriptVersion& version, const Relation* reader, const Relati
 /// Rewrites an expression over a relation's columns into one over the held columns.
 std::optional<Expression> over_held_rows(const ScriptVersion& version, const Relation& relation, const Expression& value,
                                          const HeldRows& held) {
-  const auto found = std::ranges::find(held.print.columns, version.fingerprint_of(value, version.print(relation).columns));
+  const auto found = std::ranges::find(held.print.columns, version.fingerprint_of(value, version.fingerprint(relation).columns));
   if (found != held.print.columns.end() && !value.is_constant())
     return Expression::column(static_cast<std::uint32_t>(found - held.print.columns.begin()), value.type());
   if (value.is_column()) {
@@ -104,7 +104,8 @@ std::optional<rows::CalcSpec> calc_over_held_rows(const ScriptVersion& version, 
   for (const auto* calc = dynamic_cast<const Calc*>(&relation); calc != nullptr; calc = dynamic_cast<const Calc*>(&calc->input())) {
     auto next = filters.begin();
     for (const Expression& conjunct : rows::conjuncts_of(calc->condition())) {
-      if (held.print.filters.contains(version.fingerprint_of(conjunct, version.print(calc->input()).columns))) continue;
+      if (conjunct.is_true() || held.print.filters.contains(version.fingerprint_of(conjunct, version.fingerprint(calc->input()).columns)))
+        continue;
       const std::optional<Expression> moved = over_held_rows(version, calc->input(), conjunct, held);
       if (!moved) return std::nullopt;
       next = filters.insert(next, *moved) + 1;
@@ -139,7 +140,7 @@ std::vector<HeldRows> held_rows_of(const ScriptVersion& old, const StateBackend&
 std::optional<DerivedRows> derive_rows(const ScriptVersion& version, const Relation& relation, const RowDemand& demand,
                                        const std::vector<HeldRows>& candidates) {
   if (demand.history) return std::nullopt;
-  const RelationPrint& wanted = version.print(relation);
+  const RelationFingerprint& wanted = version.fingerprint(relation);
   for (const HeldRows& held : candidates) {
     if (held.print.base != wanted.base || !std::ranges::includes(wanted.filters, held.print.filters)) continue;
     if ((demand.key_order && !held.keeps_key_order) || (held.feed.type->has_signs() && relation.properties().append_only())) continue;

@@ -13,7 +13,7 @@ namespace weir::sql {
 struct HeldRows {
   NodeId node = 0;  // in the old graph
   rows::StateFeedSpec feed;
-  RelationPrint print;
+  RelationFingerprint print;
   bool keeps_key_order = true;  // the changes of a unique key are all in one task
   /// For a side of a join, which lacks the rows with a NULL in these columns.
   std::optional<std::set<Fingerprint>> join_keys = {};

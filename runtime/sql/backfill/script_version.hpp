@@ -1,8 +1,7 @@
-// The old or the new script of an upgrade, with fingerprints by which the relations of the two are compared. Equal fingerprints mean equal
-// results over the same tables, whatever the aliases and the unused columns. Equal results may have different fingerprints, which costs
-// only an unnecessary backfill. Fingerprints are not stored.
+// The old or the new plan of an upgrade or a restore, with the fingerprints and the state of its relations.
 #pragma once
 
+#include <weir/sql/fingerprint.hpp>
 #include <weir/sql/job_planner.hpp>
 #include <weir/sql/job_relations.hpp>
 #include <weir/sql/sink.hpp>
@@ -11,17 +10,6 @@
 namespace weir::sql {
 
 class GroupBy;
-class Join;
-using Fingerprint = std::uint64_t;
-
-struct RelationPrint {
-  Fingerprint base = 0;                   // the rows before the filters
-  std::set<Fingerprint> filters = {};     // conjuncts
-  std::vector<Fingerprint> columns = {};  // meaningful only for equal bases
-  std::set<Fingerprint> watermarks = {};  // of the tables that it reads
-
-  Fingerprint rows() const;
-};
 
 using StateOutlines = std::map<std::string, StateOutline>;
 
@@ -31,8 +19,7 @@ class ScriptVersion;
 struct ScriptComparison {
   const ScriptVersion* old = nullptr;
   std::set<std::string> accepted = {};  // aggregations that count as unchanged if only arguments of their aggregates were edited
-  bool changes_python = false;          // all Python steps count as changed; otherwise they are compared by name
-  bool changes_functions = false;       // the same for all Java and Python functions
+  Fingerprinter::Options fingerprints = {};
 };
 
 class ScriptVersion {
@@ -46,15 +33,19 @@ class ScriptVersion {
   /// Inputs come first.
   const Relations& all() const { return all_; }
   std::vector<const Sink*> sinks() const;
-  const RelationPrint& print(const Relation& relation) const { return prints_.at(&relation); }
-  Fingerprint fingerprint_of(const Expression& expression, const std::vector<Fingerprint>& columns) const;
+  const RelationFingerprint& fingerprint(const Relation& relation) const { return exact_.of(relation); }
+  const RelationFingerprint& logical_fingerprint(const Relation& relation) const { return logical_.of(relation); }
+  Fingerprint fingerprint_of(const Expression& expression, const Fingerprints& columns) const { return exact_.of(expression, columns); }
   const StateOutline& outline(NodeId node) const { return outlines_.at(name(node)); }
   /// True if the script may call a Java or Python function.
   bool has_user_functions() const;
+  /// True for an aggregation whose edit counts as none.
+  bool is_accepted(const Relation& relation) const { return accepted_.contains(&relation); }
   /// The accepted names that the constructor could not apply.
   const std::set<std::string>& other_accepted() const { return comparison_.accepted; }
 
   const std::string& name(NodeId node) const { return graph().nodes[node].name; }
+  const std::string& name(const Sink& sink) const { return name(output(sink)); }
   std::optional<NodeId> node_named(const std::string& name) const;
   NodeId output(const Relation& relation) const { return relations().streams.at(&relation).node; }
   /// The relation's stateful operators. For a relation without inputs, the first one reads its table.
@@ -67,21 +58,15 @@ class ScriptVersion {
   bool uses_watermark(const Relation& relation) const;
 
  private:
-  const RelationPrint& add(const Relation& relation);
-  std::vector<Fingerprint> fingerprints_of(const Expressions& values, const std::vector<Fingerprint>& columns) const;
-  Fingerprint print_of_identity(const std::string& identity) const;
-  Fingerprint print_of_watermark(const ScannedTable& table) const;
-  RelationPrint print_of_scan(const Scan& scan) const;
-  RelationPrint print_of_groups(const GroupBy& groups);
-  RelationPrint print_of_join(const Join& join);
-  RelationPrint print_of_other(const Relation& relation);
-  void accept_edits(const GroupBy& groups, RelationPrint& made);
+  void accept_edits(const GroupBy& groups, RelationFingerprint& made);
 
   const PlannedJob& job_;
   StateOutlines outlines_;
   ScriptComparison comparison_;
   Relations all_;
-  std::map<const Relation*, RelationPrint> prints_;
+  Fingerprinter exact_;
+  Fingerprinter logical_;
+  std::set<const Relation*> accepted_;
 };
 
 /// Returns the relation and all relations below it, inputs first.

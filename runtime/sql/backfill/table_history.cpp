@@ -5,6 +5,7 @@
 #include <weir/dataflow/backfill_names.hpp>
 #include <weir/sql/hash_join_links.hpp>
 #include <weir/sql/limit_links.hpp>
+#include <weir/sql/option_fingerprints.hpp>
 #include <weir/sql/shared_sources.hpp>
 
 namespace weir::sql {
@@ -69,11 +70,6 @@ void plan_topic_start(const Scan& scan, TableHistory& history) {
 
 }  // namespace
 
-const Relation* old_leaf_of(const Relation& leaf, const ScriptVersion& version, const ScriptVersion& old) {
-  const Relation* found = old.owner_of(version.name(version.states(leaf).front()));
-  return found != nullptr && found->inputs().empty() ? found : nullptr;
-}
-
 std::string slot_of(const Relation& relation) {
   const auto* scan = dynamic_cast<const Scan*>(&relation);
   return scan != nullptr && scan->table().reading.transactional ? scan->table().reading.consumes : "";
@@ -93,6 +89,10 @@ TableHistory history_of(const Relation& leaf, const ScriptVersion& version, cons
   if (scan == nullptr) return history;
   const auto* live = dynamic_cast<const Scan*>(old_leaf_of(leaf, version, old));
   const std::string& connector = scan->table().table.connected.connector();
+  const OptionFingerprints wanted = option_fingerprints(scan->table().table.connected.spec());
+  const OptionFingerprints read = live != nullptr ? option_fingerprints(live->table().table.connected.spec()) : wanted;
+  if (read.data != wanted.data && !options.requested)
+    throw BackfillObstacle(title + " reads other data now; to replace the results of its earlier rows, pass --backfill on");
   if (connector.ends_with("-cdc") || connector == "view") {
     if (&version == &old)
       throw BackfillObstacle("the rows that the old query has written are in no state, and " + title +
@@ -109,17 +109,20 @@ TableHistory history_of(const Relation& leaf, const ScriptVersion& version, cons
   if (live == nullptr && (keeps_history || connector == "jdbc")) return history;
   if (!keeps_history)
     throw BackfillObstacle("no state holds the rows that it needs, and " + title + " (" + connector + ") cannot be read again");
-  check_same_splits(*scan, *live);
+  if (read == wanted) check_same_splits(*scan, *live);
   const auto tasks_of = [&](const ScriptVersion& one, const Scan& read) {
     return one.graph().nodes[one.source(read)].parallelism.value_or(options.parallelism);
   };
-  if (tasks_of(version, *scan) != tasks_of(old, *live) || scan->spec().in_order != live->spec().in_order)
+  if (read == wanted && (tasks_of(version, *scan) != tasks_of(old, *live) || scan->spec().in_order != live->spec().in_order))
     throw BackfillObstacle("the edit changes how many tasks read " + title + "; rescale the job to 1 for this upgrade");
   if (is_topic) plan_topic_start(*scan, history);
-  history.kind = TableHistory::Kind::Replay;
+  if (read != wanted && history.spec.ignores_start_option)
+    throw BackfillObstacle("the options of " + title + " change, and it does not start at 'earliest-offset'");
+  // With other options, the positions of the job's source mean nothing to a second reader.
+  history.kind = read == wanted ? TableHistory::Kind::Replay : TableHistory::Kind::Snapshot;
   history.text = std::string(options.retained ? "the remaining " : "the ") + (is_topic ? "Kafka messages of " : "files of ") + title;
   if (connector == "kafka") history.text += " (except any that log compaction has removed)";
-  history.source = replay_source_of(*scan);
+  if (read.data == wanted.data) history.source = replay_source_of(*scan);
   history.live = old.source(*live);
   return history;
 }

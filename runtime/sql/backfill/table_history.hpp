@@ -2,7 +2,7 @@
 #pragma once
 
 #include <weir/rows/source_replay.hpp>
-#include <weir/sql/script_version.hpp>
+#include <weir/sql/plan_difference.hpp>
 #include <weir/state/state_backend.hpp>
 
 namespace weir::sql {
@@ -20,24 +20,22 @@ struct BackfillOptions {
   bool requested = false;      // the user has asked for the backfill, and so accepts results that cannot be repeated exactly
   bool retained = false;       // the part of a table's history that is left suffices
   StateBackend backend = {};
+  std::vector<std::string> rebuild = {};  // the views and sinks that are computed again from their tables, edited or not
 };
 
 struct TableHistory {
   enum class Kind : std::uint8_t {
     Replay,    // a second reader follows the job's source, which continues after the switch
-    Snapshot,  // a new reader begins with the current rows, and replaces the job's source
+    Snapshot,  // a new reader reads all that the table has now, and replaces the job's source
     New,       // the job does not read the table yet
   };
   Kind kind = Kind::New;
   rows::ReplaySpec spec;
   std::string text;                       // for the user: "the files of table 'sales'"
-  OperatorFactory source = {};            // for a replay
-  NodeId live = 0;                        // for a replay: the source in the old graph
+  OperatorFactory source = {};            // set if the rows that the job has read must still exist
+  NodeId live = 0;                        // in that case, the source in the old graph
   std::optional<NodeId> slot_owner = {};  // for a snapshot: the source in the old graph whose replication slot it borrows
 };
-
-/// Returns the old script's counterpart of a relation without inputs, or null.
-const Relation* old_leaf_of(const Relation& leaf, const ScriptVersion& version, const ScriptVersion& old);
 
 /// Describes the replication slot that a relation reads. Empty if it reads none.
 std::string slot_of(const Relation& relation);

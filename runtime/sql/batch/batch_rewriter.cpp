@@ -5,6 +5,7 @@
 #include <weir/rows/final_rows.hpp>
 #include <weir/sql/calc.hpp>
 #include <weir/sql/changelog_compaction.hpp>
+#include <weir/sql/fingerprint.hpp>
 #include <weir/sql/graph_builder.hpp>
 #include <weir/sql/group_by.hpp>
 #include <weir/sql/grouping_sets.hpp>
@@ -27,6 +28,7 @@ class FinalRelation final : public Relation {
   explicit FinalRelation(const RelationPtr& input) : Relation({input}, as_appends(input->properties()), input->location()) {}
 
   std::string identity() const override { return "final rows"; }
+  RelationFingerprint fingerprint(const Fingerprinter& plan) const override { return plan.of_whole_rows(*this, identity()); }
   std::vector<ColumnList> needs(const ColumnList& wanted) const override { return {wanted}; }
   Rebuilt rebuilt(const ColumnList& /*wanted*/, const std::vector<Rebuilt>& inputs) const override {
     return {std::make_shared<FinalRelation>(inputs.front().relation), inputs.front().mapping};

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include <weir/rows/hash_groups.hpp>
+#include <weir/sql/fingerprint.hpp>
 #include <weir/sql/graph_builder.hpp>
 
 namespace weir::sql {
@@ -45,6 +46,8 @@ HashGroupBy::HashGroupBy(const RelationPtr& input, Spec spec, std::shared_ptr<co
 std::string HashGroupBy::identity() const {
   return "hash " + groups_->identity() + (spec_.merges ? ";merges;" : ";") + std::to_string(static_cast<int>(spec_.output));
 }
+
+RelationFingerprint HashGroupBy::fingerprint(const Fingerprinter& plan) const { return plan.of_whole_rows(*this, identity()); }
 
 std::vector<ColumnList> HashGroupBy::needs(const ColumnList& /*wanted*/) const { return {first_columns(input().width())}; }
 

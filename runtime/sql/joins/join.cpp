@@ -5,6 +5,7 @@
 #include <weir/rows/calls.hpp>
 #include <weir/rows/simplify.hpp>
 #include <weir/sql/calc.hpp>
+#include <weir/sql/fingerprint.hpp>
 #include <weir/sql/join_operators.hpp>
 #include <weir/sql/join_text.hpp>
 #include <weir/sql/stored_join_order.hpp>
@@ -105,6 +106,20 @@ std::string Join::identity() const {
   if (clause_.reading == JoinReading::Lookup) text += " in " + identity_of_table(clause_.side(kRightSide));
   if (clause_.retry.times > 0) text += " again " + std::to_string(clause_.retry.times) + " " + std::to_string(clause_.retry.delay.count());
   return text;
+}
+
+RelationFingerprint Join::fingerprint(const Fingerprinter& plan) const {
+  Fingerprint base = hash_join(static_cast<Fingerprint>(clause_.type), hash_integer(static_cast<Fingerprint>(plan_.strategy)));
+  Fingerprints all;
+  for (const std::uint32_t side : {kLeftSide, kRightSide}) {
+    const RelationFingerprint& below = plan.of(clause_.side(side));
+    base = hash_join(hash_join(base, below.rows()), plan.of_ttl(clause_.time_to_live[side]));
+    if (clause_.reading == JoinReading::Versions) base = hash_join(base, below.columns[clause_.times[side]]);
+    for (const Fingerprint column : below.columns) all.push_back(hash_join(side, column));
+  }
+  base = combined_fingerprint(base, plan.of_conjuncts(clause_.condition, all));
+  if (clause_.type == JoinType::Mark) all.insert(all.begin() + clause_.first_column(kRightSide), base);
+  return {.base = base, .columns = items_at(all, results_)};
 }
 
 std::array<ColumnList, 2> Join::needs_of_sides(const ColumnList& wanted) const {

@@ -21,6 +21,7 @@ class Join final : public Relation {
   const ColumnList& results() const { return results_; }
 
   std::string identity() const override;
+  RelationFingerprint fingerprint(const Fingerprinter& plan) const override;
   std::vector<ColumnList> needs(const ColumnList& wanted) const override;
   Rebuilt rebuilt(const ColumnList& wanted, const std::vector<Rebuilt>& inputs) const override;
   std::optional<Absorbed> absorb(const Expressions& conjuncts) const override;

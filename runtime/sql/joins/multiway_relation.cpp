@@ -6,6 +6,7 @@
 #include <weir/base/mapped.hpp>
 #include <weir/rows/calls.hpp>
 #include <weir/rows/multiway_join.hpp>
+#include <weir/sql/fingerprint.hpp>
 #include <weir/sql/graph_builder.hpp>
 #include <weir/sql/join_text.hpp>
 
@@ -99,6 +100,18 @@ std::string MultiwayJoin::identity() const {
     text += " " + std::to_string(input.time_to_live.value_or(Duration(0)).count());
   }
   return text;
+}
+
+RelationFingerprint MultiwayJoin::fingerprint(const Fingerprinter& plan) const {
+  Fingerprint base = hash_bytes("multi-way join");
+  Fingerprints all;
+  for (std::size_t number = 0; number < spec_.inputs.size(); ++number) {
+    const Input& one = spec_.inputs[number];
+    const RelationFingerprint& below = plan.of(*one.relation);
+    base = combined_fingerprint(hash_join(hash_join(base, below.rows()), plan.of_ttl(one.time_to_live)), plan.of(one.key, below.columns));
+    for (const Fingerprint column : below.columns) all.push_back(hash_join(number, column));
+  }
+  return {.base = combined_fingerprint(base, plan.of_conjuncts(rows::all_of(spec_.rest), all)), .columns = items_at(all, spec_.results)};
 }
 
 /// It keeps all of its columns, since it is made after they have been pruned.

@@ -43,6 +43,7 @@ class MultiwayJoin final : public Relation {
   const Spec& spec() const { return spec_; }
 
   std::string identity() const override;
+  RelationFingerprint fingerprint(const Fingerprinter& plan) const override;
   std::vector<ColumnList> needs(const ColumnList& wanted) const override;
   Rebuilt rebuilt(const ColumnList& wanted, const std::vector<Rebuilt>& inputs) const override;
   Description describe() const override;

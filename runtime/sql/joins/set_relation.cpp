@@ -4,6 +4,7 @@
 #include <weir/rows/set_operation.hpp>
 #include <weir/sql/calc.hpp>
 #include <weir/sql/clauses.hpp>
+#include <weir/sql/fingerprint.hpp>
 #include <weir/sql/graph_builder.hpp>
 #include <weir/sql/join_text.hpp>
 
@@ -38,6 +39,7 @@ class SetRelation final : public Relation {
       : Relation(inputs, set_properties(inputs, spec.operation, location), location), spec_(spec) {}
 
   std::string identity() const override { return verb() + " " + text_of_ttl(spec_.time_to_live) + (spec_.batch ? " batch" : ""); }
+  RelationFingerprint fingerprint(const Fingerprinter& plan) const override { return plan.of_whole_rows(*this, identity()); }
   std::vector<ColumnList> needs(const ColumnList&) const override { return {first_columns(width()), first_columns(width())}; }
 
   Rebuilt rebuilt(const ColumnList&, const std::vector<Rebuilt>& inputs) const override {

@@ -5,6 +5,7 @@
 
 #include <weir/rows/value_text.hpp>
 #include <weir/sql/determinism.hpp>
+#include <weir/sql/fingerprint.hpp>
 
 namespace weir::sql {
 namespace {
@@ -125,6 +126,8 @@ std::string OverWindow::identity() const {
   }
   return text;
 }
+
+RelationFingerprint OverWindow::fingerprint(const Fingerprinter& plan) const { return plan.of_whole_rows(*this, identity()); }
 
 std::vector<ColumnList> OverWindow::needs(const ColumnList& wanted) const {
   ColumnList needed;

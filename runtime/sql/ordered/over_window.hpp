@@ -30,6 +30,7 @@ class OverWindow final : public Relation {
   RelationPtr limited_by(const Expression& condition) const;
 
   std::string identity() const override;
+  RelationFingerprint fingerprint(const Fingerprinter& plan) const override;
   std::vector<ColumnList> needs(const ColumnList& wanted) const override;
   Rebuilt rebuilt(const ColumnList& wanted, const std::vector<Rebuilt>& inputs) const override;
   std::optional<Absorbed> absorb(const Expressions& conjuncts) const override;

@@ -4,7 +4,9 @@
 #include <utility>
 
 #include <weir/base/text.hpp>
+#include <weir/sql/fingerprint.hpp>
 #include <weir/sql/over_window.hpp>
+#include <weir/sql/state_signature.hpp>
 
 namespace weir::sql {
 namespace {
@@ -48,6 +50,16 @@ std::string PatternMatch::identity() const {
                     std::to_string(pattern.skip_to) + " " + std::to_string(pattern.within.value_or(Duration(0)).count());
   for (const rows::PatternVariable& variable : pattern.variables) all += "|" + identity_of_formula(variable.condition);
   return all + "|" + identity_of_formula(pattern.measures);
+}
+
+RelationFingerprint PatternMatch::fingerprint(const Fingerprinter& plan) const {
+  RelationFingerprint made = plan.of_whole_rows(*this, identity());
+  if (plan.is_exact()) return made;
+  // The origin of a measure is only its name.
+  const auto& measures = spec_.pattern.measures;
+  const Fingerprints values = mapped(measures.values, [&](const auto& value) { return hash_bytes(text_of_match_value(value, *this)); });
+  std::ranges::copy_backward(plan.of(measures.expressions, values), made.columns.end());
+  return made;
 }
 
 std::vector<ColumnList> PatternMatch::needs(const ColumnList&) const {

@@ -22,6 +22,7 @@ class PatternMatch final : public Relation {
   const Spec& spec() const { return spec_; }
 
   std::string identity() const override;
+  RelationFingerprint fingerprint(const Fingerprinter& plan) const override;
   std::vector<ColumnList> needs(const ColumnList& wanted) const override;
   Rebuilt rebuilt(const ColumnList& wanted, const std::vector<Rebuilt>& inputs) const override;
   std::vector<InputFilter> filters_below(const Expression& conjunct) const override;

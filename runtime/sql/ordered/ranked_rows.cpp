@@ -5,6 +5,7 @@
 
 #include <weir/rows/calls.hpp>
 #include <weir/sql/calc.hpp>
+#include <weir/sql/fingerprint.hpp>
 #include <weir/sql/limit_links.hpp>
 
 namespace weir::sql {
@@ -115,6 +116,12 @@ std::string RankedRows::identity() const {
   return "ranks " + std::to_string(spec_.ranks.skipped) + " " + std::to_string(spec_.ranks.last) + " " + spec_.partitions.identity() + " " +
          std::to_string(static_cast<int>(spec_.strategy)) + (spec_.number ? " numbered " : " ") + (spec_.upserts ? "upserts " : "") +
          spec_.settings.identity();
+}
+
+RelationFingerprint RankedRows::fingerprint(const Fingerprinter& plan) const {
+  RelationFingerprint made = plan.of_whole_rows(*this, identity());
+  if (spec_.number && !plan.is_exact()) made.columns.back() = made.base;  // whatever its alias
+  return made;
 }
 
 std::vector<ColumnList> RankedRows::needs(const ColumnList& wanted) const {

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include <weir/rows/time_ordered_operator.hpp>
+#include <weir/sql/fingerprint.hpp>
 
 namespace weir::sql {
 namespace {
@@ -13,6 +14,7 @@ class SortedByTime final : public Relation {
       : Relation({input}, properties_of(*input, order), location), order_(std::move(order)) {}
 
   std::string identity() const override { return "sort " + order_.identity(); }
+  RelationFingerprint fingerprint(const Fingerprinter& plan) const override { return plan.of_whole_rows(*this, identity()); }
 
   std::vector<ColumnList> needs(const ColumnList& wanted) const override {
     ColumnList needed = order_.columns();

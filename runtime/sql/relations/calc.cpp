@@ -8,6 +8,7 @@
 #include <weir/rows/simplify.hpp>
 #include <weir/rows/type_rules.hpp>
 #include <weir/sql/determinism.hpp>
+#include <weir/sql/fingerprint.hpp>
 #include <weir/sql/graph_builder.hpp>
 
 namespace weir::sql {
@@ -185,6 +186,13 @@ std::string Calc::identity() const {
   std::string text = "calc " + rows::identity_of(condition());
   for (const Expression& result : results()) text += ";" + rows::identity_of(result) + ":" + rows::to_text(result.type());
   return text;
+}
+
+RelationFingerprint Calc::fingerprint(const Fingerprinter& plan) const {
+  RelationFingerprint made = plan.of(input());
+  made.filters.merge(plan.of_conjuncts(condition(), made.columns));
+  made.columns = plan.of(results(), made.columns);
+  return made;
 }
 
 std::vector<ColumnList> Calc::needs(const ColumnList& wanted) const {

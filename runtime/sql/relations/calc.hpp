@@ -42,6 +42,7 @@ class Calc final : public Relation {
   std::optional<Expression> below(const Expression& expression) const;
 
   std::string identity() const override;
+  RelationFingerprint fingerprint(const Fingerprinter& plan) const override;
   std::vector<ColumnList> needs(const ColumnList& wanted) const override;
   Rebuilt rebuilt(const ColumnList& wanted, const std::vector<Rebuilt>& inputs) const override;
   std::optional<Absorbed> absorb(const Expressions& conjuncts) const override;

@@ -2,6 +2,7 @@
 
 #include <weir/rows/newest_rows.hpp>
 #include <weir/sql/changelog_compaction.hpp>
+#include <weir/sql/fingerprint.hpp>
 #include <weir/sql/optimiser.hpp>
 #include <weir/sql/partitions.hpp>
 
@@ -16,6 +17,7 @@ class ToChangelog final : public Relation {
       : Relation({input}, properties_of(*input), location), key_(std::move(key)) {}
 
   std::string identity() const override { return "to changelog" + (key_ ? " by " + identity_of(*key_) : ""); }
+  RelationFingerprint fingerprint(const Fingerprinter& plan) const override { return plan.of_whole_rows(*this, identity()); }
 
   /// An update of a column that nobody reads is still a change, so only processing time is pruned.
   std::vector<ColumnList> needs(const ColumnList& wanted) const override {
@@ -86,6 +88,12 @@ std::string FromChangelog::identity() const {
   std::string text = "from changelog by " + identity_of(spec_.upsert_key) + until_unused_for(spec_.time_to_live);
   for (const auto& [code, sign] : spec_.codes.signs) text.append(sign > 0 ? "+" : "-").append(rows::text_literal(code));
   return text + (spec_.codes.skips_unknown ? ";skips" : "") + (spec_.batch ? ";batch" : "");
+}
+
+RelationFingerprint FromChangelog::fingerprint(const Fingerprinter& plan) const {
+  RelationFingerprint made = plan.of_whole_rows(*this, identity());
+  for (const auto& [code, sign] : spec_.codes.signs) made.base = hash_join(hash_join(made.base, hash_bytes(code)), sign > 0 ? 1 : 0);
+  return made;
 }
 
 std::vector<ColumnList> FromChangelog::needs(const ColumnList& wanted) const {

@@ -26,6 +26,7 @@ class FromChangelog final : public Relation {
   FromChangelog(const RelationPtr& input, Spec spec, const Location& location);
 
   std::string identity() const override;
+  RelationFingerprint fingerprint(const Fingerprinter& plan) const override;
   std::vector<ColumnList> needs(const ColumnList& wanted) const override;
   Rebuilt rebuilt(const ColumnList& wanted, const std::vector<Rebuilt>& inputs) const override;
   Description describe() const override;

@@ -5,6 +5,7 @@
 
 #include <weir/rows/key_conflicts.hpp>
 #include <weir/sql/changelog_conversion.hpp>
+#include <weir/sql/fingerprint.hpp>
 #include <weir/sql/partitions.hpp>
 
 namespace weir::sql {
@@ -26,6 +27,8 @@ std::string OnConflict::identity() const {
   return "on conflict " + identity_of(spec_.key) + (spec_.fails ? ";fails" : "") + (spec_.upserts ? ";upserts;" : ";") +
          until_unused_for(spec_.time_to_live) + ";" + spec_.table;
 }
+
+RelationFingerprint OnConflict::fingerprint(const Fingerprinter& plan) const { return plan.of_whole_rows(*this, identity()); }
 
 Rebuilt OnConflict::rebuilt(const ColumnList& /*wanted*/, const std::vector<Rebuilt>& inputs) const {
   return {std::make_shared<OnConflict>(inputs.front().relation, spec_, location()), inputs.front().mapping};

@@ -18,6 +18,7 @@ class OnConflict final : public Relation {
   OnConflict(const RelationPtr& input, Spec spec, const Location& location);
 
   std::string identity() const override;
+  RelationFingerprint fingerprint(const Fingerprinter& plan) const override;
   std::vector<ColumnList> needs(const ColumnList& /*wanted*/) const override { return {first_columns(width())}; }
   Rebuilt rebuilt(const ColumnList& wanted, const std::vector<Rebuilt>& inputs) const override;
   RelationPtr as_upserts(const ColumnList& key) const override;

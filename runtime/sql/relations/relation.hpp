@@ -3,7 +3,7 @@
 //
 //   binding      WHERE offers its conjuncts to absorb()
 //   optimiser    relations with equal identity() and inputs are shared; filters_below() and absorb(); needs() and rebuilt(); as_upserts()
-//   afterwards   describe() for EXPLAIN, build() for the job
+//   afterwards   describe() for EXPLAIN, build() for the job, fingerprint() for the comparison with an earlier plan
 //
 // Each of these functions concerns one relation and does not recurse, unless its comment says so. That keeps planning polynomial when views
 // are shared. A query that cannot run raises an SqlError, during binding if possible and otherwise in build().
@@ -20,7 +20,9 @@
 
 namespace weir::sql {
 
+class Fingerprinter;
 class GraphBuilder;
+struct RelationFingerprint;
 struct RowStream;
 class Relation;
 using RelationPtr = std::shared_ptr<const Relation>;  // shared by the relations that read it and by the binder's views
@@ -100,6 +102,8 @@ class Relation : public std::enable_shared_from_this<Relation> {
   /// Returns a text that determines what the relation computes, apart from its inputs and its column names. Two relations with equal
   /// identities and the same inputs are computed once. Use rows::identity_of() for expressions.
   virtual std::string identity() const = 0;
+  /// Returns what the relation computes, including its inputs, in a form that can be compared across scripts. See fingerprint.hpp.
+  virtual RelationFingerprint fingerprint(const Fingerprinter& plan) const = 0;
 
   /// For projection pushdown: returns, for each input, the columns that are needed to produce the `wanted` ones, in any order and possibly
   /// with duplicates. They include the columns whose properties the relation relies on. `wanted` is ascending, and may be empty.

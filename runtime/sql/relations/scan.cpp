@@ -12,9 +12,11 @@
 #include <weir/sql/calc.hpp>
 #include <weir/sql/changelog_compaction.hpp>
 #include <weir/sql/changelog_metadata.hpp>
+#include <weir/sql/fingerprint.hpp>
 #include <weir/sql/graph_builder.hpp>
 #include <weir/sql/hash_join_links.hpp>
 #include <weir/sql/limit_links.hpp>
+#include <weir/sql/option_fingerprints.hpp>
 #include <weir/sql/partitions.hpp>
 #include <weir/sql/shared_sources.hpp>
 #include <weir/tables/scan_filters.hpp>
@@ -292,6 +294,29 @@ std::string Scan::identity() const {
   for (const Expression& filter : spec_.pushed_filters) text += ";" + rows::identity_of(filter);
   if (spec_.limit) text += " limit " + std::to_string(*spec_.limit);
   return text + (spec_.timed ? "" : " untimed") + " copy " + std::to_string(spec_.copy);
+}
+
+RelationFingerprint Scan::fingerprint(const Fingerprinter& plan) const {
+  const rows::TableSpec& declared = table().table.connected.spec();
+  RelationFingerprint made{hash_join(hash_bytes(declared.name), static_cast<Fingerprint>(table().reading.changes))};
+  if (plan.is_exact()) made.base = hash_join(made.base, option_fingerprints(declared).both());
+  if (table().reading.changes == RowChanges::Upserts) {
+    for (const std::uint32_t column : declared.primary_key) made.base = hash_join(made.base, hash_bytes(declared.columns[column].name));
+    made.base = hash_join(made.base, plan.of_ttl(table().time_to_live));
+  }
+  Fingerprints stored;
+  for (std::size_t number = 0; number < table().paths.size(); ++number) {
+    const rows::FieldPath& path = table().paths[number];
+    const rows::Field& field = table().fields[number];
+    const Fingerprint name = hash_bytes(field.name + " " + declared.columns[path.front()].metadata.value_or(""));
+    stored.push_back(hash_join(hash_join(name, plan.of_type(field.type)), plan.is_exact() ? position_fingerprint(declared, path) : 0));
+  }
+  if (const auto& watermark = table().watermark) {
+    stored.push_back(plan.of(watermark->time, stored));
+    if (spec_.timed) made.watermarks = {hash_join(hash_join(hash_bytes(declared.name), stored.back()), plan.of(watermark->value, stored))};
+  }
+  made.columns = items_at(stored, spec_.columns);
+  return made;
 }
 
 Rebuilt Scan::rebuilt(const ColumnList& wanted, const std::vector<Rebuilt>&) const {

@@ -93,6 +93,7 @@ class Scan final : public Relation {
   bool restores_metadata() const { return spec_.metadata_matched && !spec_.as_upserts; }
 
   std::string identity() const override;
+  RelationFingerprint fingerprint(const Fingerprinter& plan) const override;
   std::vector<ColumnList> needs(const ColumnList&) const override { return {}; }
   Rebuilt rebuilt(const ColumnList& wanted, const std::vector<Rebuilt>& inputs) const override;
   RelationPtr as_upserts(const ColumnList& key) const override;

@@ -7,6 +7,7 @@
 #include <weir/rows/pass_rows.hpp>
 #include <weir/rows/view_rows.hpp>
 #include <weir/sql/calc.hpp>
+#include <weir/sql/fingerprint.hpp>
 #include <weir/sql/graph_builder.hpp>
 #include <weir/sql/partitions.hpp>
 
@@ -57,6 +58,11 @@ std::optional<ColumnList> Sink::upsert_key() const {
 }
 
 std::string Sink::identity() const { return "sink " + std::to_string(reinterpret_cast<std::uintptr_t>(table_.get())); }
+
+RelationFingerprint Sink::fingerprint(const Fingerprinter& plan) const {
+  const RelationFingerprint& written = plan.of(input());
+  return {combined_fingerprint(combined_fingerprint(written.rows(), written.columns), table_->key)};
+}
 
 Rebuilt Sink::rebuilt(const ColumnList&, const std::vector<Rebuilt>& inputs) const {
   return {std::make_shared<Sink>(with_columns(inputs.front().relation, inputs.front().mapping), table_, location()), {}};

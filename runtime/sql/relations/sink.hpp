@@ -39,6 +39,7 @@ class Sink final : public Relation {
 
   /// Unique for each statement, since two statements that write the same rows must write them twice.
   std::string identity() const override;
+  RelationFingerprint fingerprint(const Fingerprinter& plan) const override;
   std::vector<ColumnList> needs(const ColumnList&) const override { return {first_columns(input().width())}; }
   Rebuilt rebuilt(const ColumnList& wanted, const std::vector<Rebuilt>& inputs) const override;
   Description describe() const override;

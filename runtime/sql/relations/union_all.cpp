@@ -4,6 +4,7 @@
 
 #include <weir/rows/pass_rows.hpp>
 #include <weir/sql/calc.hpp>
+#include <weir/sql/fingerprint.hpp>
 #include <weir/sql/graph_builder.hpp>
 
 namespace weir::sql {
@@ -39,6 +40,17 @@ class UnionAll final : public Relation {
   UnionAll(const Relations& inputs, const Location& location) : Relation(inputs, union_properties(inputs), location) {}
 
   std::string identity() const override { return "union all"; }
+  RelationFingerprint fingerprint(const Fingerprinter& plan) const override {
+    Relations branches = inputs();
+    std::ranges::stable_sort(branches, {}, [&](const RelationPtr& branch) { return plan.of(*branch).rows(); });
+    RelationFingerprint made{.base = hash_bytes(identity()), .columns = Fingerprints(width())};
+    for (const RelationPtr& branch : branches) {
+      const RelationFingerprint& one = plan.of(*branch);
+      made.base = hash_join(made.base, one.rows());
+      for (std::size_t column = 0; column < width(); ++column) made.columns[column] = hash_join(made.columns[column], one.columns[column]);
+    }
+    return made;
+  }
   std::vector<ColumnList> needs(const ColumnList& wanted) const override { return {inputs().size(), wanted}; }
 
   Rebuilt rebuilt(const ColumnList& wanted, const std::vector<Rebuilt>& inputs) const override {

@@ -1,6 +1,7 @@
 #include <weir/sql/unnest.hpp>
 
 #include <weir/rows/unnest_rows.hpp>
+#include <weir/sql/fingerprint.hpp>
 #include <weir/sql/graph_builder.hpp>
 
 namespace weir::sql {
@@ -35,6 +36,15 @@ class Unnest final : public Relation {
     return "unnest " + std::to_string(spec_.list) + ";" + identity_of(spec_.kept) + ";" + identity_of(spec_.parts) +
            (spec_.ordinal ? " ordinal" : "") + (spec_.keeps_empty ? " left" : "") +
            (spec_.condition ? " on " + rows::identity_of(*spec_.condition) : "");
+  }
+  RelationFingerprint fingerprint(const Fingerprinter& plan) const override {
+    const Fingerprint rule = hash_join(hash_bytes(spec_.keeps_empty ? "left unnest" : "unnest"), plan.of(input()).columns[spec_.list]);
+    RelationFingerprint made = plan.per_row(*this, rule, spec_.kept);
+    made.columns.resize(spec_.kept.size());
+    for (const std::uint32_t part : spec_.parts) made.columns.push_back(hash_join(made.base, part));
+    if (spec_.ordinal) made.columns.push_back(hash_join(made.base, kNoColumn));
+    if (spec_.condition) made.base = combined_fingerprint(made.base, plan.of_conjuncts(*spec_.condition, made.columns));
+    return made;
   }
 
   std::vector<ColumnList> needs(const ColumnList& wanted) const override {

@@ -1,6 +1,7 @@
 #include <weir/sql/values.hpp>
 
 #include <weir/rows/listed_rows.hpp>
+#include <weir/sql/fingerprint.hpp>
 #include <weir/sql/graph_builder.hpp>
 
 namespace weir::sql {
@@ -28,6 +29,15 @@ class Values final : public Relation {
       for (const Expression& value : row) text += rows::identity_of(value) + ",";
     }
     return text;
+  }
+  RelationFingerprint fingerprint(const Fingerprinter& plan) const override {
+    RelationFingerprint made{.base = hash_join(hash_bytes("values"), rows_.size())};
+    for (std::size_t column = 0; column < width(); ++column) {
+      Fingerprint values = plan.of_type(columns()[column].type);
+      for (const Expressions& row : rows_) values = hash_join(values, plan.of(row[column], {}));
+      made.columns.push_back(values);
+    }
+    return made;
   }
 
   std::vector<ColumnList> needs(const ColumnList&) const override { return {}; }

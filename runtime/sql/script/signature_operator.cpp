@@ -8,6 +8,7 @@
 #include <weir/dataflow/kept_view.hpp>
 #include <weir/dataflow/plan_record.hpp>
 #include <weir/dataflow/premises.hpp>
+#include <weir/dataflow/state_effects.hpp>
 #include <weir/rows/forwarding_operator.hpp>
 #include <weir/rows/view_rows.hpp>
 #include <weir/sql/join_graph.hpp>
@@ -18,16 +19,18 @@ namespace {
 
 void declare_signature(const StateSignature& of_rows, OperatorContext& context) {
   OperatorState& state = context.state();
-  const std::string verdict = premises::wants_accept(context.name());
   for (const auto& [name, own] : state.outline().settings) {
-    if (name == premises::kAggregates || name.starts_with(premises::kFormOf)) state.setting(name, own.value, own.effect + verdict);
+    if (name == premises::kAggregates || name.starts_with(premises::kFormOf))
+      state.setting(name, {own.value, own.effect, consent::kAccept});
   }
-  for (const auto& [name, text] : of_rows.texts)
-    state.setting(name, text, name == plan_record::kSetting ? "" : "rows from before the change remain in its state" + verdict);
-  const std::string refused(premises::kRefusedEdit);
-  if (!of_rows.columns.empty()) state.setting("columns", of_rows.columns, "its stored rows cannot be read with the new columns" + refused);
+  for (const auto& [name, text] : of_rows.texts) {
+    if (name == plan_record::kSetting) state.setting(name, text, "");
+    else state.setting(name, {.value = text, .effect = premises::kRowsRemain, .consent = consent::kAccept, .describes_plan = true});
+  }
+  if (!of_rows.columns.empty())
+    state.setting("columns", {of_rows.columns, "its stored rows cannot be read with the new columns", consent::kRefused});
   if (!of_rows.updating_input.empty())
-    state.setting("changing input", of_rows.updating_input, "it would receive retractions of rows that it never saw" + refused);
+    state.setting("changing input", {of_rows.updating_input, "it would receive retractions of rows that it never saw", consent::kRefused});
 }
 
 /// Wraps an operator to declare and store its state signature, and forwards everything else.

@@ -29,17 +29,6 @@ using Texts = std::set<std::string>;
 
 std::string in_a_line(const Texts& words, const std::string& between) { return weir::joined({words.begin(), words.end()}, between); }
 
-std::string text_of_match_value(const rows::MatchValue& value, const PatternMatch& match) {
-  using Kind = rows::MatchValue::Kind;
-  const std::string variable = value.variable ? match.spec().pattern.variables[*value.variable].name : "*";
-  if (value.kind == Kind::Aggregate) return value.aggregate.identity + " of " + variable;
-  if (value.kind != Kind::Column) return value.kind == Kind::Classifier ? "CLASSIFIER()" : "the time";
-  std::string text = match.input().columns()[value.column].origin + " of " + variable;
-  if (value.from_first || value.offset > 0)
-    text = (value.from_first ? "FIRST(" : "LAST(") + text + ", " + std::to_string(value.offset) + ")";
-  return value.back > 0 ? "PREV(" + text + ", " + std::to_string(value.back) + ")" : text;
-}
-
 /// Describes the rules that decided which partial matches are in the state.
 std::string rules_of_match(const PatternMatch& match) {
   using Skip = rows::RowPattern::Skip;
@@ -314,6 +303,17 @@ class SignatureBuilder {
 };
 
 }  // namespace
+
+std::string text_of_match_value(const rows::MatchValue& value, const PatternMatch& match) {
+  using Kind = rows::MatchValue::Kind;
+  const std::string variable = value.variable ? match.spec().pattern.variables[*value.variable].name : "*";
+  if (value.kind == Kind::Aggregate) return value.aggregate.identity + " of " + variable;
+  if (value.kind != Kind::Column) return value.kind == Kind::Classifier ? "CLASSIFIER()" : "the time";
+  std::string text = match.input().columns()[value.column].origin + " of " + variable;
+  if (value.from_first || value.offset > 0)
+    text = (value.from_first ? "FIRST(" : "LAST(") + text + ", " + std::to_string(value.offset) + ")";
+  return value.back > 0 ? "PREV(" + text + ", " + std::to_string(value.back) + ")" : text;
+}
 
 bool goes_by_zone(const Expression& call) {
   constexpr std::array<std::string_view, 16> kSameInAllZones = {

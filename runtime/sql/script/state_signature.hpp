@@ -1,8 +1,9 @@
 // The signature of a state: what its contents depend on beyond what its name says, such as the filters below it. The texts do not depend on
 // aliases or on the order of conditions.
 //
-// Checkpoints store these texts, and any difference counts as an edit of the query, so a release must not reword them. A release may add an
-// entry, since only the entries that both sides have are compared.
+// The comparison of plans (../backfill) takes the texts from both plans, to say what has changed. The copies in a checkpoint are compared
+// only if it has no script that can be planned, as in releases up to 0.21. While those can be restored, a release must not reword a text. It
+// may add an entry, since only the entries that both sides have are compared.
 #pragma once
 
 #include <map>
@@ -10,6 +11,7 @@
 #include <vector>
 
 #include <weir/sql/graph_builder.hpp>
+#include <weir/sql/pattern_match.hpp>
 
 namespace weir::sql {
 
@@ -28,6 +30,9 @@ struct StateSignature {
   /// The states and sources that may send retractions to this state. Empty if it ignores the retraction of a row that it never saw.
   std::vector<std::string> retracted_by = {};
 };
+
+/// Describes a value of DEFINE or MEASURES by the origin of its column.
+std::string text_of_match_value(const rows::MatchValue& value, const PatternMatch& match);
 
 /// Returns true for a call whose result depends on the session's time zone.
 bool goes_by_zone(const Expression& call);

@@ -18,7 +18,4 @@ bool is_upgrade_setting(std::string_view key);
 /// Returns the names for which the setting with this prefix is 'true'.
 std::vector<std::string> confirmed_states(const std::map<std::string, std::string>& settings, std::string_view prefix);
 
-/// Replaces the flags that the message of a refused upgrade asks for with the corresponding settings.
-std::string with_settings_for_flags(std::string message);
-
 }  // namespace weir::sql

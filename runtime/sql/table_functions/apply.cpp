@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include <weir/sql/fingerprint.hpp>
 #include <weir/sql/partitions.hpp>
 #include <weir/sql/stored_results.hpp>
 
@@ -28,6 +29,23 @@ class Apply final : public Relation {
     const TableFunction& function = spec_.function;
     return "apply " + function.name + ";" + function.identity + ";" + identity_of(function.arguments) + ";" + identity_of(spec_.keys) +
            ";" + identity_of(spec_.kept);
+  }
+  RelationFingerprint fingerprint(const Fingerprinter& plan) const override {
+    const TableFunction& function = spec_.function;
+    if (!plan.is_exact()) {
+      Fingerprint rule = combined_fingerprint(hash_bytes(function.name), items_at(plan.of(input()).columns, function.arguments));
+      for (std::size_t table = 1; table < inputs().size(); ++table) rule = hash_join(rule, plan.of(input(table)).rows());
+      RelationFingerprint made = plan.per_row(*this, rule, spec_.kept);
+      if (function.gives == Gives::OneForEach) made.base = plan.of(input()).base;
+      for (std::size_t column = spec_.kept.size(); column < width(); ++column)
+        made.columns[column] = hash_join(rule, hash_bytes(columns()[column].origin));
+      return made;
+    }
+    if (python_step_of(*this) == nullptr) return plan.of_whole_rows(*this, identity());
+    // The identity of a Python step holds only within one script.
+    return plan.of_whole_rows(*this, function.name + (plan.options().changes_python ? " edited;" : ";") + identity_of(function.arguments) +
+                                         ";" + identity_of(spec_.keys) + ";" + identity_of(spec_.kept) +
+                                         rows::to_text(rows::DataType::row(function.adds)));
   }
 
   std::vector<ColumnList> needs(const ColumnList& wanted) const override {

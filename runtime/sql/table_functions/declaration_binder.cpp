@@ -7,6 +7,7 @@
 #include <weir/rows/calls.hpp>
 #include <weir/rows/row_event_time.hpp>
 #include <weir/sql/calc.hpp>
+#include <weir/sql/fingerprint.hpp>
 #include <weir/sql/graph_builder.hpp>
 #include <weir/sql/scan.hpp>
 #include <weir/sql/table_functions.hpp>
@@ -36,6 +37,9 @@ class WithWatermark final : public Relation {
   std::string identity() const override {
     return "watermark " + std::to_string(spec_.time) + ";" + weir::to_text(spec_.delay) + ";" +
            weir::to_text(spec_.idle_after.value_or(Duration(0)));
+  }
+  RelationFingerprint fingerprint(const Fingerprinter& plan) const override {
+    return plan.is_exact() ? plan.of_whole_rows(*this, identity()) : plan.of(input());
   }
   std::vector<ColumnList> needs(const ColumnList& wanted) const override { return {with_input_columns({spec_.time}, wanted)}; }
   Rebuilt rebuilt(const ColumnList&, const std::vector<Rebuilt>& inputs) const override {
@@ -98,6 +102,9 @@ class WithPrimaryKey final : public Relation {
       : Relation({input}, properties_of(*input, key), location), key_(std::move(key)) {}
 
   std::string identity() const override { return "primary key " + identity_of(key_); }
+  RelationFingerprint fingerprint(const Fingerprinter& plan) const override {
+    return plan.is_exact() ? plan.of_whole_rows(*this, identity()) : plan.of(input());
+  }
   std::vector<ColumnList> needs(const ColumnList& wanted) const override { return {with_input_columns(key_, wanted)}; }
   Rebuilt rebuilt(const ColumnList&, const std::vector<Rebuilt>& inputs) const override {
     const auto& [relation, mapping] = inputs.front();

@@ -6,7 +6,9 @@
 #include <weir/encoding/ascii.hpp>
 #include <weir/rows/calls.hpp>
 #include <weir/rows/simplify.hpp>
+#include <weir/sql/fingerprint.hpp>
 #include <weir/sql/graph_builder.hpp>
+#include <weir/sql/option_fingerprints.hpp>
 
 namespace weir::sql {
 namespace {
@@ -23,6 +25,16 @@ class ServerCallRelation final : public Relation {
     }
     for (const Expression& result : call_.results) text.append(";").append(rows::identity_of(result));
     return text + (call_.join == rows::JoinType::Left ? ";left" : "");
+  }
+  RelationFingerprint fingerprint(const Fingerprinter& plan) const override {
+    const std::string call =
+        call_.name + identity_of({call_.lookup.key.front(), call_.lookup.top_k, static_cast<std::uint32_t>(call_.join)});
+    Fingerprint rule = hash_join(hash_bytes(call), plan.of(input()).columns[call_.argument]);
+    if (plan.is_exact()) rule = hash_join(rule, option_fingerprints(call_.table.connected.spec()).both());
+    RelationFingerprint made = plan.per_row(*this, rule, first_columns(input().width()));
+    made.columns.resize(input().width());
+    for (const Expression& result : call_.results) made.columns.push_back(hash_join(made.base, hash_bytes(rows::identity_of(result))));
+    return made;
   }
 
   std::vector<ColumnList> needs(const ColumnList& wanted) const override { return {with_input_columns({call_.argument}, wanted)}; }

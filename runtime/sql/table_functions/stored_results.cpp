@@ -3,6 +3,7 @@
 #include <utility>
 
 #include <weir/rows/newest_rows.hpp>
+#include <weir/sql/fingerprint.hpp>
 #include <weir/sql/graph_builder.hpp>
 #include <weir/sql/partitions.hpp>
 
@@ -15,6 +16,7 @@ class StoredResults final : public Relation {
       : Relation({input}, input->properties(), input->location()), key_(std::move(key)), name_(std::move(name)) {}
 
   std::string identity() const override { return "stored results " + identity_of(key_); }
+  RelationFingerprint fingerprint(const Fingerprinter& plan) const override { return plan.of_whole_rows(*this, identity()); }
   /// Whole rows are stored, so that an edit of later steps does not change the state.
   std::vector<ColumnList> needs(const ColumnList&) const override { return {first_columns(width())}; }
   Rebuilt rebuilt(const ColumnList&, const std::vector<Rebuilt>& inputs) const override {

@@ -3,8 +3,10 @@
 #include <algorithm>
 #include <utility>
 
+#include <weir/base/mapped.hpp>
 #include <weir/base/parse_whole.hpp>
 #include <weir/dataflow/backfill_names.hpp>
+#include <weir/dataflow/state_effects.hpp>
 #include <weir/wire/cluster_messages.hpp>
 
 namespace weir::wire {
@@ -72,6 +74,20 @@ void move_note_to_author(std::vector<std::string>& notes, auto& author) {
   notes.erase(found);
 }
 
+/// Release 0.21 has only the text of a note, whose ending names the consent that it requires.
+api::Note note_of_text(const std::string& text) {
+  if (text.starts_with("there is no backfill, because ")) return {note_code::kNoBackfill, "", text};
+  if (text.ends_with("or start the script without state")) return {note_code::kChanged, "", text, consent::kRefused};
+  using Ending = std::pair<std::string_view, const char*>;
+  for (const auto& [flag, required] :
+       {Ending{"anyway, pass --accept '", consent::kAccept}, Ending{"that, pass --drop-state '", consent::kDropState},
+        Ending{"restored without --drop-state '", consent::kDropIfStored}}) {
+    if (const std::size_t at = text.find(flag); at != std::string::npos && text.ends_with('\''))
+      return {note_code::kChanged, text.substr(at + flag.size(), text.size() - at - flag.size() - 1), text, required};
+  }
+  return {.text = text};
+}
+
 }  // namespace
 
 StartWorker with_legacy(StartWorker start) {
@@ -131,6 +147,7 @@ api::ChangeRequest downgraded(api::ChangeRequest request) {
 api::ChangeRequest upgraded(api::ChangeRequest request) {
   if (request.bundle || request.restart) move_options_to_fields(request);
   if (request.effects && !request.author) move_note_to_author(request.effects->notes, request.author);
+  if (request.effects && !request.effects->details) request.effects->details = mapped(request.effects->notes, note_of_text);
   return request;
 }
 
@@ -148,6 +165,7 @@ PlanStep upgraded(PlanStep step) {
 
 api::ChangeInfo upgraded(api::ChangeInfo change) {
   move_note_to_author(change.notes, change.author);
+  if (!change.details && !change.notes.empty()) change.details = mapped(change.notes, note_of_text);
   return change;
 }
 

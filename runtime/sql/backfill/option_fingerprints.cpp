@@ -1,0 +1,81 @@
+#include <weir/sql/option_fingerprints.hpp>
+
+#include <algorithm>
+#include <array>
+
+namespace weir::sql {
+namespace {
+
+/// Parts of the keys of options that leave the rows that have been read as they are.
+constexpr auto kOperationalKeyParts = std::to_array<std::string_view>(
+    {// The address of a server, whose stored positions are valid only for the same data, and the access to it:
+     "host", "endpoint", "properties.", "proxy", "ssl", "tls", "security", "auth", "username", "ca-file", "s3.", "hdfs.", "client",
+     "driver", "schema-registry", "confluent.url", "slot.", "publication", "keep-", "acknowledge", "reconnect",
+     // Speed and resources:
+     "timeout", "retr", "interval", "Interval", ".rate", "rate.", "-per-", "speed", "cache", "-size", ".size", "parallelism", "concurrent",
+     "retention", "scan.partition.", "scan.incremental.", "scan.watermark.", "locking",
+     // Where the input ends:
+     "bounded", "number-of-rows", "events.num", "stop-at",
+     // Whether malformed input fails the job:
+     "ignore-parse-errors", "fail-on-missing", "-trailing-",
+     // Writing:
+     "sink.", "write-", "write.", "encode.", "compaction", "compression"});
+
+bool affects_source_rows(const rows::TableOptions& options, const std::string& key, const std::string& value) {
+  if (rows::secret_key_of(key) != key || rows::is_secret_option(key, "") || key == "port" || key == "code") return false;
+  if (const rows::OptionRule* rule = options.rule(key)) {
+    if (rule->type >= rows::OptionType::Secret || rule->default_value == value) return false;
+  }
+  if (key.starts_with("fields.")) return !key.ends_with(".end") && key != "fields.ignore-parse-errors";  // the key has a column's name
+  return std::ranges::none_of(kOperationalKeyParts, [&](std::string_view part) { return key.find(part) != std::string::npos; });
+}
+
+bool is_decoding_option(const rows::TableOptions& options, const std::string& key) {
+  if (key == "format" || key.starts_with("key.") || key.starts_with("value.")) return true;
+  const auto format = options.all().find("format");
+  return format != options.all().end() && key.starts_with(format->second + ".");
+}
+
+bool matches_by_position(const rows::TableOptions::Values& options) {
+  return std::ranges::any_of(options, [&](const auto& option) {
+    if (!option.first.ends_with("format")) return false;
+    const auto header = options.find("csv.header");
+    if (option.second == "csv") return header == options.end() || !equal_but_for_case(header->second, "true");
+    return option.second == "avro" && !options.contains("path") && !options.contains("avro.schema");
+  });
+}
+
+}  // namespace
+
+OptionFingerprints option_fingerprints(const rows::TableSpec& table) {
+  OptionFingerprints made;
+  for (const auto& [key, value] : table.options.all()) {
+    if (!affects_source_rows(table.options, key, value)) continue;
+    Fingerprint& part = is_decoding_option(table.options, key) ? made.format : made.data;
+    part = hash_join(hash_join(part, hash_bytes(key)), hash_bytes(without_url_credentials(key, value)));
+  }
+  return made;
+}
+
+Fingerprint position_fingerprint(const rows::TableSpec& table, const rows::FieldPath& path) {
+  const auto is_physical = [&](std::uint32_t column) {
+    return !table.columns[column].metadata && std::ranges::count(table.partition_keys, column) == 0;
+  };
+  if (!is_physical(path.front()) || !matches_by_position(table.options.all())) return 0;
+  rows::FieldPath physical = path;
+  physical.front() = static_cast<std::uint32_t>(std::ranges::count_if(first_columns(path.front()), is_physical));
+  return combined_fingerprint(1, physical);
+}
+
+std::string without_url_credentials(std::string_view key, std::string value) {
+  const std::size_t scheme = value.find("://");
+  const bool is_address = key.ends_with("url") || key.ends_with("uri") || key.ends_with("endpoint") || rows::is_secret_option(key, value);
+  if (scheme == std::string::npos || !is_address) return value;
+  const std::size_t host = scheme + std::string_view("://").size();
+  // A password may contain '?' and '@', both in the user information and in a parameter.
+  const std::size_t parameters = value.find_first_of("?;", value.find('/', host));
+  if (const std::size_t at = value.rfind('@', parameters); at != std::string::npos && at >= host) value.erase(host, at + 1 - host);
+  return value.substr(0, value.find_first_of("?;", host));
+}
+
+}  // namespace weir::sql

@@ -1,0 +1,126 @@
+#include <weir/sql/stored_script.hpp>
+
+#include <weir/base/parse_whole.hpp>
+#include <weir/dataflow/backfill_names.hpp>
+#include <weir/dataflow/kept_view.hpp>
+#include <weir/dataflow/premises.hpp>
+#include <weir/rows/forwarding_operator.hpp>
+#include <weir/sql/option_fingerprints.hpp>
+#include <weir/sql/script_version.hpp>
+#include <weir/sql/syntax_text.hpp>
+
+namespace weir::sql {
+namespace {
+
+class ScriptStoringOperator final : public rows::ForwardingOperator, public OperatorWrapper {
+ public:
+  ScriptStoringOperator(std::unique_ptr<Operator> inner, std::string script)
+      : ForwardingOperator(std::move(inner)), script_(std::move(script)) {}
+
+  Operator& wrapped() override { return innermost(); }
+
+  void open(OperatorContext& context) override {
+    ForwardingOperator::open(context);
+    if (context.task() == 0) stored_ = &context.state().list<std::string>(premises::kScriptTable, ChunkKind::Union);
+  }
+
+  void before_snapshot(CheckpointId checkpoint) override {
+    if (stored_ != nullptr) stored_->assign(1, script_);
+    ForwardingOperator::before_snapshot(checkpoint);
+  }
+
+ private:
+  std::string script_;
+  std::vector<std::string>* stored_ = nullptr;
+};
+
+/// Returns the literal that replaces the value of an option, or nothing if the value is not confidential.
+std::optional<std::string> redacted_literal(const std::string& key, const std::string& value, ScriptParameters& secrets) {
+  const std::string address = without_url_credentials(key, value);
+  if (!rows::is_secret_option(key, address)) return address == value ? std::nullopt : std::optional(syntax::quoted_text(address));
+  const std::string name = "weir-secret-" + std::to_string(hash_bytes(key));
+  secrets[name] = value;
+  return "'${" + name + "}'";
+}
+
+std::string list_of_pairs(const ScriptParameters& pairs) {
+  std::vector<std::string> items;
+  for (const auto& [name, value] : pairs) items.insert(items.end(), {name, value});
+  return backfill::to_list(items);
+}
+
+ScriptParameters pairs_of_list(const std::string& list) {
+  const std::vector<std::string> items = backfill::from_list(list);
+  ScriptParameters pairs;
+  for (std::size_t at = 0; at + 1 < items.size(); at += 2) pairs[items[at]] = items[at + 1];
+  return pairs;
+}
+
+}  // namespace
+
+RedactedScript redact_script(const Script& script, const Placeholders& placeholders) {
+  RedactedScript made{{.time_zone = script.time_zone, .stored_states = script.stored_states}, {}};
+  ScriptText source(script.name, script.text);
+  const std::vector<Token> tokens = tokens_of(source, placeholders);
+  const auto is_text = [&](std::size_t index) { return tokens[index].kind == Token::Kind::Text; };
+  std::string& text = made.script.text;
+  for (std::size_t at = 0; tokens[at].kind != Token::Kind::End; ++at) {
+    const Location& location = tokens[at].location;
+    if (at > 0 && location.begin > tokens[at - 1].location.end) text += is_text(at) && is_text(at - 1) ? '\n' : ' ';
+    std::optional<std::string> literal;
+    if (at >= 2 && is_text(at - 2) && tokens[at - 1].text == "=" && is_text(at)) {
+      std::string value;
+      std::size_t end = at;
+      while (is_text(end)) value += tokens[end++].text;  // adjacent literals are one
+      literal = redacted_literal(tokens[at - 2].text, value, made.secrets);
+      if (literal) at = end - 1;
+    }
+    text += literal ? *literal : script.text.substr(location.begin, location.end - location.begin);
+  }
+  for (const std::string& name : placeholders_of({script.name, text})) {
+    if (!made.secrets.contains(name)) made.script.parameters[name] = placeholders(name);
+  }
+  return made;
+}
+
+std::string encode_stored_script(const StoredScript& script) {
+  return list_of_pairs({{"text", script.text},
+                        {"parameters", list_of_pairs(script.parameters)},
+                        {"time zone", script.time_zone},
+                        {"number", std::to_string(script.number)},
+                        {"catalogs", script.catalogs},
+                        {"stored", script.stored},
+                        {"plan", script.plan_record},
+                        {"states", backfill::to_list({script.stored_states.begin(), script.stored_states.end()})},
+                        {"incomplete", backfill::to_list(script.incomplete)}});
+}
+
+StoredScript decode_stored_script(const std::string& bytes) {
+  ScriptParameters fields = pairs_of_list(bytes);
+  const std::vector<std::string> states = backfill::from_list(fields["states"]);
+  return {.text = fields["text"],
+          .parameters = pairs_of_list(fields["parameters"]),
+          .time_zone = fields["time zone"],
+          .number = parse_whole<std::size_t>(fields["number"]).value_or(0),
+          .catalogs = fields["catalogs"],
+          .stored = fields["stored"],
+          .plan_record = fields["plan"],
+          .stored_states = {states.begin(), states.end()},
+          .incomplete = backfill::from_list(fields["incomplete"])};
+}
+
+/// The first operator of the first statement's sink stores it: a view, or the check that precedes a connector. Every query has one, and
+/// unlike a connector it can be wrapped.
+void store_in_checkpoints(JobGraph& graph, const PlannedJob& job, const StoredScript& script) {
+  if (job.relations->sinks.empty()) return;
+  const Relation& sink = *job.relations->sinks.front();
+  const NodeId query = job.relations->streams.at(&sink.input()).node;
+  NodeId first = job.relations->streams.at(&sink).node;
+  while (edge_into(job.graph, first).from != query) first = edge_into(job.graph, first).from;
+  OperatorFactory& make = graph.nodes[first].make;
+  make = [inner = std::move(make), bytes = encode_stored_script(script)] {
+    return std::make_unique<ScriptStoringOperator>(inner(), bytes);
+  };
+}
+
+}  // namespace weir::sql

@@ -1,0 +1,114 @@
+#!/usr/bin/env python3
+"""The comparison of plans: its effects, the script that a checkpoint stores, incomplete results and rebuilds."""
+
+import json
+import unittest
+from collections import Counter
+from pathlib import Path
+
+import backfills
+import restore_paths
+from run import SEED
+
+SUMS = "CREATE MATERIALIZED VIEW sums AS SELECT k, SUM(v) AS total FROM t WHERE v > 0 GROUP BY k;"
+LARGE = SUMS.replace("> 0", "> 5")
+
+
+def version_of(edit, number):
+    return restore_paths.CHOICE.sub(lambda choice: choice[1].split("|")[number], edit)
+
+
+class Comparison(backfills.BackfillTest):
+    def begin(self, statements=SUMS):
+        self.tables = f"CREATE TABLE t (k INT, v INT, w INT) WITH ({self.followed('t')});"
+        self.append("t/1.csv", [(1, 1, 100), (1, 10, 1000)])
+        self.start_nodes(1)
+        self.submit(statements)
+        self.expect_view("sums", [(1, 11)])
+
+    def test_the_effects_of_edits(self):
+        self.tables = f"""CREATE TABLE t ({restore_paths.COLUMNS}) WITH ({self.followed("t")});
+            CREATE TABLE keyed (k INT PRIMARY KEY NOT ENFORCED, x BIGINT) WITH ({self.files_of("keyed", "debezium-json")});
+            CREATE TABLE appended (k INT, x INT) WITH ({self.files_of("appended")});"""
+        self.start_nodes(1)
+        for case in Path(__file__).with_name("comparisons.txt").read_text().split("\n\n")[1:]:
+            edit, *wanted = case.splitlines()
+            with self.subTest(edit):
+                self.submit(version_of(edit, 0))
+                said = self.upgrade(version_of(edit, 1), "--probation=1s", "--dry-run", "--json")  # a probation excludes a backfill
+                self.weir("cancel", "job", "--wait")
+                notes = json.JSONDecoder().raw_decode(said, said.index("{"))[0]["details"]
+                found = [" | ".join(filter(None, (note["code"], note["subject"], note["consent"]))) for note in notes if note["subject"]]
+                self.assertEqual(found, wanted)
+
+    def test_a_checkpoint_has_the_script_without_its_secrets(self):
+        script = f"""-- hidden1
+            CREATE TABLE a (k INT) WITH ('connector' = 'jdbc', 'url' = 'jdbc:postgresql://u:hidden2@127.0.0.1/d?password=hidden3',
+                'table-name' = 'visible', 'username' = 'u', 'password' = 'hidden4', 'sslpassword' = '${{KEY}}');
+            CREATE TABLE t (k INT) WITH ({self.files_of("t")});
+            SELECT COUNT(*) FROM t CROSS JOIN UNNEST(SPLIT('a-b-c+d', '${{AT}}')) AS u(e);"""
+        self.append("t/1.csv", [(1,)])
+        command = ["sql", self.write_script(script), "--quiet"]
+        self.weir(*command, "--KEY=hidden5", "--AT=-", "--state-dir=state", "--savepoint=saved")
+        stored = (self.folder / "saved/data.mdb").read_bytes()
+        self.assertIn(b"visible", stored)
+        self.assertNotIn(b"hidden", stored)
+        command += ["--KEY=other", "--from-savepoint=saved"]
+        self.assertNotIn("differs", self.weir(*command, "--AT=-"))
+        self.assertIn("pass --accept 'result/group'", self.weir(*command, "--AT=+", status=2))
+        self.weir(*command, "--AT=+", "--accept=result/group", "--state-dir=next", "--savepoint=again")
+        self.assertIn("sink 'result' is incomplete", self.weir(*command[:-1], "--AT=+", "--from-savepoint=again"))
+
+    def test_a_corrected_table_is_read_again(self):
+        self.begin()
+        self.tables = self.tables.replace("v INT, w INT", "w INT, v INT")
+        self.upgrade(SUMS)
+        self.assertEqual(self.view("sums"), Counter([(1, 1100)]))
+        self.tables = self.tables.replace("'csv.null-literal' = ''", "'csv.null-literal' = '100'")
+        self.upgrade(SUMS)
+        self.assertEqual(self.view("sums"), Counter([(1, 1000)]))
+        self.append("t/1.csv", [(1, 0, 7)])
+        self.expect_view("sums", [(1, 1007)])
+
+    def test_a_sink_with_another_location_is_filled(self):
+        def script(folder):
+            return f"{SUMS} CREATE TABLE o WITH ({self.rolled(folder, 'debezium-json')}) AS TABLE sums;"
+
+        self.begin(script("first"))
+        self.upgrade(script("second"), "--backfill=on")
+        self.expect(lambda: self.net_rows("second", ["k", "total"]), [(1, 11)])
+
+    def test_a_missed_backfill_is_remembered_until_it_is_made_up(self):
+        self.begin()
+        self.upgrade(LARGE, "--backfill=off", "--accept=sums/group by t.k")
+        self.weir("savepoint", "job", str(self.folder / "saved"), "--wait")
+        self.submit(LARGE, "--from-savepoint", str(self.folder / "saved"))
+        self.expect_view("sums", [(1, 11)])
+        more = LARGE + "CREATE MATERIALIZED VIEW twice AS SELECT 2 * total FROM sums;"
+        self.assertRegex(self.upgrade(more), "(?s)view 'sums' is incomplete.*view 'twice' is incomplete")
+        self.upgrade(more, "--backfill=on")
+        self.assertEqual((self.view("sums"), self.view("twice")), (Counter([(1, 10)]), Counter([(20,)])))
+        self.assertNotIn("incomplete", self.upgrade(more, "--dry-run"))
+
+    def test_an_unchanged_view_is_rebuilt_from_its_table(self):
+        self.begin()
+        self.append("t/2.csv", [(2, 2, 2)])
+        self.expect_view("sums", [(1, 11), (2, 2)])
+        self.assertIn("did you mean 'sums'", self.weir("rebuild", "job", "sumss", status=1))
+        (self.folder / "t/1.csv").unlink()
+        self.wait_until(lambda: "were removed" in self.weir("rebuild", "job", "sums", "--dry-run", status=None), "the loss")
+        self.weir("rebuild", "job", "sums", "--backfill=retained")
+        self.assertEqual(self.view("sums"), Counter([(2, 2)]))
+
+
+class OneSeed(restore_paths.RestorePaths):
+    def test_standalone_restores(self):
+        self.check_standalone(SEED)
+
+    def test_savepoints_and_upgrades_on_a_cluster(self):
+        self.start_nodes(1)
+        self.check_cluster(SEED)
+
+
+if __name__ == "__main__":
+    unittest.main()
