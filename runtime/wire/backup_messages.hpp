@@ -45,9 +45,8 @@ struct UploadReply {
   std::uint64_t request = 0;
   std::string content = {};
   std::string error = {};
-  ErrorDetails details = {};
 };
-WEIR_LAZY_RECORD(UploadReply, request, content, error, details);
+WEIR_LAZY_RECORD(UploadReply, request, content, error);
 
 /// The stored entry that says where a job's checkpoints go. It outlives the job until its objects are deleted.
 struct JobStorage {

@@ -27,8 +27,7 @@ WEIR_LAZY_RECORD(CopyParts, round, parts);
 struct PartsCopied {
   std::uint64_t round = 0;
   std::string error;  // the receiver's disk error; empty if the parts are durable
-  ErrorDetails details = {};
 };
-WEIR_LAZY_RECORD(PartsCopied, round, error, details);
+WEIR_LAZY_RECORD(PartsCopied, round, error);
 
 }  // namespace weir::wire

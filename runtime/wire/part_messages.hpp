@@ -61,9 +61,8 @@ struct PartsRead {
   std::uint64_t request = 0;
   std::vector<PartBytes> parts;
   std::string error;
-  ErrorDetails details = {};
 };
-WEIR_LAZY_RECORD(PartsRead, request, parts, error, details);
+WEIR_LAZY_RECORD(PartsRead, request, parts, error);
 
 // ---- leader -> store ----
 
@@ -99,9 +98,8 @@ WEIR_LAZY_RECORD(ExportSavepoint, manifest, directory);
 struct SavepointWritten {
   std::string error;             // empty: it is there
   std::uint64_t checkpoint = 0;  // that it was made of
-  ErrorDetails details = {};
 };
-WEIR_LAZY_RECORD(SavepointWritten, error, checkpoint, details);
+WEIR_LAZY_RECORD(SavepointWritten, error, checkpoint);
 
 /// The job has ended; what is stored of it stays.
 struct CloseParts {};

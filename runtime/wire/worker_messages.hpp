@@ -220,8 +220,9 @@ struct Trigger {
   std::uint8_t afterwards = 0;
   std::vector<std::uint64_t> keepers;         // nodes that store the receiver's parts
   std::uint64_t base = 0;
+  bool stops = false;  // it is the last checkpoint of a job that is stopped before all of its tasks have finished
 };
-WEIR_LAZY_RECORD(Trigger, checkpoint, parent, mode, afterwards, keepers, base);
+WEIR_LAZY_RECORD(Trigger, checkpoint, parent, mode, afterwards, keepers, base, stops);
 
 struct Complete {
   std::uint64_t checkpoint = 0;

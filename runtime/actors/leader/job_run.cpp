@@ -8,7 +8,6 @@
 #include <weir/wire/change_reported.hpp>
 #include <weir/wire/checkpoint_wanted.hpp>
 #include <weir/wire/job_shape_codec.hpp>
-#include <weir/wire/stops_at.hpp>
 #include <weir/wire/stored_parts.hpp>
 #include <weir/wire/view_messages.hpp>
 
@@ -367,10 +366,7 @@ void JobRun::carry_out(const effect::Restarting&) {
 
 // ---- checkpoints ----
 
-void JobRun::carry_out(const effect::Trigger& trigger) {
-  if (trigger.stops) job_.tell_workers(wire::StopsAt{trigger.barrier.checkpoint});
-  layout_.trigger(trigger.barrier);
-}
+void JobRun::carry_out(const effect::Trigger& trigger) { layout_.trigger(trigger); }
 
 void JobRun::carry_out(effect::Commit& commit) {
   if (const auto readable = layout_.check(commit.manifest); !readable)

@@ -31,7 +31,8 @@ std::uint32_t PartLayout::most_direct_parts() const {
   return static_cast<std::uint32_t>(std::max<std::size_t>(1, budget / job_.supervisor.shape().tasks.size()));
 }
 
-void PartLayout::trigger(const Barrier& barrier) {
+void PartLayout::trigger(const effect::Trigger& wanted) {
+  const Barrier& barrier = wanted.barrier;
   checkpoint_ = barrier.checkpoint;
   keepers_.clear();
   workers_.clear();
@@ -41,6 +42,7 @@ void PartLayout::trigger(const Barrier& barrier) {
   wire::TriggerWithLists told{{barrier.checkpoint, barrier.parent, mode, static_cast<std::uint8_t>(barrier.afterwards), {}, barrier.base},
                               complete > job_.frozen_until ? complete : 0,
                               most_direct_parts()};
+  told.trigger.stops = wanted.stops;
   const bool allows_lists = job_.environment.all_speak(kProtocolOfPartLists);
   for (const AttemptWorker& worker : job_.workers) {
     if (worker.gone) continue;

@@ -11,7 +11,7 @@ class PartLayout {
   explicit PartLayout(JobRunContext& job) : job_(job) {}
 
   /// Sends the trigger to all workers.
-  void trigger(const Barrier& barrier);
+  void trigger(const effect::Trigger& wanted);
   void on_stored(ClusterNodeId worker, const wire::TaskStored& stored);
   /// Fails if a node that cannot read the manifest has joined since the trigger.
   Result<void> check(const Manifest& manifest) const;

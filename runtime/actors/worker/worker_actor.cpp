@@ -37,7 +37,6 @@
 #include <weir/wire/job_epoch.hpp>
 #include <weir/wire/job_shape_codec.hpp>
 #include <weir/wire/list_messages.hpp>
-#include <weir/wire/stops_at.hpp>
 
 namespace weir {
 namespace {
@@ -112,7 +111,6 @@ class Worker {
     message::on<wire::Open>(packet, [&](const auto&) { on_open(); });
     message::on<wire::Steer>(packet, [&](const auto& m) { attempt_->steer(m, options_.json); });
     message::on<wire::Go>(packet, [&](const auto& m) { on_go(m); });
-    message::on<wire::StopsAt>(packet, [&](const auto& m) { stops_at_ = m.checkpoint; });
     message::on<wire::Trigger>(packet, [&](const auto& m) { on_trigger(m, std::nullopt); });
     message::on<wire::TriggerWithLists>(packet, [&](const auto& m) {
       on_trigger(m.trigger, PartListTerms{m.trigger.checkpoint, m.trigger.keepers, m.extends, m.most_direct_parts});
@@ -524,7 +522,7 @@ class Worker {
     self_->send(writer_, message::Keepers{trigger.checkpoint, trigger.keepers, std::move(lists)});
     attempt_->tell_all(message::Trigger{{trigger.checkpoint, trigger.parent, static_cast<Barrier::Mode>(trigger.mode),
                                          static_cast<Barrier::Afterwards>(trigger.afterwards), trigger.base},
-                                        trigger.checkpoint == stops_at_});
+                                        trigger.stops});
   }
 
   void on_give_up(const wire::GiveUp& given_up) {
@@ -559,7 +557,6 @@ class Worker {
   std::set<std::uint32_t> finished_;     // tasks
   CheckpointId newest_checkpoint_ = 0;   // that it was told to take; before the first, that it continues from
   CheckpointId last_checkpoint_ = 0;     // that the job is to end with
-  CheckpointId stops_at_ = 0;            // the same, if the job has not finished
   FencingToken token_;
   ProcessingTime began_ = steady_now();
   bool shadow_ = false;

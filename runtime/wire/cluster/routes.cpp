@@ -10,7 +10,6 @@
 #include <weir/wire/list_messages.hpp>
 #include <weir/wire/machine_figures.hpp>
 #include <weir/wire/packet_piece.hpp>
-#include <weir/wire/stops_at.hpp>
 #include <weir/wire/view_messages.hpp>
 
 namespace weir::wire {
@@ -24,8 +23,8 @@ bool is_one_of(std::string_view kind) {
 }  // namespace
 
 bool is_for_worker(std::string_view kind) {
-  return is_one_of<Deploy, Open, Steer, Go, StopsAt, Trigger, TriggerWithLists, CutComplete, Complete, GiveUp, Follow, Release, Retire,
-                   JobEpoch, Uploaded>(kind);
+  return is_one_of<Deploy, Open, Steer, Go, Trigger, TriggerWithLists, CutComplete, Complete, GiveUp, Follow, Release, Retire, JobEpoch,
+                   Uploaded>(kind);
 }
 
 bool is_for_leader(std::string_view kind) {
