@@ -15,6 +15,9 @@
 
 namespace weir::wire {
 
+/// The last protocol whose messages could not gain fields.
+inline constexpr std::uint32_t kLegacyProtocol = 5;
+
 // ---- worker <-> its node ----
 
 struct WorkerHello {};
@@ -195,8 +198,9 @@ WEIR_LAZY_RECORD(Retire);
 
 struct Go {
   std::uint64_t restored_from = 0;
+  std::uint32_t protocol = kLegacyProtocol;  // the leader's newest
 };
-WEIR_LAZY_RECORD(Go, restored_from);
+WEIR_LAZY_RECORD(Go, restored_from, protocol);
 
 /// What the job's people set while it runs: before Go, and whenever it changes.
 struct Steer {
@@ -235,7 +239,9 @@ struct GiveUp {
 WEIR_LAZY_RECORD(GiveUp, checkpoint);
 
 /// To the worker of an attempt, from a leader that takes it over; answered by WorkerReport, or WorkerGone.
-struct ReportWorker {};
-WEIR_LAZY_RECORD(ReportWorker);
+struct ReportWorker {
+  std::uint32_t protocol = kLegacyProtocol;  // the leader's newest
+};
+WEIR_LAZY_RECORD(ReportWorker, protocol);
 
 }  // namespace weir::wire

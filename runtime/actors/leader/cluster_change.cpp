@@ -90,7 +90,10 @@ Result<std::vector<ClusterNodeId>> ClusterChange::find_slots(const JobPlan& plan
     request.holders.emplace_back(keep.begin(), keep.end());
   }
   for (std::uint32_t slot = 0; slot < wanted.size(); ++slot) request.wanted[slot] = wanted[slot];
-  return job_.releases.place(plan.bundle, request, job_.environment.placement_nodes(job_.id));
+  const std::vector<PlacementNode> nodes = job_.restoring_nodes();
+  auto slots = job_.releases.place(plan.bundle, request, nodes);
+  if (slots || nodes.size() == job_.environment.placement_nodes(job_.id).size()) return slots;
+  return slots.error().with_context("", "; nodes of the previous release cannot restore its checkpoint");
 }
 
 Result<std::vector<ClusterNodeId>> ClusterChange::would_take(const PlanStep& step) const {

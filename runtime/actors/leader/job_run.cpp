@@ -5,6 +5,7 @@
 
 #include <weir/actors/view_cut.hpp>
 #include <weir/base/exception_text.hpp>
+#include <weir/coordination/protocol.hpp>
 #include <weir/wire/change_reported.hpp>
 #include <weir/wire/checkpoint_wanted.hpp>
 #include <weir/wire/job_shape_codec.hpp>
@@ -333,7 +334,7 @@ void JobRun::carry_out(const effect::Go& go) {
   // An upgrade without a backfill may have dropped rows, and is undone if its first checkpoint fails.
   if (is_cut && (!change_.tries_upgrade() || change_.tries_revival())) job_.tell_workers(wire::CutComplete{go.restored_from});
   uploads_.tell_workers();
-  job_.tell_workers(wire::Go{go.restored_from});
+  job_.tell_workers(wire::Go{go.restored_from, kProtocols.newest});
   if (change_.tried() != 0) keep_parts();
   apply_wish(job_.record().wish);
 }

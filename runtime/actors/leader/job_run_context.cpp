@@ -2,6 +2,7 @@
 
 #include <weir/base/bytes.hpp>
 #include <weir/base/version.hpp>
+#include <weir/wire/legacy_state.hpp>
 
 namespace weir {
 
@@ -27,6 +28,13 @@ std::string JobRunContext::node_named(ClusterNodeId node) const {
   const auto& known = environment.state().nodes();
   const auto found = known.find(node);
   return found == known.end() ? "a node that was forgotten" : "node '" + found->second.name + "'";
+}
+
+std::vector<PlacementNode> JobRunContext::restoring_nodes() const {
+  std::vector<PlacementNode> nodes = environment.placement_nodes(id);
+  if (record().manifests.empty()) return nodes;
+  std::erase_if(nodes, [&](const PlacementNode& node) { return !wire::legacy::can_restore(node.series, record().manifests.front()); });
+  return nodes;
 }
 
 bool JobRunContext::runs_elsewhere(const JobPlan& plan, const wire::WorkerFailed& failed) {

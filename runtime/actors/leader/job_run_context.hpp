@@ -69,8 +69,10 @@ class JobRunContext {
   /// The staying nodes that may keep copies of the next checkpoint.
   std::set<ClusterNodeId> usable() const { return failed_disks.usable(staying(), now()); }
   std::string node_named(ClusterNodeId node) const;
+  /// The nodes that take tasks and can restore the newest checkpoint.
+  std::vector<PlacementNode> restoring_nodes() const;
   /// The nodes that take tasks of this code.
-  std::vector<PlacementNode> nodes_for(const JobPlan& plan) const { return releases.fitting(plan.bundle, environment.placement_nodes(id)); }
+  std::vector<PlacementNode> nodes_for(const JobPlan& plan) const { return releases.fitting(plan.bundle, restoring_nodes()); }
   /// True if the failure only means that the code needs nodes of another release, and such nodes exist. Later placements use them.
   bool runs_elsewhere(const JobPlan& plan, const wire::WorkerFailed& failed);
   /// Like runs_elsewhere(), for workers of two releases that planned the job differently.

@@ -1,5 +1,6 @@
 #include <weir/actors/take_over.hpp>
 
+#include <weir/coordination/protocol.hpp>
 #include <weir/wire/job_shape_codec.hpp>
 
 namespace weir {
@@ -17,7 +18,8 @@ void TakeOver::ask() {
   if (given_up_) return;
   const std::set<ClusterNodeId> up = job_.environment.nodes_up();
   for (const AttemptWorker& worker : job_.workers) {
-    if (up.contains(worker.node) && asked_.insert(worker.node).second) job_.send(worker.node, job_.attempt, wire::ReportWorker{});
+    if (up.contains(worker.node) && asked_.insert(worker.node).second)
+      job_.send(worker.node, job_.attempt, wire::ReportWorker{kProtocols.newest});
   }
 }
 

@@ -36,6 +36,7 @@
 #include <weir/wire/checkpoint_wanted.hpp>
 #include <weir/wire/job_epoch.hpp>
 #include <weir/wire/job_shape_codec.hpp>
+#include <weir/wire/legacy_state.hpp>
 #include <weir/wire/list_messages.hpp>
 
 namespace weir {
@@ -122,7 +123,7 @@ class Worker {
     message::on<wire::JobEpoch>(packet, [&](const auto& m) { token_ = {m.job, m.epoch}; });
     message::on<wire::Uploaded>(packet,
                                 [&](const auto& m) { attempt_->tell_all(message::Uploaded{.checkpoint = m.checkpoint, .token = token_}); });
-    message::on<wire::ReportWorker>(packet, [&](const auto&) { on_report(); });
+    message::on<wire::ReportWorker>(packet, [&](const auto& m) { on_report(m); });
     message::on<wire::GiveUp>(packet, [&](const auto& m) { on_give_up(m); });
     on_node_answer(packet);
   }
@@ -253,7 +254,11 @@ class Worker {
     }
     backfills_ = assign.backfill.has_value();
     declare_storage();
-    tell_node(wire::WorkerUp{options_.address, wire::encode(JobShape::of(*plan_)), hash_of_streams(*plan_), series_});
+    announce(series_);
+  }
+
+  void announce(const std::string& series) {
+    tell_node(wire::WorkerUp{options_.address, wire::encode(JobShape::of(*plan_)), hash_of_streams(*plan_), series});
   }
 
   /// The plan of a backfill is made of two scripts, and keeps the storage that the job has.
@@ -502,15 +507,25 @@ class Worker {
     tell_node(read);
   }
 
-  void on_report() {
+  /// The series to which a leader with this protocol must restrict the job; empty if any will do.
+  std::string series_for(std::uint32_t protocol) const {
+    const bool is_pinned = running_ && !shadow_ && wire::legacy::must_pin_series(plan_->graph, protocol);
+    return is_pinned ? std::string(series_of(kVersion)) : series_;
+  }
+
+  void on_report(const wire::ReportWorker& request) {
     declare_storage();
-    tell_node(wire::WorkerReport{
-        running_, plan_ ? wire::encode(JobShape::of(*plan_)) : "", {finished_.begin(), finished_.end()}, newest_checkpoint_, series_});
+    tell_node(wire::WorkerReport{running_,
+                                 plan_ ? wire::encode(JobShape::of(*plan_)) : "",
+                                 {finished_.begin(), finished_.end()},
+                                 newest_checkpoint_,
+                                 series_for(request.protocol)});
     if (failure_) self_->send(options_.node, *failure_);
   }
 
   void on_go(const wire::Go& go) {
     running_ = true;
+    if (const std::string series = series_for(go.protocol); series != series_) announce(series);
     if (go.restored_from != 0) attempt_->tell_all(message::Complete{go.restored_from});
     attempt_->tell_all(message::Go{});
     if (!shadow_) options_.views->show(options_.attempt, attempt_->tasks());
