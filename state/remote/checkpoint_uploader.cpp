@@ -43,15 +43,14 @@ void CheckpointUploader::stop() {
 
 void CheckpointUploader::request() {
   const std::lock_guard lock(mutex_);
-  is_requested_ = true;
-  if (!requested_ms_) requested_ms_ = SystemClock().now().ms;
-  if (!status_.behind_since_ms) status_.behind_since_ms = requested_ms_;
+  schedule_.request();
+  schedule_.on_checkpoint(SystemClock().now().ms);
   changed_.notify_all();
 }
 
 void CheckpointUploader::stop_pacing() {
   const std::lock_guard lock(mutex_);
-  is_paced_ = false;
+  pacing_ = UploadSchedule::Pacing::Off;
   changed_.notify_all();
 }
 
@@ -64,7 +63,7 @@ void CheckpointUploader::on_rewound() {
 void CheckpointUploader::attach(const std::string& key, std::string value) {
   const std::lock_guard lock(mutex_);
   attachments_[key] = std::move(value);
-  is_requested_ = true;
+  schedule_.request();
   changed_.notify_all();
 }
 
@@ -72,43 +71,46 @@ bool CheckpointUploader::wait(WaitMode mode) {
   stop_pacing();
   std::unique_lock lock(mutex_);
   const auto has_failed = [&] { return status_.is_fenced || (mode == WaitMode::UntilFailure && !status_.error.empty()); };
-  changed_.wait(lock, [&] { return has_failed() || (!is_requested_ && !is_busy_); });
+  changed_.wait(lock, [&] { return has_failed() || (!schedule_.is_due() && !schedule_.is_busy()); });
   return !has_failed();
 }
 
 UploaderStatus CheckpointUploader::status() const {
   const std::lock_guard lock(mutex_);
-  return status_;
+  UploaderStatus status = status_;
+  status.behind_since_ms = schedule_.behind_since_ms();
+  return status;
 }
 
 void CheckpointUploader::run() {
   ::pthread_setname_np(::pthread_self(), "weir.upload");  // for profiles; the threads of the requests inherit it
   for (std::unique_lock lock(mutex_); !status_.is_fenced;) {
-    changed_.wait(lock, [&] { return is_requested_ || is_stopped_; });
+    changed_.wait(lock, [&] { return schedule_.is_due() || is_stopped_; });
     if (is_stopped_) return;
-    is_requested_ = pinned_.has_value();  // a retry is followed by the newest checkpoint
-    is_busy_ = true;
+    schedule_.begin();
+    if (pinned_) schedule_.request();  // a retry is followed by the newest checkpoint
+    const std::uint64_t bytes = status_.bytes;
+    const std::int64_t failures = schedule_.consecutive_failures();
     lock.unlock();
-    const std::chrono::milliseconds pause = try_upload();
+    const bool is_done = try_upload(failures);
     lock.lock();
-    is_busy_ = false;
+    if (is_done || is_stopped_) schedule_.succeed(steady_now(), status_.bytes - bytes);
+    else schedule_.fail(steady_now());
     changed_.notify_all();
-    changed_.wait_for(lock, pause, [&] { return is_stopped_ || (!is_paced_ && status_.error.empty()); });
+    const auto delay = [&] { return schedule_.delay(steady_now(), pacing_); };
+    changed_.wait_for(lock, delay(), [&] { return is_stopped_ || delay() == Duration(0); });
   }
 }
 
-std::chrono::milliseconds CheckpointUploader::try_upload() {
-  constexpr std::uint64_t kPacedBytesPerMs = 25'000;  // 1 to 3 % of a core
-  constexpr std::uint64_t kLongestPauseMs = 10'000;   // the default checkpoint interval
+bool CheckpointUploader::try_upload(std::int64_t failures) {
   const std::uint64_t bytes_before = status().bytes;
   try {
     if (!pinned_) pin_newest();
-    if (!pinned_) return {};
+    if (!pinned_) return true;
     upload_pinned();
     const std::string checkpoint = std::to_string(std::exchange(pinned_, std::nullopt)->checkpoint);
     listener_({UploaderEvent::Kind::Uploaded});
-    if (std::exchange(failures_in_a_row_, 0) > 0)
-      listener_({UploaderEvent::Kind::Recovered, "uploads to " + url_ + " have resumed with checkpoint " + checkpoint});
+    if (failures > 0) listener_({UploaderEvent::Kind::Recovered, "uploads to " + url_ + " have resumed with checkpoint " + checkpoint});
     collect_garbage();
   } catch (const WriterFenced& fenced) {
     const std::string error = "cannot upload to " + url_ + ": " + fenced.what();
@@ -118,9 +120,10 @@ std::chrono::milliseconds CheckpointUploader::try_upload() {
     status_.is_fenced = true;
   } catch (const std::exception& failure) {
     if (status().bytes == bytes_before) pinned_.reset();  // otherwise a large upload over a flaky connection would never end
-    return on_failure(failure.what());
+    on_failure(failure.what(), failures);
+    return false;
   }
-  return std::chrono::milliseconds(std::min((status().bytes - bytes_before) / kPacedBytesPerMs, kLongestPauseMs));
+  return true;
 }
 
 void CheckpointUploader::pin_newest() {
@@ -132,7 +135,7 @@ void CheckpointUploader::pin_newest() {
   pinned_ = store_->manifest(complete.front()).or_throw();
   store_->pin(chunks_of({&*pinned_, 1}));
   const std::lock_guard status_lock(mutex_);
-  requested_ms_.reset();
+  schedule_.on_selected();
 }
 
 void CheckpointUploader::upload_pinned() {
@@ -159,7 +162,7 @@ void CheckpointUploader::upload_pinned() {
   store_->pin({});
   lock.lock();
   status_.checkpoint = pinned_->checkpoint;
-  status_.behind_since_ms = requested_ms_;
+  schedule_.on_committed();
   status_.error.clear();
 }
 
@@ -178,19 +181,15 @@ void CheckpointUploader::collect_garbage() {
   }
 }
 
-std::chrono::milliseconds CheckpointUploader::on_failure(const std::string& error) {
-  constexpr std::chrono::milliseconds kPauseStep{250};
-  constexpr std::uint64_t kMostSteps = 20;
-  constexpr std::uint64_t kFailuresPerWarning = 10;  // about one warning a minute in a long outage
+void CheckpointUploader::on_failure(const std::string& error, std::int64_t failures) {
+  constexpr std::int64_t kFailuresPerWarning = 10;  // about one warning a minute in a long outage
   std::unique_lock lock(mutex_);
-  if (is_stopped_) return {};
-  is_requested_ = true;
+  if (is_stopped_) return;
   status_.error = error;
   const std::string newest = status_.checkpoint == 0 ? "" : "; the newest uploaded checkpoint is " + std::to_string(status_.checkpoint);
   lock.unlock();
-  if (failures_in_a_row_++ % kFailuresPerWarning == 0)
+  if (failures % kFailuresPerWarning == 0)
     listener_({UploaderEvent::Kind::Warning, "cannot upload checkpoints to " + url_ + ", retrying: " + error + newest});
-  return kPauseStep * static_cast<int>(std::min(failures_in_a_row_, kMostSteps));
 }
 
 }  // namespace weir

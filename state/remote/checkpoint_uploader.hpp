@@ -11,6 +11,7 @@
 #include <thread>
 
 #include <weir/state/remote_writer.hpp>
+#include <weir/state/upload_schedule.hpp>
 
 namespace weir {
 
@@ -66,12 +67,12 @@ class CheckpointUploader {
 
  private:
   void run();
-  /// Returns the pause before the next try.
-  std::chrono::milliseconds try_upload();
+  /// Returns false if it must be retried. `failures` counts the failed tries directly before it.
+  bool try_upload(std::int64_t failures);
   void pin_newest();
   void upload_pinned();
   void collect_garbage();
-  std::chrono::milliseconds on_failure(const std::string& error);
+  void on_failure(const std::string& error, std::int64_t failures);
 
   const std::string url_;
   const std::unique_ptr<RemoteFolder> folder_;
@@ -81,7 +82,6 @@ class CheckpointUploader {
   // Only the thread uses these.
   RemoteWriter writer_;
   std::optional<Manifest> pinned_;
-  std::uint64_t failures_in_a_row_ = 0;
   std::uint64_t failed_deletions_ = 0;
 
   std::mutex store_mutex_;  // taken before mutex_
@@ -92,10 +92,8 @@ class CheckpointUploader {
   std::condition_variable changed_;
   CheckpointAttachments attachments_;
   UploaderStatus status_;
-  std::optional<std::int64_t> requested_ms_;  // the first request since a checkpoint was pinned
-  bool is_requested_ = false;
-  bool is_paced_ = true;
-  bool is_busy_ = false;
+  UploadSchedule schedule_;
+  UploadSchedule::Pacing pacing_ = UploadSchedule::Pacing::On;
   bool is_stopped_ = false;
   std::thread thread_;
 };

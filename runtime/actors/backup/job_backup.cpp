@@ -9,11 +9,17 @@
 namespace weir::backup {
 namespace {
 
-constexpr Duration kUploadRetry{1000};
-
 bool is_fenced(const std::optional<StorageError>& error) { return error && error->kind == StorageError::Kind::Fenced; }
 
 }  // namespace
+
+UploadSchedule JobBackup::first_schedule() {
+  constexpr Duration kRetry{1000};
+  constexpr Duration kMinPause{250};  // a shorter one would be rounded up to the next review
+  UploadSchedule schedule({.retry_step = kRetry, .max_retry = kRetry, .min_pause = kMinPause});
+  schedule.request();
+  return schedule;
+}
 
 std::optional<wire::JobStorage> JobBackup::logged() const {
   const auto found = context_.storages.find(id_);
@@ -33,7 +39,7 @@ void JobBackup::on_declared(std::uint64_t attempt, wire::StorageDeclared declare
 }
 
 void JobBackup::on_changed(std::uint64_t version) {
-  is_due_ = true;
+  schedule_.request();
   version_ = std::max(version_, version);
 }
 
@@ -65,23 +71,23 @@ void JobBackup::update(const LiveJob* live) {
     error_.reset();
     status_ = {.directory = folder.url, .publish_after = status_.publish_after, .bytes = status_.bytes};
     seen_ = 0;
-    is_busy_ = false;
-    is_due_ = true;
+    schedule_ = first_schedule();
   }
   if (uploader_) status_.bytes += uploader_->take_bytes();
   if (job == nullptr || job->manifests.empty() || std::exchange(seen_, job->newest_checkpoint()) == job->newest_checkpoint()) return;
-  for (auto* since : {&status_.behind_since_ms, &next_behind_ms_}) *since = since->value_or(job->manifests.front().completed_ms);
+  schedule_.on_checkpoint(job->manifests.front().completed_ms);
 }
 
 /// An upload counts only if a restore can find it, so the cluster's record and the code go first.
 void JobBackup::pursue() {
-  if (is_busy_ || !storage_ || !is_logged() || is_fenced(error_) || context_.leader.now() < next_try_) return;
+  if (schedule_.is_busy() || !storage_ || !is_logged() || is_fenced(error_)) return;
   const JobRecord* job = record();
+  const bool is_paced = job != nullptr && is_running_ && job->ending == 0 && status_.publish_after == PublishAfter::Checkpoint;
+  if (schedule_.delay(context_.leader.now(), is_paced ? UploadSchedule::Pacing::On : UploadSchedule::Pacing::Off) > Duration(0)) return;
   const ClusterRecords::Written& written = records_.in(context_.record_url(*storage_));
   if (is_fenced(written.error)) return;
   if (job == nullptr) return remove(written);
-  if (!is_due_ || job->manifests.empty() || is_final()) return;
-  if (is_running_ && job->ending == 0 && context_.leader.now() < paused_until_) return;
+  if (!schedule_.is_due() || job->manifests.empty() || is_final()) return;
   const auto listed = written.jobs.find(id_);
   if (listed == written.jobs.end() || listed->second != storage_->directory) return;
   if (job->ended() || written.code.contains(job->plan.bundle)) upload(*job);
@@ -103,14 +109,13 @@ void JobBackup::remove(const ClusterRecords::Written& written) {
 }
 
 JobUploader& JobBackup::begin_operation() {
-  is_busy_ = true;
+  schedule_.begin();
   if (!uploader_) uploader_ = std::make_unique<JobUploader>(context_, id_, folder_);
   return *uploader_;
 }
 
 void JobBackup::upload(const JobRecord& job) {
-  is_due_ = false;
-  next_behind_ms_.reset();
+  schedule_.on_selected();
   if (code_) code_->merge(code_of(job));
   const auto has_all_nodes = [this] {
     return std::ranges::includes(map_keys(context_.nodes()), map_keys(context_.leader.state().nodes()));
@@ -120,12 +125,11 @@ void JobBackup::upload(const JobRecord& job) {
                      mark = job.ended() ? final_mark(job, context_.cipher) : ""](const StorageResult<CheckpointId>& uploaded) {
     if (uploaded) {
       status_.bytes += uploader_->take_bytes();
-      pause_after(status_.bytes - bytes_before);
       status_.checkpoint = checkpoint;
-      status_.behind_since_ms = next_behind_ms_;
+      schedule_.on_committed();
       code_ = code;
       final_ = mark;
-      return finish(std::nullopt);
+      return finish(std::nullopt, status_.bytes - bytes_before);
     }
     StorageError error = uploaded.error();
     if (error.kind == StorageError::Kind::MissingParts && must_fall_back()) {
@@ -135,16 +139,6 @@ void JobBackup::upload(const JobRecord& job) {
     finish(std::move(error));
   };
   begin_operation().upload(job, done);
-}
-
-/// Bounds the processor time of a job that rewrites its state at every checkpoint. The checkpoints of the pause are skipped.
-void JobBackup::pause_after(std::uint64_t bytes) {
-  constexpr std::uint64_t kBytesPerMsAndNode = 25'000;
-  constexpr Duration kShortestPause{250};  // a shorter one would be rounded up to the next review
-  constexpr Duration kLongestPause{10'000};
-  const Duration pause(static_cast<std::int64_t>(bytes / kBytesPerMsAndNode / context_.nodes().size()));
-  if (status_.publish_after == PublishAfter::Checkpoint && pause >= kShortestPause)
-    paused_until_ = context_.leader.now() + std::min(pause, kLongestPause);
 }
 
 /// A running job replaces lost parts with a full checkpoint, unless its checkpoints wait for this upload.
@@ -168,14 +162,13 @@ void JobBackup::fall_back(CheckpointId lost) {
   });
 }
 
-void JobBackup::finish(std::optional<StorageError> error) {
+void JobBackup::finish(std::optional<StorageError> error, std::uint64_t bytes) {
   if (error && !error_) log(NodeServices::Level::Warning, "cannot upload checkpoints: " + error->message);
   if (!error && error_) log(NodeServices::Level::Info, "checkpoints are uploaded again");
   error_ = std::move(error);
-  is_busy_ = false;
-  is_due_ = is_due_ || error_;
-  if (error_) next_try_ = context_.leader.now() + kUploadRetry;
-  if (const JobRecord* job = record(); uploader_ && (job == nullptr || (job->ended() && (error_ || !is_due_)))) {
+  if (error_) schedule_.fail(context_.leader.now());
+  else schedule_.succeed(context_.leader.now(), bytes / std::max<std::size_t>(context_.nodes().size(), 1));
+  if (const JobRecord* job = record(); uploader_ && (job == nullptr || (job->ended() && (error_ || !schedule_.is_due())))) {
     status_.bytes += uploader_->take_bytes();
     uploader_.reset();
     for (const auto& [node, name] : context_.nodes()) context_.leader.send(node, message::make_packet(id_, 0, wire::CloseParts{}));
@@ -187,6 +180,7 @@ std::optional<UploadProgress> JobBackup::progress() const {
   if (!storage_) return std::nullopt;
   const ClusterRecords::Written& written = records_.in(context_.record_url(*storage_));
   UploadProgress progress{status_};
+  progress.status.behind_since_ms = schedule_.behind_since_ms();
   const std::optional<StorageError>& error = error_ && !is_fenced(written.error) ? error_ : written.error;
   progress.status.error = error ? error->message : context_.obstacle();
   progress.is_fenced = is_fenced(error);

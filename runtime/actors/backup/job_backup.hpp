@@ -4,6 +4,7 @@
 
 #include <weir/actors/cluster_records.hpp>
 #include <weir/actors/job_uploader.hpp>
+#include <weir/state/upload_schedule.hpp>
 
 namespace weir::backup {
 
@@ -31,15 +32,15 @@ class JobBackup {
   JobUploader* uploader() { return uploader_.get(); }
 
  private:
+  static UploadSchedule first_schedule();
   const JobRecord* record() const { return context_.leader.state().job(id_); }
   std::optional<wire::JobStorage> logged() const;
   bool is_final() const;
   void choose(const JobRecord& job);
   JobUploader& begin_operation();
   void upload(const JobRecord& job);
-  void pause_after(std::uint64_t bytes);
   void remove(const ClusterRecords::Written& written);
-  void finish(std::optional<StorageError> error);
+  void finish(std::optional<StorageError> error, std::uint64_t bytes = 0);
   bool must_fall_back() const;
   void fall_back(CheckpointId lost);
   void log(NodeServices::Level level, const std::string& text) const;
@@ -52,17 +53,13 @@ class JobBackup {
   std::optional<wire::JobStorage> storage_;
   StorageLocation folder_;
   UploadStatus status_;
+  UploadSchedule schedule_ = first_schedule();
   std::optional<StorageError> error_;
-  std::optional<std::int64_t> next_behind_ms_;  // the completion time of the first checkpoint after the one being uploaded
   std::optional<std::set<std::string>> code_;   // that the folder may need; absent until this leader has uploaded
   std::string final_;
   std::uint64_t version_ = 1;
   CheckpointId seen_ = 0;
-  ProcessingTime next_try_;
-  ProcessingTime paused_until_;
   std::optional<ProcessingTime> forgotten_since_;
-  bool is_due_ = true;
-  bool is_busy_ = false;
   bool is_running_ = false;
   bool is_removed_ = false;
   std::unique_ptr<JobUploader> uploader_;
