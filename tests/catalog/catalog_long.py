@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The catalog and chained views on several nodes, through kills, snapshots of the log, and an upgrade from the binary in WEIR_0_18."""
+"""The catalog and chained views on several nodes, through kills, snapshots of the log, and an upgrade from the binary in WEIR_PREVIOUS."""
 
 import os
 import signal
@@ -16,7 +16,7 @@ from tokens import TICKS
 from udf_cases import build_jar
 from wheels import python_environment
 
-EARLIER = os.environ.get("WEIR_0_18")
+PREVIOUS = os.environ.get("WEIR_PREVIOUS")
 
 
 class Failures(CatalogTest):
@@ -167,12 +167,9 @@ class Failures(CatalogTest):
                 change.result()
         self.await_rows("TABLE audit", [[0, 2 * self.qty.total(), 2 * self.sales.total(), 10]])
 
-    @unittest.skipUnless(EARLIER, "needs the binary of Weir 0.18 in WEIR_0_18")
-    def test_the_catalog_of_0_18_works_during_and_after_a_rolling_upgrade(self):
-        def cascade():
-            return str(self.attempt(TICKS + "CREATE MATERIALIZED VIEW v AS TABLE ticks; DROP TABLE ticks CASCADE", node=2)["notices"])
-
-        with mock.patch.object(harness, "WEIR", EARLIER):
+    @unittest.skipUnless(PREVIOUS, "needs the binary of the previous release in WEIR_PREVIOUS")
+    def test_the_catalog_works_during_and_after_a_rolling_upgrade(self):
+        with mock.patch.object(harness, "WEIR", PREVIOUS):
             self.start_voters()
             self.create_sales()
             self.sql(f"CREATE MATERIALIZED VIEW by_shop AS {BY_SHOP}; CREATE MATERIALIZED VIEW by_rest AS {BY_REST}")
@@ -180,12 +177,12 @@ class Failures(CatalogTest):
             self.restart(number)
             self.sell()
             self.await_by_rest()
-            self.assertEqual("one by one" in cascade(), number != 1)
-        listen, http = free_addresses(2)
-        seed = self.api("admin", "GET", "nodes")["nodes"][0]["address"]
-        with mock.patch.object(harness, "WEIR", EARLIER):
-            late = self.start("node", "--data", "late", "--listen", listen, "--http", http, "--join", seed, "--token-file", "token")
-        self.wait_until(lambda: "upgrade the node" in harness.printed_by(late), "the refusal")
+            for node in range(3):
+                self.refused("DROP MATERIALIZED VIEW by_shop", "is used by", node=node)
+                self.sql(TICKS + "CREATE MATERIALIZED VIEW v AS TABLE ticks", node=node)
+                self.refused("DROP TABLE ticks", "is used by", node=node)
+                self.sql("DROP TABLE ticks CASCADE", node=node)
+                self.assertCountEqual(self.names(node=node), ["sales", "by_shop", "by_rest"])
 
 
 class StoredFunctions(CatalogTest):
