@@ -1,11 +1,14 @@
 """The pickler of keyed state must store what pickle stores, without slowing down the objects."""
 
 import gc
+import importlib
 import pickle
 import random
 import sys
 
 import pytest
+from effort import long_only
+from wheels import installed
 
 from weir._state_encoding.pickling import StatePickler
 
@@ -88,8 +91,10 @@ def test_attributes_stay_inline_through_many_checkpoints():
     assert 99 in gc.get_referents(nodes[-1])
 
 
-def test_a_river_model_scores_the_same_after_a_restore():
-    model = pytest.importorskip("river.anomaly").HalfSpaceTrees(seed=1)
+@long_only
+def test_a_river_model_scores_the_same_after_a_restore(monkeypatch):
+    monkeypatch.setattr(sys, "path", [*sys.path, str(installed(f"river-0.27.0-{sys.implementation.cache_tag}", ["river==0.27.0"]))])
+    model = importlib.import_module("river.anomaly").HalfSpaceTrees(seed=1)
     chance = random.Random(1)
     points = [{"cpu": chance.random()} for _ in range(600)]
     for point in points:
