@@ -5,6 +5,7 @@ CMake makes this a link rule; headers could still reach upwards unseen, since al
 directory. This test reads every #include of the tree.
 """
 
+import functools
 import pathlib
 import re
 import unittest
@@ -113,6 +114,7 @@ ACTOR_PROGRAMS = ("examples/admin/", "tests/e2e/admin_actor_test.cpp")
 INCLUDE = re.compile(r'^\s*#\s*include\s*([<"])([^>"]+)[>"]', re.MULTILINE)
 
 
+@functools.cache
 def layer_of(path):
     """The layer of the innermost folder that has the file."""
     holding = [layer for layer, folder in FOLDERS.items() if path.startswith(folder + "/")]
@@ -150,11 +152,11 @@ def violations(path, text):
                 yield f"{path}: <{included}> belongs in a .cpp"
 
 
+@functools.cache
 def sources():
-    for folder in ("runtime", "state", "operators", "connectors", "examples", "tests"):
-        for path in sorted((ROOT / folder).rglob("*")):
-            if path.suffix in (".hpp", ".cpp"):
-                yield path.relative_to(ROOT).as_posix(), path.read_text(encoding="utf-8")
+    folders = ("runtime", "state", "operators", "connectors", "examples", "tests")
+    return [(path.relative_to(ROOT).as_posix(), path.read_text(encoding="utf-8"))
+            for folder in folders for path in sorted((ROOT / folder).rglob("*.[ch]pp"))]
 
 
 def reached(header):
@@ -205,7 +207,7 @@ class Tree(unittest.TestCase):
             if path.is_file() and path.suffix in ("", ".cpp", ".hpp", ".py", ".js", ".cmake", ".in", ".txt"):
                 code = re.sub(r'""".*?"""|(?:^|\s)(?://|# )[^\n]*', "", path.read_text(encoding="utf-8"), flags=re.S).lower()
                 found += [f"{path} names {name}" for name in queues
-                          if re.search(rf"(?<![a-z]){name}(?![a-z])|lib{name}", code) and ROOT / "connectors" / name not in path.parents]
+                          if name in code and re.search(rf"(?<![a-z]){name}(?![a-z])|lib{name}", code) and ROOT / "connectors" / name not in path.parents]
         self.assertEqual([], found)
 
     def test_the_top_level_holds_nothing_else(self):

@@ -2,6 +2,7 @@
 
 import atexit
 import contextlib
+import http.client
 import json
 import random
 import socket
@@ -45,9 +46,24 @@ class ClusterTest(ShopTest):
             self.nodes.append(self.start("node", *places, *self.work, *options, *(["--join", addresses[0]] if i > 0 else [])))
             self.wait_for(self.nodes[i], lambda: self.nodes_up() == len(self.nodes), "the node")
 
+    def plain_get(self, path):
+        """The first node's response to a plain GET, or None. A poll through `weir` takes 30 ms of processor time."""
+        address = self.environment.get("WEIR_NODE", "").partition(",")[0]
+        if not address.startswith("127.0.0.1:") or {"WEIR_TOKEN", "WEIR_CA"} & self.environment.keys():
+            return None
+        with (
+            contextlib.suppress(OSError, http.client.HTTPException),
+            contextlib.closing(http.client.HTTPConnection(address, timeout=1)) as node,
+        ):
+            node.request("GET", f"/api/v1/{path}")
+            response = node.getresponse()
+            return response.read().decode() if response.status == 200 else None
+        return None
+
     def nodes_up(self):
-        said = self.weir("nodes", "--json", status=None)
+        said = self.plain_get("nodes") or self.weir("nodes", "--json", status=None)
         return sum(node["status"] == "up" for node in json.loads(said)["nodes"]) if said.startswith("{") else 0
 
     def job(self, name):
-        return json.loads(self.weir("job", name, "--json"))
+        ids = [job["id"] for job in json.loads(self.plain_get("jobs") or "{}").get("jobs", []) if name in (job["name"], str(job["id"]))]
+        return json.loads((len(ids) == 1 and self.plain_get(f"jobs/{ids[0]}")) or self.weir("job", name, "--json"))

@@ -6,6 +6,7 @@
 
 #include <doctest/doctest.h>
 
+#include <weir/cli/api_client.hpp>
 #include <weir/node/api_types.hpp>
 
 #include "support/build_paths.hpp"
@@ -21,7 +22,7 @@ const std::filesystem::path kProgram = std::filesystem::path(bin_dir()) / "weir"
 class Deadline {
  public:
   explicit Deadline(std::string what) : what_(std::move(what)) {}
-  /// Pauses before the next poll; fails the test after the timeout. Most polls start a process, so the pauses grow.
+  /// Pauses before the next poll; fails the test after the timeout. Some polls start a process, so the pauses grow.
   void wait() const {
     const auto waited = std::chrono::steady_clock::now() - start_;
     REQUIRE_MESSAGE(waited < kPatience, "never: ", what_);
@@ -102,12 +103,16 @@ std::string Daemons::log(std::size_t node) const {
   return content_of(directory_ / ("node" + std::to_string(node) + "-" + std::to_string(nodes_[node].starts) + ".log"));
 }
 
-std::vector<std::string> Daemons::with_nodes(std::vector<std::string> words) const {
+std::string Daemons::reachable_nodes() const {
   std::string all;
   for (const Node& node : nodes_) {
     if (node.process && !node.hidden) all += (all.empty() ? "" : ",") + node.http;
   }
-  words.insert(words.end(), {"--node", all, "--json"});
+  return all;
+}
+
+std::vector<std::string> Daemons::with_nodes(std::vector<std::string> words) const {
+  words.insert(words.end(), {"--node", reachable_nodes(), "--json"});
   words.insert(words.end(), client_.begin(), client_.end());
   return words;
 }
@@ -128,9 +133,20 @@ std::string Daemons::ask(std::vector<std::string> words) {
   }
 }
 
+std::string Daemons::get_or_ask(const std::string& path, std::vector<std::string> words) {
+  if (!client_.empty()) return ask(std::move(words));
+  try {
+    cli::Connection connection;
+    connection.node = reachable_nodes();
+    return cli::ApiClient(connection).get(path);
+  } catch (const std::exception&) {
+    return ask(std::move(words));
+  }
+}
+
 std::size_t Daemons::leader() {
   for (const Deadline deadline("a leader");; deadline.wait()) {
-    for (const auto& node : api::from_json<api::NodeList>(ask({"nodes"})).or_throw().nodes) {
+    for (const auto& node : api::from_json<api::NodeList>(get_or_ask("/nodes", {"nodes"})).or_throw().nodes) {
       if (node.leader && node.status == "up") return static_cast<std::size_t>(std::stoi(node.name.substr(4)));
     }
   }
@@ -160,7 +176,8 @@ void Daemons::await_logged(std::size_t node, const std::string& text) const {
 void Daemons::await_up(std::size_t count) {
   for (const Deadline deadline(std::to_string(count) + " nodes are up");; deadline.wait()) {
     std::size_t up = 0;
-    for (const auto& node : api::from_json<api::NodeList>(ask({"nodes"})).or_throw().nodes) up += node.status == "up" ? 1 : 0;
+    for (const auto& node : api::from_json<api::NodeList>(get_or_ask("/nodes", {"nodes"})).or_throw().nodes)
+      up += node.status == "up" ? 1 : 0;
     if (up == count) return;
   }
 }
@@ -184,7 +201,7 @@ std::uint64_t Daemons::submit(const std::string& job, const std::vector<std::str
 }
 
 JobStatus Daemons::status(std::uint64_t job) {
-  const auto info = api::from_json<api::JobInfo>(ask({"job", std::to_string(job)})).or_throw();
+  const auto info = api::from_json<api::JobInfo>(get_or_ask("/jobs/" + std::to_string(job), {"job", std::to_string(job)})).or_throw();
   return {info.status, info.message, info.attempt, info.newest_checkpoint ? info.newest_checkpoint->id : 0, info.records_written, info.last_lines};
 }
 

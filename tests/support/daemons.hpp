@@ -110,6 +110,9 @@ class Daemons {
   };
 
   void await_votes() const;
+  /// Like ask(), but first tries the command's GET request in this process, because starting `weir` takes 30 ms of processor time.
+  std::string get_or_ask(const std::string& path, std::vector<std::string> words);
+  std::string reachable_nodes() const;
   std::vector<std::string> with_nodes(std::vector<std::string> words) const;
   bool signal_workers(std::size_t node, int number) const;
 

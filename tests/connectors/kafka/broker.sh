@@ -33,5 +33,18 @@ printf '%s\n' "${@:4}" >>server.properties
 # A small heap, the quick compiler and no bytecode verification: this broker has little to do and should be there soon.
 java=(java -Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote
   -Dorg.slf4j.simpleLogger.defaultLogLevel=warn -cp "$jars/*")
-[[ -d data ]] || "${java[@]}" kafka.tools.StorageTool format --config server.properties --cluster-id d2Vpci10ZXN0LWJyb2tlcg
+format() { "${java[@]}" kafka.tools.StorageTool format --config server.properties --cluster-id d2Vpci10ZXN0LWJyb2tlcg; }
+if [[ ! -d data && ${*:4} =~ node\.id|process\.roles|log\.dir|controller\.quorum ]]; then
+  format
+elif [[ ! -d data ]]; then (
+  # Formatting starts a second JVM, and gives the same files for every single broker.
+  flock 9
+  if [[ -d $jars.formatted ]]; then
+    cp -r "$jars.formatted" data
+  else
+    format
+    cp -rT data "$jars.formatting"
+    mv "$jars.formatting" "$jars.formatted"
+  fi
+) 9>"$jars.lock"; fi
 exec setpriv --pdeathsig KILL "${java[@]}" kafka.Kafka server.properties
