@@ -20,7 +20,7 @@ _PYTHON_ENVIRONMENT = {"WEIR_PYTHON": sys.executable} | ({"VIRTUAL_ENV": sys.pre
 @functools.cache
 def binary() -> str:
     here = os.path.dirname(os.path.abspath(__file__))
-    places = [f"{here}/engine/bin/weir", f"{here}/../../../build/bin/weir"]
+    places = [f"{here}/engine/bin/weir", *(f"{here}/../../../{build}/bin/weir" for build in ("build", "build-quick"))]
     found = os.environ.get("WEIR_ENGINE") or next(filter(os.path.isfile, places), None)
     if not found or not shutil.which(found):
         raise PipelineError("cannot find the engine; run `pip install ./runtime/python`, or set WEIR_ENGINE to the weir binary")
