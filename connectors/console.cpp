@@ -6,6 +6,7 @@
 #include <cmath>
 #include <cstring>
 
+#include <weir/base/error_details.hpp>
 #include <weir/base/terminal.hpp>
 #include <weir/base/text.hpp>
 #include <weir/connectors/message_format.hpp>
@@ -220,7 +221,7 @@ void ConsoleScreen::write(std::string_view text) {
   const bool written = (text.empty() || std::fwrite(text.data(), 1, text.size(), out_) == text.size()) && std::fflush(out_) == 0;
   const int code = errno;
   funlockfile(out_);
-  if (!written) throw Failure(std::string("cannot write to the console: ") + std::strerror(code));
+  if (!written) throw Failure(std::string("cannot write to the console: ") + std::strerror(code), system_error_details(code));
 }
 
 }  // namespace weir

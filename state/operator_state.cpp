@@ -109,7 +109,7 @@ void OperatorState::restore(StateChunk chunk) {
   try {
     restoring_->restore(chunk);
   } catch (const Failure& failure) {
-    throw Failure("operator '" + scope_.operator_name + "': " + failure.what());
+    throw Failure(failure.with_context("operator '" + scope_.operator_name + "': "));
   }
   warn_of_dropped_fields(chunk);
 }

@@ -43,7 +43,7 @@ std::exception_ptr ServerWait::keep_trying(const StopSignal& stop, const std::fu
       return std::current_exception();
     } catch (const Failure& passing) {
       if (!stop.sleep(Duration(0))) break;
-      if (!may_wait()) return std::make_exception_ptr(PermanentFailure(passing.what()));
+      if (!may_wait()) return std::make_exception_ptr(PermanentFailure(passing.what(), passing.details()));
       begin(passing.what());
     } catch (...) {
       return std::current_exception();

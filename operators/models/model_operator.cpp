@@ -59,7 +59,7 @@ class ModelOperator::Task {
     try {
       begin(state_.restore(shelf_, versions_));
     } catch (const Failure& failure) {
-      throw PermanentFailure(failure.what());
+      throw PermanentFailure(failure.what(), failure.details());
     }
     note_change();
     obey();

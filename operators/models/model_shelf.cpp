@@ -14,7 +14,7 @@ const SharedModel::Loading& SharedModel::loading() const {
       try {
         return load_model(bytes_, signature_);
       } catch (const std::exception& error) {
-        return Error{exception_text(error)};
+        return exception_error(error);
       }
     });
   });
@@ -25,7 +25,7 @@ bool SharedModel::ready() const { return loading().wait_for(std::chrono::seconds
 
 const Model& SharedModel::model() const {
   const auto& loaded = loading().get();
-  if (!loaded) throw Failure(loaded.error().message);
+  if (!loaded) throw Failure(loaded.error());
   return **loaded;
 }
 

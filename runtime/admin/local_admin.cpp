@@ -104,7 +104,7 @@ class LocalAdmin final : public AdminClient {
 
   void wait() override {
     const auto outcome = job_->wait_for(Duration::max());
-    if (outcome->state == JobOutcome::State::Failed) throw Failure(outcome->message);
+    if (outcome->state == JobOutcome::State::Failed) throw Failure(outcome->message, outcome->details);
   }
 
   Status status() override {

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include <weir/dataflow/backfill_records.hpp>
+#include <weir/record/error_records.hpp>
 #include <weir/wire/message.hpp>
 
 namespace weir::wire {
@@ -80,8 +81,9 @@ struct WorkerGone {
   std::vector<std::string> last_lines;  // whose they are and how it ended, then the last of its log
   bool expected = false;                // it was told to end
   bool crashed = false;                 // by its own code
+  std::optional<ErrorDetails> details = {};  // absent before release 0.22
 };
-WEIR_LAZY_RECORD(WorkerGone, how, last_lines, expected, crashed);
+WEIR_LAZY_RECORD(WorkerGone, how, last_lines, expected, crashed, details);
 
 // ---- node <-> node ----
 

@@ -35,7 +35,7 @@ struct PartsStored {
   std::uint64_t request = 0;
   std::string error;       // empty: they are durable
   std::uint64_t node = 0;  // whose disk failed; 0: none did
-  ErrorDetails details = {};
+  std::optional<ErrorDetails> details = {};  // absent before release 0.22
 };
 WEIR_LAZY_RECORD(PartsStored, request, error, node, details);
 

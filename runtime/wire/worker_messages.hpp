@@ -85,7 +85,7 @@ struct TaskFailed {
   std::string position;
   std::string message;
   bool permanent = false;
-  ErrorDetails details = {};
+  std::optional<ErrorDetails> details = {};  // absent before release 0.22
 };
 WEIR_LAZY_RECORD(TaskFailed, task, operator_name, position, message, permanent, details);
 
@@ -122,7 +122,7 @@ struct StoringFailed {
   std::uint64_t checkpoint = 0;
   std::string message;
   std::uint64_t node = 0;  // whose disk it is; 0: not a disk's fault
-  ErrorDetails details = {};
+  std::optional<ErrorDetails> details = {};  // absent before release 0.22
 };
 WEIR_LAZY_RECORD(StoringFailed, checkpoint, message, node, details);
 
@@ -138,7 +138,7 @@ struct WorkerFailed {
   std::string message;
   bool permanent = false;
   std::string series = {};  // if the job's code needs another series of Weir than the worker's: that one
-  ErrorDetails details = {};
+  std::optional<ErrorDetails> details = {};  // absent before release 0.22
 };
 WEIR_LAZY_RECORD(WorkerFailed, message, permanent, series, details);
 

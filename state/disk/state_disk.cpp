@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include <weir/base/exception_text.hpp>
 #include <weir/base/process_memory.hpp>
 #include <weir/state/lsm_disk.hpp>
 
@@ -23,7 +24,7 @@ Result<std::shared_ptr<StateDisk>> open_state_disk(const std::filesystem::path& 
     auto disk = lsm::open_disk({std::filesystem::absolute(directory), std::max(buffer_bytes, kLeastBufferBytes)});
     return std::make_shared<StateDisk>(std::move(disk), memory_bytes - buffer_bytes);
   } catch (const std::runtime_error& error) {
-    return Error{error.what()};
+    return Error{error.what(), exception_error(error).details};
   }
 }
 

@@ -6,6 +6,7 @@
 
 #include <sys/statvfs.h>
 
+#include <weir/base/error_details.hpp>
 #include <weir/base/whole_transfer.hpp>
 #include <weir/state/held_directory.hpp>
 
@@ -33,7 +34,7 @@ ScratchDirectory::ScratchDirectory(std::filesystem::path path) : path_(std::move
   std::error_code error;
   std::filesystem::create_directories(path_, error);
   if (!error && ::access(path_.c_str(), W_OK) != 0) error.assign(errno, std::generic_category());
-  if (error) throw Failure("cannot store state on disk in " + path_.string() + ": " + error.message());
+  if (error) throw Failure("cannot store state on disk in " + path_.string() + ": " + error.message(), system_error_details(error.value(), path_));
 }
 
 void ScratchDirectory::drop_abandoned_stores() const {
@@ -95,8 +96,8 @@ void ScratchDirectory::fail(int code) const {
   const std::string message = "state on disk in " + path_.string() + " has failed: " + why;
   if (code == EMFILE) throw Failure(message + "; each table on disk of each task keeps dozens of files open, so raise 'ulimit -n'");
   if (code == ENOENT) throw Failure(message + "; was something deleted there while the job ran?");
-  if (code != ENOSPC && code != EDQUOT) throw Failure(message);
-  throw NoSpace(message + "; free some space, or give the job a larger disk");
+  if (code != ENOSPC && code != EDQUOT) throw Failure(message, system_error_details(code, path_));
+  throw NoSpace(message + "; free some space, or give the job a larger disk", system_error_details(code, path_));
 }
 
 }  // namespace weir::lsm

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include <weir/base/durable_file.hpp>
+#include <weir/base/error_details.hpp>
 #include <weir/state/object_fields.hpp>
 
 namespace weir {
@@ -90,7 +91,7 @@ class MountedFolder final : public RemoteFolder {
 
   void check(std::error_code error, const std::string& action, const std::string& name) const {
     if (interrupted_) error = std::make_error_code(std::errc::operation_canceled);
-    if (error) throw Failure("cannot " + action + " " + (root_ / name).string() + ": " + error.message());
+    if (error) throw Failure("cannot " + action + " " + (root_ / name).string() + ": " + error.message(), system_error_details(error.value(), root_ / name));
   }
 
   const fs::path root_;

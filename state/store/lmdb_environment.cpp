@@ -15,6 +15,7 @@
 #include <unistd.h>
 
 #include <weir/base/durable_file.hpp>
+#include <weir/base/error_codes.hpp>
 #include <weir/base/text.hpp>
 #include <weir/state/lmdb_pages.hpp>
 
@@ -64,7 +65,7 @@ bool means_full_disk(int code) { return code == ENOSPC || code == EDQUOT || code
 
 Error LmdbTransaction::failed(const char* doing, int code) const {
   if (failure_ == 0) failure_ = code;
-  return {std::string("cannot ") + doing + ' ' + file_ + ": " + mdb_strerror(code)};
+  return {std::string("cannot ") + doing + ' ' + file_ + ": " + mdb_strerror(code), system_error_details(code, file_)};
 }
 
 Result<std::optional<std::span<const std::byte>>> LmdbTransaction::get(std::string_view key) const {
@@ -157,7 +158,7 @@ Result<std::unique_ptr<LmdbEnvironment>> LmdbEnvironment::open(const std::filesy
     opened->map_bytes_ /= 2;
     code = opened->open_with_map(0);
   }
-  if (code != 0) return Error{"cannot open " + file.string() + ": " + mdb_strerror(code)};
+  if (code != 0) return Error{"cannot open " + file.string() + ": " + mdb_strerror(code), system_error_details(code, file)};
   return opened;
 }
 
@@ -167,7 +168,7 @@ Result<std::unique_ptr<LmdbEnvironment>> LmdbEnvironment::open_read_only(
   // LMDB maps what is in the file when asked for less.
   std::unique_ptr<LmdbEnvironment> opened(new LmdbEnvironment(file.string(), 1, 1, LmdbOptions()));
   const int code = opened->open_with_map(MDB_RDONLY);
-  if (code != 0) return Error{"cannot open " + file.string() + ": " + mdb_strerror(code)};
+  if (code != 0) return Error{"cannot open " + file.string() + ": " + mdb_strerror(code), system_error_details(code, file)};
   return opened;
 }
 
@@ -182,7 +183,7 @@ Result<void> LmdbEnvironment::create(const std::filesystem::path& directory, con
     if (auto written = (*environment)->write(Durability::Now, fill); !written.ok()) return written;
   }
   std::filesystem::rename(unfinished, directory / "data.mdb", error);
-  if (error) return Error{"cannot create " + what + " in " + directory.string() + ": " + error.message()};
+  if (error) return Error{"cannot create " + what + " in " + directory.string() + ": " + error.message(), system_error_details(error.value(), directory)};
   return sync_directory(directory);
 }
 
@@ -223,12 +224,12 @@ Result<LmdbEnvironment::OpenTransaction> LmdbEnvironment::begin_read() const {
   MDB_txn* started = nullptr;
   if (const int code = mdb_txn_begin(environment_, nullptr, MDB_RDONLY, &started); code != 0) {
     if (code == MDB_PANIC) stop(file_, code, when_failed_);
-    return Error{"cannot read " + file_ + ": " + mdb_strerror(code)};
+    return Error{"cannot read " + file_ + ": " + mdb_strerror(code), system_error_details(code, file_)};
   }
   OpenTransaction guard(started, mdb_txn_abort);
   MDB_dbi tree = 0;
   if (const int code = mdb_dbi_open(started, nullptr, 0, &tree); code != 0) {
-    return Error{"cannot read " + file_ + ": " + mdb_strerror(code)};
+    return Error{"cannot read " + file_ + ": " + mdb_strerror(code), system_error_details(code, file_)};
   }
   return guard;
 }
@@ -281,9 +282,9 @@ Error LmdbEnvironment::failed_commit(int code, std::uint64_t bytes) {
   give_back_tail();
   if (full_disk) {
     return {"cannot write " + file_ +
-            ": the disk is full; " + std::string(when_full_)};
+            ": the disk is full; " + std::string(when_full_), ErrorDetails{.code = error_codes::kDiskFull, .path = file_}};
   }
-  return {"cannot write " + file_ + ": " + mdb_strerror(code)};
+  return {"cannot write " + file_ + ": " + mdb_strerror(code), system_error_details(code, file_)};
 }
 
 bool LmdbEnvironment::takes(std::uint64_t bytes) const {
@@ -312,7 +313,7 @@ Error LmdbEnvironment::is_full() const {
   const bool at_limit = map_bytes_ >= limit_bytes_;
   return {file_ + " is full: it may hold " + bytes_text(map_bytes_) + "; keep fewer checkpoints or raise " +
           (at_limit ? "the limit of the checkpoint store, a program's --state-limit or a node's --checkpoint-store"
-                    : "the process's address space limit")};
+                    : "the process's address space limit"), ErrorDetails{.code = error_codes::kStoreFull, .path = file_}};
 }
 
 bool LmdbEnvironment::grow() {

@@ -3,6 +3,7 @@
 #include <system_error>
 #include <utility>
 
+#include <weir/base/error_details.hpp>
 #include <weir/state/checkpoint_store.hpp>
 #include <weir/state/lmdb_environment.hpp>
 #include <weir/state/state_backend.hpp>
@@ -21,7 +22,7 @@ Result<void> make_directory(const fs::path& directory) {
   if (fs::is_directory(directory, unknown)) return {};
   if (fs::exists(directory, unknown))
     return Error{directory.string() + " is not a directory: name one for the job's state"};
-  return Error{"cannot create directory " + directory.string() + ": " + error.message()};
+  return Error{"cannot create directory " + directory.string() + ": " + error.message(), system_error_details(error.value(), directory)};
 }
 
 /// Also for a store of an earlier release. A directory that holds other files, such as a job's output, keeps its mode.

@@ -9,6 +9,8 @@
 #include <sys/file.h>
 #include <unistd.h>
 
+#include <weir/base/error_details.hpp>
+
 namespace weir {
 namespace {
 
@@ -44,7 +46,7 @@ Error in_use(const std::filesystem::path& directory, int descriptor, const std::
 }
 
 Error cannot_lock(const std::filesystem::path& directory, int error) {
-  return {"cannot lock " + path_of(directory) + ": " + std::strerror(error)};
+  return {"cannot lock " + path_of(directory) + ": " + std::strerror(error), system_error_details(error, path_of(directory))};
 }
 
 Result<void> take_lock(const std::filesystem::path& directory, int descriptor, int operation, const std::string& otherwise) {

@@ -7,6 +7,7 @@
 #include <fcntl.h>
 
 #include <weir/base/confinement.hpp>
+#include <weir/base/error_details.hpp>
 #include <weir/base/result.hpp>
 #include <weir/base/whole_transfer.hpp>
 
@@ -21,8 +22,8 @@ std::string spool_directory() {
 }
 
 [[noreturn]] void fail_spool() {
-  const std::string reason = std::generic_category().message(errno);
-  throw Failure("cannot use a temporary file in " + spool_directory() + " ($TMPDIR): " + reason);
+  const int code = errno;
+  throw Failure("cannot use a temporary file in " + spool_directory() + " ($TMPDIR): " + std::generic_category().message(code), system_error_details(code, spool_directory() + "/"));
 }
 
 }  // namespace

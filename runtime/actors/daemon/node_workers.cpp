@@ -204,7 +204,7 @@ std::vector<message::Packet> NodeWorkers::on_ended(const WorkerEnd& end) {
   std::vector<message::Packet> packets;
   for (const auto& [attempt, was_told] : expected) {
     const std::string whose = "attempt " + std::to_string(attempt) + ", " + to_text(at) + ": the worker on node '" + name_ + "'";
-    wire::WorkerGone gone{end.how, {whose + " ended: " + end.how}, was_told, end.cause == WorkerEnd::Cause::Itself};
+    wire::WorkerGone gone{end.how, {whose + " ended: " + end.how}, was_told, end.cause == WorkerEnd::Cause::Itself, *end.details};
     gone.last_lines.insert(gone.last_lines.end(), end.last_lines.begin(), end.last_lines.end());
     packets.push_back(message::make_packet(end.job, attempt, gone));
   }

@@ -50,7 +50,7 @@ class Job final : private ChangeEnvironment {
       with_change([&] { change_.pursue(newest_ ? &*newest_ : nullptr, steady_now()); });
       carry_out();
     } catch (const std::exception& exception) {
-      supervisor_.fail(exception_text(exception));
+      supervisor_.fail(exception_text(exception), exception_error(exception).details);
       carry_out();
     }
     if (follower_.changed) follower_.changed(supervisor_);
@@ -178,8 +178,8 @@ class Job final : private ChangeEnvironment {
   }
   /// Handles a failure to store a part, or to commit a checkpoint of any attempt.
   void on_store_failed(const message::StoreFailed& failed) {
-    supervisor_.commit_failed(failed.checkpoint, failed.message, steady_now());
-    if (failed.attempt == supervisor_.attempt()) supervisor_.store_failed(failed.checkpoint, failed.message, steady_now());
+    supervisor_.commit_failed(failed.checkpoint, failed.message, steady_now(), failed.details);
+    if (failed.attempt == supervisor_.attempt()) supervisor_.store_failed(failed.checkpoint, failed.message, steady_now(), failed.details);
   }
 
   void on_tick(const message::JobTick& tick) {
@@ -481,7 +481,7 @@ class Job final : private ChangeEnvironment {
   }
 
   void deploy(Result<StoredState> read) {
-    if (!read) return supervisor_.fail(read.error().message);
+    if (!read) return supervisor_.fail(read.error().message, read.error().details);
     StoredState stored = std::move(read).or_throw();
     if (adapt(stored)) report_kept_tables();
     supervisor_.restored(stored.manifest ? stored.manifest->checkpoint : 0);

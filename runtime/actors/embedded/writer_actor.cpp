@@ -6,6 +6,7 @@
 
 #include <weir/actors/messages.hpp>
 #include <weir/actors/stored_state.hpp>
+#include <weir/base/exception_text.hpp>
 #include <weir/base/process_memory.hpp>
 #include <weir/state/savepoint_storage.hpp>
 
@@ -24,9 +25,9 @@ class Writer {
     start(0);
     if (begin.plan) options_.plan = (plan_ = begin.plan).get();
     auto state = begin.rest ? load(*options_.store, *begin.rest) : load_newest(*options_.store, begin.reading);
-    if (!state) return fail(state.error().message);
+    if (!state) return fail(state.error());
     // What came after the checkpoint restored from belongs to a history that is given up.
-    if (auto dropped = drop_after(state->manifest ? state->manifest->checkpoint : 0); !dropped) return fail(dropped.error().message);
+    if (auto dropped = drop_after(state->manifest ? state->manifest->checkpoint : 0); !dropped) return fail(dropped.error());
     if (options_.uploader != nullptr && state->manifest) options_.uploader->request();
     self_->send(job_, message::NewestRead{attempt_, std::make_shared<StoredState>(std::move(state).or_throw())});
   }
@@ -41,7 +42,7 @@ class Writer {
     const TaskWiring& wiring = options_.plan->tasks[store.task];
     const StateChunk& chunk = *store.chunk;
     auto bytes = pack(chunk.block);
-    if (!bytes) return fail("table '" + chunk.table + "' of " + options_.plan->task_name(store.task) + ": " + bytes.error().message);
+    if (!bytes) return fail(bytes.error().with_context("table '" + chunk.table + "' of " + options_.plan->task_name(store.task) + ": "));
     PartReference part;
     part.chunk = {checkpoint_, store.node, wiring.index, sequence_++};
     part.table = chunk.table;
@@ -72,7 +73,7 @@ class Writer {
   void commit(const message::Commit& commit) {
     const Manifest& manifest = *commit.manifest;
     if (manifest.attempt != attempt_) return;
-    if (auto result = options_.store->commit(manifest); !result) return fail(result.error().message);
+    if (auto result = options_.store->commit(manifest); !result) return fail(result.error());
     self_->send(job_, message::Committed{attempt_, manifest.checkpoint});
     if (options_.uploader != nullptr) options_.uploader->request();
     // What cannot be dropped now is dropped next time.
@@ -107,7 +108,7 @@ class Writer {
       const auto lock = lock_store();
       act();
     } catch (const std::exception& exception) {
-      fail(exception.what());
+      fail(exception_error(exception));
     }
   }
 
@@ -138,16 +139,16 @@ class Writer {
     auto result = options_.store->write(waiting_);
     waiting_.clear();
     waiting_bytes_ = 0;
-    if (!result) return fail(result.error().message);
+    if (!result) return fail(result.error());
     for (const std::uint32_t task : std::exchange(done_, {})) {
       auto parts = std::make_shared<StoredParts>(std::move(parts_[task]));
       self_->send(job_, message::Stored{attempt_, task, checkpoint_, std::move(parts)});
     }
   }
 
-  void fail(std::string message) {
+  void fail(const Error& error) {
     failed_ = true;
-    self_->send(job_, message::StoreFailed{attempt_, checkpoint_, std::move(message)});
+    self_->send(job_, message::StoreFailed{attempt_, checkpoint_, error.message, error.details});
   }
 
   Result<void> drop_after(CheckpointId newest) {

@@ -6,6 +6,7 @@
 
 #include <weir/coordination/cluster_view.hpp>
 #include <weir/wire/history_messages.hpp>
+#include <weir/wire/legacy_errors.hpp>
 #include <weir/wire/routes.hpp>
 
 namespace weir {
@@ -98,7 +99,7 @@ bool ClusterMonitor::on_packet(ClusterNodeId from, const message::Packet& packet
   message::on<wire::HistoryWanted>(packet, [&](const wire::HistoryWanted&) { send_copy(from, packet.job); });
   message::on<wire::HistoryCopy>(packet, [&](const wire::HistoryCopy& copy) { on_copy(from, packet.job, copy.steps, now); });
   message::on<wire::StoringFailed>(packet, [&](const wire::StoringFailed& failed) {
-    if (failed.node != 0) node_monitor_.store_failed(now.wall_ms, name_of(failed.node), failed.message);
+    if (failed.node != 0) node_monitor_.store_failed(now.wall_ms, name_of(failed.node), failed.message, wire::received_error(failed.message, failed.details).details);
   });
   return wire::is_for_monitor(packet.kind);
 }
@@ -106,7 +107,10 @@ bool ClusterMonitor::on_packet(ClusterNodeId from, const message::Packet& packet
 /// This node's state may not have the job yet.
 void ClusterMonitor::adopt(JobId id, const std::vector<HistoryStep>& steps) {
   Job& job = jobs_[id];
-  for (const HistoryStep& step : steps) {
+  for (HistoryStep step : steps) {
+    for (api::EventInfo& event : step.events) {
+      if (event.kind == "restart" && !event.details) event.details = wire::legacy_failure_details(event.text);
+    }
     job.watched.monitor().adopt(step);
     std::erase_if(job.losses, [&](const Loss& loss) { return loss.event.at_ms + kSameLossMs < step.at_ms; });  // the leader saw it too
   }

@@ -9,6 +9,7 @@
 #include <weir/wire/change_reported.hpp>
 #include <weir/wire/checkpoint_wanted.hpp>
 #include <weir/wire/job_shape_codec.hpp>
+#include <weir/wire/legacy_errors.hpp>
 #include <weir/wire/stored_parts.hpp>
 #include <weir/wire/view_messages.hpp>
 
@@ -148,11 +149,11 @@ void JobRun::take(ClusterNodeId from, const message::Packet& packet) {
   message::on<wire::WorkerGone>(packet, [&](const wire::WorkerGone& m) {
     job_.on_worker_gone(from, m);
     // The node may have stopped the worker on its own. If this run stopped it, the attempt has ended anyway.
-    failed(m.crashed ? FailedBy::Crash : FailedBy::Environment, {"", "", "a worker ended: " + m.how});
+    failed(m.crashed ? FailedBy::Crash : FailedBy::Environment, wire::received_failure(m));
     end_if_gone();
   });
   message::on<wire::WorkerFailed>(packet, [&](const wire::WorkerFailed& m) {
-    failed(m.permanent && !job_.runs_elsewhere(change_.plan(), m) ? FailedBy::PermanentError : FailedBy::Environment, {"", "", m.message});
+    failed(m.permanent && !job_.runs_elsewhere(change_.plan(), m) ? FailedBy::PermanentError : FailedBy::Environment, wire::received_failure(m));
   });
   message::on<wire::ReadyToOpen>(packet, [&](const wire::ReadyToOpen&) {
     if (supervisor.phase() == JobSupervisor::Phase::Deploying) job_.send(from, job_.attempt, wire::Open{});
@@ -173,11 +174,10 @@ void JobRun::take(ClusterNodeId from, const message::Packet& packet) {
   message::on<wire::StoringFailed>(packet, [&](const wire::StoringFailed& m) {
     if (m.node != 0) job_.failed_disks.failed(m.node, now);
     if (m.node != 0) job_.live.refused_part = m;
-    supervisor.store_failed(m.checkpoint, m.message, now);
+    supervisor.store_failed(m.checkpoint, m.message, now, wire::received_error(m.message, m.details).details);
   });
   message::on<wire::TaskFailed>(packet, [&](const wire::TaskFailed& m) {
-    using Remedy = TaskFailure::Remedy;
-    failed(FailedBy::Code, {m.operator_name, m.position, m.message, m.permanent ? Remedy::None : Remedy::Restart});
+    failed(FailedBy::Code, wire::received_failure(m));
   });
   message::on<wire::Figures>(packet, [&](const wire::Figures& m) {
     for (const wire::TaskFigures& task : m.tasks) job_.live.note(known(task.task), task);
@@ -188,14 +188,14 @@ void JobRun::take(ClusterNodeId from, const message::Packet& packet) {
 }
 
 void JobRun::failed(FailedBy by, const TaskFailure& failure) {
-  if (take_over_) return take_over_->give_up(describe(failure));
+  if (take_over_) return take_over_->give_up(describe(failure), failure.details);
   change_.follow_log();  // a change's checkpoint may be in the log although this leader saw the proposal fail
   if (change_.absorbs(by, failure)) return;
   switch (by) {
     case FailedBy::Crash:
     case FailedBy::Code: return job_.supervisor.failed(failure, job_.now());
     case FailedBy::Environment: return job_.supervisor.lost(failure, job_.now());
-    case FailedBy::PermanentError: return job_.supervisor.fail(describe(failure));
+    case FailedBy::PermanentError: return job_.supervisor.fail(describe(failure), failure.details);
   }
 }
 
@@ -255,6 +255,7 @@ void JobRun::place() {
   job_.waits_for_slots = !placed;
   if (!placed) {
     job_.show("waiting for slots", placed.error().message);
+    job_.live.why_details = placed.error().details;
     if (!std::exchange(job_.live.slots, {}).empty()) job_.environment.slots_are_free();
     return spread_bundle();
   }
@@ -379,7 +380,7 @@ void JobRun::carry_out(effect::Commit& commit) {
   if (const auto pause = change_.pause()) command.pause_ms = pause->count();
   // A complete checkpoint must be published, even if the attempt has changed by then.
   job_.log(std::move(command), [this, checkpoint = committing_, is_cut](const Logged& applied) {
-    if (!applied) return job_.supervisor.commit_failed(checkpoint, applied.error().message, job_.now());
+    if (!applied) return job_.supervisor.commit_failed(checkpoint, applied.error().message, job_.now(), applied.error().details);
     uploads_.when_publishable(checkpoint, [this, checkpoint, is_cut] {
       if (is_cut) job_.tell_workers(wire::CutComplete{checkpoint});
       std::uint64_t state_bytes = 0;

@@ -27,6 +27,7 @@ struct WorkerEnd {
     Itself,   // its own code crashed, and may do so again
   };
   Cause cause = Cause::Outside;
+  SharedErrorDetails details = {};
 };
 
 /// The worker of a developer's job.

@@ -2,6 +2,7 @@
 
 #include <weir/coordination/protocol.hpp>
 #include <weir/wire/job_shape_codec.hpp>
+#include <weir/wire/legacy_errors.hpp>
 
 namespace weir {
 
@@ -24,16 +25,16 @@ void TakeOver::ask() {
 }
 
 void TakeOver::on_packet(ClusterNodeId from, const message::Packet& packet) {
-  const auto said = [&](const std::string& text) {
-    give_up("during the leader change, the worker on " + job_.node_named(from) + " reported: " + text + away());
+  const auto said = [&](const TaskFailure& failure) {
+    give_up("during the leader change, the worker on " + job_.node_named(from) + " reported: " + describe(failure) + away(), failure.details);
   };
   message::on<wire::WorkerReport>(packet, [&](const auto& m) { on_report(from, m); });
   message::on<wire::TaskFinished>(packet, [&](const auto& m) { finished_.insert(m.task); });
-  message::on<wire::TaskFailed>(packet, [&](const auto& m) { said(describe({m.operator_name, m.position, m.message})); });
-  message::on<wire::WorkerFailed>(packet, [&](const auto& m) { said(m.message); });
+  message::on<wire::TaskFailed>(packet, [&](const auto& m) { said(wire::received_failure(m)); });
+  message::on<wire::WorkerFailed>(packet, [&](const auto& m) { said(wire::received_failure(m)); });
   message::on<wire::WorkerGone>(packet, [&](const auto& m) {
     job_.on_worker_gone(from, m);
-    give_up("the worker on " + job_.node_named(from) + " ended: " + m.how);
+    give_up("the worker on " + job_.node_named(from) + " ended: " + m.how, wire::received_failure(m).details);
   });
 }
 
@@ -73,12 +74,12 @@ void TakeOver::on_report(ClusterNodeId from, const wire::WorkerReport& report) {
   job_.tell_workers(wire::Release{newest_used_});  // they may be paused for a change, which is prepared again
 }
 
-void TakeOver::give_up(const std::string& why) {
+void TakeOver::give_up(const std::string& why, const SharedErrorDetails& details) {
   if (std::exchange(given_up_, true)) return;
   job_.live.shape.reset();
   job_.environment.warn(job_.id, "attempt " + std::to_string(job_.attempt) + " has ended: " + why);
   job_.show("restarting", why);
-  job_.supervisor.journal()->restarted({.attempt = job_.attempt, .failed_at = job_.now(), .why = why, .in_take_over = true});
+  job_.supervisor.journal()->restarted({.attempt = job_.attempt, .failed_at = job_.now(), .why = why, .in_take_over = true, .details = details});
   if (change_.tried() != 0 && !change_.tries_revival()) change_.driver().undo(why, job_.now());
   job_.tell_nodes(wire::KillWorker{});
   deadline_ = job_.now() + job_.environment.lease();

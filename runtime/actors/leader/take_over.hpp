@@ -18,7 +18,7 @@ class TakeOver {
   /// Handles a packet from a worker of the attempt. Throws if the packet is invalid.
   void on_packet(ClusterNodeId from, const message::Packet& packet);
   /// Aborts the attempt. Idempotent.
-  void give_up(const std::string& why);
+  void give_up(const std::string& why, const SharedErrorDetails& details = {});
   /// Returns true once the attempt runs under this leader, or the next attempt may start. Call it after each event and at the deadline.
   bool decide();
 

@@ -33,6 +33,7 @@ CheckpointSight checkpoint_sight(const JobRecord& record, const LiveJob* live, c
   if (journal.checkpoints().empty() || !journal.checkpoints().back().failure) return sight;
   const CheckpointRun& failed = journal.checkpoints().back();
   sight.failure = *failed.failure;
+  sight.failure_details = failed.failure_details;
   if (live->refused_part && live->refused_part->checkpoint == failed.id) sight.failure_node = where.name_of(live->refused_part->node);
   return sight;
 }
@@ -65,6 +66,7 @@ void WatchedJob::observe(const JobRecord& record, const LiveJob* live, const Job
   seen.nodes = where.nodes;
   if (live != nullptr) {
     seen.message = live->why;
+    seen.details = live->why_details;
     seen.shape = live->shape ? &*live->shape : nullptr;
     seen.figures = &live->figures;
     for (const ClusterNodeId node : live->node_of_task) seen.node_of_task.push_back(where.name_of(node));
@@ -74,7 +76,10 @@ void WatchedJob::observe(const JobRecord& record, const LiveJob* live, const Job
     if (live->journal) note_restarts(*live->journal, where.node_timeout, now);
     collect_phases(*live);
   }
-  if (record.outcome) seen.message = record.outcome->message;
+  if (record.outcome) {
+seen.message = record.outcome->message;
+seen.details = record.outcome->details;
+}
   monitor_.observe(seen);
   tasks_ = seen.shape != nullptr ? seen.shape->tasks.size() : 0;
   workers_ = std::move(seen.workers);
@@ -118,7 +123,7 @@ void WatchedJob::note_restarts(const JobJournal& journal, Duration node_timeout,
     if (restart.attempt <= explained_attempt_) continue;
     if (restart.in_take_over && now.steady < restart.failed_at + node_timeout) return;
     explained_attempt_ = restart.attempt;
-    monitor_.note({now.wall_ms_of(restart.failed_at), "restart", restart.why});
+    monitor_.note({now.wall_ms_of(restart.failed_at), "restart", restart.why, {}, *restart.details});
   }
 }
 
@@ -143,7 +148,7 @@ MachineLoad load_of(const api::MachineInfo& machine) {
 
 api::HealthInfo health_of_ended(const JobRecord& record) {
   JobMonitor monitor;
-  monitor.observe({.now_ms = record.ended_ms, .status = status_of(record, nullptr), .message = record.outcome->message});
+  monitor.observe({.now_ms = record.ended_ms, .status = status_of(record, nullptr), .message = record.outcome->message, .details = record.outcome->details});
   return monitor.health();
 }
 

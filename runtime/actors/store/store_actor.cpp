@@ -17,6 +17,7 @@
 #include <weir/state/part_list.hpp>
 #include <weir/wire/control.hpp>
 #include <weir/wire/copy_messages.hpp>
+#include <weir/wire/legacy_errors.hpp>
 #include <weir/wire/list_messages.hpp>
 
 namespace weir {
@@ -52,7 +53,7 @@ class Store {
       take(packet);
     } catch (...) {
       const std::string why = current_exception_text();
-      dispatch<wire::StoreParts>(packet, [&](const auto& m) { tell(asker(), packet.attempt, wire::PartsStored{m.request, why, 0}); });
+      dispatch<wire::StoreParts>(packet, [&](const auto& m) { tell(asker(), packet.attempt, wire::PartsStored{m.request, why, 0, ErrorDetails()}); });
       dispatch<wire::ReadParts>(packet, [&](const auto& m) { tell(asker(), packet.attempt, wire::PartsRead{m.request, {}, why}); });
     }
   }
@@ -98,7 +99,7 @@ class Store {
     for (auto next = storing_.begin(); next != storing_.end();) {
       auto one = next++;
       const auto has_left = [&](ClusterNodeId node) { return node != options_.node && !options_.others->contains(node); };
-      if (std::ranges::any_of(one->second.waiting, has_left)) finish_storing(one, kKeeperGone);
+      if (std::ranges::any_of(one->second.waiting, has_left)) finish_storing(one, {kKeeperGone});
     }
     for (auto next = reading_.begin(); next != reading_.end();) {
       auto one = next++;
@@ -189,14 +190,14 @@ class Store {
     try {
       return work();
     } catch (...) {
-      return Error{current_exception_text()};
+      return current_exception_error();
     }
   }
 
   void on_store(const message::Packet& packet, const wire::StoreParts& request) {
     const std::uint64_t number = ++last_number_;
     const auto one = storing_.emplace(number, Storing{asker(), packet.attempt, request.request, {}}).first;
-    if (packet.attempt < attempt_) return finish_storing(one, "attempt " + std::to_string(packet.attempt) + " has already ended");
+    if (packet.attempt < attempt_) return finish_storing(one, {"attempt " + std::to_string(packet.attempt) + " has already ended"});
     attempt_ = packet.attempt;
     std::set<ClusterNodeId>& waiting = one->second.waiting;
     waiting.insert(request.keepers.begin(), request.keepers.end());
@@ -204,10 +205,10 @@ class Store {
     for (const ClusterNodeId node : waiting) {
       if (node == options_.node) continue;
       const auto other = options_.others->find(node);
-      if (other == options_.others->end()) return finish_storing(one, kKeeperGone);
+      if (other == options_.others->end()) return finish_storing(one, {kKeeperGone});
       tell_store(other->second, packet.attempt, wire::StoreParts{number, {node}, request.parts});
     }
-    if (waiting.empty()) return finish_storing(one, request.parts.empty() ? "" : "no node was assigned to store the checkpoint parts");
+    if (waiting.empty()) return finish_storing(one, {request.parts.empty() ? "" : "no node was assigned to store the checkpoint parts"});
     if (!waiting.contains(options_.node)) return;
     with_disk([parts = request.parts](JobPartStore& store) { return store.write(parts); },
               [this, number](const Result<void>& written) { on_written(number, written); });
@@ -216,14 +217,14 @@ class Store {
   void on_written(std::uint64_t number, const Result<void>& written) {
     const auto one = storing_.find(number);
     if (one == storing_.end()) return;
-    if (!written) return finish_storing(one, written.error().message, options_.node);
+    if (!written) return finish_storing(one, written.error(), options_.node);
     stored_by(one, options_.node);
   }
 
   void on_stored(const wire::PartsStored& stored) {
     const auto one = storing_.find(stored.request);
     if (one == storing_.end()) return;
-    if (!stored.error.empty()) return finish_storing(one, "another node: " + stored.error, stored.node);
+    if (!stored.error.empty()) return finish_storing(one, wire::received_error(stored.error, stored.details).with_context("another node: "), stored.node);
     for (const ClusterNodeId node : one->second.waiting) {
       const auto other = options_.others->find(node);
       if (other != options_.others->end() && same_node(other->second)) return stored_by(one, node);
@@ -232,14 +233,14 @@ class Store {
 
   void stored_by(std::map<std::uint64_t, Storing>::iterator one, ClusterNodeId node) {
     one->second.waiting.erase(node);
-    if (one->second.waiting.empty()) finish_storing(one, "");
+    if (one->second.waiting.empty()) finish_storing(one, {});
   }
 
   /// Whether what is being handled came from that node's process.
   bool same_node(const caf::actor& other) const { return self_->current_sender() && self_->current_sender()->node() == other.node(); }
 
-  void finish_storing(std::map<std::uint64_t, Storing>::iterator one, const std::string& error, ClusterNodeId failed = 0) {
-    tell(one->second.asker, one->second.attempt, wire::PartsStored{one->second.request, error, failed});
+  void finish_storing(std::map<std::uint64_t, Storing>::iterator one, const Error& error, ClusterNodeId failed = 0) {
+    tell(one->second.asker, one->second.attempt, wire::PartsStored{one->second.request, error.message, failed, *error.details});
     storing_.erase(one);
   }
 
@@ -289,7 +290,7 @@ class Store {
   void finish_reading(std::map<std::uint64_t, Reading>::iterator one) {
     Reading& reading = one->second;
     if (!reading.read_here || (!reading.missing.empty() && !reading.waiting.empty())) return;
-    if (reading.missing.empty() || !transfer_.has_folder()) return answer_reading(one, "");
+    if (reading.missing.empty() || !transfer_.has_folder()) return answer_reading(one, {});
     reading.read_here = false;  // until the download has ended
     transfer_.download(reading.missing, [this, number = one->first](const auto& parts) { on_downloaded(number, parts); });
   }

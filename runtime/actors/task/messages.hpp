@@ -203,6 +203,7 @@ struct StoreFailed {
   std::uint64_t attempt;
   CheckpointId checkpoint;  // 0: the newest one cannot be read
   std::string message;
+  SharedErrorDetails details = {};
 };
 
 /// Or not: an error says why.

@@ -18,6 +18,7 @@
 #include <weir/actors/task_views.hpp>
 #include <weir/base/clock.hpp>
 #include <weir/base/crash_note.hpp>
+#include <weir/base/error_details.hpp>
 #include <weir/base/exception_text.hpp>
 #include <weir/base/text.hpp>
 #include <weir/dataflow/checkpoint_request.hpp>
@@ -440,14 +441,14 @@ class TaskShell final : public TaskEnvironment,
       act();
       parcels_.hand_over();
     } catch (const PermanentFailure& failure) {
-      fail(failure.what(), TaskFailure::Remedy::None);
+      fail(exception_error(failure), TaskFailure::Remedy::None);
     } catch (...) {
-      fail(current_exception_text(), TaskFailure::Remedy::Restart);
+      fail(current_exception_error(), TaskFailure::Remedy::Restart);
     }
   }
 
-  void fail(std::string text, TaskFailure::Remedy remedy) {
-    TaskFailure failure{options_.plan->task_name(options_.number), "", std::move(text), remedy};
+  void fail(const Error& error, TaskFailure::Remedy remedy) {
+    TaskFailure failure{options_.plan->task_name(options_.number), "", error.message, remedy};
     if (task_) {
       const TaskPosition position = task_->position();
       failure.operator_name = position.operator_name;
@@ -455,6 +456,9 @@ class TaskShell final : public TaskEnvironment,
       const char* const roughly = remedy == TaskFailure::Remedy::None ? "or after " : "";
       if (position.origin.split) failure.position = roughly + to_text(position.origin);
     }
+    ErrorDetails details = *error.details;
+    details.operator_name = failure.operator_name;
+    failure.details = details;
     failed_ = true;
     reporter_.stop(ticks_ns());
     self_->send(options_.job, message::Failed{options_.number, std::move(failure)});

@@ -14,6 +14,7 @@
 #include <weir/base/exception_text.hpp>
 #include <weir/base/text.hpp>
 #include <weir/wire/control.hpp>
+#include <weir/wire/legacy_errors.hpp>
 #include <weir/wire/stored_parts.hpp>
 
 namespace weir {
@@ -44,7 +45,7 @@ class PartWriter {
     auto bytes = packed(chunk);
     if (!bytes) {
       self_->send(task, message::Taken{held});
-      return fail("table '" + chunk.table + "' of " + options_.plan->task_name(store.task) + ": " + bytes.error().message);
+      return fail(bytes.error().with_context("table '" + chunk.table + "' of " + options_.plan->task_name(store.task) + ": "));
     }
     const KeyGroupRange groups = options_.plan->groups_of(store.task);
     wire::TaskStored& stored = stored_[store.task];
@@ -76,14 +77,14 @@ class PartWriter {
   void answered(const message::Packet& packet) {
     if (packet.kind != name_of<wire::PartsStored>() || packet.attempt != options_.attempt) return;
     const auto answer = wire::decode<wire::PartsStored>(packet.bytes);
-    if (!answer) return fail(answer.error().message);
+    if (!answer) return fail(answer.error());
     const auto found = requests_.find(answer->request);
     if (found == requests_.end()) return;
     const Request request = std::move(found->second);
     requests_.erase(found);
     release(request.held);
     if (request.checkpoint != checkpoint_ || failed_) return;
-    if (!answer->error.empty()) return fail(answer->error, answer->node);
+    if (!answer->error.empty()) return fail(wire::received_error(answer->error, answer->details), answer->node);
     flush_if_due();
     // A task's parts may be spread over several requests, which are answered in any order.
     for (const std::uint32_t task : request.done) ended_.insert(task);
@@ -189,9 +190,9 @@ class PartWriter {
     self_->send(options_.node, message::make_packet(options_.job, options_.attempt, parts));
   }
 
-  void fail(const std::string& message, std::uint64_t node = 0) {
+  void fail(const Error& error, std::uint64_t node = 0) {
     drop();
-    tell_leader(wire::StoringFailed{checkpoint_, message, node});
+    tell_leader(wire::StoringFailed{checkpoint_, error.message, node, *error.details});
   }
 
   template <class M>

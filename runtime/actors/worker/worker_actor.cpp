@@ -93,7 +93,8 @@ class Worker {
     try {
       act();
     } catch (...) {
-      fail(current_exception_text());
+      const Error error = current_exception_error();
+      fail(error.message, error.details);
     }
   }
 
@@ -173,7 +174,7 @@ class Worker {
   }
   void on_failed(const message::Failed& failed) {
     const TaskFailure& failure = failed.failure;
-    tell_failure(wire::TaskFailed{failed.task, failure.operator_name, failure.position, failure.message, failure.remedy == TaskFailure::Remedy::None});
+    tell_failure(wire::TaskFailed{failed.task, failure.operator_name, failure.position, failure.message, failure.remedy == TaskFailure::Remedy::None, *failure.details});
   }
   void on_finished(const message::Finished& finished) {
     finished_.insert(finished.task);
@@ -209,7 +210,7 @@ class Worker {
     if (writer_ && down.source == writer_.address()) return fail("its checkpoint writer ended: " + reason_text(down.reason));
     const auto task = attempt_ ? attempt_->on_down(down.source) : std::nullopt;
     if (task) end_if_retired();
-    if (task) tell_failure(wire::TaskFailed{*task, plan_->task_name(*task), "", "its actor ended: " + to_string(down.reason), false});
+    if (task) tell_failure(wire::TaskFailed{*task, plan_->task_name(*task), "", "its actor ended: " + to_string(down.reason), false, ErrorDetails()});
   }
 
  private:
@@ -230,7 +231,7 @@ class Worker {
     self_->send(options_.node, *failure_);
   }
 
-  void fail(const std::string& message) { tell_failure(wire::WorkerFailed{message, false}); }
+  void fail(const std::string& message, const SharedErrorDetails& details = {}) { tell_failure(wire::WorkerFailed{message, false, "", *details}); }
 
   void on_assign(const wire::Assign& assign) {
     auto plan = [&] {
@@ -238,11 +239,11 @@ class Worker {
       return options_.load(assign);
     }();
     series_ = options_.series(assign);
-    if (!plan) return tell_node(wire::WorkerFailed{plan.error().message, true, series_ == series_of(kVersion) ? "" : series_});
+    if (!plan) return tell_node(wire::WorkerFailed{plan.error().message, true, series_ == series_of(kVersion) ? "" : series_, *plan.error().details});
     plan_ = std::move(plan).or_throw();
     if ((plan_->state.uses_disk || has_keyed_sinks(plan_->graph)) && !options_.disk) {
       auto disk = open_state_disk(assign.scratch, state_memory_bytes(plan_->state));
-      if (!disk) return tell_node(wire::WorkerFailed{disk.error().message, true});
+      if (!disk) return tell_node(wire::WorkerFailed{disk.error().message, true, "", *disk.error().details});
       options_.disk = std::move(disk).or_throw();
     }
     alignment_limit_ = Duration(static_cast<std::int64_t>(assign.alignment_limit_ms));
@@ -445,7 +446,7 @@ class Worker {
       if (!deploy_->manifest.empty() || deploy_->savepoint.empty()) throw;
       const bool of_another = !savepoint_of_.empty() && savepoint_of_ != plan_->graph.name;
       const std::string hint = of_another ? "; it is the savepoint of a job '" + savepoint_of_ + "'" : "";
-      tell_failure(wire::WorkerFailed{current_exception_text() + hint, true});
+      tell_failure(wire::WorkerFailed{current_exception_text() + hint, true, "", *current_exception_error().details});
     }
   }
 
@@ -469,7 +470,7 @@ class Worker {
     try {
       attempt_->preload(piece);
     } catch (const Failure& failure) {
-      tell_failure(wire::WorkerFailed{failure.what(), true});
+      tell_failure(wire::WorkerFailed{failure.what(), true, "", *failure.details()});
     }
   }
 

@@ -6,6 +6,7 @@
 #include <fcntl.h>
 
 #include <weir/base/descriptor.hpp>
+#include <weir/base/error_details.hpp>
 
 namespace weir {
 
@@ -31,7 +32,7 @@ Result<void> sync_directory(const std::filesystem::path& directory) {
   // Some file systems cannot sync a directory and say EINVAL; on those there is nothing to wait for.
   if (opened.valid() && (::fsync(opened.get()) == 0 || errno == EINVAL)) return {};
   const int code = errno;
-  return Error{"cannot sync directory " + directory.string() + ": " + std::strerror(code)};
+  return Error{"cannot sync directory " + directory.string() + ": " + std::strerror(code), system_error_details(code, directory)};
 }
 
 }  // namespace weir

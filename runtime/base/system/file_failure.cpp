@@ -3,6 +3,7 @@
 #include <cerrno>
 #include <cstring>
 
+#include <weir/base/error_details.hpp>
 #include <weir/base/result.hpp>
 
 namespace weir {
@@ -17,8 +18,8 @@ void throw_file_failure(const std::string& what, const std::string& path, int co
     case ENOENT:
     case ENOTDIR:
     case EPERM:
-    case EROFS: throw PermanentFailure(message);
-    default: throw Failure(message);
+    case EROFS: throw PermanentFailure(message, system_error_details(code, path));
+    default: throw Failure(message, system_error_details(code, path));
   }
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include <weir/base/error_codes.hpp>
 #include <weir/base/hash.hpp>
 #include <weir/base/mapped.hpp>
 #include <weir/base/text.hpp>
@@ -169,8 +170,9 @@ Result<std::vector<ClusterNodeId>> place(const PlacementRequest& request, const 
   const std::string who = "job '" + request.name + "' needs " + plural(request.slots, "slot");
   if (nodes.empty()) return Error{who + " and the cluster has no node that accepts tasks"};
   if (free < request.slots) {
-    return Error{who + " and the cluster has " + std::to_string(free) + " free on " + plural(nodes.size(), "node") +
-                 ": start another node, or run with less parallelism: " + free_text(nodes)};
+    const std::string shortage = who + " and the cluster has " + std::to_string(free) + " free on " + plural(nodes.size(), "node");
+    return Error{shortage + ": start another node, or run with less parallelism: " + free_text(nodes),
+                 ErrorDetails{.code = error_codes::kNoSlots, .subject = shortage}};
   }
   return Dealer(request, nodes).deal();
 }

@@ -34,8 +34,8 @@ Result<std::vector<ClusterNodeId>> ReleaseFit::place(const std::string& bundle, 
   if (placed || fit.size() == nodes.size()) return placed;
   const auto needed = series_.find(bundle);
   if (needed == series_.end())
-    return Error{placed.error().message + "; the cluster's two releases plan it differently, so it runs on only one"};
-  return Error{placed.error().message + "; only nodes of Weir " + needed->second + " run its bundle"};
+    return placed.error().with_context("", "; the cluster's two releases plan it differently, so it runs on only one");
+  return placed.error().with_context("", "; only nodes of Weir " + needed->second + " run its bundle");
 }
 
 bool has_several_series(const std::vector<PlacementNode>& nodes) {

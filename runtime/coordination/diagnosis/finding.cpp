@@ -2,8 +2,8 @@
 
 #include <algorithm>
 #include <array>
-#include <initializer_list>
 
+#include <weir/base/error_codes.hpp>
 #include <weir/coordination/phrases.hpp>
 
 namespace weir::diagnosis {
@@ -15,12 +15,6 @@ constexpr std::array<std::string_view, static_cast<std::size_t>(Cause::LateData)
     "restarts",    "failing_checkpoints", "failing_uploads", "silent_partition", "slow_event_time", "exploding_join", "hot_key",
     "skew",        "slow_calls",          "slow_sink",       "slow_disk",        "blocking_code",   "heavy_code",     "no_free_cores",
     "slow_source", "backpressure",        "slow_checkpoint", "bad_rows",         "late_data"};
-
-constexpr std::string_view kStoreAtLimit = " is full: it may hold";
-
-bool holds_any(std::string_view text, std::initializer_list<std::string_view> words) {
-  return std::ranges::any_of(words, [&](std::string_view word) { return text.find(word) != std::string_view::npos; });
-}
 
 }  // namespace
 
@@ -48,22 +42,10 @@ api::HealthInfo Finding::shown() const {
   return health;
 }
 
-bool tells_of_full_disk(std::string_view failure) {
-  return holds_any(failure, {"the disk is full", kStoreAtLimit, "No space left on device", "Disk quota exceeded", "File too large"});
+bool is_full_disk(const SharedErrorDetails& failure) { return failure.is(error_codes::kDiskFull) || failure.is(error_codes::kStoreFull); }
+
+std::string full_disk_text(const std::string& node, const SharedErrorDetails& failure) {
+  return (failure.is(error_codes::kStoreFull) ? "the checkpoint store on the disk of " : "the disk of ") + phrase::node(node);
 }
-
-bool tells_of_full_store(std::string_view failure) { return holds_any(failure, {kStoreAtLimit}); }
-
-std::string full_disk_text(const std::string& node, std::string_view failure) {
-  return (tells_of_full_store(failure) ? "the checkpoint store on the disk of " : "the disk of ") + phrase::node(node);
-}
-
-bool tells_of_full_memory(std::string_view failure) {
-  return holds_any(failure, {"bad_alloc", "Cannot allocate memory", "--worker-memory)", kAtMemoryLimit});
-}
-
-bool tells_of_hang(std::string_view failure) { return holds_any(failure, {" has not returned for "}); }
-
-std::string blocked_text(const std::string& operator_name) { return " (operator '" + operator_name + "' was blocked)"; }
 
 }  // namespace weir::diagnosis

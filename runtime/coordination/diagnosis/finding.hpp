@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include <weir/base/result.hpp>
 #include <weir/base/time.hpp>
 #include <weir/coordination/health_records.hpp>
 
@@ -83,20 +84,12 @@ using Findings = std::vector<Finding>;
 /// Converts milliseconds to the seconds that phrase::time takes.
 constexpr double seconds_of(std::int64_t milliseconds) { return static_cast<double>(milliseconds) / 1000; }
 
-/// Appended to a failure that occurred while a worker was at its memory limit.
-constexpr std::string_view kAtMemoryLimit = " (memory was nearly used up)";
-
 constexpr std::string_view kSlowCallsAdvice =
     "Check the server first. A larger capacity, or more threads or tasks, help only if it can take more calls.";
 
-/// Classify a failure by its message. A checkpoint store that has reached its per-job limit counts as a full disk.
-bool tells_of_full_disk(std::string_view failure);
-bool tells_of_full_store(std::string_view failure);
-bool tells_of_full_memory(std::string_view failure);
-bool tells_of_hang(std::string_view failure);
-/// Returns the suffix that names the blocked operator in a hang failure, which by itself names only the task.
-std::string blocked_text(const std::string& operator_name);
-/// Returns "the disk of node 'c'", prefixed with "the checkpoint store on" if the failure says that the store has reached its limit.
-std::string full_disk_text(const std::string& node, std::string_view failure);
+/// A checkpoint store that has reached its per-job limit counts as a full disk.
+bool is_full_disk(const SharedErrorDetails& failure);
+/// Returns "the disk of node 'c'", prefixed with "the checkpoint store on" if the store has reached its limit.
+std::string full_disk_text(const std::string& node, const SharedErrorDetails& failure);
 
 }  // namespace weir::diagnosis

@@ -5,6 +5,7 @@
 #include <set>
 #include <utility>
 
+#include <weir/base/error_codes.hpp>
 #include <weir/coordination/job_picture.hpp>
 #include <weir/coordination/phrases.hpp>
 
@@ -16,28 +17,26 @@ constexpr std::int64_t kWarnForMs = 300'000;      // about an outage that the jo
 constexpr std::int64_t kNoticeLossMs = 30'000;    // between the end of a node, its event and the job's lag
 constexpr std::int64_t kSilentWorkerMs = 10'000;  // twenty reports
 
-/// "the disk of '/data/out'" for "… cannot write /data/out/.part-1: …".
-std::string disk_in(std::string_view failure) {
-  const std::size_t begin = failure.find(" /");
-  if (begin == std::string_view::npos) return "a disk";
-  const std::string_view path = failure.substr(begin + 1, failure.find(": ", begin) - begin - 1);
+/// "the disk of '/data/out'" for "/data/out/.part-1".
+std::string disk_of_path(std::string_view path) {
+  if (!path.starts_with('/')) return "a disk";
   return "the disk of " + phrase::name(path.substr(0, std::max<std::size_t>(1, path.rfind('/'))));
 }
 
 /// Replaces the cause of a finding if the failure is due to a full disk, exhausted memory or a call that hangs.
-void name_root_cause(Finding& finding, const std::string& failure, const std::string& effect) {
-  if (tells_of_full_memory(failure)) {
+void name_root_cause(Finding& finding, const Error& failure, const std::string& effect) {
+  if (failure.is(error_codes::kOutOfMemory)) {
     finding.cause = Cause::MemoryLimit;
     finding.sentence =
         effect + ": " + (finding.place.vertex ? phrase::name(finding.place.operator_name) : "a worker") + " has reached the memory limit";
     finding.advice =
         "Give state a time to live or a window, use --state disk or lower --state-memory, spread the state over more nodes, or raise "
         "--worker-memory.";
-  } else if (tells_of_full_disk(failure)) {
+  } else if (is_full_disk(failure.details)) {
     finding.cause = Cause::FullDisk;
-    finding.sentence = effect + ": " + disk_in(failure) + " is full";
+    finding.sentence = effect + ": " + disk_of_path(failure.details->path) + " is full";
     finding.advice = "Free space on that disk.";
-  } else if (tells_of_hang(failure)) {
+  } else if (failure.is(error_codes::kHang)) {
     finding.cause = Cause::BlockingCode;
     finding.sentence = effect + ": " +
                        (finding.place.vertex ? phrase::name(finding.place.operator_name) + " blocks" : "the job's code blocks or loops") +
@@ -47,15 +46,14 @@ void name_root_cause(Finding& finding, const std::string& failure, const std::st
   } else {
     return;
   }
-  finding.facts.push_back(phrase::line(failure));
+  finding.facts.push_back(phrase::line(failure.message));
 }
 
-/// Returns the location of the operator that a failure names, in the wording of describe().
-Place place_of_failure(const JobObservation& job, const std::string& failure) {
+/// Returns the location of the operator that has failed.
+Place place_of_failure(const JobObservation& job, const Error& failure) {
   for (std::uint32_t vertex = 0; job.shape != nullptr && vertex < job.shape->vertices.size(); ++vertex) {
     for (const ShapeOperator& op : job.shape->vertices[vertex].operators) {
-      const auto says = [&](const std::string& words) { return failure.find(words) != std::string::npos; };
-      if (says("operator '" + op.name + "' failed") || says(blocked_text(op.name))) return {vertex, op.name, {}, {}, "failed"};
+      if (op.name == failure.details->operator_name) return {vertex, op.name, {}, {}, "failed"};
     }
   }
   return {};
@@ -79,8 +77,9 @@ std::optional<Finding> restarts_of(const JobObservation& job, const JobPast& pas
   const bool recovered = job.status == "running" && (job.checkpoints.completed_ms.value_or(0) > last.at_ms || age_ms > kNoticeLossMs);
   Finding finding{Cause::Restarts, recovered ? Level::Warning : Level::Stuck, effect + ": " + phrase::line(last.text),
                   "The leader's log lists the failures. By default, the job fails when the same failure occurs a third time."};
-  finding.place = place_of_failure(job, last.text);
-  name_root_cause(finding, last.text, effect);
+  const Error failure{last.text, last.details.value_or(ErrorDetails())};
+  finding.place = place_of_failure(job, failure);
+  name_root_cause(finding, failure, effect);
   const bool is_down = job.status != "running" && job.status != "stopping" && !job.changing && age_ms <= 2 * kNoticeLossMs;
   const bool will_recur = finding.cause != Cause::Restarts && age_ms <= kWarnForMs;
   if (count == 1 && !is_down && !will_recur) return std::nullopt;
@@ -140,6 +139,7 @@ Finding silent_worker(const JobObservation& job, const std::string& node, const 
   return finding;
 }
 
+/// The phrases are those of the servers. libpq reports no code for a failed connection.
 const char* advice_on_server(const std::string& reason) {
   for (const char* words : {"authentication failed", "Authentication failed", "Access denied for user", "WRONGPASS", "ACCESS_REFUSED"}) {
     if (reason.find(words) == std::string::npos) continue;
@@ -171,8 +171,8 @@ void find_absent_servers(const JobObservation& job, Findings& findings) {
 
 }  // namespace
 
-Finding failure_of(const JobObservation& job, const std::string& why) {
-  Finding finding{Cause::Failed, Level::Failed, why.empty() ? "failed" : "failed: " + phrase::line(why),
+Finding failure_of(const JobObservation& job, const Error& why) {
+  Finding finding{Cause::Failed, Level::Failed, why.message.empty() ? "failed" : "failed: " + phrase::line(why.message),
                   "Fix the code, its input or its options. 'weir upgrade' then resumes from the job's last checkpoint."};
   finding.place = place_of_failure(job, why);
   name_root_cause(finding, why, "failed");
@@ -184,12 +184,12 @@ void find_outages(const JobObservation& job, const JobPast& past, Findings& find
   if (std::optional<Finding> lost = lost_node_of(job, past)) findings.push_back(std::move(*lost));
   if (std::optional<Finding> restarts = restarts_of(job, past)) findings.push_back(std::move(*restarts));
   if (job.status != "waiting" || job.message.empty()) return;
-  const std::size_t advice = job.message.find(": start another node");  // the placement's own, and the slots of each node
+  const bool has_summary = job.details.is(error_codes::kNoSlots);
   findings.push_back({.cause = Cause::NoSlots,
                       .level = Level::Stuck,
-                      .sentence = "waiting for slots: " + phrase::line(job.message.substr(0, advice)),
+                      .sentence = "waiting for slots: " + phrase::line(has_summary ? job.details->subject : job.message),
                       .advice = "Add a node, stop another job, or lower this one's parallelism.",
-                      .facts = advice == std::string::npos ? std::vector<std::string>() : std::vector{phrase::line(job.message)},
+                      .facts = has_summary ? std::vector{phrase::line(job.message)} : std::vector<std::string>(),
                       .hold = 2s,
                       .linger = 0s});
 }

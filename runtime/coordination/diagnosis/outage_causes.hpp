@@ -20,7 +20,7 @@ struct JobPast {
 };
 
 /// Requires a job whose status is "failed".
-Finding failure_of(const JobObservation& job, const std::string& why);
+Finding failure_of(const JobObservation& job, const Error& why);
 /// Requires a job that has not ended.
 void find_outages(const JobObservation& job, const JobPast& past, Findings& findings);
 /// Reports tasks that send no metrics, and operators that wait for an unavailable server. Requires a running job with a shape.

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include <weir/base/error_codes.hpp>
 #include <weir/coordination/backlog_causes.hpp>
 #include <weir/coordination/phrases.hpp>
 
@@ -98,10 +99,16 @@ RunningRules::Result RunningRules::find(const JobPicture& picture, Findings& fin
   return {in_doubt ? std::nullopt : std::optional(good), bottlenecks.empty()};
 }
 
-std::string RunningRules::explained(const std::string& failure) const {
-  if (tells_of_hang(failure)) return blocked_.empty() ? failure : failure + blocked_text(blocked_);
-  const bool says_why = tells_of_full_memory(failure) || tells_of_full_disk(failure);
-  return memory_.at_limit() && !says_why ? failure + std::string(kAtMemoryLimit) : failure;
+Error RunningRules::explained(const Error& failure) const {
+  ErrorDetails details = *failure.details;
+  if (failure.is(error_codes::kHang)) {
+    if (blocked_.empty()) return failure;
+    details.operator_name = blocked_;  // the worker knows only the task
+    return {failure.message + " (operator '" + blocked_ + "' was blocked)", details};
+  }
+  if (!memory_.at_limit() || failure.is(error_codes::kOutOfMemory) || is_full_disk(failure.details)) return failure;
+  details.code = error_codes::kOutOfMemory.name;
+  return {failure.message + " (memory was nearly used up)", details};
 }
 
 }  // namespace weir::diagnosis

@@ -24,8 +24,8 @@ class RunningRules {
   /// Adds the growth rate of each backlog to the picture.
   void follow_backlogs(JobPicture& picture);
   Result find(const JobPicture& picture, Findings& findings);
-  /// Returns the failure message, extended by its probable cause: a blocked operator or exhausted memory.
-  std::string explained(const std::string& failure) const;
+  /// Returns the failure, extended by its probable cause: a blocked operator or exhausted memory.
+  Error explained(const Error& failure) const;
 
  private:
   struct BacklogTrend {

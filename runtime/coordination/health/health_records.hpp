@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include <weir/record/error_records.hpp>
 #include <weir/record/record.hpp>
 
 namespace weir::api {
@@ -169,10 +170,11 @@ struct EventInfo {
   std::string kind;  // deploy, rescale, change, savepoint, restart, node, leader, health
   std::string text;
   std::optional<std::string> node = {};  // for the kind "node": the node that was lost
+  std::optional<ErrorDetails> details = {};  // for the kind "restart": those of the failure
 
   friend bool operator==(const EventInfo&, const EventInfo&) = default;
 };
-WEIR_LAZY_RECORD(EventInfo, at_ms, kind, text, node);
+WEIR_LAZY_RECORD(EventInfo, at_ms, kind, text, node, details);
 
 /// Point i of a series is the step that ends at from_ms + i * step_ms; null is a gap.
 ///

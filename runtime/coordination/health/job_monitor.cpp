@@ -79,7 +79,11 @@ struct JobMonitor::Parts {
 
   void note(api::EventInfo event) {
     event.text = phrase::line(event.text, diagnosis::kMostEventCharacters);
-    if (event.kind == "restart") event.text = rules.explained(event.text);
+    if (event.kind == "restart") {
+      const Error failure = rules.explained({event.text, event.details.value_or(ErrorDetails())});
+      event.text = failure.message;
+      event.details = *failure.details;
+    }
     history.add(event);
     if (unsent_events.size() < JobHistory::kMostEvents) unsent_events.push_back(std::move(event));
   }
@@ -150,7 +154,7 @@ void JobMonitor::observe(const JobObservation& job) {
     parts.behind_ms = parts.behind_ms.value_or(job.now_ms);
     otherwise = diagnosis::status_health(job);
   }
-  if (job.status == "failed") findings.push_back(diagnosis::failure_of(job, parts.rules.explained(job.message)));
+  if (job.status == "failed") findings.push_back(diagnosis::failure_of(job, parts.rules.explained({job.message, job.details})));
   if (!diagnosis::is_over(job.status))
     diagnosis::find_outages(job, {parts.history.events(), parts.behind_ms, parts.flow.rates.lag, parts.had_bottleneck}, findings);
   for (diagnosis::Finding& finding : findings) finding.facts.insert(finding.facts.end(), parts.on_disk.begin(), parts.on_disk.end());

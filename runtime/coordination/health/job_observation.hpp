@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include <weir/base/result.hpp>
 #include <weir/coordination/node_monitor.hpp>
 #include <weir/coordination/upload_status.hpp>
 #include <weir/dataflow/task_figures.hpp>
@@ -26,6 +27,7 @@ struct CheckpointSight {
   std::string failure = {};                   // why the last one was aborted; empty once a later one is complete
   std::string failure_node = {};              // whose disk was at fault, if one was
   std::optional<UploadStatus> upload = {};
+  SharedErrorDetails failure_details = {};
 };
 
 /// The process that runs a job's tasks on one node.
@@ -49,6 +51,7 @@ struct JobObservation {
   std::vector<WorkerSight> workers = {};
   const NodeMonitor* nodes = nullptr;
   StateBackend state = {};
+  SharedErrorDetails details = {};  // of the message
 };
 
 }  // namespace weir

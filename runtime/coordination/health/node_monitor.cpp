@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include <weir/base/error_codes.hpp>
 #include <weir/coordination/finding.hpp>
 #include <weir/coordination/phrases.hpp>
 
@@ -45,12 +46,12 @@ void NodeMonitor::observe(std::int64_t now_ms, const std::string& node, const Ma
   kept.load = load;
   kept.heard_ms = now_ms;
   kept.missed_ms.reset();
-  if (was_freed || now_ms - kept.store_failed_ms > kStoreFailsForMs) kept.store_failure.clear();
+  if (was_freed || now_ms - kept.store_failed_ms > kStoreFailsForMs) kept.store_failure = {};
   if (load.disk_free_bytes) kept.disk_free.add(now_ms, static_cast<double>(*load.disk_free_bytes));
   const auto since = [&](bool holds, std::optional<std::int64_t> before) {
     return holds ? std::optional(before.value_or(now_ms)) : std::nullopt;
   };
-  kept.disk_since_ms = since(has_full_disk(load) || !kept.store_failure.empty() || disk_lasts_s(load, kept.disk_free), kept.disk_since_ms);
+  kept.disk_since_ms = since(has_full_disk(load) || !kept.store_failure.message.empty() || disk_lasts_s(load, kept.disk_free), kept.disk_since_ms);
   // Hysteresis: a resource counts as scarce until clearly more of it is free.
   kept.memory_since_ms = since(memory_share(load) >= (kept.memory_since_ms ? 0.9 : kScarceMemory), kept.memory_since_ms);
   kept.cpu_since_ms = since(load.cpu.value_or(0) >= (kept.cpu_since_ms ? 0.8 : kBusyCores), kept.cpu_since_ms);
@@ -61,9 +62,9 @@ void NodeMonitor::miss(std::int64_t now_ms, const std::string& node) {
   if (!kept.missed_ms) kept.missed_ms = kept.heard_ms.value_or(now_ms);
 }
 
-void NodeMonitor::store_failed(std::int64_t now_ms, const std::string& node, const std::string& why) {
+void NodeMonitor::store_failed(std::int64_t now_ms, const std::string& node, const std::string& why, const SharedErrorDetails& details) {
   Node& kept = nodes_[node];
-  kept.store_failure = why;
+  kept.store_failure = {why, details};
   kept.store_failed_ms = now_ms;
   if (!kept.disk_since_ms) kept.disk_since_ms = now_ms;
 }
@@ -82,8 +83,8 @@ std::optional<api::HealthInfo> NodeMonitor::problem(std::int64_t now_ms, const s
                         node, kept.missed_ms);
   }
   if (std::optional<api::HealthInfo> disk = disk_problem(node)) return disk;
-  if (!kept.store_failure.empty()) {
-    return node_problem({Cause::FailingCheckpoints, Level::Stuck, "the disk of " + name + " fails: " + phrase::line(kept.store_failure),
+  if (!kept.store_failure.message.empty()) {
+    return node_problem({Cause::FailingCheckpoints, Level::Stuck, "the disk of " + name + " fails: " + phrase::line(kept.store_failure.message),
                          "Check that disk and the node's log."},
                         node, kept.disk_since_ms);
   }
@@ -103,11 +104,11 @@ std::optional<api::HealthInfo> NodeMonitor::disk_problem(const std::string& node
   using diagnosis::Level;
   if (load(node) == nullptr) return std::nullopt;
   const Node& kept = nodes_.at(node);
-  const bool full = has_full_disk(kept.load) || diagnosis::tells_of_full_disk(kept.store_failure);
+  const bool full = has_full_disk(kept.load) || diagnosis::is_full_disk(kept.store_failure.details);
   const std::optional<double> lasts_s = disk_lasts_s(kept.load, kept.disk_free);
   if (!full && !lasts_s) return std::nullopt;
   std::string sentence =
-      diagnosis::full_disk_text(node, kept.store_failure) + (full ? " is full" : " will be full in about " + phrase::rough_time(*lasts_s));
+      diagnosis::full_disk_text(node, kept.store_failure.details) + (full ? " is full" : " will be full in about " + phrase::rough_time(*lasts_s));
   // A quota or a limit on files' size fills a disk that has room.
   if (kept.load.disk_free_bytes && *kept.load.disk_free_bytes < kept.load.disk_bytes.value_or(0) / 10) {
     sentence += ": " + phrase::bytes(static_cast<double>(*kept.load.disk_free_bytes)) + " of " +
@@ -120,7 +121,7 @@ std::optional<api::HealthInfo> NodeMonitor::disk_problem(const std::string& node
 
 bool NodeMonitor::has_only_full_store(const std::string& node) const {
   const auto found = nodes_.find(node);
-  return found != nodes_.end() && diagnosis::tells_of_full_store(found->second.store_failure) && !has_full_disk(found->second.load);
+  return found != nodes_.end() && found->second.store_failure.is(error_codes::kStoreFull) && !has_full_disk(found->second.load);
 }
 
 const MachineLoad* NodeMonitor::load(const std::string& node) const {

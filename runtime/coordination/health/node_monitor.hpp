@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 
+#include <weir/base/result.hpp>
 #include <weir/coordination/health_records.hpp>
 #include <weir/coordination/trend.hpp>
 
@@ -30,7 +31,7 @@ class NodeMonitor {
   void miss(std::int64_t now_ms, const std::string& node);
   /// Records that the node's store has rejected a checkpoint part, which can happen while its file system has space. The problem is
   /// reported for 90 seconds, or until a full file system has space again.
-  void store_failed(std::int64_t now_ms, const std::string& node, const std::string& why);
+  void store_failed(std::int64_t now_ms, const std::string& node, const std::string& why, const SharedErrorDetails& details = {});
   /// Removes a node that is no longer a member.
   void forget(const std::string& node) { nodes_.erase(node); }
 
@@ -54,7 +55,7 @@ class NodeMonitor {
     std::optional<std::int64_t> memory_since_ms;
     std::optional<std::int64_t> cpu_since_ms;
     Trend disk_free{120s};
-    std::string store_failure;
+    Error store_failure;
     std::int64_t store_failed_ms = 0;
   };
 

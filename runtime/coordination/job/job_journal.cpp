@@ -25,11 +25,12 @@ void JobJournal::all_stored(const Manifest& manifest, std::string last_task, Pro
   open_->bytes = stored_bytes(manifest);
 }
 
-void JobJournal::ended(CheckpointId checkpoint, std::optional<std::string> failure, ProcessingTime now) {
+void JobJournal::ended(CheckpointId checkpoint, std::optional<std::string> failure, ProcessingTime now, const SharedErrorDetails& details) {
   if (!open_ || open_->id != checkpoint) return;
   if (failure) ++failed_checkpoints_;
   open_->ended = now;
   open_->failure = std::move(failure);
+  open_->failure_details = details;
   if (checkpoints_.size() == kKept) checkpoints_.erase(checkpoints_.begin());
   checkpoints_.push_back(std::move(*open_));
   open_.reset();

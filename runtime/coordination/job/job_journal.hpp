@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include <weir/base/result.hpp>
 #include <weir/coordination/checkpoint_coordinator.hpp>
 #include <weir/coordination/restart_policy.hpp>
 
@@ -21,6 +22,7 @@ struct CheckpointRun {
   std::uint64_t new_bytes = 0;
   std::string last_task = {};
   std::optional<std::string> failure = {};  // why it was aborted
+  SharedErrorDetails failure_details = {};
 };
 
 struct RestartNote {
@@ -28,6 +30,7 @@ struct RestartNote {
   ProcessingTime failed_at = {};
   std::string why = {};
   bool in_take_over = false;  // a new leader aborted the attempt, and may not know yet that a node is lost
+  SharedErrorDetails details = {};
 };
 
 class JobJournal {
@@ -38,7 +41,7 @@ class JobJournal {
   /// Calls for any checkpoint other than the pending one are ignored.
   void stored(CheckpointId checkpoint, std::uint32_t task, const StoredParts& parts);
   void all_stored(const Manifest& manifest, std::string last_task, ProcessingTime now);
-  void ended(CheckpointId checkpoint, std::optional<std::string> failure, ProcessingTime now);
+  void ended(CheckpointId checkpoint, std::optional<std::string> failure, ProcessingTime now, const SharedErrorDetails& details = {});
   /// Discards the pending checkpoint, because the attempt has ended.
   void interrupted() { open_.reset(); }
   void restarted(RestartNote note);

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <string>
 
+#include <weir/base/result.hpp>
 #include <weir/dataflow/element.hpp>
 
 namespace weir {
@@ -18,6 +19,7 @@ struct JobOutcome {
   std::string message = {};        // of a failure: one line
   CheckpointId restored_from = 0;  // 0: started from the beginning
   CheckpointId ended_with = 0;     // the job's last checkpoint; 0: it failed, or something did while it was to stop
+  SharedErrorDetails details = {};  // of a failure
 
   friend bool operator==(const JobOutcome&, const JobOutcome&) = default;
 };

@@ -90,7 +90,7 @@ void JobSupervisor::ready(std::uint32_t task, ProcessingTime now) {
 
 void JobSupervisor::failed(const TaskFailure& failure, ProcessingTime now) {
   // What fails before anything ran, such as a missing file, is not worth another try.
-  if (phase_ == Phase::Deploying && first_attempt_) return fail(describe(failure));
+  if (phase_ == Phase::Deploying && first_attempt_) return fail(describe(failure), failure.details);
   retry_after(failure, FailedBy::Task, now);
 }
 
@@ -135,18 +135,18 @@ void JobSupervisor::committed(CheckpointId checkpoint, ProcessingTime now) {
   if (phase_ == Phase::Running) complete(checkpoint, now);
 }
 
-void JobSupervisor::commit_failed(CheckpointId checkpoint, const std::string& why, ProcessingTime now) {
+void JobSupervisor::commit_failed(CheckpointId checkpoint, const std::string& why, ProcessingTime now, const SharedErrorDetails& details) {
   if (checkpoint != committing_ || checkpoint == 0) return;
   committing_ = 0;
   if (phase_ == Phase::Waiting && stop_requested_) return stop(now);  // perhaps nothing is owed any more
-  if (phase_ == Phase::Running) store_failed(checkpoint, why, now);
+  if (phase_ == Phase::Running) store_failed(checkpoint, why, now, details);
 }
 
-void JobSupervisor::store_failed(CheckpointId checkpoint, const std::string& why, ProcessingTime now) {
-  if (phase_ == Phase::Beginning) return fail(why);
+void JobSupervisor::store_failed(CheckpointId checkpoint, const std::string& why, ProcessingTime now, const SharedErrorDetails& details) {
+  if (phase_ == Phase::Beginning) return fail(why, details);
   if (phase_ != Phase::Running || coordinator_.under_way() != checkpoint || checkpoint == committing_) return;
   coordinator_.abandon(checkpoint);
-  give_up(checkpoint, why, now);
+  give_up(checkpoint, why, now, details);
 }
 
 bool JobSupervisor::has_published(CheckpointId checkpoint) const {
@@ -186,7 +186,7 @@ void JobSupervisor::stop(ProcessingTime now) {
 
 void JobSupervisor::quit() { end_with({JobOutcome::State::Stopped, "", restored_from_}); }
 
-void JobSupervisor::fail(const std::string& message) { end_with({JobOutcome::State::Failed, message, restored_from_}); }
+void JobSupervisor::fail(const std::string& message, const SharedErrorDetails& details) { end_with({JobOutcome::State::Failed, message, restored_from_, 0, details}); }
 
 void JobSupervisor::end_with(JobOutcome outcome) {
   if (phase_ == Phase::Ended || outcome_) return;
@@ -218,17 +218,17 @@ void JobSupervisor::complete(CheckpointId checkpoint, ProcessingTime now) {
 }
 
 /// The coordinator has forgotten the checkpoint; now tasks and store do.
-void JobSupervisor::give_up(CheckpointId checkpoint, const std::string& why, ProcessingTime now) {
+void JobSupervisor::give_up(CheckpointId checkpoint, const std::string& why, ProcessingTime now, const SharedErrorDetails& details) {
   // A disk stays full for a while: the first is told, and then ever fewer.
   if (std::has_single_bit(++given_up_)) {
     const std::string in_a_row = given_up_ > 1 ? " (" + std::to_string(given_up_) + " in a row)" : "";
     warn("checkpoint " + std::to_string(checkpoint) + " was aborted: " + why + in_a_row);
   }
-  journal_->ended(checkpoint, why, now);
+  journal_->ended(checkpoint, why, now, details);
   effects_.push_back(effect::GiveUp{checkpoint, why});
   if (checkpoint == last_checkpoint_) {
     last_checkpoint_ = 0;
-    if (++last_failures_ >= options_.restart.attempts) return fail("the last checkpoint cannot be stored: " + why);
+    if (++last_failures_ >= options_.restart.attempts) return fail("the last checkpoint cannot be stored: " + why, details);
     retry_at_ = now + options_.restart.first_delay;
   }
   end_if_due(now);
@@ -278,9 +278,9 @@ void JobSupervisor::gone(ProcessingTime now) {
     return begin_attempt();
   }
   const RestartPolicy::Decision decision = failed_by_ == FailedBy::Task ? policy_.failed(failure_, now) : policy_.lost();
-  if (!decision.restart) return end({JobOutcome::State::Failed, what + how_often(decision), restored_from_});
+  if (!decision.restart) return end({JobOutcome::State::Failed, what + how_often(decision), restored_from_, 0, failure_.details});
   phase_ = Phase::Waiting;
-  journal_->restarted({.attempt = attempt_, .failed_at = failed_at_, .why = what});
+  journal_->restarted({.attempt = attempt_, .failed_at = failed_at_, .why = what, .details = failure_.details});
   restart_at_ = std::max(now, failed_at_ + decision.delay);  // the time that ending took is part of it
   const Duration rest = *restart_at_ - now;
   warn(what + "; restarting in " + std::to_string(rest.count()) + " ms");

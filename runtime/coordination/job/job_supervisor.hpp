@@ -152,9 +152,9 @@ class JobSupervisor {
   void finished(std::uint32_t task, ProcessingTime now);
   void stored(std::uint32_t task, CheckpointId checkpoint, StoredParts parts, ProcessingTime now);
   void committed(CheckpointId checkpoint, ProcessingTime now);
-  void commit_failed(CheckpointId checkpoint, const std::string& why, ProcessingTime now);
+  void commit_failed(CheckpointId checkpoint, const std::string& why, ProcessingTime now, const SharedErrorDetails& details = {});
   /// A part of it could not be stored; while Beginning: nothing can be read.
-  void store_failed(CheckpointId checkpoint, const std::string& why, ProcessingTime now);
+  void store_failed(CheckpointId checkpoint, const std::string& why, ProcessingTime now, const SharedErrorDetails& details = {});
   /// A task has published what a complete checkpoint covers.
   void published(std::uint32_t task, CheckpointId checkpoint, ProcessingTime now);
   /// Nothing of the attempt runs any more.
@@ -177,7 +177,7 @@ class JobSupervisor {
   }
   /// Ends it where it is, unless it has ended but for its tasks being gone. So does fail(), as failed.
   void quit();
-  void fail(const std::string& message);
+  void fail(const std::string& message, const SharedErrorDetails& details = {});
 
   /// What to do, in this order; each is told once.
   JobEffects take_effects() { return std::exchange(effects_, {}); }
@@ -208,7 +208,7 @@ class JobSupervisor {
 
   void begin_attempt();
   void complete(CheckpointId checkpoint, ProcessingTime now);
-  void give_up(CheckpointId checkpoint, const std::string& why, ProcessingTime now);
+  void give_up(CheckpointId checkpoint, const std::string& why, ProcessingTime now, const SharedErrorDetails& details = {});
   void end_if_due(ProcessingTime now);
   void trigger(const Barrier& barrier, ProcessingTime now);
   void retry_after(const TaskFailure& failure, FailedBy by, ProcessingTime now);

@@ -15,6 +15,7 @@
 #include <string>
 #include <utility>
 
+#include <weir/base/result.hpp>
 #include <weir/base/time.hpp>
 
 namespace weir {
@@ -37,6 +38,7 @@ struct TaskFailure {
   std::string message;
   enum class Remedy : std::uint8_t { Restart, None };
   Remedy remedy = Remedy::Restart;
+  SharedErrorDetails details = {};
 
   friend bool operator==(const TaskFailure&, const TaskFailure&) = default;
 };

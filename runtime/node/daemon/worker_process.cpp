@@ -14,6 +14,7 @@
 
 #include <weir/actors/worker_runtime.hpp>
 #include <weir/base/crash_note.hpp>
+#include <weir/base/error_codes.hpp>
 #include <weir/base/exception_text.hpp>
 #include <weir/base/release_series.hpp>
 #include <weir/connectors/batch_json.hpp>
@@ -85,7 +86,7 @@ class Loader {
       if (!first_) first_ = plan_job(LoadedBundle::load(assign.bundle, scripts).or_throw().job(), assign.options, options);
       return std::make_shared<const Plan>(replanned(*first_, options, assign.branches));
     } catch (...) {
-      return Error{current_exception_text()};
+      return current_exception_error();
     }
   }
 
@@ -118,6 +119,7 @@ int run_worker_process(const WorkerProcessOptions& options) {
     const std::string line =
         std::string(kLastWords) + what + " has not returned for " + std::to_string(limit.count()) + " ms: it is looping or blocked\n";
     hang_told = true;
+    print_line<2>({kEndCode, error_codes::kHang.name});
     print(line);
     ::pthread_kill(thread, SIGABRT);  // whose backtrace is the one to see
   };
@@ -127,6 +129,7 @@ int run_worker_process(const WorkerProcessOptions& options) {
   const auto ran =
       run_worker({options.job, options.attempt, options.node, options.process, options.hang_timeout, hung, load, json_of_batch, series});
   if (ran) return 0;
+  if (!ran.error().details->code.empty()) print_line<2>({kEndCode, ran.error().details->code});
   std::cerr << kLastWords << ran.error().message << '\n';
   return 1;
 }

@@ -22,6 +22,8 @@ struct WorkerProcessOptions {
 
 /// Begins the line in which a worker says of itself why it ends.
 inline constexpr std::string_view kLastWords = "weir worker: error: ";
+/// Begins a line before that one, which has the name of an ErrorCode.
+inline constexpr std::string_view kEndCode = "weir worker: code: ";
 
 /// Returns the exit status.
 int run_worker_process(const WorkerProcessOptions& options);

@@ -65,9 +65,11 @@ class LastLines {
   }
   /// What it said of its end; empty if it did not. Many lines of a backtrace may follow that.
   const std::string& last_words() const { return last_words_; }
+  ErrorCode end_code() const { return {end_code_}; }
 
  private:
   void end_line() {
+    if (line_.starts_with(kEndCode)) end_code_ = line_.substr(kEndCode.size());
     if (line_.starts_with(kLastWords)) last_words_ = line_.substr(kLastWords.size());
     if (wrote_) wrote_(line_);
     lines_.push_back(std::exchange(line_, {}));
@@ -78,6 +80,7 @@ class LastLines {
   std::deque<std::string> lines_;
   std::string line_;
   std::string last_words_;
+  std::string end_code_;
 };
 
 }  // namespace
@@ -265,7 +268,7 @@ class WorkerProcesses::Thread {
     const std::string& said = worker.lines.last_words();
     const std::string how = for_a_reason ? "killed by its node: " + worker.why : describe(status) + (said.empty() ? "" : ": " + said);
     if (!as_told || for_a_reason) note_end(worker, how);
-    options_.ended({worker.job, worker.attempt, how, std::move(lines), is_crash(status) ? Cause::Itself : Cause::Outside});
+    options_.ended({worker.job, worker.attempt, how, std::move(lines), is_crash(status) ? Cause::Itself : Cause::Outside, worker.lines.end_code()});
   }
 
   /// Not more than a piece, since others write too.

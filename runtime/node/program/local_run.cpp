@@ -30,7 +30,7 @@ void run_locally(JobGraph graph, const LocalRun& options) {
     throw Failure("job '" + name + "' has not ended within " + to_text(*options.limit) +
                   "; give it bounded sources, or a longer limit: pipeline.run({.limit = 10min})");
   }
-  if (outcome->state == JobOutcome::State::Failed) throw Failure(outcome->message);
+  if (outcome->state == JobOutcome::State::Failed) throw Failure(outcome->message, outcome->details);
 }
 
 }  // namespace weir

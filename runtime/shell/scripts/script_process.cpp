@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include <weir/actors/embedded_job.hpp>
+#include <weir/base/error_codes.hpp>
 #include <weir/base/exception_text.hpp>
 #include <weir/node/exit_status.hpp>
 #include <weir/node/job_owner.hpp>
@@ -56,26 +57,26 @@ class PreviewRun {
       planned.notices.push_back({"a preview writes nothing, so no job of the script sees an earlier one's rows"});
     send_report(channel_, planned);
     if (!planned.errors.empty()) return;
-    std::optional<std::string> failure;
+    std::optional<Error> failure;
     for (std::size_t i = 0; i < report.graphs.size() && !failure; ++i) failure = run_job(std::move(report.graphs[i]));
-    if (failure && failure->find("std::bad_alloc") != std::string::npos) failure = "the preview exceeded its memory limit of 1 GiB";
+    if (failure && failure->is(error_codes::kOutOfMemory)) failure->message = "the preview exceeded its memory limit of 1 GiB";
     api::PreviewInfo last = shown_.take();
-    last.message = failure ? failure : shown_.limit();
+    last.message = failure ? failure->message : shown_.limit();
     last.status = failure ? "failed" : last.message ? "limit" : "finished";
     send_report(channel_, last);
   }
 
  private:
-  /// Returns the error message if the job fails.
-  std::optional<std::string> run_job(JobGraph graph) {
+  /// Returns the error if the job fails.
+  std::optional<Error> run_job(JobGraph graph) {
     try {
       start(std::move(graph));
     } catch (...) {
-      return current_exception_text();
+      return current_exception_error();
     }
     while (true) {
       const std::optional<JobOutcome> outcome = job_->wait_for(kBetweenPreviewNews);
-      if (outcome && outcome->state == JobOutcome::State::Failed) return outcome->message;
+      if (outcome && outcome->state == JobOutcome::State::Failed) return Error{outcome->message, outcome->details};
       if (outcome || shown_.is_job_full()) return std::nullopt;
       send_report(channel_, shown_.take());  // throws once the server is gone
     }

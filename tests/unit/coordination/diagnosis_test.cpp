@@ -2,6 +2,8 @@
 
 #include "unit/coordination/queued_job.hpp"
 
+#include <weir/base/error_codes.hpp>
+
 using namespace weir;
 using namespace weir::testing;
 
@@ -154,6 +156,7 @@ TEST_CASE("a task that one call holds for ever is stuck") {
   CHECK(job.monitor.against_scaling() == "'score' makes no progress");
   job.seen.status = "failed";
   job.seen.message = "a worker ended: enrich -> score (1/2) has not returned for 30000 ms: it is looping or blocked";
+    job.seen.details = error_codes::kHang;
   CHECK(job.run(1).sentence == "failed: 'score' blocks for longer than the hang timeout");
 }
 
@@ -518,12 +521,14 @@ TEST_CASE("memory is named while there is time") {
     CHECK(job.run(60).sentence.starts_with("the worker on node 'a' will reach the memory limit"));
   }
   SUBCASE("it was too fast for a warning") {
-    job.monitor.note({job.seen.now_ms, "restart", "operator 'score' failed: std::bad_alloc"});
+    const ErrorDetails details{.code = error_codes::kOutOfMemory, .operator_name = "score"};
+    job.monitor.note({job.seen.now_ms, "restart", "operator 'score' failed: std::bad_alloc", {}, details});
     const api::HealthInfo& health = job.run(1);
     CHECK(health.sentence == "restarted 1 s ago: 'score' has reached the memory limit");
     CHECK(health.vertex == 1);
     job.seen.status = "failed";
     job.seen.message = "operator 'score' failed: std::bad_alloc";
+    job.seen.details = details;
     CHECK(job.run(1).level == "failed");
     CHECK(job.causes == Causes{"memory_limit"});
   }
@@ -535,8 +540,9 @@ TEST_CASE("checkpoints that do not complete are named with what they wait for") 
   checkpoints = {.interval = 10s, .completed_ms = job.seen.now_ms};
   SUBCASE("a full disk") {
     checkpoints.failure = "cannot write parts.mdb: the disk is full; free some space";
+    checkpoints.failure_details = error_codes::kDiskFull;
     checkpoints.failure_node = "c";
-    job.nodes.store_failed(job.seen.now_ms, "c", checkpoints.failure);
+    job.nodes.store_failed(job.seen.now_ms, "c", checkpoints.failure, checkpoints.failure_details);
     CHECK(job.run(840).sentence == "no checkpoint for 14 min: the disk of node 'c' is full");
     checkpoints = {.interval = 10s, .completed_ms = job.seen.now_ms};  // without that node
     CHECK(job.run(10).sentence == "the disk of node 'c' is full");
@@ -545,7 +551,7 @@ TEST_CASE("checkpoints that do not complete are named with what they wait for") 
     CHECK(job.run(10).level == "ok");
   }
   SUBCASE("the limit of another job's store") {
-    job.nodes.store_failed(job.seen.now_ms, "a", "parts.mdb is full: it may hold 1 MiB");
+    job.nodes.store_failed(job.seen.now_ms, "a", "parts.mdb is full: it may hold 1 MiB", error_codes::kStoreFull);
     CHECK(job.run(10).level == "ok");
   }
   SUBCASE("another failure") {
@@ -616,18 +622,28 @@ TEST_CASE("a job that does not run says why") {
   SUBCASE("a sink's disk") {
     job.seen.status = "failed";
     job.seen.message = "operator 'archive' failed at 0:58: cannot write /data/out/.part-1.inprogress: No space left on device (3 times)";
+    job.seen.details = ErrorDetails{.code = error_codes::kDiskFull, .operator_name = "archive", .path = "/data/out/.part-1.inprogress"};
     CHECK(job.run(1).sentence == "failed: the disk of '/data/out' is full");
     CHECK(job.monitor.health().operator_name == "archive");
+  }
+  SUBCASE("a value that reads like another failure") {
+    job.seen.status = "failed";
+    job.seen.message = "operator 'score' failed: cannot cast File too large, std::bad_alloc, or operator 'parse' failed";
+    job.seen.details = ErrorDetails{.operator_name = "score"};
+    CHECK(job.run(1).cause == "failed");
+    CHECK(job.monitor.health().operator_name == "score");
   }
   SUBCASE("a call that hangs") {
     job.seen.status = "failed";
     job.seen.message = "a worker ended: orders -> parse (1/2) has not returned for 30000 ms: it is looping or blocked";
+    job.seen.details = error_codes::kHang;
     CHECK(job.run(1).cause == "blocking_code");
     CHECK(has_fact(job.monitor.health(), job.seen.message));
   }
   SUBCASE("slots") {
     job.seen.status = "waiting";
     job.seen.message = "it needs 4 slots, and 2 are free: start another node, or run with less parallelism: a 2 of 16";
+    job.seen.details = ErrorDetails{.code = error_codes::kNoSlots, .subject = "it needs 4 slots, and 2 are free"};
     CHECK(job.run(3).sentence == "waiting for slots: it needs 4 slots, and 2 are free");
     CHECK(job.monitor.flow().vertices.size() == 3);
     CHECK_FALSE(job.monitor.rates().read_per_s);
@@ -714,7 +730,7 @@ TEST_CASE("of several causes the worst is the sentence, and the others are facts
   Windowed job;
   job.late_per_s = 30;
   job.slow("enrich", 0.01);
-  job.seen.checkpoints = {.interval = 10s, .failure = "No space left on device", .failure_node = "a"};
+  job.seen.checkpoints = {.interval = 10s, .failure = "No space left on device", .failure_node = "a", .failure_details = error_codes::kDiskFull};
   const api::HealthInfo& health = job.run(30);
   CHECK(health.cause == "full_disk");
   REQUIRE(health.facts.size() >= 2);
@@ -870,12 +886,12 @@ TEST_CASE("a node's problem is a sentence") {
   SUBCASE("a full disk") {
     load.disk_free_bytes = kGiB / 8;
     CHECK(sentence_after(1) == "the disk of node 'c' is full: 128 MiB of 480 GiB are free");
-    nodes.store_failed(1000, "c", "No space left on device");
+    nodes.store_failed(1000, "c", "No space left on device", error_codes::kDiskFull);
     load.disk_free_bytes = 400 * kGiB;
     CHECK(sentence_after(2).empty());
   }
   SUBCASE("a store at its limit") {
-    nodes.store_failed(0, "c", "parts.mdb is full: it may hold 1 MiB");
+    nodes.store_failed(0, "c", "parts.mdb is full: it may hold 1 MiB", error_codes::kStoreFull);
     CHECK(sentence_after(60) == "the checkpoint store on the disk of node 'c' is full");
     CHECK(sentence_after(100).empty());
   }
