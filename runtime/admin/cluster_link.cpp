@@ -17,15 +17,15 @@ AdminResult<T> answer_or_refusal(const std::function<T()>& request, LinkFailure 
   try {
     return request();
   } catch (const cli::Unreachable& failure) {
-    return admin::Refusal{{failure.what()}, if_unreachable};
+    return admin::Refusal{{failure.what(), failure.details()}, if_unreachable};
   } catch (const cli::NoAnswer& failure) {
-    return admin::Refusal{{failure.what()}, LinkFailure::Unknown};
+    return admin::Refusal{{failure.what(), failure.details()}, LinkFailure::Unknown};
   } catch (const cli::NotFound& failure) {
-    return admin::Refusal{{failure.what()}, LinkFailure::NoSuchJob};
+    return admin::Refusal{{failure.what(), failure.details()}, LinkFailure::NoSuchJob};
   } catch (const cli::NotReady& failure) {
-    return admin::Refusal{{failure.what()}, LinkFailure::NotReady};
+    return admin::Refusal{{failure.what(), failure.details()}, LinkFailure::NotReady};
   } catch (const Failure& failure) {
-    return admin::Refusal{{failure.what()}};
+    return admin::Refusal{{failure.what(), failure.details()}};
   } catch (...) {
     return admin::Refusal{{current_exception_text()}, LinkFailure::Fault};
   }

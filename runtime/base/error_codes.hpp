@@ -3,6 +3,7 @@
 #pragma once
 
 #include <weir/base/error_details.hpp>
+#include <weir/base/sql_states.hpp>
 
 namespace weir::error_codes {
 
@@ -11,5 +12,17 @@ inline constexpr ErrorCode kStoreFull{"store_full"};  // a checkpoint store has 
 inline constexpr ErrorCode kOutOfMemory{"out_of_memory"};
 inline constexpr ErrorCode kHang{"hang"};         // a call of the job's code has exceeded the hang timeout
 inline constexpr ErrorCode kNoSlots{"no_slots"};  // subject: the shortage in words
+
+inline constexpr ErrorCode kViewUnavailable{"view_unavailable"};  // a view cannot be read now, but probably soon
+inline constexpr ErrorCode kJobIdle{"job_idle"};                  // the same, but its job may not run for a long time
+inline constexpr ErrorCode kJobFailed{"job_failed"};              // a view cannot be read until its job is resumed
+
+inline constexpr ErrorCode kUnknownRelation{"unknown_relation"};  // subject: the name of the table or view
+inline constexpr ErrorCode kCatalogUnreadable{"catalog_unreadable"};
+inline constexpr ErrorCode kOneWayConnector{"one_way_connector"};  // the table can only be read, or only be written
+inline constexpr ErrorCode kUpdatingInput{"updating_input"};       // an operator or sink requires append-only input
+inline constexpr ErrorCode kStringAddition{"string_addition"};     // + between strings
+inline constexpr ErrorCode kStalePlan{"stale_plan"};               // the columns of a prepared statement have changed
+inline constexpr ErrorCode kAccessDenied{"access_denied"};         // by a connector's server
 
 }  // namespace weir::error_codes

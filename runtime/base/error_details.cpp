@@ -24,7 +24,11 @@ Error in_sql_terms(const Error& error) {
 }
 
 std::string message_with_hint(const Error& error) {
-  return error.details->hint.empty() ? error.message : error.message + "\nhint: " + error.details->hint;
+  return error.details->hint.empty() ? error.message : error.message + "\n  help: " + error.details->hint;
+}
+
+std::optional<ErrorDetails> details_if_any(const SharedErrorDetails& details) {
+  return *details == ErrorDetails{} ? std::nullopt : std::optional(*details);
 }
 
 ErrorDetails system_error_details(int number, const std::string& path) {

@@ -41,6 +41,9 @@ Error in_sql_terms(const Error& error);
 /// Returns the message, and the hint on a second line if there is one.
 std::string message_with_hint(const Error& error);
 
+/// For the HTTP API, which omits what is empty.
+std::optional<ErrorDetails> details_if_any(const SharedErrorDetails& details);
+
 /// Returns the details of a failed system call. `number` is its errno.
 ErrorDetails system_error_details(int number, const std::string& path = {});
 

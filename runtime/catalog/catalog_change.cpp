@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include <weir/base/mapped.hpp>
+#include <weir/base/sql_states.hpp>
 #include <weir/coordination/catalog_rules.hpp>
 #include <weir/node/job_owner.hpp>
 #include <weir/shell/catalog_failure.hpp>
@@ -74,7 +75,7 @@ CatalogAnswer CatalogChange::execute(const CatalogCommand& command, const std::s
     } catch (const CatalogFailure& failure) {
       if (failure.status() == http::kNoAnswer) session_.principal.audit(tag + " " + command.names[0] + ": the outcome is unknown");
       if (!has_lost_race(command, failure)) throw;
-      if (attempt == kMostCatalogAttempts) throw CatalogFailure(failure.what(), http::kConflict);
+      if (attempt == kMostCatalogAttempts) throw CatalogFailure(failure.what(), http::kConflict, failure.details());
     }
   }
   if (command.verb < CatalogCommand::Verb::Drop) session_.principal.audit(command.tag() + " " + command.names[0]);
@@ -107,7 +108,7 @@ void CatalogChange::define_secret(const CatalogCommand& command, const CatalogOb
   const bool exists = seen_->find(kCatalogEntries, secret.key()) != nullptr;
   if (command.verb == CatalogCommand::Verb::Alter ? !exists : exists && !command.or_replace) {
     const std::string why = (exists ? "there is already a " : "there is no ") + secret.label();
-    if (!command.if_exists) throw Failure(why);
+    if (!command.if_exists) throw Failure(why, exists ? secret.duplicate_state() : secret.undefined_state());
     return jobs_.notices().push_back(why + "; skipping");
   }
   commit({replacing(secret, links_text(CatalogLinks{.defines = {secret}})), {kSecretEntries, secret.key(), command.value}});
@@ -119,7 +120,7 @@ void CatalogChange::store(const CatalogLinks& links, const std::string& replaced
   const EntryChange creation{kCatalogEntries, object.key(), links_text(links), 0};
   if (replaced_name.empty()) return commit({creation});
   if (old.key() != object.key()) {
-    if (const auto other = catalog_.find(object)) throw Failure("there is already a " + other->label());
+    if (const auto other = catalog_.find(object)) throw Failure("there is already a " + other->label(), other->duplicate_state());
     return commit({replacing(old, std::nullopt), creation});
   }
   const std::vector<CatalogLinks> all = catalog_.links();
@@ -139,10 +140,10 @@ std::vector<CatalogObject> CatalogChange::objects_to_drop(const CatalogCommand& 
   for (const std::string& name : command.names) {
     const CatalogObject named{command.kind, name};
     const CatalogObject* found = first_definition(all, named);
-    if (found == nullptr && !command.if_exists) throw Failure("there is no " + named.label());
+    if (found == nullptr && !command.if_exists) throw Failure("there is no " + named.label(), named.undefined_state());
     if (found == nullptr) jobs_.notices().push_back("there is no " + named.label() + "; skipping");
     if (found == nullptr || has_object(objects, *found)) continue;
-    if (found->kind != named.kind) throw Failure("'" + found->name + "' is a " + found->noun() + ", not a " + named.noun());
+    if (found->kind != named.kind) throw Failure("'" + found->name + "' is a " + found->noun() + ", not a " + named.noun(), sqlstate::kWrongObjectType);
     if (found->is_of_script())
       throw Failure(found->label() + " belongs to the script of job " + std::to_string(found->job) + "; upgrade or cancel that job");
     objects.push_back(*found);
@@ -154,7 +155,7 @@ std::vector<CatalogObject> CatalogChange::objects_to_drop(const CatalogCommand& 
       if (!has_object(user.uses, objects[i]) || (stored != nullptr && has_object(objects, *stored))) continue;
       if (stored == nullptr || !command.cascade) {
         const char* remedy = stored == nullptr ? "; stop or upgrade that job first" : "; drop that first, or add CASCADE";
-        throw CatalogFailure(objects[i].label() + " is used by " + user.label() + remedy, http::kConflict);
+        throw CatalogFailure(objects[i].label() + " is used by " + user.label() + remedy, http::kConflict, sqlstate::kDependentObjects);
       }
       jobs_.notices().push_back("the drop cascades to " + stored->label());
       objects.push_back(*stored);
@@ -185,7 +186,7 @@ void CatalogChange::drop(const CatalogCommand& command) {
 bool CatalogChange::drop_atomically(const std::vector<CatalogObject>& objects) {
   const auto dropped = catalog_.entries().drop(erasing(objects), jobs_of_objects(objects));
   if (dropped) return true;
-  if (dropped.error().status != http::kNotFound) throw CatalogFailure(dropped.error().message, dropped.error().status);
+  if (dropped.error().status != http::kNotFound) throw CatalogFailure(dropped.error().message, dropped.error().status, dropped.error().details);
   jobs_.notices().emplace_back("the objects are dropped one by one, because a node is down or runs Weir 0.18");
   return false;
 }
@@ -205,7 +206,7 @@ EntryChange CatalogChange::replacing(const CatalogObject& object, std::optional<
 
 void CatalogChange::commit(std::vector<EntryChange> changes) {
   const auto changed = catalog_.entries().change(std::move(changes));
-  if (!changed) throw CatalogFailure(changed.error().message, changed.error().status);
+  if (!changed) throw CatalogFailure(changed.error().message, changed.error().status, changed.error().details);
 }
 
 }  // namespace weir::shell

@@ -1,5 +1,6 @@
 #include <weir/shell/catalog_command.hpp>
 
+#include <weir/base/sql_states.hpp>
 #include <weir/encoding/ascii.hpp>
 #include <weir/sql/definition_plan.hpp>
 #include <weir/sql/token_cursor.hpp>
@@ -37,11 +38,11 @@ CatalogObject::Kind parse_catalog_kind(sql::TokenCursor& cursor) {
   if (cursor.skip("CATALOG")) {
     throw Failure(
         "Weir does not support storing a CATALOG on the cluster; submit a script that creates it, or store each of its tables with "
-        "CREATE TABLE and 'connector' = 'iceberg' or 'jdbc'");
+        "CREATE TABLE and 'connector' = 'iceberg' or 'jdbc'", sqlstate::kFeatureNotSupported);
   }
   throw Failure(
       "Weir does not support this kind of object in the catalog, which stores only TABLE, VIEW, MATERIALIZED VIEW, FUNCTION and SECRET; "
-      "define temporary objects, models and databases in a script");
+      "define temporary objects, models and databases in a script", sqlstate::kFeatureNotSupported);
 }
 
 void expect_end_of_command(sql::TokenCursor& cursor) {
@@ -57,7 +58,7 @@ void parse_secret_value(sql::TokenCursor& cursor, CatalogCommand& command) {
     command.value = cursor.text("a value").text;
     expect_end_of_command(cursor);
   } catch (const sql::SqlError&) {
-    throw Failure("expected " + command.tag() + " name AS 'value'");
+    throw Failure("expected " + command.tag() + " name AS 'value'", sqlstate::kSyntaxError);
   }
   if (command.value.empty() || command.value.size() > kLongestSecret) throw Failure("a secret must have 1 byte to 64 KiB");
 }
@@ -96,7 +97,7 @@ CatalogCommand parse_catalog_command(std::string_view statement) {
   sql::TokenCursor cursor(sql::tokens_of(text, {}));
   std::optional<CatalogCommand> command = parse_catalog_verb(cursor);
   if (!command)
-    throw Failure("expected CREATE, ALTER, DROP, INSERT, SHOW or DESCRIBE; send a query on its own, and submit a script with SET");
+    throw Failure("expected CREATE, ALTER, DROP, INSERT, SHOW or DESCRIBE; send a query on its own, and submit a script with SET", sqlstate::kSyntaxError);
   if (command->verb == CatalogVerb::List || command->verb == CatalogVerb::ListDependencies) {
     command->value = cursor.accept("LIKE") ? cursor.text("a pattern").text : "%";
     expect_end_of_command(cursor);

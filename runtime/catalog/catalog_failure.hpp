@@ -15,7 +15,7 @@ namespace weir::shell {
 class CatalogFailure final : public Failure {
  public:
   /// `status` is that of HTTP.
-  CatalogFailure(const std::string& message, std::uint32_t status) : Failure(message), status_(status) {}
+  CatalogFailure(const std::string& message, std::uint32_t status, const SharedErrorDetails& details = {});
 
   std::uint32_t status() const { return status_; }
   std::string sqlstate() const;

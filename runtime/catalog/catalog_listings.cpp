@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include <weir/base/sql_states.hpp>
 #include <weir/sql/listings.hpp>
 
 namespace weir::shell {
@@ -39,10 +40,10 @@ api::QueryResult list_dependencies(const CatalogCommand& command, const std::vec
 }
 
 api::QueryResult show_definition(const CatalogObject& object, const Principal& principal) {
-  if (object.kind == CatalogObject::Kind::Secret) throw Failure("permission denied: the value of a secret is never shown");
+  if (object.kind == CatalogObject::Kind::Secret) throw Failure("permission denied: the value of a secret is never shown", sqlstate::kInsufficientPrivilege);
   if (object.definition.empty() && object.job != 0 && principal.owns(object.owner))
     throw Failure(object.label() + " is defined by the script of job " + std::to_string(object.job) + ", which the job's page shows");
-  if (object.definition.empty()) throw Failure("permission denied: this token may not see the definition of " + object.label());
+  if (object.definition.empty()) throw Failure("permission denied: this token may not see the definition of " + object.label(), sqlstate::kInsufficientPrivilege);
   api::QueryResult result = listing_with({"definition"});
   result.rows.push_back({object.definition});
   return result;
@@ -56,7 +57,7 @@ api::QueryResult catalog_listing(const CatalogCommand& command, ClusterCatalog& 
   const std::vector<CatalogObject> objects = catalog.objects(principal);
   if (command.verb == Verb::List) return list_objects(command, objects);
   const auto found = std::ranges::find(objects, command.object().key(), &CatalogObject::key);
-  if (found == objects.end()) throw Failure("there is no " + command.object().label());
+  if (found == objects.end()) throw Failure("there is no " + command.object().label(), command.object().undefined_state());
   if (command.verb == Verb::ShowCreate) return show_definition(*found, principal);
   api::QueryResult result = listing_with({"name", "type"});
   for (const auto& [name, type] : found->columns) result.rows.push_back({name, type});

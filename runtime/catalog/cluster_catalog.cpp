@@ -4,6 +4,7 @@
 
 #include <weir/base/confinement.hpp>
 #include <weir/base/node_socket.hpp>
+#include <weir/base/sql_states.hpp>
 #include <weir/coordination/catalog_rules.hpp>
 #include <weir/encoding/ascii.hpp>
 #include <weir/node/entry_handlers.hpp>
@@ -127,7 +128,7 @@ std::string ClusterCatalog::code(const std::string& id) {
   if (!routes_.bundles->has(id)) cluster_.fetch(id);
   if (routes_.bundles->has(id)) return routes_.bundles->read(id, 0, std::string::npos).or_throw();
   throw CatalogFailure("no running node has the function's code; start the other nodes, or name its files again in ALTER FUNCTION",
-                       http::kNotFound);
+                       http::kNotFound, sqlstate::kWrongObjectState);
 }
 
 bool ClusterCatalog::await_copies(const CatalogObject& function) {

@@ -1,5 +1,6 @@
 #include <weir/shell/node_catalog.hpp>
 
+#include <weir/base/sql_states.hpp>
 #include <weir/coordination/catalog_rules.hpp>
 #include <weir/shell/catalog_change.hpp>
 #include <weir/shell/catalog_failure.hpp>
@@ -26,11 +27,11 @@ CatalogAnswer NodeCatalog::run(const std::string& statement, const CatalogSessio
 
 Result<CatalogAnswer, CatalogError> NodeCatalog::execute(const std::string& statement, const CatalogSession& session) {
   try {
-    if (catalog_statements_in(statement).size() > 1) throw Failure("expected a single statement");
+    if (catalog_statements_in(statement).size() > 1) throw Failure("expected a single statement", sqlstate::kSyntaxError);
     return run(statement, session);
   } catch (...) {
     const CatalogFailure failure = current_catalog_failure();
-    return CatalogError{{failure.what()}, failure.sqlstate()};
+    return CatalogError{{failure.what(), failure.details()}, failure.sqlstate()};
   }
 }
 
@@ -44,7 +45,7 @@ HttpAnswer NodeCatalog::list(const HttpCall& call) {
   try {
     return http_json(catalog_info(catalog_.objects(call.principal)));
   } catch (const CatalogFailure& failure) {
-    return http_error(failure.status(), failure.what());
+    return http_error(failure.status(), failure.with_context(""));
   }
 }
 
@@ -53,7 +54,7 @@ HttpAnswer NodeCatalog::function_code(const std::string& id) {
     if (!code_in_catalog(*catalog_.latest_entries()).contains(id)) return http_error(http::kNotFound, "no stored function has this code");
     return {http::kOk, catalog_.code(id), "application/octet-stream"};
   } catch (const CatalogFailure& failure) {
-    return http_error(failure.status(), failure.what());
+    return http_error(failure.status(), failure.with_context(""));
   }
 }
 
@@ -66,7 +67,7 @@ HttpAnswer NodeCatalog::execute_all(const std::string& statements, const HttpCal
   try {
     for (; at < all.size(); ++at) parse_catalog_command(all[at]);
     for (at = 0; at < all.size(); ++at) {
-      if (call.principal.is_revoked()) throw Failure("permission denied: the token was revoked");
+      if (call.principal.is_revoked()) throw Failure("permission denied: the token was revoked", sqlstate::kInsufficientPrivilege);
       CatalogAnswer answer = run(all[at], {.principal = call.principal, .socket = call.socket});
       last = std::move(answer.result);
       tags.rows.push_back({answer.tag});
@@ -75,10 +76,10 @@ HttpAnswer NodeCatalog::execute_all(const std::string& statements, const HttpCal
   } catch (...) {
     const CatalogFailure failure = current_catalog_failure();
     const std::string which = all.size() > 1 ? "statement " + std::to_string(at + 1) + ": " : "";
-    if (tags.rows.empty()) return http_error(failure.status(), which + failure.what());
+    if (tags.rows.empty()) return http_error(failure.status(), failure.with_context(which));
     const std::uint32_t status =
         failure.status() == http::kUnavailable ? std::uint32_t{http::kNoAnswer} : failure.status();  // no blind retry
-    return http_error(status, which + failure.what() + " (the statements before it have taken effect)");
+    return http_error(status, failure.with_context(which, " (the statements before it have taken effect)"));
   }
   last.notices = tags.notices;
   return http_json(last.columns.empty() ? tags : last);

@@ -116,13 +116,13 @@ enum class Token : std::uint8_t { None, Given };
     throw Failure(at + " responded with status " + std::to_string(response.status) +
                   ", but is not a Weir node; is --node its HTTP address?");
   }
-  const std::string message = said->error.substr(0, kLongestMessage);
-  if (response.status == http::kBadRequest) throw Misuse(message);
-  if (response.status == http::kUnavailable) throw Unreachable(message);
-  if (response.status == http::kNotFound) throw NotFound(message);
-  if (response.status == http::kNoAnswer) throw NoAnswer(message);
-  if (said->retry.value_or(false)) throw NotReady(message);
-  throw Failure(message);
+  const Error error{said->error.substr(0, kLongestMessage), said->details.value_or(ErrorDetails())};
+  if (response.status == http::kBadRequest) throw Misuse(error);
+  if (response.status == http::kUnavailable) throw Unreachable(error);
+  if (response.status == http::kNotFound) throw NotFound(error);
+  if (response.status == http::kNoAnswer) throw NoAnswer(error);
+  if (said->retry.value_or(false)) throw NotReady(error);
+  throw Failure(error);
 }
 
 /// A node that refuses a request hangs up while it is still being sent, and the library then reads no answer. Who may not ask at all

@@ -1,3 +1,4 @@
+#include <weir/base/error_details.hpp>
 #include <weir/cli/invocation.hpp>
 
 #include <algorithm>
@@ -64,8 +65,8 @@ std::string command_overview(const CLI::App& app) {
   return text.str();
 }
 
-int ended(int status, const std::string& message) {
-  std::cerr << "weir: error: " << printable(message) << '\n';
+int ended(int status, const std::string& message, const SharedErrorDetails& details = {}) {
+  std::cerr << "weir: error: " << printable_lines(message_with_hint({printable(message), details})) << '\n';
   return status;
 }
 
@@ -232,11 +233,11 @@ int run_weir(int argc, char** argv, const NodeProgram& node, const ScriptSupport
     std::cerr << printable_lines(refused.what()) << '\n';
     return kMisused;
   } catch (const Misuse& misuse) {
-    return ended(kMisused, misuse.what());
+    return ended(kMisused, misuse.what(), misuse.details());
   } catch (const Unreachable& unreachable) {
-    return ended(kUnreachable, unreachable.what());
+    return ended(kUnreachable, unreachable.what(), unreachable.details());
   } catch (const std::exception& exception) {
-    return ended(kFailed, exception_text(exception));
+    return ended(kFailed, exception_text(exception), exception_error(exception).details);
   }
 }
 

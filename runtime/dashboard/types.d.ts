@@ -97,7 +97,7 @@ declare namespace Api {
   }
 
   interface Note { text: string; code?: string; subject?: string; consent?: string }
-  interface Message { message: string; line?: number; column?: number; length?: number }
+  interface Message { message: string; line?: number; column?: number; length?: number; details?: { hint?: string } }
   interface ScriptJob { name: string; bundle?: string; parallelism?: number; checkpoint_interval_ms?: number; savepoint?: string }
   interface Script {
     errors: Message[]; notices: Message[]; placeholders: string[]; printed: string; ddl?: string[];

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include <weir/base/result.hpp>
+#include <weir/base/sql_states.hpp>
 
 namespace weir {
 
@@ -41,6 +42,13 @@ struct CatalogObject {
   bool is_of_script() const { return kind == Kind::MaterializedView && definition.empty(); }
   /// Identifies the object. Names are case-insensitive, and tables and views share a namespace.
   std::string key() const;
+  /// The SQLSTATEs of the errors that the object does not exist, and that it already exists.
+  SqlState undefined_state() const {
+    return is_relation() ? sqlstate::kUndefinedTable : kind == Kind::Function ? sqlstate::kUndefinedFunction : sqlstate::kUndefinedObject;
+  }
+  SqlState duplicate_state() const {
+    return is_relation() ? sqlstate::kDuplicateTable : kind == Kind::Function ? sqlstate::kDuplicateFunction : sqlstate::kDuplicateObject;
+  }
   /// "materialized view"
   std::string noun() const;
   /// "materialized view 'by_shop'"

@@ -66,7 +66,7 @@ std::string Options::value(const std::string& name, const OptionSpec& spec, Decl
   const Result<void> allowed = check_choice(name, spec.choices, found->second);
   if (allowed) return found->second;
   if (mode_ == Mode::Describe) return spec.choices.front();
-  throw Failure(allowed.error().message);
+  throw Failure(allowed.error());
 }
 
 template <class Parse>

@@ -98,7 +98,7 @@ PostgresRows PostgresBackend::subscribe(const std::string& statement) {
 CatalogAnswer PostgresBackend::ask_catalog(const std::string& statement) {
   auto found = connection_.catalog.execute(
       statement, {connection_.principal, transaction_.settings()->style.zone.name(), connection_.channel.socket(), &connection_.cancelled});
-  if (!found) throw PostgresFailure(found.error().sqlstate, found.error().message);
+  if (!found) throw PostgresFailure(found.error().sqlstate, found.error().message, found.error().details);
   for (const std::string& notice : found->result.notices) send_warning(connection_.channel, notice);
   return std::move(*found);
 }

@@ -1,12 +1,15 @@
 #include <weir/shell/postgres_error.hpp>
 
+#include <weir/base/error_codes.hpp>
+
 namespace weir::shell {
 namespace {
 
 std::string error_fields(const PostgresError& error) {
   const std::string severity = terminated(error.severity);
-  const std::string routine = error.message == kStalePlanMessage ? "R" + terminated("RevalidateCachedQuery") : "";
-  return "S" + severity + "V" + severity + "C" + terminated(std::string(error.state.code)) + "M" + terminated(error.message) + routine +
+  const std::string routine = error.details.is(error_codes::kStalePlan) ? "R" + terminated("RevalidateCachedQuery") : "";
+  const std::string hint = error.details->hint.empty() ? "" : "H" + terminated(error.details->hint);
+  return "S" + severity + "V" + severity + "C" + terminated(std::string(error.state.code)) + "M" + terminated(error.message) + hint + routine +
          '\0';
 }
 
@@ -21,7 +24,7 @@ std::string sqlstate_of_query(const QueryError& error) {
 
 }  // namespace
 
-PostgresFailure::PostgresFailure(const QueryError& error) : PostgresFailure(sqlstate_of_query(error), error.message) {}
+PostgresFailure::PostgresFailure(const QueryError& error) : PostgresFailure(sqlstate_of_query(error), error.message, error.details) {}
 
 void send_error(PostgresChannel& channel, const PostgresError& error) { channel.send('E', error_fields(error)); }
 void send_warning(PostgresChannel& channel, const std::string& message) {

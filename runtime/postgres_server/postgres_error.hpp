@@ -13,7 +13,7 @@ namespace weir::shell {
 /// An error that ends a statement but not its session.
 class PostgresFailure final : public SqlFailure {
  public:
-  PostgresFailure(std::string_view state, const std::string& message) : SqlFailure({state}, message) {}
+  PostgresFailure(std::string_view state, const std::string& message, const SharedErrorDetails& details = {}) : SqlFailure({state}, message, details) {}
   explicit PostgresFailure(const QueryError& error);
 };
 
@@ -24,6 +24,7 @@ struct PostgresError {
   const char* severity;
   SqlState state;
   std::string message;
+  SharedErrorDetails details = {};
 };
 void send_error(PostgresChannel& channel, const PostgresError& error);
 void send_warning(PostgresChannel& channel, const std::string& message);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include <weir/base/error_codes.hpp>
 #include <weir/encoding/ascii.hpp>
 #include <weir/encoding/utf8.hpp>
 #include <weir/shell/postgres_error.hpp>
@@ -47,10 +48,8 @@ class PostgresSession {
       return on_message(kind, fields);
     } catch (const ConnectionOver&) {
       throw;
-    } catch (const SqlFailure& failure) {
-      send_error(channel_, {"ERROR", failure.state(), failure.what()});
     } catch (const Failure& failure) {
-      send_error(channel_, {"ERROR", sqlstate::kInvalidStatement, failure.what()});
+      send_error(channel_, {"ERROR", sqlstate_or(failure.details(), sqlstate::kInvalidStatement), failure.what(), failure.details()});
     }
     transaction_.fail();
     skipping_ = true;
@@ -179,7 +178,7 @@ class PostgresSession {
     const PostgresRows* const rows = executor_.rows_of(*portal);
     const auto& described = portal->prepared->described;
     if (rows != nullptr && described && described != oids_of(rows->fields(), rows->dialect()))
-      throw PostgresFailure("0A000", kStalePlanMessage);
+      throw PostgresFailure("0A000", kStalePlanMessage, error_codes::kStalePlan);
     executor_.execute(*portal, most > 0 ? most : kAllRows);
   }
 

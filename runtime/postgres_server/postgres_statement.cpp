@@ -256,7 +256,7 @@ std::vector<PostgresStatement> parse_postgres_statements(const std::string& text
   }
   return statements;
 } catch (const sql::SqlError& error) {
-  throw PostgresFailure(error.state().code, error.message());
+  throw PostgresFailure(error.state().code, error.message(), error.details());
 }
 
 }  // namespace weir::shell

@@ -6,6 +6,7 @@
 
 #include <unistd.h>
 
+#include <weir/base/error_details.hpp>
 #include <weir/base/exception_text.hpp>
 #include <weir/cli/printable.hpp>
 #include <weir/cli/script_support.hpp>
@@ -45,8 +46,8 @@ bool asks_for_check(const std::vector<std::string>& words) {
   return std::ranges::count(words, "--check") > 0 && std::ranges::count(words, "--help") + std::ranges::count(words, "-h") == 0;
 }
 
-int sql_ended(int status, const std::string& message) {
-  std::cerr << "weir: error: " << cli::printable(message) << '\n';
+int sql_ended(int status, const std::string& message, const SharedErrorDetails& details = {}) {
+  std::cerr << "weir: error: " << cli::printable_lines(message_with_hint({cli::printable(message), details})) << '\n';
   return status;
 }
 
@@ -74,7 +75,7 @@ int run_script(std::vector<std::string> words, std::optional<sql::Script> script
     std::cerr << refused.what() << '\n';
     return kMisused;
   } catch (const Failure& failure) {
-    return sql_ended(status_of_failure, failure.what());
+    return sql_ended(status_of_failure, failure.what(), failure.details());
   } catch (const std::exception& exception) {
     return sql_ended(kFailed, exception_text(exception));
   }

@@ -135,7 +135,7 @@ JobDefinition job_restored_from(const ScriptBundle& bundle, const std::string& s
       graph.name = bundle.job;
       return graph;
     } catch (const sql::ScriptErrors& errors) {
-      throw PermanentFailure(errors.in_one_line());
+      throw PermanentFailure(errors.in_one_line(), errors.details());
     }
   };
   return {bundle.job, (bundle.python.empty() ? "The SQL script " : "The Python job ") + bundle.file, build};

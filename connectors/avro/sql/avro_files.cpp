@@ -176,7 +176,7 @@ class AvroFileFormat final : public BlockFormat {
 TableFormatPtr avro_file_format(const TableOptions& options, std::function<std::string(const Fields&)> schema_of) {
   if (options.has("sink.compression")) options.refuse("sink.compression", "does not apply to Avro; use 'avro.codec'");
   if (options.is("avro.encoding", "json")) options.refuse("avro.encoding", "must be 'binary' for files");
-  if (options.enabled("avro.ignore-parse-errors")) options.refuse("avro.ignore-parse-errors", "is not supported for files");
+  if (options.enabled("avro.ignore-parse-errors")) options.refuse_unsupported("avro.ignore-parse-errors", "for files");
   return std::make_shared<AvroFileFormat>(static_cast<BlockCodec>(options.choice("avro.codec").value()), std::move(schema_of));
 }
 

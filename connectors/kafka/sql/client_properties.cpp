@@ -115,7 +115,7 @@ std::pair<std::string, std::string> jaas_login(const TableOptions& options) {
   const auto user = jaas_value(line, "username");
   const auto password = jaas_value(line, "password");
   if (!user || !password) options.refuse(kJaas, "must have username=\"…\" and password=\"…\"");
-  if (jaas_value(line, "tokenauth") == "true") options.refuse(kJaas, "is not supported with a delegation token");
+  if (jaas_value(line, "tokenauth") == "true") options.refuse_unsupported(kJaas, "with a delegation token");
   return {*user, *password};
 }
 

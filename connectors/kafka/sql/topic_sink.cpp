@@ -31,7 +31,7 @@ TopicWriting writing_of(const TableSpec& table) {
   if (writing.topic.empty() && !written_metadata(table, "topic"))
     throw TableError("a table of several topics needs a column for the metadata 'topic' to be written to");
   if (writing.topic.empty() && writing.fixed_partitions)
-    options.refuse("sink.partitioner", "is not supported as 'fixed' for several topics");
+    options.refuse_unsupported("sink.partitioner", "as 'fixed' for several topics");
   return writing;
 }
 

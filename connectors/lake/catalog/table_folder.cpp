@@ -83,7 +83,7 @@ class RoutedFolder final : public TableFolder {
     else if (!own_.scheme.empty() && name.starts_with('/')) url.insert(0, own_.root());
     else if (!own_.scheme.empty()) throw PermanentFailure("a table in " + own_.root() + " cannot refer to the local file " + name);
     if (confinement() == nullptr || !url.starts_with('/')) return url;
-    if (const auto allowed = confinement()->check(url, access); !allowed) throw PermanentFailure(allowed.error().message);
+    if (const auto allowed = confinement()->check(url, access); !allowed) throw PermanentFailure(allowed.error());
     return url;
   }
 

@@ -83,7 +83,7 @@ lake::SinkOptions lake_sink_options(LakeFormat format, const TableSpec& table, c
     sink.static_partition[column.name] = partition_scalar(plan.static_partition[i], column);
   }
   if (format == LakeFormat::Delta) return sink;
-  if (options.has("branch") && options.text("branch") != "main") options.refuse("branch", "is not supported for writing");
+  if (options.has("branch") && options.text("branch") != "main") options.refuse_unsupported("branch", "for writing");
   for (const std::uint32_t key : table.primary_key) sink.primary_key.push_back(table.columns[key].name);
   sink.upsert_buffer_bytes = *options.bytes("sink.upsert-buffer-size");
   if (sink.upsert_buffer_bytes > kLargestBuffer) options.refuse("sink.upsert-buffer-size", "must be at most 16 GB");

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include <weir/base/confinement.hpp>
+#include <weir/base/sql_states.hpp>
 #include <weir/connectors/value_texts.hpp>
 #include <weir/encoding/ascii.hpp>
 #include <weir/tables/jdbc_url.hpp>
@@ -120,7 +121,7 @@ Keywords keywords_of_url(const TableOptions& options) {
 void refuse_unix_sockets(const std::string& hosts) {
   const std::string list = "," + hosts + ",";
   if (list.find_first_of("/@") == std::string::npos && list.find(",,") == std::string::npos) return;
-  throw TableError("permission denied: connecting to PostgreSQL through a Unix socket requires the role admin; name a host");
+  throw TableError({}, "permission denied: connecting to PostgreSQL through a Unix socket requires the role admin; name a host", sqlstate::kInsufficientPrivilege);
 }
 
 postgres::Server server_of(Keywords keywords, const TableOptions& options) {

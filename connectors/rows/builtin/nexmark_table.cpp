@@ -163,7 +163,7 @@ void require_default_events(const TableOptions& options) {
     const bool is_default = rule.type == OptionType::Size      ? options.bytes(key) == defaults.bytes(key)
                             : rule.type == OptionType::Boolean ? options.flag(key) == defaults.flag(key)
                                                                : options.integer(key) == defaults.integer(key);
-    if (!is_default) options.refuse(key, "is not supported with a value other than " + defaults.required(key));
+    if (!is_default) options.refuse_unsupported(key, "with a value other than " + defaults.required(key));
   }
 }
 

@@ -65,7 +65,7 @@ TableFormatPtr make_format(const TableOptions& options, const std::string& key) 
 
 TableFormatPtr make_builtin_message_format(const TableOptions& options, const std::string& key) {
   const std::string csv = key.substr(0, key.rfind("format")) + "csv.";
-  if (options.enabled(csv + "header")) options.refuse(csv + "header", "is not supported for messages");
+  if (options.enabled(csv + "header")) options.refuse_unsupported(csv + "header", "for messages");
   // In Flink this option is true by default only for files.
   const std::string scientific = csv + "write-bigdecimal-in-scientific-notation";
   TableOptions with_defaults = options;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include <weir/base/error_codes.hpp>
 #include <weir/tables/confined_options.hpp>
 #include <weir/tables/connector_advice.hpp>
 #include <weir/tables/option_typos.hpp>
@@ -19,7 +20,7 @@ TableConnectorPtr find_connector(const TableSpec& table, const std::string& key,
   const auto listed = connectors.by_name.find(name);
   if (listed != connectors.by_name.end() && !needs_module) return listed->second;
   if (TableConnectorPtr loaded = connectors.load ? connectors.load(table) : nullptr) return loaded;
-  if (is_remote) table.options.refuse("path", "names a store that is not supported: " + path.substr(0, path.find("://") + 3));
+  if (is_remote) table.options.refuse("path", "names a store that is not supported: " + path.substr(0, path.find("://") + 3), ErrorDetails{.hint = "use a local path, S3 or HDFS"});
   throw TableError({.option = key}, "the connector '" + name + "' is not supported" + advice_on_connector(name));
 }
 
@@ -43,7 +44,7 @@ std::string connector_of(const TableSpec& table) { return "the connector '" + ta
 }  // namespace
 
 SourceProperties TableConnector::reading(const TableSpec& table) const {
-  throw TableError({.option = "connector"}, connector_of(table) + " can only be written to");
+  throw TableError({.option = "connector"}, connector_of(table) + " can only be written to", error_codes::kOneWayConnector);
 }
 
 void refuse_trial(const std::string& reason, const std::string& option) {
@@ -69,11 +70,11 @@ LookupFactory TableConnector::lookup(const TableSpec& table, const LookupPlan& /
 }
 
 SinkProperties TableConnector::writing(const TableSpec& table) const {
-  throw TableError({.option = "connector"}, connector_of(table) + " can only be read");
+  throw TableError({.option = "connector"}, connector_of(table) + " can only be read", error_codes::kOneWayConnector);
 }
 
 GraphNode TableConnector::sink(const TableSpec& table, const WritePlan& /*plan*/) const {
-  throw TableError({.option = "connector"}, connector_of(table) + " can only be read");
+  throw TableError({.option = "connector"}, connector_of(table) + " can only be read", error_codes::kOneWayConnector);
 }
 
 ConnectedTable::ConnectedTable(TableSpec table, const TableConnectors& connectors)

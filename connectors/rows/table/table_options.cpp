@@ -8,6 +8,7 @@
 #include <utility>
 
 #include <weir/base/check.hpp>
+#include <weir/base/error_details.hpp>
 #include <weir/base/nearest_word.hpp>
 #include <weir/connectors/number_text.hpp>
 #include <weir/connectors/value_texts.hpp>
@@ -120,10 +121,12 @@ std::vector<OptionNotice> TableOptions::apply(OptionRules rules, std::string_vie
   std::vector<OptionNotice> notices;
   for (const auto& [key, value] : Values(values_)) {
     const OptionRule* rule = rule_for(key, rules);
-    if (rule == nullptr)
-      throw TableError({.option = key},
-                       "the connector '" + std::string(connector) + "' has no option '" + key + "'" + advice_on_key(key, rules));
-    if (rule->type == OptionType::Unsupported) refuse(key, "is not supported");
+    if (rule == nullptr) {
+      const std::string advice = advice_on_key(key, rules);
+      throw TableError({.option = key}, "the connector '" + std::string(connector) + "' has no option '" + key + "'" + advice,
+                       ErrorDetails{.hint = advice.empty() ? "remove the option; 'weir connectors NAME' lists the options of a connector" : ""});
+    }
+    if (rule->type == OptionType::Unsupported) refuse_unsupported(key);
     if (rule->type == OptionType::Ignored) notices.push_back({key, "option '" + key + "' " + why_ignored(key, *rule, rules)});
     if (key.empty() || key != rule->older_key) continue;
     if (has(rule->key)) refuse(key, "is an older name of '" + rule->key + "'; give one of them");
@@ -268,10 +271,17 @@ Secret TableOptions::secret(std::string_view key) const {
   return given ? Secret::text(*given) : Secret();
 }
 
-void TableOptions::refuse(std::string_view key, const std::string& complaint) const {
+void TableOptions::refuse_unsupported(std::string_view key, const std::string& when) const {
+  const char* const hint = key.starts_with("properties.sasl.")
+      ? "authenticate with SASL/PLAIN, SASL/SCRAM or a TLS client certificate"
+      : "remove the option if the job can do without it; 'weir connectors NAME' lists the supported options";
+  refuse(key, "is not supported" + (when.empty() ? "" : " " + when), ErrorDetails{.hint = hint});
+}
+
+void TableOptions::refuse(std::string_view key, const std::string& complaint, const SharedErrorDetails& details) const {
   std::string written = prefix_ + std::string(key);
   if (const auto older = older_keys_.find(written); older != older_keys_.end()) written = older->second;
-  throw TableError({.option = written}, "option '" + written + "' " + complaint);
+  throw TableError({.option = written}, "option '" + written + "' " + complaint, details);
 }
 
 }  // namespace weir::rows

@@ -28,7 +28,7 @@ class TableError : public PermanentFailure {
   };
 
   explicit TableError(const std::string& message) : PermanentFailure(message) {}
-  TableError(About at_fault, const std::string& message) : PermanentFailure(message), about(std::move(at_fault)) {}
+  TableError(About at_fault, const std::string& message, const SharedErrorDetails& details = {}) : PermanentFailure(message, details), about(std::move(at_fault)) {}
 
   About about;
 };
@@ -119,7 +119,9 @@ class TableOptions {
   Secret secret(std::string_view key) const;
 
   /// Throws "option 'KEY' " followed by the complaint.
-  [[noreturn]] void refuse(std::string_view key, const std::string& complaint) const;
+  [[noreturn]] void refuse(std::string_view key, const std::string& complaint, const SharedErrorDetails& details = {}) const;
+  /// The same for an option that Weir does not support, or does not support `when`, such as "for files".
+  [[noreturn]] void refuse_unsupported(std::string_view key, const std::string& when = {}) const;
 
  private:
   const OptionRule& declared(std::string_view key) const;

@@ -135,7 +135,7 @@ Expression bind_case_of(Call& call) {
   try {
     return make_call("CASE", std::move(parts), call.session());
   } catch (const CallError& error) {
-    throw CallError(error.state(), error.what(), error.argument() ? std::optional(*error.argument() + 1) : std::nullopt);
+    throw CallError(error.state(), error.what(), error.argument() ? std::optional(*error.argument() + 1) : std::nullopt, error.details());
   }
 }
 

@@ -99,9 +99,9 @@ class Evaluator::Program {
       try {
         compute(one, 1);
       } catch (const SqlFailure& failure) {
-        throw SqlFailure(failure.state(), failure.what() + shown_row(fields, one, 0));
+        throw SqlFailure(failure.state(), failure.what() + shown_row(fields, one, 0), failure.details());
       } catch (const PermanentFailure& failure) {
-        throw PermanentFailure(failure.what() + shown_row(fields, one, 0));
+        throw PermanentFailure(failure.what() + shown_row(fields, one, 0), failure.details());
       }
     }
   }

@@ -44,8 +44,8 @@ class CallError : public SqlFailure {
  public:
   explicit CallError(const std::string& message, std::optional<std::size_t> argument = {})
       : CallError(sqlstate::kUndefinedFunction, message, argument) {}
-  CallError(SqlState state, const std::string& message, std::optional<std::size_t> argument = {})
-      : SqlFailure(state, message), argument_(argument) {}
+  CallError(SqlState state, const std::string& message, std::optional<std::size_t> argument = {}, const SharedErrorDetails& details = {})
+      : SqlFailure(state, message, details), argument_(argument) {}
   /// The index of the offending argument, if there is one.
   std::optional<std::size_t> argument() const { return argument_; }
 

@@ -87,7 +87,7 @@ Call& Call::cast(std::size_t index, const DataType& type) {
   try {
     arguments_[index] = cast_to(arguments_[index], type, *session_);
   } catch (const CallError& error) {
-    throw CallError(error.state(), error.what(), index);
+    throw CallError(error.state(), error.what(), index, error.details());
   }
   return *this;
 }

@@ -238,7 +238,7 @@ class Coordinator final : public ChangeControl, public LeaderSurroundings {
       const bool unknown = !accepted && accepted.error().kind == admin::Refusal::Kind::Unknown;
       const Logged logged = accepted
                                 ? Logged(Applied{.job = job, .change = accepted->id})
-                                : NotApplied{{accepted.error().message}, unknown ? NotApplied::Fate::Unknown : NotApplied::Fate::Refused};
+                                : NotApplied{accepted.error(), unknown ? NotApplied::Fate::Unknown : NotApplied::Fate::Refused};
       caf::anon_send(self, message::Visit{[done, logged](ChangeControl&) { done(logged); }});
     });
   }

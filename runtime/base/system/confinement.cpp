@@ -18,6 +18,7 @@
 
 #include <weir/base/descriptor.hpp>
 #include <weir/base/serial_thread.hpp>
+#include <weir/base/sql_states.hpp>
 
 namespace weir {
 namespace {
@@ -142,7 +143,7 @@ Result<void> Confinement::check(const std::filesystem::path& path, FileAccess ac
   }
   return Error{"permission denied: the developer '" + owner + "' may " + (access == FileAccess::Read ? "read " : "write ") +
                (names.empty() ? "no files on this node" : "only absolute paths within " + names) +
-               "; an administrator configures this with 'weir node --sql-directories'"};
+               "; an administrator configures this with 'weir node --sql-directories'", sqlstate::kInsufficientPrivilege};
 }
 
 bool is_instance_metadata(const sockaddr& address) {

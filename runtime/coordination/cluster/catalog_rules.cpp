@@ -69,9 +69,10 @@ class LinkCheck {
   }
 
   Result<void> run() const {
-    for (const std::string& why : {name_conflict(), cycle(), missing_object(), broken_dependents()}) {
-      if (!why.empty()) return Error{why};
-    }
+    if (const std::string why = name_conflict(); !why.empty()) return Error{why, links_.stored()->duplicate_state()};
+    if (const std::string why = cycle(); !why.empty()) return Error{why, sqlstate::kInvalidDefinition};
+    if (const std::string why = missing_object(); !why.empty()) return Error{why, sqlstate::kSerializationFailure};
+    if (const std::string why = broken_dependents(); !why.empty()) return Error{why, sqlstate::kDependentObjects};
     return {};
   }
 
@@ -172,7 +173,7 @@ Result<void> check_links(const ClusterState& state, const command::DropObjects& 
   for (const auto& [holder, links] : links_by_holder(state)) {
     if (dropped.contains(holder)) continue;
     for (const CatalogObject& used : links.uses) {
-      if (dropped.contains(holder_of(used))) return Error{used.label() + " is used by " + links.label() + kChangeDependents};
+      if (dropped.contains(holder_of(used))) return Error{used.label() + " is used by " + links.label() + kChangeDependents, sqlstate::kDependentObjects};
     }
   }
   return {};

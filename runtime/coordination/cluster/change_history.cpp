@@ -4,6 +4,7 @@
 #include <utility>
 
 #include <weir/dataflow/state_effects.hpp>
+#include <weir/base/sql_states.hpp>
 
 namespace weir {
 namespace {
@@ -72,7 +73,7 @@ Result<void> check_turn(const JobRecord& job, const command::ChangeJob& change) 
   if (job.pending.empty()) return {};
   const PendingChange& first = job.pending.front();
   const std::string named = change_text(job, first.id) + " (" + first.what + ")";
-  if (change.behind == command::ChangeJob::Behind::Nobody) return Error{named + " is still in progress"};
+  if (change.behind == command::ChangeJob::Behind::Nobody) return Error{named + " is still in progress", sqlstate::kObjectInUse};
   const bool options_on_trial = first.attempt != 0 && first.step.options_are_read == PlanStep::Read::Anew;
   if (options_on_trial && change.step.is_live() && !change.step.options.empty()) {
     return Error{named + " is in progress, and undoing it would restore the previous options; set them when it has ended"};

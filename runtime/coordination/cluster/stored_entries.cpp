@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include <weir/base/sql_states.hpp>
 #include <weir/base/text.hpp>
 
 namespace weir {
@@ -40,7 +41,7 @@ bool StoredEntries::meets_expectations(const std::vector<EntryChange>& changes) 
 }
 
 Result<void> StoredEntries::apply(const std::vector<EntryChange>& changes) {
-  if (!meets_expectations(changes)) return Error{"the entry was changed concurrently; try again"};
+  if (!meets_expectations(changes)) return Error{"the entry was changed concurrently; try again", sqlstate::kSerializationFailure};
   StoredEntries next{revision + 1, kinds};
   for (const EntryChange& change : changes) {
     ByName& named = next.kinds[change.kind];

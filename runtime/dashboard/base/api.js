@@ -6,10 +6,13 @@ const EVERY_MS = 2000;  // the default poll interval
 const LATE_MS = 4000;  // a poll that takes longer marks its data as stale
 const TOKENS = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
 
+/** Appends the hint of an error to its message. @param {string} message @param {{ hint?: string }} [details] */
+export const with_hint = (message, details) => (details?.hint ? `${message}. Hint: ${details.hint}` : message);
+
 export class ApiError extends Error {
   /** @param {string} message @param {number} status 0 if there was no response @param {any} [body] the JSON response */
   constructor(message, status, body) {
-    super(message);
+    super(with_hint(message, body?.details));
     this.status = status;
     this.body = body;
   }

@@ -2,7 +2,9 @@
 import {unseen_actions} from '../actions/action_dialog.js';
 import {open_submit} from '../actions/submit.js';
 import {can_upgrade, open_upgrade} from '../actions/upgrade.js';
-import {bullets, can, h, job_label, message_of, mount, nothing, option_fields, place, redraw, set_title, warning, watch,} from '../base/base.js';
+import {
+  bullets, can, h, job_label, message_of, mount, nothing, option_fields, place, redraw, set_title, warning, watch, with_hint,
+} from '../base/base.js';
 import {graph} from '../graph/graph.js';
 
 import {draft, open_file, open_job, save_file, script_request, watch_check} from './draft.js';
@@ -33,7 +35,7 @@ function problems({ info, error, current }) {
   /** @param {Api.Message} one */
   const line = (one) => h('li', { class: errors.includes(one) ? 'note wrong' : 'quiet' }, one.line
     && h('button.small', { 'aria-label': `Go to line ${one.line}`, onclick: () => select_message(one) }, `${one.line}:${one.column ?? 1}`),
-  ' ', one.message);
+  ' ', with_hint(one.message, one.details));
   const verdict = !jobs ? 'Checking…' : jobs.length > 0 ? 'No errors.' : 'No errors, and no job to submit.';
   return h('ul.problems', { id: 'problems', 'aria-live': 'polite', 'aria-busy': !current },
     error ? h('li.note.wrong', null, `Cannot check the script: ${error}`) : errors.length === 0 && h('li.quiet', null, verdict),

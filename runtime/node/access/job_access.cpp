@@ -2,6 +2,7 @@
 
 #include <set>
 
+#include <weir/base/sql_states.hpp>
 #include <weir/node/job_owner.hpp>
 
 namespace weir {
@@ -49,7 +50,7 @@ Result<api::ChangeRequest> authorized_change(api::ChangeRequest request, const a
   if (const auto owned = check_owner(principal, owner, "job " + std::to_string(job.id)); !owned) return owned.error();
   const auto named = request.options.extract(kOwnerOption);
   if ((named && named.mapped() != owner) || std::erase(request.unset, kOwnerOption) > 0)
-    return Error{"permission denied: the owner of a job cannot be changed; submit a new job from its savepoint"};
+    return Error{"permission denied: the owner of a job cannot be changed; submit a new job from its savepoint", sqlstate::kInsufficientPrivilege};
   if (const auto valid = with_owner(request.options, principal); !valid) return valid.error();
   for (const auto& [sink, stream] : request.attach) {
     if (owner.empty() || sink.starts_with("tcp://")) continue;
@@ -67,7 +68,7 @@ Result<void> check_job_name(const std::string& name, const api::JobList& jobs, c
   for (const api::JobInfo& job : jobs.jobs) {
     if (job.name != name || job.status == "finished") continue;
     if (const auto owned = check_owner(principal, owner_in(job.options), "the job name '" + name + "'"); !owned)
-      return Error{owned.error().message + "; choose another name"};
+      return owned.error().with_context("", "; choose another name");
   }
   return {};
 }
@@ -83,7 +84,7 @@ Result<void> check_view_names(const CatalogLinks& wanted, const std::vector<Cata
     for (const CatalogObject& other : links.defines) {
       if (!added.contains(other.key())) continue;
       if (const auto owned = check_owner(principal, other.owner, other.label()); !owned)
-        return Error{owned.error().message + "; choose another name"};
+        return owned.error().with_context("", "; choose another name");
     }
   }
   return {};

@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include <weir/base/result.hpp>
+#include <weir/base/sql_states.hpp>
 
 namespace weir {
 
@@ -40,7 +41,7 @@ struct Principal {
   Result<void> require(AccessRole needed, std::string_view action) const {
     if (role >= needed) return {};
     return Error{"permission denied: " + std::string(action) + " requires the role " + role_name(needed) + ", but the token '" + name +
-                 "' has the role " + role_name(role)};
+                 "' has the role " + role_name(role), sqlstate::kInsufficientPrivilege};
   }
 };
 

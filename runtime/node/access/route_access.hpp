@@ -18,6 +18,6 @@ HttpAnswer redacted_answer(HttpAnswer answer, const HttpCall& call, const RouteM
 /// Logs the request if it has changed something, or may have.
 void audit_request(const HttpCall& call, const RouteMatch& found, const HttpAnswer& answer);
 
-inline HttpAnswer forbidden(const Error& error) { return http_error(http::kForbidden, error.message); }
+inline HttpAnswer forbidden(const Error& error) { return http_error(http::kForbidden, error); }
 
 }  // namespace weir

@@ -66,7 +66,7 @@ RestartOptions restart_options(const api::RestartRequest& request) {
 }
 
 void refuse_command(const std::shared_ptr<AdminCall>& call, const NotApplied& why) {
-  if (why.fate == NotApplied::Fate::Refused) return refuse_call(call, http::kConflict, why.message);
+  if (why.fate == NotApplied::Fate::Refused) return refuse_call(call, http::kConflict, why);
   refuse_call(call, http::kNoAnswer, "the outcome is unknown; check whether the request took effect before you retry: " + why.message);
 }
 
@@ -144,11 +144,11 @@ Result<void> check_nodes_accept(const ClusterControl& control, const std::string
 template <class Use>
 void with_submission(const LeaderCall& asked, const Use& use) {
   const auto request = api::from_json<api::SubmitRequest>(asked.call->body, api::UnknownFields::Refuse);
-  if (!request) return refuse_call(asked.call, http::kBadRequest, request.error().message);
+  if (!request) return refuse_call(asked.call, http::kBadRequest, request.error());
   auto spec = job_spec(*request);
-  if (!spec) return refuse_call(asked.call, http::kBadRequest, spec.error().message);
+  if (!spec) return refuse_call(asked.call, http::kBadRequest, spec.error());
   if (const auto can = check_nodes_accept(asked.control, spec->from_savepoint); !can)
-    return refuse_call(asked.call, http::kConflict, can.error().message);
+    return refuse_call(asked.call, http::kConflict, can.error());
   use(command::Submit{std::move(*spec), request->token.value_or(""), asked.now.ms});
 }
 
@@ -182,7 +182,7 @@ template <class T, class Status>
 AdminReply<T> reply_to(const JobsCall& asked, Status status) {
   return [call = asked.call, status](const AdminResult<T>& reply) {
     if (reply) return call->answer(status(*reply), api::to_json(*reply));
-    api::ErrorInfo refusal{reply.error().message};
+    api::ErrorInfo refusal{reply.error().message, {}, *reply.error().details};
     if (reply.error().kind == admin::Refusal::Kind::NotReady) refusal.retry = true;  // no 503: a relaying node takes that for a lost lead
     call->answer(status_of(reply.error().kind), api::to_json(refusal));
   };
@@ -268,7 +268,7 @@ void submit(const LeaderCall& asked) {
 void check_submission(const LeaderCall& asked) {
   with_submission(asked, [&](const ClusterCommand& command) {
     ClusterState copy = asked.control.state();
-    if (const auto applied = copy.apply(command); !applied) return refuse_call(asked.call, http::kConflict, applied.error().message);
+    if (const auto applied = copy.apply(command); !applied) return refuse_call(asked.call, http::kConflict, applied.error());
     asked.call->answer(http::kNoContent, "");
   });
 }
@@ -278,17 +278,17 @@ void stop(const LeaderCall& asked) { wish_without_body(asked, JobWish::Stop); }
 
 void savepoint(const LeaderCall& asked) {
   auto request = api::from_json<api::SavepointRequest>(asked.call->body, api::UnknownFields::Refuse);
-  if (!request) return refuse_call(asked.call, http::kBadRequest, request.error().message);
+  if (!request) return refuse_call(asked.call, http::kBadRequest, request.error());
   if (const auto right = check_path("directory", request->directory); !right)
-    return refuse_call(asked.call, http::kBadRequest, right.error().message);
+    return refuse_call(asked.call, http::kBadRequest, right.error());
   std::error_code error;
   const bool taken = std::filesystem::exists(request->directory, error) && !std::filesystem::is_empty(request->directory, error);
   if (taken) return refuse_call(asked.call, http::kConflict, request->directory + " already exists; specify a new directory");
   const JobRecord* job = find_job(asked);
   if (job == nullptr) return;
-  if (const auto can = check_can_be_made(request->directory); !can) return refuse_call(asked.call, http::kConflict, can.error().message);
+  if (const auto can = check_can_be_made(request->directory); !can) return refuse_call(asked.call, http::kConflict, can.error());
   if (const auto can = check_nodes_accept(asked.control, request->directory); !can)
-    return refuse_call(asked.call, http::kConflict, can.error().message);
+    return refuse_call(asked.call, http::kConflict, can.error());
   if (job->ended()) return export_savepoint(asked, request->directory);
   if (request->keep_running.value_or(false))
     return propose(asked, command::TakeSavepoint{asked.id, std::move(request->directory)}, http::kAccepted, http::kAccepted);
@@ -321,7 +321,7 @@ void drain_node(const LeaderCall& asked) {
 
 void set_log_level(const LeaderCall& asked) {
   const auto request = api::from_json<api::LogLevelRequest>(asked.call->body, api::UnknownFields::Refuse);
-  if (!request) return refuse_call(asked.call, http::kBadRequest, request.error().message);
+  if (!request) return refuse_call(asked.call, http::kBadRequest, request.error());
   constexpr std::array<std::string_view, 4> kLevels = {"debug", "info", "warning", "error"};
   if (std::ranges::find(kLevels, request->level) == kLevels.end()) {
     return refuse_call(asked.call, http::kBadRequest, "level: expected debug, info, warning or error");
@@ -336,7 +336,7 @@ void get_changes(const JobsCall& asked) {
 
 void change(const JobsCall& asked) {
   auto request = api::from_json<api::ChangeRequest>(asked.call->body, api::UnknownFields::Refuse);
-  if (!request) return refuse_call(asked.call, http::kBadRequest, request.error().message);
+  if (!request) return refuse_call(asked.call, http::kBadRequest, request.error());
   if (!find_job(asked)) return;
   const bool detach = asked.host.answers() == JobHost::Answers::WhenAccepted;
   const auto status = [detach](const api::ChangeInfo& made) {
@@ -348,7 +348,7 @@ void change(const JobsCall& asked) {
 void withdraw(const JobsCall& asked) {
   const std::string& body = asked.call->body;
   const auto request = api::from_json<api::WithdrawRequest>(body.empty() ? "{}" : body, api::UnknownFields::Refuse);
-  if (!request) return refuse_call(asked.call, http::kBadRequest, request.error().message);
+  if (!request) return refuse_call(asked.call, http::kBadRequest, request.error());
   if (!find_job(asked)) return;
   asked.host.admin().withdraw({.change = request->change.value_or(0), .job = asked.id, .detach = true},
                               reply_to<api::ChangeInfo>(asked, [](const auto&) { return http::kAccepted; }));
@@ -357,7 +357,7 @@ void withdraw(const JobsCall& asked) {
 void tap(const JobsCall& asked) {
   constexpr double kHighestRate = 1000;  // rows per second; all of them pass through the leader
   const auto request = api::from_json<api::TapRequest>(asked.call->body, api::UnknownFields::Refuse);
-  if (!request) return refuse_call(asked.call, http::kBadRequest, request.error().message);
+  if (!request) return refuse_call(asked.call, http::kBadRequest, request.error());
   if (!(request->rate > 0 && request->rate <= kHighestRate)) {
     return refuse_call(asked.call, http::kBadRequest, "rate: must be above 0 and at most 1000 rows/s; attach a sink to get all rows");
   }
@@ -368,7 +368,7 @@ void tap(const JobsCall& asked) {
     return refuse_call(asked.call, http::kConflict, "job " + std::to_string(job->id) + " is not running");
   if (!live->shape) return answer_call(asked, api::TapRows{});
   if (const auto known = check_operator(request->stream, *job, *live); !known && !has_edge_of(asked, request->stream))
-    return refuse_call(asked.call, http::kConflict, known.error().message);
+    return refuse_call(asked.call, http::kConflict, known.error());
   asked.host.tap(job->id, request->stream, request->rate);
   const auto open = live->taps.find(request->stream);
   if (open == live->taps.end()) return answer_call(asked, api::TapRows{});

@@ -79,8 +79,13 @@ class LeaderJobs final : public JobHost {
 /// Returns the job in the request's path. If there is none, refuses the call and returns null.
 const JobRecord* find_job(const JobsCall& asked);
 
+/// A conflict always has details, even if they are empty. That tells it from that of an older leader.
+inline void refuse_call(const std::shared_ptr<AdminCall>& call, std::uint32_t status, const Error& error) {
+  call->answer(status, api::to_json(api::ErrorInfo{error.message, {}, status == http::kConflict ? *error.details : details_if_any(error.details)}));
+}
+
 inline void refuse_call(const std::shared_ptr<AdminCall>& call, std::uint32_t status, std::string why) {
-  call->answer(status, api::to_json(api::ErrorInfo{std::move(why)}));
+  refuse_call(call, status, Error{std::move(why)});
 }
 
 template <class T>

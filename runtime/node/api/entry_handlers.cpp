@@ -37,9 +37,9 @@ void propose_entry_changes(const LeaderCall& asked, const Command& change) {
     const NotApplied& why = applied.error();
     if (why.fate == NotApplied::Fate::Unknown)
       return refuse_call(call, http::kNoAnswer, "the outcome is unknown; check whether the change took effect: " + why.message);
-    if (why.by == NotApplied::By::Log) return refuse_call(call, http::kUnavailable, why.message);
-    if (!control.state().entries().meets_expectations(change.changes)) return refuse_call(call, kEntryChanged, why.message);
-    refuse_call(call, http::kConflict, why.message);
+    if (why.by == NotApplied::By::Log) return refuse_call(call, http::kUnavailable, why);
+    if (!control.state().entries().meets_expectations(change.changes)) return refuse_call(call, kEntryChanged, why);
+    refuse_call(call, http::kConflict, why);
   });
 }
 

@@ -263,7 +263,7 @@ class ChangeBuilder {
       const auto& live = shape().live;
       const auto option = std::find_if(live.begin(), live.end(), [&](const ShapeOption& one) { return one.name == name; });
       if (option == live.end()) refuse_option(name);
-      if (const auto right = check_live(name, option->kind, value); !right) throw Failure(right.error().message);
+      if (const auto right = check_live(name, option->kind, value); !right) throw Failure(right.error());
       check_choice(name, option->choices, value).or_throw();
     }
     step().options[name] = value;
@@ -361,9 +361,9 @@ AdminResult<T> or_refusal(Make make) {
   try {
     return make();
   } catch (const NotPlannedYet& failure) {
-    return admin::Refusal{{failure.what()}, admin::Refusal::Kind::NotReady};
+    return admin::Refusal{{failure.what(), failure.details()}, admin::Refusal::Kind::NotReady};
   } catch (const Failure& failure) {
-    return admin::Refusal{{failure.what()}};
+    return admin::Refusal{{failure.what(), failure.details()}};
   }
 }
 

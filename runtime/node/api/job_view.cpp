@@ -137,6 +137,7 @@ api::JobInfo job_info(const JobRecord& record, const LiveJob* live) {
   info.submitted_ms = record.submitted_ms;
   if (record.outcome) {
     info.message = record.outcome->message;
+    info.details = details_if_any(record.outcome->details);
     info.ended_ms = record.ended_ms;
   }
   if (!record.manifests.empty()) {

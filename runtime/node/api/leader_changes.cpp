@@ -4,6 +4,7 @@
 
 #include <weir/base/exception_text.hpp>
 #include <weir/base/mapped.hpp>
+#include <weir/base/sql_states.hpp>
 #include <weir/coordination/backfill_state.hpp>
 #include <weir/node/change_desk.hpp>
 #include <weir/node/job_changes.hpp>
@@ -17,7 +18,7 @@ using RefusalKind = admin::Refusal::Kind;
 admin::Refusal refusal_by_log(const NotApplied& why) {
   if (why.fate == NotApplied::Fate::Unknown)
     return {{"the outcome is unknown; check whether the request took effect before you retry: " + why.message}, RefusalKind::Unknown};
-  return {{why.message}, why.by == NotApplied::By::Log ? RefusalKind::Unavailable : RefusalKind::Refused};
+  return {why, why.by == NotApplied::By::Log ? RefusalKind::Unavailable : RefusalKind::Refused};
 }
 
 /// Checkpoints' manifests and the rows of taps may be large, and are left out, except for the newest manifest's marks.
@@ -43,7 +44,7 @@ JobSight snapshot_of_job(const JobRecord& job, const ChangeControl& control) {
 AdminResult<api::ChangeInfo> logged_change(const ChangeControl& control, JobId job, std::uint64_t change) {
   const JobRecord* record = control.state().job(job);
   auto found = record != nullptr ? find_change(*record, change) : std::nullopt;
-  if (!found) return admin::Refusal{{"the job was deleted in the meantime"}, RefusalKind::NoSuchJob};
+  if (!found) return admin::Refusal{{"the job was deleted in the meantime", sqlstate::kSerializationFailure}, RefusalKind::NoSuchJob};
   return std::move(*found);
 }
 

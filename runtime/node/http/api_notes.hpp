@@ -17,6 +17,11 @@ constexpr std::string_view kFraction = R"({"minimum": 0, "maximum": 1})";
 
 constexpr ApiNote kApiNotes[] = {
     {"ErrorInfo.error", "a human-readable message of one line"},
+    {"ErrorDetails", "the fields of an error for programs; a field is empty if it is unknown or does not apply"},
+    {"ErrorDetails.code", "the stable name of the kind of error, such as disk_full"},
+    {"ErrorDetails.subject", "the object that the code refers to"},
+    {"ErrorDetails.hint", "advice in addition to the message"},
+    {"ErrorTerm", "a phrase of the message that names an option, and its equivalents in SQL and Python"},
     {"ErrorInfo.retry", "true if nothing was done and the same request may succeed soon"},
     {"VersionInfo.version", "the version of Weir"},
     {"VersionInfo.api", "", R"({"enum": ["v1"]})"},

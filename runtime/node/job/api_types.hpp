@@ -16,6 +16,7 @@
 #include <weir/base/result.hpp>
 #include <weir/coordination/health_records.hpp>
 #include <weir/node/monitoring_types.hpp>
+#include <weir/record/error_records.hpp>
 #include <weir/record/record.hpp>
 #include <weir/wire/change_records.hpp>
 #include <weir/wire/machine_figures.hpp>
@@ -26,8 +27,9 @@ namespace weir::api {
 struct ErrorInfo {
   std::string error;               // one line, for people
   std::optional<bool> retry = {};  // true: nothing was done, and the same request may succeed soon
+  std::optional<ErrorDetails> details = {};
 };
-WEIR_LAZY_RECORD(ErrorInfo, error, retry);
+WEIR_LAZY_RECORD(ErrorInfo, error, retry, details);
 
 struct VersionInfo {
   std::string version;  // of Weir
@@ -154,10 +156,11 @@ struct JobInfo {
   std::optional<std::int64_t> now_ms = {};                       // where it is asked for by itself
   std::optional<std::string> warning = {};                       // in the answer to its submission
   std::optional<UploadInfo> upload = {};
+  std::optional<ErrorDetails> details = {};  // of its failure
 };
 WEIR_LAZY_RECORD(JobInfo, id, name, status, message, bundle, options, parallelism, key_groups, attempt, restarts, submitted_ms, ended_ms,
                  newest_checkpoint, from_savepoint, savepoint, live_savepoint, records_read, records_written, last_lines, operators, health,
-                 rates, trend, paused, live_options, now_ms, warning, upload);
+                 rates, trend, paused, live_options, now_ms, warning, upload, details);
 
 struct JobList {
   std::vector<JobInfo> jobs;  // by id

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include <weir/node/query_types.hpp>
+#include <weir/record/error_records.hpp>
 
 namespace weir::api {
 
@@ -45,8 +46,9 @@ struct ScriptMessage {
   std::optional<std::uint32_t> line = {};
   std::optional<std::uint32_t> column = {};
   std::optional<std::uint32_t> length = {};
+  std::optional<ErrorDetails> details = {};
 };
-WEIR_LAZY_RECORD(ScriptMessage, message, line, column, length);
+WEIR_LAZY_RECORD(ScriptMessage, message, line, column, length, details);
 
 /// One of EXPLAIN's notes on state.
 struct ScriptStateInfo {

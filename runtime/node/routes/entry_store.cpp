@@ -26,10 +26,7 @@ Result<EntriesPtr, EntryError> EntryStore::drop(std::vector<EntryChange> changes
 }
 
 Result<EntriesPtr, EntryError> EntryStore::take(const HttpAnswer& answer) {
-  if (answer.status != http::kOk) {
-    const auto refusal = api::from_json<api::ErrorInfo>(answer.body);
-    return EntryError{{refusal ? refusal->error : refusal.error().message}, answer.status};
-  }
+  if (answer.status != http::kOk) return EntryError{error_of_response(answer), answer.status};
   auto entries = wire::decode_entries(as_span(answer.body));
   if (!entries) return EntryError{entries.error(), http::kOurFault};
   replica_.update(std::move(*entries));

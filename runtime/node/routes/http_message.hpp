@@ -52,10 +52,13 @@ HttpAnswer http_json(const T& content, std::uint32_t status = http::kOk) {
 
 /// Error responses in the format of the API.
 HttpAnswer http_error(std::uint32_t status, std::string why);
+HttpAnswer http_error(std::uint32_t status, const Error& error);
 HttpAnswer http_error(const BundleError& error);
 HttpAnswer http_error(const QueryError& error);
 HttpAnswer bad_request(const Error& error);
-HttpAnswer try_again(std::string why, std::chrono::seconds after);
+/// The inverse of http_error().
+Error error_of_response(const HttpAnswer& answer);
+HttpAnswer try_again(std::string why, std::chrono::seconds after, const SharedErrorDetails& details = {});
 
 /// The caller has checked the size.
 Result<std::string> whole_body(const HttpRequest& request);

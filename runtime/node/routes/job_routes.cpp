@@ -135,7 +135,7 @@ HttpAnswer JobRoutes::forward_submission(const HttpCall& call, const std::string
   if (!request) return bad_request(request.error());
   if (auto denied = deny_name(request->name.value_or(""), call)) return *denied;
   auto links = job_links(bundles_.file(request->bundle).or_throw(), options_.entries);
-  if (!links) return http_error(links.error().status, links.error().message);
+  if (!links) return http_error(links.error().status, links.error());
   if (auto denied = deny_views(*links, 0, call)) return *denied;
   wire::legacy::take_links(request->options);  // a client must not set them
   api::SubmitRequest older = *request;
@@ -244,7 +244,7 @@ HttpAnswer JobRoutes::change(const HttpCall& call) {
   }
   if (request->bundle) {
     auto links = job_links(*now.file, options_.entries);
-    if (!links) return http_error(links.error().status, links.error().message);
+    if (!links) return http_error(links.error().status, links.error());
     if (auto denied = deny_views(*links, job.id, call)) return *denied;
     request->links = *links;
   }

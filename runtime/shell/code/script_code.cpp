@@ -7,6 +7,7 @@
 #include <set>
 
 #include <weir/base/confinement.hpp>
+#include <weir/base/sql_states.hpp>
 #include <weir/encoding/percent.hpp>
 #include <weir/shell/java_host.hpp>
 #include <weir/shell/python_process.hpp>
@@ -67,7 +68,7 @@ ScriptCode::ScriptCode(const std::string& archive) : reads_files_(false) {
 }
 
 std::shared_ptr<rows::PythonHost> ScriptCode::host(const sql::CodeEnvironment& environment) {
-  if (confinement() != nullptr) throw PermanentFailure("permission denied: a function that is not written in SQL requires the role admin");
+  if (confinement() != nullptr) throw PermanentFailure("permission denied: a function that is not written in SQL requires the role admin", sqlstate::kInsufficientPrivilege);
   const std::scoped_lock lock(mutex_);
   std::shared_ptr<rows::PythonHost>& host = hosts_[environment];
   if (host) return host;

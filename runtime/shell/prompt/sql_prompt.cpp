@@ -10,6 +10,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <weir/base/error_details.hpp>
 #include <weir/base/exception_text.hpp>
 #include <weir/cli/answer.hpp>
 #include <weir/cli/printable.hpp>
@@ -181,7 +182,7 @@ class Prompt {
       if (cluster_ && catalog_verb_of(statement).value_or(CatalogCommand::Verb::List) < CatalogCommand::Verb::Drop) offer_catalog();
       return true;
     } catch (const Failure& failure) {
-      std::cerr << cli::printable(failure.what()) << '\n';
+      std::cerr << cli::printable_lines(message_with_hint({cli::printable(failure.what()), failure.details()})) << '\n';
       return false;
     }
   }

@@ -5,6 +5,7 @@
 
 #include <poll.h>
 
+#include <weir/base/error_details.hpp>
 #include <weir/node/exit_status.hpp>
 #include <weir/shell/python_job.hpp>
 #include <weir/shell/python_process.hpp>
@@ -50,6 +51,12 @@ rows::MessageWriter inferred_for_python(rows::MessageReader& request) {
   return reply;
 }
 
+rows::MessageWriter refusal_for_python(const std::string& message, const ErrorDetails& details) {
+  rows::MessageWriter reply;
+  reply.add("refused").add(message).add(details.code).add(details.sqlstate).add(details.hint);
+  return reply;
+}
+
 /// Kills this process when the Python program ends, so that a job does not outlive its program.
 void end_with_python(int socket) {
   std::thread([socket] {
@@ -69,9 +76,9 @@ int run_python_plan(int socket) {
       if (!question->at_end()) rows::send_message(socket, inferred_for_python(*question));
       else rows::send_message(socket, answer_to_python(plan_with_options(with_code(script), Options(), job.connectors())));
     } catch (const sql::ScriptErrors& errors) {
-      rows::send_message(socket, rows::MessageWriter().add("refused").add(errors.entries().front().message));
+      rows::send_message(socket, refusal_for_python(errors.entries().front().message, *errors.details()));
     } catch (const Failure& failure) {
-      rows::send_message(socket, rows::MessageWriter().add("refused").add(failure.what()));
+      rows::send_message(socket, refusal_for_python(failure.what(), *failure.details()));
     }
   }
   return kDone;

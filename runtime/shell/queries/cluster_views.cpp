@@ -38,7 +38,7 @@ std::vector<sql::QueriedView> ClusterViews::views(const std::vector<std::string>
   for (const SurveyedJob& job : survey_.jobs) {
     for (const SurveyedView& view : job.views) {
       const FoundView found{job, view};
-      sql::QueriedView table{.name = view.name, .refusal = view.refusal, .job = job.id};
+      sql::QueriedView table{.name = view.name, .refusal = view.refusal, .refusal_code = view.refusal_code, .job = job.id};
       table.fields =
           view.columns.empty() ? rows::Fields{{"unknown", rows::DataType::of(rows::TypeId::Int)}} : rows::unpacked_columns(view.columns);
       table.pages = [this, found](const rows::ViewScan& scan) { return pages(found, scan); };

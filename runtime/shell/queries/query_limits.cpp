@@ -23,11 +23,10 @@ QueryError current_query_error() {
   } catch (const QueryEnded& ended) {
     return {{ended.what()}, ended.fault()};
   } catch (const ViewUnavailable& unavailable) {
-    return {{unavailable.what()}, QueryError::Fault::NotNow};
-  } catch (const SqlFailure& failure) {
-    return {{failure.what()}, QueryError::Fault::Query, std::string(failure.state().code)};
+    return {exception_error(unavailable), QueryError::Fault::NotNow};
   } catch (...) {
-    return {{current_exception_text()}};
+    const Error error = current_exception_error();
+    return {error, QueryError::Fault::Query, error.details->sqlstate};
   }
 }
 

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include <weir/base/clock.hpp>
+#include <weir/base/error_codes.hpp>
 #include <weir/base/exception_text.hpp>
 #include <weir/node/exit_status.hpp>
 #include <weir/rows/view_rows.hpp>
@@ -90,8 +91,8 @@ std::optional<sql::BoundScan> direct_scan_of(const sql::ViewQuery& query, const 
 
 /// Runs a query inside the process, and reports all its errors.
 QueryProcess::Outcome outcome_of(const QueryOrder& order, const AskTasks& ask, PostgresChannel& channel, SelectLists& lists) {
-  const auto failed = [](std::string_view error, SqlState state = {}) {
-    return QueryProcess::Outcome{{}, {.error = std::string(error), .sqlstate = std::string(state.code)}};
+  const auto failed = [](std::string_view error, const SharedErrorDetails& details = {}) {
+    return QueryProcess::Outcome{{}, {.error = std::string(error), .details = *details}};
   };
   try {
     ClusterViews cluster(order.survey, ask);
@@ -112,15 +113,15 @@ QueryProcess::Outcome outcome_of(const QueryOrder& order, const AskTasks& ask, P
     if (order.paged) result.on_page = [&](const std::string& rows) { send_result_page(channel, rows, report); };
     return {order.only_plans ? "" : std::move(query).run(std::move(result)), report};
   } catch (const ViewUnavailable& unavailable) {
-    return {{}, {.error = unavailable.what(), .may_succeed_later = true}};
+    return {{}, {.error = unavailable.what(), .details = *unavailable.details(), .may_succeed_later = true}};
   } catch (const sql::SqlError& error) {
     const std::string_view whole = error.what();  // location() is dangling here, since the query's text is gone
     const std::string line(whole.substr(0, whole.find('\n')));
-    if (line.ends_with(kTryAgain)) return {{}, {.error = line, .may_succeed_later = true}};
-    if (!order.survey.is_partial || line.find("there is no table or view") == std::string::npos) return failed(line, error.state());
+    if (error.is(error_codes::kViewUnavailable) || error.is(error_codes::kJobIdle)) return {{}, {.error = line, .details = {.code = error.details()->code}, .may_succeed_later = true}};
+    if (!order.survey.is_partial || !error.is(error_codes::kUnknownRelation)) return failed(line, error.details());
     return {{}, {.error = line + "; a node or task that may hold it does not respond, so try again", .may_succeed_later = true}};
-  } catch (const SqlFailure& failure) {
-    return failed(failure.what(), failure.state());
+  } catch (const Failure& failure) {
+    return failed(failure.what(), failure.details());
   } catch (const std::bad_alloc&) {
     return failed("the query exceeded its memory limit of 1 GiB", sqlstate::kOutOfMemory);
   } catch (...) {

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include <weir/node/query_support.hpp>
+#include <weir/record/error_records.hpp>
 #include <weir/shell/information_schema.hpp>
 #include <weir/shell/limited_process.hpp>
 #include <weir/shell/postgres_channel.hpp>
@@ -60,7 +61,7 @@ struct QueryReport {
   std::vector<ReadView> views = {};
   std::vector<std::string> notices = {};
   std::string error = {};  // empty on success
-  std::string sqlstate = {};
+  ErrorDetails details = {};
   bool may_succeed_later = false;
   bool has_more = false;  // another page follows
   bool is_live = false;
@@ -68,7 +69,7 @@ struct QueryReport {
   std::optional<sql::DirectPlan> direct = {};
   sql::PostgresReport postgres = {};
 };
-WEIR_LAZY_RECORD(QueryReport, columns, views, notices, error, sqlstate, may_succeed_later, has_more, is_live, is_constant, direct,
+WEIR_LAZY_RECORD(QueryReport, columns, views, notices, error, details, may_succeed_later, has_more, is_live, is_constant, direct,
                  postgres);
 
 /// The node's handle of a query process. The constructor throws Failure, and the destructor kills the process. Not thread-safe.

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include <weir/base/clock.hpp>
+#include <weir/base/error_codes.hpp>
 #include <weir/encoding/ascii.hpp>
 #include <weir/shell/cluster_catalog.hpp>
 #include <weir/shell/direct_read.hpp>
@@ -20,14 +21,14 @@ constexpr std::size_t kSmallResultBytes = 64 << 10;      // a result this small 
 constexpr std::size_t kMostOpenCursors = 16;             // each has a process
 
 void throw_if_failed(const QueryReport& report) {
-  if (report.may_succeed_later) throw ViewUnavailable(report.error);
-  if (!report.error.empty()) throw SqlFailure({report.sqlstate}, report.error);
+  if (report.may_succeed_later) throw ViewUnavailable(report.error, report.details);
+  if (!report.error.empty()) throw SqlFailure({report.details.sqlstate}, report.error, report.details);
 }
 
 /// The planner does not know the views of stopped jobs, although the catalog lists them.
 void add_stopped_view_hint(QueryReport& report, const std::vector<CatalogObject>& stopped) {
-  const auto view = std::ranges::find_if(stopped, [error = ascii::lowercase(report.error)](const CatalogObject& one) {
-    return error.find("view '" + ascii::lowercase(one.name) + "'") != std::string::npos;
+  const auto view = std::ranges::find_if(stopped, [name = ascii::lowercase(report.details.subject)](const CatalogObject& one) {
+    return ascii::lowercase(one.name) == name;
   });
   if (view == stopped.end()) return;
   report.error += "; the job of " + view->label() + " is not running, and 'weir start " + std::to_string(view->job) + "' resumes it";
@@ -173,8 +174,8 @@ QueryRows QueryRunner::answer_in_process(Query& query, const ViewSurvey& survey)
   SurveyPtr pinned = query.order.paged ? views_.pin(survey) : nullptr;
   std::unique_ptr<QueryProcess> process = take_process();
   QueryProcess::Outcome outcome = process->run(query.order, asker_for(survey), [&] { query.limits.check(); });
-  if (!outcome.report.has_more && outcome.report.sqlstate != sqlstate::kOutOfMemory.code) give_back(std::exchange(process, nullptr));
-  if (entries_ != nullptr && outcome.report.sqlstate == sqlstate::kUndefinedTable.code)
+  if (!outcome.report.has_more && outcome.report.details.sqlstate != sqlstate::kOutOfMemory.code) give_back(std::exchange(process, nullptr));
+  if (entries_ != nullptr && error_codes::kUnknownRelation == outcome.report.details.code)
     add_stopped_view_hint(outcome.report, views_.directory().stopped_views(survey));
   throw_if_failed(outcome.report);
   plans_.add(query.shape, outcome, query.order);

@@ -4,6 +4,7 @@
 
 #include <weir/actors/part_names.hpp>
 #include <weir/base/clock.hpp>
+#include <weir/base/error_codes.hpp>
 #include <weir/base/hex.hpp>
 #include <weir/base/http_status.hpp>
 #include <weir/coordination/deal_rows.hpp>
@@ -32,6 +33,7 @@ struct StoredViews::Description {
   std::uint32_t key_groups = 0;
   std::int64_t completed_ms = 0;
   std::string error = {};
+  bool may_recover = false;
   ProcessingTime expires = {};
 };
 
@@ -61,7 +63,8 @@ SurveyedJob StoredViews::describe(const wire::ViewJob& job) {
     described.views.push_back({name, view.columns, {{.partitioning = rows::packed_partitioning({})}}});
   if (stored->error.empty()) return described;
   const std::string refusal = described.title() + " has failed, and its views cannot be read from its last checkpoint: " + stored->error;
-  for (const std::string& name : job.views) described.views.push_back({.name = name, .refusal = refusal});
+  const ErrorCode code = stored->may_recover ? error_codes::kJobIdle : error_codes::kJobFailed;
+  for (const std::string& name : job.views) described.views.push_back({.name = name, .refusal = refusal, .refusal_code = code});
   return described;
 }
 
@@ -72,6 +75,8 @@ std::shared_ptr<const StoredViews::Description> StoredViews::description_of(cons
   Description description;
   try {
     description = read_description(wanted);
+  } catch (const ViewUnavailable& unavailable) {
+    description = {.error = unavailable.what(), .may_recover = true};
   } catch (const Failure& failure) {
     description.error = failure.what();
   }
@@ -82,9 +87,9 @@ std::shared_ptr<const StoredViews::Description> StoredViews::description_of(cons
 StoredViews::Description StoredViews::read_description(const JobCheckpoint& wanted) const {
   const auto& [job, checkpoint] = wanted;
   const LeaderAnswer answer = access_.ask_leader(std::string(wire::kViewJobsPath) + "/" + std::to_string(job));
-  if (answer.status != http::kOk) throw Failure(std::string("the leader does not respond") + kTryAgain);
+  if (answer.status != http::kOk) throw ViewUnavailable(std::string("the leader does not respond") + kTryAgain);
   Manifest manifest = decode_manifest(as_span(answer.body)).or_throw();
-  if (manifest.checkpoint != checkpoint) throw Failure(std::string("the job has been started again") + kTryAgain);
+  if (manifest.checkpoint != checkpoint) throw ViewUnavailable(std::string("the job has been started again") + kTryAgain);
   const auto read_list = [&](const ChunkId& list) {
     const Result<wire::PartsRead> read = access_.read_parts(wanted.first, {.parts = {name_of_part(list)}});
     if (!read) throw ViewUnavailable(read.error().message + kTryAgain);

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include <weir/base/clock.hpp>
+#include <weir/base/error_codes.hpp>
 #include <weir/base/hash.hpp>
 #include <weir/base/http_status.hpp>
 #include <weir/node/entry_handlers.hpp>
@@ -27,7 +28,8 @@ SurveyedJob& job_in(ViewSurvey& survey, std::uint64_t id) {
 void add_silent_view(SurveyedJob& job, const std::string& name, const std::string& status) {
   if (job.view(name) != nullptr) return;
   const std::string state = status == "running" ? " is being changed, or its tasks do not respond" : " is " + status;
-  job.views.push_back({.name = name, .refusal = job.title() + state + kTryAgain});
+  const ErrorCode code = status == "waiting for slots" ? error_codes::kJobIdle : error_codes::kViewUnavailable;
+  job.views.push_back({.name = name, .refusal = job.title() + state + kTryAgain, .refusal_code = code});
 }
 
 std::uint64_t fingerprint_of(const std::vector<SurveyedJob>& jobs) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 
+#include <weir/base/error_codes.hpp>
 #include <weir/rows/view_rows.hpp>
 #include <weir/shell/information_schema.hpp>
 
@@ -23,6 +24,7 @@ SurveyedJob job_of_answers(const std::vector<wire::TaskViews>& answers) {
       view.tasks.push_back({task.node, task.task, task.rows, outline.columns.substr(view.columns.size())});
       view.has_cut = view.has_cut && outline.cut != 0;
       view.refusal = view.tasks.size() == task.parallelism ? "" : "some tasks of " + job.title() + " do not respond" + kTryAgain;
+      view.refusal_code = view.refusal.empty() ? "" : error_codes::kViewUnavailable.name;
     }
   }
   job.views = map_values(views);
@@ -48,10 +50,8 @@ std::optional<std::uint64_t> hash_of_wanted_key(const rows::ColumnList& key, con
 
 }  // namespace
 
-/// Only the message passes through the planner and the query process.
 Duration ViewUnavailable::retry_period() const {
-  const auto says = [this](std::string_view state) { return std::string_view(what()).find(state) != std::string_view::npos; };
-  return says(" is waiting for slots") || says(" has failed") ? kWaitForIdleJob : kWaitForRecovery;
+  return is(error_codes::kJobIdle) || is(error_codes::kJobFailed) ? kWaitForIdleJob : kWaitForRecovery;
 }
 
 bool SurveyedView::takes_requests() const {

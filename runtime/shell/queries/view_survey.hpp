@@ -40,13 +40,14 @@ struct SurveyedView {
   std::vector<SurveyedTask> tasks = {};
   bool has_cut = true;       // in all its tasks
   std::string refusal = {};  // if not empty, why it cannot be read
+  std::string refusal_code = {};  // the name of its ErrorCode
 
   /// Tasks of release 0.17 take only filters.
   bool takes_requests() const;
   /// False if a task runs a release that would pass more rows than the scan asks for.
   bool evaluates(const rows::ViewScan& scan) const;
 };
-WEIR_LAZY_RECORD(SurveyedView, name, columns, tasks, has_cut, refusal);
+WEIR_LAZY_RECORD(SurveyedView, name, columns, tasks, has_cut, refusal, refusal_code);
 
 struct SurveyedJob {
   std::uint64_t id = 0;

@@ -56,11 +56,12 @@ class ScriptReporter {
       if (use_ == ScriptUse::Pack) report_.files = code->archive();
       if (errors.empty()) run_ddl();
     } catch (const sql::ScriptErrors& refused) {
-      for (const sql::ScriptErrors::Entry& error : refused.entries()) errors.push_back(located(error.message, error.begin, error.end));
+      for (const sql::ScriptErrors::Entry& error : refused.entries()) errors.emplace_back(located(error.message, error.begin, error.end)).details = details_if_any(error.details);
     } catch (const std::bad_alloc&) {
       errors.push_back({"planning the script exceeded the memory limit of 1 GiB"});
     } catch (...) {
-      errors.push_back({current_exception_text()});
+      const Error error = current_exception_error();
+      errors.push_back({.message = error.message, .details = details_if_any(error.details)});
     }
     if (!errors.empty()) report_.info.jobs.clear();
     if (!errors.empty()) report_.graphs.clear();

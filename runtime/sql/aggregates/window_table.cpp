@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include <weir/base/error_codes.hpp>
 #include <weir/rows/aggregator.hpp>
 #include <weir/rows/calls.hpp>
 #include <weir/rows/row_copies.hpp>
@@ -129,7 +130,7 @@ RelationPtr bind_window_table(QueryBinder& binder, const syntax::From& from, Blo
   const Windowing windowing = bind_windowing(shape, value, input, binder, time.location);
   if (shape.time == TimeKind::Processing && !input.relation->properties().append_only()) {
     throw SqlError(time.location, "a window table function over processing time needs append-only input, but this input is updating (" +
-                                      input.relation->properties().update_cause + "); use a group window, such as GROUP BY TUMBLE(...)");
+                                      input.relation->properties().update_cause + "); use a group window, such as GROUP BY TUMBLE(...)", error_codes::kUpdatingInput);
   }
 
   ColumnList shown = first_columns(width);

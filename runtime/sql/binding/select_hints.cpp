@@ -27,7 +27,7 @@ std::chrono::milliseconds hinted_time(const syntax::Option& option) {
     const rows::TableOptions one(rows::TableOptions::Values{{option.key.text, option.value.text}});
     return std::chrono::duration_cast<std::chrono::milliseconds>(*one.duration(option.key.text));
   } catch (const rows::TableError& error) {
-    throw SqlError(option.value.location, error.what());
+    throw SqlError(option.value.location, error.what(), error.details());
   }
 }
 

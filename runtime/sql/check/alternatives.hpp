@@ -1,11 +1,13 @@
-// Advice for Flink users that `weir sql --check` adds to those errors which do not name a remedy themselves.
+// Hints for Flink users about what to use in place of a feature that Weir lacks. An empty result means that there is no hint.
 #pragma once
 
+#include <string>
 #include <string_view>
 
 namespace weir::sql {
 
-/// Returns an empty string if there is nothing to add to the message.
-std::string_view alternative_to(std::string_view message);
+/// `keywords` are those that begin the statement, in capitals.
+std::string alternative_to_statement(std::string_view keywords);
+std::string alternative_to_catalog(std::string_view type);
 
 }  // namespace weir::sql

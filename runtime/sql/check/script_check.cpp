@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
+#include <weir/base/error_codes.hpp>
 #include <weir/base/mapped.hpp>
-#include <weir/sql/alternatives.hpp>
 #include <weir/sql/deep_stack.hpp>
 #include <weir/sql/parser.hpp>
 #include <weir/sql/table_problems.hpp>
@@ -102,21 +102,25 @@ class ScriptCheck {
   void add(const SqlError& error, Severity severity) {
     const auto dependent = dependent_.lower_bound(error.location().begin);
     if (dependent == dependent_.end() || dependent->first >= error.location().end) {
-      const bool is_unreadable =
-          error.message().starts_with("the catalog '") && error.message().find("' cannot be read: ") != std::string::npos;
-      record(error, is_unreadable ? Severity::Unchecked : severity);
+      record(error, error.is(error_codes::kCatalogUnreadable) ? Severity::Unchecked : severity);
     } else if (severity == Severity::Error) {
       record({error.location(), "this cannot be checked without the value of ${" + dependent->second + "}"}, Severity::Unchecked);
     }
   }
 
+  /// Returns the error's own hint, or else one that applies only to a check.
+  static std::string_view hint_of(const SqlError& error) {
+    if (!error.details()->hint.empty()) return error.details()->hint;
+    if (error.is(error_codes::kCatalogUnreadable))
+      return "the statements that use its tables are checked only in part; check again where its server is reachable";
+    if (error.is(error_codes::kUnknownRelation)) return "if another file defines it, check both together: cat init.sql job.sql | weir sql --check -";
+    return error.state() == sqlstate::kFeatureNotSupported ? R"(see the manual's page "Flink SQL compatibility")" : "";
+  }
+
   void record(const SqlError& error, Severity severity) {
-    constexpr std::string_view kLabel = "error";
-    std::string text = error.what();
-    const std::size_t label = text.find(kLabel, error.location().where().size());
-    if (severity != Severity::Error) text.replace(label, kLabel.size(), severity == Severity::Warning ? "warning" : "unchecked");
+    std::string text = severity == Severity::Error ? error.what() : error.labelled(severity == Severity::Warning ? "warning" : "unchecked");
     const std::string_view help =
-        severity == Severity::Warning ? "no statement uses this table, so it does not stop the script" : alternative_to(error.message());
+        severity == Severity::Warning ? "no statement uses this table, so it does not stop the script" : hint_of(error);
     if (!help.empty()) text.append("\n  help: ").append(help);
     findings_.emplace(error.location().begin, ScriptFinding{severity, text});
   }

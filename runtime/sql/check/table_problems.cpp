@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include <weir/base/error_codes.hpp>
 #include <weir/sql/named_relations.hpp>
 #include <weir/sql/table_definition.hpp>
 
@@ -136,7 +137,7 @@ std::vector<SqlError> definition_problems(const syntax::Statement& create, const
     const CatalogEntry table{.name = create.name.back(), .table = checked_definition(create.table)};
     auto reading = table_problems(table, {&create.name, &create.hints, TableAccess::Read}, connectors);
     const auto writing = table_problems(table, {&create.name, &create.hints, TableAccess::Write}, connectors);
-    const auto is_one_way = [](const SqlError& error) { return error.message().find("can only be ") != std::string::npos; };
+    const auto is_one_way = [](const SqlError& error) { return error.is(error_codes::kOneWayConnector); };
     if (std::ranges::any_of(writing, is_one_way)) return reading;
     return std::ranges::any_of(reading, is_one_way) || writing.size() < reading.size() ? writing : reading;
   } catch (const SqlError&) {

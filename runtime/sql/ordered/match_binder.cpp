@@ -17,7 +17,7 @@ class MatchBinder {
   MatchBinder(QueryBinder& binder, const syntax::Match& match, Block input) : binder_(binder), match_(match), input_(std::move(input)) {}
 
   RelationPtr bind() && {
-    if (match_.all_rows) throw SqlError(match_.location, "Weir does not support ALL ROWS PER MATCH; use ONE ROW PER MATCH");
+    if (match_.all_rows) throw SqlError(sqlstate::kFeatureNotSupported, match_.location, "Weir does not support ALL ROWS PER MATCH; use ONE ROW PER MATCH");
     input_.relation->require_append_only("MATCH_RECOGNIZE", match_.location);
     bind_partitions();
     bind_pattern();
@@ -81,10 +81,10 @@ class MatchBinder {
 
   void add_variables(const syntax::Pattern& pattern) {
     if (pattern.kind == syntax::Pattern::Kind::Alternatives)
-      throw SqlError(pattern.location, "Weir does not support alternation in a pattern");
+      throw SqlError(sqlstate::kFeatureNotSupported, pattern.location, "Weir does not support alternation in a pattern");
     if (pattern.kind == syntax::Pattern::Kind::Sequence) {
       if (pattern.least != 1 || pattern.most != 1)
-        throw SqlError(pattern.location, "Weir does not support a quantifier on a group in a pattern");
+        throw SqlError(sqlstate::kFeatureNotSupported, pattern.location, "Weir does not support a quantifier on a group in a pattern");
       for (const syntax::Pattern& part : pattern.parts) add_variables(part);
       return;
     }
@@ -99,7 +99,7 @@ class MatchBinder {
     if (pattern.most && (*pattern.most < pattern.least || *pattern.most == 0))
       throw SqlError(pattern.location, "the quantifier allows no rows");
     if (pattern.reluctant && pattern.least == 0 && pattern.most == 1)
-      throw SqlError(pattern.location, "Weir does not support reluctant optional variables");
+      throw SqlError(sqlstate::kFeatureNotSupported, pattern.location, "Weir does not support reluctant optional variables");
     repeats_ += std::min(pattern.most.value_or(pattern.least), rows::kMostPatternRepeats + 1);
     if (repeats_ > rows::kMostPatternRepeats) {
       throw SqlError(pattern.location,

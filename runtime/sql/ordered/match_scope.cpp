@@ -47,7 +47,7 @@ std::optional<Expression> MatchScope::intercept(const syntax::Expr& expression) 
   if (name == "FINAL" && defined_) throw SqlError(expression.location, "FINAL is not allowed in DEFINE");
   if (name == "FINAL" || name == "RUNNING") return bind_expression(expression.arguments.front(), *this, shared_.context);
   if (name == "NEXT" || name == "MATCH_NUMBER")
-    throw SqlError(expression.location, "Weir does not support " + name + " in MATCH_RECOGNIZE");
+    throw SqlError(sqlstate::kFeatureNotSupported, expression.location, "Weir does not support " + name + " in MATCH_RECOGNIZE");
   const bool navigates = name == "FIRST" || name == "LAST" || name == "PREV";
   const bool of_match = name == "CLASSIFIER" || name == "MATCH_ROWTIME" || name == "MATCH_PROCTIME";
   if (!navigates && !of_match && !is_aggregate_call(expression, shared_.context)) return std::nullopt;

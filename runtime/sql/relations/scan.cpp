@@ -231,7 +231,7 @@ void fail_table(const CatalogEntry& table, const std::vector<syntax::Option>& op
   for (const syntax::Option& option : options) {
     if (option.key.text == error.about.option) location = option.key.location;
   }
-  throw SqlError(location.script == nullptr ? otherwise : location, table.short_name() + ": " + error.what());
+  throw SqlError(location.script == nullptr ? otherwise : location, table.short_name() + ": " + error.what(), error.details());
 }
 
 Scan::Scan(Spec spec, const Location& location) : Relation({}, scan_properties(spec, location), location), spec_(std::move(spec)) {}

@@ -156,7 +156,7 @@ class ExpressionBinder {
     } catch (const rows::CallError& error) {
       const std::size_t argument = error.argument().value_or(call.arguments.size());
       const bool written = argument < call.arguments.size() && call.arguments[argument].location.script != nullptr;
-      throw SqlError(error.state(), written ? call.arguments[argument].location : call.location, error.what());
+      throw SqlError(error.state(), written ? call.arguments[argument].location : call.location, error.what(), error.details());
     }
   }
 
@@ -181,7 +181,7 @@ class ExpressionBinder {
       }
       return call_in_dialect(call.text.substr(0, call.text.find(' ')), sides, context_);
     } catch (const rows::CallError& error) {
-      throw SqlError(error.state(), call.location, error.what());
+      throw SqlError(error.state(), call.location, error.what(), error.details());
     }
   }
 
@@ -212,7 +212,7 @@ class ExpressionBinder {
   rows::Expression inline_function(const CatalogEntry& function, rows::Expressions arguments, const Location& location) const {
     const std::string& name = function.name.text;
     for (const Inlining* outer = inlining_; outer != nullptr; outer = outer->caller) {
-      if (outer->function == &function) throw SqlError(location, name + " calls itself");
+      if (outer->function == &function) throw SqlError(sqlstate::kInvalidDefinition, location, name + " calls itself");
     }
     const auto& parameters = function.table.columns;
     if (arguments.size() != parameters.size()) {

@@ -62,7 +62,7 @@ auto at_location(const Location& location, const Work& work) {
   try {
     return work();
   } catch (const rows::CallError& error) {
-    throw SqlError(error.state(), location, error.what());
+    throw SqlError(error.state(), location, error.what(), error.details());
   }
 }
 

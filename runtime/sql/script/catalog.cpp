@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include <weir/base/error_codes.hpp>
 #include <weir/base/mapped.hpp>
 #include <weir/sql/external_catalog.hpp>
 #include <weir/sql/missing_functions.hpp>
@@ -105,7 +106,7 @@ CatalogEntryPtr Catalog::table(const syntax::Path& path, const Database& from) c
   const bool is_metadata = name.find('$') != std::string::npos && std::ranges::count(names, name.substr(0, name.rfind('$'))) > 0;
   throw SqlError(
       sqlstate::kUndefinedTable, path.back().location,
-      "there is no table or view '" + name + "'" + (is_metadata ? "; Weir does not support metadata tables" : did_you_mean(name, names)));
+      "there is no table or view '" + name + "'" + (is_metadata ? "; Weir does not support metadata tables" : did_you_mean(name, names)), ErrorDetails{.code = error_codes::kUnknownRelation, .subject = name});
 }
 
 CatalogEntryPtr Catalog::find_stored_table(const syntax::Path& path, const Database& from) const {
@@ -150,7 +151,7 @@ CatalogEntryPtr Catalog::model(const syntax::Path& path, const Database& from) c
   for (const CatalogEntryPtr& entry : entries(database_of(path, from))) {
     if (entry->kind == CatalogEntry::Kind::Model) names.push_back(entry->name.text);
   }
-  throw SqlError(path.back().location, "there is no model '" + path.back().text + "'" + did_you_mean(path.back().text, names));
+  throw SqlError(sqlstate::kUndefinedObject, path.back().location, "there is no model '" + path.back().text + "'" + did_you_mean(path.back().text, names));
 }
 
 void Catalog::add(CatalogEntryPtr entry) {

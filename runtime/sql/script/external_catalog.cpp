@@ -5,6 +5,7 @@
 
 #include <array>
 
+#include <weir/base/error_codes.hpp>
 #include <weir/base/hash.hpp>
 #include <weir/sql/parser.hpp>
 #include <weir/sql/table_definition.hpp>
@@ -70,7 +71,7 @@ ExternalCatalog::ExternalCatalog(const syntax::Statement& create, std::shared_pt
   try {
     catalog_ = rows::make_catalog(options_);
   } catch (const rows::TableError& error) {
-    throw SqlError(location_of_option(error.about.option), "catalog " + name_.text + ": " + error.what());
+    throw SqlError(location_of_option(error.about.option), "catalog " + name_.text + ": " + error.what(), error.details());
   }
 }
 
@@ -91,7 +92,7 @@ const ExternalCatalog::Texts& ExternalCatalog::ask(Texts request, const std::fun
     });
   } catch (const Failure& failure) {
     failure_ = failure.what();
-    throw SqlError(name_.location, "the catalog '" + name_.text + "' cannot be read: " + failure_);
+    throw SqlError(name_.location, "the catalog '" + name_.text + "' cannot be read: " + failure_, error_codes::kCatalogUnreadable);
   }
 }
 
@@ -165,7 +166,7 @@ std::shared_ptr<const ExternalCatalog> ExternalCatalog::after(const rows::Catalo
     if (!reader_) reader_ = catalog_->connect();
     predicted = dynamic_cast<rows::CatalogWriter&>(*reader_).predict(change);
   } catch (const Failure& failure) {
-    throw SqlError(location, failure.what());
+    throw SqlError(location, failure.what(), failure.details());
   }
   auto next = std::make_shared<ExternalCatalog>(*this);
   const TableName name{change.database, change.table};
@@ -188,7 +189,7 @@ std::optional<CatalogStep> ExternalCatalog::step_of(const rows::CatalogChange& c
     try {
       dynamic_cast<rows::CatalogWriter&>(*catalog->connect()).apply(change);
     } catch (const Failure& failure) {
-      throw Failure(head + failure.what());
+      throw Failure(head + failure.what(), failure.details());
     }
   };
   return CatalogStep{apply, *receipt, where + ": " + describe_change(change, name_.text)};

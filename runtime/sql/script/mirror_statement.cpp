@@ -78,7 +78,7 @@ PlannedMirror plan_mirror(const syntax::Statement& create, const Catalog& catalo
     for (const auto& [option, message] : made.notices) mirror.notices.push_back({location_of_mirror_option(create, option), message});
     return mirror;
   } catch (const rows::TableError& error) {
-    throw SqlError(location_of_mirror_option(create, error.about.option), error.what());
+    throw SqlError(location_of_mirror_option(create, error.about.option), error.what(), error.details());
   }
 }
 

@@ -4,6 +4,7 @@
 #include <set>
 #include <utility>
 
+#include <weir/base/error_details.hpp>
 #include <weir/base/text.hpp>
 #include <weir/sql/catalog_editor.hpp>
 #include <weir/sql/deep_stack.hpp>
@@ -25,7 +26,7 @@ namespace {
 using StatementKind = syntax::Statement::Kind;
 
 std::string lines_of_errors(const std::vector<SqlError>& errors) {
-  return weir::joined(mapped(errors, [&](const SqlError& error) { return std::string(error.what()); }), "\n");
+  return weir::joined(mapped(errors, [&](const SqlError& error) { return message_with_hint({error.what(), error.details()}); }), "\n");
 }
 
 /// Returns the INSERT that fills the table of CREATE TABLE ... AS. Columns are matched by name.
@@ -416,11 +417,11 @@ void refuse_long_script(const Script& script) {
 }  // namespace
 
 ScriptErrors::ScriptErrors(const std::vector<SqlError>& errors)
-    : PermanentFailure(lines_of_errors(errors)), first_(errors[0].location().where() + ": " + errors[0].message()) {
+    : PermanentFailure(lines_of_errors(errors), errors[0].details()), first_(errors[0].location().where() + ": " + errors[0].message()) {
   for (const SqlError& error : errors) {
     const Location& location = error.location();
-    if (is_in_stored_text(location)) entries_.push_back({location.script->name() + ": " + error.message()});
-    else entries_.push_back({error.message(), location.begin, location.end});
+    if (is_in_stored_text(location)) entries_.push_back({location.script->name() + ": " + error.message(), 0, 0, error.details()});
+    else entries_.push_back({error.message(), location.begin, location.end, error.details()});
   }
 }
 

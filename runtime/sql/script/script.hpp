@@ -78,7 +78,7 @@ struct PlannedScript {
   std::string links_text(const ScriptJob& job) const;
 };
 
-/// Up to ten errors, each with its location and its marked source line.
+/// Up to ten errors, each with its location and its marked source line. The details are those of the first.
 class ScriptErrors final : public PermanentFailure {
  public:
   /// An error with byte offsets instead of a Location, which would not outlive planning. `end` is 0 if there is no location.
@@ -86,6 +86,7 @@ class ScriptErrors final : public PermanentFailure {
     std::string message;
     std::uint32_t begin = 0;
     std::uint32_t end = 0;
+    SharedErrorDetails details = {};
   };
 
   explicit ScriptErrors(const std::vector<SqlError>& errors);

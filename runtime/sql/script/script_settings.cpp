@@ -193,7 +193,7 @@ std::optional<Notice> apply_setting(ScriptSettings& settings, const syntax::Opti
     try {
       setting->apply(settings, SettingValue(option));
     } catch (const rows::TableError& error) {
-      throw SqlError(option.value.location, error.what());
+      throw SqlError(option.value.location, error.what(), error.details());
     }
   } else if (const auto* fixed = std::ranges::find(kFixedSettings, key, &FixedSetting::key); fixed != kFixedSettings.end()) {
     if (!equal_but_for_case(option.value.text, fixed->value)) {

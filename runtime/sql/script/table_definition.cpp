@@ -27,7 +27,7 @@ syntax::Column& defined_column(TableDefinition& table, const syntax::Name& name)
   const auto similar = [&](const syntax::Column& column) { return equal_but_for_case(column.name.text, name.text); };
   if (std::ranges::count_if(table.columns, similar) == 1) return *std::ranges::find_if(table.columns, similar);
   const std::vector<std::string> names = mapped(table.columns, [&](const syntax::Column& column) { return column.name.text; });
-  throw SqlError(name.location, "the table has no column '" + name.text + "'" + did_you_mean(name.text, names));
+  throw SqlError(sqlstate::kUndefinedColumn, name.location, "the table has no column '" + name.text + "'" + did_you_mean(name.text, names));
 }
 
 void resolve_physical_columns(TableDefinition& table, std::vector<syntax::Name>& names, const std::string& clause) {

@@ -72,10 +72,10 @@ void check_storable(const syntax::Statement& statement, ScriptText& text) {
                    "'password.from-secret'");
   }
   if (statement.kind == syntax::Statement::Kind::CreateTable && statement.query)
-    throw SqlError(name.location,
+    throw SqlError(sqlstate::kFeatureNotSupported, name.location,
                    "Weir does not support CREATE TABLE ... AS here; create a materialized view, or a table and INSERT INTO it");
   if (statement.object == syntax::Statement::Object::Function && is_built_in_function(in_capitals(name.text)))
-    throw SqlError(name.location, "there is already a built-in function '" + name.text + "'");
+    throw SqlError(sqlstate::kDuplicateFunction, name.location, "there is already a built-in function '" + name.text + "'");
 }
 
 /// Returns the stored views whose text contains the object's name, or that of another such view or function. They include its dependents.
@@ -152,12 +152,12 @@ class DefinitionPlanner {
     const Location& location = statement.name[0].location;
     if (old == nullptr ? statement.must_replace : !statement.or_replace) {
       const std::string why = old == nullptr ? "there is no " + wanted.label() : "there is already a " + old->label();
-      if (!statement.if_exists) throw SqlError(location, why);
+      if (!statement.if_exists) throw SqlError(location, why, old == nullptr ? wanted.undefined_state() : old->duplicate_state());
       plan_.notices.push_back(why + "; skipping");
       return false;
     }
     if (old == nullptr) return true;
-    if (old->kind != wanted.kind) throw SqlError(location, "'" + old->name + "' is a " + old->noun() + ", not a " + wanted.noun());
+    if (old->kind != wanted.kind) throw SqlError(sqlstate::kWrongObjectType, location, "'" + old->name + "' is a " + old->noun() + ", not a " + wanted.noun());
     if (!old->is_of_script()) return true;
     throw SqlError(location,
                    old->label() + " belongs to the script of job " + std::to_string(old->job) + "; change it with 'weir upgrade'");
@@ -260,7 +260,7 @@ class DefinitionPlanner {
     for (const CatalogObject* view : views_mentioning(changed, objects_)) {
       const std::string problem = problem_of(*view, after);
       if (!problem.empty() && problem_of(*view, before).empty())
-        throw Failure(changed.label() + " is used by " + view->label() + ", which the change would break: " + problem);
+        throw Failure(changed.label() + " is used by " + view->label() + ", which the change would break: " + problem, sqlstate::kDependentObjects);
     }
   }
 

@@ -1,5 +1,6 @@
 #include <weir/sql/view_source.hpp>
 
+#include <weir/base/error_codes.hpp>
 #include <weir/base/hash.hpp>
 #include <weir/dataflow/source_transactions.hpp>
 #include <weir/rows/packed_rows.hpp>
@@ -147,7 +148,7 @@ class RemoteViewConnector final : public rows::TableConnector {
   }
 
   rows::SinkProperties writing(const rows::TableSpec& /*table*/) const override {
-    throw rows::TableError("a materialized view can only be read");
+    throw rows::TableError({}, "a materialized view can only be read", error_codes::kOneWayConnector);
   }
 
   void check_trial(const rows::TableSpec& /*table*/) const override {}

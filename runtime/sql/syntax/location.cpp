@@ -39,9 +39,9 @@ std::string marked_line(const Location& location) {
   return before + line + after + "\n" + std::string(indent, ' ') + std::string(std::max<std::size_t>(width, 1), '^');
 }
 
-std::string error_with_location(const Location& location, const std::string& message) {
-  if (location.script == nullptr) return "error: " + message;
-  return location.where() + ": error: " + message + "\n" + marked_line(location);
+std::string error_with_location(const Location& location, const std::string& label, const std::string& message) {
+  if (location.script == nullptr) return label + ": " + message;
+  return location.where() + ": " + label + ": " + message + "\n" + marked_line(location);
 }
 
 }  // namespace
@@ -79,8 +79,10 @@ std::string Location::words() const {
   return line;
 }
 
-SqlError::SqlError(SqlState state, const Location& location, const std::string& message)
-    : SqlFailure(state, error_with_location(location, message)), location_(location), message_(message) {}
+SqlError::SqlError(SqlState state, const Location& location, const std::string& message, const SharedErrorDetails& details)
+    : SqlFailure(state, error_with_location(location, "error", message), details), location_(location), message_(message) {}
+
+std::string SqlError::labelled(const std::string& label) const { return error_with_location(location_, label, message_); }
 
 std::string Notice::text() const { return (location.script == nullptr ? "" : location.where() + ": ") + "notice: " + message; }
 

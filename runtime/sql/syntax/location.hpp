@@ -66,10 +66,12 @@ class ScriptText {
 /// message begins in lower case and has no full stop.
 class SqlError : public SqlFailure {
  public:
-  SqlError(const Location& location, const std::string& message) : SqlError(sqlstate::kInvalidStatement, location, message) {}
-  SqlError(SqlState state, const Location& location, const std::string& message);
+  SqlError(const Location& location, const std::string& message, const SharedErrorDetails& details = {}) : SqlError(sqlstate_or(details, sqlstate::kInvalidStatement), location, message, details) {}
+  SqlError(SqlState state, const Location& location, const std::string& message, const SharedErrorDetails& details = {});
   const Location& location() const { return location_; }
   const std::string& message() const { return message_; }
+  /// Returns `what()` with another label than "error". The script must still exist.
+  std::string labelled(const std::string& label) const;
 
  private:
   Location location_;

@@ -3,6 +3,7 @@
 #include <array>
 #include <utility>
 
+#include <weir/sql/alternatives.hpp>
 #include <weir/sql/error_recovery.hpp>
 #include <weir/sql/grammar.hpp>
 #include <weir/tables/option_tables.hpp>
@@ -58,7 +59,7 @@ Statement parse_statement_set(TokenCursor& cursor, const Location& first) {
 /// Parses a statement that can run or be explained: a query, an INSERT or a statement set. Returns nullopt at any other statement.
 std::optional<Statement> parse_job_statement(TokenCursor& cursor) {
   const Location first = cursor.location();
-  if (cursor.at("EXECUTE PLAN")) cursor.refuse("EXECUTE PLAN");
+  if (cursor.at("EXECUTE PLAN")) cursor.refuse("EXECUTE PLAN", "run the INSERT from which the plan was compiled");
   const bool execute = cursor.skip("EXECUTE");
   if (cursor.skip("STATEMENT") || cursor.skip("BEGIN")) {
     if (cursor.skip("STATEMENT SET")) cursor.expect(";");
@@ -77,7 +78,7 @@ Statement parse_filled_table(TokenCursor& cursor) {
   create.must_replace = cursor.one_of({"CREATE", "REPLACE"}) == "REPLACE";
   parse_create(cursor, create);
   if (!create.is_mirror() && (create.kind != Statement::Kind::CreateTable || !create.query))
-    throw SqlError(create.location, "expected TABLE ... AS and a query here");
+    throw SqlError(sqlstate::kSyntaxError, create.location, "expected TABLE ... AS and a query here");
   return create;
 }
 
@@ -98,7 +99,7 @@ void parse_show(TokenCursor& cursor, Statement& show) {
   show.argument.location = cursor.location();
   for (const char* lacking : {"PARTITIONS", "PROCEDURES", "MATERIALIZED TABLES", "CONNECTIONS", "CREATE CATALOG",
                               "CREATE MATERIALIZED TABLE", "CREATE OR ALTER MATERIALIZED TABLE", "CREATE CONNECTION"}) {
-    if (cursor.at(lacking)) cursor.refuse("SHOW " + std::string(lacking));
+    if (cursor.at(lacking)) cursor.refuse("SHOW " + std::string(lacking), "remove the statement");
   }
   show.argument.text =
       cursor.skip("JARS") ? "JARS"
@@ -151,7 +152,7 @@ Statement parse_statement(TokenCursor& cursor) {
   Statement statement{.location = cursor.location()};
   if (parse_jar_statement(cursor, statement) || parse_jvm_statement(cursor, statement)) return statement;
   for (const char* lacking : {"UPDATE", "DELETE", "MERGE", "TRUNCATE", "ANALYZE", "CALL", "COMPILE", "HELP", "CLEAR"}) {
-    if (cursor.at(lacking)) cursor.refuse("the statement " + std::string(lacking));
+    if (cursor.at(lacking)) cursor.refuse("the statement " + std::string(lacking), alternative_to_statement(lacking));
   }
   const std::string_view verb =
       cursor.skip("DESC")

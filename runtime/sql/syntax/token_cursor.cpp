@@ -4,6 +4,7 @@
 #include <charconv>
 #include <utility>
 
+#include <weir/base/error_details.hpp>
 #include <weir/base/nearest_word.hpp>
 
 namespace weir::sql {
@@ -221,8 +222,8 @@ void TokenCursor::fail(std::string_view what) const {
   throw SqlError(sqlstate::kSyntaxError, location(), "expected " + list + ", found " + found_text(peek()) + guess_at_typo());
 }
 
-void TokenCursor::refuse(const std::string& what) const {
-  throw SqlError(sqlstate::kFeatureNotSupported, location(), "Weir does not support " + what);
+void TokenCursor::refuse(const std::string& what, const std::string& hint) const {
+  throw SqlError(sqlstate::kFeatureNotSupported, location(), "Weir does not support " + what, ErrorDetails{.hint = hint});
 }
 
 void TokenCursor::check_depth(int depth) const {

@@ -64,7 +64,7 @@ class TokenCursor {
   /// Throws an error that lists `what`, and everything that was tried at this position, as expected.
   [[noreturn]] void fail(std::string_view what = {}) const;
   /// Throws an error at the next token, saying that Weir does not support `what`.
-  [[noreturn]] void refuse(const std::string& what) const;
+  [[noreturn]] void refuse(const std::string& what, const std::string& hint = {}) const;
 
   const Location& location() const { return peek().location; }
   /// Returns the range from `first` to the last consumed token.

@@ -67,7 +67,7 @@ ModelOptions options_of_model(const CatalogEntry& model) {
     return read_model_options(given);
   } catch (const rows::TableError& error) {
     const auto option = std::ranges::find_if(written, [&](const syntax::Option& each) { return each.key.text == error.about.option; });
-    throw SqlError(option == written.end() ? model.name.location : option->value.location, error.what());
+    throw SqlError(option == written.end() ? model.name.location : option->value.location, error.what(), error.details());
   }
 }
 

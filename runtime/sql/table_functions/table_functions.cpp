@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include <weir/base/error_details.hpp>
 #include <weir/sql/clauses.hpp>
 #include <weir/sql/user_call_binder.hpp>
 
@@ -26,8 +27,9 @@ TableFunctionBinder find_table_function(const syntax::From& from, const Expressi
     if (user_kind_of(from.call, context) != UserKind::None) throw SqlError(from.location, "a user-defined function cannot take a table");
     std::vector<std::string> names = {"TUMBLE", "HOP", "CUMULATE", "SESSION"};
     for (const TableFunctionBinder& function : functions) names.emplace_back(function.name);
+    const std::string guess = did_you_mean(from.call.text, names);
     throw SqlError(sqlstate::kUndefinedFunction, from.location,
-                   "Weir has no table function " + from.call.text + did_you_mean(from.call.text, names));
+                   "Weir has no table function " + from.call.text + guess, ErrorDetails{.hint = guess.empty() ? "write it with the Python API" : ""});
   }
   return *found;
 }

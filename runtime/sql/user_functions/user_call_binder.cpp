@@ -27,7 +27,7 @@ auto with_user_function(const syntax::Expr& call, const ExpressionContext& conte
   try {
     return work(*functions, *user_function_called(call, context));
   } catch (const Failure& failure) {
-    throw SqlError(location_of(call.path), failure.what());
+    throw SqlError(location_of(call.path), failure.what(), failure.details());
   }
 }
 

@@ -117,7 +117,7 @@ void ViewQuery::plan_direct_read(const syntax::Query& query, const ScriptSetting
 void ViewQuery::describe(const CatalogEntry& view) {
   if (view.stored) throw Failure("send the DESCRIBE of a stored view as a statement of its own");
   const QueriedView& described = tables_.views.at(view.short_name());
-  if (!described.refusal.empty()) throw SqlError({}, described.refusal);
+  if (!described.refusal.empty()) throw SqlError({}, described.refusal, ErrorCode{described.refusal_code});
   const rows::DataType text = rows::DataType::of(rows::TypeId::VarChar);
   tables_.result_fields = {{"name", text}, {"type", text}};
   described_ = described.fields;

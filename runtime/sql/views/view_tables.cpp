@@ -81,7 +81,7 @@ class PageConnector final : public rows::TableConnector {
 
   rows::SourceProperties reading(const rows::TableSpec& table) const override {
     const QueriedView& view = tables_.views.at(table.name);
-    if (!view.refusal.empty()) throw rows::TableError({}, view.refusal);
+    if (!view.refusal.empty()) throw rows::TableError({}, view.refusal, ErrorCode{view.refusal_code});
     if (std::ranges::count(tables_.read, &view) == 0) tables_.read.push_back(&view);
     return {.bounded = true};
   }

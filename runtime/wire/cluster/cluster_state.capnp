@@ -225,6 +225,7 @@ struct Outcome {
   message @1 :Text;
   restoredFrom @2 :UInt64;
   endedWith @3 :UInt64;
+  details @4 :Data;  # the ErrorDetails of a failure, as wire::encode writes them; null before release 0.22
 }
 
 enum OutcomeState {

@@ -2,9 +2,12 @@
 
 #include <capnp/message.h>
 
+#include <weir/record/error_records.hpp>
 #include <weir/wire/flat_message.hpp>
 #include <weir/wire/job_change_codec.hpp>
 #include <weir/wire/legacy_changes.hpp>
+#include <weir/wire/legacy_errors.hpp>
+#include <weir/wire/message.hpp>
 
 #include "cluster_state.capnp.h"
 
@@ -107,11 +110,18 @@ void write(const JobOutcome& ours, schema::Outcome::Builder stored) {
   stored.setMessage(text(ours.message));
   stored.setRestoredFrom(ours.restored_from);
   stored.setEndedWith(ours.ended_with);
+  if (ours.state == JobOutcome::State::Failed) {
+ const std::string details = wire::encode<ErrorDetails>(*ours.details);
+ stored.setDetails({reinterpret_cast<const capnp::byte*>(details.data()), details.size()});
+}
 }
 
 JobOutcome read(schema::Outcome::Reader stored) {
-  return {enumerator(stored.getState(), JobOutcome::State::Failed, "outcome"), text(stored.getMessage()), stored.getRestoredFrom(),
+  JobOutcome outcome{enumerator(stored.getState(), JobOutcome::State::Failed, "outcome"), text(stored.getMessage()), stored.getRestoredFrom(),
           stored.getEndedWith()};
+  if (stored.hasDetails()) outcome.details = wire::decode<ErrorDetails>(std::string(stored.getDetails().begin(), stored.getDetails().end())).or_throw();
+  else if (outcome.state == JobOutcome::State::Failed) outcome.details = legacy_failure_details(outcome.message);
+  return outcome;
 }
 
 void write(const JobTotals& ours, schema::Totals::Builder stored) {
