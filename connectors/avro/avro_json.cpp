@@ -195,7 +195,7 @@ std::optional<BodyFault> append_avro_of_json(std::string& out, const AvroSchema&
     translation.append(schema.front(), 0);
     return std::nullopt;
   } catch (const Failure& failure) {
-    return BodyFault{JsonDocument::position_of(json, translation.failed_node()), failure.what()};
+    return BodyFault{JsonDocument::position_of(json, translation.failed_node()), failure.what(), failure.details()};
   }
 }
 

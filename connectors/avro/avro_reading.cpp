@@ -29,14 +29,14 @@ class AvroReader final : public BodyReader {
     values_left_ = kValuesPerByte * (body.size() + schema_.size());
     depth_ = 0;
     field_ = {};
-    std::string text = "extra bytes follow the value";
+    Error error{"extra bytes follow the value"};
     try {
       read_value(schema_.at(0), {&type_, value}, Place::Branch);
       if (input_.rest.empty()) return std::nullopt;
     } catch (const Failure& failure) {
-      text = (field_.empty() ? "" : "field '" + std::string(field_) + "': ") + failure.what();
+      error = failure.with_context(field_.empty() ? "" : "field '" + std::string(field_) + "': ");
     }
-    return BodyFault{body.size() - input_.rest.size(), std::move(text)};
+    return BodyFault{body.size() - input_.rest.size(), std::move(error.message), error.details};
   }
 
   std::string take_warning() override { return warning_.empty() ? integers_.take_warning() : std::exchange(warning_, {}); }
@@ -119,7 +119,7 @@ class AvroReader final : public BodyReader {
     if (bound == nullptr) return true;
     if (bound->missing != nullptr) {
       field_ = bound->missing->name;
-      throw Failure(kMissingField);
+      fail_missing_field();
     }
     put_name(bound->match, written.name, to.value);
     if (!bound->warning.empty()) warning_ = std::exchange(bound->warning, {});

@@ -157,17 +157,17 @@ class AvroPlanner {
   BodyWriter plan_union(const AvroType& written, const ValueType& type) const {
     if (BodyWriter choice = plan_choice(written, type)) return choice;
     std::vector<std::pair<const AvroType*, BodyWriter>> fitting;
-    std::string misfit;
+    Error misfit;
     for (std::size_t i = 0; i < written.parts.size(); ++i) {
       const AvroType& branch = schema_[written.parts[i]];
       if (branch.kind == Written::Null || branch.kind == Written::Union) continue;
       try {
         fitting.emplace_back(&branch, behind(encoded_long(i), plan(branch, type)));
       } catch (const PermanentFailure& failure) {
-        if (misfit.empty() || branch.kind == Written::Record) misfit = failure.what();
+        if (misfit.message.empty() || branch.kind == Written::Record) misfit = {failure.what(), failure.details()};
       }
     }
-    if (fitting.empty()) throw PermanentFailure(misfit.empty() ? "the schema has only null for it" : misfit);
+    if (fitting.empty()) throw PermanentFailure(misfit.message.empty() ? Error{"the schema has only null for it"} : misfit);
     const auto is_record = [&](std::size_t place) { return schema_[place].kind == Written::Record; };
     const bool is_named =
         match_fields({}, type, options_.name_field).name != nullptr && std::ranges::count_if(written.parts, is_record) > 1;

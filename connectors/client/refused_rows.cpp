@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include <weir/connectors/connector_terms.hpp>
 #include <weir/connectors/json_writing.hpp>
 #include <weir/encoding/text_scan.hpp>
 
@@ -25,7 +26,7 @@ std::string one_line(const RefusedRow& row) {
 }
 
 void fail_for(const RefusedRow& row) {
-  throw PermanentFailure(one_line(row) + "; to continue without it, give the sink .errors = {BadRows::Skip} and resume");
+  throw PermanentFailure(one_line(row) + "; to continue without it, give the sink " + term::kSkipRefusedRows.text() + " and resume", term::any_of({term::kSkipRefusedRows, term::kMessageSize, term::kNewestSchema, term::kOmitField, term::kMessageName}));
 }
 
 RefusedRows::RefusedRows(const std::string& place, BadRowOptions options, OperatorContext& context)

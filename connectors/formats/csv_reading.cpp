@@ -367,7 +367,9 @@ FormatError CsvRowParser::bad_field(const Row& row, const CsvField& field, const
   }
   if ((is_real(kind) || is_decimal(kind)) && options_.decimal_point == '.' && !is_number(field.text) && is_number(with_point(field.text)))
     text += "; set .decimal_point = ',' if that is a decimal comma";
-  return format_error(file_, row, field.begin, text);
+  FormatError error = format_error(file_, row, field.begin, text);
+  if (fault == Fault::NotUtf8) error.file_advice = encoding_remedy(field.text);
+  return error;
 }
 
 FormatError CsvRowParser::bad_row(const Row& row, const CsvFields& walk) const {

@@ -28,12 +28,6 @@ Row checked(Row row) {
   return row;
 }
 
-void drop_advice_for_files(std::string& message) {
-  for (const std::string_view advice : {": set .encoding = ", "; each line must hold "}) {
-    message.resize(std::min(message.size(), message.rfind(advice)));
-  }
-}
-
 /// A parser of files counts the lines within a row on from the row's own. Here that would name another message.
 template <class Parser>
 class NumberedParser final : public RowParser {
@@ -44,7 +38,7 @@ class NumberedParser final : public RowParser {
 
   std::optional<FormatError> parse(const Row& row, const ValueType& type, void* records) override {
     auto error = parser_.checks_utf8() ? parser_.parse(row, type, records) : parser_.parse(checked(row), type, records);
-    if (error) drop_advice_for_files(error->message);
+    if (error && error->message.ends_with(error->file_advice)) error->message.resize(error->message.size() - error->file_advice.size());
     const std::uint64_t number = row.begin.line;
     if (error && error->line != number) {
       error->message.replace(0, place_.size() + 1 + std::to_string(error->line).size(),

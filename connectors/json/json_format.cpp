@@ -8,9 +8,11 @@
 namespace weir {
 namespace {
 
+constexpr const char* kOneValuePerLine = "; each line must hold one whole value";
+
 /// For the message about a fault: what is wrong with more than this row.
 std::string advice(const JsonFault& fault, std::string_view row) {
-  if (fault.at >= row.size()) return "; each line must hold one whole value";
+  if (fault.at >= row.size()) return kOneValuePerLine;
   const std::string encoding = encoding_advice(row);
   const bool lines = encoding.empty() && row.find('\r') != std::string_view::npos;
   return lines ? "; lines that end in CR alone are one line: write the file with LF or CRLF" : encoding;
@@ -35,8 +37,11 @@ JsonRowParser& JsonRowParser::operator=(JsonRowParser&&) noexcept = default;
 std::optional<FormatError> JsonRowParser::parse(const Row& row, const ValueType& type, void* records) {
   if (row.cut) return row_too_long(file_, row);
   if (direct_->read(row, type, records, times_)) return std::nullopt;
-  if (const auto fault = document_.parse_leniently(row.text))
-    return format_error(file_, row, fault->at, fault->reason + advice(*fault, row.text));
+  if (const auto fault = document_.parse_leniently(row.text)) {
+    FormatError error = format_error(file_, row, fault->at, fault->reason + advice(*fault, row.text));
+    error.file_advice = fault->at >= row.text.size() ? kOneValuePerLine : encoding_remedy(row.text);
+    return error;
+  }
   JsonReading reading(document_, times_);
   const bool is_read = type.add(records, [&](void* record) { return reading.read(0, *record_, record); });
   for (const std::string& miss : reading.near_misses()) {

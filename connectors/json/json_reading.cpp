@@ -380,10 +380,13 @@ FormatError JsonReading::error(std::string_view file, const Row& row) const {
   if (fault_ == Fault::Kind && expected_ == Kind::Text && holds_others) advice = "; declare it JsonText to accept any JSON";
   if (fault_ == Fault::Kind && expected_ == Kind::Time && !holds_others && !null)
     advice = time_advice(node(at_).kind == JsonKind::Text ? document_.text(at_) : document_.source(at_));
+  std::string_view file_advice;
   if (at_ == 0 && expected_ == Kind::Record && node(0).kind == JsonKind::Array)
-    advice = "; each line must hold one record, not an array of records";
+    advice = file_advice = "; each line must hold one record, not an array of records";
   if (null && real) advice = "; NaN and infinity are written as null: declare it std::optional to read that";
-  return format_error(file, row, at, complaint(row.text.substr(at)) + target + advice);
+  FormatError error = format_error(file, row, at, complaint(row.text.substr(at)) + target + advice);
+  error.file_advice = file_advice;
+  return error;
 }
 
 /// What is wrong, up to the name of the field. `source` begins at the value.

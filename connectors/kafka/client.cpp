@@ -6,6 +6,7 @@
 #include <span>
 
 #include <weir/base/clock.hpp>
+#include <weir/base/error_codes.hpp>
 #include <weir/kafka/library.hpp>
 
 namespace weir {
@@ -218,7 +219,7 @@ Result<std::int32_t> KafkaClient::partitions(const std::string& topic, Duration 
       rd_kafka_poll(handle_.get(), 100);
       continue;
     }
-    if (state != RD_KAFKA_RESP_ERR_NO_ERROR) return Error{"Kafka at " + brokers_ + ": topic '" + topic + "': " + rd_kafka_err2str(state)};
+    if (state != RD_KAFKA_RESP_ERR_NO_ERROR) return Error{"Kafka at " + brokers_ + ": topic '" + topic + "': " + rd_kafka_err2str(state), state == RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED ? error_codes::kAccessDenied : ErrorCode()};
     return found->topics[0].partition_cnt;
   }
 }

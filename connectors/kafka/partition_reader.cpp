@@ -4,6 +4,7 @@
 #include <utility>
 
 #include <weir/base/hash.hpp>
+#include <weir/connectors/connector_terms.hpp>
 #include <weir/connectors/warning.hpp>
 #include <weir/encoding/ascii.hpp>
 #include <weir/kafka/direct_fetcher.hpp>
@@ -307,8 +308,8 @@ void PartitionReader::judge_bounds() {
 void PartitionReader::lose_position(PositionLoss cause, const std::string& evidence) const {
   LostPosition lost{.source = context_.name(), .place = name_ + " of Kafka at " + options_.brokers, .cause = cause, .evidence = evidence};
   if (options_.reset == KafkaReset::Fail) {
-    lost.way_on = "to continue from its first message and keep the job's state, set auto.offset.reset to earliest in .settings";
-    throw lost_position(lost);
+    lost.way_on = "to continue from its first message and keep the job's state, set " + term::kResetToEarliest.text();
+    throw PermanentFailure(to_text(lost), term::kResetToEarliest);
   }
   warn(context_.name(), what_happened(lost) + "; continuing from its " + (options_.reset == KafkaReset::Latest ? "end" : "first message") +
                             ", as auto.offset.reset says");

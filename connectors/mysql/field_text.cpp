@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 
+#include <weir/connectors/connector_terms.hpp>
 #include <weir/connectors/message_format.hpp>
 #include <weir/connectors/number_kinds.hpp>
 #include <weir/connectors/number_text.hpp>
@@ -73,7 +74,7 @@ class FieldParser {
       std::optional<std::string> wrong;
       if (tuple.at(i)) wrong = read(*tuple[i], *part.type, part.of(record));
       else if (part.type->kind == Kind::Optional) part.type->clear(part.of(record));
-      else wrong = "is NULL; make its field a std::optional";
+      else wrong = "is NULL; " + term::kNullableColumn.text();
       if (wrong) return "column '" + std::string(part.name) + "' " + *wrong;
     }
     return std::nullopt;
@@ -103,7 +104,7 @@ class FieldParser {
       if (!json) json = make_message_parser("json", type, {});
       if (const auto error = json->parse(message_row(text, 1), slot_of(type), value)) return "does not fit its field: " + error->message;
     } else if (!parse_plain_field(text, type, value)) {
-      return misfit(name_of(type.kind)) + (text.starts_with("0000-00-00") ? "; to read zero dates as NULL, select NULLIF(column, 0)" : "");
+      return misfit(name_of(type.kind)) + (text.starts_with("0000-00-00") ? "; to read zero dates as NULL, " + term::kZeroDates.text() : "");
     }
     return wrong;
   }

@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include <weir/base/text.hpp>
+#include <weir/connectors/connector_terms.hpp>
 #include <weir/connectors/number_kinds.hpp>
 #include <weir/connectors/number_text.hpp>
 #include <weir/connectors/tuple.hpp>
@@ -175,7 +176,7 @@ std::optional<std::string> TupleParser::parse(const Tuple& tuple, void* record) 
     const std::optional<std::string>& text = tuple[i];
     const auto wrong = [&](const std::string& what) { return "column '" + std::string(part.name) + "' " + what; };
     if (!text) {
-      if (part.type->kind != Kind::Optional) return wrong("is NULL; make its field a std::optional");
+      if (part.type->kind != Kind::Optional) return wrong("is NULL; " + term::kNullableColumn.text());
       part.type->clear(part.of(record));
     } else if (!is_utf8(*text)) {
       return wrong("is not UTF-8: " + quoted_excerpt(*text));
@@ -214,7 +215,7 @@ std::optional<std::string> TupleParser::read_array(std::string_view text, const 
   list.clear(value);
   std::optional<std::string> wrong;
   for (const std::optional<std::string>& item : *items) {
-    if (!item && list.element->kind != Kind::Optional) return ": an element is NULL; make the list's elements std::optional";
+    if (!item && list.element->kind != Kind::Optional) return ": an element is NULL; " + term::kNullableElements.text();
     if (!list.add(value, [&](void* element) { return !item || !(wrong = read(*item, *list.element, element)); })) break;
   }
   return wrong;

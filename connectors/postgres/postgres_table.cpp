@@ -7,6 +7,7 @@
 #include <weir/base/mapped.hpp>
 #include <weir/base/text.hpp>
 #include <weir/connectors/change_sides.hpp>
+#include <weir/connectors/connector_terms.hpp>
 #include <weir/connectors/warning.hpp>
 #include <weir/postgres/table_session.hpp>
 #include <weir/postgres/table_writer.hpp>
@@ -102,17 +103,17 @@ class TablePublisher final : public postgres::SessionTable {
 
   void require_markers() {
     const std::string purpose = "; to write each row exactly once, the sink records its progress in the table '" + options_.markers + "'. ";
-    const std::string other = ", or name another table with .markers";
+    const std::string other = ", or name " + term::kOtherMarkers.text();
     try {
       create_markers();
     } catch (const postgres::ServerRefusal& refusal) {
-      throw PermanentFailure(refusal.what() + purpose + "Let the user create it" + other);
+      throw PermanentFailure(refusal.what() + purpose + "Let the user create it" + other, term::kOtherMarkers);
     }
     const std::string may_write = "SELECT bool_and(has_any_column_privilege(" + quote_text(markers_) +
                                   ", privilege)) FROM unnest(ARRAY['SELECT', 'INSERT', 'UPDATE']) privilege";
     if (server_.value(may_write) != "t") {
       throw PermanentFailure(server_.title() + ": permission denied for table " + options_.markers + purpose +
-                             "Grant SELECT, INSERT, UPDATE and DELETE on it" + other);
+                             "Grant SELECT, INSERT, UPDATE and DELETE on it" + other, term::kOtherMarkers);
     }
     may_delete_notes_ = server_.value("SELECT has_table_privilege(" + quote_text(markers_) + ", 'DELETE')") == "t";
   }
@@ -179,7 +180,7 @@ class TablePublisher final : public postgres::SessionTable {
     const std::string lack = server_.title() + ": restored rows have fields for which '" + options_.table +
                              "' no longer has columns: " + joined(writing.left_out, ", ");
     if (parcel.errors == BadRows::Fail)
-      throw PermanentFailure(lack + "; add the columns, or give the sink .errors = {BadRows::Skip} to write the rows without them");
+      throw PermanentFailure(lack + "; add the columns, or give the sink " + term::kSkipRefusedRows.text() + " to write the rows without them", term::kSkipRefusedRows);
     warn(sink_, lack + "; they are written without them");
     return writing;
   }

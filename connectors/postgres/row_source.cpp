@@ -1,5 +1,7 @@
 #include <weir/postgres/row_source.hpp>
 
+#include <weir/connectors/connector_terms.hpp>
+
 namespace weir::postgres {
 
 void lift_time_limits(Connection& server) {
@@ -16,7 +18,7 @@ bool RecordMaker::fill(void* row, const Tuple& tuple, std::int64_t number) {
 
 void RecordMaker::reject(const Tuple& tuple, const std::string& wrong, std::int64_t number) {
   const std::string text = relational::text_of(tuple);
-  bad_rows_.handle({.text = text}, {split_ + ":" + std::to_string(number) + ": " + wrong, static_cast<std::uint64_t>(number), 1});
+  bad_rows_.handle({.text = text}, {split_ + ":" + std::to_string(number) + ": " + wrong, static_cast<std::uint64_t>(number), 1, false, false, term::of_unreadable_row()});
 }
 
 }  // namespace weir::postgres

@@ -133,7 +133,7 @@ std::unique_ptr<File> load_schema(PlainProtobufOptions options, const ValueType&
   try {
     file->use_only(SchemaFiles(*file, options).message_named(options.message));
   } catch (const Failure& failure) {
-    throw PermanentFailure(std::string("the Protobuf schema cannot be used: ") + failure.what());
+    throw PermanentFailure(std::string("the Protobuf schema cannot be used: ") + failure.what(), failure.details());
   }
   require_fields(*file->messages().front().second, type);
   return file;

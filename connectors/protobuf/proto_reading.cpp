@@ -4,6 +4,7 @@
 
 #include <google/protobuf/util/json_util.h>
 
+#include <weir/connectors/connector_terms.hpp>
 #include <weir/protobuf/library.hpp>
 
 namespace weir {
@@ -89,7 +90,7 @@ class ProtoReader final : public BodyReader {
         read_whole(*type, body.substr(at), {&type_, value});
         return std::nullopt;
       } catch (const Failure& failure) {
-        return BodyFault{at, (field_.empty() ? "" : "field '" + std::string(field_) + "': ") + failure.what()};
+        return BodyFault{at, (field_.empty() ? "" : "field '" + std::string(field_) + "': ") + failure.what(), failure.details()};
       }
     }
     return BodyFault{0, "the message's indexes name no message of its schema"};
@@ -158,7 +159,7 @@ class ProtoReader final : public BodyReader {
     const std::string_view outer = field_;
     if (bound.missing != nullptr) {
       field_ = bound.missing->name;
-      throw Failure(kMissingField);
+      fail_missing_field();
     }
     for (int i = 0; const ValuePart* part : bound.match.parts) {
       const Field& field = *written.field(i++);
@@ -194,7 +195,7 @@ class ProtoReader final : public BodyReader {
     } else if (!is_message || of.HasField(message, &field) || sort_of(*to.type) == ValueSort::Other) {
       read_item({message, field}, to);
     } else if (rules_.missing_fields == MissingFields::Refuse) {  // Protobuf's default would be a time in 1970
-      throw Failure("the message has no value for it; make it a std::optional");
+      throw Failure("the message has no value for it; " + term::kNullableField.text(), term::kNullableField);
     }
   }
 

@@ -7,6 +7,7 @@
 #include <google/protobuf/io/zero_copy_stream_impl_lite.h>
 #include <google/protobuf/util/json_util.h>
 
+#include <weir/connectors/connector_terms.hpp>
 #include <weir/protobuf/library.hpp>
 
 namespace weir {
@@ -265,12 +266,12 @@ BodyWriter choice_writer(const std::shared_ptr<File>& file, const ValueType& typ
 /// By the name that each record has.
 BodyWriter named_writer(const std::shared_ptr<File>& file, const ValuePart& name, const ValueType& type, const SchemaOptions& options) {
   std::map<std::string, MessageWriter, std::less<>> writers;
-  std::string misfit;
+  Error misfit;
   for (std::size_t i = 0; i < file->messages().size(); ++i) {
     try {
       writers.try_emplace(file->messages()[i].second->full_name(), file, i, type, options);
     } catch (const PermanentFailure& failure) {
-      if (misfit.empty()) misfit = failure.what();
+      if (misfit.message.empty()) misfit = {failure.what(), failure.details()};
     }
   }
   if (writers.empty()) throw PermanentFailure(misfit);
@@ -294,7 +295,7 @@ BodyWriter proto_writer(const RegisteredSchema& schema, const ValueType& type, c
     const auto& written = *file->messages()[i].second;
     if (written.full_name() == options.name || written.name() == options.name) return proto::MessageWriter(file, i, type, options);
   }
-  if (options.name != SchemaOptions().name) throw PermanentFailure("it has no message " + quoted_excerpt(options.name) + ", as .name says");
+  if (options.name != SchemaOptions().name) throw PermanentFailure("it has no message " + quoted_excerpt(options.name) + ", " + term::kMessageName.text(), term::kMessageName);
   if (BodyWriter choice = proto::choice_writer(file, type, options)) return choice;
   const ValuePart* name = match_fields({}, type, options.name_field).name;
   if (name != nullptr && file->messages().front().second->file()->message_type_count() > 1)

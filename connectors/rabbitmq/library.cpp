@@ -10,6 +10,7 @@
 
 #include <weir/base/clock.hpp>
 #include <weir/base/descriptor.hpp>
+#include <weir/connectors/connector_terms.hpp>
 #include <weir/queues/queue_output.hpp>
 #include <weir/queues/queue_socket.hpp>
 
@@ -85,7 +86,7 @@ void Connection::log_in(const QueueServer& server, const std::string& virtual_ho
   std::array wishes{amqp_table_entry_t{bytes_of("connection.blocked"), yes}, amqp_table_entry_t{bytes_of("consumer_cancel_notify"), yes}};
   amqp_table_entry_t capabilities{bytes_of("capabilities"), {AMQP_FIELD_KIND_TABLE, {.table = {wishes.size(), wishes.data()}}}};
   const amqp_table_t properties{1, &capabilities};
-  if (server.user.empty()) throw PermanentFailure(name_ + " requires a login; set .user and .password");
+  if (server.user.empty()) throw PermanentFailure(name_ + " requires a login; " + term::kSetLogin.text(), term::kSetLogin);
   const std::string password = server.password.read("the password for " + name_);
   check(amqp_login_with_properties(state(), virtual_host.c_str(), kChannel, AMQP_DEFAULT_FRAME_SIZE, kHeartbeatSeconds, &properties,
                                    AMQP_SASL_METHOD_PLAIN, server.user.c_str(), password.c_str()));

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include <weir/base/error_codes.hpp>
+#include <weir/connectors/connector_terms.hpp>
 #include <weir/connectors/field_names.hpp>
 
 namespace weir {
@@ -72,7 +74,7 @@ void require_matched(const FieldMatch& match, ExtraFields rule) {
   if (match.unmatched.empty()) return;
   if (match.unmatched.front()->name.empty()) throw PermanentFailure("the schema's record and the tuple differ in their number of fields");
   if (rule == ExtraFields::Refuse)
-    fail_in_field(match.unmatched.front()->name, "the schema lacks it; to leave it out, set .extra_fields = ExtraFields::Omit");
+    fail_in_field(match.unmatched.front()->name, "the schema lacks it" + term::kOmitField.text(), term::kOmitField);
 }
 
 void put_name(const FieldMatch& match, std::string_view name, void* record) {
@@ -120,11 +122,18 @@ std::size_t symbol_index(std::string_view symbol, std::span<const std::string> s
   return *index;
 }
 
-void fail_in_field(std::string_view name, std::string_view message) {
-  constexpr std::string_view kField = "field '";
-  const bool has_path = message.starts_with(kField);
-  throw PermanentFailure(
-      std::string(kField).append(name).append(has_path ? "." : "': ").append(message.substr(has_path ? kField.size() : 0)));
+void fail_missing_field() { throw Failure("the message's schema lacks it; " + term::kNullableField.text(), term::kNullableField); }
+
+void fail_in_field(std::string_view name, std::string_view message, const SharedErrorDetails& details) {
+  const auto label = [](const std::string& path) { return "field '" + path + "': "; };
+  ErrorDetails located = *details;
+  located.code = error_codes::kFieldMismatch.name;
+  located.subject = name;
+  if (details.is(error_codes::kFieldMismatch)) {  // from an inner field
+    located.subject += "." + details->subject;
+    message = message.substr(std::min(label(details->subject).size(), message.size()));
+  }
+  throw PermanentFailure(label(located.subject).append(message), located);
 }
 
 std::string field_name_of(const ValueType& record, std::size_t index) {

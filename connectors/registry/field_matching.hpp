@@ -30,7 +30,7 @@ FieldMatch match_fields(std::span<const SchemaField> fields, const ValueType& re
 
 /// For a source. The field that gets no value, although it needs one; null if there is none.
 const ValuePart* missing_field(const FieldMatch& match, MissingFields rule);
-inline constexpr const char* kMissingField = "the message's schema lacks it; make it a std::optional";
+[[noreturn]] void fail_missing_field();
 /// For a source: empty unless the record gets no value at all from the schema's record `name`.
 std::string warning_of(const FieldMatch& match, const std::string& name);
 /// For a sink. Throws PermanentFailure when a field would be left out against the rule.
@@ -54,7 +54,7 @@ const EnumSymbol* symbol_named(std::string_view name, const ValueType& type);
 std::size_t symbol_index(std::string_view symbol, std::span<const std::string> symbols);
 
 /// Throws PermanentFailure with the field's name before the message, or before the path in it: "field 'address.city': …".
-[[noreturn]] void fail_in_field(std::string_view name, std::string_view message);
+[[noreturn]] void fail_in_field(std::string_view name, std::string_view message, const SharedErrorDetails& details = {});
 
 /// Runs `work`, and names the field in a PermanentFailure.
 template <class Work>
@@ -62,7 +62,7 @@ auto in_field(std::string_view name, const Work& work) {
   try {
     return work();
   } catch (const PermanentFailure& failure) {
-    fail_in_field(name, failure.what());
+    fail_in_field(name, failure.what(), failure.details());
   }
 }
 

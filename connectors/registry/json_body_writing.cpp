@@ -160,12 +160,12 @@ class JsonPlanner {
       };
     }
     std::vector<BodyWriter> fitting;
-    std::string misfit = "the schema allows no value for it";
+    Error misfit{"the schema allows no value for it"};
     for (const AllOf& way : ways_of(schemas)) {
       try {
         fitting.push_back(plan_way(way, type));
       } catch (const PermanentFailure& failure) {
-        misfit = failure.what();
+        misfit = {failure.what(), failure.details()};
       }
     }
     if (fitting.empty()) throw PermanentFailure(misfit);

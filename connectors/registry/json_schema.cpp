@@ -30,7 +30,7 @@ class JsonBodyReader final : public BodyReader {
     try {
       body = times_.spelled_out(body);
     } catch (const Failure& misfit) {
-      return BodyFault{0, misfit.what()};
+      return BodyFault{0, misfit.what(), misfit.details()};
     }
     const auto error = parser_->parse(message_row(body, 1), slot_, choice_ != nullptr ? choice_->of(value) : value);
     if (error) return BodyFault{std::max<std::size_t>(error->column, 1) - 1, without_place(error->message)};

@@ -6,6 +6,7 @@
 
 #include <weir/base/hex.hpp>
 #include <weir/base/text.hpp>
+#include <weir/connectors/connector_terms.hpp>
 #include <weir/connectors/json_writing.hpp>
 #include <weir/connectors/number_kinds.hpp>
 #include <weir/connectors/value_texts.hpp>
@@ -194,7 +195,7 @@ bool BareIntegers::put(Int128 number, ValueSlot to) {
   if (to.is(Kind::Duration)) return put_span(number * kNanosPerMs, to);
   if (!to.is(Kind::Time) && !to.is(Kind::Timestamp) && !to.is(Kind::Date)) return put_integer(number, to);
   if (to.is(Kind::Date) && number > -kMostBareDays && number < kMostBareDays) return put_narrowed<std::int32_t>(number, to);
-  if (number > INT64_MAX || (to.is(Kind::Date) && !unit_)) throw Failure(digits_of({number}) + " is not a time in the source's .time_unit");
+  if (number > INT64_MAX || (to.is(Kind::Date) && !unit_)) throw Failure(digits_of({number}) + " is not a time in " + term::kTimeUnit.text(), term::kTimeUnit);
   return put_instant(instant_of(static_cast<std::int64_t>(number)), to);
 }
 
@@ -207,7 +208,7 @@ Int128 BareIntegers::instant_of(std::int64_t number) {
     times_.settle();
     time = EventTime{number};
   }
-  if (!time) throw Failure(std::to_string(number) + " is not a time in the source's .time_unit");
+  if (!time) throw Failure(std::to_string(number) + " is not a time in " + term::kTimeUnit.text(), term::kTimeUnit);
   return Int128{time->ms} * kNanosPerMs;
 }
 

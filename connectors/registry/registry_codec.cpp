@@ -1,3 +1,4 @@
+#include <weir/connectors/connector_terms.hpp>
 #include <weir/registry/schema_parsers.hpp>
 
 namespace weir {
@@ -27,7 +28,7 @@ class SchemaEncoder final : public CodecEncoder {
     registry_urls(options);
     defers_ = writing.topics_by_record && (options.subject.empty() || options.subject.find(kTopicInSubject) != std::string::npos);
     if (options.use != SchemaUse::Newest) {
-      if (options.version) throw PermanentFailure("a codec's .version is that of its subject's schema; set .use = SchemaUse::Newest");
+      if (options.version) throw PermanentFailure("a codec's .version is that of its subject's schema; set " + term::kNewestSchema.text(), term::kNewestSchema);
       text_ = options.schema.empty() ? setup_->format.schema_of(type_, options) : options.schema;
       registration_ = registration_of(setup_->format.type, text_, options.references);
     } else if (!options.schema.empty()) {
@@ -56,11 +57,11 @@ class SchemaEncoder final : public CodecEncoder {
  private:
   void make_writer(const RegisteredSchema& schema) {
     try {
-      if (const Result<void> checked = setup_->check_type(schema); !checked) throw PermanentFailure(checked.error().message);
+      if (const Result<void> checked = setup_->check_type(schema); !checked) throw PermanentFailure(checked.error());
       writer_ = setup_->format.writer(schema, type_, setup_->options);
     } catch (const PermanentFailure& misfit) {
       const std::string which = text_.empty() ? "schema " + std::to_string(schema.id) + " of subject '" + subject_ + "'" : "their schema";
-      throw PermanentFailure("the records cannot be written by " + which + ": " + misfit.what());
+      throw PermanentFailure("the records cannot be written by " + which + ": " + misfit.what(), misfit.details());
     }
   }
 

@@ -17,6 +17,7 @@ inline constexpr std::size_t kSchemaHeadBytes = 5;
 struct BodyFault {
   std::size_t at = 0;  // bytes
   std::string text;
+  SharedErrorDetails details = {};
 };
 
 /// The options of a source that concern values.
@@ -52,7 +53,7 @@ struct SchemaFormat {
 /// As or_throw(), for an error that a restart would meet again.
 template <class T>
 T or_fail_permanently(Result<T> result) {
-  if (!result) throw PermanentFailure(result.error().message);
+  if (!result) throw PermanentFailure(result.error());
   return std::move(*result);
 }
 

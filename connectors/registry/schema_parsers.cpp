@@ -137,7 +137,9 @@ class SchemaParser final : public CodecParser {
     });
     if (const std::string warning = known_->reader->take_warning(); !warning.empty()) warning_ = at(row) + ": " + warning;
     if (!fault) return std::nullopt;
-    return error(row, std::max(fault->at + row.text.size(), body.size()) - body.size(), fault->text);
+    FormatError located = error(row, std::max(fault->at + row.text.size(), body.size()) - body.size(), fault->text);
+    located.details = fault->details;
+    return located;
   }
 
   std::string take_warning() override { return std::exchange(warning_, {}); }

@@ -1,6 +1,7 @@
 #include <weir/connectors/query_rows.hpp>
 
 #include <weir/base/hash.hpp>
+#include <weir/connectors/connector_terms.hpp>
 #include <weir/connectors/feed.hpp>
 #include <weir/connectors/lost_position.hpp>
 
@@ -52,7 +53,7 @@ class QueryRows final : public Rows {
     if (!wrong) return true;
     const std::string text = text_of(tuple);
     const auto number = static_cast<std::uint64_t>(read_.record);
-    bad_rows_->handle({.text = text}, {std::string(kQuerySplit) + ":" + std::to_string(number) + ": " + *wrong, number, 1});
+    bad_rows_->handle({.text = text}, {std::string(kQuerySplit) + ":" + std::to_string(number) + ": " + *wrong, number, 1, false, false, term::of_unreadable_row()});
     return false;
   }
 

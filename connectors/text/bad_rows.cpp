@@ -18,7 +18,7 @@ BadRowHandler::BadRowHandler(std::string file, BadRowOptions options, OperatorCo
 BadRowHandler::~BadRowHandler() = default;
 
 void BadRowHandler::handle(const Row& row, const FormatError& error) {
-  if (options_.rows == BadRows::Fail) throw PermanentFailure(error.message);
+  if (options_.rows == BadRows::Fail) throw PermanentFailure(error.message, error.details);
   if (options_.count) options_.count->add(1);
   if (options_.rows == BadRows::Skip) return skipped_.skip(error.message);
   skipped_.count();

@@ -23,6 +23,7 @@
 #include <variant>
 
 #include <weir/base/check.hpp>
+#include <weir/base/result.hpp>
 #include <weir/base/time.hpp>
 #include <weir/record/value_type.hpp>
 
@@ -61,6 +62,8 @@ struct FormatError {
   std::uint64_t column = 0;  // bytes, from 1
   bool swallows_lines = false;  // the row may hold others: only its first line is known to be bad
   bool empty = false;           // the row has no values at all: there is nothing to leave out
+  SharedErrorDetails details = {};
+  std::string_view file_advice = {};  // a constant at the end of the message that applies only to files
 
   friend bool operator==(const FormatError&, const FormatError&) = default;
 };

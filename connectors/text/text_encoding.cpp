@@ -82,12 +82,18 @@ Decoded decode(Encoding encoding, std::string_view bytes, Behind behind, std::sp
   }
 }
 
-std::string encoding_advice(std::string_view text) {
+std::string_view encoding_remedy(std::string_view text) {
   if (packed_format_of(text) != nullptr) return {};  // it is not text in any encoding
   if (text.find('\0') != std::string_view::npos)
-    return "; zero bytes are a sign of UTF-16: set .encoding = Encoding::Utf16LittleEndian or Utf16BigEndian";
-  if (!is_utf8(text)) return "; the text is not UTF-8: set .encoding = Encoding::Windows1252 if it is Latin-1 or Windows-1252";
+    return ": set .encoding = Encoding::Utf16LittleEndian or Utf16BigEndian";
+  if (!is_utf8(text)) return ": set .encoding = Encoding::Windows1252 if it is Latin-1 or Windows-1252";
   return {};
+}
+
+std::string encoding_advice(std::string_view text) {
+  const std::string remedy(encoding_remedy(text));
+  if (remedy.empty()) return {};
+  return (text.find('\0') != std::string_view::npos ? "; zero bytes are a sign of UTF-16" : "; the text is not UTF-8") + remedy;
 }
 
 }  // namespace weir

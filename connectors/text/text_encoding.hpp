@@ -31,5 +31,7 @@ Decoded decode(Encoding encoding, std::string_view bytes, Behind behind, std::sp
 
 /// For a message about text that was not understood: names the option if the encoding may be the cause, else empty.
 std::string encoding_advice(std::string_view text);
+/// The end of that advice, which names an option that only files have.
+std::string_view encoding_remedy(std::string_view text);
 
 }  // namespace weir

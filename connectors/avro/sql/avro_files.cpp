@@ -84,7 +84,7 @@ class AvroFileDecoder final : public RowDecoder {
       read_block(row);
     } catch (const Failure& failure) {
       throw PermanentFailure("cannot read the block at byte " + std::to_string(row.begin.offset) + " of " + file_ + ": " +
-                             in_table_terms(failure.what()));
+                             in_table_terms(failure));
     }
     return std::nullopt;
   }
@@ -104,7 +104,7 @@ class AvroFileDecoder final : public RowDecoder {
     append_avro_long(array, block.count);
     array += block.records(*codec_, sync_);
     if (block.count > 0) append_avro_long(array, 0);
-    if (const auto fault = reader_->read(array, records_.list())) throw Failure(fault->text);
+    if (const auto fault = reader_->read(array, records_.list())) throw Failure(fault->text, fault->details);
     for (std::size_t i = 0; i < records_.size(); ++i) layout_->append(records_.at(i), columns_);
   }
 
@@ -154,7 +154,7 @@ class AvroFileFormat final : public BlockFormat {
     try {
       return std::make_unique<AvroFileEncoder>(fields, schema);
     } catch (const PermanentFailure& failure) {
-      throw TableError("the format 'avro' cannot be used: " + in_table_terms(failure.what()));
+      throw TableError("the format 'avro' cannot be used: " + in_table_terms(failure));
     }
   }
 

@@ -4,6 +4,7 @@
 #include <sstream>
 
 #include <weir/connectors/changelog_json.hpp>
+#include <weir/connectors/connector_terms.hpp>
 #include <weir/kafka/message_stager.hpp>
 #include <weir/kafka/topic_publisher.hpp>
 #include <weir/kafka/topic_rules.hpp>
@@ -43,7 +44,7 @@ auto message_check(const KafkaTopic& options, std::shared_ptr<const KnownRules> 
     for (std::size_t at = 0; at < rows.size();) {
       const StagedKafkaMessage message = staged_message_at(rows, at, layout);
       if (const std::size_t bytes = message.bytes + kMessageOverhead; bytes > limit) {
-        return RowFault{"value", "Kafka: a message is too large; raise message.max.bytes in .settings and for the topic: " +
+        return RowFault{"value", "Kafka: a message is too large; raise " + term::kMessageSize.text() + " and for the topic: " +
                                      std::to_string(bytes) + " bytes, at most " + std::to_string(limit)};
       }
       if (auto fault = known ? known->fault_of_content(message) : std::nullopt) return fault;

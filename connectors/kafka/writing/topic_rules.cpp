@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include <weir/base/clock.hpp>
+#include <weir/base/error_codes.hpp>
 #include <weir/base/text.hpp>
 #include <weir/connectors/number_text.hpp>
 #include <weir/encoding/ascii.hpp>
@@ -34,7 +35,7 @@ TopicRules read_topic_rules(KafkaClient& client, const std::string& brokers, con
     return rules;
   }
   const Result<std::int32_t> partitions = client.partitions(topic, kRulesTimeout);
-  if (!partitions && !partitions.error().message.ends_with(rd_kafka_err2str(RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED)))
+  if (!partitions && !partitions.error().is(error_codes::kAccessDenied))
     throw Failure(partitions.error().message);
   if (!partitions || *partitions == 0) {
     rules.unusable = partitions ? cluster + " has no topic '" + topic + "'; create it or correct its name" : partitions.error().message;

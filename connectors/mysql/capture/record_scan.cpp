@@ -1,6 +1,7 @@
 #include <weir/mysql/record_scan.hpp>
 
 #include <weir/base/parse_whole.hpp>
+#include <weir/connectors/connector_terms.hpp>
 #include <weir/mysql/captured_batch.hpp>
 #include <weir/mysql/field_text.hpp>
 
@@ -78,7 +79,7 @@ class RecordOutput final : public ScanOutput {
   }
 
   void reject(const TableName& table, const std::string& wrong) {
-    bad_rows_.handle({.text = relational::text_of(tuple_)}, {table.text() + ": " + wrong, count_, 1});
+    bad_rows_.handle({.text = relational::text_of(tuple_)}, {table.text() + ": " + wrong, count_, 1, false, false, term::of_unreadable_row()});
   }
 
   const RecordTypes types_;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include <weir/base/operator_warning.hpp>
+#include <weir/connectors/connector_terms.hpp>
 #include <weir/connectors/table_difference.hpp>
 #include <weir/mysql/copy_order.hpp>
 #include <weir/mysql/server_zone.hpp>
@@ -88,7 +89,7 @@ void ScanPolicy::check_columns(const TrackedTable& table, const Scan& scan, cons
     const auto* old = column_named(before, name);
     const auto* now = column_named(after, name);
     const std::string title = column_title(name, table.name);
-    if (now == nullptr && old != nullptr) throw PermanentFailure(title + " was dropped; remove or rename its field, and resume the job");
+    if (now == nullptr && old != nullptr) throw PermanentFailure(title + " was dropped; " + term::kRemoveColumn.text() + ", and resume the job", term::kRemoveColumn);
     if (now == nullptr) {
       session_.capture.warn_once(title + " does not exist, and is NULL until it is added");
       continue;

@@ -4,6 +4,8 @@
 
 #include <mysqld_error.h>
 
+#include <weir/connectors/connector_terms.hpp>
+
 namespace weir::mysql {
 
 void create_if_missing(Connection& server, const TablePath& table, const std::string& columns) {
@@ -25,7 +27,7 @@ MarkerTable::MarkerTable(Connection& server, const TablePath& table, std::string
                 " SET number = 0 WHERE FALSE; DELETE FROM " + table_ + " WHERE FALSE");
   } catch (const ServerError& error) {
     throw PermanentFailure(std::string(error.what()) + "; to write each row exactly once, the sink records its progress in the table " +
-                           table_ + ". Grant CREATE, SELECT, INSERT, UPDATE and DELETE on it, or name another table with .markers");
+                           table_ + ". Grant CREATE, SELECT, INSERT, UPDATE and DELETE on it, or name " + term::kOtherMarkers.text(), term::kOtherMarkers);
   }
 }
 

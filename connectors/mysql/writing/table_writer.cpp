@@ -7,6 +7,7 @@
 #include <mysqld_error.h>
 
 #include <weir/base/text.hpp>
+#include <weir/connectors/connector_terms.hpp>
 #include <weir/connectors/format.hpp>
 
 namespace weir::mysql {
@@ -34,7 +35,7 @@ TableWriter::TableWriter(Connection& server, TableWriting writing) : server_(ser
     }
     const std::string missing = server_.title() + ": " + writing_.table.quoted() + " has no column '" + staged.name + "'";
     if (staged.is_key || std::ranges::count(writing_.optional_fields, staged.name) == 0)
-      throw PermanentFailure(missing + "; add the column, or remove or rename its field");
+      throw PermanentFailure(missing + "; add the column, or " + term::kRemoveColumn.text(), term::kRemoveColumn);
     warnings_.push_back(missing + "; restored rows are written without it");
   }
   insert_ = "INSERT INTO " + writing_.table.quoted() + " (" + joined(written, ", ") + ") ";

@@ -107,7 +107,7 @@ std::string CaptureSession::advice_on_state(const std::string& place) const {
          comma_list(concerned, [](const std::string& scan) { return "--drop-state '" + scan + "'"; }, " ");
 }
 
-void CaptureSession::lose(const std::string& place, PositionLoss cause, const std::string& evidence, const std::string& better) const {
+void CaptureSession::lose(const std::string& place, PositionLoss cause, const std::string& evidence, const std::string& better, const SharedErrorDetails& details) const {
   if (options_.is_trial) throw lost_position({source_, place, cause, evidence, "start the trial over"});
   const auto any_starts = [this](PostgresStart start) { return std::ranges::count(options_.tables, start, &CapturedTable::start) > 0; };
   std::vector<std::string> first;
@@ -116,7 +116,7 @@ void CaptureSession::lose(const std::string& place, PositionLoss cause, const st
     first.push_back("drop the slot, if it exists, with pg_drop_replication_slot('" + options_.slot + "')");
   const std::string again =
       "to read it again from the start, " + (first.empty() ? "" : "first " + joined(first, ", and ") + "; then ") + advice_on_state(place);
-  throw lost_position({source_, place, cause, evidence, better.empty() ? again : better + "; " + again});
+  throw PermanentFailure(to_text(LostPosition{source_, place, cause, evidence, better.empty() ? again : better + "; " + again}), details);
 }
 
 Captured CaptureSession::unlogged(std::size_t index, const std::string& what) const {

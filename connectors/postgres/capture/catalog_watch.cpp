@@ -4,6 +4,7 @@
 #include <utility>
 
 #include <weir/base/text.hpp>
+#include <weir/connectors/connector_terms.hpp>
 #include <weir/postgres/replication_slot.hpp>
 
 namespace weir::postgres {
@@ -20,7 +21,7 @@ std::vector<std::string> identity_faults(const CapturedTable& table, const Table
   const bool full = table.identity == PostgresIdentity::Full;
   const auto fault = [&](const std::string& what, const std::string& name) {
     return "the log lacks the " + std::string(full ? "old rows" : "keys") + " of " + what + "; run ALTER TABLE " + name +
-           (full ? " REPLICA IDENTITY FULL, or read upserts by .identity = PostgresIdentity::Key" : " REPLICA IDENTITY DEFAULT or FULL");
+           (full ? " REPLICA IDENTITY FULL, or read upserts by " + term::kKeyIdentity.text() : " REPLICA IDENTITY DEFAULT or FULL");
   };
   std::vector<std::string> faults;
   if (!has_old_rows(table, shape.identity)) faults.push_back(fault("'" + table.name + "'", quote_table(table.name)));
@@ -118,7 +119,7 @@ std::vector<TableShape> CatalogWatch::inspect(Connection& server) {
     const TableShape& shape = shapes.emplace_back(read_same_table(server, index));
     if (progress[index].begun()) continue;
     if (table.identity == PostgresIdentity::Key) require_key(index, shape);  // which is the identity then
-    if (!has_old_rows(table, shape.identity)) session_.refuse(identity_faults(table, shape).front());
+    if (!has_old_rows(table, shape.identity)) session_.refuse(identity_faults(table, shape).front(), term::kKeyIdentity);
     require_key(index, shape);
     for (std::size_t other = 0; other < progress.size(); ++other) {
       const CaptureProgress& read = progress[other];
@@ -139,16 +140,16 @@ void CatalogWatch::require_published(std::size_t index, const TableShape& shape)
     const std::string lacks = "publication '" + publication + "' lacks table '" + table + "'";
     if (session_.progress()[index].begun()) session_.lose(session_.server(), PositionLoss::Expired, lacks);
     const bool is_named = !session_.options().publication.empty();
-    session_.refuse(lacks + (is_named ? "; " : "; choose another .slot if that is another job's, or ") + "run ALTER PUBLICATION " +
+    session_.refuse(lacks + (is_named ? "; " : "; choose " + term::kOtherSlot.text() + " if that is another job's, or ") + "run ALTER PUBLICATION " +
                     quote_name(publication) + " ADD TABLE " + quote_table(table) +
-                    (shape.partitioned ? " and set its publish_via_partition_root" : ""));
+                    (shape.partitioned ? " and set its publish_via_partition_root" : ""), term::kOtherSlot);
   }
   if (!session_.options().publication.empty() && !session_.progress()[index].begun() && !shape.publication.left_out.empty())
     session_.refuse(lasting_losses(shape, publication).front());
   const auto require_column = [&](const std::string& name) {
     const ColumnShape* column = shape.column(name);
     const std::string about = "column '" + name + "' of '" + table + "' ";
-    if (column == nullptr) session_.refuse(about + "is gone; remove or rename its field, and resume");
+    if (column == nullptr) session_.refuse(about + "is gone; " + term::kRemoveColumn.text() + ", and resume", term::kRemoveColumn);
     if (!column->published)
       session_.refuse(about + "is not in the log: it is generated, or publication '" + publication + "' leaves it out");
   };

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include <weir/base/text.hpp>
+#include <weir/connectors/connector_terms.hpp>
 #include <weir/postgres/row_source.hpp>
 
 namespace weir::postgres {
@@ -60,9 +61,9 @@ void TableDecoder::bind() {
     if (binding.fields.emplace_back(find_logged(name))) continue;
     if (shape().column(name) == nullptr) continue;  // the catalog's check has accepted that it is yet to be added
     const std::string about = "column '" + name + "' of '" + table().name + "' ";
-    if (!was_added_later(name)) session_.refuse(about + "is gone; remove or rename its field, and resume");
+    if (!was_added_later(name)) session_.refuse(about + "is gone; " + term::kRemoveColumn.text() + ", and resume", term::kRemoveColumn);
     if (field.type->kind != Kind::Optional)
-      session_.refuse(about + "is newer than changes that the job has yet to read; make its field a std::optional, and resume");
+      session_.refuse(about + "is newer than changes that the job has yet to read; " + term::kNullableColumn.text() + ", and resume", term::kNullableColumn);
   }
   for (const KeyColumn& column : shape().key) {
     const auto found = find_logged(column.name);
@@ -91,7 +92,7 @@ void TableDecoder::require_old_row(const LogMessage& change) const {
   session_.lose(session_.title_of(index_), PositionLoss::Expired,
                 "the log lacks the old row of a change, since '" + (leaves.empty() ? table().name : joined(leaves, "' or '")) +
                     "' did not have REPLICA IDENTITY FULL",
-                "if the job applies changes by key, set .identity = PostgresIdentity::Key and resume");
+                "if the job applies changes by key, set " + term::kKeyIdentity.text() + " and resume", term::kKeyIdentity);
 }
 
 void TableDecoder::require_old_key() const {

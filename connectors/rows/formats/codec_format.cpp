@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include <weir/base/error_details.hpp>
 #include <weir/tables/picked_columns.hpp>
 #include <weir/tables/row_layout.hpp>
 #include <weir/tables/table_advice.hpp>
@@ -33,7 +34,7 @@ class CodecDecoder : public RowDecoder {
   const SharedReading& reading() const { return *reading_; }
   std::optional<FormatError> parse_into(const Row& row, const ValueType& type, void* records) {
     auto error = parser_->parse(row, type, records);
-    if (error) error->message = in_table_terms(std::move(error->message));
+    if (error) error->message = in_sql_terms({error->message, error->details}).message;
     return error;
   }
 
@@ -219,7 +220,7 @@ class CodecPayloadFormat final : public PayloadFormat {
     } catch (const TableError&) {
       throw;
     } catch (const PermanentFailure& failure) {
-      throw TableError("the format '" + name_ + "' cannot be used: " + in_table_terms(failure.what()));
+      throw TableError("the format '" + name_ + "' cannot be used: " + in_table_terms(failure));
     }
   }
 

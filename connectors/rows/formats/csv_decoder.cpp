@@ -138,7 +138,6 @@ class CsvDecoder final : public RowDecoder {
   std::string take_warning() override { return std::exchange(warning_, {}); }
 
  private:
-  static constexpr std::string_view kOpenQuote = "the quote is not closed";
 
   struct Place {
     std::string name;
@@ -149,6 +148,7 @@ class CsvDecoder final : public RowDecoder {
   struct Fault {
     const char* at;
     std::string message;
+    bool is_open_quote = false;
   };
 
   /// Such a line has too few fields for a query of several columns, which skips it. The number of rows must not depend on the query.
@@ -219,7 +219,7 @@ class CsvDecoder final : public RowDecoder {
     }
     columns_.drop_rows(columns_.size());
     bad_fields_.keep_rows(columns_.size());
-    error.swallows_lines = fault_->message == kOpenQuote;
+    error.swallows_lines = fault_->is_open_quote;
     error.empty = part.find_first_not_of(' ') == std::string_view::npos;
     return error;
   }
@@ -359,7 +359,7 @@ class CsvDecoder final : public RowDecoder {
     const CsvText quoted = csv_quoted({opening + 1, end_}, dialect_, scratch_, find);
     field = quoted.text;
     at_ = quoted.stop;
-    if (at_ == end_) return fail(opening, kOpenQuote);
+    if (at_ == end_) return fail_open_quote(opening);
     ++at_;
     skip_blanks();
     if (at_ < end_ && *at_ != dialect_.delimiter) return fail(at_, "there is text after the closing quote");
@@ -408,6 +408,10 @@ class CsvDecoder final : public RowDecoder {
     if (!text.empty()) bad_fields_.add(row, place.name);  // an empty field loses nothing as NULL
     if (!fault_ && !has_warned_) fault_ = {begin, place.name + ": " + reader.complaint(text)};
     return dialect_.ignores_errors;
+  }
+  [[gnu::noinline]] bool fail_open_quote(const char* at) {
+    fault_ = {at, "the quote is not closed", true};
+    return false;
   }
   [[gnu::noinline]] bool fail(const char* at, std::string_view message) {
     fault_ = {at, std::string(message)};

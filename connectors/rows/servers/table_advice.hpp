@@ -5,8 +5,8 @@
 
 namespace weir::rows {
 
-/// Replaces the advice that connectors and codecs give to the authors of C++ jobs.
-std::string in_table_terms(std::string message);
+/// Returns the failure's message with its terms as SQL has them; see connector_terms.hpp.
+std::string in_table_terms(const Failure& failure);
 
 /// Throws the failure with the advice for a table. Call it where the failure is caught; if there is no advice, it throws that again.
 [[noreturn]] void fail_with_table_advice(const Failure& failure);
