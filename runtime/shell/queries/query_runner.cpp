@@ -77,13 +77,16 @@ Result<QueryRows, QueryError> QueryRunner::answer(QueryOrder order, const QueryC
   const ProcessingTime began = steady_now();
   sql::QueryShape shape = shape_of_order(order);
   if (entries_ != nullptr) shape.text += ' ' + std::to_string(entries_->local()->revision);  // a plan depends on the catalog
+  ProcessingTime idle_since = began;  // a job that recovers may lack slots for a moment
   for (Duration pause = kFirstQueryRetry;; pause = std::min(2 * pause, kBetweenAttempts)) {
     try {
       Query query{order, client, shape, pause == kFirstQueryRetry ? plans_.find(shape) : nullptr, {permits_, client}};
       if (pause == kBetweenAttempts) query.limits.check_client();
       return client.snapshot ? attempt_in_snapshot(query, *client.snapshot) : attempt(query);
     } catch (const ViewUnavailable& cause) {
-      if (steady_now() - began > retry_period(cause, client)) throw;
+      const bool is_idle = cause.is(error_codes::kJobIdle);
+      if (!is_idle) idle_since = steady_now();
+      if (steady_now() - (is_idle ? idle_since : began) > retry_period(cause, client)) throw;
     }
     std::this_thread::sleep_for(pause);
   }
