@@ -13,11 +13,10 @@
 
 namespace weir {
 
-/// A phrase of a message that names a flag or a C++ option, and its equivalents in the other interfaces.
+/// A phrase of a message that names a flag or a C++ option, and its equivalent in SQL.
 struct ErrorTerm {
   std::string text;
   std::optional<std::string> sql = {};  // absent: the same as `text`
-  std::optional<std::string> python = {};
   std::string consent = {};  // if the phrase gives a consent, its kind and its subject, as in api::Note
   std::string subject = {};
   friend bool operator==(const ErrorTerm&, const ErrorTerm&) = default;

@@ -13,8 +13,7 @@ ErrorTerm consent_term(const api::Note& note) {
   const std::string flag = note.consent == consent::kAccept ? "accept" : "drop-state";
   std::string escaped;
   for (const char c : note.subject) escaped.append(c == '\'' ? 2 : 1, c);
-  return {
-      "--" + flag + " '" + note.subject + "'", "the setting 'weir." + flag + "." + escaped + "' = 'true'", {}, note.consent, note.subject};
+  return {"--" + flag + " '" + note.subject + "'", "the setting 'weir." + flag + "." + escaped + "' = 'true'", note.consent, note.subject};
 }
 
 }  // namespace

@@ -6,7 +6,7 @@
 
 namespace weir {
 
-WEIR_LAZY_RECORD(ErrorTerm, text, sql, python, consent, subject);
+WEIR_LAZY_RECORD(ErrorTerm, text, sql, consent, subject);
 WEIR_LAZY_RECORD(ErrorDetails, code, sqlstate, operator_name, path, subject, hint, terms);
 
 }  // namespace weir

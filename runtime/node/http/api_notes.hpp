@@ -21,7 +21,7 @@ constexpr ApiNote kApiNotes[] = {
     {"ErrorDetails.code", "the stable name of the kind of error, such as disk_full"},
     {"ErrorDetails.subject", "the object that the code refers to"},
     {"ErrorDetails.hint", "advice in addition to the message"},
-    {"ErrorTerm", "a phrase of the message that names an option, and its equivalents in SQL and Python"},
+    {"ErrorTerm", "a phrase of the message that names an option, and its equivalent in SQL"},
     {"ErrorInfo.retry", "true if nothing was done and the same request may succeed soon"},
     {"VersionInfo.version", "the version of Weir"},
     {"VersionInfo.api", "", R"({"enum": ["v1"]})"},
